@@ -118,8 +118,8 @@ public final class AttachedClusterManager implements ClusterManager, Membership.
    * Sets the function that sends messages to the host, from any thread; called before Vert.x
    * starts.
    */
-  public void connect(Consumer<String> tellHost) {
-    host = tellHost;
+  public void connect(Consumer<String> sendToHost) {
+    host = sendToHost;
   }
 
   @Override
@@ -304,12 +304,13 @@ public final class AttachedClusterManager implements ClusterManager, Membership.
       news.change().ifPresent(this::onChange);
       return;
     }
-    Promise<JsonObject> asked = pending.remove(answer.call());
-    if (asked != null) {
+    Promise<JsonObject> pendingReply = pending.remove(answer.call());
+    if (pendingReply != null) {
       answer
           .failure()
           .ifPresentOrElse(
-              why -> asked.fail(new VertxException(why, true)), () -> asked.complete(result));
+              why -> pendingReply.fail(new VertxException(why, true)),
+              () -> pendingReply.complete(result));
     }
   }
 
@@ -380,7 +381,8 @@ public final class AttachedClusterManager implements ClusterManager, Membership.
   }
 
   /**
-   * Locks use the control socket, which loses no message: a lost release would never be repaired.
+   * Acquires a lock over the control socket, which loses no messages. A lost release would leave
+   * the lock held.
    */
   @Override
   public void getLockWithTimeout(String name, long timeout, Completable<Lock> promise) {

@@ -58,10 +58,10 @@ public final class AttachedNodes {
   private static final Logger LOG = LoggerFactory.getLogger(AttachedNodes.class);
 
   /** Ids are never reused, even if the host agent of this JVM is redeployed. */
-  private static final AtomicLong ATTACHED = new AtomicLong();
+  private static final AtomicLong NODE_SEQUENCE = new AtomicLong();
 
   /** All attached nodes of this JVM: one Vertx may have several hosts. */
-  private static final Set<String> LIVING = ConcurrentHashMap.newKeySet();
+  private static final Set<String> LIVE_NODES = ConcurrentHashMap.newKeySet();
 
   private final Vertx vertx;
   private final HazelcastClusterManager manager;
@@ -125,7 +125,7 @@ public final class AttachedNodes {
   /** Attaches the proc with that id; {@code tell} sends messages to it. Thread-safe. */
   public Attachment attach(String id, Consumer<String> tell) {
     Session session = new Session(id, tell);
-    LIVING.add(session.node);
+    LIVE_NODES.add(session.node);
     sessions.put(session.node, session);
     return session;
   }
@@ -135,7 +135,7 @@ public final class AttachedNodes {
     sessions.values().forEach(Session::end);
     return calls
         .unregister()
-        .transform(silent -> listener)
+        .transform(unregistered -> listener)
         .compose(id -> vertx.executeBlocking(() -> maps.removeListener(id), false))
         .mapEmpty();
   }
@@ -147,10 +147,10 @@ public final class AttachedNodes {
   public Future<Integer> reconcile() {
     return sweeper
         .executeBlocking(() -> maps.nodes().stream().anyMatch(this::isGone) ? sweep() : null, true)
-        .compose(swept -> enterLost());
+        .compose(swept -> restoreLostRecords());
   }
 
-  private Future<Integer> enterLost() {
+  private Future<Integer> restoreLostRecords() {
     Map<String, ProcRecord> wanted = new HashMap<>();
     List<Session> present = List.copyOf(sessions.values());
     present.stream()
@@ -218,7 +218,7 @@ public final class AttachedNodes {
       return false;
     }
     return Members.memberOf(node).equals(manager.getNodeId())
-        ? !LIVING.contains(node)
+        ? !LIVE_NODES.contains(node)
         : !registry.membership().isPresent(node);
   }
 
@@ -235,7 +235,7 @@ public final class AttachedNodes {
    */
   private final class Session implements Attachment {
 
-    private final String node = manager.getNodeId() + "/" + ATTACHED.incrementAndGet();
+    private final String node = manager.getNodeId() + "/" + NODE_SEQUENCE.incrementAndGet();
     private final String id;
     private final Consumer<String> tell;
     private final Context context = Contexts.detached(vertx);
@@ -264,7 +264,7 @@ public final class AttachedNodes {
     public void hear(String text) {
       try {
         Request request = Json.readNews(Request.class, text);
-        context.runOnContext(turn -> take(request));
+        context.runOnContext(turn -> handleRequest(request));
       } catch (RequestRejectedException unreadable) {
         LOG.warn("node {} sent an unreadable request: {}", node, unreadable.getMessage());
       }
@@ -274,7 +274,7 @@ public final class AttachedNodes {
       context.runOnContext(turn -> locks.onMerged(id));
     }
 
-    private void take(Request request) {
+    private void handleRequest(Request request) {
       if (!sessions.containsKey(node)) {
         answer(request, Future.failedFuture("the node is no longer attached to this host"));
         return;
@@ -402,10 +402,13 @@ public final class AttachedNodes {
           : registry.procs().remove(proc.get()).mapEmpty();
     }
 
-    /** Removes the consumers first: an address whose node is missing would look unresponsive. */
+    /**
+     * Detaches the node. Its consumers are removed first, because an address whose node is missing
+     * would look unresponsive.
+     */
     @Override
     public void end() {
-      LIVING.remove(node);
+      LIVE_NODES.remove(node);
       if (sessions.remove(node) == null) {
         return;
       }

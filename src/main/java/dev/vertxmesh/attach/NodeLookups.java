@@ -30,11 +30,14 @@ public final class NodeLookups {
    */
   public static void provideNodeInfo(
       Vertx vertx, Future<NodeInfo> found, Completable<NodeInfo> promise) {
-    Context agents = Contexts.eventBus(vertx);
+    Context agentContext = Contexts.eventBus(vertx);
     found
         .onFailure(promise::fail)
         .onSuccess(
-            node -> agents.executeBlocking(() -> requireOwn(node), false).onComplete(promise));
+            node ->
+                agentContext
+                    .executeBlocking(() -> requireSameUser(node), false)
+                    .onComplete(promise));
   }
 
   /**
@@ -44,19 +47,19 @@ public final class NodeLookups {
    */
   public static Completable<List<RegistrationInfo>> consumersOf(
       String address,
-      ClusterManager own,
+      ClusterManager manager,
       RegistrationListener addresses,
       Completable<List<RegistrationInfo>> promise) {
-    return consumersOf(own, () -> forget(address, addresses), promise);
+    return consumersOf(manager, () -> forget(address, addresses), promise);
   }
 
   static Completable<List<RegistrationInfo>> consumersOf(
-      ClusterManager own, Runnable forget, Completable<List<RegistrationInfo>> promise) {
+      ClusterManager manager, Runnable forget, Completable<List<RegistrationInfo>> promise) {
     return (consumers, failure) -> {
       if (failure != null || !consumers.isEmpty()) {
         promise.complete(consumers, failure);
       } else {
-        promise.succeed(List.of(new RegistrationInfo(own.getNodeId(), 0, true)));
+        promise.succeed(List.of(new RegistrationInfo(manager.getNodeId(), 0, true)));
         forget.run();
       }
     };
@@ -67,7 +70,7 @@ public final class NodeLookups {
     addresses.registrationsUpdated(new RegistrationUpdateEvent(address, List.of()));
   }
 
-  private static NodeInfo requireOwn(NodeInfo node) {
+  private static NodeInfo requireSameUser(NodeInfo node) {
     if (PeerUser.listensAt(new InetSocketAddress(node.host(), node.port()))) {
       return node;
     }

@@ -96,11 +96,11 @@ public final class OlderActorControllers {
     for (Move move : due) {
       Future<Void> answer = moves.get(move);
       Member to = move.to();
-      boolean left =
+      boolean hasLeftOldProc =
           !to.host().equals(move.from().host())
               && state.agents().stream()
                   .noneMatch(place -> place.agent().equals(move.from().name()));
-      if (answer == null || (!answer.isComplete() && !left)) {
+      if (answer == null || (!answer.isComplete() && !hasLeftOldProc)) {
         busy.add(to.rank());
       } else if (ErrorCode.FAILED.matches(answer.cause())) {
         faults.add(new Fault(Ranks.of(to.rank()), to.incarnation(), answer.cause().getMessage()));

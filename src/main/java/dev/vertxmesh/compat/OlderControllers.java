@@ -27,7 +27,7 @@ import java.util.Optional;
 final class OlderControllers {
 
   private static final Duration STATE_TIMEOUT = Duration.ofSeconds(10);
-  private static final Duration PAUSE = Duration.ofMillis(200);
+  private static final Duration POLL_INTERVAL = Duration.ofMillis(200);
 
   private final Vertx vertx;
   private final Transport client;
@@ -63,7 +63,7 @@ final class OlderControllers {
               boolean known = !found.running().isEmpty() || !found.ended().isEmpty();
               return known || System.nanoTime() - deadline >= 0
                   ? Future.succeededFuture(found)
-                  : vertx.timer(PAUSE.toMillis()).compose(later -> find(query, deadline));
+                  : vertx.timer(POLL_INTERVAL.toMillis()).compose(later -> find(query, deadline));
             });
   }
 
@@ -73,41 +73,42 @@ final class OlderControllers {
    */
   private static FoundRanks found(FindRanks query, MeshState state) {
     Ranks running = Ranks.none();
-    Ranks over = Ranks.none();
+    Ranks terminated = Ranks.none();
     for (MeshState.StatusRun run : state.statuses()) {
       if (run.status() == Status.RUNNING) {
         running = running.union(run.ranks());
       } else if (run.status().isTerminated()) {
-        over = over.union(run.ranks());
+        terminated = terminated.union(run.ranks());
       }
     }
-    List<FoundRanks.Running> there = new ArrayList<>();
+    List<FoundRanks.Running> located = new ArrayList<>();
     for (MeshState.Place place : state.agents()) {
-      Ranks some = place.ranks().intersect(running).intersect(query.ranks());
-      if (!some.isEmpty() && !place.agent().equals(query.gone())) {
-        there.add(new FoundRanks.Running(place.agent(), some, query.after() + 1));
+      Ranks matching = place.ranks().intersect(running).intersect(query.ranks());
+      if (!matching.isEmpty() && !place.agent().equals(query.gone())) {
+        located.add(new FoundRanks.Running(place.agent(), matching, query.after() + 1));
       }
     }
     Ranks coming = query.ranks().intersect(state.restarting());
-    return new FoundRanks(there, ends(state, query.ranks().intersect(over).minus(coming)), coming);
+    return new FoundRanks(
+        located, ends(state, query.ranks().intersect(terminated).minus(coming)), coming);
   }
 
   private static List<MeshEvent> ends(MeshState state, Ranks ranks) {
     List<MeshEvent> ends = new ArrayList<>();
-    Ranks left = ranks;
-    for (int index = state.failures().size() - 1; index >= 0 && !left.isEmpty(); index--) {
+    Ranks remaining = ranks;
+    for (int index = state.failures().size() - 1; index >= 0 && !remaining.isEmpty(); index--) {
       MeshEvent event = state.failures().get(index);
-      Ranks its = event.isMeshWide() ? left : left.intersect(event.ranks());
-      if (event.isEnd() && !its.isEmpty()) {
-        ends.add(event.withRanks(its));
-        left = left.minus(its);
+      Ranks affected = event.isMeshWide() ? remaining : remaining.intersect(event.ranks());
+      if (event.isEnd() && !affected.isEmpty()) {
+        ends.add(event.withRanks(affected));
+        remaining = remaining.minus(affected);
       }
     }
-    if (!left.isEmpty()) {
+    if (!remaining.isEmpty()) {
       Subject subject = new Subject(Subject.Kind.CONTROLLER, "controller of " + state.mesh());
       Cause cause = Cause.of(Cause.DetectedBy.POLL, "they have terminated");
       MeshEvent stop = MeshEvent.ended(subject, Status.STOPPED, cause, Instant.now());
-      ends.add(new MeshEvent(state.mesh(), left, stop));
+      ends.add(new MeshEvent(state.mesh(), remaining, stop));
     }
     return ends;
   }

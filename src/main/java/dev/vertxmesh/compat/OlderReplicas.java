@@ -12,10 +12,10 @@ import java.util.Set;
  */
 public final class OlderReplicas {
 
-  private final Set<String> fencing = new HashSet<>();
+  private final Set<String> upgradedNodes = new HashSet<>();
 
   public void onAnswer(String node, Optional<String> roster) {
-    roster.ifPresent(any -> fencing.add(node));
+    roster.ifPresent(any -> upgradedNodes.add(node));
   }
 
   /**
@@ -23,7 +23,7 @@ public final class OlderReplicas {
    * empty while the cluster has hosts of the first two releases.
    */
   public boolean areAmong(List<String> nodes, Optional<String> roster) {
-    fencing.retainAll(nodes);
-    return roster.isEmpty() || !fencing.containsAll(nodes);
+    upgradedNodes.retainAll(nodes);
+    return roster.isEmpty() || !upgradedNodes.containsAll(nodes);
   }
 }

@@ -38,9 +38,9 @@ public final class OlderWording {
 
   /** How many requests a stop has interrupted, if any. */
   public static Optional<Integer> interrupted(Cause cause) {
-    Matcher said = INTERRUPTED.matcher(cause.message());
-    return cause.interrupted().isEmpty() && said.find()
-        ? Optional.of(Integer.valueOf(said.group(1)))
+    Matcher match = INTERRUPTED.matcher(cause.message());
+    return cause.interrupted().isEmpty() && match.find()
+        ? Optional.of(Integer.valueOf(match.group(1)))
         : cause.interrupted();
   }
 
@@ -50,8 +50,8 @@ public final class OlderWording {
   }
 
   /**
-   * Why a proc has refused a message. An actor can use the same words, so they never prove that the
-   * message was not processed.
+   * Classifies a proc's refusal of a message. An actor can fail with the same text, so a match
+   * never proves that the message was not processed.
    */
   public static FailureKind failure(Outcome refusal) {
     if (refusal.failure() != FailureKind.OTHER) {

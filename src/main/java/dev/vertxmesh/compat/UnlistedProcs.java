@@ -42,8 +42,8 @@ public final class UnlistedProcs {
     if (state == State.ENDED) {
       return target.with(state, "proc " + id + " has terminated, and is not restarted");
     }
-    boolean believed = found.isPresent() || (member.name().equals(id) && state != State.READY);
-    return target.with(believed ? state : State.PENDING, "");
+    boolean trustsState = found.isPresent() || (member.name().equals(id) && state != State.READY);
+    return target.with(trustsState ? state : State.PENDING, "");
   }
 
   /**

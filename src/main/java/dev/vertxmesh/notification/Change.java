@@ -5,7 +5,7 @@ import java.util.Map;
 /**
  * A change of state that people should know about.
  *
- * @param fields what it concerns, for programs: {@code service}, {@code version} or {@code host}
+ * @param fields the machine-readable subject: {@code service}, {@code version} or {@code host}
  * @param text the readable message; all text that comes from users or applications is {@link
  *     ChatText#quote}d
  */

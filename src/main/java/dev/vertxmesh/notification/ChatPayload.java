@@ -5,7 +5,10 @@ import io.vertx.core.json.JsonObject;
 import java.net.URI;
 import java.util.Locale;
 
-/** Adapts a notification to the chat tools that do not accept it as it is, known by their URLs. */
+/**
+ * Converts a notification for chat tools that need their own format. The tool is recognized by the
+ * webhook URL.
+ */
 final class ChatPayload {
 
   private static final int DISCORD_LIMIT = 2000;

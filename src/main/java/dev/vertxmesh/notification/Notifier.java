@@ -34,10 +34,10 @@ public final class Notifier extends VerticleBase {
   private static final Logger LOG = LoggerFactory.getLogger(Notifier.class);
   private static final Duration INTERVAL = Duration.ofSeconds(1);
   private static final Duration TIMEOUT = Duration.ofSeconds(10);
-  private static final Duration STOP_LIMIT = Duration.ofSeconds(3);
+  private static final Duration STOP_TIMEOUT = Duration.ofSeconds(3);
 
   /** If the record of a service is lost, versions older than this are not reported again. */
-  private static final Duration RECENT = Duration.ofHours(1);
+  private static final Duration MAX_VERSION_AGE = Duration.ofHours(1);
 
   private static final String HOSTS = "hosts";
 
@@ -52,7 +52,7 @@ public final class Notifier extends VerticleBase {
   private final Instant startedAt = Instant.now();
 
   /** The keys whose last comparison has not completed. */
-  private final Set<String> busy = new HashSet<>();
+  private final Set<String> checksInProgress = new HashSet<>();
 
   private Webhook webhook;
   private Runnable cancel = () -> {};
@@ -84,7 +84,7 @@ public final class Notifier extends VerticleBase {
     cancel.run();
     webhook.close();
     return scheduler
-        .within(STOP_LIMIT, "signing off", signOff())
+        .within(STOP_TIMEOUT, "signing off", signOff())
         .onFailure(failure -> LOG.debug("host {} may be reported as lost", host, failure))
         .otherwiseEmpty();
   }
@@ -119,11 +119,11 @@ public final class Notifier extends VerticleBase {
    * pile up behind a slow cluster.
    */
   private void once(String key, Supplier<Future<?>> work) {
-    if (busy.add(key)) {
+    if (checksInProgress.add(key)) {
       Future.succeededFuture()
           .compose(begin -> work.get())
           .onFailure(failure -> LOG.debug("cannot check {} at present", key, failure))
-          .onComplete(done -> busy.remove(key));
+          .onComplete(done -> checksInProgress.remove(key));
     }
   }
 
@@ -177,7 +177,7 @@ public final class Notifier extends VerticleBase {
 
   private Step<ReportedService> compare(Optional<ReportedService> before, ServiceState state) {
     Instant now = Instant.now();
-    Instant since = Collections.max(List.of(startedAt, now.minus(RECENT)));
+    Instant since = Collections.max(List.of(startedAt, now.minus(MAX_VERSION_AGE)));
     return ReportedService.compare(before, state, since, now);
   }
 

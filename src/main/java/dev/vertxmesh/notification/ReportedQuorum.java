@@ -9,8 +9,8 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * What one host has reported about its quorum. A side without quorum can agree on nothing, so each
- * of its hosts decides once, when their views have settled, whether it is the one to report.
+ * The notification state of one host's quorum. Hosts without quorum cannot coordinate, so each
+ * waits for their views to settle, and then decides once whether it should report the loss.
  *
  * @param since when the phase began, on a monotonic clock
  */

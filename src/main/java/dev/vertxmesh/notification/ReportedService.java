@@ -16,17 +16,18 @@ import java.util.Optional;
 import java.util.stream.Collectors;
 
 /**
- * What has been reported about a service.
+ * The last reported state of a service.
  *
  * @param versions the last settled outcome of each version
- * @param since earlier crashes are accounted for by a deployment, a rollback or a recovery
+ * @param since the time of the last reported deployment, rollback or recovery; earlier crashes are
+ *     ignored
  * @param alarm present from a crash loop or an unhealthy replica until the recovery
  * @param beforeUpdate the last run of before-update that was seen
  */
 record ReportedService(
     List<Outcome> versions, Instant since, Optional<Alarm> alarm, Optional<Long> beforeUpdate) {
 
-  private static final int CRASHES = 3;
+  private static final int MIN_LOOP_CRASHES = 3;
 
   /**
    * The period in which repeated crashes count as a crash loop. It covers three turns of the
@@ -67,14 +68,14 @@ record ReportedService(
     List<Change> changes = new ArrayList<>();
     ReportedService after =
         before
-            .orElseGet(() -> assumed(service, watchedSince))
+            .orElseGet(() -> initialState(service, watchedSince))
             .compareVersions(service, now, changes)
             .compareBeforeUpdate(service, changes)
             .compareHealth(service, now, changes);
     return new Step<>(after, changes);
   }
 
-  private static ReportedService assumed(ServiceState service, Instant watchedSince) {
+  private static ReportedService initialState(ServiceState service, Instant watchedSince) {
     List<Outcome> old =
         service.versions().stream()
             .filter(version -> version.createdAt().isBefore(watchedSince))
@@ -148,12 +149,13 @@ record ReportedService(
                 .collect(Collectors.joining());
         String cause =
             version.cause().isBlank() ? ", on request." : ":" + service.details(version.cause());
-        String stays =
+        String beforeUpdateNote =
             service.beforeUpdate().filter(run -> run.failure().isEmpty()).isPresent()
                 ? "\nBefore-update has run, and the rollback does not undo it."
                 : "";
         String text =
-            "Rolled back %s from %s%s%s%s".formatted(name, named(version), restored, cause, stays);
+            "Rolled back %s from %s%s%s%s"
+                .formatted(name, named(version), restored, cause, beforeUpdateNote);
         yield Optional.of(new Change(Event.ROLLED_BACK, fields, text));
       }
       case FAILED -> {
@@ -200,11 +202,11 @@ record ReportedService(
             ? alarm.map(Alarm::takeovers).orElse(service.takeovers())
             : service.takeovers();
     Optional<Instant> quiet = quietSince(service, now);
-    Duration hold =
+    Duration recoveryTime =
         raised.contains(Event.CRASH_LOOP) || takeovers != service.takeovers()
             ? SLOW_RECOVERY
             : RECOVERY;
-    if (quiet.filter(start -> !now.isBefore(start.plus(hold))).isPresent()) {
+    if (quiet.filter(start -> !now.isBefore(start.plus(recoveryTime))).isPresent()) {
       changes.add(new Change(Event.RECOVERED, fields, name + " has recovered."));
       return new ReportedService(versions, now, Optional.empty(), beforeUpdate);
     }
@@ -239,6 +241,7 @@ record ReportedService(
   private static boolean isRepeated(MeshEvent crash, List<MeshEvent> all) {
     return crash.ranks().stream()
         .anyMatch(
-            rank -> all.stream().filter(one -> one.ranks().contains(rank)).count() >= CRASHES);
+            rank ->
+                all.stream().filter(one -> one.ranks().contains(rank)).count() >= MIN_LOOP_CRASHES);
   }
 }

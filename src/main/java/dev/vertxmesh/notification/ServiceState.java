@@ -26,7 +26,7 @@ record ServiceState(
     return procs.desired().map(DesiredState::versions).orElse(List.of());
   }
 
-  /** Quotes a cause for the webhook, where no path that a client chose may appear. */
+  /** Quotes a cause for the webhook, omitting raw request paths, which clients control. */
   String details(String cause) {
     List<Verdict> verdicts = versions().stream().flatMap(one -> one.verdict().stream()).toList();
     return ChatText.details(Verdict.withoutRawPaths(cause, verdicts));

@@ -2,7 +2,7 @@ package dev.vertxmesh.notification;
 
 import java.util.List;
 
-/** The result of a comparison: the changes to send, and what has been reported once they are. */
+/** The result of a comparison: the changes to send, and the new reported state. */
 record Step<T>(T reported, List<Change> changes) {
 
   Step {

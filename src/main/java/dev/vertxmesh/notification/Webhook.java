@@ -95,7 +95,7 @@ final class Webhook {
     sendNext();
   }
 
-  /** Abandons what has not been delivered. */
+  /** Stops sending, and abandons the undelivered messages. */
   void close() {
     closed = true;
     scheduler.cancel(timer);

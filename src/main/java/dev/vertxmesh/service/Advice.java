@@ -14,7 +14,10 @@ import java.util.TreeSet;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
-/** Derives the warnings of a deployment, and the remedy for its failure, from what was reported. */
+/**
+ * Derives the warnings of a deployment, and the remedy for its failure, from the reported events
+ * and states.
+ */
 public final class Advice {
 
   private static final int MAX_ADDRESSES = 5;
@@ -48,8 +51,8 @@ public final class Advice {
   }
 
   /**
-   * The warnings from the comparison of the current version: what was not measured, or differed
-   * without causing a rollback.
+   * Returns the warnings of the current version's verdict: missing measurements, and differences
+   * that caused no rollback.
    */
   static List<String> ofVerdict(MeshState state) {
     return state.desired().stream()

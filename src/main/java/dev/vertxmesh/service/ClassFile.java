@@ -18,7 +18,8 @@ import org.objectweb.asm.Opcodes;
 import org.objectweb.asm.Type;
 
 /**
- * What a class declares and uses, read without loading it. Names are the JVM's, with slashes.
+ * The declarations and references of a class, read without loading it. Names are the JVM's, with
+ * slashes.
  *
  * @param members its fields and methods, each as its name followed by its descriptor
  */

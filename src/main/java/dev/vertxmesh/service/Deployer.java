@@ -48,13 +48,13 @@ public final class Deployer {
 
   private static final Duration QUERY_WAIT = Duration.ofSeconds(5);
   private static final Duration PROC_TIMEOUT = Duration.ofSeconds(2);
-  private static final Duration SETTLE_LIMIT = Duration.ofSeconds(30);
+  private static final Duration SETTLE_TIMEOUT = Duration.ofSeconds(30);
 
   /**
    * How long to wait for earlier deployments, and for this one in addition to its replicas'
    * timeouts.
    */
-  private static final Duration LIMIT = Duration.ofMinutes(45);
+  private static final Duration DEPLOYMENT_TIMEOUT = Duration.ofMinutes(45);
 
   /** How long to tolerate an unresponsive controller, as during a failover. */
   private static final Duration FAILOVER_TIMEOUT = Duration.ofMinutes(2);
@@ -87,7 +87,7 @@ public final class Deployer {
   /** Completes once all replicas run the requested version; fails with the cause otherwise. */
   public Future<Deployed> deploy(DeployService request) {
     return repeat(
-        LIMIT,
+        DEPLOYMENT_TIMEOUT,
         () -> attempt(request),
         () ->
             ErrorCode.CONFLICT.because(
@@ -132,7 +132,7 @@ public final class Deployer {
       if (stored.flatMap(SpawnMesh::service).isEmpty()) {
         refuse(procs.get());
       }
-      return removeRemains(procs.get());
+      return removeLeftoverMesh(procs.get());
     }
     if (!procs.get().isRunning()) {
       return again();
@@ -167,7 +167,7 @@ public final class Deployer {
    */
   private Future<Optional<Deployed>> removeActors(MeshRecord actors) {
     return host.stored(ServiceMessages.procMesh(actors.name()))
-        .compose(procs -> procs.isPresent() ? again() : removeRemains(actors));
+        .compose(procs -> procs.isPresent() ? again() : removeLeftoverMesh(actors));
   }
 
   /**
@@ -175,13 +175,13 @@ public final class Deployer {
    * service. The stop does not wait for an unreachable controller: the mesh may belong to another
    * cluster's service, which a delayed stop would terminate after the merge.
    */
-  private Future<Optional<Deployed>> removeRemains(MeshRecord mesh) {
+  private Future<Optional<Deployed>> removeLeftoverMesh(MeshRecord mesh) {
     StopMesh stop =
         new StopMesh(
-            mesh.name(), Ranks.none(), "the service is deployed again", SETTLE_LIMIT, false);
+            mesh.name(), Ranks.none(), "the service is deployed again", SETTLE_TIMEOUT, false);
     return services
         .transport()
-        .tell(Addresses.controller(mesh.name()), Action.STOP, stop, SETTLE_LIMIT.multipliedBy(2))
+        .tell(Addresses.controller(mesh.name()), Action.STOP, stop, SETTLE_TIMEOUT.multipliedBy(2))
         .compose(
             stopped -> again(),
             failure ->
@@ -271,7 +271,12 @@ public final class Deployer {
     String spawner = Addresses.spawn(host.node());
     return services
         .transport()
-        .ask(spawner, Action.SPAWN_MESH, target.spec(), MeshState.class, target.limit(LIMIT))
+        .ask(
+            spawner,
+            Action.SPAWN_MESH,
+            target.spec(),
+            MeshState.class,
+            target.limit(DEPLOYMENT_TIMEOUT))
         .compose(procs -> awaitCreated(target, procs), failure -> againIfCreated(target, failure));
   }
 
@@ -346,7 +351,9 @@ public final class Deployer {
                                 : services
                                     .incidents(service)
                                     .map(after -> Advice.since(before, after))
-                                    .compose(news -> conclude(seen, target, state.get(), news)))
+                                    .compose(
+                                        newIncidents ->
+                                            conclude(seen, target, state.get(), newIncidents)))
                     .recover(againIf(Releases::isTooNew)));
   }
 
@@ -374,14 +381,14 @@ public final class Deployer {
   private Future<Optional<Deployed>> conclude(
       ServiceState before, Target target, ServiceState after, List<MeshEvent> incidents) {
     if (after.failure().isEmpty()) {
-      Future<List<String>> ofVerdict =
+      Future<List<String>> verdictWarnings =
           target.updates(before)
               ? services
                   .stateOfProcs(target.service())
                   .map(Advice::ofVerdict)
                   .otherwise(List.of("its verdict could not be read: `mesh describe` shows it"))
               : Future.succeededFuture(List.of());
-      return ofVerdict
+      return verdictWarnings
           .map(own -> Stream.concat(own.stream(), Advice.interruptions(incidents).stream()))
           .compose(warnings -> report(target, target.outcome(before), warnings.toList()));
     }
@@ -390,58 +397,63 @@ public final class Deployer {
     return Future.failedFuture(
         ErrorCode.FAILED.because(
             Advice.explain(after.failure().get(), incidents, overlapped),
-            after.rolledBack().filter(is -> is).map(is -> RequestOutcome.ROLLED_BACK)));
+            after
+                .rolledBack()
+                .filter(wasRolledBack -> wasRolledBack)
+                .map(wasRolledBack -> RequestOutcome.ROLLED_BACK)));
   }
 
   // Waiting
 
   private Future<ServiceState> awaitOutcome(Target target, String id) {
     String mesh = target.spec().mesh();
-    Supplier<RuntimeException> continues =
+    Supplier<RuntimeException> stillInProgress =
         () ->
             ErrorCode.FAILED.because(
                 "the deployment of %s has not completed in time, and continues: see `mesh describe %1$s`"
                     .formatted(target.service()));
-    Supplier<Future<Optional<ServiceState>>> once =
+    Supplier<Future<Optional<ServiceState>>> queryOnce =
         () ->
             services
                 .query(mesh, Optional.of(id), QUERY_WAIT)
                 .map(Optional::of)
                 .recover(againIf(Services::isUnanswered));
-    Supplier<RuntimeException> silent =
+    Supplier<RuntimeException> controllerUnreachable =
         () ->
             ErrorCode.UNAVAILABLE.because(
                 "the deployment of %s is stored, but its controller does not answer: see `mesh describe %1$s` later"
                     .formatted(target.service()));
     return repeat(
-        target.limit(LIMIT),
+        target.limit(DEPLOYMENT_TIMEOUT),
         () ->
-            repeat(FAILOVER_TIMEOUT, once, silent)
+            repeat(FAILOVER_TIMEOUT, queryOnce, controllerUnreachable)
                 .map(state -> Optional.of(state).filter(ServiceState::settled)),
-        continues);
+        stillInProgress);
   }
 
   /** Runs {@code attempt} until it has a result or fails, and begins none after {@code limit}. */
   private <T> Future<T> repeat(
-      Duration limit, Supplier<Future<Optional<T>>> attempt, Supplier<RuntimeException> late) {
+      Duration limit,
+      Supplier<Future<Optional<T>>> attempt,
+      Supplier<RuntimeException> timeoutFailure) {
     return services
         .poll(
             () -> Future.succeededFuture().compose(begin -> attempt.get()),
             found -> found.failed() || found.result().isPresent(),
             limit)
-        .map(found -> found.orElseThrow(late));
+        .map(found -> found.orElseThrow(timeoutFailure));
   }
 
   // The answer
 
   /**
    * Waits for the replicas to run, and builds the reply with its warnings. A later deployment may
-   * have begun, so the replicas are compared with what is desired now.
+   * have begun, so the replicas are compared with the current desired state.
    */
   private Future<Optional<Deployed>> report(Target target, String outcome, List<String> warnings) {
     String name = target.service();
     return services
-        .await(name, state -> missing(state, target) == 0, target.startLimit(SETTLE_LIMIT))
+        .await(name, state -> missing(state, target) == 0, target.startLimit(SETTLE_TIMEOUT))
         .compose(
             state -> {
               if (missing(state, target) > 0) {
@@ -449,13 +461,13 @@ public final class Deployer {
                     "service %s runs %s of %s replicas: `mesh describe %1$s` shows why"
                         .formatted(name, state.running().size(), target.replicas()));
               }
-              Future<List<String>> ofApplication =
+              Future<List<String>> applicationWarnings =
                   target.spec().isStandalone()
                       ? agentWarnings(state)
                       : addresses()
                           .map(all -> Advice.sharedAddresses(name, all))
                           .otherwise(List.of());
-              return ofApplication.map(
+              return applicationWarnings.map(
                   own -> Stream.concat(Advice.unconfirmed(state).stream(), own.stream()).toList());
             })
         .map(last -> Stream.of(target.warnings(), warnings, last).flatMap(List::stream).toList())
@@ -468,7 +480,7 @@ public final class Deployer {
     return Ranks.range(0, Math.min(listed, target.replicas())).minus(state.running()).size();
   }
 
-  /** What the Java agent cannot do for the application, as its first replica reports it. */
+  /** Returns the Java agent's warnings, as reported by the first replica. */
   private Future<List<String>> agentWarnings(MeshState procs) {
     if (procs.running().isEmpty()) {
       return Future.succeededFuture(List.of());

@@ -17,7 +17,10 @@ public final class HostSupport {
 
   private HostSupport() {}
 
-  /** Refuses a version with an option that a host does not know, or a Java that none has. */
+  /**
+   * Refuses a version if any host does not support one of its options, or no host has its Java
+   * version.
+   */
   public static void require(SpawnMesh version, List<HostRecord> hosts) {
     String service = version.serviceName().orElseThrow();
     Map<String, Integer> protocols = new TreeMap<>();

@@ -25,7 +25,7 @@ final class ModuleCheck {
   private static final String VERTX = "io/vertx/";
   private static final String CLASS = ".class";
   private static final ClassLoader HOST = ModuleCheck.class.getClassLoader();
-  private static final Set<String> OF_OBJECT =
+  private static final Set<String> OBJECT_METHODS =
       Arrays.stream(Object.class.getDeclaredMethods())
           .map(method -> method.getName())
           .collect(Collectors.toUnmodifiableSet());
@@ -45,8 +45,8 @@ final class ModuleCheck {
       for (String name : classesOfOtherModules(jar)) {
         for (Use use : check.find(name).map(ClassFile::uses).orElse(Set.of())) {
           if (use.owner().startsWith(VERTX)
-              && isOfHost(use.owner())
-              && !check.has(use.owner(), use)) {
+              && isHostClass(use.owner())
+              && !check.hasMember(use.owner(), use)) {
             broken.putIfAbsent(moduleOf(name), use);
           }
         }
@@ -62,7 +62,8 @@ final class ModuleCheck {
   }
 
   /**
-   * Whether all that the classes of a jar use is in that jar, or in the host's libraries. Blocks.
+   * Whether every reference in a jar's classes resolves within that jar or the host's libraries.
+   * Blocks.
    */
   static boolean needsOnlyTheHost(ApplicationJar jar) throws IOException {
     try (URLClassLoader loader = Program.loader(jar.classPath())) {
@@ -80,8 +81,8 @@ final class ModuleCheck {
 
   private boolean links(Use use) throws IOException {
     String owner = use.owner();
-    if (isOfHost(owner)) {
-      return !owner.startsWith(VERTX) || has(owner, use);
+    if (isHostClass(owner)) {
+      return !owner.startsWith(VERTX) || hasMember(owner, use);
     }
     return owner.startsWith("[") || find(owner).isPresent();
   }
@@ -113,7 +114,7 @@ final class ModuleCheck {
             .replace('/', '-');
   }
 
-  private static boolean isOfHost(String type) {
+  private static boolean isHostClass(String type) {
     return HOST.getResource(type + CLASS) != null;
   }
 
@@ -121,9 +122,9 @@ final class ModuleCheck {
    * Whether the type declares or inherits the member. A type that cannot be read is assumed to have
    * it.
    */
-  private boolean has(String type, Use use) throws IOException {
+  private boolean hasMember(String type, Use use) throws IOException {
     if (type.equals("java/lang/Object")) {
-      return OF_OBJECT.contains(use.name());
+      return OBJECT_METHODS.contains(use.name());
     }
     Optional<ClassFile> file = find(type);
     if (file.isEmpty() || file.get().members().contains(use.name() + use.descriptor())) {
@@ -131,7 +132,7 @@ final class ModuleCheck {
     }
     for (String supertype :
         use.name().equals("<init>") ? List.<String>of() : file.get().supertypes()) {
-      if (has(supertype, use)) {
+      if (hasMember(supertype, use)) {
         return true;
       }
     }
@@ -140,7 +141,7 @@ final class ModuleCheck {
 
   private Optional<ClassFile> find(String type) throws IOException {
     if (!classes.containsKey(type)) {
-      classes.put(type, ClassFile.read(isOfHost(type) ? HOST : application, type));
+      classes.put(type, ClassFile.read(isHostClass(type) ? HOST : application, type));
     }
     return classes.get(type);
   }

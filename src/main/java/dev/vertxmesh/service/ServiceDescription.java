@@ -32,7 +32,7 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
-/** Describes the options of a service to anyone who may read the cluster. */
+/** Describes the options of a service without secrets, for any user with read access. */
 public final class ServiceDescription {
 
   private static final Pattern OPTION_NAME =
@@ -95,8 +95,8 @@ public final class ServiceDescription {
    * One line for each option that differs. Like {@link #of}, it has no value that may be secret.
    */
   static List<String> changes(Optional<SpawnMesh> before, SpawnMesh after) {
-    Map<String, Object> old = before.map(ServiceDescription::compared).orElse(Map.of());
-    Map<String, Object> next = compared(after);
+    Map<String, Object> old = before.map(ServiceDescription::comparableValues).orElse(Map.of());
+    Map<String, Object> next = comparableValues(after);
     return Stream.concat(next.keySet().stream(), old.keySet().stream())
         .distinct()
         .filter(key -> !Objects.equals(old.get(key), next.get(key)))
@@ -118,7 +118,7 @@ public final class ServiceDescription {
   private record Secret(Object value) {}
 
   /** The options that have a value, by their keys in mesh.yaml; each variable has a line. */
-  private static Map<String, Object> compared(SpawnMesh procs) {
+  private static Map<String, Object> comparableValues(SpawnMesh procs) {
     Map<String, Object> lines = new LinkedHashMap<>();
     lines.put("jar", String.join(", ", procs.classPath()));
     options(procs)

@@ -25,7 +25,7 @@ public record ServiceText(String service) {
     String who = event.isMeshWide() ? "the service" : Vocabulary.SERVICE.named(event.ranks());
     String cause =
         LogText.cut(event.cause().message().lines().findFirst().orElse(""), MAX_CAUSE_LENGTH);
-    boolean stays = OlderWording.isAbandoned(event.cause());
+    boolean abandoned = OlderWording.isAbandoned(event.cause());
     boolean several = event.ranks().size() > 1;
     String is = several ? " are " : " is ";
     String what =
@@ -36,7 +36,7 @@ public record ServiceText(String service) {
           case RESTARTED -> who + " restarted: ";
           case MOVING -> who + is + "being replaced: ";
           case MOVED ->
-              stays
+              abandoned
                   ? who + is + "not replaced; "
                   : who + (several ? " were" : " was") + " replaced: ";
           case RESIZED -> "scaled to ";

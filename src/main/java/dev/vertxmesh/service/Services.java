@@ -52,9 +52,9 @@ public record Services(Scheduler scheduler, Transport transport, MeshRegistry re
   public static final Duration LONGEST = Duration.ofDays(1);
 
   private static final Duration MARGIN = Duration.ofSeconds(10);
-  private static final Duration FAILOVER = Duration.ofMinutes(1);
-  private static final Duration POLL = Duration.ofMillis(200);
-  private static final Duration ACTOR_START = Duration.ofMinutes(2);
+  private static final Duration FAILOVER_TIMEOUT = Duration.ofMinutes(1);
+  private static final Duration POLL_INTERVAL = Duration.ofMillis(200);
+  private static final Duration ACTOR_START_TIMEOUT = Duration.ofMinutes(2);
 
   /** The services of a clustered Vert.x instance. */
   public static Services of(Vertx vertx) {
@@ -107,8 +107,9 @@ public record Services(Scheduler scheduler, Transport transport, MeshRegistry re
   private Future<MeshState> terminate(
       Service service, Action action, Ranks ranks, String reason, Optional<Duration> deadline) {
     BiFunction<MeshRecord, Ranks, Future<MeshState>> stop =
-        (mesh, some) -> {
-          StopMesh request = new StopMesh(mesh.name(), some, reason, deadline.orElse(null), false);
+        (mesh, selected) -> {
+          StopMesh request =
+              new StopMesh(mesh.name(), selected, reason, deadline.orElse(null), false);
           return command(mesh, action, request, deadline);
         };
     MeshRecord procs = service.procs();
@@ -139,7 +140,9 @@ public record Services(Scheduler scheduler, Transport transport, MeshRegistry re
         failure -> ErrorCode.NOT_FOUND.matches(failure) ? Future.succeededFuture(procs) : actors);
   }
 
-  /** The state of the procs if some of them may be left, and otherwise that of the actors. */
+  /**
+   * Returns the state of the procs if any may still be running, and otherwise that of the actors.
+   */
   private static MeshState worse(MeshState procs, MeshState actors, Ranks ranks) {
     Ranks left = ranks.isEmpty() ? procs.left() : procs.left().intersect(ranks);
     return left.isEmpty() && procs.unconfirmed().isEmpty() ? actors : procs;
@@ -165,7 +168,9 @@ public record Services(Scheduler scheduler, Transport transport, MeshRegistry re
               }
               Duration spent = scheduler.now().minus(begun);
               return awaitStarted(
-                  service, started, deadline.map(given -> given.minus(spent)).orElse(ACTOR_START));
+                  service,
+                  started,
+                  deadline.map(given -> given.minus(spent)).orElse(ACTOR_START_TIMEOUT));
             });
   }
 
@@ -232,7 +237,7 @@ public record Services(Scheduler scheduler, Transport transport, MeshRegistry re
         older.address(), Action.DEPLOY, request, Deployed.class, DeployService.TIMEOUT);
   }
 
-  // What replicas have reported
+  // Incidents
 
   /** The recent failures and interrupted stops of replicas, also of those that never served. */
   Future<List<MeshEvent>> incidents(Service service) {
@@ -280,35 +285,35 @@ public record Services(Scheduler scheduler, Transport transport, MeshRegistry re
    * {@code limit}.
    */
   Future<MeshState> await(String name, Predicate<MeshState> done, Duration limit) {
-    Predicate<AsyncResult<MeshState>> isOver =
+    Predicate<AsyncResult<MeshState>> isFinal =
         state -> state.succeeded() ? done.test(state.result()) : !isUnanswered(state.cause());
-    return poll(() -> state(name), isOver, limit);
+    return poll(() -> state(name), isFinal, limit);
   }
 
   /**
-   * Repeats {@code attempt} until its outcome satisfies {@code isOver}; returns the last one after
+   * Repeats {@code attempt} until its outcome satisfies {@code isFinal}; returns the last one after
    * {@code limit}.
    */
   <T> Future<T> poll(
-      Supplier<Future<T>> attempt, Predicate<AsyncResult<T>> isOver, Duration limit) {
+      Supplier<Future<T>> attempt, Predicate<AsyncResult<T>> isFinal, Duration limit) {
     Promise<T> result = Promise.promise();
-    poll(attempt, isOver, scheduler.now().plus(limit), result);
+    poll(attempt, isFinal, scheduler.now().plus(limit), result);
     return result.future();
   }
 
   private <T> void poll(
       Supplier<Future<T>> attempt,
-      Predicate<AsyncResult<T>> isOver,
+      Predicate<AsyncResult<T>> isFinal,
       Duration until,
       Promise<T> result) {
     attempt
         .get()
         .onComplete(
             outcome -> {
-              if (isOver.test(outcome) || scheduler.now().compareTo(until) >= 0) {
+              if (isFinal.test(outcome) || scheduler.now().compareTo(until) >= 0) {
                 result.handle(outcome);
               } else {
-                scheduler.after(POLL, () -> poll(attempt, isOver, until, result));
+                scheduler.after(POLL_INTERVAL, () -> poll(attempt, isFinal, until, result));
               }
             });
   }
@@ -330,7 +335,7 @@ public record Services(Scheduler scheduler, Transport transport, MeshRegistry re
     Duration timeout = deadline.plus(MARGIN);
     return registry.askController(
         mesh,
-        FAILOVER,
+        FAILOVER_TIMEOUT,
         () -> transport.ask(Addresses.controller(mesh), action, request, reply, timeout));
   }
 }

@@ -69,7 +69,7 @@ record Target(
     return new Target(request.service(), version, spec, request.jar().isPresent(), warnings);
   }
 
-  /** The specification from which a request takes the options that it leaves out. */
+  /** Returns the specification that supplies the options omitted from a request, if any. */
   static Optional<SpawnMesh> kept(DeployService request, Optional<SpawnMesh> current) {
     return current.filter(any -> !request.replaces());
   }
@@ -141,7 +141,7 @@ record Target(
    * updating and rolling back each replica.
    */
   Duration limit(Duration base) {
-    Duration each =
+    Duration perReplica =
         Stream.of(
                 OptionTable.START_TIMEOUT.of(definition()),
                 OptionTable.STOP_TIMEOUT.of(definition()),
@@ -155,7 +155,7 @@ record Target(
             .orElse(Duration.ZERO);
     return Collections.min(
         List.of(
-            base.plus(before).plus(each.multipliedBy(2L * replicas())),
+            base.plus(before).plus(perReplica.multipliedBy(2L * replicas())),
             DeployService.TIMEOUT.dividedBy(2)));
   }
 }

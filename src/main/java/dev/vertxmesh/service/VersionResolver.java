@@ -96,7 +96,10 @@ public final class VersionResolver {
     return resolved;
   }
 
-  /** For a dry run: the definition that results unless the new jar chooses another verticle. */
+  /**
+   * Resolves a dry run without inspecting the new jar, whose manifest may still select another
+   * verticle.
+   */
   static Resolved withoutJar(DeployService request, Optional<ServiceDefinition> running) {
     Optional<String> verticle =
         OptionTable.VERTICLE.of(request).or(() -> running.map(ServiceDefinition::verticle));
