@@ -77,7 +77,7 @@ class ActorMeshTest extends MeshFixture {
 
   @Test
   @DisplayName(
-      "a selected rank that terminates is answered at once, and keeps its position in the result")
+      "an ask of selected ranks returns a terminated rank's cause at once, in that rank's position")
   void someRanksEnd() {
     ActorMesh actors = actors("scores");
     second.fallSilent();
@@ -204,7 +204,7 @@ class ActorMeshTest extends MeshFixture {
   }
 
   @Test
-  @DisplayName("the first ask to ranks that terminated long ago returns the cause")
+  @DisplayName("the first ask reports the cause for ranks that had already terminated")
   void endedBefore() {
     spawner.place("p0", "nowhere");
     spawner.ended(new MeshEvent("scores", Ranks.range(2, 4), FakeController.failed("no memory")));

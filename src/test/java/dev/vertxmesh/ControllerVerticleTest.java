@@ -141,7 +141,7 @@ class ControllerVerticleTest {
   }
 
   @Test
-  @DisplayName("a failure handler takes the place of the escalation")
+  @DisplayName("with a failure handler, a failure is not escalated to the parent")
   void handled() {
     Promise<MeshEvent> failure = Promise.promise();
     ActorMesh parent = parentOf(leaves("handled").onFailure(failure::tryComplete));

@@ -82,7 +82,7 @@ class LogReaderTest extends MeshFixture {
   }
 
   @Test
-  @DisplayName("The tail is the last lines, the unfinished one included")
+  @DisplayName("The tail returns the last lines, including an incomplete final line")
   void tail() {
     parts.add(new LogPart("one\ntwo\nthr", 11, 11, true));
     LogReader log = mesh.logs("p0");
@@ -111,8 +111,7 @@ class LogReaderTest extends MeshFixture {
   }
 
   @Test
-  @DisplayName(
-      "Following starts with the tail, continues part by part, and ends when the proc exits")
+  @DisplayName("Following a log delivers its tail, then new lines, and ends when the proc exits")
   void follow() {
     parts.add(new LogPart("one\ntwo\nth", 10, 20, true));
     parts.add(new LogPart("ree\nfo", 16, 16, true));

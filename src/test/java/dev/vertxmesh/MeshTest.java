@@ -73,7 +73,7 @@ class MeshTest extends MeshFixture {
   }
 
   @Test
-  @DisplayName("hosts are attached as a mesh with a name of its own")
+  @DisplayName("a host mesh gets the given name, or a generated one")
   void hostMesh() {
     Duration lease = Duration.ofSeconds(2);
     HostMesh hosts = await(mesh.hosts(HostSpec.of("alpha").lease(lease).named("farm")));
@@ -107,7 +107,7 @@ class MeshTest extends MeshFixture {
   record ReleasedStopAll(String reason, @JsonProperty("deadline-ms") Duration deadline) {}
 
   @Test
-  @DisplayName("a host of an earlier release is drained without the timeouts of services")
+  @DisplayName("a drain request to a host of an earlier release omits the service timeouts")
   void drainOlderHost() {
     ActionConsumer host =
         ActionConsumer.at(vertx, Addresses.host("p0"))
@@ -298,7 +298,7 @@ class MeshTest extends MeshFixture {
   }
 
   @Test
-  @DisplayName("A drill of an actor's rank goes to the host of its proc")
+  @DisplayName("A fault drill for an actor is sent to the host that runs its proc")
   void drill() {
     actors("scores");
     Drill.Started started = new Drill.Started("p1", 4711, Instant.now());

@@ -80,7 +80,8 @@ class RestartedRanksTest extends MeshFixture {
   }
 
   @Test
-  @DisplayName("an ask waits no longer than its timeout, and not for ranks that were given up")
+  @DisplayName(
+      "an ask of a restarting rank fails at its timeout, or as soon as the restart is abandoned")
   void askFails() {
     secondProcDies();
     assertThatThrownBy(() -> await(actors.ask(2, "?", String.class, Duration.ofMillis(50))))

@@ -9,6 +9,7 @@ import java.net.URI;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -35,6 +36,8 @@ class ApplicationJarTest {
   }
 
   @Test
+  @DisplayName(
+      "on the class path, a fat jar follows the platform and precedes the jars it overrides")
   void fatJarComesAfterThePlatformAndBeforeTheJarsItOverrides() throws IOException {
     String embedding = jar("embedding.jar", SHOP).toString();
     String vertx = jar("vertx.jar", VERTX, "default.properties").toString();
@@ -72,7 +75,7 @@ class ApplicationJarTest {
 
   @ParameterizedTest
   @ValueSource(strings = {"4.5.21", "5.99.0", "6.0.0-SNAPSHOT"})
-  void unsupportedVertxIsNamed(String version) throws IOException {
+  void unsupportedVertxVersionIsRefused(String version) throws IOException {
     for (Path file :
         List.of(
             jar("fat.jar", VERSION + version),
@@ -119,7 +122,7 @@ class ApplicationJarTest {
   }
 
   @Test
-  void buildIdDependsOnTheProductsClassesAlone() throws IOException {
+  void buildIdDependsOnlyOnVertxMeshClasses() throws IOException {
     assertThat(buildId("dev/vertxmesh/A.class=1"))
         .matches("[0-9a-f]{8}")
         .isEqualTo(buildId(SHOP, "dev/vertxmesh/A.class=1"))

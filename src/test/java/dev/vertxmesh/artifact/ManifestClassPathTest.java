@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -38,6 +39,7 @@ class ManifestClassPathTest {
   }
 
   @Test
+  @DisplayName("unpacking again keeps the application's file changes, but restores missing jars")
   void aRestartKeepsWhatTheApplicationHasChanged() throws IOException {
     Path jar = Jars.write(folder.resolve("shop.jar"), Jars.manifest("Class-Path: conf/ a.jar"));
     Jars.write(folder.resolve("a.jar"), "entry");

@@ -15,6 +15,7 @@ import java.nio.file.attribute.FileTime;
 import java.util.List;
 import java.util.Optional;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -87,6 +88,7 @@ class ProgramTest {
   }
 
   @Test
+  @DisplayName("a jar with external libraries runs only if its whole directory is deployed")
   void aJarThatNeedsItsLibrariesRunsFromItsDirectoryAlone() throws IOException {
     Path run =
         Jars.write(
@@ -107,6 +109,7 @@ class ProgramTest {
   }
 
   @Test
+  @DisplayName("a distribution's main class runs with all its jars on the class path")
   void aDistributionRunsAClassWithAllItsJars() throws IOException, InterruptedException {
     Jars.write(built.resolve("lib/a.jar"), "a/A.class");
     Jars.write(built.resolve("lib/shop.jar"), EXECUTABLE, MAIN);
@@ -192,7 +195,7 @@ class ProgramTest {
   }
 
   @Test
-  void theProgramConsistsOfTheJarsThatWereShipped() throws IOException {
+  void renamingAnUnpackedJarDoesNotChangeTheProgram() throws IOException {
     Path upload = archiveWithData();
     Program byJar = program(upload, "");
     Program byClass = program(upload, "shop.Main");
@@ -214,7 +217,7 @@ class ProgramTest {
   }
 
   @Test
-  void theSameFilesMakeTheSameUpload() throws IOException {
+  void packingIsReproducibleDespiteChangedTimestamps() throws IOException {
     Path jar = Jars.write(built.resolve("shop.jar"), EXECUTABLE, MAIN);
     byte[] first = Files.readAllBytes(pack(built));
     Files.setLastModifiedTime(jar, FileTime.fromMillis(0));

@@ -201,9 +201,7 @@ class AttachedClusterManagerTest {
   }
 
   @Test
-  @DisplayName(
-      "a proc gets registration updates only for addresses where it found a consumer, even a local"
-          + " one")
+  @DisplayName("a proc watches an address only after finding a local or remote consumer for it")
   void registrationUpdates() {
     IntStream.range(0, 20)
         .forEach(one -> assertThatThrownBy(() -> ask(proc, "nobody." + one)).isNotNull());
@@ -223,7 +221,7 @@ class AttachedClusterManagerTest {
   }
 
   @Test
-  @DisplayName("completes the write of a message that it has sent to another node")
+  @DisplayName("a proc's write() completes when it sends a message to another node")
   void write() {
     Promise<String> received = Promise.promise();
     consumers.add(other.eventBus().consumer("there", one -> received.complete(one.body())));

@@ -230,7 +230,7 @@ class SharedDataTest {
   }
 
   @Test
-  @DisplayName("any sequence of operations has the results that it has on a member")
+  @DisplayName("random map operations give the same results on a proc as on a member")
   void sameResults() {
     AsyncMap<Object, Object> ours = map(proc);
     AsyncMap<Object, Object> reference =

@@ -20,7 +20,7 @@ class AwaitTest {
   }
 
   @Test
-  void aCleanUpWithALongerLimitDelaysTheExit() {
+  void cleanupWithALongerTimeoutDelaysTheExit() {
     await.finish("stopping", () -> Duration.ofMinutes(5), Future.succeededFuture());
     CompletableFuture.delayedExecutor(2, TimeUnit.SECONDS).execute(() -> await.finished(0));
 

@@ -410,7 +410,7 @@ final class ClientCommandsTest {
   }
 
   @Test
-  void stopNamesTheHostsThatHaveNotConfirmedIt() {
+  void stopListsHostsThatHaveNotConfirmed() {
     JsonArray hosts = JsonArray.of(JsonObject.of("host", "beta", "ranks", "1"));
     api.answer(
         "meshes/scores/stop",
@@ -539,7 +539,7 @@ final class ClientCommandsTest {
   }
 
   @Test
-  @DisplayName("a text in another charset is refused, with its reason")
+  @DisplayName("a file that is not UTF-8 is refused with the reason")
   void otherCharset(@TempDir Path directory) throws IOException {
     Path file = directory.resolve("m.json");
     Files.write(file, "{\"city\": \"Z\u00fcrich\"}".getBytes(StandardCharsets.ISO_8859_1));

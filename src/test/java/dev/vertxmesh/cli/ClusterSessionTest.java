@@ -81,6 +81,7 @@ final class ClusterSessionTest {
   }
 
   @Test
+  @DisplayName("keys --api neither overwrites existing keys nor prints the token")
   void keysForTheApiAreMadeOnceAndTheTokenIsNotShown() throws IOException {
     assertThat(api.runAlone("keys", "--api=prod.example,10.0.0.1", folder.toString()))
         .as(api::stderr)

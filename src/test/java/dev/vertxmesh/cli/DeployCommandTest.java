@@ -16,6 +16,7 @@ import java.util.UUID;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -155,6 +156,7 @@ class DeployCommandTest {
   }
 
   @Test
+  @DisplayName("a deployment whose controller does not answer is printed as unknown, not as failed")
   void aDeploymentThatMayContinueIsNotPrintedAsFailed() throws IOException {
     api.answer("services", problem("service_unavailable", "its controller does not answer"));
 
@@ -175,6 +177,7 @@ class DeployCommandTest {
   }
 
   @Test
+  @DisplayName("deploy prints the before-update output, and warns that a rollback does not undo it")
   void theOutputOfBeforeUpdateIsPrintedAndOutlastsARollback() {
     api.answer("services", problem("internal_error", "the update was rolled back: it crashed"))
         .answer(
@@ -300,6 +303,7 @@ class DeployCommandTest {
   }
 
   @Test
+  @DisplayName("rollback prints the restored version even if another deployment has begun")
   void rollbackNamesItsOwnVersionAlthoughAnotherDeploymentHasBegun() {
     String shop =
         """

@@ -211,7 +211,8 @@ class LauncherTest {
     "@options, false",
     "-XX:VMOptionsFile=options, false"
   })
-  @DisplayName("a host gets a small heap and its collector, unless the user may have chosen either")
+  @DisplayName(
+      "a host defaults to a small heap and the serial GC, unless user options may set either")
   void hostHeap(String option, boolean sized) throws Exception {
     environment.put("JDK_JAVA_OPTIONS", option);
     assertThat(hostFlags().contains("-XX:+UseSerialGC -Xms")).isEqualTo(sized);

@@ -8,11 +8,14 @@ import dev.vertxmesh.verdict.Verdict;
 import io.vertx.core.json.JsonObject;
 import java.util.List;
 import java.util.Optional;
+import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Test;
 
 class NotMeasuredTest {
 
   @Test
+  @DisplayName(
+      "with unmeasured traffic, the request rate is a lower bound and errors are 'not measured'")
   void unmeasuredTrafficShowsItsRateAsALowerBoundAndNeverZero() {
     JsonObject traffic = Json.toJson(new Served(5, 0, Optional.of(0L), 40).over(1_000));
     JsonObject row =

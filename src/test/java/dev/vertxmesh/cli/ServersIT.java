@@ -18,6 +18,7 @@ import org.awaitility.Awaitility;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -99,6 +100,7 @@ final class ServersIT {
 
   @ParameterizedTest
   @ValueSource(strings = {"grpc-java", "vertx-grpc"})
+  @DisplayName("a gRPC server is updated and rolled back under load")
   void grpc(String server) throws IOException {
     String method = "/shop.Shop/Identify";
     Consumer<Callers> load =

@@ -18,6 +18,7 @@ import java.util.List;
 import java.util.Optional;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -149,7 +150,7 @@ final class ServiceCommandsTest {
   }
 
   @Test
-  void anotherFailureDoesNotShowAnEarlierVerdict() {
+  void unrelatedFailureDoesNotPrintAnEarlierVerdict() {
     rolledBack("shop-1.4.jar", "shop-1.5.jar", ITEMS);
     refuse("meshes/shop/roll", "it is back already, because its last update was rolled back");
     assertThat(api.run("roll", "shop", "--back")).isEqualTo(1);
@@ -165,7 +166,7 @@ final class ServiceCommandsTest {
           port 8081      | deploy with --accept '8081', or skip
           health path    | skip
           """)
-  void theRemedyFitsTheFinding(String subject, String remedy) {
+  void adviceAfterARollbackDependsOnTheKindOfRegression(String subject, String remedy) {
     rolledBack("shop-1.4.jar", "shop-1.5.jar", new Finding(subject, "good", "bad"));
     assertThat(api.run("deploy", "--name=shop")).isEqualTo(1);
     assertThat(api.stderr()).contains("intended, " + remedy + " the comparison");
@@ -176,7 +177,8 @@ final class ServiceCommandsTest {
     "NOT_WORSE, 1234, 'not worse in 1,234 requests'",
     "TOO_LITTLE_TRAFFIC, 1, too little traffic to compare (1 request)"
   })
-  void aKeptVersionStatesItsVerdict(Result result, long requests, String words) throws IOException {
+  void successfulUpdatePrintsItsVerdict(Result result, long requests, String words)
+      throws IOException {
     Verdict verdict = new Verdict(result, requests, List.of());
     versions(version(2, "shop-1.5.jar", "current", Optional.of(verdict)));
     api.answer("services", FakeApi.golden("deployed").replace("created", "updated"));
@@ -185,6 +187,7 @@ final class ServiceCommandsTest {
   }
 
   @Test
+  @DisplayName("describe shows unhealthy replicas, rollbacks, failing routes and exceptions")
   void describeShowsWhatIsWrong() throws IOException {
     shop.put("events", new JsonArray());
     shop.put(
@@ -242,6 +245,7 @@ final class ServiceCommandsTest {
   }
 
   @Test
+  @DisplayName("events prints thread dumps only with --full")
   void dumpsAreOnlyShownInFull() {
     String time = "2026-01-02T12:00:00Z";
     JsonObject event =

@@ -20,6 +20,7 @@ import java.util.Map;
 import java.util.Optional;
 import org.assertj.core.util.Throwables;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -191,7 +192,7 @@ class ServiceFileTest {
   }
 
   @Test
-  void theNameOfAJarMayHaveAWildcardOrADefault() throws IOException {
+  void jarNameMayContainAWildcardOrAVariableWithADefault() throws IOException {
     Path jar = Files.createFile(folder.resolve("shop-1.0.jar"));
     Files.createFile(folder.resolve("shop-1.0-sources.jar"));
     String wildcard = SHOP.replace("shop.jar", "shop-*.jar");
@@ -323,7 +324,7 @@ class ServiceFileTest {
   }
 
   @Test
-  void otherCommandsIgnoreAFileThatNamesNoCluster() throws IOException {
+  void clusterLookupIgnoresAnInvalidFileWithoutAClusterKey() throws IOException {
     Files.writeString(file, "services: [not, even, valid");
     assertThat(ServiceFile.clusterOf(file)).isEqualTo(ClusterAddress.NONE);
   }
@@ -404,6 +405,8 @@ class ServiceFileTest {
   }
 
   @Test
+  @DisplayName(
+      "entries of 'files' keep a relative path, but only the file name of an absolute path")
   void aListedFileKeepsOnlyARelativePath() throws IOException {
     Files.writeString(Files.createDirectory(folder.resolve("conf")).resolve("a.json"), "{}");
     String files = "    files: [./conf/a.json, " + folder.resolve("shop.jar") + "]";

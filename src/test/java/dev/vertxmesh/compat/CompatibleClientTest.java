@@ -188,7 +188,8 @@ class CompatibleClientTest {
   }
 
   @Test
-  @DisplayName("a stop omits the incarnation only if the agent has refused that field")
+  @DisplayName(
+      "a stop request is resent without the incarnation only if the agent rejects that field")
   void stop(Vertx vertx) throws Exception {
     List<JsonObject> received = new CopyOnWriteArrayList<>();
     vertx
@@ -233,7 +234,8 @@ class CompatibleClientTest {
   }
 
   @Test
-  @DisplayName("a host without spawn-beside replaces its own proc, and spawns any other")
+  @DisplayName(
+      "spawn-beside on an older host falls back to replacing a proc there, or to a plain spawn")
   void spawnBeside(Vertx vertx) throws Exception {
     List<Action> received = new CopyOnWriteArrayList<>();
     ActionConsumer host = ActionConsumer.at(vertx, "old");

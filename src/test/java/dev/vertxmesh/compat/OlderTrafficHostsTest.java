@@ -77,7 +77,7 @@ class OlderTrafficHostsTest {
   }
 
   @Test
-  void earlierHostReachesTheControllerThroughItsNode() throws Exception {
+  void olderHostGetsTrafficThroughTheRelayOnTheControllersNode() throws Exception {
     reportAt(CONTROLLER);
     await(hosts.relay("n").open());
     JsonObject query = JsonObject.of("service", "shop", "minutes", 5);

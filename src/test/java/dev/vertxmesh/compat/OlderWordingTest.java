@@ -34,7 +34,7 @@ class OlderWordingTest {
   }
 
   @Test
-  void fieldsDoNotDependOnTheMessage() {
+  void outcomeFieldsAreReadRegardlessOfTheMessageText() {
     Cause sent = cause("asked to stop").interrupting(3).abandoning().says("other words");
     Cause received = Json.readNews(Cause.class, Json.toJson(sent));
 

@@ -69,7 +69,7 @@ class ReleasedStateTest {
   }
 
   @Test
-  @DisplayName("format 1, procs: the end of a restart that was in progress is announced")
+  @DisplayName("format 1, procs: a restart that was in progress is announced when it completes")
   void releasedRestart() throws IOException {
     SavedMesh.Plan plan = SavedMesh.of(golden("controller-1/procs.json")).state().plan();
     Instance starting = plan.assignments().slotOf(2).orElseThrow().current();

@@ -40,7 +40,7 @@ class ReleasesTest {
   @ParameterizedTest
   @CsvSource({"10.0.0.1:5701, 10.0.0.1:05701", "[fe80:0:0::01]:5701, [fe80:0:0::01]:05701"})
   @DisplayName(
-      "earlier releases list their address without the zero that marks support for heartbeats")
+      "heartbeat support is detected by a marker in the address, which earlier releases lack")
   void heartbeats(String plain, String marked) {
     assertThat(Releases.withHeartbeats(plain)).isEqualTo(marked);
     assertThat(Releases.sendsHeartbeats(marked)).isTrue();
@@ -48,7 +48,7 @@ class ReleasesTest {
   }
 
   @Test
-  @DisplayName("earlier releases may delay fencing until two minutes after the last one was seen")
+  @DisplayName("the quorum upgrade completes two minutes after an older host was last seen")
   void quorumUpgrade() {
     QuorumUpgrade upgrade = new QuorumUpgrade(Duration.ZERO);
     upgrade.observe(false, Duration.ofSeconds(1));
@@ -60,7 +60,8 @@ class ReleasesTest {
   }
 
   @Test
-  @DisplayName("any store replica may be of an earlier release until it has answered with a roster")
+  @DisplayName(
+      "a store replica is assumed to run an earlier release until it replies with a roster")
   void replicas() {
     OlderReplicas older = new OlderReplicas();
     Optional<String> roster = Optional.of("digest");

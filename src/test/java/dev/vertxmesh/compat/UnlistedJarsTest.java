@@ -17,7 +17,7 @@ class UnlistedJarsTest {
   private static final Path GOLDEN = Path.of("src/test/resources/golden");
 
   @Test
-  @DisplayName("a service of the third release keeps the jar for its rollback")
+  @DisplayName("a service stored by the third release still lists the jar needed for a rollback")
   void thirdRelease() throws IOException {
     Path file = GOLDEN.resolve("state-c8a465ea/state/golden/alpha/meshes/shop-procs.json");
     JsonObject mesh = new JsonObject(Files.readString(file)).getJsonObject("mesh");
@@ -29,7 +29,7 @@ class UnlistedJarsTest {
   }
 
   @Test
-  @DisplayName("a jar is found in the encoded request that waits for a before-update")
+  @DisplayName("the jar of a deployment that is waiting for before-update counts as in use")
   void waitingDeployment() throws IOException {
     String json = Files.readString(GOLDEN.resolve("controller-2/every-field.json"));
 

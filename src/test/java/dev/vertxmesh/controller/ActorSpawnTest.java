@@ -149,7 +149,7 @@ class ActorSpawnTest {
   }
 
   @Test
-  @DisplayName("an agent is not there: the spawn fails, naming it")
+  @DisplayName("a spawn fails if an agent is missing, and the error names the agent")
   void agentIsNotThere() {
     procs.get(1).door().close().await();
     mesh.awaitNobody("mesh.proc.workers-1");

@@ -94,7 +94,8 @@ class MeshSpawnServiceTest {
   }
 
   @Test
-  @DisplayName("actors on a mesh that has lost a proc are refused: the answer names both")
+  @DisplayName(
+      "spawning actors on a mesh with a lost proc is refused, naming the mesh and the proc")
   void lostProc() {
     ProcRecord lost = TestCluster.await(mesh.registry().procs().list()).get(0);
     TestCluster.await(mesh.registry().procs().remove(lost));

@@ -84,7 +84,7 @@ class ProcMeshTest {
   }
 
   @Test
-  @DisplayName("a proc does not come up: the spawn fails with rank, code and last lines")
+  @DisplayName("if a proc fails to start, the spawn fails with its rank, id and exit code")
   void workerFails() {
     FakeHost alpha = mesh.host("alpha");
     alpha.startsNothing();
@@ -99,7 +99,7 @@ class ProcMeshTest {
 
   @Test
   @DisplayName(
-      "procs that are queued on a busy host do not time out, because the host enforces the timeout")
+      "the controller leaves the start timeout to the host, so queued procs do not time out")
   void busyHost() {
     FakeHost alpha = mesh.host("alpha");
     alpha.startsNothing();

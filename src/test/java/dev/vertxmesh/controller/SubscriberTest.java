@@ -222,7 +222,8 @@ class SubscriberTest {
   }
 
   @Test
-  @DisplayName("hubs get one buffer, plain consumers JSON; both in order and without a gap")
+  @DisplayName(
+      "hubs receive notices as buffers and plain consumers as JSON, in order and without gaps")
   void forms() {
     FakeSubscriber hub = mesh.hub();
     FakeSubscriber plain = mesh.plain();

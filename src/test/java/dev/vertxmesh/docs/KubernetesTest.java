@@ -66,7 +66,7 @@ class KubernetesTest {
   }
 
   @Test
-  @DisplayName("ports, paths of probes and the names of services are those of the code")
+  @DisplayName("ports, probe paths and service names in the manifests match the code")
   void ports() throws IOException {
     String cluster = Files.readString(Path.of("cluster-config", "kubernetes.xml"));
     JsonNode service = document("service.yaml", "Service");

@@ -166,7 +166,7 @@ class ReadmeTest {
   }
 
   @Test
-  @DisplayName("each short name is one that the factory knows")
+  @DisplayName("each documented short verticle name is known to the verticle factory")
   void shortNames() {
     String factory = read(Path.of("src/main/java/dev/vertxmesh/node/MeshVerticles.java"));
     assertThat(found(SHORT_NAME, read(LIBRARY)))

@@ -10,6 +10,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Instant;
 import java.util.Set;
+import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -48,6 +49,7 @@ final class ExitHistoryTest {
   }
 
   @Test
+  @DisplayName("earlier crashes stay in the history despite many updates and a crash loop")
   void neitherUpdatesNorACrashLoopDisplaceYesterdaysCrash() throws IOException {
     ExitHistory history = open();
     history.exited(exit(1, true));

@@ -57,7 +57,7 @@ class ExitReporterTest {
   }
 
   @Test
-  @DisplayName("A command that fails: Failed, naming rank, exit code and last output")
+  @DisplayName("A failing launch command fails the rank, with its exit code and last output")
   void commandFails() {
     host.running("sh", "-c", "echo no such thing >&2; exit 3").start();
 
@@ -90,7 +90,7 @@ class ExitReporterTest {
   }
 
   @Test
-  @DisplayName("A program that is not there: Failed, naming rank and program")
+  @DisplayName("A missing executable fails the rank, and the cause names the rank")
   void noSuchProgram() {
     host.running("/no/such/program").start();
 
@@ -100,7 +100,7 @@ class ExitReporterTest {
   }
 
   @Test
-  @DisplayName("A proc that is not ready in time: Failed with its output, and killed")
+  @DisplayName("A proc that is not ready in time is reported as failed and killed")
   void notReadyInTime() {
     host.behaving("silent").start("mesh.host.spawn-ready-timeout", "1s");
 
@@ -117,7 +117,7 @@ class ExitReporterTest {
   }
 
   @Test
-  @DisplayName("A proc that cannot be registered: Failed, without other advice")
+  @DisplayName("A proc that cannot be registered fails with just the registry's error")
   void notEntered() {
     host.directory.entering = Future.failedFuture("the registry does not answer");
     host.start();
@@ -303,7 +303,7 @@ class ExitReporterTest {
 
   @Test
   @DisplayName(
-      "if all procs miss their heartbeats, the host first suspects itself, and then gives them up")
+      "if all procs miss heartbeats, the host reports itself as degraded and then times them out")
   void allSilent() throws Exception {
     host.start("mesh.hang-timeout", "1s", "mesh.observer.hold", "1s");
     host.up(Ranks.range(0, 2));

@@ -123,7 +123,7 @@ class HostAgentTest {
   }
 
   @Test
-  @DisplayName("A proc that starts beside one of an earlier mesh of that name is reported")
+  @DisplayName("After spawn-beside with a newer epoch, the host reports only the new proc")
   void reportsSuccessorOfLaterMesh() {
     host.start();
     host.up(FIRST);
@@ -149,7 +149,7 @@ class HostAgentTest {
   }
 
   @Test
-  @DisplayName("A configuration with mistakes: the start fails and names each")
+  @DisplayName("An invalid configuration fails the start, and the error lists every mistake")
   void badConfiguration() {
     assertThatThrownBy(
             () ->
@@ -188,7 +188,7 @@ class HostAgentTest {
   }
 
   @Test
-  @DisplayName("The configuration may be nested; the machine's name is made legal")
+  @DisplayName("Nested configuration is accepted, and the machine name is sanitized")
   void nestedConfiguration() {
     HostAgentOptions options =
         HostAgentOptions.from(
@@ -314,7 +314,7 @@ class HostAgentTest {
   }
 
   @Test
-  @DisplayName("A smaller mesh of the same name: the ranks of the earlier one are not reported")
+  @DisplayName("After a mesh is respawned with fewer ranks, its old ranks are not reported")
   void smallerMeshOfThatName() {
     host.start();
     host.up(Ranks.range(0, 2));

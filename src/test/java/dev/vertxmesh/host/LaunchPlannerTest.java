@@ -76,7 +76,7 @@ class LaunchPlannerTest {
   }
 
   @ParameterizedTest
-  @DisplayName("A spawn may give its procs less time than the host does, counted from their launch")
+  @DisplayName("A spawn request can shorten the host's start timeout for its procs")
   @CsvSource({"5s,5", "10m,30"})
   void readyTimeout(String limit, int seconds) throws IOException {
     SpawnProcs request = request(List.of(), Map.of(MeshSettings.PROC_SPAWN_MAX_IDLE.name(), limit));
@@ -243,7 +243,8 @@ class LaunchPlannerTest {
   }
 
   @Test
-  @DisplayName("A host whose class path lacks the library refuses spawns that do not name it")
+  @DisplayName(
+      "If the host's class path lacks vertx-mesh, a spawn must add an entry that contains it")
   void hiddenClassPath(@TempDir Path directory) throws IOException {
     String own = System.getProperty("java.class.path");
     LaunchPlanner planner =

@@ -40,7 +40,7 @@ class LogFileTest {
   }
 
   @Test
-  @DisplayName("what was written after a time is found, also after a long run")
+  @DisplayName("output written after a given time is found, even in a long log")
   void since() throws IOException {
     for (int second = 1; second <= 3000; second++) {
       write(second + "\n");
@@ -64,7 +64,7 @@ class LogFileTest {
   }
 
   @Test
-  @DisplayName("above the limit the last bytes move to the copy, and the file begins anew")
+  @DisplayName("rotating an oversized log keeps its tail in the rotated copy and empties the file")
   void aboveTheLimit() throws IOException {
     write("one\ntwo\nthree\n");
     assertThat(log.cut(10)).isTrue();

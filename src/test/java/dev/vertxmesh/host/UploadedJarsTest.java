@@ -136,7 +136,7 @@ class UploadedJarsTest {
   }
 
   @Test
-  @DisplayName("A host copies a jar that its procs need; if nobody has it, the spawn says so")
+  @DisplayName("A host fetches a missing jar from another host, and the spawn fails if none has it")
   void copies() throws IOException {
     start();
     String name = HostFixture.get(upload(jar("a.txt", 2_500_000)));

@@ -75,7 +75,7 @@ final class ApiSocketTest {
   }
 
   @Test
-  @DisplayName("two hosts are found by their cluster; whoever connects may read and write")
+  @DisplayName("host sockets are found by cluster name, and grant read and write access")
   void twoHosts() {
     serve("alpha");
     ApiServer beta = serve("beta");
@@ -94,7 +94,7 @@ final class ApiSocketTest {
   }
 
   @Test
-  @DisplayName("clients of the socket have no address, and do not count as one client")
+  @DisplayName("the per-client stream limit does not treat all socket clients as one client")
   void streams() {
     ApiServer server = serve("alpha");
     RequestOptions options =

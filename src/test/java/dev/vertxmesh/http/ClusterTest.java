@@ -144,7 +144,7 @@ class ClusterTest {
   }
 
   @Test
-  @DisplayName("the traffic of a stopped service is forgotten once another has its name")
+  @DisplayName("a new service does not inherit the traffic of a stopped service with the same name")
   void forgetsTraffic() {
     try (TestCluster nodes = TestCluster.of(1)) {
       Vertx vertx = nodes.node(0);

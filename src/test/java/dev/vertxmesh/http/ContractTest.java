@@ -164,7 +164,7 @@ final class ContractTest {
   }
 
   @Test
-  @DisplayName("the name of a standalone service describes its procs, with their traffic")
+  @DisplayName("looking up a standalone service by name returns its proc mesh and traffic")
   void standaloneService() {
     api.cluster.meshes = List.of(FakeCluster.STANDALONE_SHOP);
     JsonObject shop = api.get("/api/v1/meshes/shop").json();
@@ -190,7 +190,7 @@ final class ContractTest {
 
   @ParameterizedTest
   @ValueSource(booleans = {false, true})
-  @DisplayName("a service's name stands for its meshes; rebalancing reaches the hosts")
+  @DisplayName("mesh commands accept a service name, and a rebalance request reaches the hosts")
   void serviceName(boolean standalone) {
     api.cluster.meshes =
         standalone

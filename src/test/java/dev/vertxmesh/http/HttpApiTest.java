@@ -400,7 +400,7 @@ final class HttpApiTest {
   }
 
   @Test
-  @DisplayName("a jar that the host does not take is refused before it is sent")
+  @DisplayName("an oversized jar is refused before its body is sent")
   void refusedJar() {
     RequestOptions options =
         api.options(HttpMethod.POST, "/api/v1/jars/scores.jar")
@@ -427,7 +427,7 @@ final class HttpApiTest {
   }
 
   @Test
-  @DisplayName("writes without a token, or with one that the network can read, are refused")
+  @DisplayName("enabling writes requires a token, and also TLS on a non-loopback interface")
   void unsafeWrites() {
     Map<String, String> writes = new HashMap<>(Map.of("mesh.admin.writes", "true"));
     assertRefused(writes, "mesh.admin.token");
@@ -565,7 +565,7 @@ final class HttpApiTest {
 
   @ParameterizedTest
   @ValueSource(strings = {"scores", "workers"})
-  @DisplayName("a rank of actors or procs names its proc and its host")
+  @DisplayName("the details of an actor or proc rank include its proc and host")
   void rankPlace(String mesh) {
     api.cluster.meshes = List.of(FakeCluster.SCORES, FakeCluster.WORKERS);
     JsonObject rank = api.get("/api/v1/meshes/" + mesh + "/ranks/1").json();
@@ -609,14 +609,14 @@ final class HttpApiTest {
   }
 
   @Test
-  void orphanIsDescribedByTheTimeUntilItExpires() {
+  void errorForAnOrphanedMeshSaysWhenItsKeepaliveExpires() {
     api.cluster.orphanExpiry = Optional.of(Duration.ofSeconds(41));
     assertThat(api.get("/api/v1/meshes/scores").body().toString())
         .contains("service_unavailable", "no answer. The keepalive of the mesh expires in 41 s");
   }
 
   @Test
-  @DisplayName("the token is shown nowhere")
+  @DisplayName("the config endpoint masks the token")
   void tokenIsSecret() {
     Answer config = api.get("/api/v1/config");
     assertThat(config.status()).isEqualTo(200);

@@ -78,7 +78,8 @@ class PlainApplicationTest {
 
   @ParameterizedTest
   @CsvSource({"socket, 17", "selector, 17", "socket, 25", "selector, 25"})
-  @DisplayName("A replica shares its port once it is healthy, and is probed there on its own")
+  @DisplayName(
+      "A replica joins the shared port once healthy, and its health is still probed individually")
   void sharedPort(String kind, int jdk) throws Exception {
     host.java = Jdks.java(jdk).toString();
     host.health = Optional.of("/health");
@@ -267,8 +268,7 @@ class PlainApplicationTest {
   }
 
   @Test
-  @DisplayName(
-      "A metrics port that answers any path is not mistaken for the predecessor's real port")
+  @DisplayName("A response on the metrics port does not pass the health check for the main port")
   void metricsPortFirst() throws Exception {
     int metrics = FreePorts.one();
     host.health = Optional.of("/health");

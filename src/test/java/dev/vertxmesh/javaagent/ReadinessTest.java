@@ -58,7 +58,7 @@ class ReadinessTest {
   }
 
   @Test
-  @DisplayName("With a health path, nothing else makes an application ready")
+  @DisplayName("An application with a health path is ready only once that path passes")
   void health() {
     Readiness readiness = new Readiness(false, true);
     assertThat(after(readiness, 600, "sick")).isEqualTo(Verdict.WAITING);
@@ -68,7 +68,7 @@ class ReadinessTest {
   }
 
   @Test
-  @DisplayName("A failure fails the start unless the application goes on to listen")
+  @DisplayName("A startup error fails readiness unless the application listens on a port anyway")
   void failure() {
     Readiness readiness = new Readiness(false, false);
     assertThat(after(readiness, 5, "failed active")).isEqualTo(Verdict.WAITING);

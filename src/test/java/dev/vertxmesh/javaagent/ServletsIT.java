@@ -29,6 +29,7 @@ import java.util.zip.ZipEntry;
 import java.util.zip.ZipFile;
 import javax.net.ssl.SSLContext;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -65,6 +66,8 @@ final class ServletsIT {
     "undertow/target/undertow-fat.jar, true, GET /slow/:id"
   })
   @Tag("full")
+  @DisplayName(
+      "requests are recorded, and connections are shed and drained, on each servlet container")
   void recordsShedsAndDrains(String jar, boolean tls, String slow, @TempDir Path directory)
       throws Exception {
     int port = FreePorts.one();

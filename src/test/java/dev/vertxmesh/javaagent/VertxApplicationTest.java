@@ -156,7 +156,8 @@ class VertxApplicationTest {
   }
 
   @Test
-  @DisplayName("With TLS the health path holds traffic back, and HTTP/2 drains with a GOAWAY")
+  @DisplayName(
+      "With TLS, connections are refused until the health check passes, and a drain sends GOAWAY")
   void http2() throws Exception {
     KeyFile.make(directory.resolve("keys.p12"));
     Path sick = signal("sick");
@@ -257,7 +258,7 @@ class VertxApplicationTest {
   }
 
   @Test
-  @DisplayName("A verticle that is starting gets no traffic but its own")
+  @DisplayName("A starting verticle receives its own warm-up requests, but no client traffic")
   void warmUp() throws Exception {
     Jvm old = start().ready();
     assertThat(body(port, "/")).isEqualTo(old.pid());

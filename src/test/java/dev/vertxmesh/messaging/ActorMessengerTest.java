@@ -200,7 +200,7 @@ class ActorMessengerTest extends MessagingFixture {
   }
 
   @Test
-  @DisplayName("after a start-first move, new messages do not overtake those under way")
+  @DisplayName("after a start-first migration, new messages do not overtake in-flight ones")
   void startFirst() {
     rank.startElsewhere();
     AtomicBoolean cut = new AtomicBoolean(true);

@@ -224,7 +224,7 @@ class MessagingTest extends MessagingFixture {
   }
 
   @Test
-  @DisplayName("every node maps keys as the mesh was spawned")
+  @DisplayName("every node uses the key mapping that the mesh was spawned with")
   void keys() {
     ActorMesh actors = spawn(8, spec -> spec.keyMapping(KeyMapping.CONSISTENT));
     ActorMesh elsewhere = await(Mesh.create(receiver).findActors(actors.name()));

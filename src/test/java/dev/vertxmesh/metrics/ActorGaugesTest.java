@@ -45,7 +45,8 @@ class ActorGaugesTest {
   }
 
   @Test
-  @DisplayName("gauges read the running instance, and a gauge that outlives its actor is kept")
+  @DisplayName(
+      "gauges follow the current actor instance, and a longer-lived gauge is kept after the stop")
   void restart() {
     try (TestMesh test = new TestMesh()) {
       AgentMetrics.install(test.vertx(), gauges);

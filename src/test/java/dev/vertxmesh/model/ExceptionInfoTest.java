@@ -124,7 +124,7 @@ class ExceptionInfoTest {
   }
 
   @Test
-  @DisplayName("without a message the class alone is the text")
+  @DisplayName("an exception without a message is shown as its class name")
   void withoutMessage() {
     assertThat(ExceptionInfo.of(new RuntimeException())).hasToString("java.lang.RuntimeException");
   }

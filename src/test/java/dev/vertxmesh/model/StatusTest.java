@@ -30,7 +30,7 @@ class StatusTest {
   }
 
   @Test
-  @DisplayName("a status reaches itself and earlier ones, but unknown reaches none")
+  @DisplayName("reaches() is true for the same or an earlier status, and always false for UNKNOWN")
   void reaches() {
     assertThat(Status.RUNNING.reaches(Status.RUNNING)).isTrue();
     assertThat(Status.FAILED.reaches(Status.RUNNING)).isTrue();

@@ -271,7 +271,7 @@ class ClusterConfigFilesTest {
     "mesh.cluster.name=a,begins with hazelcast:",
     "' ',it is empty"
   })
-  @DisplayName("What is wrong in a file is named, with its line or key")
+  @DisplayName("A configuration file error includes the line or key")
   void problems(String text, String problem, @TempDir Path folder) throws IOException {
     Path file = Files.writeString(folder.resolve("c.yml"), text);
     assertThatThrownBy(() -> load(file))

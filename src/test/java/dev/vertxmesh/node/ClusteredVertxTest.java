@@ -51,7 +51,8 @@ class ClusteredVertxTest {
   }
 
   @Test
-  @DisplayName("Two hosts and a lite node meet, talk, and list the hosts' addresses")
+  @DisplayName(
+      "Two hosts and a lite node form a cluster, exchange messages, and list the host addresses")
   void threeMeet() {
     try (TestCluster cluster = TestCluster.of(2, 1)) {
       Vertx lite = cluster.node(2);
@@ -172,7 +173,7 @@ class ClusteredVertxTest {
   }
 
   @Test
-  @DisplayName("a start that isn't done by its deadline fails, and names members and what to check")
+  @DisplayName("a join that times out lists the members and suggests what to check")
   void deadline() {
     ClusterOptions options =
         alone().members(List.of("127.0.0.1:1")).joinDeadline(Duration.ofMillis(1));
@@ -196,7 +197,8 @@ class ClusteredVertxTest {
   }
 
   @Test
-  @DisplayName("a member of another version that answers clients is named, with both versions")
+  @DisplayName(
+      "a Hazelcast version mismatch is reported with both versions if the member accepts clients")
   void otherVersion() {
     Config plain = new Config().setClusterName("versions-" + UUID.randomUUID());
     plain.setProperty("hazelcast.phone.home.enabled", "false");

@@ -54,7 +54,7 @@ class HostNodeTest {
   }
 
   @ParameterizedTest
-  @DisplayName("a lease must outlast the loss of a host, where hosts are on several machines")
+  @DisplayName("a multi-machine cluster refuses an orphan timeout that is too short for a failover")
   @CsvSource({"lan.xml,26s,false", "lan.xml,27s,true", "lan.xml,0,true", "loopback.xml,25s,true"})
   void leaseAndTakeover(String file, String lease, boolean isSound) {
     Settings settings =

@@ -23,7 +23,8 @@ class ProcessSettingsTest {
   }
 
   @Test
-  @DisplayName("a client joins with the process's settings, whether or not it passes the defaults")
+  @DisplayName(
+      "a joining client applies system properties, even if it is given the default settings")
   void client() {
     System.setProperty(FILE, "/nowhere/cluster.xml");
     assertThat(ClientNode.join().cause()).hasMessageContaining("/nowhere/cluster.xml");

@@ -272,7 +272,7 @@ class StrangersTest {
   }
 
   @Test
-  @DisplayName("without keys of the cluster nobody joins, and both sides say so")
+  @DisplayName("a node with the wrong keys cannot join, and both sides report the mismatch")
   void otherKeys() throws IOException {
     Path others = KeyFile.make(directory.resolve("others.p12"));
     String text = Files.readString(Path.of("cluster-config/loopback.xml"));

@@ -9,6 +9,7 @@ import dev.vertxmesh.notification.Change.Event;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Test;
 
 class ReportedClusterTest {
@@ -53,6 +54,8 @@ class ReportedClusterTest {
   }
 
   @Test
+  @DisplayName(
+      "a host does not report a quorum loss if it becomes the partition's first host only later")
   void otherHostsDoNotReportEvenIfTheFirstIsLostLater() {
     during(1, true, false);
     assertThat(during(10, false, false)).isEmpty();

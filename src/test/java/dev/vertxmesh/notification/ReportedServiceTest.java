@@ -22,6 +22,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -46,6 +47,7 @@ class ReportedServiceTest {
   private long takeovers;
 
   @Test
+  @DisplayName("the first version is reported as deployed once all its actors run")
   void aFirstVersionIsDeployedOnceItsActorsRun() {
     hasActors = false;
     replicas = 0;
@@ -62,6 +64,7 @@ class ReportedServiceTest {
   }
 
   @Test
+  @DisplayName("a completed update is reported as deployed even if the next has begun")
   void anUpdateIsDeployedWhenItCompletesEvenIfTheNextHasBegun() {
     during(1);
     assertThat(versions("current", "rolling")).isEmpty();
@@ -88,7 +91,7 @@ class ReportedServiceTest {
 
   @ParameterizedTest
   @ValueSource(strings = {"/users/a@example.com", "/o'hara:ann", "/users/ann:"})
-  void aPathThatAClientChoseIsNotPosted(String path) {
+  void clientSuppliedPathIsMaskedInNotifications(String path) {
     assertThat(rollBack(new Finding("GET " + path, "fine", "failed")))
         .contains("worse: GET /＊ (path not shown): failed")
         .doesNotContain("example", "hara", "ann");
@@ -123,6 +126,8 @@ class ReportedServiceTest {
   }
 
   @Test
+  @DisplayName(
+      "a request path stays out of the notification even if a failover has lost the verdict")
   void aPathIsNotPostedAfterAFailoverHasLostTheVerdict() {
     during(1);
     cause = worse(new Finding("GET /users/ann", "fine", "failed")).cause();
@@ -145,7 +150,7 @@ class ReportedServiceTest {
   }
 
   @Test
-  void theWatchRollsBackAVersionThatWasDeployed() {
+  void rollbackAfterACompletedDeploymentIsReported() {
     during(1);
     assertThat(versions("replaced", "current")).singleElement().asString().startsWith("Deployed");
     cause = "it got worse";
@@ -158,6 +163,7 @@ class ReportedServiceTest {
   }
 
   @Test
+  @DisplayName("a manual rollback is reported once, without repeating earlier rolled-back versions")
   void aRollbackOnRequestNamesOnlyTheVersionThatRan() {
     during(1);
     versions("replaced", "current");
@@ -228,6 +234,8 @@ class ReportedServiceTest {
   }
 
   @Test
+  @DisplayName(
+      "an unhealthy service is not reported as recovered merely because its controller failed over")
   void aNewControllerWithoutAVerdictDoesNotCountAsRecovery() {
     during(1);
     List<Waiting> failing = List.of(new Waiting(Ranks.of(1), "/health answers 503"));

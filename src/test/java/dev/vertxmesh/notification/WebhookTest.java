@@ -173,7 +173,7 @@ class WebhookTest {
   }
 
   @Test
-  void droppedConnectionsAreLoggedByTypeAlone() {
+  void droppedConnectionIsLoggedWithOnlyTheExceptionType() {
     endpoint.answer(request -> request.connection().close());
     post("first");
     await().until(() -> !log.lines().isEmpty());

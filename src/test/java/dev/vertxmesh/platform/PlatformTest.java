@@ -33,7 +33,7 @@ class PlatformTest {
   }
 
   @Test
-  void checksEveryClassThatUsesAPrivatePart() throws IOException {
+  void platformCheckCoversEveryClassThatUsesPrivateApis() throws IOException {
     Pattern use = Pattern.compile("\\.(impl|internal)\\.\\w|PrivateMembers\\.");
     List<String> users = new ArrayList<>();
     try (Stream<Path> files = Files.list(Path.of("src/main/java/dev/vertxmesh/platform"))) {
@@ -64,7 +64,7 @@ class PlatformTest {
   }
 
   @Test
-  void acceptsANewerVersionThatHasEverything() {
+  void acceptsANewerVersionWithAllRequiredMembers() {
     assertThatNoException().isThrownBy(new NextVersion("", "")::check);
   }
 

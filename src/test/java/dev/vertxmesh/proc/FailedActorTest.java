@@ -157,7 +157,7 @@ class FailedActorTest {
   }
 
   @Test
-  void actorThatReportsItsFailureBeginsNoFurtherMessage() {
+  void actorProcessesNoMoreMessagesAfterReportingItsFailure() {
     spawn(spec());
 
     failWith("fail", () -> {});

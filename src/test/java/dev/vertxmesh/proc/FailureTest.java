@@ -313,7 +313,7 @@ class FailureTest {
   }
 
   @Test
-  @DisplayName("A Vertx that is closed does not wait for an actor whose stop never ends")
+  @DisplayName("Closing Vertx completes even if an actor's stop() never does")
   void closesDespiteEndlessStop() {
     restart(Map.of("mesh.actor.stop-timeout", "200ms"));
     bench.running(ProcBench.spawn(TestActors.Endless.class, 20));
@@ -452,7 +452,7 @@ class FailureTest {
   }
 
   @Test
-  @DisplayName("An actor that is still starting can be given up as well")
+  @DisplayName("Stopping an actor that is stuck in start() times out at the deadline")
   void abandonedWhileStarting() {
     SpawnActors spawn = ProcBench.spawn(TestActors.Hesitant.class, 1);
     bench.spawned(spawn);

@@ -160,7 +160,7 @@ class SpawnTest {
   }
 
   @Test
-  @DisplayName("A name is free again for a later term once every rank has ended")
+  @DisplayName("A newer epoch can reuse a mesh name once every rank has terminated")
   void nameAgain() {
     SpawnActors spawn = ProcBench.spawn(Obedient.class, 2);
     bench.running(spawn);
@@ -172,7 +172,7 @@ class SpawnTest {
   }
 
   @Test
-  @DisplayName("A smaller mesh of the same name: the ranks of the earlier one are not reported")
+  @DisplayName("After a mesh is respawned with fewer ranks, its old ranks are not reported")
   void smallerMeshOfThatName() {
     SpawnActors large = ProcBench.spawn(Obedient.class, 3);
     bench.running(large);

@@ -79,7 +79,7 @@ class StopTest {
   }
 
   @Test
-  @DisplayName("Killed actors are given up at once, even while they are stopping")
+  @DisplayName("Killed actors count as stopped at once, even during a graceful stop")
   void kill() {
     bench.running(ProcBench.spawn(TestActors.Stubborn.class, 4));
     bench.stop(Ranks.of(4, 5), Duration.ofMinutes(5));

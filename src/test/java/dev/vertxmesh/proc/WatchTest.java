@@ -51,7 +51,7 @@ class WatchTest {
   }
 
   @Test
-  @DisplayName("A dropped receiver is forgotten, the agent lives, a new stream works")
+  @DisplayName("An unregistered receiver gets no more reports until it opens a new stream")
   void droppedReceiver() {
     bench.running(ProcBench.spawn(Obedient.class, 3));
     List<StateReport> told = new CopyOnWriteArrayList<>();

@@ -115,7 +115,7 @@ class ProcessLauncherTest {
   }
 
   @Test
-  @DisplayName("A socket whose path would be too long is in this user's short directory")
+  @DisplayName("An overlong socket path falls back to the user's directory in /tmp")
   void longPath() {
     launcher = new ProcessLauncher(vertx, directory.resolve("d".repeat(100)), ROOT);
     List<String> command = List.of("sh", "-c", "echo $MESH_LIFELINE_SOCKET");
@@ -130,7 +130,7 @@ class ProcessLauncherTest {
   }
 
   @Test
-  @DisplayName("A port in use is explained by options that every JVM inherits")
+  @DisplayName("A port conflict error points to inherited JVM options such as JAVA_TOOL_OPTIONS")
   void sharedPort() {
     List<String> output =
         List.of("ERROR: transport error 202: bind failed: Address already in use");
@@ -142,7 +142,8 @@ class ProcessLauncherTest {
   }
 
   @Test
-  @DisplayName("Logs are for this user alone, also in a directory that others may enter")
+  @DisplayName(
+      "Logs and their directory are made owner-only, even if the directory was world-readable")
   void ownLogs() throws IOException {
     Path logs = Files.createDirectory(directory.resolve("logs"));
     Files.setPosixFilePermissions(logs, PosixFilePermissions.fromString("rwxr-xr-x"));
@@ -220,7 +221,8 @@ class ProcessLauncherTest {
   }
 
   @Test
-  @DisplayName("A command that fails: the error names the JVM, its exit code and its last output")
+  @DisplayName(
+      "The error for a failed command includes the process name, exit code and last output")
   void commandFails() {
     LaunchedProcess silent = launch(plan("bad-0").running(List.of("false")));
     LaunchedProcess talking =
@@ -235,7 +237,7 @@ class ProcessLauncherTest {
   }
 
   @Test
-  @DisplayName("A program that is not there: the error names it")
+  @DisplayName("The error for a missing executable includes its path")
   void noSuchProgram() {
     LaunchedProcess jvm = launch(plan("proc").running(List.of("/no/such/java")));
 
@@ -418,7 +420,7 @@ class ProcessLauncherTest {
   }
 
   @Test
-  @DisplayName("A launcher says why it cannot start processes, until it can")
+  @DisplayName("A launcher reports why it cannot start processes until the problem is fixed")
   void problem() throws IOException {
     LaunchPlan trial = plan("trial").running(List.of("true"));
     Path file = Files.createFile(directory.resolve("run"));

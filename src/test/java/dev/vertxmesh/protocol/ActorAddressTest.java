@@ -113,7 +113,7 @@ class ActorAddressTest {
 
   @ParameterizedTest
   @EnumSource(ErrorCode.class)
-  @DisplayName("a refusal is known by its code, and codes differ")
+  @DisplayName("each error code is unique, and is recognized in a failed reply")
   void refusals(ErrorCode refusal) {
     assertThat(ErrorCode.of(refusal.because("x"))).contains(refusal);
     assertThat(ErrorCode.of(reply(ReplyFailure.RECIPIENT_FAILURE, refusal.code())))

@@ -45,7 +45,7 @@ class BatchesTest {
   }
 
   @Test
-  @DisplayName("each failure keeps its kind, its code and how far the message got")
+  @DisplayName("a failure's kind, code and delivery state survive encoding")
   void roundTrip() {
     Outcome ended = Outcome.ended(new MeshEvent("scores", RANK, FakeController.failed("died")));
     Results batch =
@@ -62,7 +62,7 @@ class BatchesTest {
 
   @Test
   @DisplayName(
-      "a sender of an earlier release gets the format that it knows, and a text in every refusal")
+      "refusals to a sender of an earlier release use the old format and always have a message")
   void earlierSender() {
     assertThat(write(batch(Outcome.refused(RANK, FailureKind.REFUSED, 404, ""))).getBytes())
         .startsWith(released(404, "the actor refused the message with code 404").getBytes());
@@ -88,7 +88,7 @@ class BatchesTest {
   }
 
   @Test
-  @DisplayName("a kind of a later release is read as OTHER")
+  @DisplayName("an unknown failure kind from a later release is read as OTHER")
   void laterProc() {
     Buffer wire = released(-1, "no").appendInt(5).appendString("LATER").appendByte((byte) 1);
     assertThat(readOne(wire))

@@ -6,6 +6,7 @@ import io.vertx.core.json.JsonObject;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicInteger;
+import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Test;
 
 class DeferredFieldsTest {
@@ -27,6 +28,8 @@ class DeferredFieldsTest {
   }
 
   @Test
+  @DisplayName(
+      "the object is encoded lazily and once, and reading a known field does not encode it")
   void objectIsEncodedOnlyOnceAndNotToReadAKnownField() {
     assertThat(deferred.getInteger("format")).isEqualTo(2);
     assertThat(encodings).hasValue(0);
@@ -38,7 +41,7 @@ class DeferredFieldsTest {
   }
 
   @Test
-  void changesAreWritten() {
+  void changesAfterTheFirstEncodingAreSerialized() {
     Json.toBuffer(deferred);
     deferred.put("format", 3).remove("note");
 

@@ -50,7 +50,7 @@ class JsonTest {
   }
 
   @Test
-  @DisplayName("a plain consumer leaves out what is optional: subscribe")
+  @DisplayName("optional fields of subscribe can be omitted")
   void plainSubscribe() {
     JsonObject body = new JsonObject().put("mesh", "scores").put("address", "page");
     assertThat(Json.read(Subscribe.class, body))
@@ -59,7 +59,7 @@ class JsonTest {
   }
 
   @Test
-  @DisplayName("a plain consumer leaves out what is optional: stop, get-states, spawn-mesh")
+  @DisplayName("optional fields of stop, get-states and spawn-mesh can be omitted")
   void plainRequests() {
     JsonObject body = new JsonObject().put("mesh", "scores");
     StopMesh stop = Json.read(StopMesh.class, body);

@@ -87,7 +87,7 @@ class ReleasedMessagesTest {
 
   @ParameterizedTest(name = "{0}")
   @MethodSource("requests")
-  @DisplayName("a request is read, and sent without new fields; an unknown field is refused")
+  @DisplayName("a released request round-trips unchanged, and an unknown field is refused")
   void request(String name, Class<?> type, JsonObject then) {
     assertThat(Json.toJson(Json.read(type, then))).isEqualTo(then);
     assertThatThrownBy(() -> Json.read(type, then.copy().put("later", 1)))
@@ -105,7 +105,7 @@ class ReleasedMessagesTest {
 
   @ParameterizedTest(name = "{0}")
   @MethodSource("news")
-  @DisplayName("a reply, a report, a notice and a record are read, also with more fields")
+  @DisplayName("released replies, reports, notices and records are read, even with extra fields")
   void news(String name, Class<?> type, JsonObject then) {
     Object read = Json.readNews(type, then);
     assertSaysAll(name, then, Json.toJson(read));

@@ -46,7 +46,7 @@ class ReplicaMessagesTest {
   }
 
   @Test
-  @DisplayName("A route keeps the mark that its application has declared it")
+  @DisplayName("A route's 'declared' flag survives serialization")
   void declaredRoute() {
     Latencies none = new Latencies(List.of(), List.of());
     Route route = new Route("GET /users/:id", 1, 0, 0, 0, 0, none, 0, Optional.of(true));

@@ -23,7 +23,7 @@ class SpawnPermissionTest {
   }
 
   @Test
-  @DisplayName("Where other machines can reach the proc, nothing is spawned that is not allowed")
+  @DisplayName("A proc reachable from other machines spawns only classes in mesh.spawn.allow")
   void exposed() {
     assertThat(rejection("com.acme.Score").getMessage())
         .contains("com.acme.Score", "mesh.spawn.allow is empty", "other machines");

@@ -24,7 +24,7 @@ class ThreadDumpPartTest {
   }
 
   @Test
-  @DisplayName("a long answer comes whole, in parts of one line each")
+  @DisplayName("a long thread dump is split into single-line messages and reassembled intact")
   void answer() {
     String text = "\"main\" id=1\n    at a\\b\n".repeat(5000) + "end";
     List<ControlMessage> parts = ThreadDumpPart.answer(7, text);

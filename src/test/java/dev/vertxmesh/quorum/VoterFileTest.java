@@ -51,7 +51,8 @@ class VoterFileTest {
   }
 
   @Test
-  @DisplayName("format 1 is read without its optional field and written with it; the seat is kept")
+  @DisplayName(
+      "a format 1 file is read with the host's seat, and saving adds the missing optional field")
   void formatOne() throws IOException {
     Path path = write("alpha", Files.readString(GOLDEN));
     VoterFile file = open("alpha", MACHINE);

@@ -168,8 +168,8 @@ class AttachedProcsIT {
 
   @Test
   @DisplayName(
-      "after a frozen host rejoins, only its live proc is found, and its controller has lost no"
-          + " rank elsewhere")
+      "after a frozen host rejoins, only its surviving proc is reachable, and ranks"
+          + " on other hosts still run")
   @Tag("full")
   void frozenHost() {
     // Longer than mesh.observer.hold: a shorter freeze is no reason to doubt departures.

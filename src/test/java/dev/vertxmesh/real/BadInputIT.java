@@ -267,7 +267,9 @@ class BadInputIT {
 
   @Test
   @Tag("endurance")
-  @DisplayName("10,000 subscribers: handlers of a node, and addresses up to the limit")
+  @DisplayName(
+      "a mesh accepts 10,000 handlers on one node, and refuses addresses beyond the"
+          + " subscriber limit")
   void manySubscribers() {
     ActorMesh victims = await(procs.spawn(ActorSpec.of("victims", Obedient.class)));
     List<ReceivedEvents> handlers =

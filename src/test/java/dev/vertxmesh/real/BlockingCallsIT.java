@@ -19,7 +19,8 @@ class BlockingCallsIT {
   @TempDir Path directory;
 
   @Test
-  @DisplayName("In the JVMs of a host and of its procs only the verticle that sleeps blocks a loop")
+  @DisplayName(
+      "Only the deliberately sleeping test verticle blocks an event loop in a host or proc")
   void busyDay() throws Exception {
     Path guards = Files.createDirectory(directory.resolve("guards"));
     Path output = directory.resolve("output");

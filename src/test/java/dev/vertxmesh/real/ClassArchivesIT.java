@@ -53,6 +53,8 @@ class ClassArchivesIT {
   @ParameterizedTest
   @MethodSource("javas")
   @Tag("full")
+  @DisplayName(
+      "procs use the host's class archive and tolerate a damaged one, in each JVM configuration")
   void archive(String java, String heap) throws IOException {
     String port = Integer.toString(FreePorts.one());
     Map<String, String> settings =

@@ -24,6 +24,7 @@ import java.util.Map;
 import java.util.UUID;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -88,6 +89,9 @@ class EmbeddedHostsIT {
   }
 
   @Test
+  @DisplayName(
+      "a singleton starts on a host with its class, and migrates even if a shutdown"
+          + " hook closes Vert.x")
   void singletonStartsWhereItsClassIsAndMigratesAlthoughAShutdownHookClosesVertx()
       throws IOException {
     String classPath =

@@ -22,7 +22,7 @@ import org.junit.jupiter.api.Test;
 class ExamplesIT {
 
   @Test
-  @DisplayName("what the README shows works")
+  @DisplayName("the documented examples run on a real cluster")
   void readme() {
     Vertx vertx = CLUSTER.client().vertx();
     ActorMesh scores = await(SpawnAndAsk.spawn(vertx));

@@ -57,7 +57,7 @@ class HostEndsIT {
   }
 
   @Test
-  @DisplayName("a controller frozen for 6 s: no rank is declared dead, stall counted")
+  @DisplayName("a controller frozen for 6 s counts a stall, and declares no rank dead")
   void frozenController() {
     Map<String, String> settings = new HashMap<>(CLUSTER.settings());
     settings.put("mesh.supervision.actor-state-max-idle", "4s");

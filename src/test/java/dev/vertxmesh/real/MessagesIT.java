@@ -41,7 +41,8 @@ class MessagesIT {
   }
 
   @Test
-  @DisplayName("4 ranks over 2 hosts throw: owner and subscriber get 4 failures with the cause")
+  @DisplayName(
+      "when 4 ranks on 2 hosts throw, the owner and a subscriber each get 4 failures with causes")
   void exceptionsReachOwnerAndSubscriber() {
     ReceivedEvents owner = new ReceivedEvents();
     ReceivedEvents subscriber = new ReceivedEvents();

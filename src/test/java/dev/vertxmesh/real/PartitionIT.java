@@ -54,7 +54,8 @@ class PartitionIT {
   }
 
   @Test
-  @DisplayName("split and heal: cut-off ranks stop by themselves, are reported once, run once")
+  @DisplayName(
+      "partitioned ranks stop themselves, are reported once, and do not run twice after the merge")
   @Tag("full")
   void splitAndHeal() {
     try (LanCluster cluster = LanCluster.start(2, directory)) {

@@ -132,8 +132,8 @@ class ProcEndsIT {
 
   @Test
   @DisplayName(
-      "SIGKILL of a proc: every actor of it failed, killed by signal 9; so does its pending"
-          + " ask; the last line of its log is read from another node")
+      "SIGKILL of a proc fails its actors and pending asks, and its log stays"
+          + " readable from another node")
   void sigkill() {
     int victim = on(1).first();
     LogReader log = await(ELSEWHERE.findActors("passengers")).logs(victim);
@@ -190,7 +190,8 @@ class ProcEndsIT {
   }
 
   @Test
-  @DisplayName("SIGSTOP of a proc: its actors timed out, and it says why there is no dump")
+  @DisplayName(
+      "SIGSTOP of a proc times out its actors, and the cause explains the missing thread dump")
   void sigstop() {
     ProcessList.signal("STOP", processes.get(3).pid());
 

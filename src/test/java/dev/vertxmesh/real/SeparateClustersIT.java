@@ -51,8 +51,8 @@ class SeparateClustersIT {
 
   @Test
   @DisplayName(
-      "meshes that a new cluster gains by merging with an application wait until their old cluster"
-          + " is forgotten")
+      "a new cluster resumes meshes found in an application's registry only after"
+          + " the old cluster is forgotten")
   void mergesWithAnApplication() {
     try (LanCluster cluster = LanCluster.start(1, directory)) {
       Vertx application = cluster.joinWithData();
@@ -115,7 +115,8 @@ class SeparateClustersIT {
 
   @Test
   @DisplayName(
-      "an application creates its singleton in a new cluster only if it has seen the old one stop")
+      "an application recreates its singleton in a new cluster only if it saw the"
+          + " old instance stop")
   @Tag("full")
   void singletonIsNotCreatedTwice() {
     Logger keeper = (Logger) LoggerFactory.getLogger("dev.vertxmesh.SingletonKeeper");

@@ -114,7 +114,7 @@ class StreamsIT {
   }
 
   @Test
-  @DisplayName("a dropped receiver is forgotten, the agent lives, a new stream works")
+  @DisplayName("an unregistered receiver gets no more reports, while new streams still work")
   void droppedReceiverIsForgotten() {
     await(agent.spawn("watched", 3, Obedient.class, new JsonObject(), Duration.ZERO));
     await(agent.whenAll("watched", Status.RUNNING));
@@ -156,7 +156,7 @@ class StreamsIT {
   }
 
   @Test
-  @DisplayName("a wait for a status that is not met yet is answered when it is")
+  @DisplayName("a status wait completes only once the status is reached")
   void waitIsAnsweredWhenTheStatusIsMet() {
     RequestBarrier start = RequestBarrier.at(VERTX, "a7.start");
     RequestBarrier stop = RequestBarrier.at(VERTX, "a7.stop");
@@ -187,7 +187,7 @@ class StreamsIT {
   }
 
   @Test
-  @DisplayName("a creation that fails answers those who wait, with the cause")
+  @DisplayName("a failed start completes all pending status waits with the cause")
   void failedCreationAnswersTheWaiters() {
     RequestBarrier start = RequestBarrier.at(VERTX, "a7.failing");
     RequestBarrier stop = RequestBarrier.at(VERTX, "a7.unused");
@@ -206,7 +206,7 @@ class StreamsIT {
 
   @Test
   @DisplayName(
-      "An exception: actor → proc agent → report → controller → owner and subscriber, one event")
+      "an actor's exception reaches the controller, owner and subscriber as the same event")
   void exceptionWalksFromActorToHandler() {
     ReceivedEvents subscriber = new ReceivedEvents();
     ReceivedEvents owner = new ReceivedEvents();

@@ -30,7 +30,8 @@ class SupervisionTreeIT {
 
   @Test
   @DisplayName(
-      "a leaf that is given up restarts its parent's subtree, and its exception reaches the top")
+      "a leaf that exhausts its restarts makes its parent restart, and its exception"
+          + " escalates to the root")
   void escalation() {
     HostMeshController hosts = new HostMeshController(HostSpec.count(2).named("tree-hosts"));
     String hostsId = await(VERTX.deployVerticle(hosts));

@@ -41,6 +41,7 @@ import java.util.concurrent.CopyOnWriteArrayList;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.EnabledIf;
@@ -259,6 +260,7 @@ class WithoutHostsIT {
   /** Only the owner holds data, so all entries expire by its clock. */
   @Test
   @Tag("full")
+  @DisplayName("a healthy mesh survives a cleared lease map and a wall-clock jump")
   void healthyMeshSurvivesAClearedMapAndAStepOfTheWallClock() {
     settings.put(
         "mesh.cluster.config",

@@ -14,6 +14,7 @@ import dev.vertxmesh.reconciler.Rollout.Terms;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Test;
 
 /** A service of two replicas, which is deployed with version 2 and three replicas. */
@@ -37,7 +38,7 @@ class DeploymentTest {
   }
 
   @Test
-  void anAnswerOfTheActorsToAnEarlierGenerationIsIgnored() {
+  void actorMeshReplyForAnOlderGenerationIsIgnored() {
     service.followers = new Followers(service.desired.generation(), 3, Optional.of("outdated"));
     deploy();
     service.settle();
@@ -69,7 +70,7 @@ class DeploymentTest {
   }
 
   @Test
-  void aRollbackSupersedesTheDeploymentAndKeepsTheReplicas() {
+  void rollbackSupersedesTheDeploymentAndKeepsTheReplicaCount() {
     deploy();
     service.step();
     service.rollBack();
@@ -101,6 +102,7 @@ class DeploymentTest {
   }
 
   @Test
+  @DisplayName("an actor does not start on a standalone proc, but waits for a clustered one")
   void theActorOfAStandaloneReplicaWaitsForAClusteredProc() {
     MeshFixture actors = MeshFixture.unspawnedActors(1, 1, Restart.always());
     actors.targets.set(0, actors.targets.get(0).with(Target.State.PENDING, Target.STANDALONE));

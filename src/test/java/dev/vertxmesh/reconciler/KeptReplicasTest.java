@@ -15,6 +15,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Test;
 
 /** A start-first service on hosts a and b, of which b is lost while its replica keeps serving. */
@@ -71,6 +72,8 @@ class KeptReplicasTest {
   }
 
   @Test
+  @DisplayName(
+      "a replica that was not replaced during a quorum loss is adopted when its host returns")
   void downRankWaitsForItsHostAndGetsItsReplicaBack() {
     service.noQuorum = Optional.of("no quorum");
     loseHost();
@@ -86,6 +89,8 @@ class KeptReplicasTest {
   }
 
   @Test
+  @DisplayName(
+      "a returning replica takes its rank back if the replacement's host has more replicas")
   void keptReplicaRegainsItsRankFromAHostWithMoreReplicas() {
     replace();
     hostReturns();
@@ -113,6 +118,8 @@ class KeptReplicasTest {
   }
 
   @Test
+  @DisplayName(
+      "a returning replica is stopped if its rank was restarted on request in the meantime")
   void replicaFromBeforeARequestedRestartDoesNotReturn() {
     replace();
     service.restart(RANK);
@@ -137,6 +144,7 @@ class KeptReplicasTest {
   }
 
   @Test
+  @DisplayName("a stop-first update waits while an old replica may still run on a lost host")
   void stopFirstVersionWaitsForAKeptReplicaAndLeavesItsReplacementRunning() {
     replace();
     service.policy = service.policy.forService(Set.of(2), false, STOP_DEADLINE);

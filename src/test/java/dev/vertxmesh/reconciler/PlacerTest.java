@@ -70,7 +70,7 @@ class PlacerTest {
   }
 
   @Test
-  @DisplayName("a host that is drained, or may lack the class path, is a last resort")
+  @DisplayName("drained hosts and hosts that may lack the class path are chosen last")
   void lastResort() {
     assertThat(homes(3, unequipped("a"), drained("b"), withCapacity("c", 0, 2)))
         .containsExactly("c", "c", "b");
@@ -78,7 +78,8 @@ class PlacerTest {
   }
 
   @Test
-  @DisplayName("a block needs room for all of its procs, and a host that accepts them")
+  @DisplayName(
+      "a block of procs is placed only on a host that is not stopping and has room for all of them")
   void room() {
     List<Host> hosts = List.of(withCapacity("a", 2, 3), withCapacity("b", 0, 5), stopping("c"));
     assertThat(Placer.homes(hosts, List.of(), 3, 2, false)).containsExactly("b", "b");
@@ -212,7 +213,8 @@ class PlacerTest {
   @ParameterizedTest
   @MethodSource("ineligibleHosts")
   @DisplayName(
-      "no rebalancing to a host that is drained, unequipped, stopping, full or of an earlier release")
+      "rebalancing skips hosts that are drained, stopping, full, of an earlier"
+          + " release or without the class path")
   void noTarget(Host host) {
     displace();
     mesh.put(host);

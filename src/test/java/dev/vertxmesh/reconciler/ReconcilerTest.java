@@ -195,7 +195,8 @@ class ReconcilerTest {
 
   @Test
   @DisplayName(
-      "a successor starts a rank only once its agent has answered, and above the reserved incarnations")
+      "after a failover, a rank restarts only once its agent replies, with an"
+          + " incarnation above the reserved range")
   void unverified() {
     mesh.assignments = mesh.assignments.after(100);
     mesh.takeover = new Takeover(FIRST, 100);
@@ -236,7 +237,9 @@ class ReconcilerTest {
   }
 
   @Test
-  @DisplayName("a start-first rank of a lost host starts at once, and the old instance is to stop")
+  @DisplayName(
+      "when its host is lost, a start-first rank restarts at once and the old"
+          + " instance is asked to stop")
   void startFirstDoesNotWait() {
     mesh.startFirst().lose("a");
     assertThat(mesh.plan.steps())

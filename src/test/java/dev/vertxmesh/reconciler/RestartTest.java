@@ -34,7 +34,7 @@ class RestartTest {
 
   @Test
   @DisplayName(
-      "a failed rank starts again in place, without a write, and its downtime is announced")
+      "a failed rank restarts in place without storing the plan, and its downtime is announced")
   void inPlace() {
     mesh.fail(ONE);
     assertThat(mesh.starts()).isEqualTo(ONE);
@@ -167,7 +167,8 @@ class RestartTest {
 
   @Test
   @DisplayName(
-      "a request restarts ranks that run, gave up, were stopped or finished, with a new limit")
+      "a manual restart covers running, failed, stopped and finished ranks, and"
+          + " resets the restart limit")
   void requested() {
     mesh = MeshFixture.actors(5, ONCE);
     mesh.fail(ONE);
@@ -225,7 +226,9 @@ class RestartTest {
   }
 
   @Test
-  @DisplayName("scope all: all stop before any starts, and a stopped rank stays stopped")
+  @DisplayName(
+      "with restart scope 'all', every rank stops before any restarts, and stopped"
+          + " ranks stay stopped")
   void scopeAll() {
     mesh = MeshFixture.actors(4, Restart.onFailure().all());
     mesh.stop(Ranks.of(3));
@@ -252,7 +255,7 @@ class RestartTest {
 
   @ParameterizedTest(name = "{0} procs with {1} actors, {2} ms for a recovery")
   @CsvSource({"1, 50, 100, 2000", "1, 50, 1500, 20000", "5, 10, 1500, 20000", "50, 1, 1500, 20000"})
-  @DisplayName("50 actors recover soon through a database that admits ten at a time")
+  @DisplayName("50 failed actors recover quickly even if their database admits only ten at a time")
   void contention(int procs, int each, long recovery, long limit) {
     mesh = MeshFixture.unspawnedActors(procs, each, Restart.onFailure()).spawn();
     Map<Integer, Long> admitted = new TreeMap<>();

@@ -66,7 +66,7 @@ class RolloutTest {
 
   @ParameterizedTest
   @EnumSource
-  @DisplayName("an update uses its budget, and never more")
+  @DisplayName("an update replaces as many ranks at a time as allowed, and never more")
   void budget(Variant variant) {
     mesh = variant.spawn();
     mesh.roll(2, 3);
@@ -177,7 +177,8 @@ class RolloutTest {
 
   @ParameterizedTest
   @EnumSource
-  @DisplayName("a version that no rank could start leaves the earlier versions as they were")
+  @DisplayName(
+      "an update that starts on no rank leaves the current and previous versions unchanged")
   void unusedVersion(Variant variant) {
     mesh = variant.spawn();
     update(2);

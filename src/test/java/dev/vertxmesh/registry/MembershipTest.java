@@ -125,7 +125,7 @@ class MembershipTest {
   }
 
   @Test
-  @DisplayName("A stand-alone member that holds data keeps the cluster of lite nodes")
+  @DisplayName("Lite nodes do not lose the cluster while a plain Hazelcast data member remains")
   void standAloneData() throws InterruptedException {
     try (TestCluster cluster = TestCluster.of(1)) {
       cluster.stranger(false);

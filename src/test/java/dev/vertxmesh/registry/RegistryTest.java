@@ -203,7 +203,7 @@ class RegistryTest {
   }
 
   @Test
-  @DisplayName("only the owner removes, even when other fields have changed")
+  @DisplayName("only its owner can remove a record, and unrelated fields need not match")
   void conditionalRemoval() {
     await(host.meshes().put(mesh("mine", "n1", 5)));
     await(host.hosts().put(host("mine", "n1")));

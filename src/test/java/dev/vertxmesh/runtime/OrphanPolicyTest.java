@@ -27,7 +27,7 @@ class OrphanPolicyTest {
     "false, RUNNING, 75, ORPHAN",
     "false, NOT_ASKED, 75, ORPHAN"
   })
-  void orphanIsDecidedOnlyAfterTheControllerIsUnreachableLongEnough(
+  void meshIsNotDeclaredOrphanedUntilItsControllerTimesOut(
       boolean isMember, Agents agents, int seconds, Verdict verdict) {
     for (int now = 0; now < seconds; now++) {
       assertThat(policy.onSilence(LEASE, isMember, agents, ofSeconds(now)))

@@ -102,7 +102,7 @@ class StateReporterTest {
   }
 
   @Test
-  @DisplayName("A receiver that is gone is forgotten at once; a new stream works")
+  @DisplayName("A receiver without a handler is removed at once, and a new stream still works")
   void gone() throws Exception {
     onContext(
             () -> {

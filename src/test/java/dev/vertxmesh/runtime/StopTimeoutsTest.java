@@ -24,7 +24,7 @@ class StopTimeoutsTest {
 
   @ParameterizedTest(name = "own {0} s, longest in use {1} s")
   @CsvSource({"1, 1", "2, 40", "40, 40", "10, 1800"})
-  void replicaServesRequestsForTheLongestStopTimeoutInUse(int own, int longest) {
+  void stopDeadlineLeavesRequestsTheLongestStopTimeout(int own, int longest) {
     assertThat(
             Deadlines.forRequests(
                 Duration.ofSeconds(own), Deadlines.toAnswerFor(Duration.ofSeconds(longest))))

@@ -37,7 +37,8 @@ class PeerUserTest {
 
   @Test
   @SuppressWarnings("LockOnNonEnclosingClassLiteral")
-  @DisplayName("one read of the socket table serves all waiting lookups, but no later ones")
+  @DisplayName(
+      "concurrent lookups share one read of the socket table, and later ones read it again")
   void together() {
     CompletableFuture<Set<String>> first;
     synchronized (PeerUser.class) {

@@ -82,7 +82,7 @@ class AdviceTest {
   }
 
   @Test
-  void onlyTheInterruptionsOfThisDeploymentAreWarnings() {
+  void warnsOnlyOfRequestsInterruptedByThisDeployment() {
     MeshEvent earlier = stop("it was stopped; " + Vocabulary.interrupted(1));
     MeshEvent recent = stop("it was replaced; " + Vocabulary.interrupted(3));
     assertThat(List.of(earlier, recent)).allMatch(Advice::isIncident);
@@ -94,7 +94,7 @@ class AdviceTest {
   }
 
   @Test
-  void addressesOfOtherServicesAreNamed() {
+  void warnsIfAnotherServiceConsumesTheSameAddress() {
     Map<String, List<String>> addresses =
         Map.of(
             "staging", List.of("orders", "stock"),

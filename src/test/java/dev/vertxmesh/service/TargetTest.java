@@ -18,6 +18,7 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
+import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -44,6 +45,7 @@ class TargetTest {
   }
 
   @Test
+  @DisplayName("the options 'accept' and 'watch' apply to an update, but do not trigger one")
   void acceptAndWatchApplyToAnUpdateButDoNotTriggerOne() {
     String once = "\"accept\": [\"GET /items/:id\"], \"watch-ms\": 0";
     assertThat(standalone(Optional.of(running), once).outcome(state(true))).isEqualTo("unchanged");
@@ -82,7 +84,7 @@ class TargetTest {
   }
 
   @Test
-  void aFileThatTakesAServiceOffTheEventBusGetsAWarning() {
+  void warnsIfAServiceFileMakesAClusteredServiceStandalone() {
     Optional<SpawnMesh> clustered =
         Optional.of(target("com.acme.Shop", Optional.empty(), "").spec());
     String replace = "\"replace\": true";
@@ -138,6 +140,7 @@ class TargetTest {
   }
 
   @Test
+  @DisplayName("the description omits the values of environment variables and JVM options")
   void theDescriptionHasNoValueOfAVariableOrJvmOption() {
     JsonObject description = ServiceDescription.of(running);
     assertThat(description.getJsonArray("jvm-options"))
@@ -173,7 +176,7 @@ class TargetTest {
   }
 
   @Test
-  void aHostOfTheFourthReleaseLacksOnlyTheLaterOptions() {
+  void hostWithProtocolOneSupportsStopTimeoutButNotWarmUp() {
     HostRecord fourth = host("beta", 1);
     Target known = target("Shop", Optional.empty(), "\"stop-timeout-ms\": 1000");
     Target later = target("Shop", Optional.empty(), "\"warm-up-ms\": 1000");

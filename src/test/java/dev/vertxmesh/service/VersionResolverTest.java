@@ -87,7 +87,7 @@ class VersionResolverTest {
   }
 
   @Test
-  void aFirstDeploymentIsClusteredWhereThatWorks() throws IOException {
+  void firstDeploymentDefaultsToTheClusteredRuntimeIfCompatible() throws IOException {
     assertThat(resolve(generated(), "").definition().verticle()).isEqualTo(VERTICLE);
     assertThat(resolve(generated(), "").warnings()).isEmpty();
     assertThat(isStandalone(generated(VERSION + "5.0.10"), "")).isFalse();
@@ -113,7 +113,7 @@ class VersionResolverTest {
   }
 
   @Test
-  void aModuleThatCannotLinkIsNamed() throws IOException {
+  void incompatibleVertxModuleIsReportedByName() throws IOException {
     String older = VERSION + "5.0.7";
     String inherited = module("io/vertx/config/Retriever", "isMetricsEnabled", "()Z");
     assertThat(isStandalone(generated(older, inherited), "")).isFalse();
@@ -200,7 +200,7 @@ class VersionResolverTest {
   }
 
   @Test
-  void configurationAndInstancesNeedALauncherOfVertx() throws IOException {
+  void standaloneConfigAndInstancesOptionsRequireAVertxLauncher() throws IOException {
     String options = "'runtime': 'standalone', 'config': {'port': 80}, 'instances': 2";
     assertThat(resolve(generated(), options).definition().instances()).isEqualTo(2);
     assertThatThrownBy(() -> resolve(withOwnMain(), options))

@@ -40,6 +40,7 @@ import java.util.regex.Pattern;
 import org.awaitility.core.ThrowingRunnable;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -236,6 +237,9 @@ public abstract class EvidenceContract {
   }
 
   @Test
+  @DisplayName(
+      "a replica with a blocked event loop can still dump its threads and stop"
+          + " accepting connections")
   void isExaminedAndWithdrawnWhileItsEventLoopIsBlocked() throws Exception {
     try (Socket blocked = connect(port)) {
       send(blocked, "GET /block");

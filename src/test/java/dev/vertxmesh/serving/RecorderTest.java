@@ -14,6 +14,7 @@ import java.util.List;
 import java.util.Random;
 import java.util.UUID;
 import java.util.stream.Collectors;
+import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -110,6 +111,7 @@ class RecorderTest {
 
   @ParameterizedTest
   @CsvSource({"true, 1, 1", "false, 3, 2"})
+  @DisplayName("first-request statistics count a sheddable connection once per route")
   void sheddableConnectionCountsOnceForEachRoute(boolean movable, long all, long repeated) {
     Shedding.KeptAlive connection = new Shedding().add();
     for (String path : List.of("/a", "/b", "/a")) {
@@ -123,7 +125,7 @@ class RecorderTest {
   }
 
   @Test
-  void forgetsUnansweredCallsEvenIfNobodyAsks() {
+  void unansweredCallsExpireEvenIfEvidenceIsNeverRead() {
     Call first = recorder.message("never");
     now = 10_000 * MILLI;
     recorder.message("never");

@@ -22,6 +22,7 @@ import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.time.Duration;
 import java.util.Optional;
+import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -57,6 +58,8 @@ public abstract class ReplicaContract {
   protected abstract int awaitStop() throws Exception;
 
   @Test
+  @DisplayName(
+      "a replica accepts connections once healthy, and its health checks continue afterwards")
   void servesOnceItIsHealthyAndIsProbedFromThenOn() throws Exception {
     answer(HEALTH, "503 starting");
     launch(TIMEOUT);

@@ -233,7 +233,7 @@ class SettingsSourcesTest {
 
   @ParameterizedTest
   @CsvSource({"'\"shop\"'", "shop   # the live one", "shop\u00a0"})
-  @DisplayName("a name that may contain quotes or comments keeps them, with a warning")
+  @DisplayName("quotes and comment-like text in a name are kept, with a warning")
   void doubtfulNames(String name) {
     Settings settings =
         Settings.of(
@@ -281,7 +281,9 @@ class SettingsSourcesTest {
   }
 
   @Test
-  @DisplayName("mesh names of other software are tolerated, but a mistyped setting is an error")
+  @DisplayName(
+      "other software's mesh.* properties and MESH_* variables are ignored, but a"
+          + " mistyped setting is an error")
   void namesOfOthers() {
     Properties properties = new Properties();
     properties.setProperty("mesh.home", "/opt/mesh");

@@ -50,7 +50,8 @@ class SettingsTest {
   }
 
   @Test
-  @DisplayName("each source wins over those before it, and is named")
+  @DisplayName(
+      "sources override each other in order of precedence, and each value reports its source")
   void precedence() {
     List<String> names =
         List.of(
@@ -160,6 +161,8 @@ class SettingsTest {
   }
 
   @Test
+  @DisplayName(
+      "prefix settings merge entries from all sources, and the higher-precedence source wins")
   void entriesOfAFamilyAddUpAndTheLaterSourceWins() {
     Settings settings =
         Settings.of(

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import java.util.List;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Test;
 
 /** A singleton whose class is on host c, but not on a and b, which run an older application. */
@@ -20,6 +21,8 @@ class ActorClassScenariosTest extends ScriptedScenario {
   }
 
   @Test
+  @DisplayName(
+      "an actor starts on a host with its class, and the stored spec stays readable by older hosts")
   void actorStartsOnAHostWithItsClassAndStoresNothingThatOlderHostsRefuse() {
     assertThat(hostsOf(SHOP)).containsExactly("c");
     assertThat(result(world.host("a").store().get(POOL)).orElseThrow().order().actorType())

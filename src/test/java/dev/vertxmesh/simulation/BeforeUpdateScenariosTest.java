@@ -18,6 +18,7 @@ import java.util.List;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.Arguments;
@@ -102,7 +103,7 @@ class BeforeUpdateScenariosTest extends Scenario {
   }
 
   @Test
-  void aFailureOrTheTimeLimitChangesNothing() {
+  void failedOrTimedOutBeforeUpdateLeavesTheServiceUnchanged() {
     create();
     assertThat(outcome(deploy(world.host("b"), SECOND, 3, 1, 3))).contains("exit code 3");
     assertThat(outcome(deploy(world.host("b"), SECOND, 3, 999, 0)))
@@ -112,6 +113,8 @@ class BeforeUpdateScenariosTest extends Scenario {
   }
 
   @Test
+  @DisplayName(
+      "concurrent deployments each run before-update once, despite lost and duplicate messages")
   void concurrentDeploymentsAndRepeatedMessagesTakeTurns() {
     create();
     faults.repeat(Action.BEFORE_UPDATE, ofSeconds(40));
@@ -125,6 +128,9 @@ class BeforeUpdateScenariosTest extends Scenario {
   }
 
   @Test
+  @DisplayName(
+      "if the controller freezes, its successor awaits the running before-update"
+          + " instead of repeating it")
   void aSuccessorFollowsTheRunOfAFrozenController() {
     create();
     Future<Deployed> second = deploy(world.host("c"), SECOND, 2, 100, 0);
@@ -137,7 +143,7 @@ class BeforeUpdateScenariosTest extends Scenario {
 
   @ParameterizedTest
   @ValueSource(booleans = {false, true})
-  void waitsOutTheRunOnAnUnreachableHost(boolean crashes) {
+  void nextDeploymentWaitsUntilBeforeUpdateOnAnUnreachableHostTimesOut(boolean crashes) {
     create();
     Future<Deployed> second = deploy(world.host("c"), SECOND, 2, 170, 0);
     Host runner = awaitRun(2);
@@ -155,7 +161,7 @@ class BeforeUpdateScenariosTest extends Scenario {
   }
 
   @Test
-  void aRestartOfAllHostsDoesNotRepeatTheRun() {
+  void restartOfAllHostsDoesNotRepeatBeforeUpdate() {
     create();
     deploy(world.host("c"), SECOND, 2, 100, 0);
     awaitRun(2);
@@ -181,7 +187,7 @@ class BeforeUpdateScenariosTest extends Scenario {
 
   @ParameterizedTest(name = "{0} after {1} ms, first deployment: {2}")
   @MethodSource("faultsAtEachStep")
-  void aControllerFaultNeitherRepeatsNorSkipsTheRun(String fault, int delay, boolean first) {
+  void controllerFaultNeitherRepeatsNorSkipsBeforeUpdate(String fault, int delay, boolean first) {
     if (first) {
       world.start("a", "b", "c");
       // Until the others are voters, the loss of the first host is that of the quorum.

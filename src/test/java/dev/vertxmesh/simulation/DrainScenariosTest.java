@@ -11,6 +11,7 @@ import dev.vertxmesh.simulation.Version.Defect;
 import java.util.IntSummaryStatistics;
 import java.util.List;
 import java.util.function.Consumer;
+import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -30,6 +31,7 @@ class DrainScenariosTest extends Scenario {
   }
 
   @Test
+  @DisplayName("actors survive a drain followed by a shutdown of the host they migrated to")
   void shutdownOfTheHostThatADrainHasFilledKeepsAllActors() {
     deploy(Spec.pool(3));
     Instance drained = instance(POOL, 1);
@@ -134,6 +136,7 @@ class DrainScenariosTest extends Scenario {
 
   @ParameterizedTest(name = "the power fails after {0} ms")
   @ValueSource(ints = {0, 20})
+  @DisplayName("a drain completes even if the controller's host is lost just as it begins")
   void drainMigratesAlthoughTheHostOfTheControllerIsLostAsItBegins(int delay) {
     world.start("a", "b", "c");
     world.spawn("b", Spec.pool(1));
@@ -178,6 +181,8 @@ class DrainScenariosTest extends Scenario {
   }
 
   @Test
+  @DisplayName(
+      "a drain just after a partition waits until the controller has refreshed its rank states")
   void drainWaitsUntilAControllerThatWasCutOffHasFoundItsRanksAgain() {
     world.start("a", "b", "c");
     world.spawn("c", Spec.pool(2));

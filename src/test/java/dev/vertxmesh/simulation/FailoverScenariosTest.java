@@ -13,6 +13,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
@@ -175,6 +176,8 @@ class FailoverScenariosTest extends Scenario {
 
   @ParameterizedTest
   @ValueSource(ints = {20, 35, 45})
+  @DisplayName(
+      "a renewal delayed by a freeze does not keep a proc alive beyond its lease and margin")
   void renewalDelayedByAFreezeDoesNotOutlastTheControllersLeaseWait(int seconds) {
     deploy(Spec.pool(3));
     Proc frozen = instance(POOL, hostsOf(POOL).indexOf("c")).proc;
@@ -295,6 +298,8 @@ class FailoverScenariosTest extends Scenario {
   }
 
   @Test
+  @DisplayName(
+      "fencing tokens stay unique if a host loss and a partition interrupt a start-first update")
   void replacementForgottenByItsProcDoesNotReuseItsFencingToken() {
     world.start("a", "b", "c");
     world.spawn("a", Spec.pool(1).startFirst());
@@ -312,6 +317,9 @@ class FailoverScenariosTest extends Scenario {
 
   /** The successor has the new proc from the stored state, which does not name the old one. */
   @Test
+  @DisplayName(
+      "a new controller does not trust the stored proc list to mean that a"
+          + " partitioned actor has stopped")
   void storedListingIsNoProofThatAnActorOnALostHostHasStopped() {
     world.start("a", "b", "c", "d");
     world.spawn("a", Spec.pool(3).startFirst());

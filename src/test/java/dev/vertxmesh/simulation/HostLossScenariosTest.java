@@ -20,6 +20,7 @@ import io.vertx.core.Future;
 import java.util.List;
 import java.util.Optional;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -50,7 +51,7 @@ class HostLossScenariosTest extends ScriptedScenario {
   }
 
   @Test
-  void spawnFailsAsSoonAsAHostIsLostOnWhichProcsStart() {
+  void spawnFailsAtOnceIfATargetHostIsLost() {
     requests.ignore(to(beta).and(withAction(Action.SPAWN_PROCS)));
     Future<MeshState> spawn = spawning(poolOnTwoHosts());
     world.await("the request", () -> !spawns(beta).isEmpty());
@@ -98,7 +99,7 @@ class HostLossScenariosTest extends ScriptedScenario {
 
   @ParameterizedTest(name = "the controller hears of it first: {0}")
   @ValueSource(booleans = {true, false})
-  void ranksOfAHostThatLeavesMoveWithoutCostingARestart(boolean announced) {
+  void migrationFromAStoppingHostDoesNotCountAsARestart(boolean announced) {
     spawn(pool(2).with("restart", "on-failure 1/1h"));
     spawn(actors(SHOP).with("restart", "on-failure 1/1h"));
     Inbox subscriber = subscribe(SHOP);
@@ -134,6 +135,8 @@ class HostLossScenariosTest extends ScriptedScenario {
   }
 
   @Test
+  @DisplayName(
+      "actors on a draining host finish their requests even after the replacement proc is running")
   void actorsFinishOnADrainedHostAlthoughTheirNextProcRuns() {
     spawn(Spec.pool(2));
     spawn(Spec.actors(SHOP));

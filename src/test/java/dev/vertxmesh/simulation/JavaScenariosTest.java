@@ -73,7 +73,7 @@ class JavaScenariosTest extends ScriptedScenario {
   }
 
   @Test
-  void aRollbackToAJavaThatIsGoneIsRefused() {
+  void rollbackIsRefusedIfItsJavaVersionIsNoLongerAvailable() {
     result(deploy(25, 2));
     result(deploy(17, 2));
     faults.powerOff(world.host("c"));
@@ -86,7 +86,7 @@ class JavaScenariosTest extends ScriptedScenario {
   }
 
   @Test
-  void aJavaThatNoHostHasIsRefused() {
+  void deploymentIsRefusedIfNoHostHasTheRequiredJava() {
     assertThat(failure(deploy(21, 1)))
         .hasMessageContainingAll("needs Java 21", "host c has 17, 25");
     assertThat(world.migrations.all).isEmpty();

@@ -17,6 +17,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -99,6 +100,7 @@ class KeptReplicaScenariosTest extends ScriptedScenario {
   }
 
   @Test
+  @DisplayName("a restarted replica is not killed when its status report is lost in a partition")
   void restartedReplicaIsNotKilledForAReportThatAPartitionHasDropped() {
     deployService(CLUSTERED, 3, "a", "b", "c");
     Instance failed = servingOn("b").get(0);
@@ -116,6 +118,8 @@ class KeptReplicaScenariosTest extends ScriptedScenario {
   }
 
   @Test
+  @DisplayName(
+      "a locally restarted replica of unknown readiness is stopped gracefully when quorum returns")
   void nextStartDoesNotKillAStandInWhoseReadinessIsUnknown() {
     Instance failed = loseFirstOfTwoHosts(STANDALONE);
     faults.kill(failed.proc);
@@ -193,7 +197,7 @@ class KeptReplicaScenariosTest extends ScriptedScenario {
   }
 
   @Test
-  void standInKeepsServingAlthoughTheRegistryFails() {
+  void locallyRestartedReplicaKeepsServingDespiteRegistryFailures() {
     Instance killed = loseFirstOfTwoHosts(STANDALONE);
     faults.failRegistryCalls(1, ofMinutes(2));
 

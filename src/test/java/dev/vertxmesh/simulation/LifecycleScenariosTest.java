@@ -7,6 +7,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.vertxmesh.model.MeshEvent;
 import dev.vertxmesh.model.MeshEvent.Kind;
 import java.util.List;
+import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Test;
 
 /** Slow stops, blocked handlers and full inboxes. {@link WorkCheck} watches what the actors do. */
@@ -66,6 +67,7 @@ class LifecycleScenariosTest extends Scenario {
   }
 
   @Test
+  @DisplayName("a singleton whose stop() is slow does not get its proc replaced")
   void singletonWithAnEndlessStopKeepsItsProc() {
     deploy(Spec.pool(1).fastFailover().forever(), Spec.actors(SHOP).forever());
     Proc first = instance(SHOP, 0).proc;

@@ -12,6 +12,7 @@ import dev.vertxmesh.simulation.Network.Block;
 import java.time.Duration;
 import java.util.List;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Test;
 
 /** The keepalive of an owned mesh. Its actors run on a and b, and its controller on c. */
@@ -97,6 +98,8 @@ class OrphanScenariosTest extends ScriptedScenario {
   }
 
   @Test
+  @DisplayName(
+      "an orphan is cleaned up even if its unreachable controller's node is still a cluster member")
   void expiryFindsAControllerWhoseNodeRemainsAMember() {
     ownWithoutHosts(LEASE);
     world.cluster.leasesHang = true;
@@ -123,6 +126,8 @@ class OrphanScenariosTest extends ScriptedScenario {
   }
 
   @Test
+  @DisplayName(
+      "a spawn waits for an orphaned mesh's ranks to stop, even if its keepalive expired early")
   void spawnWaitsForTheRanksOfAnOrphanAlthoughItsKeepaliveExpiresEarly() {
     ownWithoutHosts(LEASE);
     faults.crash(owner);
@@ -171,7 +176,7 @@ class OrphanScenariosTest extends ScriptedScenario {
   }
 
   @Test
-  void healthyMeshSurvivesAClearedMapAndAStepOfTheClock() {
+  void healthyMeshSurvivesAClearedLeaseMapAndAClockJump() {
     ownWithoutHosts(LEASE);
     world.cluster.clearLeases();
     world.run(ofSeconds(31));

@@ -22,6 +22,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -85,6 +86,8 @@ class OutdatedDiskScenariosTest extends Scenario {
   }
 
   @Test
+  @DisplayName(
+      "an update survives restoring a host from a snapshot taken when it was the only host")
   void updateSurvivesASnapshotOfTheOnlyHost() {
     Snapshot alone = deployAlone();
     growUpdateAndCutPower();
@@ -176,7 +179,7 @@ class OutdatedDiskScenariosTest extends Scenario {
 
   @ParameterizedTest
   @ValueSource(strings = {"start-first", "stop-first"})
-  void actorThatOnlyTheOutdatedStateHasStartedIsReplaced(String order) {
+  void actorStartedFromOutdatedStateIsReplaced(String order) {
     world.start("a");
     deploy("a", V1, 2, JsonObject.of("runtime", "clustered", "update-order", order));
     Snapshot alone = disk.snapshot();
@@ -197,6 +200,8 @@ class OutdatedDiskScenariosTest extends Scenario {
   }
 
   @Test
+  @DisplayName(
+      "a host restored from a single-host snapshot runs nothing if startup requires two hosts")
   void snapshotOfTheOnlyHostRunsNothingIfStartupRequiresTwoHosts() {
     Snapshot alone = deployAlone();
     growUpdateAndCutPower();
@@ -213,6 +218,7 @@ class OutdatedDiskScenariosTest extends Scenario {
   }
 
   @Test
+  @DisplayName("an update survives even if the first host's disk was full while the others joined")
   void updateSurvivesADiskThatWasFullWhileTheClusterGrew() {
     deployAlone();
     world.start("b");
@@ -229,7 +235,7 @@ class OutdatedDiskScenariosTest extends Scenario {
   }
 
   @Test
-  void updateSurvivesABackupWithoutAVoterList() {
+  void updateSurvivesRestoringABackupWithoutAVoterList() {
     Snapshot backup = deployAlone().withoutVoters();
     growUpdateAndCutPower();
     disk.restore(backup);
@@ -256,6 +262,7 @@ class OutdatedDiskScenariosTest extends Scenario {
   }
 
   @Test
+  @DisplayName("a host with a damaged state file allows no failover until it has the latest state")
   void hostWithADamagedFileGrantsNoTakeoverUntilItHasCaughtUp() {
     world.start("a", "b", "c");
     deploy("a", V1);
@@ -307,6 +314,7 @@ class OutdatedDiskScenariosTest extends Scenario {
   }
 
   @Test
+  @DisplayName("when two stored states have diverged, a copy of the discarded one is kept")
   void loserOfTwoDivergedStatesIsKept() {
     Snapshot alone = deployAlone();
     growUpdateAndCutPower();

@@ -17,7 +17,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 class PlacementScenariosTest extends Scenario {
 
   @Test
-  void scalingDownWhileThatRankRestartsConverges() {
+  void scaleDownConvergesWhileTheRemovedRankIsRestarting() {
     deploy(Spec.pool(1).each("procs", 3));
     faults.kill(instance(POOL, 2).proc);
     world.run(ofMillis(200));

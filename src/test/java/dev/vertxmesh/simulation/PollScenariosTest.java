@@ -228,7 +228,7 @@ class PollScenariosTest extends ScriptedScenario {
   }
 
   @Test
-  void actorsThatTheirProcDoesNotKnowHaveFailed() {
+  void actorsFailIfTheirProcReportsThemAsUnknown() {
     requests.answer(
         to(proc(1)).and(pollsOf(SHOP)),
         poll -> Future.succeededFuture(StateReport.unknown(SHOP, proc(1).id)));
@@ -240,7 +240,7 @@ class PollScenariosTest extends ScriptedScenario {
   }
 
   @Test
-  void actorsOfAProcThatItsHostHasForgottenHaveFailed() {
+  void actorsFailIfTheHostHasNoRecordOfTheirProc() {
     requests.drop(to(proc(1)));
     requests.answer(
         to(world.host("b")).and(pollsOf(POOL)),

@@ -267,7 +267,7 @@ class QuorumScenariosTest {
   }
 
   @Test
-  @DisplayName("of two hosts that lose each other but reach the third, one is fenced")
+  @DisplayName("if two hosts reach the third but not each other, one of them is fenced")
   void partialPartition() {
     start("a", "b", "c");
     block("a", "c", Block.DROP);
@@ -290,7 +290,8 @@ class QuorumScenariosTest {
   }
 
   @Test
-  @DisplayName("a host keeps the rules of a voter while its shutdown waits for the registry")
+  @DisplayName(
+      "a partitioned host keeps its voter list and has no quorum while its shutdown is blocked")
   void slowShutdown() {
     start("a", "b", "c");
     partition(Block.DROP, "a");
@@ -352,7 +353,9 @@ class QuorumScenariosTest {
   }
 
   @Test
-  @DisplayName("on one machine released locks prove death, so leftover files block nothing")
+  @DisplayName(
+      "on one machine, released file locks prove that hosts are dead, so one host"
+          + " regains quorum alone")
   void oneMachine() {
     world.oneMachine = true;
     start("a", "b", "c");
@@ -403,7 +406,8 @@ class QuorumScenariosTest {
   }
 
   @Test
-  @DisplayName("only a host with quorum renews leases, and only of controllers that fail over")
+  @DisplayName(
+      "only a host with quorum renews leases on behalf of controllers that are failing over")
   void renewsLeases() {
     start("a", "b", "c");
     List<MeshRecord> meshes =
@@ -455,7 +459,8 @@ class QuorumScenariosTest {
   }
 
   @Test
-  @DisplayName("on one machine, restarted hosts learn that a frozen one has continued without them")
+  @DisplayName(
+      "on one machine, restarted hosts form no second quorum while the surviving host is frozen")
   void restartsAfterAFrozenHostWentOnAlone() {
     world.oneMachine = true;
     start("a", "b", "c");
@@ -474,7 +479,7 @@ class QuorumScenariosTest {
   }
 
   @Test
-  @DisplayName("two of three hosts without the first voter name the command that restores quorum")
+  @DisplayName("hosts without quorum after the first voter is lost suggest 'mesh hosts forget'")
   void returnsAfterTheFirstVoterWasLost() {
     start("a", "b", "c");
     world.host("c").shutDown();
@@ -600,8 +605,8 @@ class QuorumScenariosTest {
 
   @Test
   @DisplayName(
-      "a host of release 0.2 imposes its quorum rule, and fast failover returns 2 min after it"
-          + " leaves")
+      "the old quorum rule applies while a 0.2 host is present, and fast failover"
+          + " resumes 2 min after it leaves")
   void olderHost() {
     start("a", "b");
     Quorum quorum = world.host("a").quorum();
@@ -629,7 +634,7 @@ class QuorumScenariosTest {
 
   @ParameterizedTest
   @CsvSource({"15, 15", "5, 15", "15, 5", "5, 5"})
-  @DisplayName("a lost host counts as fenced by its own timeout, whatever that of the others is")
+  @DisplayName("fencing waits for the lost host's quorum timeout, not for that of the other hosts")
   void mixedTimeouts(int ofOthers, int ofLost) {
     setTimeout(ofOthers);
     world.start("a", "b");

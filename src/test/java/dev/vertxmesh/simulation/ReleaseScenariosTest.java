@@ -31,6 +31,7 @@ import java.util.IntSummaryStatistics;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -149,7 +150,7 @@ class ReleaseScenariosTest extends Scenario {
   }
 
   @Test
-  void acceptedRouteMayFail() {
+  void failuresOnAnExemptedRouteCauseNoRollback() {
     create(2);
     assertThat(update(FAILING, JsonObject.of("accept", JsonArray.of("/")))).isEqualTo("updated");
     world.run(ofMinutes(3));
@@ -320,6 +321,8 @@ class ReleaseScenariosTest extends Scenario {
 
   @ParameterizedTest
   @ValueSource(ints = {1, 3})
+  @DisplayName(
+      "a regression after the update is rolled back, reusing the old-version control replica")
   void lateRegressionIsRolledBackAndItsControlReplicaStays(int replicas) {
     create(replicas);
     assertThat(update(V2)).isEqualTo("updated");

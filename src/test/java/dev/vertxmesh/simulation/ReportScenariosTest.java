@@ -64,7 +64,7 @@ class ReportScenariosTest extends ScriptedScenario {
   }
 
   @Test
-  void cleanExitThatNobodyAskedForStopsTheActors() {
+  void unrequestedCleanProcExitMarksItsActorsAsStopped() {
     proc(0).exit(0);
 
     assertThat(subscriber.await(Kind.STOPPED).cause().message()).contains("cleanly");
@@ -72,7 +72,7 @@ class ReportScenariosTest extends ScriptedScenario {
   }
 
   @Test
-  void exitThatWasAskedForStopsTheActorsWhateverItsCode() {
+  void requestedProcExitMarksItsActorsAsStoppedWithAnyExitCode() {
     requests.ignore(withAction(Action.STOP_ALL));
     stop(POOL, "asked to end", 2);
 
@@ -84,7 +84,7 @@ class ReportScenariosTest extends ScriptedScenario {
   }
 
   @Test
-  void actorsOfAStoppingProcAreStoppingAndThenEndAsItDoes() {
+  void actorsMirrorTheStatusOfTheirStoppingProc() {
     hostReports(reported(Ranks.range(0, 2), Status.STOPPING));
     assertThat(statuses(SHOP).subList(0, 4)).containsOnly(Status.STOPPING);
     assertThat(subscriber.events()).isEmpty();
@@ -210,7 +210,7 @@ class ReportScenariosTest extends ScriptedScenario {
   }
 
   @Test
-  void rankThatHasEndedIsNotStalled() {
+  void terminatedRankIsNotReportedAsStalled() {
     report(proc(0), timeout());
 
     report(proc(0), stalled(BLOCKING));

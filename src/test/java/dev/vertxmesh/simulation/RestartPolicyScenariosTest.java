@@ -13,6 +13,7 @@ import dev.vertxmesh.protocol.ErrorCode;
 import dev.vertxmesh.protocol.ProcMessages.SpawnActors;
 import java.util.List;
 import java.util.Optional;
+import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Test;
 
 /** The restarts that a policy causes, and what subscribers and owners are told of them. */
@@ -114,7 +115,7 @@ class RestartPolicyScenariosTest extends ScriptedScenario {
   }
 
   @Test
-  void stopOfARankDuringItsBackOffGivesItUp() {
+  void stoppingARankDuringBackOffAbandonsItsRestart() {
     Inbox subscriber = deployActors(2, "on-failure");
     beginBackOff(subscriber);
 
@@ -136,6 +137,8 @@ class RestartPolicyScenariosTest extends ScriptedScenario {
   }
 
   @Test
+  @DisplayName(
+      "stopping a rank that hangs in a restart of all ranks lets the other complete its restart")
   void rankThatHangsInAJointRestartIsStoppedAndTheOtherHasRestarted() {
     Inbox subscriber = deployActors(2, "on-failure 5/1m all");
     faults.hangsAtStart = actor -> actor.rank == 1;
@@ -149,7 +152,7 @@ class RestartPolicyScenariosTest extends ScriptedScenario {
   }
 
   @Test
-  void actorsFailIfTheMeshOfTheirProcsIsSpawnedAgain() {
+  void actorsFailIfTheirProcMeshIsRespawned() {
     Inbox subscriber = deployActors(1, "on-failure");
     Optional<Long> later = Optional.of(state(POOL).epoch() + 1);
 
@@ -176,7 +179,7 @@ class RestartPolicyScenariosTest extends ScriptedScenario {
   }
 
   @Test
-  void nothingStartsForAnOwnerThatIsLostDuringTheBackOff() {
+  void pendingRestartIsCancelledIfTheOwnerIsLost() {
     world.start("a");
     spawn(pool(1));
     spawn(Spec.actors(SHOP).ownedBy(inbox(), 400));
@@ -190,7 +193,7 @@ class RestartPolicyScenariosTest extends ScriptedScenario {
   }
 
   @Test
-  void procThatDiesAndItsActorsAreRestartedOnce() {
+  void killedProcAndItsActorsRestartOnce() {
     Inbox actors =
         deployOnOneHost(Spec.pool(1).each("procs", 2), Spec.actors(SHOP).each("actors", 1000));
     Inbox procs = subscribe(POOL);
@@ -208,7 +211,7 @@ class RestartPolicyScenariosTest extends ScriptedScenario {
   }
 
   @Test
-  void actorsFollowAProcThatDiesAgain() {
+  void actorsRestartEachTimeTheirProcIsKilled() {
     Inbox subscriber = deployOnOneHost(Spec.pool(1), Spec.actors(SHOP));
     faults.kill(proc(0));
     subscriber.await(Kind.RESTARTED);

@@ -107,7 +107,7 @@ class RestartScenariosTest extends Scenario {
   }
 
   @Test
-  void nameOfAGivenUpMeshCanBeSpawnedAgain() {
+  void meshThatExhaustedItsRestartsCanBeRespawned() {
     giveUpAllActors();
 
     world.spawn("b", Spec.actors(SHOP).type(V2));

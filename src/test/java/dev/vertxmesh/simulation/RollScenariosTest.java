@@ -12,6 +12,7 @@ import dev.vertxmesh.simulation.Network.Block;
 import dev.vertxmesh.simulation.Version.Defect;
 import java.util.IntSummaryStatistics;
 import java.util.List;
+import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
@@ -115,6 +116,7 @@ class RollScenariosTest extends Scenario {
 
   @ParameterizedTest
   @ValueSource(strings = {"stop-first", "start-first"})
+  @DisplayName("a rolling update keeps its availability limit while some ranks are partitioned")
   void rollKeepsItsBudgetForRanksThatAPartitionHasHidden(String order) {
     deploy(Spec.pool(3), Spec.actors(SHOP).each("actors", 3).with("update-order", order));
     faults.partition(world.machine("c"), Block.REJECT, ofSeconds(10));
@@ -142,6 +144,7 @@ class RollScenariosTest extends Scenario {
   }
 
   @Test
+  @DisplayName("removing a rank whose agent is unresponsive does not block a later update")
   void rankThatIsRemovedBeforeItsAgentHasAnsweredBlocksNoUpdate() {
     deploy(Spec.pool(2));
     succeeds(operator.drain(world.host("a")));
@@ -177,7 +180,7 @@ class RollScenariosTest extends Scenario {
 
   /** A successor adopts what it does not know, if its predecessor may have started that. */
   @Test
-  void lateAcknowledgmentOfAStopIsNotTakenForANewInstance() {
+  void lateStopAcknowledgmentDoesNotAffectTheNewInstance() {
     world.start("a", "b", "c", "d");
     world.spawn("c", Spec.pool(2));
     world.spawn("d", Spec.actors(SHOP).startFirst().without("restart"));

@@ -87,7 +87,7 @@ class RollbackScenariosTest extends ScriptedScenario {
   }
 
   @Test
-  void aDeploymentWhoseVerdictCannotBeReadWarns() {
+  void deploymentWarnsIfItsVerdictCannotBeRead() {
     faults.loseNext(Action.GET_STATE);
     assertThat(result(deploy(Version.good(2))).warnings())
         .anyMatch(warning -> warning.contains("its verdict could not be read"));

@@ -96,7 +96,7 @@ class SamplingScenariosTest extends Scenario {
   }
 
   @Test
-  void theTrialAsksAllReplicasThatShareItsPort() {
+  void trialSamplesAllReplicasOnTheNewReplicasHost() {
     create(18);
     beginUpdate();
 
@@ -105,7 +105,7 @@ class SamplingScenariosTest extends Scenario {
   }
 
   @Test
-  void allMonitorsShareTheSamplesOfTheWatch() {
+  void monitorsShareSamplesDuringThePostUpdateWatch() {
     create(2);
     world.await("the update", beginUpdate()::isOver);
     world.run(ofSeconds(2));
@@ -117,7 +117,7 @@ class SamplingScenariosTest extends Scenario {
 
   /** The health gate pauses after each answer, and does not ask for what the history needs. */
   @Test
-  void healthGateTakesThePlaceOfTheTrial() {
+  void stopFirstUpdateSamplesTheReplicaForItsHealthGate() {
     create(1, JsonObject.of("update-order", "stop-first"));
     beginUpdate();
 

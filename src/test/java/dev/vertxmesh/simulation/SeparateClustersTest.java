@@ -11,6 +11,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -53,6 +54,8 @@ class SeparateClustersTest extends Scenario {
 
   @ParameterizedTest
   @ValueSource(strings = {"d", "d e"})
+  @DisplayName(
+      "a new cluster does not resume another cluster's meshes found on an application node")
   void newClusterResumesNothingFromAnApplication(String hosts) {
     world.start("a", "b", "c");
     Machine application = world.startApplication();
@@ -64,6 +67,7 @@ class SeparateClustersTest extends Scenario {
   }
 
   @Test
+  @DisplayName("a new cluster does not resume another cluster's meshes found on an exiting host")
   void newClusterResumesNothingFromAnExitingHost() {
     world.start("a", "b", "c");
     deploySingleton("a");
@@ -90,6 +94,8 @@ class SeparateClustersTest extends Scenario {
 
   @ParameterizedTest
   @ValueSource(booleans = {false, true})
+  @DisplayName(
+      "a host that returns from another cluster cannot form a quorum with an outdated voter list")
   void hostThatReturnsFromANewClusterRevivesNoOldVoterList(boolean restarts) {
     world.start("a", "b", "c");
     faults.partition(machines("a"), Block.DROP, ofMinutes(20));
@@ -116,6 +122,8 @@ class SeparateClustersTest extends Scenario {
   }
 
   @Test
+  @DisplayName(
+      "a host that joins another cluster while partitioned from its own majority is fenced")
   void hostThatJoinsAsItsMajorityIsCutOffIsFenced() {
     world.start("a", "b", "c");
     faults.partition(machines("d", "e", "f"), Block.DROP, ofMinutes(1));
@@ -176,6 +184,7 @@ class SeparateClustersTest extends Scenario {
 
   @ParameterizedTest
   @ValueSource(strings = {"d", "d e"})
+  @DisplayName("a service replaced by a new cluster is backed up and can be restored")
   void serviceThatANewClusterReplacesIsKeptAndCanBeRestored(String hosts) {
     world.start("a", "b", "c");
     Deployments service = new Deployments(world);
@@ -232,6 +241,9 @@ class SeparateClustersTest extends Scenario {
   }
 
   @Test
+  @DisplayName(
+      "a new cluster that knows only a service's actor mesh refuses to redeploy it,"
+          + " and leaves it running")
   void newClusterThatListsHalfOfAServiceDoesNotStopIt() {
     world.start("a", "b", "c");
     Deployments service = new Deployments(world);

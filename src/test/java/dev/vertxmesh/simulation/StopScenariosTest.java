@@ -30,6 +30,7 @@ import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Test;
 
 /** Stops and kills of a mesh with an owner: their requests, answers and events. */
@@ -110,6 +111,7 @@ class StopScenariosTest extends ScriptedScenario {
   }
 
   @Test
+  @DisplayName("a second stop returns at its own deadline, listing the ranks that still run")
   void secondStopIsAnsweredAtItsOwnDeadlineWithTheRanksThatAreLeft() {
     rankOneIgnoresStops();
     Future<MeshState> first = stopByAnother("enough", ofMinutes(10));
@@ -186,7 +188,7 @@ class StopScenariosTest extends ScriptedScenario {
   }
 
   @Test
-  void stopCompletesAtItsDeadlineWithTheRanksThatAreLeft() {
+  void stopReturnsTheRemainingRanksAtItsDeadline() {
     assertThat(result(stopThatWaitsForRankOne()).left()).isEqualTo(Ranks.of(1));
 
     assertThat(subscriber.await(Kind.ENDED).cause().message())
@@ -249,7 +251,7 @@ class StopScenariosTest extends ScriptedScenario {
   }
 
   @Test
-  void stopOfARankThatDoesNotEndIsAnsweredAtTheDeadline() {
+  void stopOfAnUnresponsiveRankReturnsAtTheDeadline() {
     rankOneIgnoresStops();
 
     assertThat(result(stop(SHOP, "enough", 1)).left()).isEqualTo(Ranks.range(0, 2));
@@ -258,7 +260,7 @@ class StopScenariosTest extends ScriptedScenario {
   }
 
   @Test
-  void answerNamesTheRanksThatWereEndedByForce() {
+  void stopReplyListsForciblyTerminatedRanks() {
     Future<MeshState> stop = stopThatWaitsForRankOne();
     Subject actor = new Subject(Subject.Kind.ACTOR, "shop[1]");
     MeshEvent end =

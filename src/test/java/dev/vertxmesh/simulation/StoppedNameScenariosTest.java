@@ -16,6 +16,7 @@ import io.vertx.core.json.JsonObject;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
+import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -78,6 +79,9 @@ class StoppedNameScenariosTest extends ScriptedScenario {
   }
 
   @Test
+  @DisplayName(
+      "after a merge, a stopped service's controller does not disturb a new service"
+          + " of the same name")
   void controllerOfAStoppedServiceDoesNotConfuseTheNextOneAfterAMerge() {
     world.start("a", "b", "c");
     Deployments service = new Deployments(world);
@@ -137,6 +141,7 @@ class StoppedNameScenariosTest extends ScriptedScenario {
 
   @ParameterizedTest(name = "persistent: {0}")
   @ValueSource(booleans = {false, true})
+  @DisplayName("a respawn still waits for old instances after the spawning host is lost")
   void waitSurvivesTheLossOfTheSpawningHost(boolean persistent) {
     Spec pool = pool(1).with("restart", "always").with("persistent", persistent);
     spawnOnA(pool.with("lease-ms", 150_000));
@@ -157,6 +162,8 @@ class StoppedNameScenariosTest extends ScriptedScenario {
   }
 
   @Test
+  @DisplayName(
+      "a start-first mesh does not wait for old instances, but a later stop-first mesh does")
   void startFirstMeshStartsAtOnceAndTheNextMeshInheritsTheWait() {
     spawnOnA(Spec.pool(1));
     cutOffA(ofMinutes(10));
@@ -170,7 +177,7 @@ class StoppedNameScenariosTest extends ScriptedScenario {
   }
 
   @Test
-  void nothingWaitsIfAllInstancesWereSeenToStop() {
+  void respawnDoesNotWaitIfAllStopsWereConfirmed() {
     spawnOnA(Spec.pool(1));
     assertThat(stopThroughB(POOL).unconfirmed()).isEmpty();
     cutOffA(ofMinutes(10));
@@ -215,6 +222,8 @@ class StoppedNameScenariosTest extends ScriptedScenario {
   }
 
   @Test
+  @DisplayName(
+      "a spawn that waits for old instances can be stopped, and the next spawn still waits")
   void spawnThatWaitsCanBeStoppedAndTheNextOneWaitsToo() {
     spawnOnA(Spec.pool(1));
     forbidOverlap(POOL);

@@ -9,6 +9,7 @@ import dev.vertxmesh.simulation.SimulatedDisk.Fault;
 import dev.vertxmesh.simulation.Version.Defect;
 import io.vertx.core.json.JsonObject;
 import java.util.Optional;
+import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
@@ -46,7 +47,7 @@ class StoreEdgeScenariosTest extends Scenario {
   }
 
   @Test
-  void successorStopsWhatAnInterruptedSpawnHasStarted() {
+  void newControllerStopsTheProcsOfAnInterruptedSpawn() {
     world.start("a", "b", "c");
     world.host("a").spawn(Spec.pool(3).persistent().build());
     world.await("the launches", () -> world.instances.live(POOL).size() == 3);
@@ -109,6 +110,9 @@ class StoreEdgeScenariosTest extends Scenario {
   }
 
   @Test
+  @DisplayName(
+      "the last host with a jar keeps its vote after shutdown if the remaining host"
+          + " cannot store the jar")
   void hostWithTheJarStaysAVoterWhileTheRemainingHostCannotStoreIt() {
     world.start("a", "b", "c");
     faults.refuseJars(world.machine("c"), ofMinutes(10));

@@ -13,6 +13,7 @@ import dev.vertxmesh.simulation.SimulatedDisk.Fault;
 import io.vertx.core.Future;
 import java.util.List;
 import java.util.Optional;
+import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
@@ -54,6 +55,7 @@ class StoreScenariosTest extends Scenario {
   }
 
   @Test
+  @DisplayName("redeploying the same jar during a cluster restart is reported as unchanged")
   void sameJarDuringARestartOfAllHostsIsUnchanged() {
     world.start("a", "b");
     Deployments service = new Deployments(world);
@@ -72,7 +74,7 @@ class StoreScenariosTest extends Scenario {
   }
 
   @Test
-  void storedDeploymentWaitsForDisksThatFailWhileItRuns() {
+  void deploymentInProgressCompletesDespiteATemporarilyFullDisk() {
     world.start("a", "b");
     Deployments service = new Deployments(world);
     world.await(
@@ -90,6 +92,8 @@ class StoreScenariosTest extends Scenario {
 
   @ParameterizedTest
   @EnumSource(names = {"FULL", "READ_ONLY"})
+  @DisplayName(
+      "a host that missed an update does not revert it, even if it was the last to shut down")
   void diskThatMissedAnUpdateDoesNotWinByStoppingLast(Fault fault) {
     deployPersistent("a", "b", "c");
     world.machine("a").disk.failMeshes(fault, ofMinutes(2));
@@ -106,6 +110,8 @@ class StoreScenariosTest extends Scenario {
 
   @ParameterizedTest(name = "the shutdown follows after {0} ms")
   @ValueSource(ints = {0, 10, 100, 400})
+  @DisplayName(
+      "a stop during a controller handover fails with a retryable error, and the retry succeeds")
   void stopStoredDuringAHandoverIsReferredToTheSuccessor(int delay) {
     world.start("a", "b", "c");
     world.spawn("b", Spec.pool(0).with("replicas", 1).persistent());
@@ -129,6 +135,8 @@ class StoreScenariosTest extends Scenario {
   }
 
   @Test
+  @DisplayName(
+      "a command that failed because one of two disks was read-only does not run after a crash")
   void commandThatOneOfTwoDisksRefusedDoesNotRunAfterACrash() {
     deployPersistent("a", "b");
     faults.failDisk(world.machine("b"), Fault.READ_ONLY, ofSeconds(5));
@@ -145,6 +153,7 @@ class StoreScenariosTest extends Scenario {
   }
 
   @Test
+  @DisplayName("a failed command that reached a faulty disk is erased once the disk recovers")
   void refusedCommandIsOverwrittenOnceTheDiskThatTookItWorksAgain() {
     deployPersistent("a", "b");
     faults.failDisk(world.machine("a"), Fault.FAILING_SYNCS, ofMillis(12));
@@ -184,7 +193,7 @@ class StoreScenariosTest extends Scenario {
   }
 
   @Test
-  void commandIsNotConfirmedWhileOnlyItsOwnHostHasIt() {
+  void commandFailsIfOnlyOneOfThreeHostsCanStoreIt() {
     deployPersistent("a", "b", "c");
     List.of("b", "c")
         .forEach(name -> faults.failDisk(world.machine(name), Fault.FULL, ofMinutes(1)));
@@ -210,6 +219,7 @@ class StoreScenariosTest extends Scenario {
   }
 
   @Test
+  @DisplayName("a full disk on one host does not prevent failover when another host is lost")
   void hostWithAFailingDiskDoesNotKeepALostOneInTheVoterList() {
     deployPersistent("a", "b", "c");
     faults.failDisk(world.machine("b"), Fault.FULL, ofMinutes(10));
@@ -285,7 +295,7 @@ class StoreScenariosTest extends Scenario {
   }
 
   @Test
-  void secondOfTwoQueuedRollbacksIsCheckedAgain() {
+  void twoQueuedRollbacksDoNotCancelEachOtherOut() {
     deployPersistent("a", "b", "c");
     operator.roll(POOL, V2);
     world.run(ofMillis(300));
@@ -319,7 +329,7 @@ class StoreScenariosTest extends Scenario {
   }
 
   @Test
-  void stopThatWaitsForItsTurnSucceedsIfTheMeshEndsMeanwhile() {
+  void queuedStopSucceedsIfTheMeshTerminatesFirst() {
     deployWithoutRestarts();
     faults.loseNext(Action.STORE_MESH);
     faults.fail(actor(0));
@@ -337,7 +347,7 @@ class StoreScenariosTest extends Scenario {
   /** A roll is checked for some milliseconds, and one of these meets the hand-over. */
   @ParameterizedTest(name = "the roll follows after {0} ms")
   @ValueSource(ints = {30, 45, 60, 75, 90})
-  void rollIsNotRefusedBecauseItsControllerHandsOver(int delay) {
+  void rollDuringAControllerHandoverIsNotRefusedAsOutdated(int delay) {
     deploy(Spec.pool(1));
     succeeds(operator.drain(world.host("a")));
     faults.shutDown(world.host("a"));
@@ -377,6 +387,7 @@ class StoreScenariosTest extends Scenario {
   }
 
   @Test
+  @DisplayName("a stop fails and warns that ranks may still run if its controller is partitioned")
   void stopWhoseControllerIsCutOffDoesNotReportThatAllRanksHaveStopped() {
     deploy(Spec.pool(3));
     Future<Void> request = actor(2).serve(ofSeconds(8));

@@ -73,7 +73,7 @@ class MeshFilesTest {
   }
 
   @Test
-  void claimSurvivesLaterRevisionsOfTheEarlierTerm() throws IOException {
+  void successorsClaimSurvivesLateWritesByTheOldController() throws IOException {
     Optional<Claim> claim = Optional.of(new Claim(1, "successor"));
     save(pool(1));
     save(pool(1).with(claim));

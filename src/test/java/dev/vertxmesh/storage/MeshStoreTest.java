@@ -45,6 +45,7 @@ import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -244,6 +245,8 @@ class MeshStoreTest {
   }
 
   @Test
+  @DisplayName(
+      "after fencing, the new controller reads the confirmed state and the old one cannot write")
   void successorReadsWhatWasConfirmedAndItsPredecessorWritesNoMore() {
     put(6);
     stop(2);
@@ -268,7 +271,7 @@ class MeshStoreTest {
   }
 
   @Test
-  void nameIsFoundThroughAMajorityWhileTheRegistryLacksIt() {
+  void meshMissingFromTheRegistryIsFoundOnAMajorityOfHosts() {
     stop(2);
     put(1);
     stopAll();

@@ -30,7 +30,7 @@ class SpaceReserveTest {
   }
 
   @Test
-  void everyWriteToAFullDiskGetsTheReserve() throws IOException {
+  void reservedSpaceAllowsRepeatedWritesToAFullDisk() throws IOException {
     reserve.cover(this::writeToFullDisk);
     reserve.cover(this::writeToFullDisk);
 

@@ -12,7 +12,7 @@ import org.junit.jupiter.api.io.TempDir;
 class StateDirectoryTest {
 
   @Test
-  void hostUnderANewNameIsToldWhereItsMeshesAre(@TempDir Path cluster) throws IOException {
+  void renamedHostIsWarnedOfMeshesStoredUnderItsOldName(@TempDir Path cluster) throws IOException {
     Path before = cluster.resolve("old-name");
     Path now = cluster.resolve("new-name");
     assertThat(StateDirectory.strayState(now, name -> false)).isEmpty();
@@ -26,7 +26,7 @@ class StateDirectoryTest {
   }
 
   @Test
-  void meshThatIsReplacedWithoutAStopIsKeptWithItsJar(@TempDir Path host) throws IOException {
+  void meshReplacedWithoutAStopIsBackedUpWithItsJar(@TempDir Path host) throws IOException {
     String jar = "app.jar@0123456789abcdef";
     StoredMesh first = Samples.pool(1, jar);
     MeshFiles files = Samples.files(host);
@@ -42,7 +42,7 @@ class StateDirectoryTest {
   }
 
   @Test
-  void meshThatWasStoppedIsNotKept(@TempDir Path host) throws IOException {
+  void stoppedMeshIsNotBackedUp(@TempDir Path host) throws IOException {
     MeshFiles files = Samples.files(host);
     files.save(Samples.pool(1), Map.of());
 

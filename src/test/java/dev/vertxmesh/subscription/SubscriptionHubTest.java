@@ -226,7 +226,7 @@ class SubscriptionHubTest {
   }
 
   @Test
-  @DisplayName("nodes that seem to leave just after a merge are not lost if they stay")
+  @DisplayName("a spurious leave event just after a merge does not end the subscription")
   void seemsToLeave() {
     cluster.place("scores", "there");
     ReceivedEvents heard = new ReceivedEvents();

@@ -70,6 +70,7 @@ class LivenessTest {
   }
 
   @Test
+  @DisplayName("if most replicas are unhealthy, an outage is reported and replacements back off")
   void reportsAnOutageAndRarelyTriesAReplacement() {
     poll(1_000, failing("a"), failing("b"), healthy("c"));
     assertThat(liveness.isOutage()).isTrue();
@@ -82,6 +83,7 @@ class LivenessTest {
   }
 
   @Test
+  @DisplayName("an unhealthy replica marked irreplaceable is kept as long as some requests succeed")
   void sparesAnIrreplaceableReplicaUntilItServesNothing() {
     liveness.setIrreplaceable(true);
     while (second < 400) {
@@ -94,14 +96,14 @@ class LivenessTest {
   }
 
   @Test
-  void doesNotSpareABlockedReplica() {
+  void replacesABlockedReplicaEvenIfMarkedIrreplaceable() {
     liveness.setIrreplaceable(true);
     poll(1, sample("a", Optional.of("no response"), 0, 5_000));
     assertThat(replaced).containsOnlyKeys(0L);
   }
 
   @Test
-  void backsOffUntilAllHaveBeenHealthyForLong() {
+  void replacementBackOffResetsAfterALongHealthyPeriod() {
     poll(80, healthy("a"), failing("b"));
     poll(620, healthy("a"), healthy("c"));
     poll(20, healthy("a"), failing("c"));

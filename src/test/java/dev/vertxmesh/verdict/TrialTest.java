@@ -75,7 +75,7 @@ class TrialTest {
   }
 
   @Test
-  void findsAFaultOfManyRoutesWithFewRequestsEach() {
+  void detectsFailuresSpreadOverManyLowTrafficRoutes() {
     Behaviour broken = (route, time, random) -> new Response(route < 20 ? 200 : 500, 5);
     assertThat(new SyntheticShop(1, 200, 50, 25).update(GOOD, broken).verdict().findings())
         .extracting(Finding::subject)
@@ -135,7 +135,7 @@ class TrialTest {
   }
 
   @Test
-  void reachesTheNewVersionThroughAPoolOfIdleConnections() {
+  void detectsARegressionEvenIfClientsUsePooledConnections() {
     assertThat(
             outcomes(
                 seed ->
@@ -146,7 +146,7 @@ class TrialTest {
   }
 
   @Test
-  void findsAFaultBesideAClientThatAlwaysFails() {
+  void detectsARegressionDespiteAClientThatAlwaysFails() {
     Application before = Applications.oddClients(20, new Response(500, 1));
     assertThat(outcomes(seed -> browsers(seed).update(before, failing(0.5))))
         .allMatch(Outcome::isRolledBack);
@@ -182,7 +182,7 @@ class TrialTest {
   }
 
   @Test
-  void waitsForACacheButNotForOneThatNeverFills() {
+  void toleratesCacheWarmUpButNotLastingSlowness() {
     Application cache = Applications.lazyCache(300, 300);
     LongFunction<SyntheticShop> warm = seed -> browsers(seed).earlierRequests(2_000);
     assertThat(outcomes(seed -> warm.apply(seed).update(cache, cache)))
@@ -192,7 +192,7 @@ class TrialTest {
   }
 
   @Test
-  void waitsForLatencyThatFalls() {
+  void toleratesHighLatencyWhileItIsDecreasing() {
     Application compiling =
         request -> new Response(200, 5 + 900 * Math.exp(-request.age() / 6_000.0));
     assertThat(outcomes(seed -> browsers(seed).update(GOOD, compiling)))
@@ -208,7 +208,7 @@ class TrialTest {
 
   @ParameterizedTest
   @CsvSource({"20000, true", "90000, false"})
-  void grantsTheWarmUpThatAServiceAsksFor(long warmUp, boolean rolledBack) {
+  void honoursTheConfiguredWarmUpTime(long warmUp, boolean rolledBack) {
     Application loading = request -> new Response(200, request.age() < 70_000 ? 500 : 2);
     Outcome outcome = browsers(1).warmUp(warmUp).update(GOOD, loading);
     assertThat(outcome.isRolledBack()).isEqualTo(rolledBack);
@@ -279,7 +279,8 @@ class TrialTest {
     "50, 0, 0, NOT_MEASURED, reached it",
     "50, 50, 10, NOT_WORSE, a part of the traffic"
   })
-  void saysWhatItHasNotMeasured(int old, int fresh, int unread, Result result, String warning) {
+  void verdictWarnsOfUnmeasuredTraffic(
+      int old, int fresh, int unread, Result result, String warning) {
     Verdict verdict =
         judge(Accepted.NOTHING, serving("old", old, unread), serving("new", fresh, 0));
     assertThat(verdict.result()).isEqualTo(result);

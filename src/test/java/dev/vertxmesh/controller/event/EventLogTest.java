@@ -107,7 +107,7 @@ class EventLogTest {
   }
 
   @Test
-  @DisplayName("a gap older than the limit is filled by the replay")
+  @DisplayName("a subscriber that missed more notices than are retained gets a replay")
   void gapBeyondLimit() {
     for (int rank = 0; rank < 4; rank++) {
       log.record(told(CRASH, rank), START);
@@ -117,7 +117,7 @@ class EventLogTest {
   }
 
   @Test
-  @DisplayName("a log that keeps no notices answers every gap by the replay")
+  @DisplayName("a log that retains no notices returns a replay instead of the missed ones")
   void keepsNothing() {
     EventLog none = log(0, 10, HOUR);
     none.record(told(CRASH, 1), START);
@@ -137,7 +137,7 @@ class EventLogTest {
 
   @Test
   @DisplayName(
-      "only the first of thousands of causes keep their stacks, and the replay matches the notices")
+      "only the first 300 causes keep their stack traces, in both the notices and the replay")
   void manyCauses() {
     List<MeshEvent> told = new ArrayList<>();
     for (int rank = 0; rank < 5_000; rank++) {

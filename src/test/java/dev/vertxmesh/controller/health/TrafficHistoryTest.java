@@ -15,6 +15,7 @@ import java.time.Instant;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Test;
 
 class TrafficHistoryTest {
@@ -100,6 +101,7 @@ class TrafficHistoryTest {
   }
 
   @Test
+  @DisplayName("the first sample yields totals since startup, but no history point")
   void firstSampleGivesTheTotalsAndTheirPeriod() {
     sample(0, Map.of("a", upFor(900), "b", upFor(100)));
     assertThat(points()).isEmpty();
@@ -140,6 +142,7 @@ class TrafficHistoryTest {
   }
 
   @Test
+  @DisplayName("replicas of earlier releases contribute request rates, but no route statistics")
   void replicasOfEarlierReleasesCountWithoutEvidence() {
     sample(0, Map.of("old", ofEarlierRelease(5000)));
     sample(5, Map.of("old", ofEarlierRelease(5100), "unknown", ofEarlierRelease(9000)));

@@ -130,7 +130,7 @@ class PolledAgentsTest {
   }
 
   @Test
-  @DisplayName("an agent whose ranks start later gets its first lease then, each time")
+  @DisplayName("an agent's lease restarts whenever the agent gets ranks after having none")
   void startedLater() {
     agents.begin(Set.of(), at(100));
     agents.ask("w0", at(101));
@@ -142,7 +142,7 @@ class PolledAgentsTest {
   }
 
   @Test
-  @DisplayName("a renewal counts from when it was sent, for its own agent")
+  @DisplayName("a renewal runs from its send time, and extends only that agent's lease")
   void renewed() {
     agents.begin(Set.of(), at(100));
     agents.renewed("w0", at(130));

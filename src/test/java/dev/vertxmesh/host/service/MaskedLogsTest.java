@@ -11,7 +11,7 @@ final class MaskedLogsTest {
   private final Secrets secrets = new Secrets.Builder("shop").value("PASSWORD", "tiger").build();
 
   @Test
-  void anUnfinishedLineIsLeftToTheNextPart() {
+  void incompleteLineIsHeldBackUntilTheNextRead() {
     String text = "tiger\né tig";
     LogPart held = new LogPart("(masked:PASSWORD)\n", 6, 20, false);
 

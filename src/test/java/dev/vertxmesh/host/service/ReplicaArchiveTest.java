@@ -16,6 +16,7 @@ import java.util.Map;
 import java.util.jar.JarEntry;
 import java.util.jar.JarOutputStream;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -89,6 +90,9 @@ class ReplicaArchiveTest {
   }
 
   @Test
+  @DisplayName(
+      "the archive writer gets a cleaned class list, and only JVM options that"
+          + " affect object layout")
   void archiveWriterGetsCompleteLinesAndOnlyObjectLayoutOptions() throws IOException {
     ReplicaArchive archive = archive("-Xmx40g", "-Xlog:gc:file=gc.log", "-Dpassword=secret");
     Files.writeString(archive.list(), "Shop\n@cp Shop 1\nPlugin id: 2 source: gone.jar\nUnfinis");
@@ -115,7 +119,7 @@ class ReplicaArchiveTest {
   }
 
   @Test
-  void uploadKeepsThreeArchivesAndNoClassList() throws IOException {
+  void onlyThreeArchivesAndNoClassListsAreKeptPerJar() throws IOException {
     for (int heap = 1; heap <= 5; heap++) {
       assertThat(write(archive("-Xmx" + heap + "g")).toFile().setLastModified(heap)).isTrue();
     }

@@ -14,6 +14,7 @@ import java.util.Base64;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -47,6 +48,8 @@ class WorkingDirectoriesTest {
   }
 
   @Test
+  @DisplayName(
+      "files written by a service are shared by all its versions, but not with other services")
   void filesWrittenByTheApplicationReachAllItsVersionsAndNoOtherService() throws IOException {
     Files.writeString(Files.createDirectory(prepare("").resolve("data")).resolve("orders"), "1");
     Files.writeString(prepare("one").resolve("conf/node.id"), "7");

@@ -294,7 +294,7 @@ class PlainVerticlesTest {
 
   @Test
   @DisplayName(
-      "verticles are replaced once, stay if their successor fails, and never appear stopped")
+      "replacing a verticle is idempotent, keeps the old one on failure, and reports no stop")
   void replace() {
     given(
         ProcBench.foreign(),

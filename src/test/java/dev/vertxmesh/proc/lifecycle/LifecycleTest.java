@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.vertxmesh.model.MeshEvent;
 import dev.vertxmesh.proc.lifecycle.Lifecycle.Unprocessed;
 import java.util.List;
+import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Test;
 
 class LifecycleTest {
@@ -50,6 +51,7 @@ class LifecycleTest {
   }
 
   @Test
+  @DisplayName("a message is not redelivered if its processing began before it was enqueued")
   void messageThatIsBegunBeforeItIsEnqueuedIsNotRepeated() {
     actor.trackInbox();
     actor.begin(first);
@@ -66,6 +68,8 @@ class LifecycleTest {
   }
 
   @Test
+  @DisplayName(
+      "a cast skipped by a later message counts as dropped unless it is processed afterwards")
   void overtakenCastCountsAsDroppedUnlessItIsProcessedLater() {
     fillInbox();
     actor.begin(third);
@@ -83,7 +87,7 @@ class LifecycleTest {
   }
 
   @Test
-  void closingTheInboxStillAdmitsOtherWork() {
+  void closedInboxRefusesMessagesButNotOtherWork() {
     fillInbox();
     actor.closeInbox();
 

@@ -126,7 +126,7 @@ class EventLoopMonitorTest {
   }
 
   @Test
-  @DisplayName("While actors block every event loop that has actors, worker actors start")
+  @DisplayName("Worker actors can start while all actor event loops are blocked")
   void allLoopsBlocked() {
     SpawnActors spawn = spawn(Threading.EVENT_LOOP);
     bench.running(spawn);
@@ -188,7 +188,8 @@ class EventLoopMonitorTest {
   }
 
   @Test
-  @DisplayName("With every event loop of actors blocked, each is reported, and the agent answers")
+  @DisplayName(
+      "If all actor event loops are blocked, the agent still responds and reports each one")
   void everyLoopBlocked() {
     SpawnActors spawn = spawn(Threading.EVENT_LOOP);
     bench.running(spawn);

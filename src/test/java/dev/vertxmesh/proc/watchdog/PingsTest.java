@@ -112,7 +112,7 @@ class PingsTest {
   }
 
   @Test
-  @DisplayName("Without a ping nothing is late")
+  @DisplayName("No hang is reported while no ping is outstanding")
   void withoutPing() {
     assertThat(pings.isPingDue()).isTrue();
     assertThat(lookUntil(5000).finding()).isEqualTo(LoopChange.NOTHING);
