@@ -66,6 +66,12 @@ public record ControllerRecord(
         : Lineage.upTo(generation);
   }
 
+  /** As {@link Lineage#isAheadOf}. Equal lineages, which are the usual case, are not decoded. */
+  public boolean isAheadOf(ControllerRecord other) {
+    return !Objects.equals(state.getValue(LINEAGE), other.state.getValue(LINEAGE))
+        && lineage().isAheadOf(other.lineage());
+  }
+
   /** Returns a copy with the given takeover count. */
   public ControllerRecord withTakeovers(long count) {
     return new ControllerRecord(mesh, epoch, count, order, state, generation);

@@ -155,7 +155,7 @@ record StoredMesh(
         && !isTombstone()
         && !other.isTombstone()
         && (!revision().isAfter(other.revision()) || isRivalOf(other))
-        && controller.get().lineage().isAheadOf(other.controller.get().lineage());
+        && controller.get().isAheadOf(other.controller.get());
   }
 
   /**
