@@ -79,6 +79,9 @@ public final class ServiceActors {
   private boolean hasOlderController;
   private boolean closed;
 
+  /** Whether the actor mesh was last seen ended. A failed spawn removes the record that says so. */
+  private boolean hasEnded;
+
   private record Wanted(long generation, boolean exists, int replicas, Ranks stopped) {}
 
   public ServiceActors(MeshView mesh, PlanLoop loop, MeshLifecycle lifecycle, MeshMeters meters) {
@@ -275,6 +278,7 @@ public final class ServiceActors {
   /** Takes one step towards {@code goal}, and completes with whether that is reached. */
   private Future<Boolean> converge(Wanted goal, FollowService request, Optional<MeshRecord> found) {
     Optional<MeshRecord> live = found.filter(one -> !one.hasEnded());
+    hasEnded = found.map(MeshRecord::hasEnded).orElse(hasEnded);
     if (live.isPresent()) {
       boolean own = live.get().isService() && live.get().on().equals(scope.mesh());
       if (!own && goal.exists()) {
@@ -288,7 +292,7 @@ public final class ServiceActors {
       return Future.succeededFuture(true);
     }
     if (goal.exists() && goal.replicas() > 0) {
-      boolean due = goal.replicas() > goal.stopped().size() && maySpawn(found.isPresent());
+      boolean due = goal.replicas() > goal.stopped().size() && maySpawn();
       return due ? spawn().map(false) : Future.succeededFuture(true);
     }
     return (found.isPresent() ? retire() : Future.succeededFuture())
@@ -313,7 +317,7 @@ public final class ServiceActors {
    * be restored yet, and earlier releases leave the procs running when a service is stopped through
    * the event bus.
    */
-  private boolean maySpawn(boolean hasEnded) {
+  private boolean maySpawn() {
     Desired desired = mesh.desired();
     ServiceRules rules = mesh.serviceRules();
     return desired.openDeployment().isPresent()
