@@ -362,7 +362,7 @@ record ReadRoutes(
     }
     if (query.flag("previous")) {
       throw HttpProblem.Kind.BAD_REQUEST.because(
-          "'previous' cannot be followed: nothing is added to an older copy");
+          "'previous' cannot be followed: that log is no longer written to");
     }
     String proc = request.pathParam("proc");
     LogStream stream = query.constant("stream", LogStream.class).orElse(LogStream.OUT);

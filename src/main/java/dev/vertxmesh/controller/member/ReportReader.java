@@ -54,7 +54,7 @@ public record ReportReader(MeshView mesh, PlanLoop loop, RankEvents events) {
       return;
     }
     String what = mesh.scope().kind() == Policy.Kind.ACTORS ? "actors" : "proc";
-    String message = "it does not know the " + what + ": it was restarted";
+    String message = "it was restarted, and has no record of the " + what;
     for (Placed placed : poll.get().assignments().instances()) {
       if (placed.instance().member().equals(member)
           && (placed.instance().status() != Status.NOT_EXIST || mayBeForgotten(placed, report))) {
