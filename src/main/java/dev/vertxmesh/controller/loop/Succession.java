@@ -35,7 +35,6 @@ public final class Succession {
   private static final Duration BATCH_DELAY = Duration.ofMillis(100);
   private static final Duration FIRST_RETRY = Duration.ofMillis(500);
   private static final Duration MAX_RETRY_DELAY = Duration.ofSeconds(8);
-  private static final String UNCHANGED = ". Nothing has changed";
 
   /** Adds the state of the other parts to that of the reconciler. */
   public interface Snapshot {
@@ -69,7 +68,7 @@ public final class Succession {
   /** Whether a majority has stored that the mesh terminates, so that it cannot return. */
   private boolean stopStored;
 
-  /** Whether a spawn has begun to write, although the mesh is not up yet. */
+  /** Whether a spawn has begun to write, and its completion is not stored yet. */
   private boolean spawning;
 
   /** Whether the mesh has terminated, and only its deletion is left to write. */
@@ -197,6 +196,7 @@ public final class Succession {
           return (needsStoring() ? propose(state.get()) : Future.<Void>succeededFuture())
               .map(
                   written -> {
+                    spawning &= !mesh.isUp();
                     apply.run();
                     if (mesh.policy().persistent()) {
                       // Write again: only a later record can mark this command as confirmed.
@@ -211,7 +211,7 @@ public final class Succession {
     return scope
         .quorum()
         .require()
-        .recover(failure -> notStored(failure, UNCHANGED))
+        .recover(failure -> notStored(failure, refusalOutcome()))
         .compose(
             holds -> {
               lineage =
@@ -238,8 +238,13 @@ public final class Succession {
                   withdrawalPending
                       ? ". The change is being withdrawn; if the controller fails over first, it"
                           + " can still take effect: check with `mesh describe`"
-                      : UNCHANGED);
+                      : refusalOutcome());
             });
+  }
+
+  /** A spawn whose completion is refused has already stored its mesh, and started its ranks. */
+  private String refusalOutcome() {
+    return spawning ? ". It had started, and is stopped again" : ". Nothing has changed";
   }
 
   /**
