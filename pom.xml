@@ -760,8 +760,8 @@
           <classpathDependencyExcludes>io.vertx:*:test-jar</classpathDependencyExcludes>
           <groups>${test.groups}</groups>
           <excludedGroups>timed,${test.excluded.groups}</excludedGroups>
-          <!-- With more forks, two cores would do nothing but start JVMs. -->
-          <forkCount>3</forkCount>
+          <!-- With a third cluster on two cores, event loops stall for seconds, and requests time out. -->
+          <forkCount>2</forkCount>
           <!-- The tests in "cli" are the longest, so they start first. -->
           <runOrder>alphabetical</runOrder>
           <environmentVariables>
