@@ -22,6 +22,7 @@ final class RankSearch {
   static final Duration TIMEOUT = Duration.ofSeconds(6);
 
   private static final Duration LONG_POLL_WAIT = Duration.ofSeconds(1);
+  private static final Duration REPORT_WAIT = Duration.ofSeconds(2);
   private static final Outcome RESTART_TIMED_OUT =
       Outcome.failed(FailureKind.RANK_DOWN, "it is restarting, and did not run again in time");
 
@@ -39,10 +40,18 @@ final class RankSearch {
   private final Backlog backlog;
   private final Outcome reason;
   private final String gone;
+  private final long createdAt = System.nanoTime();
   private Ranks ranks;
   private long latestCall;
   private long askedAt;
   private boolean paused;
+
+  /**
+   * The incarnation that a proc has reported as terminated, which the controller may not know yet.
+   * It is forgotten after {@link #REPORT_WAIT}, because it may belong to an earlier mesh of the
+   * same name, and a new mesh counts from 1 again.
+   */
+  private long after;
 
   /** The outcome of messages that expire while they wait. */
   private Outcome expired = RESTART_TIMED_OUT;
@@ -68,6 +77,7 @@ final class RankSearch {
     this.reason = reason;
     this.gone = gone;
     this.ranks = reason.ranks();
+    this.after = reason.returned() ? reason.end().map(MeshEvent::incarnation).orElse(0L) : 0;
   }
 
   Ranks ranks() {
@@ -102,6 +112,9 @@ final class RankSearch {
 
   void tick(long now) {
     paused = false;
+    if (now - createdAt > REPORT_WAIT.toNanos()) {
+      after = 0;
+    }
     backlog.expire(now, expired);
     if (now - askedAt > LONG_POLL_WAIT.toNanos()) {
       askAgain();
@@ -135,8 +148,6 @@ final class RankSearch {
   private Future<?> ask(Duration maxWait) {
     long now = System.nanoTime();
     long lastSequence = latestCall;
-    // A proc may know of a termination before the controller does.
-    long after = reason.returned() ? reason.end().map(MeshEvent::incarnation).orElse(0L) : 0;
     askedAt = now;
     return mesh.find(new FindRanks(mesh.name(), ranks, after, gone, maxWait), TIMEOUT)
         .onComplete(
