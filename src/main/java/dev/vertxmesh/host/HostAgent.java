@@ -600,7 +600,8 @@ public final class HostAgent extends AgentVerticle {
           Optional.of(requests.isDrained()),
           Optional.of(requests.readyFor()),
           directory.clusterIds(),
-          hasClasses);
+          hasClasses,
+          options.memory().map(total -> new HostState.Memory(total, procs.heapBytes())));
     }
 
     /** Stops all procs, and refuses new ones. */

@@ -50,6 +50,7 @@ public final class HostMessages {
    * @param readyFor how long it has been accepting procs; absent from hosts of earlier releases
    * @param clusterIds the clusters whose meshes it takes over, its own first; empty for any
    * @param hasClasses whether its own class path has all the classes that the request has named
+   * @param memory absent if it is unknown, and from hosts of earlier releases
    */
   public record HostState(
       String name,
@@ -68,7 +69,26 @@ public final class HostMessages {
       Optional<Boolean> drained,
       @JsonProperty("ready-for-ms") Optional<Duration> readyFor,
       List<String> clusterIds,
-      Optional<Boolean> hasClasses) {
+      Optional<Boolean> hasClasses,
+      Optional<Memory> memory) {
+
+    /**
+     * The memory of a host, and how much of it the option {@code memory} of services claims.
+     *
+     * @param totalBytes the memory of the machine, or the limit of the host's control group
+     * @param heapBytes the sum of the maximum heaps of the running replicas, by service
+     */
+    public record Memory(long totalBytes, Map<String, Long> heapBytes) {
+
+      public Memory {
+        heapBytes = Map.copyOf(Checks.orElse(heapBytes, Map.of()));
+      }
+
+      /** Returns the bytes that no replica claims; negative if the host is overcommitted. */
+      public long unclaimed() {
+        return totalBytes - heapBytes.values().stream().mapToLong(Long::longValue).sum();
+      }
+    }
 
     /**
      * A proc that runs, or has exited recently.

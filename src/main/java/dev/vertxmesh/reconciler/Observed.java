@@ -145,6 +145,8 @@ public record Observed(
    * @param drained whether it was drained, and is only a last resort
    * @param equipped whether it is known to have the class path entries of the mesh
    * @param readySince when it began to accept procs; empty for a host of an earlier release
+   * @param heapRoom how many more heaps of this mesh fit into its memory; negative if it is
+   *     overcommitted
    */
   public record Host(
       Member member,
@@ -153,7 +155,21 @@ public record Observed(
       boolean accepting,
       boolean drained,
       boolean equipped,
-      Optional<Long> readySince) {}
+      Optional<Long> readySince,
+      long heapRoom) {
+
+    /** A host whose memory does not matter, or is unknown. */
+    public Host(
+        Member member,
+        int load,
+        int capacity,
+        boolean accepting,
+        boolean drained,
+        boolean equipped,
+        Optional<Long> readySince) {
+      this(member, load, capacity, accepting, drained, equipped, readySince, Long.MAX_VALUE);
+    }
+  }
 
   /** The request of a host to move its procs to other hosts before a deadline. */
   public record Drain(String reason, long since, long until, long stopDeadline) {}

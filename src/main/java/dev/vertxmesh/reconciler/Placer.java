@@ -17,9 +17,9 @@ import java.util.Optional;
 import java.util.stream.Collectors;
 
 /**
- * Chooses hosts for procs. Among the hosts that can run a proc, it prefers the one with the fewest
- * ranks of the mesh, and then the one with the lowest load. The home of a rank is the host that was
- * chosen when the rank was added.
+ * Chooses hosts for procs. Among the hosts that can run a proc, it prefers those with enough
+ * memory, then the one with the fewest ranks of the mesh, and then the one with the lowest load.
+ * The home of a rank is the host that was chosen when the rank was added.
  */
 public final class Placer {
 
@@ -48,6 +48,10 @@ public final class Placer {
       return host.load() + added.getOrDefault(host.member().name(), 0);
     }
 
+    boolean lacksMemory(Host host) {
+      return added.getOrDefault(host.member().name(), 0) >= host.heapRoom();
+    }
+
     void add(String host, int count, boolean isNew) {
       ranks.merge(host, count, Integer::sum);
       added.merge(host, isNew ? count : 0, Integer::sum);
@@ -56,6 +60,7 @@ public final class Placer {
     Comparator<Host> preference(String home) {
       return Comparator.comparing((Host host) -> !host.equipped())
           .thenComparing(Host::drained)
+          .thenComparing(this::lacksMemory)
           .thenComparingInt(this::ranks)
           .thenComparing(host -> !host.member().name().equals(home))
           .thenComparingInt(this::load);
@@ -259,9 +264,13 @@ public final class Placer {
 
   /**
    * Whether moving one rank improves the balance. A move to the rank's home may also even out the
-   * load of other meshes. The margins keep ranks from moving back and forth.
+   * load of other meshes. The margins keep ranks from moving back and forth. A rank that fits into
+   * the memory of its host never moves to a host where it does not.
    */
   private static boolean improves(Host from, Host to, boolean isHome, Usage usage) {
+    if (usage.lacksMemory(to) && from.heapRoom() >= 0) {
+      return false;
+    }
     int surplus = usage.ranks(from) - usage.ranks(to);
     return surplus > 1 || (isHome && surplus == 1 && usage.load(from) - usage.load(to) > 1);
   }

@@ -185,7 +185,8 @@ public final class SimulatedHostAgent {
         Optional.of(requests.isDrained()),
         Optional.of(requests.readyFor()),
         host.quorum().clusterIds(),
-        Optional.of(classes.stream().allMatch(host::hasClass)).filter(any -> !classes.isEmpty()));
+        Optional.of(classes.stream().allMatch(host::hasClass)).filter(any -> !classes.isEmpty()),
+        Optional.empty());
   }
 
   /** Migrates or stops all procs, and reports that the host has stopped. */

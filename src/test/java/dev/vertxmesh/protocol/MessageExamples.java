@@ -468,7 +468,8 @@ public final class MessageExamples {
         Optional.of(false),
         Optional.of(Duration.ofMinutes(5)),
         List.of("0b9d7c52-83e1-4c7a-b6f4-5a0e2d91c3f8"),
-        Optional.empty());
+        Optional.empty(),
+        Optional.of(new HostState.Memory(8L << 30, Map.of("shop", 1L << 30))));
   }
 
   private static ProcBootstrap procBootstrap() {

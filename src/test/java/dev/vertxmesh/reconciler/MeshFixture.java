@@ -344,7 +344,8 @@ final class MeshFixture {
         host.accepting(),
         host.drained(),
         host.equipped(),
-        host.readySince());
+        host.readySince(),
+        host.heapRoom());
   }
 
   // State

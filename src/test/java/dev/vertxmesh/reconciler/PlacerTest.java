@@ -47,6 +47,10 @@ class PlacerTest {
     return new Host(member(name), 0, 64, true, false, true, time);
   }
 
+  private static Host withHeapRoom(String name, long room) {
+    return new Host(member(name), 0, 64, true, false, true, Optional.of(0L), room);
+  }
+
   private static List<String> homes(int count, Host... hosts) {
     return Placer.homes(List.of(hosts), List.of(), count, 1, false);
   }
@@ -84,6 +88,27 @@ class PlacerTest {
     List<Host> hosts = List.of(withCapacity("a", 2, 3), withCapacity("b", 0, 5), stopping("c"));
     assertThat(Placer.homes(hosts, List.of(), 3, 2, false)).containsExactly("b", "b");
     assertThat(Placer.homes(hosts, List.of(), 3, 2, true)).containsExactly("b");
+  }
+
+  @Test
+  @DisplayName("hosts with enough memory are filled first, and the others are still used")
+  void memory() {
+    assertThat(homes(5, withHeapRoom("a", 0), withHeapRoom("b", 3), withHeapRoom("c", 1)))
+        .containsExactly("b", "c", "b", "b", "a");
+  }
+
+  @Test
+  @DisplayName("rebalancing overcommits a host only to relieve one that is overcommitted too")
+  void rebalancingRespectsMemory() {
+    displace();
+    mesh.put(withHeapRoom("a", 0));
+    mesh.after(60_000);
+    mesh.settle();
+    assertThat(mesh.placement()).containsExactly("b", "b");
+    mesh.put(withHeapRoom("b", -1));
+    mesh.after(60_000);
+    mesh.settle();
+    assertThat(mesh.placement()).containsExactly("a", "b");
   }
 
   @Test

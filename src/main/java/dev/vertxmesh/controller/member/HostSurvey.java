@@ -209,7 +209,11 @@ public final class HostSurvey {
         !state.stopping() && state.majority(),
         state.drained().orElse(false),
         equipped,
-        state.readyFor().map(time -> now - time.toMillis()));
+        state.readyFor().map(time -> now - time.toMillis()),
+        spec.service()
+            .flatMap(ServiceDefinition::heapBytes)
+            .flatMap(heap -> state.memory().map(memory -> Math.floorDiv(memory.unclaimed(), heap)))
+            .orElse(Long.MAX_VALUE));
   }
 
   private static Host withUnknownState(HostRecord record, boolean accepting) {

@@ -1,5 +1,6 @@
 package dev.vertxmesh.host.state;
 
+import com.sun.management.OperatingSystemMXBean;
 import dev.vertxmesh.model.NameRules;
 import dev.vertxmesh.process.JavaInstallations;
 import dev.vertxmesh.process.LaunchPlan;
@@ -17,6 +18,7 @@ import dev.vertxmesh.settings.SettingsLayer;
 import io.vertx.core.json.JsonObject;
 import java.io.IOException;
 import java.io.UncheckedIOException;
+import java.lang.management.ManagementFactory;
 import java.net.InetAddress;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -32,6 +34,7 @@ import java.util.TreeMap;
  * @param directory holds the sockets, logs and jars of its procs
  * @param jvmOptions the JVM options of each entry of {@code mesh.host.jvm-options}
  * @param java the versions of Java that were installed at its start
+ * @param memory the bytes of the machine, or the limit of its control group, at its start
  */
 public record HostAgentOptions(
     String name,
@@ -39,7 +42,8 @@ public record HostAgentOptions(
     Path directory,
     Map<String, List<String>> jvmOptions,
     Settings settings,
-    List<Integer> java) {
+    List<Integer> java,
+    Optional<Long> memory) {
 
   /** Leaves room for {@link InternalNames#hostItself} to be a valid name too. */
   private static final int MAX_NAME_LENGTH = 95;
@@ -68,7 +72,18 @@ public record HostAgentOptions(
         directory(settings, cluster, name),
         jvmOptions(settings),
         settings,
-        new JavaInstallations(settings).versions());
+        new JavaInstallations(settings).versions(),
+        totalMemory());
+  }
+
+  private static Optional<Long> totalMemory() {
+    // A runtime that was built with jlink may lack this module.
+    return ModuleLayer.boot()
+        .findModule("jdk.management")
+        .map(
+            present ->
+                ((OperatingSystemMXBean) ManagementFactory.getOperatingSystemMXBean())
+                    .getTotalMemorySize());
   }
 
   /**
@@ -83,7 +98,13 @@ public record HostAgentOptions(
     Path copy = KeyFile.read(Path.of(keys)).copyTo(directory.resolve(name + ".p12"));
     Map<String, String> own = Map.of(MeshSettings.CLUSTER_KEYS.name(), copy.toString());
     return new HostAgentOptions(
-        name, machine, directory, jvmOptions, settings.with(SettingsLayer.commandLine(own)), java);
+        name,
+        machine,
+        directory,
+        jvmOptions,
+        settings.with(SettingsLayer.commandLine(own)),
+        java,
+        memory);
   }
 
   /**
@@ -92,7 +113,8 @@ public record HostAgentOptions(
    */
   public HostAgentOptions withRenewedEntries() {
     Settings renewed = settings.withRenewedEntries();
-    return new HostAgentOptions(name, machine, directory, jvmOptions(renewed), renewed, java);
+    return new HostAgentOptions(
+        name, machine, directory, jvmOptions(renewed), renewed, java, memory);
   }
 
   /** Whether the host has no explicit name. */

@@ -20,6 +20,7 @@ import dev.vertxmesh.protocol.InternalNames;
 import dev.vertxmesh.protocol.ServiceMessages;
 import dev.vertxmesh.protocol.Transport;
 import dev.vertxmesh.protocol.service.OptionTable;
+import dev.vertxmesh.protocol.service.ServiceDefinition;
 import dev.vertxmesh.runtime.Scheduler;
 import dev.vertxmesh.runtime.StateReporter;
 import dev.vertxmesh.runtime.StatusWaiters;
@@ -231,6 +232,18 @@ public final class Procs {
    */
   public int load() {
     return (int) live().stream().filter(proc -> !proc.plan().isStandIn()).count();
+  }
+
+  /** Sums the option {@code memory} of the replicas that are not stopping, by service. */
+  public Map<String, Long> heapBytes() {
+    Map<String, Long> heaps = new HashMap<>();
+    for (ProcPlan plan : live().stream().filter(Procs::serves).map(LaunchedProc::plan).toList()) {
+      plan.request()
+          .service()
+          .flatMap(ServiceDefinition::heapBytes)
+          .ifPresent(heap -> heaps.merge(ServiceMessages.serviceOf(plan.mesh()), heap, Long::sum));
+    }
+    return heaps;
   }
 
   private static boolean serves(LaunchedProc proc) {

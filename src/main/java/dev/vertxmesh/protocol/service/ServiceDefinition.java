@@ -108,6 +108,11 @@ public record ServiceDefinition(
     return ServiceFiles.decode(OptionTable.FILES.of(this).orElse(Map.of()));
   }
 
+  /** The option {@code memory} in bytes. Its check has converted it to the form "512m". */
+  public Optional<Long> heapBytes() {
+    return OptionTable.MEMORY.of(this).map(size -> Long.parseLong(size.replace("m", "")) << 20);
+  }
+
   public int instances() {
     return INSTANCES.orDefault(this);
   }
