@@ -456,7 +456,10 @@ public final class ControllerMessages {
       jvmOptions = Checks.line("jvm-options", Checks.orElse(jvmOptions, ""));
       settings = Map.copyOf(Checks.orElse(settings, Map.of()));
       boolean actors = kind == MeshKind.ACTORS;
-      if (actors && on.isEmpty()) {
+      Optional<OfferKind> offered = OfferKind.of(type);
+      boolean supervised = offered.equals(Optional.of(OfferKind.SUPERVISED));
+      requireUse(offered.isEmpty(), "actors of a class", Map.of("on", on.isPresent()));
+      if (actors && on.isEmpty() && offered.isEmpty()) {
         throw new IllegalArgumentException("field 'on' is missing: the proc mesh for the actors");
       }
       if (actors && type.isEmpty()) {
@@ -512,13 +515,12 @@ public final class ControllerMessages {
           owner.isEmpty(),
           "a mesh without an 'owner'",
           Map.of("persistent", persistent.orElse(false)));
-      requireUse(!actors, "hosts and procs", Map.of("members", !members.isEmpty()));
+      requireUse(!actors || supervised, "hosts and procs", Map.of("members", !members.isEmpty()));
       requireUse(
           on.isEmpty() && members.isEmpty(),
           "a mesh without 'on' and 'members'",
           Map.of("hosts", hosts > 0 && hosts != members.size()));
-      if (restart.filter(Restart::isEnabled).isPresent()
-          && (kind == MeshKind.HOSTS || !members.isEmpty())) {
+      if (restart.filter(Restart::isEnabled).isPresent() && !starts) {
         throw new IllegalArgumentException(
             "field 'restart': this mesh did not start its ranks, and so cannot restart them");
       }
@@ -543,6 +545,11 @@ public final class ControllerMessages {
     /** Whether a new instance of a rank becomes ready before the old one stops. */
     public boolean startsFirst() {
       return updateOrder.equals(Optional.of(UpdateOrder.START_FIRST));
+    }
+
+    /** Present if applications offer the verticles of this mesh in their own JVMs. */
+    public Optional<OfferKind> offerKind() {
+      return OfferKind.of(type);
     }
 
     /** The name of the service, if this is the stored record of one. */
@@ -588,7 +595,8 @@ public final class ControllerMessages {
           updateOrder,
           stopDeadline,
           maxWorkerExecuteTime,
-          Optional.of(true).filter(yes -> describesSingleton(wholeMesh)));
+          Optional.of(true).filter(yes -> describesSingleton(wholeMesh)),
+          Optional.empty());
     }
 
     /**

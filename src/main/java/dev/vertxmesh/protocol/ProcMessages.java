@@ -381,6 +381,8 @@ public final class ProcMessages {
    *     proc's setting if absent
    * @param maxWorkerExecuteTime how long a handler on a worker or virtual thread may run
    * @param singleton true for a cluster singleton, which is never abandoned
+   * @param tenure for offered ranks that fail over: the period of the JVM's quorum in which they
+   *     may start
    */
   public record SpawnActors(
       String mesh,
@@ -398,7 +400,8 @@ public final class ProcMessages {
       Optional<UpdateOrder> updateOrder,
       @JsonProperty("stop-deadline-ms") Optional<Duration> stopDeadline,
       @JsonProperty("max-worker-execute-time-ms") Optional<Duration> maxWorkerExecuteTime,
-      Optional<Boolean> singleton)
+      Optional<Boolean> singleton,
+      Optional<Long> tenure)
       implements Order {
 
     /** The default inbox capacity, which a healthy application never reaches. */
@@ -454,7 +457,30 @@ public final class ProcMessages {
           updateOrder,
           stopDeadline,
           maxWorkerExecuteTime,
+          Optional.empty(),
           Optional.empty());
+    }
+
+    /** The same request, valid only in the given tenure of its receiver. */
+    public SpawnActors inTenure(long number) {
+      return new SpawnActors(
+          mesh,
+          epoch,
+          controller,
+          lease,
+          extent,
+          ranks,
+          incarnation,
+          type,
+          config,
+          threading,
+          onEscape,
+          inbox,
+          updateOrder,
+          stopDeadline,
+          maxWorkerExecuteTime,
+          singleton,
+          Optional.of(number));
     }
 
     /**
@@ -469,8 +495,9 @@ public final class ProcMessages {
       return updateOrder.equals(Optional.of(UpdateOrder.START_FIRST));
     }
 
+    /** Whether no instance may be abandoned, because it could then work beside its successor. */
     public boolean runsSingleton() {
-      return singleton.orElse(false);
+      return OfferKind.of(type).map(OfferKind::failsOver).orElse(singleton.orElse(false));
     }
   }
 

@@ -5,6 +5,7 @@ import dev.vertxmesh.model.NameRules;
 import java.time.Instant;
 import java.util.List;
 import java.util.Objects;
+import java.util.Optional;
 
 /**
  * One host agent, in the map {@code mesh.hosts} under its name.
@@ -17,6 +18,7 @@ import java.util.Objects;
  * @param protocol the {@link #PROTOCOL} that it speaks; 0 for releases that do not report it
  * @param java the versions of Java that it has for services, with 0 for an unknown one; empty for
  *     releases that do not report them
+ * @param application true for an application's JVM; otherwise absent
  */
 public record HostRecord(
     String name,
@@ -28,7 +30,8 @@ public record HostRecord(
     int maxProcs,
     String version,
     Integer protocol,
-    List<Integer> java) {
+    List<Integer> java,
+    Optional<Boolean> application) {
 
   /**
    * Increases with each release that needs a new capability on all hosts. Version 1 adds standalone
@@ -38,6 +41,7 @@ public record HostRecord(
 
   public HostRecord {
     java = List.copyOf(Checks.orElse(java, List.of()));
+    application = Objects.requireNonNullElse(application, Optional.empty());
     protocol = Objects.requireNonNullElse(protocol, 0);
     NameRules.require("name", name);
     Checks.require("node", node);
@@ -45,6 +49,32 @@ public record HostRecord(
     machine = Objects.requireNonNullElse(machine, "");
     startedAt = Objects.requireNonNullElse(startedAt, Instant.EPOCH);
     version = Objects.requireNonNullElse(version, "");
+  }
+
+  /** Describes a host that runs procs. */
+  public HostRecord(
+      String name,
+      String node,
+      String address,
+      long pid,
+      Instant startedAt,
+      String machine,
+      int maxProcs,
+      String version,
+      Integer protocol,
+      List<Integer> java) {
+    this(
+        name,
+        node,
+        address,
+        pid,
+        startedAt,
+        machine,
+        maxProcs,
+        version,
+        protocol,
+        java,
+        Optional.empty());
   }
 
   /** Describes a host of an unknown version. */
@@ -84,6 +114,13 @@ public record HostRecord(
       String version,
       Integer protocol) {
     this(name, node, address, pid, startedAt, machine, maxProcs, version, protocol, List.of());
+  }
+
+  /**
+   * Whether it is an application's JVM, which runs only the verticles that it offers, and no procs.
+   */
+  public boolean isApplication() {
+    return application.orElse(false);
   }
 
   /** Whether it runs one of the releases that report no protocol number. */

@@ -6,6 +6,7 @@ import dev.vertxmesh.model.KeyMapping;
 import dev.vertxmesh.model.MeshKind;
 import dev.vertxmesh.model.NameRules;
 import dev.vertxmesh.model.Phase;
+import dev.vertxmesh.protocol.OfferKind;
 import dev.vertxmesh.protocol.ServiceMessages;
 import dev.vertxmesh.protocol.Term;
 import dev.vertxmesh.protocol.service.ServiceDefinition;
@@ -163,6 +164,11 @@ public record MeshRecord(
   /** The rank of {@code key} in a view of {@code ranks} ranks of this mesh. */
   public int rankOf(String key, int ranks) {
     return keyMapping.orElse(KeyMapping.MODULO).rankOf(key, ranks);
+  }
+
+  /** Present if applications offer the verticles of this mesh in their own JVMs. */
+  public Optional<OfferKind> offerKind() {
+    return OfferKind.of(type);
   }
 
   /** Whether this is the actor mesh of a deployed service. */

@@ -4,6 +4,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 
 /** A task that is repeated by a one-shot timer, so that its runs never overlap. */
@@ -79,6 +80,49 @@ public final class PeriodicTask {
     /** A monotonic clock that, on Linux, also advances while the machine is suspended. */
     static Ticker sinceBoot() {
       return new BootTicker(Path.of("/proc/uptime"));
+    }
+
+    /** As {@link #sinceBoot()}, but cheap enough for every message. */
+    static Ticker sinceBootCached() {
+      return new CachedTicker(sinceBoot(), System::currentTimeMillis);
+    }
+  }
+
+  /**
+   * Keeps the offset of an expensive clock from {@link Ticker#system()}, and reads it again when
+   * the wall clock has moved. A suspension moves the wall clock too.
+   */
+  static final class CachedTicker implements Ticker {
+
+    private static final long MAX_AGE_MS = 500;
+
+    private record Offset(long nanos, long readAtMillis) {}
+
+    private final Ticker source;
+    private final LongSupplier wallClock;
+    private volatile Offset offset;
+
+    CachedTicker(Ticker source, LongSupplier wallClock) {
+      this.source = source;
+      this.wallClock = wallClock;
+      this.offset = read();
+    }
+
+    @Override
+    public Duration now() {
+      Offset known = offset;
+      if (Math.abs(wallClock.getAsLong() - known.readAtMillis()) > MAX_AGE_MS) {
+        known = read();
+        offset = known;
+      }
+      return Duration.ofNanos(System.nanoTime() + known.nanos());
+    }
+
+    /** A pause between the readings makes this clock fast, never slow, until the next one. */
+    private Offset read() {
+      long millis = wallClock.getAsLong();
+      long awake = System.nanoTime();
+      return new Offset(source.now().toNanos() - awake, millis);
     }
   }
 

@@ -1,0 +1,71 @@
+package dev.vertxmesh.protocol;
+
+import dev.vertxmesh.model.NameRules;
+import java.util.Arrays;
+import java.util.Optional;
+
+/**
+ * How a mesh runs verticles that applications offer in their own JVMs. The suppliers stay in those
+ * JVMs, so the type of such a mesh names its kind instead of a class.
+ */
+public enum OfferKind {
+  /** One verticle in the JVM that offers it. */
+  SUPERVISED("mesh:supervised"),
+  /** One verticle in the cluster. */
+  SINGLETON("mesh:singleton"),
+  /** A fixed number of verticles, spread evenly over the JVMs that offer them. */
+  SPREAD("mesh:spread");
+
+  /** The limit of a mesh. Each rank is placed, listed and stored individually. */
+  public static final int MAX_RANKS = 4_096;
+
+  /** The only dimension of an offered mesh. */
+  public static final String DIMENSION = "ranks";
+
+  private static final int NODE_PREFIX_LENGTH = 8;
+
+  private final String type;
+
+  OfferKind(String type) {
+    this.type = type;
+  }
+
+  /** The kind of a mesh with this actor type; empty for a class or a service. */
+  public static Optional<OfferKind> of(String type) {
+    return Arrays.stream(values()).filter(kind -> kind.type.equals(type)).findAny();
+  }
+
+  public String type() {
+    return type;
+  }
+
+  /** Whether its ranks move between JVMs, and therefore need quorum. */
+  public boolean failsOver() {
+    return this != SUPERVISED;
+  }
+
+  /**
+   * The name of the mesh that supervises {@code name} on {@code node}. Every JVM may supervise the
+   * same name, so each gets a mesh of its own.
+   */
+  public static String supervisedName(String name, String node) {
+    int longest = NameRules.MOST_CHARACTERS - NODE_PREFIX_LENGTH - 1;
+    if (InternalNames.requireMesh(name).length() > longest) {
+      throw new IllegalArgumentException(
+          "the name of a supervised verticle has %s characters; at most %s are allowed"
+              .formatted(name.length(), longest));
+    }
+    return name + "." + shortId(node);
+  }
+
+  /** The part of a node id that makes names unique. */
+  public static String shortId(String node) {
+    return node.substring(0, Math.min(node.length(), NODE_PREFIX_LENGTH)).replace('.', '-');
+  }
+
+  /** The name that the application has given to a mesh of this kind. */
+  public String offeredName(String mesh) {
+    int suffix = mesh.lastIndexOf('.');
+    return failsOver() || suffix < 0 ? mesh : mesh.substring(0, suffix);
+  }
+}
