@@ -340,10 +340,10 @@
       <version>${junit.version}</version>
       <scope>test</scope>
     </dependency>
-    <!-- "mesh bench PEERS" compares with it. -->
+    <!-- The benchmarks compare with Pekko. -->
     <dependency>
       <groupId>org.apache.pekko</groupId>
-      <artifactId>pekko-cluster-typed_2.13</artifactId>
+      <artifactId>pekko-cluster-sharding-typed_2.13</artifactId>
       <version>${pekko.version}</version>
       <scope>test</scope>
     </dependency>
