@@ -26,6 +26,7 @@ import io.vertx.core.Future;
 import io.vertx.core.eventbus.ReplyException;
 import io.vertx.core.eventbus.ReplyFailure;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CopyOnWriteArrayList;
@@ -306,7 +307,10 @@ class FailureTest {
   @DisplayName("Without a host, the agent itself reports that all actors have failed")
   void closesVertxOfApplication() {
     closeAll();
-    Awaitility.await().until(() -> ended().size() == 1);
+    Awaitility.await()
+        .atMost(ProcBench.PATIENCE)
+        .until(() -> !ended().isEmpty() && bench.vertx.deploymentIDs().isEmpty());
+    assertThat(ended()).hasSize(1);
     assertThat(ended().get(0).status()).isEqualTo(Status.FAILED);
     assertThat(ended().get(0).event().get().cause().message())
         .isEqualTo("scores[3] has closed the Vertx of its proc");
@@ -331,13 +335,23 @@ class FailureTest {
     bench.vertx.eventBus().send(inbox, "close all");
   }
 
+  /** The reported terminations. Only the report that releases a rank may repeat its state. */
   private List<ResourceState> ended() {
-    return bench.reports.stream()
-        .flatMap(report -> report.states().stream())
-        .map(RankReport::state)
-        .filter(state -> state.status().isTerminated())
-        .distinct()
-        .toList();
+    List<ResourceState> ended = new ArrayList<>();
+    Ranks unreleased = Ranks.none();
+    for (StateReport report : bench.reports) {
+      Ranks held = report.unreleased().orElse(Ranks.none());
+      for (RankReport one : report.states()) {
+        boolean isRelease =
+            ended.contains(one.state()) && one.ranks().minus(unreleased.minus(held)).isEmpty();
+        if (one.state().status().isTerminated() && !isRelease) {
+          ended.add(one.state());
+        }
+        unreleased = unreleased.minus(one.ranks());
+      }
+      unreleased = unreleased.union(held);
+    }
+    return ended;
   }
 
   @Test

@@ -21,6 +21,9 @@ import dev.vertxmesh.runtime.LeaseMonitor;
 import dev.vertxmesh.runtime.Scheduler;
 import dev.vertxmesh.settings.Settings;
 import dev.vertxmesh.settings.SettingsLayer;
+import io.vertx.core.Future;
+import io.vertx.core.Promise;
+import io.vertx.core.VerticleBase;
 import java.time.Duration;
 import java.util.Map;
 import java.util.Optional;
@@ -58,6 +61,33 @@ class LeaseTest {
     assertThat(cause.learned()).isEqualTo(DetectedBy.LEASE);
     assertThat(cause.message())
         .isEqualTo("lease expired: no message from controller mesh.controller.scores for 2000 ms");
+  }
+
+  /** Its start fails when the test says so. */
+  public static class Connecting extends VerticleBase {
+    static final Promise<Void> CONNECTED = Promise.promise();
+
+    @Override
+    public Future<?> start() {
+      return CONNECTED.future();
+    }
+  }
+
+  @Test
+  @DisplayName("A start that fails after the lease has expired is reported as that stop")
+  void expiresDuringStart() {
+    bench.close();
+    bench = ProcBench.foreign(Map.of("mesh.actor.stop-timeout", "2m"));
+    bench.spawned(
+        ProcBench.spawn(
+            Connecting.class.getName(), 1, Threading.EVENT_LOOP, Duration.ofMillis(300)));
+    bench.waitFor(Status.STOPPING);
+
+    Connecting.CONNECTED.fail("its connection was closed");
+
+    ResourceState state = ProcBench.stateIn(bench.waitFor(Status.STOPPED), 1);
+    assertThat(state.status()).isEqualTo(Status.STOPPED);
+    assertThat(state.event().orElseThrow().cause().learned()).isEqualTo(DetectedBy.LEASE);
   }
 
   @Test
