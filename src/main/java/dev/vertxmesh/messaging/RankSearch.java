@@ -22,7 +22,6 @@ final class RankSearch {
   static final Duration TIMEOUT = Duration.ofSeconds(6);
 
   private static final Duration LONG_POLL_WAIT = Duration.ofSeconds(1);
-  private static final Duration REPORT_WAIT = Duration.ofSeconds(2);
   private static final Outcome RESTART_TIMED_OUT =
       Outcome.failed(FailureKind.RANK_DOWN, "it is restarting, and did not run again in time");
 
@@ -40,7 +39,6 @@ final class RankSearch {
   private final Backlog backlog;
   private final Outcome reason;
   private final String gone;
-  private final long createdAt = System.nanoTime();
   private Ranks ranks;
   private long latestCall;
   private long askedAt;
@@ -48,8 +46,7 @@ final class RankSearch {
 
   /**
    * The incarnation that a proc has reported as terminated, which the controller may not know yet.
-   * It is forgotten after {@link #REPORT_WAIT}, because it may belong to an earlier mesh of the
-   * same name, and a new mesh counts from 1 again.
+   * It is 0 if there is none, or if it belongs to another mesh of the same name.
    */
   private long after;
 
@@ -112,9 +109,6 @@ final class RankSearch {
 
   void tick(long now) {
     paused = false;
-    if (now - createdAt > REPORT_WAIT.toNanos()) {
-      after = 0;
-    }
     backlog.expire(now, expired);
     if (now - askedAt > LONG_POLL_WAIT.toNanos()) {
       askAgain();
@@ -180,6 +174,9 @@ final class RankSearch {
             .noQuorum()
             .map(why -> Outcome.failed(FailureKind.NO_QUORUM, "it cannot restart: " + why))
             .orElse(RESTART_TIMED_OUT);
+    if (after > 0 && isOtherMesh(found)) {
+      after = 0;
+    }
     Ranks before = ranks;
     Ranks unmentioned = ranks.minus(found.coming());
     for (FoundRanks.Running one : found.running()) {
@@ -201,6 +198,17 @@ final class RankSearch {
       listener.resume(backlog.takeAll());
     }
     return !ranks.equals(before);
+  }
+
+  /**
+   * Whether {@link #after} belongs to another mesh of this name, each of which counts incarnations
+   * from 1. Earlier releases and JSON replies state no epoch. It is then assumed unless the ranks
+   * are restarting: if that is wrong, the proc only returns the messages once more.
+   */
+  private boolean isOtherMesh(FoundRanks found) {
+    return (reason.epoch().isPresent() && found.epoch().isPresent())
+        ? !reason.epoch().equals(found.epoch())
+        : !ranks.minus(found.coming()).isEmpty();
   }
 
   /**

@@ -53,7 +53,8 @@ final class BatchReader {
 
   private Result withDetails(Result result) {
     Outcome outcome = result.outcome().withFailure(failureKind());
-    return new Result(result.request(), flag() ? outcome.notDelivered() : outcome);
+    outcome = flag() ? outcome.notDelivered() : outcome;
+    return new Result(result.request(), flag() ? outcome.inEpoch(int64()) : outcome);
   }
 
   private FailureKind failureKind() {

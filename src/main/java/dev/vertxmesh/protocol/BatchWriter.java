@@ -33,6 +33,8 @@ record BatchWriter(Buffer out) {
     if (!outcome.succeeded()) {
       text(outcome.failure().name());
       flag(outcome.reach() == Outcome.Reach.NOT_DELIVERED);
+      flag(outcome.epoch().isPresent());
+      outcome.epoch().ifPresent(out::appendLong);
     }
   }
 

@@ -81,9 +81,14 @@ public final class ControllerMessages {
    * @param ended the termination events of the ranks that do not run, including what happens next
    * @param coming the ranks that will run in a new incarnation
    * @param noQuorum why the controller cannot restart ranks now; absent if it can
+   * @param epoch of the mesh; absent before release 0.6
    */
   public record FoundRanks(
-      List<Running> running, List<MeshEvent> ended, Ranks coming, Optional<String> noQuorum) {
+      List<Running> running,
+      List<MeshEvent> ended,
+      Ranks coming,
+      Optional<String> noQuorum,
+      Optional<Long> epoch) {
 
     /** Ranks that an agent runs, in that incarnation. */
     public record Running(String agent, Ranks ranks, long incarnation) {}
@@ -94,9 +99,9 @@ public final class ControllerMessages {
       coming = Checks.orElse(coming, Ranks.none());
     }
 
-    /** Creates an answer that reports no lack of quorum. */
+    /** Creates an answer that states neither an epoch nor a lack of quorum. */
     public FoundRanks(List<Running> running, List<MeshEvent> ended, Ranks coming) {
-      this(running, ended, coming, Optional.empty());
+      this(running, ended, coming, Optional.empty(), Optional.empty());
     }
   }
 

@@ -15,6 +15,7 @@ import java.util.Optional;
  * @param code of a refusal: the actor's failure code, an {@link ErrorCode}, or {@link #NO_CODE}
  * @param problem why the message was refused
  * @param end how the ranks terminated
+ * @param epoch of the mesh whose incarnation {@code end} names, if the proc has stated it
  */
 public record Outcome(
     Kind kind,
@@ -24,7 +25,8 @@ public record Outcome(
     int code,
     String problem,
     Optional<MeshEvent> end,
-    Reach reach) {
+    Reach reach,
+    Optional<Long> epoch) {
 
   public static final int NO_CODE = -1;
 
@@ -55,7 +57,15 @@ public record Outcome(
 
   private static Outcome of(Kind kind, Ranks ranks, Object body, FailureKind failure) {
     return new Outcome(
-        kind, ranks, body, failure, NO_CODE, "", Optional.empty(), Reach.MAYBE_DELIVERED);
+        kind,
+        ranks,
+        body,
+        failure,
+        NO_CODE,
+        "",
+        Optional.empty(),
+        Reach.MAYBE_DELIVERED,
+        Optional.empty());
   }
 
   public static Outcome replied(Ranks ranks, Object body) {
@@ -64,7 +74,15 @@ public record Outcome(
 
   public static Outcome refused(Ranks ranks, FailureKind failure, int code, String problem) {
     return new Outcome(
-        Kind.REFUSED, ranks, null, failure, code, problem, Optional.empty(), Reach.MAYBE_DELIVERED);
+        Kind.REFUSED,
+        ranks,
+        null,
+        failure,
+        code,
+        problem,
+        Optional.empty(),
+        Reach.MAYBE_DELIVERED,
+        Optional.empty());
   }
 
   public static Outcome refused(AskReply.Refused refusal) {
@@ -93,15 +111,20 @@ public record Outcome(
         NO_CODE,
         prefix,
         Optional.of(end),
-        Reach.MAYBE_DELIVERED);
+        Reach.MAYBE_DELIVERED,
+        Optional.empty());
   }
 
   public Outcome at(Ranks others) {
-    return new Outcome(kind, others, body, failure, code, problem, end, reach);
+    return new Outcome(kind, others, body, failure, code, problem, end, reach, epoch);
   }
 
   public Outcome withFailure(FailureKind other) {
-    return new Outcome(kind, ranks, body, other, code, problem, end, reach);
+    return new Outcome(kind, ranks, body, other, code, problem, end, reach, epoch);
+  }
+
+  public Outcome inEpoch(long stated) {
+    return new Outcome(kind, ranks, body, failure, code, problem, end, reach, Optional.of(stated));
   }
 
   /** Returns a copy for a message that certainly reaches no actor, and is not sent again. */
@@ -120,7 +143,7 @@ public record Outcome(
    */
   private Outcome undelivered(Reach other) {
     FailureKind why = failure == FailureKind.THREW ? FailureKind.RANK_DOWN : failure;
-    return new Outcome(kind, ranks, body, why, code, problem, end, other);
+    return new Outcome(kind, ranks, body, why, code, problem, end, other, epoch);
   }
 
   public boolean succeeded() {

@@ -126,7 +126,7 @@ class ActorMessengerTest extends MessagingFixture {
 
     private FoundRanks found() {
       return noQuorum.isPresent()
-          ? new FoundRanks(List.of(), List.of(), RANK, noQuorum)
+          ? new FoundRanks(List.of(), List.of(), RANK, noQuorum, Optional.empty())
           : new FoundRanks(List.of(running), List.of(), Ranks.none());
     }
 

@@ -19,15 +19,26 @@ import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.function.Supplier;
-import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 class RankSearchTest {
 
   private static final Ranks RANK = Ranks.of(0);
 
-  @Test
-  void terminatedInstanceOfAnEarlierMeshDoesNotHideTheNewOneForever() {
+  @ParameterizedTest
+  @CsvSource({
+    "7, 7, false, 2",
+    "7, 8, false, 0",
+    "7, 8, true, 0",
+    ", 8, false, 0",
+    "7, , false, 0",
+    ", , true, 2"
+  })
+  void terminatedIncarnationIsExcludedOnlyInItsOwnEpoch(
+      Long procEpoch, Long controllerEpoch, boolean restarting, long excluded) {
     MeshEvent failure =
         MeshEvent.ended(
             new Subject(Subject.Kind.ACTOR, "shop[0]"),
@@ -36,24 +47,34 @@ class RankSearchTest {
             Instant.EPOCH);
     Outcome returned =
         Outcome.ended(new MeshEvent("shop", RANK, failure).ofIncarnation(2)).asReturned();
-    SilentMesh mesh = new SilentMesh();
-    RankSearch search = new RankSearch(mesh, null, new Backlog(Long.MAX_VALUE), returned, "");
+    Outcome reason = procEpoch == null ? returned : returned.inEpoch(procEpoch);
+    ScriptedMesh mesh = new ScriptedMesh();
+    RankSearch search = new RankSearch(mesh, null, new Backlog(Long.MAX_VALUE), reason, "");
 
     search.add(
         new Call(Action.ASK, () -> RANK, "who", List.of(), 600_000, Promise.promise()).begin(1));
-    search.tick(System.nanoTime() + Duration.ofSeconds(3).toNanos());
+    mesh.answer.complete(
+        new FoundRanks(
+            List.of(),
+            List.of(),
+            restarting ? RANK : Ranks.none(),
+            Optional.empty(),
+            Optional.ofNullable(controllerEpoch)));
+    search.tick(System.nanoTime() + Duration.ofMinutes(1).toNanos());
 
-    assertThat(mesh.queries).extracting(FindRanks::after).containsExactly(2L, 0L);
+    assertThat(mesh.queries).extracting(FindRanks::after).containsExactly(2L, excluded);
   }
 
-  /** Records the queries to its controller, and answers none. */
-  private static final class SilentMesh implements Destination {
+  /** Records the queries to its controller, and lets the test answer the latest. */
+  private static final class ScriptedMesh implements Destination {
     private final List<FindRanks> queries = new ArrayList<>();
+    private Promise<FoundRanks> answer;
 
     @Override
     public Future<FoundRanks> find(FindRanks query, Duration timeout) {
       queries.add(query);
-      return Promise.<FoundRanks>promise().future();
+      answer = Promise.promise();
+      return answer.future();
     }
 
     @Override

@@ -56,7 +56,8 @@ class BatchesTest {
             Outcome.of(Outcome.Kind.NO_CONSUMER, RANK).asReturned(),
             ended,
             ended.notDelivered(),
-            ended.asReturned());
+            ended.asReturned(),
+            ended.inEpoch(7).asReturned());
     assertThat(new BatchReader(write(batch), 0).results()).isEqualTo(batch);
   }
 
@@ -90,7 +91,8 @@ class BatchesTest {
   @Test
   @DisplayName("an unknown failure kind from a later release is read as OTHER")
   void laterProc() {
-    Buffer wire = released(-1, "no").appendInt(5).appendString("LATER").appendByte((byte) 1);
+    Buffer wire =
+        released(-1, "no").appendInt(5).appendString("LATER").appendBytes(new byte[] {1, 0});
     assertThat(readOne(wire))
         .isEqualTo(Outcome.failed(FailureKind.OTHER, "no").at(RANK).notDelivered());
   }

@@ -46,7 +46,7 @@ final class WorkCheck {
     }
 
     @Override
-    protected void refuse(MeshEvent end, boolean mayResend) {
+    protected void refuse(MeshEvent end, long epoch, boolean mayResend) {
       throw new AssertionError("cast " + number + " is refused after its confirmation");
     }
   }

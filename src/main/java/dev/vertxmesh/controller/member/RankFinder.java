@@ -124,7 +124,7 @@ public final class RankFinder {
     List<MeshEvent> ended = over.isEmpty() ? List.of() : log.ends(over);
     return running.isEmpty() && ended.isEmpty()
         ? Optional.empty()
-        : Optional.of(new FoundRanks(running, ended, coming, mesh.noQuorum()));
+        : Optional.of(answer(running, ended, coming));
   }
 
   private Ranks coming(Ranks ranks) {
@@ -136,7 +136,11 @@ public final class RankFinder {
   }
 
   private FoundRanks endsOf(Ranks ranks) {
-    return new FoundRanks(List.of(), log.ends(terminated(ranks)), coming(ranks), mesh.noQuorum());
+    return answer(List.of(), log.ends(terminated(ranks)), coming(ranks));
+  }
+
+  private FoundRanks answer(List<Running> running, List<MeshEvent> ended, Ranks coming) {
+    return new FoundRanks(running, ended, coming, mesh.noQuorum(), Optional.of(scope.epoch()));
   }
 
   /** Redirects the waiting senders to another host. */

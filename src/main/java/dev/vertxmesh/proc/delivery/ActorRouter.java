@@ -12,6 +12,7 @@ import dev.vertxmesh.proc.lifecycle.Lifecycle;
 import dev.vertxmesh.proc.lifecycle.Lifecycle.Unprocessed;
 import dev.vertxmesh.protocol.ActorAddress;
 import dev.vertxmesh.protocol.ActorFailures;
+import dev.vertxmesh.protocol.AgentMessages.StateReport;
 import dev.vertxmesh.protocol.ErrorCode;
 import dev.vertxmesh.protocol.InternalMessages;
 import dev.vertxmesh.protocol.Outcome;
@@ -104,14 +105,15 @@ public final class ActorRouter {
     Ranks elsewhere = open.equals(ranks) ? Ranks.none() : ranks.minus(open);
     Ranks starting = Ranks.none();
     if (!recipients.isAllRunning()) {
-      List<RankReport> states = recipients.report(ranks).states();
+      StateReport report = recipients.report(ranks);
+      List<RankReport> states = report.states();
       starting = ranksIn(states, Status.INITIALIZING);
       Ranks inheriting = starting.intersect(recipients.inheriting());
       open = starting.minus(inheriting).union(ranksIn(states, Status.RUNNING));
       if (!inheriting.isEmpty()) {
         returned.add(starting(inheriting));
       }
-      returned.addAll(unavailable(mesh, states));
+      returned.addAll(unavailable(mesh, report.epoch().orElseThrow(), states));
     }
     if (!elsewhere.isEmpty()) {
       returned.add(notHere(mesh, elsewhere));
@@ -134,14 +136,14 @@ public final class ActorRouter {
   }
 
   /** The outcomes for ranks that have terminated, and for those that only answer earlier asks. */
-  private static List<Outcome> unavailable(String mesh, List<RankReport> states) {
+  private static List<Outcome> unavailable(String mesh, long epoch, List<RankReport> states) {
     List<Outcome> returned = new ArrayList<>();
     for (RankReport one : states) {
       one.state()
           .event()
           .map(
               end -> new MeshEvent(mesh, one.ranks(), end).ofIncarnation(one.state().incarnation()))
-          .ifPresent(end -> returned.add(Outcome.ended(end).asReturned()));
+          .ifPresent(end -> returned.add(Outcome.ended(end).inEpoch(epoch).asReturned()));
     }
     Ranks stopping = ranksIn(states, Status.STOPPING);
     if (!stopping.isEmpty()) {

@@ -90,8 +90,8 @@ public final class Envelope extends InboxMessage implements Codecs.Wrapper {
   }
 
   @Override
-  protected void refuse(MeshEvent end, boolean mayResend) {
-    Outcome ended = Outcome.ended(end);
+  protected void refuse(MeshEvent end, long epoch, boolean mayResend) {
+    Outcome ended = Outcome.ended(end).inEpoch(epoch);
     ask.addAtOnce(mayResend ? ended.asReturned() : ended.notDelivered());
   }
 }

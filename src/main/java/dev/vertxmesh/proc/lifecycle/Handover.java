@@ -147,7 +147,7 @@ public final class Handover<M extends InboxMessage> {
           affected.add(inbox.getKey());
           casts++;
         } else {
-          message.refuse(end, mayResend);
+          message.refuse(end, entry.spawn.epoch(), mayResend);
         }
       }
     }

@@ -27,7 +27,8 @@ public abstract class InboxMessage {
   /**
    * Notifies the sender of an ask that it was not delivered because of {@code end}.
    *
+   * @param epoch of the mesh to which the terminated instance belongs
    * @param mayResend whether the sender can send it again without changing the order
    */
-  protected abstract void refuse(MeshEvent end, boolean mayResend);
+  protected abstract void refuse(MeshEvent end, long epoch, boolean mayResend);
 }

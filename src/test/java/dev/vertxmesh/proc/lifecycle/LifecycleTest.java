@@ -28,7 +28,7 @@ class LifecycleTest {
     }
 
     @Override
-    protected void refuse(MeshEvent end, boolean mayResend) {
+    protected void refuse(MeshEvent end, long epoch, boolean mayResend) {
       throw new AssertionError("a cast is never refused");
     }
   }
