@@ -15,7 +15,6 @@ import com.fasterxml.jackson.databind.DeserializationFeature;
 import com.fasterxml.jackson.databind.JsonMappingException;
 import com.fasterxml.jackson.databind.MapperFeature;
 import com.fasterxml.jackson.databind.ObjectMapper;
-import com.fasterxml.jackson.databind.ObjectReader;
 import com.fasterxml.jackson.databind.PropertyNamingStrategies;
 import com.fasterxml.jackson.databind.cfg.CoercionAction;
 import com.fasterxml.jackson.databind.cfg.CoercionInputShape;
@@ -33,6 +32,7 @@ import dev.vertxmesh.model.Ranks;
 import dev.vertxmesh.model.Region;
 import dev.vertxmesh.model.Status;
 import dev.vertxmesh.protocol.ErrorCode.RequestRejectedException;
+import dev.vertxmesh.protocol.JsonReaders.Tolerance;
 import dev.vertxmesh.settings.MeshSettings;
 import io.vertx.core.buffer.Buffer;
 import io.vertx.core.json.EncodeException;
@@ -87,11 +87,7 @@ public final class Json {
           .addModule(JsonModule.module())
           .build();
 
-  private static final ObjectReader REQUESTS = MAPPER.reader();
-  private static final ObjectReader COMMANDS =
-      REQUESTS.without(DeserializationFeature.FAIL_ON_UNKNOWN_PROPERTIES);
-  private static final ObjectReader TOLERANT =
-      COMMANDS.with(DeserializationFeature.READ_UNKNOWN_ENUM_VALUES_USING_DEFAULT_VALUE);
+  private static final JsonReaders READERS = new JsonReaders(MAPPER);
 
   private Json() {}
 
@@ -166,7 +162,7 @@ public final class Json {
 
   /** As {@link #read(Class, Object)}, of a body that has at most {@code limit} bytes as text. */
   static <T> T read(Class<T> type, Object body, long limit) {
-    return read(REQUESTS, type, body, limit);
+    return read(Tolerance.NONE, type, body, limit);
   }
 
   /**
@@ -176,7 +172,7 @@ public final class Json {
    * @throws RequestRejectedException if the body is invalid or too large
    */
   static <T> T readCommand(Class<T> type, Object body, long limit) {
-    return read(COMMANDS, type, body, limit);
+    return read(Tolerance.UNKNOWN_FIELDS, type, body, limit);
   }
 
   /**
@@ -187,10 +183,10 @@ public final class Json {
    * @throws RequestRejectedException if the body is invalid
    */
   public static <T> T readNews(Class<T> type, Object body) {
-    return read(TOLERANT, type, body, Long.MAX_VALUE);
+    return read(Tolerance.UNKNOWN_FIELDS_AND_VALUES, type, body, Long.MAX_VALUE);
   }
 
-  private static <T> T read(ObjectReader reader, Class<T> type, Object body, long limit) {
+  private static <T> T read(Tolerance tolerance, Class<T> type, Object body, long limit) {
     byte[] bytes = bytesOf(body);
     if (bytes.length > limit) {
       throw ErrorCode.BAD_REQUEST.because(
@@ -198,7 +194,7 @@ public final class Json {
               .formatted(bytes.length, limit, MeshSettings.MESSAGE_LIMIT));
     }
     try {
-      T message = reader.readValue(bytes, type);
+      T message = READERS.read(tolerance, bytes, type);
       if (message != null) {
         return message;
       }

@@ -3,6 +3,10 @@ package dev.vertxmesh.protocol;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import com.fasterxml.jackson.core.JsonParser;
+import com.fasterxml.jackson.databind.DeserializationContext;
+import com.fasterxml.jackson.databind.JsonDeserializer;
+import com.fasterxml.jackson.databind.annotation.JsonDeserialize;
 import dev.vertxmesh.model.Extent;
 import dev.vertxmesh.model.MeshEvent;
 import dev.vertxmesh.model.MeshKind;
@@ -22,10 +26,12 @@ import dev.vertxmesh.protocol.ProcMessages.SpawnActors;
 import io.vertx.core.buffer.Buffer;
 import io.vertx.core.json.JsonArray;
 import io.vertx.core.json.JsonObject;
+import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
 import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -232,5 +238,45 @@ class JsonTest {
     assertThatThrownBy(() -> Json.read(SpawnActors.class, config))
         .isInstanceOf(RequestRejectedException.class)
         .hasMessage("the body holds a value that is not JSON");
+  }
+
+  record Slow(@JsonDeserialize(using = SlowToBuild.class) String text) {}
+
+  record Unseen(int number) {}
+
+  /** Jackson creates it while it holds the lock of its cache. */
+  static final class SlowToBuild extends JsonDeserializer<String> {
+    static final CompletableFuture<Void> BEGUN = new CompletableFuture<>();
+    static final CompletableFuture<Void> RELEASED = new CompletableFuture<>();
+
+    SlowToBuild() {
+      BEGUN.complete(null);
+      RELEASED.join();
+    }
+
+    @Override
+    public String deserialize(JsonParser in, DeserializationContext context) throws IOException {
+      return in.getText();
+    }
+  }
+
+  @Test
+  @DisplayName("a read does not wait for a thread that is reading its first message of a type")
+  void firstReadBlocksNoOtherThread() {
+    Duration limit = Duration.ofSeconds(30);
+    Executor threads = task -> new Thread(task).start();
+    CompletableFuture<Slow> slow =
+        CompletableFuture.supplyAsync(() -> Json.read(Slow.class, "{\"text\": \"a\"}"), threads);
+    try {
+      assertThat(SlowToBuild.BEGUN).succeedsWithin(limit);
+      assertThat(
+              CompletableFuture.supplyAsync(
+                  () -> Json.read(Unseen.class, "{\"number\": 1}"), threads))
+          .succeedsWithin(limit)
+          .isEqualTo(new Unseen(1));
+    } finally {
+      SlowToBuild.RELEASED.complete(null);
+    }
+    assertThat(slow).succeedsWithin(limit).isEqualTo(new Slow("a"));
   }
 }
