@@ -44,6 +44,7 @@ final class MeshSubscription {
   private static final Logger LOG = LoggerFactory.getLogger(MeshSubscription.class);
   private static final Duration RETRY_PAUSE = Duration.ofSeconds(1);
   private static final Duration REQUEST_TIMEOUT = Duration.ofSeconds(5);
+  private static final int SUBSCRIBE_ATTEMPTS = 6;
 
   private final Vertx vertx;
   private final String mesh;
@@ -142,9 +143,25 @@ final class MeshSubscription {
     subscribeAgain = false;
     subscribing.addAll(waiting);
     waiting.clear();
+    sendSubscribe(1).onSuccess(this::onSubscribed).onFailure(this::onRefused);
+  }
+
+  /**
+   * Repeats an unanswered request while new handlers wait for it: the controller may be busy or
+   * failing over, or the request may have been lost.
+   */
+  private Future<List<Notice>> sendSubscribe(int attempt) {
     Subscribe message =
         new Subscribe(mesh, hubAddress, cluster.node(), Form.HUB, Ranks.none(), count());
-    request(Action.SUBSCRIBE, message).onSuccess(this::onSubscribed).onFailure(this::onRefused);
+    return request(Action.SUBSCRIBE, message)
+        .recover(
+            failure -> {
+              boolean retry =
+                  ReplyFailures.isTimeout(failure)
+                      && attempt < SUBSCRIBE_ATTEMPTS
+                      && !subscribing.isEmpty();
+              return retry ? sendSubscribe(attempt + 1) : Future.failedFuture(failure);
+            });
   }
 
   private Future<List<Notice>> request(Action action, Object message) {

@@ -117,7 +117,7 @@ public final class SubscriptionHub implements Shareable {
    * @param handler receives each event, narrowed to the subscribed ranks
    * @return completed once the controller counts the handler; failed with a {@link
    *     dev.vertxmesh.protocol.ErrorCode.RequestRejectedException} if there is no such mesh, or
-   *     with a timeout
+   *     with a timeout after 30 s
    */
   public Future<Subscription> subscribe(
       String mesh, Ranks ranks, Duration watchdogTimeout, Handler<MeshEvent> handler) {

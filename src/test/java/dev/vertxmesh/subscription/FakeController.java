@@ -18,6 +18,7 @@ import dev.vertxmesh.protocol.ControllerMessages.Unsubscribe;
 import dev.vertxmesh.protocol.EventBusClient;
 import dev.vertxmesh.protocol.Json;
 import io.vertx.core.Future;
+import io.vertx.core.Promise;
 import io.vertx.core.Vertx;
 import java.time.Duration;
 import java.time.Instant;
@@ -37,6 +38,7 @@ public final class FakeController implements AutoCloseable {
   private final List<Subscribe> subscribes = new CopyOnWriteArrayList<>();
   private final List<Unsubscribe> unsubscribes = new CopyOnWriteArrayList<>();
   private final List<ReplayQuery> replays = new CopyOnWriteArrayList<>();
+  private boolean ignoresSubscribe;
 
   private FakeController(Vertx vertx, String mesh, long epoch) {
     this.vertx = vertx;
@@ -139,6 +141,10 @@ public final class FakeController implements AutoCloseable {
         new EventBusClient(vertx).send(hub, Action.NOTICE, Json.toBuffer(notice), TIMEOUT));
   }
 
+  synchronized void ignoreNextSubscribe() {
+    ignoresSubscribe = true;
+  }
+
   public List<Subscribe> subscribes() {
     return subscribes;
   }
@@ -157,6 +163,10 @@ public final class FakeController implements AutoCloseable {
   }
 
   private synchronized Future<Notices> subscribe(Subscribe message) {
+    if (ignoresSubscribe) {
+      ignoresSubscribe = false;
+      return Promise.<Notices>promise().future();
+    }
     subscribes.add(message);
     return Future.succeededFuture(new Notices(List.of(journal.replay())));
   }

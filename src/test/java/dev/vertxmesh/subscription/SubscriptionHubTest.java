@@ -25,6 +25,7 @@ import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.DisplayName;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 class SubscriptionHubTest {
@@ -71,6 +72,17 @@ class SubscriptionHubTest {
     controller.fail(Ranks.of(1), "second");
     assertThat(List.of(late.nextInShort(), late.nextInShort()))
         .containsExactly("0: first", "1: second");
+  }
+
+  @Test
+  @Tag("slow")
+  @DisplayName("a subscribe request that gets no answer is repeated")
+  void unansweredRequest() {
+    controller.ignoreNextSubscribe();
+    ReceivedEvents events = new ReceivedEvents();
+    subscribe(events, Ranks.none());
+    controller.fail(Ranks.of(0), "first");
+    assertThat(events.nextInShort()).isEqualTo("0: first");
   }
 
   @Test
