@@ -79,9 +79,6 @@ public final class ServiceActors {
   private boolean hasOlderController;
   private boolean closed;
 
-  /** Whether the actor mesh was last seen ended. A failed spawn removes the record that says so. */
-  private boolean hasEnded;
-
   private record Wanted(long generation, boolean exists, int replicas, Ranks stopped) {}
 
   public ServiceActors(MeshView mesh, PlanLoop loop, MeshLifecycle lifecycle, MeshMeters meters) {
@@ -278,7 +275,6 @@ public final class ServiceActors {
   /** Takes one step towards {@code goal}, and completes with whether that is reached. */
   private Future<Boolean> converge(Wanted goal, FollowService request, Optional<MeshRecord> found) {
     Optional<MeshRecord> live = found.filter(one -> !one.hasEnded());
-    hasEnded = found.map(MeshRecord::hasEnded).orElse(hasEnded);
     if (live.isPresent()) {
       boolean own = live.get().isService() && live.get().on().equals(scope.mesh());
       if (!own && goal.exists()) {
@@ -292,8 +288,12 @@ public final class ServiceActors {
       return Future.succeededFuture(true);
     }
     if (goal.exists() && goal.replicas() > 0) {
-      boolean due = goal.replicas() > goal.stopped().size() && maySpawn();
-      return due ? spawn().map(false) : Future.succeededFuture(true);
+      if (goal.replicas() <= goal.stopped().size()) {
+        return Future.succeededFuture(true);
+      }
+      return maySpawn(found.isPresent())
+          .map(allowed -> allowed && request.sequence() == sequence && !closed)
+          .compose(due -> due ? spawn().map(false) : Future.succeededFuture(true));
     }
     return (found.isPresent() ? retire() : Future.succeededFuture())
         .compose(free -> openAlias())
@@ -313,16 +313,22 @@ public final class ServiceActors {
   }
 
   /**
-   * Whether the actor mesh may be spawned. A missing record alone is no reason: the record may not
-   * be restored yet, and earlier releases leave the procs running when a service is stopped through
-   * the event bus.
+   * Whether the actor mesh may be spawned. A record that the registry lacks may not be restored
+   * yet, so a majority must confirm that there is none.
    */
-  private boolean maySpawn() {
+  private Future<Boolean> maySpawn(boolean hasEnded) {
     Desired desired = mesh.desired();
     ServiceRules rules = mesh.serviceRules();
-    return desired.openDeployment().isPresent()
-        || rules.inUse().anyMatch(rules::isStandalone)
-        || (hasEnded && !desired.deployments().isEmpty());
+    if (desired.openDeployment().isPresent() || rules.inUse().anyMatch(rules::isStandalone)) {
+      return Future.succeededFuture(true);
+    }
+    if (desired.deployments().isEmpty()) {
+      // Earlier releases leave the procs running when a service is stopped through the event bus.
+      return Future.succeededFuture(false);
+    }
+    return hasEnded
+        ? Future.succeededFuture(true)
+        : scope.registry().controllers().find(name).map(Optional::isEmpty).otherwise(false);
   }
 
   /**
