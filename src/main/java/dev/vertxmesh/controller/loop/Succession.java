@@ -35,6 +35,8 @@ public final class Succession {
   private static final Duration BATCH_DELAY = Duration.ofMillis(100);
   private static final Duration FIRST_RETRY = Duration.ofMillis(500);
   private static final Duration MAX_RETRY_DELAY = Duration.ofSeconds(8);
+  private static final Duration CONFIRMATION_WAIT = Duration.ofSeconds(5);
+  private static final Duration CONFIRMATION_INTERVAL = Duration.ofMillis(100);
 
   /** Adds the state of the other parts to that of the reconciler. */
   public interface Snapshot {
@@ -190,6 +192,8 @@ public final class Succession {
    * the change is withdrawn.
    */
   Future<Void> commit(Supplier<SavedMesh.Plan> state, Runnable apply) {
+    Duration deadline = scope.now().plus(CONFIRMATION_WAIT);
+    enqueue(() -> awaitConfirmation(deadline));
     return enqueue(
         () -> {
           mesh.requireNotHandedOver();
@@ -205,6 +209,19 @@ public final class Succession {
                     return null;
                   });
         });
+  }
+
+  /** Delays a command that would be refused only because heartbeats are late. */
+  private Future<Void> awaitConfirmation(Duration deadline) {
+    if (!needsStoring()
+        || !scope.quorum().awaitsConfirmation()
+        || scope.now().compareTo(deadline) >= 0) {
+      return Future.succeededFuture();
+    }
+    return scope
+        .scheduler()
+        .delay(CONFIRMATION_INTERVAL)
+        .compose(due -> awaitConfirmation(deadline));
   }
 
   private Future<Void> propose(SavedMesh.Plan state) {

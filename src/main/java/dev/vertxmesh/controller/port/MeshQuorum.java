@@ -41,6 +41,11 @@ public final class MeshQuorum {
     return quorum.holds() && !isForeign();
   }
 
+  /** Whether the quorum is missing although all voters are reachable, as under overload. */
+  public boolean awaitsConfirmation() {
+    return !quorum.holds() && !isForeign() && quorum.unreachableHosts().isEmpty();
+  }
+
   String reason() {
     return isForeign() ? "this host has left cluster " + clusterId.orElseThrow() : quorum.reason();
   }
