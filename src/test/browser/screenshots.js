@@ -1,7 +1,7 @@
 /** Writes the pictures of services in docs/images from a real host: a good update, and a bad one that is rolled back. */
 import { setTimeout as pause } from "node:timers/promises";
 import { fileURLToPath } from "node:url";
-import { openBrowser } from "./fixture/browser.js";
+import { openBrowser, savePicture } from "./fixture/browser.js";
 import { ShopCluster } from "./fixture/shop.js";
 
 const IMAGES = fileURLToPath(new URL("../../../docs/images/", import.meta.url));
@@ -21,12 +21,12 @@ try {
   const { page } = browser;
   await page.goto(`${url}#/service/shop`);
   await page.waitForSelector("#exceptions");
-  await page.screenshot({ path: `${IMAGES}dashboard.png` });
+  await savePicture(page, `${IMAGES}dashboard.png`);
   await page.setViewportSize({ width: 1280, height: 620 });
   await page.keyboard.press("d");
   await page.click("nav a");
   await page.waitForSelector('[data-service="billing"] .sparkline .errors');
-  await page.screenshot({ path: `${IMAGES}dashboard-light.png` });
+  await savePicture(page, `${IMAGES}dashboard-light.png`);
 } finally {
   await browser?.close();
   await cluster.stop();

@@ -9,7 +9,7 @@
 import assert from "node:assert/strict";
 import { after, before, test } from "node:test";
 import { fileURLToPath } from "node:url";
-import { openBrowser } from "../fixture/browser.js";
+import { openBrowser, savePicture } from "../fixture/browser.js";
 import { MeshProcess, freePort } from "../fixture/mesh.js";
 import { startProxy } from "../fixture/proxy.js";
 import { listen } from "../fixture/sse.js";
@@ -205,6 +205,6 @@ test("nothing on the page complained", () => {
 async function picture(name) {
   if (process.env.SCREENSHOT) {
     await page.waitForTimeout(1_500);
-    await page.screenshot({ path: IMAGES + name });
+    await savePicture(page, IMAGES + name);
   }
 }

@@ -8,10 +8,10 @@ import java.util.Locale;
  * Declares all metrics; a test writes {@code docs/metrics.md} from them.
  *
  * @param id its name in Micrometer: words joined by dots, without the unit
- * @param whenHigh what to do, in one sentence
+ * @param advice how to interpret it, or what to do about it
  */
 record MeshMetric(
-    String id, Type type, Unit unit, List<Label> labels, String meaning, String whenHigh) {
+    String id, Type type, Unit unit, List<Label> labels, String meaning, String advice) {
 
   private static final List<MeshMetric> DECLARED = new ArrayList<>();
   private static final Label[] OF_PROC = {Label.CLUSTER, Label.MESH, Label.RANK};
@@ -20,7 +20,7 @@ record MeshMetric(
       gauge(
           "vertx.mesh.ranks",
           "How many ranks of a mesh have this status.",
-          "`mesh describe` has the causes of failures.",
+          "If ranks have failed, `mesh describe` shows the causes.",
           Label.MESH,
           Label.STATUS);
 
@@ -29,7 +29,7 @@ record MeshMetric(
           "vertx.mesh.ranks.desired",
           "How many ranks of a mesh should be running: all except those that were stopped"
               + " or have completed. A `resident` mesh has no owner.",
-          "Compare it with those running.",
+          "Alert if fewer ranks than this are running.",
           Label.MESH,
           Label.RESIDENT);
 
@@ -37,7 +37,7 @@ record MeshMetric(
       gauge(
           "vertx.mesh.ranks.given.up",
           "How many ranks of a mesh have reached their restart limit, and stay down.",
-          "Fix the cause in `mesh events`, then `mesh restart`.",
+          "Fix the cause that `mesh events` shows, then run `mesh restart`.",
           Label.MESH);
 
   static final MeshMetric RANKS_OUT_OF_REACH =
@@ -51,7 +51,8 @@ record MeshMetric(
       counter(
           "vertx.mesh.failures",
           "How many ranks have failed, by detection method.",
-          "process-exit: memory or a crash; ping: blocking code; lease: an unreachable controller.",
+          "The cause `process-exit` points to a crash or a lack of memory, `ping` to blocking"
+              + " code, and `lease` to an unreachable controller.",
           Label.MESH,
           Label.CAUSE);
 
@@ -60,7 +61,7 @@ record MeshMetric(
           "vertx.mesh.escapes",
           "How many uncaught exceptions did not fail their rank (`on-escape` = report);"
               + " identical ones from a rank within a second count once.",
-          "`mesh logs` has their stacks.",
+          "`mesh logs` shows their stack traces.",
           Label.MESH);
 
   static final MeshMetric RESTARTS =
@@ -68,46 +69,46 @@ record MeshMetric(
           "vertx.mesh.restarts",
           "Time from the termination of ranks until they ran again; its count is the"
               + " number of restarts.",
-          "Starts fail or take long.");
+          "Long times mean that starts are slow, or fail repeatedly.");
 
   static final MeshMetric NOTICE_LATENCY =
       timer(
           "vertx.mesh.notice.latency",
           "Time until a subscribing node has acknowledged a notice or a heartbeat.",
-          "A subscriber's event loop is blocked, or its JVM pauses; others are not delayed.");
+          "Long times mean that a subscriber is blocked or paused. It delays no other subscriber.");
 
   static final MeshMetric SUBSCRIBERS =
       gauge(
           "vertx.mesh.subscribers",
           "How many handlers subscribe to the mesh.",
-          "An application leaks subscriptions.",
+          "If it keeps growing, an application does not cancel its subscriptions.",
           Label.MESH);
 
   static final MeshMetric OWNER_ABANDONED =
       counter(
           "vertx.mesh.owner.abandoned",
           "How many notices the owner never acknowledged.",
-          "The owner has missed failures, and should read the state.",
+          "If it grows, the owner has missed failures, and should read the state of the mesh.",
           Label.MESH);
 
   static final MeshMetric POLL_DURATION =
       timer(
           "vertx.mesh.poll.duration",
           "Time that an agent needs to answer a poll.",
-          "Agents are busy or short of CPU, or the network is slow.");
+          "Long times mean that agents are busy or short of CPU, or the network is slow.");
 
   static final MeshMetric POLL_MISSES =
       counter(
           "vertx.mesh.poll.misses",
           "How many polls were not answered in time.",
-          "As for unreachable ranks.",
+          "If it grows, check the procs and hosts of the mesh, and the network.",
           Label.MESH);
 
   static final MeshMetric STALLS =
       counter(
           "vertx.mesh.controller.stalls",
           "How many polling rounds started at least one interval late.",
-          "The controller's event loop is blocked, or its JVM pauses; leases may expire next.",
+          "If it grows, the controller is blocked or paused, and leases may expire.",
           Label.MESH);
 
   static final MeshMetric LEASE_AGE =
@@ -115,7 +116,7 @@ record MeshMetric(
           Unit.SECONDS,
           "vertx.mesh.lease.age",
           "Time since the last renewal of the oldest lease.",
-          "At `mesh.orphan-timeout` the ranks stop.",
+          "The lease expires when this reaches `mesh.orphan-timeout`.",
           Label.MESH);
 
   static final MeshMetric RECONCILIATIONS =
@@ -128,13 +129,13 @@ record MeshMetric(
       counter(
           "vertx.mesh.registry.corrections",
           "How many entries of the registry were missing or wrong, and written again.",
-          "The cluster lost data or was partitioned.");
+          "If it grows, the cluster has lost data or was partitioned.");
 
   static final MeshMetric PROCS =
       gauge(
           "vertx.mesh.host.procs",
           "How many procs this host has, including those that exited recently.",
-          "`mesh logs` has the output of failed ones.",
+          "`mesh logs` shows the output of those that have failed.",
           Label.HOST,
           Label.STATUS);
 
@@ -142,14 +143,15 @@ record MeshMetric(
       gauge(
           "vertx.mesh.host.procs.most",
           "How many procs this host can run (`mesh.host.max-procs`).",
-          "The procs may exceed the memory.",
+          "Lower the setting if the machine lacks the memory for that many JVMs.",
           Label.HOST);
 
   static final MeshMetric MAJORITY =
       gauge(
           "vertx.mesh.host.majority",
           "Whether this host has quorum: 1, or 0 while too many hosts are unreachable.",
-          "0: it restarts nothing, and the leases of its meshes may expire. See `mesh hosts`.",
+          "At 0 the host refuses changes, and leases may expire. `mesh hosts` names the"
+              + " unreachable hosts.",
           Label.HOST);
 
   static final MeshMetric PROC_MEMORY =
@@ -157,7 +159,7 @@ record MeshMetric(
           Unit.BYTES,
           "vertx.mesh.proc.memory",
           "Resident memory of a proc's process.",
-          "Use smaller heaps or fewer procs.",
+          "If the machine is short of memory, use smaller heaps or fewer procs.",
           Label.HOST,
           Label.MESH,
           Label.RANK);
@@ -180,13 +182,13 @@ record MeshMetric(
       counter(
           "vertx.mesh.replica.requests",
           "How many HTTP requests and event-bus messages a standalone replica has received.",
-          "Add replicas with `mesh scale`.",
+          "If the rate is too high for one JVM, add replicas with `mesh scale`.",
           OF_PROC);
 
   static final MeshMetric REPLICA_FAILURES =
       counter(
           "vertx.mesh.replica.failures",
-          "How many of them it has answered with a 5xx status or a failure.",
+          "How many requests a standalone replica has answered with a 5xx status or a failure.",
           "`mesh describe` shows the exceptions.",
           OF_PROC);
 
@@ -195,14 +197,14 @@ record MeshMetric(
           "vertx.mesh.replica.unread",
           "How often a standalone replica has received traffic that the agent cannot read,"
               + " and so does not measure.",
-          "Its requests and failures leave that traffic out: use the application's own metrics.",
+          "If it grows, the request counts are incomplete. Use the application's own metrics.",
           OF_PROC);
 
   static final MeshMetric LEFTOVERS =
       counter(
           "vertx.mesh.host.leftovers.ended",
           "How many procs of an earlier run this host terminated at startup.",
-          "The host was killed while procs were frozen.",
+          "A value above 0 means that the host was killed while procs were frozen.",
           Label.HOST);
 
   enum Type {
@@ -236,22 +238,22 @@ record MeshMetric(
     return List.copyOf(DECLARED);
   }
 
-  private static MeshMetric gauge(String id, String meaning, String whenHigh, Label... labels) {
-    return gaugeOf(Unit.NONE, id, meaning, whenHigh, labels);
+  private static MeshMetric gauge(String id, String meaning, String advice, Label... labels) {
+    return gaugeOf(Unit.NONE, id, meaning, advice, labels);
   }
 
   private static MeshMetric gaugeOf(
-      Unit unit, String id, String meaning, String whenHigh, Label... labels) {
-    return declare(new MeshMetric(id, Type.GAUGE, unit, List.of(labels), meaning, whenHigh));
+      Unit unit, String id, String meaning, String advice, Label... labels) {
+    return declare(new MeshMetric(id, Type.GAUGE, unit, List.of(labels), meaning, advice));
   }
 
-  private static MeshMetric counter(String id, String meaning, String whenHigh, Label... labels) {
-    return declare(new MeshMetric(id, Type.COUNTER, Unit.NONE, List.of(labels), meaning, whenHigh));
+  private static MeshMetric counter(String id, String meaning, String advice, Label... labels) {
+    return declare(new MeshMetric(id, Type.COUNTER, Unit.NONE, List.of(labels), meaning, advice));
   }
 
-  private static MeshMetric timer(String id, String meaning, String whenHigh) {
+  private static MeshMetric timer(String id, String meaning, String advice) {
     return declare(
-        new MeshMetric(id, Type.TIMER, Unit.SECONDS, List.of(Label.MESH), meaning, whenHigh));
+        new MeshMetric(id, Type.TIMER, Unit.SECONDS, List.of(Label.MESH), meaning, advice));
   }
 
   private static MeshMetric declare(MeshMetric metric) {

@@ -88,6 +88,9 @@ class ReadmeTest {
         Path folder = page.toAbsolutePath().getParent();
         Path target = link.group(1).isEmpty() ? page : folder.resolve(link.group(1));
         assertThat(target).as("%s: %s", page, link.group()).exists();
+        assertThat(target.toAbsolutePath().normalize().startsWith(Path.of("src").toAbsolutePath()))
+            .as("%s: %s leads into src, which the binary archive lacks", page, link.group())
+            .isFalse();
         if (link.group(2) != null) {
           assertThat(headings(target)).as("%s: %s", page, link.group()).contains(link.group(2));
         }

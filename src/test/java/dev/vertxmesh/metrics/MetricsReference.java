@@ -12,12 +12,11 @@ final class MetricsReference {
       """
       # Metrics
 
-      Each host serves `GET /metrics` for Prometheus. A host reports the meshes whose controllers it runs, so scrape all hosts. A service can also expose [its own metrics](observability.md#metrics-of-an-application). An application that owns meshes gets their metrics by calling `MeshMetrics.install(vertx, registry)` after it has deployed `mesh:host`.
+      Each host serves `GET /metrics` for Prometheus. A service can also expose [its own metrics](observability.md#metrics-of-an-application).
 
-      The series of a mesh start at 0, and are removed a minute after the mesh has terminated (`mesh.ended.retention`). A timer has the series `_count`, `_sum`, `_max` and `_bucket`. The usual `vertx_…`, `jvm_…`, `process_…` and `system_…` series are there too.
+      ## Scraping
 
-      With `mesh.proc.metrics = true`, a host also serves the series of its procs, with the labels `cluster`, `mesh` and `rank`. They cover messages, event loops (`netty_eventexecutor_…`) and the JVM. A proc that does not answer within two seconds is omitted from that scrape.
-      A verticle can add its own metrics to `MeshContext.of(context).metrics()` or `BackendRegistries.getDefaultNow()`. Both return the one Micrometer registry of its proc.
+      Scrape all hosts, because each reports only the meshes whose controllers it runs.
 
       [grafana/vertx-mesh.json](grafana/vertx-mesh.json) is a dashboard for Grafana, and [alerts/vertx-mesh.rules.yml](alerts/vertx-mesh.rules.yml) has alert rules. Both distinguish clusters by the label `cluster`, so give your targets that label:
 
@@ -30,6 +29,18 @@ final class MetricsReference {
             - targets: ["10.0.0.5:7080", "10.0.0.6:7080"]
               labels: {cluster: shop}
       ```
+
+      ## Procs and applications
+
+      With `mesh.proc.metrics = true`, a host also serves the series of its procs, with the labels `cluster`, `mesh` and `rank`. They cover messages, event loops (`netty_eventexecutor_…`) and the JVM. A proc that does not answer within two seconds is omitted from that scrape.
+
+      A verticle can add its own metrics to the Micrometer registry of its proc. It gets that registry from `MeshContext.of(context).metrics()` or `BackendRegistries.getDefaultNow()`.
+
+      An application that owns meshes gets their metrics by calling `MeshMetrics.install(vertx, registry)` after it has deployed `mesh:host`.
+
+      ## Reference
+
+      The series of a mesh start at 0, and are removed a minute after the mesh has terminated (`mesh.ended.retention`). A timer has the series `_count`, `_sum`, `_max` and `_bucket`. Hosts also serve the usual `vertx_…`, `jvm_…`, `process_…` and `system_…` series.
 
       """;
 
@@ -51,7 +62,7 @@ final class MetricsReference {
 
   static String markdown() {
     StringBuilder page = new StringBuilder(INTRODUCTION);
-    row(page, List.of("metric", "type", "meaning", "when it is high"));
+    row(page, List.of("metric", "type", "meaning", "advice"));
     row(page, List.of("---", "---", "---", "---"));
     for (MeshMetric each : MeshMetric.all()) {
       row(
@@ -60,7 +71,7 @@ final class MetricsReference {
               "`" + exposed(each) + labels(each) + "`",
               text(each.type()),
               each.meaning(),
-              each.whenHigh()));
+              each.advice()));
     }
     return page.toString();
   }

@@ -30,7 +30,7 @@ class MetricsReferenceTest {
         .allSatisfy(
             metric -> {
               assertThat(metric.meaning()).endsWith(".").doesNotContain("|");
-              assertThat(metric.whenHigh()).endsWith(".").doesNotContain("|");
+              assertThat(metric.advice()).endsWith(".").doesNotContain("|");
             });
   }
 }

@@ -14,6 +14,7 @@ import dev.vertxmesh.protocol.Action.Headers;
 import dev.vertxmesh.protocol.HostMessages.Drill;
 import dev.vertxmesh.protocol.HostMessages.LogStream;
 import dev.vertxmesh.protocol.ProcMessages.SpawnActors;
+import dev.vertxmesh.protocol.service.OptionTable;
 import io.vertx.core.json.JsonArray;
 import io.vertx.core.json.JsonObject;
 import java.util.Arrays;
@@ -71,8 +72,7 @@ class EventBusDocTest {
     assertThat(MessageExamples.all())
         .map(MessageExamples.Example::name)
         .filteredOn(name -> !shown.contains(name))
-        .filteredOn(
-            name -> !text.contains("](../src/test/resources/golden/wire/" + name + ".json)"))
+        .filteredOn(name -> !text.contains("](messages/" + name + ".json)"))
         .isEmpty();
   }
 
@@ -112,6 +112,13 @@ class EventBusDocTest {
     MessageExamples.all().stream()
         .forEach(example -> collect(Json.toJson(example.message()), fields));
     assertNamed(fields);
+  }
+
+  @Test
+  @DisplayName("each option of a service is named")
+  void serviceOptions() {
+    assertThat(MarkdownPage.of(CONTRACT).text())
+        .contains(OptionTable.all().stream().map(option -> "`" + option.field() + "`").toList());
   }
 
   @Test

@@ -16,7 +16,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 
 class GoldenMessagesTest {
 
-  private static final Path FOLDER = Path.of("src", "test", "resources", "golden", "wire");
+  private static final Path FOLDER = Path.of("docs", "messages");
 
   static List<MessageExamples.Example> examples() {
     return MessageExamples.all();
