@@ -31,6 +31,11 @@ final class AskJob implements Job {
   }
 
   @Override
+  public String label() {
+    return "ask";
+  }
+
+  @Override
   public String title() {
     return "asks and casts to one actor in another JVM";
   }

@@ -3,6 +3,7 @@ package dev.vertxmesh.bench;
 import io.vertx.core.json.JsonObject;
 import java.io.IOException;
 import java.io.PrintWriter;
+import java.lang.management.ManagementFactory;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -18,11 +19,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
-/**
- * {@code mesh bench}: runs jobs in order, prints their figures, and leaves a report. Arguments are
- * ids of jobs, such as {@code J1}, all of them if none is given; {@code --quick} takes few samples,
- * {@code --json} prints one object a line.
- */
+/** {@code mesh bench}: runs benchmarks in order, prints their figures, and writes a report. */
 public final class Bench {
 
   /** Where reports and logs go; {@code target/bench} of the working directory if not set. */
@@ -62,35 +59,55 @@ public final class Bench {
 
   private static final int END_SECONDS = 30;
 
-  /** What a job told, and why it ended too early if it did. */
-  record Outcome(Job job, List<Figure> figures, Optional<Throwable> failure) {}
-
-  private static final String HELP =
-      """
-      Usage: mesh bench [--quick] [--json] [<jobs>...]
-      Measures how fast a mesh is, each figure beside what bare Vert.x or the JVM takes for the
-      same in the same run. A missed target is shown, and fails nothing. Without jobs it runs J1 to
-      J12, which takes half an hour; --quick shows only that they run. PEERS measures the same
-      with Apache Pekko. J17 compares a service with java -jar, and J21 to J24 measure daily
-      operations. --json prints JSON. The report is left in target/bench.""";
+  /**
+   * The figures of a job, and its failure if it had one.
+   *
+   * @param load the machine's load average over the minute before the job
+   */
+  record Outcome(Job job, double load, List<Figure> figures, Optional<Throwable> failure) {}
 
   private Bench() {}
 
-  /** Ends with code 0 if every job ran to its end, whatever its figures are. */
+  private static String help() {
+    return """
+      Usage: mesh bench [--quick] [--json] [<name>...]
+      Measures vertx-mesh beside a floor: what plain Vert.x, the JVM or Apache Pekko takes in the
+      same run. A missed target is shown, and fails nothing. The report is written to target/bench.
+
+        --quick  only checks that the benchmarks run
+        --json   prints one JSON object for each figure
+
+      Without names, these run, which takes half an hour:
+      %s
+      These run only when they are named:
+      %s
+      """
+        .formatted(list(JOBS), list(MORE));
+  }
+
+  /** Exits with code 0 if every job has completed, whatever its figures are. */
   public static void main(String[] arguments) {
     List<String> ids = new ArrayList<>(List.of(arguments));
     ids.remove("bench");
+    PrintWriter out = new PrintWriter(System.out, true, StandardCharsets.UTF_8);
     if (ids.contains("--help")) {
-      System.out.println(HELP);
+      out.println(help().stripTrailing());
       return;
     }
     boolean quick = ids.remove("--quick");
     boolean json = ids.remove("--json");
+    List<Job> chosen;
+    try {
+      chosen = ids.isEmpty() ? JOBS : ids.stream().map(Bench::job).toList();
+    } catch (IllegalArgumentException unknown) {
+      System.err.println("mesh: " + unknown.getMessage());
+      System.exit(1);
+      return;
+    }
     Thread main = Thread.currentThread();
     Thread stop = new Thread(() -> interrupt(main), "bench-stop");
     Runtime.getRuntime().addShutdownHook(stop);
-    boolean complete =
-        run(ids, quick, json, new PrintWriter(System.out, true, StandardCharsets.UTF_8));
+    boolean complete = run(chosen, quick, json, out);
     try {
       Runtime.getRuntime().removeShutdownHook(stop);
     } catch (IllegalStateException interrupted) {
@@ -110,8 +127,7 @@ public final class Bench {
   }
 
   /** Runs jobs until its thread is interrupted; one that fails keeps no other from running. */
-  static boolean run(List<String> ids, boolean quick, boolean json, PrintWriter out) {
-    List<Job> chosen = ids.isEmpty() ? JOBS : ids.stream().map(Bench::job).toList();
+  private static boolean run(List<Job> chosen, boolean quick, boolean json, PrintWriter out) {
     Path directory = Path.of(System.getProperty(DIRECTORY, "target/bench")).toAbsolutePath();
     Report report = new Report(quick);
     ExecutorService lanes = Executors.newFixedThreadPool(quick ? QUICK_LANES : 1);
@@ -120,8 +136,12 @@ public final class Bench {
           chosen.stream()
               .map(job -> lanes.submit(() -> run(job, quick, json, directory, out)))
               .toList();
-      for (Future<Outcome> outcome : outcomes) {
-        report.add(outcome.get());
+      for (Future<Outcome> pending : outcomes) {
+        Outcome outcome = pending.get();
+        report.add(outcome);
+        Report single = new Report(quick);
+        single.add(outcome);
+        single.write(directory.resolve(outcome.job().label()));
       }
       report.write(directory);
     } catch (InterruptedException stopped) {
@@ -148,20 +168,26 @@ public final class Bench {
     }
   }
 
-  private static Job job(String id) {
-    return Stream.concat(JOBS.stream(), MORE.stream())
-        .filter(job -> job.id().equalsIgnoreCase(id))
+  static Stream<Job> all() {
+    return Stream.concat(JOBS.stream(), MORE.stream());
+  }
+
+  private static String list(List<Job> jobs) {
+    return jobs.stream()
+        .map(job -> "  %-16s %s%n".formatted(job.label(), job.title()))
+        .collect(Collectors.joining());
+  }
+
+  /** Returns the job with this label or id. */
+  static Job job(String name) {
+    return all()
+        .filter(job -> job.label().equalsIgnoreCase(name) || job.id().equalsIgnoreCase(name))
         .findFirst()
         .orElseThrow(
             () ->
                 new IllegalArgumentException(
-                    "there is no job '"
-                        + id
-                        + "'; there are "
-                        + Stream.concat(JOBS.stream(), MORE.stream())
-                            .map(Job::id)
-                            .collect(Collectors.joining(", "))
-                        + "."));
+                    "there is no benchmark '%s'; choose from %s."
+                        .formatted(name, all().map(Job::label).collect(Collectors.joining(", ")))));
   }
 
   private static Outcome run(
@@ -171,12 +197,17 @@ public final class Bench {
         new Run(
             job,
             quick,
-            directory.resolve(job.id()),
+            directory.resolve(job.label()),
             figure -> {
               figures.add(figure);
-              print(json ? figure.json() : figure.line(), out);
+              print(
+                  json
+                      ? figure.json().put("name", job.label())
+                      : job.label() + "  " + figure.line(),
+                  out);
             });
-    run.progress(job.title());
+    double load = ManagementFactory.getOperatingSystemMXBean().getSystemLoadAverage();
+    run.progress("%s (load average %s)".formatted(job.title(), Numbers.plain(load)));
     long begin = System.nanoTime();
     try {
       Files.createDirectories(run.directory());
@@ -186,14 +217,14 @@ public final class Bench {
         run.close();
       }
       run.progress("took %d s".formatted(Duration.ofNanos(System.nanoTime() - begin).toSeconds()));
-      return new Outcome(job, figures, Optional.empty());
+      return new Outcome(job, load, figures, Optional.empty());
     } catch (Exception | AssertionError failure) {
       run.progress("failed: " + failure);
       failure.printStackTrace();
       if (json) {
         print(new JsonObject().put("job", job.id()).put("failure", failure.toString()), out);
       }
-      return new Outcome(job, figures, Optional.of(failure));
+      return new Outcome(job, load, figures, Optional.of(failure));
     }
   }
 

@@ -5,8 +5,6 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.vertx.core.json.JsonObject;
 import java.io.IOException;
-import java.io.PrintWriter;
-import java.io.Writer;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Arrays;
@@ -28,8 +26,7 @@ class BenchTest {
   @DisplayName("a figure is told beside its floor, and meets its target or misses it")
   void figureWithFloor() {
     assertThat(TOLD.line())
-        .isEqualTo(
-            "J1  throw → handler, p50: 98 µs = 0.932 × floor 105 µs (n 2000); ≤ 1 × floor: met");
+        .isEqualTo("throw → handler, p50: 98 µs = 0.932 × floor 105 µs (n 2000); ≤ 1 × floor: met");
     assertThat(TOLD.json())
         .isEqualTo(
             new JsonObject(
@@ -43,7 +40,7 @@ class BenchTest {
   @DisplayName("a figure for information has neither floor nor verdict")
   void figureAlone() {
     Figure alone = Figure.of("J6", "heap", 123_456.7, "B", 1);
-    assertThat(alone.line()).isEqualTo("J6  heap: 123457 B (n 1)");
+    assertThat(alone.line()).isEqualTo("heap: 123457 B (n 1)");
     assertThat(alone.met()).isEmpty();
     assertThat(alone.aimedAt(Target.valueAtMost(200_000)).line()).endsWith("; ≤ 200000 B: met");
     assertThat(alone.aimedAt(Target.ratioAtMost(2)).met()).isEmpty();
@@ -62,12 +59,24 @@ class BenchTest {
   }
 
   @Test
-  @DisplayName("a job that there is not is refused with those that there are")
+  @DisplayName("an unknown name is refused with the known ones")
   void unknownJob() {
-    PrintWriter nowhere = new PrintWriter(Writer.nullWriter());
-    assertThatThrownBy(() -> Bench.run(List.of("J99"), true, false, nowhere))
+    assertThatThrownBy(() -> Bench.job("J99"))
         .isInstanceOf(IllegalArgumentException.class)
-        .hasMessageStartingWith("there is no job 'J99'; there are J1");
+        .hasMessageStartingWith("there is no benchmark 'J99'; choose from exception, kill, ");
+  }
+
+  @Test
+  @DisplayName("a benchmark is found by its name and by its id")
+  void namesAndIds() {
+    assertThat(Bench.job("j11").label()).isEqualTo("restart");
+    assertThat(Bench.job("PEERS").label()).isEqualTo("pekko");
+    assertThat(Bench.all())
+        .allSatisfy(
+            job -> {
+              assertThat(job.label()).matches("[a-z-]+");
+              assertThat(job).isSameAs(Bench.job(job.label())).isSameAs(Bench.job(job.id()));
+            });
   }
 
   @Test

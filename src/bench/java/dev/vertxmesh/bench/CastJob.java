@@ -26,8 +26,13 @@ final class CastJob implements Job {
   }
 
   @Override
+  public String label() {
+    return "broadcast";
+  }
+
+  @Override
   public String title() {
-    return "1 KB to N actors over two procs, all answers in";
+    return "1 KB to N actors over two procs, until all have answered";
   }
 
   @Override

@@ -24,6 +24,11 @@ final class FanJob implements Job {
   }
 
   @Override
+  public String label() {
+    return "fan-out";
+  }
+
+  @Override
   public String title() {
     return "one notice → the last of N subscribers in another JVM";
   }

@@ -23,8 +23,13 @@ final class HealJob implements Job {
   }
 
   @Override
+  public String label() {
+    return "restart";
+  }
+
+  @Override
   public String title() {
-    return "a proc is killed, an actor throws → it answers again";
+    return "SIGKILL of a proc, or an exception → the actor answers again";
   }
 
   @Override

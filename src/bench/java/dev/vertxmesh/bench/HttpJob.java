@@ -41,6 +41,11 @@ final class HttpJob implements Job {
   }
 
   @Override
+  public String label() {
+    return "http";
+  }
+
+  @Override
   public String title() {
     return "a deployed HTTP application, beside java -jar";
   }

@@ -1,13 +1,13 @@
 package dev.vertxmesh.bench;
 
-/**
- * One job of the targets: prepares, warms up, and measures floor and product in the same run. Its
- * javadoc begins with what is measured, from where to where.
- */
+/** A benchmark. It warms up, and measures the product and its floor in the same run. */
 interface Job {
 
-  /** {@code J1} to {@code J10}. */
+  /** Its key in JSON reports, such as {@code J11}. The command accepts it in place of the label. */
   String id();
+
+  /** Its name in the command and the manual, such as {@code restart}. */
+  String label();
 
   /** What is measured, in a few words. */
   String title();

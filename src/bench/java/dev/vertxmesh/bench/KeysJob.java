@@ -16,8 +16,13 @@ final class KeysJob implements Job {
   }
 
   @Override
+  public String label() {
+    return "tls";
+  }
+
+  @Override
   public String title() {
-    return "start and round trip with keys, and without";
+    return "start and round trip, with and without mutual TLS";
   }
 
   /** The figures of one cluster. */

@@ -25,8 +25,13 @@ final class KillJob implements Job {
   }
 
   @Override
+  public String label() {
+    return "kill";
+  }
+
+  @Override
   public String title() {
-    return "SIGKILL of a proc → handler of a subscriber in another JVM";
+    return "SIGKILL of a proc → a subscriber in another JVM";
   }
 
   @Override

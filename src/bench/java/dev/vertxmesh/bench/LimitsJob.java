@@ -32,8 +32,13 @@ final class LimitsJob implements Job {
   }
 
   @Override
+  public String label() {
+    return "members";
+  }
+
+  @Override
   public String title() {
-    return "what a member costs the others: join, heartbeats, scan";
+    return "what a Hazelcast member costs the others";
   }
 
   @Override

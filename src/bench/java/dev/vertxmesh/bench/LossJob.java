@@ -24,8 +24,13 @@ final class LossJob implements Job {
   }
 
   @Override
+  public String label() {
+    return "mass-failure";
+  }
+
+  @Override
   public String title() {
-    return "a proc with a quarter of all actors is killed → the last subscriber knows";
+    return "SIGKILL of a proc with 25,000 actors → the last subscriber";
   }
 
   @Override

@@ -39,8 +39,9 @@ final class MeasuredRuns {
     return array.stream().map(JsonObject.class::cast);
   }
 
-  /** What the first run of this job has measured, each metric with all runs that have it. */
-  List<Measured> of(String job) {
+  /** The metrics of the first run of the named benchmark, each with all runs that have it. */
+  List<Measured> of(String name) {
+    String job = Bench.job(name).id();
     List<List<JsonObject>> those =
         runs.stream()
             .map(run -> run.stream().filter(figure -> isOf(job, figure)).toList())
@@ -51,6 +52,15 @@ final class MeasuredRuns {
         .flatMap(List::stream)
         .map(figure -> new Measured(metric(figure), each(metric(figure), those)))
         .toList();
+  }
+
+  /** One metric of the named benchmark. */
+  Measured of(String name, String metric) {
+    return of(name).stream()
+        .filter(figure -> figure.metric().equals(metric))
+        .findFirst()
+        .orElseThrow(
+            () -> new IllegalStateException("no report of %s has '%s'".formatted(name, metric)));
   }
 
   private static boolean isOf(String job, JsonObject figure) {
@@ -82,6 +92,10 @@ final class MeasuredRuns {
     /** The median of the runs. */
     double value() {
       return median("value");
+    }
+
+    boolean hasFloor() {
+      return each.get(0).containsKey("floor");
     }
 
     /** The median of its floors. */

@@ -8,8 +8,8 @@ import java.util.regex.Pattern;
 
 /**
  * What full meshes of more members cost than were measured. Each piece is the dearest of those that
- * LIMITS has measured, divided by what it grows with: the others for a join or a death, pairs for
- * heartbeats.
+ * {@link LimitsJob} has measured, divided by what it grows with: the others for a join or a death,
+ * pairs for heartbeats.
  */
 final class MemberLimit {
 
@@ -32,7 +32,7 @@ final class MemberLimit {
   }
 
   static MemberLimit of(MeasuredRuns runs) {
-    return new MemberLimit(runs.of("LIMITS"));
+    return new MemberLimit(runs.of("members"));
   }
 
   String table() {

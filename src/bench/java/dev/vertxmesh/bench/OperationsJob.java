@@ -11,24 +11,31 @@ import java.util.function.ToLongFunction;
  * which a new host gets the sample, rests, and loses its replica. Floor: {@code java -jar}.
  */
 enum OperationsJob implements Job {
-  J21("mesh deploy on a new host → the first answer"),
-  J22("SIGKILL of a standalone replica → it answers again"),
-  J24("memory (PSS) of an idle host with one service");
+  J21("deploy", "mesh deploy on a new host → the first answer"),
+  J22("replica-restart", "SIGKILL of a standalone replica → it answers again"),
+  J24("host-memory", "memory (PSS) of an idle host with one service");
 
   private static final double KIB = 1024;
   private static final List<Round> ROUNDS = new ArrayList<>();
 
+  private final String label;
   private final String title;
 
   private record Round(SampleHost.Plain plain, long deployment, long hostKib, long restart) {}
 
-  OperationsJob(String title) {
+  OperationsJob(String label, String title) {
+    this.label = label;
     this.title = title;
   }
 
   @Override
   public String id() {
     return name();
+  }
+
+  @Override
+  public String label() {
+    return label;
   }
 
   @Override

@@ -34,8 +34,13 @@ final class PeersJob implements Job {
   }
 
   @Override
+  public String label() {
+    return "pekko";
+  }
+
+  @Override
   public String title() {
-    return "the same with Apache Pekko";
+    return "exceptions, spawns, starts and kills, beside Apache Pekko";
   }
 
   @Override

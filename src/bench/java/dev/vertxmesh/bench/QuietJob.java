@@ -35,8 +35,13 @@ final class QuietJob implements Job {
   }
 
   @Override
+  public String label() {
+    return "idle";
+  }
+
+  @Override
   public String title() {
-    return "a quiet mesh, polled each second, beside an idle cluster";
+    return "CPU and traffic of an idle mesh that is polled every second";
   }
 
   @Override

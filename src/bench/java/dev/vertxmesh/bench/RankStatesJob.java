@@ -35,8 +35,13 @@ final class RankStatesJob implements Job {
   }
 
   @Override
+  public String label() {
+    return "rank-states";
+  }
+
+  @Override
   public String title() {
-    return "ledgers of 1,000,000 ranks, and the encodings";
+    return "memory and time for the states of 1,000,000 ranks";
   }
 
   @Override

@@ -31,7 +31,7 @@ final class Report {
 
   /** What one more job told. */
   void add(Bench.Outcome outcome) {
-    JsonObject json = json(outcome.job(), outcome.figures());
+    JsonObject json = json(outcome.job(), outcome.figures()).put("load", outcome.load());
     jobs.add(json);
     describe(outcome.job(), outcome.figures());
     outcome
@@ -53,13 +53,14 @@ final class Report {
   private static JsonObject json(Job job, List<Figure> figures) {
     return new JsonObject()
         .put("job", job.id())
+        .put("name", job.label())
         .put("title", job.title())
         .put("figures", new JsonArray(figures.stream().map(Figure::json).toList()));
   }
 
   private void describe(Job job, List<Figure> figures) {
     text.add("");
-    text.add("## " + job.id() + ": " + job.title());
+    text.add("## " + job.label() + ": " + job.title());
     text.add("");
     text.add("| metric | value | floor | ratio | target | met | n |");
     text.add("| --- | ---: | ---: | ---: | --- | --- | ---: |");

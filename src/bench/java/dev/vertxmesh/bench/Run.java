@@ -54,7 +54,7 @@ final class Run {
 
   /** A line on stderr. */
   void progress(String text) {
-    System.err.println("# " + job.id() + " " + text);
+    System.err.println("# " + job.label() + ": " + text);
   }
 
   void figure(Figure figure) {

@@ -33,6 +33,11 @@ final class SpawnJob implements Job {
   }
 
   @Override
+  public String label() {
+    return "spawn";
+  }
+
+  @Override
   public String title() {
     return "spawn of N actors over two procs, all confirmed";
   }

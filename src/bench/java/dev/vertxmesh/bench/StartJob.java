@@ -19,8 +19,13 @@ final class StartJob implements Job {
   }
 
   @Override
+  public String label() {
+    return "proc-start";
+  }
+
+  @Override
   public String title() {
-    return "start of a proc → it takes actors";
+    return "start of a proc → it accepts actors";
   }
 
   @Override

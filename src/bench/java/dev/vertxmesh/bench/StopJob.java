@@ -19,6 +19,11 @@ final class StopJob implements Job {
   }
 
   @Override
+  public String label() {
+    return "stop";
+  }
+
+  @Override
   public String title() {
     return "stop of N actors over two procs, all confirmed";
   }

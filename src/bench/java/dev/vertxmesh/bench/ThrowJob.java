@@ -23,8 +23,13 @@ final class ThrowJob implements Job {
   }
 
   @Override
+  public String label() {
+    return "exception";
+  }
+
+  @Override
   public String title() {
-    return "a throw in an actor → handler of a subscriber in another JVM";
+    return "an exception in an actor → a subscriber in another JVM";
   }
 
   @Override

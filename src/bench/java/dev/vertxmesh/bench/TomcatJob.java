@@ -23,6 +23,11 @@ final class TomcatJob implements Job {
   }
 
   @Override
+  public String label() {
+    return "tomcat";
+  }
+
+  @Override
   public String title() {
     return "Spring MVC on Tomcat, beside java -jar";
   }

@@ -28,8 +28,13 @@ final class UpdateJob implements Job {
   }
 
   @Override
+  public String label() {
+    return "update";
+  }
+
+  @Override
   public String title() {
-    return "an update under traffic";
+    return "a rolling update under traffic";
   }
 
   @Override

@@ -1,0 +1,202 @@
+package dev.vertxmesh.bench;
+
+import static java.util.stream.Collectors.joining;
+
+import dev.vertxmesh.bench.MeasuredRuns.Measured;
+import java.math.BigDecimal;
+import java.math.MathContext;
+import java.util.List;
+import java.util.Locale;
+import java.util.function.Function;
+import java.util.function.ToDoubleFunction;
+import java.util.stream.Stream;
+
+/** The Markdown tables of docs/performance.md, made from stored reports. */
+final class PublishedTables {
+
+  /** One metric of a benchmark, with its description in the manual. */
+  private record Row(String what, String job, String metric) {}
+
+  private static final String NOT_MEASURED = "not measured yet";
+
+  private static final List<Row> FAILURES =
+      List.of(
+          new Row(
+              "Uncaught exception in a verticle → a subscriber in another JVM",
+              "exception",
+              "controller-here, back to back, p50"),
+          new Row("Uncaught exception in a verticle → it answers again", "restart", "throw, p50"),
+          new Row(
+              "SIGKILL of a proc → a subscriber in another JVM",
+              "kill",
+              "subscriber of actors, p50 (floor: onExit)"),
+          new Row("SIGKILL of a proc → its verticle answers again", "restart", "kill, p50"));
+
+  private static final List<Row> PROCS =
+      List.of(
+          new Row("Start of a proc until it accepts actors", "proc-start", "p50"),
+          new Row("Private memory of an idle proc", "proc-start", "memory of its own"),
+          new Row(
+              "Memory of an actor, above that of a plain verticle",
+              "spawn",
+              "heap of each of 100000, no config, above a bare one"),
+          new Row(
+              "An ask to 10,000 actors in two procs, until all have answered",
+              "broadcast",
+              "ask to 10000, p50 (floor: 2 requests and local sends)"));
+
+  private static final List<Row> OPERATIONS =
+      List.of(
+          new Row(
+              "`mesh deploy` on a host that has just started → the first answer",
+              "deploy",
+              OperationsJob.J21.title()),
+          new Row(
+              "SIGKILL of a standalone replica → it answers again",
+              "replica-restart",
+              OperationsJob.J22.title()),
+          new Row(
+              "Update of 8 replicas, under 200 requests a second",
+              "update",
+              "update of 8 replicas"),
+          new Row("Failed during that update", "update", "failed"),
+          new Row(
+              "Memory (PSS) of an idle host with one service",
+              "host-memory",
+              OperationsJob.J24.title()));
+
+  private final MeasuredRuns runs;
+
+  PublishedTables(MeasuredRuns runs) {
+    this.runs = runs;
+  }
+
+  /** Returns the table that follows {@code <!-- figures of NAME -->}. */
+  String named(String name) {
+    return switch (name) {
+      case "failures" -> values(FAILURES);
+      case "procs" -> values(PROCS);
+      case "ask" -> throughput(name, "`eventBus().request`");
+      case "overload" ->
+          comparison(
+              "asks",
+              "plain requests",
+              List.of(
+                  new Row(
+                      "p99 of a poll, with 20,000 messages in flight",
+                      "ask",
+                      "poll under overload, p99")));
+      case "http" -> throughput(name, "`java -jar`");
+      case "tomcat" -> throughput(name, "`java -jar`").replace("Tomcat", HttpJob.STANDALONE);
+      case "replica" ->
+          comparison(
+              "standalone replica",
+              "`java -jar`",
+              List.of(
+                  new Row("First start, until the first answer", "http", HttpJob.START),
+                  new Row("Private memory, 3 s later", "http", HttpJob.MEMORY)));
+      case "operations" -> comparison("vertx-mesh", "`java -jar`", OPERATIONS);
+      case "pekko" ->
+          table(
+              "| median | Pekko | ratio |",
+              "| --- | ---: | ---: |",
+              runs.of(name).stream().map(PublishedTables::ratioToPekko));
+      case "members" -> MemberLimit.of(runs).table();
+      default -> throw new IllegalArgumentException("no table is called " + name);
+    };
+  }
+
+  private String values(List<Row> rows) {
+    return table(
+        "| what | median | command |",
+        "| --- | ---: | --- |",
+        rows.stream().map(row -> line(row.what(), value(row), command(row))));
+  }
+
+  private String comparison(String ours, String other, List<Row> rows) {
+    return table(
+        line("what", ours, other, "command"),
+        "| --- | ---: | ---: | --- |",
+        rows.stream().map(row -> line(row.what(), value(row), floor(row), command(row))));
+  }
+
+  private String value(Row row) {
+    return cell(row, figure -> text(figure.value(), figure.unit()));
+  }
+
+  private String floor(Row row) {
+    return cell(row, figure -> figure.hasFloor() ? text(figure.floor(), figure.unit()) : "");
+  }
+
+  private String cell(Row row, Function<Measured, String> content) {
+    return runs.of(row.job()).isEmpty()
+        ? NOT_MEASURED
+        : content.apply(runs.of(row.job(), row.metric()));
+  }
+
+  private static String command(Row row) {
+    return "`mesh bench " + row.job() + "`";
+  }
+
+  /** A row for each contender that {@link Throughput} has reported, below one for its floor. */
+  private String throughput(String job, String floor) {
+    Stream.Builder<String> lines = Stream.builder();
+    List<Measured> figures = runs.of(job);
+    if (figures.isEmpty()) {
+      return "\nNot measured yet.\n\n";
+    }
+    String load = "";
+    for (int first = 0; first < figures.size(); first++) {
+      String metric = figures.get(first).metric();
+      if (metric.endsWith(", rate")) {
+        List<Measured> contender = figures.subList(first, first + 3);
+        String[] names = metric.split(": |, rate", -1);
+        if (!load.equals(names[0])) {
+          load = names[0];
+          lines.add(throughputLine(load, floor, contender, Measured::floor));
+        }
+        lines.add(throughputLine("", names[1], contender, Measured::value));
+      }
+    }
+    return table(
+        "| load | by | per second | ratio | p99 | CPU time each |",
+        "| --- | --- | ---: | ---: | ---: | ---: |",
+        lines.build());
+  }
+
+  /** The figures are the rate, the p99 and the CPU time. */
+  private static String throughputLine(
+      String load, String way, List<Measured> figures, ToDoubleFunction<Measured> side) {
+    double rate = side.applyAsDouble(figures.get(0));
+    return line(
+        load,
+        way,
+        String.format(Locale.ROOT, "%,.0f", rate),
+        String.format(Locale.ROOT, "%.2f", rate / figures.get(0).floor()),
+        text(side.applyAsDouble(figures.get(1)), "µs"),
+        text(side.applyAsDouble(figures.get(2)), "µs"));
+  }
+
+  /** Other tables have our own times, so this one shows only their ratio. */
+  private static String ratioToPekko(Measured figure) {
+    return line(
+        figure.metric().replace(PeersJob.BESIDE, ""),
+        text(figure.floor(), figure.unit()),
+        new BigDecimal(figure.value() / figure.floor(), new MathContext(2)).toPlainString());
+  }
+
+  private static String table(String head, String alignment, Stream<String> lines) {
+    return Stream.concat(Stream.of(head, alignment), lines).collect(joining("\n", "\n", "\n\n"));
+  }
+
+  private static String line(String... cells) {
+    return "| " + String.join(" | ", cells) + " |";
+  }
+
+  private static String text(double value, String unit) {
+    if (value >= 1000 && (unit.equals("µs") || unit.equals("ms"))) {
+      return text(value / 1000, unit.equals("µs") ? "ms" : "s");
+    }
+    return Numbers.plain(value) + " " + unit;
+  }
+}
