@@ -31,6 +31,9 @@ public final class Names {
   private static final Pattern MEDIA =
       Pattern.compile("[^?]*\\.(png|jpe?g|gif|svg|webp|avif|ico|woff2?|ttf)(\\?.*)?");
 
+  /** An email address has dots of its own, so all but the first segment may belong to it. */
+  private static final Pattern EMAIL = Pattern.compile("^([^.@/:]++[./:])?[^@]++@[^.]++\\..+");
+
   private Names() {}
 
   /** The path of a request target without its parameters, and with {@code :id} for identifiers. */
@@ -62,20 +65,26 @@ public final class Names {
 
   /** An event-bus address with {@code :id} for its generated parts. */
   static String address(String address) {
-    return withoutIds(address, '.');
+    boolean mayHaveEmail = address.indexOf('@') > 0;
+    return withoutIds(mayHaveEmail ? EMAIL.matcher(address).replaceFirst("$1:id") : address, '.');
   }
 
-  /** Replaces the segments that are identifiers. Allocates nothing if there are none. */
+  /**
+   * Replaces the segments that are identifiers or email addresses. Allocates nothing if there are
+   * none.
+   */
   private static String withoutIds(String text, char separator) {
     StringBuilder name = null;
     int copied = 0;
     int start = 0;
     int digits = 0;
+    boolean mailbox = false;
     for (int at = 0; at <= text.length(); at++) {
       char next = at < text.length() ? text.charAt(at) : separator;
       if (next == separator || next == '/') {
         int length = at - start;
         if (digits >= ID_DIGITS
+            || (mailbox && separator == '/')
             || (digits > 0 && digits == length)
             || (digits > 1 && length >= TOKEN_LENGTH)) {
           name = name == null ? new StringBuilder(text.length() + 2) : name;
@@ -84,8 +93,11 @@ public final class Names {
         }
         start = at + 1;
         digits = 0;
+        mailbox = false;
       } else if (next >= '0' && next <= '9') {
         digits++;
+      } else if (next == '@' || (next == '%' && text.startsWith("%40", at))) {
+        mailbox |= at > start;
       }
     }
     return name == null ? text : name.append(text, copied, text.length()).toString();

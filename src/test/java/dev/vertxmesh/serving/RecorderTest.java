@@ -40,6 +40,9 @@ class RecorderTest {
     "/orders/17/items?token=secret, GET /orders/:id/items",
     "/v2/cart;jsessionid=secret, GET /v2/cart",
     "/u/3f2b8c1e-5a7d-4e9b-8c21-0a1b2c3d4e5f/, GET /u/:id/",
+    "/users/a@example.com/cart, GET /users/:id/cart",
+    "/users/a%40example.com, GET /users/:id",
+    "/users/@me, GET /users/@me",
     "http://ann:secret@shop/a, GET /a",
     "/a\u001bb\u202ec, GET /a?b?c",
     "*, GET /"
@@ -50,10 +53,17 @@ class RecorderTest {
   }
 
   @ParameterizedTest
+  @CsvSource({"inbox.ann.lee@example.com, inbox.:id", "a@example.com, :id", "orders@v2, orders@v2"})
+  void eventBusAddressOmitsAnEmailAddress(String address, String name) {
+    recorder.message(address).replied(false);
+    assertThat(routes()).extracting(Route::name).containsExactly("address " + name);
+  }
+
+  @ParameterizedTest
   @CsvSource({
     "/feeds/, false, GET /feeds/*, true",
     "/feeds/:name, true, GET /feeds/:name, true",
-    "/, false, GET /feeds/a@example.com, false"
+    "/, false, GET /feeds/:id, false"
   })
   void aRouteIsNamedByItsPatternUnlessItMatchesAllPaths(
       String path, boolean exact, String name, boolean declared) {
