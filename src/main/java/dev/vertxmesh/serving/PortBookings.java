@@ -2,13 +2,20 @@ package dev.vertxmesh.serving;
 
 import dev.vertxmesh.process.UserDirectory;
 import java.io.IOException;
+import java.net.BindException;
+import java.net.InetSocketAddress;
+import java.net.StandardSocketOptions;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
 import java.nio.channels.FileLock;
+import java.nio.channels.SocketChannel;
 import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
+import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.UUID;
@@ -16,13 +23,17 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicInteger;
 
 /**
- * Books shared ports per mesh, across all hosts and clusters of this user on this machine. The
- * kernel alone would let unrelated meshes split the connections of one port between them.
+ * Books shared ports per mesh, across all hosts and clusters of this user in this network
+ * namespace. The kernel alone would let unrelated meshes split the connections of one port between
+ * them.
  *
  * <p>A booking is a shared lock on one byte of the port's file, at a position derived from the
  * mesh's name, so it expires with its process. The file contains the name of the last group to book
  * the port; the name is valid only while that group's byte is locked. File locks belong to the JVM,
  * hence the static state. Booking and releasing block.
+ *
+ * <p>Releases before 0.6 have one file for all namespaces. It is locked too if possible, so that
+ * their replicas and ours see each other.
  */
 public final class PortBookings {
 
@@ -33,7 +44,9 @@ public final class PortBookings {
 
   private static final int MAX_NAME_LENGTH = 1024;
 
-  private record Booking(String group, FileChannel file, AtomicInteger sockets) {}
+  private static final Path NAMESPACE = Path.of("/proc/self/ns/net");
+
+  private record Booking(String group, List<FileChannel> files, AtomicInteger sockets) {}
 
   private PortBookings() {}
 
@@ -72,29 +85,48 @@ public final class PortBookings {
 
   public static synchronized void release(int port) {
     if (BOOKINGS.get(port).sockets().decrementAndGet() == 0) {
-      try {
-        BOOKINGS.remove(port).file().close();
-      } catch (IOException failure) {
-        // The file is empty, and the kernel drops its locks even if closing reports an error.
-      }
+      BOOKINGS.remove(port).files().forEach(PortBookings::close);
+    }
+  }
+
+  private static void close(FileChannel file) {
+    try {
+      file.close();
+    } catch (IOException failure) {
+      // The kernel drops the locks even if closing reports an error.
     }
   }
 
   private static Optional<Booking> acquire(Path temporary, int port, String group)
       throws IOException {
-    Path directory = UserDirectory.claim(temporary);
-    Path path = UserDirectory.make(directory.resolve(".ports")).resolve(port + ".lock");
-    FileChannel file =
-        FileChannel.open(
-            path, StandardOpenOption.CREATE, StandardOpenOption.READ, StandardOpenOption.WRITE);
+    Path directory = UserDirectory.make(UserDirectory.claim(temporary).resolve(".ports"));
+    List<FileChannel> files = new ArrayList<>();
     boolean locked = false;
     try {
-      locked = lock(file, port, group);
-      return locked ? Optional.of(new Booking(group, file, new AtomicInteger())) : Optional.empty();
+      files.add(open(directory.resolve(port + ".net" + namespace() + ".lock")));
+      files.add(open(directory.resolve(port + ".lock")));
+      locked = lockBoth(files.get(0), files.get(1), port, group);
+      return locked
+          ? Optional.of(new Booking(group, files, new AtomicInteger()))
+          : Optional.empty();
     } finally {
       if (!locked) {
-        file.close();
+        files.forEach(PortBookings::close);
       }
+    }
+  }
+
+  private static FileChannel open(Path file) throws IOException {
+    return FileChannel.open(
+        file, StandardOpenOption.CREATE, StandardOpenOption.READ, StandardOpenOption.WRITE);
+  }
+
+  /** The number of this network namespace; empty on a system that has none. */
+  private static String namespace() {
+    try {
+      return Files.readSymbolicLink(NAMESPACE).toString().replaceAll("\\D", "");
+    } catch (IOException notLinux) {
+      return "";
     }
   }
 
@@ -105,20 +137,37 @@ public final class PortBookings {
   }
 
   /**
-   * Locks the position of {@code group} if no other is locked. Byte 0 serves as a mutex between
-   * processes.
+   * Books the port in the file of this namespace. Another group in the common file is in another
+   * namespace if {@code group} already has the port here, or nobody listens on it. Byte 0 of that
+   * file serves as a mutex between processes.
    */
-  private static boolean lock(FileChannel file, int port, String group) throws IOException {
-    FileLock mutex = file.lock(0, 1, false);
+  private static boolean lockBoth(FileChannel own, FileChannel common, int port, String group)
+      throws IOException {
+    FileLock mutex = common.lock(0, 1, false);
     try (mutex) {
-      HOLDERS.remove(port);
-      if (lock(file, position(group))) {
-        writeGroupName(file, group);
-        return true;
-      }
-      holder(file).ifPresent(other -> HOLDERS.put(port, other));
+      boolean admitted = lock(common, port, group) || isLocked(own, group) || isUnused(port);
+      return admitted && lock(own, port, group);
+    }
+  }
+
+  private static boolean isUnused(int port) throws IOException {
+    try (SocketChannel spare = SocketChannel.open()) {
+      spare.setOption(StandardSocketOptions.SO_REUSEADDR, true).bind(new InetSocketAddress(port));
+      return true;
+    } catch (BindException taken) {
       return false;
     }
+  }
+
+  /** Locks the position of {@code group} if no other is locked. */
+  private static boolean lock(FileChannel file, int port, String group) throws IOException {
+    HOLDERS.remove(port);
+    if (lock(file, position(group))) {
+      writeGroupName(file, group);
+      return true;
+    }
+    holder(file).ifPresent(other -> HOLDERS.put(port, other));
+    return false;
   }
 
   private static boolean lock(FileChannel file, long position) throws IOException {
@@ -140,8 +189,12 @@ public final class PortBookings {
     ByteBuffer content = ByteBuffer.allocate(MAX_NAME_LENGTH);
     file.read(content, 0);
     String group = StandardCharsets.UTF_8.decode(content.flip()).toString();
+    return isLocked(file, group) ? Optional.of(group) : Optional.empty();
+  }
+
+  private static boolean isLocked(FileChannel file, String group) throws IOException {
     try (FileLock free = file.tryLock(position(group), 1, false)) {
-      return Optional.of(group).filter(any -> free == null);
+      return free == null;
     }
   }
 }
