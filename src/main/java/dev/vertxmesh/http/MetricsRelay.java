@@ -73,7 +73,7 @@ public final class MetricsRelay {
     targets
         .get()
         .compose(all -> scrape(find(request.pathParam("proc"), all)))
-        .compose(metrics -> expose(request, metrics))
+        .compose(metrics -> expose(request, metrics.inflate()))
         .onFailure(request::fail);
   }
 

@@ -28,7 +28,6 @@ import dev.vertxmesh.protocol.ReplicaMessages.Lease;
 import dev.vertxmesh.protocol.ReplicaMessages.Note;
 import dev.vertxmesh.protocol.ReplicaMessages.Resumed;
 import dev.vertxmesh.protocol.ReplicaMessages.Scrape;
-import dev.vertxmesh.protocol.ReplicaMessages.Scraped;
 import dev.vertxmesh.protocol.ReplicaMessages.StartFailed;
 import dev.vertxmesh.protocol.ReplicaMessages.Stop;
 import dev.vertxmesh.protocol.ReplicaMessages.Thrown;
@@ -105,7 +104,7 @@ public final class Agent {
     this.loops = new LoopWatch(loop -> owner, options.hangTimeout(), this::onHang);
     this.health =
         options.health().flatMap(ProbeUrl::parse).map(url -> new HealthCheck(replica, url));
-    this.scraper = new Scraper(replica);
+    this.scraper = new Scraper(replica, this::answer, host::flush);
   }
 
   /** Runs before the application's {@code main}; does nothing in a JVM that no host launched. */
@@ -347,8 +346,7 @@ public final class Agent {
 
   private void scrape(Scrape request) {
     ProbeUrl url = ProbeUrl.parse(request.url()).orElseThrow();
-    Daemons.start(
-        "mesh-scrape", () -> answer(new Scraped(request.question(), scraper.scrape(url))));
+    Daemons.start("mesh-scrape", () -> scraper.scrape(request, url));
   }
 
   private void dumpThreads(ThreadDumpPart question) {

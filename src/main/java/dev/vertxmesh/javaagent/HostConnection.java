@@ -90,10 +90,9 @@ final class HostConnection {
     socket().ifPresent(open -> open.send(verb, text));
   }
 
-  void flush(Duration limit) {
-    if (!detached) {
-      socket().ifPresent(open -> open.flush(limit));
-    }
+  /** Returns whether all messages were written to a host within the limit. */
+  boolean flush(Duration limit) {
+    return !detached && socket().filter(open -> open.flush(limit)).isPresent();
   }
 
   /**

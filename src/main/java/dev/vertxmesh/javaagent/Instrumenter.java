@@ -381,7 +381,9 @@ final class Instrumenter implements Hooks.Classes {
     }
   }
 
-  /** Reports socket reads and writes to the hooks, and lets a hook take over a write. */
+  /**
+   * Reports socket reads and writes to the hooks, which may shorten a read or take over a write.
+   */
   private static final class SocketTraffic extends Caller {
     private static final String BUFFERS = "Ljava/io/FileDescriptor;JIZ)";
 
@@ -422,10 +424,15 @@ final class Instrumenter implements Hooks.Classes {
 
     @Override
     public void visitInsn(int opcode) {
-      if ((reads || writes) && (opcode == Opcodes.IRETURN || opcode == Opcodes.LRETURN)) {
+      boolean returns = opcode == Opcodes.IRETURN || opcode == Opcodes.LRETURN;
+      if (reads && returns) {
+        mv.visitInsn(vectored ? Opcodes.NOP : Opcodes.I2L);
+        callWithBuffers("onRead", "(J" + BUFFERS + "J");
+        mv.visitInsn(vectored ? Opcodes.NOP : Opcodes.L2I);
+      } else if (writes && returns) {
         mv.visitInsn(vectored ? Opcodes.DUP2 : Opcodes.DUP);
         mv.visitInsn(vectored ? Opcodes.NOP : Opcodes.I2L);
-        callWithBuffers(reads ? "onRead" : "onWritten", "(J" + BUFFERS + "V");
+        callWithBuffers("onWritten", "(J" + BUFFERS + "V");
       }
       super.visitInsn(opcode);
     }

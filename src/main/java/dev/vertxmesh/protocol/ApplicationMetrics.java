@@ -1,9 +1,15 @@
 package dev.vertxmesh.protocol;
 
 import dev.vertxmesh.model.ProbeUrl;
+import java.io.ByteArrayInputStream;
+import java.io.IOException;
+import java.io.InputStream;
+import java.nio.charset.StandardCharsets;
 import java.time.Duration;
+import java.util.Base64;
 import java.util.List;
 import java.util.Optional;
+import java.util.zip.InflaterInputStream;
 
 /**
  * What one replica has answered on the metrics path of its service.
@@ -11,13 +17,13 @@ import java.util.Optional;
  * @param openMetrics whether the text is in that format, and not in Prometheus's own
  * @param failure why there is no text. Anyone who may scrape reads it, so it quotes neither the
  *     path nor a response
+ * @param deflated in place of the text, its compressed bytes in Base64. A clustered replica answers
+ *     in one message, which is copied several times in its heap
  */
-public record ApplicationMetrics(boolean openMetrics, String text, Optional<String> failure) {
+public record ApplicationMetrics(
+    boolean openMetrics, String text, Optional<String> failure, Optional<String> deflated) {
 
-  /**
-   * The size limit of a scrape, whose text passes through the heaps of both the application and its
-   * host.
-   */
+  /** The size limit of a scrape, whose text passes through the heap of the host. */
   public static final int MAX_BYTES = 4 * 1024 * 1024;
 
   /** How long one server may take to answer. */
@@ -39,11 +45,37 @@ public record ApplicationMetrics(boolean openMetrics, String text, Optional<Stri
   public record Target(String proc, String service, int replica, String host, String version) {}
 
   public static ApplicationMetrics of(String contentType, String text) {
-    return new ApplicationMetrics(contentType.startsWith(OPEN_METRICS), text, Optional.empty());
+    return new ApplicationMetrics(
+        contentType.startsWith(OPEN_METRICS), text, Optional.empty(), Optional.empty());
+  }
+
+  public static ApplicationMetrics ofDeflated(String contentType, byte[] deflated) {
+    return new ApplicationMetrics(
+        contentType.startsWith(OPEN_METRICS),
+        "",
+        Optional.empty(),
+        Optional.of(Base64.getEncoder().encodeToString(deflated)));
+  }
+
+  /** These metrics with their plain text. */
+  public ApplicationMetrics inflate() {
+    if (deflated.isEmpty()) {
+      return this;
+    }
+    byte[] bytes = Base64.getDecoder().decode(deflated.get());
+    try (InputStream plain = new InflaterInputStream(new ByteArrayInputStream(bytes))) {
+      return withText(new String(plain.readNBytes(MAX_BYTES), StandardCharsets.UTF_8));
+    } catch (IOException damaged) {
+      return failed("its answer cannot be decompressed");
+    }
+  }
+
+  ApplicationMetrics withText(String plain) {
+    return new ApplicationMetrics(openMetrics, plain, failure, Optional.empty());
   }
 
   public static ApplicationMetrics failed(String reason) {
-    return new ApplicationMetrics(false, "", Optional.of(reason));
+    return new ApplicationMetrics(false, "", Optional.of(reason), Optional.empty());
   }
 
   /** Sums up what was wrong with each server that was asked. */

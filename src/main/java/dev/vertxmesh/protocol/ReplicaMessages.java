@@ -121,8 +121,12 @@ public final class ReplicaMessages {
   /** Reads the notes of one sender, and joins their parts. */
   public static final class Reader {
     private StringBuilder joined = new StringBuilder();
+    private StringBuilder scraped = new StringBuilder();
 
-    /** As {@link ReplicaMessages#read}; the last part of a note yields the whole note. */
+    /**
+     * As {@link ReplicaMessages#read}; the last part of a note yields the whole note, and {@link
+     * Scraped} has its text.
+     */
     public Optional<Note> read(ControlMessage message) {
       Optional<Note> note = ReplicaMessages.read(message);
       if (note.orElse(null) instanceof Part part) {
@@ -134,8 +138,25 @@ public final class ReplicaMessages {
           joined = new StringBuilder();
           return parse(whole);
         }
+      } else if (note.orElse(null) instanceof ScrapedText text) {
+        scraped.setLength(text.start() == 0 ? 0 : scraped.length());
+        scraped.append(text.piece());
+      } else if (note.orElse(null) instanceof Scraped end && end.streamed().isPresent()) {
+        return Optional.of(new Scraped(end.question(), withText(end), Optional.empty()));
       }
       return note;
+    }
+
+    private ApplicationMetrics withText(Scraped end) {
+      int length = end.streamed().orElseThrow();
+      String text = length == 0 ? "" : scraped.toString();
+      scraped = new StringBuilder();
+      if (end.metrics().failure().isPresent()) {
+        return end.metrics();
+      }
+      return text.length() == length
+          ? end.metrics().withText(text)
+          : ApplicationMetrics.failed("a part of the response was lost on the way to the host");
     }
   }
 
@@ -191,10 +212,28 @@ public final class ReplicaMessages {
   public record Examined(long question, String threads, String histogram) implements Note {}
 
   /** Host → agent: asks for {@link Scraped}, with the value of the option {@code metrics}. */
-  public record Scrape(long question, String url) implements Note {}
+  public record Scrape(long question, String url, Optional<Boolean> stream) implements Note {
 
-  /** Agent → host: the application's own metrics. */
-  public record Scraped(long question, ApplicationMetrics metrics) implements Note {}
+    public Scrape(long question, String url) {
+      this(question, url, Optional.of(true));
+    }
+
+    /** Whether the host reads {@link ScrapedText}; those before 0.6 do not. */
+    public boolean isStreamed() {
+      return stream.orElse(false);
+    }
+  }
+
+  /** Agent → host: a piece of the metrics. One that starts at 0 replaces all earlier ones. */
+  public record ScrapedText(int start, String piece) implements Note {}
+
+  /**
+   * Agent → host: the application's own metrics.
+   *
+   * @param streamed the length of their text, if that was sent ahead as {@link ScrapedText}
+   */
+  public record Scraped(long question, ApplicationMetrics metrics, Optional<Integer> streamed)
+      implements Note {}
 
   /**
    * Agent → host: an uncaught exception, which does not stop the application. The first is sent at

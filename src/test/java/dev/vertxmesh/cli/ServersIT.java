@@ -33,6 +33,8 @@ final class ServersIT {
 
   private static final Path BUILT = Path.of("target/it-standalone/applications").toAbsolutePath();
   private static final Path NGINX = Path.of("/usr/sbin/nginx");
+  private static final Path AB = Path.of("/usr/bin/ab");
+  private static final Path WRK = Path.of("/usr/bin/wrk");
   private static final Duration TIMEOUT = Duration.ofMinutes(3);
   private static final String ITEM = "/items/7";
 
@@ -73,6 +75,36 @@ final class ServersIT {
     deploy("spring-boot/target/spring-boot.jar", "--health=/health");
     update(http(port));
     rollBack(http(port), "GET /items/{name}", "ShopApplication.fail");
+  }
+
+  /** After {@code Connection: close}, ab waits until the server closes, and wrk closes itself. */
+  @Test
+  void updatesTomcatUnderAbAndWrk() throws IOException {
+    assumeTrue(Files.isExecutable(AB) && Files.isExecutable(WRK), "needs ab and wrk");
+    deploy("spring-boot/target/spring-boot.jar", "--health=/health");
+    // Both run until they are interrupted. Slow responses leave CPU time for the new replica.
+    String url = "http://127.0.0.1:" + port + "/slow/20";
+    try (MeshProcess ab = inNamespace(AB.toString(), "-k", "-l", "-c8", "-n1000000", url);
+        MeshProcess wrk = inNamespace(WRK.toString(), "-t1", "-c8", "-d1h", "--timeout=30s", url)) {
+      assertThat(deployVersion(true, "--env=VERSION=2", "--accept=latency:*"))
+          .doesNotContain("not measured", "The agent", "interrupted");
+
+      assertThat(report(ab))
+          .containsPattern("Complete requests: +[1-9]")
+          .containsPattern("Failed requests: +0\n")
+          .doesNotContain("Non-2xx", "Write errors");
+      assertThat(report(wrk))
+          .containsPattern("[1-9]\\d* requests in")
+          .doesNotContain("Non-2xx", "Socket errors");
+    }
+  }
+
+  /** Interrupts a load generator, which then prints its report. */
+  private static String report(MeshProcess load) {
+    assertThat(load.handle().isAlive()).as(load::remarks).isTrue();
+    assertThat(inNamespace("sh", "-c", "kill -INT " + load.handle().pid()).exitCode()).isZero();
+    load.exitCode();
+    return load.answers();
   }
 
   @Test

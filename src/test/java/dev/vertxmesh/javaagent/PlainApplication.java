@@ -39,6 +39,8 @@ public final class PlainApplication {
   static final String SLOW = "GET /slow HTTP/1.1\r\n\r\n";
 
   private static final long PID = ProcessHandle.current().pid();
+  private static final int BALLAST_KILOBYTES = 108 * 1024;
+  private static final List<byte[]> BALLAST = new ArrayList<>();
   private static Path signals;
 
   private PlainApplication() {}
@@ -69,6 +71,12 @@ public final class PlainApplication {
           Hooks.onExit(null, PlainApplication.class);
         }
         serveSocket(port);
+      }
+      case "crowded" -> {
+        while (BALLAST.size() < BALLAST_KILOBYTES) {
+          BALLAST.add(new byte[1024]);
+        }
+        serveChannel(port);
       }
       case "twins" -> serveTwice(port);
       case "narrow" -> {
@@ -177,10 +185,11 @@ public final class PlainApplication {
     servers.forEach(server -> new Thread(() -> accept(server)).start());
   }
 
-  /** Answers one client with the file {@code body}, without blocking and through a small buffer. */
+  /**
+   * Answers one client with the file {@code response}, without blocking and through a small buffer.
+   */
   private static void serveNarrowly(int port) throws IOException {
-    String body = Files.readString(signals.resolve("body"));
-    String response = "HTTP/1.1 200 -\r\nContent-Length: " + body.length() + "\r\n\r\n" + body;
+    String response = Files.readString(signals.resolve("response"));
     try (ServerSocketChannel server = ServerSocketChannel.open().bind(new InetSocketAddress(port));
         SocketChannel client = server.accept().setOption(StandardSocketOptions.SO_SNDBUF, 1)) {
       while (client.socket().getInputStream().readNBytes(SLOW.length()).length > 0) {
@@ -193,6 +202,7 @@ public final class PlainApplication {
         }
         client.configureBlocking(true);
       }
+      System.out.println("disconnected");
     }
   }
 
@@ -221,8 +231,10 @@ public final class PlainApplication {
           BufferedReader request =
               new BufferedReader(Channels.newReader(client, StandardCharsets.UTF_8));
           for (String first = request.readLine(); first != null; first = request.readLine()) {
-            request.lines().takeWhile(line -> !line.isEmpty()).forEach(header -> {});
-            send(body, first, client);
+            if (!first.startsWith("PROXY ")) {
+              request.lines().takeWhile(line -> !line.isEmpty()).forEach(header -> {});
+              send(body, first, client);
+            }
           }
         }
       }
@@ -254,6 +266,9 @@ public final class PlainApplication {
     server.createContext(
         "/",
         exchange -> {
+          if (exchange.getRequestMethod().equals("PUT")) {
+            System.out.println("put " + exchange.getRequestBody().readAllBytes().length);
+          }
           byte[] body = Long.toString(PID).getBytes(StandardCharsets.UTF_8);
           exchange.sendResponseHeaders(status(exchange.getRequestURI().getPath()), body.length);
           if (exchange.getRequestURI().getPath().equals("/pause")) {

@@ -13,6 +13,7 @@ import dev.vertxmesh.javaagent.FakeHost.Jvm;
 import dev.vertxmesh.model.Exit;
 import dev.vertxmesh.process.Jdks;
 import dev.vertxmesh.process.LaunchPlan;
+import dev.vertxmesh.protocol.ApplicationMetrics;
 import dev.vertxmesh.protocol.ControlMessage.ThreadDumpPart;
 import dev.vertxmesh.protocol.ReplicaMessages;
 import dev.vertxmesh.protocol.ReplicaMessages.StartFailed;
@@ -124,30 +125,64 @@ class PlainApplicationTest {
   }
 
   @ParameterizedTest
-  @ValueSource(ints = {17, 25})
-  @DisplayName("The final response of a connection arrives intact despite partial writes")
-  void fullSocket(int jdk) throws Exception {
+  @CsvSource({"17, false", "25, true"})
+  @DisplayName("The last response arrives intact despite partial writes, and no request follows it")
+  void fullSocket(int jdk, boolean bareLineFeeds) throws Exception {
     host.java = Jdks.java(jdk).toString();
-    String content = IntStream.range(0, 450).boxed().toList().toString();
-    Files.writeString(directory.resolve("body"), content);
+    String numbers = IntStream.range(0, 4000).boxed().toList().toString();
+    String content = "a\r\n\r\n" + numbers;
+    String response =
+        "HTTP/1.1 200 -\r\nSet-Cookie: %s|Content-Length: %s|Connection: keep-alive||%s"
+            .formatted(numbers, content.length(), content)
+            .replace("|", bareLineFeeds ? "\n" : "\r\n");
+    Files.writeString(directory.resolve("response"), response);
     Jvm jvm = start("narrow").ready();
     try (Socket client = new Socket()) {
       client.setReceiveBufferSize(1);
       client.setSoTimeout((int) PATIENCE.toMillis());
       client.connect(new InetSocketAddress(InetAddress.getLoopbackAddress(), port));
       FakeHost.write(client, PlainApplication.SLOW.repeat(10));
-      client.shutdownOutput();
       jvm.awaitOutput("slow");
       jvm.stop(Duration.ofMillis(100));
       jvm.lastWords();
       Files.createFile(directory.resolve("go"));
       jvm.awaitOutput("full");
 
-      String head =
-          "HTTP/1.1 200 -\r\nContent-Length: %s\r\nConnection: close\r\n\r\n"
-              .formatted(content.length());
-      assertThat(FakeHost.readAll(client)).isEqualTo((head + content).repeat(10));
+      assertThat(FakeHost.readAll(client)).isEqualTo(response.replace("keep-alive", "close"));
     }
+    jvm.awaitOutput("disconnected");
+    assertThat(get(jvm.process.tail(100))).doesNotContainSubsequence("full", "slow");
+  }
+
+  @Test
+  @DisplayName("A shed connection is closed, and a request behind its last response never runs")
+  void pipelinedBehindTheLastResponse() throws Exception {
+    Jvm jvm = start("selector").ready();
+    try (Socket client = FakeHost.connect(port)) {
+      FakeHost.exchange(client, "/");
+      jvm.state(1);
+      FakeHost.write(client, "POST /pause HTTP/1.1\r\nContent-Length: 4\r\n\r\nab");
+      assertThat(FakeHost.readThrough(client, "\r\n\r\n")).contains("Connection: close");
+      FakeHost.write(client, "cdPUT / HTTP/1.1\r\nContent-Length: 1\r\n\r\nx");
+      Files.createFile(directory.resolve("go"));
+
+      assertThat(FakeHost.readAll(client)).isEqualTo(jvm.pid());
+    }
+    jvm.stop(PATIENCE);
+    assertThat(jvm.output()).containsExactly("port " + port, "slow", "hook");
+  }
+
+  @Test
+  @DisplayName("A large scrape passes through a replica whose heap is nearly full")
+  void scrapeInAFullHeap() throws Exception {
+    String metrics = "orders{city=\"Łódź🙂\"} 3\n".repeat(130_000);
+    Files.writeString(directory.resolve("body"), metrics);
+    Jvm jvm = start("crowded").ready();
+
+    ApplicationMetrics scraped = jvm.scrape("/metrics");
+
+    assertThat(scraped.failure()).isEmpty();
+    assertThat(scraped.text().equals(metrics)).as("the text is unchanged").isTrue();
   }
 
   @Test
@@ -236,6 +271,7 @@ class PlainApplicationTest {
       FakeHost.response(other);
     }
     try (Socket kept = FakeHost.connect(port)) {
+      FakeHost.write(kept, "PROXY TCP4 127.0.0.2 127.0.0.1 7 80\r\n");
       FakeHost.write(kept, "HEAD /a HTTP/1.1\r\n\r\nGET /fail?x=1 HTTP/1.1\r\n\r\n");
       FakeHost.readThrough(kept, "\r\n\r\n");
       assertThat(FakeHost.response(kept)).contains("connection: keep-alive");

@@ -23,6 +23,7 @@ import java.nio.file.Path;
 import java.security.KeyStore;
 import java.util.ArrayList;
 import java.util.Collections;
+import java.util.HexFormat;
 import java.util.List;
 import java.util.Optional;
 import java.util.zip.ZipEntry;
@@ -35,6 +36,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** What the agent records of the servlet containers in {@code src/it/applications}. */
 final class ServletsIT {
@@ -44,6 +46,9 @@ final class ServletsIT {
 
   private static Path keys;
   private static SSLContext trusting;
+
+  private boolean proxyProtocol;
+  private int clients;
 
   @BeforeAll
   static void makeKeys(@TempDir Path folder) throws Exception {
@@ -56,6 +61,15 @@ final class ServletsIT {
   void recordsRequestsAndShedsAndDrainsConnectionsOnJettyWithTls(@TempDir Path directory)
       throws Exception {
     recordsShedsAndDrains("jetty/target/jetty-fat.jar", true, "GET /slow/:id", directory);
+  }
+
+  @ParameterizedTest(name = "TLS: {0}")
+  @ValueSource(booleans = {false, true})
+  @Tag("full")
+  void recordsShedsAndDrainsJettyBehindTheProxyProtocol(boolean tls, @TempDir Path directory)
+      throws Exception {
+    proxyProtocol = true;
+    recordsShedsAndDrains("jetty/target/jetty-fat.jar", tls, "GET /slow/:id", directory);
   }
 
   @ParameterizedTest(name = "{0}, TLS: {1}")
@@ -72,6 +86,7 @@ final class ServletsIT {
       throws Exception {
     int port = FreePorts.one();
     List<String> words = new ArrayList<>(List.of("-Dserver.port=" + port));
+    words.add("-Dproxy.protocol=" + proxyProtocol);
     if (tls) {
       words.add("-Djavax.net.ssl.keyStore=" + keys);
       words.add("-Djavax.net.ssl.keyStorePassword=" + PASSWORD);
@@ -93,6 +108,7 @@ final class ServletsIT {
         eventually(jvm::state, state -> state.requests() >= 3);
         jvm.state(1);
         assertThat(exchange(kept, "/")).contains("connection: close").doesNotContain("keep-alive");
+        assertThat(FakeHost.readAll(kept)).isEmpty();
       }
 
       State state = eventually(jvm::state, all -> all.requests() >= 4);
@@ -143,8 +159,15 @@ final class ServletsIT {
     }
   }
 
-  private static Socket connect(int port, boolean tls) throws IOException {
+  /** Behind the PROXY protocol, connections alternate between its two versions. */
+  private Socket connect(int port, boolean tls) throws IOException {
     Socket plain = FakeHost.connect(port);
+    if (proxyProtocol && ++clients % 2 == 0) {
+      FakeHost.write(plain, "PROXY TCP4 127.0.0.2 127.0.0.1 " + clients + " 80\r\n");
+    } else if (proxyProtocol) {
+      String header = "0d0a0d0a000d0a515549540a2111000c7f0000027f000001%04x0050".formatted(clients);
+      plain.getOutputStream().write(HexFormat.of().parseHex(header));
+    }
     return tls ? trusting.getSocketFactory().createSocket(plain, null, port, true) : plain;
   }
 }

@@ -35,16 +35,13 @@ public final class Hooks {
     InetSocketAddress destination(InetSocketAddress address);
 
     /**
-     * Observes a read or a write. The last three arguments are those of the system call; the
-     * address is 0 for a file.
+     * Observes a read, and returns its result, which is usually {@code bytes}. The last three
+     * arguments are those of the system call.
      */
-    void onTraffic(
-        FileDescriptor socket,
-        boolean inbound,
-        long bytes,
-        long address,
-        int length,
-        boolean vectored);
+    long onRead(FileDescriptor socket, long bytes, long address, int length, boolean vectored);
+
+    /** Observes a write. The address is 0 for a file. */
+    void onWritten(FileDescriptor socket, long bytes, long address, int length, boolean vectored);
 
     /**
      * May perform a write in place of the JDK, and returns its result. Usually returns 0, which
@@ -189,11 +186,11 @@ public final class Hooks {
     return sockets.destination(new InetSocketAddress(address, port));
   }
 
-  public static void onRead(
+  public static long onRead(
       long bytes, FileDescriptor socket, long address, int length, boolean vectored) {
-    if (followsTraffic && bytes > 0) {
-      sockets.onTraffic(socket, true, bytes, address, length, vectored);
-    }
+    return followsTraffic && bytes > 0
+        ? sockets.onRead(socket, bytes, address, length, vectored)
+        : bytes;
   }
 
   public static long write(FileDescriptor socket, long address, int length, boolean vectored)
@@ -204,7 +201,7 @@ public final class Hooks {
   public static void onWritten(
       long bytes, FileDescriptor socket, long address, int length, boolean vectored) {
     if (followsTraffic && bytes > 0) {
-      sockets.onTraffic(socket, false, bytes, address, length, vectored);
+      sockets.onWritten(socket, bytes, address, length, vectored);
     }
   }
 

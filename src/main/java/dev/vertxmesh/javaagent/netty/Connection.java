@@ -110,7 +110,7 @@ final class Connection extends ChannelDuplexHandler {
   /** Switches to HTTP/1, and returns the pipeline with this handler removed. */
   private ChannelPipeline switchToHttp1() {
     if (!(protocol instanceof Http1)) {
-      protocol = new Http1(replica.recorder(), server.shedding);
+      protocol = new Http1(channel, replica.recorder(), server.shedding);
     }
     ChannelPipeline pipeline = channel.pipeline();
     return pipeline.context(this) == null ? pipeline : pipeline.remove(this);

@@ -6,8 +6,11 @@ import dev.vertxmesh.serving.HealthVerdict;
 import dev.vertxmesh.serving.Recorder;
 import dev.vertxmesh.serving.Shedding;
 import dev.vertxmesh.serving.Shedding.KeptAlive;
+import dev.vertxmesh.serving.netty.LastExchange;
+import io.netty.channel.Channel;
 import io.netty.handler.codec.http.HttpHeaderNames;
 import io.netty.handler.codec.http.HttpHeaderValues;
+import io.netty.handler.codec.http.HttpMethod;
 import io.netty.handler.codec.http.HttpRequest;
 import io.netty.handler.codec.http.HttpResponse;
 import io.netty.handler.codec.http.LastHttpContent;
@@ -26,6 +29,7 @@ final class Http1 implements Protocol {
   private static final int SWITCHING_PROTOCOLS = 101;
   private static final int FIRST_FINAL_STATUS = 200;
 
+  private final Channel channel;
   private final Recorder recorder;
   private final Shedding shedding;
 
@@ -34,19 +38,27 @@ final class Http1 implements Protocol {
 
   private KeptAlive keptAlive;
   private boolean responding;
+  private boolean requestRead;
+  private boolean asksForTunnel;
   private Class<?> lastContent;
 
-  Http1(Recorder recorder, Shedding shedding) {
+  Http1(Channel channel, Recorder recorder, Shedding shedding) {
+    this.channel = channel;
     this.recorder = recorder;
     this.shedding = shedding;
   }
 
   @Override
   public Call onRead(Object message) {
-    if (message == LastHttpContent.EMPTY_LAST_CONTENT
-        || !(message instanceof HttpRequest request)) {
+    if (message == LastHttpContent.EMPTY_LAST_CONTENT) {
+      requestRead = true;
       return null;
     }
+    requestRead = message instanceof LastHttpContent;
+    if (!(message instanceof HttpRequest request)) {
+      return null;
+    }
+    asksForTunnel = request.method().equals(HttpMethod.CONNECT);
     if (keptAlive == null) {
       if (HealthVerdict.USER_AGENT.equals(request.headers().get(HttpHeaderNames.USER_AGENT))) {
         open.add(Optional.empty());
@@ -69,8 +81,8 @@ final class Http1 implements Protocol {
         responding = true;
         open.element().ifPresent(call -> call.responded(status));
         // Pipelined requests are answered first.
-        if (open.size() == 1 && (Hooks.isDraining() || (keptAlive != null && keptAlive.isShed()))) {
-          response.headers().set(HttpHeaderNames.CONNECTION, HttpHeaderValues.CLOSE);
+        if (open.size() == 1 && !asksForTunnel && shouldClose()) {
+          closeAfter(response);
         }
       }
     }
@@ -78,6 +90,17 @@ final class Http1 implements Protocol {
       responding = false;
       open.poll();
     }
+  }
+
+  private boolean shouldClose() {
+    return Hooks.isDraining() || (keptAlive != null && keptAlive.isShed());
+  }
+
+  private void closeAfter(HttpResponse response) {
+    response.headers().set(HttpHeaderNames.CONNECTION, HttpHeaderValues.CLOSE).remove("keep-alive");
+    channel
+        .pipeline()
+        .addBefore(Connection.HANDLER_NAME, null, new LastExchange(() -> requestRead));
   }
 
   /**

@@ -16,6 +16,10 @@ import java.util.Deque;
  * An accepted connection of a server that is not built on Netty. Plain HTTP/1 is recorded from its
  * bytes. In any other protocol, servlets may report the requests; if none does, {@link Unread} only
  * counts the traffic, and a request is assumed to be open if the last operation was a read.
+ *
+ * <p>The server does not know that a {@link LastResponse} has announced the close, so this class
+ * closes in stages (RFC 9112, 9.6): it discards further requests, and shuts the output down after
+ * that response. The server closes the socket when the client does.
  */
 public final class Conversation {
 
@@ -33,9 +37,15 @@ public final class Conversation {
   }
 
   /** An open request. {@code call} is null for a health probe. */
-  private record Exchange(Call call, String method, boolean pipelined) {}
+  private record Exchange(Call call, String method, boolean pipelined) {
+    boolean asksForTunnel() {
+      return method.equals("CONNECT");
+    }
+  }
 
-  final InetSocketAddress peer;
+  /** The client as the server knows it: the socket's peer, unless a PROXY header names another. */
+  volatile InetSocketAddress peer;
+
   private final FileDescriptor socket;
   private final boolean fixedPort;
   private final boolean probe;
@@ -50,7 +60,6 @@ public final class Conversation {
   private int firstByte = -1;
   private int openServletRequests;
   private boolean shed;
-  private boolean closeRequested;
   private boolean unanswered;
   private boolean active;
 
@@ -62,8 +71,17 @@ public final class Conversation {
   /** Whether the client keeps sending requests in a drain. */
   private boolean stays;
 
-  /** The connection's final response while it is only partly written; otherwise null. */
-  volatile LastResponse unfinished;
+  /** Null once the connection is known to have no PROXY header, or is past it. */
+  private ProxyHeader proxyHeader = new ProxyHeader();
+
+  /** The response that should be the last, until its head is written; otherwise null. */
+  private LastResponse last;
+
+  /** Whether a response has been given {@code Connection: close}. */
+  private boolean closing;
+
+  /** Whether a response that should have been the last could not be changed. */
+  private boolean keptOpen;
 
   Conversation(
       FileDescriptor socket,
@@ -81,41 +99,60 @@ public final class Conversation {
 
   // Bytes
 
-  /**
-   * Observes a read or a write. {@code memory} is null for bytes that the kernel has sent from a
-   * file.
-   */
-  synchronized void onTraffic(boolean inbound, Memory memory, long bytes) {
-    asked |= inbound && !unanswered;
+  /** Observes a read, and returns how many of its bytes the server may see. */
+  synchronized long onRead(Memory memory, long bytes) {
+    long admitted = mode == Mode.HTTP1 ? parse(true, memory, bytes) : bytes;
+    if (admitted == 0 || (closing && mode == Mode.CLOSED)) {
+      return 0;
+    }
+    asked |= !unanswered;
+    unanswered = true;
+    active = true;
+    if (unread != null) {
+      unread.onRead();
+    }
+    return admitted;
+  }
+
+  /** Observes a write. {@code memory} is null for bytes that the kernel has sent from a file. */
+  synchronized void onWritten(Memory memory, long bytes) {
     if (mode == Mode.HTTP1) {
-      if (!inbound && open.isEmpty()) {
+      if (open.isEmpty()) {
         giveUp();
       } else if (memory != null) {
-        parse(inbound, memory, bytes);
+        parse(false, memory, bytes);
       } else {
         on(false, bytes <= responses.skippable() ? responses.skip(bytes) : Event.NOT_HTTP);
       }
     }
-    unanswered = inbound;
+    if (last != null && !closing) {
+      last.onSent(memory.text((int) Math.min(bytes, LastResponse.MAX_HEAD_BYTES)));
+    }
+    unanswered = false;
     active = true;
-    if (unread != null && inbound) {
-      unread.onRead();
-    } else if (unread != null) {
+    if (unread != null) {
       unread.onWrite();
     }
   }
 
-  private void parse(boolean inbound, Memory memory, long bytes) {
+  /** Returns the number of bytes, without those that follow the connection's last request. */
+  private long parse(boolean inbound, Memory memory, long bytes) {
     Http1Parser parser = inbound ? requests : responses;
     long left = bytes;
     for (int buffer = 0; left > 0 && buffer < memory.buffers(); buffer++) {
       long at = memory.start(buffer);
       long end = at + Math.min(left, memory.size(buffer));
       left -= end - at;
+      while (proxyHeader != null && at < end && takeProxyHeader(Memory.byteAt(at))) {
+        at++;
+      }
       if (firstByte < 0 && at < end) {
         firstByte = Byte.toUnsignedInt(Memory.byteAt(at));
       }
       while (at < end && mode == Mode.HTTP1) {
+        if (closing && inbound && !requests.isInBody()) {
+          return bytes - left - (end - at);
+        }
         long body = Math.min(parser.skippable(), end - at);
         at = body > 0 ? at : parser.takeText(at, end - 1);
         Event event = body > 0 ? parser.skip(body) : parser.next(Memory.byteAt(at));
@@ -125,6 +162,23 @@ public final class Conversation {
         }
       }
     }
+    return bytes;
+  }
+
+  /** Returns false if there is no PROXY header, and then parses what looked like its beginning. */
+  private boolean takeProxyHeader(byte next) {
+    boolean taken = proxyHeader.take(next);
+    if (!taken) {
+      for (byte earlier : proxyHeader.taken()) {
+        firstByte = firstByte < 0 ? earlier : firstByte;
+        on(true, requests.next(earlier));
+      }
+      proxyHeader = null;
+    } else if (proxyHeader.isComplete()) {
+      peer = proxyHeader.client().orElse(peer);
+      proxyHeader = null;
+    }
+    return taken;
   }
 
   private void on(boolean inbound, Event event) {
@@ -132,17 +186,18 @@ public final class Conversation {
       giveUp();
     } else if (event == Event.HEAD && inbound) {
       requests.beginBody(true);
-      stays |= closeRequested;
       Call call = requests.probe ? null : record(requests.method, requests.target);
       open.add(new Exchange(call, requests.method, !open.isEmpty()));
     } else if (event == Event.HEAD) {
       onResponse(open.element(), responses.status);
     } else if (event == Event.END && !inbound) {
-      open.remove();
+      onResponseEnd();
     }
   }
 
   private void onResponse(Exchange exchange, int status) {
+    keptOpen |= last != null && !closing && status >= FIRST_FINAL_STATUS;
+    last = null;
     if (status < FIRST_FINAL_STATUS && status != SWITCHING_PROTOCOLS) {
       responses.beginBody(false);
       return;
@@ -155,10 +210,21 @@ public final class Conversation {
     if (status == SWITCHING_PROTOCOLS && responses.upgradesToHttp2) {
       firstByte = 'P';
       giveUp();
-    } else if (status == SWITCHING_PROTOCOLS) {
+    } else if (status == SWITCHING_PROTOCOLS || (exchange.asksForTunnel() && status / 100 == 2)) {
       leave(Mode.UNKNOWN);
     } else if (!responses.beginBody(!empty)) {
-      open.remove();
+      onResponseEnd();
+    }
+  }
+
+  private void onResponseEnd() {
+    open.remove();
+    try {
+      if (closing) {
+        Natives.shutDownOutput(socket);
+      }
+    } catch (IOException reset) {
+      // The client has already disconnected.
     }
   }
 
@@ -185,6 +251,8 @@ public final class Conversation {
 
   private void leave(Mode next) {
     mode = next;
+    // A head that is being replaced must be completed in any mode.
+    last = closing ? last : null;
     for (Exchange exchange = open.poll(); exchange != null; exchange = open.poll()) {
       if (exchange.call() != null) {
         exchange.call().dropped();
@@ -207,17 +275,22 @@ public final class Conversation {
     leave(Mode.CLOSED);
   }
 
-  /** Whether the next write begins a response that should be the last of this connection. */
-  synchronized boolean isLastResponseDue() {
-    return open.size() == 1
-        && !open.element().pipelined()
-        && responses.isBetweenMessages()
-        && shouldClose();
+  /** Returns the response that must make this write in place of the server; usually null. */
+  synchronized LastResponse takeOver(long address, int length, boolean vectored) {
+    if (!closing && mayClose()) {
+      if (last == null && responses.isBetweenMessages() && shouldClose()) {
+        last = new LastResponse();
+      }
+      closing =
+          last != null
+              && last.takeOver(new SocketWrite(socket, new Memory(address, length, vectored)));
+    }
+    return last != null && last.isUnfinished() ? last : null;
   }
 
-  synchronized void onLastResponse() {
-    closeRequested = Hooks.isDraining();
-    shed = false;
+  /** Pipelined requests that the server has read are answered first. */
+  private boolean mayClose() {
+    return open.size() == 1 && !open.element().pipelined() && !open.element().asksForTunnel();
   }
 
   /** Whether the connection should close, because of a drain or connection shedding. */
@@ -266,7 +339,7 @@ public final class Conversation {
   /** See {@link Conversations#poll}. */
   synchronized boolean poll(int lingerPolls, boolean lingered) {
     quietPolls = active ? 0 : quietPolls + 1;
-    stays |= mode != Mode.HTTP1 && asked && lingered;
+    stays |= (mode != Mode.HTTP1 || keptOpen) && asked && lingered;
     active = false;
     asked = false;
     boolean quiet = quietPolls > lingerPolls;
@@ -286,7 +359,7 @@ public final class Conversation {
    */
   private boolean closeIfIdle() {
     try {
-      if (requests.isInHead() || Natives.available(socket) > 0) {
+      if (!closing && (requests.isInHead() || Natives.available(socket) > 0)) {
         return false;
       } else if (keptAlive != null) {
         leave(Mode.CLOSED);

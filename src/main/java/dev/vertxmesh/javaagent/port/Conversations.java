@@ -18,6 +18,9 @@ import java.util.stream.Stream;
  */
 public final class Conversations {
 
+  /** The result of a read or a write after which the JDK waits for the socket, and tries again. */
+  private static final int UNAVAILABLE = -2;
+
   private final Map<FileDescriptor, Conversation> open = new ConcurrentHashMap<>();
   private final Map<Integer, List<Conversation>> byPeerPort = new ConcurrentHashMap<>();
   private final Shedding shedding = new Shedding();
@@ -37,19 +40,27 @@ public final class Conversations {
   void add(FileDescriptor socket, InetSocketAddress peer, Listener listener) {
     Conversation conversation = new Conversation(socket, peer, listener, recorder, shedding);
     open.put(socket, conversation);
+    index(conversation);
+  }
+
+  private void index(Conversation conversation) {
     byPeerPort.merge(
-        peer.getPort(),
+        conversation.peer.getPort(),
         List.of(conversation),
         (others, entry) -> Stream.concat(others.stream(), entry.stream()).toList());
+  }
+
+  private void removeFromIndex(Conversation conversation, int peerPort) {
+    byPeerPort.computeIfPresent(
+        peerPort,
+        (port, all) ->
+            all.size() == 1 ? null : all.stream().filter(entry -> entry != conversation).toList());
   }
 
   void remove(FileDescriptor socket) {
     Conversation closed = open.remove(socket);
     if (closed != null) {
-      byPeerPort.computeIfPresent(
-          closed.peer.getPort(),
-          (port, all) ->
-              all.size() == 1 ? null : all.stream().filter(entry -> entry != closed).toList());
+      removeFromIndex(closed, closed.peer.getPort());
       try {
         closed.onClose();
       } catch (RuntimeException | LinkageError failure) {
@@ -64,7 +75,8 @@ public final class Conversations {
   public Conversation of(int peerPort, Supplier<String> peerAddress) {
     List<Conversation> found = byPeerPort.getOrDefault(peerPort, List.of());
     if (found.size() > 1) {
-      String address = peerAddress.get();
+      // Jetty puts an IPv6 address in brackets.
+      String address = peerAddress.get().replace("[", "").replace("]", "");
       found =
           found.stream()
               .filter(entry -> entry.peer.getAddress().getHostAddress().equals(address))
@@ -73,22 +85,33 @@ public final class Conversations {
     return found.size() == 1 ? found.get(0) : null;
   }
 
-  /**
-   * Observes a read or a write. {@code address} is 0 for bytes from a file; see {@link Memory} for
-   * the other cases.
-   */
-  void onTraffic(
-      FileDescriptor socket,
-      boolean inbound,
-      long bytes,
-      long address,
-      int length,
-      boolean vectored) {
+  /** Observes a read into {@link Memory}, and returns the result that the JDK gets. */
+  long onRead(FileDescriptor socket, long bytes, long address, int length, boolean vectored) {
+    Conversation conversation = open.get(socket);
+    if (conversation == null) {
+      return bytes;
+    }
+    int peerPort = conversation.peer.getPort();
+    try {
+      long admitted = conversation.onRead(new Memory(address, length, vectored), bytes);
+      return admitted > 0 ? admitted : UNAVAILABLE;
+    } catch (RuntimeException | LinkageError | StackOverflowError failure) {
+      onFailure(conversation, failure);
+      return bytes;
+    } finally {
+      if (conversation.peer.getPort() != peerPort) {
+        removeFromIndex(conversation, peerPort);
+        index(conversation);
+      }
+    }
+  }
+
+  /** Observes a write from {@link Memory}. {@code address} is 0 for bytes from a file. */
+  void onWritten(FileDescriptor socket, long bytes, long address, int length, boolean vectored) {
     Conversation conversation = open.get(socket);
     if (conversation != null) {
       try {
-        conversation.onTraffic(
-            inbound, address == 0 ? null : new Memory(address, length, vectored), bytes);
+        conversation.onWritten(address == 0 ? null : new Memory(address, length, vectored), bytes);
       } catch (RuntimeException | LinkageError | StackOverflowError failure) {
         onFailure(conversation, failure);
       }
@@ -96,8 +119,8 @@ public final class Conversations {
   }
 
   /**
-   * Performs the server's write if it begins the connection's final response, as {@link
-   * LastResponse} describes. Otherwise returns 0.
+   * Performs the server's write if it completes the head of the connection's last response, as
+   * {@link LastResponse} describes. Otherwise returns 0.
    */
   long write(FileDescriptor socket, long address, int length, boolean vectored) throws IOException {
     Conversation conversation = open.get(socket);
@@ -105,21 +128,15 @@ public final class Conversations {
       return 0;
     }
     try {
-      LastResponse finalResponse = conversation.unfinished;
-      if (finalResponse == null && conversation.isLastResponseDue()) {
-        finalResponse = LastResponse.of(new Memory(address, length, vectored));
-      }
-      if (finalResponse == null) {
+      LastResponse last = conversation.takeOver(address, length, vectored);
+      if (last == null) {
         return 0;
       }
-      // The copied descriptor is not tracked, so this write is not intercepted again.
-      long written =
-          finalResponse.write(Natives.copy(socket), new Memory(address, length, vectored));
-      conversation.unfinished = finalResponse.isUnfinished() ? finalResponse : null;
-      if (written > 0) {
-        conversation.onLastResponse();
-        onTraffic(socket, false, written, address, length, vectored);
+      long written = last.write(new SocketWrite(socket, new Memory(address, length, vectored)));
+      if (written == 0) {
+        return UNAVAILABLE;
       }
+      onWritten(socket, written, address, length, vectored);
       return written;
     } catch (RuntimeException | LinkageError | OutOfMemoryError failure) {
       warn.accept("The agent cannot ask a client to close its connection: " + failure);

@@ -36,6 +36,7 @@ final class Http1Parser {
   private static final String VERSION = "http/1.";
   private static final int STATUS_AT = "HTTP/1.1 ".length();
   private static final String CONTENT_LENGTH = "content-length:";
+  private static final String TRANSFER_ENCODING = "transfer-encoding:";
   private static final String PROBE = "user-agent: " + HealthVerdict.USER_AGENT;
   private static final long SPACES = 0x2020202020202020L;
   private static final long HIGH_BITS = 0x8080808080808080L;
@@ -75,6 +76,10 @@ final class Http1Parser {
     return part == Part.HEADERS || (part == Part.START_LINE && length > 0);
   }
 
+  boolean isInBody() {
+    return part != Part.START_LINE && part != Part.HEADERS;
+  }
+
   /** The number of body bytes that follow. Pass them to {@link #skip} instead of {@link #next}. */
   long skippable() {
     return skippable;
@@ -89,11 +94,12 @@ final class Http1Parser {
   }
 
   Event next(byte next) {
-    if (next >= 0 && next < ' ') {
-      return onControl(next);
-    }
-    if (length < limit) {
-      line[length++] = next;
+    if (next == '\n') {
+      return onLine();
+    } else if (part == Part.START_LINE && next >= 0 && next < ' ' && next != '\r') {
+      return Event.NOT_HTTP;
+    } else if (length < limit) {
+      line[length++] = next == '\t' ? (byte) ' ' : next;
     }
     return Event.NONE;
   }
@@ -122,9 +128,9 @@ final class Http1Parser {
     return text;
   }
 
-  private Event onControl(byte control) {
-    if (control != '\n') {
-      return control != '\r' && part == Part.START_LINE ? Event.NOT_HTTP : Event.NONE;
+  private Event onLine() {
+    if (length > 0 && line[length - 1] == '\r') {
+      length--;
     }
     Event event =
         switch (part) {
@@ -181,6 +187,10 @@ final class Http1Parser {
   }
 
   private Event onHeader() {
+    if (length == limit && (matchesAt(0, CONTENT_LENGTH) || matchesAt(0, TRANSFER_ENCODING))) {
+      // The end of the message would be a guess.
+      return Event.NOT_HTTP;
+    }
     while (length > 0 && line[length - 1] == ' ') {
       length--;
     }
@@ -188,8 +198,7 @@ final class Http1Parser {
       contentLength = number(CONTENT_LENGTH.length(), 10);
       return contentLength < 0 ? Event.NOT_HTTP : Event.NONE;
     }
-    chunked |=
-        matchesAt(0, "transfer-encoding:") && matchesAt(length - "chunked".length(), "chunked");
+    chunked |= matchesAt(0, TRANSFER_ENCODING) && matchesAt(length - "chunked".length(), "chunked");
     probe |= matchesAt(0, PROBE);
     upgradesToHttp2 |= matchesAt(0, "upgrade: h2c");
     return Event.NONE;
@@ -213,7 +222,7 @@ final class Http1Parser {
   private boolean matchesAt(int from, String lowerCase) {
     boolean equal = from + lowerCase.length() <= length;
     for (int at = 0; equal && at < lowerCase.length(); at++) {
-      equal = (line[from + at] | ' ') == lowerCase.charAt(at);
+      equal = line[from + at] >= ' ' && (line[from + at] | ' ') == lowerCase.charAt(at);
     }
     return equal;
   }

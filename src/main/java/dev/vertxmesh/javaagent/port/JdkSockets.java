@@ -131,14 +131,15 @@ public final class JdkSockets implements Hooks.Sockets {
   }
 
   @Override
-  public void onTraffic(
-      FileDescriptor socket,
-      boolean inbound,
-      long bytes,
-      long address,
-      int length,
-      boolean vectored) {
-    conversations.onTraffic(socket, inbound, bytes, address, length, vectored);
+  public long onRead(
+      FileDescriptor socket, long bytes, long address, int length, boolean vectored) {
+    return conversations.onRead(socket, bytes, address, length, vectored);
+  }
+
+  @Override
+  public void onWritten(
+      FileDescriptor socket, long bytes, long address, int length, boolean vectored) {
+    conversations.onWritten(socket, bytes, address, length, vectored);
   }
 
   @Override

@@ -37,6 +37,7 @@ final class Natives {
   private static final Method ADDRESS = find("DirectBuffer", "address");
   private static final Method WRITE = find("SocketDispatcher", "write", FD, long.class, int.class);
   private static final int SHUT_RD = 0;
+  private static final int SHUT_WR = 1;
   private static final int SHUT_RDWR = 2;
 
   private Natives() {}
@@ -98,6 +99,11 @@ final class Natives {
    */
   static void stopListening(FileDescriptor socket) throws IOException {
     call(SHUTDOWN, null, socket, SHUT_RD);
+  }
+
+  /** Signals the end of the output to the client, after all that has been written. */
+  static void shutDownOutput(FileDescriptor socket) throws IOException {
+    call(SHUTDOWN, null, socket, SHUT_WR);
   }
 
   /** Shuts a connection down in both directions. The server still has to close the descriptor. */

@@ -8,17 +8,27 @@ import java.io.InputStream;
 import java.net.ProtocolException;
 import java.net.Socket;
 import java.net.SocketTimeoutException;
+import java.nio.ByteBuffer;
+import java.nio.CharBuffer;
+import java.nio.charset.CodingErrorAction;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /** A server's response to a {@link Prober}. The parts that were not read are empty. */
-public record ProbeResponse(int status, String contentType, String body) {
+public record ProbeResponse(int status, String contentType) {
+
+  /** Receives the text of a body, piece by piece. */
+  @FunctionalInterface
+  public interface Body {
+    void append(String piece) throws IOException;
+  }
 
   private static final String STATUS_LINE = "HTTP/1.1 200";
   private static final Pattern CONTENT_TYPE = Pattern.compile("(?im)^content-type: *(.*)");
   private static final int BUFFER_BYTES = 64 * 1024;
+  private static final int PIECE_BYTES = 16 * 1024;
   private static final int CLOSE_TIMEOUT_MS = 1000;
 
   /** Reads only the status. */
@@ -29,45 +39,60 @@ public record ProbeResponse(int status, String contentType, String body) {
       throw new ProtocolException("no HTTP response");
     }
     skipRest(socket);
-    return new ProbeResponse(Integer.parseInt(line.substring(line.indexOf(' ') + 1)), "", "");
+    return new ProbeResponse(Integer.parseInt(line.substring(line.indexOf(' ') + 1)), "");
   }
 
-  /** Reads a whole response within the socket's timeout. */
-  public static ProbeResponse read(Socket socket, int maxBytes) throws IOException {
+  /** Reads a whole response within the socket's timeout, and holds only a piece of it at a time. */
+  public static ProbeResponse read(Socket socket, int maxBytes, Body body) throws IOException {
     long deadline = System.nanoTime() + Duration.ofMillis(socket.getSoTimeout()).toNanos();
     InputStream input = new BufferedInputStream(socket.getInputStream());
     Http1Parser parser = new Http1Parser(false);
-    ByteArrayOutputStream framing = new ByteArrayOutputStream();
-    ByteArrayOutputStream body = new ByteArrayOutputStream();
-    byte[] buffer = new byte[BUFFER_BYTES];
+    ByteArrayOutputStream head = new ByteArrayOutputStream();
+    ByteBuffer unsent = ByteBuffer.allocate(PIECE_BYTES);
+    long bodyBytes = 0;
     boolean endsWithConnection = false;
     for (Event event = Event.NONE; event != Event.END; ) {
-      int inBody = (int) Math.min(parser.skippable(), buffer.length);
-      int count = input.read(buffer, 0, Math.max(inBody, 1));
-      if (count < 0) {
+      int inBody = (int) Math.min(parser.skippable(), unsent.remaining());
+      int read = inBody > 0 ? input.read(unsent.array(), unsent.position(), inBody) : input.read();
+      if (read < 0) {
         event = endsWithConnection ? Event.END : Event.NOT_HTTP;
       } else if (inBody > 0) {
-        body.write(buffer, 0, count);
-        event = parser.skip(count);
+        unsent.position(unsent.position() + read);
+        bodyBytes += read;
+        event = parser.skip(read);
       } else {
-        framing.write(buffer[0]);
-        event = parser.next(buffer[0]);
+        if (!parser.isInBody() && head.size() < BUFFER_BYTES) {
+          head.write(read);
+        }
+        event = parser.next((byte) read);
       }
       if (event == Event.HEAD) {
         event = parser.beginBody(true) ? Event.NONE : Event.END;
         endsWithConnection = parser.skippable() == Long.MAX_VALUE;
       } else if (event == Event.NOT_HTTP) {
         throw new ProtocolException("no complete HTTP response");
-      } else if (Math.max(framing.size(), body.size()) > maxBytes) {
+      } else if (bodyBytes > maxBytes) {
         throw new ProtocolException("the response has more than " + maxBytes + " bytes");
       } else if (System.nanoTime() - deadline > 0) {
         throw new SocketTimeoutException();
+      } else if (!unsent.hasRemaining() || event == Event.END) {
+        body.append(takeText(unsent, event == Event.END));
       }
     }
     skipRest(socket);
-    Matcher type = CONTENT_TYPE.matcher(framing.toString(StandardCharsets.ISO_8859_1));
-    return new ProbeResponse(
-        parser.status, type.find() ? type.group(1) : "", body.toString(StandardCharsets.UTF_8));
+    Matcher type = CONTENT_TYPE.matcher(head.toString(StandardCharsets.ISO_8859_1));
+    return new ProbeResponse(parser.status, type.find() ? type.group(1) : "");
+  }
+
+  /** Empties the buffer, except for an incomplete character that more bytes will follow. */
+  private static String takeText(ByteBuffer bytes, boolean last) {
+    CharBuffer text = CharBuffer.allocate(bytes.position());
+    StandardCharsets.UTF_8
+        .newDecoder()
+        .onMalformedInput(CodingErrorAction.REPLACE)
+        .decode(bytes.flip(), text, last);
+    bytes.compact();
+    return text.flip().toString();
   }
 
   /**

@@ -67,6 +67,11 @@ public final class Prober {
     return answered;
   }
 
+  /** Whether the response that is being read comes from this JVM, and not from another replica. */
+  public boolean isReadingOwnResponse() {
+    return probe.hasArrived();
+  }
+
   /** Makes the request. Blocks. */
   public ProbeResponse get(int timeoutMs) throws IOException {
     try {

@@ -17,11 +17,14 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.TreeMap;
+import java.util.function.BooleanSupplier;
+import java.util.zip.Deflater;
 
 /** Requests the application's own metrics from its actors. Confined to the agent's context. */
 final class Scraper {
 
   private static final int OK = 200;
+  private static final int PIECE_BYTES = 4096;
 
   private final Vertx vertx;
   private final ProbeUrl url;
@@ -77,23 +80,45 @@ final class Scraper {
         .compose(Scraper::read);
   }
 
+  /** Compresses the body as it arrives, because the application's heap may have no room for it. */
   private static Future<ApplicationMetrics> read(HttpClientResponse response) {
-    Promise<Buffer> whole = Promise.promise();
+    Promise<Void> whole = Promise.promise();
     if (response.statusCode() != OK) {
       whole.fail("status " + response.statusCode());
     }
     Buffer body = Buffer.buffer();
+    Deflater deflater = new Deflater(Deflater.BEST_SPEED);
     response
         .exceptionHandler(whole::tryFail)
-        .endHandler(end -> whole.tryComplete(body))
+        .endHandler(whole::tryComplete)
         .handler(
             part -> {
-              if (body.appendBuffer(part).length() > ApplicationMetrics.MAX_BYTES) {
+              if (whole.future().isComplete()) {
+                return;
+              }
+              deflater.setInput(part.getBytes());
+              deflate(deflater, body, deflater::needsInput);
+              if (deflater.getBytesRead() > ApplicationMetrics.MAX_BYTES) {
                 whole.tryFail(
                     "the response has more than " + ApplicationMetrics.MAX_BYTES + " bytes");
               }
             });
     String type = Objects.requireNonNullElse(response.getHeader(HttpHeaders.CONTENT_TYPE), "");
-    return whole.future().map(all -> ApplicationMetrics.of(type, all.toString()));
+    return whole
+        .future()
+        .map(
+            end -> {
+              deflater.finish();
+              deflate(deflater, body, deflater::finished);
+              return ApplicationMetrics.ofDeflated(type, body.getBytes());
+            })
+        .andThen(result -> deflater.end());
+  }
+
+  private static void deflate(Deflater deflater, Buffer output, BooleanSupplier done) {
+    byte[] piece = new byte[PIECE_BYTES];
+    while (!done.getAsBoolean()) {
+      output.appendBytes(piece, 0, deflater.deflate(piece));
+    }
   }
 }

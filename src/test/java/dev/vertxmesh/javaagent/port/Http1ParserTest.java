@@ -74,11 +74,15 @@ class Http1ParserTest {
   }
 
   @Test
-  void addingConnectionCloseKeepsTheBodyAndUnfinishedHeaders() {
-    assertThat(LastResponse.closing("HTTP/1.1 200\r\nKeep-Alive: 5\r\n\r\nConnection: a\r\n"))
-        .isEqualTo("HTTP/1.1 200\r\nConnection: close\r\n\r\nConnection: a\r\n");
-    assertThat(LastResponse.closing("HTTP/1.1 200\r\nSet-Coo"))
-        .isEqualTo("HTTP/1.1 200\r\nConnection: close\r\nSet-Coo");
+  void aFoldedLineIsNeitherAHeaderNorTheEndOfTheHead() {
+    assertThat(parse(true, "GET /a HTTP/1.1|A: b|\tContent-Length: 5|\t|C: d||GET /b HTTP/1.1||"))
+        .containsExactly("GET /a", "GET /b");
+  }
+
+  @Test
+  void givesUpOnALengthThatItHasNotKeptWhole() {
+    assertThat(parse(false, "HTTP/1.1 200|Content-Length:" + " ".repeat(48) + "12||"))
+        .containsExactly("NOT_HTTP");
   }
 
   @Test

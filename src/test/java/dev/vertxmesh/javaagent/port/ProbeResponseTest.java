@@ -16,11 +16,14 @@ class ProbeResponseTest {
 
   private static final int LIMIT = 200;
 
+  private final StringBuilder body = new StringBuilder();
+
   @ParameterizedTest
   @ValueSource(
       strings = {"Content-Length: 4||é 1", "Transfer-Encoding: chunked||2|é|2| 1|0||", "|é 1"})
   void readsABodyHoweverItIsFramed(String rest) throws IOException {
-    assertThat(read(rest)).isEqualTo(new ProbeResponse(200, "text/plain", "é 1"));
+    assertThat(read(rest)).isEqualTo(new ProbeResponse(200, "text/plain"));
+    assertThat(body).hasToString("é 1");
   }
 
   @ParameterizedTest
@@ -31,13 +34,14 @@ class ProbeResponseTest {
 
   @Test
   void refusesABodyBeyondTheLimit() throws IOException {
-    assertThat(read("|" + "x".repeat(LIMIT)).body()).hasSize(LIMIT);
+    read("|" + "x".repeat(LIMIT));
+    assertThat(body).hasSize(LIMIT);
     assertThatThrownBy(() -> read("|" + "x".repeat(LIMIT + 1)))
         .hasMessageContaining("more than 200 bytes");
   }
 
   /** A bar stands for a line break. */
-  private static ProbeResponse read(String rest) throws IOException {
+  private ProbeResponse read(String rest) throws IOException {
     String response = ("HTTP/1.1 200 OK|Content-type: text/plain|" + rest).replace("|", "\r\n");
     try (ServerSocket server = new ServerSocket(0, 1, InetAddress.getLoopbackAddress());
         Socket client = new Socket(server.getInetAddress(), server.getLocalPort())) {
@@ -45,7 +49,7 @@ class ProbeResponseTest {
         accepted.getOutputStream().write(response.getBytes(StandardCharsets.UTF_8));
       }
       client.setSoTimeout(60_000);
-      return ProbeResponse.read(client, LIMIT);
+      return ProbeResponse.read(client, LIMIT, body::append);
     }
   }
 }

@@ -75,10 +75,11 @@ class ClusteredContractTest extends ReplicaContract {
   @Override
   protected ApplicationMetrics scrape() {
     return ProcBench.get(
-        bench.ask(
-            Action.SCRAPE_REPLICA,
-            new ApplicationMetrics.Query(ProcBench.MESH),
-            ApplicationMetrics.class));
+            bench.ask(
+                Action.SCRAPE_REPLICA,
+                new ApplicationMetrics.Query(ProcBench.MESH),
+                ApplicationMetrics.class))
+        .inflate();
   }
 
   @Override

@@ -3,6 +3,7 @@ package shop;
 import javax.net.ssl.SSLContext;
 import org.eclipse.jetty.ee10.servlet.ServletContextHandler;
 import org.eclipse.jetty.server.HttpConnectionFactory;
+import org.eclipse.jetty.server.ProxyConnectionFactory;
 import org.eclipse.jetty.server.SecureRequestCustomizer;
 import org.eclipse.jetty.server.Server;
 import org.eclipse.jetty.server.ServerConnector;
@@ -23,6 +24,9 @@ public final class Main {
     }
     Server server = new Server();
     ServerConnector connector = new ServerConnector(server, tls, http);
+    if (Boolean.getBoolean("proxy.protocol")) {
+      connector.addFirstConnectionFactory(new ProxyConnectionFactory());
+    }
     connector.setPort(Integer.getInteger("server.port"));
     server.addConnector(connector);
     ServletContextHandler context = new ServletContextHandler();
