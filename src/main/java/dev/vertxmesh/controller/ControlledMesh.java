@@ -43,6 +43,7 @@ import dev.vertxmesh.protocol.Endpoint;
 import dev.vertxmesh.protocol.ErrorCode;
 import dev.vertxmesh.protocol.MeshState;
 import dev.vertxmesh.reconciler.Assignments;
+import dev.vertxmesh.reconciler.Change.Reason;
 import dev.vertxmesh.reconciler.Member;
 import dev.vertxmesh.reconciler.Plan;
 import dev.vertxmesh.reconciler.Rollout;
@@ -238,7 +239,8 @@ final class ControlledMesh implements MeshLifecycle, PlanRunner.Listener {
     publisher.logPhase("none", Phase.STARTING.text(), "ranks to start: " + ranks);
     watch.start();
     watch.poller().start();
-    mesh.holdBack(Optional.of("it is being stored").filter(any -> scope.resident()));
+    mesh.holdBack(
+        Optional.of("it is being stored").filter(any -> scope.resident() || scope.isOffered()));
     runner.start();
     remnants
         .start()
@@ -255,16 +257,36 @@ final class ControlledMesh implements MeshLifecycle, PlanRunner.Listener {
 
   private void release() {
     if (mesh.phase() == Phase.STARTING) {
-      mesh.holdBack(Optional.empty());
+      if (!scope.isOffered()) {
+        mesh.holdBack(Optional.empty());
+      }
       members.observer().prepare().onSuccess(ready -> barrier.prepared()).onFailure(barrier::fail);
       loop.run();
     }
   }
 
   private Future<Void> onUp() {
-    enter(Phase.RUNNING, "all ranks run");
+    enter(Phase.RUNNING, scope.isOffered() ? "it is offered" : "all ranks run");
     owner.start();
-    return register().compose(listed -> loop.edit(UnaryOperator.identity()));
+    return register()
+        .compose(listed -> loop.edit(UnaryOperator.identity()))
+        .compose(stored -> scope.isOffered() ? startOffered() : Future.succeededFuture());
+  }
+
+  /**
+   * Starts the ranks of an offered mesh. The mesh already counts as running, so a failed start is
+   * retried like any failure. Only a supervised verticle is waited for, until its first attempt is
+   * over.
+   */
+  private Future<Void> startOffered() {
+    mesh.holdBack(Optional.empty());
+    loop.run();
+    return scope.isDirect()
+        ? Future.succeededFuture()
+        : loop.await(
+                any -> mesh.ranks(slot -> slot.is(Reason.SPAWN)).isEmpty(),
+                members.steps().startLimit())
+            .mapEmpty();
   }
 
   private Future<Void> onSpawnFailed(Throwable reason) {
@@ -443,7 +465,8 @@ final class ControlledMesh implements MeshLifecycle, PlanRunner.Listener {
         scope.resident()
             && mesh.phase() == Phase.RUNNING
             && members.procs().filter(ProcWatcher::isOrphaned).isEmpty()
-            && mesh.assignments().anyMatch(slot -> slot.outcome() == Outcome.GIVEN_UP);
+            && (scope.isDirect()
+                || mesh.assignments().anyMatch(slot -> slot.outcome() == Outcome.GIVEN_UP));
     if (!revivable) {
       end(message);
     } else if (!mesh.isExhausted()) {

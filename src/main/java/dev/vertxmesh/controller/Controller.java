@@ -18,6 +18,7 @@ import dev.vertxmesh.protocol.ControllerMessages.StopMesh;
 import dev.vertxmesh.protocol.Endpoint;
 import dev.vertxmesh.protocol.ErrorCode;
 import dev.vertxmesh.protocol.InternalNames;
+import dev.vertxmesh.protocol.OfferKind;
 import dev.vertxmesh.protocol.ReplyFailures;
 import dev.vertxmesh.protocol.Term;
 import dev.vertxmesh.reconciler.Slot;
@@ -96,6 +97,10 @@ final class Controller {
 
   MeshRecord record() {
     return spawned.record();
+  }
+
+  boolean isDirect() {
+    return order.spec().offerKind().filter(OfferKind::failsOver).isPresent();
   }
 
   /** Whether any of {@code ranks} has failed, and will not be restarted. */

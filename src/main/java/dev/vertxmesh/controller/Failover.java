@@ -18,12 +18,15 @@ import dev.vertxmesh.runtime.Scheduler;
 import dev.vertxmesh.settings.MeshSettings;
 import dev.vertxmesh.settings.Settings;
 import io.vertx.core.Future;
+import io.vertx.core.Promise;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Comparator;
+import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Stream;
@@ -42,16 +45,21 @@ final class Failover {
   private final ControllerHost node;
   private final MeshRegistry registry;
   private final Settings settings;
+  private final boolean application;
   private final LocalHealthMonitor health;
   private final PeriodicTask rounds;
   private final List<Registration> watches = new ArrayList<>();
-  private final Set<String> resuming = new HashSet<>();
+  private final Map<String, Future<Void>> resuming = new HashMap<>();
   private final Set<String> blocked = new HashSet<>();
   private final Set<String> delayed = new HashSet<>();
   private final Set<String> foreign = new HashSet<>();
   private long retryTimer = Scheduler.NO_TIMER;
 
-  Failover(ControllerHost node, Settings settings) {
+  private boolean stopped;
+
+  /** The JVM of an {@code application} recovers only offered meshes, and a host only the others. */
+  Failover(ControllerHost node, Settings settings, boolean application) {
+    this.application = application;
     this.node = node;
     this.registry = node.registry();
     this.settings = settings;
@@ -82,11 +90,20 @@ final class Failover {
     return sweep().otherwiseEmpty();
   }
 
-  void stop() {
+  /**
+   * Takes over no more controllers. An application also hands over those that it has, because its
+   * node may keep running.
+   */
+  Future<?> stop() {
+    stopped = true;
     node.scheduler().cancel(retryTimer);
     watches.forEach(Registration::close);
     rounds.stop();
     health.stop();
+    return application
+        ? Future.join(List.copyOf(resuming.values()))
+            .transform(resumed -> node.controllers().undeployDirect())
+        : Future.succeededFuture();
   }
 
   /** Resumes a controller that its host hands over during a graceful shutdown. */
@@ -96,10 +113,12 @@ final class Failover {
         .get(query.mesh())
         .map(
             found ->
-                found.orElseThrow(
-                    () ->
-                        ErrorCode.NOT_FOUND.because(
-                            "there is no mesh '" + query.mesh() + "' to take over")))
+                found
+                    .filter(this::isResponsibleFor)
+                    .orElseThrow(
+                        () ->
+                            ErrorCode.NOT_FOUND.because(
+                                "there is no mesh '" + query.mesh() + "' to take over")))
         .compose(this::resume)
         .map(Ack.YES);
   }
@@ -137,7 +156,16 @@ final class Failover {
   }
 
   private boolean isLost(MeshRecord mesh, Set<String> nodes) {
-    return !nodes.contains(mesh.node()) || isFenced(mesh) || isAbandoned(mesh);
+    return isResponsibleFor(mesh)
+        && (!nodes.contains(mesh.node()) || isFenced(mesh) || isAbandoned(mesh));
+  }
+
+  /**
+   * Whether this kind of node recovers the mesh. Any node may remove the record of a supervised
+   * verticle.
+   */
+  private boolean isResponsibleFor(MeshRecord mesh) {
+    return mesh.offerKind().map(kind -> application || !kind.failsOver()).orElse(!application);
   }
 
   /**
@@ -158,6 +186,9 @@ final class Failover {
   }
 
   private Future<?> recover(List<MeshRecord> lost) {
+    if (stopped) {
+      return Future.succeededFuture();
+    }
     if (!lost.isEmpty()) {
       node.scheduler().cancel(retryTimer);
       retryTimer = node.scheduler().after(health.limits().hold(), this::sweep);
@@ -241,7 +272,7 @@ final class Failover {
    */
   private boolean isWaitingFor(List<String> unsynced, SpawnMesh spec) {
     Duration wait =
-        spec.fastFailover().orElse(false) || spec.startsFirst()
+        application || spec.fastFailover().orElse(false) || spec.startsFirst()
             ? Duration.ZERO
             : LostNodes.waitAfter(spec.lease().orElse(settings.get(MeshSettings.ORPHAN_TIMEOUT)));
     boolean waits =
@@ -279,7 +310,11 @@ final class Failover {
   }
 
   private Future<Void> resume(MeshRecord mesh) {
-    if (!resuming.add(mesh.name())) {
+    if (stopped) {
+      return Future.failedFuture(ErrorCode.UNAVAILABLE.because("this node is shutting down"));
+    }
+    Promise<Void> over = Promise.promise();
+    if (resuming.putIfAbsent(mesh.name(), over.future()) != null) {
       return Future.succeededFuture();
     }
     return registry
@@ -289,7 +324,8 @@ final class Failover {
             current ->
                 current.filter(mesh::equals).isPresent() ? deploy(mesh) : Future.succeededFuture())
         .onFailure(failure -> onFailed(mesh, failure))
-        .onComplete(done -> resuming.remove(mesh.name()));
+        .onComplete(done -> resuming.remove(mesh.name()))
+        .onComplete(over);
   }
 
   /**

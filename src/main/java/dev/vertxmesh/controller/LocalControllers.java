@@ -3,10 +3,12 @@ package dev.vertxmesh.controller;
 import dev.vertxmesh.runtime.Scheduler;
 import dev.vertxmesh.settings.MeshSettings;
 import dev.vertxmesh.settings.Settings;
+import io.vertx.core.Future;
 import io.vertx.core.shareddata.Shareable;
 import java.util.HashMap;
-import java.util.HashSet;
 import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
@@ -23,7 +25,7 @@ final class LocalControllers implements Shareable {
   }
 
   synchronized void add(String mesh, Controller controller) {
-    byMesh.computeIfAbsent(mesh, first -> new HashSet<>()).add(controller);
+    byMesh.computeIfAbsent(mesh, first -> new LinkedHashSet<>()).add(controller);
   }
 
   synchronized void remove(String mesh, Controller controller) {
@@ -33,6 +35,15 @@ final class LocalControllers implements Shareable {
 
   synchronized boolean contains(String mesh) {
     return byMesh.containsKey(mesh);
+  }
+
+  /** Undeploys the controllers of directly placed meshes, which hands them over. */
+  synchronized Future<Void> undeployDirect() {
+    List<Controller> direct =
+        byMesh.values().stream().flatMap(Set::stream).filter(Controller::isDirect).toList();
+    return Future.join(direct.stream().map(Controller::undeploy).toList())
+        .<Void>mapEmpty()
+        .otherwiseEmpty();
   }
 
   /** Undeploys {@code controller} after the retention time, or when too many are retained. */

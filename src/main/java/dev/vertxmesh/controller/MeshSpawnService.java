@@ -1,5 +1,6 @@
 package dev.vertxmesh.controller;
 
+import dev.vertxmesh.controller.port.ControllerContext;
 import dev.vertxmesh.model.MeshEvent;
 import dev.vertxmesh.protocol.Action;
 import dev.vertxmesh.protocol.ActionConsumer;
@@ -39,6 +40,7 @@ public final class MeshSpawnService extends VerticleBase {
 
   private final Optional<Settings> given;
   private final String host;
+  private final boolean application;
   private final List<ActionConsumer> consumers = new ArrayList<>();
   private Optional<Failover> failover = Optional.empty();
 
@@ -48,23 +50,32 @@ public final class MeshSpawnService extends VerticleBase {
 
   /** Reads its settings from {@code config()}, flat or nested. */
   public MeshSpawnService() {
-    this(Optional.empty(), "");
+    this(Optional.empty(), "", false);
   }
 
   public MeshSpawnService(Settings settings) {
-    this(Optional.of(settings), "");
+    this(Optional.of(settings), "", false);
   }
 
   /**
    * Creates the spawn service of the named host, which also takes over the controllers of others.
    */
   public MeshSpawnService(Settings settings, String host) {
-    this(Optional.of(settings), host);
+    this(Optional.of(settings), host, false);
   }
 
-  private MeshSpawnService(Optional<Settings> given, String host) {
+  private MeshSpawnService(Optional<Settings> given, String host, boolean application) {
     this.given = given;
     this.host = host;
+    this.application = application;
+  }
+
+  /**
+   * Creates the service of an application's JVM. It accepts no spawn request, takes over the
+   * controllers of offered meshes, and hands those over when it is undeployed.
+   */
+  public static MeshSpawnService forApplication(Settings settings, String host) {
+    return new MeshSpawnService(Optional.of(settings), host, true);
   }
 
   /**
@@ -108,9 +119,12 @@ public final class MeshSpawnService extends VerticleBase {
     Settings settings = given.orElseGet(() -> Settings.ofVerticle(Json.flatten(config())));
     Membership cluster = Registry.of(vertx).membership();
     OrphanCleaner.of(vertx, settings);
-    ActionConsumer orders = consumerAt(Addresses.spawn(), settings);
+
     membership = Optional.of(cluster.watch(this::onMembership));
-    return orders
+    if (application) {
+      return startFailover(cluster, settings);
+    }
+    return consumerAt(Addresses.spawn(), settings)
         .open()
         .compose(
             open -> host.isEmpty() ? Future.succeededFuture() : startFailover(cluster, settings));
@@ -120,10 +134,13 @@ public final class MeshSpawnService extends VerticleBase {
     ActionConsumer orders =
         ActionConsumer.at(vertx, address).atMost(settings.get(MeshSettings.MESSAGE_LIMIT));
     consumers.add(orders);
-    return orders.on(Action.SPAWN_MESH, SpawnMesh.class, spec -> spawn(spec, settings));
+    return application
+        ? orders
+        : orders.on(Action.SPAWN_MESH, SpawnMesh.class, spec -> spawn(spec, settings));
   }
 
   private Future<MeshState> spawn(SpawnMesh spec, Settings settings) {
+    ControllerContext.Order.requireNotOffered(spec);
     return requirePersistentBase(spec)
         .compose(checked -> spawn(vertx, spec, settings, Optional.empty()))
         .map(SpawnedMesh::state);
@@ -147,7 +164,7 @@ public final class MeshSpawnService extends VerticleBase {
 
   /** Makes this host take over the controllers of lost or stopping hosts. */
   private Future<?> startFailover(Membership cluster, Settings settings) {
-    Failover controllers = new Failover(new VertxNode(vertx), settings);
+    Failover controllers = new Failover(new VertxNode(vertx), settings, application);
     failover = Optional.of(controllers);
     return consumerAt(Addresses.spawn(cluster.localNode()), settings)
         .on(Action.TAKE_OVER, MeshQuery.class, controllers::onHandover)
@@ -171,7 +188,8 @@ public final class MeshSpawnService extends VerticleBase {
   @Override
   public Future<?> stop() {
     membership.ifPresent(Registration::close);
-    failover.ifPresent(Failover::stop);
-    return Future.join(consumers.stream().map(ActionConsumer::close).toList());
+    Future<?> handedOver = failover.isPresent() ? failover.get().stop() : Future.succeededFuture();
+    return Future.join(
+        handedOver, Future.join(consumers.stream().map(ActionConsumer::close).toList()));
   }
 }

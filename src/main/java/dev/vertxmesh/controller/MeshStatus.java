@@ -55,7 +55,10 @@ record MeshStatus(
     Assignments assignments = mesh.assignments();
     Ranks alive = assignments.ranks(slot -> !slot.status().isTerminated());
     Optional<MeshEvent> reason = log.stop().or(log::trouble);
-    boolean failed = log.stop().isEmpty() && reason.isPresent();
+    boolean failed =
+        log.stop().isEmpty()
+            && reason.isPresent()
+            && !(scope.isDirect() && mesh.desired().isStopped());
     boolean running = reason.isEmpty() && !alive.isEmpty();
     return new MeshState(
         scope.mesh(),

@@ -28,6 +28,9 @@ public enum Action {
   DEPLOY,
   FETCH_JAR,
   BEFORE_UPDATE,
+  // to the JVMs of applications
+  GET_OFFER,
+
   // to the stores of hosts
   STORE_MESH,
   SYNC_MESHES,
@@ -77,6 +80,7 @@ public enum Action {
   GET_TRAFFIC,
   FIND_SUCCESSORS,
   REPORT_INCIDENT,
+  OFFER,
   // to spawn services
   SPAWN_MESH,
   TAKE_OVER,

@@ -15,6 +15,7 @@ public final class Addresses {
           controller(""),
           spawn(""),
           quorum(""),
+          offers(""),
           hub(""),
           registry(""),
           store(""),
@@ -72,6 +73,11 @@ public final class Addresses {
     return ROOT + "quorum." + node;
   }
 
+  /** Where the application on that node answers which meshes it offers. */
+  public static String offers(String node) {
+    return ROOT + "offers." + node;
+  }
+
   public static String hub(String node) {
     return ROOT + "hub." + node;
   }
@@ -100,6 +106,7 @@ public final class Addresses {
         || address.startsWith(host(""))
         || address.startsWith(registry(""))
         || address.startsWith(quorum(""))
+        || address.startsWith(offers(""))
         || address.startsWith(traffic(""))
         || (address.startsWith(proc("")) && !address.equals(proc(proc)));
   }

@@ -76,6 +76,11 @@ public record Desired(
     return stops.stream().map(StopRequest::ranks).reduce(Ranks.none(), Ranks::union);
   }
 
+  /** Whether requests have stopped every rank. */
+  public boolean isStopped() {
+    return stopped().containsAll(shape.ranks());
+  }
+
   /** Whether the owner asked all of {@code ranks} to stop. */
   public boolean isStoppedByOwner(Ranks ranks) {
     return stops.stream()

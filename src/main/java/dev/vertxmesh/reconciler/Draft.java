@@ -167,9 +167,13 @@ final class Draft {
 
   /**
    * Applies {@code rule} once per rank in a proc mesh, and otherwise once per block, so that all
-   * ranks of one call can be placed on the same member.
+   * ranks of one call can be placed on the same member. Directly placed ranks have no blocks.
    */
   void updateEach(Ranks selected, Predicate<Slot> test, Rule rule) {
+    if (policy.direct()) {
+      update(selected, test, rule);
+      return;
+    }
     Shape shape = desired.shape();
     for (Ranks left = ranks(test).intersect(selected); !left.isEmpty(); ) {
       Ranks part = hasProcs() ? Ranks.of(left.first()) : shape.block(shape.blockOf(left.first()));

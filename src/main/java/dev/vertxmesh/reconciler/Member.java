@@ -7,7 +7,8 @@ package dev.vertxmesh.reconciler;
  * @param host the name of the host; empty for a proc that an application started
  * @param node the cluster node that is lost together with the member
  * @param rank for a proc, its rank in its own mesh
- * @param incarnation for a proc, its incarnation in its own mesh
+ * @param incarnation for a proc, its incarnation in its own mesh; for an application's JVM, the
+ *     tenure of its quorum
  */
 public record Member(String name, String host, String node, int rank, long incarnation) {
 
@@ -19,5 +20,10 @@ public record Member(String name, String host, String node, int rank, long incar
 
   public boolean exists() {
     return !name.isEmpty();
+  }
+
+  /** Whether both are the same running agent, possibly in different tenures. */
+  public boolean isSameAgent(Member other) {
+    return name.equals(other.name) && node.equals(other.node);
   }
 }

@@ -169,7 +169,7 @@ final class Observations {
     return (draft.hasActors() || !report.status().isTerminating())
         && report.incarnation() > slot.current().incarnation()
         && report.incarnation() <= draft.observed.takeover().upTo()
-        && report.member().equals(slot.current().member())
+        && report.member().isSameAgent(slot.current().member())
         && !slot.isResting();
   }
 
@@ -297,7 +297,7 @@ final class Observations {
 
   /** Whether another member, or a later attempt, may succeed where this start was refused. */
   private boolean isPostponed(Slot slot, Report report) {
-    if (slot.is(Reason.SPAWN)) {
+    if (slot.is(Reason.SPAWN) && !draft.policy.direct()) {
       return false;
     }
     return report.evidence() == Evidence.UNAVAILABLE
@@ -308,7 +308,7 @@ final class Observations {
   }
 
   private Slot postpone(Slot slot, Instance refused, MeshEvent end) {
-    if (draft.hasProcs()) {
+    if (draft.hasProcs() || draft.policy.direct()) {
       draft.exclude(refused.member(), end.cause().message(), draft.policy.retryDelay(), true);
       return slot;
     }
@@ -361,7 +361,7 @@ final class Observations {
       if (!slot.is(Reason.SPAWN) && !slot.is(Reason.FAILURE) && !isFault(end)) {
         return retry(slot);
       }
-      if (slot.is(Reason.SCALE)) {
+      if (slot.is(Reason.SCALE) && !draft.policy.direct()) {
         Progress.abandonScaling(
             draft, ranks, describe(ranks, instance, end), Optional.of(end.withRanks(ranks)));
         return slot.settled(Outcome.REMOVED);
@@ -425,6 +425,10 @@ final class Observations {
       slot = slot.withVersion(draft.rollout().lastGood());
     }
     DetectedBy detected = end.cause().learned();
+    if (draft.policy.direct() && !isFault(end)) {
+      // The verticle is not to blame, so neither the back-off nor the restart limit applies.
+      return restarting(ranks, slot, "it fails over");
+    }
     if (draft.policy.covers(end)) {
       if (draft.policy.restart().scope() == Restart.Scope.ALL) {
         commonFailure = Optional.of(end);

@@ -15,7 +15,7 @@ import java.util.Set;
  * @param lostNodes the nodes that have left the cluster or lost its quorum
  * @param noQuorum why nothing may be started; empty if this side of the cluster has quorum
  * @param takeover the state that is still unverified after a failover
- * @param hosts for procs, where they may run
+ * @param hosts where procs, or directly placed actors, may run
  * @param drains the hosts that are being drained, by name
  * @param targets the member on which each block belongs; unused if the mesh starts procs
  * @param check the latest check of the actors on new instances

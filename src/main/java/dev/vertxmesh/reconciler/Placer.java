@@ -102,12 +102,12 @@ public final class Placer {
    */
   Optional<Member> place(int rank, Slot slot, boolean planned) {
     Member currentHost = slot.current().member();
-    boolean leaves = slot.is(Reason.MIGRATE) || slot.is(Reason.REBALANCE);
+
     int version = Starts.nextVersion(slot);
     boolean suits =
         version == slot.current().version()
             || draft.observed.hosts().missing(currentHost, version).isEmpty();
-    if (!leaves
+    if (!slot.isMoving()
         && suits
         && !slot.is(Reason.SCALE)
         && currentHost.exists()

@@ -17,6 +17,7 @@ import java.util.Set;
  * @param stopFirstVersions the versions of a service whose procs never run beside another of their
  *     rank
  * @param service whether the ranks are the procs or the actors of a service
+ * @param direct whether the reconciler places the actors itself, on the JVMs that offer them
  */
 public record Policy(
     Kind kind,
@@ -28,9 +29,10 @@ public record Policy(
     long stopDeadline,
     long retryDelay,
     Set<Integer> stopFirstVersions,
-    boolean service) {
+    boolean service,
+    boolean direct) {
 
-  /** Creates the rules of a mesh that is not a service. */
+  /** Creates the rules of a mesh that is neither a service nor placed directly. */
   public Policy(
       Kind kind,
       Restart restart,
@@ -51,6 +53,7 @@ public record Policy(
         stopDeadline,
         retryDelay,
         stopFirstVersions,
+        false,
         false);
   }
 
@@ -74,7 +77,8 @@ public record Policy(
         deadline,
         retryDelay,
         stopFirst,
-        true);
+        true,
+        false);
   }
 
   /** Whether an instance on a lost node is assumed to keep serving until it is drained. */
@@ -98,7 +102,17 @@ public record Policy(
   /** The policy while the mesh is being spawned: a failure then fails the spawn. */
   public Policy withoutRestarts() {
     return new Policy(
-        kind, Restart.never(), startFirst, false, false, false, stopDeadline, retryDelay, Set.of());
+        kind,
+        Restart.never(),
+        startFirst,
+        false,
+        false,
+        false,
+        stopDeadline,
+        retryDelay,
+        Set.of(),
+        false,
+        direct);
   }
 
   /** Whether the restart policy applies to {@code end}. An expired lease counts as a failure. */

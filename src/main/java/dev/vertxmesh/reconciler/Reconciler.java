@@ -9,6 +9,7 @@ import dev.vertxmesh.reconciler.Desired.StopRequest;
 import dev.vertxmesh.reconciler.Observed.Drain;
 import dev.vertxmesh.reconciler.Observed.Target;
 import dev.vertxmesh.reconciler.Slot.Outcome;
+import java.util.Optional;
 import java.util.function.Predicate;
 
 /**
@@ -23,6 +24,7 @@ public final class Reconciler {
 
   private final Draft draft;
   private final Placer placer;
+  private final Spreader spreader;
   private final Starts starts;
   private final Progress progress;
   private final KeptReplicas kept;
@@ -30,7 +32,8 @@ public final class Reconciler {
   private Reconciler(Draft draft) {
     this.draft = draft;
     this.placer = new Placer(draft);
-    this.starts = new Starts(draft, placer);
+    this.spreader = new Spreader(draft);
+    this.starts = new Starts(draft, placer, spreader);
     this.progress = new Progress(draft);
     this.kept = new KeptReplicas(draft);
   }
@@ -197,23 +200,24 @@ public final class Reconciler {
   }
 
   private void leaveDrainedHosts() {
-    if (!draft.hasProcs() || !draft.policy.relocates() || draft.observed.drains().isEmpty()) {
-      return;
+    if (draft.policy.direct()) {
+      migrate(spreader.displaced());
+    } else if (draft.hasProcs() && draft.policy.relocates() && !draft.observed.drains().isEmpty()) {
+      migrate(draft.ranks(slot -> draft.isDraining(slot.current().member())));
     }
+  }
+
+  private void migrate(Ranks displaced) {
     draft.updateEach(
-        draft.all(),
-        slot ->
-            slot.change().isEmpty()
-                && slot.current().isServing()
-                && draft.isDraining(slot.current().member()),
+        displaced,
+        Slot::isSteady,
         (ranks, slot) -> {
           String host = slot.current().member().host();
-          Drain drain = draft.observed.drains().get(host);
-          String message = host + ": " + drain.reason();
+          Optional<Drain> drain = Optional.ofNullable(draft.observed.drains().get(host));
+          String message = host + ": " + drain.map(Drain::reason).orElse("it is drained");
+          long deadline = drain.map(Drain::stopDeadline).orElse(0L);
           return starts.begin(
-              ranks,
-              slot,
-              Change.of(Reason.MIGRATE, message, slot.version(), drain.stopDeadline(), draft.now));
+              ranks, slot, Change.of(Reason.MIGRATE, message, slot.version(), deadline, draft.now));
         });
   }
 
@@ -292,7 +296,7 @@ public final class Reconciler {
   private void startControl() {
     Rollout rollout = draft.rollout();
     if (rollout.hasControl() && draft.ranks(slot -> slot.is(Reason.UPDATE)).isEmpty()) {
-      Ranks idle = draft.ranks(slot -> slot.change().isEmpty() && slot.current().isServing());
+      Ranks idle = draft.ranks(Slot::isSteady);
       Change control =
           Change.of(
               Reason.UPDATE,
@@ -360,9 +364,11 @@ public final class Reconciler {
     return slot.current().isServing() && slot.current().version() != slot.version();
   }
 
-  /** Moves one proc at a time, and only while nothing else happens. */
+  /** Moves one proc or one batch of actors at a time, and only while nothing else happens. */
   private void rebalance() {
-    if (draft.hasProcs()
+    if (draft.policy.direct() && draft.policy.rebalances()) {
+      begin(spreader.misplaced(), Reason.REBALANCE, "rebalancing", 0);
+    } else if (draft.hasProcs()
         && draft.policy.rebalances()
         && draft.policy.relocates()
         && draft.observed.drains().isEmpty()

@@ -102,6 +102,16 @@ public record Slot(
     return change.isPresent() && change.get().stage() == stage;
   }
 
+  /** Whether the rank serves, and no change is in progress. */
+  boolean isSteady() {
+    return change.isEmpty() && current.isServing();
+  }
+
+  /** Whether the change in progress takes the rank away from its member. */
+  public boolean isMoving() {
+    return is(Reason.MIGRATE) || is(Reason.REBALANCE);
+  }
+
   /** Whether another change may begin: a new instance is never abandoned while it starts. */
   boolean isIdle() {
     return change.isEmpty()

@@ -9,6 +9,7 @@ import dev.vertxmesh.reconciler.Change.Reason;
 import dev.vertxmesh.reconciler.Observed.Target;
 import dev.vertxmesh.reconciler.Plan.Obstacle;
 import dev.vertxmesh.reconciler.Slot.Outcome;
+import java.util.List;
 import java.util.Optional;
 
 /**
@@ -19,11 +20,13 @@ final class Starts {
 
   private final Draft draft;
   private final Placer placer;
+  private final Spreader spreader;
   private final KeptReplicas kept;
 
-  Starts(Draft draft, Placer placer) {
+  Starts(Draft draft, Placer placer, Spreader spreader) {
     this.draft = draft;
     this.placer = placer;
+    this.spreader = spreader;
     this.kept = new KeptReplicas(draft);
   }
 
@@ -147,7 +150,9 @@ final class Starts {
         due = due.minus(blocked);
       }
     }
-    draft.updateEach(due, Starts::isWaiting, this::start);
+    for (Ranks part : draft.policy.direct() ? spreader.divide(due) : List.of(due)) {
+      draft.updateEach(part, Starts::isWaiting, this::start);
+    }
   }
 
   /** The ranks that must not start because of {@code leftover}. */
@@ -299,6 +304,9 @@ final class Starts {
   private Optional<Member> place(Ranks ranks, Slot slot, boolean planned) {
     if (draft.hasProcs()) {
       return placer.place(ranks.first(), slot, planned);
+    }
+    if (draft.policy.direct()) {
+      return spreader.place(ranks, planned);
     }
     Optional<Target> target = draft.targetOf(ranks);
     if (target.isPresent() && slot.is(Reason.SPAWN)) {

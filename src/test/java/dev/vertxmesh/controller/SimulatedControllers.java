@@ -61,7 +61,7 @@ public final class SimulatedControllers {
     this.host = host;
     this.settings = settings;
     this.node = new Node();
-    this.failover = new Failover(node, settings);
+    this.failover = new Failover(node, settings, false);
     this.orphans =
         new OrphanCleaner(
             host.newDeployment()::execute,

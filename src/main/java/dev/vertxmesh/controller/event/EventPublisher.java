@@ -31,6 +31,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.function.Consumer;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import org.slf4j.event.Level;
@@ -67,7 +68,20 @@ public final class EventPublisher {
     this.timeout = scope.settings().get(MeshSettings.NOTICE_TIMEOUT);
     this.topic = Addresses.events(scope.mesh());
     this.localHubAddress = Addresses.hub(scope.registry().membership().localNode());
-    this.topicPublisher = scope.client().topic(topic, Action.NOTICE);
+    this.topicPublisher = topics(scope);
+  }
+
+  /**
+   * Publishes to the topic of the mesh. All JVMs that supervise a name also share the topic of that
+   * name.
+   */
+  private static Consumer<EncodedMessage> topics(ControllerContext scope) {
+    Optional<String> shared = scope.spec().offerKind().map(kind -> kind.offeredName(scope.mesh()));
+    return Stream.concat(Stream.of(scope.mesh()), shared.stream())
+        .distinct()
+        .map(name -> scope.client().topic(Addresses.events(name), Action.NOTICE))
+        .reduce(Consumer::andThen)
+        .orElseThrow();
   }
 
   public EventLog log() {

@@ -115,7 +115,8 @@ public final class CurrentMesh implements MeshView {
         scope.settings().get(stopDeadline).toMillis(),
         scope.pollInterval().toMillis(),
         Set.of(),
-        scope.service().isPresent());
+        scope.service().isPresent(),
+        scope.isDirect());
   }
 
   /** The state of a new mesh. */

@@ -3,6 +3,7 @@ package dev.vertxmesh.controller.loop;
 import dev.vertxmesh.controller.port.ControllerContext;
 import dev.vertxmesh.controller.port.PlanLoop;
 import dev.vertxmesh.controller.stored.SavedMesh;
+import dev.vertxmesh.model.Ranks;
 import dev.vertxmesh.protocol.Action;
 import dev.vertxmesh.protocol.Addresses;
 import dev.vertxmesh.protocol.HostMessages.HostState;
@@ -131,7 +132,7 @@ public final class RemnantWait {
   }
 
   private Future<Boolean> haveProcsExited(Remnant remnant, boolean restarted) {
-    if (remnant.host().isEmpty()) {
+    if (remnant.host().isEmpty() || scope.isDirect()) {
       return Future.succeededFuture(false);
     }
     String host = Addresses.host(remnant.host());
@@ -153,7 +154,10 @@ public final class RemnantWait {
   private Future<Boolean> haveActorsStopped(String proc) {
     return scope
         .probe(Addresses.proc(proc), TIMEOUT)
-        .map(report -> report.all().stream().allMatch(one -> one.state().status().isTerminated()))
+        .map(
+            report ->
+                report.unreleased().orElseGet(Ranks::none).isEmpty()
+                    && report.all().stream().allMatch(one -> one.state().status().isTerminated()))
         .otherwise(false);
   }
 

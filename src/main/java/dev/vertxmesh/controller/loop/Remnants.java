@@ -51,7 +51,8 @@ final class Remnants {
                     ids.stream().distinct().toList(),
                     scope.kind() == Policy.Kind.ACTORS,
                     spec.isStandalone(),
-                    spec.fastFailover().orElse(false) && quorum.fencesItself(member.node()),
+                    (spec.fastFailover().orElse(false) || scope.isDirect())
+                        && quorum.fencesItself(member.node()),
                     timeLeft(scope, spec, member.node()))));
     return Remnant.after(Duration.ZERO, remnants);
   }

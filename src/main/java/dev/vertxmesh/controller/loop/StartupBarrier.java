@@ -28,7 +28,7 @@ import java.util.stream.Collectors;
 
 /**
  * Waits until a spawn is prepared and every rank runs. Fails if a rank terminates or does not start
- * in time.
+ * in time. The ranks of an offered mesh start only after this barrier.
  */
 public final class StartupBarrier {
 
@@ -65,7 +65,8 @@ public final class StartupBarrier {
     if (passed.future().isComplete()) {
       return;
     }
-    if (prepared && !mesh.assignments().anyMatch(StartupBarrier::isAwaited)) {
+    if (prepared
+        && (scope.isOffered() || !mesh.assignments().anyMatch(StartupBarrier::isAwaited))) {
       passed.tryComplete();
     } else if (!ended.isEmpty()) {
       fail(

@@ -37,7 +37,6 @@ import dev.vertxmesh.reconciler.Observed.Evidence;
 import dev.vertxmesh.reconciler.Observed.Report;
 import dev.vertxmesh.reconciler.Observed.Target;
 import dev.vertxmesh.reconciler.Plan;
-import dev.vertxmesh.settings.MeshSettings;
 import io.vertx.core.Future;
 import java.time.Duration;
 import java.time.Instant;
@@ -99,7 +98,7 @@ final class ActorObserver implements MemberObserver {
         .on(
             Action.FIND_SUCCESSORS,
             FindSuccessors.class,
-            new SuccessorFinder(mesh, loop, procs)::find)
+            new SuccessorFinder(mesh, loop, this::targets)::find)
         .on(Action.LEAVE_HOST, LeaveHost.class, follower::onLeaveHost);
   }
 
@@ -198,10 +197,7 @@ final class ActorObserver implements MemberObserver {
     hosts.forEach(
         (host, ranks) ->
             polls.add(PollRequest.ofHost(host, procMeshName, ranks, scope.stateTimeout())));
-    Duration timeout = scope.withinLease(scope.settings().get(MeshSettings.ACTOR_STATE_MAX_IDLE));
-    members.forEach(
-        (proc, ranks) ->
-            polls.add(PollRequest.ofProc(proc.name(), scope.mesh(), true, true, ranks, timeout)));
+    members.forEach((proc, ranks) -> polls.add(PollRequest.ofActors(scope, proc.name(), ranks)));
     return polls;
   }
 

@@ -26,10 +26,12 @@ import java.util.function.Consumer;
 /** Sends procs the requests to start and stop actors. */
 final class ActorSteps extends AgentSteps {
 
-  private final ProcWatcher procs;
+  /** Empty for an offered mesh, which has no proc mesh. */
+  private final Optional<ProcWatcher> procs;
+
   private final Consumer<Member> beforeStart;
 
-  ActorSteps(MeshView mesh, ProcWatcher procs, Consumer<Member> beforeStart) {
+  ActorSteps(MeshView mesh, Optional<ProcWatcher> procs, Consumer<Member> beforeStart) {
     super(mesh);
     this.procs = procs;
     this.beforeStart = beforeStart;
@@ -37,7 +39,7 @@ final class ActorSteps extends AgentSteps {
 
   @Override
   public Optional<Duration> startTimeout() {
-    return procs.startTimeout();
+    return procs.flatMap(ProcWatcher::startTimeout);
   }
 
   @Override
@@ -64,6 +66,9 @@ final class ActorSteps extends AgentSteps {
                 placed.ranks(),
                 actor.incarnation(),
                 stopDeadline);
+    if (scope.isDirect()) {
+      return send(Action.SPAWN_ACTORS, request.inTenure(proc.incarnation()), placed);
+    }
     if (stopDeadline.isPresent()) {
       return send(Action.REPLACE_ACTORS, request, placed);
     }
@@ -106,14 +111,16 @@ final class ActorSteps extends AgentSteps {
 
   /**
    * Treats a proc that is shutting down or has just exited as temporarily unavailable, because its
-   * own mesh replaces it.
+   * own mesh replaces it. The same holds for an application's JVM without quorum.
    */
   @Override
   public Evidence refusal(Member proc, Throwable failure) {
     boolean leaves =
         ReplyFailures.isNobodyThere(failure)
+            || (scope.isDirect() && ErrorCode.UNAVAILABLE.matches(failure))
             || OlderWording.outcome(failure).equals(Optional.of(RequestOutcome.PROC_CLOSED));
-    return leaves && (!proc.host().isEmpty() || procs.awaitsReturns())
+    return leaves
+            && (!proc.host().isEmpty() || procs.filter(ProcWatcher::awaitsReturns).isPresent())
         ? Evidence.UNAVAILABLE
         : Evidence.REFUSED;
   }

@@ -26,7 +26,7 @@ public interface MemberObserver {
   /** Reads the answer to a {@code poll}, or a report that an agent has sent by itself. */
   void read(StateReport report, Optional<ReportReader.Poll> poll);
 
-  /** Where procs may run. */
+  /** Where procs, or directly placed actors, may run. */
   default Hosts hosts() {
     return Hosts.UNKNOWN;
   }

@@ -15,7 +15,7 @@ import java.util.Optional;
  * The parts of a controller that differ between meshes of hosts, procs and actors.
  *
  * @param health present for the procs of a service
- * @param procs present for an actor mesh: tracks the procs on which it runs
+ * @param procs present for an actor mesh on a proc mesh: tracks the procs on which it runs
  */
 public record MeshMembers(
     MemberShape shape,
@@ -34,6 +34,17 @@ public record MeshMembers(
         service.map(any -> new ServiceHealth(mesh, loop, parts.publisher(), parts.events()));
     HealthGate gate = new HealthGate(mesh, health, state.baselines());
     ReportReader reader = new ReportReader(mesh, loop, parts.events());
+    if (mesh.scope().isOffered()) {
+      return new MeshMembers(
+          new OfferedShape(mesh, saved.targets()),
+          mesh.scope().isDirect()
+              ? new OfferObserver(parts, reader)
+              : new SupervisedObserver(mesh, loop, reader, saved.targets()),
+          new ActorSteps(mesh, Optional.empty(), proc -> {}),
+          gate,
+          health,
+          Optional.empty());
+    }
     return switch (mesh.scope().kind()) {
       case EXTERNAL -> {
         WatchedMembers all = new WatchedMembers(mesh, loop, saved.targets());
@@ -64,7 +75,7 @@ public record MeshMembers(
         ProcWatcher procs = new ProcWatcher(mesh, loop, saved.procEpoch(), saved.targets());
         ProcFollower follower = new ProcFollower(mesh, loop, parts.publisher(), procs);
         ActorObserver observer = new ActorObserver(parts, reader, procs, follower, gate);
-        ActorSteps steps = new ActorSteps(mesh, procs, observer::watch);
+        ActorSteps steps = new ActorSteps(mesh, Optional.of(procs), observer::watch);
         yield new MeshMembers(
             new ActorShape(mesh, procs), observer, steps, gate, health, Optional.of(procs));
       }

@@ -1,10 +1,12 @@
 package dev.vertxmesh.controller.member;
 
+import dev.vertxmesh.controller.port.ControllerContext;
 import dev.vertxmesh.controller.port.MeshView;
 import dev.vertxmesh.model.Ranks;
 import dev.vertxmesh.protocol.Addresses;
 import dev.vertxmesh.reconciler.Assignments.Assignment;
 import dev.vertxmesh.reconciler.Member;
+import dev.vertxmesh.settings.MeshSettings;
 import java.time.Duration;
 import java.util.LinkedHashMap;
 import java.util.Map;
@@ -64,6 +66,12 @@ public record PollRequest(
       String id, String mesh, boolean states, boolean decides, Ranks ranks, Duration timeout) {
     return new PollRequest(
         "proc " + id, Addresses.proc(id), mesh, true, states, decides, ranks, timeout);
+  }
+
+  /** Asks a proc about the states of its actors, and renews their lease. */
+  static PollRequest ofActors(ControllerContext scope, String proc, Ranks ranks) {
+    Duration timeout = scope.withinLease(scope.settings().get(MeshSettings.ACTOR_STATE_MAX_IDLE));
+    return ofProc(proc, scope.mesh(), true, true, ranks, timeout);
   }
 
   /** The ranks that each reachable member may be running. */

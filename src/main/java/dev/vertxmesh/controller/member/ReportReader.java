@@ -56,7 +56,7 @@ public record ReportReader(MeshView mesh, PlanLoop loop, RankEvents events) {
     String what = mesh.scope().kind() == Policy.Kind.ACTORS ? "actors" : "proc";
     String message = "it was restarted, and has no record of the " + what;
     for (Placed placed : poll.get().assignments().instances()) {
-      if (placed.instance().member().equals(member)
+      if (placed.instance().member().isSameAgent(member)
           && (placed.instance().status() != Status.NOT_EXIST || mayBeForgotten(placed, report))) {
         missing(placed, report)
             .ifPresent(
@@ -64,7 +64,7 @@ public record ReportReader(MeshView mesh, PlanLoop loop, RankEvents events) {
                     reports.add(Reports.vanished(gone, mesh.scope().subjectOf(member), message)));
       }
     }
-    loop.verify(member::equals, reports);
+    loop.verify(member::isSameAgent, reports);
   }
 
   /**

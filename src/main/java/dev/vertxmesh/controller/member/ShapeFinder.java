@@ -19,6 +19,7 @@ import dev.vertxmesh.registry.HostRecord;
 import dev.vertxmesh.registry.MeshRecord;
 import io.vertx.core.Future;
 import java.time.Duration;
+import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Function;
@@ -51,7 +52,7 @@ public final class ShapeFinder {
     return switch (spec.kind()) {
       case HOSTS -> hosts();
       case PROCS -> spec.members().isEmpty() ? procs() : externalProcs();
-      case ACTORS -> actors(spec.on().orElseThrow());
+      case ACTORS -> spec.on().map(this::actors).orElseGet(this::offered);
     };
   }
 
@@ -92,6 +93,23 @@ public final class ShapeFinder {
   }
 
   // Actors
+
+  /**
+   * An offered mesh needs no lookup. The proc of a supervised verticle gets no node, because it
+   * shares the controller's JVM and so cannot be lost.
+   */
+  private Future<Found> offered() {
+    lookup.requireAllowed(spec.extent());
+    Shape shape = OfferedShape.of(spec.extent());
+    List<Target> own =
+        spec.members().stream().map(proc -> Target.of(new Member(proc, "", "", 0, 1))).toList();
+    return Future.succeededFuture(
+        new Found(
+            shape,
+            own.isEmpty() ? Collections.nCopies(shape.size(), "") : spec.members(),
+            new SavedMesh.Members(List.of(), own, 0),
+            new HostSurvey(scope, List.of())));
+  }
 
   private Future<Found> actors(String below) {
     return lookup

@@ -1,6 +1,5 @@
 package dev.vertxmesh.controller.member;
 
-import dev.vertxmesh.controller.follow.ProcWatcher;
 import dev.vertxmesh.controller.port.MeshView;
 import dev.vertxmesh.controller.port.PlanLoop;
 import dev.vertxmesh.model.Ranks;
@@ -10,12 +9,13 @@ import dev.vertxmesh.reconciler.Observed.Target;
 import io.vertx.core.Future;
 import java.time.Duration;
 import java.util.List;
+import java.util.function.Supplier;
 
 /**
  * Answers a proc that holds the inboxes of terminated actors, and asks which of those actors will
  * be restarted on it.
  */
-record SuccessorFinder(MeshView mesh, PlanLoop loop, ProcWatcher procs) {
+record SuccessorFinder(MeshView mesh, PlanLoop loop, Supplier<List<Target>> targets) {
 
   /**
    * How long a query waits for the report of the termination, because the query may arrive first.
@@ -37,18 +37,28 @@ record SuccessorFinder(MeshView mesh, PlanLoop loop, ProcWatcher procs) {
   }
 
   private Ranks expectedOn(String proc) {
-    Ranks.Builder targeted = Ranks.builder();
-    List<Target> targets = procs.targets();
-    for (int block = 0; block < targets.size(); block++) {
-      if (targets.get(block).member().name().equals(proc)) {
-        targeted.addAll(mesh.desired().shape().block(block));
-      }
-    }
     return mesh.ranks(
             slot ->
                 slot.current().isAlive()
                     ? slot.current().member().name().equals(proc)
                     : slot.change().isPresent())
-        .intersect(targeted.build());
+        .intersect(belongingOn(proc));
+  }
+
+  private Ranks belongingOn(String proc) {
+    if (mesh.scope().isDirect()) {
+      return mesh.ranks(
+          slot ->
+              slot.current().member().name().equals(proc)
+                  && (!slot.isMoving() || slot.candidate().isPresent()));
+    }
+    Ranks.Builder targeted = Ranks.builder();
+    List<Target> all = targets.get();
+    for (int block = 0; block < all.size(); block++) {
+      if (all.get(block).member().name().equals(proc)) {
+        targeted.addAll(mesh.desired().shape().block(block));
+      }
+    }
+    return targeted.build();
   }
 }

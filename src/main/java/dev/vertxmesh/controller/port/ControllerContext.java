@@ -10,6 +10,7 @@ import dev.vertxmesh.protocol.AgentMessages.GetStates;
 import dev.vertxmesh.protocol.AgentMessages.GetStates.Renewal;
 import dev.vertxmesh.protocol.AgentMessages.StateReport;
 import dev.vertxmesh.protocol.ControllerMessages.SpawnMesh;
+import dev.vertxmesh.protocol.ErrorCode;
 import dev.vertxmesh.protocol.InternalNames;
 import dev.vertxmesh.protocol.Json;
 import dev.vertxmesh.protocol.ServiceMessages;
@@ -72,7 +73,18 @@ public record ControllerContext(
             }
           });
       Settings resolved = Settings.ofVerticle(settings);
-      return new Order(Json.read(SpawnMesh.class, order), resolved, Optional.empty(), false);
+      SpawnMesh spec = Json.read(SpawnMesh.class, order);
+      requireNotOffered(spec);
+      return new Order(spec, resolved, Optional.empty(), false);
+    }
+
+    /** Rejects a specification in JSON that needs a supplier. */
+    public static void requireNotOffered(SpawnMesh spec) {
+      if (spec.offerKind().isPresent()) {
+        throw ErrorCode.BAD_REQUEST.because(
+            "type '%s' is reserved: call Mesh.supervise, singleton or spread in the application"
+                .formatted(spec.type()));
+      }
     }
   }
 
@@ -128,8 +140,14 @@ public record ControllerContext(
     return Addresses.controller(mesh());
   }
 
+  /**
+   * The lease of the ranks. Offered ranks have none: they depend on their own JVM, and on its
+   * quorum if they fail over.
+   */
   public Duration lease() {
-    return spec.lease().orElseGet(() -> settings.get(MeshSettings.ORPHAN_TIMEOUT));
+    return isOffered()
+        ? Duration.ZERO
+        : spec.lease().orElseGet(() -> settings.get(MeshSettings.ORPHAN_TIMEOUT));
   }
 
   /** The time between two polls: as requested, but at most a third of the lease. */
@@ -172,6 +190,16 @@ public record ControllerContext(
   }
 
   // Members
+
+  /** Whether applications run the verticles of this mesh in their own JVMs. */
+  public boolean isOffered() {
+    return spec.kind() == MeshKind.ACTORS && spec.on().isEmpty();
+  }
+
+  /** Whether the ranks are placed directly on the JVMs that offer them, and move between those. */
+  public boolean isDirect() {
+    return isOffered() && spec.members().isEmpty();
+  }
 
   /** Whether this is the proc mesh of a service. */
   public boolean isService() {

@@ -36,8 +36,9 @@ public interface MeshView {
   boolean isUp();
 
   /**
-   * Whether all ranks of a resident mesh are down, and some were given up. The mesh is reported as
-   * terminated, but its controller keeps running, so that a restart or an update can revive it.
+   * Whether all ranks of a resident mesh are down, and some were given up or JVMs still offer it.
+   * The mesh is reported as terminated, but its controller keeps running, so that a restart or an
+   * update can revive it.
    */
   boolean isExhausted();
 

@@ -128,7 +128,12 @@ public final class MeshWatch implements Poller.Listener, NodeMonitor.Listener {
       publisher.logLater(
           Level.WARN,
           reason
-              .map(why -> "suspended, and its leases expire: " + why)
+              .map(
+                  why ->
+                      (scope.lease().isZero()
+                              ? "suspended: "
+                              : "suspended, and its leases expire: ")
+                          + why)
               .orElse("no longer suspended"));
     }
     return suspended;

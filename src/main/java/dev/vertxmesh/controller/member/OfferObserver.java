@@ -1,0 +1,224 @@
+package dev.vertxmesh.controller.member;
+
+import dev.vertxmesh.controller.port.ControllerContext;
+import dev.vertxmesh.controller.port.MeshLifecycle;
+import dev.vertxmesh.controller.port.MeshView;
+import dev.vertxmesh.controller.port.PlanLoop;
+import dev.vertxmesh.model.Extent;
+import dev.vertxmesh.model.Phase;
+import dev.vertxmesh.model.RankReport;
+import dev.vertxmesh.model.Ranks;
+import dev.vertxmesh.protocol.Action;
+import dev.vertxmesh.protocol.ActionConsumer.Ack;
+import dev.vertxmesh.protocol.Addresses;
+import dev.vertxmesh.protocol.AgentMessages.LeaveHost;
+import dev.vertxmesh.protocol.AgentMessages.StateReport;
+import dev.vertxmesh.protocol.AgentMessages.StopRanks;
+import dev.vertxmesh.protocol.Endpoint;
+import dev.vertxmesh.protocol.ErrorCode;
+import dev.vertxmesh.protocol.LifecycleMessages.FindSuccessors;
+import dev.vertxmesh.protocol.Offer;
+import dev.vertxmesh.protocol.OfferKind;
+import dev.vertxmesh.reconciler.Assignments.Placed;
+import dev.vertxmesh.reconciler.Member;
+import dev.vertxmesh.reconciler.Observed.Drain;
+import dev.vertxmesh.reconciler.Observed.Hosts;
+import dev.vertxmesh.reconciler.Plan;
+import dev.vertxmesh.reconciler.Plan.Obstacle;
+import dev.vertxmesh.reconciler.Plan.Waiting;
+import dev.vertxmesh.reconciler.Shape;
+import dev.vertxmesh.reconciler.Slot;
+import dev.vertxmesh.runtime.Deadlines;
+import io.vertx.core.Future;
+import java.time.Duration;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Observes a mesh that is placed directly on the JVMs of an application, and makes its size follow
+ * their offers.
+ */
+final class OfferObserver implements MemberObserver {
+
+  private static final Logger LOG = LoggerFactory.getLogger(OfferObserver.class);
+
+  private final MeshView mesh;
+  private final PlanLoop loop;
+  private final MeshLifecycle lifecycle;
+  private final ControllerContext scope;
+  private final ReportReader reader;
+  private final Offers offers;
+
+  /** Set while a new size is being stored, and after a failed attempt until the next round. */
+  private boolean resizing;
+
+  OfferObserver(MeshParts parts, ReportReader reader) {
+    this.mesh = parts.mesh();
+    this.loop = parts.loop();
+    this.lifecycle = parts.lifecycle();
+    this.scope = mesh.scope();
+    this.reader = reader;
+    this.offers = new Offers(mesh, loop::run);
+  }
+
+  @Override
+  public void serve(Endpoint endpoint) {
+    endpoint
+        .on(Action.OFFER, Offer.class, offers::onOffer)
+        .on(Action.LEAVE_HOST, LeaveHost.class, this::onLeaveHost)
+        .on(
+            Action.FIND_SUCCESSORS,
+            FindSuccessors.class,
+            new SuccessorFinder(mesh, loop, this::targets)::find);
+  }
+
+  @Override
+  public Hosts hosts() {
+    return offers.hosts();
+  }
+
+  @Override
+  public boolean isGone(Member member) {
+    return scope.node().quorum().fencedFor(member.node()).isPresent();
+  }
+
+  @Override
+  public void onRound() {
+    resizing = false;
+    offers.askAll();
+  }
+
+  @Override
+  public void onPlan(Plan plan) {
+    offers.askNewVoters();
+    if (mesh.phase() == Phase.RUNNING && !mesh.isEditing() && mesh.noQuorum().isEmpty()) {
+      offers.agreedCount().ifPresent(this::resize);
+    }
+  }
+
+  private void resize(int count) {
+    if (count == 0) {
+      lifecycle.stop("no JVM offers it any more", mesh.stopDeadline());
+    } else if (count != mesh.desired().shape().size() && !mesh.desired().isStopped() && !resizing) {
+      resizing = true;
+      Shape shape = OfferedShape.of(Extent.of(OfferKind.DIMENSION, count));
+      loop.edit(intent -> intent.with(intent.desired().scale(shape)))
+          .onComplete(
+              stored -> resizing = false,
+              failure ->
+                  LOG.warn("mesh {} is not resized yet: {}", scope.mesh(), failure.getMessage()));
+    }
+  }
+
+  /** Replies once the ranks of a JVM have started elsewhere. Fails if some remain on it. */
+  private Future<Ack> onLeaveHost(LeaveHost request) {
+    mesh.requireOwn(request.mesh(), Ranks.none());
+    String host = request.host();
+    Ranks leaving = ranksOn(host);
+    // The ranks that move last begin to stop when half of the time has passed.
+    Duration timeout = Deadlines.forThoseBelow(request.deadline());
+    long now = mesh.now();
+    Drain drain =
+        new Drain(
+            request.reason(),
+            now,
+            now + timeout.toMillis(),
+            Math.min(mesh.policy().stopDeadline(), timeout.toMillis() / 2));
+    loop.beginDrain(host, drain);
+    return loop.await(
+            failures ->
+                ranksOn(host)
+                    .union(mesh.ranks(Slot::isMoving).intersect(leaving))
+                    .minus(stranded())
+                    .isEmpty(),
+            timeout)
+        .map(
+            over -> {
+              Ranks left = ranksOn(host);
+              if (!left.isEmpty()) {
+                throw ErrorCode.CONFLICT.because(
+                    "mesh %s, %s: %s"
+                        .formatted(
+                            scope.mesh(),
+                            left.named(),
+                            over
+                                ? "no other JVM offers it"
+                                : "the migration did not complete in time"));
+              }
+              return Ack.YES;
+            })
+        .andThen(
+            done -> {
+              loop.endDrains((name, one) -> name.equals(host) && one.equals(drain));
+              loop.run();
+            });
+  }
+
+  private Ranks ranksOn(String host) {
+    return mesh.assignments().instances().stream()
+        .filter(one -> one.instance().member().host().equals(host))
+        .map(Placed::ranks)
+        .reduce(Ranks.none(), Ranks::union);
+  }
+
+  private Ranks stranded() {
+    return mesh.waiting().stream()
+        .filter(one -> one.obstacle() == Obstacle.NO_HOST)
+        .map(Waiting::ranks)
+        .reduce(Ranks.none(), Ranks::union);
+  }
+
+  /** Also polls the JVMs that should have no rank, because no lease would stop a stray one. */
+  @Override
+  public List<PollRequest> polls() {
+    Map<String, Ranks> procs = new LinkedHashMap<>();
+    hosts().all().forEach(host -> procs.put(host.member().name(), Ranks.none()));
+    PollRequest.pollable(mesh)
+        .forEach((proc, ranks) -> procs.merge(proc.name(), ranks, Ranks::union));
+    return procs.entrySet().stream()
+        .map(one -> PollRequest.ofActors(scope, one.getKey(), one.getValue()))
+        .toList();
+  }
+
+  @Override
+  public void read(StateReport report, Optional<ReportReader.Poll> poll) {
+    report
+        .epoch()
+        .filter(epoch -> epoch < scope.epoch() && report.mesh().equals(scope.mesh()))
+        .ifPresent(epoch -> stopEarlierMesh(epoch, report));
+    reader.read(report, poll);
+  }
+
+  /**
+   * Stops the ranks of a mesh that this one has replaced, as happens when separately formed
+   * clusters merge.
+   */
+  private void stopEarlierMesh(long epoch, StateReport report) {
+    Ranks alive =
+        report.all().stream()
+            .filter(one -> !one.state().status().isTerminating())
+            .map(RankReport::ranks)
+            .reduce(Ranks.none(), Ranks::union);
+    if (!alive.isEmpty()) {
+      // No instance of this epoch has incarnation 0, so the request covers only earlier epochs.
+      StopRanks stop =
+          new StopRanks(
+              scope.mesh(),
+              scope.epoch(),
+              alive,
+              "epoch " + epoch + " is superseded",
+              mesh.stopDeadline(),
+              Optional.of(0L),
+              Optional.empty());
+      scope
+          .client()
+          .tell(Addresses.proc(report.agent()), Action.STOP_ACTORS, stop, MemberSteps.ATTEMPT)
+          .onFailure(
+              failure -> LOG.debug("{}: the next poll repeats the stop", scope.mesh(), failure));
+    }
+  }
+}

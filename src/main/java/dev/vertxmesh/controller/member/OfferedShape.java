@@ -1,0 +1,75 @@
+package dev.vertxmesh.controller.member;
+
+import dev.vertxmesh.controller.port.MeshView;
+import dev.vertxmesh.controller.stored.SavedMesh;
+import dev.vertxmesh.model.Extent;
+import dev.vertxmesh.model.Ranks;
+import dev.vertxmesh.protocol.Addresses;
+import dev.vertxmesh.protocol.MeshState.Place;
+import dev.vertxmesh.protocol.OfferKind;
+import dev.vertxmesh.reconciler.Assignments.Assignment;
+import dev.vertxmesh.reconciler.Observed.Target;
+import dev.vertxmesh.reconciler.Shape;
+import dev.vertxmesh.reconciler.Slot;
+import io.vertx.core.Future;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+
+/**
+ * Maps the ranks of an offered mesh to the proc agents of applications, rank by rank.
+ *
+ * @param targets the only proc of a supervised verticle; otherwise empty
+ */
+record OfferedShape(MeshView mesh, List<Target> targets) implements MemberShape {
+
+  static Shape of(Extent extent) {
+    return new Shape(extent, extent.ranks(), 1, List.of(), false, OfferKind.DIMENSION);
+  }
+
+  @Override
+  public SavedMesh.Members save() {
+    return new SavedMesh.Members(List.of(), targets, 0);
+  }
+
+  @Override
+  public Future<List<String>> homesFor(Shape present, Shape next) {
+    return Future.succeededFuture(List.of());
+  }
+
+  /** Returns "" for a rank that has never been placed. */
+  @Override
+  public String agentOf(int rank, Slot slot) {
+    return (targets.isEmpty() ? slot.current().member() : targets.get(0).member()).name();
+  }
+
+  @Override
+  public List<String> listing(Shape shape) {
+    List<String> procs = new ArrayList<>(Collections.nCopies(shape.size(), ""));
+    byProc()
+        .forEach(
+            (proc, ranks) ->
+                ranks.intersect(shape.ranks()).stream().forEach(rank -> procs.set(rank, proc)));
+    return procs;
+  }
+
+  @Override
+  public List<Place> places() {
+    return byProc().entrySet().stream()
+        .map(entry -> new Place(entry.getKey(), Addresses.proc(entry.getKey()), entry.getValue()))
+        .sorted(Comparator.comparing(place -> place.ranks().first()))
+        .toList();
+  }
+
+  private Map<String, Ranks> byProc() {
+    Map<String, Ranks> byProc = new HashMap<>();
+    for (Assignment one : mesh.assignments().slots()) {
+      byProc.merge(agentOf(one.ranks().first(), one.slot()), one.ranks(), Ranks::union);
+    }
+    byProc.remove("");
+    return byProc;
+  }
+}

@@ -1,0 +1,140 @@
+package dev.vertxmesh.controller.member;
+
+import dev.vertxmesh.controller.port.ControllerContext;
+import dev.vertxmesh.controller.port.MeshView;
+import dev.vertxmesh.protocol.Action;
+import dev.vertxmesh.protocol.ActionConsumer.Ack;
+import dev.vertxmesh.protocol.Addresses;
+import dev.vertxmesh.protocol.ControllerMessages.MeshQuery;
+import dev.vertxmesh.protocol.Offer;
+import dev.vertxmesh.reconciler.Member;
+import dev.vertxmesh.reconciler.Observed.Host;
+import dev.vertxmesh.reconciler.Observed.Hosts;
+import dev.vertxmesh.registry.Quorum;
+import io.vertx.core.Future;
+import java.time.Duration;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
+import java.util.stream.Stream;
+
+/**
+ * What each voting JVM of the application offers to one mesh. The JVMs report changes, and are
+ * asked when they join and in each round. None of this needs the registry, which stalls when a
+ * member is lost.
+ */
+final class Offers {
+
+  /** Also the longest that an unresponsive JVM delays the first placement of a controller. */
+  private static final Duration TIMEOUT = Duration.ofMillis(500);
+
+  private final MeshView mesh;
+  private final ControllerContext scope;
+  private final Quorum quorum;
+  private final Runnable onChange;
+  private final Map<String, Known> known = new TreeMap<>();
+  private final Map<String, Future<?>> queries = new HashMap<>();
+  private boolean surveyed;
+
+  /** An offer, and when it was first made by the clock of the mesh. */
+  private record Known(Offer offer, long since) {}
+
+  Offers(MeshView mesh, Runnable onChange) {
+    this.mesh = mesh;
+    this.scope = mesh.scope();
+    this.quorum = scope.node().quorum();
+    this.onChange = onChange;
+  }
+
+  /** Asks the voters that have not been asked since they joined. */
+  void askNewVoters() {
+    List<String> voters = quorum.voters();
+    queries.keySet().retainAll(voters);
+    voters.stream().filter(node -> !queries.containsKey(node)).forEach(this::ask);
+  }
+
+  void askAll() {
+    known.keySet().removeIf(node -> !scope.registry().membership().isPresent(node));
+    quorum.voters().forEach(this::ask);
+  }
+
+  private void ask(String node) {
+    Future<Offer> answer =
+        scope
+            .client()
+            .ask(
+                Addresses.offers(node),
+                Action.GET_OFFER,
+                new MeshQuery(scope.mesh()),
+                Offer.class,
+                TIMEOUT);
+    queries.put(node, answer);
+    answer.onComplete(
+        done -> {
+          boolean first = !surveyed && queries.values().stream().allMatch(Future::isComplete);
+          surveyed |= first;
+          if ((done.succeeded() && record(done.result())) || first) {
+            onChange.run();
+          }
+        });
+  }
+
+  Future<Ack> onOffer(Offer offer) {
+    if (record(offer)) {
+      onChange.run();
+    }
+    return Future.succeededFuture(Ack.YES);
+  }
+
+  /** Records an offer unless a later one is known, and returns whether its terms are new. */
+  private boolean record(Offer offer) {
+    Known before = known.get(offer.node());
+    if (before != null && before.offer().sequence() >= offer.sequence()) {
+      return false;
+    }
+    known.put(offer.node(), new Known(offer, mesh.now() - offer.age().toMillis()));
+    return before == null || !before.offer().terms().equals(offer.terms());
+  }
+
+  /** The voters that offer the mesh. */
+  Hosts hosts() {
+    return new Hosts(offered(quorum.voters()).map(Offers::host).toList(), surveyed);
+  }
+
+  private Stream<Known> offered(List<String> voters) {
+    return known.values().stream()
+        .filter(one -> voters.contains(one.offer().node()))
+        .filter(one -> one.offer().terms().type().equals(scope.spec().type()));
+  }
+
+  private static Host host(Known one) {
+    Offer offer = one.offer();
+    long tenure = offer.terms().tenure();
+    return new Host(
+        new Member(offer.proc(), offer.host(), offer.node(), 0, tenure),
+        0,
+        0,
+        tenure > 0,
+        offer.terms().drained(),
+        true,
+        Optional.of(one.since()));
+  }
+
+  /**
+   * The number of ranks on which all offers agree, or 0 if nobody offers the mesh. Empty if they
+   * differ, or while the offer of any voter is unknown.
+   */
+  Optional<Integer> agreedCount() {
+    List<String> voters = quorum.voters();
+    if (voters.isEmpty()
+        || !known.keySet().containsAll(voters)
+        || !quorum.unreachableHosts().isEmpty()) {
+      return Optional.empty();
+    }
+    List<Integer> counts =
+        offered(voters).map(one -> one.offer().terms().ranks()).distinct().toList();
+    return counts.size() > 1 ? Optional.empty() : Optional.of(counts.isEmpty() ? 0 : counts.get(0));
+  }
+}

@@ -1,0 +1,304 @@
+package dev.vertxmesh.host;
+
+import dev.vertxmesh.protocol.Action;
+import dev.vertxmesh.protocol.ActionConsumer.Ack;
+import dev.vertxmesh.protocol.Addresses;
+import dev.vertxmesh.protocol.AgentMessages.StopAll;
+import dev.vertxmesh.protocol.ControllerMessages.MeshQuery;
+import dev.vertxmesh.protocol.ControllerMessages.SpawnMesh;
+import dev.vertxmesh.protocol.Endpoint;
+import dev.vertxmesh.protocol.ErrorCode;
+import dev.vertxmesh.protocol.HostMessages.DescribeHost;
+import dev.vertxmesh.protocol.HostMessages.ForgetHost;
+import dev.vertxmesh.protocol.HostMessages.HostState;
+import dev.vertxmesh.protocol.HostMessages.HostStopped;
+import dev.vertxmesh.protocol.HostMessages.ReloadHost;
+import dev.vertxmesh.protocol.Offer;
+import dev.vertxmesh.protocol.ReplyFailures;
+import dev.vertxmesh.protocol.ServiceMessages;
+import dev.vertxmesh.protocol.Transport;
+import dev.vertxmesh.registry.HostRecord;
+import dev.vertxmesh.registry.Membership.Registration;
+import dev.vertxmesh.registry.MeshRegistry;
+import dev.vertxmesh.registry.Quorum;
+import dev.vertxmesh.runtime.AgentMetrics;
+import dev.vertxmesh.runtime.PeriodicTask;
+import dev.vertxmesh.runtime.QuorumFence;
+import dev.vertxmesh.runtime.RegistrationKeeper;
+import dev.vertxmesh.runtime.Scheduler;
+import dev.vertxmesh.settings.MeshSettings;
+import dev.vertxmesh.settings.Settings;
+import io.vertx.core.Future;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.function.Function;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * The host that an application's JVM embeds. It runs no procs: it offers the JVM to the controllers
+ * of singletons and spread meshes, and has their ranks moved away when the JVM is drained or
+ * leaves. Confined to the context that starts it.
+ */
+public final class ApplicationHost {
+
+  private static final Logger LOG = LoggerFactory.getLogger(ApplicationHost.class);
+
+  /** How often to repeat whatever has failed. A review sends nothing while all is well. */
+  private static final Duration REVIEW_INTERVAL = Duration.ofSeconds(1);
+
+  /**
+   * The dependencies of the host.
+   *
+   * @param spawner spawns a resident mesh whose controller runs in this JVM
+   * @param forgetter declares an unreachable host dead; false if there is none of that name
+   */
+  public record Ports(
+      Scheduler scheduler,
+      Transport transport,
+      MeshRegistry registry,
+      Quorum quorum,
+      QuorumFence fence,
+      AgentMetrics metrics,
+      Function<SpawnMesh, Future<?>> spawner,
+      Function<String, Future<Boolean>> forgetter) {}
+
+  private final Ports ports;
+  private final HostRecord record;
+  private final String proc;
+  private final Endpoint queries;
+  private final RegistrationKeeper keeper;
+  private final PeriodicTask reviews;
+  private final Duration recheckInterval;
+  private final Duration startedAt;
+  private final Map<String, OfferedMesh> meshes = new LinkedHashMap<>();
+  private final List<Registration> watches = new ArrayList<>();
+  private long sequence;
+  private boolean drained;
+  private boolean leaving;
+
+  /** Creates a host whose ranks run on the proc agent with the id {@code proc}. */
+  public ApplicationHost(Ports ports, HostRecord record, String proc, Settings settings) {
+    this.ports = ports;
+    this.record = record;
+    this.proc = proc;
+    Scheduler scheduler = ports.scheduler();
+    this.queries =
+        ports
+            .transport()
+            .endpoint(Addresses.offers(record.node()), settings.get(MeshSettings.MESSAGE_LIMIT))
+            .on(
+                Action.GET_OFFER,
+                MeshQuery.class,
+                query -> Future.succeededFuture(offerFor(query.mesh())));
+    this.keeper =
+        new RegistrationKeeper(
+            scheduler,
+            ports.transport(),
+            ports.metrics(),
+            settings,
+            "application " + record.name(),
+            queries,
+            () -> Future.succeededFuture(0),
+            ports.registry().membership()::watch);
+    this.reviews =
+        new PeriodicTask(
+            scheduler, () -> scheduler.coalesced(REVIEW_INTERVAL), (due, now) -> review());
+    this.recheckInterval = settings.get(MeshSettings.REGISTRY_RECONCILE_INTERVAL);
+    this.startedAt = scheduler.now();
+  }
+
+  /** Adds the handlers of the host's address to {@code endpoint}, and returns it. */
+  public <E extends Endpoint> E serve(E endpoint) {
+    endpoint
+        .on(Action.DESCRIBE_HOST, DescribeHost.class, query -> Future.succeededFuture(state()))
+        .on(Action.STOP_HOST, StopAll.class, this::onDrain)
+        .on(Action.REBALANCE, MeshQuery.class, request -> onRebalance())
+        .on(Action.FORGET_HOST, ForgetHost.class, this::onForget)
+        .on(
+            Action.RELOAD_HOST,
+            ReloadHost.class,
+            request ->
+                Future.failedFuture(
+                    ErrorCode.CONFLICT.because(
+                        "host "
+                            + record.name()
+                            + " is an application's JVM: restart the application instead")));
+    return endpoint;
+  }
+
+  /** Completes once controllers can ask for the offers. */
+  public Future<Void> start() {
+    return queries
+        .open()
+        .onSuccess(
+            open -> {
+              keeper.begin();
+              reviews.start();
+              watches.add(
+                  ports.quorum().watch(() -> meshes.values().forEach(OfferedMesh::recheck)));
+              watches.add(
+                  ports
+                      .registry()
+                      .meshes()
+                      .watch(
+                          listed -> find(listed.name()).ifPresent(mesh -> mesh.onListed(listed)),
+                          removed -> find(removed.name()).ifPresent(OfferedMesh::recheck)));
+            });
+  }
+
+  /**
+   * Offers this JVM to a mesh, which is spawned once there is quorum unless it exists. Fails if the
+   * name belongs to a mesh of another kind.
+   */
+  public Future<Void> offer(SpawnMesh spec) {
+    String name = spec.mesh();
+    return ports
+        .registry()
+        .meshes()
+        .get(Set.of(name, ServiceMessages.procMesh(name)))
+        .map(
+            holders -> {
+              holders.forEach(holder -> OfferedMesh.requireCompatible(spec, holder));
+              if (leaving || meshes.containsKey(name)) {
+                throw ErrorCode.CONFLICT.because(
+                    "cannot offer '%s': this JVM %s"
+                        .formatted(name, leaving ? "has left the mesh" : "already offers it"));
+              }
+              OfferedMesh mesh =
+                  new OfferedMesh(ports, spec, () -> offerFor(name), recheckInterval);
+              meshes.put(name, mesh);
+              mesh.review();
+              return null;
+            });
+  }
+
+  /** Why an offer has no effect, if a mesh of another kind has taken its name since. */
+  public Optional<String> problem() {
+    return meshes.values().stream().flatMap(mesh -> mesh.conflict().stream()).findFirst();
+  }
+
+  private Optional<OfferedMesh> find(String name) {
+    return Optional.ofNullable(meshes.get(name));
+  }
+
+  private void review() {
+    meshes.values().forEach(OfferedMesh::review);
+  }
+
+  private Offer offerFor(String name) {
+    Optional<OfferedMesh> mesh = find(name).filter(any -> !leaving);
+    Offer.Terms terms =
+        new Offer.Terms(
+            mesh.map(one -> one.spec().type()).orElse(""),
+            mesh.map(one -> one.spec().extent().ranks()).orElse(1),
+            ports.fence().tenure().map(QuorumFence.Tenure::number).orElse(0L),
+            drained);
+    return new Offer(
+        record.name(),
+        record.node(),
+        proc,
+        ++sequence,
+        mesh.map(OfferedMesh::age).orElse(Duration.ZERO),
+        terms);
+  }
+
+  /**
+   * Moves the ranks away. The JVM counts as one proc, and gets ranks only as a last resort until it
+   * is rebalanced.
+   */
+  private Future<HostStopped> onDrain(StopAll request) {
+    drained = true;
+    return moveOut(request.reason(), request.deadline())
+        .map(new HostStopped(1, 1, 0))
+        .recover(
+            failure ->
+                Future.failedFuture(
+                    ErrorCode.CONFLICT.because(
+                        "host %s still runs ranks that cannot migrate: %s"
+                            .formatted(record.name(), ReplyFailures.describe(failure)))));
+  }
+
+  private Future<Ack> onForget(ForgetHost request) {
+    return ports
+        .forgetter()
+        .apply(request.host())
+        .compose(
+            forgotten ->
+                forgotten
+                    ? Future.succeededFuture(Ack.YES)
+                    : Future.failedFuture(
+                        ErrorCode.CONFLICT.because(
+                            "host '"
+                                + request.host()
+                                + "' is not listed as unreachable: there is nothing to forget")));
+  }
+
+  private Future<Ack> onRebalance() {
+    drained = false;
+    review();
+    return Future.succeededFuture(Ack.YES);
+  }
+
+  /**
+   * Withdraws the offers, and succeeds once the ranks run elsewhere, cannot move, or {@code
+   * deadline} has passed. The proc agent must then stop whatever is left.
+   */
+  public Future<?> leave(Duration deadline) {
+    leaving = true;
+    List<Future<?>> steps = new ArrayList<>();
+    meshes.values().forEach(mesh -> steps.add(mesh.close()));
+    steps.add(moveOut("its JVM is leaving", deadline));
+    return ports
+        .scheduler()
+        .within(deadline, "the handover", Future.join(steps))
+        .onFailure(
+            failure ->
+                LOG.info(
+                    "host {}: not all ranks were handed over: {}",
+                    record.name(),
+                    ReplyFailures.describe(failure)))
+        .otherwiseEmpty();
+  }
+
+  private Future<?> moveOut(String reason, Duration deadline) {
+    return Future.join(
+        meshes.values().stream().map(mesh -> mesh.moveOut(reason, deadline)).toList());
+  }
+
+  public Future<Void> stop() {
+    reviews.stop();
+    keeper.end();
+    watches.forEach(Registration::close);
+    meshes.values().forEach(OfferedMesh::close);
+    return queries.close();
+  }
+
+  private HostState state() {
+    Quorum quorum = ports.quorum();
+    return new HostState(
+        record.name(),
+        record.node(),
+        record.pid(),
+        record.machine(),
+        record.startedAt(),
+        leaving,
+        0,
+        List.of(),
+        List.of(),
+        List.of(),
+        0,
+        quorum.holds(),
+        quorum.unreachableHosts(),
+        Optional.of(drained),
+        Optional.of(ports.scheduler().now().minus(startedAt)),
+        quorum.clusterIds(),
+        Optional.empty(),
+        Optional.empty());
+  }
+}

@@ -1,0 +1,254 @@
+package dev.vertxmesh.host;
+
+import dev.vertxmesh.model.Ranks;
+import dev.vertxmesh.protocol.Action;
+import dev.vertxmesh.protocol.Addresses;
+import dev.vertxmesh.protocol.AgentMessages.GetStates;
+import dev.vertxmesh.protocol.AgentMessages.LeaveHost;
+import dev.vertxmesh.protocol.AgentMessages.StateReport;
+import dev.vertxmesh.protocol.ControllerMessages.RestartRanks;
+import dev.vertxmesh.protocol.ControllerMessages.SpawnMesh;
+import dev.vertxmesh.protocol.ErrorCode;
+import dev.vertxmesh.protocol.Offer;
+import dev.vertxmesh.registry.Membership.Registration;
+import dev.vertxmesh.registry.MeshRecord;
+import dev.vertxmesh.runtime.Scheduler;
+import dev.vertxmesh.settings.UserText;
+import io.vertx.core.Future;
+import io.vertx.core.Promise;
+import java.time.Duration;
+import java.util.Optional;
+import java.util.function.Supplier;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * One mesh that an {@link ApplicationHost} offers. Spawns it whenever it does not exist, and keeps
+ * its controller informed of the offer.
+ */
+final class OfferedMesh {
+
+  private static final Logger LOG = LoggerFactory.getLogger(ApplicationHost.class);
+  private static final Duration TIMEOUT = Duration.ofSeconds(2);
+  private static final Duration RETRY_DELAY = Duration.ofMillis(100);
+
+  private final ApplicationHost.Ports ports;
+  private final Scheduler scheduler;
+  private final SpawnMesh spec;
+  private final Supplier<Offer> offer;
+  private final Duration recheckInterval;
+  private final Duration offeredAt;
+
+  /** The terms that the controller has acknowledged. Its successors ask for them. */
+  private Optional<Offer.Terms> acknowledged = Optional.empty();
+
+  private Optional<String> conflict = Optional.empty();
+  private Future<?> check = Future.succeededFuture();
+  private Duration checkDue;
+  private long epoch;
+
+  /** Whether the mesh has run since it was offered. Only a new offer revives a stopped mesh. */
+  private boolean hasRun;
+
+  private boolean closed;
+
+  OfferedMesh(
+      ApplicationHost.Ports ports,
+      SpawnMesh spec,
+      Supplier<Offer> offer,
+      Duration recheckInterval) {
+    this.ports = ports;
+    this.scheduler = ports.scheduler();
+    this.spec = spec;
+    this.offer = offer;
+    this.recheckInterval = recheckInterval;
+    this.offeredAt = scheduler.now();
+    this.checkDue = offeredAt;
+  }
+
+  /** Throws if {@code holder} keeps the offered mesh from having its name. */
+  static void requireCompatible(SpawnMesh spec, MeshRecord holder) {
+    conflict(spec, holder)
+        .ifPresent(
+            why -> {
+              throw ErrorCode.CONFLICT.because(why);
+            });
+  }
+
+  private static Optional<String> conflict(SpawnMesh spec, MeshRecord holder) {
+    boolean named = holder.name().equals(spec.mesh()) || holder.serviceName().isPresent();
+    if (!named || holder.hasEnded() || holder.type().equals(spec.type())) {
+      return Optional.empty();
+    }
+    String kind =
+        holder.serviceName().isPresent()
+            ? "service"
+            : holder
+                .offerKind()
+                .map(other -> UserText.of(other) + " mesh")
+                .orElse("mesh of " + holder.kind().text());
+    return Optional.of(
+        "the name '%s' is taken by a %s: choose another name, or stop that first"
+            .formatted(spec.mesh(), kind));
+  }
+
+  SpawnMesh spec() {
+    return spec;
+  }
+
+  Duration age() {
+    return scheduler.now().minus(offeredAt);
+  }
+
+  Optional<String> conflict() {
+    return conflict;
+  }
+
+  void onListed(MeshRecord listed) {
+    hasRun |= listed.isRunning() && listed.type().equals(spec.type());
+    if (listed.epoch() != epoch || !listed.isRunning()) {
+      recheck();
+    }
+  }
+
+  /** Checks again that the mesh exists. */
+  void recheck() {
+    checkDue = scheduler.now();
+    review();
+  }
+
+  /** Sends whatever is due. */
+  void review() {
+    if (closed || !ports.quorum().holds()) {
+      return;
+    }
+    if (conflict.isEmpty() && !acknowledged.equals(Optional.of(offer.get().terms()))) {
+      announce();
+    }
+    if (check.isComplete() && scheduler.now().compareTo(checkDue) >= 0) {
+      checkDue = scheduler.now().plus(recheckInterval);
+      check =
+          ports
+              .registry()
+              .meshes()
+              .get(spec.mesh())
+              .compose(this::ensureExists)
+              .onFailure(
+                  failure -> {
+                    checkDue = scheduler.now();
+                    LOG.debug("mesh {} is not spawned yet", spec.mesh(), failure);
+                  });
+    }
+  }
+
+  private Future<Void> announce() {
+    Offer current = offer.get();
+    acknowledged = Optional.empty();
+    return tell(Action.OFFER, current, TIMEOUT)
+        .onSuccess(done -> acknowledged = Optional.of(current.terms()));
+  }
+
+  private Future<Void> ensureExists(Optional<MeshRecord> listed) {
+    epoch = listed.map(MeshRecord::epoch).orElse(0L);
+    conflict = listed.flatMap(holder -> conflict(spec, holder));
+    if (listed.filter(holder -> !holder.hasEnded()).isPresent()) {
+      hasRun |= conflict.isEmpty();
+      return Future.succeededFuture();
+    }
+    return ports
+        .registry()
+        .controllers()
+        .find(spec.mesh())
+        .compose(
+            stored -> {
+              if (closed) {
+                return Future.succeededFuture();
+              }
+              // A new offer also takes the name of a stopped mesh of another kind.
+              if (stored
+                  .filter(record -> hasRun || record.order().type().equals(spec.type()))
+                  .isEmpty()) {
+                return ports.spawner().apply(spec).onSuccess(spawned -> hasRun = true).mapEmpty();
+              }
+              return hasRun || listed.isEmpty() ? Future.succeededFuture() : revive();
+            });
+  }
+
+  private Future<Void> revive() {
+    RestartRanks restart = new RestartRanks(spec.mesh(), Ranks.none(), "it is offered again", null);
+    return tell(Action.RESTART, restart, TIMEOUT).onSuccess(running -> hasRun = true);
+  }
+
+  /** Has the controller move the ranks of this JVM elsewhere, and fails if some remain. */
+  Future<Void> moveOut(String reason, Duration deadline) {
+    Promise<Void> moved = Promise.promise();
+    Duration end = scheduler.now().plus(deadline);
+    // A controller that is lost never answers, so its successor is asked too.
+    Registration watch = ports.quorum().watch(() -> requestMove(reason, end, moved));
+    requestMove(reason, end, moved);
+    return scheduler
+        .within(deadline, "migrating mesh " + spec.mesh(), moved.future())
+        .onComplete(
+            done -> {
+              watch.close();
+              moved.tryComplete();
+            });
+  }
+
+  private void requestMove(String reason, Duration end, Promise<Void> moved) {
+    Duration left = end.minus(scheduler.now());
+    if (moved.future().isComplete() || left.toMillis() < 1) {
+      return;
+    }
+    if (ports.fence().tenure().isEmpty() || conflict.isPresent()) {
+      moved.complete();
+      return;
+    }
+    LeaveHost request =
+        new LeaveHost(spec.mesh(), offer.get().host(), reason, left, Optional.empty());
+    announce()
+        .compose(known -> tell(Action.LEAVE_HOST, request, left))
+        .recover(
+            failure ->
+                ErrorCode.CONFLICT.matches(failure)
+                    ? Future.failedFuture(failure)
+                    : unlessIdle(failure))
+        .onComplete(
+            moved::tryComplete,
+            failure -> {
+              if (ErrorCode.CONFLICT.matches(failure)) {
+                moved.tryFail(failure);
+              } else {
+                scheduler.after(RETRY_DELAY, () -> requestMove(reason, end, moved));
+              }
+            });
+  }
+
+  /** Ignores a missing controller if no rank runs here, as when the mesh does not exist. */
+  private Future<Void> unlessIdle(Throwable failure) {
+    GetStates query = new GetStates(spec.mesh(), Optional.empty());
+    return ports
+        .transport()
+        .ask(
+            Addresses.proc(offer.get().proc()),
+            Action.GET_STATES,
+            query,
+            StateReport.class,
+            TIMEOUT)
+        .compose(
+            report ->
+                report.all().stream().allMatch(one -> one.state().status().isTerminated())
+                    ? Future.succeededFuture()
+                    : Future.failedFuture(failure));
+  }
+
+  private Future<Void> tell(Action action, Object request, Duration timeout) {
+    return ports.transport().tell(Addresses.controller(spec.mesh()), action, request, timeout);
+  }
+
+  /** Spawns the mesh no more, and completes once a spawn in progress is over. */
+  Future<?> close() {
+    closed = true;
+    return check.otherwiseEmpty();
+  }
+}

@@ -1,0 +1,49 @@
+package dev.vertxmesh.protocol;
+
+import com.fasterxml.jackson.annotation.JsonProperty;
+import dev.vertxmesh.model.Checks;
+import dev.vertxmesh.model.NameRules;
+import java.time.Duration;
+
+/**
+ * An application's JVM → controller: whether this JVM runs ranks of the mesh. Sent when that
+ * changes, and as the answer to {@link Action#GET_OFFER}.
+ *
+ * @param sequence orders the offers of one JVM
+ * @param age for how long the JVM has offered the mesh
+ */
+public record Offer(
+    String host,
+    String node,
+    String proc,
+    long sequence,
+    @JsonProperty("age-ms") Duration age,
+    Terms terms) {
+
+  /**
+   * The part of an offer whose changes the controller must know.
+   *
+   * @param type the type of the offered {@link OfferKind}; "" if the JVM does not offer the mesh,
+   *     or is leaving
+   * @param ranks how many ranks the JVM wants the whole mesh to have
+   * @param tenure the current period of the JVM's quorum; 0 without quorum
+   * @param drained whether the JVM is only a last resort
+   */
+  public record Terms(String type, int ranks, long tenure, boolean drained) {
+    public Terms {
+      type = Checks.orElse(type, "");
+      if (ranks < 1 || ranks > OfferKind.MAX_RANKS) {
+        throw new IllegalArgumentException(
+            "field 'ranks' is %s; it must be 1 to %s".formatted(ranks, OfferKind.MAX_RANKS));
+      }
+    }
+  }
+
+  public Offer {
+    NameRules.require("host", host);
+    NameRules.require("proc", proc);
+    node = Checks.line("node", node);
+    age = Checks.require("age-ms", age);
+    terms = Checks.require("terms", terms);
+  }
+}

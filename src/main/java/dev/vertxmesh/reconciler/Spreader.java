@@ -1,0 +1,230 @@
+package dev.vertxmesh.reconciler;
+
+import dev.vertxmesh.model.Ranks;
+import dev.vertxmesh.reconciler.Assignments.Exclusion;
+import dev.vertxmesh.reconciler.Change.Reason;
+import dev.vertxmesh.reconciler.Observed.Drain;
+import dev.vertxmesh.reconciler.Observed.Host;
+import dev.vertxmesh.reconciler.Plan.Obstacle;
+import java.util.Collections;
+import java.util.Comparator;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.function.Predicate;
+import java.util.function.ToLongFunction;
+import java.util.stream.Stream;
+
+/**
+ * Spreads actors evenly over the JVMs that offer them. Among equally loaded JVMs it prefers the
+ * youngest, which a rolling update replaces last. A rank is down while it moves, so ranks move in
+ * batches, and the destination is chosen only once the old instance has stopped.
+ */
+final class Spreader {
+
+  /** A batch is one in this many ranks of the mesh, rounded up. */
+  private static final int BATCHES = 8;
+
+  /** How long a JVM must have offered the mesh before serving ranks are rebalanced to it. */
+  private static final long SETTLE_TIME = 3_000;
+
+  /** How soon a rank that has no other JVM tries one that has refused a start. */
+  private static final long RETRY_INTERVAL = 1_000;
+
+  private final Draft draft;
+  private final Map<Member, Ranks> destinations = new LinkedHashMap<>();
+
+  Spreader(Draft draft) {
+    this.draft = draft;
+  }
+
+  /** The ranks that a JVM keeps, and how many it is about to gain or lose. */
+  private static final class Share {
+    private static final Comparator<Share> PREFERENCE =
+        Comparator.comparingInt(Share::size)
+            .thenComparingLong(share -> -share.host.readySince().orElseThrow());
+
+    private final Host host;
+    private final Ranks kept;
+    private int change;
+
+    Share(Host host, Ranks kept) {
+      this.host = host;
+      this.kept = kept;
+    }
+
+    int size() {
+      return kept.size() + change;
+    }
+  }
+
+  /**
+   * Chooses the JVMs of ranks that are down, and returns the ranks in groups with the same
+   * destination. A rank restarts in place if it can.
+   */
+  List<Ranks> divide(Ranks due) {
+    List<Share> shares = shares(candidates(false));
+    Ranks left = shares.stream().map(share -> share.kept).reduce(due, Ranks::minus);
+    for (int count = left.size(); count > 0 && !shares.isEmpty(); count--) {
+      Collections.min(shares, Share.PREFERENCE).change++;
+    }
+    for (Share share : shares) {
+      Ranks gained = first(share.change, left);
+      destinations.put(share.host.member(), due.intersect(share.kept).union(gained));
+      left = left.minus(gained);
+    }
+    return Stream.concat(destinations.values().stream(), Stream.of(left)).toList();
+  }
+
+  /**
+   * Returns the JVM that {@link #divide} has chosen for {@code ranks}.
+   *
+   * @param planned whether the ranks still serve; the result is then any JVM that could run them
+   */
+  Optional<Member> place(Ranks ranks, boolean planned) {
+    Optional<Member> found =
+        planned
+            ? candidates(true).stream().map(Host::member).findFirst()
+            : destinations.keySet().stream()
+                .filter(member -> destinations.get(member).containsAll(ranks))
+                .findFirst();
+    if (found.isEmpty()) {
+      boolean alone = draft.observed.hosts().fresh() && accepting().isEmpty();
+      draft.await(
+          ranks,
+          "no JVM that offers it is available"
+              + draft.exclusions.stream()
+                  .map(refusal -> ": " + refusal.reason())
+                  .findFirst()
+                  .orElse(""),
+          alone ? Obstacle.NO_HOST : Obstacle.TEMPORARY);
+    }
+    return found;
+  }
+
+  /**
+   * The next ranks to leave JVMs that are drained. Once half of a drain's time has passed, all its
+   * remaining ranks leave together.
+   */
+  Ranks displaced() {
+    List<Host> candidates = candidates(true);
+    Ranks displaced = steady(draft::isDraining);
+    if (candidates.isEmpty()) {
+      return displaced;
+    }
+    for (Host host : draft.observed.hosts().all()) {
+      if (host.drained() && !candidates.get(0).drained()) {
+        displaced = displaced.union(steady(host.member()::isSameAgent));
+      }
+    }
+    // Waiting for half of a batch keeps the ranks together, and a slow stop holds up no others.
+    int moving = draft.ranks(Slot::isMoving).size();
+    return first(2 * moving <= batch() ? batch() - moving : 0, displaced)
+        .union(steady(this::isUrgent));
+  }
+
+  private boolean isUrgent(Member member) {
+    Drain drain = draft.observed.drains().get(member.host());
+    return drain != null && draft.isDue((drain.since() + drain.until()) / 2);
+  }
+
+  /** The next ranks whose move makes the shares more even. */
+  Ranks misplaced() {
+    if (!draft.observed.drains().isEmpty()
+        || !draft.ranks(slot -> slot.change().isPresent() && !slot.is(Reason.FAILURE)).isEmpty()) {
+      return Ranks.none();
+    }
+    List<Share> shares = shares(preferred(accepting()));
+    Ranks failing = draft.ranks(slot -> slot.is(Reason.FAILURE));
+    // Ranks that still need a JVM may even out the shares by themselves.
+    if (shares.isEmpty()
+        || !shares.stream().map(share -> share.kept).reduce(failing, Ranks::minus).isEmpty()) {
+      return Ranks.none();
+    }
+    for (int count = 0; count < batch(); count++) {
+      Share from = Collections.max(shares, Share.PREFERENCE);
+      Share to = Collections.min(shares, Share.PREFERENCE);
+      if (from.size() - to.size() < 2 || to.kept.intersects(failing) || !hasSettled(to.host)) {
+        break;
+      }
+      from.change--;
+      to.change++;
+    }
+    Ranks steady = draft.ranks(Slot::isSteady);
+    return shares.stream()
+        .map(share -> first(-share.change, share.kept.intersect(steady)))
+        .reduce(Ranks.none(), Ranks::union);
+  }
+
+  private boolean hasSettled(Host host) {
+    return isPastRefusals(host, Exclusion::until)
+        && draft.isDue(host.readySince().orElseThrow() + SETTLE_TIME);
+  }
+
+  private int batch() {
+    return (draft.desired.shape().size() + BATCHES - 1) / BATCHES;
+  }
+
+  private Ranks steady(Predicate<Member> where) {
+    return draft.ranks(slot -> slot.isSteady() && where.test(slot.current().member()));
+  }
+
+  private static Ranks first(int count, Ranks ranks) {
+    return count <= 0 ? Ranks.none() : Ranks.of(ranks.stream().limit(count).toArray());
+  }
+
+  private List<Share> shares(List<Host> hosts) {
+    return hosts.stream()
+        .map(
+            host ->
+                new Share(
+                    host,
+                    draft.ranks(
+                        slot -> stays(slot) && slot.current().member().isSameAgent(host.member()))))
+        .toList();
+  }
+
+  /** Whether the rank remains on the member of its current instance. */
+  private static boolean stays(Slot slot) {
+    return (slot.isMoving() || slot.is(Reason.SCALE))
+        ? slot.candidate().isPresent()
+        : slot.outcome() == Slot.Outcome.NONE;
+  }
+
+  /**
+   * The JVMs that get ranks now. One that has refused a start is the last resort of ranks that are
+   * down.
+   */
+  private List<Host> candidates(boolean planned) {
+    List<Host> all = accepting();
+    List<Host> willing =
+        all.stream().filter(host -> isPastRefusals(host, Exclusion::until)).toList();
+    return preferred(
+        planned || !willing.isEmpty()
+            ? willing
+            : all.stream()
+                .filter(host -> isPastRefusals(host, refusal -> refusal.since() + RETRY_INTERVAL))
+                .toList());
+  }
+
+  private boolean isPastRefusals(Host host, ToLongFunction<Exclusion> end) {
+    return draft.exclusions.stream()
+        .filter(refusal -> refusal.node().equals(host.member().node()))
+        .allMatch(refusal -> draft.isDue(end.applyAsLong(refusal)));
+  }
+
+  /** Omits the drained JVMs, unless there are no others. */
+  private static List<Host> preferred(List<Host> hosts) {
+    return hosts.stream().allMatch(Host::drained)
+        ? hosts
+        : hosts.stream().filter(host -> !host.drained()).toList();
+  }
+
+  private List<Host> accepting() {
+    return draft.observed.hosts().all().stream()
+        .filter(host -> draft.observed.hosts().fresh() && host.accepting())
+        .filter(host -> !draft.isLost(host.member()) && !draft.isDraining(host.member()))
+        .toList();
+  }
+}
