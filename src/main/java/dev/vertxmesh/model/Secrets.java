@@ -36,6 +36,19 @@ public final class Secrets {
           "(?i)pass(w|phrase|code)|pwd|secret|token|credential|(api|access|private)key");
   private static final Pattern CREDENTIAL_NAME_END =
       Pattern.compile("(^|[^a-z])(pass|pw|key|pin|auth|authorization|salt|sig|signature)[_.\\d]*$");
+
+  /** Matches the names of keys that index data, and of settings that only describe a credential. */
+  private static final Pattern DESCRIPTIVE_NAME =
+      Pattern.compile(
+          "(^|[^a-z])((sort|order|group|partition|shard|routing|cache|lookup|foreign|index)[_.-]key|type|header|encoder|algorithm|column|field|parameter)$");
+
+  private static final Pattern IDENTIFIER = Pattern.compile("[A-Za-z][A-Za-z_.-]*");
+
+  /** Matches a name such as {@code label.key}, unless it suggests access or cryptography. */
+  private static final Pattern AMBIGUOUS_KEY =
+      Pattern.compile(
+          "(?i)(?!.*(api|app|access|account|admin|auth|client|crypt|cipher|aes|hmac|jwt|licen|master|private|session|shared|sign|ssl|tls)).+key");
+
   private static final Pattern CREDENTIAL_OF_DIGITS = Pattern.compile("(?i)(pass\\w*|pwd?|pin)$");
   private static final Pattern SWITCH =
       Pattern.compile("(?i)true|false|yes|off|none|null|enabled|disabled");
@@ -178,15 +191,28 @@ public final class Secrets {
               pair -> {
                 String part =
                     Objects.toString(pair.group(2), Objects.toString(pair.group(3), pair.group(4)));
-                if (isCredential(pair.group(1), part)) {
-                  credential(name, part);
-                }
+                setting(name, pair.group(1), part);
               });
       TOKEN
           .matcher(value)
           .results()
           .filter(token -> looksRandom(token.group()))
           .forEach(token -> credential(name, token.group()));
+      return this;
+    }
+
+    /**
+     * Adds the value of a setting within {@code source} if its key says that it is a credential. An
+     * ambiguous key is not enough for a plain word, which would then be masked in every message.
+     */
+    public Builder setting(String source, String key, String value) {
+      boolean isPlainWord =
+          AMBIGUOUS_KEY.matcher(key).matches()
+              && !CREDENTIAL_NAME.matcher(key).find()
+              && ORDINARY.matcher(value).matches();
+      if (!isPlainWord && isCredential(key, value)) {
+        lines(value).forEach(line -> credential(source, line));
+      }
       return this;
     }
 
@@ -201,6 +227,7 @@ public final class Secrets {
     private static boolean isCredential(String name, String value) {
       String words = name.replaceAll("(?<=[a-z])(?=[A-Z])", "_").toLowerCase(Locale.ROOT);
       return (CREDENTIAL_NAME.matcher(name).find() || CREDENTIAL_NAME_END.matcher(words).find())
+          && !(DESCRIPTIVE_NAME.matcher(words).find() && IDENTIFIER.matcher(value).matches())
           && !SWITCH.matcher(value).matches()
           && (!QUANTITY.matcher(value).matches() || CREDENTIAL_OF_DIGITS.matcher(name).find());
     }

@@ -98,10 +98,13 @@ public final class ServiceSecrets {
     if (!text.contains("\n")) {
       secrets.value(name, text);
     }
-    text.replaceAll("-----BEGIN CERTIFICATE-----[^-]*+", "")
+    String confidential =
+        FileSettings.withQualifiedKeys(text.replaceAll("-----BEGIN CERTIFICATE-----[^-]*+", ""));
+    confidential
         .replaceAll("<([\\w.-]++)>([^<\n]++)</", " $1='$2' ")
         .lines()
         .forEach(line -> secrets.credentialsIn(name, line));
+    FileSettings.forEach(name, confidential, (key, value) -> secrets.setting(name, key, value));
   }
 
   private static void addArguments(List<String> arguments, Secrets.Builder secrets) {
