@@ -10,7 +10,9 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.FileAlreadyExistsException;
 import java.nio.file.Files;
 import java.nio.file.LinkOption;
+import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
 import java.nio.file.attribute.FileTime;
 import java.time.Duration;
 import java.time.Instant;
@@ -24,8 +26,9 @@ import java.util.UUID;
 /**
  * The working directories of services, with the files that are shipped to them. Each set of files
  * has its own directory, because two versions run side by side during an update. Files that the
- * application writes to one directory are linked into the others, and are never moved, replaced or
- * deleted. Methods that declare an IOException block.
+ * application writes to one directory are linked into the others. An application that saves a file
+ * by renaming replaces its link with a copy, so the newest copy is used. Methods that declare an
+ * IOException block.
  */
 public final class WorkingDirectories {
 
@@ -40,6 +43,9 @@ public final class WorkingDirectories {
    * its format version.
    */
   private static final String INDEX = ".mesh-files.1";
+
+  /** The suffix of the backup that remains when a newer copy takes the place of a file. */
+  private static final String SUPERSEDED = ".mesh-superseded";
 
   private WorkingDirectories() {}
 
@@ -58,7 +64,7 @@ public final class WorkingDirectories {
     Path directory = ship(service, UserDirectory.make(root.resolve(name(name, service))));
     for (Path other : UserDirectory.latestFirst(root)) {
       if (!other.equals(directory) && (other.getFileName() + "@").startsWith(name + "@")) {
-        link(other, directory, shipped(other).keySet(), shipped(directory).keySet());
+        link(root, other, directory, shipped(other).keySet(), shipped(directory).keySet());
       }
     }
     return Files.setLastModifiedTime(directory, FileTime.from(Instant.now()));
@@ -86,30 +92,61 @@ public final class WorkingDirectories {
   }
 
   /**
-   * Links the files that the application wrote in {@code from} into {@code to}, skipping existing
-   * names.
+   * Links the files that the application wrote in {@code from} into {@code to}, unless that has a
+   * copy which is at least as new.
    */
-  private static void link(Path from, Path to, Set<Path> sourceShipped, Set<Path> targetShipped)
+  private static void link(
+      Path root, Path from, Path to, Set<Path> sourceShipped, Set<Path> targetShipped)
       throws IOException {
     for (Path entry : UserDirectory.list(from)) {
       Path target = to.resolve(entry.getFileName());
-      if (Files.isSymbolicLink(entry) || entry.endsWith(INDEX) || sourceShipped.contains(entry)) {
+      if (Files.isSymbolicLink(entry)
+          || entry.endsWith(INDEX)
+          || entry.toString().endsWith(SUPERSEDED)
+          || sourceShipped.contains(entry)) {
         continue;
       }
       if (holdsAny(entry, sourceShipped) || holdsAny(target, targetShipped)) {
         if (!Files.isSymbolicLink(target) && !Files.isRegularFile(target)) {
-          link(entry, target, sourceShipped, targetShipped);
+          link(root, entry, target, sourceShipped, targetShipped);
         }
         continue;
       }
       try {
+        if (!targetShipped.contains(target)) {
+          removeIfOlder(root, target, entry);
+        }
         Files.createDirectories(to);
         Files.createSymbolicLink(target, entry);
       } catch (FileAlreadyExistsException present) {
         // It is linked already, or the application has written its own.
+      } catch (NoSuchFileException deleted) {
+        // A running replica has just deleted or renamed it.
       }
     }
     removeBrokenLinks(from, to);
+  }
+
+  /**
+   * Frees the name {@code target} if the file {@code copy} is newer. Directories, and the links
+   * that the application has made, stay.
+   */
+  private static void removeIfOlder(Path root, Path target, Path copy) throws IOException {
+    boolean isOlder =
+        Files.isRegularFile(copy)
+            && Files.isRegularFile(target)
+            && !Files.isSameFile(target, copy)
+            && Files.getLastModifiedTime(target).compareTo(Files.getLastModifiedTime(copy)) < 0;
+    if (Files.isSymbolicLink(target)) {
+      Path linked = Files.readSymbolicLink(target);
+      boolean isOurs = linked.startsWith(root) && linked.endsWith(target.getFileName());
+      if (isOurs && (isOlder || !Files.exists(target))) {
+        Files.delete(target);
+      }
+    } else if (isOlder) {
+      Path backup = target.resolveSibling("." + target.getFileName() + SUPERSEDED);
+      Files.move(target, backup, StandardCopyOption.ATOMIC_MOVE);
+    }
   }
 
   /**

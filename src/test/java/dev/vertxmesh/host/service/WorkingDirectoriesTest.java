@@ -8,6 +8,8 @@ import dev.vertxmesh.protocol.service.ServiceDefinition;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
+import java.nio.file.attribute.FileTime;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.time.Instant;
 import java.util.Base64;
@@ -17,6 +19,8 @@ import java.util.Set;
 import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 class WorkingDirectoriesTest {
 
@@ -97,5 +101,38 @@ class WorkingDirectoriesTest {
     assertThat(changed).hasContent("written");
     assertThat(used).exists();
     assertThat(prepare("one").resolve(FILE)).hasContent("one");
+  }
+
+  private static void saveByRenaming(Path file, int second) throws IOException {
+    Path draft = Files.writeString(file.resolveSibling("draft"), "saved at " + second);
+    Files.setLastModifiedTime(draft, FileTime.from(Instant.ofEpochSecond(second)));
+    Files.move(draft, file, StandardCopyOption.ATOMIC_MOVE);
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"state.json", "conf/state.json"})
+  void everyVersionStartsWithTheNewestCopyOfAFileThatIsSavedByRenaming(String name)
+      throws IOException {
+    int second = 1;
+    saveByRenaming(prepare("one").resolve(name), second);
+    prepare("three");
+    for (String content : new String[] {"two", "one", "three", "", "two", "one", "four"}) {
+      Path file = prepare(content).resolve(name);
+      assertThat(file).hasContent("saved at " + second);
+      saveByRenaming(file, ++second);
+    }
+  }
+
+  @Test
+  void aSupersededCopyIsKeptAndAShippedFileIsNeverSuperseded() throws IOException {
+    saveByRenaming(prepare("one").resolve("state.json"), 1);
+    Path plain = prepare("");
+    saveByRenaming(plain.resolve("state.json"), 2);
+    Files.createDirectories(plain.resolve("conf"));
+    saveByRenaming(plain.resolve(FILE), Integer.MAX_VALUE);
+
+    assertThat(prepare("one").resolve(".state.json.mesh-superseded")).hasContent("saved at 1");
+    assertThat(prepare("one").resolve(FILE)).hasContent("one");
+    assertThat(prepare("").resolve(".state.json.mesh-superseded")).doesNotExist();
   }
 }
