@@ -94,6 +94,8 @@ public final class HostMessages {
      * A proc that runs, or has exited recently.
      *
      * @param adopted true if an earlier run of the host has launched it; otherwise absent
+     * @param version the number of an adopted replica's version, if its controller has sent one
+     * @param classPath the class path entries of an adopted replica
      */
     public record Proc(
         String id,
@@ -104,7 +106,9 @@ public final class HostMessages {
         Status status,
         Optional<Instant> startedAt,
         Optional<Usage> usage,
-        Optional<Boolean> adopted) {
+        Optional<Boolean> adopted,
+        Optional<Integer> version,
+        Optional<List<String>> classPath) {
 
       /** A proc that this run of the host has launched. */
       public Proc(
@@ -116,7 +120,18 @@ public final class HostMessages {
           Status status,
           Optional<Instant> startedAt,
           Optional<Usage> usage) {
-        this(id, mesh, rank, incarnation, pid, status, startedAt, usage, Optional.empty());
+        this(
+            id,
+            mesh,
+            rank,
+            incarnation,
+            pid,
+            status,
+            startedAt,
+            usage,
+            Optional.empty(),
+            Optional.empty(),
+            Optional.empty());
       }
 
       /**

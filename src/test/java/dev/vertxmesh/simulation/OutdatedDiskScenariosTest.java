@@ -25,6 +25,7 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** A takeover from an outdated disk never destroys a later confirmed state. */
@@ -99,8 +100,8 @@ class OutdatedDiskScenariosTest extends Scenario {
   }
 
   @ParameterizedTest
-  @ValueSource(strings = {"standalone", "clustered"})
-  void outdatedReplicaIsNotMistakenForANewerOneWithTheSameIncarnation(String runtime) {
+  @CsvSource({"standalone, 0", "standalone, 1", "standalone, 2", "clustered, 0"})
+  void outdatedReplicaIsNotMistakenForANewerOneWithTheSameIncarnation(String runtime, int reloads) {
     // Both histories give out the same incarnation on "a" only if its ranks stay there.
     world.settings =
         world.settings.with(
@@ -116,6 +117,10 @@ class OutdatedDiskScenariosTest extends Scenario {
     disk.restore(alone);
 
     startOutdatedHost();
+    for (int reload = 0; reload < reloads; reload++) {
+      faults.reload(world.host("a"), ofSeconds(1));
+      world.run(ofMinutes(1));
+    }
 
     assertThat(incarnationsOnA()).containsAnyElementsOf(later);
     assertUpdateReturnsWith("b", "c");

@@ -148,6 +148,11 @@ final class RandomFaults {
       restart(timeline.pick(world.hosts()));
     }
     world.run(timeline.between(0, timeline.pick(List.of(2_000, 30_000, 120_000))));
+    if (services && outdated.filter(Host::isUp).isPresent() && timeline.chance(0.3)) {
+      faults.reload(outdated.get(), timeline.between(500, 8_000));
+      world.run(timeline.between(10_000, 60_000));
+      return Optional.of(world.host(outdated.get().machine.name));
+    }
     return outdated;
   }
 

@@ -84,7 +84,7 @@ public final class LostNodes {
     this.poller = poller;
     this.scope = mesh.scope();
     this.quorum = scope.node().quorum();
-    this.restarted = new RestartedHosts(scope, this::onRestarted);
+    this.restarted = new RestartedHosts(mesh, this::onRestarted);
   }
 
   private void onRestarted() {

@@ -1,12 +1,14 @@
 package dev.vertxmesh.controller.watch;
 
 import dev.vertxmesh.controller.port.ControllerContext;
+import dev.vertxmesh.controller.port.MeshView;
 import dev.vertxmesh.model.Ranks;
 import dev.vertxmesh.protocol.Action;
 import dev.vertxmesh.protocol.Addresses;
 import dev.vertxmesh.protocol.ControllerMessages.MeshQuery;
 import dev.vertxmesh.protocol.HostMessages.HostState;
 import dev.vertxmesh.reconciler.Assignments.Placed;
+import dev.vertxmesh.reconciler.Instance;
 import dev.vertxmesh.reconciler.Member;
 import dev.vertxmesh.registry.HostRecord;
 import io.vertx.core.Future;
@@ -25,6 +27,7 @@ import java.util.function.Predicate;
  */
 final class RestartedHosts {
 
+  private final MeshView mesh;
   private final ControllerContext scope;
   private final Runnable onAnswer;
 
@@ -35,8 +38,9 @@ final class RestartedHosts {
 
   private record Answer(Member host, List<HostState.Proc> procs) {}
 
-  RestartedHosts(ControllerContext scope, Runnable onAnswer) {
-    this.scope = scope;
+  RestartedHosts(MeshView mesh, Runnable onAnswer) {
+    this.mesh = mesh;
+    this.scope = mesh.scope();
     this.onAnswer = onAnswer;
   }
 
@@ -86,15 +90,30 @@ final class RestartedHosts {
    * moved to that successor.
    */
   Optional<Placed> adopted(Placed placed) {
-    return find(placed, proc -> proc.adopted().orElse(false));
+    return find(placed, proc -> isAdoptionOf(placed.instance(), proc));
   }
 
   /**
-   * The ranks of {@code placed} that the successor runs with the same incarnation, although it has
-   * launched them itself. After a start from an outdated disk, those may have another version.
+   * The ranks of {@code placed} that the successor runs with the same incarnation, although they
+   * are other processes. After a start from an outdated disk, those may have another version.
    */
   Optional<Placed> launchedAgain(Placed placed) {
-    return find(placed, proc -> proc.adopted().isEmpty() && !proc.status().isTerminated());
+    return find(
+        placed, proc -> !isAdoptionOf(placed.instance(), proc) && !proc.status().isTerminated());
+  }
+
+  /**
+   * Whether {@code proc} is adopted, and has the version of {@code instance}. A host that has
+   * started from an outdated disk, and has been reloaded since, has adopted the replicas of the old
+   * state. Hosts of earlier releases report no version.
+   */
+  private boolean isAdoptionOf(Instance instance, HostState.Proc proc) {
+    return proc.adopted().orElse(false)
+        && proc.version().orElse(instance.version()) == instance.version()
+        && mesh.versions().all().stream()
+            .filter(version -> version.number() == instance.version())
+            .map(version -> version.spec().classPath())
+            .allMatch(jars -> proc.classPath().orElse(jars).equals(jars));
   }
 
   private Optional<Placed> find(Placed placed, Predicate<HostState.Proc> test) {

@@ -453,7 +453,10 @@ public final class Procs {
                     proc.state().state().status(),
                     proc.process().map(LaunchedProcess::startedAt),
                     proc.usage().filter(used -> !proc.isGone()),
-                    Optional.of(true).filter(yes -> adopted.contains(proc))))
+                    Optional.of(true).filter(yes -> adopted.contains(proc)),
+                    proc.plan().request().version().filter(any -> adopted.contains(proc)),
+                    Optional.of(proc.plan().request().classPath())
+                        .filter(any -> adopted.contains(proc))))
         .toList();
   }
 
