@@ -66,7 +66,8 @@ abstract class OptionFlags {
           option.isReset(0)
               ? flag.type(Integer.class).converters(OptionFlags::numberOrNone).build()
               : flag.type(Integer.class).build();
-      case DURATION -> flag.type(Duration.class).converters(text -> duration(option, text)).build();
+      case DURATION ->
+          flag.type(Duration.class).converters(text -> durationOrNone(option, text)).build();
       case TEXTS, FILES -> flag.type(List.class).auxiliaryTypes(String.class).build();
       case WORDS -> flag.type(List.class).parameterConsumer(OptionFlags::takeWord).build();
       default -> flag.type(String.class).build();
@@ -95,16 +96,20 @@ abstract class OptionFlags {
         .map(value -> value instanceof Enum<?> choice ? UserText.of(choice) : value.toString());
   }
 
+  private static Object durationOrNone(ServiceOption<?> option, String text) {
+    Optional<?> reset = option.type().reset().filter(any -> text.equals(ServiceOption.NONE));
+    return reset.isPresent() ? reset.get() : duration(option, text);
+  }
+
   /**
    * Parses the duration of an option. Zero is accepted where it turns a check off. Where zero would
    * restore the default, as for a timeout, the user must write "none" instead.
    */
   private static Duration duration(ServiceOption<?> option, String text) {
     try {
-      if (!option.isReset(Duration.ZERO)) {
-        return DurationText.parseOrZero(text);
-      }
-      return ServiceOption.NONE.equals(text) ? Duration.ZERO : DurationText.parse(text);
+      return option.isReset(Duration.ZERO)
+          ? DurationText.parse(text)
+          : DurationText.parseOrZero(text);
     } catch (IllegalArgumentException refused) {
       throw new TypeConversionException("'" + text + "': " + refused.getMessage());
     }
@@ -157,6 +162,8 @@ abstract class OptionFlags {
                 option.type().syntax() == Syntax.WORDS && items.equals(List.of(ServiceOption.NONE));
             JsonArray all = request.getJsonArray(option.field(), new JsonArray()).copy();
             request.put(option.field(), resets ? all : all.addAll(new JsonArray(items)));
+          } else if (ServiceOption.NO_DURATION.equals(value)) {
+            request.put(option.field(), ServiceOption.NONE);
           } else {
             Json.putGiven(request, option.field(), value);
           }

@@ -234,7 +234,7 @@ final class ServiceFile {
     }
     for (ServiceOption<?> option : OptionTable.all()) {
       Entry entry = given.get(option.key());
-      if (entry != null) {
+      if (entry != null && !asksForDefault(option, entry)) {
         add(request, entry, option, value(option.type().syntax(), entry));
       }
     }
@@ -310,6 +310,11 @@ final class ServiceFile {
       throw entry.problem(
           invalid.getMessage().replaceFirst("^field '[\\w-]+'", "'" + entry.key().text() + "'"));
     }
+  }
+
+  /** Whether the entry is "none" where 0 would mean something else. It then counts as absent. */
+  private static boolean asksForDefault(ServiceOption<?> option, Entry entry) {
+    return option.isReset(ServiceOption.NO_DURATION) && text(entry).equals(ServiceOption.NONE);
   }
 
   private Object value(Syntax syntax, Entry entry) {

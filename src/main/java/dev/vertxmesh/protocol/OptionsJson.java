@@ -72,7 +72,9 @@ final class OptionsJson {
     rows.forEach(option -> types.put(option.field(), option.type().json()));
     for (String name = in.nextFieldName(); name != null; name = in.nextFieldName()) {
       in.nextToken();
-      if (types.containsKey(name)) {
+      if (isNoDuration(in, name, rows)) {
+        fields.put(name, ServiceOption.NO_DURATION);
+      } else if (types.containsKey(name)) {
         fields.put(name, value(in, context, name, types.get(name)));
       } else if (context.isEnabled(DeserializationFeature.FAIL_ON_UNKNOWN_PROPERTIES)) {
         throw UnrecognizedPropertyException.from(in, this, name, List.copyOf(types.keySet()));
@@ -83,6 +85,13 @@ final class OptionsJson {
     rows.stream()
         .filter(option -> fields.get(option.field()) != null)
         .forEach(option -> options.put(option, fields.get(option.field())));
+  }
+
+  private static boolean isNoDuration(JsonParser in, String field, List<ServiceOption<?>> rows)
+      throws IOException {
+    return rows.stream()
+            .anyMatch(row -> row.field().equals(field) && row.isReset(ServiceOption.NO_DURATION))
+        && ServiceOption.NONE.equals(in.getText());
   }
 
   private static Object value(
@@ -141,6 +150,8 @@ final class OptionsJson {
     Map<String, Object> json = new LinkedHashMap<>(Map.of("service", request.service()));
     request.jar().ifPresent(jar -> json.put("jar", jar));
     request.options().forEach((option, value) -> json.put(option.field(), value));
+    json.replaceAll(
+        (field, value) -> ServiceOption.NO_DURATION.equals(value) ? ServiceOption.NONE : value);
     json.putIfAbsent(OptionTable.ENV.field(), Map.of());
     json.put("unset-env", request.unsetEnv());
     if (request.replaces()) {

@@ -50,7 +50,10 @@ record Target(
     roll.reason = "deployment";
     roll.service = Optional.of(resolved.definition());
     roll.minHealthy =
-        OptionTable.MIN_HEALTHY.of(request).or(() -> kept.flatMap(SpawnMesh::minHealthy));
+        OptionTable.MIN_HEALTHY
+            .of(request)
+            .or(() -> kept.flatMap(SpawnMesh::minHealthy))
+            .filter(time -> !OptionTable.MIN_HEALTHY.isReset(time));
     roll.accept = OptionTable.ACCEPT.of(request);
     roll.watch = OptionTable.WATCH.of(request);
     RollMesh version = roll.build();
@@ -67,6 +70,15 @@ record Target(
               .formatted(request.service()));
     }
     return new Target(request.service(), version, spec, request.jar().isPresent(), warnings);
+  }
+
+  Target withWarning(String warning) {
+    return new Target(
+        service,
+        version,
+        spec,
+        uploaded,
+        Stream.concat(warnings.stream(), Stream.of(warning)).toList());
   }
 
   /** Returns the specification that supplies the options omitted from a request, if any. */

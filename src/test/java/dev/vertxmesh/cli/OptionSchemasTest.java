@@ -115,6 +115,11 @@ class OptionSchemasTest {
   }
 
   private static JsonObject inRequest(ServiceOption<?> option) {
+    if (option.isReset(ServiceOption.NO_DURATION)) {
+      return JsonObject.of(
+              "anyOf", List.of(inJson(option), JsonObject.of("enum", List.of(ServiceOption.NONE))))
+          .put("description", help(option) + " none restores the default.");
+    }
     String reset =
         option
             .type()

@@ -434,4 +434,10 @@ class ServiceFileTest {
     Files.write(folder.resolve("large"), new byte[300_000]);
     assertThatThrownBy(() -> read(SHOP + "    " + line)).hasMessageContainingAll("line 4", problem);
   }
+
+  @Test
+  void minHealthyNoneIsTheDefaultAndDoesNotTurnTheComparisonOff() throws IOException {
+    assertThat(read(SHOP + "    min-healthy: none\n").get(0).request())
+        .isEqualTo(read(SHOP).get(0).request());
+  }
 }

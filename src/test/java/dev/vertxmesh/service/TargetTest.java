@@ -59,6 +59,14 @@ class TargetTest {
   }
 
   @Test
+  void noneRemovesARememberedMinHealthy() {
+    SpawnMesh unchecked = standalone(Optional.of(running), "\"min-healthy-ms\": 0").spec();
+    assertThat(unchecked.minHealthy()).contains(Duration.ZERO);
+    assertThat(standalone(Optional.of(unchecked), "\"min-healthy-ms\": \"none\"").spec())
+        .isEqualTo(running);
+  }
+
+  @Test
   void requiredJavaIsNotSentToOlderHostsAndTriggersNoUpdate() {
     ServiceDefinition old = running.service().orElseThrow();
     ServiceDefinition inspected = old.compiledFor(21);

@@ -174,7 +174,7 @@ public final class OptionTable {
   public static final ServiceOption<Duration> MIN_HEALTHY =
       row(
               "min-healthy",
-              ValueType.DURATION,
+              ValueType.DURATION.resetBy(ServiceOption.NO_DURATION),
               "How long each updated replica must stay healthy; 0s turns the comparison off.")
           .label("duration")
           .byDefault(Duration.ofSeconds(5))

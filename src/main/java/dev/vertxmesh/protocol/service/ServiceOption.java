@@ -19,6 +19,9 @@ public final class ServiceOption<T> {
   /** The value of a text option that removes the option. */
   public static final String NONE = "none";
 
+  /** Stands for {@link #NONE} in a duration whose zero has a meaning. JSON has the word. */
+  public static final Duration NO_DURATION = Duration.ofSeconds(Long.MIN_VALUE);
+
   /** A request or a definition, which has values for some options. */
   public interface Holder {
     Map<ServiceOption<?>, Object> options();
