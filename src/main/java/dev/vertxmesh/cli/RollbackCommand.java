@@ -35,20 +35,21 @@ final class RollbackCommand extends ClientCommand {
     if (version != null) {
       requirePositive("<version>", version);
     }
-    ClusterSession session = session();
+    Rollout rollout = new Rollout(console, await, session());
     String path = ClusterSession.path("meshes", name);
-    if (!session.get("asking service " + name, path).containsKey("service")) {
+    // A description needs the registry, and the rollback must work without it.
+    if (rollout.read(path).filter(mesh -> !mesh.containsKey("service")).isPresent()) {
       throw CliException.usage("%s is not a service: use `mesh roll %1$s --back`.".formatted(name));
     }
     JsonObject request =
         JsonObject.of(
             "version", version == null ? RollMesh.EARLIER : version, "reason", "rollback");
     request.put("deadline-ms", Rollout.ROLL_LIMIT.toMillis());
-    int reached = new Rollout(console, await, session).roll(name, request).getInteger("version");
+    int reached = rollout.roll(name, request).getInteger("version");
 
     // Another deployment may have begun by now, so the version is looked up by its number.
     JsonObject desired =
-        session.get("asking service " + name, path).getJsonObject("desired", new JsonObject());
+        rollout.read(path).map(mesh -> mesh.getJsonObject("desired")).orElseGet(JsonObject::new);
     String jar =
         Json.rows(desired, "versions").stream()
             .filter(one -> one.getInteger("number") == reached)

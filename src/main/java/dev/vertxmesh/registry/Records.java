@@ -27,6 +27,16 @@ public interface Records<R> {
   /** The records that this node knows without asking the cluster; none before its first read. */
   List<R> cached();
 
+  /** Like {@link #list}, but returns the cached records, if there are any, when the read fails. */
+  default Future<List<R>> listOrCached() {
+    return list()
+        .recover(
+            failure ->
+                cached().isEmpty()
+                    ? Future.failedFuture(failure)
+                    : Future.succeededFuture(cached()));
+  }
+
   /** Removes the record unless another owner has replaced it, and returns whether it did. */
   Future<Boolean> remove(R record);
 

@@ -66,11 +66,19 @@ public record Services(Scheduler scheduler, Transport transport, MeshRegistry re
     return registry
         .meshes()
         .get(Set.of(name, ServiceMessages.procMesh(name)))
+        .recover(
+            failure ->
+                Service.of(name, registry.meshes().cached(), List.of()).isPresent()
+                    ? Future.succeededFuture(registry.meshes().cached())
+                    : Future.failedFuture(failure))
         .compose(
             meshes ->
                 Service.of(name, meshes, List.of()).isEmpty()
                     ? Future.succeededFuture(Optional.empty())
-                    : registry.hosts().list().map(hosts -> Service.of(name, meshes, hosts)));
+                    : registry
+                        .hosts()
+                        .listOrCached()
+                        .map(hosts -> Service.of(name, meshes, hosts)));
   }
 
   /** The state of the replicas, in whichever mesh has them now. */

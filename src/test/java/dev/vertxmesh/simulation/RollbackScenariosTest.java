@@ -92,4 +92,21 @@ class RollbackScenariosTest extends ScriptedScenario {
     assertThat(result(deploy(Version.good(2))).warnings())
         .anyMatch(warning -> warning.contains("its verdict could not be read"));
   }
+
+  @Test
+  void rollbackOfAStandaloneServiceNeedsNoRegistry() {
+    for (int number = 2; number <= 4; number++) {
+      JsonObject request =
+          JsonObject.of(
+              "service",
+              Deployments.SERVICE,
+              "jar",
+              Version.good(number).jar(),
+              "runtime",
+              "standalone");
+      result(world.host("b").deploy(Json.read(DeployService.class, request)));
+    }
+    faults.failRegistryCalls(1, ofMinutes(10));
+    assertReturns(2, 2);
+  }
 }

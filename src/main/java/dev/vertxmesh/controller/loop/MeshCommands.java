@@ -252,7 +252,7 @@ public record MeshCommands(
   /**
    * Checks that the hosts can still run the version of a rollback, because they may have changed
    * since it ran. The last good version is not checked, so that nothing delays the rollback of an
-   * update in progress.
+   * update in progress. A failing registry does not prevent a rollback either.
    */
   private Future<?> requireRestorable(RollMesh request) {
     int target = backTarget(request, mesh.versions(), mesh.rollout());
@@ -265,7 +265,8 @@ public record MeshCommands(
     return scope()
         .registry()
         .hosts()
-        .list()
+        .listOrCached()
+        .otherwise(List.of())
         .map(
             hosts -> {
               HostSupport.require(version, hosts);
