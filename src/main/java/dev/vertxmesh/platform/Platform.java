@@ -42,8 +42,10 @@ public final class Platform {
           "EventBusMaps",
           "HazelcastMembers",
           "MapFormat",
+          "MemberChannel",
           "MemberExtension",
           "MemberSearch",
+          "MemberSuspicion",
           "SerializedMap");
 
   private static final String VERSION_FILE = "/META-INF/vertx/vertx-version.txt";

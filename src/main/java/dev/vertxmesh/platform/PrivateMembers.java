@@ -2,6 +2,7 @@ package dev.vertxmesh.platform;
 
 import java.lang.invoke.MethodHandles;
 import java.lang.invoke.VarHandle;
+import java.lang.reflect.Constructor;
 import java.lang.reflect.Field;
 import java.lang.reflect.Method;
 import java.util.Arrays;
@@ -41,6 +42,25 @@ final class PrivateMembers {
       return method;
     } catch (NoSuchMethodException missing) {
       throw new LinkageError(missing.getMessage(), missing);
+    }
+  }
+
+  /** Returns an accessible constructor, or throws a LinkageError that names it. */
+  static Constructor<?> constructor(String owner, Class<?>... parameters) {
+    try {
+      Constructor<?> constructor = Class.forName(owner).getDeclaredConstructor(parameters);
+      constructor.setAccessible(true);
+      return constructor;
+    } catch (ClassNotFoundException | NoSuchMethodException missing) {
+      throw new LinkageError(missing.getMessage(), missing);
+    }
+  }
+
+  static Object create(Constructor<?> constructor, Object... arguments) {
+    try {
+      return constructor.newInstance(arguments);
+    } catch (ReflectiveOperationException failure) {
+      throw new IllegalStateException("cannot call " + constructor, failure);
     }
   }
 

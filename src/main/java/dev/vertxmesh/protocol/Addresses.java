@@ -87,6 +87,16 @@ public final class Addresses {
     return ROOT + "registry." + node;
   }
 
+  /** As {@link #quorum}, for the separate quorum of application hosts. */
+  public static String applicationQuorum(String node) {
+    return quorum("application." + node);
+  }
+
+  /** As {@link #store}, for the separate store of application hosts. */
+  public static String applicationStore(String node) {
+    return store("application." + node);
+  }
+
   /** Where the host on that node serves its replica of the resident meshes. */
   public static String store(String node) {
     return ROOT + "store." + node;

@@ -13,35 +13,58 @@ final class ClusterFormation {
   private final FailureDetector peers;
   private final LocalRoster roster;
   private final HostLease lease;
+  private final NodeList nodes;
 
   /** Founding a cluster requires {@code initialHosts} hosts that have no roster. */
   ClusterFormation(
-      Voter self, int initialHosts, FailureDetector peers, LocalRoster roster, HostLease lease) {
+      Voter self,
+      int initialHosts,
+      FailureDetector peers,
+      LocalRoster roster,
+      HostLease lease,
+      NodeList nodes) {
     this.self = self;
     this.initialHosts = initialHosts;
     this.peers = peers;
     this.roster = roster;
     this.lease = lease;
+    this.nodes = nodes;
   }
 
   /** Founds a cluster if no member has a roster, and this host has started first. */
   void found() {
-    List<Peer> others =
-        peers.otherMembers().stream().map(peers::peer).filter(p -> !p.abstains).toList();
+    founders().ifPresent(founders -> roster.adopt(Roster.foundedBy(self, founders)));
+  }
+
+  /**
+   * Whether this host may change the voter list. A list whose voters are all gone needs no votes,
+   * so among hosts without disks only a founder may continue it.
+   */
+  boolean mayChange(Roster current) {
+    return !self.isDiskless() || !current.isVacant() || founders().isPresent();
+  }
+
+  /** All hosts, if they know the same as this one, and this one has started first. */
+  private Optional<List<Voter>> founders() {
+    List<Peer> others = peers.candidates();
     List<Voter> founders = new ArrayList<>(List.of(self));
     others.stream()
-        .filter(peer -> peer.digest.isEmpty())
+        .filter(peer -> peer.digest.equals(roster.digest()))
         .forEach(peer -> peer.answeredSince(peers.recently()).ifPresent(founders::add));
     founders.sort(Comparator.comparing(Voter::startedAt).thenComparing(Voter::node));
-    if (founders.size() > others.size()
-        && founders.size() >= initialHosts
-        && founders.get(0).equals(self)) {
-      roster.adopt(Roster.foundedBy(self, founders));
-    }
+    boolean mayFound =
+        founders.size() > others.size()
+            && founders.size() >= initialHosts
+            && founders.get(0).equals(self)
+            && (!nodes.isExpected() || nodes.areAllPresent());
+    return mayFound ? Optional.of(founders) : Optional.empty();
   }
 
   /** Handles the roster of another host, which may belong to another cluster. */
   void learn(Roster theirs, boolean theyHaveQuorum) {
+    if (self.isDiskless() && !roster.isLeaving() && expels(theirs)) {
+      lease.expire();
+    }
     if (roster.merge(theirs)) {
       return;
     }
@@ -50,7 +73,20 @@ final class ClusterFormation {
       // A host that is cut off from its majority cannot know who the other voters are by now.
       roster.replace(theirs, ours.filter(old -> lease.holds() || isAlone(old)).isPresent());
       lease.onClusterChanged();
+      if (self.isDiskless()) {
+        lease.expire();
+      }
     }
+  }
+
+  /** Whether {@code theirs} shows that the cluster has continued without this host. */
+  private boolean expels(Roster theirs) {
+    return roster
+        .get()
+        .filter(ours -> ours.founder().equals(theirs.founder()))
+        .map(theirs::merge)
+        .filter(merged -> merged.isDead(self.node()) || !merged.isListed(self.node()))
+        .isPresent();
   }
 
   /**

@@ -115,6 +115,16 @@ final class FailureDetector {
     return isSelf(node) || members.contains(node);
   }
 
+  /** Whether the host on {@code node} has gone. An application may outlive its host. */
+  boolean hasDeparted(String node) {
+    return !isMember(node) || (self.isDiskless() && peer(node).abstains);
+  }
+
+  /** The other members that are hosts of the same kind, or may be. */
+  List<Peer> candidates() {
+    return otherMembers.stream().map(this::peer).filter(peer -> !peer.abstains).toList();
+  }
+
   List<String> otherMembers() {
     return otherMembers;
   }

@@ -31,7 +31,7 @@ final class Fencing {
   }
 
   boolean isDead(String node) {
-    return !peers.isMember(node) && peers.peer(node).deadAt.filter(peers::hasPassed).isPresent();
+    return peers.hasDeparted(node) && peers.peer(node).deadAt.filter(peers::hasPassed).isPresent();
   }
 
   /**
@@ -43,7 +43,7 @@ final class Fencing {
     if (hasExited(node)) {
       return peers.peer(node).deadAt.filter(any -> isDead(node)).map(peers.now()::minus);
     }
-    boolean isPresent = wasListed(node) ? peers.isReachable(node) : peers.isMember(node);
+    boolean isPresent = wasListed(node) ? peers.isReachable(node) : !peers.hasDeparted(node);
     if (isPresent || roster.isListed(node)) {
       return Optional.empty();
     }

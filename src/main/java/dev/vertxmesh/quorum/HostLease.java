@@ -17,6 +17,7 @@ final class HostLease {
   private final LocalRoster roster;
   private final Fencing fencing;
   private Duration deadline;
+  private boolean suspended;
 
   /** How many hosts must agree on the roster before the first quorum; 0 once they have. */
   private int initialHosts;
@@ -51,7 +52,8 @@ final class HostLease {
     if (awaitsInitialHosts() && agreeingHosts() >= initialHosts) {
       initialHosts = 0;
     }
-    Optional<Duration> confirmed = awaitsInitialHosts() ? Optional.empty() : confirmedAt(current);
+    Optional<Duration> confirmed =
+        suspended || awaitsInitialHosts() ? Optional.empty() : confirmedAt(current);
     if (isFenced()) {
       roster.releaseAbandoned();
     }
@@ -104,6 +106,21 @@ final class HostLease {
     deadline = FailureDetector.latest(deadline, confirmed.plus(timeout));
     Peer own = peers.peer(self.node());
     own.votedAt = FailureDetector.latest(own.votedAt, confirmed);
+  }
+
+  /** Lets the quorum expire now. */
+  void expire() {
+    if (!peers.hasPassed(deadline)) {
+      deadline = peers.now();
+    }
+  }
+
+  /** Sets whether this host does without quorum, whatever the votes. */
+  void setSuspended(boolean suspend) {
+    suspended = suspend;
+    if (suspend) {
+      expire();
+    }
   }
 
   /** Restarts the self-fencing timeout. */

@@ -42,12 +42,18 @@ final class LocalRoster {
   private Set<String> voters = Set.of();
 
   private boolean leaving;
+  private Runnable onDeserted = () -> {};
 
   /** {@code exitGrace} is how long procs may outlive a host that has crashed. */
   LocalRoster(Voter self, FailureDetector peers, Duration exitGrace) {
     this.self = self;
     this.peers = peers;
     this.exitGrace = exitGrace;
+  }
+
+  /** Sets what happens when a list becomes {@linkplain Roster#deserted deserted}. */
+  void onDeserted(Runnable action) {
+    onDeserted = action;
   }
 
   // Changes
@@ -80,6 +86,9 @@ final class LocalRoster {
   }
 
   private void noteChanges(Roster previous, Roster next) {
+    if (!previous.deserted().containsAll(next.deserted())) {
+      onDeserted.run();
+    }
     previous.listed().forEach(voter -> peers.peer(voter.node()).fencedAt = peers.now());
     next.newest().voters().stream()
         .filter(voter -> !previous.newest().contains(voter.node()))
@@ -194,6 +203,8 @@ final class LocalRoster {
   boolean isSpeaker() {
     return !peers.isLarge()
         || leaving
+        || (self.isDiskless()
+            && roster.filter(known -> known.settled().contains(self.node())).isEmpty())
         || (roster.isPresent() && peers.isSelf(roster.get().newest().author()));
   }
 

@@ -2,6 +2,9 @@ package dev.vertxmesh.quorum;
 
 import dev.vertxmesh.compat.QuorumUpgrade;
 import dev.vertxmesh.compat.Releases;
+import dev.vertxmesh.platform.Contexts;
+import dev.vertxmesh.platform.MemberChannel;
+import dev.vertxmesh.platform.MemberSuspicion;
 import dev.vertxmesh.protocol.EventBusClient;
 import dev.vertxmesh.protocol.QuorumLease;
 import dev.vertxmesh.protocol.Transport;
@@ -16,14 +19,17 @@ import dev.vertxmesh.registry.MeshRecord;
 import dev.vertxmesh.registry.Quorum;
 import dev.vertxmesh.registry.Registry;
 import dev.vertxmesh.runtime.PeriodicTask.Ticker;
+import dev.vertxmesh.runtime.QuorumFence;
 import dev.vertxmesh.runtime.Scheduler;
 import dev.vertxmesh.settings.MeshSettings;
 import dev.vertxmesh.settings.Settings;
+import io.vertx.core.Context;
 import io.vertx.core.Future;
 import io.vertx.core.Vertx;
 import io.vertx.core.shareddata.Shareable;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Collections;
@@ -31,6 +37,7 @@ import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.Executor;
@@ -40,6 +47,7 @@ import java.util.function.Supplier;
 /**
  * The quorum of a Vert.x instance. A host uses {@link VotingQuorum}. The older rule, {@link
  * Majority}, applies on other nodes, and while the cluster has a host that supports only that rule.
+ * Application hosts have a separate {@link VotingQuorum}, and never follow the older rule.
  */
 public final class NodeQuorum implements Quorum, Shareable {
 
@@ -49,6 +57,7 @@ public final class NodeQuorum implements Quorum, Shareable {
   private final Map<Runnable, Executor> listeners =
       Collections.synchronizedMap(new LinkedHashMap<>());
   private volatile Optional<Vote> vote = Optional.empty();
+  private volatile Optional<ApplicationVote> application = Optional.empty();
   private volatile boolean hasReplica;
 
   /**
@@ -75,13 +84,14 @@ public final class NodeQuorum implements Quorum, Shareable {
     return vertx
         .sharedData()
         .<String, NodeQuorum>getLocalMap(NodeQuorum.class.getName())
-        .computeIfAbsent("", absent -> new NodeQuorum(portsOf(vertx)));
+        .computeIfAbsent(
+            "", absent -> new NodeQuorum(portsOf(vertx, Scheduler.of(vertx, Ticker.sinceBoot()))));
   }
 
-  private static Ports portsOf(Vertx vertx) {
+  private static Ports portsOf(Vertx vertx, Scheduler scheduler) {
     Registry registry = Registry.of(vertx);
     return new Ports(
-        Scheduler.of(vertx, Ticker.sinceBoot()),
+        scheduler,
         new EventBusClient(vertx),
         registry.membership(),
         Majority.of(vertx),
@@ -132,6 +142,76 @@ public final class NodeQuorum implements Quorum, Shareable {
     return joining.start();
   }
 
+  /**
+   * Makes this JVM a voter among the application hosts, on a thread of its own. Completes without
+   * waiting for quorum. Changes of the voter list wait for the in-memory store, which must be
+   * started next.
+   *
+   * @param nodes the names of the hosts that exist; called on a worker thread
+   */
+  public static Future<Void> joinAsApplication(
+      Vertx vertx,
+      String host,
+      Settings settings,
+      Optional<Supplier<Future<Set<String>>>> nodes,
+      QuorumFence fence) {
+    NodeQuorum quorum = of(vertx);
+    Membership membership = Registry.of(vertx).membership();
+    Duration timeout = settings.get(MeshSettings.QUORUM_TIMEOUT);
+    QuorumThread thread = new QuorumThread(quorum.scheduler);
+    return ApplicationVote.call(
+        thread::execute,
+        thread.here(),
+        () -> {
+          Voter self =
+              Voter.diskless(
+                      host, membership.localNode(), membership.localHost(), timeout, Instant.now())
+                  .withLock(LocalProcesses.identify(ProcessHandle.current()));
+          MemberChannel channel = new MemberChannel(vertx);
+          MemberTimeouts timeouts =
+              new MemberTimeouts(new MemberSuspicion(vertx, Membership.NODE_ATTRIBUTE), timeout);
+          ApplicationVote joining =
+              new ApplicationVote(
+                  self,
+                  portsOf(vertx, thread),
+                  new MemberHeartbeats(channel, thread, self.node()),
+                  settings,
+                  nodes.map(list -> onWorker(vertx, list)),
+                  fence,
+                  timeouts::onTick);
+          channel.onShutdown(() -> thread.execute(joining::leave));
+          return quorum.join(joining);
+        });
+  }
+
+  /** Makes this node a voter among the application hosts, on its ports and the caller's context. */
+  public Future<Void> joinAsApplication(
+      Voter self,
+      Settings settings,
+      Optional<Supplier<Future<Set<String>>>> nodes,
+      QuorumFence fence) {
+    Heartbeats heartbeats = Heartbeats.OverTransport.of(ports.transport(), self);
+    return join(new ApplicationVote(self, ports, heartbeats, settings, nodes, fence, state -> {}));
+  }
+
+  private static <T> Supplier<Future<T>> onWorker(Vertx vertx, Supplier<Future<T>> supplier) {
+    Context context = Contexts.detached(vertx);
+    return () ->
+        context
+            .executeBlocking(supplier::get)
+            .compose(result -> Objects.requireNonNull(result, "it has returned null"));
+  }
+
+  private Future<Void> join(ApplicationVote joining) {
+    if (application.isPresent()) {
+      return Future.failedFuture(
+          new IllegalStateException("this JVM has had a vote already; restart it to vote again"));
+    }
+    application = Optional.of(joining);
+    joining.voting().watch(this::notifyListeners);
+    return joining.start().onFailure(failure -> application = Optional.empty());
+  }
+
   private Optional<Vote> vote() {
     return vote.isPresent() && vote.get().hasExpired() ? Optional.empty() : vote;
   }
@@ -143,6 +223,9 @@ public final class NodeQuorum implements Quorum, Shareable {
 
   /** Gives up the vote. The procs of this host must have exited. */
   public Future<?> leave() {
+    if (application.isPresent()) {
+      return application.get().leave();
+    }
     return vote().<Future<?>>map(Vote::stop).orElseGet(Future::succeededFuture);
   }
 
@@ -151,6 +234,12 @@ public final class NodeQuorum implements Quorum, Shareable {
    * registry; false if there is none with this name or id.
    */
   public Future<Boolean> forget(String name) {
+    return application
+        .map(own -> own.onLoop(() -> forgetNow(name)))
+        .orElseGet(() -> forgetNow(name));
+  }
+
+  private Future<Boolean> forgetNow(String name) {
     Optional<VotingQuorum> voting = voting();
     if (voting.isEmpty()) {
       return majority.forget(name).onComplete(done -> notifyListeners());
@@ -162,7 +251,13 @@ public final class NodeQuorum implements Quorum, Shareable {
             isHost ->
                 isHost
                     ? Future.succeededFuture(true)
-                    : voting.get().forgetCluster(name, ports.meshes().get()));
+                    : voting.get().forgetCluster(name, ownKindOfMeshes()));
+  }
+
+  private List<MeshRecord> ownKindOfMeshes() {
+    return ports.meshes().get().stream()
+        .filter(mesh -> mesh.offerKind().isPresent() == application.isPresent())
+        .toList();
   }
 
   /**
@@ -200,6 +295,9 @@ public final class NodeQuorum implements Quorum, Shareable {
   }
 
   private Quorum rule() {
+    if (application.isPresent()) {
+      return application.get().voting();
+    }
     Optional<Vote> own = vote();
     return own.isEmpty() || majority.verdict().hasOlderHosts() ? majority : own.get().voting;
   }
@@ -277,7 +375,8 @@ public final class NodeQuorum implements Quorum, Shareable {
   @Override
   public boolean fencesItself(String node) {
     return rule().fencesItself(node)
-        && vote().filter(own -> own.upgrade.isComplete(scheduler.now())).isPresent();
+        && (application.isPresent()
+            || vote().filter(own -> own.upgrade.isComplete(scheduler.now())).isPresent());
   }
 
   @Override
@@ -342,7 +441,13 @@ public final class NodeQuorum implements Quorum, Shareable {
           new Majority.Voter(
               self.name(), self.node(), Releases.withHeartbeats(address), self.startedAt());
       this.voting =
-          new VotingQuorum(self, scheduler, ports.transport(), ports.hosts(), store, settings);
+          new VotingQuorum(
+              self,
+              scheduler,
+              Heartbeats.OverTransport.of(ports.transport(), self),
+              ports.hosts(),
+              store,
+              settings);
     }
 
     Future<Void> start() {

@@ -27,6 +27,9 @@ final class Peer {
   /** When its procs will have exited, once it is known to be dead. */
   Optional<Duration> deadAt = Optional.empty();
 
+  /** When its latest request arrived. */
+  Duration requestedAt = FailureDetector.NEVER;
+
   /** The digest in its latest request or reply. */
   String digest = "";
 

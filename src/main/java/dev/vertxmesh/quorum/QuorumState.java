@@ -38,6 +38,8 @@ final class QuorumState {
   private final HostLease lease;
   private final Reconfiguration reconfiguration;
   private final ClusterFormation formation;
+  private final NodeList nodes;
+  private final Departures departures;
 
   /**
    * Creates a host without quorum.
@@ -53,7 +55,13 @@ final class QuorumState {
     this.fencing = new Fencing(peers, roster);
     this.lease = new HostLease(self, initialHosts, peers, roster, fencing);
     this.reconfiguration = new Reconfiguration(self, peers, roster);
-    this.formation = new ClusterFormation(self, founders, peers, roster, lease);
+    this.nodes = new NodeList(self, peers, roster);
+    this.departures = new Departures(self, peers, roster, lease, nodes);
+    this.formation = new ClusterFormation(self, founders, peers, roster, lease, nodes);
+    if (self.isDiskless()) {
+      // The surviving records may not know which ranks run here, so those must stop.
+      roster.onDeserted(lease::expire);
+    }
   }
 
   FailureDetector peers() {
@@ -74,6 +82,14 @@ final class QuorumState {
 
   Reconfiguration reconfiguration() {
     return reconfiguration;
+  }
+
+  NodeList nodes() {
+    return nodes;
+  }
+
+  Departures departures() {
+    return departures;
   }
 
   // Inputs
@@ -98,23 +114,37 @@ final class QuorumState {
   }
 
   void onRequest(Heartbeat request) {
-    peers.peer(request.from().node()).digest = request.digest();
-    if (request.roster().isPresent() && !request.digest().equals(roster.digest())) {
-      formation.learn(request.roster().get(), request.quorum());
+    learn(request);
+    if (self.isDiskless()) {
+      // Of two hosts that start together, one may have found no handler at the other.
+      Peer peer = peers.peer(request.from().node());
+      peer.requestedAt = peers.now();
+      peer.abstains = false;
+    }
+  }
+
+  private void learn(Heartbeat heartbeat) {
+    peers.peer(heartbeat.from().node()).digest = heartbeat.digest();
+    if (heartbeat.roster().isPresent() && !heartbeat.digest().equals(roster.digest())) {
+      formation.learn(heartbeat.roster().get(), heartbeat.quorum());
     }
   }
 
   void onReply(Heartbeat reply, Duration askedAt) {
-    onRequest(reply);
+    learn(reply);
     String node = reply.from().node();
+    if (peers.peer(node).reply.isEmpty()) {
+      nodes.onNewHost();
+    }
     if (peers.onReply(reply, askedAt) && roster.hasVote(node)) {
       peers.peer(node).hasVoted |= roster.get().isPresent();
       fencing.onVote(reply);
     }
   }
 
-  void onNoHandler(String node) {
-    peers.peer(node).abstains = true;
+  void onNoHandler(String node, Duration askedAt) {
+    Peer peer = peers.peer(node);
+    peer.abstains = peer.requestedAt.compareTo(askedAt) < 0;
   }
 
   // Steps; the roster must be on disk before each of them
@@ -128,6 +158,20 @@ final class QuorumState {
       peers.peer(node).votedAt = peers.now();
     }
     return heartbeat(node, true);
+  }
+
+  /** A reply that is no vote for any roster. */
+  Heartbeat abstention() {
+    return new Heartbeat(
+        self,
+        "none",
+        Optional.empty(),
+        false,
+        false,
+        List.of(),
+        List.of(),
+        Optional.empty(),
+        Optional.empty());
   }
 
   private Heartbeat heartbeat(String node, boolean mayIncludeRoster) {
@@ -152,10 +196,18 @@ final class QuorumState {
 
   /** Counts the votes, and changes the roster if that is due. */
   void advance() {
-    roster
-        .get()
-        .ifPresentOrElse(
-            current -> reconfiguration.advance(current, lease.confirm(current)), formation::found);
+    lease.setSuspended(nodes.mayBeForgotten());
+    roster.get().ifPresentOrElse(this::advance, formation::found);
+  }
+
+  private void advance(Roster current) {
+    Optional<Duration> confirmed = lease.confirm(current);
+    if (formation.mayChange(current)) {
+      reconfiguration.advance(current, confirmed);
+    }
+    if (self.isDiskless()) {
+      departures.advance();
+    }
   }
 
   // Queries
@@ -164,6 +216,7 @@ final class QuorumState {
   boolean isRoutine(Heartbeat reply) {
     Peer peer = peers.peer(reply.from().node());
     return !roster.isLeaving()
+        && !departures.awaitsReplies()
         && !peers.hasPassed(lease.deadline())
         && reply.digest().equals(roster.digest())
         && peer.answeredSince(peers.recently()).isPresent()

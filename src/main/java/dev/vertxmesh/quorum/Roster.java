@@ -47,7 +47,7 @@ public record Roster(
     STOPPED,
     /** Its lock was released; its procs exit within their grace period. */
     CRASHED,
-    /** An operator has declared it dead. */
+    /** It was declared dead, or had no disk and has cast its last vote. */
     FORGOTTEN
   }
 
@@ -140,6 +140,26 @@ public record Roster(
   boolean isExcused(String node) {
     Liveness liveness = liveness(node);
     return liveness == Liveness.CRASHED || liveness == Liveness.FORGOTTEN;
+  }
+
+  /**
+   * The lists whose excused voters could confirm a write without any of the others. Half of a list
+   * can do that only while the others are unreachable, which rules out a crash that they have
+   * witnessed.
+   */
+  List<VoterList> deserted() {
+    return lists.stream().filter(this::isDeserted).toList();
+  }
+
+  private boolean isDeserted(VoterList list) {
+    List<String> nodes = list.voters().stream().map(Voter::node).toList();
+    long lead = 2 * nodes.stream().filter(this::isExcused).count() - nodes.size();
+    return lead > 0 || (lead == 0 && liveness(nodes.get(0)) == Liveness.FORGOTTEN);
+  }
+
+  /** Whether every voter of the newest list is gone for good. */
+  boolean isVacant() {
+    return newest().voters().stream().map(Voter::node).allMatch(this::isExcused);
   }
 
   boolean isMajority(Collection<Voter> votes) {

@@ -10,7 +10,7 @@ import java.util.Objects;
  * @param seat identifies its voter file: a host that restarts with its disk keeps its vote
  * @param node its Vert.x node id, which is new after each restart
  * @param machine the IP address on which it listens
- * @param lock the file that it keeps locked while it runs
+ * @param lock the file that it keeps locked while it runs; without a disk, its process
  * @param timeoutMs how long its quorum lasts after a confirmation
  */
 public record Voter(
@@ -22,6 +22,8 @@ public record Voter(
     long timeoutMs,
     Instant startedAt) {
 
+  private static final String DISKLESS_SEAT = "memory:";
+
   public Voter {
     Objects.requireNonNull(seat, "seat");
     Objects.requireNonNull(name, "name");
@@ -32,6 +34,20 @@ public record Voter(
       throw new IllegalArgumentException("timeout-ms must be positive, not " + timeoutMs);
     }
     Objects.requireNonNull(startedAt, "started-at");
+  }
+
+  /** A run of an application host. It stores nothing, so no later run inherits its vote. */
+  public static Voter diskless(
+      String name, String node, String machine, Duration timeout, Instant startedAt) {
+    return new Voter(DISKLESS_SEAT + node, name, node, machine, "", timeout.toMillis(), startedAt);
+  }
+
+  boolean isDiskless() {
+    return seat.startsWith(DISKLESS_SEAT);
+  }
+
+  Voter withLock(String other) {
+    return new Voter(seat, name, node, machine, other, timeoutMs, startedAt);
   }
 
   Duration timeout() {

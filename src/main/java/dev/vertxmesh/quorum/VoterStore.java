@@ -25,6 +25,34 @@ public interface VoterStore {
     }
   }
 
+  /** The store of a host without a disk, whose vote never outlives its memory. */
+  record None() implements VoterStore {
+    @Override
+    public Optional<Stored> restored() {
+      return Optional.empty();
+    }
+
+    @Override
+    public Future<Void> save(Stored stored) {
+      return Future.succeededFuture();
+    }
+
+    @Override
+    public Future<Optional<Roster>> rosterOf(Voter other) {
+      return Future.succeededFuture(Optional.empty());
+    }
+
+    @Override
+    public Future<Boolean> hasReleasedLock(Voter other) {
+      return Future.succeededFuture(false);
+    }
+
+    @Override
+    public Future<Void> close() {
+      return Future.succeededFuture();
+    }
+  }
+
   /** The state last stored by an earlier run of this host. */
   Optional<Stored> restored();
 

@@ -1,12 +1,8 @@
 package dev.vertxmesh.quorum;
 
-import dev.vertxmesh.protocol.Action;
-import dev.vertxmesh.protocol.Addresses;
-import dev.vertxmesh.protocol.Endpoint;
 import dev.vertxmesh.protocol.ErrorCode;
 import dev.vertxmesh.protocol.QuorumLease;
 import dev.vertxmesh.protocol.ReplyFailures;
-import dev.vertxmesh.protocol.Transport;
 import dev.vertxmesh.quorum.Roster.Liveness;
 import dev.vertxmesh.quorum.VoterStore.Stored;
 import dev.vertxmesh.registry.Members;
@@ -30,6 +26,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.Executor;
+import java.util.function.Consumer;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import org.slf4j.Logger;
@@ -43,18 +40,16 @@ public final class VotingQuorum implements Quorum {
 
   private static final Logger LOG = LoggerFactory.getLogger(VotingQuorum.class);
   private static final Duration KILL_TIME = Duration.ofSeconds(1);
-  private static final long MAX_HEARTBEAT_BYTES = 8 << 20;
 
   private final Voter self;
   private final Scheduler scheduler;
-  private final Transport transport;
+  private final Heartbeats heartbeats;
   private final Executor loop;
   private final Supplier<List<String>> hosts;
   private final VoterStore store;
   private final Duration requestTimeout;
   private final int initialHosts;
   private final QuorumState state;
-  private final Endpoint endpoint;
   private final PeriodicTask ticks;
   private final Map<Runnable, Executor> listeners = new LinkedHashMap<>();
   private final List<Runnable> awaitingDisk = new ArrayList<>();
@@ -67,11 +62,23 @@ public final class VotingQuorum implements Quorum {
   private final Promise<Void> confirmed = Promise.promise();
   private Optional<Promise<Void>> left = Optional.empty();
   private Runnable onExtended = () -> {};
+  private Observer observer = new Observer() {};
   private Answers published = new Answers(false, "", List.of(), List.of());
   private String storedDigest = "";
   private Duration storedAt = FailureDetector.NEVER;
   private boolean saving;
   private boolean diskFailed;
+  private boolean stopped;
+
+  /** Follows the state, under the lock of the quorum. */
+  interface Observer {
+
+    /** Called before each round of heartbeats. */
+    default void onTick(QuorumState state) {}
+
+    /** Called when the state may have changed, before another host learns of that. */
+    default void onChange(QuorumState state) {}
+  }
 
   /** A caller that waits for the quorum to be extended to {@code deadline}. */
   private record Confirmation(Duration deadline, Executor caller, Promise<Boolean> result) {}
@@ -85,16 +92,16 @@ public final class VotingQuorum implements Quorum {
    * @param scheduler its clock must keep running while the machine is suspended
    * @param hosts the nodes that share a registry with this one, and may be hosts
    */
-  public VotingQuorum(
+  VotingQuorum(
       Voter self,
       Scheduler scheduler,
-      Transport transport,
+      Heartbeats heartbeats,
       Supplier<List<String>> hosts,
       VoterStore store,
       Settings settings) {
     this.self = self;
     this.scheduler = scheduler;
-    this.transport = transport;
+    this.heartbeats = heartbeats;
     this.loop = scheduler.here();
     this.hosts = hosts;
     this.store = store;
@@ -105,30 +112,41 @@ public final class VotingQuorum implements Quorum {
             self,
             Math.max(initialHosts, store.isDamaged() ? 2 : 1),
             initialHosts,
-            settings.get(MeshSettings.LIFELINE_CLOSE_GRACE).plus(KILL_TIME),
+            self.isDiskless()
+                ? Duration.ZERO
+                : settings.get(MeshSettings.LIFELINE_CLOSE_GRACE).plus(KILL_TIME),
             scheduler.now());
-    this.endpoint =
-        transport
-            .endpoint(Addresses.quorum(self.node()), MAX_HEARTBEAT_BYTES)
-            .on(Action.CONFIRM_QUORUM, Heartbeat.class, this::onRequest);
-    InitialHosts.advice(settings).ifPresent(LOG::warn);
+    InitialHosts.advice(settings).filter(any -> !self.isDiskless()).ifPresent(LOG::warn);
     Duration interval = Voter.heartbeatInterval(self.timeout());
     this.ticks = new PeriodicTask(scheduler, () -> interval, (due, now) -> tick());
   }
 
   /** Starts voting. Completes once this host has quorum, or after a short timeout. */
-  public synchronized Future<Void> start() {
-    store.restored().ifPresent(state()::restore);
-    return endpoint
-        .open()
+  public Future<Void> start() {
+    return open()
         .compose(
+            open ->
+                scheduler.within(requestTimeout, "quorum", confirmed.future()).recover(this::warn));
+  }
+
+  /** Starts voting. Completes once the first heartbeats are sent. */
+  synchronized Future<Void> open() {
+    store.restored().ifPresent(state()::restore);
+    return heartbeats
+        .open(this::onRequest)
+        .andThen(
             open -> {
-              ticks.start();
-              tick();
-              return scheduler
-                  .within(requestTimeout, "quorum", confirmed.future())
-                  .recover(this::warn);
+              if (open.succeeded()) {
+                startTicks();
+              }
             });
+  }
+
+  private synchronized void startTicks() {
+    if (!stopped) {
+      ticks.start();
+      tick();
+    }
   }
 
   private synchronized Future<Void> warn(Throwable late) {
@@ -146,20 +164,42 @@ public final class VotingQuorum implements Quorum {
     advance();
     return scheduler
         .within(requestTimeout, "leaving the voter list", removed.future())
-        .onFailure(late -> LOG.warn("host {} remains in the voter list: {}", self.name(), reason()))
-        .transform(done -> stop());
+        .transform(done -> stop(done.succeeded()));
   }
 
-  private synchronized Future<Void> stop() {
+  private synchronized Future<Void> stop(boolean isRemoved) {
+    stopped = true;
     ticks.stop();
     answerConfirmations();
-    return endpoint.close();
+    if (self.isDiskless()) {
+      return resign().transform(sent -> heartbeats.close());
+    }
+    if (!isRemoved) {
+      LOG.warn("host {} remains in the voter list: {}", self.name(), reason());
+    }
+    return heartbeats.close();
+  }
+
+  /**
+   * Excuses this host from the lists in which it remains, because its vote cannot return. That is
+   * safe: it votes no more, and its last roster has every list that it has voted for.
+   */
+  private Future<?> resign() {
+    if (!state().roster().isListed(self.node())) {
+      return Future.succeededFuture();
+    }
+    state.roster().declare(self.node(), Liveness.FORGOTTEN);
+    Duration wait = Voter.heartbeatInterval(self.timeout());
+    return Future.join(
+        state.peers().otherMembers().stream()
+            .map(node -> heartbeats.ask(node, state.request(node), wait))
+            .toList());
   }
 
   /** Reacts to a host that has joined or left, or to a merge. */
   public synchronized void onMembership(boolean addressesForgotten) {
     if (addressesForgotten) {
-      endpoint.reopen().onFailure(failure -> LOG.warn("cannot receive heartbeats", failure));
+      heartbeats.reopen().onFailure(failure -> LOG.warn("cannot receive heartbeats", failure));
     }
     if (addressesForgotten || (ticks.isRunning() && !state().peers().isLarge())) {
       tick();
@@ -199,6 +239,16 @@ public final class VotingQuorum implements Quorum {
   /** Sets the listener that is called whenever the {@link #lease} is extended. */
   public void onExtended(Runnable listener) {
     onExtended = listener;
+  }
+
+  synchronized void observe(Observer next) {
+    observer = next;
+  }
+
+  /** Applies an input to the state, and acts on it. */
+  synchronized void update(Consumer<QuorumState> input) {
+    input.accept(state());
+    advance();
   }
 
   /** Declares the unreachable hosts with this name dead; false if there is none. */
@@ -261,6 +311,7 @@ public final class VotingQuorum implements Quorum {
     }
     greeted.clear();
     state().roster().unreachableVoters().forEach(this::checkLock);
+    observer.onTick(state);
     if (published.holds() && !state.lease().holds()) {
       publish();
     }
@@ -312,11 +363,9 @@ public final class VotingQuorum implements Quorum {
   }
 
   private void ask(String node, Duration askedAt) {
-    Heartbeat request = state.request(node);
-    transport
-        .ask(
-            Addresses.quorum(node), Action.CONFIRM_QUORUM, request, Heartbeat.class, requestTimeout)
-        .onComplete(reply -> onReply(reply, askedAt), failure -> onFailure(node, failure));
+    heartbeats
+        .ask(node, state.request(node), requestTimeout)
+        .onComplete(reply -> onReply(reply, askedAt), failure -> onFailure(node, askedAt, failure));
   }
 
   private synchronized void onReply(Heartbeat reply, Duration askedAt) {
@@ -339,9 +388,9 @@ public final class VotingQuorum implements Quorum {
     return state.lease().deadline().minus(self.timeout()).compareTo(storedAt) >= 0;
   }
 
-  private synchronized void onFailure(String node, Throwable failure) {
+  private synchronized void onFailure(String node, Duration askedAt, Throwable failure) {
     if (ReplyFailures.isNobodyThere(failure)) {
-      state().onNoHandler(node);
+      state().onNoHandler(node, askedAt);
       advance();
     }
   }
@@ -352,6 +401,9 @@ public final class VotingQuorum implements Quorum {
       throw ErrorCode.UNAVAILABLE.because(
           "host %s is not a cluster member on host %s"
               .formatted(request.from().name(), self.name()));
+    }
+    if (stopped && self.isDiskless()) {
+      return Future.succeededFuture(state.abstention());
     }
     state.onRequest(request);
     if (!isStored()) {
@@ -370,6 +422,8 @@ public final class VotingQuorum implements Quorum {
     }
     if (isStored()) {
       count(state::advance);
+    } else {
+      observer.onChange(state);
     }
     publish();
     if (!isStored() && !saving) {
@@ -380,6 +434,7 @@ public final class VotingQuorum implements Quorum {
   private void count(Runnable step) {
     Duration before = state.lease().deadline();
     step.run();
+    observer.onChange(state);
     if (!state.lease().deadline().equals(before)) {
       scheduler.execute(onExtended);
     }
@@ -552,6 +607,18 @@ public final class VotingQuorum implements Quorum {
    */
   private String reason(QuorumState state) {
     List<String> missing = names(state.roster().unreachableVoters());
+    if (self.isDiskless()
+        && (state.roster().get().filter(known -> !known.isVacant()).isEmpty()
+            || state.nodes().mayBeForgotten())) {
+      return state
+          .nodes()
+          .obstacle()
+          .orElse(
+              initialHosts > 1
+                  ? "waiting for %s JVMs (%s)"
+                      .formatted(initialHosts, MeshSettings.QUORUM_INITIAL_HOSTS)
+                  : "the other JVMs have not answered yet");
+    }
     if (state.roster().get().isEmpty()) {
       return "this host has no voter list, and waits for other hosts (%s)"
           .formatted(
@@ -581,7 +648,19 @@ public final class VotingQuorum implements Quorum {
             missing.size(),
             listed,
             String.join(", ", missing),
-            state.lease().holds() ? "" : remedy);
+            state.lease().holds() ? "" : remedyOfList(state.nodes()) + remedy);
+  }
+
+  private String remedyOfList(NodeList nodes) {
+    if (nodes.isExpected()) {
+      return "; "
+          + nodes
+              .obstacle()
+              .orElse("they are forgotten soon after the list of nodes has dropped them");
+    }
+    return self.isDiskless()
+        ? "; to recover from this automatically, supply the list of nodes with MeshOptions.nodes"
+        : "";
   }
 
   private static List<String> names(List<Voter> voters) {
@@ -634,13 +713,13 @@ public final class VotingQuorum implements Quorum {
 
   @Override
   public synchronized boolean fencesItself(String node) {
-    return state.fencing().wasListed(Members.memberOf(node));
+    return self.isDiskless() || state.fencing().wasListed(Members.memberOf(node));
   }
 
   @Override
   public synchronized boolean mayStillControl(String node) {
     return state().fencing().hasExited(node)
-        ? state.peers().isMember(node)
+        ? !state.peers().hasDeparted(node)
         : state.fencedFor(node).isEmpty();
   }
 

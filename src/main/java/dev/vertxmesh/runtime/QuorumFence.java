@@ -15,7 +15,7 @@ public final class QuorumFence {
   private final Ticker clock;
   private volatile Optional<Tenure> latest = Optional.empty();
 
-  /** Creates a fence without a tenure. {@code clock} must be cheap, and agree with the quorum's. */
+  /** Creates a fence without a tenure. {@code clock} must be cheap. */
   public QuorumFence(Ticker clock) {
     this.clock = clock;
   }
@@ -62,6 +62,11 @@ public final class QuorumFence {
       deadlineNanos = Long.MIN_VALUE;
       expired.tryComplete();
     }
+  }
+
+  /** The time on the clock to which deadlines refer. */
+  public Duration now() {
+    return clock.now();
   }
 
   /** The current tenure; empty without quorum. */

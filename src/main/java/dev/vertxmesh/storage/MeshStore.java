@@ -1,5 +1,6 @@
 package dev.vertxmesh.storage;
 
+import dev.vertxmesh.protocol.Addresses;
 import dev.vertxmesh.protocol.Endpoint;
 import dev.vertxmesh.protocol.ErrorCode;
 import dev.vertxmesh.protocol.Transport;
@@ -79,7 +80,43 @@ public final class MeshStore implements ControllerStore {
       Records<ControllerRecord> controllers,
       LongFunction<Future<?>> reserveEpoch,
       Disk disk,
-      JarCache jars) {}
+      JarCache jars) {
+
+    /** The dependencies of an application host, which has no disk. */
+    public Ports(
+        Executor loop,
+        Scheduler scheduler,
+        Transport transport,
+        Quorum quorum,
+        Members members,
+        Records<MeshRecord> listings,
+        Records<ControllerRecord> controllers,
+        LongFunction<Future<?>> reserveEpoch) {
+      this(
+          loop,
+          scheduler,
+          transport,
+          quorum,
+          members,
+          listings,
+          controllers,
+          reserveEpoch,
+          NoDisk.INSTANCE,
+          NoDisk.INSTANCE);
+    }
+
+    boolean isApplication() {
+      return disk instanceof NoDisk;
+    }
+  }
+
+  /**
+   * Creates the store of an application host. It holds the offered meshes, and shares no record
+   * with the stores of other hosts.
+   */
+  public static MeshStore inMemory(Ports ports, Settings settings, String host) {
+    return new MeshStore(ports, settings, host, Path.of(""));
+  }
 
   /** Creates the store of {@code host}, with this state directory. */
   public MeshStore(Ports ports, Settings settings, String host, Path directory) {
@@ -90,7 +127,12 @@ public final class MeshStore implements ControllerStore {
     this.ports = ports;
     this.quorum = ports.quorum();
     this.replica = new Replica(scheduler, ports.disk(), host, directory, ports.jars());
-    this.replication = new Replication(replica, ports.transport(), hosts);
+    this.replication =
+        new Replication(
+            replica,
+            ports.transport(),
+            ports.isApplication() ? Addresses::applicationStore : Addresses::store,
+            hosts);
     this.registry =
         new RegistryView(ports, replica, mesh -> replication.write(mesh, Durability.DISK));
     this.endpoint = replication.endpoint();
@@ -351,6 +393,10 @@ public final class MeshStore implements ControllerStore {
   private void onClusterChanged() {
     quorum.onDiskState(replica.isFailing());
     catchUps.hurry();
+    if (ports.isApplication()) {
+      // A host of an earlier release may have removed the listing that a failover now needs.
+      repairs.hurry();
+    }
   }
 
   /**

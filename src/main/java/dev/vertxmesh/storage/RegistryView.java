@@ -27,6 +27,9 @@ import org.slf4j.LoggerFactory;
  * Keeps the registry's maps up to date with this host's replica of the meshes. Records also flow
  * the other way, because controllers of earlier releases, and those outside of hosts, write to the
  * registry alone.
+ *
+ * <p>Application hosts only list their meshes. They keep the controllers' records out of the
+ * registry, from which a host of an earlier release would take them over.
  */
 final class RegistryView {
 
@@ -72,6 +75,9 @@ final class RegistryView {
    * not block a controller, or more than one worker thread per mesh.
    */
   private Future<Boolean> write(String mesh, Supplier<Future<Boolean>> write) {
+    if (ports.isApplication()) {
+      return Future.succeededFuture(true);
+    }
     if (writing.containsKey(mesh)) {
       writing.put(mesh, Optional.of(() -> write(mesh, write)));
       return Future.succeededFuture(true);
@@ -87,6 +93,9 @@ final class RegistryView {
    * events. Restores hosts first, then procs, then the actors on them.
    */
   Future<?> repair(Predicate<StoredMesh> restorable) {
+    if (ports.isApplication()) {
+      return listings.list().compose(all -> repair(restorable, List.of(), all));
+    }
     return controllers
         .list()
         .compose(all -> Future.join(all.stream().map(this::onController).toList()).map(all))
@@ -105,7 +114,8 @@ final class RegistryView {
             .filter(mesh -> !mesh.isTombstone() && restorable.test(mesh))
             .filter(
                 mesh ->
-                    isOutdated(Optional.ofNullable(recordOf.get(mesh.name())), mesh)
+                    (!ports.isApplication()
+                            && isOutdated(Optional.ofNullable(recordOf.get(mesh.name())), mesh))
                         || isUnlisted(Optional.ofNullable(listingOf.get(mesh.name())), mesh))
             .sorted(Comparator.comparing(mesh -> mesh.listing().orElseThrow().kind()))
             .map(StoredMesh::name)
@@ -165,6 +175,10 @@ final class RegistryView {
   // From the registry
 
   List<Registration> watch() {
+    if (ports.isApplication()) {
+
+      return List.of(listings.watch(this::onListing, removed -> {}));
+    }
     return List.of(
         controllers.watch(this::onController, this::onRemoved),
         listings.watch(this::onListing, removed -> {}));
@@ -195,6 +209,9 @@ final class RegistryView {
   }
 
   private Future<?> onController(ControllerRecord record) {
+    if (ports.isApplication()) {
+      return Future.succeededFuture();
+    }
     if (replica.isDeleted(record.mesh(), record.epoch())) {
       return controllers.remove(record);
     }
@@ -252,6 +269,7 @@ final class RegistryView {
 
   private boolean isRevived(MeshRecord listing) {
     return listing.takeovers().isPresent()
+        && listing.offerKind().isPresent() == ports.isApplication()
         && listing.isRunning()
         && replica.isDeleted(listing.name(), listing.epoch());
   }

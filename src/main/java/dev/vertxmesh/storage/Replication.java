@@ -2,7 +2,6 @@ package dev.vertxmesh.storage;
 
 import dev.vertxmesh.compat.OlderReplicas;
 import dev.vertxmesh.protocol.Action;
-import dev.vertxmesh.protocol.Addresses;
 import dev.vertxmesh.protocol.Endpoint;
 import dev.vertxmesh.protocol.Transport;
 import dev.vertxmesh.registry.ControllerRecord;
@@ -24,6 +23,7 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Function;
+import java.util.function.UnaryOperator;
 import java.util.stream.Collectors;
 
 /**
@@ -45,6 +45,7 @@ final class Replication {
 
   private final Replica replica;
   private final Transport transport;
+  private final UnaryOperator<String> addressOf;
   private final Round.Hosts hosts;
   private final OlderReplicas older = new OlderReplicas();
 
@@ -100,16 +101,18 @@ final class Replication {
     }
   }
 
-  Replication(Replica replica, Transport transport, Round.Hosts hosts) {
+  Replication(
+      Replica replica, Transport transport, UnaryOperator<String> addressOf, Round.Hosts hosts) {
     this.replica = replica;
     this.transport = transport;
+    this.addressOf = addressOf;
     this.hosts = hosts;
   }
 
   /** Creates the endpoint that serves the other hosts. */
   Endpoint endpoint() {
     return transport
-        .endpoint(Addresses.store(hosts.localNode()), Long.MAX_VALUE)
+        .endpoint(addressOf.apply(hosts.localNode()), Long.MAX_VALUE)
         .on(Action.STORE_MESH, Write.class, this::onWrite)
         .on(Action.SYNC_MESHES, Read.class, this::onRead);
   }
@@ -233,7 +236,7 @@ final class Replication {
 
   private Future<Answer> ask(String node, Action action, Record request, Duration timeout) {
     return transport
-        .ask(Addresses.store(node), action, request, Answer.class, timeout)
+        .ask(addressOf.apply(node), action, request, Answer.class, timeout)
         .onSuccess(answer -> older.onAnswer(node, answer.roster()));
   }
 

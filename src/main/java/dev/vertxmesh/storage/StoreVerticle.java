@@ -12,6 +12,7 @@ import io.vertx.core.Future;
 import io.vertx.core.VerticleBase;
 import io.vertx.core.Vertx;
 import java.nio.file.Path;
+import java.util.Optional;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -21,16 +22,38 @@ public final class StoreVerticle extends VerticleBase {
   private static final Logger LOG = LoggerFactory.getLogger(StoreVerticle.class);
 
   private final Registry registry;
-  private final Path directory;
+  private final Optional<Path> directory;
   private final MeshStore store;
 
   /** Creates the store of {@code host}, to be deployed on {@code node}. */
   public StoreVerticle(Vertx node, Settings settings, String host, Quorum quorum, JarCache jars) {
+    this(
+        node,
+        settings,
+        host,
+        quorum,
+        jars,
+        Optional.of(
+            StateDirectory.of(settings, Registry.of(node).membership().clusterName(), host)));
+  }
+
+  /** Creates the {@linkplain MeshStore#inMemory store of an application host}. */
+  public static StoreVerticle inMemory(Vertx node, Settings settings, String host, Quorum quorum) {
+    return new StoreVerticle(node, settings, host, quorum, NoDisk.INSTANCE, Optional.empty());
+  }
+
+  private StoreVerticle(
+      Vertx node,
+      Settings settings,
+      String host,
+      Quorum quorum,
+      JarCache jars,
+      Optional<Path> directory) {
     this.registry = Registry.of(node);
     // This context outlives this verticle, because controllers still write while their host shuts
     // down.
-    Context loop = Contexts.detached(node);
-    this.directory = StateDirectory.of(settings, registry.membership().clusterName(), host);
+    Context loop = directory.isPresent() ? Contexts.detached(node) : Contexts.eventBus(node);
+    this.directory = directory;
     MeshStore.Ports ports =
         new MeshStore.Ports(
             task -> loop.runOnContext(turn -> task.run()),
@@ -41,9 +64,12 @@ public final class StoreVerticle extends VerticleBase {
             registry.meshes(),
             registry.controllerMap(),
             registry::reserveEpoch,
-            new LocalDisk(node, directory),
+            directory.<Disk>map(path -> new LocalDisk(node, path)).orElse(NoDisk.INSTANCE),
             jars);
-    this.store = new MeshStore(ports, settings, host, directory);
+    this.store =
+        directory
+            .map(path -> new MeshStore(ports, settings, host, path))
+            .orElseGet(() -> MeshStore.inMemory(ports, settings, host));
   }
 
   @Override
@@ -55,6 +81,9 @@ public final class StoreVerticle extends VerticleBase {
   }
 
   private Future<?> warnOfStrayState() {
+    if (directory.isEmpty()) {
+      return Future.succeededFuture();
+    }
     return registry
         .hosts()
         .list()
@@ -62,7 +91,7 @@ public final class StoreVerticle extends VerticleBase {
         .compose(
             running ->
                 vertx.executeBlocking(
-                    () -> StateDirectory.strayState(directory, running::contains), false))
+                    () -> StateDirectory.strayState(directory.get(), running::contains), false))
         .onSuccess(stray -> stray.ifPresent(LOG::warn));
   }
 

@@ -1,0 +1,86 @@
+package dev.vertxmesh.platform;
+
+import com.hazelcast.cluster.Address;
+import com.hazelcast.core.LifecycleEvent.LifecycleState;
+import com.hazelcast.instance.impl.Node;
+import com.hazelcast.internal.serialization.Data;
+import com.hazelcast.spi.impl.eventservice.EventRegistration;
+import com.hazelcast.spi.impl.eventservice.EventService;
+import com.hazelcast.topic.MessageListener;
+import com.hazelcast.topic.impl.TopicService;
+import io.vertx.core.Vertx;
+import io.vertx.spi.cluster.hazelcast.HazelcastClusterManager;
+import java.lang.reflect.Constructor;
+import java.util.Collection;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ThreadLocalRandom;
+import java.util.function.Consumer;
+
+/**
+ * Sends texts over the connections between Hazelcast members, at most once and in any order. They
+ * are the events of a topic, so no member needs our classes. Unlike {@code ITopic}, this class does
+ * not send them through the owner of a partition, which may be dead.
+ */
+public final class MemberChannel {
+
+  private static final String SERVICE = TopicService.SERVICE_NAME;
+  private static final Constructor<?> EVENT =
+      PrivateMembers.constructor(
+          "com.hazelcast.topic.impl.TopicEvent", String.class, Data.class, Address.class);
+
+  private final Node node;
+  private final EventService events;
+
+  public MemberChannel(Vertx vertx) {
+    this.node = nodeOf(vertx);
+    this.events = node.getNodeEngine().getEventService();
+  }
+
+  static Node nodeOf(Vertx vertx) {
+    return HazelcastMembers.nodeOf(
+        ((HazelcastClusterManager) ClusterManagers.of(vertx)).getHazelcastInstance());
+  }
+
+  /**
+   * Passes the texts for {@code address} to {@code receiver}, on Hazelcast's threads. Completes
+   * once all members know the address, with the action that removes it.
+   */
+  public CompletableFuture<Runnable> listen(String address, Consumer<String> receiver) {
+    MessageListener<String> listener = message -> receiver.accept(message.getMessageObject());
+    return events
+        .registerListenerAsync(SERVICE, address, listener)
+        .thenApplyAsync(registration -> () -> remove(address, registration), Runnable::run);
+  }
+
+  private void remove(String address, EventRegistration registration) {
+    // If this fails, the other members drop the address when this one leaves.
+    var unused = events.deregisterListenerAsync(SERVICE, address, registration.getId());
+  }
+
+  /** Calls {@code listener} when this member begins to shut down. */
+  public void onShutdown(Runnable listener) {
+    node.hazelcastInstance
+        .getLifecycleService()
+        .addLifecycleListener(
+            event -> {
+              if (event.getState() == LifecycleState.SHUTTING_DOWN) {
+                listener.run();
+              }
+            });
+  }
+
+  /** Sends a text, and returns false if no member listens at {@code address}. */
+  public boolean send(String address, String text) {
+    Collection<EventRegistration> receivers = events.getRegistrations(SERVICE, address);
+    if (receivers.isEmpty()) {
+      return false;
+    }
+    Object event =
+        PrivateMembers.create(
+            EVENT, address, node.getNodeEngine().toData(text), node.getThisAddress());
+    // The key selects one of the receiver's event threads, which another listener may block.
+    events.publishEvent(
+        SERVICE, receivers, event, ThreadLocalRandom.current().nextInt(Integer.MAX_VALUE));
+    return true;
+  }
+}

@@ -1,0 +1,186 @@
+package dev.vertxmesh.quorum;
+
+import dev.vertxmesh.protocol.ReplyFailures;
+import dev.vertxmesh.registry.Membership.MembershipChange;
+import dev.vertxmesh.registry.Membership.Registration;
+import dev.vertxmesh.runtime.QuorumFence;
+import dev.vertxmesh.runtime.Scheduler;
+import dev.vertxmesh.settings.Settings;
+import io.vertx.core.Future;
+import io.vertx.core.Promise;
+import java.time.Duration;
+import java.util.List;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.Executor;
+import java.util.function.Consumer;
+import java.util.function.Supplier;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * The vote of an application host. It supplies a {@link VotingQuorum} with the evidence that
+ * replaces a disk, and passes its deadline on to the fence of this JVM. It must be created on the
+ * loop of the quorum.
+ */
+final class ApplicationVote implements VotingQuorum.Observer {
+
+  private static final Logger LOG = LoggerFactory.getLogger(ApplicationVote.class);
+  private static final Duration WARNING_INTERVAL = Duration.ofMinutes(1);
+
+  private final Voter self;
+  private final NodeQuorum.Ports ports;
+  private final Scheduler scheduler;
+  private final Executor loop;
+  private final Optional<Supplier<Future<Set<String>>>> nodes;
+  private final QuorumFence fence;
+  private final Consumer<QuorumState> ticks;
+  private final LocalProcesses processes;
+  private final VotingQuorum voting;
+  private Registration membership = () -> {};
+  private Optional<Future<Void>> left = Optional.empty();
+  private Duration granted = FailureDetector.NEVER;
+  private Duration nextWarning;
+
+  /** {@code ticks} is called before each round of heartbeats. */
+  ApplicationVote(
+      Voter self,
+      NodeQuorum.Ports ports,
+      Heartbeats heartbeats,
+      Settings settings,
+      Optional<Supplier<Future<Set<String>>>> nodes,
+      QuorumFence fence,
+      Consumer<QuorumState> ticks) {
+    this.self = self;
+    this.ports = ports;
+    this.scheduler = ports.scheduler();
+    this.loop = scheduler.here();
+    this.nodes = nodes;
+    this.fence = fence;
+    this.ticks = ticks;
+    this.processes = new LocalProcesses(self.machine());
+    this.voting =
+        new VotingQuorum(
+            self, scheduler, heartbeats, ports.hosts(), new VoterStore.None(), settings);
+    postponeWarning();
+  }
+
+  VotingQuorum voting() {
+    return voting;
+  }
+
+  /** Starts voting, without waiting for quorum. */
+  Future<Void> start() {
+    voting.useReplica(true);
+    voting.observe(this);
+    nodes.ifPresent(list -> voting.update(state -> state.nodes().expect()));
+    membership = ports.members().watch(change -> loop.execute(() -> onMembership(change)));
+    return voting.open().onFailure(failure -> membership.close());
+  }
+
+  private void onMembership(MembershipChange change) {
+    if (change.data() && left.isEmpty()) {
+      voting.onMembership(change.addressesForgotten());
+    }
+  }
+
+  /** Gives up the vote for good. Safe from any thread, and more than once. */
+  Future<Void> leave() {
+    return onLoop(
+        () -> {
+          if (left.isEmpty()) {
+            fence.revoke();
+            left = Optional.of(voting.leave());
+            membership.close();
+          }
+          return left.get();
+        });
+  }
+
+  <T> Future<T> onLoop(Supplier<Future<T>> task) {
+    return call(loop, scheduler.here(), task);
+  }
+
+  /** Runs {@code task} on {@code loop}, and completes on {@code caller}. */
+  static <T> Future<T> call(Executor loop, Executor caller, Supplier<Future<T>> task) {
+    Promise<T> result = Promise.promise();
+    loop.execute(
+        () ->
+            Future.succeededFuture()
+                .compose(begun -> task.get())
+                .onComplete(done -> caller.execute(() -> result.handle(done))));
+    return result.future();
+  }
+
+  @Override
+  public void onTick(QuorumState state) {
+    ticks.accept(state);
+    state.roster().unreachableVoters().stream()
+        .filter(processes::hasExited)
+        .forEach(voter -> state.departures().onExited(voter.node()));
+    List<String> own = voting.clusterIds();
+    state
+        .departures()
+        .onForeignClusters(
+            ports.meshes().get().stream()
+                .filter(mesh -> mesh.offerKind().isPresent() && mesh.isForeignTo(own))
+                .flatMap(mesh -> mesh.clusterId().stream())
+                .toList());
+    warn(state);
+  }
+
+  private void warn(QuorumState state) {
+    Optional<String> problem =
+        state.lease().holds()
+            ? state.nodes().defect()
+            : Optional.of("no quorum, " + voting.reason());
+    if (problem.isEmpty() || state.roster().isLeaving()) {
+      postponeWarning();
+    } else if (state.peers().hasPassed(nextWarning)) {
+      nextWarning = scheduler.now().plus(WARNING_INTERVAL);
+      LOG.warn("host {}: {}", self.name(), problem.get());
+    }
+  }
+
+  private void postponeWarning() {
+    nextWarning = scheduler.now().plus(self.timeout().multipliedBy(2).dividedBy(3));
+  }
+
+  @Override
+  public void onChange(QuorumState state) {
+    Duration deadline = state.lease().deadline();
+    if (state.roster().isLeaving() || state.peers().hasPassed(deadline)) {
+      fence.revoke();
+    } else if (!deadline.equals(granted)) {
+      if (state.peers().hasPassed(granted)) {
+        // The clock of the fence may have stood still while the machine was suspended.
+        fence.revoke();
+      }
+      // The fence's clock is read first, so that a pause between the readings shortens the tenure.
+      fence.extend(fence.now().plus(deadline.minus(scheduler.now())));
+    }
+    granted = deadline;
+    processes.watch(state.roster().listed());
+    if (nodes.isPresent() && state.nodes().beginRequest(state.lease().holds())) {
+      loop.execute(this::readNodes);
+    }
+  }
+
+  private void readNodes() {
+    Future<Set<String>> names = call(loop, loop, nodes.orElseThrow()).map(ApplicationVote::copyOf);
+    scheduler
+        .within(self.timeout(), "it", names)
+        .onComplete(
+            found -> voting.update(state -> state.nodes().onAnswer(found)),
+            failure ->
+                voting.update(state -> state.nodes().onFailure(ReplyFailures.describe(failure))));
+  }
+
+  private static Set<String> copyOf(Set<String> names) {
+    if (names == null || names.stream().anyMatch(Objects::isNull)) {
+      throw new IllegalArgumentException("it is null, or contains null");
+    }
+    return Set.copyOf(names);
+  }
+}

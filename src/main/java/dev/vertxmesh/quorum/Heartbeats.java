@@ -1,0 +1,60 @@
+package dev.vertxmesh.quorum;
+
+import dev.vertxmesh.protocol.Action;
+import dev.vertxmesh.protocol.Addresses;
+import dev.vertxmesh.protocol.Endpoint;
+import dev.vertxmesh.protocol.Transport;
+import io.vertx.core.Future;
+import java.time.Duration;
+import java.util.function.Function;
+import java.util.function.UnaryOperator;
+
+/** Carries the heartbeats of one host. All calls and results are on the loop of its quorum. */
+interface Heartbeats {
+
+  /** Starts answering; completes once every node can find this host. */
+  Future<Void> open(Function<Heartbeat, Future<Heartbeat>> handler);
+
+  /** Registers this host again, because the cluster may have lost its address. */
+  Future<Void> reopen();
+
+  /** Sends a heartbeat. Fails as the event bus does if {@code node} has no host of this kind. */
+  Future<Heartbeat> ask(String node, Heartbeat request, Duration timeout);
+
+  Future<Void> close();
+
+  /** Heartbeats as ordinary requests. */
+  record OverTransport(Transport transport, UnaryOperator<String> addressOf, Endpoint endpoint)
+      implements Heartbeats {
+
+    private static final long MAX_BYTES = 8 << 20;
+
+    static Heartbeats of(Transport transport, Voter self) {
+      UnaryOperator<String> addressOf =
+          self.isDiskless() ? Addresses::applicationQuorum : Addresses::quorum;
+      return new OverTransport(
+          transport, addressOf, transport.endpoint(addressOf.apply(self.node()), MAX_BYTES));
+    }
+
+    @Override
+    public Future<Void> open(Function<Heartbeat, Future<Heartbeat>> handler) {
+      return endpoint.on(Action.CONFIRM_QUORUM, Heartbeat.class, handler::apply).open();
+    }
+
+    @Override
+    public Future<Void> reopen() {
+      return endpoint.reopen();
+    }
+
+    @Override
+    public Future<Heartbeat> ask(String node, Heartbeat request, Duration timeout) {
+      return transport.ask(
+          addressOf.apply(node), Action.CONFIRM_QUORUM, request, Heartbeat.class, timeout);
+    }
+
+    @Override
+    public Future<Void> close() {
+      return endpoint.close();
+    }
+  }
+}

@@ -1,0 +1,108 @@
+package dev.vertxmesh.quorum;
+
+import dev.vertxmesh.platform.MemberChannel;
+import dev.vertxmesh.protocol.Addresses;
+import dev.vertxmesh.protocol.Json;
+import dev.vertxmesh.runtime.Scheduler;
+import io.vertx.core.Future;
+import io.vertx.core.Promise;
+import io.vertx.core.eventbus.ReplyException;
+import io.vertx.core.eventbus.ReplyFailure;
+import java.time.Duration;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.Optional;
+import java.util.function.Function;
+
+/**
+ * Heartbeats over Hazelcast's connections. An application may block the event loop on which the
+ * event bus does its I/O, and must keep its vote meanwhile.
+ */
+final class MemberHeartbeats implements Heartbeats {
+
+  private final MemberChannel channel;
+  private final Scheduler thread;
+  private final String address;
+  private final Map<Long, Promise<Heartbeat>> pending = new HashMap<>();
+  private Optional<Function<Heartbeat, Future<Heartbeat>>> handler = Optional.empty();
+  private Runnable unregister = () -> {};
+  private long requests;
+
+  /** A request, or the reply to the request with the same {@code id}. */
+  record Envelope(long id, boolean reply, Heartbeat heartbeat) {}
+
+  MemberHeartbeats(MemberChannel channel, QuorumThread thread, String node) {
+    this.channel = channel;
+    this.thread = thread;
+    this.address = Addresses.applicationQuorum(node);
+  }
+
+  @Override
+  public Future<Void> open(Function<Heartbeat, Future<Heartbeat>> answer) {
+    handler = Optional.of(answer);
+    return reopen();
+  }
+
+  @Override
+  public Future<Void> reopen() {
+    Promise<Runnable> registered = Promise.promise();
+    var unused =
+        channel
+            .listen(address, text -> thread.execute(() -> receive(text)))
+            .whenCompleteAsync(registered::complete, thread::execute);
+    return registered
+        .future()
+        .compose(
+            next -> {
+              replaceRegistration(next);
+              return handler.isPresent() ? Future.succeededFuture() : close();
+            });
+  }
+
+  private void replaceRegistration(Runnable next) {
+    thread.execute(unregister);
+    unregister = next;
+  }
+
+  private void receive(String text) {
+    Envelope envelope = Json.readNews(Envelope.class, text);
+    Heartbeat heartbeat = envelope.heartbeat();
+    if (envelope.reply()) {
+      Optional.ofNullable(pending.remove(envelope.id()))
+          .ifPresent(reply -> reply.complete(heartbeat));
+    } else if (handler.isPresent()) {
+      // A refused heartbeat gets no reply, which means the same to its sender.
+      Future.succeededFuture(heartbeat)
+          .compose(handler.get())
+          .compose(
+              reply -> send(heartbeat.from().node(), new Envelope(envelope.id(), true, reply)));
+    }
+  }
+
+  @Override
+  public Future<Heartbeat> ask(String node, Heartbeat request, Duration timeout) {
+    long id = ++requests;
+    Promise<Heartbeat> reply = Promise.promise();
+    pending.put(id, reply);
+    return send(node, new Envelope(id, false, request))
+        .compose(sent -> thread.within(timeout, "the heartbeat", reply.future()))
+        .andThen(done -> pending.remove(id));
+  }
+
+  /** Sends in a later task, because the caller holds a lock that event loops wait for. */
+  private Future<Void> send(String node, Envelope envelope) {
+    return Future.<Void>future(turn -> thread.execute(turn::complete))
+        .compose(
+            turn ->
+                channel.send(Addresses.applicationQuorum(node), Json.toText(envelope))
+                    ? Future.succeededFuture()
+                    : Future.failedFuture(new ReplyException(ReplyFailure.NO_HANDLERS)));
+  }
+
+  @Override
+  public Future<Void> close() {
+    handler = Optional.empty();
+    replaceRegistration(() -> {});
+    return Future.succeededFuture();
+  }
+}

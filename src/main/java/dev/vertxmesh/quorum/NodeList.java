@@ -1,0 +1,205 @@
+package dev.vertxmesh.quorum;
+
+import dev.vertxmesh.settings.MeshSettings;
+import java.time.Duration;
+import java.util.HashSet;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.stream.Stream;
+
+/**
+ * What a host without a disk concludes from the application's list of the nodes that exist. The
+ * list may fail, hang or lag. It is trusted only while it is recent, and names this host.
+ */
+final class NodeList {
+
+  private final Voter self;
+  private final FailureDetector peers;
+  private final LocalRoster roster;
+
+  /** The nodes of the voters whose names have been in the list. */
+  private final Set<String> named = new HashSet<>();
+
+  private boolean expected;
+  private Set<String> names = Set.of();
+  private Optional<String> failure = Optional.empty();
+  private int hostsMet;
+  private Request latest = new Request(FailureDetector.NEVER, -1);
+
+  /** The request that has returned {@link #names}. */
+  private Request answered = latest;
+
+  /** The time of the latest request that has succeeded or failed. */
+  private Duration completedAt = FailureDetector.NEVER;
+
+  private boolean pending;
+
+  /** A call for the list, and how many hosts this one had met by then. */
+  private record Request(Duration time, int hostsMet) {}
+
+  NodeList(Voter self, FailureDetector peers, LocalRoster roster) {
+    this.self = self;
+    this.peers = peers;
+    this.roster = roster;
+  }
+
+  // Inputs
+
+  /** Notes that the application supplies a list. */
+  void expect() {
+    expected = true;
+  }
+
+  /** Outdates the list, in which the name of the new host may stand for an earlier run. */
+  void onNewHost() {
+    hostsMet++;
+  }
+
+  /**
+   * Returns true if the list must be read now. An answer or a failure must follow within the quorum
+   * timeout.
+   */
+  boolean beginRequest(boolean hasQuorum) {
+    Duration interval =
+        hasQuorum ? self.timeout().dividedBy(2) : Voter.heartbeatInterval(self.timeout());
+    if (!expected
+        || pending
+        || (latest.hostsMet() == hostsMet && !peers.hasPassed(latest.time().plus(interval)))) {
+      return false;
+    }
+    pending = true;
+    latest = new Request(peers.now(), hostsMet);
+    return true;
+  }
+
+  void onAnswer(Set<String> existing) {
+    if (existing.isEmpty()) {
+      onFailure("it is empty");
+      return;
+    }
+    pending = false;
+    completedAt = latest.time();
+    failure = Optional.empty();
+    names = existing;
+    answered = latest;
+    named.removeIf(node -> !peers.isMember(node) && !roster.isListed(node));
+    Stream.concat(roster.listed().stream(), answering())
+        .filter(host -> names.contains(host.name()))
+        .forEach(host -> named.add(host.node()));
+  }
+
+  void onFailure(String message) {
+    pending = false;
+    completedAt = latest.time();
+    failure = Optional.of(message);
+  }
+
+  // Conclusions
+
+  boolean isExpected() {
+    return expected;
+  }
+
+  /**
+   * Whether every node that exists shares the roster of this host. Then no other cluster exists,
+   * nor a voter that this host does not know.
+   */
+  boolean areAllPresent() {
+    return isRecent()
+        && answered.hostsMet() == hostsMet
+        && names.contains(self.name())
+        && missing().isEmpty();
+  }
+
+  private boolean isRecent() {
+    return !peers.hasPassed(answered.time().plus(self.timeout()));
+  }
+
+  private Set<String> missing() {
+    Set<String> missing = new TreeSet<>(names);
+    missing.remove(self.name());
+    for (String node : peers.otherMembers()) {
+      Peer peer = peers.peer(node);
+      boolean hasLeft = peer.abstains && peer.deadAt.isPresent();
+      if (hasLeft || (peers.answers(node) && roster.hasVote(node))) {
+        peer.reply.ifPresent(reply -> missing.remove(reply.from().name()));
+      }
+    }
+    return missing;
+  }
+
+  /** This host, and the others that answer it. */
+  private Stream<Voter> answering() {
+    return Stream.concat(
+        Stream.of(self),
+        peers.candidates().stream().flatMap(peer -> peer.answeredSince(peers.recently()).stream()));
+  }
+
+  /** Whether the node of {@code voter} no longer exists, or has restarted. */
+  boolean isAbsent(Voter voter) {
+    return names.contains(self.name())
+        && (!names.contains(voter.name())
+            || answering()
+                .anyMatch(
+                    host -> host.name().equals(voter.name()) && !host.node().equals(voter.node())));
+  }
+
+  /**
+   * Whether the list may lack {@code voter} only because it dates from before that voter's start.
+   */
+  boolean mayPredate(Voter voter) {
+    return !named.contains(voter.node()) && voter.startedAt().isAfter(self.startedAt());
+  }
+
+  /** Whether other hosts may be forgetting this one, or may have done so while it was frozen. */
+  boolean mayBeForgotten() {
+    return expected && (isDropped() || wasFrozen());
+  }
+
+  /** Whether no request has completed for longer than two hanging ones can explain. */
+  private boolean wasFrozen() {
+    return named.contains(self.node())
+        && peers.hasPassed(completedAt.plus(self.timeout().multipliedBy(5).dividedBy(2)));
+  }
+
+  /** Whether the list has dropped this host, which is cut off from the voters that remain in it. */
+  private boolean isDropped() {
+    return !names.contains(self.name())
+        && named.contains(self.node())
+        && answering().map(Voter::name).noneMatch(names::contains)
+        && peers.knownNodes().stream()
+            .map(peers::peer)
+            .filter(peer -> peer.wasListed && peer.deadAt.isEmpty())
+            .flatMap(peer -> peer.reply.stream())
+            .anyMatch(reply -> names.contains(reply.from().name()));
+  }
+
+  /** Why the list cannot be used, if that needs the attention of a person. */
+  Optional<String> defect() {
+    if (failure.isPresent()) {
+      return Optional.of("the list of nodes (MeshOptions.nodes) cannot be used: " + failure.get());
+    }
+    return names.isEmpty() || names.contains(self.name())
+        ? Optional.empty()
+        : Optional.of(
+            "the list of nodes (MeshOptions.nodes) lacks '%s', the name of this JVM: list nodes before they are ready, or set %s"
+                .formatted(self.name(), MeshSettings.HOST_NAME));
+  }
+
+  /** Why this host can neither found a cluster nor forget a voter. */
+  Optional<String> obstacle() {
+    if (!expected || defect().isPresent()) {
+      return defect();
+    }
+    if (!isRecent()) {
+      return Optional.of("the list of nodes (MeshOptions.nodes) has not answered yet");
+    }
+    return Optional.of(missing())
+        .filter(missing -> !missing.isEmpty())
+        .map(
+            missing ->
+                "waiting for the listed nodes %s: each must join this cluster and call singleton or spread, or leave the list (MeshOptions.nodes)"
+                    .formatted(String.join(", ", missing)));
+  }
+}
