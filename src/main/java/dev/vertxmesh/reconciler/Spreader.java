@@ -163,7 +163,7 @@ final class Spreader {
   }
 
   private int batch() {
-    return (draft.desired.shape().size() + BATCHES - 1) / BATCHES;
+    return (draft.announced.size() + BATCHES - 1) / BATCHES;
   }
 
   private Ranks steady(Predicate<Member> where) {

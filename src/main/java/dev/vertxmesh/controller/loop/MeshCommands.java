@@ -126,7 +126,9 @@ public record MeshCommands(
     Ranks ranks = orAll(request.ranks());
     Duration deadline = Optional.ofNullable(request.deadline()).orElseGet(mesh::stopDeadline);
     Stop stop = new Stop(request.reason(), deadline.toMillis(), kill, false);
-    if (ranks.equals(mesh.assignments().ranks())) {
+    // A mesh that JVMs offer keeps its record, because they would otherwise spawn it again.
+    boolean keepsRecord = scope().isDirect() && mesh.phase() == Phase.RUNNING;
+    if (ranks.equals(mesh.assignments().ranks()) && !keepsRecord) {
       return succession.stop(stop, request.byOwner());
     }
     if (mesh.phase() == Phase.STARTING) {
@@ -195,6 +197,11 @@ public record MeshCommands(
   // Rolling update
 
   public Future<?> roll(RollMesh request) {
+    if (scope().isOffered()) {
+      throw refusal(
+          ErrorCode.BAD_REQUEST,
+          "gets its verticle and configuration from the application: update the application's JVMs, or use `mesh restart`");
+    }
     requireStartable("start other versions");
     if (scope().spec().kind() == MeshKind.ACTORS && request.ofProcs()) {
       throw refusal(
@@ -421,6 +428,11 @@ public record MeshCommands(
 
   /** Completes with whether the mesh has reached that size by the deadline. */
   Future<Boolean> resize(ScaleMesh request) {
+    if (scope().isOffered()) {
+      throw refusal(
+          ErrorCode.BAD_REQUEST,
+          "gets its size from the application: pass the count to Mesh.spread in all its JVMs");
+    }
     requireStartable("start more");
     Shape currentShape = mesh.desired().shape();
     Shape resized = resized(currentShape, request.dimension(), request.size());

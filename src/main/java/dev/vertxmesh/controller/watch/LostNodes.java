@@ -114,9 +114,12 @@ public final class LostNodes {
     return since.containsKey(member.node());
   }
 
-  /** The nodes on which ranks depend. */
+  /** The nodes on which ranks depend. The proc of a supervised verticle has none. */
   Stream<String> used() {
-    return mesh.members(observer.targets()).map(Member::node).distinct();
+    return mesh.members(observer.targets())
+        .map(Member::node)
+        .filter(node -> !node.isEmpty())
+        .distinct();
   }
 
   void add(String node) {
