@@ -58,10 +58,15 @@ public final class SimulatedControllers {
   private final Map<Controller, Deployment> deployed = new LinkedHashMap<>();
 
   public SimulatedControllers(Environment host, Settings settings) {
+    this(host, settings, false);
+  }
+
+  /** The JVM of an {@code application} controls the offered meshes. */
+  public SimulatedControllers(Environment host, Settings settings, boolean application) {
     this.host = host;
     this.settings = settings;
     this.node = new Node();
-    this.failover = new Failover(node, settings, false);
+    this.failover = new Failover(node, settings, application);
     this.orphans =
         new OrphanCleaner(
             host.newDeployment()::execute,
@@ -89,6 +94,18 @@ public final class SimulatedControllers {
   /** Spawns a resident mesh. */
   public Future<MeshState> spawn(SpawnMesh spec) {
     return node.spawn(spec, settings, Optional.empty());
+  }
+
+  /** Spawns a mesh that this node owns. */
+  public Future<MeshState> spawnOwned(SpawnMesh spec) {
+    return node.spawn(spec, settings, Optional.of(event -> {}));
+  }
+
+  /**
+   * Hands over the controllers of directly placed meshes, as an application does when it leaves.
+   */
+  public Future<?> leave() {
+    return Future.join(failover.stop(), handovers.close());
   }
 
   /** Undeploys all controllers, which hand their meshes over. */

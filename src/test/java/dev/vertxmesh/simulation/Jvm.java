@@ -16,10 +16,16 @@ import java.util.concurrent.TimeoutException;
 final class Jvm implements Scheduler {
 
   final Context main;
+
+  /** A thread of its own, which keeps running while the event loop is blocked. */
+  final Context thread;
+
   private final Timeline timeline;
   private final String name;
   private final Map<Long, Timer> timers = new HashMap<>();
   private final List<Timeline.Task> overdue = new ArrayList<>();
+  private final List<Timeline.Task> queued = new ArrayList<>();
+  private int blockers;
   private boolean alive = true;
   private long frozenUntil = Integer.MIN_VALUE;
 
@@ -32,6 +38,7 @@ final class Jvm implements Scheduler {
     this.timeline = timeline;
     this.name = name;
     this.main = new Context(timeline, this);
+    this.thread = new Context(timeline, this);
   }
 
   /** The current context if it belongs to this JVM, else the main one. */
@@ -68,8 +75,25 @@ final class Jvm implements Scheduler {
     }
   }
 
+  /** Blocks the event loop. Hazelcast does not notice that. */
+  void block(Duration time) {
+    blockers++;
+    timeline.after(
+        time,
+        () -> {
+          if (--blockers == 0) {
+            queued.forEach(timeline::resume);
+            queued.clear();
+          }
+        });
+  }
+
   /** Whether {@code task} can run now; if not, it runs when this JVM resumes. */
   boolean admit(Timeline.Task task) {
+    if (blockers > 0 && task.context != thread) {
+      queued.add(task);
+      return false;
+    }
     boolean runs = isResponsive() && overdue.isEmpty();
     if (!runs && alive) {
       overdue.add(task);

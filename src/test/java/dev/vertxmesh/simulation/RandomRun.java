@@ -20,7 +20,7 @@ import java.util.function.Supplier;
  * One seed: a random setup, random commands and faults, a recovery, convergence, and a last
  * failover. Of twenty seeds, eleven command meshes, six deploy a service, two reuse a stopped name,
  * and one has owned meshes. In four of the eleven the actors are slow, and in two of those the mesh
- * is a singleton.
+ * is a singleton. A negative seed is an {@link ApplicationRun}.
  */
 final class RandomRun {
 
@@ -45,6 +45,10 @@ final class RandomRun {
   /** Runs until the first violation, if there is any. */
   Optional<Violation> run() {
     try {
+      if (seed < 0) {
+        new ApplicationRun(world).run();
+        return Optional.empty();
+      }
       switch (Math.floorMod(seed, 10)) {
         case 0, 5, 7 -> deployService();
         case 3 -> reuseName();

@@ -33,7 +33,7 @@ final class Timeline {
   static final class Task implements Comparable<Task> {
     final long id;
     private final long due;
-    private final Context context;
+    final Context context;
     private Runnable work;
 
     private Task(long id, long due, Context context, Runnable work) {

@@ -19,6 +19,10 @@ final class Violation extends AssertionError {
         "9. A healthy start-first replica is ended only by a command, a drain or a ready replacement"),
     ORPHANS("10. An orphan is cleaned up, and a mesh whose controller is in reach is not"),
     INBOX("11. A confirmed cast is processed once and in order, or is counted as dropped"),
+    WHERE_OFFERED("12. Ranks run only where they are offered"),
+    GRACEFUL("13. Graceful changes lose neither quorum nor an ask"),
+    AT_REST("14. At rest, rank counts differ by one at most, and nothing moves"),
+    ONE_CLUSTER("15. With a truthful list of nodes, the JVMs converge to one cluster unaided"),
     NO_EXCEPTION("No exception escapes");
 
     final String text;

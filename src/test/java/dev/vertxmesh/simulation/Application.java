@@ -1,0 +1,145 @@
+package dev.vertxmesh.simulation;
+
+import dev.vertxmesh.model.Ranks;
+import dev.vertxmesh.protocol.Action;
+import dev.vertxmesh.protocol.Addresses;
+import dev.vertxmesh.protocol.AgentMessages.StopAll;
+import dev.vertxmesh.protocol.ControllerMessages.MeshQuery;
+import dev.vertxmesh.protocol.ControllerMessages.RestartRanks;
+import dev.vertxmesh.protocol.ControllerMessages.StopMesh;
+import dev.vertxmesh.protocol.MeshState;
+import dev.vertxmesh.simulation.Violation.Invariant;
+import io.vertx.core.Future;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.function.Supplier;
+import java.util.stream.Stream;
+
+/** The JVMs of an application, the platform that starts and stops them, and their operator. */
+final class Application {
+
+  static final String BILLING = "billing";
+  static final String FEEDS = "feeds";
+
+  private static final Duration DEADLINE = Duration.ofSeconds(30);
+
+  final World world;
+  final ApplicationCheck check;
+
+  /** The nodes that exist. */
+  final Set<String> nodes = new TreeSet<>();
+
+  /** What the JVMs that start from now on offer. */
+  final Map<String, Integer> version = new TreeMap<>(Map.of(BILLING, 1, FEEDS, 12));
+
+  boolean hasNodeList = true;
+
+  /** False plants a fault in the JVMs that start from now on. */
+  boolean agentsFence = true;
+
+  private final List<ApplicationJvm> jvms = new ArrayList<>();
+
+  Application(World world) {
+    this.world = world;
+    this.check = new ApplicationCheck(world, this);
+  }
+
+  Optional<Supplier<Future<Set<String>>>> nodeList() {
+    return hasNodeList
+        ? Optional.of(() -> Future.succeededFuture(Set.copyOf(nodes)))
+        : Optional.empty();
+  }
+
+  /** The JVMs that are up, oldest first. */
+  List<ApplicationJvm> up() {
+    return jvms.stream().filter(ApplicationJvm::isUp).toList();
+  }
+
+  ApplicationJvm controllerOf(String mesh) {
+    List<Member> listeners = world.network.listeners(Addresses.controller(mesh));
+    return up().stream().filter(one -> listeners.contains(one.member)).findFirst().orElseThrow();
+  }
+
+  /** Starts a JVM under a new name, without waiting for it. */
+  ApplicationJvm launch() {
+    return launch("pod" + jvms.size());
+  }
+
+  ApplicationJvm launch(String name) {
+    String node = name + "-" + jvms.size();
+    world.history.step("start " + node + " with " + version);
+    nodes.add(name);
+    check.stopped.clear();
+    ApplicationJvm jvm = new ApplicationJvm(this, name, node, version);
+    jvms.add(jvm);
+    return jvm;
+  }
+
+  /** Starts JVMs at the same time, and waits until they are ready. */
+  void start(int count) {
+    List<ApplicationJvm> added = Stream.generate(this::launch).limit(count).toList();
+    check.await(
+        Invariant.ONE_CLUSTER,
+        "a JVM does not get ready",
+        () -> added.stream().allMatch(ApplicationJvm::isReady));
+  }
+
+  Future<Void> shutDown(ApplicationJvm jvm) {
+    return jvm.leave().andThen(left -> delete(jvm));
+  }
+
+  void delete(ApplicationJvm jvm) {
+    jvm.kill();
+    nodes.remove(jvm.name);
+  }
+
+  void powerOff(ApplicationJvm jvm) {
+    world.history.step(jvm + " loses power");
+    jvm.jvm.exit();
+    nodes.remove(jvm.name);
+  }
+
+  /**
+   * Replaces the JVMs in turn. With {@code surge}, each new one is ready before an old one stops.
+   */
+  void replace(List<ApplicationJvm> old, boolean surge) {
+    for (ApplicationJvm jvm : old) {
+      start(surge ? 1 : 0);
+      world.await(shutDown(jvm));
+      start(surge ? 0 : 1);
+    }
+  }
+
+  Future<MeshState> command(String mesh, Action action, Object body) {
+    return world
+        .timeline
+        .pick(up())
+        .request(Addresses.controller(mesh), action, body, MeshState.class);
+  }
+
+  Future<MeshState> stop(String mesh) {
+    return command(mesh, Action.STOP, new StopMesh(mesh, Ranks.none(), "a stop", DEADLINE, false));
+  }
+
+  Future<MeshState> restart(String mesh) {
+    check.stopped.remove(mesh);
+    return command(
+        mesh, Action.RESTART, new RestartRanks(mesh, Ranks.none(), "a restart", DEADLINE));
+  }
+
+  Future<?> drain(ApplicationJvm jvm) {
+    return jvm.request(
+        Addresses.host(jvm.name), Action.STOP_HOST, new StopAll("a drain", DEADLINE), Object.class);
+  }
+
+  Future<?> rebalance(ApplicationJvm jvm) {
+    return jvm.request(
+        Addresses.host(jvm.name), Action.REBALANCE, new MeshQuery(jvm.name), Object.class);
+  }
+}

@@ -1,0 +1,276 @@
+package dev.vertxmesh.simulation;
+
+import dev.vertxmesh.model.Ranks;
+import dev.vertxmesh.protocol.Action;
+import dev.vertxmesh.protocol.Addresses;
+import dev.vertxmesh.protocol.ControllerMessages.FindRanks;
+import dev.vertxmesh.protocol.ControllerMessages.FoundRanks;
+import dev.vertxmesh.registry.MeshRecord;
+import dev.vertxmesh.simulation.Violation.Invariant;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.HashSet;
+import java.util.List;
+import java.util.LongSummaryStatistics;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.function.BooleanSupplier;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+/** Checks the invariants of offered meshes by what their verticles do. */
+final class ApplicationCheck {
+
+  private static final Duration STEP = Duration.ofMillis(250);
+  private static final Duration CONVERGENCE_LIMIT = Duration.ofMinutes(5);
+
+  /** Longer than a polling round. */
+  private static final Duration REST = Duration.ofSeconds(11);
+
+  /** A third of the default timeout of an ask. */
+  private static final long ASK_LIMIT_MILLIS = 10_000;
+
+  /** The meshes whose stop was confirmed, and that must not start again. */
+  final Set<String> stopped = new HashSet<>();
+
+  private final World world;
+  private final Application application;
+  private final Map<String, List<OfferedActor>> actors = new TreeMap<>();
+  private final Set<String> clusters = new HashSet<>();
+  private final Set<ApplicationJvm> hadQuorum = new HashSet<>();
+  private boolean graceful;
+  private int starts;
+
+  ApplicationCheck(World world, Application application) {
+    this.world = world;
+    this.application = application;
+  }
+
+  /** All instances that the mesh has had, in the order of their start. */
+  List<OfferedActor> instances(String mesh) {
+    return actors.getOrDefault(mesh, List.of());
+  }
+
+  List<OfferedActor> serving(String mesh) {
+    return instances(mesh).stream().filter(OfferedActor::isServing).toList();
+  }
+
+  long servedBy(ApplicationJvm jvm, String mesh) {
+    return serving(mesh).stream().filter(actor -> actor.owner == jvm).count();
+  }
+
+  /** An instance never resumes its work, so comparing at each start covers all times. */
+  void onStart(OfferedActor actor) {
+    String mesh = actor.spawn.mesh();
+    starts++;
+    actor.owner.quorum().clusterIds().stream().limit(1).forEach(clusters::add);
+    if (application.hasNodeList || clusters.size() == 1) {
+      instances(mesh).stream()
+          .filter(earlier -> earlier.rank == actor.rank)
+          .forEach(earlier -> compare(earlier, actor));
+    }
+    if (stopped.contains(mesh)) {
+      world.fail(Invariant.STAYS_STOPPED, "a stopped mesh starts", actor);
+    }
+    if (graceful) {
+      checkBudget(actor);
+    }
+    actors.computeIfAbsent(mesh, first -> new ArrayList<>()).add(actor);
+  }
+
+  private void compare(OfferedActor earlier, OfferedActor later) {
+    if (earlier.mayWork()) {
+      world.fail(Invariant.SINGLE_INSTANCE, "two verticles admit work", earlier + " and " + later);
+    } else if (earlier.spawn.fencingToken() >= later.spawn.fencingToken()) {
+      world.fail(
+          Invariant.RISING_TOKENS, "a verticle has no higher token", later + " after " + earlier);
+    }
+  }
+
+  private void checkBudget(OfferedActor starting) {
+    Map<Integer, OfferedActor> latest = new TreeMap<>();
+    int largest = 1;
+    for (OfferedActor actor : instances(starting.spawn.mesh())) {
+      latest.put(actor.rank, actor);
+      largest = Math.max(largest, actor.spawn.extent().ranks());
+    }
+    List<OfferedActor> moving =
+        latest.values().stream()
+            .filter(actor -> actor.wasMoved() && actor.rank < starting.spawn.extent().ranks())
+            .toList();
+    if (moving.size() > (largest + 7) / 8) {
+      world.fail(Invariant.BUDGET, "too many verticles move at once", moving);
+    }
+  }
+
+  // Graceful changes
+
+  /** From now on, no JVM may lose quorum, and every ask must be answered. */
+  void expectGraceful() {
+    graceful = true;
+    probe();
+  }
+
+  void expectFaults() {
+    graceful = false;
+  }
+
+  private void probe() {
+    if (!graceful) {
+      return;
+    }
+    for (ApplicationJvm jvm : application.up()) {
+      if (jvm.tenure() == 1) {
+        hadQuorum.add(jvm);
+      } else if (hadQuorum.contains(jvm)) {
+        world.fail(Invariant.GRACEFUL, "a JVM loses quorum", jvm);
+      }
+    }
+    String mesh = world.timeline.pick(List.of(Application.BILLING, Application.FEEDS));
+    int ranks = application.up().stream().mapToInt(jvm -> jvm.offers.get(mesh)).min().orElseThrow();
+    ask(mesh, world.timeline.random.nextInt(ranks), world.timeline.now());
+    world.timeline.after(world.timeline.between(1, 1_000), this::probe);
+  }
+
+  /**
+   * Asks as a sender without a route does: it needs the controller, and waits for a rank that
+   * moves.
+   */
+  private void ask(String mesh, int rank, long since) {
+    if (!graceful) {
+      return;
+    }
+    FindRanks query = new FindRanks(mesh, Ranks.of(rank), 0L, "", Duration.ZERO);
+    world
+        .timeline
+        .pick(application.up())
+        .transport(0)
+        .ask(Addresses.controller(mesh), Action.FIND_RANKS, query, FoundRanks.class, STEP)
+        .otherwise(new FoundRanks(List.of(), List.of(), query.ranks()))
+        .onSuccess(
+            found -> {
+              if (!graceful
+                  || isAnswered(query, found)
+                  || application.up().stream().anyMatch(jvm -> jvm.offers.get(mesh) <= rank)) {
+                return;
+              }
+              boolean isFinal = found.coming().isEmpty() && !found.ended().isEmpty();
+              if (isFinal || world.timeline.now() - since > ASK_LIMIT_MILLIS) {
+                world.fail(Invariant.GRACEFUL, "an ask fails", query + ": " + found);
+              }
+              world.timeline.after(STEP, () -> ask(mesh, rank, since));
+            });
+  }
+
+  private boolean isAnswered(FindRanks query, FoundRanks found) {
+    return found.running().stream()
+        .anyMatch(
+            at ->
+                instances(query.mesh()).stream()
+                    .anyMatch(
+                        actor ->
+                            at.ranks().contains(actor.rank)
+                                && actor.isServing()
+                                && actor.owner.member.localNode().equals(at.agent())));
+  }
+
+  // Convergence
+
+  /** Waits until the JVMs form one cluster, in which all offered ranks serve, evenly spread. */
+  void awaitConvergence() {
+    await(Invariant.ONE_CLUSTER, "the JVMs do not form one cluster", this::isOneCluster);
+    await(
+        Invariant.CONVERGENCE,
+        "the ranks do not match the offers",
+        () -> meshes().allMatch(this::matchesOffers));
+    await(
+        Invariant.AT_REST,
+        "the ranks are spread unevenly",
+        () -> isOneCluster() && meshes().allMatch(mesh -> matchesOffers(mesh) && isEven(mesh)));
+  }
+
+  /** Returns whether a polling round passes in which no verticle starts or stops. */
+  boolean staysAtRest() {
+    int before = starts;
+    world.run(REST);
+    return starts == before && meshes().allMatch(this::matchesOffers);
+  }
+
+  void requireRest() {
+    if (!staysAtRest()) {
+      throw new Violation(Invariant.AT_REST, "ranks move at rest", describe());
+    }
+  }
+
+  void await(Invariant invariant, String failure, BooleanSupplier condition) {
+    long end = world.timeline.now() + CONVERGENCE_LIMIT.toMillis();
+    while (!condition.getAsBoolean()) {
+      if (world.timeline.now() > end) {
+        throw new Violation(invariant, failure, describe());
+      }
+      world.run(STEP);
+    }
+  }
+
+  boolean isOneCluster() {
+    List<ApplicationJvm> up = application.up();
+    return up.stream()
+        .allMatch(
+            jvm ->
+                jvm.isReady()
+                    && jvm.quorum().voters().size() == up.size()
+                    && jvm.quorum().unreachableHosts().isEmpty()
+                    && jvm.quorum().roster().equals(up.get(0).quorum().roster()));
+  }
+
+  private Stream<String> meshes() {
+    return Stream.concat(
+            actors.keySet().stream(),
+            application.up().stream().flatMap(jvm -> jvm.offers.keySet().stream()))
+        .distinct();
+  }
+
+  private Stream<ApplicationJvm> offering(String mesh) {
+    return application.up().stream().filter(jvm -> jvm.offers.containsKey(mesh));
+  }
+
+  /**
+   * Whether one controller lists exactly the ranks that serve. While offers differ, any size is
+   * right.
+   */
+  private boolean matchesOffers(String mesh) {
+    List<Integer> counts = offering(mesh).map(jvm -> jvm.offers.get(mesh)).distinct().toList();
+    List<String> serving =
+        serving(mesh).stream()
+            .sorted(Comparator.comparingInt(actor -> actor.rank))
+            .map(actor -> actor.owner.member.localNode())
+            .toList();
+    Optional<MeshRecord> listed =
+        application.up().get(0).member.side.meshes.get(mesh).filter(record -> !record.hasEnded());
+    if (counts.isEmpty()) {
+      return serving.isEmpty() && listed.isEmpty();
+    }
+    return listed.filter(record -> record.members().equals(serving)).isPresent()
+        && (counts.size() > 1 || counts.get(0) == serving.size())
+        && world.network.listeners(Addresses.controller(mesh)).size() == 1;
+  }
+
+  private boolean isEven(String mesh) {
+    LongSummaryStatistics shares =
+        offering(mesh).mapToLong(jvm -> servedBy(jvm, mesh)).summaryStatistics();
+    return shares.getCount() == 0 || shares.getMax() - shares.getMin() <= 1;
+  }
+
+  private String describe() {
+    return Stream.concat(
+            application.up().stream()
+                .map(jvm -> jvm + " in tenure " + jvm.tenure() + " " + jvm.quorum().reason()),
+            meshes()
+                .filter(mesh -> !matchesOffers(mesh) || !isEven(mesh))
+                .map(mesh -> mesh + ": " + serving(mesh)))
+        .collect(Collectors.joining("; "));
+  }
+}

@@ -1,0 +1,269 @@
+package dev.vertxmesh.simulation;
+
+import dev.vertxmesh.controller.SimulatedControllers;
+import dev.vertxmesh.host.ApplicationHost;
+import dev.vertxmesh.model.Extent;
+import dev.vertxmesh.model.MeshKind;
+import dev.vertxmesh.model.Restart;
+import dev.vertxmesh.protocol.Action;
+import dev.vertxmesh.protocol.Addresses;
+import dev.vertxmesh.protocol.ControllerMessages.SpawnMesh;
+import dev.vertxmesh.protocol.Endpoint;
+import dev.vertxmesh.protocol.OfferKind;
+import dev.vertxmesh.protocol.Transport;
+import dev.vertxmesh.quorum.NodeQuorum;
+import dev.vertxmesh.quorum.Voter;
+import dev.vertxmesh.registry.ControllerStore;
+import dev.vertxmesh.registry.HostRecord;
+import dev.vertxmesh.registry.Majority;
+import dev.vertxmesh.registry.MeshRegistry;
+import dev.vertxmesh.runtime.AgentMetrics;
+import dev.vertxmesh.runtime.QuorumFence;
+import dev.vertxmesh.runtime.Scheduler;
+import dev.vertxmesh.settings.MeshSettings;
+import dev.vertxmesh.storage.MeshStore;
+import io.vertx.core.Future;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
+
+/**
+ * One run of an application: the shipped embedded host, quorum, store and controllers on a
+ * simulated JVM.
+ */
+final class ApplicationJvm implements SimulatedControllers.Environment {
+
+  final World world;
+  final String name;
+  final Jvm jvm;
+  final Member member;
+  final FakeOfferAgent agent;
+
+  /** The number of ranks that it offers for each mesh; 1 stands for a singleton. */
+  final Map<String, Integer> offers;
+
+  boolean failsStarts;
+
+  private final Application application;
+  private final QuorumFence fence;
+  private final RegistryClient registry;
+  private final NodeQuorum quorum;
+  private final MeshStore store;
+  private final SimulatedControllers controllers;
+  private final ApplicationHost host;
+  private final Endpoint endpoint;
+  private final Future<Void> started;
+  private boolean leaving;
+
+  /** Starts the JVM, which offers its meshes in turn. */
+  ApplicationJvm(Application application, String name, String node, Map<String, Integer> offers) {
+    this.application = application;
+    this.world = application.world;
+    this.name = name;
+    this.offers = new TreeMap<>(offers);
+    this.jvm = new Jvm(world.timeline, node);
+    this.member = new Member(node, world.machine(name), jvm);
+    this.fence = new QuorumFence(jvm);
+    this.registry = new RegistryClient(world.timeline, world.cluster, member, this::store);
+    this.quorum =
+        new NodeQuorum(
+            new NodeQuorum.Ports(
+                jvm,
+                transport(0),
+                member,
+                new Majority(member, registry.voters()),
+                member::nodes,
+                () -> member.side.meshes.list()));
+    this.store =
+        MeshStore.inMemory(
+            new MeshStore.Ports(
+                jvm.main::execute,
+                jvm,
+                transport(0),
+                quorum,
+                member,
+                registry.meshes(),
+                registry.controllerMap(),
+                registry::reserveEpoch),
+            world.settings,
+            name);
+    this.controllers = new SimulatedControllers(this, world.settings, true);
+    this.agent =
+        new FakeOfferAgent(
+            this,
+            node,
+            Optional.of(fence).filter(any -> application.agentsFence),
+            application.check::onStart);
+    HostRecord record =
+        new HostRecord(
+            name,
+            node,
+            Addresses.host(name),
+            0,
+            world.timeline.instant(),
+            name,
+            0,
+            "",
+            HostRecord.PROTOCOL,
+            List.of(),
+            Optional.of(true));
+    this.host =
+        new ApplicationHost(
+            new ApplicationHost.Ports(
+                jvm,
+                transport(0),
+                registry,
+                quorum,
+                fence,
+                AgentMetrics.NONE,
+                controllers::spawn,
+                quorum::forget),
+            record,
+            node,
+            world.settings);
+    this.endpoint = host.serve(transport(0).endpoint(record.address(), Long.MAX_VALUE));
+    agent.offered.addAll(offers.keySet());
+    world.cluster.join(member);
+    this.started = jvm.main.call(this::start);
+  }
+
+  private Future<?> start() {
+    Voter voter =
+        Voter.diskless(
+            name,
+            member.localNode(),
+            name,
+            world.settings.get(MeshSettings.QUORUM_TIMEOUT),
+            world.timeline.instant());
+    Future<Void> done =
+        Future.all(agent.endpoint.open(), endpoint.open())
+            .compose(
+                open ->
+                    jvm.thread.call(
+                        () ->
+                            quorum.joinAsApplication(
+                                voter, world.settings, application.nodeList(), fence)))
+            .compose(joined -> store.start())
+            .compose(stored -> controllers.start())
+            .compose(ready -> host.start());
+    for (Map.Entry<String, Integer> offer : offers.entrySet()) {
+      done = done.compose(previous -> offerWithRetries(offer.getKey(), offer.getValue()));
+    }
+    return done;
+  }
+
+  private Future<Void> offerWithRetries(String mesh, int ranks) {
+    return offer(mesh, ranks)
+        .recover(
+            failure ->
+                jvm.delay(Duration.ofSeconds(1)).compose(due -> offerWithRetries(mesh, ranks)));
+  }
+
+  Future<Void> offer(String mesh, int ranks) {
+    return jvm.main.call(
+        () ->
+            host.offer(
+                spec(mesh, ranks == 1 ? OfferKind.SINGLETON : OfferKind.SPREAD, ranks).build()));
+  }
+
+  /** Supervises a verticle on a proc agent of its own. */
+  Future<Void> supervise(String mesh) {
+    String proc = member.localNode() + "-" + mesh;
+    FakeOfferAgent own =
+        new FakeOfferAgent(this, proc, Optional.empty(), application.check::onStart);
+    own.offered.add(mesh);
+    SpawnMesh.Builder spec = spec(mesh, OfferKind.SUPERVISED, 1);
+    spec.members = List.of(proc);
+    return jvm.main.call(
+        () -> own.endpoint.open().compose(open -> controllers.spawnOwned(spec.build())));
+  }
+
+  private static SpawnMesh.Builder spec(String mesh, OfferKind kind, int ranks) {
+    SpawnMesh.Builder spec = new SpawnMesh.Builder(mesh, MeshKind.ACTORS);
+    spec.type = kind.type();
+    spec.extent = Extent.of(OfferKind.DIMENSION, ranks);
+    spec.restart = Optional.of(Restart.always().forever());
+    return spec;
+  }
+
+  /** Whether it runs, and is not leaving. */
+  boolean isUp() {
+    return jvm.isAlive() && !leaving;
+  }
+
+  boolean isReady() {
+    return started.succeeded() && tenure() > 0;
+  }
+
+  /** The number of its tenure; 0 without quorum. */
+  long tenure() {
+    return fence.tenure().map(QuorumFence.Tenure::number).orElse(0L);
+  }
+
+  /** Hands over its ranks, its controllers and its vote, and stays a member. */
+  Future<Void> leave() {
+    world.history.step(this + " leaves");
+    leaving = true;
+    return started.transform(
+        any ->
+            jvm.main.call(
+                () ->
+                    host.leave(world.settings.get(MeshSettings.CLEANUP_TIMEOUT))
+                        .transform(moved -> agent.close())
+                        .transform(stopped -> host.stop())
+                        .transform(stopped -> controllers.leave())
+                        .transform(handedOver -> quorum.leave())
+                        .transform(left -> store.stop())
+                        .transform(stopped -> endpoint.close())));
+  }
+
+  /** Exits, while its node continues to exist. */
+  void kill() {
+    world.history.step(this + " exits");
+    jvm.exit();
+    world.cluster.onExit(member);
+  }
+
+  /** Sends a command from this JVM. */
+  <R> Future<R> request(String address, Action action, Object body, Class<R> reply) {
+    world.history.step(action.text() + " at " + address);
+    return new SimulatedTransport(world.network, jvm, member, 0, false)
+        .ask(address, action, body, reply, Duration.ofMinutes(1));
+  }
+
+  private ControllerStore store() {
+    return store;
+  }
+
+  @Override
+  public Scheduler scheduler() {
+    return jvm;
+  }
+
+  @Override
+  public Transport transport(long takeovers) {
+    return new SimulatedTransport(world.network, jvm, member, takeovers, true);
+  }
+
+  @Override
+  public MeshRegistry storage() {
+    return registry;
+  }
+
+  @Override
+  public NodeQuorum quorum() {
+    return quorum;
+  }
+
+  @Override
+  public Context newDeployment() {
+    return new Context(world.timeline, jvm);
+  }
+
+  @Override
+  public String toString() {
+    return member.localNode();
+  }
+}

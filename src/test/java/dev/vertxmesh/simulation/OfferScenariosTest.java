@@ -1,0 +1,251 @@
+package dev.vertxmesh.simulation;
+
+import static dev.vertxmesh.simulation.Application.BILLING;
+import static dev.vertxmesh.simulation.Application.FEEDS;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.vertxmesh.model.Cause.DetectedBy;
+import dev.vertxmesh.model.MeshEvent;
+import dev.vertxmesh.model.Status;
+import dev.vertxmesh.protocol.Action;
+import dev.vertxmesh.protocol.ControllerMessages.RollMesh;
+import dev.vertxmesh.protocol.ControllerMessages.ScaleMesh;
+import io.vertx.core.Future;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+/** Verticles that run in the JVMs of an application. */
+class OfferScenariosTest extends Scenario {
+
+  private static final String ORDERS = "orders";
+
+  private final Application application = new Application(world);
+  private final ApplicationCheck check = application.check;
+
+  private void start(int jvms) {
+    application.start(jvms);
+    check.awaitConvergence();
+  }
+
+  private OfferedActor singleton() {
+    return check.serving(BILLING).get(0);
+  }
+
+  /** Waits for the successor of {@code old}, and returns how many milliseconds that took. */
+  private long awaitSuccessor(OfferedActor old) {
+    long begun = world.timeline.now();
+    world.await(
+        "a successor",
+        () -> check.serving(old.spawn.mesh()).stream().anyMatch(next -> next != old));
+    return world.timeline.now() - begun;
+  }
+
+  private static void fail(OfferedActor actor) {
+    actor.owner.jvm.execute(() -> actor.fail(DetectedBy.ESCAPE));
+  }
+
+  @Test
+  void ranksSpreadInBatchesWhileTheApplicationScales() {
+    application.version.put(FEEDS, 128);
+    start(3);
+    check.expectGraceful();
+    int before = check.instances(FEEDS).size();
+    start(7);
+    List<OfferedActor> moved = check.instances(FEEDS).stream().skip(before).toList();
+    assertThat(moved).hasSizeBetween(128 - 3 * 13, 128 - 3 * 12);
+
+    world.await(
+        Future.join(application.up().stream().limit(8).map(application::shutDown).toList()));
+    check.awaitConvergence();
+    check.requireRest();
+    assertThat(application.up()).map(jvm -> check.servedBy(jvm, FEEDS)).containsExactly(64L, 64L);
+  }
+
+  @ParameterizedTest
+  @CsvSource({"true, 1", "false, 2"})
+  void singletonMovesToTheYoungestJvm(boolean surge, int moves) {
+    IntStream.range(0, 5).forEach(next -> start(1));
+    check.expectGraceful();
+    application.replace(application.up(), surge);
+    assertThat(check.instances(BILLING)).hasSize(1 + moves);
+  }
+
+  @Test
+  void gracefulHandoverTakesOnlyRoundTrips() {
+    world.network.latencyMillis = 1;
+    start(1);
+    start(2);
+    OfferedActor old = singleton();
+    application.shutDown(old.owner);
+    assertThat(awaitSuccessor(old)).isLessThan(40);
+  }
+
+  @Test
+  void powerLossIsRecoveredWithoutBackOff() {
+    start(1);
+    for (int round = 0; round < 3; round++) {
+      start(3 - application.up().size());
+      OfferedActor old = singleton();
+      application.powerOff(old.owner);
+      assertThat(awaitSuccessor(old)).isLessThan(22_000);
+    }
+  }
+
+  @Test
+  void blockedEventLoopMovesNothing() {
+    start(3);
+    OfferedActor old = singleton();
+    old.owner.jvm.block(Duration.ofMinutes(2));
+    world.run(Duration.ofMinutes(3));
+    assertThat(check.serving(BILLING)).containsExactly(old);
+  }
+
+  @Test
+  void stuckSingletonHasNoSuccessorUntilItIsReleased() {
+    start(3);
+    OfferedActor old = singleton();
+    old.occupy(Duration.ofMinutes(2));
+    Future<?> drain = application.drain(old.owner);
+    assertThat(awaitSuccessor(old)).isGreaterThanOrEqualTo(120_000);
+    assertThat(drain.cause()).hasMessageContaining("did not complete in time");
+  }
+
+  @Test
+  void countChangesOnceAllOffersAgree() {
+    start(2);
+    List<ApplicationJvm> old = application.up();
+    application.version.put(FEEDS, 20);
+    application.replace(old.subList(0, 1), true);
+    world.run(Duration.ofSeconds(30));
+    assertThat(check.serving(FEEDS)).hasSize(12);
+
+    application.replace(old.subList(1, 2), true);
+    check.awaitConvergence();
+    assertThat(check.serving(FEEDS)).hasSize(20);
+  }
+
+  @Test
+  void meshThatNobodyOffersStopsAndReturnsWithAnOffer() {
+    start(2);
+    application.version.remove(BILLING);
+    application.replace(application.up(), true);
+    check.awaitConvergence();
+    assertThat(check.serving(BILLING)).isEmpty();
+
+    application.version.put(BILLING, 1);
+    start(1);
+    assertThat(singleton().owner).isSameAs(application.up().get(2));
+  }
+
+  @Test
+  void failingStartIsRetriedAndItsJvmGetsNoFurtherBatch() {
+    start(1);
+    ApplicationJvm broken = application.launch();
+    broken.failsStarts = true;
+    world.run(Duration.ofSeconds(30));
+    assertThat(check.serving(FEEDS)).hasSize(10);
+
+    broken.failsStarts = false;
+    check.awaitConvergence();
+  }
+
+  @Test
+  void stoppedMeshStaysStoppedThroughAFailoverUntilItIsOfferedAgain() {
+    start(3);
+    assertThat(world.await(application.stop(FEEDS)).result().status()).isEqualTo(Status.STOPPED);
+    application.powerOff(application.controllerOf(FEEDS));
+    world.run(Duration.ofMinutes(3));
+    assertThat(check.serving(FEEDS)).isEmpty();
+
+    start(1);
+    assertThat(check.serving(FEEDS)).hasSize(12);
+  }
+
+  @Test
+  void restartKeepsTheRankOnItsJvm() {
+    start(1);
+    start(1);
+    OfferedActor old = singleton();
+    assertThat(world.await(application.restart(BILLING)).cause()).isNull();
+    assertThat(singleton()).isNotSameAs(old);
+    assertThat(singleton().owner).isSameAs(old.owner);
+  }
+
+  @Test
+  void drainedJvmStaysEmptyUntilItIsRebalanced() {
+    start(2);
+    ApplicationJvm jvm = singleton().owner;
+    assertThat(world.await(application.drain(jvm)).cause()).isNull();
+    check.requireRest();
+    assertThat(check.servedBy(jvm, FEEDS) + check.servedBy(jvm, BILLING)).isZero();
+
+    application.rebalance(jvm);
+    check.awaitConvergence();
+  }
+
+  @Test
+  void drainOfTheOnlyJvmFailsAndStopsNothing() {
+    start(1);
+    assertThat(world.await(application.drain(singleton().owner)).cause())
+        .hasMessageContaining("no other JVM offers it");
+    check.requireRest();
+  }
+
+  @Test
+  void scaleRollAndAnotherKindAreRefusedWithTheRemedy() {
+    start(1);
+    ScaleMesh scale = new ScaleMesh(FEEDS, Optional.empty(), 3, "a test", null);
+    assertThat(world.await(application.command(FEEDS, Action.SCALE, scale)).cause())
+        .hasMessageContaining("Mesh.spread");
+    assertThat(
+            world
+                .await(application.command(FEEDS, Action.ROLL, new RollMesh.Builder(FEEDS).build()))
+                .cause())
+        .hasMessageContaining("update the application's JVMs");
+
+    application.version.clear();
+    start(1);
+    assertThat(world.await(application.up().get(1).offer(BILLING, 4)).cause())
+        .hasMessageContaining("is taken by a singleton mesh");
+    check.requireRest();
+  }
+
+  @Test
+  void supervisedVerticleNeedsNobodyElse() {
+    start(3);
+    ApplicationJvm jvm = application.up().get(0);
+    world.await(jvm.supervise(ORDERS));
+    OfferedActor first = check.serving(ORDERS).get(0);
+    faults.partition(jvm.member.machine, Network.Block.DROP, Duration.ofMinutes(3));
+    fail(first);
+    assertThat(awaitSuccessor(first)).isLessThan(100);
+
+    faults.freeze(jvm.jvm, Duration.ofMinutes(2));
+    world.run(Duration.ofMinutes(5));
+    assertThat(check.instances(ORDERS)).map(OfferedActor::isServing).containsExactly(false, true);
+    assertThat(world.network.events(ORDERS)).filteredOn(MeshEvent::isFailure).hasSize(1);
+
+    application.delete(jvm);
+    world.await(
+        "the removal of its record",
+        () -> application.up().get(0).member.side.meshes.get(ORDERS).isEmpty());
+  }
+
+  @Test
+  void failedStartOfASupervisedVerticleIsRetried() {
+    start(1);
+    ApplicationJvm jvm = application.up().get(0);
+    jvm.failsStarts = true;
+    assertThat(world.await(jvm.supervise(ORDERS)).cause()).isNull();
+    assertThat(check.instances(ORDERS).get(0).isLive()).isFalse();
+
+    world.run(Duration.ofSeconds(10));
+    jvm.failsStarts = false;
+    awaitSuccessor(check.instances(ORDERS).get(0));
+  }
+}

@@ -1,0 +1,161 @@
+package dev.vertxmesh.simulation;
+
+import dev.vertxmesh.model.Cause;
+import dev.vertxmesh.model.Cause.DetectedBy;
+import dev.vertxmesh.model.MeshEvent;
+import dev.vertxmesh.model.MeshEvent.Subject;
+import dev.vertxmesh.model.RankReport;
+import dev.vertxmesh.model.Ranks;
+import dev.vertxmesh.model.Status;
+import dev.vertxmesh.proc.ActorStates;
+import dev.vertxmesh.proc.lifecycle.InboxMessage;
+import dev.vertxmesh.proc.lifecycle.Lifecycle;
+import dev.vertxmesh.protocol.ProcMessages.SpawnActors;
+import dev.vertxmesh.runtime.QuorumFence;
+import io.vertx.core.Future;
+import io.vertx.core.Promise;
+import java.time.Duration;
+import java.util.Optional;
+
+/**
+ * One instance of a verticle in an application's JVM. The shipped {@link Lifecycle} and {@link
+ * QuorumFence} decide whether it works.
+ */
+final class OfferedActor {
+
+  final ApplicationJvm owner;
+  final SpawnActors spawn;
+  final int rank;
+
+  private final Optional<QuorumFence.Tenure> tenure;
+  private final Lifecycle<InboxMessage> lifecycle;
+  private final ActorStates states;
+  private final Timeline timeline;
+  private final Runnable onChange;
+  private final Promise<Void> released = Promise.promise();
+  private Status status = Status.INITIALIZING;
+  private Optional<Cause> stopCause = Optional.empty();
+  private long busyUntil;
+
+  OfferedActor(
+      ApplicationJvm owner,
+      SpawnActors spawn,
+      int rank,
+      Optional<QuorumFence.Tenure> tenure,
+      Runnable onChange) {
+    this.owner = owner;
+    this.spawn = spawn;
+    this.rank = rank;
+    this.tenure = tenure;
+    this.onChange = onChange;
+    this.lifecycle = new Lifecycle<>(spawn.runsSingleton());
+    this.states = new ActorStates(rank, 1, spawn.incarnation());
+    this.timeline = owner.world.timeline;
+    owner.jvm.after(timeline.between(1, 5), this::onDeployed);
+  }
+
+  private void onDeployed() {
+    if (status == Status.INITIALIZING && owner.failsStarts) {
+      fail(DetectedBy.START);
+    } else if (status == Status.INITIALIZING) {
+      move(Status.RUNNING);
+    }
+  }
+
+  /** Whether a handler, a timer or its stop() may still run unfenced. */
+  boolean mayWork() {
+    return owner.jvm.isAlive()
+        && !lifecycle.isReleased()
+        && tenure.map(QuorumFence.Tenure::isValid).orElse(true);
+  }
+
+  boolean isServing() {
+    return status == Status.RUNNING && mayWork();
+  }
+
+  boolean isLive() {
+    return !status.isTerminated();
+  }
+
+  boolean wasMoved() {
+    return stopCause.filter(cause -> cause.message().contains("migrating")).isPresent();
+  }
+
+  Future<Void> released() {
+    return released.future();
+  }
+
+  RankReport report() {
+    return states.report(Ranks.of(rank)).get(0);
+  }
+
+  /** Occupies its thread, which delays its undeployment. */
+  void occupy(Duration time) {
+    busyUntil = timeline.now() + time.toMillis();
+  }
+
+  void fail(DetectedBy detectedBy) {
+    if (isLive()) {
+      end(Status.FAILED, Cause.of(detectedBy, "it has thrown"));
+      undeploy();
+    }
+  }
+
+  void stop(ActorStop stop) {
+    if (!status.isTerminating()) {
+      stopCause = Optional.of(stop.cause());
+      move(Status.STOPPING);
+      owner.jvm.after(stop.deadline(), () -> end(Status.TIMEOUT, stop.cause()));
+      undeploy();
+    }
+  }
+
+  private void undeploy() {
+    owner.jvm.after(
+        timeline.between(1, 5).plusMillis(Math.max(0, busyUntil - timeline.now())),
+        () -> {
+          lifecycle.onUndeployed(false);
+          stopCause.ifPresent(cause -> end(Status.STOPPED, cause));
+          onChange.run();
+          released.tryComplete();
+        });
+  }
+
+  private void move(Status next) {
+    states.move(Ranks.of(rank), next);
+    enter(next);
+  }
+
+  private void end(Status last, Cause cause) {
+    if (isLive()) {
+      lifecycle.terminate();
+      states.end(
+          Ranks.of(rank),
+          MeshEvent.ended(
+              new Subject(Subject.Kind.ACTOR, spawn.mesh() + "[" + rank + "]"),
+              last,
+              cause,
+              timeline.instant()));
+      enter(last);
+    }
+  }
+
+  private void enter(Status next) {
+    status = next;
+    owner.world.history.detail(() -> this + " " + next.text());
+    onChange.run();
+  }
+
+  @Override
+  public String toString() {
+    return spawn.mesh()
+        + "/"
+        + rank
+        + " #"
+        + spawn.epoch()
+        + "."
+        + spawn.incarnation()
+        + " on "
+        + owner;
+  }
+}
