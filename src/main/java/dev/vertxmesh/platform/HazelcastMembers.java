@@ -14,6 +14,7 @@ import io.vertx.core.internal.VertxInternal;
 import io.vertx.spi.cluster.hazelcast.impl.ConversionUtils;
 import io.vertx.spi.cluster.hazelcast.impl.HazelcastObjectProviderImpl;
 import io.vertx.spi.cluster.hazelcast.spi.HazelcastObjectProvider;
+import java.lang.reflect.Field;
 import java.lang.reflect.Method;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executors;
@@ -29,7 +30,28 @@ public final class HazelcastMembers {
       PrivateMembers.optionalMethod(MergingValue.class, "getDeserializedValue")
           .orElseGet(() -> PrivateMembers.method(MergingValue.class, "getValue"));
 
+  private static final Field SHUTDOWN_HOOK = PrivateMembers.field(Node.class, "shutdownHookThread");
+
   private HazelcastMembers() {}
+
+  /**
+   * Makes Hazelcast's own shutdown hook, if it is enabled, wait until {@code first} has returned.
+   * Hooks otherwise run concurrently, and that one disconnects the member at once.
+   */
+  public static void postponeShutdownHook(HazelcastInstance member, Runnable first) {
+    if (PrivateMembers.read(SHUTDOWN_HOOK, nodeOf(member)) instanceof Thread hook
+        && Runtime.getRuntime().removeShutdownHook(hook)) {
+      Runnable disconnect = hook;
+      Runtime.getRuntime()
+          .addShutdownHook(
+              new Thread(
+                  () -> {
+                    first.run();
+                    disconnect.run();
+                  },
+                  hook.getName()));
+    }
+  }
 
   /** How {@code member} finds others, which must be the same in a cluster; "" if it does not. */
   public static String joinerType(HazelcastInstance member) {

@@ -3,10 +3,13 @@ package dev.vertxmesh.platform;
 import io.netty.util.concurrent.ScheduledFuture;
 import io.vertx.core.Closeable;
 import io.vertx.core.Context;
+import io.vertx.core.Handler;
 import io.vertx.core.Timer;
 import io.vertx.core.impl.TimerImpl;
 import io.vertx.core.impl.VertxImpl;
 import io.vertx.core.internal.ContextInternal;
+import java.lang.invoke.VarHandle;
+import java.lang.reflect.Field;
 import java.util.Arrays;
 import java.util.Objects;
 import java.util.concurrent.TimeUnit;
@@ -21,7 +24,34 @@ public final class Timers {
           .findAny()
           .orElseThrow(() -> new LinkageError(VertxImpl.class.getName() + ".InternalTimerHandler"));
 
+  private static final VarHandle TASK = PrivateMembers.handle(HANDLER, "handler");
+  private static final Field WRITABLE_TASK = PrivateMembers.field(HANDLER, "handler");
+
   private Timers() {}
+
+  /**
+   * Makes a timer check {@code wanted} whenever it is due. Ignores a close hook that is not a
+   * timer.
+   */
+  public static void guard(Closeable hook, BooleanSupplier wanted) {
+    if (!HANDLER.isInstance(hook)) {
+      return;
+    }
+    Handler<Long> task = (Handler<Long>) TASK.get(hook);
+    Handler<Long> guarded =
+        id -> {
+          if (wanted.getAsBoolean()) {
+            task.handle(id);
+          }
+        };
+    try {
+      WRITABLE_TASK.set(hook, guarded);
+    } catch (IllegalAccessException denied) {
+      throw new IllegalStateException(
+          "cannot fence timers: start this JVM with --enable-final-field-mutation=ALL-UNNAMED",
+          denied);
+    }
+  }
 
   /** Cancels what {@code setTimer} and {@code setPeriodic} have scheduled on {@code context}. */
   public static void cancelAll(Context context) {

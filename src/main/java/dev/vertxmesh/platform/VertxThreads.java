@@ -17,6 +17,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.Executor;
+import java.util.stream.Stream;
 
 /**
  * What the threads of Vert.x are working on. Vert.x does not guard these fields, so an answer is
@@ -55,6 +56,12 @@ public final class VertxThreads {
     return thread instanceof VertxThread pooled
         ? Optional.of(Duration.ofNanos(pooled.maxExecTimeUnit().toNanos(pooled.maxExecTime())))
         : Optional.empty();
+  }
+
+  /** The contexts whose tasks the event loops and the worker threads are running. */
+  public static Stream<Context> runningContexts(Vertx vertx) {
+    return Stream.concat(threads(vertx, false).stream(), workers(vertx).stream())
+        .flatMap(thread -> contextOf(thread).stream());
   }
 
   /** The threads of all worker pools. */

@@ -146,6 +146,10 @@ final class ActorGroup implements Recipients, SpawnedActors.Listener {
     return spawns.stream().allMatch(spawn -> spawn.isAllReleased() || spawn.gates().isStuck());
   }
 
+  boolean isStuck() {
+    return spawns.stream().anyMatch(spawn -> spawn.gates().isStuck());
+  }
+
   private boolean isAllReleased() {
     return spawns.stream().allMatch(SpawnedActors::isAllReleased);
   }

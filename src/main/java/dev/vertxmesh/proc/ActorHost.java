@@ -1,5 +1,7 @@
 package dev.vertxmesh.proc;
 
+import dev.vertxmesh.model.Cause;
+import dev.vertxmesh.model.Cause.DetectedBy;
 import dev.vertxmesh.model.MeshEvent;
 import dev.vertxmesh.model.Ranks;
 import dev.vertxmesh.model.Status;
@@ -20,11 +22,14 @@ import dev.vertxmesh.protocol.RequestOutcome;
 import dev.vertxmesh.protocol.SpawnPermission;
 import dev.vertxmesh.protocol.service.ServiceDefinition;
 import dev.vertxmesh.runtime.Deadlines;
+import dev.vertxmesh.runtime.Fence;
 import dev.vertxmesh.runtime.LeaseMonitor;
 import dev.vertxmesh.runtime.PendingSpawns;
+import dev.vertxmesh.runtime.QuorumFence.Tenure;
 import dev.vertxmesh.settings.MeshSettings;
 import dev.vertxmesh.settings.MeshSettings.FatalErrorPolicy;
 import io.vertx.core.Future;
+import io.vertx.core.Handler;
 import io.vertx.core.Promise;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -46,6 +51,7 @@ final class ActorHost implements ActorGroup.Listener {
   private final LeaseMonitor leases;
   private final boolean exposed;
   private final Optional<ServiceDefinition> service;
+  private final Optional<OfferedVerticles> offers;
   private final ActorRouter router;
   private final PendingSpawns pending = new PendingSpawns();
   private final Map<String, ActorGroup> groups = new HashMap<>();
@@ -54,6 +60,7 @@ final class ActorHost implements ActorGroup.Listener {
 
   private final List<Promise<Void>> awaitingEnd = new ArrayList<>();
   private Optional<String> closed = Optional.empty();
+  private Optional<Tenure> watchedTenure = Optional.empty();
   private boolean anyFailed;
   private boolean migrating;
 
@@ -63,13 +70,16 @@ final class ActorHost implements ActorGroup.Listener {
    * @param exposed whether other machines can reach this proc: then it only spawns classes that a
    *     setting allows
    * @param service the service to deploy for the actor type {@value ServiceDefinition#ACTOR_TYPE}
+   * @param offers if present, the only verticles that it runs
    */
   ActorHost(
       AgentContext agent,
       LeaseMonitor leases,
       Inboxes inboxes,
       boolean exposed,
-      Optional<ServiceDefinition> service) {
+      Optional<ServiceDefinition> service,
+      Optional<OfferedVerticles> offers) {
+    this.offers = offers;
     this.service = service;
     this.agent = agent;
     this.leases = leases;
@@ -95,6 +105,25 @@ final class ActorHost implements ActorGroup.Listener {
   /** Whether any actor has failed in this JVM, which makes its exit code 1. */
   boolean isAnyFailed() {
     return anyFailed;
+  }
+
+  /** Describes the actors whose latest instance has failed. */
+  List<String> failures() {
+    return groups.values().stream()
+        .flatMap(group -> group.report(group.ranks()).states().stream())
+        .flatMap(report -> report.state().event().stream())
+        .filter(MeshEvent::isFailure)
+        .map(end -> end.subject().name() + " has failed: " + end.cause().message())
+        .toList();
+  }
+
+  /** The meshes with an instance that still runs after its stop deadline, and is not abandoned. */
+  List<String> stuckMeshes() {
+    return groups.values().stream().filter(ActorGroup::isStuck).map(ActorGroup::mesh).toList();
+  }
+
+  Optional<String> fatalError() {
+    return Optional.ofNullable(agent.fatalError().future().result());
   }
 
   List<Traffic> traffic(DescribeProc question) {
@@ -128,12 +157,16 @@ final class ActorHost implements ActorGroup.Listener {
     return pending.settled(mesh);
   }
 
-  Future<Ack> spawn(SpawnActors spawn) {
+  Future<Ack> spawn(SpawnActors request) {
+    SpawnActors spawn = offers.map(own -> own.require(request).localize(request)).orElse(request);
     return accept(spawn, type -> Future.succeededFuture(start(spawn, type)));
   }
 
   /** Starts actors beside their predecessors, and completes when they have taken over. */
   Future<Ack> replace(SpawnActors spawn) {
+    if (offers.isPresent()) {
+      throw ErrorCode.FORBIDDEN.because("offered verticles never run beside their predecessors");
+    }
     return accept(spawn, type -> adopt(groupFor(spawn), spawn).replace(spawn, type).map(Ack.YES));
   }
 
@@ -187,6 +220,9 @@ final class ActorHost implements ActorGroup.Listener {
   }
 
   private Future<ActorType> load(SpawnActors spawn) {
+    if (offers.isPresent()) {
+      return Future.succeededFuture(offers.get().typeFor(spawn));
+    }
     return serviceOf(spawn)
         .map(own -> load(own.verticle()).map(type -> type.asService(own)))
         .orElseGet(() -> load(spawn.type()));
@@ -235,7 +271,27 @@ final class ActorHost implements ActorGroup.Listener {
     ActorGroup group = groupFor(spawn);
     group.requireStartable(spawn);
     adopt(group, spawn).start(spawn, type);
+    if (!type.tenure().equals(watchedTenure)) {
+      watchedTenure = type.tenure();
+      watchedTenure.ifPresent(this::stopAtExpiry);
+    }
     return Ack.YES;
+  }
+
+  /** Undeploys all actors when this JVM loses quorum. Their gates close without this. */
+  private void stopAtExpiry(Tenure tenure) {
+    Stop stop =
+        Stop.atOnce(
+            Cause.of(DetectedBy.LEASE, "its JVM has lost quorum"),
+            agent.settings().get(MeshSettings.ACTOR_STOP_TIMEOUT));
+    long checks =
+        agent.vertx().setPeriodic(Fence.CHECK_INTERVAL.toMillis(), due -> tenure.isValid());
+    Handler<Void> onExpired =
+        turn -> {
+          agent.vertx().cancelTimer(checks);
+          List.copyOf(groups.values()).forEach(group -> group.stopAll(stop));
+        };
+    tenure.expired().onSuccess(expired -> agent.context().runOnContext(onExpired));
   }
 
   private ActorGroup groupFor(SpawnActors spawn) {
@@ -294,6 +350,11 @@ final class ActorHost implements ActorGroup.Listener {
       throw ErrorCode.CONFLICT.because(
           "cannot spawn new actors on proc %s, because %s; spawn on another proc (%s)"
               .formatted(agent.proc(), fatalError.result(), MeshSettings.POISON));
+    }
+    if (offers.isPresent()) {
+      // This is checked again later, but a stale request must not stop an earlier epoch.
+      offers.get().typeFor(spawn);
+      return;
     }
     String verticle = serviceOf(spawn).map(ServiceDefinition::verticle).orElse(spawn.type());
     SpawnPermission.require(verticle, agent.settings().get(MeshSettings.SPAWN_ALLOW), exposed);

@@ -46,7 +46,7 @@ final class Gates {
     this.singleton = spawn.request().runsSingleton();
     this.first = spawn.request().ranks().first();
     this.gates = new Gate[spawn.request().ranks().size()];
-    Arrays.setAll(gates, index -> new Gate(singleton));
+    Arrays.setAll(gates, index -> new Gate(singleton, spawn.type().tenure()));
   }
 
   Gate of(int rank) {
@@ -60,7 +60,7 @@ final class Gates {
 
   /** Whether a singleton still runs after its deadline, in a JVM that cannot be killed. */
   boolean isStuck() {
-    return stuck;
+    return stuck && !undeploying.isEmpty();
   }
 
   /** Closes the gates of ranks that have terminated. */

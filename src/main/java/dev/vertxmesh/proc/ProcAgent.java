@@ -107,13 +107,22 @@ public final class ProcAgent extends AgentVerticle {
    *
    * @param proc its id, unique in the cluster
    * @param bootstrap the launch parameters from its host; empty for an external proc
+   * @param offers if present, the only verticles that it runs
    */
-  record Options(String proc, Settings settings, Optional<ProcBootstrap> bootstrap) {
+  record Options(
+      String proc,
+      Settings settings,
+      Optional<ProcBootstrap> bootstrap,
+      Optional<OfferedVerticles> offers) {
 
     private static final int MAX_HOST_NAME_LENGTH = 60;
 
     Options {
       NameRules.require("proc id", proc);
+    }
+
+    Options(String proc, Settings settings, Optional<ProcBootstrap> bootstrap) {
+      this(proc, settings, bootstrap, Optional.empty());
     }
 
     /**
@@ -168,6 +177,15 @@ public final class ProcAgent extends AgentVerticle {
     this.controlSocket = controlSocket;
   }
 
+  /**
+   * Creates the agent of the verticles that an application offers. This is not a part of the API.
+   */
+  public static ProcAgent of(String proc, Settings settings, OfferedVerticles offers) {
+    Options options = new Options(proc, settings, Optional.empty(), Optional.of(offers));
+    return new ProcAgent(
+        config -> options, ProcRegistration::of, Ticker.system(), Optional.empty());
+  }
+
   @Override
   protected Future<?> start() {
     options = optionsOf.apply(config());
@@ -219,7 +237,8 @@ public final class ProcAgent extends AgentVerticle {
             leases,
             inboxes,
             directory.isExposed(),
-            options.bootstrap().flatMap(ProcBootstrap::service));
+            options.bootstrap().flatMap(ProcBootstrap::service),
+            options.offers());
     if (options.bootstrap().isPresent()
         && settings.get(MeshSettings.HANG_ACTION) == HangAction.END_PROC) {
       Duration limit = settings.get(MeshSettings.ACTOR_STOP_TIMEOUT);
@@ -329,6 +348,15 @@ public final class ProcAgent extends AgentVerticle {
   /** The address of this agent; known once it is deployed. */
   public String address() {
     return Addresses.proc(options.proc());
+  }
+
+  /** The state of the actors, for health checks. From any thread, once the agent is deployed. */
+  public Future<ProcHealth> health() {
+    return Contexts.on(
+        context,
+        () ->
+            Future.succeededFuture(
+                new ProcHealth(actors.failures(), actors.stuckMeshes(), actors.fatalError())));
   }
 
   // Messages

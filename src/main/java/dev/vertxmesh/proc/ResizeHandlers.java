@@ -73,7 +73,7 @@ public final class ResizeHandlers implements Shareable {
     }
 
     private boolean admitsWork() {
-      return Caller.of(context).map(actor -> actor.gate().lifecycle().admitsWork()).orElse(true);
+      return Caller.of(context).map(actor -> actor.gate().isOpen()).orElse(true);
     }
   }
 }

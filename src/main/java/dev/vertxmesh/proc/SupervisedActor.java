@@ -137,7 +137,7 @@ final class SupervisedActor implements Deployable, Caller {
   }
 
   private Future<?> start() throws Exception {
-    if (!gate().lifecycle().admitsWork()) {
+    if (!gate().isOpen()) {
       return Future.failedFuture("the actor was killed before its start");
     }
     gate().onStart(context);

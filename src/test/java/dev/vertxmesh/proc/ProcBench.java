@@ -86,7 +86,8 @@ public final class ProcBench implements AutoCloseable {
         worker.map(ProcBootstrap::id).orElse("p1"),
         settings,
         worker,
-        lifeline);
+        lifeline,
+        Optional.empty());
   }
 
   private ProcBench(
@@ -94,7 +95,8 @@ public final class ProcBench implements AutoCloseable {
       String proc,
       Map<String, String> settings,
       Optional<ProcBootstrap> worker,
-      Optional<Consumer<HangReport>> lifeline) {
+      Optional<Consumer<HangReport>> lifeline,
+      Optional<OfferedVerticles> offers) {
     this.vertx = vertx;
     caller = new EventBusClient(vertx);
     agentLoop = Contexts.eventBus(vertx);
@@ -102,7 +104,7 @@ public final class ProcBench implements AutoCloseable {
     Map<String, String> quick = new HashMap<>(Map.of("mesh.cleanup-timeout", "2s"));
     quick.putAll(settings);
     Settings all = Settings.of(SettingsLayer.commandLine(quick));
-    ProcAgent.Options options = new ProcAgent.Options(proc, all, worker);
+    ProcAgent.Options options = new ProcAgent.Options(proc, all, worker, offers);
     agent =
         new ProcAgent(any -> options, node -> ProcRegistration.none(), Ticker.system(), lifeline);
     agentLoop.runOnContext(turn -> vertx.eventBus().consumer(CONTROLLER, this::take));
@@ -126,12 +128,24 @@ public final class ProcBench implements AutoCloseable {
 
   /** An external proc in an application's Vertx. */
   public static ProcBench on(Vertx vertx, Map<String, String> settings) {
-    return new ProcBench(vertx, "p1", settings, Optional.empty(), Optional.empty());
+    return new ProcBench(
+        vertx, "p1", settings, Optional.empty(), Optional.empty(), Optional.empty());
+  }
+
+  /** The agent of an application that offers these verticles. */
+  static ProcBench offering(OfferedVerticles offers) {
+    return new ProcBench(
+        Vertx.vertx(), "p1", Map.of(), Optional.empty(), Optional.empty(), Optional.of(offers));
   }
 
   public static ProcBench in(TestCluster cluster, String proc) {
     return new ProcBench(
-        cluster.attachProc(proc), proc, Map.of(), Optional.empty(), Optional.empty());
+        cluster.attachProc(proc),
+        proc,
+        Map.of(),
+        Optional.empty(),
+        Optional.empty(),
+        Optional.empty());
   }
 
   public static ProcBench service(ServiceDefinition service, Map<String, String> settings) {
@@ -145,7 +159,12 @@ public final class ProcBench implements AutoCloseable {
   public static ProcBench service(
       TestCluster cluster, String proc, ServiceDefinition service, Map<String, String> settings) {
     return new ProcBench(
-        cluster.attachProc(proc), proc, settings, bootstrap(proc, service), Optional.empty());
+        cluster.attachProc(proc),
+        proc,
+        settings,
+        bootstrap(proc, service),
+        Optional.empty(),
+        Optional.empty());
   }
 
   private static Optional<ProcBootstrap> bootstrap(String proc, ServiceDefinition service) {

@@ -2,6 +2,7 @@ package dev.vertxmesh.proc.intercept;
 
 import dev.vertxmesh.platform.Contexts;
 import dev.vertxmesh.protocol.service.ServiceDefinition;
+import dev.vertxmesh.runtime.QuorumFence.Tenure;
 import io.vertx.core.Deployable;
 import io.vertx.core.Future;
 import io.vertx.core.Promise;
@@ -16,15 +17,22 @@ import java.util.Optional;
 import java.util.concurrent.Callable;
 
 /**
- * The verticle type of an actor: a class, or a verticle of a {@link VerticleFactory}.
+ * The verticle type of an actor: a class, a verticle of a {@link VerticleFactory}, or an
+ * application's supplier.
  *
  * @param service present if the actor runs the service of its proc
+ * @param tenure present if the actor may work only while its JVM has quorum
  */
 public record ActorType(
     String name,
     ClassLoader loader,
     Callable<? extends Deployable> creator,
-    Optional<ServiceDefinition> service) {
+    Optional<ServiceDefinition> service,
+    Optional<Tenure> tenure) {
+
+  public ActorType(String name, ClassLoader loader, Callable<? extends Deployable> creator) {
+    this(name, loader, creator, Optional.empty(), Optional.empty());
+  }
 
   /** Asks the factories for the prefix of {@code name} in their order; empty if there is none. */
   public static Optional<Future<ActorType>> fromFactory(
@@ -44,9 +52,7 @@ public record ActorType(
               previous -> Future.future(promise -> factory.createVerticle2(name, loader, promise)));
     }
     Promise<ActorType> onCaller = Contexts.promise(vertx);
-    found
-        .map(creator -> new ActorType(name, loader, creator, Optional.empty()))
-        .onComplete(onCaller);
+    found.map(creator -> new ActorType(name, loader, creator)).onComplete(onCaller);
     return Optional.of(onCaller.future());
   }
 
@@ -75,8 +81,7 @@ public record ActorType(
       if (!Modifier.isPublic(type.getModifiers())) {
         throw invalid(name, "is not public");
       }
-      return new ActorType(
-          type.getName(), type.getClassLoader(), constructor::newInstance, Optional.empty());
+      return new ActorType(type.getName(), type.getClassLoader(), constructor::newInstance);
     } catch (ClassNotFoundException missing) {
       throw invalid(
           name,
@@ -95,7 +100,7 @@ public record ActorType(
   }
 
   public ActorType asService(ServiceDefinition definition) {
-    return new ActorType(name, loader, creator, Optional.of(definition));
+    return new ActorType(name, loader, creator, Optional.of(definition), tenure);
   }
 
   /** Creates a verticle, and rethrows any exception from its constructor. */

@@ -7,6 +7,8 @@ import dev.vertxmesh.platform.Timers;
 import dev.vertxmesh.platform.VertxThreads;
 import dev.vertxmesh.proc.delivery.Envelope;
 import dev.vertxmesh.proc.lifecycle.Lifecycle;
+import dev.vertxmesh.runtime.QuorumFence.Tenure;
+import io.vertx.core.Closeable;
 import io.vertx.core.Context;
 import io.vertx.core.Future;
 import io.vertx.core.Promise;
@@ -15,6 +17,7 @@ import io.vertx.core.eventbus.Message;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
 
@@ -27,6 +30,7 @@ public final class Gate {
   private static final String ABANDONED = "the actor has terminated, and is no longer waited for";
 
   private final Lifecycle<Envelope> lifecycle;
+  private final Optional<Tenure> tenure;
 
   /** The context of the actor, from its start until its release. */
   private Context context;
@@ -36,7 +40,9 @@ public final class Gate {
   /** The calls of start() and stop() that Vert.x is waiting for. */
   private Set<Promise<Object>> awaited = Set.of();
 
-  public Gate(boolean singleton) {
+  /** Creates an open gate, which closes by itself when the {@code tenure} expires. */
+  public Gate(boolean singleton, Optional<Tenure> tenure) {
+    this.tenure = tenure;
     this.lifecycle = new Lifecycle<>(singleton);
   }
 
@@ -69,11 +75,28 @@ public final class Gate {
 
   // Work
 
+  /** Whether a message, a request or a timer may reach the actor now. */
+  public boolean isOpen() {
+    if (tenure.isPresent() && !tenure.get().isValid()) {
+      close();
+    }
+    return lifecycle.admitsWork();
+  }
+
   /** Whether the actor may process {@code message}, which then counts as begun. */
   boolean admits(Message<?> message) {
-    return Codecs.sentBody(message) instanceof Envelope envelope
-        ? lifecycle.begin(envelope)
-        : lifecycle.admitsWork();
+    return isOpen()
+        && (!(Codecs.sentBody(message) instanceof Envelope envelope) || lifecycle.begin(envelope));
+  }
+
+  /**
+   * Makes a new timer check the tenure. After a freeze, timers are due before the agent can cancel
+   * them. The timers of a terminated actor's stop() are left alone.
+   */
+  void fenceTimer(Closeable hook) {
+    if (tenure.isPresent() && lifecycle.admitsWork()) {
+      Timers.guard(hook, this::isOpen);
+    }
   }
 
   /**
@@ -83,7 +106,7 @@ public final class Gate {
   Timer timer(Context current, long delay, TimeUnit unit) {
     boolean createdWhileOpen = lifecycle.admitsWork();
     return Timers.conditional(
-        current, delay, unit, createdWhileOpen ? lifecycle::admitsWork : lifecycle::awaitsStop);
+        current, delay, unit, createdWhileOpen ? this::isOpen : lifecycle::awaitsStop);
   }
 
   /** Terminates the instance. When this returns, on any thread, it begins no further work. */
@@ -155,10 +178,11 @@ public final class Gate {
   public boolean hasThreadInItsCode() {
     List<Context> contexts = contexts();
     List<String> deployments = contexts.stream().map(Context::deploymentID).toList();
-    // The list of all threads lacks the virtual ones.
+    // The threads of Vert.x lack the virtual ones.
     return contexts.stream().anyMatch(own -> VertxThreads.runningHandler(own).isPresent())
-        || Thread.getAllStackTraces().keySet().stream()
-            .flatMap(thread -> VertxThreads.contextOf(thread).stream())
+        || contexts.stream()
+            .limit(1)
+            .flatMap(own -> VertxThreads.runningContexts(own.owner()))
             .map(Context::deploymentID)
             .anyMatch(deployments::contains);
   }

@@ -89,6 +89,8 @@ public final class SupervisedVertx {
         hook -> {
           if (hook instanceof MessageConsumer<?> consumer) {
             TrackedConsumer.adopt(consumer, actor);
+          } else {
+            actor.gate().fenceTimer(hook);
           }
         });
   }

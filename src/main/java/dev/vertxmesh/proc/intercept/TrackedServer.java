@@ -183,7 +183,7 @@ final class TrackedServer {
   }
 
   private void handle(HttpServerRequest request) {
-    if (!gate.lifecycle().admitsWork()) {
+    if (!gate.isOpen()) {
       Responses.endKeepAlive(request);
       request.response().setStatusCode(HttpResponseStatus.SERVICE_UNAVAILABLE.code()).end();
       return;

@@ -1,0 +1,56 @@
+package dev.vertxmesh.proc;
+
+import dev.vertxmesh.proc.intercept.ActorType;
+import dev.vertxmesh.protocol.ErrorCode;
+import dev.vertxmesh.protocol.OfferKind;
+import dev.vertxmesh.protocol.ProcMessages.SpawnActors;
+import dev.vertxmesh.runtime.QuorumFence;
+import dev.vertxmesh.runtime.QuorumFence.Tenure;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.ConcurrentHashMap;
+
+/** All that an application's proc agent may run. Such an agent loads no class by name. */
+public final class OfferedVerticles {
+
+  private final Map<String, Offer> offers = new ConcurrentHashMap<>();
+  private final Optional<QuorumFence> fence;
+
+  /** With a {@code fence}, the verticles work only while this JVM has quorum. */
+  public OfferedVerticles(Optional<QuorumFence> fence) {
+    this.fence = fence;
+  }
+
+  /** Adds or replaces an offer, for the instances that start from now on. Thread-safe. */
+  public void add(Offer offer) {
+    offers.put(offer.spec().mesh(), offer);
+  }
+
+  /** Returns the offer for a request, or refuses the request. */
+  Offer require(SpawnActors request) {
+    if (OfferKind.of(request.type()).isEmpty()) {
+      throw ErrorCode.FORBIDDEN.because(
+          "class %s may not be spawned: this proc runs only the verticles that its application offers"
+              .formatted(request.type()));
+    }
+    Offer offer = offers.get(request.mesh());
+    if (offer == null || !offer.spec().type().equals(request.type())) {
+      throw ErrorCode.UNAVAILABLE.because("this JVM does not offer '" + request.mesh() + "'");
+    }
+    return offer;
+  }
+
+  /**
+   * Returns the type to start. Refuses a request from an earlier tenure, because its ranks may run
+   * elsewhere by now.
+   */
+  ActorType typeFor(SpawnActors request) {
+    Optional<Tenure> tenure = fence.flatMap(QuorumFence::tenure);
+    if (fence.isPresent()
+        && (tenure.isEmpty() || !tenure.map(Tenure::number).equals(request.tenure()))) {
+      throw ErrorCode.UNAVAILABLE.because(
+          "this JVM has lost quorum since the start of '" + request.mesh() + "' was decided");
+    }
+    return require(request).type(tenure);
+  }
+}
