@@ -3,19 +3,24 @@ package dev.vertxmesh;
 import dev.vertxmesh.model.Extent;
 import dev.vertxmesh.model.KeyMapping;
 import dev.vertxmesh.model.MeshKind;
+import dev.vertxmesh.model.Region;
 import dev.vertxmesh.model.Restart;
+import dev.vertxmesh.protocol.ControllerMessages.SpawnMesh;
 import dev.vertxmesh.protocol.ProcMessages.SpawnActors;
 import dev.vertxmesh.settings.EscapeAction;
 import io.vertx.core.Deployable;
 import io.vertx.core.json.JsonObject;
 import java.time.Duration;
 import java.util.Optional;
+import java.util.function.Supplier;
 
 /**
  * Specifies an actor mesh: {@code ActorSpec.of("scores", ScoreVerticle.class)}. By default there is
  * one actor on each proc.
  */
 public final class ActorSpec extends MeshSpec<ActorSpec> {
+
+  Optional<Supplier<? extends Deployable>> supplier = Optional.empty();
 
   private ActorSpec(String name, String type) {
     super(MeshKind.ACTORS, name);
@@ -33,6 +38,17 @@ public final class ActorSpec extends MeshSpec<ActorSpec> {
   /** As {@link #of(String, Class)}, for a class that this JVM need not have. */
   public static ActorSpec of(String name, String className) {
     return new ActorSpec(name, className);
+  }
+
+  /**
+   * Specifies verticles for this application's own JVMs: see {@link Mesh#supervise(ActorSpec)},
+   * {@link Mesh#singleton(ActorSpec)} and {@link Mesh#spread(int, ActorSpec)}. By default they are
+   * restarted without a limit. The supplier and the configuration stay in this JVM.
+   */
+  public static ActorSpec of(String name, Supplier<? extends Deployable> verticle) {
+    ActorSpec spec = new ActorSpec(name, "");
+    spec.supplier = Optional.ofNullable(verticle);
+    return spec.restart(Restart.always().forever());
   }
 
   /** Sets the extent of the actors on each proc. */
@@ -109,6 +125,20 @@ public final class ActorSpec extends MeshSpec<ActorSpec> {
   public ActorSpec keyMapping(KeyMapping mapping) {
     keyMapping = Optional.of(mapping).filter(given -> given != KeyMapping.MODULO);
     return this;
+  }
+
+  @Override
+  SpawnMesh request(Optional<String> on, Optional<Region> slice) {
+    requireClass();
+    return super.request(on, slice);
+  }
+
+  void requireClass() {
+    if (supplier.isPresent()) {
+      throw new IllegalArgumentException(
+          "mesh '%s': a supplier cannot be sent to other JVMs. Name the verticle's class, or use Mesh.supervise, singleton or spread"
+              .formatted(name));
+    }
   }
 
   @Override

@@ -177,7 +177,12 @@ public final class LogReader {
         .compose(
             found -> {
               if (found.isEmpty()) {
-                return client.registry().hosts().list().compose(all -> readAnywhere(all, request));
+                return client
+                    .registry()
+                    .hosts()
+                    .list()
+                    .map(HostRecord::withoutApplications)
+                    .compose(all -> readAnywhere(all, request));
               }
               if (found.get().host().isEmpty()) {
                 throw new MeshException(

@@ -1,20 +1,25 @@
 package dev.vertxmesh;
 
 import dev.vertxmesh.MeshClient.Request;
+import dev.vertxmesh.application.ApplicationNode;
 import dev.vertxmesh.model.MeshKind;
 import dev.vertxmesh.model.NameRules;
 import dev.vertxmesh.model.Ranks;
+import dev.vertxmesh.platform.Contexts;
 import dev.vertxmesh.platform.Platform;
+import dev.vertxmesh.proc.Offer;
 import dev.vertxmesh.protocol.Action;
 import dev.vertxmesh.protocol.Addresses;
 import dev.vertxmesh.protocol.AgentMessages.DumpThreads;
 import dev.vertxmesh.protocol.AgentMessages.LeaveHost;
 import dev.vertxmesh.protocol.AgentMessages.StopAll;
 import dev.vertxmesh.protocol.AgentMessages.ThreadDump;
+import dev.vertxmesh.protocol.ControllerMessages.SpawnMesh;
 import dev.vertxmesh.protocol.ErrorCode;
 import dev.vertxmesh.protocol.HostMessages.Drill;
 import dev.vertxmesh.protocol.HostMessages.HostStopped;
 import dev.vertxmesh.protocol.MeshState;
+import dev.vertxmesh.protocol.OfferKind;
 import dev.vertxmesh.protocol.ReplyFailures;
 import dev.vertxmesh.protocol.ServiceMessages;
 import dev.vertxmesh.protocol.ServiceMessages.Deployed;
@@ -27,6 +32,8 @@ import dev.vertxmesh.service.Services;
 import dev.vertxmesh.settings.MeshSettings;
 import io.vertx.core.Deployable;
 import io.vertx.core.Future;
+import io.vertx.core.Handler;
+import io.vertx.core.Promise;
 import io.vertx.core.Vertx;
 import io.vertx.core.shareddata.LocalMap;
 import io.vertx.core.shareddata.Shareable;
@@ -34,6 +41,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.Function;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
 
@@ -42,6 +50,14 @@ import java.util.stream.Collectors;
  *
  * <pre>{@code
  * Mesh mesh = Mesh.create(vertx);
+ * mesh.supervise("orders", () -> new Orders(pool));     // one in this JVM
+ * mesh.singleton("billing", () -> new Billing(pool));   // one in the cluster
+ * mesh.spread("feeds", 12, () -> new Feed(pool));       // twelve over all JVMs
+ * }</pre>
+ *
+ * <p>Those verticles run in the application's own JVMs. With hosts, it can also launch JVMs:
+ *
+ * <pre>{@code
  * mesh.hosts(2)
  *     .compose(hosts -> hosts.spawn(ProcSpec.named("workers").perHost(Extent.of("procs", 2))))
  *     .compose(procs -> procs.spawn(ActorSpec.of("scores", ScoreVerticle.class)))
@@ -62,9 +78,15 @@ public final class Mesh implements Shareable {
   private static final Duration DRAIN_GRACE = Duration.ofSeconds(20);
 
   private final MeshClient client;
+  private final Optional<Supplier<Future<Set<String>>>> nodes;
 
   Mesh(MeshClient client) {
+    this(client, Optional.empty());
+  }
+
+  private Mesh(MeshClient client, Optional<Supplier<Future<Set<String>>>> nodes) {
     this.client = client;
+    this.nodes = nodes;
   }
 
   /**
@@ -92,7 +114,7 @@ public final class Mesh implements Shareable {
   /** Creates an instance that is not shared, so that the settings apply only to it. */
   public static Mesh separate(Vertx vertx, MeshOptions options) {
     Platform.requireVertx();
-    return new Mesh(new MeshClient(vertx, options.resolve()));
+    return new Mesh(new MeshClient(vertx, options.resolve()), options.nodes());
   }
 
   private static LocalMap<String, Mesh> known(Vertx vertx) {
@@ -101,6 +123,110 @@ public final class Mesh implements Shareable {
 
   MeshClient client() {
     return client;
+  }
+
+  /**
+   * Runs a verticle in this JVM, and restarts it whenever it fails. It needs no other JVM and no
+   * quorum, and runs until it is stopped or Vert.x closes.
+   *
+   * <p>Every JVM may supervise the same name, so the name of the mesh ends with an id of this JVM.
+   * The events of all of them are also published at {@code mesh.events.NAME}.
+   *
+   * @param verticle creates each instance. It is also called twice at once, to check that it
+   *     returns new verticles; those are not deployed
+   * @return completed after the first attempt to start; a failed start is retried
+   */
+  public Future<ActorMesh> supervise(String name, Supplier<? extends Deployable> verticle) {
+    return supervise(ActorSpec.of(name, verticle));
+  }
+
+  /** As {@link #supervise(String, Supplier)}, with options. */
+  public Future<ActorMesh> supervise(ActorSpec spec) {
+    return offer(OfferKind.SUPERVISED, 1, spec);
+  }
+
+  /**
+   * Runs {@code count} verticles, spread evenly over the JVMs that make this call. Each is
+   * restarted and fails over like a {@linkplain #singleton(String, Supplier) singleton}. With
+   * {@link ActorMesh#askKey}, a key keeps its rank while JVMs come and go.
+   *
+   * @param count from 1 to 4,096; a new count takes effect once all JVMs agree on it
+   */
+  public Future<ActorMesh> spread(String name, int count, Supplier<? extends Deployable> verticle) {
+    return spread(count, ActorSpec.of(name, verticle));
+  }
+
+  /** As {@link #spread(String, int, Supplier)}, with options. */
+  public Future<ActorMesh> spread(int count, ActorSpec spec) {
+    return offer(OfferKind.SPREAD, count, spec);
+  }
+
+  private Future<ActorMesh> offer(OfferKind kind, int count, ActorSpec spec) {
+    return client.call(
+        () -> {
+          Offer offer = Offers.of(kind, count, spec, nodeId());
+          ApplicationNode node = ApplicationNode.of(client.vertx());
+          Future<MeshRecord> registered =
+              kind.failsOver()
+                  ? node.offer(offer, client.settings(), nodes)
+                  : node.supervise(
+                      offer,
+                      client.settings(),
+                      spec.onFailure.isPresent() ? client.owner(spec.onFailure) : logged -> {});
+          return registered
+              .recover(cause -> Future.failedFuture(MeshClient.notSpawned(spec.name, cause)))
+              .map(client::open)
+              .map(mesh -> new ActorMesh(mesh, mesh.whole(), !kind.failsOver()));
+        });
+  }
+
+  /**
+   * Hands this JVM's singletons and spread verticles over to the other JVMs, and gives up its vote.
+   * {@code vertx.close()} and SIGTERM do so too, in any order. Call it before closing what those
+   * verticles use, such as a database pool. Handles and supervised verticles keep working.
+   *
+   * @return completed once none of them runs here; failed if one does not stop
+   */
+  public Future<Void> leave() {
+    Promise<Void> left = Contexts.promise(client.vertx());
+    ApplicationNode.leave(client.vertx())
+        .onComplete(
+            left::complete, cause -> left.fail(new MeshException(cause.getMessage(), cause)));
+    return left.future();
+  }
+
+  /**
+   * Returns a readiness check for vertx-health-check: {@code checks.register("mesh",
+   * mesh.readiness())}. It fails, with the reason, while this JVM has no quorum or is leaving,
+   * while a supervised verticle waits for its restart, and whenever {@link #liveness} fails. For
+   * another framework, use {@code Future.future(mesh.readiness())}.
+   */
+  public <T> Handler<Promise<T>> readiness() {
+    return check(ApplicationNode::readinessProblems);
+  }
+
+  /**
+   * Returns a liveness check, which is used like {@link #readiness}. It fails if this JVM should be
+   * restarted: a verticle that must not run twice does not stop, one has run out of memory, or
+   * Hazelcast has shut down.
+   */
+  public <T> Handler<Promise<T>> liveness() {
+    return check(ApplicationNode::livenessProblems);
+  }
+
+  private <T> Handler<Promise<T>> check(Function<ApplicationNode, Future<List<String>>> problems) {
+    return outcome ->
+        problems
+            .apply(ApplicationNode.of(client.vertx()))
+            .onComplete(
+                found -> {
+                  if (found.isEmpty()) {
+                    outcome.tryComplete();
+                  } else {
+                    outcome.tryFail(String.join("; ", found));
+                  }
+                },
+                outcome::tryFail);
   }
 
   /** Creates a mesh of all hosts, with the dimension {@code hosts}. */
@@ -165,6 +291,22 @@ public final class Mesh implements Shareable {
   }
 
   /**
+   * Runs one verticle in the cluster, in one of the JVMs that make this call. It is restarted
+   * whenever it fails, and moves to another of them when its JVM leaves or is lost. That needs
+   * quorum: a majority of the application's JVMs.
+   *
+   * <p>Two instances never both receive messages or timers. A callback that is under way can still
+   * write, so protect external writes with {@link MeshContext#fencingToken}.
+   *
+   * @param verticle as in {@link #supervise(String, Supplier)}
+   * @return completed once this JVM is registered, even without quorum; messages through the handle
+   *     wait until the verticle runs
+   */
+  public Future<ActorMesh> singleton(String name, Supplier<? extends Deployable> verticle) {
+    return offer(OfferKind.SINGLETON, 1, ActorSpec.of(name, verticle));
+  }
+
+  /**
    * Creates or finds a cluster singleton. Every instance of an application calls this at its start,
    * and one verticle runs, on its own proc {@code NAME-proc}. It outlives the application, is
    * always restarted, and fails over if its host is lost.
@@ -181,9 +323,11 @@ public final class Mesh implements Shareable {
     return singleton(ActorSpec.of(name, type));
   }
 
-  /** As {@link #singleton(String, Class)}, with a full specification. */
+  /** As {@link #singleton(String, Supplier)} or {@link #singleton(String, Class)}, with options. */
   public Future<ActorMesh> singleton(ActorSpec spec) {
-    return singleton(spec, ProcSpec.named(spec.name + "-proc"));
+    return spec.supplier.isPresent()
+        ? offer(OfferKind.SINGLETON, 1, spec)
+        : singleton(spec, ProcSpec.named(spec.name + "-proc"));
   }
 
   /**
@@ -194,6 +338,7 @@ public final class Mesh implements Shareable {
   public Future<ActorMesh> singleton(ActorSpec actor, ProcSpec proc) {
     return client.call(
         () -> {
+          actor.requireClass();
           Singleton singleton = new Singleton(client, actor, proc);
           return singleton
               .spawnOrFind()
@@ -317,7 +462,7 @@ public final class Mesh implements Shareable {
   /**
    * Finds a mesh of any kind and owner by name. The name of a service finds the mesh of its
    * replicas: the actors of a clustered one, or the procs of a standalone one. Commands to it apply
-   * to the service.
+   * to the service. The name of a supervised verticle finds that of this JVM, or else the only one.
    */
   public Future<MeshHandle<?>> find(String name) {
     return client.call(() -> record(name).map(found -> client.open(found).handle()));
@@ -353,14 +498,24 @@ public final class Mesh implements Shareable {
 
   private Future<MeshRecord> record(String name) {
     RecordMap<MeshRecord> meshes = client.registry().meshes();
+    Optional<SpawnMesh> offered = ApplicationNode.offered(client.vertx(), name);
+    String full = offered.map(SpawnMesh::mesh).orElse(name);
     return meshes
-        .get(Set.of(name, ServiceMessages.procMesh(name)))
-        .map(named -> Service.resolve(name, named))
+        .get(Set.of(full, ServiceMessages.procMesh(name)))
+        .map(
+            named ->
+                Service.resolve(full, named)
+                    .or(() -> offered.map(MeshRecord::awaited).filter(MeshRecord::isAwaited)))
         .compose(
             found ->
                 found.isPresent()
                     ? Future.succeededFuture(found.get())
-                    : meshes.list().compose(all -> Future.failedFuture(noSuchMesh(name, all))));
+                    : meshes
+                        .list()
+                        .map(
+                            all ->
+                                Service.resolve(name, all)
+                                    .orElseThrow(() -> noSuchMesh(name, all))));
   }
 
   private static MeshException noSuchMesh(String name, List<MeshRecord> all) {

@@ -21,6 +21,7 @@ import dev.vertxmesh.protocol.ReplyFailures;
 import dev.vertxmesh.registry.ControllerClient;
 import dev.vertxmesh.registry.ControllerRecord;
 import dev.vertxmesh.registry.HostRecord;
+import dev.vertxmesh.registry.Members;
 import dev.vertxmesh.registry.Membership;
 import dev.vertxmesh.registry.Membership.MembershipChange;
 import dev.vertxmesh.registry.MeshRecord;
@@ -43,6 +44,7 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
@@ -74,6 +76,8 @@ final class MeshClient {
   private final Map<String, WeakReference<MeshClientState>> meshes = new ConcurrentHashMap<>();
 
   private final Map<String, SingletonKeeper> singletons = new ConcurrentHashMap<>();
+
+  private final AtomicBoolean watchesRegistry = new AtomicBoolean();
 
   /** Spawns a mesh with a controller in this JVM; {@code owner} gets its failures. */
   interface Spawner {
@@ -288,6 +292,11 @@ final class MeshClient {
             found -> {
               Optional<MeshRecord> mesh = found.resultAt(0);
               Optional<ControllerRecord> running = found.resultAt(1);
+              if (mesh.filter(other -> other.outlivesEpochs() && !other.hasEnded()).isPresent()) {
+                throw new MeshException(
+                    "the mesh name '%s' is taken by verticles that an application offers: choose another name"
+                        .formatted(spec.name));
+              }
               Future<MeshClientState> attempt =
                   mesh.filter(MeshRecord::isRunning).isPresent() && running.isPresent()
                       ? adopt(spec, mesh.get(), new SpecDifference(request, running.get().order()))
@@ -360,25 +369,45 @@ final class MeshClient {
   /** Returns the state that all handles of the mesh share, and creates it if necessary. */
   MeshClientState open(MeshRecord record) {
     meshes.values().removeIf(unused -> unused.refersTo(null));
+    if (record.outlivesEpochs()
+        && !Members.isAttached(registry.membership().localNode())
+        && !watchesRegistry.getAndSet(true)) {
+      Contexts.eventBus(vertx)
+          .runOnContext(turn -> registry.meshes().watch(this::onWritten, removed -> {}));
+    }
     MeshClientState fresh = new MeshClientState(this, record);
     MeshClientState[] shared = {fresh};
     meshes.compute(
         record.name(),
         (name, known) -> {
           MeshClientState present = known == null ? null : known.get();
-          if (present == null || !present.isStill(record)) {
+          if (present == null || !present.takeIfContinued(record)) {
             return new WeakReference<>(fresh);
           }
-          present.update(record);
+
           shared[0] = present;
           return known;
         });
     return shared[0];
   }
 
-  /** Drops a terminated mesh from the cache. Its handles keep their state. */
+  /** Keeps the handles of an offered mesh current, whichever JVM spawns, resizes or moves it. */
+  private void onWritten(MeshRecord record) {
+    if (record.outlivesEpochs()) {
+      Optional.ofNullable(meshes.get(record.name()))
+          .map(WeakReference::get)
+          .ifPresent(open -> open.takeIfContinued(record));
+    }
+  }
+
+  /**
+   * Drops a terminated mesh from the cache, unless it may be offered again. Its handles keep their
+   * state.
+   */
   void forget(MeshClientState mesh) {
-    meshes.computeIfPresent(mesh.name(), (name, known) -> known.refersTo(mesh) ? null : known);
+    if (!mesh.record().outlivesEpochs()) {
+      meshes.computeIfPresent(mesh.name(), (name, known) -> known.refersTo(mesh) ? null : known);
+    }
   }
 
   /** The number of cached meshes. */

@@ -1,6 +1,7 @@
 package dev.vertxmesh;
 
 import dev.vertxmesh.MeshClient.Request;
+import dev.vertxmesh.application.ApplicationNode;
 import dev.vertxmesh.messaging.ActorMessenger;
 import dev.vertxmesh.messaging.Destination;
 import dev.vertxmesh.model.Extent;
@@ -10,8 +11,10 @@ import dev.vertxmesh.model.MeshKind;
 import dev.vertxmesh.model.Ranks;
 import dev.vertxmesh.model.Region;
 import dev.vertxmesh.protocol.Action;
+import dev.vertxmesh.protocol.Addresses;
 import dev.vertxmesh.protocol.ControllerMessages.FindRanks;
 import dev.vertxmesh.protocol.ControllerMessages.FoundRanks;
+import dev.vertxmesh.protocol.ErrorCode;
 import dev.vertxmesh.registry.MeshRecord;
 import dev.vertxmesh.settings.MeshSettings;
 import dev.vertxmesh.subscription.Subscription;
@@ -24,6 +27,7 @@ import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.function.Supplier;
 
 /**
@@ -31,6 +35,9 @@ import java.util.function.Supplier;
  * that sends to them. Thread-safe.
  */
 final class MeshClientState implements Destination {
+
+  /** How often to look for the controller of an offered mesh while it has none. */
+  private static final long CONTROLLER_RETRY_MS = 50;
 
   private final MeshClient client;
   private volatile MeshRecord record;
@@ -108,7 +115,16 @@ final class MeshClientState implements Destination {
         .registry()
         .meshes()
         .get(name())
-        .onSuccess(found -> found.filter(this::isStill).ifPresent(this::update));
+        .onSuccess(found -> found.ifPresent(this::takeIfContinued));
+  }
+
+  /** Applies a record if it describes this mesh, and returns whether it does. */
+  synchronized boolean takeIfContinued(MeshRecord found) {
+    boolean continued = found.continues(record);
+    if (continued) {
+      take(found);
+    }
+    return continued;
   }
 
   /** As {@link #refresh}, but also accepts the record of a mesh that was spawned again. */
@@ -119,9 +135,17 @@ final class MeshClientState implements Destination {
   /** Applies a newer record of this mesh, or of a respawned one with another controller. */
   synchronized void take(MeshRecord found) {
     boolean successor = !isStill(found);
+    boolean keepsKeys =
+        found.continues(record)
+            && found.extent().equals(record.extent())
+            && found.keyMapping().equals(record.keyMapping());
     update(found);
     if (successor && messenger != null) {
-      messenger.reset();
+      if (keepsKeys) {
+        messenger.resume();
+      } else {
+        messenger.reset();
+      }
     }
   }
 
@@ -185,12 +209,44 @@ final class MeshClientState implements Destination {
     Context caller = client.vertx().getOrCreateContext();
     Promise<FoundRanks> answer = Promise.promise();
     String what = "mesh '" + name() + "'";
-    client
-        .askController(
-            record, new Request<>(what, Action.FIND_RANKS, query, FoundRanks.class, timeout))
+    Request<FoundRanks> request =
+        new Request<>(what, Action.FIND_RANKS, query, FoundRanks.class, timeout);
+    (record.outlivesEpochs()
+            ? findOffered(request, query.ranks())
+            : client.askController(record, request))
         .onSuccess(found -> found.running().forEach(this::onRunning))
         .onComplete(found -> caller.runOnContext(turn -> answer.handle(found)));
     return answer.future();
+  }
+
+  /**
+   * Locates the ranks of an offered mesh. While it has no controller, they count as coming, so that
+   * their messages wait. The record of a new epoch is read first, because it may map keys
+   * differently.
+   */
+  private Future<FoundRanks> findOffered(Request<FoundRanks> request, Ranks ranks) {
+    return client
+        .ask(Addresses.controller(name()), Future.succeededFuture(record.node()), request)
+        .compose(
+            found ->
+                found.epoch().orElse(0L) > epoch()
+                    ? refresh().map(found)
+                    : Future.succeededFuture(found))
+        .recover(
+            failure ->
+                record.hasEnded()
+                    ? Future.failedFuture(failure)
+                    : client
+                        .vertx()
+                        .timer(CONTROLLER_RETRY_MS)
+                        .map(
+                            due ->
+                                new FoundRanks(
+                                    List.of(),
+                                    List.of(),
+                                    ranks,
+                                    ApplicationNode.noQuorum(client.vertx()),
+                                    Optional.empty())));
   }
 
   private synchronized void onRunning(FoundRanks.Running found) {
@@ -208,7 +264,27 @@ final class MeshClientState implements Destination {
   /** Subscribes a handler, on the current context. */
   Future<Subscription> subscribe(Region region, Handler<MeshEvent> handler) {
     Ranks ranks = isWhole(region) ? Ranks.none() : region.baseRanks();
-    return client.hub().subscribe(name(), ranks, watchdogTimeout(), handler);
+    return onceControlled(
+        () -> client.hub().subscribe(name(), ranks, watchdogTimeout(), handler), watchdogTimeout());
+  }
+
+  /** Repeats a subscription to an offered mesh until that has a controller. */
+  private Future<Subscription> onceControlled(
+      Supplier<Future<Subscription>> subscribe, Duration left) {
+    return subscribe
+        .get()
+        .recover(
+            failure ->
+                record.outlivesEpochs()
+                        && !record.hasEnded()
+                        && ErrorCode.NOT_FOUND.matches(failure)
+                        && !left.isNegative()
+                    ? client
+                        .vertx()
+                        .timer(CONTROLLER_RETRY_MS)
+                        .compose(
+                            due -> onceControlled(subscribe, left.minusMillis(CONTROLLER_RETRY_MS)))
+                    : Future.failedFuture(failure));
   }
 
   private Duration watchdogTimeout() {
@@ -217,18 +293,16 @@ final class MeshClientState implements Destination {
 
   @Override
   public Future<?> follow(Handler<MeshEvent> handler) {
-    return client
-        .hub()
-        .follow(
-            name(),
-            watchdogTimeout(),
-            event -> {
-              if (event.kind() == Kind.RESIZED) {
-                onResized(event);
-              } else if (event.kind() == Kind.ENDED) {
-                client.forget(this);
-              }
-              handler.handle(event);
-            });
+    Handler<MeshEvent> follower =
+        event -> {
+          if (event.kind() == Kind.RESIZED) {
+            onResized(event);
+          } else if (event.kind() == Kind.ENDED) {
+            client.forget(this);
+          }
+          handler.handle(event);
+        };
+    return onceControlled(
+        () -> client.hub().follow(name(), watchdogTimeout(), follower), watchdogTimeout());
   }
 }

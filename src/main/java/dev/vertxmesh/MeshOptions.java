@@ -1,9 +1,13 @@
 package dev.vertxmesh;
 
 import dev.vertxmesh.settings.Settings;
+import io.vertx.core.Future;
 import io.vertx.core.json.JsonObject;
 import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
 import java.util.TreeMap;
+import java.util.function.Supplier;
 
 /**
  * Settings for a {@link Mesh}, which override the environment and system properties. {@code
@@ -12,6 +16,8 @@ import java.util.TreeMap;
 public final class MeshOptions {
 
   private final Map<String, String> settings = new TreeMap<>();
+
+  private Optional<Supplier<Future<Set<String>>>> nodes = Optional.empty();
 
   /** Creates options that override nothing. */
   public MeshOptions() {}
@@ -25,6 +31,25 @@ public final class MeshOptions {
   public MeshOptions set(String name, String value) {
     settings.put(name, value);
     return this;
+  }
+
+  /**
+   * Supplies the names of the application's JVMs that exist, such as the pods of a Kubernetes
+   * Deployment. With them, {@link Mesh#singleton(String, Supplier)} and {@link Mesh#spread} recover
+   * by themselves after most JVMs were killed.
+   *
+   * <p>A JVM's name is {@code mesh.host.name}, or else the name of its machine. List every JVM that
+   * makes those calls and may still run, even if it is unreachable, not ready or terminating, and
+   * no other. Fail the future if that is unknown. The supplier is called on a worker thread every
+   * few seconds.
+   */
+  public MeshOptions nodes(Supplier<Future<Set<String>>> names) {
+    nodes = Optional.of(names);
+    return this;
+  }
+
+  Optional<Supplier<Future<Set<String>>>> nodes() {
+    return nodes;
   }
 
   /** Returns these settings in the form that {@link #MeshOptions(JsonObject)} reads. */

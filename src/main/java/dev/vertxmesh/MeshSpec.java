@@ -138,6 +138,15 @@ public abstract sealed class MeshSpec<S extends MeshSpec<S>> permits HostSpec, P
    * slice} of that mesh.
    */
   SpawnMesh request(Optional<String> on, Optional<Region> slice) {
+    SpawnMesh.Builder spec = builder(name);
+    spec.on = on;
+    spec.hosts = on.isPresent() ? 0 : hosts;
+    spec.slice = slice;
+    return spec.build();
+  }
+
+  /** The options of this specification, for a mesh of the given name. */
+  SpawnMesh.Builder builder(String mesh) {
     if (resident && onFailure.isPresent()) {
       throw new IllegalArgumentException(
           "mesh '" + name + "' is resident and has no owner: subscribe to get its failures");
@@ -146,11 +155,8 @@ public abstract sealed class MeshSpec<S extends MeshSpec<S>> permits HostSpec, P
       throw new IllegalArgumentException(
           "mesh '" + name + "': the lease and the poll interval must not be negative");
     }
-    SpawnMesh.Builder spec = new SpawnMesh.Builder(InternalNames.requireMesh(name), kind);
-    spec.on = on;
+    SpawnMesh.Builder spec = new SpawnMesh.Builder(InternalNames.requireMesh(mesh), kind);
     spec.members = members;
-    spec.hosts = on.isPresent() ? 0 : hosts;
-    spec.slice = slice;
     spec.extent = extent;
     spec.type = type;
     spec.config = config;
@@ -171,6 +177,6 @@ public abstract sealed class MeshSpec<S extends MeshSpec<S>> permits HostSpec, P
     spec.fastFailover = fastFailover;
     spec.keyMapping = keyMapping;
     spec.actorType = actorType;
-    return spec.build();
+    return spec;
   }
 }

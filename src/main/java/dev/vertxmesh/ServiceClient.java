@@ -44,7 +44,7 @@ record ServiceClient(MeshClient client) {
    */
   private static String host(String what, List<HostRecord> hosts) {
     return hosts.stream()
-        .filter(host -> !host.version().isEmpty())
+        .filter(host -> !host.version().isEmpty() && !host.isApplication())
         .min(Comparator.comparing(HostRecord::protocol).reversed().thenComparing(HostRecord::name))
         .map(HostRecord::name)
         .orElseThrow(

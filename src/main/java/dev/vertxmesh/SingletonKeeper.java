@@ -144,6 +144,7 @@ final class SingletonKeeper {
         .registry()
         .hosts()
         .list()
+        .map(HostRecord::withoutApplications)
         .compose(hosts -> Future.all(hosts.stream().map(this::describe).toList()))
         .compose(
             answers -> {

@@ -19,6 +19,7 @@ import dev.vertxmesh.protocol.ServiceMessages;
 import dev.vertxmesh.protocol.Transport;
 import dev.vertxmesh.registry.HostRecord;
 import dev.vertxmesh.registry.Membership.Registration;
+import dev.vertxmesh.registry.MeshRecord;
 import dev.vertxmesh.registry.MeshRegistry;
 import dev.vertxmesh.registry.Quorum;
 import dev.vertxmesh.runtime.AgentMetrics;
@@ -153,28 +154,33 @@ public final class ApplicationHost {
   }
 
   /**
-   * Offers this JVM to a mesh, which is spawned once there is quorum unless it exists. Fails if the
-   * name belongs to a mesh of another kind.
+   * Offers this JVM to a mesh, which is spawned once there is quorum unless it exists. A repeated
+   * offer replaces the earlier one, and waits until a stopped mesh runs again.
    */
   public Future<Void> offer(SpawnMesh spec) {
     String name = spec.mesh();
-    return ports
-        .registry()
+    if (leaving) {
+      return Future.failedFuture(
+          ErrorCode.CONFLICT.because("cannot offer '" + name + "': this JVM has left the mesh"));
+    }
+    OfferedMesh mesh = new OfferedMesh(ports, spec, () -> offerFor(name), recheckInterval);
+    Optional<OfferedMesh> earlier = Optional.ofNullable(meshes.put(name, mesh));
+    earlier.ifPresent(OfferedMesh::close);
+    mesh.review();
+    return earlier.isPresent() ? mesh.checked().mapEmpty() : Future.succeededFuture();
+  }
+
+  /** Finds the mesh that an offer would join, and fails if a mesh of another kind has the name. */
+  public static Future<Optional<MeshRecord>> findMesh(MeshRegistry registry, SpawnMesh spec) {
+    return registry
         .meshes()
-        .get(Set.of(name, ServiceMessages.procMesh(name)))
+        .get(Set.of(spec.mesh(), ServiceMessages.procMesh(spec.mesh())))
         .map(
             holders -> {
               holders.forEach(holder -> OfferedMesh.requireCompatible(spec, holder));
-              if (leaving || meshes.containsKey(name)) {
-                throw ErrorCode.CONFLICT.because(
-                    "cannot offer '%s': this JVM %s"
-                        .formatted(name, leaving ? "has left the mesh" : "already offers it"));
-              }
-              OfferedMesh mesh =
-                  new OfferedMesh(ports, spec, () -> offerFor(name), recheckInterval);
-              meshes.put(name, mesh);
-              mesh.review();
-              return null;
+              return holders.stream()
+                  .filter(holder -> holder.name().equals(spec.mesh()) && !holder.hasEnded())
+                  .findAny();
             });
   }
 

@@ -249,6 +249,10 @@ final class OfferedMesh {
   /** Spawns the mesh no more, and completes once a spawn in progress is over. */
   Future<?> close() {
     closed = true;
+    return checked();
+  }
+
+  Future<?> checked() {
     return check.otherwiseEmpty();
   }
 }

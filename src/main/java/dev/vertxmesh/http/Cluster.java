@@ -387,6 +387,9 @@ class Cluster {
 
   /** The exits that a host remembers; one of an earlier release remembers none. */
   Future<List<ReplicaExit>> exits(HostRecord host, ListExits request) {
+    if (host.isApplication()) {
+      return Future.succeededFuture(List.of());
+    }
     return client
         .ask(host.address(), Action.LIST_EXITS, request, Exits.class, EXITS_TIMEOUT)
         .map(Exits::exits);
@@ -463,7 +466,9 @@ class Cluster {
   }
 
   Future<Deployed> deploy(DeployService request) {
-    return anyHost()
+    return hosts()
+        .map(HostRecord::withoutApplications)
+        .compose(this::anyOf)
         .map(any -> Addresses.host(any.name()))
         .compose(
             to -> client.ask(to, Action.DEPLOY, request, Deployed.class, DeployService.TIMEOUT));
@@ -508,21 +513,28 @@ class Cluster {
         .orElseGet(() -> mesh.drain(host, reason));
   }
 
-  /** Returns the unreachable hosts and whether the others have quorum, as seen by one host. */
+  /**
+   * Returns the unreachable hosts and whether the others have quorum, as seen by one host of each
+   * quorum.
+   */
   Future<JsonObject> silence() {
-    return anyHost()
-        .compose(host -> meshes().map(all -> silence(host, all)))
+    return witnesses()
+        .compose(hosts -> meshes().map(all -> silence(hosts, all)))
         .otherwise(silence(true, List.of()));
   }
 
-  static JsonObject silence(HostState host, List<MeshRecord> meshes) {
+  static JsonObject silence(List<HostState> hosts, List<MeshRecord> meshes) {
+    List<String> clusterIds = hosts.stream().flatMap(host -> host.clusterIds().stream()).toList();
     List<String> foreign =
         meshes.stream()
-            .filter(mesh -> mesh.isForeignTo(host.clusterIds()))
+            .filter(mesh -> mesh.isForeignTo(clusterIds))
             .flatMap(mesh -> mesh.clusterId().stream())
             .distinct()
             .toList();
-    JsonObject json = silence(host.majority(), host.silent());
+    JsonObject json =
+        silence(
+            hosts.stream().allMatch(HostState::majority),
+            hosts.stream().flatMap(host -> host.silent().stream()).toList());
     return foreign.isEmpty() ? json : json.put("other-clusters", new JsonArray(foreign));
   }
 
@@ -530,15 +542,21 @@ class Cluster {
     return new JsonObject().put("majority", majority).put("silent", new JsonArray(silent));
   }
 
-  /** The state of the local host, or else of any host. */
-  private Future<HostState> anyHost() {
+  /** The state of one host of each quorum: applications vote separately from the hosts of procs. */
+  private Future<List<HostState>> witnesses() {
     return hosts()
-        .compose(
-            hosts ->
-                hosts.stream()
-                    .max(Comparator.comparing(host -> host.node().equals(mesh.nodeId())))
-                    .map(host -> describe(host, EVENTS_TIMEOUT))
-                    .orElseGet(() -> Future.failedFuture("no host is in the cluster")));
+        .map(
+            all ->
+                all.stream().collect(Collectors.partitioningBy(HostRecord::isApplication)).values())
+        .compose(quorums -> answers(quorums.stream().map(this::anyOf)));
+  }
+
+  /** The state of the local host, or else of any of these. */
+  private Future<HostState> anyOf(List<HostRecord> hosts) {
+    return hosts.stream()
+        .max(Comparator.comparing(host -> host.node().equals(mesh.nodeId())))
+        .map(host -> describe(host, EVENTS_TIMEOUT))
+        .orElseGet(() -> Future.failedFuture("no host is in the cluster"));
   }
 
   private Future<HostState> describe(HostRecord host, Duration timeout) {
@@ -570,7 +588,13 @@ class Cluster {
 
   /** Declares an unreachable host dead. */
   Future<Void> forget(String host, String reason) {
-    return anyHost()
+    return witnesses()
+        .map(
+            hosts ->
+                hosts.stream()
+                    .max(Comparator.comparing(one -> one.silent().contains(host)))
+                    .orElseThrow(
+                        () -> ErrorCode.UNAVAILABLE.because("no host of the cluster answers")))
         .map(any -> Addresses.host(any.name()))
         .compose(
             to ->

@@ -152,6 +152,15 @@ public final class ActorMessenger {
         });
   }
 
+  /** As {@link #reset}, but waiting messages go to the new mesh, which has the same ranks. */
+  public void resume() {
+    context.runOnContext(
+        turn -> {
+          routes.onNewEpoch();
+          subscribed = false;
+        });
+  }
+
   private Future<?> withMaxDelay(Future<?> work) {
     return Deadlines.within(vertx, MAX_DELAY, "waiting", work).otherwiseEmpty();
   }

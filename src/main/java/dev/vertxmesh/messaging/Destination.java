@@ -18,7 +18,7 @@ public interface Destination {
   /** How many ranks the mesh has, as far as this node knows. */
   int size();
 
-  /** The procs that were last known to run {@code ranks}, each with its ranks. */
+  /** The procs that were last known to run {@code ranks}, each with its ranks; "" for none. */
   Map<String, Ranks> agentsOf(Ranks ranks);
 
   /**

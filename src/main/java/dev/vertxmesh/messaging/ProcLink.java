@@ -125,8 +125,9 @@ final class ProcLink {
     return InternalMessages.bus(outbox.context().owner());
   }
 
-  private static DeliveryOptions options(Action action) {
-    return new DeliveryOptions()
+  private DeliveryOptions options(Action action) {
+    return InternalMessages.routed(
+            outbox.context().owner(), Addresses.proc(proc), new DeliveryOptions())
         .setTracingPolicy(TracingPolicy.IGNORE)
         .addHeader(Headers.ACTION, action.text());
   }

@@ -54,7 +54,13 @@ final class Routes implements ProcLink.Listener, RankSearch.Listener {
     if (!part.isEmpty()) {
       part.settle(removed());
       mesh.agentsOf(part.ranks()).forEach((proc, ranks) -> assign(procs, proc, ranks));
-      routeToProcs(part);
+      Ranks unplaced = procs.remove("");
+      if (unplaced == null) {
+        routeToProcs(part);
+      } else {
+        suspend(Outcome.failed(FailureKind.RANK_DOWN, "no JVM runs it").at(unplaced), "", false);
+        route(part);
+      }
     }
   }
 
@@ -238,6 +244,11 @@ final class Routes implements ProcLink.Listener, RankSearch.Listener {
     remove(procs, outcome.ranks());
     remove(incarnations, outcome.ranks());
     searches.forEach(search -> search.abandon(outcome));
+  }
+
+  /** Forgets the incarnations, because a new epoch counts them from 1 again. */
+  void onNewEpoch() {
+    incarnations.clear();
   }
 
   void failAll(Throwable cause) {

@@ -5,6 +5,7 @@ import com.hazelcast.config.Config;
 import com.hazelcast.core.HazelcastInstance;
 import com.hazelcast.core.LifecycleService;
 import com.hazelcast.instance.BuildInfoProvider;
+import dev.vertxmesh.application.ApplicationNode;
 import dev.vertxmesh.attach.AttachedClusterManager;
 import dev.vertxmesh.attach.NodeLookups;
 import dev.vertxmesh.metrics.MeshMetrics;
@@ -219,7 +220,7 @@ public final class ClusteredVertx {
     HazelcastInstance instance = Registry.hazelcast(vertx);
     Promise<Void> left = Promise.promise();
     Future<?> undeployed =
-        EmbeddedHost.stopAgentOf(vertx)
+        Future.join(EmbeddedHost.stopAgentOf(vertx), ApplicationNode.close(vertx))
             .compose(
                 migrated ->
                     Future.join(vertx.deploymentIDs().stream().map(vertx::undeploy).toList()));

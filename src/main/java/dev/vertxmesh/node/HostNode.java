@@ -23,6 +23,7 @@ import dev.vertxmesh.protocol.Json;
 import dev.vertxmesh.quorum.NodeQuorum;
 import dev.vertxmesh.registry.Registry;
 import dev.vertxmesh.runtime.Deadlines;
+import dev.vertxmesh.runtime.RegistryCleaner;
 import dev.vertxmesh.settings.MeshSettings;
 import dev.vertxmesh.settings.Settings;
 import dev.vertxmesh.storage.StateDirectory;

@@ -1,5 +1,6 @@
 package dev.vertxmesh.node;
 
+import dev.vertxmesh.application.ApplicationNode;
 import dev.vertxmesh.host.HostAgent;
 import dev.vertxmesh.logging.LogSetup;
 import dev.vertxmesh.logging.StderrLogging;
@@ -7,6 +8,7 @@ import dev.vertxmesh.platform.Contexts;
 import dev.vertxmesh.platform.Platform;
 import dev.vertxmesh.protocol.Json;
 import dev.vertxmesh.registry.Registry;
+import dev.vertxmesh.runtime.ShutdownHook;
 import dev.vertxmesh.settings.MeshSettings;
 import dev.vertxmesh.settings.Settings;
 import io.vertx.core.DeploymentOptions;
@@ -50,6 +52,10 @@ public final class HostVerticle extends VerticleBase {
     if (Registry.of(vertx).membership().isLite()) {
       throw new IllegalStateException(
           "mesh:host cannot run in a lite member, because a host holds cluster data. Make this JVM a data member (no lite-member in its Hazelcast configuration, and no ClientNode), or deploy mesh:proc to run actors in it");
+    }
+    if (ApplicationNode.isVoter(vertx)) {
+      throw new IllegalStateException(
+          "mesh:host cannot run in a JVM that has called Mesh.singleton or Mesh.spread with a supplier, because a JVM has only one vote. Run the host in a JVM of its own, with `mesh up`");
     }
     HostAgent agent = new HostAgent(ClusteredVertx.withKeys(vertx, settings), 0);
     Duration limit = settings.get(MeshSettings.CLEANUP_TIMEOUT).plus(LEAVE_TIME);

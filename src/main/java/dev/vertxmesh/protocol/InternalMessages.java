@@ -1,5 +1,6 @@
 package dev.vertxmesh.protocol;
 
+import dev.vertxmesh.platform.ClusterManagers;
 import dev.vertxmesh.platform.Interceptors;
 import io.vertx.core.Future;
 import io.vertx.core.Vertx;
@@ -8,6 +9,7 @@ import io.vertx.core.eventbus.EventBus;
 import io.vertx.core.eventbus.Message;
 import io.vertx.core.eventbus.ReplyException;
 import io.vertx.core.eventbus.ReplyFailure;
+import io.vertx.core.spi.cluster.ClusterManager;
 import java.util.function.Supplier;
 
 /**
@@ -56,7 +58,17 @@ public final class InternalMessages {
   /** Sends a request to any address, such as that of a subscriber. */
   static Future<Message<Object>> request(
       Vertx vertx, String address, Object body, DeliveryOptions options) {
-    return sendTo(address, () -> bus(vertx).request(address, body, options));
+    return sendTo(
+        address, () -> bus(vertx).request(address, body, routed(vertx, address, options)));
+  }
+
+  /**
+   * Keeps a message within this JVM if its address is known to be here. Returns {@code options}.
+   */
+  public static DeliveryOptions routed(Vertx vertx, String address, DeliveryOptions options) {
+    ClusterManager cluster = ClusterManagers.of(vertx);
+    return options.setLocalOnly(
+        cluster != null && OfferKind.isLocalAddress(address, cluster.getNodeId()));
   }
 
   public static void reply(Message<?> request, Object body) {

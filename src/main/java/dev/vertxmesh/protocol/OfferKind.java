@@ -58,6 +58,17 @@ public enum OfferKind {
     return name + "." + shortId(node);
   }
 
+  /**
+   * Whether the address belongs to a supervised mesh or a proc agent of the application on {@code
+   * node}. That node reaches it without asking the cluster, which may be partitioned.
+   */
+  static boolean isLocalAddress(String address, String node) {
+    int suffix = address.length() - NODE_PREFIX_LENGTH;
+    return address.regionMatches(suffix, node, 0, NODE_PREFIX_LENGTH)
+        && node.indexOf('/') < 0
+        && (address.startsWith(Addresses.proc("")) || address.startsWith(Addresses.controller("")));
+  }
+
   /** The part of a node id that makes names unique. */
   public static String shortId(String node) {
     return node.substring(0, Math.min(node.length(), NODE_PREFIX_LENGTH)).replace('.', '-');

@@ -35,9 +35,10 @@ public record HostRecord(
 
   /**
    * Increases with each release that needs a new capability on all hosts. Version 1 adds standalone
-   * services, and 2 the options that have that number in the option table.
+   * services, and the later ones the options that have their number in the option table. From 3,
+   * hosts share a cluster with applications that vote.
    */
-  public static final int PROTOCOL = 2;
+  public static final int PROTOCOL = 3;
 
   public HostRecord {
     java = List.copyOf(Checks.orElse(java, List.of()));
@@ -121,6 +122,11 @@ public record HostRecord(
    */
   public boolean isApplication() {
     return application.orElse(false);
+  }
+
+  /** The hosts that can run procs and services. */
+  public static List<HostRecord> withoutApplications(List<HostRecord> hosts) {
+    return hosts.stream().filter(host -> !host.isApplication()).toList();
   }
 
   /** Whether it runs one of the releases that report no protocol number. */

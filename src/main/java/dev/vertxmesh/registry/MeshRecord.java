@@ -6,11 +6,13 @@ import dev.vertxmesh.model.KeyMapping;
 import dev.vertxmesh.model.MeshKind;
 import dev.vertxmesh.model.NameRules;
 import dev.vertxmesh.model.Phase;
+import dev.vertxmesh.protocol.ControllerMessages.SpawnMesh;
 import dev.vertxmesh.protocol.OfferKind;
 import dev.vertxmesh.protocol.ServiceMessages;
 import dev.vertxmesh.protocol.Term;
 import dev.vertxmesh.protocol.service.ServiceDefinition;
 import java.time.Instant;
+import java.util.Collections;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
@@ -169,6 +171,41 @@ public record MeshRecord(
   /** Present if applications offer the verticles of this mesh in their own JVMs. */
   public Optional<OfferKind> offerKind() {
     return OfferKind.of(type);
+  }
+
+  /** Whether applications offer this mesh, and spawn it again if the cluster loses it. */
+  public boolean outlivesEpochs() {
+    return offerKind().filter(OfferKind::failsOver).isPresent();
+  }
+
+  /** Whether a handle of {@code earlier} also refers to this mesh. */
+  public boolean continues(MeshRecord earlier) {
+    return epoch == earlier.epoch
+        || (outlivesEpochs() && type.equals(earlier.type) && epoch > earlier.epoch);
+  }
+
+  /** A placeholder for an offered mesh that has not been spawned yet. It is never stored. */
+  public static MeshRecord awaited(SpawnMesh spec) {
+    return new MeshRecord(
+        spec.mesh(),
+        spec.kind(),
+        0,
+        "",
+        "",
+        spec.extent(),
+        "",
+        Collections.nCopies(spec.extent().ranks(), ""),
+        1,
+        spec.type(),
+        Phase.STARTING.text(),
+        Instant.EPOCH,
+        Optional.of(0L),
+        spec.keyMapping());
+  }
+
+  /** Whether this is a {@linkplain #awaited placeholder}. */
+  public boolean isAwaited() {
+    return epoch == 0 && outlivesEpochs();
   }
 
   /** Whether this is the actor mesh of a deployed service. */

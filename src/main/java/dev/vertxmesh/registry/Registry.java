@@ -5,6 +5,7 @@ import com.hazelcast.core.HazelcastInstanceNotActiveException;
 import com.hazelcast.map.IMap;
 import com.hazelcast.partition.NoDataMemberInClusterException;
 import dev.vertxmesh.platform.ClusterManagers;
+import dev.vertxmesh.platform.HazelcastMembers;
 import dev.vertxmesh.protocol.Addresses;
 import dev.vertxmesh.protocol.ErrorCode;
 import dev.vertxmesh.protocol.InternalMessages;
@@ -192,6 +193,18 @@ public final class Registry implements MeshRegistry, Shareable {
     return membership;
   }
 
+  /** Whether this node's Hazelcast member runs. Once it has shut down, it never restarts. */
+  public boolean isMemberRunning() {
+    return instance.map(member -> member.getLifecycleService().isRunning()).orElse(true);
+  }
+
+  /**
+   * Keeps this member in the cluster during the shutdown of its JVM, until {@code first} returns.
+   */
+  public void postponeShutdown(Runnable first) {
+    HazelcastMembers.postponeShutdownHook(instance.orElseThrow(), first);
+  }
+
   /** Registers a running proc; fails if a newer proc has its id. */
   public Future<Void> enter(ProcRecord proc) {
     String taken = "the proc id '" + proc.id() + "' is taken by a newer proc";
@@ -218,7 +231,9 @@ public final class Registry implements MeshRegistry, Shareable {
         lost
             ? Future.failedFuture(
                 ErrorCode.UNAVAILABLE.because(
-                    "no other host has taken over mesh '" + mesh.name() + "' yet"))
+                    mesh.isAwaited()
+                        ? "mesh '" + mesh.name() + "' has not started yet: it waits for quorum"
+                        : "no other host has taken over mesh '" + mesh.name() + "' yet"))
             : ask.apply(mesh);
     return answer.recover(
         failure -> {
@@ -234,9 +249,11 @@ public final class Registry implements MeshRegistry, Shareable {
               .compose(later -> meshes.get(mesh.name()))
               .compose(
                   found ->
-                      found.filter(other -> other.epoch() == mesh.epoch()).isPresent()
-                          ? askController(found.get(), left, isGone, ask)
-                          : Future.failedFuture(failure));
+                      found
+                          .filter(other -> other.continues(mesh))
+                          .or(() -> Optional.of(mesh).filter(MeshRecord::isAwaited))
+                          .map(next -> askController(next, left, isGone, ask))
+                          .orElseGet(() -> Future.failedFuture(failure)));
         });
   }
 

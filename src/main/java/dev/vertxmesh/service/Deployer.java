@@ -100,7 +100,7 @@ public final class Deployer {
     Future<Optional<SpawnMesh>> stored = host.stored(ServiceMessages.procMesh(request.service()));
     Future<List<MeshRecord>> meshes = stored.compose(read -> services.registry().meshes().list());
     return meshes
-        .compose(read -> services.registry().hosts().list())
+        .compose(read -> services.registry().hosts().list().map(HostRecord::withoutApplications))
         .compose(hosts -> attempt(request, stored.result(), meshes.result(), hosts));
   }
 

@@ -49,7 +49,23 @@ public record Service(
    * otherwise the mesh of that name.
    */
   public static Optional<MeshRecord> resolve(String name, List<MeshRecord> meshes) {
-    return of(name, meshes, List.of()).map(Service::replicas).or(() -> named(name, meshes));
+    return of(name, meshes, List.of())
+        .map(Service::replicas)
+        .or(() -> named(name, meshes))
+        .or(() -> onlySupervised(name, meshes));
+  }
+
+  /** The mesh of a supervised verticle, if exactly one JVM has one of this name. */
+  private static Optional<MeshRecord> onlySupervised(String name, List<MeshRecord> meshes) {
+    List<MeshRecord> found =
+        meshes.stream()
+            .filter(
+                mesh ->
+                    mesh.offerKind()
+                        .filter(kind -> kind.offeredName(mesh.name()).equals(name))
+                        .isPresent())
+            .toList();
+    return found.size() == 1 ? Optional.of(found.get(0)) : Optional.empty();
   }
 
   private static Optional<MeshRecord> named(String name, List<MeshRecord> meshes) {

@@ -237,9 +237,10 @@ class ClusterTest {
                     Json.readNews(MeshRecord.class, Json.toJson(record("n")).put("cluster-id", id)))
             .toList();
 
-    assertThat(Cluster.silence(host, meshes).getJsonArray("other-clusters"))
+    assertThat(Cluster.silence(List.of(host), meshes).getJsonArray("other-clusters"))
         .containsExactly("other");
-    assertThat(Cluster.silence(older, meshes).fieldNames()).containsOnly("majority", "silent");
+    assertThat(Cluster.silence(List.of(older), meshes).fieldNames())
+        .containsOnly("majority", "silent");
   }
 
   private static MeshRecord record(String node) {

@@ -36,6 +36,7 @@ public final class MemberLookup {
         .registry()
         .hosts()
         .get(Set.copyOf(names))
+        .map(HostRecord::withoutApplications)
         .map(found -> pick(names, found, HostRecord::name, "host", "check the name"));
   }
 
@@ -48,6 +49,7 @@ public final class MemberLookup {
             found -> {
               List<HostRecord> all =
                   found.stream()
+                      .filter(host -> !host.isApplication())
                       .filter(host -> scope.spec().kind() == MeshKind.HOSTS || host.maxProcs() > 0)
                       .toList();
               if (all.isEmpty()) {

@@ -141,6 +141,7 @@ public final class BeforeUpdateRunner {
         .registry()
         .hosts()
         .list()
+        .map(HostRecord::withoutApplications)
         .map(hosts -> candidates(hosts, service))
         .map(hosts -> hosts.get(attempts++ % hosts.size()))
         .compose(

@@ -123,11 +123,17 @@ public final class HostRegistration {
   public static class Directory {
 
     private final Vertx vertx;
-    private final AttachedNodes attached;
+    private final Optional<AttachedNodes> attached;
 
     public Directory(Vertx vertx, AttachedNodes attached) {
       this.vertx = vertx;
-      this.attached = attached;
+      this.attached = Optional.ofNullable(attached);
+    }
+
+    /** The directory of a host that starts no procs. */
+    public Directory(Vertx vertx) {
+      this.vertx = vertx;
+      this.attached = Optional.empty();
     }
 
     /** Throws if the Vertx is not clustered by Hazelcast. */
@@ -163,7 +169,7 @@ public final class HostRegistration {
     }
 
     public Future<List<HostRecord>> hosts() {
-      return registry().hosts().list();
+      return registry().hosts().list().map(HostRecord::withoutApplications);
     }
 
     public Future<List<ProcRecord>> procs() {
@@ -228,17 +234,17 @@ public final class HostRegistration {
      * Attaches a proc as a node of the cluster. {@code send} sends cluster messages to the proc.
      */
     public Attachment attach(String id, Consumer<String> send) {
-      return attached.attach(id, send);
+      return attached.orElseThrow().attach(id, send);
     }
 
     /** Registers missing procs again, and returns their number. */
     public Future<Integer> reconcileProcs() {
-      return attached.reconcile();
+      return attached.map(AttachedNodes::reconcile).orElseGet(() -> Future.succeededFuture(0));
     }
 
     /** Stops attaching procs. */
     public Future<Void> close() {
-      return attached.close();
+      return attached.map(AttachedNodes::close).orElseGet(Future::succeededFuture);
     }
   }
 }

@@ -29,7 +29,7 @@ function rack(host, procs, route, now) {
     <div class="rack ${selected ? "selected" : ""}">
       <h3><a href=${formatRoute({ kind: "host", host: host.host })}>${host.host}</a></h3>
       <p title=${`${host.machine}, pid ${host.pid}`}>
-        ${procs.length}/${plural(host["max-procs"], "proc")} · up ${duration(now - Date.parse(host.started))}
+        ${host["max-procs"] ? `${procs.length}/${plural(host["max-procs"], "proc")}` : "starts no procs"} · up ${duration(now - Date.parse(host.started))}
         ${host.machine === host.host ? nothing : html` · ${host.machine}`}
       </p>
       ${slots(procs, host["max-procs"], route)}

@@ -1,4 +1,4 @@
-package dev.vertxmesh.node;
+package dev.vertxmesh.runtime;
 
 import dev.vertxmesh.logging.StderrLogging;
 import java.time.Duration;
@@ -9,20 +9,29 @@ import java.util.stream.Stream;
 import org.slf4j.Logger;
 
 /** Lets the host in an application's JVM hand over its ranks when that JVM is terminated. */
-final class ShutdownHook {
+public final class ShutdownHook {
 
   private static final Logger LOG = StderrLogging.logger(ShutdownHook.class);
 
   private final CountDownLatch stopped = new CountDownLatch(1);
   private final Thread thread;
+  private final Runnable task;
 
   /**
    * Registers a hook that calls {@code stop}, and waits for {@link #close} until the limit, and
    * then for the {@code extension} that is known by that time.
    */
-  ShutdownHook(Runnable stop, Duration limit, Supplier<Duration> extension) {
-    thread = new Thread(() -> run(stop, limit, extension), "mesh-stop");
+  public ShutdownHook(Runnable stop, Duration limit, Supplier<Duration> extension) {
+    task = () -> run(stop, limit, extension);
+    thread = new Thread(task, "mesh-stop");
     Runtime.getRuntime().addShutdownHook(thread);
+  }
+
+  /**
+   * Does what the hook does, for another hook that must wait for it. {@code stop} is called again.
+   */
+  public void await() {
+    task.run();
   }
 
   private void run(Runnable stop, Duration limit, Supplier<Duration> extension) {
@@ -57,7 +66,7 @@ final class ShutdownHook {
   }
 
   /** Releases and removes the hook once the host has stopped, for whatever reason. */
-  void close() {
+  public void close() {
     stopped.countDown();
     try {
       Runtime.getRuntime().removeShutdownHook(thread);

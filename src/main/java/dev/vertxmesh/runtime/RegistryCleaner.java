@@ -1,4 +1,4 @@
-package dev.vertxmesh.node;
+package dev.vertxmesh.runtime;
 
 import dev.vertxmesh.registry.HostRecord;
 import dev.vertxmesh.registry.Membership.MembershipChange;
@@ -6,10 +6,6 @@ import dev.vertxmesh.registry.Membership.Registration;
 import dev.vertxmesh.registry.ProcRecord;
 import dev.vertxmesh.registry.RecordMap;
 import dev.vertxmesh.registry.Registry;
-import dev.vertxmesh.runtime.LocalHealth;
-import dev.vertxmesh.runtime.LocalHealthMonitor;
-import dev.vertxmesh.runtime.PeriodicTask;
-import dev.vertxmesh.runtime.Scheduler;
 import dev.vertxmesh.settings.MeshSettings;
 import dev.vertxmesh.settings.Settings;
 import io.vertx.core.Future;
@@ -26,7 +22,7 @@ import org.slf4j.LoggerFactory;
  * Removes the records of hosts and procs whose nodes have left. Every host runs one; they can
  * safely run concurrently.
  */
-final class RegistryCleaner extends VerticleBase {
+public final class RegistryCleaner extends VerticleBase {
 
   private static final Logger LOG = LoggerFactory.getLogger(RegistryCleaner.class);
 
@@ -38,7 +34,7 @@ final class RegistryCleaner extends VerticleBase {
   private Optional<Registration> watch = Optional.empty();
 
   /** Creates a cleaner for the registry of {@code node}, on which it must be deployed. */
-  RegistryCleaner(Vertx node, Settings settings) {
+  public RegistryCleaner(Vertx node, Settings settings) {
     Scheduler scheduler = Scheduler.of(node);
     LocalHealth.Limits limits = LocalHealth.Limits.of(settings);
     Duration interval = settings.get(MeshSettings.REGISTRY_RECONCILE_INTERVAL);

@@ -1,0 +1,100 @@
+package dev.vertxmesh;
+
+import dev.vertxmesh.application.ApplicationNode;
+import dev.vertxmesh.model.Extent;
+import dev.vertxmesh.model.UpdateOrder;
+import dev.vertxmesh.proc.Offer;
+import dev.vertxmesh.protocol.ControllerMessages.SpawnMesh;
+import dev.vertxmesh.protocol.InternalNames;
+import dev.vertxmesh.protocol.OfferKind;
+import io.vertx.core.Deployable;
+import io.vertx.core.json.JsonObject;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.Supplier;
+
+/** Checks the specification of a verticle for the application's own JVMs, and makes it an offer. */
+final class Offers {
+
+  private Offers() {}
+
+  /**
+   * Creates the offer of the JVM that is {@code node}.
+   *
+   * @throws IllegalArgumentException with the remedy, if the specification is not usable
+   */
+  static Offer of(OfferKind kind, int count, ActorSpec actors, String node) {
+    String name = InternalNames.requireMesh(actors.name);
+    Supplier<? extends Deployable> supplier =
+        actors.supplier.orElseThrow(
+            () ->
+                invalid(name, "it needs a supplier of verticles, such as () -> new Orders(pool)"));
+    SpawnMesh.Builder spec =
+        actors.builder(kind.failsOver() ? name : OfferKind.supervisedName(name, node));
+    refuseIf(
+        count < 1 || count > OfferKind.MAX_RANKS,
+        name,
+        "the count must be from 1 to %s, not %s".formatted(OfferKind.MAX_RANKS, count));
+    refuseIf(
+        !actors.extent.equals(Extent.unity()),
+        name,
+        "remove perProc(), and give Mesh.spread the number of verticles");
+    refuseIf(
+        actors.persistent, name, "remove persistent(): it runs whenever the application offers it");
+    refuseIf(actors.updateExisting, name, "remove updateExisting(): each JVM runs its own version");
+    refuseIf(spec.lease.isPresent(), name, "remove lease(): it has no owner that could be lost");
+    refuseIf(
+        spec.updateOrder.equals(Optional.of(UpdateOrder.START_FIRST)),
+        name,
+        "remove START_FIRST: two instances of a rank never run at once");
+    if (kind.failsOver()) {
+      refuseIf(
+          actors.onFailure.isPresent(),
+          name,
+          "it has no owner: call onFailure on the returned mesh instead");
+    } else {
+      refuseIf(
+          actors.resident,
+          name,
+          "remove resident(), or use Mesh.singleton for a verticle that outlives this JVM");
+      spec.members = List.of(ApplicationNode.supervisorId(node));
+      spec.lease = Optional.of(Duration.ZERO);
+    }
+    spec.type = kind.type();
+    spec.extent = Extent.of(OfferKind.DIMENSION, count);
+    spec.config = new JsonObject();
+    SpawnMesh mesh = spec.build();
+    Deployable first = create(name, supplier);
+    refuseIf(
+        first == create(name, supplier),
+        name,
+        "its supplier returns the same instance each time, but a restart needs a new one: call the constructor in the supplier");
+    return new Offer(mesh, actors.config, supplier, Thread.currentThread().getContextClassLoader());
+  }
+
+  private static Deployable create(String name, Supplier<? extends Deployable> supplier) {
+    Deployable verticle;
+    try {
+      verticle = supplier.get();
+    } catch (RuntimeException | LinkageError thrown) {
+      throw new IllegalArgumentException(
+          "mesh '%s': its supplier has thrown %s. Move work that can fail to start(), which is retried"
+              .formatted(name, thrown),
+          thrown);
+    }
+    refuseIf(
+        verticle == null, name, "its supplier has returned null; it must return a new verticle");
+    return verticle;
+  }
+
+  private static void refuseIf(boolean wrong, String name, String remedy) {
+    if (wrong) {
+      throw invalid(name, remedy);
+    }
+  }
+
+  private static IllegalArgumentException invalid(String name, String remedy) {
+    return new IllegalArgumentException("mesh '" + name + "': " + remedy);
+  }
+}

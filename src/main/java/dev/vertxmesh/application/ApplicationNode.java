@@ -1,0 +1,250 @@
+package dev.vertxmesh.application;
+
+import dev.vertxmesh.host.ApplicationHost;
+import dev.vertxmesh.model.MeshEvent;
+import dev.vertxmesh.platform.Contexts;
+import dev.vertxmesh.proc.Offer;
+import dev.vertxmesh.protocol.ControllerMessages.SpawnMesh;
+import dev.vertxmesh.protocol.ErrorCode;
+import dev.vertxmesh.protocol.OfferKind;
+import dev.vertxmesh.registry.Members;
+import dev.vertxmesh.registry.MeshRecord;
+import dev.vertxmesh.registry.Registry;
+import dev.vertxmesh.runtime.RegistryCleaner;
+import dev.vertxmesh.settings.Settings;
+import dev.vertxmesh.settings.UserText;
+import io.vertx.core.Context;
+import io.vertx.core.Future;
+import io.vertx.core.Handler;
+import io.vertx.core.Vertx;
+import io.vertx.core.shareddata.LocalMap;
+import io.vertx.core.shareddata.Shareable;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Function;
+import java.util.function.Supplier;
+
+/**
+ * The verticles that an application has offered in one Vert.x instance. Each of its two parts
+ * starts with the first offer that needs it, and keeps the settings of that call. Thread-safe.
+ */
+public final class ApplicationNode implements Shareable {
+
+  private final Vertx vertx;
+  private final Context context;
+  private final Registry registry;
+
+  /** The accepted offers, by the name that the application has given. */
+  private final Map<String, SpawnMesh> accepted = new ConcurrentHashMap<>();
+
+  /** The latest call for each name. Calls for one name run in turn. */
+  private final Map<String, Future<?>> calls = new HashMap<>();
+
+  private Optional<Future<?>> cleaner = Optional.empty();
+  private Optional<Future<LocalSupervisor>> supervisor = Optional.empty();
+  private volatile Optional<Future<VotingHost>> host = Optional.empty();
+  private volatile Optional<Future<Void>> leaving = Optional.empty();
+
+  private ApplicationNode(Vertx vertx) {
+    this.context = Contexts.eventBus(vertx);
+    this.vertx = context.owner();
+    this.registry = Registry.of(vertx);
+    Contexts.onClose(vertx, closed -> close().onComplete(done -> closed.succeed()));
+  }
+
+  public static ApplicationNode of(Vertx vertx) {
+    return instances(vertx).computeIfAbsent("", absent -> new ApplicationNode(vertx));
+  }
+
+  private static Optional<ApplicationNode> find(Vertx vertx) {
+    return Optional.ofNullable(instances(vertx).get(""));
+  }
+
+  private static LocalMap<String, ApplicationNode> instances(Vertx vertx) {
+    return vertx.sharedData().getLocalMap(ApplicationNode.class.getName());
+  }
+
+  /** The id of the proc that runs the supervised verticles of {@code node}. */
+  public static String supervisorId(String node) {
+    return "supervisor." + OfferKind.shortId(node);
+  }
+
+  /** The mesh that the application has offered under {@code name}, if any. */
+  public static Optional<SpawnMesh> offered(Vertx vertx, String name) {
+    return find(vertx).map(node -> node.accepted.get(name));
+  }
+
+  /** Whether this JVM votes as an application, or has done so. */
+  public static boolean isVoter(Vertx vertx) {
+    return find(vertx).flatMap(node -> node.host).filter(started -> !started.failed()).isPresent();
+  }
+
+  /** Why this JVM has no quorum; empty if it has, or does not vote. */
+  public static Optional<String> noQuorum(Vertx vertx) {
+    return find(vertx).flatMap(node -> node.host).map(Future::result).flatMap(VotingHost::noQuorum);
+  }
+
+  // Offers
+
+  /** Supervises a verticle, unless it is running already. */
+  public Future<MeshRecord> supervise(Offer offer, Settings settings, Handler<MeshEvent> owner) {
+    return accept(
+        offer.spec(),
+        () -> supervisor(settings).compose(started -> started.supervise(offer, owner)));
+  }
+
+  /** Offers this JVM for a mesh that fails over, and returns its record or a placeholder. */
+  public Future<MeshRecord> offer(
+      Offer offer, Settings settings, Optional<Supplier<Future<Set<String>>>> nodes) {
+    return accept(
+        offer.spec(),
+        () ->
+            ApplicationHost.findMesh(registry, offer.spec())
+                .map(found -> found.orElseGet(() -> MeshRecord.awaited(offer.spec())))
+                .compose(
+                    record ->
+                        host(settings, nodes)
+                            .compose(started -> started.offer(offer))
+                            .map(record)));
+  }
+
+  private Future<MeshRecord> accept(SpawnMesh spec, Supplier<Future<MeshRecord>> register) {
+    if (Members.isAttached(registry.membership().localNode())) {
+      return Future.failedFuture(
+          "a host has launched this JVM, and already supervises its verticles. Deploy the verticle with vertx.deployVerticle, or run the application with `mesh deploy --standalone`");
+    }
+    String name = spec.offerKind().orElseThrow().offeredName(spec.mesh());
+    return Contexts.on(
+        context,
+        () -> {
+          Future<MeshRecord> call =
+              calls
+                  .getOrDefault(name, Future.succeededFuture())
+                  .transform(
+                      earlier ->
+                          Contexts.<MeshRecord>on(
+                              context,
+                              () -> {
+                                String type = accepted.getOrDefault(name, spec).type();
+                                return type.equals(spec.type())
+                                    ? register.get()
+                                    : Future.failedFuture(taken(name, type));
+                              }))
+                  .onSuccess(record -> accepted.put(name, spec));
+          calls.put(name, call);
+          return call;
+        });
+  }
+
+  private static RuntimeException taken(String name, String type) {
+    return ErrorCode.CONFLICT.because(
+        "the name '%s' is taken by a %s mesh of this JVM: choose another name"
+            .formatted(name, UserText.of(OfferKind.of(type).orElseThrow())));
+  }
+
+  private Future<LocalSupervisor> supervisor(Settings settings) {
+    if (supervisor.filter(started -> !started.failed()).isEmpty()) {
+      cleaner(settings);
+      supervisor =
+          Optional.of(
+              new LocalSupervisor(vertx, supervisorId(registry.membership().localNode()), settings)
+                  .start());
+    }
+    return supervisor.get();
+  }
+
+  private Future<VotingHost> host(
+      Settings settings, Optional<Supplier<Future<Set<String>>>> nodes) {
+    if (leaving.isPresent()) {
+      return Future.failedFuture(
+          "this JVM has left the cluster's voters, and cannot join them again");
+    }
+    if (host.filter(started -> !started.failed()).isEmpty()) {
+      host =
+          Optional.of(
+              cleaner(settings)
+                  .compose(cleaned -> new VotingHost(context, settings, nodes).start(this::leave)));
+    }
+    return host.get();
+  }
+
+  /**
+   * Starts to remove the records of crashed JVMs, because the cluster may have no host to do it.
+   */
+  private Future<?> cleaner(Settings settings) {
+    if (cleaner.isEmpty()) {
+      cleaner = Optional.of(vertx.deployVerticle(new RegistryCleaner(vertx, settings)));
+    }
+    return cleaner.get();
+  }
+
+  // Health
+
+  /** The reasons to restart this JVM. */
+  public Future<List<String>> livenessProblems() {
+    return problems(false);
+  }
+
+  /** The reasons not to send traffic to this JVM. */
+  public Future<List<String>> readinessProblems() {
+    return problems(true);
+  }
+
+  private Future<List<String>> problems(boolean readiness) {
+    if (!registry.isMemberRunning()) {
+      return Future.succeededFuture(List.of("Hazelcast has shut down: restart this JVM"));
+    }
+    return Contexts.on(
+        context,
+        () -> {
+          List<Future<List<String>>> parts = new ArrayList<>();
+          supervisor.map(Future::result).ifPresent(part -> parts.add(part.problems(readiness)));
+          host.map(Future::result).ifPresent(part -> parts.add(part.problems(readiness)));
+          if (readiness && !calls.values().stream().allMatch(Future::isComplete)) {
+            parts.add(Future.succeededFuture(List.of("its verticles are starting")));
+          }
+          return Future.all(parts)
+              .map(all -> parts.stream().flatMap(part -> part.result().stream()).toList());
+        });
+  }
+
+  // Leaving
+
+  /** Hands over what fails over. All callers wait for the same handover. */
+  public static Future<Void> leave(Vertx vertx) {
+    return find(vertx).map(node -> node.leave()).orElseGet(Future::succeededFuture);
+  }
+
+  private synchronized Future<Void> leave() {
+    if (leaving.isEmpty()) {
+      leaving = Optional.of(Contexts.on(context, () -> ifStarted(host, VotingHost::leave)));
+    }
+    return leaving.get();
+  }
+
+  /**
+   * Leaves, and then stops the supervised verticles, which the others may use until then. Never
+   * fails.
+   */
+  public static Future<?> close(Vertx vertx) {
+    return find(vertx).map(node -> node.close()).orElseGet(Future::succeededFuture);
+  }
+
+  private Future<Void> close() {
+    return leave()
+        .transform(
+            left -> Contexts.<Void>on(context, () -> ifStarted(supervisor, LocalSupervisor::stop)))
+        .otherwiseEmpty();
+  }
+
+  private static <P> Future<Void> ifStarted(
+      Optional<Future<P>> part, Function<P, Future<Void>> stop) {
+    return part.map(started -> started.compose(stop, failed -> Future.succeededFuture()))
+        .orElseGet(Future::succeededFuture);
+  }
+}

@@ -1,0 +1,288 @@
+package dev.vertxmesh.application;
+
+import dev.vertxmesh.artifact.Build;
+import dev.vertxmesh.controller.MeshSpawnService;
+import dev.vertxmesh.host.ApplicationHost;
+import dev.vertxmesh.host.state.HostAgentOptions;
+import dev.vertxmesh.host.state.HostRegistration;
+import dev.vertxmesh.logging.StderrLogging;
+import dev.vertxmesh.platform.Contexts;
+import dev.vertxmesh.platform.Platform;
+import dev.vertxmesh.proc.Offer;
+import dev.vertxmesh.proc.OfferedVerticles;
+import dev.vertxmesh.proc.ProcAgent;
+import dev.vertxmesh.proc.ProcHealth;
+import dev.vertxmesh.protocol.ActionConsumer;
+import dev.vertxmesh.protocol.Addresses;
+import dev.vertxmesh.protocol.EventBusClient;
+import dev.vertxmesh.protocol.OfferKind;
+import dev.vertxmesh.quorum.NodeQuorum;
+import dev.vertxmesh.registry.HostRecord;
+import dev.vertxmesh.registry.Registry;
+import dev.vertxmesh.runtime.AgentMetrics;
+import dev.vertxmesh.runtime.Deadlines;
+import dev.vertxmesh.runtime.PeriodicTask.Ticker;
+import dev.vertxmesh.runtime.QuorumFence;
+import dev.vertxmesh.runtime.Scheduler;
+import dev.vertxmesh.runtime.ShutdownHook;
+import dev.vertxmesh.settings.MeshSettings;
+import dev.vertxmesh.settings.Settings;
+import dev.vertxmesh.storage.StoreVerticle;
+import io.vertx.core.Context;
+import io.vertx.core.Deployable;
+import io.vertx.core.Future;
+import io.vertx.core.Vertx;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayDeque;
+import java.util.Deque;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.function.Supplier;
+import java.util.stream.Stream;
+import org.slf4j.Logger;
+
+/**
+ * The host that an application embeds for the verticles that fail over: a proc agent, a vote, a
+ * replica of the meshes in memory, and their controllers. It opens no port, writes no file and
+ * starts no process. Confined to the context of its node.
+ */
+final class VotingHost {
+
+  private static final Logger LOG = StderrLogging.logger(VotingHost.class);
+  private static final int MAX_MACHINE_LENGTH = 63;
+
+  /** The {@link HostRecord#PROTOCOL} from which hosts leave offered meshes alone. */
+  private static final int FIRST_PROTOCOL = 3;
+
+  /** The time for giving up the controllers and the vote, once the ranks have stopped. */
+  private static final Duration RESIGN_TIME = Duration.ofSeconds(15);
+
+  private final Context context;
+  private final Vertx vertx;
+  private final Registry registry;
+  private final Settings settings;
+  private final Optional<Supplier<Future<Set<String>>>> nodes;
+  private final QuorumFence fence = new QuorumFence(Ticker.sinceBootCached());
+  private final OfferedVerticles offers = new OfferedVerticles(Optional.of(fence));
+
+  /** How to stop the parts that have started, latest first. */
+  private final Deque<Supplier<Future<?>>> stops = new ArrayDeque<>();
+
+  private HostRecord record;
+  private ProcAgent agent;
+  private String agentDeployment;
+  private ApplicationHost host;
+  private ShutdownHook hook;
+  private volatile boolean leaving;
+
+  VotingHost(Context context, Settings settings, Optional<Supplier<Future<Set<String>>>> nodes) {
+    this.context = context;
+    this.vertx = context.owner();
+    this.registry = Registry.of(vertx);
+    this.settings = settings;
+    this.nodes = nodes;
+  }
+
+  /** Starts all parts, or none. {@code onExit} is called when the JVM is terminated. */
+  Future<VotingHost> start(Runnable onExit) {
+    return vertx
+        .executeBlocking(this::describe, false)
+        .onSuccess(own -> record = own)
+        .compose(own -> registry.hosts().list())
+        .compose(
+            hosts -> refusal(hosts).map(Future::<Void>failedFuture).orElseGet(this::startParts))
+        .map(
+            started -> {
+              hook = new ShutdownHook(onExit, leaveLimit(), () -> Duration.ZERO);
+              registry.postponeShutdown(hook::await);
+              return this;
+            })
+        .recover(failure -> stopParts().transform(stopped -> Future.failedFuture(failure)));
+  }
+
+  /** Checks the platform and the settings, and names this host. Blocks. */
+  private HostRecord describe() {
+    Platform.requireVertxAndHazelcast();
+    settings.requireSound();
+    String machine = HostAgentOptions.machineName();
+    boolean named = nodes.isPresent() || !settings.get(MeshSettings.HOST_NAME).isEmpty();
+    String name = named ? HostAgentOptions.name(settings, machine) : unique(machine);
+    return new HostRecord(
+        name,
+        registry.membership().localNode(),
+        Addresses.host(name),
+        ProcessHandle.current().pid(),
+        Instant.now(),
+        machine,
+        0,
+        Build.version(),
+        HostRecord.PROTOCOL,
+        List.of(),
+        Optional.of(true));
+  }
+
+  /** Makes a name unique to this run of this JVM. */
+  private String unique(String name) {
+    String suffix = "." + OfferKind.shortId(registry.membership().localNode());
+    return name.endsWith(suffix)
+        ? name
+        : HostAgentOptions.legalName(name, MAX_MACHINE_LENGTH) + suffix;
+  }
+
+  private Optional<String> refusal(List<HostRecord> hosts) {
+    if (registry.membership().isLite()) {
+      return Optional.of(
+          "a lite member cannot vote. Make this JVM a data member: no lite-member in its Hazelcast configuration, and ClusteredVertx instead of ClientNode");
+    }
+    if (hosts.stream().anyMatch(other -> other.node().equals(record.node()))) {
+      return Optional.of(
+          "this JVM runs mesh:host, and has only one vote. Remove mesh:host, which a supplier does not need, or name the verticle's class");
+    }
+    return hosts.stream()
+        .filter(other -> other.protocol() < FIRST_PROTOCOL)
+        .findFirst()
+        .map(
+            older ->
+                "host %s runs a release before 0.6, which cannot share a cluster with applications that vote: upgrade it first"
+                    .formatted(older.name()));
+  }
+
+  private Future<Void> startParts() {
+    String proc = unique(record.name());
+    NodeQuorum quorum = NodeQuorum.of(vertx);
+    agent = ProcAgent.of(proc, settings, offers);
+    host =
+        new ApplicationHost(
+            new ApplicationHost.Ports(
+                Scheduler.of(vertx),
+                new EventBusClient(vertx),
+                registry,
+                quorum,
+                fence,
+                AgentMetrics.of(vertx),
+                spec -> MeshSpawnService.spawn(vertx, spec, settings, Optional.empty()),
+                quorum::forget),
+            record,
+            proc,
+            settings);
+    ActionConsumer endpoint =
+        ActionConsumer.at(vertx, record.address()).atMost(settings.get(MeshSettings.MESSAGE_LIMIT));
+    host.serve(endpoint);
+    HostRegistration registration =
+        new HostRegistration(
+            vertx, new HostRegistration.Directory(vertx), record, endpoint, settings);
+    return deploy(agent)
+        .onSuccess(id -> agentDeployment = id)
+        .compose(deployed -> registration.begin())
+        .onSuccess(registered -> stops.push(registration::end))
+        .compose(registered -> join(quorum))
+        .compose(joined -> deploy(MeshSpawnService.forApplication(settings, record.name())))
+        .compose(deployed -> host.start())
+        .map(
+            started -> {
+              Runnable closeMeters =
+                  AgentMetrics.of(vertx)
+                      .host(
+                          record.name(),
+                          0,
+                          0,
+                          quorum::holds,
+                          () -> Future.succeededFuture(List.of()));
+              stops.push(
+                  () -> {
+                    closeMeters.run();
+                    return host.stop();
+                  });
+              return null;
+            });
+  }
+
+  /**
+   * Starts the vote and the store. The store stops last, so that the remaining voters can copy it.
+   */
+  private Future<?> join(NodeQuorum quorum) {
+    return NodeQuorum.joinAsApplication(vertx, record.name(), settings, nodes, fence)
+        .compose(joined -> deploy(StoreVerticle.inMemory(vertx, settings, record.name(), quorum)))
+        .andThen(done -> stops.push(quorum::leave));
+  }
+
+  private Future<String> deploy(Deployable part) {
+    return onContext(() -> vertx.deployVerticle(part))
+        .onSuccess(id -> stops.push(() -> vertx.undeploy(id)));
+  }
+
+  /** Runs a step on this host's context, and completes there, whichever thread finishes it. */
+  private <T> Future<T> onContext(Supplier<? extends Future<? extends T>> step) {
+    return Contexts.future(context, done -> Contexts.<T>on(context, step).onComplete(done));
+  }
+
+  Future<Void> offer(Offer offer) {
+    return onContext(
+        () -> {
+          offers.add(offer);
+          return host.offer(offer.spec());
+        });
+  }
+
+  /** Why this JVM has no quorum; empty if it has, or has left. From any thread. */
+  Optional<String> noQuorum() {
+    NodeQuorum quorum = NodeQuorum.of(vertx);
+    return leaving || quorum.holds()
+        ? Optional.empty()
+        : Optional.of("no quorum, " + quorum.reason());
+  }
+
+  Future<List<String>> problems(boolean readiness) {
+    Optional<String> notReady =
+        leaving ? Optional.of("this JVM is leaving the cluster") : noQuorum().or(host::problem);
+    return agent
+        .health()
+        .map(
+            health ->
+                Stream.concat(
+                        health.reasonsToRestart().stream(),
+                        notReady.filter(any -> readiness).stream())
+                    .toList());
+  }
+
+  /**
+   * Migrates the ranks, stops those that nobody can take, and gives up the controllers and the
+   * vote.
+   */
+  Future<Void> leave() {
+    leaving = true;
+    Future<Void> left =
+        onContext(() -> host.leave(settings.get(MeshSettings.CLEANUP_TIMEOUT)))
+            .transform(migrated -> vertx.undeploy(agentDeployment))
+            .transform(stopped -> agent.health())
+            .compose(this::resign);
+    return Deadlines.within(vertx, leaveLimit(), "leaving the cluster", left)
+        .onFailure(failure -> LOG.warn("host {}: {}", record.name(), failure.getMessage()))
+        .andThen(done -> hook.close());
+  }
+
+  /**
+   * A host that gives up its vote declares that its ranks have stopped, so a stuck one prevents it.
+   */
+  private Future<Void> resign(ProcHealth health) {
+    return health.stuckMeshes().isEmpty()
+        ? stopParts()
+        : Future.failedFuture(
+            "%s did not stop, and fails over only once this JVM has exited"
+                .formatted(String.join(", ", health.stuckMeshes())));
+  }
+
+  private Future<Void> stopParts() {
+    return stops.isEmpty()
+        ? Future.succeededFuture()
+        : onContext(stops.pop())
+            .onFailure(failure -> LOG.debug("a part of the embedded host did not stop", failure))
+            .transform(stopped -> stopParts());
+  }
+
+  private Duration leaveLimit() {
+    return settings.get(MeshSettings.CLEANUP_TIMEOUT).multipliedBy(2).plus(RESIGN_TIME);
+  }
+}

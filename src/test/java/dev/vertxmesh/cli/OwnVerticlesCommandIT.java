@@ -1,0 +1,178 @@
+package dev.vertxmesh.cli;
+
+import static dev.vertxmesh.proc.ProcBench.get;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+
+import dev.vertxmesh.ActorMesh;
+import dev.vertxmesh.Mesh;
+import dev.vertxmesh.MeshContext;
+import dev.vertxmesh.MeshOptions;
+import dev.vertxmesh.http.ApiServer;
+import dev.vertxmesh.metrics.MeshMetrics;
+import dev.vertxmesh.node.ClusterOptions;
+import dev.vertxmesh.node.ClusteredVertx;
+import io.micrometer.core.instrument.MeterRegistry;
+import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
+import io.vertx.core.DeploymentOptions;
+import io.vertx.core.Future;
+import io.vertx.core.VerticleBase;
+import io.vertx.core.Vertx;
+import io.vertx.core.eventbus.DeliveryOptions;
+import io.vertx.core.eventbus.EventBus;
+import io.vertx.core.json.JsonObject;
+import java.io.IOException;
+import java.io.PrintWriter;
+import java.io.StringWriter;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.List;
+import java.util.UUID;
+import java.util.concurrent.CopyOnWriteArrayList;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** The command, JSON clients and metrics, on two application nodes and without any other host. */
+class OwnVerticlesCommandIT {
+
+  private static final String TOKEN = UUID.randomUUID().toString();
+
+  private final String cluster = "test-" + UUID.randomUUID();
+  private final List<Vertx> nodes = new ArrayList<>();
+  private final MeterRegistry metrics = new SimpleMeterRegistry();
+  private final ApiServer admin = new ApiServer();
+
+  /** One entry for each running verticle, as "mesh@host". */
+  private final List<String> running = new CopyOnWriteArrayList<>();
+
+  @TempDir Path folder;
+
+  private final class Located extends VerticleBase {
+    private final String entry;
+
+    Located(String mesh, String host) {
+      this.entry = mesh + "@" + host;
+    }
+
+    @Override
+    public Future<?> start() {
+      running.add(entry);
+      return vertx
+          .eventBus()
+          .localConsumer(MeshContext.of(context).inbox(), message -> message.reply(entry))
+          .completion();
+    }
+
+    @Override
+    public Future<?> stop() {
+      return Future.succeededFuture(running.remove(entry));
+    }
+  }
+
+  @AfterEach
+  void leave() {
+    nodes.forEach(node -> get(ClusteredVertx.leave(node, Duration.ofSeconds(30))));
+  }
+
+  private Mesh start(String host) {
+    List<String> members =
+        nodes.isEmpty() ? List.of() : ClusteredVertx.memberAddresses(nodes.get(0));
+    Vertx vertx =
+        get(
+            ClusteredVertx.start(
+                new ClusterOptions()
+                    .clusterName(cluster)
+                    .ephemeralPort()
+                    .members(members)
+                    .networkInterface("127.0.0.1")));
+    nodes.add(vertx);
+    MeshMetrics.install(vertx, metrics);
+    Mesh mesh = Mesh.create(vertx, new MeshOptions().set("mesh.host.name", host));
+    get(mesh.spread("feeds", 4, () -> new Located("feeds", host)));
+    return mesh;
+  }
+
+  private String mesh(boolean succeeds, String command) {
+    StringWriter output = new StringWriter();
+    Console console = new Console(new PrintWriter(output), new PrintWriter(output), false, "mesh");
+    List<String> arguments = new ArrayList<>(List.of(command.split(" ")));
+    arguments.addAll(
+        List.of(
+            "--api",
+            admin.url().orElseThrow(),
+            "--token-file",
+            folder.resolve("token").toString()));
+    int code = Main.run(console, new Await(console), arguments.toArray(String[]::new));
+
+    assertThat(code == 0).as("%s: %s", command, output).isEqualTo(succeeds);
+    return output.toString();
+  }
+
+  private void awaitFeedsOnBeta(int count) {
+    await()
+        .atMost(Duration.ofMinutes(1))
+        .until(
+            () ->
+                Collections.frequency(running, "feeds@beta") == count
+                    && Collections.frequency(running, "feeds@alpha") == 4 - count);
+  }
+
+  @Test
+  void commandSeesAndSteersTheVerticlesOfAnApplication() throws IOException {
+    start("alpha");
+    ActorMesh orders = get(start("beta").supervise("orders", () -> new Located("orders", "beta")));
+    Files.writeString(folder.resolve("token"), TOKEN);
+    JsonObject settings =
+        JsonObject.of("mesh.admin.port", 0, "mesh.admin.writes", true, "mesh.admin.token", TOKEN);
+    get(nodes.get(0).deployVerticle(admin, new DeploymentOptions().setConfig(settings)));
+    awaitFeedsOnBeta(2);
+
+    assertThat(mesh(true, "hosts")).contains("alpha", "beta");
+    assertThat(mesh(true, "meshes")).contains("feeds", orders.name());
+    assertThat(mesh(true, "procs")).contains("alpha.", "beta.");
+    assertThat(mesh(true, "ask feeds where")).contains("feeds@alpha", "feeds@beta");
+    assertThat(mesh(true, "ask orders where")).contains("orders@beta");
+    assertThat(mesh(true, "describe feeds")).contains("mesh:spread");
+    mesh(true, "restart orders");
+    assertThat(mesh(true, "events orders")).contains("restart");
+    assertThat(mesh(false, "scale feeds 8")).contains("offer");
+    assertThat(mesh(false, "logs feeds")).contains("the output of its JVM");
+    assertThat(mesh(false, "reload beta")).contains("restart the application");
+    assertThat(metrics.get("vertx.mesh.ranks.desired").tag("mesh", "feeds").gauge().value())
+        .isEqualTo(4);
+
+    mesh(true, "drain beta");
+    assertThat(running).doesNotContain("feeds@beta").contains("orders@beta");
+    awaitFeedsOnBeta(0);
+    assertThat(askInJson()).contains("feeds@alpha");
+
+    mesh(true, "rebalance");
+    awaitFeedsOnBeta(2);
+
+    mesh(true, "stop feeds");
+    mesh(true, "stop orders");
+    assertThat(running).isEmpty();
+  }
+
+  private String askInJson() {
+    EventBus bus = nodes.get(1).eventBus();
+    JsonObject query = JsonObject.of("mesh", "feeds", "ranks", "3", "patience-ms", 10_000);
+    JsonObject found =
+        get(bus.<JsonObject>request(
+                "mesh.controller.feeds",
+                query,
+                new DeliveryOptions().addHeader("action", "find-ranks")))
+            .body();
+    String agent = found.getJsonArray("running").getJsonObject(0).getString("agent");
+    DeliveryOptions ask =
+        new DeliveryOptions()
+            .addHeader("action", "ask")
+            .addHeader("mesh", "feeds")
+            .addHeader("ranks", "3");
+    return get(bus.request("mesh.proc." + agent, "where", ask)).body().toString();
+  }
+}
