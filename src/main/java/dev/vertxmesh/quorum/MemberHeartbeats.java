@@ -16,9 +16,14 @@ import java.util.function.Function;
 
 /**
  * Heartbeats over Hazelcast's connections. An application may block the event loop on which the
- * event bus does its I/O, and must keep its vote meanwhile.
+ * event bus does its I/O, and must keep its vote meanwhile. A message is {@code request ID JSON} or
+ * {@code reply ID JSON}.
  */
 final class MemberHeartbeats implements Heartbeats {
+
+  private static final String REQUEST = "request";
+  private static final String REPLY = "reply";
+  private static final int MAX_CACHED = 1_000;
 
   private final MemberChannel channel;
   private final Scheduler thread;
@@ -28,8 +33,9 @@ final class MemberHeartbeats implements Heartbeats {
   private Runnable unregister = () -> {};
   private long requests;
 
-  /** A request, or the reply to the request with the same {@code id}. */
-  record Envelope(long id, boolean reply, Heartbeat heartbeat) {}
+  // Heartbeats rarely change, and JSON would be most of their cost.
+  private final Map<Heartbeat, String> encoded = new HashMap<>();
+  private final Map<String, Heartbeat> decoded = new HashMap<>();
 
   MemberHeartbeats(MemberChannel channel, QuorumThread thread, String node) {
     this.channel = channel;
@@ -65,17 +71,18 @@ final class MemberHeartbeats implements Heartbeats {
   }
 
   private void receive(String text) {
-    Envelope envelope = Json.readNews(Envelope.class, text);
-    Heartbeat heartbeat = envelope.heartbeat();
-    if (envelope.reply()) {
-      Optional.ofNullable(pending.remove(envelope.id()))
-          .ifPresent(reply -> reply.complete(heartbeat));
+    String[] parts = text.split(" ", 3);
+    long id = Long.parseLong(parts[1]);
+    Heartbeat heartbeat =
+        decoded.computeIfAbsent(parts[2], json -> Json.readNews(Heartbeat.class, json));
+    trim(decoded, heartbeat);
+    if (parts[0].equals(REPLY)) {
+      Optional.ofNullable(pending.remove(id)).ifPresent(reply -> reply.complete(heartbeat));
     } else if (handler.isPresent()) {
       // A refused heartbeat gets no reply, which means the same to its sender.
       Future.succeededFuture(heartbeat)
           .compose(handler.get())
-          .compose(
-              reply -> send(heartbeat.from().node(), new Envelope(envelope.id(), true, reply)));
+          .compose(reply -> send(heartbeat.from().node(), REPLY, id, reply));
     }
   }
 
@@ -84,19 +91,34 @@ final class MemberHeartbeats implements Heartbeats {
     long id = ++requests;
     Promise<Heartbeat> reply = Promise.promise();
     pending.put(id, reply);
-    return send(node, new Envelope(id, false, request))
+    return send(node, REQUEST, id, request)
         .compose(sent -> thread.within(timeout, "the heartbeat", reply.future()))
         .andThen(done -> pending.remove(id));
   }
 
   /** Sends in a later task, because the caller holds a lock that event loops wait for. */
-  private Future<Void> send(String node, Envelope envelope) {
+  private Future<Void> send(String node, String kind, long id, Heartbeat heartbeat) {
     return Future.<Void>future(turn -> thread.execute(turn::complete))
         .compose(
             turn ->
-                channel.send(Addresses.applicationQuorum(node), Json.toText(envelope))
+                channel.send(
+                        Addresses.applicationQuorum(node),
+                        kind + " " + id + " " + encode(heartbeat))
                     ? Future.succeededFuture()
                     : Future.failedFuture(new ReplyException(ReplyFailure.NO_HANDLERS)));
+  }
+
+  private String encode(Heartbeat heartbeat) {
+    String json = encoded.computeIfAbsent(heartbeat, Json::toText);
+    trim(encoded, heartbeat);
+    return json;
+  }
+
+  /** Empties a cache that is full, or outdated by a new roster. */
+  private static void trim(Map<?, ?> cache, Heartbeat latest) {
+    if (latest.roster().isPresent() || cache.size() > MAX_CACHED) {
+      cache.clear();
+    }
   }
 
   @Override

@@ -223,6 +223,27 @@ final class QuorumState {
         && (!roster.isSpeaker() || peer.reply.orElseThrow().equals(reply));
   }
 
+  /**
+   * Whether nothing is changing, and every voter has answered the recent heartbeats of {@code
+   * askedAt}. Applications then send only every third round, to save processor time.
+   */
+  boolean maySkipRound(Duration askedAt) {
+    if (peers.hasPassed(askedAt.plus(self.timeout().dividedBy(6))) || !lease.holds()) {
+      return false;
+    }
+    Roster current = roster.get().orElseThrow();
+    for (Voter voter : roster.listed()) {
+      String node = voter.node();
+      boolean hasVoted =
+          peers.isSelf(node)
+              || (roster.hasVote(node) && peers.peer(node).answeredSince(askedAt).isPresent());
+      if (!hasVoted || !peers.isMember(node) || current.isDead(node)) {
+        return false;
+      }
+    }
+    return current.lists().size() == 1 && peers.candidates().size() + 1 == roster.listed().size();
+  }
+
   Optional<Duration> fencedFor(String node) {
     return fencing.fencedFor(node, lease.lastConfirmation());
   }

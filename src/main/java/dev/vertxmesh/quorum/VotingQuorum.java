@@ -66,6 +66,7 @@ public final class VotingQuorum implements Quorum {
   private Answers published = new Answers(false, "", List.of(), List.of());
   private String storedDigest = "";
   private Duration storedAt = FailureDetector.NEVER;
+  private Duration askedAllAt = FailureDetector.NEVER;
   private boolean saving;
   private boolean diskFailed;
   private boolean stopped;
@@ -118,7 +119,7 @@ public final class VotingQuorum implements Quorum {
             scheduler.now());
     InitialHosts.advice(settings).filter(any -> !self.isDiskless()).ifPresent(LOG::warn);
     Duration interval = Voter.heartbeatInterval(self.timeout());
-    this.ticks = new PeriodicTask(scheduler, () -> interval, (due, now) -> tick());
+    this.ticks = new PeriodicTask(scheduler, () -> interval, (due, now) -> onTimer());
   }
 
   /** Starts voting. Completes once this host has quorum, or after a short timeout. */
@@ -305,6 +306,12 @@ public final class VotingQuorum implements Quorum {
 
   // Heartbeats
 
+  private synchronized void onTimer() {
+    if (!self.isDiskless() || !state().maySkipRound(askedAllAt)) {
+      tick();
+    }
+  }
+
   private synchronized void tick() {
     if (!ticks.isRunning()) {
       return;
@@ -359,6 +366,7 @@ public final class VotingQuorum implements Quorum {
    */
   private void sendHeartbeats() {
     Duration now = scheduler.now();
+    askedAllAt = now;
     state.peers().otherMembers().forEach(node -> ask(node, now));
   }
 

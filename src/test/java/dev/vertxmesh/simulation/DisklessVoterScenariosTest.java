@@ -4,12 +4,23 @@ import static java.time.Duration.ofMillis;
 import static java.time.Duration.ofSeconds;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.vertxmesh.model.Extent;
+import dev.vertxmesh.model.MeshKind;
+import dev.vertxmesh.protocol.ControllerMessages.SpawnMesh;
+import dev.vertxmesh.protocol.Json;
+import dev.vertxmesh.protocol.OfferKind;
+import dev.vertxmesh.registry.ControllerRecord;
+import dev.vertxmesh.registry.ControllerStore.Durability;
+import dev.vertxmesh.registry.MeshRecord;
 import dev.vertxmesh.simulation.DisklessVoters.Node;
 import dev.vertxmesh.simulation.Network.Block;
 import io.vertx.core.Future;
 import io.vertx.core.Promise;
+import io.vertx.core.json.JsonObject;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
 import java.util.stream.LongStream;
 import org.junit.jupiter.api.AfterEach;
@@ -130,6 +141,41 @@ class DisklessVoterScenariosTest {
     jvms.running().forEach(Node::delete);
     run(30);
     assertThat(world.host("a").quorum().holds()).isTrue();
+  }
+
+  @Test
+  void recordSurvivesTheReplacementOfAllJvmsAndReachesNoOtherHost() {
+    world.start("a");
+    start("x");
+    String type = OfferKind.SINGLETON.type();
+    MeshRecord listing =
+        new MeshRecord(
+            "billing",
+            MeshKind.ACTORS,
+            1,
+            jvms.get("x").id(),
+            "",
+            Extent.of(OfferKind.DIMENSION, 1),
+            "",
+            List.of(""),
+            1,
+            type,
+            "running",
+            Instant.EPOCH,
+            Optional.of(0L));
+    SpawnMesh spec =
+        Json.read(
+            SpawnMesh.class, JsonObject.of("mesh", "billing", "kind", "actors", "type", type));
+    ControllerRecord record = new ControllerRecord("billing", 1, 0, spec, JsonObject.of(), 1L);
+    assertThat(world.await(jvms.get("x").store.put(listing, record, Durability.DISK)).result())
+        .isTrue();
+
+    jvms.start("y");
+    world.await(jvms.get("x").shutDown());
+    run(40);
+
+    assertThat(world.await(jvms.get("y").store.find("billing")).result()).contains(record);
+    assertThat(world.await(world.host("a").store().find("billing")).result()).isEmpty();
   }
 
   @Test

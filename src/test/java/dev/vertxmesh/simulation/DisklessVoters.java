@@ -46,7 +46,7 @@ final class DisklessVoters {
     final Member member;
     final NodeQuorum quorum;
     final QuorumFence fence;
-    private final MeshStore store;
+    final MeshStore store;
     private boolean leaving;
 
     private Node(String name) {

@@ -1,0 +1,122 @@
+package dev.vertxmesh.quorum;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.time.Duration;
+import java.time.Instant;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+
+/** The view of voter c, whose fellow voters a and b run on its machine. */
+class DeparturesTest {
+
+  private final Map<String, QuorumState> hosts = new HashMap<>();
+  private Duration now = Duration.ZERO;
+  private List<String> members = List.of("a", "b", "c");
+
+  private static Voter voter(String name) {
+    return Voter.diskless(name, name, "10.0.0.1", Duration.ofSeconds(15), Instant.EPOCH);
+  }
+
+  private QuorumState host(String name) {
+    return hosts
+        .computeIfAbsent(name, absent -> new QuorumState(voter(name), 1, 1, Duration.ZERO, now))
+        .at(now, members);
+  }
+
+  private void ask(String other) {
+    host(other).onRequest(host("c").request(other));
+    host("c").onReply(host(other).reply("c"), now);
+    host("c").advance();
+  }
+
+  @BeforeEach
+  void found() {
+    host("a")
+        .roster()
+        .adopt(Roster.foundedBy(voter("a"), members.stream().map(DeparturesTest::voter).toList()));
+    ask("a");
+    ask("b");
+  }
+
+  private void exitAfter(int seconds, String... remaining) {
+    now = now.plusSeconds(seconds);
+    members = List.of(remaining);
+    host("c").departures().onExited("a");
+    host("c").departures().onExited("b");
+    host("c").advance();
+  }
+
+  private boolean hasQuorum() {
+    host("c").advance();
+    return host("c").lease().holds();
+  }
+
+  @Test
+  void survivorContinuesAtOnceUnderANewLease() {
+    exitAfter(1, "c");
+
+    assertThat(host("c").lease().deadline()).isEqualTo(now);
+    assertThat(hasQuorum()).isTrue();
+    assertThat(host("c").fencedFor("a")).isPresent();
+  }
+
+  @Test
+  void exitProvesNothingOnceTheVotersMayHaveRemovedThisOne() {
+    exitAfter(16, "c");
+
+    assertThat(hasQuorum()).isFalse();
+  }
+
+  @Test
+  void exitWaitsForAMemberThatMayKnowALaterList() {
+    Roster known = host("a").roster().get().orElseThrow();
+    host("d")
+        .roster()
+        .adopt(
+            known
+                .propose(
+                    "a", Stream.of("a", "b", "c", "d", "e").map(DeparturesTest::voter).toList())
+                .settle());
+    exitAfter(1, "c", "d");
+    assertThat(hasQuorum()).isFalse();
+
+    ask("d");
+    ask("d");
+    assertThat(host("c").fencedFor("a")).isPresent();
+    assertThat(hasQuorum()).as("the vote of e is missing").isFalse();
+  }
+
+  private List<String> clusterIdsAfter(int seconds, Optional<Set<String>> list) {
+    host("c").departures().onForeignClusters(List.of("old"));
+    now = now.plusSeconds(seconds);
+    NodeList nodes = host("c").nodes();
+    list.ifPresent(
+        names -> {
+          nodes.expect();
+          nodes.beginRequest(false);
+          nodes.onAnswer(names);
+        });
+    ask("a");
+    ask("b");
+    return host("c").roster().get().orElseThrow().clusterIds();
+  }
+
+  @Test
+  void foreignClusterIsAbsorbedOnceItIsFenced() {
+    assertThat(clusterIdsAfter(17, Optional.of(Set.copyOf(members)))).containsExactly("a");
+    assertThat(clusterIdsAfter(1, Optional.of(Set.copyOf(members)))).containsExactly("a", "old");
+  }
+
+  @Test
+  void foreignClusterThatMayStillRunIsNotAbsorbed() {
+    assertThat(clusterIdsAfter(60, Optional.empty())).containsExactly("a");
+    assertThat(clusterIdsAfter(60, Optional.of(Set.of("a", "b", "c", "x")))).containsExactly("a");
+  }
+}
