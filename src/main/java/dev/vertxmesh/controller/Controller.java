@@ -53,6 +53,12 @@ final class Controller {
 
   private static final Duration QUORUM_INTERVAL = Duration.ofMillis(100);
 
+  /**
+   * How long an application waits for the successor of a controller. That JVM may be leaving too,
+   * and then another one takes over as soon as this one has given up its vote.
+   */
+  private static final Duration APPLICATION_HANDOVER = Duration.ofSeconds(1);
+
   private final ControllerHost node;
   private final ControllerContext.Order order;
   private final Optional<Predecessor> predecessor;
@@ -416,7 +422,8 @@ final class Controller {
   /** Asks the successor to take over, after this controller has stopped and stored its state. */
   private Future<Void> handOver(String successor) {
     String name = order.spec().mesh();
-    Duration limit = order.settings().get(MeshSettings.CLEANUP_TIMEOUT);
+    Duration limit =
+        isDirect() ? APPLICATION_HANDOVER : order.settings().get(MeshSettings.CLEANUP_TIMEOUT);
     return mesh.scope()
         .client()
         .tell(Addresses.spawn(successor), Action.TAKE_OVER, new MeshQuery(name), limit)

@@ -189,7 +189,7 @@ public final class MeshSpawnService extends VerticleBase {
   public Future<?> stop() {
     membership.ifPresent(Registration::close);
     Future<?> handedOver = failover.isPresent() ? failover.get().stop() : Future.succeededFuture();
-    return Future.join(
-        handedOver, Future.join(consumers.stream().map(ActionConsumer::close).toList()));
+    return handedOver.transform(
+        done -> Future.join(consumers.stream().map(ActionConsumer::close).toList()));
   }
 }

@@ -33,9 +33,9 @@ public record Assignments(
   public record Placed(Ranks ranks, Instance instance) {}
 
   /**
-   * A host that gets no procs of this mesh for a while.
+   * A host that gets no ranks of this mesh for a while.
    *
-   * @param refused true if the host refused a start; false if a migration to it failed, in which
+   * @param refused true if the host refused a start; false if an instance failed on it, in which
    *     case a rank that is down may still use it as a last resort
    */
   public record Exclusion(String node, String reason, long since, long until, boolean refused) {}

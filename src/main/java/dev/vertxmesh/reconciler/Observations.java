@@ -429,6 +429,9 @@ final class Observations {
       // The verticle is not to blame, so neither the back-off nor the restart limit applies.
       return restarting(ranks, slot, "it fails over");
     }
+    if (draft.policy.direct() && detected == DetectedBy.START) {
+      Spreader.onFailedStart(draft, slot, end.cause().message());
+    }
     if (draft.policy.covers(end)) {
       if (draft.policy.restart().scope() == Restart.Scope.ALL) {
         commonFailure = Optional.of(end);

@@ -32,6 +32,12 @@ final class Spreader {
   /** How soon a rank that has no other JVM tries one that has refused a start. */
   private static final long RETRY_INTERVAL = 1_000;
 
+  /** How often a rank is restarted in place before a failing start is blamed on its JVM. */
+  private static final int RESTARTS_IN_PLACE = 2;
+
+  /** How long such a JVM is avoided. This outlasts the longest back-off. */
+  private static final long AVOIDANCE = 120_000;
+
   private final Draft draft;
   private final Map<Member, Ranks> destinations = new LinkedHashMap<>();
 
@@ -56,6 +62,18 @@ final class Spreader {
 
     int size() {
       return kept.size() + change;
+    }
+  }
+
+  /**
+   * Avoids a JVM on which starts keep failing, unless a serving rank shows that it can run the
+   * verticle.
+   */
+  static void onFailedStart(Draft draft, Slot failed, String cause) {
+    Member jvm = failed.current().member();
+    if (failed.history().consecutive() >= RESTARTS_IN_PLACE && !serves(draft, jvm)) {
+      draft.exclusions.removeIf(earlier -> earlier.node().equals(jvm.node()));
+      draft.exclude(jvm, cause, AVOIDANCE, false);
     }
   }
 
@@ -135,7 +153,7 @@ final class Spreader {
         || !draft.ranks(slot -> slot.change().isPresent() && !slot.is(Reason.FAILURE)).isEmpty()) {
       return Ranks.none();
     }
-    List<Share> shares = shares(preferred(accepting()));
+    List<Share> shares = shares(candidates(true));
     Ranks failing = draft.ranks(slot -> slot.is(Reason.FAILURE));
     // Ranks that still need a JVM may even out the shares by themselves.
     if (shares.isEmpty()
@@ -158,8 +176,7 @@ final class Spreader {
   }
 
   private boolean hasSettled(Host host) {
-    return isPastRefusals(host, Exclusion::until)
-        && draft.isDue(host.readySince().orElseThrow() + SETTLE_TIME);
+    return !isAvoided(host) && draft.isDue(host.readySince().orElseThrow() + SETTLE_TIME);
   }
 
   private int batch() {
@@ -210,15 +227,32 @@ final class Spreader {
 
   private boolean isPastRefusals(Host host, ToLongFunction<Exclusion> end) {
     return draft.exclusions.stream()
-        .filter(refusal -> refusal.node().equals(host.member().node()))
+        .filter(refusal -> refusal.refused() && refusal.node().equals(host.member().node()))
         .allMatch(refusal -> draft.isDue(end.applyAsLong(refusal)));
   }
 
-  /** Omits the drained JVMs, unless there are no others. */
-  private static List<Host> preferred(List<Host> hosts) {
-    return hosts.stream().allMatch(Host::drained)
-        ? hosts
-        : hosts.stream().filter(host -> !host.drained()).toList();
+  /** Whether starts have kept failing on the JVM, and none has succeeded since. */
+  private boolean isAvoided(Host host) {
+    return draft.exclusions.stream()
+            .anyMatch(one -> !one.refused() && one.node().equals(host.member().node()))
+        && !serves(draft, host.member());
+  }
+
+  private static boolean serves(Draft draft, Member jvm) {
+    return !draft
+        .ranks(slot -> slot.current().isServing() && slot.current().member().isSameAgent(jvm))
+        .isEmpty();
+  }
+
+  /**
+   * Omits the JVMs that are avoided, and then those that are drained, unless there are no others.
+   */
+  private List<Host> preferred(List<Host> hosts) {
+    return withoutUnlessAll(withoutUnlessAll(hosts, this::isAvoided), Host::drained);
+  }
+
+  private static List<Host> withoutUnlessAll(List<Host> hosts, Predicate<Host> test) {
+    return hosts.stream().allMatch(test) ? hosts : hosts.stream().filter(test.negate()).toList();
   }
 
   private List<Host> accepting() {

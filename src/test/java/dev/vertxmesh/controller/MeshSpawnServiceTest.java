@@ -89,6 +89,10 @@ class MeshSpawnServiceTest {
     assertRefused(order().put("kind", "planets"), ErrorCode.BAD_REQUEST, "field 'kind'", "actors");
     assertRefused(withoutType(), ErrorCode.BAD_REQUEST, "'type' is missing");
     assertRefused(order().put("mesh", "host.x"), ErrorCode.BAD_REQUEST, "reserved");
+    assertRefused(
+        JsonObject.of("mesh", "billing", "kind", "actors", "type", "mesh:singleton"),
+        ErrorCode.BAD_REQUEST,
+        "in the application");
     assertRefused(order().put("on", "nowhere"), ErrorCode.NOT_FOUND, "'nowhere'");
     assertThat(mesh.vertx().deploymentIDs()).as("the home alone").hasSize(1);
   }

@@ -105,7 +105,7 @@ public final class SimulatedControllers {
    * Hands over the controllers of directly placed meshes, as an application does when it leaves.
    */
   public Future<?> leave() {
-    return Future.join(failover.stop(), handovers.close());
+    return failover.stop().transform(handedOver -> handovers.close());
   }
 
   /** Undeploys all controllers, which hand their meshes over. */

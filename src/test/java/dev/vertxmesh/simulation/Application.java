@@ -12,6 +12,7 @@ import dev.vertxmesh.simulation.Violation.Invariant;
 import io.vertx.core.Future;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.IntSummaryStatistics;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -61,6 +62,13 @@ final class Application {
     return jvms.stream().filter(ApplicationJvm::isUp).toList();
   }
 
+  IntSummaryStatistics countsEverOffered(String mesh) {
+    return jvms.stream()
+        .filter(jvm -> jvm.offers.containsKey(mesh))
+        .mapToInt(jvm -> jvm.offers.get(mesh))
+        .summaryStatistics();
+  }
+
   ApplicationJvm controllerOf(String mesh) {
     List<Member> listeners = world.network.listeners(Addresses.controller(mesh));
     return up().stream().filter(one -> listeners.contains(one.member)).findFirst().orElseThrow();
@@ -68,7 +76,11 @@ final class Application {
 
   /** Starts a JVM under a new name, without waiting for it. */
   ApplicationJvm launch() {
-    return launch("pod" + jvms.size());
+    return launch(nextName());
+  }
+
+  String nextName() {
+    return "pod" + jvms.size();
   }
 
   ApplicationJvm launch(String name) {

@@ -11,6 +11,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashSet;
+import java.util.IntSummaryStatistics;
 import java.util.List;
 import java.util.LongSummaryStatistics;
 import java.util.Map;
@@ -90,18 +91,19 @@ final class ApplicationCheck {
     }
   }
 
+  /**
+   * A rank that was moving when the mesh shrank stays down, so only those that all versions have
+   * are counted.
+   */
   private void checkBudget(OfferedActor starting) {
+    IntSummaryStatistics sizes = application.countsEverOffered(starting.spawn.mesh());
     Map<Integer, OfferedActor> latest = new TreeMap<>();
-    int largest = 1;
-    for (OfferedActor actor : instances(starting.spawn.mesh())) {
-      latest.put(actor.rank, actor);
-      largest = Math.max(largest, actor.spawn.extent().ranks());
-    }
+    instances(starting.spawn.mesh()).forEach(actor -> latest.put(actor.rank, actor));
     List<OfferedActor> moving =
         latest.values().stream()
-            .filter(actor -> actor.wasMoved() && actor.rank < starting.spawn.extent().ranks())
+            .filter(actor -> actor.wasMoved() && actor.rank < sizes.getMin())
             .toList();
-    if (moving.size() > (largest + 7) / 8) {
+    if (moving.size() > (sizes.getMax() + 7) / 8) {
       world.fail(Invariant.BUDGET, "too many verticles move at once", moving);
     }
   }

@@ -162,10 +162,9 @@ final class ApplicationJvm implements SimulatedControllers.Environment {
   }
 
   Future<Void> offer(String mesh, int ranks) {
+    SpawnMesh spec = spec(mesh, ranks == 1 ? OfferKind.SINGLETON : OfferKind.SPREAD, ranks).build();
     return jvm.main.call(
-        () ->
-            host.offer(
-                spec(mesh, ranks == 1 ? OfferKind.SINGLETON : OfferKind.SPREAD, ranks).build()));
+        () -> ApplicationHost.findMesh(registry, spec).compose(found -> host.offer(spec)));
   }
 
   /** Supervises a verticle on a proc agent of its own. */

@@ -27,7 +27,7 @@ final class ApplicationRun {
   private final Timeline timeline;
   private final Application application;
   private final ApplicationCheck check;
-  private final List<Future<?>> shutdowns = new ArrayList<>();
+  private final List<ApplicationJvm> leaving = new ArrayList<>();
   private final Set<ApplicationJvm> drained = new LinkedHashSet<>();
   private long faultsUntil;
 
@@ -45,6 +45,8 @@ final class ApplicationRun {
     changeVersion();
     if (timeline.chance(0.15)) {
       world.startApplication();
+    } else if (timeline.chance(0.1)) {
+      world.start("host");
     }
     if (timeline.chance(0.4)) {
       changeGracefully();
@@ -94,6 +96,7 @@ final class ApplicationRun {
   private void scaleDown() {
     application.start(application.up().size() < 3 ? 2 : 0);
     List<ApplicationJvm> all = shuffled();
+    List<Future<?>> shutdowns = new ArrayList<>();
     for (ApplicationJvm jvm : all.subList(timeline.random.nextInt(1, all.size()), all.size())) {
       shutdowns.add(timeline.chance(0.2) ? jvm.leave() : application.shutDown(jvm));
       world.run(timeline.between(0, timeline.pick(List.of(0, 100))));
@@ -171,7 +174,10 @@ final class ApplicationRun {
         changeVersion();
         application.launch();
       }
-      case 2, 3 -> shutdowns.add(application.shutDown(jvm));
+      case 2, 3 -> {
+        leaving.add(jvm);
+        application.shutDown(jvm);
+      }
       case 4 -> {
         drained.add(jvm);
         application.drain(jvm);
@@ -183,7 +189,7 @@ final class ApplicationRun {
   private void injectFault(ApplicationJvm jvm) {
     Faults faults = world.faults;
     Machine machine = jvm.member.machine;
-    switch (timeline.random.nextInt(14)) {
+    switch (timeline.random.nextInt(17)) {
       case 0 -> application.delete(jvm);
       case 1 -> application.powerOff(jvm);
       case 2 -> {
@@ -215,6 +221,21 @@ final class ApplicationRun {
         timeline.after(duration(), () -> jvm.failsStarts = false);
         disturbVerticle();
       }
+      case 13 -> {
+        faults.partition(world.machine(application.nextName()), Network.Block.DROP, duration());
+        application.launch();
+      }
+      case 14 -> {
+        faults.freeze(jvm.jvm, duration());
+        application.restart(Application.FEEDS);
+      }
+      case 15 -> {
+        change(timeline.pick(application.up()));
+        world.run(timeline.between(0, 100));
+        if (!application.up().isEmpty()) {
+          injectFault(jvm);
+        }
+      }
       default -> disturbVerticle();
     }
   }
@@ -238,7 +259,7 @@ final class ApplicationRun {
 
   private void recover() {
     world.run(Duration.ofMillis(Math.max(0, faultsUntil - timeline.now()) + 2_000));
-    world.await(Future.join(shutdowns));
+    world.await("the shutdowns", () -> leaving.stream().noneMatch(one -> one.jvm.isAlive()));
     if (!application.hasNodeList) {
       check.await(
           Invariant.CONVERGENCE, "forgetting does not restore quorum", this::forgetDeadHosts);

@@ -19,9 +19,17 @@ class ManySeedsTest {
   }
 
   @Test
+  @Tag("full")
+  void invariantsHoldForApplicationsFromARandomSeed() {
+    Batch batch = Batch.range(-ThreadLocalRandom.current().nextLong(2_000, 1_000_000_000), 2_000);
+
+    assertThat(batch.hasFailures()).withFailMessage(batch::report).isFalse();
+  }
+
+  @Test
   @Tag("endurance")
   void invariantsHoldForManySeeds() {
-    Batch batch = Batch.range(1, 100_000);
+    Batch batch = Batch.range(-20_000, 120_001);
 
     assertThat(batch.hasFailures()).withFailMessage(batch::report).isFalse();
   }

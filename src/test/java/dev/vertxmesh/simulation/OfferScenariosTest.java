@@ -15,9 +15,11 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Verticles that run in the JVMs of an application. */
 class OfferScenariosTest extends Scenario {
@@ -143,15 +145,29 @@ class OfferScenariosTest extends Scenario {
   }
 
   @Test
-  void failingStartIsRetriedAndItsJvmGetsNoFurtherBatch() {
+  void ranksLeaveAJvmOnWhichNoStartSucceeds() {
     start(1);
     ApplicationJvm broken = application.launch();
     broken.failsStarts = true;
     world.run(Duration.ofSeconds(30));
-    assertThat(check.serving(FEEDS)).hasSize(10);
+    assertThat(check.serving(FEEDS)).hasSize(12);
+    assertThat(check.instances(FEEDS)).filteredOn(OfferedActor::wasMoved).hasSize(2);
 
     broken.failsStarts = false;
     check.awaitConvergence();
+  }
+
+  @Test
+  void startsThatFailEverywhereAreRetriedWithBackOff() {
+    start(3);
+    application.up().forEach(jvm -> jvm.failsStarts = true);
+    OfferedActor old = singleton();
+    fail(old);
+    world.run(Duration.ofMinutes(5));
+    assertThat(check.instances(BILLING)).hasSizeBetween(5, 15);
+
+    old.owner.failsStarts = false;
+    awaitSuccessor(old);
   }
 
   @Test
@@ -247,5 +263,23 @@ class OfferScenariosTest extends Scenario {
     world.run(Duration.ofSeconds(10));
     jvm.failsStarts = false;
     awaitSuccessor(check.instances(ORDERS).get(0));
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {true, false})
+  void separatelyFormedClustersKeepOneSingletonAfterTheirMerge(boolean laterIsLarger) {
+    application.hasNodeList = false;
+    List<Machine> machines = Stream.of("pod0", "pod1", "pod2").map(world::machine).toList();
+    int first = laterIsLarger ? 1 : 2;
+    faults.partition(machines.subList(0, first), Network.Block.DROP, Duration.ofSeconds(20));
+    application.start(first);
+    application.start(3 - first);
+    world.run(Duration.ofSeconds(10));
+    assertThat(check.serving(BILLING)).hasSize(2);
+
+    world.run(Duration.ofMinutes(2));
+    assertThat(check.serving(BILLING)).hasSize(1);
+    check.awaitConvergence();
+    check.requireRest();
   }
 }

@@ -16,8 +16,8 @@ class RandomRunsTest {
 
   /** Every seed that has ever violated an invariant. Add the seed with the fix. */
   private static final long[] FAILED_BEFORE = {
-    1170, 1727, 4440, 5111, 5628, 6247, 6630, 6830, 7717, 8797, 12250, 12781, 12877, 13980, 14013,
-    14220, 15591, 15767, 17952, 18509, 81678, 92069, 93722
+    -1873, -972, -127, 1170, 1727, 4440, 5111, 5628, 6247, 6630, 6830, 7717, 8797, 12250, 12781,
+    12877, 13980, 14013, 14220, 15591, 15767, 17952, 18509, 81678, 92069, 93722
   };
 
   @Test
@@ -43,6 +43,14 @@ class RandomRunsTest {
 
   @Test
   @Tag("computing")
+  void invariantsHoldForApplications() {
+    Batch batch = Batch.of(LongStream.range(-100, 0).toArray());
+
+    assertThat(batch.hasFailures()).withFailMessage(batch::report).isFalse();
+  }
+
+  @Test
+  @Tag("computing")
   void invariantsHoldForSeedsThatFailedBefore() {
     Batch batch = Batch.of(FAILED_BEFORE);
 
@@ -52,7 +60,7 @@ class RandomRunsTest {
   @Test
   @Tag("computing")
   void sameSeedGivesSameHistory() {
-    for (long seed = 1; seed <= 20; seed++) {
+    for (long seed = -10; seed <= 20; seed++) {
       assertThat(history(seed)).as("seed %s", seed).isEqualTo(history(seed));
     }
     assertThat(history(1)).isNotEqualTo(history(2));

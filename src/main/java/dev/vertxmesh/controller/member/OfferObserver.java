@@ -22,6 +22,7 @@ import dev.vertxmesh.protocol.OfferKind;
 import dev.vertxmesh.reconciler.Assignments.Placed;
 import dev.vertxmesh.reconciler.Member;
 import dev.vertxmesh.reconciler.Observed.Drain;
+import dev.vertxmesh.reconciler.Observed.Host;
 import dev.vertxmesh.reconciler.Observed.Hosts;
 import dev.vertxmesh.reconciler.Plan;
 import dev.vertxmesh.reconciler.Plan.Obstacle;
@@ -190,7 +191,14 @@ final class OfferObserver implements MemberObserver {
         .epoch()
         .filter(epoch -> epoch < scope.epoch() && report.mesh().equals(scope.mesh()))
         .ifPresent(epoch -> stopEarlierMesh(epoch, report));
-    reader.read(report, poll);
+    reader.read(report, poll, () -> offering(report.agent()));
+  }
+
+  private Optional<Member> offering(String proc) {
+    return hosts().all().stream()
+        .map(Host::member)
+        .filter(member -> member.name().equals(proc) && !mesh.isLost(member))
+        .findFirst();
   }
 
   /**

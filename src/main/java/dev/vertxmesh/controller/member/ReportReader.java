@@ -22,6 +22,7 @@ import dev.vertxmesh.reconciler.Policy;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Supplier;
 import java.util.stream.Stream;
 
 /** Converts the state reports of a host or a proc into observations for the reconciler. */
@@ -34,7 +35,15 @@ public record ReportReader(MeshView mesh, PlanLoop loop, RankEvents events) {
   public record Poll(Assignments assignments, long terminations) {}
 
   void read(StateReport report, Optional<Poll> poll) {
-    Optional<Member> found = memberOf(report.agent());
+    read(report, poll, Optional::empty);
+  }
+
+  /**
+   * As {@link #read(StateReport, Optional)}; {@code unassigned} finds a sender that should have no
+   * rank.
+   */
+  void read(StateReport report, Optional<Poll> poll, Supplier<Optional<Member>> unassigned) {
+    Optional<Member> found = memberOf(report.agent()).or(unassigned);
     if (!report.mesh().equals(mesh.scope().mesh())
         || !report.isOf(mesh.scope().epoch())
         || found.isEmpty()
