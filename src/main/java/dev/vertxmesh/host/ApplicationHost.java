@@ -184,7 +184,10 @@ public final class ApplicationHost {
             });
   }
 
-  /** Why an offer has no effect, if a mesh of another kind has taken its name since. */
+  /**
+   * Why an offer has no effect, if its spawn is refused or a mesh of another kind has taken its
+   * name.
+   */
   public Optional<String> problem() {
     return meshes.values().stream().flatMap(mesh -> mesh.conflict().stream()).findFirst();
   }

@@ -10,6 +10,7 @@ import dev.vertxmesh.protocol.ControllerMessages.RestartRanks;
 import dev.vertxmesh.protocol.ControllerMessages.SpawnMesh;
 import dev.vertxmesh.protocol.ErrorCode;
 import dev.vertxmesh.protocol.Offer;
+import dev.vertxmesh.protocol.Term;
 import dev.vertxmesh.registry.Membership.Registration;
 import dev.vertxmesh.registry.MeshRecord;
 import dev.vertxmesh.runtime.Scheduler;
@@ -39,13 +40,13 @@ final class OfferedMesh {
   private final Duration recheckInterval;
   private final Duration offeredAt;
 
-  /** The terms that the controller has acknowledged. Its successors ask for them. */
+  /** The terms that the controller has acknowledged. */
   private Optional<Offer.Terms> acknowledged = Optional.empty();
 
   private Optional<String> conflict = Optional.empty();
   private Future<?> check = Future.succeededFuture();
   private Duration checkDue;
-  private long epoch;
+  private Optional<Term> term = Optional.empty();
 
   /** Whether the mesh has run since it was offered. Only a new offer revives a stopped mesh. */
   private boolean hasRun;
@@ -106,7 +107,9 @@ final class OfferedMesh {
 
   void onListed(MeshRecord listed) {
     hasRun |= listed.isRunning() && listed.type().equals(spec.type());
-    if (listed.epoch() != epoch || !listed.isRunning()) {
+    if (!term.equals(Optional.of(listed.term())) || !listed.isRunning()) {
+      term = Optional.of(listed.term());
+      acknowledged = Optional.empty();
       recheck();
     }
   }
@@ -136,6 +139,9 @@ final class OfferedMesh {
               .onFailure(
                   failure -> {
                     checkDue = scheduler.now();
+                    if (ErrorCode.BAD_REQUEST.matches(failure)) {
+                      conflict = Optional.of(failure.getMessage());
+                    }
                     LOG.debug("mesh {} is not spawned yet", spec.mesh(), failure);
                   });
     }
@@ -149,7 +155,7 @@ final class OfferedMesh {
   }
 
   private Future<Void> ensureExists(Optional<MeshRecord> listed) {
-    epoch = listed.map(MeshRecord::epoch).orElse(0L);
+
     conflict = listed.flatMap(holder -> conflict(spec, holder));
     if (listed.filter(holder -> !holder.hasEnded()).isPresent()) {
       hasRun |= conflict.isEmpty();

@@ -282,4 +282,14 @@ class OfferScenariosTest extends Scenario {
     check.awaitConvergence();
     check.requireRest();
   }
+
+  @Test
+  void lateAnswersToANewControllerDelayAFailoverOnlyUntilTheyArrive() {
+    start(1);
+    start(2);
+    faults.delayReplies(Action.GET_OFFER, Duration.ofSeconds(1));
+    OfferedActor old = singleton();
+    application.powerOff(old.owner);
+    assertThat(awaitSuccessor(old)).isLessThan(22_000);
+  }
 }

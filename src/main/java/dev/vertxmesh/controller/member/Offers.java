@@ -27,8 +27,8 @@ import java.util.stream.Stream;
  */
 final class Offers {
 
-  /** Also the longest that an unresponsive JVM delays the first placement of a controller. */
-  private static final Duration TIMEOUT = Duration.ofMillis(500);
+  /** The longest that an unresponsive JVM delays the first placement of a controller. */
+  private static final Duration SURVEY_WAIT = Duration.ofMillis(500);
 
   private final MeshView mesh;
   private final ControllerContext scope;
@@ -69,13 +69,15 @@ final class Offers {
                 Action.GET_OFFER,
                 new MeshQuery(scope.mesh()),
                 Offer.class,
-                TIMEOUT);
-    queries.put(node, answer);
-    answer.onComplete(
+                scope.pollInterval())
+            .onSuccess(this::onOffer);
+    Future<?> awaited =
+        surveyed ? answer : scope.scheduler().within(SURVEY_WAIT, "the offer", answer);
+    queries.put(node, awaited);
+    awaited.onComplete(
         done -> {
-          boolean first = !surveyed && queries.values().stream().allMatch(Future::isComplete);
-          surveyed |= first;
-          if ((done.succeeded() && record(done.result())) || first) {
+          if (!surveyed && queries.values().stream().allMatch(Future::isComplete)) {
+            surveyed = true;
             onChange.run();
           }
         });
