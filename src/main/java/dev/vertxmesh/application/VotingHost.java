@@ -270,7 +270,7 @@ final class VotingHost {
     return health.stuckMeshes().isEmpty()
         ? stopParts()
         : Future.failedFuture(
-            "%s did not stop, and fails over only once this JVM has exited"
+            "%s did not stop, and fails over only once this JVM has exited or closed Vert.x"
                 .formatted(String.join(", ", health.stuckMeshes())));
   }
 

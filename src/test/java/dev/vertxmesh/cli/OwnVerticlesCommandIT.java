@@ -139,7 +139,7 @@ class OwnVerticlesCommandIT {
     assertThat(mesh(true, "describe feeds")).contains("mesh:spread");
     mesh(true, "restart orders");
     assertThat(mesh(true, "events orders")).contains("restart");
-    assertThat(mesh(false, "scale feeds 8")).contains("offer");
+    assertThat(mesh(false, "scale feeds 8")).contains("pass the count to Mesh.spread");
     assertThat(mesh(false, "logs feeds")).contains("the output of its JVM");
     assertThat(mesh(false, "reload beta")).contains("restart the application");
     assertThat(metrics.get("vertx.mesh.ranks.desired").tag("mesh", "feeds").gauge().value())
