@@ -539,6 +539,14 @@ public final class VotingQuorum implements Quorum {
   }
 
   private void log(Roster roster) {
+    List<Voter> excused =
+        roster.listed().stream().filter(voter -> roster.isExcused(voter.node())).toList();
+    if (self.isDiskless() && roster.lists().size() == 1 && !excused.isEmpty()) {
+      LOG.info(
+          "host {} no longer waits for {}: exited or forgotten",
+          self.name(),
+          String.join(", ", names(excused)));
+    }
     if (roster.lists().size() == 1) {
       LOG.info(
           "host {} has version {} of the voter list: {}",

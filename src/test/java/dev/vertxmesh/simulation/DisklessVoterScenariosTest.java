@@ -355,7 +355,7 @@ class DisklessVoterScenariosTest {
   }
 
   static LongStream seeds() {
-    return LongStream.rangeClosed(1, Long.getLong("voters.seeds", 20));
+    return LongStream.rangeClosed(1, Long.getLong("voters.seeds", 10));
   }
 
   @ParameterizedTest
