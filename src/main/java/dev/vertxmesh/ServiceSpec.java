@@ -123,6 +123,14 @@ public final class ServiceSpec {
   }
 
   /**
+   * Sets what the Java agent of a standalone service does: "full", the default, or "minimal". A
+   * minimal agent only manages the lifecycle and shares ports, so traffic is not measured.
+   */
+  public ServiceSpec agentMode(String mode) {
+    return set(OptionTable.AGENT_MODE, mode);
+  }
+
+  /**
    * Sets how long an updated replica must stay healthy; 5 seconds by default. Zero turns the
    * comparison with the old version off.
    */

@@ -241,7 +241,7 @@ final class ServiceFile {
     boolean clustered = request.getString("runtime").equalsIgnoreCase("clustered");
     List<ServiceOption<?>> ofOtherRuntime =
         clustered
-            ? List.of(OptionTable.MAIN, OptionTable.ARGUMENTS)
+            ? List.of(OptionTable.MAIN, OptionTable.ARGUMENTS, OptionTable.AGENT_MODE)
             : List.of(OptionTable.VERTICLE);
     for (ServiceOption<?> key : ofOtherRuntime) {
       if (given.containsKey(key.key())) {

@@ -143,12 +143,13 @@ public final class Agent {
       addHook.setAccessible(true);
       addHook.invoke(null, LAST_SHUTDOWN_SLOT, false, (Runnable) this::onExit);
       Modules modules = new Modules(instrumentation);
+      Instrumenter instrumenter = new Instrumenter(replica, modules);
       Hooks.connect(
-          new JdkSockets(replica.ports(), replica.conversations()),
+          new JdkSockets(replica.ports(), replica.conversations(), options.minimal()),
           new Libraries(replica, modules),
-          new Instrumenter(replica, modules));
+          instrumenter);
       Hooks.observeHalt(this::reportExit);
-      Instrumenter.changeJdk(instrumentation);
+      instrumenter.changeJdk(instrumentation);
     } catch (IOException
         | ReflectiveOperationException
         | UnmodifiableClassException

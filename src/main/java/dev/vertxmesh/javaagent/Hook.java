@@ -119,6 +119,17 @@ public enum Hook {
     return owner.startsWith("io/netty/") ? before + '.' : null;
   }
 
+  /** Whether a minimal agent has this hook, to know what has started and where it listens. */
+  boolean isEssential() {
+    return this == THREAD_EXCEPTION
+        || this == HANDLER_ADDED
+        || this == DEPLOYMENT_REQUESTED
+        || this == DEPLOYMENT
+        || this == TCP_SERVER_CREATED
+        || this == CONSUMER_REGISTERED
+        || this == CONSUMER_UNREGISTERED;
+  }
+
   boolean concernsServlets() {
     return observesExit || this == SPRING_ROUTED || this == SPRING_THREW || this == JERSEY_THREW;
   }

@@ -77,6 +77,7 @@ final class Instrumenter implements Hooks.Classes {
   private final Set<Class<?>> foundAtStart = ConcurrentHashMap.newKeySet();
   private final Replica replica;
   private final Modules modules;
+  private final List<Hook> hooks = new ArrayList<>();
 
   /** The names, without their packages, of the classes that may have a hook. */
   private final Set<String> targets = new HashSet<>();
@@ -84,13 +85,18 @@ final class Instrumenter implements Hooks.Classes {
   Instrumenter(Replica replica, Modules modules) {
     this.modules = modules;
     this.replica = replica;
-    targets.add(TOMCAT.substring(TOMCAT.lastIndexOf('/') + 1));
+    if (!replica.isMinimal()) {
+      targets.add(TOMCAT.substring(TOMCAT.lastIndexOf('/') + 1));
+    }
     for (Hook hook : Hook.values()) {
-      targets.add(hook.owner.substring(hook.owner.lastIndexOf('/') + 1));
+      if (hook.isEssential() || !replica.isMinimal()) {
+        hooks.add(hook);
+        targets.add(hook.owner.substring(hook.owner.lastIndexOf('/') + 1));
+      }
     }
   }
 
-  static void changeJdk(Instrumentation instrumentation)
+  void changeJdk(Instrumentation instrumentation)
       throws IOException, ClassNotFoundException, UnmodifiableClassException {
     List<String> names = new ArrayList<>(SERVER_SOCKETS);
     names.addAll(DISPATCHERS);
@@ -161,7 +167,7 @@ final class Instrumenter implements Hooks.Classes {
     }
     String type = name.replace('.', '/');
     boolean found = type.equals(TOMCAT);
-    for (Hook hook : Hook.values()) {
+    for (Hook hook : hooks) {
       found |= hook.isIn(type);
     }
     return found;
@@ -180,7 +186,7 @@ final class Instrumenter implements Hooks.Classes {
   }
 
   /** Returns the class file with its hooks inserted. May modify {@code classFile}. */
-  private static byte[] instrument(String type, byte[] classFile) {
+  private byte[] instrument(String type, byte[] classFile) {
     // ASM refuses the classes of a JDK that is newer than itself, although it could copy them.
     byte version = classFile[VERSION];
     if (version < Opcodes.V1_6) {
@@ -224,12 +230,14 @@ final class Instrumenter implements Hooks.Classes {
     return changed;
   }
 
-  private static MethodVisitor observing(
-      MethodVisitor next, String type, String name, String descriptor) {
+  private MethodVisitor observing(MethodVisitor next, String type, String name, String descriptor) {
     if (DISPATCHERS.contains(type) && descriptor.startsWith("(Ljava/io/FileDescriptor;")) {
-      return new SocketTraffic(next, name, descriptor);
+      return replica.isMinimal() && !name.equals("close")
+          ? next
+          : new SocketTraffic(next, name, descriptor);
     }
     if (type.equals(FILES)
+        && !replica.isMinimal()
         && FILE_TRANSFERS.contains(name)
         && descriptor.endsWith("Ljava/io/FileDescriptor;)J")) {
       return new FileTransfer(next, descriptor);
@@ -238,7 +246,7 @@ final class Instrumenter implements Hooks.Classes {
       return new KeepAliveLimit(next);
     }
     MethodVisitor chain = next;
-    for (Hook hook : Hook.values()) {
+    for (Hook hook : hooks) {
       if (hook.matches(type, name, descriptor)) {
         chain = new Observed(chain, type, hook, descriptor);
         chain = hook.observesExit() ? new Exit(chain, type) : chain;

@@ -36,6 +36,7 @@ public final class Replica {
   private static final int MAX_TCP_SERVERS = 1000;
 
   private final Ports ports;
+  private final boolean minimal;
   private final ExceptionReporter exceptions;
   private final Thread main = Thread.currentThread();
   private final Recorder recorder = new Recorder();
@@ -55,6 +56,7 @@ public final class Replica {
   /** Creates the state of this replica. Must be called on the main thread. */
   Replica(AgentOptions options, Path temporary, ExceptionReporter exceptions) {
     this.exceptions = exceptions;
+    this.minimal = options.minimal();
     this.ports =
         new Ports(
             options.mesh(),
@@ -65,7 +67,12 @@ public final class Replica {
     servers.add(conversations.shedding());
   }
 
-  Conversations conversations() {
+  /** Whether the agent keeps out of the application's requests and messages. */
+  public boolean isMinimal() {
+    return minimal;
+  }
+
+  public Conversations conversations() {
     return conversations;
   }
 
@@ -239,6 +246,10 @@ public final class Replica {
   }
 
   State state(Describe question, Optional<String> unhealthy, Optional<Duration> blocked) {
+    if (minimal) {
+      // Any period may have had traffic, so none may be taken for idle.
+      recorder.unread();
+    }
     Totals totals = recorder.totals();
     long maximum = Runtime.getRuntime().maxMemory();
     // The JDK's management classes cost memory, so do not load them while the heap has ample room.

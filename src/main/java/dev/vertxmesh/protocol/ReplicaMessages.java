@@ -41,6 +41,7 @@ public final class ReplicaMessages {
    * @param leaseDeadline the first deadline of the lease; without one, none until a {@link Lease}
    * @param detachedTimeout how long the replica waits for a host after its own has gone
    * @param logLimit the size in bytes at which it rotates its logs meanwhile
+   * @param minimal whether the agent only manages the lifecycle and the ports, and sees no traffic
    */
   public record AgentOptions(
       String mesh,
@@ -52,7 +53,8 @@ public final class ReplicaMessages {
       Duration closeGrace,
       Optional<Duration> leaseDeadline,
       Duration detachedTimeout,
-      long logLimit) {
+      long logLimit,
+      boolean minimal) {
 
     public static final String VARIABLE = "MESH_AGENT_OPTIONS";
 
@@ -72,7 +74,8 @@ public final class ReplicaMessages {
           second,
           Optional.of(deadline),
           Duration.ZERO,
-          0);
+          0,
+          false);
     }
 
     public boolean isTask() {

@@ -105,6 +105,9 @@ public final class ServiceMessages {
           type.equals(ServiceDefinition.NO_VERTICLE)
               ? Optional.of(commandLine(current.flatMap(ServiceDefinition::standalone)))
               : Optional.empty();
+      if (program.isEmpty()) {
+        merged.remove(OptionTable.AGENT_MODE);
+      }
       ServiceDefinition definition = new ServiceDefinition(type, program, merged);
       if (OptionTable.FILES.of(definition).isPresent()
           && OptionTable.WORKDIR.of(definition).isPresent()) {

@@ -107,7 +107,9 @@ public final class VersionResolver {
     if (OptionTable.RUNTIME.of(request).isEmpty()) {
       boolean hasProgram =
           OptionTable.ARGUMENTS.of(request).isPresent() || OptionTable.MAIN.of(request).isPresent();
-      type = verticle.orElse(hasProgram ? ServiceDefinition.NO_VERTICLE : UNKNOWN);
+      type =
+          verticle.orElse(
+              hasProgram || limitsAgent(request) ? ServiceDefinition.NO_VERTICLE : UNKNOWN);
     } else if (OptionTable.RUNTIME.of(request).get() == ServiceRuntime.STANDALONE) {
       type = ServiceDefinition.NO_VERTICLE;
     } else {
@@ -146,7 +148,7 @@ public final class VersionResolver {
     Optional<String> verticle = ApplicationJar.attribute(file, "Main-Verticle");
     boolean executable =
         Program.isArchive(file) || ApplicationJar.attribute(file, "Main-Class").isPresent();
-    if (hasCommandLine() || (executable && verticle.isEmpty())) {
+    if (hasCommandLine() || limitsAgent(request) || (executable && verticle.isEmpty())) {
       return standalone(List.of());
     }
     if (!executable) {
@@ -168,6 +170,13 @@ public final class VersionResolver {
         || OptionTable.ARGUMENTS.of(request).filter(arguments -> !arguments.isEmpty()).isPresent();
   }
 
+  private static boolean limitsAgent(DeployService request) {
+    return OptionTable.AGENT_MODE
+        .of(request)
+        .filter(mode -> !mode.equals(ServiceOption.NONE))
+        .isPresent();
+  }
+
   // Clustered
 
   /**
@@ -178,6 +187,10 @@ public final class VersionResolver {
     if (hasCommandLine()) {
       throw ErrorCode.BAD_REQUEST.because(
           "--main and program arguments need --standalone: a clustered service runs a verticle, which takes --conf");
+    }
+    if (limitsAgent(request)) {
+      throw ErrorCode.BAD_REQUEST.because(
+          "--agent-mode needs --standalone: a clustered replica has no Java agent");
     }
     ApplicationJar jar = ApplicationJar.open(file);
     Optional<String> running =

@@ -48,6 +48,7 @@ class OptionSchemasTest {
           Map.entry(OptionTable.WORKDIR, noneOr("/.*")),
           Map.entry(OptionTable.HEALTH, noneOr(ProbeUrl.SYNTAX.pattern())),
           Map.entry(OptionTable.METRICS, noneOr(ProbeUrl.SYNTAX.pattern())),
+          Map.entry(OptionTable.AGENT_MODE, noneOr("full|minimal")),
           Map.entry(OptionTable.ACCEPT, defined("routes")));
 
   /** What holds only for requests. */

@@ -115,6 +115,20 @@ final class ServersIT {
   }
 
   @Test
+  void changesToAMinimalAgentUnderLoad() throws IOException {
+    deploy("jetty/target/jetty-fat.jar");
+    try (Callers callers = new Callers(lan.machine(0).address())) {
+      callers.http("fresh", new HttpClientOptions().setKeepAlive(false), port, "/slow/20");
+      awaitVersion(callers, "1");
+      assertThat(deployVersion(true, "--agent-mode=minimal")).contains("not measured");
+      assertThat(deployVersion(true, "--env=VERSION=2")).contains("not measured");
+      awaitVersion(callers, "2");
+      await(callers.stop());
+      assertThat(callers.all()).allSatisfy(caller -> assertThat(caller.failures).isEmpty());
+    }
+  }
+
+  @Test
   void updatesJettyDirectlyAndBehindNginxAndRollsItBack() throws IOException {
     assumeTrue(Files.isExecutable(NGINX), "needs nginx");
     deploy("jetty/target/jetty-fat.jar");

@@ -51,6 +51,7 @@ class ServiceFileSchemaTest implements AutoCloseable {
   private static final String SAMPLES =
       """
       null | true | -1 | 0 | 1 | 16 | 25 | 1024 | 1025 | 1000000000 | 1.5 | '' | ' ' | none | off
+      full | minimal
       word | two words | 30s | 1m 30s | 2 Minutes | PT1M | 5ms | 2h | 5 weeks | 512m | 1.5 GiB | 1m
       /shop/up | /shop/a b | http://shop.example:9000/up | https://shop.example:7080 | http://a:0/
       -Da=b | -jar | shop.jar | shop.env | conf.json | [] | [one, 2, true] | [two words] | ['']

@@ -73,6 +73,7 @@ class ServiceFileTest {
           stop-timeout: 90s
           hang-timeout: 40s
           warm-up: 50s
+          agent-mode: minimal
           min-healthy: 0s
           accept: GET /items/:id
           watch: 1m
@@ -127,7 +128,7 @@ class ServiceFileTest {
                  "update-order": "stop-first", "start-timeout-ms": 120000, "stop-timeout-ms": 90000,
                  "metrics": "http://localhost:9000/metrics",
                  "before-update": ["migrate"], "before-update-timeout-ms": 600000,
-                 "hang-timeout-ms": 40000, "warm-up-ms": 50000,
+                 "hang-timeout-ms": 40000, "warm-up-ms": 50000, "agent-mode": "minimal",
                  "min-healthy-ms": 0, "accept": ["GET /items/:id"], "watch-ms": 60000}
                 """));
     assertThat(services.get(1).request().getString("runtime")).isEqualTo("clustered");

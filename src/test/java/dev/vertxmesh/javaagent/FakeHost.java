@@ -50,6 +50,7 @@ final class FakeHost implements AutoCloseable {
   Duration closeGrace = PATIENCE;
   Duration detachedTimeout = Duration.ZERO;
   long logLimit = Long.MAX_VALUE;
+  boolean minimal;
 
   /** Without patience, any port will do in place of these. */
   List<Integer> expectedPorts = List.of(1);
@@ -91,7 +92,8 @@ final class FakeHost implements AutoCloseable {
             closeGrace,
             lease,
             detachedTimeout,
-            logLimit);
+            logLimit,
+            minimal);
     LaunchPlan plan =
         LaunchPlan.of("replica-" + jvms.size(), directory.resolve("logs"), command)
             .withEnvironment(Map.of(AgentOptions.VARIABLE, agent.encode()))

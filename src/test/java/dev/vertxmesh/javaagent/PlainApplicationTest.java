@@ -20,6 +20,7 @@ import dev.vertxmesh.protocol.ReplicaMessages.StartFailed;
 import dev.vertxmesh.protocol.ReplicaMessages.State;
 import dev.vertxmesh.protocol.ReplicaMessages.Thrown;
 import dev.vertxmesh.runtime.PeriodicTask.Ticker;
+import dev.vertxmesh.verdict.Evidence;
 import dev.vertxmesh.verdict.Evidence.Route;
 import java.io.IOException;
 import java.net.DatagramSocket;
@@ -183,6 +184,40 @@ class PlainApplicationTest {
 
     assertThat(scraped.failure()).isEmpty();
     assertThat(scraped.text().equals(metrics)).as("the text is unchanged").isTrue();
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  @DisplayName("A minimal agent shares the port and waits for clients, but touches no traffic")
+  void minimal(boolean vertx) throws Exception {
+    host.health = Optional.of("/health");
+    host.minimal = true;
+    Jvm jvm =
+        vertx
+            ? host.start(VertxApplication.class, port, FreePorts.one(), directory).ready()
+            : start("selector").ready();
+    try (Socket client = FakeHost.connect(port)) {
+      FakeHost.exchange(client, "/");
+      Evidence before = jvm.state(1).evidence().orElseThrow();
+      assertThat(FakeHost.exchange(client, "/")).doesNotContain("connection: close");
+      State state = jvm.state();
+      assertThat(state.warnings()).isEmpty();
+      assertThat(state.requests()).isZero();
+      assertThat(state.evidence().orElseThrow().unread().orElseThrow())
+          .isGreaterThan(before.unread().orElseThrow());
+
+      FakeHost.write(client, "GET /slow HTTP/1.1\r\nHost: test\r\n\r\n");
+      jvm.awaitOutput("slow");
+      Jvm successor = start("socket").ready();
+      jvm.stop(PATIENCE.multipliedBy(2));
+      eventually(jvm::state, stopping -> stopping.ports().isEmpty());
+      long beat = jvm.process.lastBeat();
+      eventually(jvm.process::lastBeat, later -> later - beat > Duration.ofSeconds(1).toNanos());
+      assertThat(answering(10)).containsExactly(successor.pid());
+      Files.createFile(directory.resolve("go"));
+      assertThat(FakeHost.response(client)).contains(" 200 ").doesNotContain("connection: close");
+    }
+    assertThat(jvm.lastWords()).isEqualTo("it is replaced");
   }
 
   @Test

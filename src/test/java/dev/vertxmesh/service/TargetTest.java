@@ -184,6 +184,17 @@ class TargetTest {
   }
 
   @Test
+  void hostWithProtocolTwoKnowsOnlyTheFullAgent() {
+    List<HostRecord> hosts = List.of(host("beta", 2));
+    SpawnMesh full = standalone(Optional.empty(), "\"agent-mode\": \"full\"").spec();
+    SpawnMesh minimal = standalone(Optional.empty(), "\"agent-mode\": \"minimal\"").spec();
+
+    assertThatCode(() -> HostSupport.require(full, hosts)).doesNotThrowAnyException();
+    assertThatThrownBy(() -> HostSupport.require(minimal, hosts))
+        .hasMessageContainingAll("--agent-mode", "upgrade beta first");
+  }
+
+  @Test
   void hostWithProtocolOneSupportsStopTimeoutButNotWarmUp() {
     HostRecord fourth = host("beta", 1);
     Target known = target("Shop", Optional.empty(), "\"stop-timeout-ms\": 1000");

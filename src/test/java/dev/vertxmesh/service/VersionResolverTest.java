@@ -10,6 +10,7 @@ import dev.vertxmesh.artifact.ApplicationArchive;
 import dev.vertxmesh.artifact.Jars;
 import dev.vertxmesh.protocol.Json;
 import dev.vertxmesh.protocol.ServiceMessages.DeployService;
+import dev.vertxmesh.protocol.service.OptionTable;
 import dev.vertxmesh.protocol.service.ServiceDefinition;
 import dev.vertxmesh.service.VersionResolver.Resolved;
 import dev.vertxmesh.settings.Settings;
@@ -110,6 +111,23 @@ class VersionResolverTest {
         .hasMessageContainingAll("Vert.x 4.5.21", "--standalone");
     assertThatThrownBy(() -> resolve(generated(), "'arguments': ['x']"))
         .hasMessageContaining("need --standalone");
+  }
+
+  @Test
+  void aMinimalAgentBelongsToTheStandaloneRuntime() throws IOException {
+    current = Optional.of(resolve(generated(), "'agent-mode': 'minimal'").definition());
+    assertThat(current.get().standalone()).isPresent();
+    assertThat(OptionTable.AGENT_MODE.of(resolve(generated(), "").definition()))
+        .contains("minimal");
+    for (String change : List.of("'agent-mode': 'full'", "'runtime': 'clustered'")) {
+      assertThat(OptionTable.AGENT_MODE.of(resolve(generated(), change).definition())).isEmpty();
+    }
+
+    assertThatThrownBy(
+            () -> resolve(generated(), "'runtime': 'clustered', 'agent-mode': 'minimal'"))
+        .hasMessageContaining("--agent-mode needs --standalone");
+    assertThatThrownBy(() -> resolve(generated(), "'agent-mode': 'off'"))
+        .hasMessageContaining("give full or minimal");
   }
 
   @Test

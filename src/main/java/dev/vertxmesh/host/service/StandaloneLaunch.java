@@ -99,7 +99,8 @@ public record StandaloneLaunch(
             mayOutliveHost(request)
                 ? settings.get(MeshSettings.HOST_DETACHED_TIMEOUT)
                 : Duration.ZERO,
-            settings.get(MeshSettings.HOST_LOG_LIMIT));
+            settings.get(MeshSettings.HOST_LOG_LIMIT),
+            OptionTable.AGENT_MODE.of(service).isPresent());
     return new StandaloneLaunch(command, arguments, directory, agent);
   }
 

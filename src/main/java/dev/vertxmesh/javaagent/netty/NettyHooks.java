@@ -76,6 +76,16 @@ public final class NettyHooks implements Hook.Receiver, Drain.Participant {
   }
 
   private void onAccepted(Channel channel, Server server) {
+    if (!replica.isMinimal()) {
+      observe(channel, server);
+    } else if (server.fixedPort) {
+      Set<Object> open = replica.conversations().unobserved();
+      open.add(channel);
+      channel.closeFuture().addListener(closed -> open.remove(channel));
+    }
+  }
+
+  private void observe(Channel channel, Server server) {
     Connection connection = new Connection(channel, replica, server);
     connections.add(connection);
     channel

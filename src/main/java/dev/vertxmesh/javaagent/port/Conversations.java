@@ -7,6 +7,7 @@ import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
@@ -23,6 +24,7 @@ public final class Conversations {
 
   private final Map<FileDescriptor, Conversation> open = new ConcurrentHashMap<>();
   private final Map<Integer, List<Conversation>> byPeerPort = new ConcurrentHashMap<>();
+  private final Set<Object> unobserved = ConcurrentHashMap.newKeySet();
   private final Shedding shedding = new Shedding();
   private final Recorder recorder;
   private final Consumer<String> warn;
@@ -35,6 +37,14 @@ public final class Conversations {
 
   public Shedding shedding() {
     return shedding;
+  }
+
+  /**
+   * The open connections of a minimal agent, on any transport. Their requests are unknown, so a
+   * drain waits until they are closed.
+   */
+  public Set<Object> unobserved() {
+    return unobserved;
   }
 
   void add(FileDescriptor socket, InetSocketAddress peer, Listener listener) {
@@ -58,6 +68,7 @@ public final class Conversations {
   }
 
   void remove(FileDescriptor socket) {
+    unobserved.remove(socket);
     Conversation closed = open.remove(socket);
     if (closed != null) {
       removeFromIndex(closed, closed.peer.getPort());
@@ -158,7 +169,7 @@ public final class Conversations {
    */
   public boolean poll(int lingerPolls) {
     boolean lingerElapsed = ++polls > lingerPolls + 1;
-    boolean drained = true;
+    boolean drained = unobserved.isEmpty();
     for (Conversation conversation : open.values()) {
       drained &= conversation.poll(lingerPolls, lingerElapsed);
     }

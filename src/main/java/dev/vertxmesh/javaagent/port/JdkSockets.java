@@ -23,11 +23,13 @@ public final class JdkSockets implements Hooks.Sockets {
 
   private final Ports ports;
   private final Conversations conversations;
+  private final boolean minimal;
 
   /** Throws a {@link LinkageError} on a JDK whose sockets the agent does not know. */
-  public JdkSockets(Ports ports, Conversations conversations) {
+  public JdkSockets(Ports ports, Conversations conversations, boolean minimal) {
     Natives.require();
     this.ports = ports;
+    this.minimal = minimal;
     this.conversations = conversations;
   }
 
@@ -117,8 +119,7 @@ public final class JdkSockets implements Hooks.Sockets {
         if (result > 0) {
           listener.onAccept(peer[0]);
           if (!listener.observed && !listener.auxiliary) {
-            Hooks.followTraffic();
-            conversations.add(accepted, peer[0], listener);
+            track(accepted, peer[0], listener);
           }
         }
         return result;
@@ -127,6 +128,15 @@ public final class JdkSockets implements Hooks.Sockets {
           throw failure;
         }
       }
+    }
+  }
+
+  private void track(FileDescriptor accepted, InetSocketAddress peer, Listener listener) {
+    if (!minimal) {
+      Hooks.followTraffic();
+      conversations.add(accepted, peer, listener);
+    } else if (listener.hasFixedPort()) {
+      conversations.unobserved().add(accepted);
     }
   }
 

@@ -35,6 +35,17 @@ public final class OptionChecks {
 
   private OptionChecks() {}
 
+  /** The default is not stored, so that hosts of earlier releases can read the definition. */
+  static String agentMode(String field, String mode) {
+    return switch (Checks.line(field, mode)) {
+      case "minimal" -> mode;
+      case "full" -> ServiceOption.NONE;
+      default ->
+          throw new IllegalArgumentException(
+              "field '%s' is '%s': give full or minimal".formatted(field, mode));
+    };
+  }
+
   static JsonObject config(String field, JsonObject config) {
     requireFits("field '" + field + "'", config.encode());
     return config;

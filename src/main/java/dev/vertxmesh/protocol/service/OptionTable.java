@@ -136,6 +136,17 @@ public final class OptionTable {
           .check(OptionChecks::probeUrl)
           .protocol(2);
 
+  /** A definition has this option only if it is "minimal". */
+  public static final ServiceOption<String> AGENT_MODE =
+      row(
+              "agent-mode",
+              ValueType.TEXT,
+              "Standalone: full, or minimal if the Java agent disturbs the application. It then only manages the lifecycle and shares ports, and traffic is not measured.")
+          .label("mode")
+          .byDefault("full")
+          .check(OptionChecks::agentMode)
+          .protocol(3);
+
   public static final ServiceOption<List<String>> BEFORE_UPDATE =
       row(
               "before-update",
