@@ -19,11 +19,11 @@ import java.util.function.Supplier;
  * started, and the JVM then exits with the command's exit code.
  */
 final class Await {
-  /** The longest that the HTTP API takes for one request. */
+  /** The maximum duration of an HTTP API request. */
   private static final int MAX_SECONDS = 3600;
 
-  private static final int SECONDS_BETWEEN_REMARKS = 10;
-  private static final int SECONDS_AFTER_CLEAN_UP = 5;
+  private static final int PROGRESS_INTERVAL_SECONDS = 10;
+  private static final int CLEAN_UP_MARGIN_SECONDS = 5;
 
   private final Console console;
 
@@ -33,9 +33,9 @@ final class Await {
   private final CompletableFuture<Integer> exitCode = new CompletableFuture<>();
 
   /** The timeouts of the clean-ups that have begun. */
-  private final List<Supplier<Duration>> cleanUps = new CopyOnWriteArrayList<>();
+  private final List<Supplier<Duration>> cleanUpTimeouts = new CopyOnWriteArrayList<>();
 
-  private int ownCode = ExitCode.OK.number();
+  private int successCode = ExitCode.OK.number();
 
   Await(Console console) {
     this.console = console;
@@ -56,75 +56,78 @@ final class Await {
 
   int awaitExitCode(Duration limit) {
     long seconds = 1;
-    while (!endsWithinSecond(exitCode) && seconds < Math.max(limit.toSeconds(), cleanUpSeconds())) {
+    while (!completesWithinSecond(exitCode)
+        && seconds < Math.max(limit.toSeconds(), cleanUpSeconds())) {
       seconds++;
     }
     return exitCode.getNow(ExitCode.FAILED.number());
   }
 
   private long cleanUpSeconds() {
-    return cleanUps.stream().mapToLong(one -> one.get().toSeconds() + SECONDS_AFTER_CLEAN_UP).sum();
+    return cleanUpTimeouts.stream()
+        .mapToLong(one -> one.get().toSeconds() + CLEAN_UP_MARGIN_SECONDS)
+        .sum();
   }
 
   /** Makes this JVM exit with a code outside {@link ExitCode}, unless the command fails. */
   void exitWith(int code) {
-    ownCode = code;
+    successCode = code;
   }
 
   /** The code with which this JVM exits after the command has returned {@code code}. */
   int exitCodeAfter(int code) {
-    return code == ExitCode.OK.number() ? ownCode : code;
+    return code == ExitCode.OK.number() ? successCode : code;
   }
 
   void finished(int code) {
     exitCode.complete(code);
   }
 
-  <T> T get(String what, Future<T> future) {
-    return get(what, Duration.ofSeconds(MAX_SECONDS), future.toCompletionStage());
+  <T> T get(String operation, Future<T> future) {
+    return get(operation, Duration.ofSeconds(MAX_SECONDS), future.toCompletionStage());
   }
 
   /**
    * Waits for a stage, and returns its result.
    *
-   * @param what a description of the operation, such as "joining the cluster"
+   * @param operation a description of the operation, such as "joining the cluster"
    * @throws CliException if the stage fails or times out, or the JVM begins to shut down first
    */
-  <T> T get(String what, Duration limit, CompletionStage<T> stage) {
-    return get(what, limit, stage, console::remark);
+  <T> T get(String operation, Duration limit, CompletionStage<T> stage) {
+    return get(operation, limit, stage, console::remark);
   }
 
   /** Like {@link #get}, but prints no progress messages. */
-  <T> T quietly(String what, Duration limit, CompletionStage<T> stage) {
-    return get(what, limit, stage, remark -> {});
+  <T> T quietly(String operation, Duration limit, CompletionStage<T> stage) {
+    return get(operation, limit, stage, remark -> {});
   }
 
   private <T> T get(
-      String what, Duration limit, CompletionStage<T> stage, Consumer<String> remarks) {
-    CompletableFuture<T> wanted = stage.toCompletableFuture();
-    poll(what, () -> limit, CompletableFuture.anyOf(wanted, stopping), remarks);
-    if (!wanted.isDone()) {
-      throw new CliException(ExitCode.INTERRUPTED, "interrupted while " + what + ".");
+      String operation, Duration limit, CompletionStage<T> stage, Consumer<String> remarks) {
+    CompletableFuture<T> awaited = stage.toCompletableFuture();
+    poll(operation, () -> limit, CompletableFuture.anyOf(awaited, stopping), remarks);
+    if (!awaited.isDone()) {
+      throw new CliException(ExitCode.INTERRUPTED, "interrupted while " + operation + ".");
     }
-    return result(wanted);
+    return result(awaited);
   }
 
   /** Like {@link #get}, but keeps waiting during JVM shutdown. Used for clean-up. */
-  void finish(String what, Duration limit, Future<Void> future) {
-    finish(what, () -> limit, future);
+  void finish(String operation, Duration limit, Future<Void> future) {
+    finish(operation, () -> limit, future);
   }
 
   /** Waits for a clean-up whose limit may grow meanwhile. */
-  void finish(String what, Supplier<Duration> limit, Future<Void> future) {
-    cleanUps.add(limit);
-    CompletableFuture<Void> wanted = future.toCompletionStage().toCompletableFuture();
-    poll(what, limit, wanted, console::remark);
-    result(wanted);
+  void finish(String operation, Supplier<Duration> limit, Future<Void> future) {
+    cleanUpTimeouts.add(limit);
+    CompletableFuture<Void> awaited = future.toCompletionStage().toCompletableFuture();
+    poll(operation, limit, awaited, console::remark);
+    result(awaited);
   }
 
   /** Waits silently for work that finishes within {@code limit} after JVM shutdown begins. */
   <T> T outlast(Duration limit, CompletableFuture<T> work) {
-    cleanUps.add(() -> limit);
+    cleanUpTimeouts.add(() -> limit);
     return result(work);
   }
 
@@ -151,30 +154,31 @@ final class Await {
 
   /** Waits for a second; true if this JVM is shutting down. */
   boolean pause() {
-    return endsWithinSecond(stopping);
+    return completesWithinSecond(stopping);
   }
 
   /** Waits for a second; true if the stage has completed, or this JVM is shutting down. */
   boolean pause(CompletableFuture<?> stage) {
-    return endsWithinSecond(CompletableFuture.anyOf(stage, stopping));
+    return completesWithinSecond(CompletableFuture.anyOf(stage, stopping));
   }
 
   private static void poll(
-      String what,
+      String operation,
       Supplier<Duration> limit,
       CompletableFuture<?> future,
       Consumer<String> remarks) {
-    for (int seconds = 1; !endsWithinSecond(future); seconds++) {
+    for (int seconds = 1; !completesWithinSecond(future); seconds++) {
       if (seconds >= limit.get().toSeconds()) {
-        throw new CliException(ExitCode.UNAVAILABLE, what + " timed out after " + seconds + " s.");
+        throw new CliException(
+            ExitCode.UNAVAILABLE, operation + " timed out after " + seconds + " s.");
       }
-      if (seconds == 1 || seconds % SECONDS_BETWEEN_REMARKS == 0) {
-        remarks.accept(what + " …" + (seconds == 1 ? "" : " " + seconds + " s"));
+      if (seconds == 1 || seconds % PROGRESS_INTERVAL_SECONDS == 0) {
+        remarks.accept(operation + " …" + (seconds == 1 ? "" : " " + seconds + " s"));
       }
     }
   }
 
-  private static boolean endsWithinSecond(CompletableFuture<?> future) {
+  private static boolean completesWithinSecond(CompletableFuture<?> future) {
     try {
       future.get(1, TimeUnit.SECONDS);
       return true;

@@ -12,35 +12,35 @@ import java.util.function.Supplier;
  */
 final class BeforeUpdateOutput {
 
-  private static final int MAX_LINE = 8192;
+  private static final int MAX_LINE_LENGTH = 8192;
 
-  /** One stream of a run; a line is printed once it is complete. */
+  /** The stdout or stderr of the task. A line is printed once it is complete. */
   private final class Output {
     private final String name;
     private long position;
-    private String rest = "";
+    private String partialLine = "";
 
     Output(String name) {
       this.name = name;
     }
 
-    /** Returns whether there was anything new. */
+    /** Prints the complete lines, and returns whether the answer had new output. */
     boolean print(JsonObject answer) {
       JsonObject part = answer.getJsonObject(name);
-      String text = rest + part.getString("text");
-      int complete =
-          text.length() > MAX_LINE && !text.contains("\n")
+      String text = partialLine + part.getString("text");
+      int printableLength =
+          text.length() > MAX_LINE_LENGTH && !text.contains("\n")
               ? text.length()
               : text.lastIndexOf('\n') + 1;
-      text.substring(0, complete).lines().forEach(line -> console.remark("  " + line));
-      rest = text.substring(complete);
+      text.substring(0, printableLength).lines().forEach(line -> console.remark("  " + line));
+      partialLine = text.substring(printableLength);
       position = part.getLong("next");
       return !part.getString("text").isEmpty();
     }
 
     void finish() {
-      rest.lines().forEach(line -> console.remark("  " + line));
-      rest = "";
+      partialLine.lines().forEach(line -> console.remark("  " + line));
+      partialLine = "";
       position = 0;
     }
   }
@@ -50,9 +50,9 @@ final class BeforeUpdateOutput {
   private final String path;
   private final Output out = new Output("out");
   private final Output err = new Output("err");
-  private String earlier = "";
+  private String previousRun = "";
   private String run = "";
-  private boolean silent;
+  private boolean hostUnreachable;
 
   BeforeUpdateOutput(Rollout rollout, String service) {
     this.rollout = rollout;
@@ -62,7 +62,7 @@ final class BeforeUpdateOutput {
 
   /** Begins a deployment, and completes with its answer once all output is printed. */
   CompletableFuture<JsonObject> during(Supplier<CompletableFuture<JsonObject>> deployment) {
-    earlier =
+    previousRun =
         rollout
             .read(path)
             .filter(last -> !last.getBoolean("running"))
@@ -71,20 +71,20 @@ final class BeforeUpdateOutput {
     CompletableFuture<JsonObject> answer = deployment.get();
     return Await.start(
             () -> {
-              boolean over;
+              boolean finished;
               do {
-                over = rollout.await().pause(answer);
+                finished = rollout.await().pause(answer);
                 printAll();
-              } while (!over);
+              } while (!finished);
               List.of(out, err).forEach(Output::finish);
               return null;
             })
-        .exceptionally(unprinted -> null)
+        .exceptionally(printFailure -> null)
         .thenCompose(printed -> answer)
-        .whenComplete((result, failure) -> remind(failure));
+        .whenComplete((result, failure) -> warnIfRolledBack(failure));
   }
 
-  private void remind(Throwable failure) {
+  private void warnIfRolledBack(Throwable failure) {
     if (failure != null && !run.isEmpty() && CliException.of(failure).isRolledBack()) {
       console.remark("Warning: before-update has run, and the rollback does not undo it.");
     }
@@ -97,7 +97,7 @@ final class BeforeUpdateOutput {
       Optional<JsonObject> answer =
           rollout
               .read(path + query + (run.isEmpty() ? "" : "&run=" + ClusterSession.path(run)))
-              .filter(latest -> !latest.getString("run", earlier).equals(earlier));
+              .filter(latest -> !latest.getString("run", previousRun).equals(previousRun));
       more = answer.isPresent() && print(answer.get()) && !answer.get().getBoolean("running");
     }
   }
@@ -109,14 +109,14 @@ final class BeforeUpdateOutput {
       run = answer.getString("run");
       console.remark("Running before-update on host " + host + " …");
     }
-    boolean answers = answer.containsKey(out.name) && answer.containsKey(err.name);
-    if (!answers && !silent && answer.getBoolean("running")) {
+    boolean hostAnswered = answer.containsKey(out.name) && answer.containsKey(err.name);
+    if (!hostAnswered && !hostUnreachable && answer.getBoolean("running")) {
       console.remark(
           "Host "
               + host
               + " does not answer. The deployment waits for it, at most until the time limit of before-update.");
     }
-    silent = !answers;
-    return answers && Boolean.logicalOr(out.print(answer), err.print(answer));
+    hostUnreachable = !hostAnswered;
+    return hostAnswered && Boolean.logicalOr(out.print(answer), err.print(answer));
   }
 }

@@ -12,7 +12,7 @@ import java.util.List;
 import java.util.Optional;
 import picocli.CommandLine.Option;
 
-/** A command that asks a running host. */
+/** A command that calls the HTTP API of a running host. */
 abstract class ClientCommand extends MeshCommand {
 
   @Option(names = "--cluster", description = "The cluster, if this machine has hosts of several.")
@@ -46,10 +46,10 @@ abstract class ClientCommand extends MeshCommand {
   }
 
   ClusterAddress address() {
-    return given().resolve(Console::variable, this::addressInFile);
+    return addressInOptions().resolve(Console::variable, this::addressInFile);
   }
 
-  private ClusterAddress given() {
+  private ClusterAddress addressInOptions() {
     return new ClusterAddress(
         Optional.ofNullable(cluster),
         Optional.ofNullable(api),
@@ -89,13 +89,13 @@ abstract class ClientCommand extends MeshCommand {
     }
   }
 
-  /** Names the hosts that have not confirmed the stop of some members of {@code what}. */
-  void warnOfUnconfirmed(Target what, JsonObject result) {
+  /** Names the hosts that have not confirmed the stop of some members of {@code target}. */
+  void warnOfUnconfirmed(Target target, JsonObject result) {
     for (JsonObject host : Json.rows(result, "unconfirmed")) {
       console.remark(
           "Warning: host %s has not confirmed the stop, and may still run %s."
               .formatted(
-                  host.getString("host"), what.members(Ranks.parse(host.getString("ranks")))));
+                  host.getString("host"), target.members(Ranks.parse(host.getString("ranks")))));
     }
   }
 
@@ -103,7 +103,9 @@ abstract class ClientCommand extends MeshCommand {
    * Formats a command line with the options for the same cluster, so that the user can paste it.
    */
   String hint(String command) {
-    return console.program() + command + (namedFile().isPresent() ? address() : given()).options();
+    return console.program()
+        + command
+        + (namedFile().isPresent() ? address() : addressInOptions()).options();
   }
 
   /**
@@ -149,8 +151,8 @@ abstract class ClientCommand extends MeshCommand {
     }
 
     /** Names the given ranks, as in "rank 1" or "replicas 0-2". */
-    String members(Ranks some) {
-      return Vocabulary.of(isService).named(some);
+    String members(Ranks selected) {
+      return Vocabulary.of(isService).named(selected);
     }
 
     static Target parse(String text) {
@@ -163,8 +165,8 @@ abstract class ClientCommand extends MeshCommand {
         if (!ranks.isEmpty()) {
           return new Target(text.substring(0, slash), ranks);
         }
-      } catch (IllegalArgumentException unfit) {
-        throw CliException.usage("'" + text + "' names no ranks: " + unfit.getMessage());
+      } catch (IllegalArgumentException invalid) {
+        throw CliException.usage("'" + text + "' names no ranks: " + invalid.getMessage());
       }
       throw CliException.usage("'" + text + "' names no ranks: write them as in scores/0-3,8.");
     }

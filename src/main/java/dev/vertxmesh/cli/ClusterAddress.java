@@ -7,7 +7,7 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * How a command reaches its cluster, as the options, the environment or {@code mesh.yaml} say.
+ * The connection details of a cluster, from the options, the environment or {@code mesh.yaml}.
  *
  * @param name the name of a cluster with a host on this machine; {@code api} takes precedence
  * @param certificate a PEM file, or its text
@@ -35,15 +35,16 @@ record ClusterAddress(
       return given;
     }
     // A file's token and certificate must only be used for the cluster that it names.
-    ClusterAddress written =
+    ClusterAddress fromFile =
         Optional.of(file.get())
             .filter(one -> given.api.isEmpty() || one.api.isEmpty() || one.api.equals(given.api))
             .orElse(NONE);
     return new ClusterAddress(
-        written.name,
-        given.api.or(() -> written.api),
-        certificate.or(() -> environment.certificate).or(() -> written.certificate),
-        tokenFile.or(() -> written.tokenFile.filter(any -> shell.apply(TOKEN_VARIABLE).isEmpty())));
+        fromFile.name,
+        given.api.or(() -> fromFile.api),
+        certificate.or(() -> environment.certificate).or(() -> fromFile.certificate),
+        tokenFile.or(
+            () -> fromFile.tokenFile.filter(any -> shell.apply(TOKEN_VARIABLE).isEmpty())));
   }
 
   private boolean namesCluster() {

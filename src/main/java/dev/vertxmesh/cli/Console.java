@@ -19,7 +19,7 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
- * Where commands print: answers to stdout, all else to stderr. Safe from any thread.
+ * Prints the results of commands to stdout, and everything else to stderr. Thread-safe.
  *
  * @param program the name by which the user invoked this command, so that hints can be pasted
  */
@@ -46,14 +46,14 @@ record Console(PrintWriter answers, PrintWriter remarks, boolean hasColours, Str
 
   private static final Pattern COLOURS = Pattern.compile("\u001b\\[[0-9;]*m");
 
-  /** Whether what this JVM prints is a log of JSON objects. */
-  private static volatile boolean objects;
+  /** Whether output is formatted as JSON log lines. */
+  private static volatile boolean jsonLogging;
 
   private static final Path STDOUT = Path.of("/proc/self/fd/1");
   private static final String ERROR = "mesh: ";
-  private static final String HOME = "\u001b[H";
-  private static final String REST_OF_LINE = "\u001b[K";
-  private static final String REST_OF_SCREEN = "\u001b[J";
+  private static final String CURSOR_HOME = "\u001b[H";
+  private static final String CLEAR_REST_OF_LINE = "\u001b[K";
+  private static final String CLEAR_REST_OF_SCREEN = "\u001b[J";
 
   /**
    * Returns the console for stdout and stderr. It uses colours on a terminal, unless NO_COLOR is
@@ -79,8 +79,8 @@ record Console(PrintWriter answers, PrintWriter remarks, boolean hasColours, Str
   }
 
   /** Switches this JVM's output between text and one JSON object per line, to match its logs. */
-  static void writeObjects(boolean wanted) {
-    objects = wanted;
+  static void writeObjects(boolean enabled) {
+    jsonLogging = enabled;
   }
 
   /** Whether the output has no reader, because the pipe or the terminal is closed. */
@@ -106,7 +106,9 @@ record Console(PrintWriter answers, PrintWriter remarks, boolean hasColours, Str
 
   void screen(List<String> lines) {
     List<String> clean = lines.stream().map(Console::escaped).toList();
-    printRaw(answers, HOME + String.join(REST_OF_LINE + "\n", clean) + REST_OF_SCREEN);
+    printRaw(
+        answers,
+        CURSOR_HOME + String.join(CLEAR_REST_OF_LINE + "\n", clean) + CLEAR_REST_OF_SCREEN);
   }
 
   void trace(Throwable failure) {
@@ -151,18 +153,18 @@ record Console(PrintWriter answers, PrintWriter remarks, boolean hasColours, Str
   }
 
   /**
-   * Prints a table with a header line. Without rows, prints only {@code none}, unless that is
-   * empty.
+   * Prints a table with a header line. Without rows, prints only {@code emptyMessage}, unless that
+   * is empty.
    */
-  void table(String none, List<JsonObject> rows, String... columns) {
+  void table(String emptyMessage, List<JsonObject> rows, String... columns) {
     List<String> lines = align(rows, columns);
-    if (!rows.isEmpty() || !none.isEmpty()) {
-      line(rows.isEmpty() ? none : paint(Colour.BOLD, lines.get(0)));
+    if (!rows.isEmpty() || !emptyMessage.isEmpty()) {
+      line(rows.isEmpty() ? emptyMessage : paint(Colour.BOLD, lines.get(0)));
     }
     lines.subList(1, lines.size()).forEach(this::line);
   }
 
-  /** The lines of a table, titles first; no line has blanks at its end. */
+  /** Formats a table as aligned lines, header first, without trailing spaces. */
   static List<String> align(List<JsonObject> rows, String... columns) {
     List<StringBuilder> lines = new ArrayList<>(List.of(new StringBuilder()));
     rows.forEach(row -> lines.add(new StringBuilder()));
@@ -180,7 +182,7 @@ record Console(PrintWriter answers, PrintWriter remarks, boolean hasColours, Str
 
   /** Returns the text in the given colour, or unchanged if colours are off. */
   String paint(Colour colour, String text) {
-    return hasColours && !objects ? "\u001b[" + colour.code + "m" + text + "\u001b[0m" : text;
+    return hasColours && !jsonLogging ? "\u001b[" + colour.code + "m" + text + "\u001b[0m" : text;
   }
 
   /** Strips the colours from untrusted text; printing escapes the other control characters. */
@@ -195,7 +197,7 @@ record Console(PrintWriter answers, PrintWriter remarks, boolean hasColours, Str
 
   /** Escapes control characters, because exception messages, logs and names are untrusted. */
   private static void print(PrintWriter writer, String text) {
-    if (!objects) {
+    if (!jsonLogging) {
       printRaw(writer, escaped(text));
     } else if (!text.isBlank()) {
       JsonObject line = new JsonObject().put("timestamp", System.currentTimeMillis());

@@ -12,7 +12,7 @@ import java.util.Set;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Parameters;
 
-/** {@code mesh describe}: one mesh in sections; a section without content is left out. */
+/** {@code mesh describe}: prints the details of a mesh or service, omitting empty sections. */
 @Command(
     name = "describe",
     description = "Shows a service or a mesh: its state, versions, and what is wrong right now.",
@@ -45,7 +45,8 @@ final class DescribeCommand extends ClientCommand {
       return ExitCode.OK;
     }
     List<JsonObject> places = Json.rows(mesh, "places");
-    places.forEach(place -> locate(place, procs, mesh.getJsonObject("lease", new JsonObject())));
+    places.forEach(
+        place -> addProcDetails(place, procs, mesh.getJsonObject("lease", new JsonObject())));
     Optional.ofNullable(mesh.getJsonObject("lease"))
         .map(lease -> lease.getLong("expires-in-ms"))
         .ifPresent(left -> mesh.put("keepalive", "expires in " + left / 1000 + "s unless renewed"));
@@ -87,7 +88,7 @@ final class DescribeCommand extends ClientCommand {
     }
   }
 
-  private static void locate(JsonObject place, List<JsonObject> procs, JsonObject lease) {
+  private static void addProcDetails(JsonObject place, List<JsonObject> procs, JsonObject lease) {
     String agent = place.getString("agent");
     place.put("host", "-").put("pid", "-").put("lease-left", "-").put("version", "-");
     procs.stream()
@@ -120,10 +121,10 @@ final class DescribeCommand extends ClientCommand {
     if (shortened && !event.getString("sentence").endsWith(cause)) {
       lines.add(cause);
     }
-    JsonObject found = event.getJsonObject("post-mortem", new JsonObject());
+    JsonObject postMortem = event.getJsonObject("post-mortem", new JsonObject());
     for (String key : List.of("started", "last-seen", "ended", "crash-report")) {
-      if (found.containsKey(key)) {
-        lines.add("%-14s%s".formatted(key, found.getString(key)));
+      if (postMortem.containsKey(key)) {
+        lines.add("%-14s%s".formatted(key, postMortem.getString(key)));
       }
     }
     if (event.containsKey("trace")) {
@@ -148,8 +149,8 @@ final class DescribeCommand extends ClientCommand {
         && "ping".equals(event.getString("learned"));
   }
 
-  private static void addThrown(List<String> lines, String before, JsonObject thrown) {
-    lines.add(before + thrown.getString("type") + ": " + thrown.getString("message"));
+  private static void addThrown(List<String> lines, String prefix, JsonObject thrown) {
+    lines.add(prefix + thrown.getString("type") + ": " + thrown.getString("message"));
     thrown.getJsonArray("stack").forEach(frame -> lines.add("  at " + frame));
   }
 }

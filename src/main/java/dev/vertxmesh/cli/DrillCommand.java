@@ -66,8 +66,8 @@ final class DrillCommand extends ClientCommand {
 
   @Override
   ExitCode run() {
-    Target what = Target.parse(target);
-    int rank = what.rank();
+    Target victim = Target.parse(target);
+    int rank = victim.rank();
     ClusterSession session = session();
     Settings settings = settings(session);
     Bound bound =
@@ -75,18 +75,18 @@ final class DrillCommand extends ClientCommand {
     if (bound.within().isZero()) {
       throw CliException.usage("a freeze is never detected: " + bound.formula() + ".");
     }
-    String events = what.path() + "/events";
-    List<JsonObject> earlier = Json.rows(session.get("asking " + what, events), "events");
+    String events = victim.path() + "/events";
+    List<JsonObject> pastEvents = Json.rows(session.get("asking " + victim, events), "events");
     CompletableFuture<JsonObject> received = new CompletableFuture<>();
     Consumer<String> listener =
         data -> {
           JsonObject event = Json.object(data);
-          if (!earlier.contains(event) && isFailureOf(rank, event)) {
+          if (!pastEvents.contains(event) && isFailureOf(rank, event)) {
             received.complete(event);
           }
         };
     CompletableFuture<Void> stream =
-        session.follow("subscribing to " + what, events + "?follow=true", listener);
+        session.follow("subscribing to " + victim, events + "?follow=true", listener);
     JsonObject request = new JsonObject().put("fault", fault.toString()).put("rank", rank);
     if (fault == Fault.FREEZE) {
       request.put("for", (time == null ? bound.within() : time).toMillis() + "ms");
@@ -97,14 +97,14 @@ final class DrillCommand extends ClientCommand {
         received
             .thenApply(event -> Duration.ofNanos(System.nanoTime() - start))
             .completeOnTimeout(waitLimit, waitLimit.toMillis(), TimeUnit.MILLISECONDS);
-    String path = what.path() + "/drill";
+    String path = victim.path() + "/drill";
     JsonObject drill = session.post("requesting the " + fault, Duration.ZERO, path, request);
     String proc = drill.getString("proc") + ", pid " + drill.getLong("pid");
     String due = DurationText.spoken(bound.within());
     console.remark(fault + " " + proc + "; the event is due within " + due + ".");
     CompletableFuture<Object> either = CompletableFuture.anyOf(measured, stream);
     await.get("waiting for the event", waitLimit.plusMinutes(1), either);
-    return report(what, bound, measured.getNow(waitLimit), received);
+    return report(victim, bound, measured.getNow(waitLimit), received);
   }
 
   private static Settings settings(ClusterSession session) {
@@ -124,18 +124,18 @@ final class DrillCommand extends ClientCommand {
   }
 
   private ExitCode report(
-      Target what, Bound bound, Duration after, CompletableFuture<JsonObject> received) {
+      Target victim, Bound bound, Duration elapsed, CompletableFuture<JsonObject> received) {
     JsonObject event = received.getNow(null);
     if (json) {
-      JsonObject result = what.body().put("mesh", what.mesh()).put("fault", fault.toString());
-      result.put("within-ms", bound.within().toMillis()).put("measured-ms", after.toMillis());
+      JsonObject result = victim.body().put("mesh", victim.mesh()).put("fault", fault.toString());
+      result.put("within-ms", bound.within().toMillis()).put("measured-ms", elapsed.toMillis());
       console.json(result.put("event", event));
     } else if (event != null) {
       console.line(sentence(console, event));
-      console.line("measured  " + DurationText.spoken(after));
+      console.line("measured  " + DurationText.spoken(elapsed));
       console.line("bound     " + DurationText.spoken(bound.within()) + " = " + bound.formula());
     }
-    if (after.compareTo(bound.within()) <= 0) {
+    if (elapsed.compareTo(bound.within()) <= 0) {
       return ExitCode.OK;
     }
     throw new CliException(

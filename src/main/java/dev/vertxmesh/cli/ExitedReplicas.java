@@ -8,7 +8,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.function.Predicate;
 
-/** The replicas of a service that have exited, oldest first, as the hosts remember them. */
+/** The replicas of a service that have exited, oldest first, as recorded by the hosts. */
 record ExitedReplicas(List<JsonObject> all) {
 
   /** Fetches the exited replicas of a service. Hosts of earlier releases do not record them. */

@@ -40,8 +40,8 @@ final class ExplainCommand extends MeshCommand.NodeCommand {
    */
   record Bound(String fault, Duration within, String formula, String how) {
 
-    private static Bound of(String fault, Duration silence, String formula, String how) {
-      Duration within = silence.isZero() ? silence : silence.plus(MESSAGE_DELAY);
+    private static Bound of(String fault, Duration detectionTime, String formula, String how) {
+      Duration within = detectionTime.isZero() ? detectionTime : detectionTime.plus(MESSAGE_DELAY);
       return new Bound(fault, within, formula + " + 1s for messages", how);
     }
 
@@ -93,25 +93,29 @@ final class ExplainCommand extends MeshCommand.NodeCommand {
     Duration poll = settings.get(SUPERVISION_POLL_FREQUENCY);
     Duration third = settings.get(ORPHAN_TIMEOUT).dividedBy(3);
     return third.isZero() || poll.compareTo(third) <= 0
-        ? Bound.of(fault, poll, written(SUPERVISION_POLL_FREQUENCY, settings), how)
-        : Bound.of(fault, third, "1/3 of " + written(ORPHAN_TIMEOUT, settings), how);
+        ? Bound.of(fault, poll, nameAndValue(SUPERVISION_POLL_FREQUENCY, settings), how)
+        : Bound.of(fault, third, "1/3 of " + nameAndValue(ORPHAN_TIMEOUT, settings), how);
   }
 
   /** The bound for a blocked event loop or a frozen proc. */
   static Bound ofLoop(Settings settings) {
-    Duration silence = settings.get(HANG_TIMEOUT).multipliedBy(3).dividedBy(2);
+    Duration detectionTime = settings.get(HANG_TIMEOUT).multipliedBy(3).dividedBy(2);
     String how = "Its proc finds the blocked loop, and names the actor with its stack.";
-    String formula = "3/2 of " + written(HANG_TIMEOUT, settings);
-    return Bound.of("an event loop hangs", silence, formula, how);
+    String formula = "3/2 of " + nameAndValue(HANG_TIMEOUT, settings);
+    return Bound.of("an event loop hangs", detectionTime, formula, how);
   }
 
   private static Bound ofHost(Settings settings) {
-    int silence = clusterProperty(settings, "hazelcast.max.no.heartbeat.seconds", 60);
+    int detectionTime = clusterProperty(settings, "hazelcast.max.no.heartbeat.seconds", 60);
     int heartbeat = clusterProperty(settings, "hazelcast.heartbeat.interval.seconds", 5);
     return Bound.of(
         "a host is lost",
-        Duration.ofSeconds(silence + heartbeat),
-        "hazelcast.max.no.heartbeat.seconds = " + silence + " + a heartbeat of " + heartbeat + "s",
+        Duration.ofSeconds(detectionTime + heartbeat),
+        "hazelcast.max.no.heartbeat.seconds = "
+            + detectionTime
+            + " + a heartbeat of "
+            + heartbeat
+            + "s",
         "The cluster removes the unreachable member; if only its JVM is killed, it does so"
             + " at once.");
   }
@@ -127,7 +131,7 @@ final class ExplainCommand extends MeshCommand.NodeCommand {
         "its singletons and controllers start elsewhere",
         Collections.max(List.of(expired.plus(MESSAGE_DELAY), ofHost(settings).within())),
         "the later of 'a host is lost' and 6/5 of "
-            + written(QUORUM_TIMEOUT, settings)
+            + nameAndValue(QUORUM_TIMEOUT, settings)
             + " + a heartbeat + 1s for messages",
         "The host has killed its procs with fast failover by then; add the start of a JVM.");
   }
@@ -139,11 +143,11 @@ final class ExplainCommand extends MeshCommand.NodeCommand {
     return new Bound(
         "its other stop-first procs start elsewhere",
         lease.isZero() ? lease : ofFastFailover(settings).within().plus(wait),
-        "the time above + " + written(ORPHAN_TIMEOUT, settings) + " + a margin",
+        "the time above + " + nameAndValue(ORPHAN_TIMEOUT, settings) + " + a margin",
         "Their leases have expired by then; `mesh hosts forget` skips the wait.");
   }
 
-  private static String written(Setting<Duration> setting, Settings settings) {
+  private static String nameAndValue(Setting<Duration> setting, Settings settings) {
     return setting.name() + " = " + settings.text(setting);
   }
 }

@@ -42,14 +42,14 @@ final class FollowCommands {
     /**
      * Waits until the streams end, Ctrl-C is pressed, or the output is closed.
      *
-     * @param more called each second; may add streams, and returns whether more may follow
+     * @param expectsMore called each second; may add streams, and returns whether more may follow
      */
-    ExitCode untilEnd(String what, BooleanSupplier more) {
+    ExitCode untilEnd(String what, BooleanSupplier expectsMore) {
       console.remark("Following " + what + "; Ctrl-C stops it.");
       CompletableFuture<?> end;
       do {
         end =
-            more.getAsBoolean()
+            expectsMore.getAsBoolean()
                 ? new CompletableFuture<>()
                 : CompletableFuture.allOf(streams.toArray(CompletableFuture[]::new));
       } while (!await.pause(end) && !console.isClosed());
@@ -87,7 +87,7 @@ final class FollowCommands {
       List<JsonObject> meshes = session.list("meshes");
       Target target = new Target(mesh, Ranks.none()).among(meshes);
       // The dumps of a clustered service are in the events of its proc mesh.
-      Optional<String> dumps =
+      Optional<String> dumpsPath =
           meshes.stream()
               .filter(one -> full && target.isService() && mesh.equals(one.getString("mesh")))
               .filter(one -> !hasEnded(one))
@@ -102,13 +102,14 @@ final class FollowCommands {
                 Optional.of(Json.object(text))
                     .filter(DescribeCommand::isReplacement)
                     .ifPresent(this::print);
-        dumps.ifPresent(
-            own -> streams.add(session.follow(what, own + "?follow=true", dumpHandler)));
+        dumpsPath.ifPresent(
+            procEvents ->
+                streams.add(session.follow(what, procEvents + "?follow=true", dumpHandler)));
         return untilEnd(target.toString(), () -> false);
       }
       List<JsonObject> events = Json.rows(session.get(what, path), "events");
-      if (dumps.isPresent()) {
-        Json.rows(session.get(what, dumps.get()), "events").stream()
+      if (dumpsPath.isPresent()) {
+        Json.rows(session.get(what, dumpsPath.get()), "events").stream()
             .filter(DescribeCommand::isReplacement)
             .forEach(events::add);
         events.sort(Comparator.comparing(event -> Instant.parse(event.getString("time"))));
@@ -148,7 +149,7 @@ final class FollowCommands {
 
     private static final String READING = "reading a log";
 
-    /** What a clustered replica logs about its own start and stop. */
+    /** Matches the log lines of a clustered replica about its own start and stop. */
     private static final Pattern ROUTINE =
         Pattern.compile(
             " INFO +(d\\.v|dev\\.vertxmesh)\\.(audit|agent\\.LeaseMonitor|proc\\.Proc(Agent|Main)) - ");
@@ -221,12 +222,12 @@ final class FollowCommands {
         }
         console.remark(failure.getMessage());
       }
-      return follow ? untilEnd(target, () -> readNext(session, wanted)) : ExitCode.OK;
+      return follow ? untilEnd(target, () -> readReplacements(session, wanted)) : ExitCode.OK;
     }
 
     /**
-     * The exited replicas to print. Without options, those that crashed and were not followed by
-     * another exit.
+     * Selects the exits to print. By default, that is each replica's latest exit, if it was a
+     * crash.
      */
     private List<JsonObject> exits(ClusterSession session, Target wanted) {
       String name = wanted.mesh();
@@ -288,29 +289,29 @@ final class FollowCommands {
       return stream == null ? List.of(Stream.values()) : List.of(stream);
     }
 
-    private String path(Object proc, Stream from, int last) {
+    private String path(Object proc, Stream from, int lineCount) {
       return "%s?stream=%s&lines=%s%s"
           .formatted(
               ClusterSession.path("logs", proc.toString()),
               from,
-              last,
+              lineCount,
               since == null ? "" : "&since=" + since.toMillis() + "ms");
     }
 
-    private void read(ClusterSession session, Target wanted, int last) {
+    private void read(ClusterSession session, Target wanted, int lineCount) {
       String query = wanted.ranks().isEmpty() ? "" : "?rank=" + wanted.rank();
       JsonObject found = session.get("looking for " + target, wanted.path() + "/logs" + query);
       for (Object proc : found.getJsonArray("procs")) {
         if (!read.contains(proc)) {
-          read(session, proc, last, !query.isEmpty() || target.equals(proc));
+          read(session, proc, lineCount, !query.isEmpty() || target.equals(proc));
           read.add(proc);
         }
       }
     }
 
-    private void read(ClusterSession session, Object proc, int last, boolean one) {
+    private void read(ClusterSession session, Object proc, int lineCount, boolean one) {
       for (Stream each : streams()) {
-        String path = path(proc, each, last);
+        String path = path(proc, each, lineCount);
         Consumer<Object> printer = line -> print(proc, each.toString(), line, one);
         if (follow) {
           streams.add(session.follow(READING, path + "&follow=true", printer::accept));
@@ -322,7 +323,7 @@ final class FollowCommands {
     }
 
     /** Reads the logs of replacement procs. Returns false if there can be no further ones. */
-    private boolean readNext(ClusterSession session, Target wanted) {
+    private boolean readReplacements(ClusterSession session, Target wanted) {
       try {
         if (service.isPresent() || streams.stream().anyMatch(CompletableFuture::isDone)) {
           read(session, wanted, MAX_LINES);
@@ -353,11 +354,11 @@ final class FollowCommands {
         row.put("replica", Integer.parseInt(id.group(1)));
         name = service.get() + "/" + id.group(1);
       }
-      String before = one ? "" : console.paint(Colour.DIM, name + ":") + " ";
+      String prefix = one ? "" : console.paint(Colour.DIM, name + ":") + " ";
       console.line(
           json
               ? Json.encode(row.put("line", line), false)
-              : before + Console.plain(line.toString()));
+              : prefix + Console.plain(line.toString()));
     }
   }
 }

@@ -15,7 +15,9 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Collectors;
 
-/** JSON without Jackson's databind, which {@link io.vertx.core.json.Json} takes long to load. */
+/**
+ * JSON helpers that avoid {@link io.vertx.core.json.Json}, which is slow to load Jackson databind.
+ */
 final class Json {
   private static final JacksonCodec CODEC = new JacksonCodec();
 
@@ -41,19 +43,22 @@ final class Json {
     return CODEC.toString(value, pretty);
   }
 
-  /** A message as JSON. It passes through text, because a buffer would load Netty and Logback. */
+  /**
+   * Converts a message to JSON. It passes through text, because a buffer would load Netty and
+   * Logback.
+   */
   static JsonObject of(Object message) {
     return object(toText(message));
   }
 
-  /** Adds the value of an option to a request, if it was given; a duration in milliseconds. */
+  /** Adds the value of an option to a request, if it was given. Durations become milliseconds. */
   static void putGiven(JsonObject request, String field, Object value) {
     if (value != null) {
       request.put(field, value instanceof Duration time ? time.toMillis() : value);
     }
   }
 
-  /** The values of an array for a table: separated by commas, or a dash for none. */
+  /** Formats an array as a table cell: comma-separated values, or a dash if it is empty. */
   static String joined(JsonArray values) {
     return values.isEmpty() ? "-" : joined(values, ",");
   }
@@ -84,7 +89,7 @@ final class Json {
     }
   }
 
-  /** The text of a file, whose name may have an {@code @} before it. */
+  /** Reads a text file, whose name may be prefixed with {@code @}. */
   static String file(String what, String given) {
     String name = given.startsWith("@") ? given.substring(1) : given;
     return CliException.reading(

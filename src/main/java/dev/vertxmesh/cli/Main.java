@@ -116,11 +116,11 @@ public final class Main {
 
   static int run(Console console, Await await, String... arguments) {
     // picocli starts faster if it inspects only the requested command.
-    Optional<String> wanted =
+    Optional<String> requested =
         Arrays.stream(arguments).filter(argument -> !argument.startsWith("-")).findFirst();
-    boolean one =
-        wanted.filter(COMMANDS::contains).isPresent() && !wanted.get().equals("completion");
-    List<String> commands = one ? List.of(wanted.get()) : COMMANDS;
+    boolean isSingleCommand =
+        requested.filter(COMMANDS::contains).isPresent() && !requested.get().equals("completion");
+    List<String> commands = isSingleCommand ? List.of(requested.get()) : COMMANDS;
     return commandLine(console, await, commands).execute(arguments);
   }
 
@@ -129,12 +129,12 @@ public final class Main {
         new IFactory() {
           @Override
           public <K> K create(Class<K> type) throws Exception {
-            K made = CommandLine.defaultFactory().create(type);
-            if (made instanceof MeshCommand command) {
+            K instance = CommandLine.defaultFactory().create(type);
+            if (instance instanceof MeshCommand command) {
               command.console = console;
               command.await = await;
             }
-            return made;
+            return instance;
           }
         };
     Main mesh = new Main();
@@ -143,7 +143,7 @@ public final class Main {
     if (commands.size() > 1) {
       line.addSubcommand(new CommandLine.HelpCommand());
       line.getHelpSectionMap().put(SECTION_KEY_COMMAND_LIST_HEADING, help -> "");
-      line.getHelpSectionMap().put(SECTION_KEY_COMMAND_LIST, Main::grouped);
+      line.getHelpSectionMap().put(SECTION_KEY_COMMAND_LIST, Main::groupedCommandList);
     }
     line.setCommandName(console.program());
     line.setExpandAtFiles(false);
@@ -155,14 +155,14 @@ public final class Main {
     line.setCaseInsensitiveEnumValuesAllowed(true);
     line.registerConverter(Duration.class, Main::duration);
     line.registerConverter(Path.class, text -> Path.of(UserText.path(text)));
-    describe(line);
+    configureHelp(line);
     line.setParameterExceptionHandler((refused, given) -> usage(console, refused));
     line.setExecutionExceptionHandler(
         (failure, command, parsed) -> report(console, failure, mesh.debug));
     return line;
   }
 
-  private static String grouped(CommandLine.Help help) {
+  private static String groupedCommandList(CommandLine.Help help) {
     StringBuilder text = new StringBuilder();
     for (Group group : GROUPS) {
       text.append(help.createHeading("%n@|bold " + group.heading() + ":|@%n"));
@@ -182,7 +182,7 @@ public final class Main {
     }
   }
 
-  private static void describe(CommandLine command) {
+  private static void configureHelp(CommandLine command) {
     CommandSpec spec = command.getCommandSpec();
     spec.mixinStandardHelpOptions(true).versionProvider(new AboutCommands.VersionCommand());
     spec.usageMessage()
@@ -190,7 +190,7 @@ public final class Main {
         .footerHeading("%nExample:%n")
         .exitCodeListHeading("%nExit codes:%n")
         .exitCodeList(ExitCode.meanings());
-    command.getSubcommands().values().forEach(Main::describe);
+    command.getSubcommands().values().forEach(Main::configureHelp);
   }
 
   private static int usage(Console console, ParameterException refused) {

@@ -19,7 +19,7 @@ import picocli.CommandLine.Parameters;
 final class MessageCommands {
   private MessageCommands() {}
 
-  /** The receivers of a message, and its body. */
+  /** The options for the receivers and the body of a message. */
   private abstract static class MessageCommand extends ClientCommand {
     private static final Duration STDIN_LIMIT = Duration.ofHours(1);
 
@@ -66,22 +66,23 @@ final class MessageCommands {
     private static Object value(String text) {
       try {
         return text.isEmpty() ? text : Json.decode(text);
-      } catch (DecodeException noJson) {
+      } catch (DecodeException malformed) {
         if (text.startsWith("{") || text.startsWith("[")) {
           throw CliException.usage(
-              "this is not JSON; --text sends it as text: " + noJson.getMessage());
+              "this is not JSON; --text sends it as text: " + malformed.getMessage());
         }
         return text;
       }
     }
 
-    /** Prints on stderr which ranks did not answer or take the message, and why. */
-    ExitCode report(List<JsonObject> rows, String what) {
+    /** Prints on stderr which ranks did not answer or accept the message, and why. */
+    ExitCode report(List<JsonObject> rows, String verb) {
       rows.removeIf(row -> !row.containsKey("problem"));
       if (!json) {
         for (JsonObject row : rows) {
-          String who = Target.named(row.getString("ranks"));
-          console.error(who + " did not " + what + ": " + row.getString("problem") + details(row));
+          String rankNames = Target.named(row.getString("ranks"));
+          console.error(
+              rankNames + " did not " + verb + ": " + row.getString("problem") + details(row));
         }
       }
       return rows.isEmpty() ? ExitCode.OK : ExitCode.FAILED;

@@ -28,14 +28,17 @@ import picocli.CommandLine.TypeConversionException;
 /** A mixin with a flag for each row of the {@link OptionTable} that has a label. */
 abstract class OptionFlags {
 
-  /** How one update is judged: the flags that {@code mesh deploy} and {@code mesh roll} share. */
+  /**
+   * The flags that control the verdict on one update, shared by {@code mesh deploy} and {@code mesh
+   * roll}.
+   */
   static final class OfUpdate extends OptionFlags {
     OfUpdate() {
       super(Scope.DEPLOYMENT);
     }
   }
 
-  /** Reads a duration that {@code 0s} turns off. */
+  /** Parses a duration for which {@code 0s} means disabled. */
   static final class DurationOrZero implements ITypeConverter<Duration> {
     @Override
     public Duration convert(String text) {
@@ -69,7 +72,7 @@ abstract class OptionFlags {
       case DURATION ->
           flag.type(Duration.class).converters(text -> durationOrNone(option, text)).build();
       case TEXTS, FILES -> flag.type(List.class).auxiliaryTypes(String.class).build();
-      case WORDS -> flag.type(List.class).parameterConsumer(OptionFlags::takeWord).build();
+      case WORDS -> flag.type(List.class).parameterConsumer(OptionFlags::consumeArgument).build();
       default -> flag.type(String.class).build();
     };
   }
@@ -88,7 +91,7 @@ abstract class OptionFlags {
     return String.join(" ", sentences);
   }
 
-  /** The default as a person writes it. */
+  /** Formats an option's default value in command-line syntax. */
   static Optional<String> defaultText(ServiceOption<?> option) {
     return option
         .byDefault()
@@ -136,7 +139,7 @@ abstract class OptionFlags {
   }
 
   /** Consumes the next argument verbatim, even if it is an option of this command. */
-  private static void takeWord(Stack<String> words, ArgSpec flag, CommandSpec command) {
+  private static void consumeArgument(Stack<String> words, ArgSpec flag, CommandSpec command) {
     if (words.isEmpty()) {
       throw new ParameterException(
           command.commandLine(),

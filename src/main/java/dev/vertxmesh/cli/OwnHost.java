@@ -31,19 +31,19 @@ final class OwnHost implements AutoCloseable {
   private final HostNode node;
   private final Mesh mesh;
   private final Path directory;
-  private volatile boolean ending;
+  private volatile boolean closing;
 
   /** Starts the host. */
   OwnHost(MeshCommand command, Settings settings) {
     this.command = command;
     directory = temporaryDirectory();
     try {
-      Map<String, String> own = new HashMap<>();
-      own.put(MeshSettings.HOST_DIRECTORY.name(), directory.toString());
+      Map<String, String> overrides = new HashMap<>();
+      overrides.put(MeshSettings.HOST_DIRECTORY.name(), directory.toString());
       if (settings.get(MeshSettings.CLUSTER_NAME).isEmpty()) {
-        own.put(MeshSettings.CLUSTER_NAME.name(), "mesh-" + UUID.randomUUID());
+        overrides.put(MeshSettings.CLUSTER_NAME.name(), "mesh-" + UUID.randomUUID());
       }
-      Settings all = settings.with(SettingsLayer.commandLine(own));
+      Settings all = settings.with(SettingsLayer.commandLine(overrides));
       List<String> members = all.get(MeshSettings.CLUSTER_MEMBERS);
       node = command.await.get("starting a host", HostNode.start(all, members));
       node.url().ifPresent(url -> command.console.line("Dashboard  " + url));
@@ -86,7 +86,7 @@ final class OwnHost implements AutoCloseable {
 
   /** Prints an event on one line, unless the command is shutting down. */
   void print(MeshEvent event, String sentence) {
-    if (!ending) {
+    if (!closing) {
       JsonObject line =
           new JsonObject()
               .put("time", event.time().truncatedTo(ChronoUnit.MILLIS).toString())
@@ -98,7 +98,7 @@ final class OwnHost implements AutoCloseable {
 
   @Override
   public void close() {
-    ending = true;
+    closing = true;
     try {
       command.await.finish(
           "stopping the procs of this host",

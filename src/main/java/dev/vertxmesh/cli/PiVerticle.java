@@ -9,7 +9,7 @@ import java.util.SplittableRandom;
 /** The actor of the demo: throws darts at a square, and answers how many hit the circle in it. */
 public final class PiVerticle extends VerticleBase {
   private static final long PERIOD_MILLISECONDS = 50;
-  private static final int USUAL_DARTS = 20_000;
+  private static final int DEFAULT_DARTS = 20_000;
 
   private long thrown;
   private long hits;
@@ -17,13 +17,13 @@ public final class PiVerticle extends VerticleBase {
 
   @Override
   public Future<?> start() {
-    MeshContext place = MeshContext.of(context);
-    random = new SplittableRandom(place.rank());
-    int darts = config().getInteger("darts", USUAL_DARTS);
+    MeshContext meshContext = MeshContext.of(context);
+    random = new SplittableRandom(meshContext.rank());
+    int darts = config().getInteger("darts", DEFAULT_DARTS);
     vertx.setPeriodic(PERIOD_MILLISECONDS, timer -> throwDarts(darts));
     return vertx
         .eventBus()
-        .localConsumer(place.inbox(), question -> question.reply(tally()))
+        .localConsumer(meshContext.inbox(), request -> request.reply(tally()))
         .completion();
   }
 

@@ -24,7 +24,7 @@ import picocli.CommandLine.Parameters;
     footer = {"  ${COMMAND-FULL-NAME}", "  ${COMMAND-FULL-NAME} alpha"})
 final class ReloadCommand extends ClientCommand {
 
-  /** How long a host that is back may take to list the replicas that it has adopted. */
+  /** How long a reloaded host may take to list the replicas that it has adopted. */
   private static final Duration ADOPTION_LIMIT = Duration.ofSeconds(30);
 
   @Parameters(
@@ -79,9 +79,9 @@ final class ReloadCommand extends ClientCommand {
 
   private String onlyHost(ClusterSession session) {
     List<String> all = session.list("hosts").stream().map(host -> host.getString("host")).toList();
-    List<String> here =
+    List<String> localHosts =
         address().api().isPresent() ? List.of() : ApiSocket.servedHere(address().name(), all);
-    List<String> candidates = here.isEmpty() ? all : here;
+    List<String> candidates = localHosts.isEmpty() ? all : localHosts;
     if (candidates.size() != 1) {
       throw CliException.usage("name the host to reload: " + String.join(", ", candidates) + ".");
     }
@@ -105,12 +105,15 @@ final class ReloadCommand extends ClientCommand {
     return replicas.stream().filter(id -> !running.contains(id)).toList();
   }
 
-  /** Asks each second until there is an answer. The host that is asked may be the reloading one. */
-  private <T> Optional<T> poll(Duration limit, Function<ClusterSession, Optional<T>> question) {
+  /**
+   * Polls each second until the query has a result. Tolerates an unavailable host, because it may
+   * be the one that is reloading.
+   */
+  private <T> Optional<T> poll(Duration limit, Function<ClusterSession, Optional<T>> query) {
     Duration deadline = Ticker.system().now().plus(limit);
     while (Ticker.system().now().compareTo(deadline) < 0) {
       try {
-        Optional<T> answer = question.apply(session());
+        Optional<T> answer = query.apply(session());
         if (answer.isPresent()) {
           return answer;
         }

@@ -30,7 +30,7 @@ record Rollout(Console console, Await await, ClusterSession session) {
   private static final int LOG_LINES = 25;
   private static final int SEARCHED_LINES = 500;
 
-  /** What a proc logs about its own start and stop, as text or as JSON. */
+  /** Matches the log lines of a proc about its own start and stop, as text or as JSON. */
   private static final Pattern ROUTINE =
       Pattern.compile(
           "\\b(INFO|DEBUG)\\b.*( (d|dev)\\.(v|vertxmesh)\\.(audit|([a-z]+\\.)+[A-Z]\\w*) - |\"dev\\.vertxmesh\\.)");
@@ -52,12 +52,12 @@ record Rollout(Console console, Await await, ClusterSession session) {
     return pack(application, true);
   }
 
-  private String pack(Path application, boolean sends) {
+  private String pack(Path application, boolean shouldUpload) {
     try {
       Path scratch = Files.createTempDirectory("mesh-upload-");
       try {
         Path file = ApplicationArchive.pack(application, scratch);
-        return sends ? send(file) : ApplicationArchive.uploadName(file);
+        return shouldUpload ? send(file) : ApplicationArchive.uploadName(file);
       } finally {
         UserDirectory.delete(scratch);
       }
@@ -88,10 +88,10 @@ record Rollout(Console console, Await await, ClusterSession session) {
             request.service(),
             new BeforeUpdateOutput(this, request.service())
                 .during(() -> session.post("services", body)));
-    return warn(result);
+    return printWarnings(result);
   }
 
-  private JsonObject warn(JsonObject result) {
+  private JsonObject printWarnings(JsonObject result) {
     result
         .getJsonArray("warnings", new JsonArray())
         .forEach(warning -> console.remark("Warning: " + warning + "."));
@@ -102,7 +102,8 @@ record Rollout(Console console, Await await, ClusterSession session) {
   JsonObject preview(DeployService request, Optional<Path> jar) {
     JsonObject body = Json.of(request);
     jar.ifPresent(file -> body.put("jar", pack(file, false)));
-    return warn(session.post("comparing " + request.service(), Duration.ZERO, "services", body));
+    return printWarnings(
+        session.post("comparing " + request.service(), Duration.ZERO, "services", body));
   }
 
   /** Prints the result of {@link #deploy}. */
@@ -206,14 +207,17 @@ record Rollout(Console console, Await await, ClusterSession session) {
     return String.join("; ", parts);
   }
 
-  /** Returns whether the log could be read. Build servers keep this output, so it is masked. */
+  /**
+   * Prints the last lines of a proc, and returns whether its log could be read. Secrets are masked,
+   * because build servers keep this output.
+   */
   private boolean printLog(String proc, String name) {
     boolean readable = false;
     for (String stream : List.of("out", "err")) {
       String query = "?stream=" + stream + "&lines=" + SEARCHED_LINES + "&masked=true";
       Optional<JsonObject> log = read(ClusterSession.path("logs", proc) + query);
       readable |= log.isPresent();
-      log.map(Rollout::ofApplication)
+      log.map(Rollout::applicationLines)
           .filter(lines -> !lines.isEmpty())
           .ifPresent(
               lines -> {
@@ -224,7 +228,7 @@ record Rollout(Console console, Await await, ClusterSession session) {
     return readable;
   }
 
-  private static List<String> ofApplication(JsonObject log) {
+  private static List<String> applicationLines(JsonObject log) {
     List<String> lines =
         log.getJsonArray("lines").stream()
             .map(String::valueOf)
@@ -236,7 +240,10 @@ record Rollout(Console console, Await await, ClusterSession session) {
     return lines.subList(Math.max(0, lines.size() - LOG_LINES), lines.size());
   }
 
-  /** Progress and logs are optional: only the answer to the request decides the outcome. */
+  /**
+   * Sends a GET request, and returns empty if it fails. Progress and logs are optional, and must
+   * not affect the outcome of the command.
+   */
   Optional<JsonObject> read(String path) {
     try {
       return Optional.of(session.getQuietly(path));

@@ -126,13 +126,13 @@ final class RunCommand extends MeshCommand.NodeCommand {
         || (!isGiven("--classpath") && Files.isDirectory(Path.of(UserText.path(type))));
   }
 
-  private void refuse(Stream<String> options, String use) {
+  private void refuse(Stream<String> options, String appliesTo) {
     options
         .filter(this::isGiven)
         .findFirst()
         .ifPresent(
             option -> {
-              throw CliException.usage(option + " is only for " + use + ".");
+              throw CliException.usage(option + " is only for " + appliesTo + ".");
             });
   }
 
@@ -190,13 +190,13 @@ final class RunCommand extends MeshCommand.NodeCommand {
       settings = settings.with(SettingsLayer.commandLine(Map.of(key, absolute)));
     }
     try (OwnHost host = new OwnHost(this, settings)) {
-      HostMesh here = await.get("looking up the host", host.mesh().hosts(host.name()));
+      HostMesh localHost = await.get("looking up the host", host.mesh().hosts(host.name()));
       ProcSpec proc = ProcSpec.named(name + "-procs").perHost(Extent.of("procs", procs));
       if (!absolute.isEmpty()) {
         proc.classPath(CLASS_PATH);
       }
       proc.restart(restart.policy());
-      ProcMesh mesh = await.get("starting procs", here.spawn(proc.onFailure(OwnHost::ignore)));
+      ProcMesh mesh = await.get("starting procs", localHost.spawn(proc.onFailure(OwnHost::ignore)));
       ActorSpec actor = ActorSpec.of(name, type).perProc(Extent.of("actors", actors));
       actor.config(config).restart(restart.policy()).onFailure(OwnHost::ignore);
       ActorMesh deployed = await.get("deploying " + type, mesh.spawn(actor));
@@ -209,8 +209,8 @@ final class RunCommand extends MeshCommand.NodeCommand {
       await.untilEnd(ended);
     }
     if (lost || !failed.get().isEmpty()) {
-      String who = lost ? "it was lost." : failed.get().size() + " failed.";
-      throw new CliException(ExitCode.FAILED, "mesh " + name + ": " + who);
+      String problem = lost ? "it was lost." : failed.get().size() + " failed.";
+      throw new CliException(ExitCode.FAILED, "mesh " + name + ": " + problem);
     }
     console.line("Mesh " + name + " has stopped; nothing failed.");
     return ExitCode.OK;
@@ -256,17 +256,17 @@ final class RunCommand extends MeshCommand.NodeCommand {
     return String.join(File.pathSeparator, paths);
   }
 
-  /** The path itself, or all jars of a directory: {@code lib/*}. */
+  /** Expands a wildcard such as {@code lib/*} to its jars. Returns any other path unchanged. */
   private static List<Path> jars(Path path) throws IOException {
     boolean all = path.endsWith("*");
-    Path place = all ? path.getParent() : path;
-    if (!Files.isReadable(place)) {
-      throw CliException.usage("--classpath: there is no " + place + ", or it cannot be read.");
+    Path location = all ? path.getParent() : path;
+    if (!Files.isReadable(location)) {
+      throw CliException.usage("--classpath: there is no " + location + ", or it cannot be read.");
     }
     if (!all) {
       return List.of(path);
     }
-    try (Stream<Path> files = Files.list(place)) {
+    try (Stream<Path> files = Files.list(location)) {
       return files.filter(file -> file.toString().matches("(?i).*\\.jar")).toList();
     }
   }

@@ -54,13 +54,13 @@ final class ScaleCommand extends ClientCommand {
       request.put("dimension", parts[0]);
     }
     ClusterSession session = session();
-    Target what = new Target(name, Ranks.none()).among(session.list("meshes"));
-    String path = what.path() + "/scale";
+    Target target = new Target(name, Ranks.none()).among(session.list("meshes"));
+    String path = target.path() + "/scale";
     JsonObject mesh =
-        what.isService()
+        target.isService()
             ? new Rollout(console, await, session).follow(name, session.post(path, request))
-            : session.post("scaling " + what, LIMIT, path, request);
-    warnOfUnconfirmed(what, mesh);
+            : session.post("scaling " + target, LIMIT, path, request);
+    warnOfUnconfirmed(target, mesh);
     long ranks = mesh.getLong("ranks");
     if (mesh.containsKey("service-name")) {
       String noun = ranks == 1 ? "replica" : "replicas";

@@ -18,7 +18,7 @@ import java.util.function.ToDoubleFunction;
 import java.util.regex.Pattern;
 
 /**
- * What {@code mesh describe} prints for a service.
+ * Prints the output of {@code mesh describe} for a service.
  *
  * @param details the service as the HTTP API describes it
  */
@@ -249,8 +249,8 @@ record ServiceReport(ClientCommand command, JsonObject details) {
     }
   }
 
-  private static List<JsonObject> last(List<JsonObject> rows, int most) {
-    return rows.subList(Math.max(0, rows.size() - most), rows.size());
+  private static List<JsonObject> last(List<JsonObject> rows, int maxRows) {
+    return rows.subList(Math.max(0, rows.size() - maxRows), rows.size());
   }
 
   private static String cell(String text) {

@@ -10,7 +10,7 @@ import java.util.TreeMap;
 /** One row for each service, as {@code mesh services} and {@code mesh top} show it. */
 final class ServiceSummary {
 
-  /** The fields with rates, and their columns. */
+  /** Maps each rate field to its column title. */
   private static final Map<String, String> RATES =
       new TreeMap<>(
           Map.of(
@@ -92,7 +92,7 @@ final class ServiceSummary {
     return row;
   }
 
-  /** Prints the section of {@code mesh describe}, if the mesh has traffic. */
+  /** Prints the Traffic section of {@code mesh describe}, if the mesh has traffic. */
   static void printTraffic(Console console, String name, JsonObject details) {
     if (details.containsKey("traffic")) {
       List<JsonObject> row = List.of(cells(of(name, details)));

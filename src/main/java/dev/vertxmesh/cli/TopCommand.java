@@ -23,7 +23,7 @@ import picocli.CommandLine.Option;
     },
     footer = {"  ${COMMAND-FULL-NAME}", "  ${COMMAND-FULL-NAME} --once"})
 final class TopCommand extends ClientCommand {
-  private static final String WHAT = "reading the cluster state";
+  private static final String OPERATION = "reading the cluster state";
   private static final int MAX_MESHES = 100;
   private static final int MAX_EVENTS = 50;
 
@@ -46,27 +46,30 @@ final class TopCommand extends ClientCommand {
 
   @Override
   ExitCode run() {
-    JsonObject picture = take();
+    JsonObject snapshot = takeSnapshot();
     if (json) {
-      console.json(picture);
+      console.json(snapshot);
     } else if (once || !Console.isTerminal()) {
-      lines(picture, new Size(Integer.MAX_VALUE, Integer.MAX_VALUE)).forEach(console::line);
+      lines(snapshot, new Size(Integer.MAX_VALUE, Integer.MAX_VALUE)).forEach(console::line);
     } else {
-      showLive(picture);
+      showLive(snapshot);
     }
     return ExitCode.OK;
   }
 
-  /** Switches to another host if the current one becomes unavailable. */
+  /**
+   * Refreshes the screen every second. Switches to another host if the current one becomes
+   * unavailable.
+   */
   private void showLive(JsonObject first) {
-    JsonObject picture = first;
+    JsonObject snapshot = first;
     String problem = "";
     do {
-      List<String> lines = lines(picture, Size.ofTerminal());
+      List<String> lines = lines(snapshot, Size.ofTerminal());
       lines.set(1, problem);
       console.screen(lines);
       try {
-        picture = take();
+        snapshot = takeSnapshot();
         problem = "";
       } catch (CliException lost) {
         problem = "Last known state: " + lost.getMessage();
@@ -74,12 +77,12 @@ final class TopCommand extends ClientCommand {
     } while (!await.pause() && !console.isClosed());
   }
 
-  private JsonObject take() {
+  private JsonObject takeSnapshot() {
     ClusterSession session = session();
-    JsonObject picture = session.get(WHAT, "cluster");
+    JsonObject snapshot = session.get(OPERATION, "cluster");
     List<JsonObject> meshes = new ArrayList<>();
     List<JsonObject> events = new ArrayList<>();
-    Json.rows(session.get(WHAT, "meshes"), "meshes").stream()
+    Json.rows(session.get(OPERATION, "meshes"), "meshes").stream()
         .filter(mesh -> !hasEnded(mesh))
         .limit(MAX_MESHES)
         .flatMap(mesh -> describe(session, mesh).stream())
@@ -90,10 +93,10 @@ final class TopCommand extends ClientCommand {
     }
     events.sort(Comparator.comparing((JsonObject event) -> event.getString("time")).reversed());
     return new JsonObject()
-        .put("cluster", picture.getString("cluster"))
-        .put("time", picture.getString("time"))
-        .put("hosts", session.get(WHAT, "hosts").getJsonArray("hosts"))
-        .put("procs", session.get(WHAT, "procs").getJsonArray("procs"))
+        .put("cluster", snapshot.getString("cluster"))
+        .put("time", snapshot.getString("time"))
+        .put("hosts", session.get(OPERATION, "hosts").getJsonArray("hosts"))
+        .put("procs", session.get(OPERATION, "procs").getJsonArray("procs"))
         .put("meshes", meshes)
         .put("events", events.stream().limit(MAX_EVENTS).toList());
   }
@@ -105,7 +108,7 @@ final class TopCommand extends ClientCommand {
   private static Optional<JsonObject> describe(ClusterSession session, JsonObject mesh) {
     try {
       String path = ClusterSession.path("meshes", mesh.getString("mesh"));
-      return Optional.of(session.get(WHAT, path));
+      return Optional.of(session.get(OPERATION, path));
     } catch (CliException failed) {
       return switch (failed.exitCode()) {
         case NOT_FOUND -> Optional.empty();
@@ -115,10 +118,10 @@ final class TopCommand extends ClientCommand {
     }
   }
 
-  private List<String> lines(JsonObject picture, Size size) {
-    List<JsonObject> all = Json.rows(picture, "meshes");
+  private List<String> lines(JsonObject snapshot, Size size) {
+    List<JsonObject> all = Json.rows(snapshot, "meshes");
     Map<String, JsonObject> services = new TreeMap<>();
-    // The actor mesh of a clustered service has its replicas.
+    // For a clustered service, prefer the actor mesh, whose ranks are the replicas.
     all.stream()
         .filter(mesh -> mesh.containsKey("service-name"))
         .forEach(
@@ -135,7 +138,7 @@ final class TopCommand extends ClientCommand {
         .filter(mesh -> mesh.containsKey("traffic"))
         .forEach(mesh -> traffic.add(ServiceSummary.of(mesh.getString("mesh"), mesh)));
     traffic.forEach(ServiceSummary::cells);
-    List<JsonObject> procs = Json.rows(picture, "procs");
+    List<JsonObject> procs = Json.rows(snapshot, "procs");
     procs.forEach(ListCommands::showUsage);
     List<JsonObject> replicas = new ArrayList<>();
     for (String name : services.keySet()) {
@@ -144,8 +147,8 @@ final class TopCommand extends ClientCommand {
           .forEach(proc -> replicas.add(proc.put("replica", name + "/" + proc.getValue("rank"))));
     }
     procs.removeAll(replicas);
-    List<JsonObject> events = Json.rows(picture, "events");
-    events.removeIf(event -> isRepeated(event, services));
+    List<JsonObject> events = Json.rows(snapshot, "events");
+    events.removeIf(event -> isDuplicate(event, services));
     events.forEach(event -> event.put("what happened", event.getString("sentence")));
     String usage = "host,pid,cpu,memory,threads,cpu of 3 min";
     List<List<String>> sections =
@@ -154,14 +157,14 @@ final class TopCommand extends ClientCommand {
                     traffic,
                     "service,ports,ready,state,requests/s,messages/s,errors/s,version,addresses"),
                 table(replicas, "replica," + usage),
-                table(Json.rows(picture, "hosts"), "host,machine,pid,procs,max-procs"),
+                table(Json.rows(snapshot, "hosts"), "host,machine,pid,procs,max-procs"),
                 table(procs, "proc,mesh,rank," + usage),
                 table(meshes, "mesh,kind,on,condition"),
                 table(events, "time,what happened"))
             .filter(section -> section.size() > 1)
             .toList();
     List<String> lines = new ArrayList<>();
-    lines.add("cluster " + picture.getString("cluster") + "  " + picture.getString("time"));
+    lines.add("cluster " + snapshot.getString("cluster") + "  " + snapshot.getString("time"));
     int rows = (size.rows() - 2) / Math.max(1, sections.size()) - 1;
     for (List<String> section : sections) {
       lines.add("");
@@ -183,7 +186,7 @@ final class TopCommand extends ClientCommand {
    * Whether an event comes from the other mesh of a listed service. The proc mesh and the actor
    * mesh of a clustered service both report the crash of a JVM.
    */
-  private static boolean isRepeated(JsonObject event, Map<String, JsonObject> services) {
+  private static boolean isDuplicate(JsonObject event, Map<String, JsonObject> services) {
     String mesh = event.getString("mesh", "");
     JsonObject service = services.get(ServiceMessages.serviceOf(mesh));
     return service != null && !service.getString("mesh").equals(mesh);

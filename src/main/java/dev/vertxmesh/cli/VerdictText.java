@@ -16,8 +16,8 @@ import java.util.stream.Stream;
 /**
  * Formats the verdict on a version of a service.
  *
- * @param version the version that was judged, as the HTTP API has it
- * @param before the version that it was compared with; empty if that is forgotten
+ * @param version the version that was judged, as returned by the HTTP API
+ * @param before the version that it was compared with; empty if it is no longer in the history
  */
 record VerdictText(JsonObject version, Optional<JsonObject> before) {
 
@@ -28,13 +28,13 @@ record VerdictText(JsonObject version, Optional<JsonObject> before) {
   /** The verdicts on the versions in the details of a service, oldest first. */
   static List<VerdictText> all(JsonObject service) {
     List<VerdictText> all = new ArrayList<>();
-    Optional<JsonObject> good = Optional.empty();
+    Optional<JsonObject> baseline = Optional.empty();
     for (JsonObject version :
         Json.rows(service.getJsonObject("desired", new JsonObject()), "versions")) {
-      all.add(new VerdictText(version, good));
+      all.add(new VerdictText(version, baseline));
       if (List.of("current", "replaced").contains(version.getString("outcome"))
-          && good.filter(VerdictText::isCurrent).isEmpty()) {
-        good = Optional.of(version);
+          && baseline.filter(VerdictText::isCurrent).isEmpty()) {
+        baseline = Optional.of(version);
       }
     }
     return all;

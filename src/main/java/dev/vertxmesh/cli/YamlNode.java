@@ -77,10 +77,13 @@ sealed interface YamlNode {
     private static final int VALUE_SIZE = 20;
 
     private static final String MERGE = "<<";
-    private static final String WIDE = "[\\p{Zs}&&[^ ]]";
-    private static final Pattern INVISIBLE = Pattern.compile(WIDE + "|\\p{Cf}");
+    private static final String UNICODE_SPACE = "[\\p{Zs}&&[^ ]]";
+    private static final Pattern INVISIBLE = Pattern.compile(UNICODE_SPACE + "|\\p{Cf}");
 
-    /** Blanks where only a space can be meant: around the indentation, a key and a comment. */
+    /**
+     * Matches whitespace that is syntax, not content: indentation, and the spaces around a key or
+     * before a comment.
+     */
     private static final Pattern STRUCTURE =
         Pattern.compile("(?m)^\\p{Zs}*+(?:-\\h++)?(?:[\\w.-]++\\h*+:\\h++)?|(?<!\\h)\\h++(?=#|$)");
 
@@ -95,7 +98,7 @@ sealed interface YamlNode {
     private int line = 1;
 
     private Reader(String given) {
-      text = withPlainBlanks(given);
+      text = normalizeSpaces(given);
       LoadSettings settings = LoadSettings.builder().setBufferSize(text.length() + 1).build();
       events = new Parse(settings).parseString(text).iterator();
     }
@@ -104,19 +107,19 @@ sealed interface YamlNode {
      * Replaces the no-break spaces that browsers and word processors leave, except in quoted
      * strings and block scalars.
      */
-    private static String withPlainBlanks(String given) {
+    private static String normalizeSpaces(String given) {
       StringBuilder plain = new StringBuilder();
-      int block = Integer.MAX_VALUE;
+      int blockIndent = Integer.MAX_VALUE;
       for (String line : given.lines().toList()) {
         int indent = line.length() - line.replaceFirst("^\\p{Zs}+", "").length();
-        if (indent <= block && !line.isBlank()) {
-          block = BLOCK.matcher(line).find() ? indent : Integer.MAX_VALUE;
+        if (indent <= blockIndent && !line.isBlank()) {
+          blockIndent = BLOCK.matcher(line).find() ? indent : Integer.MAX_VALUE;
           plain.append(
               STRUCTURE
                   .matcher(line)
                   .replaceAll(found -> spaces(line, found.start(), found.group())));
         } else {
-          plain.append(line.isBlank() && block == Integer.MAX_VALUE ? "" : line);
+          plain.append(line.isBlank() && blockIndent == Integer.MAX_VALUE ? "" : line);
         }
         plain.append('\n');
       }
@@ -158,14 +161,14 @@ sealed interface YamlNode {
       if (event instanceof AliasEvent alias) {
         Anchored known = anchors.get(alias.getAlias().getValue());
         if (known == null) {
-          throw here("a value begins with *, but no anchor has that name: put it in quotes");
+          throw errorAtLine("a value begins with *, but no anchor has that name: put it in quotes");
         }
         grow(known.size());
         return known.node();
       }
       grow(VALUE_SIZE);
       if (depth > MAX_DEPTH) {
-        throw here("the values nest more than " + MAX_DEPTH + " deep");
+        throw errorAtLine("the values nest more than " + MAX_DEPTH + " deep");
       }
       YamlNode node =
           event instanceof ScalarEvent scalar
@@ -180,7 +183,7 @@ sealed interface YamlNode {
     private void grow(int more) {
       size += more;
       if (size > MAX_SIZE) {
-        throw here("the file is too large, counting each use of an alias");
+        throw errorAtLine("the file is too large, counting each use of an alias");
       }
     }
 
@@ -189,18 +192,18 @@ sealed interface YamlNode {
       String value = scalar.getValue();
       grow(value.length());
       if (scalar.isPlain() && INVISIBLE.matcher(value).find()) {
-        throw here(
+        throw errorAtLine(
             "it has a no-break space or an invisible character: retype it, or put the value in quotes");
       }
       if (scalar.isPlain() && value.matches("(?s)[“”„‘’].*")) {
-        throw here("it has typographic quotes: use straight ones, \" or '");
+        throw errorAtLine("it has typographic quotes: use straight ones, \" or '");
       }
       return new Text(line, value, scalar.isPlain());
     }
 
     private void refuseTag(Optional<String> tag) {
       if (tag.isPresent()) {
-        throw here("a value begins with !, but tags are not supported: put it in quotes");
+        throw errorAtLine("a value begins with !, but tags are not supported: put it in quotes");
       }
     }
 
@@ -247,37 +250,37 @@ sealed interface YamlNode {
       if (malformed instanceof ReaderException unreadable) {
         IntStream before = text.codePoints().limit(unreadable.getPosition());
         line = 1 + (int) before.filter(c -> c == '\n').count();
-        return here("it has a control character: remove it");
+        return errorAtLine("it has a control character: remove it");
       }
       if (!(malformed instanceof MarkedYamlEngineException marked)) {
-        return here("it is not valid YAML");
+        return errorAtLine("it is not valid YAML");
       }
       int at = marked.getProblemMark().map(Mark::getLine).orElse(line - 1);
-      int begun = marked.getContextMark().map(Mark::getLine).orElse(at);
+      int contextLine = marked.getContextMark().map(Mark::getLine).orElse(at);
       String context = String.valueOf(marked.getContext());
-      String written = text.lines().skip(at).findFirst().orElse("");
+      String sourceLine = text.lines().skip(at).findFirst().orElse("");
       line = at + 1;
-      if (text.stripLeading().startsWith("```") || written.startsWith("```")) {
-        return here("the ``` lines of Markdown are not YAML: remove them");
+      if (text.stripLeading().startsWith("```") || sourceLine.startsWith("```")) {
+        return errorAtLine("the ``` lines of Markdown are not YAML: remove them");
       }
-      if (written.matches(" *\t.*")) {
-        return here("it is indented with a tab: YAML needs spaces");
+      if (sourceLine.matches(" *\t.*")) {
+        return errorAtLine("it is indented with a tab: YAML needs spaces");
       }
       if (context.contains("quoted")
           || context.contains("flow")
           || context.contains("simple key")) {
-        line = begun + 1;
+        line = contextLine + 1;
       }
       if (context.contains("quoted")) {
-        return here("a quote is not closed, or \"…\" has a backslash: write that in '…'");
+        return errorAtLine("a quote is not closed, or \"…\" has a backslash: write that in '…'");
       }
-      return here(
+      return errorAtLine(
           context.contains("flow")
               ? "a [ or { is not closed, or a value in it needs quotes"
               : "it is not valid YAML: check its indentation and the ': ' after the key, and put a value with special characters in quotes");
     }
 
-    private IllegalArgumentException here(String problem) {
+    private IllegalArgumentException errorAtLine(String problem) {
       return new IllegalArgumentException("line " + line + ": " + problem);
     }
   }

@@ -29,7 +29,7 @@ final class AccessCheck {
 
   private static final int MAX_TOKEN_BYTES = 8 * 1024;
   private static final String BEARER = "Bearer ";
-  private static final String PASSWORD = "Basic ";
+  private static final String BASIC = "Basic ";
 
   private final Settings settings;
 
@@ -69,20 +69,20 @@ final class AccessCheck {
   /** Requires read access. Routes that change state check write access themselves. */
   void requireReader(RoutingContext request) {
     HttpServerRequest http = request.request();
-    InetSocketAddress own = requirePrivate(http);
+    InetSocketAddress serverAddress = requirePrivate(http);
     if (!http.method().equals(HttpMethod.GET) || hasToken(http)) {
       request.next();
       return;
     }
     Future.fromCompletionStage(
-            own.getAddress().isLoopbackAddress()
-                ? PeerUser.hasConnected(own, address(http.remoteAddress()))
+            serverAddress.getAddress().isLoopbackAddress()
+                ? PeerUser.hasConnected(serverAddress, address(http.remoteAddress()))
                 : CompletableFuture.completedFuture(false),
             request.vertx().getOrCreateContext())
         .onFailure(request::fail)
         .onSuccess(
-            isOwn -> {
-              if (isOwn) {
+            isSameUser -> {
+              if (isSameUser) {
                 request.next();
               } else {
                 // Makes a browser prompt for credentials.
@@ -100,13 +100,13 @@ final class AccessCheck {
    * address.
    */
   private static InetSocketAddress requirePrivate(HttpServerRequest http) {
-    InetSocketAddress own = address(http.localAddress());
-    if (!http.isSSL() && !own.getAddress().isLoopbackAddress()) {
+    InetSocketAddress serverAddress = address(http.localAddress());
+    if (!http.isSSL() && !serverAddress.getAddress().isLoopbackAddress()) {
       throw Kind.FORBIDDEN.because(
           "without TLS other machines get health and metrics only: set %s on this host"
               .formatted(AdminSettings.KEYS));
     }
-    return own;
+    return serverAddress;
   }
 
   static InetSocketAddress address(SocketAddress address) {
@@ -122,7 +122,7 @@ final class AccessCheck {
           "this API is read-only: set %s = true and %s on this host, or use the mesh command"
               .formatted(AdminSettings.WRITES, AdminSettings.TOKEN));
     }
-    if (!starts(BEARER, request.request().getHeader(HttpHeaders.AUTHORIZATION))
+    if (!hasScheme(BEARER, request.request().getHeader(HttpHeaders.AUTHORIZATION))
         || !hasToken(request.request())) {
       throw Kind.UNAUTHORIZED.because(
           "the token is missing or wrong: Authorization: Bearer TOKEN, or for the mesh command --token-file FILE or MESH_API_TOKEN");
@@ -130,21 +130,21 @@ final class AccessCheck {
     request.next();
   }
 
-  private static boolean starts(String scheme, String header) {
+  private static boolean hasScheme(String scheme, String header) {
     return header != null && header.regionMatches(true, 0, scheme, 0, scheme.length());
   }
 
   private boolean hasToken(HttpServerRequest request) {
-    String given = request.getHeader(HttpHeaders.AUTHORIZATION);
-    String shown = "";
-    if (starts(BEARER, given)) {
-      shown = given.substring(BEARER.length()).strip();
-    } else if (starts(PASSWORD, given)) {
-      shown = password(given.substring(PASSWORD.length()).strip());
+    String authorization = request.getHeader(HttpHeaders.AUTHORIZATION);
+    String presented = "";
+    if (hasScheme(BEARER, authorization)) {
+      presented = authorization.substring(BEARER.length()).strip();
+    } else if (hasScheme(BASIC, authorization)) {
+      presented = password(authorization.substring(BASIC.length()).strip());
     }
     return !token.isEmpty()
         && MessageDigest.isEqual(
-            token.getBytes(StandardCharsets.UTF_8), shown.getBytes(StandardCharsets.UTF_8));
+            token.getBytes(StandardCharsets.UTF_8), presented.getBytes(StandardCharsets.UTF_8));
   }
 
   /** Extracts the password from Basic credentials, ignoring the user name. */

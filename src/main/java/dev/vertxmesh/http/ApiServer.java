@@ -53,7 +53,7 @@ public class ApiServer extends VerticleBase {
 
   private static final Duration SHUTDOWN_GRACE = Duration.ofSeconds(1);
   private static final Logger LOG = LoggerFactory.getLogger(ApiServer.class);
-  private static final Map<String, String> TYPES =
+  private static final Map<String, String> CONTENT_TYPES =
       Map.of(
           "html", "text/html; charset=utf-8",
           "css", "text/css; charset=utf-8",
@@ -64,11 +64,11 @@ public class ApiServer extends VerticleBase {
   private static final String NOT_FOR_MONITORING = "(?s)/(?!health/|metrics).*";
   private static final String CONTENT_SECURITY_POLICY =
       "default-src 'self'; img-src 'self' data:; frame-ancestors 'none'; base-uri 'none'";
-  private static final List<Integer> REFUSED =
+  private static final List<Integer> ERROR_STATUSES =
       List.of(400, 401, 403, 404, 406, 413, 414, 415, 416, 500, 503, 504);
   private static final int METHOD_NOT_ALLOWED = 405;
   private static final int MAX_PORT = 65_535;
-  private static final int PORTS = 10;
+  private static final int PORT_ATTEMPTS = 10;
   private static final int MAX_HEADER_BYTES = 16 * 1024;
 
   /** Each chunk of an upload is one write on a worker thread. */
@@ -80,7 +80,7 @@ public class ApiServer extends VerticleBase {
   private static final int MAX_STREAMS_PER_CLIENT = 64;
   private static final int MAX_CHANGES = 64;
 
-  private final Optional<Settings> given;
+  private final Optional<Settings> givenSettings;
   private final Optional<String> servedHost;
   private final List<Consumer<Router>> more;
   private final JarStore jars;
@@ -120,7 +120,7 @@ public class ApiServer extends VerticleBase {
   }
 
   /**
-   * A server of a node.
+   * Creates the API server of a node.
    *
    * @param host the host's name if this node is a host, which starts even without a free port
    */
@@ -134,7 +134,7 @@ public class ApiServer extends VerticleBase {
       Optional<String> host,
       List<Consumer<Router>> more,
       JarStore jars) {
-    this.given = settings;
+    this.givenSettings = settings;
     this.servedHost = host;
     this.more = List.copyOf(more);
     this.jars = jars;
@@ -172,7 +172,8 @@ public class ApiServer extends VerticleBase {
   }
 
   /**
-   * Its address over TCP, as {@code http://127.0.0.1:7080/}; empty if it does not listen on TCP.
+   * Returns the server's URL, such as {@code http://127.0.0.1:7080/}; empty if it does not listen
+   * on TCP.
    */
   public Optional<String> url() {
     return url;
@@ -195,11 +196,11 @@ public class ApiServer extends VerticleBase {
 
   @Override
   public Future<?> start() {
-    return Contexts.on(context, this::begin);
+    return Contexts.on(context, this::startServers);
   }
 
-  private Future<?> begin() {
-    settings = given.orElseGet(() -> Settings.ofVerticle(Json.flatten(config())));
+  private Future<?> startServers() {
+    settings = givenSettings.orElseGet(() -> Settings.ofVerticle(Json.flatten(config())));
     requireSafeWrites(settings);
     cluster = connect();
     String keyFile = settings.get(AdminSettings.KEYS);
@@ -220,7 +221,7 @@ public class ApiServer extends VerticleBase {
         timeout.toMillis(),
         due -> {
           connections.check(System.nanoTime());
-          local.ifPresent(present -> restore(present, host));
+          local.ifPresent(current -> restoreSocket(current, host));
         });
     JsonResponses responses =
         new JsonResponses(settings.get(AdminSettings.CONCURRENCY), "questions", timeout);
@@ -243,7 +244,7 @@ public class ApiServer extends VerticleBase {
   private Future<Void> serveHost(String host) {
     Future<Void> local =
         bind(host)
-            .recover(another -> bind(host))
+            .recover(firstFailure -> bind(host))
             .onFailure(
                 failure ->
                     LOG.warn("The mesh command cannot find this host: {}", failure.getMessage()))
@@ -276,14 +277,14 @@ public class ApiServer extends VerticleBase {
   }
 
   /** Recreates the socket with a new server if a tmp cleaner has removed it. */
-  private void restore(LocalServer present, String host) {
+  private void restoreSocket(LocalServer current, String host) {
     vertx
-        .executeBlocking(() -> Files.exists(present.socket()), false)
+        .executeBlocking(() -> Files.exists(current.socket()), false)
         .compose(
-            there ->
-                there || servers.isEmpty()
+            socketExists ->
+                socketExists || servers.isEmpty()
                     ? Future.succeededFuture()
-                    : present.server().close().transform(closed -> bind(host)))
+                    : current.server().close().transform(closed -> bind(host)))
         .onFailure(failure -> LOG.warn("The mesh command cannot find this host", failure));
   }
 
@@ -294,9 +295,9 @@ public class ApiServer extends VerticleBase {
   /** Listens at the first free port from {@code port} on. */
   private Future<Void> listen(int port) {
     String address = settings.get(AdminSettings.INTERFACE);
-    int last = Math.min(MAX_PORT, port() + PORTS - 1);
+    int last = Math.min(MAX_PORT, port() + PORT_ATTEMPTS - 1);
     String where = "it cannot listen on %s, ports %s to %s: ".formatted(address, port(), last);
-    String elsewhere =
+    String advice =
         ". Set %s, %s, or %s = false"
             .formatted(AdminSettings.PORT, AdminSettings.INTERFACE, AdminSettings.ENABLED);
     Router router = router(false);
@@ -312,15 +313,14 @@ public class ApiServer extends VerticleBase {
             })
         .listen(port, address)
         .onSuccess(servers::add)
-        .onSuccess(listening -> began(address, listening))
+        .onSuccess(listening -> onListening(address, listening))
         .<Void>mapEmpty()
         .recover(
             failure ->
                 port() > 0 && port < last && failure instanceof BindException
                     ? listen(port + 1)
                     : Future.failedFuture(
-                        new IllegalStateException(
-                            where + failure.getMessage() + elsewhere, failure)));
+                        new IllegalStateException(where + failure.getMessage() + advice, failure)));
   }
 
   /** Disables HTTP/2, whose connections are reported only after their first bytes. */
@@ -332,7 +332,7 @@ public class ApiServer extends VerticleBase {
         .setHttp2ClearTextEnabled(false);
   }
 
-  private void began(String address, HttpServer server) {
+  private void onListening(String address, HttpServer server) {
     String host = address.equals("0.0.0.0") || address.equals("::") ? "127.0.0.1" : address;
     String authority = (host.contains(":") ? "[" + host + "]" : host) + ":" + server.actualPort();
     url = Optional.of((keys.isPresent() ? "https://" : "http://") + authority + "/");
@@ -341,7 +341,7 @@ public class ApiServer extends VerticleBase {
 
   Router router(boolean trusted) {
     Router router = Router.router(vertx);
-    REFUSED.forEach(status -> router.errorHandler(status, JsonResponses::refuse));
+    ERROR_STATUSES.forEach(status -> router.errorHandler(status, JsonResponses::refuse));
     router.errorHandler(
         METHOD_NOT_ALLOWED,
         request -> {
@@ -351,7 +351,7 @@ public class ApiServer extends VerticleBase {
     router.head().handler(ApiServer::answerWithoutBody);
     String base = settings.get(AdminSettings.URL).getRawPath().replaceFirst("/+$", "");
     if (!base.isEmpty()) {
-      router.route(base + "/*").handler(request -> dropBase(request, base));
+      router.route(base + "/*").handler(request -> stripPathPrefix(request, base));
     }
     router.route().handler(ApiServer::addHeaders);
     if (!trusted) {
@@ -379,7 +379,7 @@ public class ApiServer extends VerticleBase {
   }
 
   /** Strips the path prefix that a reverse proxy may have left. */
-  private static void dropBase(RoutingContext request, String base) {
+  private static void stripPathPrefix(RoutingContext request, String base) {
     String path = request.normalizedPath();
     if (path.equals(base)) {
       request.redirect(base + "/").onFailure(gone -> LOG.debug("cannot send a redirect", gone));
@@ -389,9 +389,10 @@ public class ApiServer extends VerticleBase {
   }
 
   private static void reroute(RoutingContext request, String path) {
-    HttpServerRequest asked = request.request();
-    HttpMethod method = asked.method().equals(HttpMethod.HEAD) ? HttpMethod.GET : asked.method();
-    request.reroute(method, asked.query() == null ? path : path + "?" + asked.query());
+    HttpServerRequest original = request.request();
+    HttpMethod method =
+        original.method().equals(HttpMethod.HEAD) ? HttpMethod.GET : original.method();
+    request.reroute(method, original.query() == null ? path : path + "?" + original.query());
   }
 
   /** Lists the methods that a path allows. Routes without a path serve files. */
@@ -447,13 +448,13 @@ public class ApiServer extends VerticleBase {
   }
 
   /**
-   * Sends the contract or a file of the dashboard; Vert.x would prefer one in the working
-   * directory.
+   * Serves {@code openapi.json} or a dashboard file from the class path. The file resolver of
+   * Vert.x would prefer a file in the working directory.
    */
   private void sendResource(RoutingContext request, String root, String caching) {
     String path = request.normalizedPath();
     String name = path.endsWith("/") ? path + "index.html" : path;
-    String type = TYPES.get(name.substring(name.lastIndexOf('.') + 1));
+    String type = CONTENT_TYPES.get(name.substring(name.lastIndexOf('.') + 1));
     if (type == null || name.contains("..")) {
       request.next();
       return;
@@ -482,11 +483,11 @@ public class ApiServer extends VerticleBase {
 
   @Override
   public Future<?> stop() {
-    return Contexts.on(context, this::end);
+    return Contexts.on(context, this::stopServers);
   }
 
   /** Gives responses in flight one second, so that idle connections do not delay the shutdown. */
-  private Future<?> end() {
+  private Future<?> stopServers() {
     streams.close();
     stopRelay.ifPresent(Runnable::run);
     return Future.join(

@@ -46,11 +46,11 @@ public final class ApiSocket {
   private static final Pattern IN_USE =
       Pattern.compile(" /(.*/mesh-[^/]+)/" + DIRECTORY + "/[^/]+/[^/]+" + SUFFIX + "$");
 
-  private static final Duration START_TIME = Duration.ofSeconds(10);
+  private static final Duration STARTUP_GRACE = Duration.ofSeconds(10);
 
   private ApiSocket() {}
 
-  /** The directory above all sockets of this user; it need not exist. */
+  /** The parent directory of all sockets of this user; it need not exist. */
   public static Path directory() {
     return UserDirectory.in(temporaryDirectory()).resolve(DIRECTORY);
   }
@@ -68,10 +68,10 @@ public final class ApiSocket {
    * @param cluster only hosts of this cluster; of all clusters if empty
    */
   public static List<Path> find(Optional<String> cluster) {
-    List<Path> usual = find(directory(), cluster);
-    return usual.isEmpty()
+    List<Path> inDefaultDirectory = find(directory(), cluster);
+    return inDefaultDirectory.isEmpty()
         ? otherDirectories().stream().flatMap(other -> find(other, cluster).stream()).toList()
-        : usual;
+        : inDefaultDirectory;
   }
 
   /** Filters these hosts to those that run on this machine. */
@@ -127,7 +127,7 @@ public final class ApiSocket {
   }
 
   /**
-   * Makes the directories of a host's socket, and removes a socket that nobody serves any more.
+   * Creates the directories of a host's socket, and removes a stale socket.
    *
    * @throws IOException if the directory cannot be made, or another process serves there
    */
@@ -159,13 +159,13 @@ public final class ApiSocket {
 
   private static String fileName(String name) {
     int others = directory().toString().length() + "//".length() + SUFFIX.length();
-    int longest = Math.max(MIN_NAME_LENGTH, (MAX_PATH_BYTES - others) / 2);
-    if (name.length() <= longest && name.matches("[A-Za-z0-9_-][A-Za-z0-9._-]*")) {
+    int maxLength = Math.max(MIN_NAME_LENGTH, (MAX_PATH_BYTES - others) / 2);
+    if (name.length() <= maxLength && name.matches("[A-Za-z0-9_-][A-Za-z0-9._-]*")) {
       return name;
     }
     String hash = hash(name);
     String start = name.replaceAll("[^A-Za-z0-9_-]", "-");
-    int kept = Math.min(start.length(), longest - hash.length());
+    int kept = Math.min(start.length(), maxLength - hash.length());
     return start.substring(0, kept) + hash;
   }
 
@@ -208,8 +208,8 @@ public final class ApiSocket {
 
   private static boolean isOld(Path socket) {
     try {
-      Instant made = Files.getLastModifiedTime(socket).toInstant();
-      return made.isBefore(Instant.now().minus(START_TIME));
+      Instant modified = Files.getLastModifiedTime(socket).toInstant();
+      return modified.isBefore(Instant.now().minus(STARTUP_GRACE));
     } catch (IOException missing) {
       return false;
     }

@@ -29,7 +29,7 @@ final class ClientConnections {
   private static final class Client {
     private HttpServerRequest last;
     private long since;
-    private long arrived;
+    private long receivedBytes;
 
     Client(long since) {
       this.since = since;
@@ -46,9 +46,9 @@ final class ClientConnections {
 
     /** Whether a long request has made enough progress since the last check. */
     boolean hasProgressed() {
-      long before = arrived;
-      arrived = last == null ? 0 : last.bytesRead();
-      return arrived - before >= MIN_PROGRESS_BYTES;
+      long before = receivedBytes;
+      receivedBytes = last == null ? 0 : last.bytesRead();
+      return receivedBytes - before >= MIN_PROGRESS_BYTES;
     }
   }
 

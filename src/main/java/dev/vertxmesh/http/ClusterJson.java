@@ -70,7 +70,7 @@ final class ClusterJson {
   }
 
   /**
-   * Describes a reload that has begun. The pid and the start time distinguish the exiting run from
+   * Describes a reload that has begun. The pid and the start time distinguish the exiting JVM from
    * its successor.
    */
   static JsonObject reloading(HostRecord host, Reloading begun) {
@@ -126,7 +126,7 @@ final class ClusterJson {
   }
 
   /** Describes a mesh without its events, and without its leases, which change constantly. */
-  static JsonObject meshWithoutEvents(MeshRecord mesh, MeshState state, List<Backlog> behind) {
+  static JsonObject meshWithoutEvents(MeshRecord mesh, MeshState state, List<Backlog> backlogs) {
     MeshSummary summary =
         mesh.isService() || mesh.isStandalone()
             ? MeshSummary.of(state, "replicas")
@@ -141,8 +141,8 @@ final class ClusterJson {
                     .put("restarting", restarts.pending().toString()));
     state.roll().ifPresent(roll -> json.put("roll", Json.toJson(roll)));
     state.desired().ifPresent(desired -> json.put("desired", Json.toJson(desired)));
-    if (!behind.isEmpty()) {
-      json.put("waiting", list(behind, ClusterJson::waiting));
+    if (!backlogs.isEmpty()) {
+      json.put("waiting", list(backlogs, ClusterJson::waiting));
     }
     return json.put("health", state.status().text())
         .put("message", state.message())

@@ -22,11 +22,14 @@ import java.util.function.Function;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Reads the lists of a cluster once a second, subscribes to every mesh, and reports changes. */
+/**
+ * Lists the hosts, procs and meshes of a cluster once a second, subscribes to every mesh, and
+ * reports changes.
+ */
 final class ClusterPoller {
 
   private static final Logger LOG = LoggerFactory.getLogger(ClusterPoller.class);
-  private static final long PAUSE_MS = 1000;
+  private static final long POLL_INTERVAL_MS = 1000;
 
   /** After this many polls each mesh is asked for its state, even without events. */
   private static final int POLLS_BETWEEN_REFRESHES = 5;
@@ -65,15 +68,17 @@ final class ClusterPoller {
   /**
    * Starts polling.
    *
-   * @return completed once every further change will be reported; the present state is not
+   * @return a future that completes once all later changes will be reported; the initial state is
+   *     not reported
    */
   Future<Void> begin() {
     return poll()
         .compose(
             seen ->
-                Future.join(watched.values().stream().map(mesh -> mesh.begun.future()).toList()))
+                Future.join(
+                    watched.values().stream().map(mesh -> mesh.subscribed.future()).toList()))
         .transform(
-            begun -> {
+            subscribed -> {
               initial = false;
               return Future.succeededFuture();
             });
@@ -94,8 +99,8 @@ final class ClusterPoller {
         .transform(
             done -> {
               if (!ended) {
-                vertx.setTimer(PAUSE_MS, due -> pollAgain());
-                take(hostList, procList, meshList);
+                vertx.setTimer(POLL_INTERVAL_MS, due -> pollAgain());
+                update(hostList, procList, meshList);
               }
               return Future.succeededFuture();
             });
@@ -107,7 +112,7 @@ final class ClusterPoller {
     }
   }
 
-  private void take(
+  private void update(
       Future<List<HostRecord>> hostList,
       Future<List<ProcRecord>> procList,
       Future<List<MeshRecord>> meshList) {
@@ -194,15 +199,15 @@ final class ClusterPoller {
     private final boolean pastIsKnown;
 
     /** Completes once the subscription has succeeded or failed. */
-    private final Promise<Void> begun = Promise.promise();
+    private final Promise<Void> subscribed = Promise.promise();
 
     private final Set<String> reported = new LinkedHashSet<>();
     private MeshRecord mesh;
-    private Optional<JsonObject> last = Optional.empty();
-    private Future<Followed> followed = Future.failedFuture("not subscribed yet");
-    private boolean asking;
-    private boolean askAgain;
-    private boolean over;
+    private Optional<JsonObject> lastDescription = Optional.empty();
+    private Future<Followed> subscription = Future.failedFuture("not subscribed yet");
+    private boolean refreshing;
+    private boolean refreshAgain;
+    private boolean closed;
 
     WatchedMesh(boolean pastIsKnown) {
       this.pastIsKnown = pastIsKnown;
@@ -210,43 +215,43 @@ final class ClusterPoller {
 
     /** Asks for the state, then subscribes if it has no subscription. */
     void refresh() {
-      askAgain = asking;
-      if (asking || over) {
+      refreshAgain = refreshing;
+      if (refreshing || closed) {
         return;
       }
-      asking = true;
+      refreshing = true;
       cluster
           .state(mesh.name())
-          .compose(state -> details.describe(mesh, state).onSuccess(json -> take(state, json)))
+          .compose(state -> details.describe(mesh, state).onSuccess(json -> update(state, json)))
           .onFailure(
               failure -> LOG.debug("the state of mesh {} cannot be read", mesh.name(), failure))
           .onComplete(
               done -> {
-                asking = false;
+                refreshing = false;
                 subscribe();
-                if (askAgain) {
+                if (refreshAgain) {
                   refresh();
                 }
               });
     }
 
-    private void take(MeshState state, JsonObject now) {
-      if (pastIsKnown && last.isEmpty()) {
+    private void update(MeshState state, JsonObject now) {
+      if (pastIsKnown && lastDescription.isEmpty()) {
         state.failures().forEach(event -> reported.add(key(event)));
-      } else if (!over && !last.equals(Optional.of(now))) {
+      } else if (!closed && !lastDescription.equals(Optional.of(now))) {
         changes.onChange("mesh", mesh.name(), now);
       }
-      last = Optional.of(now);
+      lastDescription = Optional.of(now);
     }
 
     private void subscribe() {
-      boolean hears =
-          !followed.isComplete()
-              || (followed.succeeded() && !followed.result().ended().isComplete());
-      if (!over && !hears && !mesh.hasEnded()) {
-        followed = cluster.follow(mesh.name(), this::onEvent);
+      boolean isSubscribed =
+          !subscription.isComplete()
+              || (subscription.succeeded() && !subscription.result().ended().isComplete());
+      if (!closed && !isSubscribed && !mesh.hasEnded()) {
+        subscription = cluster.follow(mesh.name(), this::onEvent);
       }
-      followed.onComplete(heard -> begun.tryComplete());
+      subscription.onComplete(attempt -> subscribed.tryComplete());
     }
 
     /**
@@ -254,7 +259,7 @@ final class ClusterPoller {
      * events.
      */
     private void onEvent(MeshEvent event) {
-      if (!over && reported.add(key(event))) {
+      if (!closed && reported.add(key(event))) {
         if (reported.size() > MAX_REMEMBERED_EVENTS) {
           reported.remove(reported.iterator().next());
         }
@@ -268,9 +273,9 @@ final class ClusterPoller {
     }
 
     void end() {
-      over = true;
-      begun.tryComplete();
-      followed.onSuccess(current -> current.cancel().run());
+      closed = true;
+      subscribed.tryComplete();
+      subscription.onSuccess(current -> current.cancel().run());
     }
   }
 }

@@ -27,7 +27,7 @@ final class EventStream {
   private final String host;
   private final SseResponse.Streams streams;
 
-  /** Each client, and the mesh whose events it wants, "" for all. */
+  /** Maps each client to the mesh that it follows, or to "" for all meshes. */
   private final Map<SseResponse, String> clients = new HashMap<>();
 
   private Optional<ClusterPoller> poller = Optional.empty();
@@ -54,8 +54,10 @@ final class EventStream {
             ? Future.succeededFuture()
             : cluster.mesh(mesh).onSuccess(found -> clients.replace(response, found.name()));
     known
-        .compose(found -> poll().timeout(START_TIMEOUT_MS, TimeUnit.MILLISECONDS).otherwiseEmpty())
-        .onSuccess(begun -> response.send(SseResponse.event("hello", hello().encode())))
+        .compose(
+            found ->
+                ensurePolling().timeout(START_TIMEOUT_MS, TimeUnit.MILLISECONDS).otherwiseEmpty())
+        .onSuccess(started -> response.send(SseResponse.event("hello", hello().encode())))
         .onFailure(response::fail);
   }
 
@@ -66,11 +68,11 @@ final class EventStream {
         .put("time", Instant.now().truncatedTo(ChronoUnit.MILLIS).toString());
   }
 
-  private Future<Void> poll() {
+  private Future<Void> ensurePolling() {
     if (poller.isEmpty()) {
-      ClusterPoller begun = new ClusterPoller(vertx, cluster, this::publish);
-      poller = Optional.of(begun);
-      polling = begun.begin();
+      ClusterPoller started = new ClusterPoller(vertx, cluster, this::publish);
+      poller = Optional.of(started);
+      polling = started.begin();
     }
     return polling;
   }
@@ -87,8 +89,8 @@ final class EventStream {
     Buffer event = SseResponse.event(type, data.encode());
     Map.copyOf(clients)
         .forEach(
-            (client, wanted) -> {
-              if (client.hasBegun() && (wanted.isEmpty() || wanted.equals(mesh))) {
+            (client, meshFilter) -> {
+              if (client.hasBegun() && (meshFilter.isEmpty() || meshFilter.equals(mesh))) {
                 client.send(event);
               }
             });

@@ -11,7 +11,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.TimeoutException;
 
-/** Why a request was refused or failed: a status, and a sentence for its sender. */
+/** A refused or failed request, with an HTTP status and a message for the client. */
 final class HttpProblem extends RuntimeException {
 
   private static final long serialVersionUID = 1L;
@@ -100,7 +100,7 @@ final class HttpProblem extends RuntimeException {
     };
   }
 
-  /** A name that does not exist; the message lists those that do. */
+  /** Creates a 404 for an unknown name, with a list of the known names. */
   static HttpProblem unknown(String what, String name, List<String> known) {
     return Kind.NOT_FOUND.because(
         "no %s is called '%s'. %s"

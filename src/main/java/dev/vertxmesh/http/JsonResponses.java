@@ -28,9 +28,12 @@ final class JsonResponses {
   private final int max;
   private final String what;
   private final Duration timeout;
-  private int current;
+  private int inFlight;
 
-  /** Answers at most {@code max} of {@code what} at once. Used on one context. */
+  /**
+   * Allows {@code max} concurrent requests, which error messages call {@code what}. Must be used on
+   * one context.
+   */
   JsonResponses(int max, String what, Duration timeout) {
     this.max = max;
     this.what = what;
@@ -43,29 +46,29 @@ final class JsonResponses {
             .formatted(max, what));
   }
 
-  Handler<RoutingContext> json(Function<RoutingContext, Future<JsonObject>> question) {
-    return json(OK, question);
+  Handler<RoutingContext> json(Function<RoutingContext, Future<JsonObject>> operation) {
+    return json(OK, operation);
   }
 
-  Handler<RoutingContext> json(int status, Function<RoutingContext, Future<JsonObject>> question) {
+  Handler<RoutingContext> json(int status, Function<RoutingContext, Future<JsonObject>> operation) {
     return request -> {
-      if (current >= max) {
+      if (inFlight >= max) {
         throw limitReached(max, what);
       }
-      current++;
+      inFlight++;
       Future<JsonObject> answer;
       try {
         answer =
-            question
+            operation
                 .apply(request)
                 .timeout(timeout.toMillis(), TimeUnit.MILLISECONDS)
-                .recover(failure -> Future.failedFuture(explained(failure)));
+                .recover(failure -> Future.failedFuture(explainTimeout(failure)));
       } catch (RuntimeException refused) {
         answer = Future.failedFuture(refused);
       }
       answer.onComplete(
           done -> {
-            current--;
+            inFlight--;
             if (done.succeeded()) {
               send(request, status, done.result());
             } else {
@@ -75,7 +78,7 @@ final class JsonResponses {
     };
   }
 
-  private Throwable explained(Throwable failure) {
+  private Throwable explainTimeout(Throwable failure) {
     return failure instanceof TimeoutException
         ? Kind.GATEWAY_TIMEOUT.because(
             "there is no answer after " + timeout.toMillis() + " ms. Is a host frozen?", failure)

@@ -122,7 +122,7 @@ final class MeshDetails {
             });
   }
 
-  /** What the replicas that do not serve yet are waiting for. */
+  /** Lists the reasons why starting replicas are not ready yet. */
   private static JsonArray notReady(MeshState state, Map<String, Traffic> byProc) {
     Map<String, Traffic> starting = new TreeMap<>(byProc);
     state.agents().stream()
@@ -131,7 +131,10 @@ final class MeshDetails {
     return distinct(starting, traffic -> traffic.unhealthy().stream().toList());
   }
 
-  /** Why the health paths fail, by proc. A replica that is still on trial is left out. */
+  /**
+   * Returns the reason for each failing health check, by proc. A replica that is still on trial is
+   * left out.
+   */
   private static Map<String, String> unhealthy(MeshState state, Map<String, Traffic> byProc) {
     Map<String, String> reasons = new TreeMap<>();
     for (MeshState.Place place : state.agents()) {

@@ -31,10 +31,10 @@ public final class MonitoringRoutes {
   private static final int UNAVAILABLE = 503;
 
   /**
-   * One check.
+   * A named health check.
    *
-   * @param problem what is wrong, in a sentence; empty if nothing is. A failure is a problem as
-   *     well, and so is an answer that takes too long
+   * @param problem supplies a description of the problem, or empty if the check passes. A failed
+   *     future or a timeout also fails the check
    */
   public record Check(String name, Supplier<Future<Optional<String>>> problem) {}
 
@@ -66,7 +66,7 @@ public final class MonitoringRoutes {
   }
 
   private static void mountHealth(Router router, String path, List<Check> checks) {
-    AtomicReference<String> last = new AtomicReference<>(UP);
+    AtomicReference<String> lastStatus = new AtomicReference<>(UP);
     router
         .get(path)
         .handler(
@@ -75,7 +75,9 @@ public final class MonitoringRoutes {
                   checks.stream().map(MonitoringRoutes::run).toList();
               Future.all(results)
                   .compose(
-                      done -> answer(request, last, results.stream().map(Future::result).toList()))
+                      done ->
+                          answer(
+                              request, lastStatus, results.stream().map(Future::result).toList()))
                   .onFailure(request::fail);
             });
   }
@@ -101,14 +103,14 @@ public final class MonitoringRoutes {
   }
 
   private static Future<Void> answer(
-      RoutingContext request, AtomicReference<String> last, List<JsonObject> rows) {
+      RoutingContext request, AtomicReference<String> lastStatus, List<JsonObject> rows) {
     String problems =
         rows.stream()
             .filter(row -> row.getString("status").equals(DOWN))
             .map(row -> row.getString("check") + ": " + row.getString("reason"))
             .collect(Collectors.joining("; "));
     String status = problems.isEmpty() ? UP : DOWN;
-    if (!last.getAndSet(status).equals(status)) {
+    if (!lastStatus.getAndSet(status).equals(status)) {
       LOG.atLevel(problems.isEmpty() ? Level.INFO : Level.WARN)
           .log("{} is {} now. {}", request.request().path(), status, problems);
     }

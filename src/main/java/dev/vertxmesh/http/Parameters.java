@@ -38,7 +38,7 @@ final class Parameters {
     JsonObject values = new JsonObject();
     for (String name : given.names()) {
       if (given.getAll(name).size() > 1) {
-        throw bad(name, "is given twice: give it once");
+        throw badRequest(name, "is given twice: give it once");
       }
       if (!given.get(name).isEmpty()) {
         values.put(name, given.get(name));
@@ -57,7 +57,7 @@ final class Parameters {
     for (String name : given) {
       if (!List.of(known).contains(name)) {
         String choices = known.length == 0 ? "nothing" : String.join(", ", known);
-        throw bad(name, "is not known here; this route accepts " + choices);
+        throw badRequest(name, "is not known here; this route accepts " + choices);
       }
     }
   }
@@ -87,7 +87,7 @@ final class Parameters {
   }
 
   static HttpProblem missing(String name) {
-    return bad(name, "is missing");
+    return badRequest(name, "is missing");
   }
 
   Optional<String> text(String name) {
@@ -95,7 +95,7 @@ final class Parameters {
     if (value == null || value instanceof String) {
       return Optional.ofNullable((String) value);
     }
-    throw bad(name, "is not a string");
+    throw badRequest(name, "is not a string");
   }
 
   boolean flag(String name) {
@@ -103,7 +103,7 @@ final class Parameters {
     return switch (text) {
       case "true" -> true;
       case "false" -> false;
-      default -> throw bad(name, "is '" + text + "': give true or false");
+      default -> throw badRequest(name, "is '" + text + "': give true or false");
     };
   }
 
@@ -125,7 +125,7 @@ final class Parameters {
         return number;
       }
     }
-    throw bad(name, "is '%s': give a number from %s to %s".formatted(text, min, max));
+    throw badRequest(name, "is '%s': give a number from %s to %s".formatted(text, min, max));
   }
 
   <E extends Enum<E>> Optional<E> constant(String name, Class<E> type) {
@@ -136,7 +136,7 @@ final class Parameters {
                     .filter(constant -> UserText.of(constant).equals(text))
                     .findFirst()
                     .orElseThrow(
-                        () -> bad(name, "is '" + text + "': give one of " + choices(type))));
+                        () -> badRequest(name, "is '" + text + "': give one of " + choices(type))));
   }
 
   private static <E extends Enum<E>> String choices(Class<E> type) {
@@ -150,8 +150,8 @@ final class Parameters {
     String text = text(name).orElse("");
     try {
       return text.isEmpty() ? Ranks.none() : Ranks.parse(text);
-    } catch (IllegalArgumentException unfit) {
-      throw bad(name, "are not valid ranks: " + unfit.getMessage());
+    } catch (IllegalArgumentException invalid) {
+      throw badRequest(name, "are not valid ranks: " + invalid.getMessage());
     }
   }
 
@@ -159,28 +159,28 @@ final class Parameters {
   Instant instant(String name) {
     try {
       return text(name).map(Instant::parse).orElseGet(Instant::now);
-    } catch (DateTimeParseException unfit) {
-      throw bad(name, "is not a timestamp: write it as 2026-01-02T03:04:05Z");
+    } catch (DateTimeParseException invalid) {
+      throw badRequest(name, "is not a timestamp: write it as 2026-01-02T03:04:05Z");
     }
   }
 
-  Duration duration(String name, Duration otherwise) {
-    Duration duration = anyDuration(name, otherwise);
+  Duration duration(String name, Duration defaultValue) {
+    Duration duration = anyDuration(name, defaultValue);
     if (duration.compareTo(MAX_DURATION) > 0) {
-      throw bad(name, "is too long: the maximum is an hour");
+      throw badRequest(name, "is too long: the maximum is an hour");
     }
     return duration;
   }
 
-  Duration anyDuration(String name, Duration otherwise) {
+  Duration anyDuration(String name, Duration defaultValue) {
     try {
-      return text(name).map(DurationText::parse).orElse(otherwise);
-    } catch (IllegalArgumentException unfit) {
-      throw bad(name, "is not a duration: " + unfit.getMessage());
+      return text(name).map(DurationText::parse).orElse(defaultValue);
+    } catch (IllegalArgumentException invalid) {
+      throw badRequest(name, "is not a duration: " + invalid.getMessage());
     }
   }
 
-  private static HttpProblem bad(String name, String problem) {
+  private static HttpProblem badRequest(String name, String problem) {
     return Kind.BAD_REQUEST.because("'" + name + "' " + problem);
   }
 }

@@ -13,7 +13,7 @@ import java.util.Set;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** A response of server-sent events, until either side ends it. Its memory is bounded. */
+/** A stream of server-sent events with a bounded write queue. Either side may close it. */
 final class SseResponse {
   private static final Logger LOG = LoggerFactory.getLogger(SseResponse.class);
   private static final int MAX_QUEUED_BYTES = 8 * 1024 * 1024;
@@ -45,15 +45,15 @@ final class SseResponse {
       this.maxPerClient = maxPerClient;
     }
 
-    private void add(SseResponse one) {
-      long own = open.stream().filter(other -> other.client.equals(one.client)).count();
-      if (one.client.isPresent() && own >= maxPerClient) {
+    private void add(SseResponse added) {
+      long clientStreams = open.stream().filter(other -> other.client.equals(added.client)).count();
+      if (added.client.isPresent() && clientStreams >= maxPerClient) {
         throw JsonResponses.limitReached(maxPerClient, "event streams of one client");
       }
       if (open.size() >= max) {
         throw JsonResponses.limitReached(max, "event streams");
       }
-      open.add(one);
+      open.add(added);
     }
 
     void close() {
@@ -64,7 +64,7 @@ final class SseResponse {
   }
 
   /**
-   * Begins a stream; its head is sent with the first event.
+   * Begins a stream; its headers are sent with the first event.
    *
    * @throws HttpProblem if a stream limit is reached
    */
@@ -96,7 +96,7 @@ final class SseResponse {
   }
 
   /**
-   * One event as it is sent.
+   * Encodes an event in the SSE wire format.
    *
    * @param data any text; a line break of any kind arrives as {@code \n}
    */

@@ -20,7 +20,7 @@ final class TrafficRecorder {
   private static final Logger LOG = LoggerFactory.getLogger(TrafficRecorder.class);
 
   private final Cluster cluster;
-  private final Map<String, Substitute> substitutes = new HashMap<>();
+  private final Map<String, Substitute> fallbacks = new HashMap<>();
 
   private record Substitute(long epoch, TrafficRecording recording) {}
 
@@ -29,26 +29,26 @@ final class TrafficRecorder {
   }
 
   Future<TrafficReport> report(String service, int minutes) {
-    substitutes.values().removeIf(one -> one.recording().hasExpired());
+    fallbacks.values().removeIf(one -> one.recording().hasExpired());
     return cluster
         .askTraffic(ServiceMessages.procMesh(service), new TrafficReport.Query(service, minutes))
         .recover(
             failure -> {
               LOG.debug("no controller reports the traffic of {}", service, failure);
-              return substitute(service).report(minutes);
+              return fallbackRecording(service).report(minutes);
             });
   }
 
-  private TrafficRecording substitute(String service) {
+  private TrafficRecording fallbackRecording(String service) {
     long epoch = cluster.epochOf(service);
-    if (!substitutes.containsKey(service) || epoch > substitutes.get(service).epoch()) {
+    if (!fallbacks.containsKey(service) || epoch > fallbacks.get(service).epoch()) {
       TrafficRecording recording =
           new TrafficRecording(
               service,
               () -> Ticker.system().now().toMillis(),
               () -> cluster.replicaStates(service));
-      substitutes.put(service, new Substitute(epoch, recording));
+      fallbacks.put(service, new Substitute(epoch, recording));
     }
-    return substitutes.get(service).recording();
+    return fallbacks.get(service).recording();
   }
 }

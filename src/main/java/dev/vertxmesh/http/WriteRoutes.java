@@ -38,7 +38,7 @@ record WriteRoutes(
 
   static final int MAX_BODY_BYTES = 1024 * 1024;
 
-  private static final String ORDER = "order";
+  private static final String AUDIT_ACTION = "order";
 
   /** The default deadline. */
   private static final Duration DEADLINE = Duration.ofSeconds(10);
@@ -55,10 +55,24 @@ record WriteRoutes(
 
   void mount(Router router, boolean trusted) {
     post(router, trusted, "/meshes", CREATED, this::spawn);
-    post(router, trusted, "/meshes/:mesh/stop", OK, order("stop", "stopped", this::stop));
-    post(router, trusted, "/meshes/:mesh/kill", OK, order("kill", "killed", this::kill));
     post(
-        router, trusted, "/meshes/:mesh/restart", OK, order("restart", "restarted", this::restart));
+        router,
+        trusted,
+        "/meshes/:mesh/stop",
+        OK,
+        rankCommandHandler("stop", "stopped", this::stop));
+    post(
+        router,
+        trusted,
+        "/meshes/:mesh/kill",
+        OK,
+        rankCommandHandler("kill", "killed", this::kill));
+    post(
+        router,
+        trusted,
+        "/meshes/:mesh/restart",
+        OK,
+        rankCommandHandler("restart", "restarted", this::restart));
     post(router, trusted, "/meshes/:mesh/roll", OK, this::roll);
     post(router, trusted, "/meshes/:mesh/scale", OK, this::scale);
     post(router, trusted, "/meshes/:mesh/ask", OK, this::ask);
@@ -80,7 +94,7 @@ record WriteRoutes(
 
   private Future<JsonObject> receiveJar(RoutingContext request) {
     HttpServerRequest http = request.request().pause();
-    request.put(ORDER, "upload of " + request.pathParam("file"));
+    request.put(AUDIT_ACTION, "upload of " + request.pathParam("file"));
     return Future.succeededFuture()
         .compose(begin -> receiveJar(request, http))
         .onFailure(refused -> http.resume())
@@ -115,7 +129,7 @@ record WriteRoutes(
     if (!trusted) {
       router.post(ApiServer.BASE + path).handler(access::requireWriter);
     }
-    router.post(ApiServer.BASE + path).handler(WriteRoutes::ignoreType);
+    router.post(ApiServer.BASE + path).handler(WriteRoutes::ignoreContentType);
     router
         .post(ApiServer.BASE + path)
         .handler(BodyHandler.create(false).setBodyLimit(MAX_BODY_BYTES))
@@ -132,7 +146,7 @@ record WriteRoutes(
    * Ignores the request's content type. By default curl sends that of a form, which would make
    * Vert.x apply its form limits.
    */
-  private static void ignoreType(RoutingContext request) {
+  private static void ignoreContentType(RoutingContext request) {
     request.request().headers().remove(HttpHeaders.CONTENT_TYPE);
     request.next();
   }
@@ -141,24 +155,24 @@ record WriteRoutes(
     var client = request.request().remoteAddress();
     boolean isLocal = client == null || client.isDomainSocket();
     return Audit.log(
-        request.get(ORDER, request.normalizedPath()),
+        request.get(AUDIT_ACTION, request.normalizedPath()),
         isLocal ? "user " + UserDirectory.user() + " of this host" : client + " with the token",
         outcome);
   }
 
   private Future<JsonObject> spawn(RoutingContext request) {
-    SpawnMesh order = Json.read(SpawnMesh.class, Parameters.body(request));
-    if (order.owner().isPresent()) {
+    SpawnMesh command = Json.read(SpawnMesh.class, Parameters.body(request));
+    if (command.owner().isPresent()) {
       throw Kind.BAD_REQUEST.because(
           "'owner' is not supported over HTTP: the mesh runs until it is stopped");
     }
-    request.put(ORDER, "spawn of mesh " + order.mesh());
-    return cluster.spawn(order, SPAWN_TIMEOUT).map(WriteRoutes::shape);
+    request.put(AUDIT_ACTION, "spawn of mesh " + command.mesh());
+    return cluster.spawn(command, SPAWN_TIMEOUT).map(WriteRoutes::shape);
   }
 
   private Future<JsonObject> deploy(RoutingContext request) {
     DeployService deployment = Json.read(DeployService.class, Parameters.body(request));
-    request.put(ORDER, deployment.toString());
+    request.put(AUDIT_ACTION, deployment.toString());
     return cluster.deploy(deployment).map(Json::toJson);
   }
 
@@ -168,7 +182,7 @@ record WriteRoutes(
    */
   private Future<JsonObject> rebalance(RoutingContext request) {
     Parameters.ofBody(request);
-    request.put(ORDER, "rebalancing");
+    request.put(AUDIT_ACTION, "rebalancing");
     return cluster
         .hosts()
         .compose(
@@ -189,7 +203,9 @@ record WriteRoutes(
         .put("ranks", MeshSummary.isScaledToZero(state) ? 0 : state.extent().ranks());
   }
 
-  /** The hosts that may still run what was stopped, and the dropped casts, if there are any. */
+  /**
+   * Returns the warnings of a response: hosts that have not confirmed a stop, and dropped casts.
+   */
   private static JsonObject warnings(MeshState state) {
     JsonObject warnings = new JsonObject();
     if (!state.unconfirmed().isEmpty()) {
@@ -205,7 +221,7 @@ record WriteRoutes(
     String mesh = request.pathParam("mesh");
     int size =
         body.number("size", 0, ReadRoutes.MAX_RANK).orElseThrow(() -> Parameters.missing("size"));
-    request.put(ORDER, "scale of mesh %s to %s".formatted(mesh, size));
+    request.put(AUDIT_ACTION, "scale of mesh %s to %s".formatted(mesh, size));
     Optional<String> dimension = body.text("dimension");
     String reason = body.text("reason").orElse("scaled over HTTP");
     return cluster
@@ -231,15 +247,15 @@ record WriteRoutes(
    * then.
    */
   private static MeshState requireStarted(MeshRecord before, MeshState after) {
-    Ranks late =
+    Ranks notStarted =
         Ranks.range(0, after.extent().ranks())
             .minus(Ranks.range(0, before.extent().ranks()))
             .minus(after.running());
-    if (!late.isEmpty()
+    if (!notStarted.isEmpty()
         && after.desired().filter(desired -> desired.ready() < desired.ranks()).isPresent()) {
       throw Kind.INTERNAL_ERROR.because(
           "%s of mesh %s did not start in time: `mesh describe %2$s` shows why"
-              .formatted(late.named(), after.mesh()));
+              .formatted(notStarted.named(), after.mesh()));
     }
     return after;
   }
@@ -259,8 +275,8 @@ record WriteRoutes(
      * Returns the requested deadline, or else the default for a mesh. A service gets no default,
      * because it has its own timeouts.
      */
-    Optional<Duration> deadline(MeshRecord found, Duration ofMesh) {
-      return isService(mesh, found) ? deadline : Optional.of(deadline.orElse(ofMesh));
+    Optional<Duration> deadline(MeshRecord found, Duration meshDefault) {
+      return isService(mesh, found) ? deadline : Optional.of(deadline.orElse(meshDefault));
     }
 
     String describe(String verb) {
@@ -273,19 +289,19 @@ record WriteRoutes(
    * Creates the handler of a stop, kill or restart request, which passes it to {@code change} with
    * its mesh.
    */
-  private Function<RoutingContext, Future<JsonObject>> order(
+  private Function<RoutingContext, Future<JsonObject>> rankCommandHandler(
       String verb, String done, BiFunction<RankCommand, MeshRecord, Future<JsonObject>> change) {
     return request -> {
-      RankCommand order = RankCommand.of(request, done);
-      request.put(ORDER, order.describe(verb));
-      return cluster.mesh(order.mesh()).compose(mesh -> change.apply(order, mesh));
+      RankCommand command = RankCommand.of(request, done);
+      request.put(AUDIT_ACTION, command.describe(verb));
+      return cluster.mesh(command.mesh()).compose(mesh -> change.apply(command, mesh));
     };
   }
 
-  private Future<JsonObject> stop(RankCommand order, MeshRecord mesh) {
-    Ranks ranks = ranks(mesh, order.ranks());
+  private Future<JsonObject> stop(RankCommand command, MeshRecord mesh) {
+    Ranks ranks = ranks(mesh, command.ranks());
     return cluster
-        .stop(order.mesh(), order.ranks(), order.reason(), order.deadline(mesh, DEADLINE))
+        .stop(command.mesh(), command.ranks(), command.reason(), command.deadline(mesh, DEADLINE))
         .map(
             state ->
                 warnings(state)
@@ -293,11 +309,14 @@ record WriteRoutes(
                     .put("forced", state.forced().intersect(ranks).toString()));
   }
 
-  private Future<JsonObject> restart(RankCommand order, MeshRecord mesh) {
-    Ranks ranks = ranks(mesh, order.ranks());
+  private Future<JsonObject> restart(RankCommand command, MeshRecord mesh) {
+    Ranks ranks = ranks(mesh, command.ranks());
     return cluster
         .restart(
-            order.mesh(), order.ranks(), order.reason(), order.deadline(mesh, RESTART_DEADLINE))
+            command.mesh(),
+            command.ranks(),
+            command.reason(),
+            command.deadline(mesh, RESTART_DEADLINE))
         .map(state -> warnings(state).put("away", ranks.minus(state.running()).toString()));
   }
 
@@ -306,20 +325,22 @@ record WriteRoutes(
    */
   private Future<JsonObject> roll(RoutingContext request) {
     String mesh = request.pathParam("mesh");
-    RollMesh order = Json.read(RollMesh.class, Parameters.body(request).put("mesh", mesh));
-    request.put(ORDER, "roll of mesh %s (%s)".formatted(mesh, order.reason()));
+    RollMesh command = Json.read(RollMesh.class, Parameters.body(request).put("mesh", mesh));
+    request.put(AUDIT_ACTION, "roll of mesh %s (%s)".formatted(mesh, command.reason()));
     return cluster
         .mesh(mesh)
         .compose(
             known ->
-                cluster.roll(order).map(state -> rolled(order, state, isService(mesh, known))));
+                cluster
+                    .roll(command)
+                    .map(state -> rollResult(command, state, isService(mesh, known))));
   }
 
   private static String version(MeshState state) {
     return state.desired().map(desired -> "version " + desired.version()).orElse("that version");
   }
 
-  private static JsonObject rolled(RollMesh order, MeshState state, boolean service) {
+  private static JsonObject rollResult(RollMesh command, MeshState state, boolean service) {
     String complete =
         service ? "all replicas have " + version(state) : "all ranks have the new version";
     Ranks all = Ranks.range(0, state.extent().ranks());
@@ -327,7 +348,7 @@ record WriteRoutes(
         Json.toJson(
             state.roll().orElseGet(() -> new MeshState.Roll(all, Ranks.none(), false, complete)));
     state.droppedCasts().ifPresent(casts -> result.put("dropped-casts", casts));
-    if (order.version().isPresent()) {
+    if (command.version().isPresent()) {
       state.desired().ifPresent(desired -> result.put("version", desired.version()));
     }
     return result;
@@ -337,27 +358,27 @@ record WriteRoutes(
   private static Ranks ranks(MeshRecord mesh, Ranks given) {
     Ranks all = Ranks.range(0, mesh.extent().ranks());
     if (!all.containsAll(given)) {
-      String has =
+      String prefix =
           mesh.serviceName()
               .map(name -> "service " + name + " has the replicas")
               .orElse("mesh " + mesh.name() + " has the ranks");
-      throw Kind.BAD_REQUEST.because("%s %s, not %s".formatted(has, all, given));
+      throw Kind.BAD_REQUEST.because("%s %s, not %s".formatted(prefix, all, given));
     }
     return given.isEmpty() ? all : given;
   }
 
   /** Kills ranks. The replicas of a service are killed with their JVMs. */
-  private Future<JsonObject> kill(RankCommand order, MeshRecord found) {
-    Ranks ranks = ranks(found, order.ranks());
+  private Future<JsonObject> kill(RankCommand command, MeshRecord found) {
+    Ranks ranks = ranks(found, command.ranks());
     String mesh = found.serviceName().map(ServiceMessages::procMesh).orElse(found.name());
     Future<Ranks> running = cluster.state(mesh).map(state -> state.left().intersect(ranks));
     return Future.all(running, cluster.procs(), cluster.meshes())
-        .compose(all -> kill(mesh, order, running.result(), all.resultAt(1), all.resultAt(2)));
+        .compose(all -> kill(mesh, command, running.result(), all.resultAt(1), all.resultAt(2)));
   }
 
   private Future<JsonObject> kill(
       String mesh,
-      RankCommand order,
+      RankCommand command,
       Ranks running,
       List<ProcRecord> procs,
       List<MeshRecord> meshes) {
@@ -371,13 +392,13 @@ record WriteRoutes(
             .put("left", "")
             .put("procs", ClusterJson.list(killed, ClusterJson::proc));
     return actorsOn(killed, meshes)
-        .onSuccess(along -> answer.put("along", along))
+        .onSuccess(affectedActors -> answer.put("along", affectedActors))
         .compose(
-            along ->
+            affectedActors ->
                 running.isEmpty()
                     ? Future.succeededFuture(answer)
                     : cluster
-                        .kill(mesh, running, order.reason(), order.deadline().orElse(DEADLINE))
+                        .kill(mesh, running, command.reason(), command.deadline().orElse(DEADLINE))
                         .onSuccess(state -> answer.mergeIn(warnings(state)))
                         .map(state -> state.left().intersect(running).toString())
                         .map(left -> answer.put("left", left)));
@@ -394,14 +415,15 @@ record WriteRoutes(
     return Cluster.answers(asked)
         .map(
             states -> {
-              JsonArray along = new JsonArray();
+              JsonArray affectedActors = new JsonArray();
               for (MeshState state : states) {
                 Ranks ranks = ranksOn(ids, state);
                 if (!ranks.isEmpty()) {
-                  along.add(JsonObject.of("mesh", state.mesh(), "ranks", ranks.toString()));
+                  affectedActors.add(
+                      JsonObject.of("mesh", state.mesh(), "ranks", ranks.toString()));
                 }
               }
-              return along;
+              return affectedActors;
             });
   }
 
@@ -441,7 +463,7 @@ record WriteRoutes(
       throw Kind.BAD_REQUEST.because("'key' selects the rank: give either 'key' or 'ranks'");
     }
     String ranks = given.isEmpty() ? "" : ", " + given.named();
-    request.put(ORDER, what + " mesh " + request.pathParam("mesh") + ranks);
+    request.put(AUDIT_ACTION, what + " mesh " + request.pathParam("mesh") + ranks);
     return cluster
         .mesh(request.pathParam("mesh"))
         .map(
@@ -462,7 +484,7 @@ record WriteRoutes(
     String reason = body.text("reason").orElse("drained over HTTP");
     Optional<Duration> deadline =
         body.text("deadline").map(given -> body.duration("deadline", DEADLINE));
-    request.put(ORDER, "drain of host %s (%s)".formatted(host, reason));
+    request.put(AUDIT_ACTION, "drain of host %s (%s)".formatted(host, reason));
     return Future.all(cluster.hosts(), cluster.procs())
         .compose(
             found -> {
@@ -472,10 +494,11 @@ record WriteRoutes(
               if (!names.contains(host)) {
                 throw HttpProblem.unknown("host", host, names);
               }
-              List<ProcRecord> there =
+              List<ProcRecord> hostProcs =
                   procs.stream().filter(proc -> proc.host().equals(host)).toList();
               JsonObject answer =
-                  JsonObject.of("host", host, "procs", ClusterJson.list(there, ClusterJson::proc));
+                  JsonObject.of(
+                      "host", host, "procs", ClusterJson.list(hostProcs, ClusterJson::proc));
               return cluster
                   .drain(host, reason, deadline)
                   .map(drained -> answer.put("left", drained.failed()));
@@ -486,7 +509,7 @@ record WriteRoutes(
     String name = request.pathParam("host");
     String reason =
         Parameters.ofBody(request, "reason").text("reason").orElse("reloaded over HTTP");
-    request.put(ORDER, "reload of host %s (%s)".formatted(name, reason));
+    request.put(AUDIT_ACTION, "reload of host %s (%s)".formatted(name, reason));
     return cluster
         .hosts()
         .map(
@@ -506,7 +529,7 @@ record WriteRoutes(
     String host = request.pathParam("host");
     String reason =
         Parameters.ofBody(request, "reason").text("reason").orElse("forgotten over HTTP");
-    request.put(ORDER, "forget host %s (%s)".formatted(host, reason));
+    request.put(AUDIT_ACTION, "forget host %s (%s)".formatted(host, reason));
     return cluster.forget(host, reason).map(done -> new JsonObject().put("host", host));
   }
 
@@ -518,7 +541,8 @@ record WriteRoutes(
         body.number("rank", 0, ReadRoutes.MAX_RANK).orElseThrow(() -> Parameters.missing("rank"));
     Duration duration = body.duration("for", DEADLINE);
     String mesh = request.pathParam("mesh");
-    request.put(ORDER, "drill of mesh %s, rank %s: %s".formatted(mesh, rank, UserText.of(fault)));
+    request.put(
+        AUDIT_ACTION, "drill of mesh %s, rank %s: %s".formatted(mesh, rank, UserText.of(fault)));
     return cluster
         .mesh(mesh)
         .map(found -> ranks(found, Ranks.of(rank)))
