@@ -125,12 +125,12 @@ public record Cause(
   }
 
   Cause brief() {
-    Optional<ExceptionInfo> named =
+    Optional<ExceptionInfo> withoutStack =
         thrown.map(full -> new ExceptionInfo(full.type, full.message, List.of(), List.of()));
     return new Cause(
         learned,
         message,
-        named,
+        withoutStack,
         exit,
         List.of(),
         Optional.empty(),
@@ -140,7 +140,9 @@ public record Cause(
         dropped);
   }
 
-  /** A cause that is an exception. A wrapper without a message is described by its root cause. */
+  /**
+   * Creates a cause from an exception. A wrapper without a message is described by its root cause.
+   */
   public static Cause thrown(DetectedBy learned, Throwable throwable) {
     ExceptionInfo thrown = ExceptionInfo.of(throwable);
     return new Cause(
@@ -152,7 +154,7 @@ public record Cause(
         Optional.empty());
   }
 
-  /** A cause that is a process exit. */
+  /** Creates a cause from a process exit. */
   public static Cause exit(String message, Exit exit, List<String> output) {
     return of(DetectedBy.PROCESS_EXIT, message).exited(exit).printed(output);
   }
@@ -291,7 +293,7 @@ public record Cause(
     private static final int MAX_CAUSES = 8;
     private static final int MAX_FRAMES = 32;
     private static final int MAX_CHARACTERS = 4096;
-    private static final List<String> LOOP =
+    private static final List<String> EVENT_LOOP_PREFIXES =
         List.of(
             "io.vertx.core.", "io.netty.", "java.", "dev.vertxmesh.proc.intercept.SupervisedVertx");
     private static final StackTraceElement[] NO_FRAMES = {};
@@ -304,15 +306,15 @@ public record Cause(
     /** Copies {@code throwable}, even if its methods throw or never return. */
     public static ExceptionInfo of(Throwable throwable) {
       if (throwable instanceof EscalatedFailure escalated) {
-        return alone(throwable, escalated.causes(MAX_CAUSES));
+        return copyWithCauses(throwable, escalated.causes(MAX_CAUSES));
       }
       List<ExceptionInfo> causes = new ArrayList<>();
       Throwable cause = GuardedThrowables.call(throwable, Throwable::getCause, broken -> null);
       while (cause != null && causes.size() < MAX_CAUSES) {
-        causes.add(alone(cause, List.of()));
+        causes.add(copyWithCauses(cause, List.of()));
         cause = GuardedThrowables.call(cause, Throwable::getCause, broken -> null);
       }
-      return alone(throwable, causes);
+      return copyWithCauses(throwable, causes);
     }
 
     /** The last of its causes, or this exception if it has none. */
@@ -328,7 +330,7 @@ public record Cause(
           causes.stream().map(cause -> cause.masked(secrets)).toList());
     }
 
-    private static ExceptionInfo alone(Throwable throwable, List<ExceptionInfo> causes) {
+    private static ExceptionInfo copyWithCauses(Throwable throwable, List<ExceptionInfo> causes) {
       List<StackTraceElement> stack =
           Arrays.stream(
                   GuardedThrowables.call(throwable, Throwable::getStackTrace, broken -> NO_FRAMES))
@@ -336,7 +338,7 @@ public record Cause(
               .toList();
       List<String> frames =
           stack.stream()
-              .limit(Math.min(MAX_FRAMES, withoutLoop(stack)))
+              .limit(Math.min(MAX_FRAMES, lengthWithoutEventLoop(stack)))
               .map(StackTraceElement::toString)
               .toList();
       return new ExceptionInfo(
@@ -344,10 +346,10 @@ public record Cause(
     }
 
     /** The length of the stack without the event loop's frames at its bottom. */
-    private static int withoutLoop(List<StackTraceElement> stack) {
+    private static int lengthWithoutEventLoop(List<StackTraceElement> stack) {
       for (int length = stack.size(); length > 0; length--) {
         String type = stack.get(length - 1).getClassName();
-        if (LOOP.stream().noneMatch(type::startsWith)) {
+        if (EVENT_LOOP_PREFIXES.stream().noneMatch(type::startsWith)) {
           return length;
         }
       }

@@ -3,7 +3,7 @@ package dev.vertxmesh.model;
 /** Internal: validates the fields of messages and the options of services. */
 public final class Checks {
 
-  private static final int MOST_CHARACTERS = 1000;
+  private static final int MAX_CHARACTERS = 1000;
 
   private Checks() {}
 
@@ -22,10 +22,10 @@ public final class Checks {
    */
   public static String line(String field, String value) {
     String text = require(field, value);
-    if (text.length() > MOST_CHARACTERS) {
+    if (text.length() > MAX_CHARACTERS) {
       throw new IllegalArgumentException(
           "field '%s' has %s characters; the maximum is %s"
-              .formatted(field, text.length(), MOST_CHARACTERS));
+              .formatted(field, text.length(), MAX_CHARACTERS));
     }
     if (text.chars().anyMatch(LogText::breaks)) {
       throw new IllegalArgumentException(
@@ -34,14 +34,14 @@ public final class Checks {
     return text;
   }
 
-  public static <T> T orElse(T value, T otherwise) {
-    return value == null ? otherwise : value;
+  public static <T> T orElse(T value, T defaultValue) {
+    return value == null ? defaultValue : value;
   }
 
-  public static int atLeast(int least, String field, int value) {
-    if (value < least) {
+  public static int atLeast(int min, String field, int value) {
+    if (value < min) {
       throw new IllegalArgumentException(
-          "field '" + field + "' is " + value + "; the minimum is " + least);
+          "field '" + field + "' is " + value + "; the minimum is " + min);
     }
     return value;
   }

@@ -96,13 +96,13 @@ public record Exit(int code) {
     public ExitEvidence {
       crashReport = crashReport == null ? Optional.empty() : crashReport;
       lastWords = lastWords == null ? Optional.empty() : lastWords;
-      startedAt = toTheMillisecond(startedAt);
+      startedAt = toMillisPrecision(startedAt);
       lastSeenAt =
-          lastSeenAt == null ? Optional.empty() : lastSeenAt.map(ExitEvidence::toTheMillisecond);
-      endedAt = endedAt == null ? Optional.empty() : endedAt.map(ExitEvidence::toTheMillisecond);
+          lastSeenAt == null ? Optional.empty() : lastSeenAt.map(ExitEvidence::toMillisPrecision);
+      endedAt = endedAt == null ? Optional.empty() : endedAt.map(ExitEvidence::toMillisPrecision);
     }
 
-    private static Instant toTheMillisecond(Instant instant) {
+    private static Instant toMillisPrecision(Instant instant) {
       return instant.truncatedTo(ChronoUnit.MILLIS);
     }
 
@@ -113,14 +113,14 @@ public record Exit(int code) {
 
     /** Returns a suffix for the description of the exit: empty, or beginning with a comma. */
     public String aside() {
-      String ofMemory =
+      String memorySuffix =
           switch (memory) {
             case NO_SIGN -> "";
             case PROBABLY_KILLED -> ", probably by the kernel for lack of memory";
             case RAN_OUT -> ", out of memory";
           };
-      String ofCrash = crashReport.map(path -> ", a crash of the JVM").orElse("");
-      return ofMemory + ofCrash + lastWords.map(words -> ": " + words).orElse("");
+      String crashSuffix = crashReport.map(path -> ", a crash of the JVM").orElse("");
+      return memorySuffix + crashSuffix + lastWords.map(words -> ": " + words).orElse("");
     }
   }
 }

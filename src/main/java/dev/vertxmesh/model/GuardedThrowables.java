@@ -28,12 +28,12 @@ final class GuardedThrowables {
           });
 
   /** Whether an exception class inherits these methods from the JDK, so they are safe to call. */
-  private static final ClassValue<Boolean> PLAIN =
+  private static final ClassValue<Boolean> USES_JDK_METHODS =
       new ClassValue<>() {
         @Override
         protected Boolean computeValue(Class<?> type) {
           return Stream.of("getMessage", "getCause", "getStackTrace")
-              .allMatch(method -> isOfJdk(type, method));
+              .allMatch(method -> isDeclaredByJdk(type, method));
         }
       };
 
@@ -45,37 +45,38 @@ final class GuardedThrowables {
   /**
    * Calls a method of an exception.
    *
-   * @param otherwise supplies the result if the method throws or hangs, given a description of that
+   * @param fallback supplies the result if the method throws or hangs, given a description of the
+   *     problem
    */
   static <T> T call(
-      Throwable throwable, Function<Throwable, T> method, Function<String, T> otherwise) {
+      Throwable throwable, Function<Throwable, T> method, Function<String, T> fallback) {
     String type = throwable.getClass().getName();
     Supplier<T> call =
         () -> {
           try {
             return method.apply(throwable);
           } catch (RuntimeException | StackOverflowError | AssertionError | LinkageError broken) {
-            return otherwise.apply("threw " + broken.getClass().getName());
+            return fallback.apply("threw " + broken.getClass().getName());
           }
         };
-    if (PLAIN.get(throwable.getClass())) {
+    if (USES_JDK_METHODS.get(throwable.getClass())) {
       return call.get();
     }
     if (HANGING_TYPES.contains(type)) {
-      return otherwise.apply("does not return");
+      return fallback.apply("does not return");
     }
     try {
       return CompletableFuture.supplyAsync(call, THREADS)
           .get(TIMEOUT_MILLIS, TimeUnit.MILLISECONDS);
-    } catch (InterruptedException hurried) {
+    } catch (InterruptedException interrupted) {
       Thread.currentThread().interrupt();
-    } catch (ExecutionException | TimeoutException endless) {
+    } catch (ExecutionException | TimeoutException hung) {
       HANGING_TYPES.add(type);
     }
-    return otherwise.apply("does not return");
+    return fallback.apply("does not return");
   }
 
-  private static boolean isOfJdk(Class<?> type, String method) {
+  private static boolean isDeclaredByJdk(Class<?> type, String method) {
     try {
       ClassLoader loader = type.getMethod(method).getDeclaringClass().getClassLoader();
       return loader == null || loader == ClassLoader.getPlatformClassLoader();

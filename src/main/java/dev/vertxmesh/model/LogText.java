@@ -3,27 +3,29 @@ package dev.vertxmesh.model;
 /** Makes untrusted text safe to print on one log line. */
 public final class LogText {
 
-  private static final String NAMED = "\n\r\t";
-  private static final String NAMES = "nrt";
-  private static final String ESCAPE = "\\u%04x";
+  private static final String SHORT_ESCAPE_CHARACTERS = "\n\r\t";
+  private static final String SHORT_ESCAPE_LETTERS = "nrt";
+  private static final String UNICODE_ESCAPE = "\\u%04x";
 
   private LogText() {}
 
-  /** The text with an escape for each character that may break a line or move a cursor. */
+  /** Escapes each character that may break a line or move a cursor. */
   public static String escape(String text) {
     if (text.chars().noneMatch(LogText::breaks)) {
       return text;
     }
-    StringBuilder line = new StringBuilder(text.length() + NAMED.length());
+    StringBuilder line = new StringBuilder(text.length() + SHORT_ESCAPE_CHARACTERS.length());
     text.chars()
         .forEach(
             character -> {
               if (!breaks(character)) {
                 line.append((char) character);
-              } else if (NAMED.indexOf(character) >= 0) {
-                line.append('\\').append(NAMES.charAt(NAMED.indexOf(character)));
+              } else if (SHORT_ESCAPE_CHARACTERS.indexOf(character) >= 0) {
+                line.append('\\')
+                    .append(
+                        SHORT_ESCAPE_LETTERS.charAt(SHORT_ESCAPE_CHARACTERS.indexOf(character)));
               } else {
-                line.append(ESCAPE.formatted(character));
+                line.append(UNICODE_ESCAPE.formatted(character));
               }
             });
     return line.toString();

@@ -10,7 +10,8 @@ import java.util.Optional;
  *
  * @param mesh the name of the mesh; empty in the report of a proc or a host
  * @param ranks the ranks concerned; none means the whole mesh
- * @param subject what it happened to; for {@link Kind#STALLED}, what blocks the ranks
+ * @param subject the affected actor, proc, host or controller; for {@link Kind#STALLED}, what
+ *     blocks the ranks
  * @param status the state of the ranks after it
  * @param time when it was detected, by the wall clock of the node that detected it
  * @param incarnation the incarnation that it concerns; 0 if unknown or not applicable
@@ -107,7 +108,7 @@ public record MeshEvent(
     this("", Ranks.none(), kind, subject, status, cause, time);
   }
 
-  /** {@code event} as it concerns {@code ranks} of {@code mesh}. */
+  /** Creates a copy of {@code event} for {@code ranks} of {@code mesh}. */
   public MeshEvent(String mesh, Ranks ranks, MeshEvent event) {
     this(
         mesh,
@@ -127,7 +128,7 @@ public record MeshEvent(
     return new MeshEvent(kind, subject, status, cause, time);
   }
 
-  /** The event as a proc or a host reports it. */
+  /** Returns a copy without the mesh, ranks, incarnation and {@code next}. */
   public MeshEvent event() {
     return new MeshEvent(kind, subject, status, cause, time);
   }
@@ -221,10 +222,10 @@ public record MeshEvent(
           case ENDED -> " has terminated: ";
           case CONTROLLER_LOST, CLUSTER_LOST, OTHER -> ": ";
         };
-    return where() + subject + verb + cause.message();
+    return locationPrefix() + subject + verb + cause.message();
   }
 
-  private String where() {
+  private String locationPrefix() {
     if (mesh.isEmpty()) {
       return "";
     }

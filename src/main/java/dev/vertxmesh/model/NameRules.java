@@ -2,7 +2,7 @@ package dev.vertxmesh.model;
 
 import java.util.regex.Pattern;
 
-/** Which names meshes, hosts and procs may have. */
+/** Validates the names of meshes, hosts and procs. */
 public final class NameRules {
 
   public static final int MOST_CHARACTERS = 100;
@@ -10,7 +10,7 @@ public final class NameRules {
 
   private NameRules() {}
 
-  /** Whether {@link #require} returns {@code name}. */
+  /** Whether {@code name} is valid according to {@link #require}. */
   public static boolean isLegal(String name) {
     return name != null && name.length() <= MOST_CHARACTERS && LEGAL.matcher(name).matches();
   }

@@ -6,11 +6,11 @@ import java.util.regex.Pattern;
 
 /**
  * Where a replica serves its health or its metrics: a path, or a URL. The host of a URL is never
- * resolved or connected to, and its scheme is ignored, because a probe finds out about TLS itself.
+ * resolved or connected to, and its scheme is ignored, because a probe detects TLS itself.
  *
  * @param authority the value of the Host header
- * @param port the only port of the replica that is asked
- * @param path with any query
+ * @param port the only port of the replica that is probed
+ * @param path the path, including any query string
  */
 public record ProbeUrl(Optional<String> authority, Optional<Integer> port, String path) {
 
@@ -36,7 +36,7 @@ public record ProbeUrl(Optional<String> authority, Optional<Integer> port, Strin
                     parts.group(3)));
   }
 
-  /** Whether a server on that port may be asked. */
+  /** Whether a server on that port may be probed. */
   public boolean allows(int serverPort) {
     return port.isEmpty() || port.get() == serverPort;
   }

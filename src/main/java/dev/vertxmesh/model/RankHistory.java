@@ -16,7 +16,7 @@ public final class RankHistory {
   private final Map<MeshEvent, Ranks> events = new LinkedHashMap<>();
   private Ranks restarting = Ranks.none();
 
-  /** Adds an event; returns it with the ranks that are new, if there are any. */
+  /** Adds an event. Returns it for the ranks that did not have it yet, or empty for a duplicate. */
   public Optional<MeshEvent> add(MeshEvent event) {
     MeshEvent key = event.withRanks(Ranks.none());
     Ranks before = events.get(key);
@@ -37,25 +37,25 @@ public final class RankHistory {
   private void forgetEarlierAttempts(Ranks ranks) {
     List<Map.Entry<MeshEvent, Ranks>> latestFirst = new ArrayList<>(events.entrySet());
     Collections.reverse(latestFirst);
-    Ranks over = Ranks.none();
+    Ranks superseded = Ranks.none();
     for (Map.Entry<MeshEvent, Ranks> event : latestFirst) {
       if (event.getValue().intersects(ranks)) {
         if (event.getKey().isComingBack()) {
-          over = over.union(event.getValue().intersect(ranks));
+          superseded = superseded.union(event.getValue().intersect(ranks));
         }
-        forget(event.getKey(), over);
+        forget(event.getKey(), superseded);
       }
     }
   }
 
   private void forget(MeshEvent event, Ranks ranks) {
-    Ranks its = events.get(event);
-    if (its.intersects(ranks)) {
-      Ranks left = its.minus(ranks);
-      if (left.isEmpty()) {
+    Ranks eventRanks = events.get(event);
+    if (eventRanks.intersects(ranks)) {
+      Ranks remaining = eventRanks.minus(ranks);
+      if (remaining.isEmpty()) {
         events.remove(event);
       } else {
-        events.put(event, left);
+        events.put(event, remaining);
       }
     }
   }

@@ -88,18 +88,18 @@ public final class RankTable {
         chunks[index] = new Cell[] {cell};
       } else {
         if (chunks[index].length == 1) {
-          Cell alike = chunks[index][0];
+          Cell uniform = chunks[index][0];
           chunks[index] = new Cell[CHUNK];
-          Arrays.fill(chunks[index], alike);
+          Arrays.fill(chunks[index], uniform);
         }
         Arrays.fill(chunks[index], from % CHUNK, (to - 1) % CHUNK + 1, cell);
-        joinAlike(index * CHUNK, Math.min(size, (index + 1) * CHUNK), cell);
+        compactIfUniform(index * CHUNK, Math.min(size, (index + 1) * CHUNK), cell);
       }
     }
   }
 
   /** Stores a chunk as a single cell if all its ranks are equal again. */
-  private void joinAlike(int start, int end, Cell cell) {
+  private void compactIfUniform(int start, int end, Cell cell) {
     if (cell.equals(cell(start)) && cell.equals(cell(end - 1)) && endOf(start, end, cell) == end) {
       chunks[start / CHUNK] = new Cell[] {cell};
     }
@@ -138,9 +138,9 @@ public final class RankTable {
 
   private void requireWithin(Ranks ranks) {
     if (!ranks().containsAll(ranks)) {
-      Ranks others = ranks.minus(ranks());
+      Ranks outside = ranks.minus(ranks());
       throw new IllegalArgumentException(
-          others.named() + " is not in a mesh of " + size + " ranks");
+          outside.named() + " is not in a mesh of " + size + " ranks");
     }
   }
 }

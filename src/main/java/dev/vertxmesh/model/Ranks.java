@@ -319,7 +319,10 @@ public final class Ranks {
     boolean test(boolean here, boolean there);
   }
 
-  /** Descends into the larger set for as long as the other one concerns only one of its halves. */
+  /**
+   * Applies a set operation. Descends into the larger tree while the other set overlaps only one of
+   * its halves.
+   */
   private Ranks combine(Ranks other, Membership membership) {
     if (!other.halves.isEmpty() && other.boundCount > boundCount) {
       return other.combine(this, (there, here) -> membership.test(here, there));
@@ -341,7 +344,7 @@ public final class Ranks {
     return merge(allBounds(), other.allBounds(), membership);
   }
 
-  /** Rebuilds the tree if its halves touch, or are out of balance. */
+  /** Joins two halves, and rebuilds the tree if its halves touch, or are out of balance. */
   private static Ranks join(Ranks lower, Ranks upper) {
     if (lower.isEmpty() || upper.isEmpty()) {
       return lower.isEmpty() ? upper : lower;

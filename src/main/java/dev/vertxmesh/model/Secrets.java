@@ -16,8 +16,9 @@ import java.util.regex.Pattern;
  * The values of a service that must not appear in causes, events and verdicts. Each occurrence is
  * replaced by the name of its source, as in {@code (masked:DB_URL)}.
  *
- * <p>A <em>credential</em> is a value whose name says that it is one, or a part of any value that
- * looks like one. Other values are masked as a whole, unless ordinary text could contain them.
+ * <p>A <em>credential</em> is a value whose name suggests a password, token or key, or any part of
+ * a value that looks like one. Other values are masked as a whole, unless ordinary text could
+ * contain them.
  */
 public final class Secrets {
 
@@ -49,11 +50,12 @@ public final class Secrets {
       Pattern.compile(
           "(?i)(?!.*(api|app|access|account|admin|auth|client|crypt|cipher|aes|hmac|jwt|licen|master|private|session|shared|sign|ssl|tls)).+key");
 
-  private static final Pattern CREDENTIAL_OF_DIGITS = Pattern.compile("(?i)(pass\\w*|pwd?|pin)$");
-  private static final Pattern SWITCH =
+  private static final Pattern NUMERIC_CREDENTIAL_NAME =
+      Pattern.compile("(?i)(pass\\w*|pwd?|pin)$");
+  private static final Pattern FLAG_VALUE =
       Pattern.compile("(?i)true|false|yes|off|none|null|enabled|disabled");
   private static final Pattern QUANTITY = Pattern.compile("(?i)\\d{1,5}(ms|[smhdkg]b?)?");
-  private static final Pattern ORDINARY =
+  private static final Pattern ORDINARY_WORD =
       Pattern.compile("[A-Za-z][a-z]{0,10}|[A-Z]{1,11}|127\\.0\\.0\\.1");
   private static final Pattern SHORT_PASSWORD =
       Pattern.compile("(?=.*\\d)(?=(.*[A-Za-z]){4})\\S{6,7}");
@@ -80,11 +82,12 @@ public final class Secrets {
      */
     boolean isAt(String all, int start) {
       boolean unmistakable =
-          credential && text.length() >= MIN_VALUE_LENGTH && !ORDINARY.matcher(text).matches();
-      return unmistakable || !(joins(all, start) || joins(all, start + text.length()));
+          credential && text.length() >= MIN_VALUE_LENGTH && !ORDINARY_WORD.matcher(text).matches();
+      return unmistakable
+          || !(isInsideWord(all, start) || isInsideWord(all, start + text.length()));
     }
 
-    private static boolean joins(String all, int at) {
+    private static boolean isInsideWord(String all, int at) {
       return at > 0
           && at < all.length()
           && Character.isLetterOrDigit(all.charAt(at - 1))
@@ -171,7 +174,7 @@ public final class Secrets {
       lines(value).stream()
           .filter(
               line -> line.length() >= MIN_VALUE_LENGTH || SHORT_PASSWORD.matcher(line).matches())
-          .filter(line -> !ORDINARY.matcher(line).matches() && !mesh.contains(line))
+          .filter(line -> !ORDINARY_WORD.matcher(line).matches() && !mesh.contains(line))
           .forEach(line -> secrets.putIfAbsent(line, new Secret(line, name, false)));
       return this;
     }
@@ -209,7 +212,7 @@ public final class Secrets {
       boolean isPlainWord =
           AMBIGUOUS_KEY.matcher(key).matches()
               && !CREDENTIAL_NAME.matcher(key).find()
-              && ORDINARY.matcher(value).matches();
+              && ORDINARY_WORD.matcher(value).matches();
       if (!isPlainWord && isCredential(key, value)) {
         lines(value).forEach(line -> credential(source, line));
       }
@@ -228,8 +231,8 @@ public final class Secrets {
       String words = name.replaceAll("(?<=[a-z])(?=[A-Z])", "_").toLowerCase(Locale.ROOT);
       return (CREDENTIAL_NAME.matcher(name).find() || CREDENTIAL_NAME_END.matcher(words).find())
           && !(DESCRIPTIVE_NAME.matcher(words).find() && IDENTIFIER.matcher(value).matches())
-          && !SWITCH.matcher(value).matches()
-          && (!QUANTITY.matcher(value).matches() || CREDENTIAL_OF_DIGITS.matcher(name).find());
+          && !FLAG_VALUE.matcher(value).matches()
+          && (!QUANTITY.matcher(value).matches() || NUMERIC_CREDENTIAL_NAME.matcher(name).find());
     }
 
     /**

@@ -32,7 +32,10 @@ public enum Vocabulary {
     return ranks + choose(" ranks", ranks == 1 ? " replica" : " replicas");
   }
 
-  /** Says how ranks have terminated. For a service it ends with the log of {@code proc}. */
+  /**
+   * Describes how ranks have terminated. For a service, the text ends with a pointer to the log of
+   * {@code proc}.
+   */
   public String terminated(Ranks ranks, MeshEvent end, String proc) {
     if (this == MESH || end.subject().kind() == Subject.Kind.HOST) {
       return named(ranks) + ": " + end.event();
@@ -41,7 +44,7 @@ public enum Vocabulary {
     return named(ranks) + verb + end.cause().message() + seeLog(proc);
   }
 
-  /** The text that the cause of a stop gets if requests outlasted its timeout. */
+  /** Describes the requests that a stop interrupted at its timeout. */
   public static String interrupted(int requests) {
     return requests == 1 ? "1 request was interrupted" : requests + " requests were interrupted";
   }

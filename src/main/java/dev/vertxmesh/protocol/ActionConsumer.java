@@ -65,7 +65,7 @@ public final class ActionConsumer implements Endpoint {
 
   private final Vertx vertx;
   private final String address;
-  private final Map<Action, Consumer<Message<Object>>> openings = new EnumMap<>(Action.class);
+  private final Map<Action, Consumer<Message<Object>>> handlers = new EnumMap<>(Action.class);
   private final List<MessageConsumer<Object>> consumers = new CopyOnWriteArrayList<>();
   private long limit = Long.MAX_VALUE;
   private Future<Void> reopening = Future.succeededFuture();
@@ -99,10 +99,10 @@ public final class ActionConsumer implements Endpoint {
     return this;
   }
 
-  /** Handles {@code action} by {@code handler}, whose result is the reply; it throws to refuse. */
+  /** Registers a handler whose result is the reply. The handler throws to reject a request. */
   @Override
   public <T> ActionConsumer on(Action action, Class<T> type, Function<T, Future<?>> handler) {
-    openings.put(
+    handlers.put(
         action,
         message -> {
           T request = read(action, type, message);
@@ -144,22 +144,20 @@ public final class ActionConsumer implements Endpoint {
     }
   }
 
-  /**
-   * Handles {@code action} by {@code handler}, which gets the message unread, and replies itself.
-   */
+  /** Registers a handler that receives the unparsed message. Its result is sent as the reply. */
   public ActionConsumer onMessage(Action action, Function<Message<Object>, Future<?>> handler) {
-    openings.put(action, message -> answer(action, message, handler.apply(message)));
+    handlers.put(action, message -> answer(action, message, handler.apply(message)));
     return this;
   }
 
-  /** Passes {@code action} to {@code handler}; nothing is replied for it unless it throws. */
+  /** Registers a handler that replies by itself. Only an exception causes an automatic reply. */
   public ActionConsumer onRaw(Action action, Consumer<Message<Object>> handler) {
-    openings.put(action, handler);
+    handlers.put(action, handler);
     return this;
   }
 
   /**
-   * Listens for the whole cluster, on the present context.
+   * Registers a cluster-wide consumer on the current context.
    *
    * @return completed once every node can find it
    */
@@ -204,9 +202,9 @@ public final class ActionConsumer implements Endpoint {
 
   private void dispatch(Message<Object> message) {
     String name = message.headers().get(Headers.ACTION);
-    Optional<Consumer<Message<Object>>> opening = Action.of(name).map(openings::get);
-    if (opening.isEmpty()) {
-      String known = openings.keySet().stream().map(Action::text).collect(Collectors.joining(", "));
+    Optional<Consumer<Message<Object>>> actionHandler = Action.of(name).map(handlers::get);
+    if (actionHandler.isEmpty()) {
+      String known = handlers.keySet().stream().map(Action::text).collect(Collectors.joining(", "));
       String given =
           name == null ? "has no header '" + Headers.ACTION + "'" : "asks for '" + name + "'";
       refuse(
@@ -215,7 +213,7 @@ public final class ActionConsumer implements Endpoint {
       return;
     }
     try {
-      opening.get().accept(message);
+      actionHandler.get().accept(message);
     } catch (RuntimeException | LinkageError failure) {
       refuse(message, failure);
     }
@@ -243,18 +241,19 @@ public final class ActionConsumer implements Endpoint {
       } else {
         InternalMessages.reply(message, body);
       }
-    } catch (RuntimeException unfit) {
+    } catch (RuntimeException unsendable) {
       refuse(
           message,
-          new IllegalStateException("its answer cannot be sent: " + unfit.getMessage(), unfit));
+          new IllegalStateException(
+              "its answer cannot be sent: " + unsendable.getMessage(), unsendable));
     }
   }
 
-  private static Object encode(Object reply, Object asked) {
+  private static Object encode(Object reply, Object requestBody) {
     if (reply instanceof Buffer) {
       return reply;
     }
-    return asked instanceof Buffer ? Json.toBuffer(reply) : Json.toBody(reply);
+    return requestBody instanceof Buffer ? Json.toBuffer(reply) : Json.toBody(reply);
   }
 
   private void refuse(Message<Object> message, Throwable failure) {

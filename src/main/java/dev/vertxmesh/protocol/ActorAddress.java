@@ -7,7 +7,8 @@ import io.vertx.core.json.JsonObject;
 import java.util.Optional;
 
 /**
- * The local address of one actor, with its position: the one entry that is added to its config.
+ * The local inbox address of an actor, which encodes its position in the mesh. It is the only entry
+ * that is added to the actor's config.
  *
  * @param incarnation a number that is higher for each start of the rank
  */
@@ -52,7 +53,7 @@ public record ActorAddress(String mesh, int rank, long incarnation, Extent exten
   }
 
   /**
-   * The inbox of that address.
+   * Parses an inbox address.
    *
    * @throws IllegalArgumentException if the text is not an inbox address
    */
@@ -82,16 +83,16 @@ public record ActorAddress(String mesh, int rank, long incarnation, Extent exten
   /** The inboxes of all ranks of one incarnation; the parts that they share are built once. */
   public static final class ActorAddresses {
 
-    private final String before;
-    private final String after;
+    private final String prefix;
+    private final String suffix;
 
     public ActorAddresses(String mesh, long incarnation, Extent extent) {
-      before = PREFIX + SEPARATOR + NameRules.require("mesh", mesh) + SEPARATOR;
-      after = SEPARATOR + incarnation + SEPARATOR + extent;
+      prefix = PREFIX + SEPARATOR + NameRules.require("mesh", mesh) + SEPARATOR;
+      suffix = SEPARATOR + incarnation + SEPARATOR + extent;
     }
 
     public String address(int rank) {
-      return before + rank + after;
+      return prefix + rank + suffix;
     }
   }
 }

@@ -53,7 +53,7 @@ public final class Addresses {
         : Optional.empty();
   }
 
-  /** Where any node asks for a mesh to be spawned: every host listens. */
+  /** The address for spawn requests, which every host consumes. */
   public static String spawn() {
     return ROOT + "spawn";
   }
@@ -63,7 +63,10 @@ public final class Addresses {
     return spawn() + "." + node;
   }
 
-  /** Where every node that sends to actors receives the results; procs address one node. */
+  /**
+   * The address for the results of casts and asks. Every sending node consumes it, and a proc
+   * directs each result to one node.
+   */
   public static String results() {
     return ROOT + "results";
   }

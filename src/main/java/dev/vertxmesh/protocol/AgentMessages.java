@@ -92,8 +92,8 @@ public final class AgentMessages {
    * @param epoch the epoch in which the ranks were started or taken over, which distinguishes
    *     meshes of the same name; absent if the agent does not know it
    * @param states the states of the ranks; an unsolicited report has only the changes
-   * @param others from a host, further procs of these ranks: one that runs beside the proc in
-   *     {@code states}, or did; absent if there are none
+   * @param others from a host, additional procs of these ranks, which run or ran beside those in
+   *     {@code states}; absent if there are none
    * @param unreleased from a proc, those stop-first ranks in {@code states} that have terminated,
    *     but are not undeployed yet; absent if there are none
    */
@@ -141,7 +141,7 @@ public final class AgentMessages {
       this(mesh, agent, Optional.empty(), known, states);
     }
 
-    /** Whether it may be about the mesh of that epoch. */
+    /** Whether this report has the given epoch, or none. */
     public boolean isOf(long other) {
       return epoch.filter(own -> own != other).isEmpty();
     }
@@ -207,7 +207,7 @@ public final class AgentMessages {
       }
     }
 
-    /** What a drain adds to its deadline for the start of new procs. */
+    /** The time that a drain adds to its deadline for the start of new procs. */
     public static final Duration START_ALLOWANCE = Duration.ofSeconds(20);
 
     /** How long actors may take to finish their requests. */
@@ -227,7 +227,7 @@ public final class AgentMessages {
    * Anyone → proc agent or host agent: stop all that runs there. A launched proc then exits, with
    * code 0 if no actor failed and 1 otherwise.
    *
-   * @param moving from a host to its proc: another proc follows, so the actors are to start there
+   * @param moving from a host to its proc: whether the actors migrate to a replacement proc
    * @param serviceTimeouts to a host: the replicas of services get their own stop timeouts instead
    *     of the deadline
    */
@@ -258,7 +258,7 @@ public final class AgentMessages {
    * @param ranks which of its ranks; ranks that the agent does not have are ignored
    * @param incarnation the one to stop, so that a late or duplicated request spares other
    *     instances; all if absent
-   * @param moving for procs: whether another proc follows, so that their actors are to start there
+   * @param moving for procs: whether their actors migrate to a replacement proc
    */
   public record StopRanks(
       String mesh,

@@ -12,11 +12,11 @@ import java.util.Optional;
 import java.util.zip.InflaterInputStream;
 
 /**
- * What one replica has answered on the metrics path of its service.
+ * The result of scraping one replica's metrics path.
  *
- * @param openMetrics whether the text is in that format, and not in Prometheus's own
- * @param failure why there is no text. Anyone who may scrape reads it, so it quotes neither the
- *     path nor a response
+ * @param openMetrics whether the text has the OpenMetrics format rather than the Prometheus format
+ * @param failure why there is no text. Every scraper can read it, so it quotes neither the path nor
+ *     a response
  * @param deflated in place of the text, its compressed bytes in Base64. A clustered replica answers
  *     in one message, which is copied several times in its heap
  */
@@ -57,7 +57,7 @@ public record ApplicationMetrics(
         Optional.of(Base64.getEncoder().encodeToString(deflated)));
   }
 
-  /** These metrics with their plain text. */
+  /** Returns these metrics with the text decompressed. */
   public ApplicationMetrics inflate() {
     if (deflated.isEmpty()) {
       return this;
@@ -78,7 +78,7 @@ public record ApplicationMetrics(
     return new ApplicationMetrics(false, "", Optional.of(reason), Optional.empty());
   }
 
-  /** Sums up what was wrong with each server that was asked. */
+  /** Creates a failure that lists the problem of each server that was tried. */
   public static ApplicationMetrics failed(ProbeUrl url, List<String> problems) {
     return failed(
         problems.isEmpty() ? "it has " + url.missingServer() : String.join("; ", problems));

@@ -60,7 +60,7 @@ record BatchWriter(Buffer out) {
       case ENDED -> bytes(Json.toBuffer(outcome.end().orElseThrow()));
       case REFUSED -> {
         out.appendInt(outcome.code());
-        // The first five releases take a refusal without a text for a success.
+        // The first five releases treat a refusal without a message as a success.
         text(outcome.describe());
       }
       case ACCEPTED, NO_CONSUMER -> {}

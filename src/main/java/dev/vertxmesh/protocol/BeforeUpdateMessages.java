@@ -17,11 +17,11 @@ public final class BeforeUpdateMessages {
   private BeforeUpdateMessages() {}
 
   /**
-   * Controller → host: report the state of a run, once it has ended or after {@code patience}. It
-   * may be repeated: a host starts each run at most once.
+   * Controller → host: report the state of a run, once it has finished or the long-poll timeout
+   * {@code patience} has passed. It may be repeated: a host starts each run at most once.
    *
-   * @param run names the run, and its log
-   * @param start present to start it, unless the host knows it already
+   * @param run the name of the run and of its log
+   * @param start if present, the host starts the run, unless it already knows this run
    * @param cancel whether to abort it, or to prevent its start
    */
   public record RunQuery(
@@ -39,7 +39,7 @@ public final class BeforeUpdateMessages {
   }
 
   /**
-   * What to run.
+   * The parameters for starting a run.
    *
    * @param hostStart the {@link RunState#hostStart} of the only host process that may run it
    * @param deadline when it is killed, by the {@link RunState#clock} of that process; a request

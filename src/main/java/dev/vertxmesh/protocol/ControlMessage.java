@@ -12,11 +12,11 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
- * One message between a host and a JVM that it launched: a line of UTF-8 text, a verb and, after a
- * blank, the text, with escapes for line breaks and backslashes.
+ * One message between a host and a JVM that it launched: one UTF-8 line with a verb, a space and
+ * the text. Line breaks and backslashes are escaped.
  */
 public record ControlMessage(Verb verb, String text) {
-  /** A longer line, in UTF-8 bytes without its line break, is refused by both ends. */
+  /** The maximum line length in UTF-8 bytes, without the line break. Both sides enforce it. */
   public static final int MAXIMUM_LINE_BYTES = 64 * 1024;
 
   /** The suffix of truncated text. */
@@ -35,9 +35,9 @@ public record ControlMessage(Verb verb, String text) {
     STOP,
     /** proc → host: an event loop is blocked; text: a {@link HangReport}. */
     HANG,
-    /** either way: cluster manager traffic of the attached proc; text: JSON. */
+    /** both directions: cluster manager traffic of the attached proc; text: JSON. */
     CLUSTER,
-    /** either way: a remark; text: free. */
+    /** both directions: any other message; text: free-form. */
     NOTE
   }
 
@@ -45,7 +45,7 @@ public record ControlMessage(Verb verb, String text) {
   public ControlMessage {
     Objects.requireNonNull(verb, "verb");
     Objects.requireNonNull(text, "text");
-    refuseLong(lineBytes(verb, text), "The text of this " + verb + " message makes");
+    requireWithinLimit(lineBytes(verb, text), "The text of this " + verb + " message makes");
   }
 
   /**
@@ -79,15 +79,16 @@ public record ControlMessage(Verb verb, String text) {
    * @param line as {@link #encode()} wrote it, without a line break
    */
   public static ControlMessage decode(String line) {
-    refuseLong(line.getBytes(StandardCharsets.UTF_8).length, "A message on the control socket is");
-    int blank = line.indexOf(' ');
-    String name = blank < 0 ? line : line.substring(0, blank);
+    requireWithinLimit(
+        line.getBytes(StandardCharsets.UTF_8).length, "A message on the control socket is");
+    int space = line.indexOf(' ');
+    String name = space < 0 ? line : line.substring(0, space);
     Verb verb =
         Arrays.stream(Verb.values())
             .filter(candidate -> candidate.name().equals(name))
             .findFirst()
             .orElseThrow(() -> unknownVerb(name));
-    return new ControlMessage(verb, blank < 0 ? "" : line.substring(blank + 1).translateEscapes());
+    return new ControlMessage(verb, space < 0 ? "" : line.substring(space + 1).translateEscapes());
   }
 
   private static String line(Verb verb, String text) {
@@ -112,10 +113,15 @@ public record ControlMessage(Verb verb, String text) {
             + "'");
   }
 
-  private static void refuseLong(int bytes, String what) {
+  private static void requireWithinLimit(int bytes, String errorPrefix) {
     if (bytes > MAXIMUM_LINE_BYTES) {
       throw new IllegalArgumentException(
-          what + " a line of " + bytes + " bytes: at most " + MAXIMUM_LINE_BYTES + " are allowed");
+          errorPrefix
+              + " a line of "
+              + bytes
+              + " bytes: at most "
+              + MAXIMUM_LINE_BYTES
+              + " are allowed");
     }
   }
 
@@ -128,10 +134,10 @@ public record ControlMessage(Verb verb, String text) {
   public record ThreadDumpPart(long question, int left, String text) {
     private static final Pattern NOTE = Pattern.compile("threads (\\d{1,18}) (-1|\\d{1,6})\n");
     private static final int MAX_CHARACTERS = 16_000;
-    private static final int ASKS = -1;
+    private static final int REQUEST_MARKER = -1;
 
     public static ControlMessage ask(long question) {
-      return new ThreadDumpPart(question, ASKS, "").message();
+      return new ThreadDumpPart(question, REQUEST_MARKER, "").message();
     }
 
     public static List<ControlMessage> answer(long question, String text) {
@@ -159,7 +165,7 @@ public record ControlMessage(Verb verb, String text) {
     }
 
     public boolean asks() {
-      return left == ASKS;
+      return left == REQUEST_MARKER;
     }
 
     private ControlMessage message() {

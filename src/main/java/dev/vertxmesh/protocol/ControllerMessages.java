@@ -463,15 +463,15 @@ public final class ControllerMessages {
       boolean actors = kind == MeshKind.ACTORS;
       Optional<OfferKind> offered = OfferKind.of(type);
       boolean supervised = offered.equals(Optional.of(OfferKind.SUPERVISED));
-      requireUse(offered.isEmpty(), "actors of a class", Map.of("on", on.isPresent()));
+      requireApplicable(offered.isEmpty(), "actors of a class", Map.of("on", on.isPresent()));
       if (actors && on.isEmpty() && offered.isEmpty()) {
         throw new IllegalArgumentException("field 'on' is missing: the proc mesh for the actors");
       }
       if (actors && type.isEmpty()) {
         throw new IllegalArgumentException("field 'type' is missing: the class of the verticle");
       }
-      boolean starts = actors || (kind == MeshKind.PROCS && members.isEmpty());
-      requireUse(
+      boolean startsRanks = actors || (kind == MeshKind.PROCS && members.isEmpty());
+      requireApplicable(
           actors,
           "actors",
           Map.of(
@@ -483,8 +483,8 @@ public final class ControllerMessages {
               !config.isEmpty(),
               "threading",
               threading != SpawnActors.Threading.EVENT_LOOP));
-      requireUse(
-          starts && !actors,
+      requireApplicable(
+          startsRanks && !actors,
           "procs that the mesh starts",
           Map.of(
               "class-path",
@@ -501,8 +501,8 @@ public final class ControllerMessages {
               !jvmOptions.isEmpty(),
               "settings",
               !settings.isEmpty()));
-      requireUse(
-          starts,
+      requireApplicable(
+          startsRanks,
           "procs and actors that the mesh starts",
           Map.of(
               "on", on.isPresent(),
@@ -510,22 +510,23 @@ public final class ControllerMessages {
               "update-order", updateOrder.isPresent(),
               "min-healthy-ms", minHealthy.isPresent()));
       replicas.ifPresent(count -> Checks.atLeast(0, "replicas", count));
-      requireUse(
+      requireApplicable(
           replicas.isEmpty(),
           "a mesh without 'replicas'",
           Map.of("extent", !extent.equals(Extent.unity())));
-      requireUse(
+      requireApplicable(
           on.isPresent(), "a mesh that runs 'on' another", Map.of("slice", slice.isPresent()));
-      requireUse(
+      requireApplicable(
           owner.isEmpty(),
           "a mesh without an 'owner'",
           Map.of("persistent", persistent.orElse(false)));
-      requireUse(!actors || supervised, "hosts and procs", Map.of("members", !members.isEmpty()));
-      requireUse(
+      requireApplicable(
+          !actors || supervised, "hosts and procs", Map.of("members", !members.isEmpty()));
+      requireApplicable(
           on.isEmpty() && members.isEmpty(),
           "a mesh without 'on' and 'members'",
           Map.of("hosts", hosts > 0 && hosts != members.size()));
-      if (restart.filter(Restart::isEnabled).isPresent() && !starts) {
+      if (restart.filter(Restart::isEnabled).isPresent() && !startsRanks) {
         throw new IllegalArgumentException(
             "field 'restart': this mesh did not start its ranks, and so cannot restart them");
       }
@@ -534,7 +535,7 @@ public final class ControllerMessages {
             "field 'on-escape' is only for actors; procs have the setting "
                 + MeshSettings.ON_ESCAPE);
       }
-      requireUse(
+      requireApplicable(
           threading != SpawnActors.Threading.EVENT_LOOP,
           "actors on worker or virtual threads",
           Map.of("max-worker-execute-time-ms", maxWorkerExecuteTime.isPresent()));
@@ -627,7 +628,10 @@ public final class ControllerMessages {
       return edit(copy -> copy.minHealthy = Optional.empty()).with(order).with(version);
     }
 
-    /** The same mesh with the changes of {@code roll}; refuses those that its kind ignores. */
+    /**
+     * The same mesh with the changes of {@code roll}; rejects changes that do not apply to its
+     * kind.
+     */
     public SpawnMesh with(RollMesh roll) {
       return edit(
           copy -> {
@@ -640,11 +644,11 @@ public final class ControllerMessages {
           });
     }
 
-    /** The same mesh with other ranks on each member, or on other members. */
-    public SpawnMesh resized(Extent each, int hostCount) {
+    /** Returns a copy with the given extent per member and number of hosts. */
+    public SpawnMesh resized(Extent perMember, int hostCount) {
       return edit(
           copy -> {
-            copy.extent = each;
+            copy.extent = perMember;
             copy.hosts = hostCount;
           });
     }
@@ -663,15 +667,17 @@ public final class ControllerMessages {
     }
 
     /** Refuses fields that were given, and would be ignored. */
-    private static void requireUse(boolean used, String user, Map<String, Boolean> given) {
-      String idle =
+    private static void requireApplicable(
+        boolean applicable, String appliesTo, Map<String, Boolean> given) {
+      String givenFields =
           given.entrySet().stream()
               .filter(Map.Entry::getValue)
               .map(field -> "'" + field.getKey() + "'")
               .sorted()
               .collect(Collectors.joining(", "));
-      if (!used && !idle.isEmpty()) {
-        throw new IllegalArgumentException(idle + " would have no effect: only for " + user);
+      if (!applicable && !givenFields.isEmpty()) {
+        throw new IllegalArgumentException(
+            givenFields + " would have no effect: only for " + appliesTo);
       }
     }
 

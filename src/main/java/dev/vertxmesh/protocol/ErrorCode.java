@@ -51,7 +51,9 @@ public enum ErrorCode {
     return of(failure).orElse(null) == this;
   }
 
-  /** The refusal that {@code failure} carries, if a recipient of ours refused. */
+  /**
+   * Returns the error code of {@code failure}; empty unless it is a rejection with a known code.
+   */
   public static Optional<ErrorCode> of(Throwable failure) {
     if (failure instanceof RequestRejectedException refused) {
       return Optional.of(refused.refusal());

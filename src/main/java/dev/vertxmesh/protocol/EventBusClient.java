@@ -62,7 +62,7 @@ public class EventBusClient implements Transport {
     Buffer body = Json.toBuffer(message);
     Supplier<Future<Message<Object>>> send =
         () -> send(address, message, body, options(action, timeout));
-    return (action == Action.GET_STATE ? askTwice(send, timeout) : send.get())
+    return (action == Action.GET_STATE ? askWithRetry(send, timeout) : send.get())
         .map(answer -> read(address, action, reply, answer.body()));
   }
 
@@ -70,14 +70,14 @@ public class EventBusClient implements Transport {
    * Repeats an unanswered request once, because a message to a consumer that has just unregistered
    * is lost silently. Use it only for read-only requests that are answered immediately.
    */
-  private <T> Future<T> askTwice(Supplier<Future<T>> send, Duration timeout) {
+  private <T> Future<T> askWithRetry(Supplier<Future<T>> send, Duration timeout) {
     Promise<T> answer = Contexts.promise(vertx);
-    long again =
+    long retryTimer =
         vertx.setTimer(
             Math.max(1, timeout.dividedBy(3).toMillis()),
-            silent -> send.get().onSuccess(answer::tryComplete));
+            fired -> send.get().onSuccess(answer::tryComplete));
     send.get().onComplete(answer::tryComplete, answer::tryFail);
-    return answer.future().onComplete(done -> vertx.cancelTimer(again));
+    return answer.future().onComplete(done -> vertx.cancelTimer(retryTimer));
   }
 
   private static <R> R read(String address, Action action, Class<R> reply, Object body) {

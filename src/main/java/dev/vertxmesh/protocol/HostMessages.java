@@ -29,8 +29,8 @@ public final class HostMessages {
    * a blocked event loop. The host passes {@code report} on to the controllers.
    *
    * @param end whether the host must kill the proc, as {@code mesh.hang-action} says
-   * @param report the rank that blocks the loop, if known, as timed out; the others on that loop
-   *     with a warning
+   * @param report reports the blocking rank, if known, as timed out, and the other ranks on that
+   *     loop with a warning
    */
   public record HangReport(String message, boolean end, StateReport report) {
 
@@ -135,8 +135,8 @@ public final class HostMessages {
       }
 
       /**
-       * What a process has used in the last three minutes, measured every five seconds; the newest
-       * last.
+       * The resource usage of a process in the last three minutes, sampled every five seconds,
+       * oldest first.
        *
        * @param cpuPercent the CPU usage, relative to one processor
        * @param memoryBytes the resident memory
@@ -291,7 +291,7 @@ public final class HostMessages {
       this(proc, stream, previous, from, mostBytes, Optional.empty());
     }
 
-    /** Reads the lines as they were written. */
+    /** Creates a request that does not mask secrets. */
     public ReadLog(
         String proc,
         LogStream stream,
@@ -447,7 +447,10 @@ public final class HostMessages {
       return with(lease, ranks, Optional.of(startFirst), standIn, Optional.of(number));
     }
 
-    /** Returns the request as a host carries it out. Hosts of earlier releases use the lease. */
+    /**
+     * Returns this request with the lease that a host grants. Hosts of earlier releases use the
+     * requested lease.
+     */
     public SpawnProcs withEffectiveLease() {
       return keeps() ? with(ReplicaReview.KEPT_LEASE, ranks, keep, standIn, version) : this;
     }
@@ -463,27 +466,27 @@ public final class HostMessages {
     }
 
     private SpawnProcs with(
-        Duration length,
-        Ranks some,
-        Optional<Boolean> kept,
+        Duration newLease,
+        Ranks newRanks,
+        Optional<Boolean> newKeep,
         Optional<Integer> number,
-        Optional<Integer> ofVersion) {
+        Optional<Integer> newVersion) {
       return new SpawnProcs(
           mesh,
           epoch,
           controller,
-          length,
+          newLease,
           extent,
-          some,
+          newRanks,
           incarnation,
           classPath,
           jvmOptions,
           settings,
           service,
           fastFailover,
-          kept,
+          newKeep,
           number,
-          ofVersion);
+          newVersion);
     }
 
     /** Whether the procs are start-first replicas of a service. */
@@ -528,7 +531,7 @@ public final class HostMessages {
   }
 
   /**
-   * Anyone → host agent: kill or freeze this proc, to test how that is noticed.
+   * Anyone → host agent: kill or freeze this proc, to test failure detection.
    *
    * @param duration how long a freeze lasts; ignored for a kill
    */
@@ -564,7 +567,10 @@ public final class HostMessages {
     ERR
   }
 
-  /** Controller → host agent: requests its {@link HostState}, and asks about these classes. */
+  /**
+   * Controller → host agent: requests its {@link HostState}, and whether its class path has these
+   * classes.
+   */
   public record DescribeHost(List<String> classes) {
 
     public DescribeHost {

@@ -29,21 +29,21 @@ public final class InternalNames {
   static String proc(String mesh, int rank, long epoch, long incarnation, int restarts) {
     String suffix =
         (incarnation == 1 ? "" : "." + incarnation) + (restarts == 0 ? "" : ".r" + restarts);
-    String own = "." + rank + ".e" + Long.toString(epoch, Character.MAX_RADIX) + suffix;
-    int room = NameRules.MOST_CHARACTERS - own.length();
-    if (mesh.length() <= room) {
-      return mesh + own;
+    String identity = "." + rank + ".e" + Long.toString(epoch, Character.MAX_RADIX) + suffix;
+    int maxMeshLength = NameRules.MOST_CHARACTERS - identity.length();
+    if (mesh.length() <= maxMeshLength) {
+      return mesh + identity;
     }
     String hash = "-" + Integer.toHexString(mesh.hashCode());
-    return mesh.substring(0, room - hash.length()) + hash + own;
+    return mesh.substring(0, maxMeshLength - hash.length()) + hash + identity;
   }
 
-  /** How class paths name a jar that was sent to a host: by its file name and its content. */
+  /** The class path entry of an uploaded jar: its file name and its content hash. */
   public static String uploadedJar(String file, String hash) {
     return file + "@" + hash;
   }
 
-  /** Whether an entry of a class path is such a jar, and not one of the hosts' configuration. */
+  /** Whether a class path entry names an uploaded jar rather than a configured entry. */
   public static boolean isUploadedJar(String entry) {
     return UPLOADED_JAR.matcher(entry).matches();
   }

@@ -92,7 +92,7 @@ public final class Json {
   private Json() {}
 
   /**
-   * Loads the classes that the first message of each type would wait for. It uses a copy of the
+   * Preloads classes, so that the first message of each type is not delayed. It uses a copy of the
    * mapper, because an event loop would otherwise wait for the lock of its cache. Blocks.
    */
   public static void prepare(Class<?>... types) {
@@ -116,20 +116,23 @@ public final class Json {
   public static String toText(Object message) {
     try {
       return MAPPER.writeValueAsString(message);
-    } catch (JsonProcessingException unfit) {
+    } catch (JsonProcessingException unencodable) {
       throw new IllegalStateException(
           "a %s cannot be encoded: %s"
-              .formatted(message.getClass().getSimpleName(), unfit.getOriginalMessage()),
-          unfit);
+              .formatted(message.getClass().getSimpleName(), unencodable.getOriginalMessage()),
+          unencodable);
     }
   }
 
-  /** {@code message} as the object that plain consumers get. */
+  /** Converts {@code message} to the JSON object that plain consumers receive. */
   public static JsonObject toJson(Object message) {
     return DeferredFields.parse(toBuffer(message));
   }
 
-  /** As {@link #toJson}, for a body that goes on the wire unchanged by the application's mapper. */
+  /**
+   * As {@link #toJson}, but pre-encoded, so that the application's mapper cannot change the wire
+   * format.
+   */
   static JsonObject toBody(Object message) {
     Buffer encoded = toBuffer(message);
     return new JsonObject(DeferredFields.parse(encoded).getMap()) {
@@ -220,7 +223,7 @@ public final class Json {
   private static Buffer encoded(JsonObject json) {
     try {
       return Buffer.buffer(DeferredFields.textOf(json).orElseGet(() -> JsonModule.encoded(json)));
-    } catch (EncodeException unfit) {
+    } catch (EncodeException unencodable) {
       throw ErrorCode.BAD_REQUEST.because("the body holds a value that is not JSON");
     } catch (StackOverflowError tooDeep) {
       throw ErrorCode.BAD_REQUEST.because("the body nests too deeply");
@@ -262,9 +265,9 @@ public final class Json {
   }
 
   /**
-   * A verticle's {@code config()} as flat keys and texts, as the settings take them: {@code
-   * {"mesh": {"host": {"name": "a"}}}} and {@code {"mesh.host.name": "a"}} are the same. Numbers
-   * and booleans become their text, lists their elements joined by commas.
+   * Flattens a verticle's {@code config()} to setting names and string values: {@code {"mesh":
+   * {"host": {"name": "a"}}}} and {@code {"mesh.host.name": "a"}} are the same. Numbers and
+   * booleans become their text, lists their elements joined by commas.
    *
    * @throws IllegalArgumentException if an entry is null, or is given twice in both forms
    */
@@ -315,13 +318,14 @@ public final class Json {
       String path = broken instanceof JsonMappingException mapping ? pathOf(mapping) : "";
       String subject = path.isEmpty() ? BODY : FIELD + path + "'";
       if (root instanceof UnrecognizedPropertyException unknown) {
-        return subject + " is not known; known here: " + fieldsBeside(unknown);
+        return subject + " is not known; known here: " + knownFields(unknown);
       }
       if (root instanceof InvalidNullException) {
         return subject + " is missing";
       }
       if (root instanceof MismatchedInputException mismatch) {
-        return subject + (isNull(mismatch) ? " is missing" : " must be " + wanted(mismatch, path));
+        return subject
+            + (isNull(mismatch) ? " is missing" : " must be " + expectedType(mismatch, path));
       }
       if (root instanceof InputCoercionException) {
         return subject + " is out of range for its numeric type";
@@ -358,7 +362,7 @@ public final class Json {
       return path.toString();
     }
 
-    private static String fieldsBeside(UnrecognizedPropertyException unknown) {
+    private static String knownFields(UnrecognizedPropertyException unknown) {
       return unknown.getKnownPropertyIds().stream()
           .map(Object::toString)
           .sorted()
@@ -369,7 +373,7 @@ public final class Json {
       return mismatch.getOriginalMessage().startsWith("Cannot map `null`");
     }
 
-    private static String wanted(MismatchedInputException mismatch, String path) {
+    private static String expectedType(MismatchedInputException mismatch, String path) {
       Class<?> type = Objects.requireNonNullElse(mismatch.getTargetType(), Object.class);
       if (TEXTS.contains(type) || type.isEnum()) {
         return "a text";

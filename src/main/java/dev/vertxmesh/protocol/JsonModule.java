@@ -49,7 +49,7 @@ import java.util.Map;
 import java.util.function.Function;
 import java.util.function.Supplier;
 
-/** How values without a JSON type are written and read. */
+/** The Jackson serializers and deserializers for types that have no native JSON form. */
 final class JsonModule {
 
   private static final TypeReference<Map<String, Object>> FIELDS = new TypeReference<>() {};
@@ -60,7 +60,7 @@ final class JsonModule {
    * Maps each event kind that the first release lacks to the closest one that it knows. The older
    * kind is sent as {@code kind}, and the new one as {@code exact-kind}.
    */
-  private static final Map<MeshEvent.Kind, MeshEvent.Kind> NEAREST =
+  private static final Map<MeshEvent.Kind, MeshEvent.Kind> OLDER_KINDS =
       Map.of(
           MeshEvent.Kind.MOVING, MeshEvent.Kind.RESTARTING,
           MeshEvent.Kind.MOVED, MeshEvent.Kind.RESTARTED,
@@ -72,11 +72,11 @@ final class JsonModule {
 
   static Module module() {
     SimpleModule module = new SimpleModule("vertx-mesh");
-    text(module, Ranks.class, Ranks::toString, Ranks::parse);
-    text(module, Extent.class, Extent::toString, Extent::parse);
-    text(module, Region.class, Region::toString, Region::parse);
-    text(module, Restart.class, Restart::toString, Restart::parse, Restart::onFailure);
-    text(module, Instant.class, Instant::toString, JsonModule::instant);
+    registerText(module, Ranks.class, Ranks::toString, Ranks::parse);
+    registerText(module, Extent.class, Extent::toString, Extent::parse);
+    registerText(module, Region.class, Region::toString, Region::parse);
+    registerText(module, Restart.class, Restart::toString, Restart::parse, Restart::onFailure);
+    registerText(module, Instant.class, Instant::toString, JsonModule::instant);
     module.addSerializer(Duration.class, writer((value, out) -> out.writeNumber(value.toMillis())));
     module.addDeserializer(Duration.class, reader((in, context) -> duration(in)));
     module.addSerializer(
@@ -103,7 +103,7 @@ final class JsonModule {
     module.addSerializer(
         ServiceDefinition.class, writer((value, out) -> out.writePOJO(OptionsJson.of(value))));
     module.addDeserializer(ServiceDefinition.class, reader(OptionsJson::definition));
-    enums(module);
+    registerEnums(module);
     return module;
   }
 
@@ -153,8 +153,8 @@ final class JsonModule {
           null,
           null,
           null,
-          NEAREST.getOrDefault(kind, kind),
-          NEAREST.containsKey(kind) ? UserText.of(kind) : null,
+          OLDER_KINDS.getOrDefault(kind, kind),
+          OLDER_KINDS.containsKey(kind) ? UserText.of(kind) : null,
           event.subject(),
           event.status(),
           event.cause(),
@@ -175,7 +175,7 @@ final class JsonModule {
       }
       MeshEvent reported =
           new MeshEvent(
-              exactly(Checks.require("kind", kind)),
+              exactKindOr(Checks.require("kind", kind)),
               Checks.require("subject", subject),
               Checks.require("status", status),
               Checks.require("cause", cause),
@@ -184,8 +184,8 @@ final class JsonModule {
     }
 
     /** The exact kind, unless it is newer than this node. */
-    private MeshEvent.Kind exactly(MeshEvent.Kind nearest) {
-      return NEAREST.keySet().stream()
+    private MeshEvent.Kind exactKindOr(MeshEvent.Kind nearest) {
+      return OLDER_KINDS.keySet().stream()
           .filter(newer -> UserText.of(newer).equals(exactKind))
           .findFirst()
           .orElse(nearest);
@@ -224,9 +224,9 @@ final class JsonModule {
     }
   }
 
-  private static <T> void text(
+  private static <T> void registerText(
       SimpleModule module, Class<T> type, Function<T, String> format, Function<String, T> parse) {
-    text(module, type, format, parse, null);
+    registerText(module, type, format, parse, null);
   }
 
   /**
@@ -235,7 +235,7 @@ final class JsonModule {
    * @param fallback the value that a tolerant reader uses for unknown text, which may come from a
    *     later release; null to reject such text
    */
-  private static <T> void text(
+  private static <T> void registerText(
       SimpleModule module,
       Class<T> type,
       Function<T, String> format,
@@ -260,34 +260,34 @@ final class JsonModule {
             }));
   }
 
-  private static void enums(SimpleModule module) {
-    constants(module, Status.class, () -> Status.UNKNOWN);
-    constants(module, Cause.DetectedBy.class, () -> Cause.DetectedBy.POLL);
-    constants(module, ExitEvidence.Memory.class, () -> ExitEvidence.Memory.NO_SIGN);
-    constants(module, Subject.Kind.class, () -> Subject.Kind.CONTROLLER);
-    constants(module, MeshEvent.Kind.class, () -> MeshEvent.Kind.OTHER);
-    constants(module, FailureKind.class, () -> FailureKind.OTHER);
-    constants(module, MeshEvent.Next.class, () -> null);
-    constants(module, Target.State.class, () -> Target.State.PENDING);
-    constants(module, ControllerMessages.Form.class, null);
-    constants(module, SpawnActors.Threading.class, null);
-    constants(module, EscapeAction.class, null);
-    constants(module, UpdateOrder.class, null);
-    constants(module, ServiceRuntime.class, null);
-    constants(module, KeyMapping.class, null);
-    constants(module, MeshKind.class, null);
-    constants(module, LogStream.class, null);
-    constants(module, Drill.Fault.class, null);
-    constants(module, Verdict.Result.class, () -> Verdict.Result.TOO_LITTLE_TRAFFIC);
+  private static void registerEnums(SimpleModule module) {
+    registerEnum(module, Status.class, () -> Status.UNKNOWN);
+    registerEnum(module, Cause.DetectedBy.class, () -> Cause.DetectedBy.POLL);
+    registerEnum(module, ExitEvidence.Memory.class, () -> ExitEvidence.Memory.NO_SIGN);
+    registerEnum(module, Subject.Kind.class, () -> Subject.Kind.CONTROLLER);
+    registerEnum(module, MeshEvent.Kind.class, () -> MeshEvent.Kind.OTHER);
+    registerEnum(module, FailureKind.class, () -> FailureKind.OTHER);
+    registerEnum(module, MeshEvent.Next.class, () -> null);
+    registerEnum(module, Target.State.class, () -> Target.State.PENDING);
+    registerEnum(module, ControllerMessages.Form.class, null);
+    registerEnum(module, SpawnActors.Threading.class, null);
+    registerEnum(module, EscapeAction.class, null);
+    registerEnum(module, UpdateOrder.class, null);
+    registerEnum(module, ServiceRuntime.class, null);
+    registerEnum(module, KeyMapping.class, null);
+    registerEnum(module, MeshKind.class, null);
+    registerEnum(module, LogStream.class, null);
+    registerEnum(module, Drill.Fault.class, null);
+    registerEnum(module, Verdict.Result.class, () -> Verdict.Result.TOO_LITTLE_TRAFFIC);
   }
 
-  private static <E extends Enum<E>> void constants(
+  private static <E extends Enum<E>> void registerEnum(
       SimpleModule module, Class<E> type, Supplier<E> fallback) {
     Map<String, E> byText = new LinkedHashMap<>();
     for (E constant : type.getEnumConstants()) {
       byText.put(UserText.of(constant), constant);
     }
-    text(module, type, UserText::of, text -> constant(byText, text), fallback);
+    registerText(module, type, UserText::of, text -> constant(byText, text), fallback);
   }
 
   private static <E> E constant(Map<String, E> byText, String text) {

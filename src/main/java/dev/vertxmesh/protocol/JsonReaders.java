@@ -15,7 +15,7 @@ import java.util.concurrent.atomic.AtomicBoolean;
  */
 final class JsonReaders {
 
-  /** What a read ignores, because its sender may be of a later release. */
+  /** The unknown content to ignore, because the sender may run a later release. */
   enum Tolerance {
     NONE,
     UNKNOWN_FIELDS,

@@ -29,8 +29,8 @@ public final class LatestControllers {
       require(spawn.mesh(), spawn.epoch(), takeovers);
     } else if (request instanceof StopRanks stop) {
       require(stop.mesh(), stop.epoch(), takeovers);
-    } else if (request instanceof GetStates question && question.renewal().isPresent()) {
-      require(question.mesh(), question.renewal().get().epoch(), takeovers);
+    } else if (request instanceof GetStates query && query.renewal().isPresent()) {
+      require(query.mesh(), query.renewal().get().epoch(), takeovers);
     }
   }
 

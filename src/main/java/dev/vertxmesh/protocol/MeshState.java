@@ -33,7 +33,7 @@ import java.util.Optional;
  * @param forgotten how many older terminations are omitted, because of {@code mesh.evidence.max}
  *     and {@code mesh.evidence.retention}
  * @param roll the progress of a rolling update; absent if all ranks have the same version
- * @param desired what the mesh converges on; absent from controllers of earlier versions
+ * @param desired the desired state; absent from controllers of earlier versions
  * @param keyMapping how keys map to ranks; absent for the default
  * @param droppedCasts in the answer to a command, how many confirmed casts the actors of this mesh,
  *     or on these procs, have dropped while it ran; absent if none
@@ -197,7 +197,7 @@ public record MeshState(
    * @param waiting the ranks that are blocked, with the reason
    * @param versions the most recent versions, oldest first
    * @param unhealthy the replicas of a service that run but fail a liveness check; absent if none
-   * @param unconfirmed the hosts that may still run what is no longer desired; absent if none
+   * @param unconfirmed the hosts that may still run stopped or replaced instances; absent if none
    * @param beforeUpdate the before-update of a service's latest deployment; absent if none has run
    */
   public record DesiredState(
@@ -279,7 +279,7 @@ public record MeshState(
   /**
    * A run of a service's before-update that has ended.
    *
-   * @param run tells the runs of one service apart
+   * @param run identifies the run within its service
    * @param failure absent if it has succeeded
    */
   public record BeforeUpdateRun(long run, Optional<String> failure) {}
@@ -303,7 +303,8 @@ public record MeshState(
    * @param cause why it failed; empty otherwise
    * @param ranks the ranks that have this version
    * @param verdict how it compared with the version before it; absent if it was not compared
-   * @param watch for how much longer a regression rolls it back; absent if it is not watched
+   * @param watch the remaining time in which a regression causes a rollback; absent if it is not
+   *     watched
    * @param good true if a rollback can return to it; otherwise absent
    */
   public record VersionSummary(

@@ -16,7 +16,7 @@ public enum OfferKind {
   /** A fixed number of verticles, spread evenly over the JVMs that offer them. */
   SPREAD("mesh:spread");
 
-  /** The limit of a mesh. Each rank is placed, listed and stored individually. */
+  /** The maximum size of an offered mesh. Each rank is placed, listed and stored individually. */
   public static final int MAX_RANKS = 4_096;
 
   /** The only dimension of an offered mesh. */
@@ -49,11 +49,11 @@ public enum OfferKind {
    * same name, so each gets a mesh of its own.
    */
   public static String supervisedName(String name, String node) {
-    int longest = NameRules.MOST_CHARACTERS - NODE_PREFIX_LENGTH - 1;
-    if (InternalNames.requireMesh(name).length() > longest) {
+    int maxLength = NameRules.MOST_CHARACTERS - NODE_PREFIX_LENGTH - 1;
+    if (InternalNames.requireMesh(name).length() > maxLength) {
       throw new IllegalArgumentException(
           "the name of a supervised verticle has %s characters; at most %s are allowed"
-              .formatted(name.length(), longest));
+              .formatted(name.length(), maxLength));
     }
     return name + "." + shortId(node);
   }

@@ -31,7 +31,7 @@ import java.util.Optional;
  */
 final class OptionsJson {
 
-  private static final Map<String, Class<?>> OF_REQUEST =
+  private static final Map<String, Class<?>> REQUEST_FIELDS =
       Map.of(
           "service", String.class,
           "jar", String.class,
@@ -45,7 +45,7 @@ final class OptionsJson {
    */
   private static final String HEALTH_URL = "health-url";
 
-  private static final Map<String, Class<?>> OF_DEFINITION =
+  private static final Map<String, Class<?>> DEFINITION_FIELDS =
       Map.of(
           "verticle",
           String.class,
@@ -121,7 +121,7 @@ final class OptionsJson {
   }
 
   static DeployService request(JsonParser in, DeserializationContext context) throws IOException {
-    OptionsJson json = new OptionsJson(in, context, OF_REQUEST, OptionTable.all());
+    OptionsJson json = new OptionsJson(in, context, REQUEST_FIELDS, OptionTable.all());
     return new DeployService(
         json.field("service", String.class).orElse(null),
         json.field("jar", String.class),
@@ -136,7 +136,8 @@ final class OptionsJson {
 
   static ServiceDefinition definition(JsonParser in, DeserializationContext context)
       throws IOException {
-    OptionsJson json = new OptionsJson(in, context, OF_DEFINITION, OptionTable.in(Scope.VERSION));
+    OptionsJson json =
+        new OptionsJson(in, context, DEFINITION_FIELDS, OptionTable.in(Scope.VERSION));
     json.field(HEALTH_URL, String.class)
         .ifPresent(url -> json.options.put(OptionTable.HEALTH, url));
     return new ServiceDefinition(

@@ -14,7 +14,7 @@ import java.util.Optional;
 
 /**
  * Encodes and decodes bodies with the codecs that are registered on an event bus, so that many
- * bodies can share one message. Vert.x has no public API for this. Safe from any thread.
+ * bodies can share one message. Vert.x has no public API for this. Thread-safe.
  */
 public final class Payloads {
 
@@ -50,7 +50,7 @@ public final class Payloads {
   }
 
   /**
-   * A snapshot of {@code body}.
+   * Encodes a snapshot of {@code body}.
    *
    * @param codecName null for the default codec of the body
    * @return empty if a user's codec only works within one Vert.x instance

@@ -116,7 +116,7 @@ public final class ProcMessages {
         return new Refused(
             ranks,
             ErrorCode.CONFLICT.code(),
-            are(mesh, ranks) + "stopping",
+            messagePrefix(mesh, ranks) + "stopping",
             FailureKind.RANK_DOWN,
             false);
       }
@@ -125,16 +125,24 @@ public final class ProcMessages {
       public static Refused busy(String mesh, Ranks ranks, int inbox) {
         String why = "busy: " + inbox + " messages are already queued";
         return new Refused(
-            ranks, ErrorCode.UNAVAILABLE.code(), are(mesh, ranks) + why, FailureKind.BUSY, false);
+            ranks,
+            ErrorCode.UNAVAILABLE.code(),
+            messagePrefix(mesh, ranks) + why,
+            FailureKind.BUSY,
+            false);
       }
 
       public static Refused full(String mesh, Ranks ranks) {
         String why = "busy: its queued casts have reached the memory limit of its proc";
         return new Refused(
-            ranks, ErrorCode.UNAVAILABLE.code(), are(mesh, ranks) + why, FailureKind.BUSY, false);
+            ranks,
+            ErrorCode.UNAVAILABLE.code(),
+            messagePrefix(mesh, ranks) + why,
+            FailureKind.BUSY,
+            false);
       }
 
-      private static String are(String mesh, Ranks ranks) {
+      private static String messagePrefix(String mesh, Ranks ranks) {
         return ranks.size() == 1
             ? "rank " + ranks + " of " + mesh + " is "
             : "ranks " + ranks + " of " + mesh + " are ";
@@ -177,8 +185,8 @@ public final class ProcMessages {
    * them; {@code CompatibleClient} then asks it again without them, and gets no evidence.
    *
    * @param evidence whether {@link ProcState.Traffic#evidence} is wanted
-   * @param shed the share, from 0 to 1 and rounded up, of the open HTTP connections that are asked
-   *     to close with their next response; above 0, it replaces what is left of an earlier share
+   * @param shed the fraction, from 0 to 1, of open HTTP connections to close after their next
+   *     response. Their number is rounded up. A value above 0 replaces any shedding still pending
    */
   public record DescribeProc(
       boolean metrics,
@@ -206,7 +214,7 @@ public final class ProcMessages {
   }
 
   /**
-   * Anyone → proc agent: record what this JVM is doing.
+   * Anyone → proc agent: take a thread dump and a class histogram.
    *
    * @param withdraw whether it then stops taking traffic; it keeps running until it is stopped
    */
@@ -230,7 +238,8 @@ public final class ProcMessages {
    * The reply to {@link DescribeProc}.
    *
    * @param backlogs the actors with a deep or stalled queue; at most 20, the longest first
-   * @param metrics as Prometheus reads them; absent if not wanted, or if the proc has none
+   * @param metrics the metrics in Prometheus format; absent if not requested, or if the proc has
+   *     none
    * @param traffic one entry for each actor mesh
    */
   public record ProcState(
@@ -246,7 +255,7 @@ public final class ProcMessages {
         String mesh, int rank, int messages, @JsonProperty("idle-ms") Duration idle) {}
 
     /**
-     * What the current incarnation of a mesh's actors serves in this proc.
+     * The traffic of the current incarnation of a mesh's actors in this proc.
      *
      * @param addresses the event-bus addresses that they consume
      * @param requests the total of HTTP requests and messages
@@ -256,7 +265,7 @@ public final class ProcMessages {
      * @param evidence the totals since this incarnation started; absent if not wanted
      * @param heap the share of the maximum heap that was in use after the latest collection of the
      *     old generation; absent before the first
-     * @param blocked for how long an event loop has been held now, if for more than a second
+     * @param blocked for how long an event loop has been blocked, if for more than a second
      */
     public record Traffic(
         String mesh,
@@ -296,7 +305,7 @@ public final class ProcMessages {
       backlogs = List.copyOf(Checks.orElse(backlogs, List.of()));
     }
 
-    /** What each proc reports of the service or actor mesh of that name. */
+    /** Returns the traffic of the named service or actor mesh, by proc. */
     public static Map<String, Traffic> trafficOf(String name, List<ProcState> procs) {
       Map<String, Traffic> byProc = new TreeMap<>();
       for (ProcState proc : procs) {

@@ -14,8 +14,8 @@ import java.util.Optional;
  * JSON library. Components follow each other in their order, each value as {@code length:text}; a
  * list or an optional value begins with its size, and a nested record is one value.
  *
- * <p>A reader skips components that were added after its own, and takes lists and optional values
- * that are missing at the end as empty.
+ * <p>A reader skips components that a later version has appended, and treats lists and optional
+ * values that are missing at the end as empty.
  */
 final class RecordText {
 
@@ -31,8 +31,8 @@ final class RecordText {
     for (RecordComponent component : record.getClass().getRecordComponents()) {
       try {
         write(component.getAccessor().invoke(record), text);
-      } catch (ReflectiveOperationException hidden) {
-        throw new IllegalArgumentException("Cannot read " + component, hidden);
+      } catch (ReflectiveOperationException inaccessible) {
+        throw new IllegalArgumentException("Cannot read " + component, inaccessible);
       }
     }
     return text.toString();

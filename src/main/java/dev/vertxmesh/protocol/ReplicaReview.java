@@ -10,7 +10,10 @@ import java.util.List;
  */
 public record ReplicaReview(String mesh, List<Replica> replicas) {
 
-  /** The lease of a replica that its host keeps: the longest time that a message can hold. */
+  /**
+   * The lease of a start-first replica, which must not expire: the longest duration that a message
+   * allows.
+   */
   public static final Duration KEPT_LEASE = Duration.ofDays(365);
 
   public ReplicaReview {

@@ -7,7 +7,7 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * How much one or more replicas have served.
+ * The request and error counts of one or more replicas.
  *
  * @param requests HTTP requests and messages
  * @param messages how many of them were messages; empty if a replica reports no evidence
@@ -18,7 +18,7 @@ public record Served(long requests, long errors, Optional<Long> messages, long u
   public static final Served NOTHING = new Served(0, 0, Optional.of(0L));
 
   /** The share of failed requests from which a mesh counts as degraded. */
-  private static final double DEGRADED = 0.05;
+  private static final double DEGRADED_ERROR_RATIO = 0.05;
 
   /**
    * The counts as rates per second.
@@ -43,7 +43,7 @@ public record Served(long requests, long errors, Optional<Long> messages, long u
 
     /** Describes the failures if there are enough to need attention. */
     public Optional<String> problem() {
-      return errorRate > 0 && errorRate >= DEGRADED * requestRate
+      return errorRate > 0 && errorRate >= DEGRADED_ERROR_RATIO * requestRate
           ? Optional.of(
               Math.round(100 * errorRate / Math.max(errorRate, requestRate)) + "% of requests fail")
           : Optional.empty();

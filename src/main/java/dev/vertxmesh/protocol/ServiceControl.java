@@ -20,7 +20,7 @@ public final class ServiceControl {
 
   /**
    * Host → controller of a service's procs. Answered with the {@link ServiceState} once that is
-   * settled, or after {@code patience}.
+   * settled, or after the long-poll timeout {@code patience}.
    *
    * @param deployment the id of the deployment to wait for; absent to wait for all
    */
@@ -38,10 +38,11 @@ public final class ServiceControl {
    * @param version the number of the version in {@code spec}
    * @param uniform whether all replicas have that version
    * @param known whether the service has stored the deployment that was asked for
-   * @param settled whether that deployment is over; without one, whether the next may begin
+   * @param settled whether that deployment has finished; if the query named none, whether a new one
+   *     may begin
    * @param failure why that deployment has not succeeded
    * @param rolledBack whether the update of a deployment that has failed was rolled back
-   * @param beforeUpdate the latest run that a host was chosen for
+   * @param beforeUpdate the latest before-update run that was assigned to a host
    */
   public record ServiceState(
       SpawnMesh spec,

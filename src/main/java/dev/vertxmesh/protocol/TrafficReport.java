@@ -14,7 +14,7 @@ import java.util.function.ToLongFunction;
 import java.util.stream.Stream;
 
 /**
- * What a service has served recently, as its controller reports it and the API shows it.
+ * The recent traffic of a service, as its controller reports it and the API shows it.
  *
  * @param stepMs the usual time between two points
  * @param points oldest first
@@ -22,7 +22,7 @@ import java.util.stream.Stream;
  */
 public record TrafficReport(long stepMs, List<Point> points, Optional<Recent> evidence) {
 
-  /** How far the points reach back at most. */
+  /** The maximum length of the history. */
   public static final int MINUTES = 60;
 
   private static final int MAX_ROUTES = 200;
@@ -61,7 +61,7 @@ public record TrafficReport(long stepMs, List<Point> points, Optional<Recent> ev
   /**
    * {@link Evidence} with quantiles instead of histograms. Each list begins with its worst entries.
    *
-   * @param periodMs how far it reaches back
+   * @param periodMs the period that it covers
    * @param notMeasured true if there was traffic that it leaves out
    */
   public record Recent(

@@ -27,7 +27,7 @@ public final class UserJson {
           .build();
 
   /** Matches the notice about the redacted source that Jackson adds to each error location. */
-  private static final Pattern WITHOUT_SOURCE = Pattern.compile("\\[Source: [^;]*; (line[^]]*)]");
+  private static final Pattern REDACTED_SOURCE = Pattern.compile("\\[Source: [^;]*; (line[^]]*)]");
 
   private UserJson() {}
 
@@ -47,7 +47,7 @@ public final class UserJson {
                 ? ""
                 : " (line %s, column %s)"
                     .formatted(known.getLocation().getLineNr(), known.getLocation().getColumnNr());
-        String problem = WITHOUT_SOURCE.matcher(known.getOriginalMessage()).replaceAll("$1");
+        String problem = REDACTED_SOURCE.matcher(known.getOriginalMessage()).replaceAll("$1");
         throw new DecodeException(problem + where, malformed);
       }
       throw new DecodeException(malformed.getMessage(), malformed);
@@ -63,18 +63,19 @@ public final class UserJson {
     @Override
     public Number getNumberValue() throws IOException {
       Number number = super.getNumberValue();
-      if (number instanceof Double held && !isExact(held, getDecimalValue())) {
+      if (number instanceof Double parsed && !isExact(parsed, getDecimalValue())) {
         throw new IllegalArgumentException(
             getText() + " cannot be delivered as it is: round it to 15 digits, or send it as text");
       }
       return number;
     }
 
-    /** Whether {@code held} equals {@code written} when rounded to the same precision. */
-    private static boolean isExact(double held, BigDecimal written) {
+    /** Whether {@code parsed} equals {@code written} when rounded to the same precision. */
+    private static boolean isExact(double parsed, BigDecimal written) {
       MathContext digits =
           new MathContext(written.stripTrailingZeros().precision(), RoundingMode.HALF_EVEN);
-      return Double.isFinite(held) && new BigDecimal(held).round(digits).compareTo(written) == 0;
+      return Double.isFinite(parsed)
+          && new BigDecimal(parsed).round(digits).compareTo(written) == 0;
     }
   }
 }

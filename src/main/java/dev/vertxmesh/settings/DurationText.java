@@ -32,7 +32,7 @@ public final class DurationText {
 
   private DurationText() {}
 
-  /** A duration above zero and up to {@link #LONGEST}. */
+  /** Parses a duration above zero and up to {@link #LONGEST}. */
   public static Duration parse(String text) {
     Duration duration = parseOrZero(text);
     if (duration.isZero()) {
@@ -42,7 +42,7 @@ public final class DurationText {
     return duration;
   }
 
-  /** As {@link #parse}, and {@code 0}, with or without a unit, which means off. */
+  /** Like {@link #parse}, but also accepts {@code 0}, with or without a unit, which means off. */
   public static Duration parseOrZero(String text) {
     String plain = UserText.compact(text);
     if (plain.equals("0") || plain.equals("off")) {

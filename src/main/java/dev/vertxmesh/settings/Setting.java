@@ -40,7 +40,7 @@ public final class Setting<T> {
     this.declared = declared;
     this.meaning = meaning;
     this.extremes = extremes;
-    this.latest = new Parsed<>(defaultText(), parsed(defaultText(), Settings.DEFAULT));
+    this.latest = new Parsed<>(defaultText(), parseUncached(defaultText(), Settings.DEFAULT));
   }
 
   /** The key in every source but the environment, as {@code mesh.supervision.poll-frequency}. */
@@ -83,26 +83,26 @@ public final class Setting<T> {
    *     is accepted and an example
    */
   T parse(String text, String source) {
-    Parsed<T> known = latest;
-    if (!known.text().equals(text)) {
-      known = new Parsed<>(text, parsed(text, source));
-      latest = known;
+    Parsed<T> cached = latest;
+    if (!cached.text().equals(text)) {
+      cached = new Parsed<>(text, parseUncached(text, source));
+      latest = cached;
     }
-    return known.value();
+    return cached.value();
   }
 
   /**
    * Parses the text verbatim first, for compatibility, and only then without quotes and comments.
    */
-  private T parsed(String text, String source) {
+  private T parseUncached(String text, String source) {
     Function<String, T> parser = declared.type().parser();
     String plain = text.strip();
     try {
       return parser.apply(plain);
     } catch (IllegalArgumentException refused) {
-      String meant = UserText.value(text);
-      if (!meant.equals(plain)) {
-        return parsed(meant, source);
+      String cleaned = UserText.value(text);
+      if (!cleaned.equals(plain)) {
+        return parseUncached(cleaned, source);
       }
       String shown = isSecret() ? Settings.MASK : text;
       String given = "%s = \"%s\" (%s): ".formatted(name(), shown, source);
@@ -114,11 +114,11 @@ public final class Setting<T> {
 
   /** Returns a warning if the value contains quotes or a comment that may be unintended. */
   Optional<String> warningFor(String text, String source) {
-    String meant = UserText.value(text);
-    if (meant.equals(text.strip()) || !parse(text, source).equals(text.strip())) {
+    String cleaned = UserText.value(text);
+    if (cleaned.equals(text.strip()) || !parse(text, source).equals(text.strip())) {
       return Optional.empty();
     }
-    String advice = isSecret() ? "" : "; if you mean %s, write only that".formatted(meant);
+    String advice = isSecret() ? "" : "; if you mean %s, write only that".formatted(cleaned);
     return Optional.of(
         "%s (%s) has quotes, spaces or a comment, which are part of the value%s."
             .formatted(name(), source, advice));

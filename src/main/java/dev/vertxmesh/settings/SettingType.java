@@ -14,7 +14,7 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
- * How the text of a setting becomes its value.
+ * The type of a setting: its parser, and a description of the accepted values.
  *
  * @param parser parses trimmed text; throws an IllegalArgumentException that describes the problem
  * @param secret whether the value must be masked
@@ -78,44 +78,46 @@ record SettingType<T>(String accepts, String example, Function<String, T> parser
     return text.toLowerCase(Locale.ROOT).replaceAll("[_\\s]", "-");
   }
 
-  /** Any text, the empty one included. */
-  static SettingType<String> text(String what, String example) {
-    return new SettingType<>(what + ", or nothing", example, Function.identity());
+  /** Any text, which may be empty. */
+  static SettingType<String> text(String description, String example) {
+    return new SettingType<>(description + ", or nothing", example, Function.identity());
   }
 
   /** Possibly empty text, from which surrounding quotes and a trailing comment are removed. */
-  static SettingType<String> word(String what, String example) {
-    return new SettingType<>(what + ", or nothing", example, UserText::value);
+  static SettingType<String> word(String description, String example) {
+    return new SettingType<>(description + ", or nothing", example, UserText::value);
   }
 
   /** The path of a file or directory, or the empty text. */
-  static SettingType<String> path(String what, String example) {
+  static SettingType<String> path(String description, String example) {
     Function<String, String> parser =
         text -> {
-          String meant = UserText.value(text);
-          return meant.equals(text) || !Files.exists(Path.of(text)) ? UserText.path(meant) : text;
+          String cleaned = UserText.value(text);
+          return cleaned.equals(text) || !Files.exists(Path.of(text))
+              ? UserText.path(cleaned)
+              : text;
         };
-    return new SettingType<>(what + ", or nothing", example, parser);
+    return new SettingType<>(description + ", or nothing", example, parser);
   }
 
   /** Secret text, which may be empty. */
-  static SettingType<String> secret(String what, String example) {
-    return new SettingType<>(what + ", or nothing", example, Function.identity(), true);
+  static SettingType<String> secret(String description, String example) {
+    return new SettingType<>(description + ", or nothing", example, Function.identity(), true);
   }
 
   /** An HTTP or HTTPS URL. Empty text gives the empty URI. */
-  static SettingType<URI> url(String what, String example) {
-    return new SettingType<>(what + ", or nothing", example, SettingType::parseUrl);
+  static SettingType<URI> url(String description, String example) {
+    return new SettingType<>(description + ", or nothing", example, SettingType::parseUrl);
   }
 
   /** A secret URL, or empty text. Error messages never quote it. */
-  static SettingType<String> secretUrl(String what, String example) {
+  static SettingType<String> secretUrl(String description, String example) {
     Function<String, String> parser =
         text -> {
           int port;
           try {
             port = parseUrl(text).getPort();
-          } catch (IllegalArgumentException quotesIt) {
+          } catch (IllegalArgumentException invalid) {
             port = Integer.MAX_VALUE;
           }
           if (port > 65_535) {
@@ -123,13 +125,13 @@ record SettingType<T>(String accepts, String example, Function<String, T> parser
           }
           return text;
         };
-    return new SettingType<>(what + ", or nothing", example, parser, true);
+    return new SettingType<>(description + ", or nothing", example, parser, true);
   }
 
   /** Texts separated by commas; the empty text is the empty list. */
-  static SettingType<List<String>> list(String what, Pattern item, String example) {
-    String accepts = "a list of " + what + " separated by commas, or nothing";
-    return new SettingType<>(accepts, example, text -> parseList(text, what, item));
+  static SettingType<List<String>> list(String description, Pattern item, String example) {
+    String accepts = "a list of " + description + " separated by commas, or nothing";
+    return new SettingType<>(accepts, example, text -> parseList(text, description, item));
   }
 
   /** A number of bytes above zero, with a unit of 1, 1024, 1024² or 1024³ bytes. */
@@ -161,11 +163,12 @@ record SettingType<T>(String accepts, String example, Function<String, T> parser
     return Math.toIntExact(number);
   }
 
-  private static List<String> parseList(String text, String what, Pattern item) {
+  private static List<String> parseList(String text, String description, Pattern item) {
     List<String> items = UserText.items(text);
     for (String each : items) {
       if (!item.matcher(each).matches()) {
-        throw new IllegalArgumentException("\"" + each + "\" cannot be in a list of " + what);
+        throw new IllegalArgumentException(
+            "\"" + each + "\" cannot be in a list of " + description);
       }
     }
     return items;

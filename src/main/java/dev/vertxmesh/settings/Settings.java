@@ -18,12 +18,12 @@ import java.util.stream.Collectors;
  * property, verticle configuration, command line.
  */
 public final class Settings {
-  /** Stands in place of a secret. */
+  /** Replaces a secret in output. */
   static final String MASK = "********";
 
   public static final String DEFAULT = "default";
 
-  private static final Pattern GIVEN_TO_JVM =
+  private static final Pattern JVM_OPTION_WITH_VALUE =
       Pattern.compile("(?<!\\S)(-(?:D|javaagent:|agentlib:|agentpath:)[^\\s=]*=)\\S+");
 
   private static final int POLLS_PER_LEASE = 3;
@@ -33,7 +33,7 @@ public final class Settings {
 
   private final List<SettingsLayer> layers;
 
-  /** The winning layer of each key that a layer sets. */
+  /** For each key that is set, the layer with the highest precedence. */
   private final Map<String, SettingsLayer> winners = new HashMap<>();
 
   private Settings(List<SettingsLayer> given) {
@@ -117,7 +117,7 @@ public final class Settings {
     return winner == null ? setting.defaultText() : winner.texts().get(setting.name()).strip();
   }
 
-  /** The value of a setting, or of an entry of a family, as it may be shown. */
+  /** A setting or a named entry for display, with secrets masked. */
   public record Shown(
       String name, String value, String source, String defaultText, String meaning) {}
 
@@ -128,8 +128,8 @@ public final class Settings {
   public List<Shown> shown() {
     List<Shown> all = new ArrayList<>();
     for (Setting<?> one : MeshSettings.all()) {
-      String meant = get(one) instanceof String is ? is : UserText.value(text(one));
-      String value = one.isSecret() && !meant.isEmpty() ? MASK : meant;
+      String cleaned = get(one) instanceof String string ? string : UserText.value(text(one));
+      String value = one.isSecret() && !cleaned.isEmpty() ? MASK : cleaned;
       all.add(new Shown(one.name(), value, source(one), one.defaultText(), one.meaning()));
     }
     for (PrefixSetting family : MeshSettings.prefixes()) {
@@ -137,7 +137,7 @@ public final class Settings {
           .forEach(
               (entry, text) -> {
                 String key = family.key(entry);
-                String value = GIVEN_TO_JVM.matcher(text).replaceAll("$1" + MASK);
+                String value = JVM_OPTION_WITH_VALUE.matcher(text).replaceAll("$1" + MASK);
                 all.add(new Shown(key, value, source(key), "", family.meaning()));
               });
     }
@@ -184,7 +184,8 @@ public final class Settings {
       throw new IllegalArgumentException(
           "%s leaves procs too little time to exit before they are replaced. Raise it to %s or more."
               .formatted(
-                  written(MeshSettings.QUORUM_TIMEOUT), DurationText.spoken(MIN_QUORUM_TIMEOUT)));
+                  nameAndValue(MeshSettings.QUORUM_TIMEOUT),
+                  DurationText.spoken(MIN_QUORUM_TIMEOUT)));
     }
     Duration poll = get(MeshSettings.SUPERVISION_POLL_FREQUENCY);
     Duration lease = get(MeshSettings.ORPHAN_TIMEOUT);
@@ -193,20 +194,20 @@ public final class Settings {
           ("%s is less than %s times %s: leases would expire between two renewals, and healthy"
                   + " actors stop. Raise the first, lower the second, or turn the first off with 0.")
               .formatted(
-                  written(MeshSettings.ORPHAN_TIMEOUT),
+                  nameAndValue(MeshSettings.ORPHAN_TIMEOUT),
                   POLLS_PER_LEASE,
-                  written(MeshSettings.SUPERVISION_POLL_FREQUENCY)));
+                  nameAndValue(MeshSettings.SUPERVISION_POLL_FREQUENCY)));
     }
     if (get(MeshSettings.SUPERVISION_WATCHDOG_TIMEOUT).compareTo(poll) <= 0) {
       throw new IllegalArgumentException(
           "%s is not longer than %s: every controller would be considered dead between two of its heartbeats. Raise the first or lower the second."
               .formatted(
-                  written(MeshSettings.SUPERVISION_WATCHDOG_TIMEOUT),
-                  written(MeshSettings.SUPERVISION_POLL_FREQUENCY)));
+                  nameAndValue(MeshSettings.SUPERVISION_WATCHDOG_TIMEOUT),
+                  nameAndValue(MeshSettings.SUPERVISION_POLL_FREQUENCY)));
     }
   }
 
-  private String written(Setting<?> setting) {
+  private String nameAndValue(Setting<?> setting) {
     return setting + " = " + text(setting);
   }
 

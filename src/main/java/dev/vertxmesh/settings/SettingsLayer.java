@@ -23,7 +23,7 @@ import java.util.stream.Stream;
 /** The keys and values from one source. {@link Settings} merges the layers. */
 public final class SettingsLayer {
   private static final String ROOT = "mesh.";
-  private static final String VARIABLES = "MESH_";
+  private static final String VARIABLE_PREFIX = "MESH_";
   private static final Pattern SERVICE_ADDRESS = Pattern.compile("(tcp|udp|sctp)://.*");
   private static final int MAX_BYTES = 1 << 20;
 
@@ -81,7 +81,7 @@ public final class SettingsLayer {
   }
 
   /**
-   * A configuration file: Java {@code .properties} text in UTF-8.
+   * Reads a configuration file: Java {@code .properties} text in UTF-8.
    *
    * @throws IllegalArgumentException naming the file and what is wrong: it cannot be read, is not
    *     UTF-8, has another format or a malformed escape, or gives a key twice
@@ -132,15 +132,17 @@ public final class SettingsLayer {
   }
 
   /**
-   * The environment. An empty variable sets nothing. Variables that begin with {@code MESH_} and
-   * stand for no setting are warnings: Kubernetes adds such variables for each service.
+   * Reads the environment, ignoring empty variables. An unknown {@code MESH_} variable only causes
+   * a warning, because Kubernetes adds such variables for each service.
    */
   public static SettingsLayer environment(Map<String, String> variables) {
     Map<String, String> texts = new TreeMap<>();
     List<String> warnings = new ArrayList<>();
     for (String variable : new TreeSet<>(variables.keySet())) {
       String text = variables.get(variable);
-      if (!variable.startsWith(VARIABLES) || text.isBlank() || IGNORED_NAMES.contains(variable)) {
+      if (!variable.startsWith(VARIABLE_PREFIX)
+          || text.isBlank()
+          || IGNORED_NAMES.contains(variable)) {
         continue;
       }
       Optional<String> key = keyOf(variable);
@@ -154,7 +156,8 @@ public final class SettingsLayer {
         String nearest =
             Setting.environmentName(nearest(variable.toLowerCase(Locale.ROOT).replace('_', '.')));
         warnings.add(
-            unknown("Environment variable " + variable, nearest.replace("<ENTRY>", "<entry>")));
+            unknownNameWarning(
+                "Environment variable " + variable, nearest.replace("<ENTRY>", "<entry>")));
       }
     }
     return new SettingsLayer(Source.ENVIRONMENT, "environment", texts, warnings);
@@ -172,12 +175,12 @@ public final class SettingsLayer {
     List<String> warnings =
         foreign.stream()
             .filter(key -> !IGNORED_NAMES.contains(Setting.environmentName(key)))
-            .map(key -> unknown("System property " + key, nearest(key)))
+            .map(key -> unknownNameWarning("System property " + key, nearest(key)))
             .toList();
     return new SettingsLayer(Source.SYSTEM_PROPERTY, "system property", texts, warnings);
   }
 
-  private static String unknown(String what, String nearest) {
+  private static String unknownNameWarning(String what, String nearest) {
     return what + " matches no setting; ignored. The nearest known one is " + nearest + ".";
   }
 
@@ -196,13 +199,13 @@ public final class SettingsLayer {
     if (origin.isEmpty()) {
       return this;
     }
-    Map<String, String> now = new TreeMap<>(texts);
-    now.keySet().removeIf(key -> family(key).isPresent());
-    Map<String, String> read = file(origin.get()).texts;
-    read.keySet().stream()
+    Map<String, String> merged = new TreeMap<>(texts);
+    merged.keySet().removeIf(key -> family(key).isPresent());
+    Map<String, String> reloaded = file(origin.get()).texts;
+    reloaded.keySet().stream()
         .filter(key -> family(key).isPresent())
-        .forEach(key -> now.put(key, read.get(key)));
-    SettingsLayer renewed = new SettingsLayer(source, name, now, warnings);
+        .forEach(key -> merged.put(key, reloaded.get(key)));
+    SettingsLayer renewed = new SettingsLayer(source, name, merged, warnings);
     renewed.origin = origin;
     return renewed;
   }
@@ -229,7 +232,7 @@ public final class SettingsLayer {
     return source == Source.ENVIRONMENT ? name + " " + Setting.environmentName(key) : name;
   }
 
-  /** What is wrong with the layer's keys and texts, one sentence each, by key. */
+  /** Returns an error message for each invalid key or value, sorted by key. */
   Stream<String> problems() {
     return texts.keySet().stream().flatMap(key -> problem(key).stream());
   }
@@ -245,17 +248,17 @@ public final class SettingsLayer {
         ? Optional.empty()
         : Optional.of(
             "Unknown setting %s (%s). The nearest known one is %s."
-                .formatted(shown(key), describe(key), nearest(key)));
+                .formatted(displayKey(key), describe(key), nearest(key)));
   }
 
   /**
    * Masks a key that looks like a token on a line of its own: a long word with digits and no dot.
    */
-  private static String shown(String key) {
-    return key.matches("(?=.*[0-9])[^.]{16,}") ? Settings.MASK : cut(key);
+  private static String displayKey(String key) {
+    return key.matches("(?=.*[0-9])[^.]{16,}") ? Settings.MASK : truncate(key);
   }
 
-  private static String cut(String key) {
+  private static String truncate(String key) {
     return key.substring(0, Math.min(key.length(), MAX_KEY_LENGTH));
   }
 
@@ -265,7 +268,7 @@ public final class SettingsLayer {
 
   /** Whether the key differs from a setting's in at most a quarter of its characters. */
   private static boolean isMistyped(String unknown) {
-    return 4 * UserText.distance(cut(unknown), closest(unknown)) <= unknown.length();
+    return 4 * UserText.distance(truncate(unknown), closest(unknown)) <= unknown.length();
   }
 
   /** The known key nearest to an unknown one by edit distance. */
@@ -285,7 +288,7 @@ public final class SettingsLayer {
         known.add(family.key(entry));
       }
     }
-    String typed = cut(unknown).toLowerCase(Locale.ROOT);
+    String typed = truncate(unknown).toLowerCase(Locale.ROOT);
     return known.stream()
         .min(Comparator.comparingInt(key -> UserText.distance(typed, key)))
         .orElseThrow();
@@ -332,10 +335,11 @@ public final class SettingsLayer {
     @Override
     public synchronized Object put(Object key, Object value) {
       if (containsKey(key)) {
-        boolean open = MeshSettings.find(key.toString()).filter(one -> !one.isSecret()).isPresent();
-        String both = open ? ", as \"%s\" and as \"%s\"".formatted(get(key), value) : "";
+        boolean mayShowValues =
+            MeshSettings.find(key.toString()).filter(one -> !one.isSecret()).isPresent();
+        String both = mayShowValues ? ", as \"%s\" and as \"%s\"".formatted(get(key), value) : "";
         throw new IllegalArgumentException(
-            shown(key.toString()) + " is given twice" + both + "; remove one");
+            displayKey(key.toString()) + " is given twice" + both + "; remove one");
       }
       return super.put(key, value);
     }

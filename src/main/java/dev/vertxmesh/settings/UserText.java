@@ -29,7 +29,7 @@ public final class UserText {
 
   private UserText() {}
 
-  /** A constant as users and messages write it: {@code on-failure}. */
+  /** Formats an enum constant in kebab case, such as {@code on-failure}. */
   public static String of(Enum<?> constant) {
     return constant.name().toLowerCase(Locale.ROOT).replace('_', '-');
   }
@@ -66,8 +66,8 @@ public final class UserText {
     try {
       String text = charset(bytes).newDecoder().decode(ByteBuffer.wrap(bytes)).toString();
       return text.startsWith(BYTE_ORDER_MARK) ? text.substring(1) : text;
-    } catch (CharacterCodingException other) {
-      throw new IllegalArgumentException("it is not UTF-8 text; save it as UTF-8", other);
+    } catch (CharacterCodingException malformed) {
+      throw new IllegalArgumentException("it is not UTF-8 text; save it as UTF-8", malformed);
     }
   }
 
@@ -78,8 +78,8 @@ public final class UserText {
     if ((first == 0xff && second == 0xfe) || (first != 0 && second == 0)) {
       return StandardCharsets.UTF_16LE;
     }
-    boolean big = (first == 0xfe && second == 0xff) || (first == 0 && second != 0);
-    return big ? StandardCharsets.UTF_16BE : StandardCharsets.UTF_8;
+    boolean isBigEndian = (first == 0xfe && second == 0xff) || (first == 0 && second != 0);
+    return isBigEndian ? StandardCharsets.UTF_16BE : StandardCharsets.UTF_8;
   }
 
   /**
@@ -107,8 +107,8 @@ public final class UserText {
     if (quoted.matches()) {
       return strip(quoted.group(1));
     }
-    String before = COMMENT.matcher(plain).replaceFirst("");
-    return before.equals(plain) ? plain : value(before);
+    String withoutComment = COMMENT.matcher(plain).replaceFirst("");
+    return withoutComment.equals(plain) ? plain : value(withoutComment);
   }
 
   /** Removes whitespace, and converts to lower case. */
@@ -162,10 +162,10 @@ public final class UserText {
     return path.equals(text) || Files.exists(Path.of(text)) ? text : path;
   }
 
-  private static String variable(String name, String otherwise) {
+  private static String variable(String name, String defaultValue) {
     return Optional.ofNullable(System.getenv(name))
         .filter(value -> !value.isBlank())
-        .or(() -> Optional.ofNullable(otherwise))
+        .or(() -> Optional.ofNullable(defaultValue))
         .orElseThrow(() -> new IllegalArgumentException("the environment has no " + name));
   }
 }

@@ -31,7 +31,10 @@ final class FileSettings {
 
   private FileSettings() {}
 
-  /** Prefixes each YAML key that is only called {@code key} with its parent, which explains it. */
+  /**
+   * Prefixes each YAML key named just {@code key} with its parent's name, which shows whether it is
+   * a credential.
+   */
   static String withQualifiedKeys(String text) {
     StringBuilder qualified = new StringBuilder();
     Deque<Map.Entry<Integer, String>> parents = new ArrayDeque<>();
@@ -52,29 +55,29 @@ final class FileSettings {
     return qualified.toString();
   }
 
-  /** Passes the key and the value of each setting in the file to {@code found}. */
-  static void forEach(String name, String text, BiConsumer<String, String> found) {
+  /** Passes the key and the value of each setting in the file to {@code consumer}. */
+  static void forEach(String name, String text, BiConsumer<String, String> consumer) {
     if (name.endsWith(".properties")) {
       properties(text)
-          .forEach((key, value) -> found.accept((String) key, ((String) value).strip()));
+          .forEach((key, value) -> consumer.accept((String) key, ((String) value).strip()));
     }
-    forEachUnquoted(text, found);
+    forEachUnquoted(text, consumer);
     for (Pattern syntax : List.of(QUOTED, ELEMENT, NAMED_ELEMENT)) {
       for (Matcher setting = syntax.matcher(text); setting.find(); ) {
         String value = setting.group(setting.group(2) == null ? 3 : 2).strip();
         List.of(value, value.replace("''", "'"), withoutEscapes(value), withoutEntities(value))
-            .forEach(form -> found.accept(setting.group(1), form));
+            .forEach(form -> consumer.accept(setting.group(1), form));
       }
     }
   }
 
   /** Reports the values that extend to the end of their line, and the lines of YAML blocks. */
-  private static void forEachUnquoted(String text, BiConsumer<String, String> found) {
+  private static void forEachUnquoted(String text, BiConsumer<String, String> consumer) {
     String blockKey = "";
     int blockIndent = Integer.MAX_VALUE;
     for (String line : text.lines().filter(one -> !one.isBlank()).toList()) {
       if (line.length() - line.stripLeading().length() > blockIndent) {
-        found.accept(blockKey, line.strip());
+        consumer.accept(blockKey, line.strip());
       } else {
         blockIndent = Integer.MAX_VALUE;
       }
@@ -85,8 +88,8 @@ final class FileSettings {
           blockKey = setting.group(2);
           blockIndent = setting.end(1);
         } else if (!value.startsWith("\"") && !value.startsWith("'")) {
-          found.accept(setting.group(2), value.replaceFirst("[,;]$", ""));
-          found.accept(setting.group(2), value.replaceFirst("\\h[#;].*|[,;]$", "").strip());
+          consumer.accept(setting.group(2), value.replaceFirst("[,;]$", ""));
+          consumer.accept(setting.group(2), value.replaceFirst("\\h[#;].*|[,;]$", "").strip());
         }
       }
     }

@@ -19,7 +19,10 @@ public final class ServiceOption<T> {
   /** The value of a text option that removes the option. */
   public static final String NONE = "none";
 
-  /** Stands for {@link #NONE} in a duration whose zero has a meaning. JSON has the word. */
+  /**
+   * Represents {@link #NONE} for a duration option in which zero is a valid value. In JSON it is
+   * the string "none".
+   */
   public static final Duration NO_DURATION = Duration.ofSeconds(Long.MIN_VALUE);
 
   /** A request or a definition, which has values for some options. */
@@ -27,7 +30,7 @@ public final class ServiceOption<T> {
     Map<ServiceOption<?>, Object> options();
   }
 
-  /** How people write a value. */
+  /** The syntax of a value on the command line and in mesh.yaml. */
   public enum Syntax {
     TEXT,
     NUMBER,
@@ -39,7 +42,7 @@ public final class ServiceOption<T> {
     /** Keys and values, or the path of a JSON file. */
     JSON,
     VARIABLES,
-    /** The paths of files, each perhaps with another name. Requests have their contents. */
+    /** The paths of files, each with an optional target name. Requests carry their contents. */
     FILES
   }
 
@@ -112,7 +115,7 @@ public final class ServiceOption<T> {
   private String field;
   private List<String> flags;
   private Optional<String> label = Optional.empty();
-  private Optional<T> initial = Optional.empty();
+  private Optional<T> defaultValue = Optional.empty();
   private BiFunction<String, T, T> check = (name, value) -> value;
   private Scope scope = Scope.VERSION;
   private Shown shown = Shown.VALUE;
@@ -133,7 +136,7 @@ public final class ServiceOption<T> {
 
   /** Its value in {@code holder}, or else the default, which it must have. */
   public T orDefault(Holder holder) {
-    return of(holder).or(() -> initial).orElseThrow();
+    return of(holder).or(() -> defaultValue).orElseThrow();
   }
 
   /** Whether {@code value} restores the default. */
@@ -162,7 +165,7 @@ public final class ServiceOption<T> {
     return this;
   }
 
-  /** Its options of the {@code mesh} command. */
+  /** Its flags in the {@code mesh} command. */
   public List<String> flags() {
     return flags;
   }
@@ -172,7 +175,9 @@ public final class ServiceOption<T> {
     return this;
   }
 
-  /** What the help calls its value; absent if the command declares the option itself. */
+  /**
+   * The placeholder for its value in the help; absent if the command declares the option itself.
+   */
   public Optional<String> label() {
     return label;
   }
@@ -191,15 +196,15 @@ public final class ServiceOption<T> {
   }
 
   public Optional<T> byDefault() {
-    return initial;
+    return defaultValue;
   }
 
   ServiceOption<T> byDefault(T value) {
-    initial = Optional.of(value);
+    defaultValue = Optional.of(value);
     return this;
   }
 
-  /** Sets the rule for its values, which also gets the name of the field. */
+  /** Sets the validator, which receives the field name and the value. */
   ServiceOption<T> check(BiFunction<String, T, T> rule) {
     check = rule;
     return this;
@@ -223,7 +228,7 @@ public final class ServiceOption<T> {
     return this;
   }
 
-  /** The lowest protocol number of the hosts that know it. */
+  /** The minimum host protocol number that supports this option. */
   public int protocol() {
     return protocol;
   }
