@@ -106,12 +106,12 @@ public final class ActorMesh extends MeshHandle<ActorMesh> {
    *     codec for the body, or no host is left in the cluster
    */
   public Future<ValueMesh<Answer>> ask(Object body, Duration timeout) {
-    return within(timeout, options -> askAll(body, options));
+    return withTimeout(timeout, options -> askAll(body, options));
   }
 
   /** As {@link #ask(Object)}, with headers, a codec and a timeout. */
   public Future<ValueMesh<Answer>> askAll(Object body, DeliveryOptions options) {
-    return askOf(() -> region().baseRanks(), body, options);
+    return askRanks(() -> region().baseRanks(), body, options);
   }
 
   /** As {@link #ask(Ranks, Object, Duration)}, with the timeout {@code mesh.ask.timeout}. */
@@ -126,12 +126,12 @@ public final class ActorMesh extends MeshHandle<ActorMesh> {
    *     empty, or the view has no such ranks
    */
   public Future<ValueMesh<Answer>> ask(Ranks ranks, Object body, Duration timeout) {
-    return within(timeout, options -> ask(ranks, body, options));
+    return withTimeout(timeout, options -> ask(ranks, body, options));
   }
 
   /** As {@link #ask(Ranks, Object)}, with headers, a codec and a timeout. */
   public Future<ValueMesh<Answer>> ask(Ranks ranks, Object body, DeliveryOptions options) {
-    return askOf(() -> requireBaseRanks(ranks), body, options);
+    return askRanks(() -> requireBaseRanks(ranks), body, options);
   }
 
   /** As {@link #ask(int, Object, Class)}, for an answer of any type. */
@@ -151,7 +151,7 @@ public final class ActorMesh extends MeshHandle<ActorMesh> {
    * @return the reply; failed with a {@link MeshException} if there is none
    */
   public <T> Future<T> ask(int rank, Object body, Class<T> type, Duration timeout) {
-    return within(timeout, options -> ask(rank, body, type, options));
+    return withTimeout(timeout, options -> ask(rank, body, type, options));
   }
 
   /** As {@link #ask(int, Object, Class)}, with headers, a codec and a timeout. */
@@ -164,7 +164,7 @@ public final class ActorMesh extends MeshHandle<ActorMesh> {
    * {@link #rankOf}.
    */
   public <T> Future<T> askKey(String key, Object body, Class<T> type) {
-    return within(defaultTimeout(), options -> askKey(key, body, type, options));
+    return withTimeout(defaultTimeout(), options -> askKey(key, body, type, options));
   }
 
   /** As {@link #askKey(String, Object, Class)}, with headers, a codec and a timeout. */
@@ -201,7 +201,8 @@ public final class ActorMesh extends MeshHandle<ActorMesh> {
         .setTracingPolicy(TracingPolicy.ALWAYS);
   }
 
-  private static <T> Future<T> within(Duration timeout, Function<DeliveryOptions, Future<T>> ask) {
+  private static <T> Future<T> withTimeout(
+      Duration timeout, Function<DeliveryOptions, Future<T>> ask) {
     return timeout.toMillis() < 1
         ? Future.failedFuture(
             new IllegalArgumentException("an ask needs a timeout of at least 1 ms, not " + timeout))
@@ -215,7 +216,7 @@ public final class ActorMesh extends MeshHandle<ActorMesh> {
         .map(outcomes -> CastResult.of(outcomes, region()));
   }
 
-  private Future<ValueMesh<Answer>> askOf(
+  private Future<ValueMesh<Answer>> askRanks(
       Supplier<Ranks> ranks, Object body, DeliveryOptions options) {
     return mesh().messenger().send(Action.ASK, ranks, body, options).map(this::inRankOrder);
   }

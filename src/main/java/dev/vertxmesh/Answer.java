@@ -76,7 +76,7 @@ public record Answer(
   /**
    * Returns the body.
    *
-   * @throws MeshException if there is none, with all that this answer says about the failure
+   * @throws MeshException if there is none, with the details of the failure
    */
   public Object orThrow() {
     if (succeeded()) {

@@ -123,7 +123,7 @@ public final class LogReader {
     LogFollowing following =
         new LogFollowing(
             client.vertx(), from -> client.call(() -> read(request(stream, false, from))), handler);
-    following.read(there -> LineSplitter.last(lines, there));
+    following.read(existing -> LineSplitter.last(lines, existing));
     return following;
   }
 
@@ -158,10 +158,10 @@ public final class LogReader {
         });
   }
 
-  private static void requireLines(int least, int lines) {
-    if (lines < least) {
+  private static void requireLines(int min, int lines) {
+    if (lines < min) {
       throw new IllegalArgumentException(
-          "asked for " + lines + " lines of a log: ask for at least " + least);
+          "asked for " + lines + " lines of a log: ask for at least " + min);
     }
   }
 
@@ -195,26 +195,27 @@ public final class LogReader {
   }
 
   private Future<LogPart> read(String name, ReadLog request) {
-    String what = "the log of proc '" + proc + "', host " + name;
+    String errorPrefix = "the log of proc '" + proc + "', host " + name;
     return client
-        .askHost(name, new Request<>(what, Action.READ_LOG, request, LogPart.class, READ_TIMEOUT))
+        .askHost(
+            name, new Request<>(errorPrefix, Action.READ_LOG, request, LogPart.class, READ_TIMEOUT))
         .onSuccess(part -> host = Optional.of(name));
   }
 
   private Future<LogPart> readAnywhere(List<HostRecord> hosts, ReadLog request) {
-    List<Future<LogPart>> asked = hosts.stream().map(one -> read(one.name(), request)).toList();
-    return Future.join(asked)
+    List<Future<LogPart>> replies = hosts.stream().map(one -> read(one.name(), request)).toList();
+    return Future.join(replies)
         .transform(
             done ->
-                asked.stream()
+                replies.stream()
                     .filter(Future::succeeded)
                     .findFirst()
-                    .orElseGet(() -> Future.failedFuture(notFound(asked))));
+                    .orElseGet(() -> Future.failedFuture(notFound(replies))));
   }
 
-  private MeshException notFound(List<Future<LogPart>> asked) {
+  private MeshException notFound(List<Future<LogPart>> replies) {
     Throwable reason =
-        asked.stream()
+        replies.stream()
             .map(Future::cause)
             .filter(cause -> !ErrorCode.NOT_FOUND.matches(cause.getCause()))
             .findFirst()
@@ -222,14 +223,14 @@ public final class LogReader {
     return new MeshException(
         ("no host has a log of proc '%s': it exited long ago, its host has left, or it never"
                 + " existed; asked %s hosts: %s")
-            .formatted(proc, asked.size(), reason.getMessage()),
+            .formatted(proc, replies.size(), reason.getMessage()),
         reason);
   }
 
   /** Follows a log until its proc exits or {@link #cancel} is called. */
   public static final class LogFollowing {
 
-    private static final long PAUSE_MS = 500;
+    private static final long POLL_INTERVAL_MS = 500;
 
     private final Vertx vertx;
     private final Context context;
@@ -268,7 +269,7 @@ public final class LogReader {
               source
                   .apply(from)
                   .onFailure(failure -> readAgain(failure, wanted))
-                  .onSuccess(part -> context.runOnContext(here -> take(part, wanted))));
+                  .onSuccess(part -> context.runOnContext(here -> onPart(part, wanted))));
     }
 
     /** Retries after a timeout: the host may have been frozen, or waiting for a frozen one. */
@@ -280,7 +281,7 @@ public final class LogReader {
       }
     }
 
-    private void take(LogPart part, UnaryOperator<List<String>> wanted) {
+    private void onPart(LogPart part, UnaryOperator<List<String>> wanted) {
       from = part.next();
       handle(wanted.apply(lines.add(part.text())));
       if (part.isLast()) {
@@ -293,12 +294,12 @@ public final class LogReader {
       if (part.next() < part.end()) {
         read(UnaryOperator.identity());
       } else {
-        timer = vertx.setTimer(PAUSE_MS, due -> read(UnaryOperator.identity()));
+        timer = vertx.setTimer(POLL_INTERVAL_MS, due -> read(UnaryOperator.identity()));
       }
     }
 
-    private void handle(List<String> some) {
-      for (String line : some) {
+    private void handle(List<String> batch) {
+      for (String line : batch) {
         if (!ended.future().isComplete()) {
           Contexts.dispatch(context, () -> handler.handle(line));
         }
@@ -309,25 +310,25 @@ public final class LogReader {
   /** Splits text that arrives in chunks into lines. */
   static final class LineSplitter {
 
-    private final StringBuilder rest = new StringBuilder();
+    private final StringBuilder partialLine = new StringBuilder();
 
     /** The lines that {@code part} completes. */
     List<String> add(String part) {
       List<String> lines = new ArrayList<>();
       int from = 0;
       for (int at = part.indexOf('\n'); at >= 0; at = part.indexOf('\n', from)) {
-        lines.add(line(rest.append(part, from, at)));
-        rest.setLength(0);
+        lines.add(line(partialLine.append(part, from, at)));
+        partialLine.setLength(0);
         from = at + 1;
       }
-      rest.append(part, from, part.length());
+      partialLine.append(part, from, part.length());
       return lines;
     }
 
     /** Returns the last line, if it is incomplete. */
     List<String> end() {
-      List<String> last = rest.isEmpty() ? List.of() : List.of(line(rest));
-      rest.setLength(0);
+      List<String> last = partialLine.isEmpty() ? List.of() : List.of(line(partialLine));
+      partialLine.setLength(0);
       return last;
     }
 

@@ -97,7 +97,7 @@ public final class Mesh implements Shareable {
    *     supported
    */
   public static Mesh create(Vertx vertx) {
-    return known(vertx).computeIfAbsent("", first -> separate(vertx, new MeshOptions()));
+    return sharedInstances(vertx).computeIfAbsent("", first -> separate(vertx, new MeshOptions()));
   }
 
   /**
@@ -107,7 +107,7 @@ public final class Mesh implements Shareable {
    */
   public static Mesh create(Vertx vertx, MeshOptions options) {
     Mesh mesh = separate(vertx, options);
-    known(vertx).put("", mesh);
+    sharedInstances(vertx).put("", mesh);
     return mesh;
   }
 
@@ -117,7 +117,7 @@ public final class Mesh implements Shareable {
     return new Mesh(new MeshClient(vertx, options.resolve()), options.nodes());
   }
 
-  private static LocalMap<String, Mesh> known(Vertx vertx) {
+  private static LocalMap<String, Mesh> sharedInstances(Vertx vertx) {
     return vertx.sharedData().getLocalMap(Mesh.class.getName());
   }
 
@@ -132,7 +132,7 @@ public final class Mesh implements Shareable {
    * <p>Every JVM may supervise the same name, so the name of the mesh ends with an id of this JVM.
    * The events of all of them are also published at {@code mesh.events.NAME}.
    *
-   * @param verticle creates each instance. It is also called twice at once, to check that it
+   * @param verticle creates each instance. It is also called twice immediately, to check that it
    *     returns new verticles; those are not deployed
    * @return completed after the first attempt to start; a failed start is retried
    */
@@ -378,14 +378,14 @@ public final class Mesh implements Shareable {
    */
   public Future<HostStopped> drain(String host, String reason, Duration deadline) {
     Duration terminate = client.settings().get(MeshSettings.PROCESS_TERMINATE_TIMEOUT);
-    String what = "host '" + host + "' was not drained";
+    String errorPrefix = "host '" + host + "' was not drained";
     return client.call(
         () -> {
           StopAll stop = new StopAll(reason, deadline);
           Duration stops = deadline.multipliedBy(2).plus(LeaveHost.START_ALLOWANCE);
           Duration timeout = stops.plus(terminate).plus(DRAIN_GRACE);
           return client.askHost(
-              host, new Request<>(what, Action.STOP_HOST, stop, HostStopped.class, timeout));
+              host, new Request<>(errorPrefix, Action.STOP_HOST, stop, HostStopped.class, timeout));
         });
   }
 
@@ -395,13 +395,14 @@ public final class Mesh implements Shareable {
    */
   public Future<HostStopped> drain(String host, String reason) {
     Duration deadline = client.settings().get(MeshSettings.PROCESS_EXIT_TIMEOUT);
-    String what = "host '" + host + "' was not drained";
+    String errorPrefix = "host '" + host + "' was not drained";
     return client.call(
         () -> {
           StopAll stop = new StopAll(reason, deadline, Optional.empty(), Optional.of(true));
           return client.askHost(
               host,
-              new Request<>(what, Action.STOP_HOST, stop, HostStopped.class, Services.LONGEST));
+              new Request<>(
+                  errorPrefix, Action.STOP_HOST, stop, HostStopped.class, Services.LONGEST));
         });
   }
 
@@ -437,7 +438,7 @@ public final class Mesh implements Shareable {
   }
 
   private Future<Service> service(String name) {
-    String other = "mesh '" + name + "' is not a service: stop it through its handle";
+    String notAService = "mesh '" + name + "' is not a service: stop it through its handle";
     return client
         .services()
         .find(name)
@@ -445,24 +446,26 @@ public final class Mesh implements Shareable {
             found ->
                 found.isPresent()
                     ? Future.succeededFuture(found.get())
-                    : record(name).compose(mesh -> Future.failedFuture(new MeshException(other))));
+                    : record(name)
+                        .compose(mesh -> Future.failedFuture(new MeshException(notAService))));
   }
 
   private Future<MeshState> stop(Service service, String reason) {
-    String what = "service '" + service.name() + "' was not stopped: ";
+    String errorPrefix = "service '" + service.name() + "' was not stopped: ";
     return client
         .services()
         .stop(service, Ranks.none(), reason, Optional.empty())
         .recover(
             failure ->
                 Future.failedFuture(
-                    new MeshException(what + ReplyFailures.describe(failure), failure)));
+                    new MeshException(errorPrefix + ReplyFailures.describe(failure), failure)));
   }
 
   /**
    * Finds a mesh of any kind and owner by name. The name of a service finds the mesh of its
    * replicas: the actors of a clustered one, or the procs of a standalone one. Commands to it apply
-   * to the service. The name of a supervised verticle finds that of this JVM, or else the only one.
+   * to the service. The name of a supervised verticle finds its mesh in this JVM, or else the only
+   * such mesh in the cluster.
    */
   public Future<MeshHandle<?>> find(String name) {
     return client.call(() -> record(name).map(found -> client.open(found).handle()));
@@ -499,12 +502,12 @@ public final class Mesh implements Shareable {
   private Future<MeshRecord> record(String name) {
     RecordMap<MeshRecord> meshes = client.registry().meshes();
     Optional<SpawnMesh> offered = ApplicationNode.offered(client.vertx(), name);
-    String full = offered.map(SpawnMesh::mesh).orElse(name);
+    String meshName = offered.map(SpawnMesh::mesh).orElse(name);
     return meshes
-        .get(Set.of(full, ServiceMessages.procMesh(name)))
+        .get(Set.of(meshName, ServiceMessages.procMesh(name)))
         .map(
             named ->
-                Service.resolve(full, named)
+                Service.resolve(meshName, named)
                     .or(() -> offered.map(MeshRecord::awaited).filter(MeshRecord::isAwaited)))
         .compose(
             found ->
@@ -568,12 +571,12 @@ public final class Mesh implements Shareable {
    */
   public Future<List<String>> threads(String procId) {
     NameRules.require("proc id", procId);
-    String what = "the threads of proc '" + procId + "'";
+    String errorPrefix = "the threads of proc '" + procId + "'";
     DumpThreads dump = new DumpThreads(procId);
     Request<ThreadDump> request =
-        new Request<>(what, Action.DUMP_THREADS, dump, ThreadDump.class, THREADS_TIMEOUT);
+        new Request<>(errorPrefix, Action.DUMP_THREADS, dump, ThreadDump.class, THREADS_TIMEOUT);
     return client
-        .call(() -> proc(procId, what).compose(proc -> askAbout(proc, request)))
+        .call(() -> proc(procId, errorPrefix).compose(proc -> askAbout(proc, request)))
         .map(ThreadDump::lines);
   }
 
@@ -603,8 +606,8 @@ public final class Mesh implements Shareable {
         host, new Request<>("drill", Action.DRILL, drill, Drill.Started.class, DRILL_TIMEOUT));
   }
 
-  private Future<ProcRecord> proc(String id, String what) {
-    String message = what + ": no proc '" + id + "' runs";
+  private Future<ProcRecord> proc(String id, String errorPrefix) {
+    String message = errorPrefix + ": no proc '" + id + "' runs";
     Supplier<MeshException> missing =
         () -> new MeshException(message, ErrorCode.NOT_FOUND.because(message));
     return client.registry().procs().get(id).map(found -> found.orElseThrow(missing));

@@ -191,10 +191,10 @@ final class MeshClient {
    */
   <T> Future<T> ask(String address, Future<String> node, Request<T> request) {
     Promise<T> promise = Promise.promise();
-    Set<String> left = ConcurrentHashMap.newKeySet();
+    Set<String> departedNodes = ConcurrentHashMap.newKeySet();
     Runnable check =
         () -> {
-          if (node.succeeded() && left.contains(node.result())) {
+          if (node.succeeded() && departedNodes.contains(node.result())) {
             promise.tryFail(
                 new MeshException(
                     FailureKind.UNREACHABLE, request.what() + ": its node left the cluster"));
@@ -205,7 +205,7 @@ final class MeshClient {
         promise,
         change -> {
           if (change.kind() == MembershipChange.Kind.LEFT && !change.clusterLost()) {
-            left.add(change.node());
+            departedNodes.add(change.node());
             check.run();
           }
         },
@@ -304,7 +304,7 @@ final class MeshClient {
               // Another application may be spawning it just now.
               return attempt.recover(
                   failure ->
-                      isTaken(failure) && System.nanoTime() - deadline < 0
+                      isConflict(failure) && System.nanoTime() - deadline < 0
                           ? vertx
                               .timer(SPAWN_RETRY_DELAY.toMillis())
                               .compose(later -> spawnOrFind(spec, base, deadline))
@@ -312,7 +312,7 @@ final class MeshClient {
             });
   }
 
-  private static boolean isTaken(Throwable failure) {
+  private static boolean isConflict(Throwable failure) {
     return failure.getCause() instanceof RequestRejectedException refused
         && refused.refusal() == ErrorCode.CONFLICT;
   }
@@ -338,7 +338,7 @@ final class MeshClient {
    * together do not keep superseding each other's updates.
    */
   private static Future<MeshState> yieldToOtherUpdate(Throwable failure) {
-    if (!isTaken(failure)) {
+    if (!isConflict(failure)) {
       return Future.failedFuture(failure);
     }
     LOG.warn("another update takes precedence: {}", failure.getMessage());

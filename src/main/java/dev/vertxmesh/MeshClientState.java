@@ -104,8 +104,8 @@ final class MeshClientState implements Destination {
     Extent extent = whole.extent();
     if (ranks > 0 && ranks < extent.ranks()) {
       String dimension = extent.largest();
-      int each = extent.ranks() / extent.size(dimension);
-      whole = Region.of(extent.resized(dimension, ranks / each));
+      int ranksPerMember = extent.ranks() / extent.size(dimension);
+      whole = Region.of(extent.resized(dimension, ranks / ranksPerMember));
     }
   }
 
@@ -208,9 +208,9 @@ final class MeshClientState implements Destination {
   public Future<FoundRanks> find(FindRanks query, Duration timeout) {
     Context caller = client.vertx().getOrCreateContext();
     Promise<FoundRanks> answer = Promise.promise();
-    String what = "mesh '" + name() + "'";
+    String errorPrefix = "mesh '" + name() + "'";
     Request<FoundRanks> request =
-        new Request<>(what, Action.FIND_RANKS, query, FoundRanks.class, timeout);
+        new Request<>(errorPrefix, Action.FIND_RANKS, query, FoundRanks.class, timeout);
     (record.outlivesEpochs()
             ? findOffered(request, query.ranks())
             : client.askController(record, request))
@@ -220,8 +220,8 @@ final class MeshClientState implements Destination {
   }
 
   /**
-   * Locates the ranks of an offered mesh. While it has no controller, they count as coming, so that
-   * their messages wait. The record of a new epoch is read first, because it may map keys
+   * Locates the ranks of an offered mesh. While it has no controller, they count as about to start,
+   * so that their messages wait. The record of a new epoch is read first, because it may map keys
    * differently.
    */
   private Future<FoundRanks> findOffered(Request<FoundRanks> request, Ranks ranks) {
@@ -250,10 +250,10 @@ final class MeshClientState implements Destination {
   }
 
   private synchronized void onRunning(FoundRanks.Running found) {
-    int each = Math.max(1, record.perMember());
+    int ranksPerMember = Math.max(1, record.perMember());
     List<String> moved = new ArrayList<>(members);
     found.ranks().stream()
-        .map(rank -> rank / each)
+        .map(rank -> rank / ranksPerMember)
         .filter(member -> member < moved.size())
         .forEach(member -> moved.set(member, found.agent()));
     members = List.copyOf(moved);
@@ -264,13 +264,13 @@ final class MeshClientState implements Destination {
   /** Subscribes a handler, on the current context. */
   Future<Subscription> subscribe(Region region, Handler<MeshEvent> handler) {
     Ranks ranks = isWhole(region) ? Ranks.none() : region.baseRanks();
-    return onceControlled(
+    return retryUntilControlled(
         () -> client.hub().subscribe(name(), ranks, watchdogTimeout(), handler), watchdogTimeout());
   }
 
-  /** Repeats a subscription to an offered mesh until that has a controller. */
-  private Future<Subscription> onceControlled(
-      Supplier<Future<Subscription>> subscribe, Duration left) {
+  /** Repeats a subscription to an offered mesh until the mesh has a controller. */
+  private Future<Subscription> retryUntilControlled(
+      Supplier<Future<Subscription>> subscribe, Duration remaining) {
     return subscribe
         .get()
         .recover(
@@ -278,12 +278,14 @@ final class MeshClientState implements Destination {
                 record.outlivesEpochs()
                         && !record.hasEnded()
                         && ErrorCode.NOT_FOUND.matches(failure)
-                        && !left.isNegative()
+                        && !remaining.isNegative()
                     ? client
                         .vertx()
                         .timer(CONTROLLER_RETRY_MS)
                         .compose(
-                            due -> onceControlled(subscribe, left.minusMillis(CONTROLLER_RETRY_MS)))
+                            due ->
+                                retryUntilControlled(
+                                    subscribe, remaining.minusMillis(CONTROLLER_RETRY_MS)))
                     : Future.failedFuture(failure));
   }
 
@@ -302,7 +304,7 @@ final class MeshClientState implements Destination {
           }
           handler.handle(event);
         };
-    return onceControlled(
+    return retryUntilControlled(
         () -> client.hub().follow(name(), watchdogTimeout(), follower), watchdogTimeout());
   }
 }

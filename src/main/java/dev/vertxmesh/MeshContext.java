@@ -30,12 +30,12 @@ public final class MeshContext {
 
   private final Context context;
   private final String inbox;
-  private final ActorAddress place;
+  private final ActorAddress address;
 
   MeshContext(Context context, String inbox) {
     this.context = context;
     this.inbox = inbox;
-    this.place = ActorAddress.parse(inbox);
+    this.address = ActorAddress.parse(inbox);
   }
 
   /**
@@ -54,12 +54,12 @@ public final class MeshContext {
 
   /** The name of this actor's mesh. */
   public String meshName() {
-    return place.mesh();
+    return address.mesh();
   }
 
   /** The rank of this actor, from 0. */
   public int rank() {
-    return place.rank();
+    return address.rank();
   }
 
   /** The index of this rank in each dimension of the {@link #extent()}. */
@@ -69,7 +69,7 @@ public final class MeshContext {
 
   /** The shape of the mesh when this instance started. See {@link #onResize}. */
   public Extent extent() {
-    return place.extent();
+    return address.extent();
   }
 
   /**
@@ -94,12 +94,12 @@ public final class MeshContext {
    * with a lower one. Then an earlier instance that was only frozen cannot overwrite anything.
    */
   public long fencingToken() {
-    return place.incarnation();
+    return address.incarnation();
   }
 
   /** Identifies this instance of the rank; the same number as {@link #fencingToken()}. */
   public long incarnation() {
-    return place.incarnation();
+    return address.incarnation();
   }
 
   /** The local event-bus address at which this actor receives casts and asks. */
@@ -113,8 +113,8 @@ public final class MeshContext {
    * labelled with the cluster and the proc's mesh and rank. Otherwise they are discarded.
    */
   public MeterRegistry metrics() {
-    MeterRegistry counting = BackendRegistries.getDefaultNow();
-    return counting == null ? Metrics.globalRegistry : counting;
+    MeterRegistry registry = BackendRegistries.getDefaultNow();
+    return registry == null ? Metrics.globalRegistry : registry;
   }
 
   /**

@@ -173,14 +173,14 @@ public abstract sealed class MeshHandle<M extends MeshHandle<M>>
    * @param reason reported to subscribers and to later asks
    */
   public Future<MeshState> stop(String reason) {
-    Duration longest =
+    Duration maxStopTime =
         STOP_TIMEOUTS.stream()
             .map(setting -> client().settings().get(setting))
             .reduce(Duration.ZERO, Duration::plus);
-    return end(
+    return terminate(
         Action.STOP,
-        new StopMesh(name(), stopped(), reason, null, owned),
-        isOfService() ? Services.LONGEST : longest);
+        new StopMesh(name(), ranksToStop(), reason, null, owned),
+        belongsToService() ? Services.LONGEST : maxStopTime);
   }
 
   /**
@@ -194,7 +194,8 @@ public abstract sealed class MeshHandle<M extends MeshHandle<M>>
    *     MeshState#forced()} those that were terminated
    */
   public Future<MeshState> stop(String reason, Duration deadline) {
-    return end(Action.STOP, new StopMesh(name(), stopped(), reason, deadline, owned), deadline);
+    return terminate(
+        Action.STOP, new StopMesh(name(), ranksToStop(), reason, deadline, owned), deadline);
   }
 
   /**
@@ -209,7 +210,8 @@ public abstract sealed class MeshHandle<M extends MeshHandle<M>>
               Ranks base = baseRanks(ranks);
               return base.isEmpty()
                   ? state()
-                  : end(Action.STOP, new StopMesh(name(), base, reason, deadline, owned), deadline);
+                  : terminate(
+                      Action.STOP, new StopMesh(name(), base, reason, deadline, owned), deadline);
             });
   }
 
@@ -226,7 +228,7 @@ public abstract sealed class MeshHandle<M extends MeshHandle<M>>
     return client()
         .call(
             () ->
-                end(
+                terminate(
                     Action.KILL,
                     new StopMesh(name(), requireBaseRanks(ranks), reason, deadline, owned),
                     deadline));
@@ -320,10 +322,10 @@ public abstract sealed class MeshHandle<M extends MeshHandle<M>>
 
   /** Returns the default deadline; empty for a service, which has its own timeouts. */
   private Optional<Duration> defaultDeadline() {
-    return isOfService() ? Optional.empty() : Optional.of(RESTART_TIMEOUT);
+    return belongsToService() ? Optional.empty() : Optional.of(RESTART_TIMEOUT);
   }
 
-  private boolean isOfService() {
+  private boolean belongsToService() {
     return mesh.record().serviceName().isPresent();
   }
 
@@ -364,11 +366,11 @@ public abstract sealed class MeshHandle<M extends MeshHandle<M>>
   }
 
   /** The ranks to name in a stop request; empty for the whole mesh. */
-  private Ranks stopped() {
+  private Ranks ranksToStop() {
     return isSlice() ? region().baseRanks() : Ranks.none();
   }
 
-  private Future<MeshState> end(Action action, StopMesh message, Duration deadline) {
+  private Future<MeshState> terminate(Action action, StopMesh message, Duration deadline) {
     // A stop must not overtake the messages that were sent before it.
     return client()
         .call(() -> client().flushed(name()))
@@ -383,17 +385,18 @@ public abstract sealed class MeshHandle<M extends MeshHandle<M>>
 
   /** Asks the controller of the mesh. */
   private Future<MeshState> request(Action action, Object message, Duration timeout) {
-    String what = "mesh '" + name() + "', " + action.text();
-    Request<MeshState> request = new Request<>(what, action, message, MeshState.class, timeout);
+    String errorPrefix = "mesh '" + name() + "', " + action.text();
+    Request<MeshState> request =
+        new Request<>(errorPrefix, action, message, MeshState.class, timeout);
     return client()
         .call(
             () ->
                 client()
                     .askController(mesh.record(), request)
-                    .recover(failure -> Future.failedFuture(explained(failure))));
+                    .recover(failure -> Future.failedFuture(explainMissingController(failure))));
   }
 
-  private Throwable explained(Throwable failure) {
+  private Throwable explainMissingController(Throwable failure) {
     return ReplyFailures.isNobodyThere(failure.getCause())
         ? new MeshException(
             "mesh '"

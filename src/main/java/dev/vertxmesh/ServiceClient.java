@@ -28,34 +28,41 @@ record ServiceClient(MeshClient client) {
   private static final Duration UPLOAD_TIMEOUT = Duration.ofMinutes(10);
 
   Future<Deployed> deploy(ServiceSpec spec) {
-    String what = "service '" + spec.request(Optional.empty()).service() + "' was not deployed";
-    Future<String> chosen = client.registry().hosts().list().map(all -> host(what, all));
+    String errorPrefix =
+        "service '" + spec.request(Optional.empty()).service() + "' was not deployed";
+    Future<String> chosen =
+        client.registry().hosts().list().map(all -> chooseHost(errorPrefix, all));
     return chosen.compose(
-        host -> upload(what, host, spec).compose(jar -> deploy(what, host, spec.request(jar))));
+        host ->
+            upload(errorPrefix, host, spec)
+                .compose(jar -> deploy(errorPrefix, host, spec.request(jar))));
   }
 
-  private Future<Deployed> deploy(String what, String host, DeployService service) {
+  private Future<Deployed> deploy(String errorPrefix, String host, DeployService service) {
     return client.askHost(
-        host, new Request<>(what, Action.DEPLOY, service, Deployed.class, DeployService.TIMEOUT));
+        host,
+        new Request<>(errorPrefix, Action.DEPLOY, service, Deployed.class, DeployService.TIMEOUT));
   }
 
   /**
    * Prefers a host of the latest release, because only it knows what older hosts do not support.
    */
-  private static String host(String what, List<HostRecord> hosts) {
+  private static String chooseHost(String errorPrefix, List<HostRecord> hosts) {
     return hosts.stream()
         .filter(host -> !host.version().isEmpty() && !host.isApplication())
         .min(Comparator.comparing(HostRecord::protocol).reversed().thenComparing(HostRecord::name))
         .map(HostRecord::name)
         .orElseThrow(
-            () -> new MeshException(what + ": no host supports services; start or upgrade one"));
+            () ->
+                new MeshException(
+                    errorPrefix + ": no host supports services; start or upgrade one"));
   }
 
   /**
    * Uploads the application, if the specification has one. A directory or a tar archive is packed
    * into a temporary file first.
    */
-  private Future<Optional<String>> upload(String what, String host, ServiceSpec spec) {
+  private Future<Optional<String>> upload(String errorPrefix, String host, ServiceSpec spec) {
     if (spec.jar.isEmpty()) {
       return Future.succeededFuture(Optional.empty());
     }
@@ -68,11 +75,11 @@ record ServiceClient(MeshClient client) {
                 vertx
                     .executeBlocking(
                         () -> ApplicationArchive.pack(spec.jar.get(), Path.of(scratch)), false)
-                    .compose(file -> send(what, host, file))
+                    .compose(file -> send(errorPrefix, host, file))
                     .eventually(() -> vertx.fileSystem().deleteRecursive(scratch)));
   }
 
-  private Future<Optional<String>> send(String what, String host, Path jar) {
+  private Future<Optional<String>> send(String errorPrefix, String host, Path jar) {
     Vertx vertx = client.vertx();
     String node = client.registry().membership().localNode();
     long id = ThreadLocalRandom.current().nextLong(Long.MAX_VALUE);
@@ -84,7 +91,7 @@ record ServiceClient(MeshClient client) {
                 offset -> vertx.executeBlocking(() -> read(jar, offset.from()), false));
     UploadJar upload = new UploadJar(String.valueOf(jar.getFileName()), source.address());
     Request<Uploaded> request =
-        new Request<>(what, Action.UPLOAD_JAR, upload, Uploaded.class, UPLOAD_TIMEOUT);
+        new Request<>(errorPrefix, Action.UPLOAD_JAR, upload, Uploaded.class, UPLOAD_TIMEOUT);
     return source
         .open()
         .compose(open -> client.askHost(host, request))

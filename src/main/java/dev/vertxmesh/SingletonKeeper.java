@@ -128,7 +128,7 @@ final class SingletonKeeper {
     if (!Collections.disjoint(witnesses, membership.dataNodes())) {
       return Future.succeededFuture();
     }
-    return isForeign().compose(foreign -> foreign ? waitForItsCluster() : createAgain());
+    return isForeign().compose(foreign -> foreign ? warnOfForeignCluster() : createAgain());
   }
 
   /**
@@ -162,7 +162,7 @@ final class SingletonKeeper {
         .ask(host.address(), Action.DESCRIBE_HOST, new JsonObject(), HostState.class, RETRY_DELAY);
   }
 
-  private Future<Void> waitForItsCluster() {
+  private Future<Void> warnOfForeignCluster() {
     LOG.warn(
         "singleton {} is not created again: the hosts have formed a new cluster, and the"
             + " old one may be unreachable but still running. If it is down, restart this application",

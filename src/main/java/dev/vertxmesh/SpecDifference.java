@@ -11,14 +11,17 @@ import java.util.Set;
 import java.util.stream.Stream;
 
 /**
- * How a requested specification differs from that of an existing mesh. What operators change while
- * a mesh runs does not count: its size, an uploaded jar, and options that the request leaves out.
+ * How a requested specification differs from that of an existing mesh. It ignores the properties
+ * that operators may change at run time: its size, an uploaded jar, and options that the request
+ * leaves out.
  */
 record SpecDifference(SpawnMesh wanted, SpawnMesh existing) {
 
   private static final Set<String> ROLLABLE = Set.of("type", "config", "class-path", "jvm-options");
 
-  /** The fields that differ, with their keys. Never values: they may be passwords. */
+  /**
+   * Returns the paths of the fields that differ. Values are omitted, because they may be passwords.
+   */
   List<String> keys() {
     return keys(comparable(wanted), comparable(existing)).toList();
   }

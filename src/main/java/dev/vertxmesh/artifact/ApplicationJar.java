@@ -172,15 +172,17 @@ public final class ApplicationJar {
     if (!bundled.matches() || !own.matches()) {
       return Optional.empty();
     }
-    int ahead = Integer.parseInt(bundled.group(2)) - Integer.parseInt(own.group(2));
+    int minorDifference = Integer.parseInt(bundled.group(2)) - Integer.parseInt(own.group(2));
     String difference =
         "%s contains Vert.x %s, but procs run Vert.x %s"
             .formatted(name, bundled.group(), own.group());
-    if (!bundled.group(1).equals(own.group(1)) || ahead > 0) {
+    if (!bundled.group(1).equals(own.group(1)) || minorDifference > 0) {
       throw new IllegalArgumentException(
           difference + ": that version is not supported; build it with " + own.group());
     }
-    return ahead < 0 ? Optional.of(difference + ": test it with that version") : Optional.empty();
+    return minorDifference < 0
+        ? Optional.of(difference + ": test it with that version")
+        : Optional.empty();
   }
 
   private static String bundledVertx(List<Path> classPath) throws IOException {

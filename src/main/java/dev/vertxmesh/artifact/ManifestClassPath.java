@@ -117,8 +117,8 @@ final class ManifestClassPath {
   }
 
   /**
-   * Unpacks what {@link #bundle} has added, and returns the jars among it. A file that the
-   * application has changed stays as it is.
+   * Unpacks the files that {@link #bundle} has added, and returns the jars among them. A file that
+   * the application has changed stays as it is.
    *
    * @throws ZipException as {@link Unpacker#unpack}
    */

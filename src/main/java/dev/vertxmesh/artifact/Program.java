@@ -204,11 +204,11 @@ public record Program(
       throw new IllegalArgumentException(
           "%s does not contain its Main-Class %s: %s".formatted(name, declared, remedy));
     }
-    Optional<String> behindLoader =
+    Optional<String> startClass =
         ApplicationJar.attribute(jar, "Start-Class")
             .filter(any -> declared.startsWith("org.springframework.boot.loader."));
-    String type = behindLoader.orElse(declared);
-    String resource = behindLoader.isPresent() ? BootLayout.CLASSES + type : type;
+    String type = startClass.orElse(declared);
+    String resource = startClass.isPresent() ? BootLayout.CLASSES + type : type;
     return new Program(
         List.of("-jar", jar.toString()),
         type,
@@ -237,7 +237,7 @@ public record Program(
     return new Program(words, type, home, isVertxLauncher(type, path));
   }
 
-  /** The bytes of a class as text, found as the JVM finds it: also by a manifest's Class-Path. */
+  /** Reads a class file as a Latin-1 string. Like the JVM, it follows a manifest's Class-Path. */
   private static Optional<String> read(String type, List<Path> classPath) throws IOException {
     try (URLClassLoader loader = loader(classPath);
         InputStream in = loader.getResourceAsStream(type.replace('.', '/') + ".class")) {
@@ -252,11 +252,11 @@ public record Program(
    * wildcards.
    */
   public static URLClassLoader loader(List<Path> classPath) throws IOException {
-    List<URL> places = new ArrayList<>();
+    List<URL> urls = new ArrayList<>();
     for (Path element : classPath) {
-      places.add(element.toUri().toURL());
+      urls.add(element.toUri().toURL());
     }
-    return new URLClassLoader(places.toArray(URL[]::new), null) {
+    return new URLClassLoader(urls.toArray(URL[]::new), null) {
       /** Bypasses the JVM's cache of jars, which closing this loader would close for all. */
       @Override
       public InputStream getResourceAsStream(String name) {

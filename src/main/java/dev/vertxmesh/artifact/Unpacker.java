@@ -114,7 +114,9 @@ final class Unpacker {
     }
   }
 
-  /** Whether nothing has this path, and no file has taken the place of a directory above it. */
+  /**
+   * Whether this path is unused, and none of its parent directories has been replaced by a file.
+   */
   private static boolean isVacant(Path path) {
     return !Files.exists(path, LinkOption.NOFOLLOW_LINKS)
         && (Files.isDirectory(path.getParent()) || isVacant(path.getParent()));

@@ -16,13 +16,13 @@ public class LineEncoder extends EncoderBase<ILoggingEvent> {
 
   private final PatternLayout head = new PatternLayout();
   private final PatternLayout stack = new PatternLayout();
-  private final JsonEncoder objects = new JsonEncoder();
+  private final JsonEncoder jsonEncoder = new JsonEncoder();
   private String stackDepth = "full";
 
   public LineEncoder() {}
 
-  static void writeJson(boolean wanted) {
-    json = wanted;
+  static void writeJson(boolean enabled) {
+    json = enabled;
   }
 
   /** How much of a stack is written as text: {@code full}, {@code short}, or a number of lines. */
@@ -32,20 +32,20 @@ public class LineEncoder extends EncoderBase<ILoggingEvent> {
 
   @Override
   public void start() {
-    begin(head, HEAD);
-    begin(stack, "%ex{" + stackDepth + "}");
-    objects.setContext(getContext());
-    objects.setWithFormattedMessage(true);
-    objects.setWithMessage(false);
-    objects.setWithArguments(false);
-    objects.setWithContext(false);
-    objects.setWithSequenceNumber(false);
-    objects.setWithNanoseconds(false);
-    objects.start();
+    startLayout(head, HEAD);
+    startLayout(stack, "%ex{" + stackDepth + "}");
+    jsonEncoder.setContext(getContext());
+    jsonEncoder.setWithFormattedMessage(true);
+    jsonEncoder.setWithMessage(false);
+    jsonEncoder.setWithArguments(false);
+    jsonEncoder.setWithContext(false);
+    jsonEncoder.setWithSequenceNumber(false);
+    jsonEncoder.setWithNanoseconds(false);
+    jsonEncoder.start();
     super.start();
   }
 
-  private void begin(PatternLayout layout, String pattern) {
+  private void startLayout(PatternLayout layout, String pattern) {
     layout.setContext(getContext());
     layout.setPattern(pattern);
     layout.start();
@@ -53,7 +53,7 @@ public class LineEncoder extends EncoderBase<ILoggingEvent> {
 
   @Override
   public byte[] encode(ILoggingEvent event) {
-    return json ? objects.encode(event) : text(event).getBytes(StandardCharsets.UTF_8);
+    return json ? jsonEncoder.encode(event) : text(event).getBytes(StandardCharsets.UTF_8);
   }
 
   private String text(ILoggingEvent event) {

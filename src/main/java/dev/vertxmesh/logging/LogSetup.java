@@ -80,8 +80,8 @@ public final class LogSetup {
       return StreamSupport.stream(found.spliterator(), false)
           .flatMap(
               one ->
-                  one instanceof AsyncAppender later
-                      ? Stream.concat(Stream.of(one), appenders(later))
+                  one instanceof AsyncAppender async
+                      ? Stream.concat(Stream.of(one), appenders(async))
                       : Stream.of(one));
     }
 

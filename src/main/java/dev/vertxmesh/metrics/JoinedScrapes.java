@@ -32,9 +32,9 @@ public final class JoinedScrapes {
     String name = "";
     for (String line : scrape.lines().toList()) {
       if (line.startsWith(HEADING)) {
-        String headed = line.split(" ", 4)[2];
-        if (!headed.equals(name)) {
-          name = headed;
+        String familyName = line.split(" ", 4)[2];
+        if (!familyName.equals(name)) {
+          name = familyName;
           isNew = !families.containsKey(name);
           family = families.computeIfAbsent(name, first -> new StringBuilder());
         }

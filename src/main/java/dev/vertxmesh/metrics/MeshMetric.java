@@ -14,7 +14,7 @@ record MeshMetric(
     String id, Type type, Unit unit, List<Label> labels, String meaning, String advice) {
 
   private static final List<MeshMetric> DECLARED = new ArrayList<>();
-  private static final Label[] OF_PROC = {Label.CLUSTER, Label.MESH, Label.RANK};
+  private static final Label[] PROC_LABELS = {Label.CLUSTER, Label.MESH, Label.RANK};
 
   static final MeshMetric RANKS =
       gauge(
@@ -169,28 +169,28 @@ record MeshMetric(
           "vertx.mesh.proc.waiting",
           "How many messages are queued for the actors of a proc.",
           "`mesh describe` names the slow actors.",
-          OF_PROC);
+          PROC_LABELS);
 
   static final MeshMetric REFUSED =
       counter(
           "vertx.mesh.proc.refused",
           "How many casts and asks a proc has refused because their actors were busy.",
           "`mesh describe` names the slow actors.",
-          OF_PROC);
+          PROC_LABELS);
 
   static final MeshMetric REPLICA_REQUESTS =
       counter(
           "vertx.mesh.replica.requests",
           "How many HTTP requests and event-bus messages a standalone replica has received.",
           "If the rate is too high for one JVM, add replicas with `mesh scale`.",
-          OF_PROC);
+          PROC_LABELS);
 
   static final MeshMetric REPLICA_FAILURES =
       counter(
           "vertx.mesh.replica.failures",
           "How many requests a standalone replica has answered with a 5xx status or a failure.",
           "`mesh describe` shows the exceptions.",
-          OF_PROC);
+          PROC_LABELS);
 
   static final MeshMetric REPLICA_UNREAD =
       counter(
@@ -198,7 +198,7 @@ record MeshMetric(
           "How often a standalone replica has received traffic that the agent cannot read,"
               + " and so does not measure.",
           "If it grows, the request counts are incomplete. Use the application's own metrics.",
-          OF_PROC);
+          PROC_LABELS);
 
   static final MeshMetric LEFTOVERS =
       counter(

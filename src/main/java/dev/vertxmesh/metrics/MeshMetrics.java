@@ -108,7 +108,7 @@ public final class MeshMetrics {
     return meters.sample().compose(sampled -> vertx.executeBlocking(registry::scrape, false));
   }
 
-  /** Keeps what agents and controllers report as meters of Micrometer. */
+  /** Records the reports of agents and controllers in Micrometer meters. */
   private static final class NodeMeters implements AgentMetrics {
 
     private final MeterRegistry registry;
@@ -135,7 +135,7 @@ public final class MeshMetrics {
             if (earlier != null) {
               earlier.group.removeAll();
             }
-            return new MeshMeters(registry, name, resident, over -> meshes.remove(name, over));
+            return new MeshMeters(registry, name, resident, closed -> meshes.remove(name, closed));
           });
     }
 
@@ -315,12 +315,16 @@ public final class MeshMetrics {
       this.memory = group.multiGauge(MeshMetric.PROC_MEMORY);
     }
 
-    /** Reads the procs; if that fails none is shown, rather than old numbers. */
+    /** Samples the procs. A failure clears the gauges, so that they show no stale values. */
     Future<Void> sample() {
-      return procs.get().onSuccess(this::show).onFailure(failure -> showNone()).mapEmpty();
+      return procs
+          .get()
+          .onSuccess(this::updateGauges)
+          .onFailure(failure -> clearGauges())
+          .mapEmpty();
     }
 
-    private void show(List<ProcSample> samples) {
+    private void updateGauges(List<ProcSample> samples) {
       List<Status> statuses = samples.stream().map(ProcSample::status).toList();
       List<Row<?>> countRows = new ArrayList<>();
       for (Status status : Status.values()) {
@@ -341,10 +345,10 @@ public final class MeshMetrics {
 
     void removeMeters() {
       group.removeAll();
-      showNone();
+      clearGauges();
     }
 
-    private void showNone() {
+    private void clearGauges() {
       counts.register(List.of(), true);
       memory.register(List.of(), true);
     }
@@ -367,35 +371,35 @@ public final class MeshMetrics {
       this.tags = tags;
     }
 
-    Counter counter(MeshMetric metric, String... more) {
-      return keep(
+    Counter counter(MeshMetric metric, String... extraTags) {
+      return track(
           Counter.builder(metric.id())
               .description(metric.meaning())
               .baseUnit(metric.baseUnit())
-              .tags(tags.and(more))
+              .tags(tags.and(extraTags))
               .register(registry));
     }
 
     /** Registers a gauge that keeps a strong reference to {@code source}. */
-    <T> void gauge(MeshMetric metric, T source, ToDoubleFunction<T> value, String... more) {
-      keep(
+    <T> void gauge(MeshMetric metric, T source, ToDoubleFunction<T> value, String... extraTags) {
+      track(
           Gauge.builder(metric.id(), source, value)
               .description(metric.meaning())
               .baseUnit(metric.baseUnit())
-              .tags(tags.and(more))
+              .tags(tags.and(extraTags))
               .strongReference(true)
               .register(registry));
     }
 
     /** Registers a gauge that is backed by the returned integer. */
-    AtomicInteger level(MeshMetric metric, String... more) {
+    AtomicInteger level(MeshMetric metric, String... extraTags) {
       AtomicInteger level = new AtomicInteger();
-      gauge(metric, level, AtomicInteger::get, more);
+      gauge(metric, level, AtomicInteger::get, extraTags);
       return level;
     }
 
     Timer timer(MeshMetric metric) {
-      return keep(
+      return track(
           Timer.builder(metric.id())
               .description(metric.meaning())
               .serviceLevelObjectives(BUCKETS)
@@ -411,7 +415,7 @@ public final class MeshMetrics {
           .register(registry);
     }
 
-    private <M extends Meter> M keep(M meter) {
+    private <M extends Meter> M track(M meter) {
       meters.add(meter);
       return meter;
     }

@@ -40,7 +40,7 @@ public final class ProcMetrics {
     return new MicrometerMetricsFactory(registry);
   }
 
-  /** Follows the actors of that proc; call it before any starts. */
+  /** Tracks the gauges of the proc's actors. Call it before any actor starts. */
   public void install(Vertx vertx) {
     AgentMetrics.install(vertx, gauges);
   }
@@ -63,8 +63,8 @@ public final class ProcMetrics {
    */
   public static Optional<String> scrape(Vertx vertx) {
     String retired = AgentMetrics.of(vertx) instanceof ActorGauges gauges ? gauges.scrape() : "";
-    return BackendRegistries.getDefaultNow() instanceof PrometheusMeterRegistry counting
-        ? Optional.of(JoinedScrapes.join(List.of(counting.scrape(), retired)))
+    return BackendRegistries.getDefaultNow() instanceof PrometheusMeterRegistry prometheus
+        ? Optional.of(JoinedScrapes.join(List.of(prometheus.scrape(), retired)))
         : Optional.empty();
   }
 }

@@ -12,7 +12,7 @@ public final class ReplicaMetrics {
 
   private ReplicaMetrics() {}
 
-  /** Returns the state as Prometheus reads it, with the labels that every proc has. */
+  /** Returns the state in the Prometheus format, with the labels that every proc has. */
   public static String scrape(String cluster, String mesh, int rank, State state) {
     PrometheusMeterRegistry registry = new PrometheusMeterRegistry(PrometheusConfig.DEFAULT);
     registry.config().commonTags("cluster", cluster, "mesh", mesh, "rank", Integer.toString(rank));

@@ -11,7 +11,7 @@ import java.util.Optional;
 /** A node of the cluster for applications: it holds no data and runs no procs. */
 public final class ClientNode {
 
-  private static final Duration END_LIMIT = Duration.ofSeconds(15);
+  private static final Duration LEAVE_TIMEOUT = Duration.ofSeconds(15);
 
   private final Vertx vertx;
 
@@ -27,7 +27,10 @@ public final class ClientNode {
     return join(Settings.defaults());
   }
 
-  /** As {@link #join()}, with these settings; if they set nothing, with those of the process. */
+  /**
+   * Like {@link #join()}, but with the given settings. If none of them is set explicitly, the
+   * settings of the process apply.
+   */
   public static Future<ClientNode> join(Settings given) {
     ClusterOptions options;
     try {
@@ -47,6 +50,6 @@ public final class ClientNode {
 
   /** Leaves the cluster. The meshes that this node owns stop. */
   public Future<Void> close() {
-    return ClusteredVertx.leave(vertx, END_LIMIT);
+    return ClusteredVertx.leave(vertx, LEAVE_TIMEOUT);
   }
 }

@@ -12,7 +12,7 @@ import java.util.Optional;
  */
 public final class ClusterOptions {
 
-  /** Port value for any free port: for JVMs of which many start at once. */
+  /** Selects any free port, which suits many JVMs that start at once. */
   static final int EPHEMERAL_PORT = -1;
 
   Optional<Path> configFile = Optional.empty();
@@ -61,25 +61,25 @@ public final class ClusterOptions {
 
   private static ClusterOptions of(Settings settings) {
     ClusterOptions options = new ClusterOptions();
-    options.configFile = given(settings.get(MeshSettings.CLUSTER_CONFIG)).map(Path::of);
-    options.clusterName = given(settings.get(MeshSettings.CLUSTER_NAME));
+    options.configFile = nonEmpty(settings.get(MeshSettings.CLUSTER_CONFIG)).map(Path::of);
+    options.clusterName = nonEmpty(settings.get(MeshSettings.CLUSTER_NAME));
     options.networkInterface =
-        given(settings.get(MeshSettings.CLUSTER_INTERFACE)).map(HazelcastConfigs::address);
-    options.keys = given(settings.get(MeshSettings.CLUSTER_KEYS)).map(Path::of);
+        nonEmpty(settings.get(MeshSettings.CLUSTER_INTERFACE)).map(HazelcastConfigs::address);
+    options.keys = nonEmpty(settings.get(MeshSettings.CLUSTER_KEYS)).map(Path::of);
     options.joinDeadline = settings.get(MeshSettings.CLUSTER_JOIN_TIMEOUT);
-    Duration usual = Settings.defaults().get(MeshSettings.QUORUM_TIMEOUT);
+    Duration defaultTimeout = Settings.defaults().get(MeshSettings.QUORUM_TIMEOUT);
     options.shortQuorumTimeout =
         Optional.of(settings.get(MeshSettings.QUORUM_TIMEOUT))
-            .filter(timeout -> timeout.compareTo(usual) < 0);
+            .filter(timeout -> timeout.compareTo(defaultTimeout) < 0);
     options.tracing = settings.get(MeshSettings.TRACING);
     options.insecure = settings.get(MeshSettings.CLUSTER_INSECURE);
     options.members =
-        Optional.of(settings.get(MeshSettings.CLUSTER_MEMBERS)).filter(some -> !some.isEmpty());
+        Optional.of(settings.get(MeshSettings.CLUSTER_MEMBERS)).filter(value -> !value.isEmpty());
     return options;
   }
 
-  private static Optional<String> given(String text) {
-    return Optional.of(text).filter(some -> !some.isEmpty());
+  private static Optional<String> nonEmpty(String text) {
+    return Optional.of(text).filter(value -> !value.isEmpty());
   }
 
   /** Sets the Hazelcast configuration file: {@code .xml}, {@code .yaml} or {@code .yml}. */
@@ -94,7 +94,7 @@ public final class ClusterOptions {
     return this;
   }
 
-  /** Sets the exact port; 0 keeps that of the file. */
+  /** Sets the exact port; 0 keeps the port of the configuration file. */
   public ClusterOptions port(int number) {
     port = number;
     return this;

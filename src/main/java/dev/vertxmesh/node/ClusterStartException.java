@@ -16,10 +16,10 @@ public final class ClusterStartException extends RuntimeException {
   private static final long serialVersionUID = 1L;
   private static final int MAX_LIST_LENGTH = 3;
 
-  private static final String LONGER =
+  private static final String DEADLINE_ADVICE =
       "give a longer join deadline (" + MeshSettings.CLUSTER_JOIN_TIMEOUT + ")";
 
-  private static final String ONE_VERSION =
+  private static final String VERSION_ADVICE =
       "All members need one version: this node has Hazelcast "
           + ClusteredVertx.hazelcastVersion()
           + ".";
@@ -50,7 +50,7 @@ public final class ClusterStartException extends RuntimeException {
    */
   static ClusterStartException explain(Throwable cause, Config config, Duration deadline) {
     if (cause instanceof TimeoutException) {
-      return tooLate(config, deadline);
+      return timedOut(config, deadline);
     }
     NetworkConfig network = config.getNetworkConfig();
     for (Throwable each = cause; each != null; each = each.getCause()) {
@@ -75,7 +75,7 @@ public final class ClusterStartException extends RuntimeException {
     }
     return new ClusterStartException(
         Reason.OTHER,
-        "Cannot " + what(config) + ": " + cause.getMessage() + ". " + versions(config),
+        "Cannot " + describeJoin(config) + ": " + cause.getMessage() + ". " + versionAdvice(config),
         cause);
   }
 
@@ -84,7 +84,7 @@ public final class ClusterStartException extends RuntimeException {
         Reason.OTHER,
         ("Cannot %s: %s has different keys from this node. Give all nodes the same keys"
                 + " (%s), and start them again.")
-            .formatted(what(config), peer, MeshSettings.CLUSTER_KEYS),
+            .formatted(describeJoin(config), peer, MeshSettings.CLUSTER_KEYS),
         null);
   }
 
@@ -92,13 +92,13 @@ public final class ClusterStartException extends RuntimeException {
     return new ClusterStartException(
         Reason.NO_HOST,
         "No host in the cluster: cannot "
-            + what(config)
+            + describeJoin(config)
             + ". This node holds no data, so a host must be up first. Check that one runs, under"
             + " this cluster name and with the same keys, at one of these addresses.",
         cause);
   }
 
-  private static ClusterStartException tooLate(Config config, Duration deadline) {
+  private static ClusterStartException timedOut(Config config, Duration deadline) {
     List<String> unresponsive = UnresponsivePorts.among(config);
     String slowest = SlowNames.slowest(config);
     String advice;
@@ -109,24 +109,24 @@ public final class ClusterStartException extends RuntimeException {
                   + " with their ports, so that it is not contacted.")
               .formatted(unresponsive);
     } else if (!slowest.isEmpty()) {
-      advice = ": " + slowest + ". Name members by address, or " + LONGER + ".";
+      advice = ": " + slowest + ". Name members by address, or " + DEADLINE_ADVICE + ".";
     } else {
       advice =
           ". Check that these members run and are reachable from here, that no firewall drops"
               + " packets, that all have the same cluster name and the same keys, or "
-              + LONGER
+              + DEADLINE_ADVICE
               + ". "
-              + versions(config);
+              + versionAdvice(config);
     }
     return new ClusterStartException(
         Reason.NO_HOST,
-        "Could not " + what(config) + " within " + deadline.toMillis() + " ms" + advice,
+        "Could not " + describeJoin(config) + " within " + deadline.toMillis() + " ms" + advice,
         null);
   }
 
-  private static String versions(Config config) {
+  private static String versionAdvice(Config config) {
     String others = MemberVersions.otherVersions(config, ClusteredVertx.hazelcastVersion());
-    return others.isEmpty() ? ONE_VERSION : others;
+    return others.isEmpty() ? VERSION_ADVICE : others;
   }
 
   private static ClusterStartException portInUse(NetworkConfig network, Throwable cause) {
@@ -141,19 +141,19 @@ public final class ClusterStartException extends RuntimeException {
         cause);
   }
 
-  private static String what(Config config) {
+  private static String describeJoin(Config config) {
     JoinConfig join = config.getNetworkConfig().getJoin();
-    String through = "discovery";
+    String joinMethod = "discovery";
     if (join.getTcpIpConfig().isEnabled()) {
       List<String> members = join.getTcpIpConfig().getMembers();
-      through =
+      joinMethod =
           "members "
               + (members.size() <= MAX_LIST_LENGTH
                   ? members.toString()
                   : "[" + members.get(0) + " … " + members.get(members.size() - 1) + "]");
     } else if (join.getKubernetesConfig().isEnabled()) {
-      through = "Kubernetes " + join.getKubernetesConfig().getProperties();
+      joinMethod = "Kubernetes " + join.getKubernetesConfig().getProperties();
     }
-    return "join cluster " + config.getClusterName() + " through " + through;
+    return "join cluster " + config.getClusterName() + " through " + joinMethod;
   }
 }

@@ -64,17 +64,18 @@ final class EventBusTransport implements Transport {
       }
       PeerUser.hasConnected((InetSocketAddress) connection.localAddress(), client)
           .whenCompleteAsync(
-              (isOwn, failure) -> admit(server, connection, failure == null && isOwn),
+              (isSameUser, failure) -> admit(server, connection, failure == null && isSameUser),
               server.executor());
     }
 
-    private static void admit(ChannelHandlerContext server, Channel connection, boolean isOwn) {
-      if (isOwn && !server.isRemoved()) {
+    private static void admit(
+        ChannelHandlerContext server, Channel connection, boolean isSameUser) {
+      if (isSameUser && !server.isRemoved()) {
         connection.pipeline().addFirst(new BrowserFilter());
         server.fireChannelRead(connection);
         return;
       }
-      if (!isOwn) {
+      if (!isSameUser) {
         LOG.warn(
             "The event bus refuses {}: the peer is not a process of this user",
             connection.remoteAddress());

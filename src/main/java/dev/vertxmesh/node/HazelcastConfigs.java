@@ -70,15 +70,15 @@ final class HazelcastConfigs {
     config.setLiteMember(options.lite || config.isLiteMember());
     NetworkConfig network = config.getNetworkConfig();
     Optional<ServerSocketEndpointConfig> endpoint = membersEndpoint(config);
-    endpoint.ifPresent(members -> describe(members, config));
+    endpoint.ifPresent(members -> copyToNetworkConfig(members, config));
     limitConnectTime(config);
     options.shortQuorumTimeout.ifPresent(timeout -> limitHeartbeatTimeout(config, timeout));
     options.members.ifPresent(members -> join(network.getJoin(), members));
     if (config.isLiteMember()) {
-      awaitBusyHosts(network.getJoin().getTcpIpConfig(), options.joinDeadline);
+      extendMemberSearch(network.getJoin().getTcpIpConfig(), options.joinDeadline);
     }
-    options.networkInterface.ifPresent(address -> listenOn(config, address));
-    listenAt(options.port, config);
+    options.networkInterface.ifPresent(address -> applyInterface(config, address));
+    applyPort(options.port, config);
     endpoint.ifPresent(
         members ->
             members.setPort(network.getPort()).setPortAutoIncrement(network.isPortAutoIncrement()));
@@ -135,7 +135,7 @@ final class HazelcastConfigs {
    * that options and errors handle only one form. The interfaces and the join configuration are
    * shared.
    */
-  private static void describe(ServerSocketEndpointConfig members, Config config) {
+  private static void copyToNetworkConfig(ServerSocketEndpointConfig members, Config config) {
     config
         .getNetworkConfig()
         .setPort(members.getPort())
@@ -164,12 +164,12 @@ final class HazelcastConfigs {
     if (isLocal(config)) {
       return Duration.ZERO;
     }
-    Duration again =
+    Duration mergeDelay =
         Duration.ofSeconds(
             new HazelcastProperties(config)
                 .getSeconds(ClusterProperty.MERGE_FIRST_RUN_DELAY_SECONDS));
-    boolean isNamed = joinOf(config).getKubernetesConfig().isEnabled();
-    Duration search = isNamed ? again.plus(DNS_CACHE_TIME) : again;
+    boolean usesKubernetes = joinOf(config).getKubernetesConfig().isEnabled();
+    Duration search = usesKubernetes ? mergeDelay.plus(DNS_CACHE_TIME) : mergeDelay;
     return search.compareTo(MAX_SEARCH_TIME) < 0 ? search : MAX_SEARCH_TIME;
   }
 
@@ -182,7 +182,7 @@ final class HazelcastConfigs {
    * Extends the search for members to at least half the join deadline. A lite member cannot form
    * its own cluster, so it can wait longer for a host.
    */
-  private static void awaitBusyHosts(TcpIpConfig tcp, Duration deadline) {
+  private static void extendMemberSearch(TcpIpConfig tcp, Duration deadline) {
     int half = (int) deadline.dividedBy(2).toSeconds();
     tcp.setConnectionTimeoutSeconds(Math.max(half, tcp.getConnectionTimeoutSeconds()));
   }
@@ -212,7 +212,7 @@ final class HazelcastConfigs {
     }
   }
 
-  private static void listenOn(Config config, String address) {
+  private static void applyInterface(Config config, String address) {
     InterfacesConfig interfaces = config.getNetworkConfig().getInterfaces();
     interfaces.clear();
     interfaces.setEnabled(true).addInterface(address);
@@ -222,7 +222,7 @@ final class HazelcastConfigs {
     config.setProperty(ClusterProperty.SOCKET_BIND_ANY.getName(), "false");
   }
 
-  private static void listenAt(int port, Config config) {
+  private static void applyPort(int port, Config config) {
     if (port == 0) {
       return;
     }
@@ -273,13 +273,13 @@ final class HazelcastConfigs {
       "Other machines can reach this node, and it has no keys: whoever reaches its ports can read"
           + " everything in the cluster, and run programs on all of its machines.";
 
-  private static final String HOW_TO =
+  private static final String SAFE_DEFAULTS_ADVICE =
       "For safe defaults start with -Dvertx.hazelcast.config=cluster-config/loopback.xml, or"
           + " another file from there.";
 
   /**
-   * Unsafe defaults in the configuration of a running cluster, one sentence each, and what to do.
-   * Launchers of Vert.x build it before any setting of the mesh is read, so agents can only warn.
+   * Returns a warning for each unsafe default of a running cluster, and a remedy. Vert.x launchers
+   * build the configuration before any setting of the mesh is read, so agents can only warn.
    */
   public static List<String> warnings(Vertx vertx) {
     HazelcastInstance member = Registry.hazelcast(vertx);
@@ -317,7 +317,7 @@ final class HazelcastConfigs {
           "Hazelcast reads serialized objects of any class (java-serialization-filter is off).");
     }
     if (!warnings.isEmpty()) {
-      warnings.add(HOW_TO);
+      warnings.add(SAFE_DEFAULTS_ADVICE);
     }
     return warnings;
   }
@@ -327,10 +327,11 @@ final class HazelcastConfigs {
    * to multicast.
    */
   private static boolean usesMulticast(JoinConfig join) {
-    boolean chosen =
+    boolean hasExplicitJoin =
         join.getTcpIpConfig().isEnabled()
             || join.getKubernetesConfig().isEnabled()
             || !join.getDiscoveryConfig().getDiscoveryStrategyConfigs().isEmpty();
-    return join.getMulticastConfig().isEnabled() || (join.isAutoDetectionEnabled() && !chosen);
+    return join.getMulticastConfig().isEnabled()
+        || (join.isAutoDetectionEnabled() && !hasExplicitJoin);
   }
 }

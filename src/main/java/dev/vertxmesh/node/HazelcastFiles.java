@@ -32,9 +32,9 @@ final class HazelcastFiles {
   private static final Pattern CHARSET =
       Pattern.compile("\\A\\s*(<\\?xml[^>]*?)\\s+encoding\\s*=\\s*[\"']([^\"']*)[\"']");
 
-  private static final Pattern OF_HAZELCAST_3 =
+  private static final Pattern HAZELCAST_3_CONFIG =
       Pattern.compile("hazelcast-config-3\\.|<group>|(?m)^\\s+group:\\s*$");
-  private static final Pattern OF_CLIENT =
+  private static final Pattern CLIENT_CONFIG =
       Pattern.compile("(?m)^hazelcast-client|<hazelcast-client");
 
   /** Matches an error of the YAML parser, and its line number. */
@@ -68,7 +68,7 @@ final class HazelcastFiles {
   }
 
   /**
-   * The configuration in a file.
+   * Reads a configuration file.
    *
    * @throws IllegalArgumentException naming the file, what is wrong with it, and where
    */
@@ -82,18 +82,18 @@ final class HazelcastFiles {
       if (text.isBlank()) {
         throw new IllegalArgumentException("it is empty");
       }
-      if (OF_CLIENT.matcher(text).find()) {
+      if (CLIENT_CONFIG.matcher(text).find()) {
         throw new IllegalArgumentException(
             "it configures a Hazelcast client, but nodes are Hazelcast members");
       }
       return parse(text);
     } catch (HazelcastException e) {
-      String old =
-          OF_HAZELCAST_3.matcher(text).find()
+      String upgradeAdvice =
+          HAZELCAST_3_CONFIG.matcher(text).find()
               ? ". It is for Hazelcast 3, whose 'group' is now 'cluster-name': start"
                   + " from a file in cluster-config"
               : "";
-      throw unreadable(file, problem(e) + old, e);
+      throw unreadable(file, problem(e) + upgradeAdvice, e);
     } catch (IllegalArgumentException e) {
       String from = " (relative to " + Path.of("").toAbsolutePath() + ")";
       throw unreadable(file, e.getMessage() + (file.isAbsolute() ? "" : from), e);
@@ -103,15 +103,18 @@ final class HazelcastFiles {
   /** Decodes the file. XML may declare a charset other than UTF-8; the result declares none. */
   private static String text(byte[] bytes) {
     Matcher declared = CHARSET.matcher(new String(bytes, StandardCharsets.ISO_8859_1));
-    boolean other =
+    boolean isOtherCharset =
         declared.find() && !declared.group(2).toUpperCase(Locale.ROOT).startsWith("UTF");
     String text =
-        other ? new String(bytes, Charset.forName(declared.group(2))) : UserText.decode(bytes);
+        isOtherCharset
+            ? new String(bytes, Charset.forName(declared.group(2)))
+            : UserText.decode(bytes);
     return CHARSET.matcher(text).replaceFirst("$1");
   }
 
   /**
-   * If parsing fails, retries without no-break spaces, which text copied from a web page may have.
+   * Parses XML or YAML. If that fails, retries without no-break spaces, which text copied from a
+   * web page may have.
    */
   private static Config parse(String text) {
     InputStream stream = new ByteArrayInputStream(text.getBytes(StandardCharsets.UTF_8));
@@ -156,26 +159,26 @@ final class HazelcastFiles {
     if (root instanceof ClassCastException || message.endsWith("0 are present")) {
       return "it has no Hazelcast settings; a YAML configuration begins with hazelcast:";
     }
-    String ofLine =
+    String syntaxProblem =
         YAML_PROBLEM
             .matcher(message)
             .results()
             .reduce((first, last) -> last)
             .map(last -> "line " + last.group(2) + ": " + last.group(1))
             .orElse(message);
-    String ofKeys =
+    String schemaProblems =
         SCHEMA_PROBLEM
             .matcher(root.toString())
             .results()
             .filter(one -> !one.group(1).endsWith("schema violations found"))
-            .map(HazelcastFiles::ofKey)
+            .map(HazelcastFiles::describeViolation)
             .collect(Collectors.joining("; "));
-    return ofKeys.isEmpty()
-        ? ofLine.replaceFirst("found character .*TAB.*", "a tab; indent with spaces")
-        : ofKeys;
+    return schemaProblems.isEmpty()
+        ? syntaxProblem.replaceFirst("found character .*TAB.*", "a tab; indent with spaces")
+        : schemaProblems;
   }
 
-  private static String ofKey(MatchResult problem) {
+  private static String describeViolation(MatchResult problem) {
     return problem.group(2).isEmpty()
         ? problem.group(1)
         : problem.group(2) + ": " + problem.group(1);

@@ -13,7 +13,7 @@ import java.util.stream.Collectors;
 final class MemberVersions {
 
   private static final int CONNECT_MILLISECONDS = 1000;
-  private static final int ASK_MILLISECONDS = 3000;
+  private static final int CLUSTER_CONNECT_MILLISECONDS = 3000;
 
   private MemberVersions() {}
 
@@ -38,17 +38,17 @@ final class MemberVersions {
         .setAddresses(
             join.getTcpIpConfig().getMembers().stream()
                 .flatMap(member -> HazelcastConfigs.withPorts(member, config))
-                .filter(address -> !address.equals(own(config)))
+                .filter(address -> !address.equals(ownAddress(config)))
                 .toList());
     client
         .getConnectionStrategyConfig()
         .getConnectionRetryConfig()
-        .setClusterConnectTimeoutMillis(ASK_MILLISECONDS);
+        .setClusterConnectTimeoutMillis(CLUSTER_CONNECT_MILLISECONDS);
     try {
-      HazelcastInstance asking = HazelcastClient.newHazelcastClient(client);
+      HazelcastInstance probe = HazelcastClient.newHazelcastClient(client);
       try {
         String others =
-            asking.getCluster().getMembers().stream()
+            probe.getCluster().getMembers().stream()
                 .filter(member -> !member.getVersion().toString().equals(own))
                 .map(member -> member.getAddress() + " has " + member.getVersion())
                 .collect(Collectors.joining(", "));
@@ -57,7 +57,7 @@ final class MemberVersions {
             : "This node has Hazelcast %s, but %s. All members of a cluster need one version."
                 .formatted(own, others);
       } finally {
-        asking.shutdown();
+        probe.shutdown();
       }
     } catch (RuntimeException nobodyAnswers) {
       return "";
@@ -65,7 +65,7 @@ final class MemberVersions {
   }
 
   /** The {@code host:port} address of this node, which may not have shut down yet. */
-  private static String own(Config config) {
+  private static String ownAddress(Config config) {
     return config.getUserContext().get(SecureHazelcast.OWN_ADDRESS) instanceof InetSocketAddress own
         ? own.getHostString() + ":" + own.getPort()
         : "";

@@ -47,8 +47,8 @@ import org.slf4j.LoggerFactory;
 final class NodeApi {
 
   private static final Logger LOG = LoggerFactory.getLogger(NodeApi.class);
-  private static final Duration SCRAPE_LIMIT = Duration.ofSeconds(2);
-  private static final Duration STOP_LIMIT = Duration.ofSeconds(5);
+  private static final Duration SCRAPE_TIMEOUT = Duration.ofSeconds(2);
+  private static final Duration STOP_TIMEOUT = Duration.ofSeconds(5);
 
   private final Settings settings;
   private final Optional<MeshMetrics> metrics;
@@ -73,12 +73,12 @@ final class NodeApi {
   }
 
   void install(Vertx vertx) {
-    metrics.ifPresent(counting -> counting.install(vertx));
+    metrics.ifPresent(meshMetrics -> meshMetrics.install(vertx));
   }
 
   /**
-   * Serves on the host's socket, and over TCP if the settings say so. An application may not have
-   * the libraries for that.
+   * Serves on the host's socket, and over TCP if the settings say so. Does nothing in an
+   * application without vertx-web.
    */
   Future<Void> serve(Vertx vertx, HostAgent agent) {
     if (!isOnClassPath("io.vertx.ext.web.Router")) {
@@ -87,8 +87,10 @@ final class NodeApi {
     }
     EventBusClient client = new EventBusClient(vertx);
     MetricsRelay relay = new MetricsRelay(agent::metricsTargets, target -> relay(client, target));
-    List<Consumer<Router>> more = List.of(router -> mount(router, vertx, agent), relay::mount);
-    ApiServer deployed = new ApiServer(settings, Optional.of(agent.name()), more, agent::addJar);
+    List<Consumer<Router>> extraRoutes =
+        List.of(router -> mount(router, vertx, agent), relay::mount);
+    ApiServer deployed =
+        new ApiServer(settings, Optional.of(agent.name()), extraRoutes, agent::addJar);
     return vertx
         .deployVerticle(deployed)
         .onSuccess(id -> server = Optional.of(deployed))
@@ -125,7 +127,7 @@ final class NodeApi {
 
   private static Future<String> scrape(EventBusClient client, String proc) {
     return client
-        .ask(proc, Action.DESCRIBE_PROC, new DescribeProc(true), ProcState.class, SCRAPE_LIMIT)
+        .ask(proc, Action.DESCRIBE_PROC, new DescribeProc(true), ProcState.class, SCRAPE_TIMEOUT)
         .map(state -> state.metrics().orElse(""))
         .otherwise("");
   }
@@ -154,37 +156,38 @@ final class NodeApi {
   }
 
   /**
-   * Stops serving, before the components that the API shows. The result has no context, so its
-   * handlers still run after the event loops have stopped.
+   * Stops the API, which must happen before the components that it exposes stop. The result has no
+   * context, so its handlers still run after the event loops have stopped.
    */
   Future<Void> stop(Vertx vertx) {
     if (server.isEmpty()) {
       return Future.succeededFuture();
     }
     Future<Void> stopped = vertx.undeploy(server.get().deploymentID());
-    return Deadlines.within(vertx, STOP_LIMIT, "stopping the HTTP API", stopped);
+    return Deadlines.within(vertx, STOP_TIMEOUT, "stopping the HTTP API", stopped);
   }
 
   private static void health(Router router, Vertx vertx, HostAgent agent) {
     HazelcastInstance hazelcast = Registry.hazelcast(vertx);
-    Duration searched = Ticker.system().now().plus(HazelcastConfigs.search(hazelcast.getConfig()));
+    Duration searchDeadline =
+        Ticker.system().now().plus(HazelcastConfigs.search(hazelcast.getConfig()));
     MonitoringRoutes.mountHealth(
         router,
         List.of(
             new Check("agent", agent::problem),
-            new Check("member", () -> Future.succeededFuture(ended(hazelcast)))),
+            new Check("member", () -> Future.succeededFuture(checkMemberRunning(hazelcast)))),
         List.of(
             new Check("work", agent::refusal),
-            new Check("majority", () -> missing(NodeQuorum.of(vertx))),
-            new Check("registry", () -> unregistered(vertx, agent.name())),
-            new Check("cluster", () -> Future.succeededFuture(inactive(hazelcast))),
+            new Check("majority", () -> checkQuorum(NodeQuorum.of(vertx))),
+            new Check("registry", () -> checkRegistered(vertx, agent.name())),
+            new Check("cluster", () -> Future.succeededFuture(checkClusterActive(hazelcast))),
             new Check(
                 "search",
                 () ->
                     Future.succeededFuture(
                         searching(
                             Registry.of(vertx).membership().dataAddresses().size(),
-                            searched.minus(Ticker.system().now()))))));
+                            searchDeadline.minus(Ticker.system().now()))))));
   }
 
   /**
@@ -199,7 +202,7 @@ final class NodeApi {
                 + DurationText.spoken(left.truncatedTo(ChronoUnit.SECONDS).plusSeconds(1)));
   }
 
-  private static Future<Optional<String>> unregistered(Vertx vertx, String host) {
+  private static Future<Optional<String>> checkRegistered(Vertx vertx, String host) {
     Registry registry = Registry.of(vertx);
     String node = registry.membership().localNode();
     return registry
@@ -212,7 +215,7 @@ final class NodeApi {
                     : Optional.of("the registry does not know host '" + host + "' here"));
   }
 
-  private static Future<Optional<String>> missing(Quorum quorum) {
+  private static Future<Optional<String>> checkQuorum(Quorum quorum) {
     return quorum
         .review()
         .map(
@@ -224,14 +227,14 @@ final class NodeApi {
    * Reports that Hazelcast has stopped. Another member or an operator can shut the Hazelcast
    * instance down, and it never restarts.
    */
-  private static Optional<String> ended(HazelcastInstance hazelcast) {
+  private static Optional<String> checkMemberRunning(HazelcastInstance hazelcast) {
     return hazelcast.getLifecycleService().isRunning()
         ? Optional.empty()
         : Optional.of("Hazelcast has stopped in this process");
   }
 
   /** Reports a cluster that is not active. It uses only this node's view, and sends no request. */
-  private static Optional<String> inactive(HazelcastInstance hazelcast) {
+  private static Optional<String> checkClusterActive(HazelcastInstance hazelcast) {
     try {
       ClusterState state = hazelcast.getCluster().getClusterState();
       return state == ClusterState.ACTIVE

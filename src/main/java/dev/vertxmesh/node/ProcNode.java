@@ -42,14 +42,14 @@ public final class ProcNode implements ProcMain.Node, LiteMembers {
   public static void main(String[] arguments) {
     // Loading the logging framework takes as long as loading the JSON parser, so both run in
     // parallel.
-    CompletableFuture<ProcBootstrap> read =
+    CompletableFuture<ProcBootstrap> parsed =
         CompletableFuture.supplyAsync(
             () -> Json.readNews(ProcBootstrap.class, System.getenv().get(ProcBootstrap.VARIABLE)),
             task -> new Thread(task).start());
     StderrLogging.findProvider();
     // The first check reads a jar, which the event loop of the agent must not do.
     Platform.requireVertx();
-    ProcBootstrap bootstrap = read.join();
+    ProcBootstrap bootstrap = parsed.join();
     bootstrap.service().ifPresent(ServiceSecrets::readOwnFiles);
     Settings settings = settings(bootstrap.settings());
     LogSetup.applyToProc(settings);
@@ -57,8 +57,8 @@ public final class ProcNode implements ProcMain.Node, LiteMembers {
   }
 
   @Override
-  public Future<Vertx> join(Consumer<String> tellHost) {
-    manager.connect(tellHost);
+  public Future<Vertx> join(Consumer<String> sendToHost) {
+    manager.connect(sendToHost);
     return ClusteredVertx.attach(ClusterOptions.proc(settings, List.of()), manager, metrics);
   }
 

@@ -33,16 +33,16 @@ final class SlowNames {
             .toList();
     LookUp slowest = new LookUp("", () -> Duration.ZERO);
     for (String name : names) {
-      Duration begun = ticker.now();
-      config.getUserContext().put(KEY, new LookUp(name, () -> ticker.now().minus(begun)));
+      Duration startTime = ticker.now();
+      config.getUserContext().put(KEY, new LookUp(name, () -> ticker.now().minus(startTime)));
       resolver.accept(name);
-      Duration time = ticker.now().minus(begun);
+      Duration time = ticker.now().minus(startTime);
       slowest = time.compareTo(slowest.time().get()) > 0 ? new LookUp(name, () -> time) : slowest;
       config.getUserContext().put(KEY, slowest);
     }
   }
 
-  /** The name that took longest, in a sentence; empty if none took long. */
+  /** Describes the slowest lookup; empty if none was slow. */
   static String slowest(Config config) {
     return config.getUserContext().get(KEY) instanceof LookUp one
             && one.time().get().compareTo(SLOW) >= 0

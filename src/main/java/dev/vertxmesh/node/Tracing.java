@@ -37,7 +37,7 @@ final class Tracing implements VertxTracerFactory {
   /**
    * Makes OpenTelemetry read its usual variables, {@code OTEL_…}, unless the application set it.
    */
-  private static final String AUTOMATIC = "otel.java.global-autoconfigure.enabled";
+  private static final String AUTOCONFIGURE_PROPERTY = "otel.java.global-autoconfigure.enabled";
 
   private static final String PROTOCOL = "otel.exporter.otlp.protocol";
   private static final String AUTOCONFIGURE =
@@ -49,7 +49,7 @@ final class Tracing implements VertxTracerFactory {
           "META-INF/services/io.opentelemetry.exporter.internal.grpc.GrpcSenderProvider",
           "META-INF/services/io.opentelemetry.sdk.common.export.GrpcSenderProvider");
 
-  private static final Duration FLUSH_LIMIT = Duration.ofSeconds(3);
+  private static final Duration FLUSH_TIMEOUT = Duration.ofSeconds(3);
   private static final Logger LOG = StderrLogging.logger(Tracing.class);
 
   private Tracing() {}
@@ -57,13 +57,13 @@ final class Tracing implements VertxTracerFactory {
   /** Installs the tracer; only a proc can be sure that no application has set OpenTelemetry up. */
   static void install(VertxBuilder builder, VertxOptions options, boolean isProc) {
     preferHttp();
-    if (System.getProperty(AUTOMATIC) == null) {
+    if (System.getProperty(AUTOCONFIGURE_PROPERTY) == null) {
       if (isProc && isOnClassPath(AUTOCONFIGURE)) {
         OwnSdk.start()
             .ifPresent(
                 flush -> Runtime.getRuntime().addShutdownHook(new Thread(flush, "mesh-traces")));
       } else {
-        System.setProperty(AUTOMATIC, "true");
+        System.setProperty(AUTOCONFIGURE_PROPERTY, "true");
       }
     }
     options.setTracingOptions(new OpenTelemetryOptions());
@@ -119,7 +119,7 @@ final class Tracing implements VertxTracerFactory {
      */
     private static void flush(OpenTelemetrySdk sdk) {
       CompletableFuture.runAsync(sdk::close, task -> new Thread(task).start())
-          .completeOnTimeout(null, FLUSH_LIMIT.toMillis(), TimeUnit.MILLISECONDS)
+          .completeOnTimeout(null, FLUSH_TIMEOUT.toMillis(), TimeUnit.MILLISECONDS)
           .join();
     }
   }

@@ -51,7 +51,7 @@ public final class UnresponsivePorts {
    * methods. This node's own port is skipped, because it does not answer while joining.
    */
   static List<String> among(Config config) {
-    Object own = config.getUserContext().get(SecureHazelcast.OWN_ADDRESS);
+    Object ownAddress = config.getUserContext().get(SecureHazelcast.OWN_ADDRESS);
     TcpIpConfig tcp = config.getNetworkConfig().getJoin().getTcpIpConfig();
     if (!tcp.isEnabled()) {
       return List.of();
@@ -64,7 +64,9 @@ public final class UnresponsivePorts {
               .map(Optional::of)
               .map(
                   one ->
-                      supplyAsync(() -> one.filter(there -> isUnresponsive(there, own)), threads))
+                      supplyAsync(
+                          () -> one.filter(candidate -> isUnresponsive(candidate, ownAddress)),
+                          threads))
               .map(
                   probe ->
                       probe.completeOnTimeout(Optional.empty(), LIMIT_MILLISECONDS, MILLISECONDS))
@@ -75,15 +77,15 @@ public final class UnresponsivePorts {
     }
   }
 
-  private static boolean isUnresponsive(String address, Object own) {
+  private static boolean isUnresponsive(String address, Object ownAddress) {
     int colon = address.lastIndexOf(':');
     try (Socket socket = new Socket()) {
       int port = Integer.parseInt(address.substring(colon + 1));
-      InetSocketAddress there = new InetSocketAddress(address.substring(0, colon), port);
-      if (there.equals(own)) {
+      InetSocketAddress candidate = new InetSocketAddress(address.substring(0, colon), port);
+      if (candidate.equals(ownAddress)) {
         return false;
       }
-      socket.connect(there, CONNECT_MILLISECONDS);
+      socket.connect(candidate, CONNECT_MILLISECONDS);
       socket.setSoTimeout(ANSWER_MILLISECONDS);
       socket.getOutputStream().write(GREETING);
       return isUnresponsive(socket.getInputStream());
@@ -96,7 +98,7 @@ public final class UnresponsivePorts {
     try {
       answer.read();
       return false;
-    } catch (SocketTimeoutException silent) {
+    } catch (SocketTimeoutException timeout) {
       return true;
     }
   }

@@ -12,8 +12,8 @@ import java.util.Map;
 import java.util.function.Consumer;
 
 /**
- * The close hooks of a verticle. Each of its consumers and timers is one, no matter through which
- * reference to Vert.x it was created.
+ * The close hooks of a verticle. Each of its consumers and timers registers a hook, whichever
+ * Vert.x reference created it.
  */
 public final class CloseHooks {
 
@@ -49,7 +49,10 @@ public final class CloseHooks {
     return ((ContextInternal) context).closeFuture().future();
   }
 
-  /** Runs {@code task} when the verticle of {@code context} is undeployed, or now if it is. */
+  /**
+   * Runs {@code task} when the verticle of {@code context} is undeployed, or immediately if it
+   * already is.
+   */
   public static void onClose(Context context, Runnable task) {
     Closeable hook =
         closed -> {
@@ -63,7 +66,8 @@ public final class CloseHooks {
 
   /**
    * Passes each hook that is added from now on to {@code listener}, which replaces any earlier one.
-   * Vert.x holds the lock of the hooks during the call, so the listener must not wait for another.
+   * Vert.x holds the lock of the hooks during the call, so the listener must not wait for another
+   * lock.
    */
   public static void observe(Context context, Consumer<Closeable> listener) {
     CloseFuture owner = ((ContextInternal) context).closeFuture();

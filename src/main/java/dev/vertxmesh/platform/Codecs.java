@@ -20,7 +20,7 @@ public final class Codecs {
 
   private final CodecManager manager;
 
-  /** What is sent in place of a body. Consumers and interceptors see only the body. */
+  /** A wrapper that is sent in place of a body. Consumers and interceptors see only the body. */
   public interface Wrapper {
     Object body();
   }

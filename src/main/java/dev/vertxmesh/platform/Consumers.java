@@ -18,7 +18,7 @@ import java.util.function.Function;
 
 /**
  * The private state of event-bus consumers. Vert.x 5.2 keeps a consumer's handler as a processor,
- * which returns a future; here the handlers of earlier versions take that form too.
+ * which returns a future; this class adapts the handlers of earlier versions to that form.
  */
 public final class Consumers {
 

@@ -24,18 +24,19 @@ public final class Contexts {
 
   /** A fresh context on the event bus's loop, which belongs to no verticle. */
   public static Context eventBus(Vertx vertx) {
-    return ((VertxInternal) vertx).contextBuilder().withEventLoop(first(vertx)).build();
+    return ((VertxInternal) vertx).contextBuilder().withEventLoop(firstEventLoop(vertx)).build();
   }
 
   /**
    * A substitute for a verticle's context on the event bus's loop. Its resources close with the
    * verticle.
    */
-  public static Context inPlaceOf(Context own) {
-    return ((ContextInternal) own).toBuilder().withEventLoop(first(own.owner())).build();
+  public static Context inPlaceOf(Context verticleContext) {
+    return ((ContextInternal) verticleContext)
+        .toBuilder().withEventLoop(firstEventLoop(verticleContext.owner())).build();
   }
 
-  private static EventLoop first(Vertx vertx) {
+  private static EventLoop firstEventLoop(Vertx vertx) {
     return (EventLoop) ((VertxInternal) vertx).nettyEventLoopGroup().iterator().next();
   }
 
@@ -85,10 +86,10 @@ public final class Contexts {
   }
 
   /** Returns a context for a verticle that may block, off the agents' event loop if possible. */
-  public static Context avoidEventBus(Context own) {
-    ContextInternal given = (ContextInternal) own;
+  public static Context avoidEventBus(Context verticleContext) {
+    ContextInternal given = (ContextInternal) verticleContext;
     EventLoopGroup group = given.owner().nettyEventLoopGroup();
-    EventLoop first = first(given.owner());
+    EventLoop first = firstEventLoop(given.owner());
     if (isOnlyLoop(given.owner())
         || !given.isEventLoopContext()
         || given.nettyEventLoop() != first) {

@@ -37,7 +37,7 @@ public final class Deployments {
    */
   public interface Listener {
 
-    /** Returns what is deployed in place of {@code verticle}. */
+    /** Returns the verticle to deploy in place of {@code verticle}. */
     Deployable onVerticle(Context parent, Deployable verticle);
 
     void onDeployment(Context parent, Future<?> deployed);
@@ -89,7 +89,7 @@ public final class Deployments {
 
     @Override
     public Object invoke(Object proxy, Method method, Object[] arguments) throws Throwable {
-      // Vert.x calls this for every request and timer, so it does without reflection.
+      // Vert.x calls this for every request and timer, so it avoids reflection.
       if (method.getName().equals("deployment")) {
         return manager.deployment((String) arguments[0]);
       }

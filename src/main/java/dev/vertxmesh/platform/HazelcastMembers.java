@@ -36,7 +36,7 @@ public final class HazelcastMembers {
 
   /**
    * Makes Hazelcast's own shutdown hook, if it is enabled, wait until {@code first} has returned.
-   * Hooks otherwise run concurrently, and that one disconnects the member at once.
+   * Hooks otherwise run concurrently, and Hazelcast's disconnects the member at once.
    */
   public static void postponeShutdownHook(HazelcastInstance member, Runnable first) {
     if (PrivateMembers.read(SHUTDOWN_HOOK, nodeOf(member)) instanceof Thread hook
@@ -53,7 +53,9 @@ public final class HazelcastMembers {
     }
   }
 
-  /** How {@code member} finds others, which must be the same in a cluster; "" if it does not. */
+  /**
+   * Returns the join mechanism of {@code member}, which all members must share; "" if it has none.
+   */
   public static String joinerType(HazelcastInstance member) {
     Joiner joiner = nodeOf(member).getJoiner();
     return joiner == null ? "" : joiner.getType();

@@ -19,7 +19,7 @@ import java.util.function.Predicate;
 
 /**
  * Hides messages from the interceptors of an event bus, by wrapping each one in place. A bus
- * without interceptors is left as it is: even one that does nothing would slow every message, and
+ * without interceptors is left as it is: even a no-op interceptor would slow every message, and
  * would turn the exceptions of {@code send} into log lines.
  */
 public final class Interceptors {
@@ -53,7 +53,7 @@ public final class Interceptors {
     return new Filtered<>(interceptor, hidden);
   }
 
-  /** Filters those of the current interceptors that are not filtered yet. */
+  /** Wraps each registered interceptor that is not filtered yet. */
   public static void filterAll(
       EventBus bus, Predicate<Message<?>> hiddenInbound, Predicate<Message<?>> hiddenOutbound) {
     filterAll((Object[]) INBOUND.getVolatile(bus), hiddenInbound);

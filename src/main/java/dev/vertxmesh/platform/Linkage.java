@@ -32,21 +32,23 @@ final class Linkage {
    * Checks a class and its nested classes. It is initialized, which looks up its {@link
    * PrivateMembers}.
    *
-   * @throws LinkageError whose message is the name of what is missing
+   * @throws LinkageError whose message names the missing class or member
    */
   static void check(String className) throws ClassNotFoundException {
-    for (Class<?> user : Class.forName(className).getNestMembers()) {
-      checkReferences(user);
-      if (user.getSuperclass() != null && isPrivate(user.getSuperclass().getName())) {
-        checkOverrides(user);
+    for (Class<?> checkedClass : Class.forName(className).getNestMembers()) {
+      checkReferences(checkedClass);
+      if (checkedClass.getSuperclass() != null
+          && isPrivate(checkedClass.getSuperclass().getName())) {
+        checkOverrides(checkedClass);
       }
     }
   }
 
-  private static void checkReferences(Class<?> user) throws ClassNotFoundException {
+  private static void checkReferences(Class<?> checkedClass) throws ClassNotFoundException {
     ClassReader file;
     try (InputStream in =
-        user.getResourceAsStream("/" + user.getName().replace('.', '/') + ".class")) {
+        checkedClass.getResourceAsStream(
+            "/" + checkedClass.getName().replace('.', '/') + ".class")) {
       file = new ClassReader(in);
     } catch (IOException | IllegalArgumentException unreadable) {
       // The class loader hides its files, or the application has an older ASM: neither is a fault.
@@ -58,14 +60,15 @@ final class Linkage {
       // The entry after a long or a double is unused.
       int tag = item == 0 ? 0 : file.readByte(item - 1);
       if (tag == CLASS) {
-        load(user, file.readUTF8(item, buffer));
+        load(checkedClass, file.readUTF8(item, buffer));
       } else if (tag == FIELD || tag == METHOD || tag == INTERFACE_METHOD) {
         int member = file.getItem(file.readUnsignedShort(item + 2));
         String name = file.readUTF8(member, buffer);
         String descriptor = file.readUTF8(member + 2, buffer);
-        Optional<Class<?>> owner = load(user, file.readClass(item, buffer));
-        if (owner.isPresent() && !has(owner.get(), name, descriptor)) {
-          throw missing(owner.get() == user ? user.getSuperclass() : owner.get(), name);
+        Optional<Class<?>> owner = load(checkedClass, file.readClass(item, buffer));
+        if (owner.isPresent() && !hasMember(owner.get(), name, descriptor)) {
+          throw missing(
+              owner.get() == checkedClass ? checkedClass.getSuperclass() : owner.get(), name);
         }
       }
     }
@@ -75,24 +78,27 @@ final class Linkage {
    * Checks that each public or protected method still overrides one. Otherwise it would silently
    * never be called.
    */
-  private static void checkOverrides(Class<?> user) {
-    for (Method method : user.getDeclaredMethods()) {
+  private static void checkOverrides(Class<?> checkedClass) {
+    for (Method method : checkedClass.getDeclaredMethods()) {
       int modifiers = method.getModifiers();
       if ((Modifier.isPublic(modifiers) || Modifier.isProtected(modifiers))
           && !Modifier.isStatic(modifiers)
           && !method.isSynthetic()
-          && !inherits(user, method.getName(), Type.getMethodDescriptor(method))) {
-        throw missing(user.getSuperclass(), method.getName());
+          && !inherits(checkedClass, method.getName(), Type.getMethodDescriptor(method))) {
+        throw missing(checkedClass.getSuperclass(), method.getName());
       }
     }
   }
 
-  /** Loads a private class, or one of the nest of {@code user}, which may extend a private one. */
-  private static Optional<Class<?>> load(Class<?> user, String internalName)
+  /**
+   * Loads a private class, or one of the nest of {@code checkedClass}, which may extend a private
+   * one.
+   */
+  private static Optional<Class<?>> load(Class<?> checkedClass, String internalName)
       throws ClassNotFoundException {
     String name = internalName.replace('/', '.');
-    return isPrivate(name) || name.startsWith(user.getNestHost().getName())
-        ? Optional.of(Class.forName(name, false, user.getClassLoader()))
+    return isPrivate(name) || name.startsWith(checkedClass.getNestHost().getName())
+        ? Optional.of(Class.forName(name, false, checkedClass.getClassLoader()))
         : Optional.empty();
   }
 
@@ -100,7 +106,7 @@ final class Linkage {
     return PRIVATE.matcher(className).matches();
   }
 
-  private static boolean has(Class<?> type, String name, String descriptor) {
+  private static boolean hasMember(Class<?> type, String name, String descriptor) {
     if (name.equals("<init>")) {
       return Arrays.stream(type.getDeclaredConstructors())
           .map(Type::getConstructorDescriptor)
@@ -119,8 +125,9 @@ final class Linkage {
 
   private static boolean inherits(Class<?> type, String name, String descriptor) {
     Class<?> parent = type.isInterface() ? Object.class : type.getSuperclass();
-    return (parent != null && has(parent, name, descriptor))
-        || Arrays.stream(type.getInterfaces()).anyMatch(above -> has(above, name, descriptor));
+    return (parent != null && hasMember(parent, name, descriptor))
+        || Arrays.stream(type.getInterfaces())
+            .anyMatch(superinterface -> hasMember(superinterface, name, descriptor));
   }
 
   private static LinkageError missing(Class<?> owner, String member) {

@@ -15,7 +15,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.stream.Stream;
 
-/** The bytes in which vertx-hazelcast stores the keys and values of clustered maps. */
+/** The binary format in which vertx-hazelcast stores the keys and values of clustered maps. */
 public final class MapFormat {
 
   private final ConversionUtils conversions = new ConversionUtils();

@@ -74,11 +74,12 @@ public final class MemberExtension extends DefaultNodeExtension {
           public Joiner createJoiner(Node node) {
             Address own = node.getThisAddress();
             onListening.accept(new InetSocketAddress(own.getHost(), own.getPort()));
-            Joiner usual = super.createJoiner(node);
-            if (joiner.isEmpty() && (usual == null || usual.getClass() != TcpIpJoiner.class)) {
-              return usual;
+            Joiner defaultJoiner = super.createJoiner(node);
+            if (joiner.isEmpty()
+                && (defaultJoiner == null || defaultJoiner.getClass() != TcpIpJoiner.class)) {
+              return defaultJoiner;
             }
-            MemberSearch search = new MemberSearch(node, joiner.orElseGet(usual::getType));
+            MemberSearch search = new MemberSearch(node, joiner.orElseGet(defaultJoiner::getType));
             config.addListenerConfig(new ListenerConfig(search));
             return search;
           }

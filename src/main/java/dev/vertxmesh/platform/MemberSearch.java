@@ -29,8 +29,8 @@ import org.slf4j.LoggerFactory;
 /**
  * Hazelcast's TCP/IP joiner, with two changes. It probes all addresses in parallel when it searches
  * for a split cluster to merge with: Hazelcast waits for 5 s at each unused port, which also delays
- * a member that is leaving. And it merges only if it can stay: it must reach all members of the
- * other side, and its {@link MergeBackoff} must have elapsed.
+ * a member that is leaving. And it merges only if the merge is likely to last: it must reach all
+ * members of the other side, and its {@link MergeBackoff} must have elapsed.
  */
 final class MemberSearch extends TcpIpJoiner implements MembershipListener, LifecycleListener {
 
@@ -46,7 +46,7 @@ final class MemberSearch extends TcpIpJoiner implements MembershipListener, Life
 
   private final String type;
   private final MergeBackoff backoff = new MergeBackoff();
-  private boolean staysOut;
+  private boolean mergeDeferred;
 
   /**
    * Creates the joiner of a starting member. It must be registered as a membership listener.
@@ -63,7 +63,7 @@ final class MemberSearch extends TcpIpJoiner implements MembershipListener, Life
     return type;
   }
 
-  /** As Hazelcast does, but without a line in the log for each port where nobody listens. */
+  /** Blacklists an address as Hazelcast does, but does not log each unused port. */
   @Override
   public void blacklist(Address address, boolean permanent) {
     if (permanent) {
@@ -101,11 +101,11 @@ final class MemberSearch extends TcpIpJoiner implements MembershipListener, Life
       super.startClusterMerge(target, memberListVersion);
     } else {
       setTargetAddress(null);
-      if (!staysOut) {
+      if (!mergeDeferred) {
         LOG.warn("this node does not merge into the cluster of {}: {}", target, obstacle.get());
       }
     }
-    staysOut = obstacle.isPresent();
+    mergeDeferred = obstacle.isPresent();
   }
 
   private Optional<String> obstacle(Address target) {
@@ -127,11 +127,11 @@ final class MemberSearch extends TcpIpJoiner implements MembershipListener, Life
    */
   private List<Address> unreachable(Collection<Address> members) {
     ServerConnectionManager connections = connectTo(members);
-    long end = System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(CONNECT_MILLISECONDS);
+    long deadlineNanos = System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(CONNECT_MILLISECONDS);
     while (true) {
       List<Address> missing = members.stream().filter(one -> connections.get(one) == null).toList();
       if (missing.isEmpty()
-          || System.nanoTime() - end >= 0
+          || System.nanoTime() - deadlineNanos >= 0
           || Thread.currentThread().isInterrupted()) {
         return missing;
       }
@@ -160,7 +160,7 @@ final class MemberSearch extends TcpIpJoiner implements MembershipListener, Life
           : theirs.getMemberAddresses().stream()
               .filter(one -> !one.equals(node.getThisAddress()))
               .toList();
-    } catch (InterruptedException ends) {
+    } catch (InterruptedException interrupted) {
       Thread.currentThread().interrupt();
       return List.of();
     } catch (ExecutionException | TimeoutException | HazelcastException unanswered) {
@@ -180,7 +180,7 @@ final class MemberSearch extends TcpIpJoiner implements MembershipListener, Life
   @Override
   public Collection<Address> getFilteredPossibleAddresses() {
     return connectTo(super.getFilteredPossibleAddresses()).getConnections().stream()
-        .filter(this::isStranger)
+        .filter(this::isOutsideCluster)
         .map(ServerConnection::getRemoteAddress)
         .filter(address -> address != null && !isBlacklisted(address))
         .distinct()
@@ -191,17 +191,17 @@ final class MemberSearch extends TcpIpJoiner implements MembershipListener, Life
     ServerConnectionManager connections =
         node.getServer().getConnectionManager(EndpointQualifier.MEMBER);
     addresses.forEach(address -> connections.getOrConnect(address, true));
-    long end = System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(CONNECT_MILLISECONDS);
-    addresses.forEach(address -> awaitConnection(connections, address, end));
+    long deadlineNanos = System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(CONNECT_MILLISECONDS);
+    addresses.forEach(address -> awaitConnection(connections, address, deadlineNanos));
     return connections;
   }
 
   private static void awaitConnection(
-      ServerConnectionManager connections, Address address, long end) {
+      ServerConnectionManager connections, Address address, long deadlineNanos) {
     try {
-      long left = TimeUnit.NANOSECONDS.toMillis(end - System.nanoTime());
+      long left = TimeUnit.NANOSECONDS.toMillis(deadlineNanos - System.nanoTime());
       connections.blockOnConnect(address, Math.max(0, left), 0);
-    } catch (InterruptedException ends) {
+    } catch (InterruptedException interrupted) {
       Thread.currentThread().interrupt();
     } catch (HazelcastException late) {
       // It is connected in the background, and found by the next search.
@@ -209,7 +209,7 @@ final class MemberSearch extends TcpIpJoiner implements MembershipListener, Life
     }
   }
 
-  private boolean isStranger(ServerConnection connection) {
+  private boolean isOutsideCluster(ServerConnection connection) {
     return !connection.isClient()
         && (connection.getRemoteUuid() == null
             || clusterService.getMember(connection.getRemoteUuid()) == null);

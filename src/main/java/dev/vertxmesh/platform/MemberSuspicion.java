@@ -34,7 +34,7 @@ public final class MemberSuspicion {
     this.search = (Runnable) PrivateMembers.create(SEARCH, node);
   }
 
-  /** After how long Hazelcast removes a silent member; empty if that is left at its default. */
+  /** Hazelcast's heartbeat timeout; empty if it is left at its default. */
   public Optional<Duration> configuredTimeout() {
     HazelcastProperty timeout = ClusterProperty.MAX_NO_HEARTBEAT_SECONDS;
     return isSet(timeout)
@@ -64,7 +64,7 @@ public final class MemberSuspicion {
     }
   }
 
-  /** Looks for a cluster to merge with, unless the configuration says when to do that. */
+  /** Looks for a cluster to merge with, unless the configuration sets its own search interval. */
   public void searchForOtherClusters() {
     if (!isSet(ClusterProperty.MERGE_NEXT_RUN_DELAY_SECONDS)) {
       execute(ClusterServiceImpl.SPLIT_BRAIN_HANDLER_EXECUTOR_NAME, search);

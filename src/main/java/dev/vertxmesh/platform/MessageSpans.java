@@ -11,7 +11,9 @@ import io.vertx.core.tracing.TracingPolicy;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 
-/** Traces each cast and ask of a batch with the tracer of Vert.x, as if it travelled alone. */
+/**
+ * Traces each cast and ask of a batch with the tracer of Vert.x, as if it were sent individually.
+ */
 public final class MessageSpans {
 
   private MessageSpans() {}
@@ -50,24 +52,31 @@ public final class MessageSpans {
   /** Runs {@code work} within the receiver's span, which lasts until the work completes. */
   public static void receive(
       Context context, String name, MultiMap headers, Supplier<Future<?>> work) {
-    ContextInternal own = ((ContextInternal) context).duplicate();
-    VertxTracer<?, ?> tracer = own.tracer();
-    own.dispatch(turn -> receive(tracer, own, name, headers, work));
+    ContextInternal spanContext = ((ContextInternal) context).duplicate();
+    VertxTracer<?, ?> tracer = spanContext.tracer();
+    spanContext.dispatch(turn -> receive(tracer, spanContext, name, headers, work));
   }
 
   private static <S> void receive(
       VertxTracer<S, ?> tracer,
-      Context own,
+      Context spanContext,
       String name,
       MultiMap headers,
       Supplier<Future<?>> work) {
     S span =
         tracer.receiveRequest(
-            own, SpanKind.RPC, TracingPolicy.PROPAGATE, name, name, headers, TagExtractor.empty());
+            spanContext,
+            SpanKind.RPC,
+            TracingPolicy.PROPAGATE,
+            name,
+            name,
+            headers,
+            TagExtractor.empty());
     Future<?> done = work.get();
     if (span != null) {
       done.onComplete(
-          result -> tracer.sendResponse(own, null, span, result.cause(), TagExtractor.empty()));
+          result ->
+              tracer.sendResponse(spanContext, null, span, result.cause(), TagExtractor.empty()));
     }
   }
 }

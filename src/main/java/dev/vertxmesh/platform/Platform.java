@@ -12,7 +12,7 @@ import java.util.Optional;
 
 /**
  * Refuses a Vert.x or Hazelcast that lacks a private member which this package uses. Each check
- * runs once in a JVM, and then reads from the class path.
+ * runs once per JVM, and reads from the class path while it does.
  */
 public final class Platform {
 

@@ -16,7 +16,7 @@ import java.util.Set;
 import java.util.stream.Collectors;
 
 /**
- * Stops new messages from being routed to consumers, which still handle those on their way. Vert.x
+ * Stops new messages from being routed to consumers, which still handle messages in flight. Vert.x
  * has no API for that: {@code unregister()} discards them.
  */
 public final class Registrations {

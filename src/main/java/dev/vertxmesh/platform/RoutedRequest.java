@@ -20,7 +20,7 @@ import java.util.Objects;
  */
 public final class RoutedRequest extends HttpServerRequestWrapper {
 
-  /** Learns what the routers do with one request. */
+  /** Receives the matched routes and the exceptions of one request. */
   public interface Listener {
     void routed(String mountPoint, String path, boolean exact);
 
@@ -51,7 +51,10 @@ public final class RoutedRequest extends HttpServerRequestWrapper {
     return new RoutedRequest(request, listener);
   }
 
-  /** Observes the routers that a request handler is or refers to; returns whether there are any. */
+  /**
+   * Observes a handler that is a router, or the routers in its fields. Returns whether it found
+   * any.
+   */
   public static boolean observeRoutersOf(Object handler) {
     List<Router> routers = new ArrayList<>();
     collect(handler, SEARCH_DEPTH, routers);

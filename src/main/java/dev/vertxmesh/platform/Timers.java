@@ -30,17 +30,17 @@ public final class Timers {
   private Timers() {}
 
   /**
-   * Makes a timer check {@code wanted} whenever it is due. Ignores a close hook that is not a
+   * Makes a timer check {@code mayFire} whenever it is due. Ignores a close hook that is not a
    * timer.
    */
-  public static void guard(Closeable hook, BooleanSupplier wanted) {
+  public static void guard(Closeable hook, BooleanSupplier mayFire) {
     if (!HANDLER.isInstance(hook)) {
       return;
     }
     Handler<Long> task = (Handler<Long>) TASK.get(hook);
     Handler<Long> guarded =
         id -> {
-          if (wanted.getAsBoolean()) {
+          if (mayFire.getAsBoolean()) {
             task.handle(id);
           }
         };
@@ -62,9 +62,9 @@ public final class Timers {
     }
   }
 
-  /** As {@code Vertx.timer}, but it never completes if {@code wanted} is false when it is due. */
+  /** As {@code Vertx.timer}, but it never completes if {@code mayFire} is false when it is due. */
   public static Timer conditional(
-      Context context, long delay, TimeUnit unit, BooleanSupplier wanted) {
+      Context context, long delay, TimeUnit unit, BooleanSupplier mayFire) {
     Objects.requireNonNull(unit, "unit");
     if (delay <= 0) {
       throw new IllegalArgumentException("Invalid timer delay: " + delay);
@@ -74,7 +74,7 @@ public final class Timers {
     TimerImpl timer = new TimerImpl(owner, due);
     due.addListener(
         done -> {
-          if (!due.isSuccess() || wanted.getAsBoolean()) {
+          if (!due.isSuccess() || mayFire.getAsBoolean()) {
             timer.operationComplete(due);
           }
         });

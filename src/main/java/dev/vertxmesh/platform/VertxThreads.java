@@ -20,7 +20,7 @@ import java.util.concurrent.Executor;
 import java.util.stream.Stream;
 
 /**
- * What the threads of Vert.x are working on. Vert.x does not guard these fields, so an answer is
+ * Inspects the current tasks of Vert.x threads. Vert.x does not guard these fields, so an answer is
  * reliable only for a thread that is blocked.
  */
 public final class VertxThreads {
@@ -116,7 +116,7 @@ public final class VertxThreads {
         .map(thread -> new Task(thread, PrivateMembers.read(CURRENT_TASK, queue)));
   }
 
-  /** What runs the handlers of {@code context}. All contexts of an event loop share it. */
+  /** The executor for the handlers of {@code context}. All contexts of an event loop share it. */
   public static Executor executorOf(Context context) {
     ContextInternal internal = (ContextInternal) context;
     return context.isEventLoopContext() ? internal.nettyEventLoop() : internal.executor();

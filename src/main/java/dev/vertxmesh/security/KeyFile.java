@@ -57,7 +57,7 @@ public final class KeyFile {
           + PASSWORD;
 
   /** The link that marks the mount of a Kubernetes Secret, which only the pod can read. */
-  private static final String MOUNTED = "..data";
+  private static final String SECRET_MOUNT_LINK = "..data";
 
   private final Path file;
   private final Buffer content;
@@ -108,7 +108,7 @@ public final class KeyFile {
   public static void requirePrivate(Path file) throws IOException {
     if (FileSystems.getDefault().supportedFileAttributeViews().contains("posix")
         && Files.getPosixFilePermissions(file).contains(PosixFilePermission.OTHERS_READ)
-        && !Files.exists(file.resolveSibling(MOUNTED))) {
+        && !Files.exists(file.resolveSibling(SECRET_MOUNT_LINK))) {
       throw new IOException("every user of this machine can read it: chmod o= " + file);
     }
   }
@@ -129,12 +129,12 @@ public final class KeyFile {
     Path parent = Files.createDirectories(file.toAbsolutePath().getParent());
     // keytool creates a world-readable file, so run it in a private directory.
     Path directory = Files.createTempDirectory(parent, ".keys");
-    Path made = directory.resolve("keys.p12");
+    Path generated = directory.resolve("keys.p12");
     try {
       List<String> command = new ArrayList<>();
       command.add(Path.of(System.getProperty("java.home"), "bin", "keytool").toString());
       command.addAll(List.of(KEYTOOL.split(" ")));
-      command.addAll(List.of("-keystore", made.toString()));
+      command.addAll(List.of("-keystore", generated.toString()));
       if (!names.isEmpty()) {
         command.add("-ext");
         command.add(
@@ -143,13 +143,13 @@ public final class KeyFile {
                 .collect(Collectors.joining(",", "san=", "")));
       }
       String keytoolOutput = ProcessLauncher.output(command.toArray(String[]::new));
-      if (!Files.exists(made)) {
+      if (!Files.exists(generated)) {
         throw new IOException("keytool failed: " + keytoolOutput);
       }
-      Files.setPosixFilePermissions(made, PosixFilePermissions.fromString("rw-------"));
-      return Files.move(made, file);
+      Files.setPosixFilePermissions(generated, PosixFilePermissions.fromString("rw-------"));
+      return Files.move(generated, file);
     } finally {
-      Files.deleteIfExists(made);
+      Files.deleteIfExists(generated);
       Files.delete(directory);
     }
   }
@@ -161,9 +161,9 @@ public final class KeyFile {
 
   /** Writes the keys, as they were loaded, to an owner-only file. */
   public Path copyTo(Path copy) throws IOException {
-    Path draft = Files.createTempFile(copy.toAbsolutePath().getParent(), ".keys", "");
-    Files.write(draft, content.getBytes());
-    return Files.move(draft, copy, StandardCopyOption.ATOMIC_MOVE);
+    Path temporary = Files.createTempFile(copy.toAbsolutePath().getParent(), ".keys", "");
+    Files.write(temporary, content.getBytes());
+    return Files.move(temporary, copy, StandardCopyOption.ATOMIC_MOVE);
   }
 
   /** Enables mutual TLS on the event bus, so that only nodes of the cluster can connect. */
@@ -212,11 +212,11 @@ public final class KeyFile {
     KeyStore store = KeyStore.getInstance("PKCS12");
     store.load(null, null);
     store.setCertificateEntry("trusted", trusted);
-    TrustManagerFactory others =
+    TrustManagerFactory trustManagers =
         TrustManagerFactory.getInstance(TrustManagerFactory.getDefaultAlgorithm());
-    others.init(store);
+    trustManagers.init(store);
     SSLContext context = SSLContext.getInstance(PROTOCOL);
-    context.init(own, others.getTrustManagers(), null);
+    context.init(own, trustManagers.getTrustManagers(), null);
     return context;
   }
 }

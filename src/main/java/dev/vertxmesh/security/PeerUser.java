@@ -37,7 +37,7 @@ public final class PeerUser {
   private static final String ANY_IPV6 = "0".repeat(32);
 
   private static final String IPV4_IN_IPV6 =
-      words(new byte[] {0, 0, 0, 0, 0, 0, 0, 0, 0, 0, -1, -1});
+      hexWords(new byte[] {0, 0, 0, 0, 0, 0, 0, 0, 0, 0, -1, -1});
   private static final List<Path> SOCKETS =
       Stream.of("/proc/self/net/tcp", "/proc/self/net/tcp6")
           .map(Path::of)
@@ -62,9 +62,10 @@ public final class PeerUser {
       };
 
   /** The most recently requested read of the socket tables. */
-  private static CompletableFuture<Set<String>> last = CompletableFuture.completedFuture(Set.of());
+  private static CompletableFuture<Set<String>> latestRead =
+      CompletableFuture.completedFuture(Set.of());
 
-  private static boolean hasBegun = true;
+  private static boolean readStarted = true;
 
   private PeerUser() {}
 
@@ -97,34 +98,34 @@ public final class PeerUser {
     return isOwn(
             server,
             sockets ->
-                sockets.contains(words(server.getAddress().getAddress()) + listening)
+                sockets.contains(hexWords(server.getAddress().getAddress()) + listening)
                     || sockets.contains(ANY_IPV4 + listening))
         .join();
   }
 
   private static CompletableFuture<Boolean> isOwn(
-      InetSocketAddress here, Function<Set<String>, Boolean> check) {
-    return here.getAddress().isLoopbackAddress() && ROW.isPresent()
+      InetSocketAddress endpoint, Function<Set<String>, Boolean> check) {
+    return endpoint.getAddress().isLoopbackAddress() && ROW.isPresent()
         ? sockets().thenApply(check)
         : CompletableFuture.completedFuture(true);
   }
 
   /** This user's sockets. One read serves all requests that were made before it began. */
   static synchronized CompletableFuture<Set<String>> sockets() {
-    if (hasBegun || last.isCompletedExceptionally()) {
-      hasBegun = false;
-      last = last.handleAsync((before, failure) -> read(), READER);
+    if (readStarted || latestRead.isCompletedExceptionally()) {
+      readStarted = false;
+      latestRead = latestRead.handleAsync((before, failure) -> read(), READER);
     }
-    return last;
+    return latestRead;
   }
 
-  private static synchronized void begin() {
-    hasBegun = true;
+  private static synchronized void markReadStarted() {
+    readStarted = true;
   }
 
   /** Reads twice: a socket that is being closed may seem to be root's for a moment. */
   private static Set<String> read() {
-    begin();
+    markReadStarted();
     Set<String> sockets = readTables();
     sockets.retainAll(readTables());
     return sockets;
@@ -147,10 +148,10 @@ public final class PeerUser {
 
   /** Formats an address as in the socket table, where IPv4 addresses may be IPv6-mapped. */
   private static String text(InetSocketAddress address) {
-    return words(address.getAddress().getAddress()) + ":%04X".formatted(address.getPort());
+    return hexWords(address.getAddress().getAddress()) + ":%04X".formatted(address.getPort());
   }
 
-  private static String words(byte[] bytes) {
+  private static String hexWords(byte[] bytes) {
     IntBuffer words = ByteBuffer.wrap(bytes).order(ByteOrder.nativeOrder()).asIntBuffer();
     StringBuilder text = new StringBuilder();
     while (words.hasRemaining()) {

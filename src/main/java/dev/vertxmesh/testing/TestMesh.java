@@ -66,14 +66,14 @@ public final class TestMesh implements AutoCloseable {
   /** Adapts specifications to a cluster whose only proc is this JVM. */
   private static final class InThisJvm implements UnaryOperator<SpawnMesh>, Shareable {
 
-    private static final Set<String> OF_ATTACHED_PROCS =
+    private static final Set<String> ATTACHED_PROC_FIELDS =
         Set.of("mesh", "kind", "lease-ms", "poll-ms");
 
     @Override
     public SpawnMesh apply(SpawnMesh spec) {
       if (spec.kind() == MeshKind.PROCS && spec.members().isEmpty()) {
         JsonObject json = Json.toJson(spec);
-        json.fieldNames().retainAll(OF_ATTACHED_PROCS);
+        json.fieldNames().retainAll(ATTACHED_PROC_FIELDS);
         return Json.read(SpawnMesh.class, json.put("members", JsonArray.of(PROC)));
       }
       if (spec.persistent().isPresent()) {
