@@ -13,7 +13,9 @@ import io.vertx.core.Vertx;
 import io.vertx.core.buffer.Buffer;
 import io.vertx.core.http.HttpServerRequest;
 import io.vertx.core.json.JsonObject;
+import java.io.BufferedReader;
 import java.io.IOException;
+import java.io.InputStreamReader;
 import java.net.InetAddress;
 import java.net.Socket;
 import java.net.SocketException;
@@ -87,7 +89,7 @@ public abstract class ReplicaContract {
     answer(METRICS, "200 " + "x".repeat(ApplicationMetrics.MAX_BYTES + 1));
     assertThat(scrape().failure().orElseThrow())
         .contains("more than " + ApplicationMetrics.MAX_BYTES + " bytes");
-    String text = "orders{city=\"Łódź\"} 3\n";
+    String text = "orders{city=\"Łódź\"} 3\n".repeat(10_000);
     answer(METRICS, "200 " + text);
     assertThat(scrape()).isEqualTo(ApplicationMetrics.of("text/plain", text));
     assertThat(requests()).as("scrapes are not traffic").isZero();
@@ -106,6 +108,23 @@ public abstract class ReplicaContract {
           .endsWith("done");
     }
     assertThat(awaitStop()).isZero();
+  }
+
+  @Test
+  void runsNoRequestBehindTheLastResponse() throws Exception {
+    start(TIMEOUT);
+    answer("/order", "200 ordered");
+    try (Socket client = openRequest("/slow")) {
+      beginStop(TIMEOUT);
+      await().atMost(TIMEOUT).until(this::isRefused);
+      answer("/slow", "200 done");
+      BufferedReader response =
+          new BufferedReader(new InputStreamReader(client.getInputStream(), UTF_8));
+      assertThat(response.lines().takeWhile(line -> !line.isEmpty())).contains("connection: close");
+      client.getOutputStream().write("PUT /order HTTP/1.1\r\nHost: test\r\n\r\n".getBytes(UTF_8));
+      assertThat(awaitStop()).isZero();
+    }
+    assertThat(files.resolve("order.requested")).doesNotExist();
   }
 
   @Test

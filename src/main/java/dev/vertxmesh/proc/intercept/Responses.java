@@ -4,11 +4,15 @@ import dev.vertxmesh.serving.Call;
 import dev.vertxmesh.serving.GrpcStatus;
 import dev.vertxmesh.serving.Shedding.KeptAlive;
 import dev.vertxmesh.serving.netty.GoAway;
+import dev.vertxmesh.serving.netty.LastExchange;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelDuplexHandler;
 import io.netty.channel.ChannelHandlerContext;
+import io.netty.channel.ChannelPipeline;
+import io.netty.handler.codec.http.HttpResponseEncoder;
 import io.vertx.core.Context;
 import io.vertx.core.http.HttpHeaders;
+import io.vertx.core.http.HttpMethod;
 import io.vertx.core.http.HttpServerRequest;
 import io.vertx.core.http.HttpServerResponse;
 import io.vertx.core.http.HttpVersion;
@@ -29,6 +33,9 @@ final class Responses extends ChannelDuplexHandler {
   private final Queue<Open> open = new ConcurrentLinkedQueue<>();
   private boolean attached;
   private volatile boolean checkQueued;
+
+  /** The request whose response was given {@code Connection: close}; usually null. */
+  private volatile HttpServerRequest last;
 
   private record Open(HttpServerRequest request, Call call) {}
 
@@ -146,11 +153,38 @@ final class Responses extends ChannelDuplexHandler {
     open.forEach(one -> endKeepAlive(one.request()));
   }
 
-  static void endKeepAlive(HttpServerRequest request) {
+  void endKeepAlive(HttpServerRequest request) {
     if (request.version() == HttpVersion.HTTP_1_1
+        && !request.method().equals(HttpMethod.CONNECT)
         && !request.headers().contains(HttpHeaders.UPGRADE)
         && !request.response().headWritten()) {
       request.response().headers().set(HttpHeaders.CONNECTION, HttpHeaders.CLOSE);
+      last = request;
+      if (channel.eventLoop().inEventLoop()) {
+        closeAfterLast();
+      } else {
+        channel.eventLoop().execute(this::closeAfterLast);
+      }
     }
+  }
+
+  private void closeAfterLast() {
+    ChannelPipeline pipeline = channel.pipeline();
+    ChannelHandlerContext encoder = pipeline.context(HttpResponseEncoder.class);
+    if (encoder != null && pipeline.get(LastExchange.class) == null) {
+      pipeline.addAfter(encoder.name(), null, new LastExchange(() -> isRead(last)));
+    }
+  }
+
+  private static boolean isRead(HttpServerRequest request) {
+    return request.isEnded()
+        || !(request.headers().contains(HttpHeaders.CONTENT_LENGTH)
+            || request.headers().contains(HttpHeaders.TRANSFER_ENCODING));
+  }
+
+  /** Whether an earlier response has announced the close, so that no further request may run. */
+  boolean isClosing() {
+    return last != null
+        && last.response().headers().contains(HttpHeaders.CONNECTION, HttpHeaders.CLOSE, true);
   }
 }

@@ -183,12 +183,15 @@ final class TrackedServer {
   }
 
   private void handle(HttpServerRequest request) {
+    Responses responses = responses(request);
+    if (responses.isClosing()) {
+      return;
+    }
     if (!gate.isOpen()) {
-      Responses.endKeepAlive(request);
+      responses.endKeepAlive(request);
       request.response().setStatusCode(HttpResponseStatus.SERVICE_UNAVAILABLE.code()).end();
       return;
     }
-    Responses responses = responses(request);
     Call call =
         owner.recorder().request(request.method().name(), request.uri(), responses.keptAlive());
     Handler<HttpServerRequest> application = handler;
@@ -198,7 +201,7 @@ final class TrackedServer {
     }
     responses.shedIfDue(request);
     if (closing) {
-      Responses.endKeepAlive(request);
+      responses.endKeepAlive(request);
     }
     try {
       application.handle(hasRouter ? RoutedRequest.of(request, new Routing(call)) : request);
