@@ -8,6 +8,7 @@ RUN apt-get update && apt-get install -y --no-install-recommends tini && rm -rf 
 
 RUN useradd --uid 10001 --create-home mesh
 COPY launcher /opt/vertx-mesh/launcher
+COPY src/dist/mesh-service /opt/vertx-mesh/launcher/
 COPY cluster-config /opt/vertx-mesh/cluster-config
 # Hosts look for their service in their own namespace, whatever that and the domain of the cluster are called.
 RUN sed -i 's/>vertx-mesh\.default\.svc\.cluster\.local</>vertx-mesh</' /opt/vertx-mesh/cluster-config/kubernetes.xml

@@ -8,7 +8,7 @@ spec:
   serviceName: vertx-mesh
   # Three hosts keep their quorum when any one of them is lost.
   replicas: 3
-  # A host is ready only with quorum, so no pod may wait for another to be ready. Updates still go one pod at a time.
+  # A pod becomes ready only with quorum, so no pod may wait for another to be ready. Updates still go one pod at a time.
   podManagementPolicy: Parallel
   selector:
     matchLabels: {app: vertx-mesh}
@@ -43,6 +43,8 @@ spec:
       containers:
         - name: host
           image: vertx-mesh:0.5.0
+          # mesh-service restarts a crashed host within the container, so that its standalone replicas keep serving.
+          command: [tini, --, /opt/vertx-mesh/launcher/mesh-service]
           args: [up]
           env:
             - name: POD_IP
@@ -57,6 +59,8 @@ spec:
               value: /var/lib/vertx-mesh
             - name: MESH_HOST_STATE_DIRECTORY
               value: /var/lib/vertx-mesh-state
+            - name: MESH_HOST_DETACHED_TIMEOUT
+              value: 1h
             # A majority of the replicas: a pod with an empty volume forms no cluster of its own.
             - name: MESH_QUORUM_INITIAL_HOSTS
               value: "2"
@@ -100,6 +104,8 @@ spec:
             httpGet: {path: /health/ready, port: http}
             periodSeconds: 5
             timeoutSeconds: 5
+            # A pod that has been ready stays so: its replicas serve without quorum, and while their host restarts.
+            failureThreshold: 1000000
           lifecycle:
             preStop:
               exec:
@@ -142,7 +148,7 @@ metadata:
   name: vertx-mesh
 spec:
   maxUnavailable: 1
-  # Without quorum no pod is ready, and the budget would block every eviction.
+  # Without quorum no new pod becomes ready, and the budget would block every eviction.
   unhealthyPodEvictionPolicy: AlwaysAllow
   selector:
     matchLabels: {app: vertx-mesh}

@@ -41,7 +41,7 @@ import picocli.CommandLine.Option;
     footer = "  ${COMMAND-FULL-NAME} --once")
 final class DemoCommand extends MeshCommand.NodeCommand {
   private static final String JVM_OPTIONS = "demo";
-  private static final String SMALL_JVM = "-XX:TieredStopAtLevel=1 -XX:+UseSerialGC -Xmx256m";
+  private static final String SMALL_JVM = "-XX:TieredStopAtLevel=1 -Xmx256m";
   private static final int ACTORS_PER_PROC = 2;
   private static final Duration EVENT_LIMIT = Duration.ofSeconds(10);
   private static final Duration RESTART_LIMIT = Duration.ofSeconds(60);

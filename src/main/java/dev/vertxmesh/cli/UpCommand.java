@@ -29,11 +29,19 @@ final class UpCommand extends MeshCommand.NodeCommand {
   /** A running host calls the installed version with this option, so every version must keep it. */
   private static final String CHECK_TAKEOVER = "--check-takeover";
 
+  /**
+   * A supervisor gives this option to drain replicas that have no host. Every version must keep it.
+   */
+  private static final String ADOPT_AND_STOP = "--adopt-and-stop";
+
   @Option(names = "--host", description = "Short for --set mesh.host.name=.")
   private String host;
 
   @Option(names = CHECK_TAKEOVER, hidden = true)
   private Integer replicaFormat;
+
+  @Option(names = ADOPT_AND_STOP, hidden = true)
+  private boolean adoptAndStop;
 
   @Override
   boolean isService() {
@@ -53,6 +61,10 @@ final class UpCommand extends MeshCommand.NodeCommand {
     }
     Successor.supervisor().ifPresent(UpCommand::exitWith);
     HostNode node = await.get("starting the host", HostNode.start(settings));
+    if (adoptAndStop) {
+      stop(node);
+      return ExitCode.OK;
+    }
     Optional<Successor> successor = successor(node, settings);
     CompletableFuture<Void> reload =
         successor.map(next -> enableReload(node, next)).orElseGet(CompletableFuture::new);
@@ -62,11 +74,15 @@ final class UpCommand extends MeshCommand.NodeCommand {
     if (reload.isDone()) {
       return reload(node, successor.orElseThrow());
     }
+    stop(node);
+    return lost.isDone() ? ExitCode.FAILED : ExitCode.OK;
+  }
+
+  private void stop(HostNode node) {
     console.remark("Stopping: procs shut down first.");
     await.finish(
         "stopping host " + node.name(), node::stopLimit, node.stop("its host was stopped"));
     console.line("Host " + node.name() + " has stopped.");
-    return lost.isDone() ? ExitCode.FAILED : ExitCode.OK;
   }
 
   /**
@@ -108,7 +124,8 @@ final class UpCommand extends MeshCommand.NodeCommand {
     if (Successor.supervisor().isPresent()) {
       await.exitWith(Successor.RELOAD);
     } else {
-      CompletableFuture<Integer> last = Await.start(() -> successor.supervise(await.stopping));
+      CompletableFuture<Integer> last =
+          Await.start(() -> successor.supervise(await.stopping, ADOPT_AND_STOP));
       await.exitWith(await.outlast(Services.LONGEST, last));
     }
     return ExitCode.OK;

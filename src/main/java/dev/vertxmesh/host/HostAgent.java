@@ -184,6 +184,19 @@ public final class HostAgent extends AgentVerticle {
     return ask(Host::refusal);
   }
 
+  /** Describes why this agent cannot launch procs, even if it accepts them. From any thread. */
+  public Future<Optional<String>> launchProblem() {
+    return host.map(
+            running ->
+                Contexts.on(
+                    context,
+                    () ->
+                        running.procs.isHostStopping()
+                            ? Future.<Optional<String>>failedFuture("the host is stopping")
+                            : running.launcher.problem(running.planner.trial())))
+        .orElseGet(() -> Future.failedFuture(NOT_DEPLOYED));
+  }
+
   /** The replicas of this host that Prometheus can scrape. From any thread. */
   public Future<List<Target>> metricsTargets() {
     return host.map(

@@ -46,6 +46,7 @@ import java.util.function.BiFunction;
 import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
 import java.util.regex.Pattern;
+import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -58,6 +59,8 @@ final class LaunchPlanner {
   private static final Logger LOG = LoggerFactory.getLogger(LaunchPlanner.class);
   private static final String WILDCARD = File.separator + "*";
   private static final Pattern MAY_HOLD_SECRET = Pattern.compile("-(D|javaagent|agent)|.*\\$\\{");
+  private static final Pattern COLLECTOR =
+      Pattern.compile("-XX:\\+Use(Serial|Parallel|G1|Z|Shenandoah)GC");
   private static final String HOST_PREFIX = "mesh.host.";
   private static final String ADMIN_PREFIX = "mesh.admin.";
 
@@ -222,7 +225,21 @@ final class LaunchPlanner {
     flags.replaceAll(
         option -> MAY_HOLD_SECRET.matcher(option).lookingAt() ? LaunchPlan.hidden(option) : option);
     service.flatMap(OptionTable.MEMORY::of).ifPresent(size -> flags.add("-Xmx" + size));
+    flags.addAll(0, deselectedCollectors(flags, System.getenv()));
     return flags;
+  }
+
+  /**
+   * Returns the options that turn off the collector which a proc inherits from the environment, if
+   * its own {@code flags} select one. A JVM refuses to start with two.
+   */
+  static List<String> deselectedCollectors(List<String> flags, Map<String, String> environment) {
+    return flags.stream().noneMatch(COLLECTOR.asMatchPredicate())
+        ? List.of()
+        : Stream.of("JAVA_TOOL_OPTIONS", "JDK_JAVA_OPTIONS")
+            .flatMap(name -> COLLECTOR.matcher(environment.getOrDefault(name, "")).results())
+            .map(option -> option.group().replace('+', '-'))
+            .toList();
   }
 
   private List<String> command(

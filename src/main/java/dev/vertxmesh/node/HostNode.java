@@ -246,7 +246,7 @@ public final class HostNode {
                             vertx, settings, agent.name(), NodeQuorum.of(vertx), agent.jars()))
                     .compose(
                         store -> vertx.deployVerticle(new MeshSpawnService(settings, agent.name())))
-                    .compose(home -> deployNotifier(vertx, settings, agent.name()))
+                    .compose(home -> deployNotifier(vertx, settings, agent))
                     .compose(notifier -> api.serve(vertx, agent))
                     .map(deployed));
   }
@@ -259,11 +259,13 @@ public final class HostNode {
     return null;
   }
 
-  private static Future<?> deployNotifier(Vertx vertx, Settings settings, String host) {
+  private static Future<?> deployNotifier(Vertx vertx, Settings settings, HostAgent agent) {
     String url = settings.get(MeshSettings.HOST_WEBHOOK);
     return url.isEmpty()
         ? Future.succeededFuture()
-        : vertx.deployVerticle(new Notifier(vertx, URI.create(url), host, NodeQuorum.of(vertx)));
+        : vertx.deployVerticle(
+            new Notifier(
+                vertx, URI.create(url), agent.name(), NodeQuorum.of(vertx), agent::launchProblem));
   }
 
   public String name() {

@@ -20,6 +20,7 @@ record Change(Event event, Map<String, Object> fields, String text) {
     UNHEALTHY,
     RECOVERED,
     HOST_LOST,
-    QUORUM_LOST
+    QUORUM_LOST,
+    CANNOT_LAUNCH
   }
 }

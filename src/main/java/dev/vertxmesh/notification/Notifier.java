@@ -21,6 +21,7 @@ import java.time.Instant;
 import java.util.Collections;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.UUID;
@@ -39,11 +40,15 @@ public final class Notifier extends VerticleBase {
   /** If the record of a service is lost, versions older than this are not reported again. */
   private static final Duration MAX_VERSION_AGE = Duration.ofHours(1);
 
+  /** A host that cannot launch procs starts a trial process at each check. */
+  private static final Duration LAUNCH_INTERVAL = Duration.ofSeconds(10);
+
   private static final String HOSTS = "hosts";
 
   private final URI url;
   private final String host;
   private final Quorum quorum;
+  private final Supplier<Future<Optional<String>>> launchProblem;
   private final Registry registry;
   private final Scheduler scheduler;
   private final EventBusClient client;
@@ -57,13 +62,25 @@ public final class Notifier extends VerticleBase {
   private Webhook webhook;
   private Runnable cancel = () -> {};
   private ReportedQuorum reportedQuorum = ReportedQuorum.INITIAL;
+  private Runnable cancelLaunchChecks = () -> {};
+  private boolean cannotLaunch;
   private boolean stopped;
 
-  /** The notifier of {@code host}, to be deployed on {@code vertx}. */
-  public Notifier(Vertx vertx, URI url, String host, Quorum quorum) {
+  /**
+   * The notifier of {@code host}, to be deployed on {@code vertx}.
+   *
+   * @param launchProblem returns why the host cannot launch procs, and fails if that is unknown
+   */
+  public Notifier(
+      Vertx vertx,
+      URI url,
+      String host,
+      Quorum quorum,
+      Supplier<Future<Optional<String>>> launchProblem) {
     this.url = url;
     this.host = host;
     this.quorum = quorum;
+    this.launchProblem = launchProblem;
     this.registry = Registry.of(vertx);
     this.scheduler = Scheduler.of(vertx);
     this.client = new EventBusClient(vertx);
@@ -75,6 +92,7 @@ public final class Notifier extends VerticleBase {
   public Future<?> start() {
     webhook = new Webhook(url, HttpsProxy.of(url, System.getenv()), context, TIMEOUT, INTERVAL);
     cancel = scheduler.every(INTERVAL, this::checkForChanges);
+    cancelLaunchChecks = scheduler.every(LAUNCH_INTERVAL, () -> once("launch", this::checkLaunch));
     return Future.succeededFuture();
   }
 
@@ -82,6 +100,7 @@ public final class Notifier extends VerticleBase {
   public Future<?> stop() {
     stopped = true;
     cancel.run();
+    cancelLaunchChecks.run();
     webhook.close();
     return scheduler
         .within(STOP_TIMEOUT, "signing off", signOff())
@@ -125,6 +144,31 @@ public final class Notifier extends VerticleBase {
           .onFailure(failure -> LOG.debug("cannot check {} at present", key, failure))
           .onComplete(done -> checksInProgress.remove(key));
     }
+  }
+
+  /**
+   * Only this host knows whether it can launch procs, so it needs neither quorum nor the ledger.
+   */
+  private Future<?> checkLaunch() {
+    return Future.fromCompletionStage(launchProblem.get().toCompletionStage(), context)
+        .onSuccess(
+            problem -> {
+              if (!stopped && problem.isPresent() != cannotLaunch) {
+                cannotLaunch = problem.isPresent();
+                String text =
+                    problem
+                        .map(
+                            why ->
+                                " cannot start procs, so it restarts no replica."
+                                    + ChatText.details(why))
+                        .orElse(" can start procs again.");
+                post(
+                    new Change(
+                        cannotLaunch ? Change.Event.CANNOT_LAUNCH : Change.Event.RECOVERED,
+                        Map.of("host", host),
+                        "Host " + ChatText.quote(host) + text));
+              }
+            });
   }
 
   private Future<?> checkHosts() {

@@ -44,6 +44,14 @@ public final class ProcessLauncher {
   /** Marks a failed launch. It never equals the timestamp of a Java installation. */
   private static final long FAILED = -1;
 
+  /**
+   * How much more likely the kernel is to kill a launched process than this JVM, in thousandths of
+   * the memory. It exceeds the quarter to which the heap of a JVM grows by default.
+   */
+  private static final int OOM_PENALTY = 300;
+
+  private static final int MAX_OOM_SCORE = 1000;
+
   private static final int LINES_AT_EXIT = 20;
   private static final Set<PosixFilePermission> OWNER_ONLY =
       PosixFilePermissions.fromString("rw-------");
@@ -58,6 +66,9 @@ public final class ProcessLauncher {
 
   /** The timestamp of the Java installation with which launching is last known to have worked. */
   private volatile long workingInstallation = initialInstallation;
+
+  /** The latest trial launch. Belongs to the context. */
+  private Future<Void> latestTrial = Future.succeededFuture();
 
   /** How long the system may take to start a process. */
   Duration startLimit = Duration.ofSeconds(10);
@@ -202,12 +213,18 @@ public final class ProcessLauncher {
         () ->
             server
                 .listen()
-                .compose(
-                    socket ->
-                        context.executeBlocking(() -> workingInstallation == installation(), false))
-                .compose(works -> works ? Future.succeededFuture() : runTrial(trial))
+                .compose(socket -> context.executeBlocking(ProcessLauncher::installation, false))
+                .compose(installed -> verify(installed, trial))
                 .<Optional<String>>map(done -> Optional.empty())
                 .otherwise(failure -> Optional.of(String.valueOf(failure.getMessage()))));
+  }
+
+  /** Callers share a running trial, because its start alone proves nothing. */
+  private Future<Void> verify(long installed, LaunchPlan trial) {
+    if (latestTrial.isComplete()) {
+      latestTrial = workingInstallation == installed ? Future.succeededFuture() : runTrial(trial);
+    }
+    return latestTrial;
   }
 
   private Future<Void> runTrial(LaunchPlan trial) {
@@ -279,7 +296,11 @@ public final class ProcessLauncher {
       }
       ProcessBuilder builder =
           new ProcessBuilder(commandLine)
-              .directory(plan.directory().map(Path::toFile).orElse(null))
+              .directory(
+                  plan.directory()
+                      .map(Path::toFile)
+                      .or(ProcessLauncher::workingDirectory)
+                      .orElse(null))
               .redirectInput(input.isEmpty() ? Redirect.from(new File("/dev/null")) : Redirect.PIPE)
               .redirectOutput(Redirect.appendTo(out.file().toFile()))
               .redirectError(Redirect.appendTo(err.file().toFile()));
@@ -294,6 +315,7 @@ public final class ProcessLauncher {
       Process process = builder.start();
       workingInstallation = installation();
       try {
+        preferForOomKill(process);
         if (!input.isEmpty()) {
           write(input, process);
         }
@@ -328,6 +350,26 @@ public final class ProcessLauncher {
               : ". Java was updated or removed under this JVM: start it again";
       throw new LaunchException(
           "Cannot start '" + plan.name() + "': " + e.getMessage() + advice, e);
+    }
+  }
+
+  /**
+   * Returns the path of this JVM's working directory, if it is usable. An upgrade may have replaced
+   * the directory, and a JVM that inherits a deleted one does not start.
+   */
+  static Optional<File> workingDirectory() {
+    return Optional.of(new File("").getAbsoluteFile()).filter(File::canExecute);
+  }
+
+  /** Has the kernel kill the process before this JVM, which can restart it, if memory runs out. */
+  private static void preferForOomKill(Process process) {
+    try {
+      int own = Integer.parseInt(Files.readAllLines(Path.of("/proc/self/oom_score_adj")).get(0));
+      Files.writeString(
+          Path.of("/proc/" + process.pid() + "/oom_score_adj"),
+          Integer.toString(Math.min(own + OOM_PENALTY, MAX_OOM_SCORE)));
+    } catch (IOException unavailable) {
+      LOG.debug("cannot adjust the OOM score of process {}", process.pid(), unavailable);
     }
   }
 

@@ -4,7 +4,6 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -31,6 +30,9 @@ public final class Successor {
   /** The timeout of the check. In a checkout, the launcher may have to build first. */
   private static final Duration CHECK_TIMEOUT = Duration.ofMinutes(4);
 
+  /** A host that a signal interrupts before it is up exits with a code above this one. */
+  private static final int SIGNALLED = 128;
+
   private static final int QUOTED_LINES = 5;
 
   private final List<String> command;
@@ -53,15 +55,10 @@ public final class Successor {
    * @throws LaunchException with its last output, if it could not
    */
   public void check(String option) throws IOException, InterruptedException {
-    List<String> commandLine = new ArrayList<>(command);
-    commandLine.add(option);
     Path output = Files.createTempFile("mesh-reload-", ".txt");
     try {
       Process process =
-          new ProcessBuilder(commandLine)
-              .redirectErrorStream(true)
-              .redirectOutput(output.toFile())
-              .start();
+          builder(option).redirectErrorStream(true).redirectOutput(output.toFile()).start();
       process.getOutputStream().close();
       if (!process.waitFor(CHECK_TIMEOUT.toSeconds(), TimeUnit.SECONDS)) {
         process.descendants().forEach(ProcessHandle::destroyForcibly);
@@ -89,19 +86,32 @@ public final class Successor {
    * Runs the host, restarts it after each reload, and returns its last exit code. Blocks.
    *
    * @param stopping when it completes, the host gets SIGTERM
+   * @param drainOption makes a host adopt its replicas and stop. A stop during a reload needs that
+   *     run, because no host would drain them otherwise
    */
-  public int supervise(CompletableFuture<?> stopping) throws IOException, InterruptedException {
-    ProcessBuilder builder = new ProcessBuilder(command).inheritIO();
-    builder.environment().put(SUPERVISOR, Long.toString(ProcessHandle.current().pid()));
+  public int supervise(CompletableFuture<?> stopping, String drainOption)
+      throws IOException, InterruptedException {
     int code = RELOAD;
     while (code == RELOAD && !stopping.isDone()) {
-      Process host = builder.start();
+      Process host = startSupervised();
       // This JVM is only a supervisor now, so return its heap to the operating system.
       System.gc();
       CompletableFuture.anyOf(host.onExit(), stopping).join();
       host.toHandle().destroy();
       code = host.waitFor();
     }
-    return code == RELOAD ? 0 : code;
+    boolean interrupted = code == RELOAD || (stopping.isDone() && code > SIGNALLED);
+    return interrupted ? startSupervised(drainOption).waitFor() : code;
+  }
+
+  private Process startSupervised(String... options) throws IOException {
+    ProcessBuilder builder = builder(options).inheritIO();
+    builder.environment().put(SUPERVISOR, Long.toString(ProcessHandle.current().pid()));
+    return builder.start();
+  }
+
+  private ProcessBuilder builder(String... options) {
+    return new ProcessBuilder(Stream.concat(command.stream(), Stream.of(options)).toList())
+        .directory(ProcessLauncher.workingDirectory().orElse(null));
   }
 }

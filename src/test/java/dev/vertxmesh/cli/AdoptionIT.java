@@ -3,14 +3,17 @@ package dev.vertxmesh.cli;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.vertxmesh.FreePorts;
+import dev.vertxmesh.notification.MockEndpoint;
 import dev.vertxmesh.process.UserDirectory;
 import dev.vertxmesh.protocol.HostMessages.SpawnProcs;
 import io.vertx.core.json.JsonArray;
 import io.vertx.core.json.JsonObject;
 import java.io.IOException;
 import java.io.UncheckedIOException;
+import java.nio.file.FileVisitOption;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.attribute.FileTime;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
@@ -26,6 +29,8 @@ import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Standalone replicas outlive the JVM of their host, and its next run adopts them. */
 final class AdoptionIT {
@@ -287,10 +292,7 @@ final class AdoptionIT {
 
   @Test
   void theServiceScriptRestartsAndReloadsTheHost() throws IOException {
-    Path bin = Files.createDirectories(folder.resolve("bin"));
-    Files.createSymbolicLink(bin.resolve("mesh"), Path.of("launcher/mesh").toAbsolutePath());
-    Path script = Files.copy(Path.of("src/dist/mesh-service"), bin.resolve("mesh-service"));
-    MeshProcess service = cluster.start(List.of(script.toString()), "alpha", WAITS);
+    MeshProcess service = cluster.start(List.of(serviceScript()), "alpha", WAITS);
     service.awaitUp();
     String answer = deploy("first");
 
@@ -306,6 +308,80 @@ final class AdoptionIT {
 
     assertThat(service.terminate().exitCode()).isZero();
     assertThat(replicas()).isEmpty();
+  }
+
+  private String serviceScript() throws IOException {
+    Path bin = Files.createDirectories(folder.resolve("bin"));
+    Files.createSymbolicLink(bin.resolve("mesh"), Path.of("launcher/mesh").toAbsolutePath());
+    return Files.copy(Path.of("src/dist/mesh-service"), bin.resolve("mesh-service")).toString();
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {true, false})
+  @Tag("full")
+  void aStopDuringAReloadStopsTheReplicasGracefully(boolean withScript) throws IOException {
+    String program = withScript ? serviceScript() : LocalCluster.LAUNCHER;
+    MeshProcess host = cluster.start(List.of(program), "alpha", WAITS).awaitUp();
+    deploy("first");
+    cluster.launch("reload");
+    await().until(() -> host.remarks().contains("Reloading:"));
+
+    assertThat(host.terminate().exitCode()).as(cluster::logs).isZero();
+
+    assertThat(host.remarks()).containsPattern("proc shop-procs.*stopping → stopped");
+    assertThat(replicas()).isEmpty();
+    assertThat(records()).isEmpty();
+  }
+
+  @Test
+  @Tag("full")
+  void restartsAndReloadsAfterItsJdkWasUpdatedInPlace() throws IOException {
+    Path jdk = copyOfJdk();
+    try (MockEndpoint webhook = new MockEndpoint()) {
+      List<String> launcher =
+          List.of(
+              "env", "JAVA_HOME=" + jdk, "JDK_JAVA_OPTIONS=-XX:+UseG1GC", LocalCluster.LAUNCHER);
+      cluster.start(launcher, "alpha", "mesh.host.webhook=" + webhook.url()).awaitUp();
+      String answer = deploy("first");
+
+      // The update lacks bin/java for a while, and its spawn helper refuses the running JVM.
+      Path java = Files.move(jdk.resolve("bin/java"), jdk.resolve("bin/java.new"));
+      Files.writeString(jdk.resolve("lib/jspawnhelper"), "#!/bin/sh\nexit 1\n");
+      Files.setLastModifiedTime(jdk.resolve("lib/modules"), FileTime.fromMillis(1_000));
+      await().until(() -> hostEvents(webhook).equals(List.of("cannot-launch")));
+      Files.move(java, jdk.resolve("bin/java"));
+      await().until(() -> hostEvents(webhook).equals(List.of("cannot-launch", "recovered")));
+
+      HttpLoad.once(port, "/exit");
+      awaitReplacement(answer);
+      awaitRunning(HttpLoad.once(port, "/"));
+      MeshProcess reload = cluster.launch(launcher, "reload");
+      assertThat(reload.exitCode()).as(cluster::logs).isZero();
+      assertThat(reload.answers()).contains("Replicas adopted: 1.");
+    }
+  }
+
+  private static List<String> hostEvents(MockEndpoint webhook) {
+    return webhook.messages().stream()
+        .filter(message -> message.containsKey("host"))
+        .map(message -> message.getString("event"))
+        .toList();
+  }
+
+  /** Copies this JVM's installation without any link, so that no change reaches the original. */
+  private Path copyOfJdk() throws IOException {
+    Path original = Path.of(System.getProperty("java.home"));
+    Path copy = folder.resolve("jdk");
+    for (String part : List.of("bin", "conf", "lib", "release")) {
+      try (Stream<Path> files = Files.walk(original.resolve(part), FileVisitOption.FOLLOW_LINKS)) {
+        for (Path file : files.filter(Files::isRegularFile).filter(Files::isReadable).toList()) {
+          Path target = copy.resolve(original.relativize(file));
+          Files.createDirectories(target.getParent());
+          Files.copy(file, target);
+        }
+      }
+    }
+    return copy;
   }
 
   private ConditionFactory await() {

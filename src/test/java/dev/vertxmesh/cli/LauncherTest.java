@@ -2,6 +2,7 @@ package dev.vertxmesh.cli;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.vertxmesh.process.UserDirectory;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -189,7 +190,7 @@ class LauncherTest {
     installJvm("17.0.1");
     environment.put("JDK_JAVA_OPTIONS", option);
     assertThat(archived("hosts", "A")).isEmpty();
-    assertThat(folder.resolve("cache")).doesNotExist();
+    assertThat(folder.resolve("cache/vertx-mesh/archives")).doesNotExist();
   }
 
   @Test
@@ -224,6 +225,27 @@ class LauncherTest {
     assertThat(hostFlags()).doesNotContain("TrimNative");
     environment.put("TRIM", "Periodic native trim enabled");
     assertThat(hostFlags()).contains("TrimNative");
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "reload, JAVA_TOOL_OPTIONS, -Xmx1g, true",
+    "reload, JAVA_TOOL_OPTIONS, -XX:+UseG1GC, false",
+    "doctor, _JAVA_OPTIONS, -XX:+UseZGC, false",
+    "run, JDK_JAVA_OPTIONS, @options, false"
+  })
+  @DisplayName("no command selects a collector if the user's options may select one")
+  void collector(String command, String variable, String option, boolean serial) throws Exception {
+    environment.putAll(Map.of(variable, option, "SHOW_FLAGS", "yes"));
+    assertThat(String.join(":", run(command)).contains("UseSerialGC")).isEqualTo(serial);
+  }
+
+  @Test
+  @DisplayName("the jars of running processes survive the removal of a writable installation")
+  void removed() throws Exception {
+    String[] running = classPath();
+    UserDirectory.delete(installed);
+    assertIs(running, "one", "first");
   }
 
   private String hostFlags() throws Exception {

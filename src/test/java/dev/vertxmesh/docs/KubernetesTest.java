@@ -101,6 +101,19 @@ class KubernetesTest {
   }
 
   @Test
+  @DisplayName("replicas keep their traffic without quorum, and outlive a crash of their host")
+  void keepsServing() throws IOException {
+    JsonNode probe = host().path("readinessProbe");
+    long seconds = probe.path("periodSeconds").asLong() * probe.path("failureThreshold").asLong();
+    assertThat(Duration.ofSeconds(seconds)).isGreaterThan(Duration.ofDays(30));
+    assertThat(variable("MESH_HOST_DETACHED_TIMEOUT").path("value").asText()).isEqualTo("1h");
+    Path script = Path.of(host().at("/command/2").asText());
+    assertThat(Files.readString(FOLDER.resolve("Dockerfile")))
+        .contains("COPY src/dist/%s %s/".formatted(script.getFileName(), script.getParent()));
+    assertThat(Path.of("src/dist").resolve(script.getFileName())).isExecutable();
+  }
+
+  @Test
   @DisplayName("the state directory is on a persistent volume")
   void state() throws IOException {
     JsonNode claim = set().at("/spec/volumeClaimTemplates/0/metadata/name");
@@ -216,7 +229,7 @@ class KubernetesTest {
             .results()
             .map(one -> one.group(1))
             .toList();
-    assertThat(copied).contains("launcher", "cluster-config").hasSize(4);
+    assertThat(copied).contains("launcher", "cluster-config").hasSize(5);
     assertThat(copied)
         .filteredOn(file -> !file.startsWith("target/"))
         .allSatisfy(file -> assertThat(Path.of(file)).exists());

@@ -329,4 +329,12 @@ class LaunchPlannerTest {
         .map(element -> Path.of(element).toAbsolutePath().toString())
         .collect(Collectors.joining(java.io.File.pathSeparator));
   }
+
+  @Test
+  void theCollectorOfAProcReplacesTheOneThatItInherits() {
+    Map<String, String> environment = Map.of("JAVA_TOOL_OPTIONS", "-Xmx1g -XX:+UseG1GC");
+    assertThat(LaunchPlanner.deselectedCollectors(List.of("-XX:+UseZGC"), environment))
+        .containsExactly("-XX:-UseG1GC");
+    assertThat(LaunchPlanner.deselectedCollectors(List.of("-Xss1m"), environment)).isEmpty();
+  }
 }

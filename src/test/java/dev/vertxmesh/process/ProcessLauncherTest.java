@@ -76,6 +76,17 @@ class ProcessLauncherTest {
   }
 
   @Test
+  @DisplayName("The kernel kills a launched process before its launcher")
+  void oomScore() throws IOException {
+    assertThat(oomScore(launch("ready").pid()))
+        .isEqualTo(Math.min(1000, oomScore(ProcessHandle.current().pid()) + 300));
+  }
+
+  private static int oomScore(long pid) throws IOException {
+    return Integer.parseInt(Files.readAllLines(Path.of("/proc/" + pid + "/oom_score_adj")).get(0));
+  }
+
+  @Test
   @DisplayName("Hidden options reach the JVM without appearing in the process list")
   void hiddenOptions() throws IOException {
     List<String> command = new ArrayList<>(LaunchedMain.command("property", "secret"));
