@@ -1,9 +1,11 @@
 package dev.vertxmesh.cli;
 
 import static dev.vertxmesh.cli.ClusterAddress.TOKEN_VARIABLE;
+import static dev.vertxmesh.protocol.Json.readNews;
 
 import dev.vertxmesh.compat.OlderWording;
 import dev.vertxmesh.http.ApiSocket;
+import dev.vertxmesh.protocol.HostMessages.HostState.Memory;
 import dev.vertxmesh.protocol.RequestOutcome;
 import dev.vertxmesh.security.KeyFile;
 import dev.vertxmesh.settings.UserText;
@@ -34,7 +36,9 @@ import java.security.cert.CertificateFactory;
 import java.time.Duration;
 import java.util.List;
 import java.util.Locale;
+import java.util.Map;
 import java.util.Optional;
+import java.util.TreeMap;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
@@ -145,6 +149,20 @@ final class ClusterSession {
           return new Connection(
               channel, Channels.newInputStream(channel), Channels.newOutputStream(channel));
         });
+  }
+
+  /** The memory of each host that runs procs, by name; empty for one that does not report it. */
+  Map<String, Optional<Memory>> memory() {
+    Map<String, Optional<Memory>> hosts = new TreeMap<>();
+    for (JsonObject host : list("hosts")) {
+      if (host.getInteger("max-procs") > 0) {
+        hosts.put(
+            host.getString("host"),
+            Optional.ofNullable(host.getJsonObject("memory"))
+                .map(json -> readNews(Memory.class, Json.encode(json, false))));
+      }
+    }
+    return hosts;
   }
 
   /** Whether the host answers a request in time. A frozen host still accepts connections. */

@@ -2,16 +2,22 @@ package dev.vertxmesh.cli;
 
 import static dev.vertxmesh.protocol.Json.read;
 
+import dev.vertxmesh.protocol.HostMessages.HostState.Memory;
 import dev.vertxmesh.protocol.ServiceMessages;
 import dev.vertxmesh.protocol.ServiceMessages.DeployService;
 import dev.vertxmesh.protocol.service.OptionTable;
+import dev.vertxmesh.protocol.service.ServiceDefinition;
 import dev.vertxmesh.protocol.service.ServiceOption.Scope;
+import dev.vertxmesh.service.MemoryAdvice;
 import io.vertx.core.json.JsonArray;
 import io.vertx.core.json.JsonObject;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.Collection;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -63,7 +69,7 @@ final class DeployCommand extends ClientCommand {
       names = "--unset-env",
       paramLabel = "<name>",
       description = "Removes an environment variable.")
-  private final List<String> unsetEnv = new ArrayList<>();
+  private List<String> unsetEnv = new ArrayList<>();
 
   @Option(
       names = "--file",
@@ -157,7 +163,27 @@ final class DeployCommand extends ClientCommand {
       printResults(results, rest);
       throw failure;
     }
+    if (dryRun) {
+      warnOfCombinedMemory(rollout.session(), requests);
+    }
     printResults(results, List.of());
+  }
+
+  /** Checks the services of a file together, because a host previews each one by itself. */
+  private void warnOfCombinedMemory(ClusterSession session, List<DeployService> requests) {
+    Map<String, Long> planned = new HashMap<>();
+    for (DeployService request : requests) {
+      long heap =
+          request.applyTo(Optional.empty(), ServiceDefinition.NO_VERTICLE).heapBytes().orElse(0L);
+      planned.put(request.service(), heap * OptionTable.REPLICAS.orDefault(request));
+    }
+    if (planned.values().stream().filter(bytes -> bytes > 0).count() > 1) {
+      Collection<Optional<Memory>> hosts = session.memory().values();
+      if (hosts.stream().allMatch(Optional::isPresent)) {
+        MemoryAdvice.ofCluster(planned, hosts.stream().flatMap(Optional::stream).toList())
+            .ifPresent(warning -> console.remark("Warning: " + warning + "."));
+      }
+    }
   }
 
   /**

@@ -4,7 +4,9 @@ import com.sun.management.UnixOperatingSystemMXBean;
 import dev.vertxmesh.cli.Console.Colour;
 import dev.vertxmesh.node.HostNode;
 import dev.vertxmesh.node.UnresponsivePorts;
+import dev.vertxmesh.protocol.HostMessages.HostState.Memory;
 import dev.vertxmesh.quorum.InitialHosts;
+import dev.vertxmesh.service.MemoryAdvice;
 import dev.vertxmesh.settings.MeshSettings;
 import dev.vertxmesh.settings.Settings;
 import io.vertx.core.json.JsonObject;
@@ -14,7 +16,9 @@ import java.io.IOException;
 import java.lang.management.ManagementFactory;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.function.Supplier;
 import picocli.CommandLine.Command;
@@ -56,6 +60,7 @@ final class DoctorCommand extends MeshCommand.NodeCommand {
             check("directory", () -> directory(settings)),
             state(settings),
             replicas(settings),
+            memory(settings),
             quorum(settings),
             sysctl(MIGRATE_REQUESTS));
     if (json) {
@@ -155,6 +160,25 @@ final class DoctorCommand extends MeshCommand.NodeCommand {
     return finding.getBoolean("ok") && !finding.getString("found").equals(none)
         ? finding.put("warning", true)
         : finding;
+  }
+
+  /** Asks a running host whether the heaps of the replicas exceed the memory of any host. */
+  private JsonObject memory(Settings settings) {
+    Map<String, Optional<Memory>> hosts;
+    try {
+      Optional<String> cluster =
+          Optional.of(settings.get(MeshSettings.CLUSTER_NAME)).filter(name -> !name.isEmpty());
+      hosts = ClusterSession.local(await, cluster).memory();
+    } catch (CliException noHost) {
+      return check("memory", () -> "not checked: start a host, or name its cluster with --cluster");
+    }
+    List<String> warnings = new ArrayList<>();
+    hosts.forEach(
+        (host, memory) ->
+            memory.flatMap(known -> MemoryAdvice.ofHost(host, known)).ifPresent(warnings::add));
+    return warnings.isEmpty()
+        ? check("memory", () -> "the heaps of the replicas fit into the memory of their hosts")
+        : check("memory", () -> String.join("; ", warnings) + ".").put("warning", true);
   }
 
   /**

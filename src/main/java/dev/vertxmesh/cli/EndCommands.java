@@ -257,7 +257,7 @@ final class EndCommands {
   static final class DrainCommand extends EndCommand {
 
     @Parameters(paramLabel = "<host>", arity = "0..*", description = "The names of hosts.")
-    private final List<String> hosts = new ArrayList<>();
+    private List<String> hosts = new ArrayList<>();
 
     @Option(names = "--all", description = "All hosts of the cluster.")
     private boolean all;

@@ -43,7 +43,7 @@ final class KeysCommand extends MeshCommand {
       paramLabel = "<host>",
       split = ",",
       description = "The names or addresses by which clients reach this host.")
-  private final List<String> names = new ArrayList<>();
+  private List<String> names = new ArrayList<>();
 
   @Override
   ExitCode run() {

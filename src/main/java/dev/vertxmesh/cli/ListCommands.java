@@ -146,7 +146,7 @@ final class ListCommands {
         hideParamSyntax = true,
         description =
             "An unreachable host that is dead, or the id of a cluster whose hosts are all dead.")
-    private final List<String> words = new ArrayList<>();
+    private List<String> words = new ArrayList<>();
 
     @Override
     ExitCode run() {

@@ -45,7 +45,7 @@ abstract class MeshCommand implements Callable<Integer> {
         names = "--set",
         paramLabel = "<key=value>",
         description = "Sets one setting; it" + " overrides the file.")
-    private final Map<String, String> set = new LinkedHashMap<>();
+    private Map<String, String> set = new LinkedHashMap<>();
 
     @Option(names = "--cluster", description = "Short for --set mesh.cluster.name=.")
     private String cluster;

@@ -27,13 +27,13 @@ final class ServiceOptions extends OptionFlags {
       names = "--env",
       paramLabel = "<name[=value]>",
       description = "Sets an environment variable. A name alone takes its value from this shell.")
-  private final List<String> env = new ArrayList<>();
+  private List<String> env = new ArrayList<>();
 
   @Option(
       names = "--env-file",
       paramLabel = "<file>",
       description = "Sets the variables of a .env file; --env overrides them.")
-  private final List<String> envFiles = new ArrayList<>();
+  private List<String> envFiles = new ArrayList<>();
 
   @Option(
       names = "--standalone",

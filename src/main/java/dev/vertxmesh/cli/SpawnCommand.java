@@ -228,7 +228,7 @@ final class SpawnCommand {
         names = {"-cp", "--classpath"},
         split = ",",
         description = "Class path entries, added to the host's class path.")
-    private final List<String> classPath = new ArrayList<>();
+    private List<String> classPath = new ArrayList<>();
 
     @Option(
         names = "--jvm-options",
@@ -245,7 +245,7 @@ final class SpawnCommand {
         names = "--proc-setting",
         paramLabel = "<key=value>",
         description = "Overrides a setting in the procs.")
-    private final Map<String, String> settings = new LinkedHashMap<>();
+    private Map<String, String> settings = new LinkedHashMap<>();
 
     @Override
     ExitCode run() {

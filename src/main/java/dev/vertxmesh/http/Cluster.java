@@ -134,10 +134,23 @@ class Cluster {
                     .collect(Collectors.toMap(HostState.Proc::id, proc -> proc.usage().get())));
   }
 
-  private Future<Stream<HostState.Proc>> hostedProcs() {
+  /** The memory by host name, from the hosts that answer promptly. */
+  Future<Map<String, HostState.Memory>> memory() {
+    return hostStates()
+        .map(
+            hosts ->
+                hosts.stream()
+                    .filter(host -> host.memory().isPresent())
+                    .collect(Collectors.toMap(HostState::name, host -> host.memory().get())));
+  }
+
+  private Future<List<HostState>> hostStates() {
     return hosts()
-        .compose(hosts -> answers(hosts.stream().map(host -> describe(host, SHORT_TIMEOUT))))
-        .map(hosts -> hosts.stream().flatMap(host -> host.procs().stream()));
+        .compose(hosts -> answers(hosts.stream().map(host -> describe(host, SHORT_TIMEOUT))));
+  }
+
+  private Future<Stream<HostState.Proc>> hostedProcs() {
+    return hostStates().map(hosts -> hosts.stream().flatMap(host -> host.procs().stream()));
   }
 
   /** The results of the requests that succeed, once all have ended. */
@@ -152,9 +165,21 @@ class Cluster {
     return mesh.list();
   }
 
-  /** Finds a mesh by name. The name of a service finds the mesh of its replicas. */
+  List<MeshRecord> cachedMeshes() {
+    return Registry.of(vertx).meshes().cached();
+  }
+
+  /**
+   * Finds a mesh by name, in the cache if the registry fails. The name of a service finds the mesh
+   * of its replicas.
+   */
   final Future<MeshRecord> mesh(String name) {
     return meshes()
+        .recover(
+            failure ->
+                Service.resolve(name, cachedMeshes()).isPresent()
+                    ? Future.succeededFuture(cachedMeshes())
+                    : Future.failedFuture(failure))
         .map(meshes -> Service.resolve(name, meshes).orElseThrow(() -> unknown(name, meshes)));
   }
 

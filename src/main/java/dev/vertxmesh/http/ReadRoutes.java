@@ -3,6 +3,7 @@ package dev.vertxmesh.http;
 import dev.vertxmesh.LogStream;
 import dev.vertxmesh.http.Cluster.Followed;
 import dev.vertxmesh.protocol.ControllerMessages.EventPage;
+import dev.vertxmesh.protocol.HostMessages.HostState.Memory;
 import dev.vertxmesh.protocol.HostMessages.ListExits;
 import dev.vertxmesh.protocol.HostMessages.ReplicaExit;
 import dev.vertxmesh.protocol.Json;
@@ -133,8 +134,19 @@ record ReadRoutes(
   }
 
   private Future<List<JsonObject>> hosts() {
-    return Future.all(cluster.hosts(), cluster.procs())
-        .map(found -> ClusterJson.hosts(found.resultAt(0), found.resultAt(1)));
+    return Future.all(cluster.hosts(), cluster.procs(), cluster.memory())
+        .map(
+            found ->
+                withMemory(
+                    ClusterJson.hosts(found.resultAt(0), found.resultAt(1)), found.resultAt(2)));
+  }
+
+  private static List<JsonObject> withMemory(List<JsonObject> hosts, Map<String, Memory> memory) {
+    for (JsonObject host : hosts) {
+      Optional.ofNullable(memory.get(host.getString("host")))
+          .ifPresent(known -> host.put("memory", Json.toJson(known)));
+    }
+    return hosts;
   }
 
   private Future<List<JsonObject>> procs() {

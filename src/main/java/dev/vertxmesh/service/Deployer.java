@@ -11,6 +11,8 @@ import dev.vertxmesh.protocol.Addresses;
 import dev.vertxmesh.protocol.ControllerMessages.SpawnMesh;
 import dev.vertxmesh.protocol.ControllerMessages.StopMesh;
 import dev.vertxmesh.protocol.ErrorCode;
+import dev.vertxmesh.protocol.HostMessages.DescribeHost;
+import dev.vertxmesh.protocol.HostMessages.HostState;
 import dev.vertxmesh.protocol.MeshState;
 import dev.vertxmesh.protocol.ProcMessages.DescribeProc;
 import dev.vertxmesh.protocol.ProcMessages.ProcState;
@@ -208,7 +210,7 @@ public final class Deployer {
             ? Future.succeededFuture(
                 VersionResolver.withoutJar(request, current.flatMap(SpawnMesh::service)))
             : host.resolve(request, jar, previous, kept);
-    return inspected.map(
+    return inspected.compose(
         resolved -> {
           Optional<ServiceDefinition> withSameJar =
               current.filter(any -> previous.equals(Optional.of(jar))).flatMap(SpawnMesh::service);
@@ -220,8 +222,35 @@ public final class Deployer {
           Target target =
               Target.of(request, current, jar, new Resolved(definition, resolved.warnings()));
           HostSupport.require(target.spec(), hosts);
-          return target;
+          return withMemoryAdvice(target, hosts);
         });
+  }
+
+  /** Adds a warning if the replicas do not fit into the memory of the hosts that answer. */
+  private Future<Target> withMemoryAdvice(Target target, List<HostRecord> hosts) {
+    Optional<Long> heap = target.spec().service().flatMap(ServiceDefinition::heapBytes);
+    if (heap.isEmpty()) {
+      return Future.succeededFuture(target);
+    }
+    List<Future<HostState>> states =
+        hosts.stream().filter(one -> one.maxProcs() > 0).map(this::describe).toList();
+    return Future.join(states)
+        .otherwiseEmpty()
+        .map(all -> states.stream().filter(Future::succeeded).map(Future::result).toList())
+        .map(
+            known -> MemoryAdvice.ofService(target.service(), target.replicas(), heap.get(), known))
+        .map(warning -> warning.map(target::withWarning).orElse(target));
+  }
+
+  private Future<HostState> describe(HostRecord other) {
+    return services
+        .transport()
+        .ask(
+            other.address(),
+            Action.DESCRIBE_HOST,
+            new DescribeHost(List.of()),
+            HostState.class,
+            PROC_TIMEOUT);
   }
 
   /**

@@ -97,14 +97,15 @@ class DeployCommandTest {
   @Test
   void eachOptionCanBeCleared() {
     String line =
-        "deploy --name shop --main none --jvm-option none --workdir none --start-timeout none --stop-timeout none --";
+        "deploy --name shop --main none --jvm-option none --workdir none --start-timeout none --stop-timeout none --min-healthy none --";
     assertThat(api.run(line.split(" "))).isZero();
     assertThat(lastDeployment())
         .isEqualTo(
             new JsonObject(
                 """
         {"service": "shop", "env": {}, "unset-env": [], "main": "none", "arguments": [],
-         "jvm-options": [], "workdir": "none", "start-timeout-ms": 0, "stop-timeout-ms": 0}
+         "jvm-options": [], "workdir": "none", "start-timeout-ms": 0, "stop-timeout-ms": 0,
+         "min-healthy-ms": "none"}
         """));
   }
 
@@ -383,5 +384,25 @@ class DeployCommandTest {
     assertThatThrownBy(() -> EnvFile.parse("A=1\n" + line))
         .hasMessageStartingWith("line 2: ")
         .hasMessageNotContaining("hunter2");
+  }
+
+  @Test
+  void aDryRunWarnsIfTheServicesOfAFileExceedTheMemoryOnlyTogether() throws IOException {
+    String text =
+        """
+        services:
+          shop: {jar: shop-1.0-fat.jar, memory: 2g, replicas: 2}
+          mail: {jar: shop-1.0-fat.jar, memory: 4g}
+        """;
+    Path file = Files.writeString(folder.resolve("mesh.yaml"), text);
+    JsonObject heaps = JsonObject.of("shop", 2L << 30, "other", 1L << 30);
+    JsonObject memory = JsonObject.of("total-bytes", 8L << 30, "heap-bytes", heaps);
+    JsonObject host = JsonObject.of("host", "alpha", "max-procs", 64, "memory", memory);
+    api.answer("services", "{\"outcome\": \"unchanged\"}")
+        .answer("hosts", JsonObject.of("hosts", List.of(host)).encode());
+
+    assertThat(api.run("deploy", "--file=" + file, "--dry-run")).as(api::stderr).isZero();
+
+    assertThat(api.stderr()).contains("add up to 9.0 GiB, with only 8.0 GiB of memory");
   }
 }

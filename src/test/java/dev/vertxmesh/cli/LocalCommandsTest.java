@@ -8,9 +8,14 @@ import dev.vertxmesh.settings.SettingsLayer;
 import io.vertx.core.json.JsonArray;
 import io.vertx.core.json.JsonObject;
 import java.io.IOException;
+import java.io.PrintWriter;
+import java.io.Writer;
+import java.lang.reflect.Field;
+import java.lang.reflect.Modifier;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Map;
+import java.util.UUID;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -21,6 +26,8 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.FieldSource;
+import picocli.CommandLine;
+import picocli.CommandLine.Model.ArgSpec;
 
 @DisplayName("Commands that need no host")
 @Tag("slow")
@@ -191,7 +198,13 @@ final class LocalCommandsTest {
   @Test
   @DisplayName("doctor fails with a remedy if the host could not keep its files")
   void doctor() {
-    assertThat(mesh.runAlone("doctor", "--set", "mesh.host.directory=/proc/version")).isEqualTo(1);
+    assertThat(
+            mesh.runAlone(
+                "doctor",
+                "--cluster=" + UUID.randomUUID(),
+                "--set",
+                "mesh.host.directory=/proc/version"))
+        .isEqualTo(1);
     assertThat(mesh.stdout())
         .contains("start ", "members ", "net.ipv4.tcp_migrate_req")
         .contains("FAIL: /proc/version cannot be written to", "Set mesh.host.directory to");
@@ -220,7 +233,10 @@ final class LocalCommandsTest {
                 port: {port: 5900, port-count: 99}
                 interfaces: {enabled: true, interfaces: [127.9.9.9]}
             """);
-    assertThat(mesh.runAlone("doctor", "--set", setting.formatted(file))).isEqualTo(1);
+    assertThat(
+            mesh.runAlone(
+                "doctor", "--cluster=" + UUID.randomUUID(), "--set", setting.formatted(file)))
+        .isEqualTo(1);
     assertThat(mesh.stdout()).containsPattern(finding);
   }
 
@@ -237,5 +253,24 @@ final class LocalCommandsTest {
   void completion() {
     assertThat(mesh.runAlone("completion", "bash")).isZero();
     assertThat(mesh.stdout()).contains(Main.COMMANDS).contains("complete -F _complete_mesh");
+  }
+
+  @Test
+  @DisplayName("picocli sets no final field, of which Java 26 warns")
+  void noFinalOptions() {
+    PrintWriter nowhere = new PrintWriter(Writer.nullWriter());
+    Console console = new Console(nowhere, nowhere, false, "mesh");
+    assertThat(optionFields(Main.commandLine(console, new Await(console), Main.COMMANDS)))
+        .isNotEmpty()
+        .noneMatch(field -> Modifier.isFinal(field.getModifiers()));
+  }
+
+  private static Stream<Field> optionFields(CommandLine command) {
+    return Stream.concat(
+        command.getCommandSpec().args().stream()
+            .map(ArgSpec::userObject)
+            .filter(Field.class::isInstance)
+            .map(Field.class::cast),
+        command.getSubcommands().values().stream().flatMap(LocalCommandsTest::optionFields));
   }
 }

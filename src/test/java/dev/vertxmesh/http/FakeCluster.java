@@ -20,6 +20,7 @@ import dev.vertxmesh.protocol.ControllerMessages.RollMesh;
 import dev.vertxmesh.protocol.ControllerMessages.SpawnMesh;
 import dev.vertxmesh.protocol.ErrorCode;
 import dev.vertxmesh.protocol.HostMessages.Drill;
+import dev.vertxmesh.protocol.HostMessages.HostState.Memory;
 import dev.vertxmesh.protocol.HostMessages.HostState.Proc.Usage;
 import dev.vertxmesh.protocol.HostMessages.HostStopped;
 import dev.vertxmesh.protocol.HostMessages.ListExits;
@@ -307,6 +308,16 @@ final class FakeCluster extends Cluster {
         List.of(
             new ProcRecord("workers.0.1", "workers", 0, 1, "alpha", "node-2", "p0", 18, NOON),
             new ProcRecord("workers.1.1", "workers", 1, 1, "alpha", "node-3", "p1", 19, NOON)));
+  }
+
+  @Override
+  List<MeshRecord> cachedMeshes() {
+    return List.of();
+  }
+
+  @Override
+  Future<Map<String, Memory>> memory() {
+    return Future.succeededFuture(Map.of("alpha", new Memory(8L << 30, Map.of("shop", 1L << 30))));
   }
 
   @Override
