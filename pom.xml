@@ -56,7 +56,7 @@
     <jackson.version>2.21.9</jackson.version>
     <logback.version>1.5.38</logback.version>
     <micrometer.version>1.16.9</micrometer.version>
-    <opentelemetry.version>1.46.0</opentelemetry.version>
+    <opentelemetry.version>1.66.0</opentelemetry.version>
     <pekko.version>1.7.1</pekko.version>
     <snakeyaml-engine.version>2.10</snakeyaml-engine.version>
     <picocli.version>4.7.7</picocli.version>
@@ -156,6 +156,25 @@
     <dependency>
       <groupId>io.vertx</groupId>
       <artifactId>vertx-opentelemetry</artifactId>
+      <optional>true</optional>
+    </dependency>
+    <!-- vertx-opentelemetry brings older versions of these three. A BOM would impose ours on the applications that import this pom. -->
+    <dependency>
+      <groupId>io.opentelemetry</groupId>
+      <artifactId>opentelemetry-api</artifactId>
+      <version>${opentelemetry.version}</version>
+      <optional>true</optional>
+    </dependency>
+    <dependency>
+      <groupId>io.opentelemetry</groupId>
+      <artifactId>opentelemetry-sdk</artifactId>
+      <version>${opentelemetry.version}</version>
+      <optional>true</optional>
+    </dependency>
+    <dependency>
+      <groupId>io.opentelemetry</groupId>
+      <artifactId>opentelemetry-sdk-trace</artifactId>
+      <version>${opentelemetry.version}</version>
       <optional>true</optional>
     </dependency>
     <dependency>
