@@ -13,16 +13,20 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Runs {@code mesh-service} around scripts that stand for a host which cannot start. */
+/** Runs {@code mesh-service} around scripts that stand for the host. */
 @Tag("slow")
 class ServiceScriptTest {
 
   @TempDir private Path folder;
 
-  private MeshProcess start(String host, String... arguments) throws IOException {
-    Path mesh = Files.writeString(folder.resolve("mesh"), "#!/bin/sh\ncd \"${0%/*}\"\n" + host);
+  private Path install(String host) throws IOException {
+    Path mesh = Files.writeString(folder.resolve("mesh"), "#!/bin/sh\n" + host);
     Files.setPosixFilePermissions(mesh, PosixFilePermissions.fromString("rwx------"));
-    Path script = Files.copy(Path.of("src/dist/mesh-service"), folder.resolve("mesh-service"));
+    return Files.copy(Path.of("src/dist/mesh-service"), folder.resolve("mesh-service"));
+  }
+
+  private MeshProcess start(String host, String... arguments) throws IOException {
+    Path script = install("cd \"${0%/*}\"\n" + host);
     return MeshProcess.run(
         folder, Stream.concat(Stream.of("bash", script.toString()), Stream.of(arguments)).toList());
   }
@@ -47,6 +51,18 @@ class ServiceScriptTest {
     try (MeshProcess service = start(host, "up")) {
       assertThat(service.awaitAnswer("again: up").terminate().exitCode()).isEqualTo(2);
       assertThat(service.answers()).containsSubsequence("up --adopt-and-stop", "shutdown hook");
+    }
+  }
+
+  @Test
+  void aReloadEntersAWorkingDirectoryThatWasReplaced() throws IOException {
+    Path script =
+        install(
+            "[ ! -f new ] || exit 0; mv -T $PWD ../old && mkdir $PWD && touch $PWD/new && exit 75");
+    Path installation = Files.createDirectory(folder.resolve("installation"));
+    List<String> command = List.of("env", "-C", installation.toString(), "bash", script.toString());
+    try (MeshProcess service = MeshProcess.run(folder, command)) {
+      assertThat(service.exitCode()).isZero();
     }
   }
 
