@@ -33,6 +33,8 @@ public final class Successor {
   /** A host that a signal interrupts before it is up exits with a code above this one. */
   private static final int SIGNALLED = 128;
 
+  private static final Duration START_TIMEOUT = Duration.ofMinutes(1);
+
   private static final int QUOTED_LINES = 5;
 
   private final List<String> command;
@@ -101,7 +103,18 @@ public final class Successor {
       code = host.waitFor();
     }
     boolean interrupted = code == RELOAD || (stopping.isDone() && code > SIGNALLED);
-    return interrupted ? startSupervised(drainOption).waitFor() : code;
+    return interrupted ? drain(drainOption) : code;
+  }
+
+  /**
+   * SIGTERM interrupts a host that is still starting. One that is stopping has its own deadline.
+   */
+  private int drain(String option) throws IOException, InterruptedException {
+    Process host = startSupervised(option);
+    if (!host.waitFor(START_TIMEOUT.toSeconds(), TimeUnit.SECONDS)) {
+      host.toHandle().destroy();
+    }
+    return host.waitFor();
   }
 
   private Process startSupervised(String... options) throws IOException {
