@@ -52,6 +52,7 @@ public final class ProcessLauncher {
 
   private static final int MAX_OOM_SCORE = 1000;
 
+  private static final Duration TRIAL_LIMIT = Duration.ofMinutes(1);
   private static final int LINES_AT_EXIT = 20;
   private static final Set<PosixFilePermission> OWNER_ONLY =
       PosixFilePermissions.fromString("rw-------");
@@ -229,6 +230,11 @@ public final class ProcessLauncher {
 
   private Future<Void> runTrial(LaunchPlan trial) {
     return launch(trial)
+        .onSuccess(
+            process -> {
+              long timer = context.owner().setTimer(TRIAL_LIMIT.toMillis(), late -> process.kill());
+              process.ended().onComplete(ended -> context.owner().cancelTimer(timer));
+            })
         .compose(LaunchedProcess::remains)
         .compose(
             details -> {
