@@ -133,7 +133,7 @@ public final class ApplicationNode implements Shareable {
                                 String type = accepted.getOrDefault(name, spec).type();
                                 return type.equals(spec.type())
                                     ? register.get()
-                                    : Future.failedFuture(taken(name, type));
+                                    : Future.failedFuture(nameConflict(name, type));
                               }))
                   .onSuccess(record -> accepted.put(name, spec));
           calls.put(name, call);
@@ -141,7 +141,7 @@ public final class ApplicationNode implements Shareable {
         });
   }
 
-  private static RuntimeException taken(String name, String type) {
+  private static RuntimeException nameConflict(String name, String type) {
     return ErrorCode.CONFLICT.because(
         "the name '%s' is taken by a %s mesh of this JVM: choose another name"
             .formatted(name, UserText.of(OfferKind.of(type).orElseThrow())));
@@ -215,7 +215,10 @@ public final class ApplicationNode implements Shareable {
 
   // Leaving
 
-  /** Hands over what fails over. All callers wait for the same handover. */
+  /**
+   * Hands the singletons and spread verticles over to other JVMs. All callers wait for the same
+   * handover.
+   */
   public static Future<Void> leave(Vertx vertx) {
     return find(vertx).map(node -> node.leave()).orElseGet(Future::succeededFuture);
   }
@@ -228,8 +231,8 @@ public final class ApplicationNode implements Shareable {
   }
 
   /**
-   * Leaves, and then stops the supervised verticles, which the others may use until then. Never
-   * fails.
+   * Leaves, and then stops the supervised verticles, which the singletons and spread verticles may
+   * use until then. Never fails.
    */
   public static Future<?> close(Vertx vertx) {
     return find(vertx).map(node -> node.close()).orElseGet(Future::succeededFuture);

@@ -53,7 +53,7 @@ final class VotingHost {
   private static final Logger LOG = StderrLogging.logger(VotingHost.class);
   private static final int MAX_MACHINE_LENGTH = 63;
 
-  /** The {@link HostRecord#PROTOCOL} from which hosts leave offered meshes alone. */
+  /** The {@link HostRecord#PROTOCOL} from which ordinary hosts ignore offered meshes. */
   private static final int FIRST_PROTOCOL = 3;
 
   /** The time for giving up the controllers and the vote, once the ranks have stopped. */
@@ -68,7 +68,7 @@ final class VotingHost {
   private final OfferedVerticles offers = new OfferedVerticles(Optional.of(fence));
 
   /** How to stop the parts that have started, latest first. */
-  private final Deque<Supplier<Future<?>>> stops = new ArrayDeque<>();
+  private final Deque<Supplier<Future<?>>> stopActions = new ArrayDeque<>();
 
   private HostRecord record;
   private ProcAgent agent;
@@ -88,7 +88,7 @@ final class VotingHost {
   /** Starts all parts, or none. {@code onExit} is called when the JVM is terminated. */
   Future<VotingHost> start(Runnable onExit) {
     return vertx
-        .executeBlocking(this::describe, false)
+        .executeBlocking(this::createRecord, false)
         .onSuccess(own -> record = own)
         .compose(own -> registry.hosts().list())
         .compose(
@@ -103,7 +103,7 @@ final class VotingHost {
   }
 
   /** Checks the platform and the settings, and names this host. Blocks. */
-  private HostRecord describe() {
+  private HostRecord createRecord() {
     Platform.requireVertxAndHazelcast();
     settings.requireSound();
     String machine = HostAgentOptions.machineName();
@@ -176,7 +176,7 @@ final class VotingHost {
     return deploy(agent)
         .onSuccess(id -> agentDeployment = id)
         .compose(deployed -> registration.begin())
-        .onSuccess(registered -> stops.push(registration::end))
+        .onSuccess(registered -> stopActions.push(registration::end))
         .compose(registered -> join(quorum))
         .compose(joined -> deploy(MeshSpawnService.forApplication(settings, record.name())))
         .compose(deployed -> host.start())
@@ -190,7 +190,7 @@ final class VotingHost {
                           0,
                           quorum::holds,
                           () -> Future.succeededFuture(List.of()));
-              stops.push(
+              stopActions.push(
                   () -> {
                     closeMeters.run();
                     return host.stop();
@@ -205,12 +205,12 @@ final class VotingHost {
   private Future<?> join(NodeQuorum quorum) {
     return NodeQuorum.joinAsApplication(vertx, record.name(), settings, nodes, fence)
         .compose(joined -> deploy(StoreVerticle.inMemory(vertx, settings, record.name(), quorum)))
-        .andThen(done -> stops.push(quorum::leave));
+        .andThen(done -> stopActions.push(quorum::leave));
   }
 
   private Future<String> deploy(Deployable part) {
     return onContext(() -> vertx.deployVerticle(part))
-        .onSuccess(id -> stops.push(() -> vertx.undeploy(id)));
+        .onSuccess(id -> stopActions.push(() -> vertx.undeploy(id)));
   }
 
   /** Runs a step on this host's context, and completes there, whichever thread finishes it. */
@@ -226,7 +226,7 @@ final class VotingHost {
         });
   }
 
-  /** Why this JVM has no quorum; empty if it has, or has left. From any thread. */
+  /** Why this JVM has no quorum; empty if it has, or has left. Thread-safe. */
   Optional<String> noQuorum() {
     NodeQuorum quorum = NodeQuorum.of(vertx);
     return leaving || quorum.holds()
@@ -248,7 +248,7 @@ final class VotingHost {
   }
 
   /**
-   * Migrates the ranks, stops those that nobody can take, and gives up the controllers and the
+   * Migrates the ranks, stops those that no other JVM can run, and gives up the controllers and the
    * vote.
    */
   Future<Void> leave() {
@@ -264,7 +264,8 @@ final class VotingHost {
   }
 
   /**
-   * A host that gives up its vote declares that its ranks have stopped, so a stuck one prevents it.
+   * Gives up the vote unless a rank is stuck, because resigning declares that all ranks have
+   * stopped.
    */
   private Future<Void> resign(ProcHealth health) {
     return health.stuckMeshes().isEmpty()
@@ -275,9 +276,9 @@ final class VotingHost {
   }
 
   private Future<Void> stopParts() {
-    return stops.isEmpty()
+    return stopActions.isEmpty()
         ? Future.succeededFuture()
-        : onContext(stops.pop())
+        : onContext(stopActions.pop())
             .onFailure(failure -> LOG.debug("a part of the embedded host did not stop", failure))
             .transform(stopped -> stopParts());
   }

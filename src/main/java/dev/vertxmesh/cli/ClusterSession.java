@@ -59,10 +59,10 @@ import javax.net.ssl.SSLSocket;
  * to run.
  */
 final class ClusterSession {
-  private static final Duration READ_LIMIT = Duration.ofSeconds(30);
+  private static final Duration READ_TIMEOUT = Duration.ofSeconds(30);
 
   /** How long to wait for a local host before trying another one on this machine. */
-  private static final Duration ANSWER_LIMIT = Duration.ofSeconds(2);
+  private static final Duration LOCAL_PROBE_TIMEOUT = Duration.ofSeconds(2);
 
   /** Extra time for the response, which may be sent only at the request's deadline. */
   private static final Duration MARGIN = Duration.ofSeconds(30);
@@ -133,7 +133,7 @@ final class ClusterSession {
     }
     List<ClusterSession> hosts = sockets.stream().map(socket -> at(await, socket)).toList();
     return hosts.stream()
-        .filter(host -> hosts.size() == 1 || host.answers())
+        .filter(host -> hosts.size() == 1 || host.isResponsive())
         .findFirst()
         .orElse(hosts.get(0));
   }
@@ -166,10 +166,10 @@ final class ClusterSession {
   }
 
   /** Whether the host answers a request in time. A frozen host still accepts connections. */
-  private boolean answers() {
+  private boolean isResponsive() {
     return send("GET", "config", "")
         .handle((settings, failure) -> failure == null)
-        .completeOnTimeout(false, ANSWER_LIMIT.toMillis(), TimeUnit.MILLISECONDS)
+        .completeOnTimeout(false, LOCAL_PROBE_TIMEOUT.toMillis(), TimeUnit.MILLISECONDS)
         .join();
   }
 
@@ -286,15 +286,15 @@ final class ClusterSession {
   /**
    * Sends a GET request.
    *
-   * @param what a description of the operation, such as "listing hosts"
+   * @param operation a description of the operation, such as "listing hosts"
    */
-  JsonObject get(String what, String path) {
-    return await.get(what, READ_LIMIT, send("GET", path, ""));
+  JsonObject get(String operation, String path) {
+    return await.get(operation, READ_TIMEOUT, send("GET", path, ""));
   }
 
   /** Reads optional data, without progress messages. */
   JsonObject getQuietly(String path) {
-    return await.quietly("reading " + path, READ_LIMIT, send("GET", path, ""));
+    return await.quietly("reading " + path, READ_TIMEOUT, send("GET", path, ""));
   }
 
   /** The rows of {@code hosts}, {@code procs} or {@code meshes}. */
@@ -302,9 +302,9 @@ final class ClusterSession {
     return Json.rows(get("listing " + name, name), name);
   }
 
-  JsonObject post(String what, Duration deadline, String path, JsonObject body) {
+  JsonObject post(String operation, Duration deadline, String path, JsonObject body) {
     try {
-      return await.get(what, deadline.plus(MARGIN), post(path, body));
+      return await.get(operation, deadline.plus(MARGIN), post(path, body));
     } catch (CliException failed) {
       throw failed.exitCode() == ExitCode.INTERRUPTED
           ? new CliException(
@@ -333,8 +333,8 @@ final class ClusterSession {
    *
    * @return completed at the end of the stream; this method returns once it has begun
    */
-  CompletableFuture<Void> follow(String what, String path, Consumer<String> handler) {
-    InputStream stream = await.get(what, READ_LIMIT, start(() -> open("GET", path, "")));
+  CompletableFuture<Void> follow(String operation, String path, Consumer<String> handler) {
+    InputStream stream = await.get(operation, READ_TIMEOUT, start(() -> open("GET", path, "")));
     return start(
         () -> {
           try (stream) {
@@ -405,7 +405,7 @@ final class ClusterSession {
     void writeTo(OutputStream out) throws IOException;
   }
 
-  /** Sends a request and reads the head of the answer; closing the body closes the connection. */
+  /** Sends a request and reads the response headers; closing the body closes the connection. */
   private InputStream open(String request, long length, Body body) throws Exception {
     Connection connection = connector.call();
     InputStream answer =
@@ -470,8 +470,8 @@ final class ClusterSession {
     try (answer) {
       text = new String(answer.readAllBytes(), StandardCharsets.UTF_8);
       return Json.object(text);
-    } catch (DecodeException strange) {
-      throw new IOException("this is not a JSON object: " + text, strange);
+    } catch (DecodeException malformed) {
+      throw new IOException("this is not a JSON object: " + text, malformed);
     }
   }
 

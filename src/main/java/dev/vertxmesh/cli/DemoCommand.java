@@ -72,7 +72,7 @@ final class DemoCommand extends MeshCommand.NodeCommand {
         estimate(actors, Integer.MAX_VALUE);
       }
     }
-    long left = ProcessHandle.current().descendants().filter(DemoCommand::lives).count();
+    long left = ProcessHandle.current().descendants().filter(DemoCommand::isStillRunning).count();
     console.line("\n" + console.paint(Colour.BOLD, "Summary"));
     console.line("start until every actor ran   " + ready + " ms");
     console.line("processes left over           " + left);
@@ -83,10 +83,11 @@ final class DemoCommand extends MeshCommand.NodeCommand {
 
   private ActorMesh spawn(OwnHost host, List<ProcRecord> procs) {
     long start = System.nanoTime();
-    HostMesh here = await.get("looking up the host", host.mesh().hosts());
+    HostMesh localHost = await.get("looking up the host", host.mesh().hosts());
     ProcSpec proc = ProcSpec.named("procs").perHost(Extent.of("procs", 4)).jvmOptions(JVM_OPTIONS);
     proc.restart(Restart.onFailure());
-    ProcMesh procMesh = await.get("starting procs", here.spawn(proc.onFailure(OwnHost::ignore)));
+    ProcMesh procMesh =
+        await.get("starting procs", localHost.spawn(proc.onFailure(OwnHost::ignore)));
     console.line("procs are up: " + millisSince(start) + " ms");
     procs.addAll(await.get("listing procs", host.mesh().procList()));
     procs.removeIf(one -> !one.mesh().equals(procMesh.name()));
@@ -154,13 +155,14 @@ final class DemoCommand extends MeshCommand.NodeCommand {
         "the other ranks did not answer");
     console.line("An ask of ranks " + others + " took " + millisSince(asked) + " ms.");
     console.line("An ask of ranks " + dead + " waits until they run again ...");
-    ValueMesh<Answer> late =
+    ValueMesh<Answer> afterRestart =
         await.get("waiting for the restart", actors.ask(dead, "tally", RESTART_LIMIT));
     long answeredAgain = millisSince(killed);
-    late.values().stream()
+    afterRestart.values().stream()
         .filter(answer -> !answer.succeeded())
         .forEach(answer -> console.line("  " + answer.problem()));
-    require(late.ranksOf(Answer::succeeded).size() == dead.size(), "ranks did not come back");
+    require(
+        afterRestart.ranksOf(Answer::succeeded).size() == dead.size(), "ranks did not come back");
     String back = "Ranks " + dead + " answered again " + answeredAgain + " ms after the kill";
     console.line(console.paint(Colour.GREEN, back));
   }
@@ -173,7 +175,7 @@ final class DemoCommand extends MeshCommand.NodeCommand {
    * Whether a process still runs after a short wait. An exited process remains visible until its
    * parent has reaped it.
    */
-  private static boolean lives(ProcessHandle process) {
+  private static boolean isStillRunning(ProcessHandle process) {
     return process
         .onExit()
         .thenApply(ended -> false)

@@ -101,7 +101,7 @@ final class DeployCommand extends ClientCommand {
     if (conf != null) {
       given.put(OptionTable.CONFIG.field(), Json.configuration(conf));
     }
-    DeployService request = complete(Json.of(options.request(given)));
+    DeployService request = toRequest(Json.of(options.request(given)));
     Rollout rollout = new Rollout(console, await, connect());
     JsonObject result = deploy(rollout, request, application);
     if (options.hasEnvFile() && !result.getString("outcome").equals("created")) {
@@ -145,7 +145,7 @@ final class DeployCommand extends ClientCommand {
     chosen.stream()
         .flatMap(one -> one.warnings().stream())
         .forEach(warning -> console.remark("Warning: " + warning + "."));
-    List<DeployService> requests = chosen.stream().map(one -> complete(one.request())).toList();
+    List<DeployService> requests = chosen.stream().map(one -> toRequest(one.request())).toList();
     Rollout rollout = new Rollout(console, await, connect());
     List<JsonObject> results = new ArrayList<>();
     try {
@@ -157,10 +157,10 @@ final class DeployCommand extends ClientCommand {
       if (!skipped.isEmpty() && !dryRun) {
         console.remark("Not deployed: " + names(skipped) + ".");
       }
-      List<JsonObject> rest = new ArrayList<>();
-      rest.add(outcome(chosen.get(results.size()), CliException.of(failure)));
-      skipped.forEach(service -> rest.add(outcome(service, "skipped")));
-      printResults(results, rest);
+      List<JsonObject> notDeployed = new ArrayList<>();
+      notDeployed.add(outcome(chosen.get(results.size()), CliException.of(failure)));
+      skipped.forEach(service -> notDeployed.add(outcome(service, "skipped")));
+      printResults(results, notDeployed);
       throw failure;
     }
     if (dryRun) {
@@ -200,10 +200,11 @@ final class DeployCommand extends ClientCommand {
     return JsonObject.of("service", service.name(), "outcome", outcome);
   }
 
-  private void printResults(List<JsonObject> deployed, List<JsonObject> rest) {
+  private void printResults(List<JsonObject> deployed, List<JsonObject> notDeployed) {
     if (json) {
       boolean changed = deployed.stream().anyMatch(DeployCommand::isChange);
-      JsonArray services = new JsonArray(Stream.concat(deployed.stream(), rest.stream()).toList());
+      JsonArray services =
+          new JsonArray(Stream.concat(deployed.stream(), notDeployed.stream()).toList());
       console.json(JsonObject.of("changed", changed, "services", services));
     }
   }
@@ -246,7 +247,7 @@ final class DeployCommand extends ClientCommand {
     };
   }
 
-  private DeployService complete(JsonObject request) {
+  private DeployService toRequest(JsonObject request) {
     return read(
         DeployService.class,
         Json.encode(verdict.addTo(dryRun ? request.put("dry-run", true) : request), false));

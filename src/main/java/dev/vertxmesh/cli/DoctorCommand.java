@@ -78,8 +78,8 @@ final class DoctorCommand extends MeshCommand.NodeCommand {
     JsonObject finding = new JsonObject().put("check", name);
     try {
       return finding.put("found", check.get()).put("ok", true);
-    } catch (RuntimeException wrong) {
-      return finding.put("found", wrong.getMessage()).put("ok", false);
+    } catch (RuntimeException failure) {
+      return finding.put("found", failure.getMessage()).put("ok", false);
     }
   }
 
@@ -100,14 +100,14 @@ final class DoctorCommand extends MeshCommand.NodeCommand {
   }
 
   private static String members(Settings settings) {
-    List<String> silent = UnresponsivePorts.of(settings);
-    if (silent.isEmpty()) {
+    List<String> unresponsive = UnresponsivePorts.of(settings);
+    if (unresponsive.isEmpty()) {
       return "no other program listens on the ports used for member discovery";
     }
     throw new IllegalStateException(
         ("not a cluster member, and delays every start: %s. Stop that program, or set"
                 + " %s to addresses with ports.")
-            .formatted(String.join(", ", silent), MeshSettings.CLUSTER_MEMBERS));
+            .formatted(String.join(", ", unresponsive), MeshSettings.CLUSTER_MEMBERS));
   }
 
   /** How many files a process of this user may have open: procs have the same limit. */
@@ -134,9 +134,9 @@ final class DoctorCommand extends MeshCommand.NodeCommand {
    * may belong to another host on this machine.
    */
   private static JsonObject state(Settings settings) {
-    String none = "no stored meshes would be left behind";
-    JsonObject finding = check("state", () -> HostNode.strayState(settings).orElse(none));
-    return finding.getBoolean("ok") && !finding.getString("found").equals(none)
+    String okMessage = "no stored meshes would be left behind";
+    JsonObject finding = check("state", () -> HostNode.strayState(settings).orElse(okMessage));
+    return finding.getBoolean("ok") && !finding.getString("found").equals(okMessage)
         ? finding.put("warning", true)
         : finding;
   }
@@ -146,18 +146,18 @@ final class DoctorCommand extends MeshCommand.NodeCommand {
    * serving and the next host adopts them.
    */
   private static JsonObject replicas(Settings settings) {
-    String none = "no replica runs without a host";
+    String okMessage = "no replica runs without a host";
     JsonObject finding =
         check(
             "replicas",
             () -> {
               List<String> detached = HostNode.detachedReplicas(settings);
               return detached.isEmpty()
-                  ? none
+                  ? okMessage
                   : "running without a host: %s. Start that host, which adopts them."
                       .formatted(String.join(", ", detached));
             });
-    return finding.getBoolean("ok") && !finding.getString("found").equals(none)
+    return finding.getBoolean("ok") && !finding.getString("found").equals(okMessage)
         ? finding.put("warning", true)
         : finding;
   }
@@ -229,9 +229,9 @@ final class DoctorCommand extends MeshCommand.NodeCommand {
     while (!existing.exists()) {
       existing = existing.getParentFile();
     }
-    long left = existing.getUsableSpace() >> 20;
-    if (existing.isDirectory() && existing.canWrite() && left >= MIN_MEBIBYTES) {
-      return left + " MiB left at " + existing;
+    long freeMebibytes = existing.getUsableSpace() >> 20;
+    if (existing.isDirectory() && existing.canWrite() && freeMebibytes >= MIN_MEBIBYTES) {
+      return freeMebibytes + " MiB left at " + existing;
     }
     throw new IllegalStateException(
         "%s cannot be written to, or has less than %s MiB left. Set %s to another directory."

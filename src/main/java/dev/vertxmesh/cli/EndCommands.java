@@ -40,39 +40,44 @@ final class EndCommands {
     }
 
     /** Stops or kills ranks, and fails if any of them is still running. */
-    JsonObject end(ClusterSession session, Target what, String operation) {
-      return sendCommand(session, "stopping ", what, operation, "left", "had not stopped");
+    JsonObject end(ClusterSession session, Target selection, String operation) {
+      return sendCommand(session, "stopping ", selection, operation, "left", "had not stopped");
     }
 
     /** Sends a command, and fails if any rank has missed the deadline. */
     JsonObject sendCommand(
         ClusterSession session,
-        String doing,
-        Target what,
+        String progressPrefix,
+        Target selection,
         String operation,
-        String late,
+        String overdueField,
         String problem) {
-      String path = what.path() + "/" + operation;
-      JsonObject body = withTerms(what.body());
-      boolean ownTimeouts = what.isService() && !isGiven("--deadline");
+      String path = selection.path() + "/" + operation;
+      JsonObject body = withTerms(selection.body());
+      boolean ownTimeouts = selection.isService() && !isGiven("--deadline");
       if (ownTimeouts) {
         body.remove("deadline");
       }
       JsonObject result =
           ownTimeouts && operation.equals("restart")
-              ? new Rollout(console, await, session).follow(what.mesh(), session.post(path, body))
-              : session.post(doing + what, ownTimeouts ? Services.LONGEST : deadline, path, body);
-      warnOfUnconfirmed(what, result);
-      String ranks = result.getString(late);
+              ? new Rollout(console, await, session)
+                  .follow(selection.mesh(), session.post(path, body))
+              : session.post(
+                  progressPrefix + selection,
+                  ownTimeouts ? Services.LONGEST : deadline,
+                  path,
+                  body);
+      warnOfUnconfirmed(selection, result);
+      String ranks = result.getString(overdueField);
       if (!ranks.isEmpty()) {
-        Target those = what.with(Ranks.parse(ranks));
+        Target overdue = selection.with(Ranks.parse(ranks));
         String when = ownTimeouts ? "in time" : "after " + deadline.toMillis() + " ms";
         throw new CliException(
             ExitCode.FAILED,
             "%s %s %s. `mesh describe %s` shows more."
-                .formatted(those, problem, when, what.mesh()));
+                .formatted(overdue, problem, when, selection.mesh()));
       }
-      return new JsonObject().put("mesh", what.mesh()).mergeIn(result);
+      return new JsonObject().put("mesh", selection.mesh()).mergeIn(result);
     }
 
     void printProcs(JsonObject result) {
@@ -107,17 +112,17 @@ final class EndCommands {
       Target named = Target.parse(target);
       ClusterSession session = session();
       List<JsonObject> meshes = session.list("meshes");
-      Target what = named.among(meshes);
-      meshes.removeIf(mesh -> !what.mesh().equals(mesh.getString("on")) || hasEnded(mesh));
-      JsonObject result = end(session, what, "stop");
+      Target selection = named.among(meshes);
+      meshes.removeIf(mesh -> !selection.mesh().equals(mesh.getString("on")) || hasEnded(mesh));
+      JsonObject result = end(session, selection, "stop");
       warnOfDroppedCasts(result);
       String forced = result.getString("forced");
       if (json) {
         console.json(result);
       } else {
-        console.line("Stopped " + what + ".");
+        console.line("Stopped " + selection + ".");
         if (!forced.isEmpty()) {
-          console.line("Terminated by force: " + what.members(Ranks.parse(forced)) + ".");
+          console.line("Terminated by force: " + selection.members(Ranks.parse(forced)) + ".");
         }
         for (JsonObject mesh : meshes) {
           console.line("Also stopped: their actors in mesh " + mesh.getString("mesh") + ".");
@@ -160,12 +165,12 @@ final class EndCommands {
 
     @Override
     ExitCode run() {
-      Target what = Target.parse(target);
+      Target selection = Target.parse(target);
       ClusterSession session = session();
-      what = what.among(session.list("meshes"));
+      selection = selection.among(session.list("meshes"));
       JsonObject result =
-          sendCommand(session, "restarting ", what, "restart", "away", "did not run");
-      return answer(result, "Restarted " + what + ".");
+          sendCommand(session, "restarting ", selection, "restart", "away", "did not run");
+      return answer(result, "Restarted " + selection + ".");
     }
   }
 
@@ -190,58 +195,59 @@ final class EndCommands {
     @Override
     ExitCode run() {
       ClusterSession session = session();
-      Target what = living(session, Target.parse(target).among(session.list("meshes")));
-      int count = what.ranks().size();
+      Target selection = liveRanksOf(session, Target.parse(target).among(session.list("meshes")));
+      int count = selection.ranks().size();
       if (count > 1 && !yes) {
         throw CliException.usage(
-            "that kills " + count + ": " + what + ". Add --yes to kill them all.");
+            "that kills " + count + ": " + selection + ". Add --yes to kill them all.");
       }
       JsonObject result =
-          count == 0 ? new JsonObject().put("ranks", "") : end(session, what, "kill");
+          count == 0 ? new JsonObject().put("ranks", "") : end(session, selection, "kill");
       if (json) {
         console.json(result);
       } else {
         console.line(
             count == 0
-                ? "Nothing to kill: the " + what.noun() + " are not running."
-                : "Killed " + what + ".");
-        if (what.isService()) {
+                ? "Nothing to kill: the " + selection.noun() + " are not running."
+                : "Killed " + selection + ".");
+        if (selection.isService()) {
           return ExitCode.OK;
         }
         printProcs(result);
-        for (JsonObject along : Json.rows(result, "along")) {
-          String ranks = Target.named(along.getString("ranks"));
-          console.line("Also killed: " + ranks + " of mesh " + along.getString("mesh"));
+        for (JsonObject actors : Json.rows(result, "along")) {
+          String ranks = Target.named(actors.getString("ranks"));
+          console.line("Also killed: " + ranks + " of mesh " + actors.getString("mesh"));
         }
       }
       return ExitCode.OK;
     }
 
     /** Narrows the target to live ranks. A name that matches no mesh may be that of a proc. */
-    private static Target living(ClusterSession session, Target what) {
+    private static Target liveRanksOf(ClusterSession session, Target selection) {
       JsonObject mesh;
       try {
-        mesh = session.get("looking for " + what, what.path());
+        mesh = session.get("looking for " + selection, selection.path());
       } catch (CliException unknown) {
         return session.list("procs").stream()
-            .filter(proc -> proc.getString("proc").equals(what.mesh()))
+            .filter(proc -> proc.getString("proc").equals(selection.mesh()))
             .map(proc -> new Target(proc.getString("mesh"), Ranks.of(proc.getInteger("rank"))))
             .findFirst()
             .orElseThrow(() -> unknown);
       }
       Ranks all = Ranks.none();
-      Ranks living = Ranks.none();
+      Ranks live = Ranks.none();
       for (JsonObject run : Json.rows(mesh, "ranks")) {
         Ranks ranks = Ranks.parse(run.getString("ranks"));
         boolean ended = Status.parse(run.getString("status")).isTerminated();
         all = all.union(ranks);
-        living = ended ? living : living.union(ranks);
+        live = ended ? live : live.union(ranks);
       }
-      if (!all.containsAll(what.ranks())) {
-        throw CliException.usage("'" + what.mesh() + "' has the " + what.noun() + " " + all + ".");
+      if (!all.containsAll(selection.ranks())) {
+        throw CliException.usage(
+            "'" + selection.mesh() + "' has the " + selection.noun() + " " + all + ".");
       }
-      Ranks wanted = what.ranks().isEmpty() ? all : what.ranks();
-      return what.with(living.intersect(wanted));
+      Ranks wanted = selection.ranks().isEmpty() ? all : selection.ranks();
+      return selection.with(live.intersect(wanted));
     }
   }
 

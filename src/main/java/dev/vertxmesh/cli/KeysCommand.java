@@ -66,10 +66,10 @@ final class KeysCommand extends MeshCommand {
     Path keys = directory.resolve("api.p12");
     Path certificate = directory.resolve("api.pem");
     Path token = directory.resolve("api.token");
-    for (Path made : List.of(keys, certificate, token)) {
-      if (Files.exists(made)) {
+    for (Path output : List.of(keys, certificate, token)) {
+      if (Files.exists(output)) {
         throw new CliException(
-            ExitCode.CONFLICT, made + " exists: clients that use it would lose their access.");
+            ExitCode.CONFLICT, output + " exists: clients that use it would lose their access.");
       }
     }
     byte[] random = new byte[TOKEN_BYTES];
@@ -106,16 +106,16 @@ final class KeysCommand extends MeshCommand {
   }
 
   private ExitCode makeClusterKeys() throws IOException {
-    Path made = file == null ? KeyFile.usual() : file;
+    Path output = file == null ? KeyFile.usual() : file;
     try {
-      KeyFile.make(made);
+      KeyFile.make(output);
     } catch (FileAlreadyExistsException exists) {
       throw new CliException(
           ExitCode.CONFLICT,
-          made + " exists: nodes that use it could no longer join their cluster.",
+          output + " exists: nodes that use it could no longer join their cluster.",
           exists);
     }
-    console.line("Made " + made);
+    console.line("Made " + output);
     console.remark(
         "Copy it to each machine, as ~/.config/mesh/keys.p12 or at the path in mesh.cluster.keys.");
     return ExitCode.OK;

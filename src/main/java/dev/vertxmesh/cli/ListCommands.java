@@ -14,8 +14,8 @@ import picocli.CommandLine.Parameters;
 
 /** The commands that list the contents of a cluster. */
 final class ListCommands {
-  private static final String CURVE = "▁▂▃▄▅▆▇█";
-  private static final int WHOLE_PROCESSOR = 100;
+  private static final String SPARKLINE_BARS = "▁▂▃▄▅▆▇█";
+  private static final int ONE_CPU_PERCENT = 100;
 
   private ListCommands() {}
 
@@ -32,18 +32,18 @@ final class ListCommands {
     proc.put("cpu", cpu.get(cpu.size() - 1) + "%")
         .put("memory", (memory.getLong(memory.size() - 1) >> 20) + " MiB")
         .put("threads", usage.getInteger("threads"))
-        .put("cpu of 3 min", curve(cpu));
+        .put("cpu of 3 min", sparkline(cpu));
   }
 
   /** Draws a sparkline in which each character shows the maximum of three values. */
-  private static String curve(List<Integer> percents) {
-    int top = Math.max(WHOLE_PROCESSOR, Collections.max(percents));
-    StringBuilder curve = new StringBuilder();
+  private static String sparkline(List<Integer> percents) {
+    int top = Math.max(ONE_CPU_PERCENT, Collections.max(percents));
+    StringBuilder bars = new StringBuilder();
     for (int end = percents.size(); end > 0; end -= 3) {
-      int most = Collections.max(percents.subList(Math.max(0, end - 3), end));
-      curve.insert(0, CURVE.charAt(most * (CURVE.length() - 1) / top));
+      int peak = Collections.max(percents.subList(Math.max(0, end - 3), end));
+      bars.insert(0, SPARKLINE_BARS.charAt(peak * (SPARKLINE_BARS.length() - 1) / top));
     }
-    return curve.toString();
+    return bars.toString();
   }
 
   private abstract static class ListCommand extends ClientCommand {
@@ -56,7 +56,8 @@ final class ListCommands {
      *
      * @param cells adds computed cells to a row
      */
-    ExitCode print(List<JsonObject> rows, Consumer<JsonObject> cells, String none, String columns) {
+    ExitCode print(
+        List<JsonObject> rows, Consumer<JsonObject> cells, String emptyMessage, String columns) {
       String[] keys = columns.split(" ");
       if (names) {
         // The shell evaluates completion candidates, so print only valid names.
@@ -68,7 +69,7 @@ final class ListCommands {
         console.json(rows);
       } else {
         rows.forEach(cells);
-        console.table(none, rows, keys);
+        console.table(emptyMessage, rows, keys);
       }
       return ExitCode.OK;
     }
@@ -83,18 +84,21 @@ final class ListCommands {
       footer = "  ${COMMAND-FULL-NAME} --json")
   static final class ServicesCommand extends ListCommand {
 
-    /** A host needs half a second to measure the rates of each service. */
-    private static final int AT_A_TIME = 8;
+    /**
+     * Services are queried concurrently, because a host needs half a second to measure the rates of
+     * each service.
+     */
+    private static final int CONCURRENT_REQUESTS = 8;
 
     @Override
     ExitCode run() {
       ClusterSession session = session();
       List<String> services = ServiceSummary.names(session.list("meshes"));
       List<JsonObject> rows = new ArrayList<>();
-      for (int first = 0; first < services.size(); first += AT_A_TIME) {
+      for (int first = 0; first < services.size(); first += CONCURRENT_REQUESTS) {
         services.stream()
             .skip(first)
-            .limit(AT_A_TIME)
+            .limit(CONCURRENT_REQUESTS)
             .map(name -> Await.start(() -> ServiceSummary.of(name, details(session, name))))
             .toList()
             .forEach(row -> rows.add(row.join()));
@@ -153,17 +157,18 @@ final class ListCommands {
       if (!words.isEmpty()) {
         forget();
       }
-      String none = "No host is registered; they may be starting.";
+      String emptyMessage = "No host is registered; they may be starting.";
       String columns = "host machine pid procs max-procs started version java";
-      ExitCode code = print(session().list("hosts"), HostsCommand::showVersion, none, columns);
+      ExitCode code =
+          print(session().list("hosts"), HostsCommand::showVersion, emptyMessage, columns);
       JsonObject cluster = session().get("looking for unreachable hosts", "cluster");
       // Hosts of release 0.1 omit this field.
-      JsonArray silent = cluster.getJsonArray("silent", new JsonArray());
-      if (!silent.isEmpty()) {
+      JsonArray unreachable = cluster.getJsonArray("silent", new JsonArray());
+      if (!unreachable.isEmpty()) {
         console.remark(
             "Unreachable: %s. The hosts above %s."
                 .formatted(
-                    Json.joined(silent, ", "),
+                    Json.joined(unreachable, ", "),
                     cluster.getBoolean("majority")
                         ? "have quorum, and take over their meshes"
                         : "have no quorum, and cannot fail over or restart anything."
@@ -211,9 +216,9 @@ final class ListCommands {
   static final class ProcsCommand extends ListCommand {
     @Override
     ExitCode run() {
-      String none = "No proc runs in this cluster.";
+      String emptyMessage = "No proc runs in this cluster.";
       String columns = "proc mesh rank incarnation host pid started cpu memory threads";
-      return print(session().list("procs"), ListCommands::showUsage, none, columns);
+      return print(session().list("procs"), ListCommands::showUsage, emptyMessage, columns);
     }
   }
 

@@ -73,11 +73,12 @@ final class ServiceFile {
   private final Function<String, Optional<String>> shell;
   private final Map<String, Entry> top;
 
-  /** Reads the file and checks its outline; {@code shell} has the variables of the environment. */
+  /** Reads the file and checks its top-level keys; {@code shell} looks up environment variables. */
   ServiceFile(Path file, Function<String, Optional<String>> shell) {
     this.file = file;
     this.shell = shell;
-    this.top = explained(() -> outline(YamlNode.parse(UserText.read(file, MAX_BYTES))));
+    this.top =
+        withFileInErrors(() -> topLevelEntries(YamlNode.parse(UserText.read(file, MAX_BYTES))));
   }
 
   /** The cluster that a file names. The YAML library is loaded only if the file might name one. */
@@ -94,13 +95,14 @@ final class ServiceFile {
 
   private ClusterAddress cluster() {
     return top.containsKey("cluster")
-        ? explained(() -> cluster(top.get("cluster")))
+        ? withFileInErrors(() -> cluster(top.get("cluster")))
         : ClusterAddress.NONE;
   }
 
   private ClusterAddress cluster(Entry cluster) {
-    String what = "keys below it, such as 'api: https://10.0.0.1:7080'";
-    Map<String, Entry> given = known(entries(cluster, what), CLUSTER_KEYS, "the cluster");
+    String expected = "keys below it, such as 'api: https://10.0.0.1:7080'";
+    Map<String, Entry> given =
+        requireKnownKeys(entries(cluster, expected), CLUSTER_KEYS, "the cluster");
     Function<String, Optional<Entry>> entry =
         key -> Optional.ofNullable(given.get(key)).filter(one -> !one.value().isNull());
     Function<Entry, String> path = one -> path(one, text(one)).toString();
@@ -115,14 +117,14 @@ final class ServiceFile {
 
   private static String url(Entry entry) {
     if (!ClusterSession.Server.URL.matcher(text(entry)).matches()) {
-      throw takes(entry, "a URL without a user or a path, such as https://10.0.0.1:7080");
+      throw invalidValue(entry, "a URL without a user or a path, such as https://10.0.0.1:7080");
     }
     return text(entry);
   }
 
   /** All services in their order, validated as far as is possible without a host. */
   List<Service> services() {
-    return explained(
+    return withFileInErrors(
         () -> {
           cluster();
           Entry services = top.get("services");
@@ -138,7 +140,7 @@ final class ServiceFile {
         });
   }
 
-  private <T> T explained(Supplier<T> reading) {
+  private <T> T withFileInErrors(Supplier<T> reading) {
     try {
       return reading.get();
     } catch (IllegalArgumentException invalid) {
@@ -152,12 +154,12 @@ final class ServiceFile {
     }
   }
 
-  private static Map<String, Entry> outline(YamlNode document) {
+  private static Map<String, Entry> topLevelEntries(YamlNode document) {
     if (!(document instanceof Entries all)) {
       throw document.problem("expected 'services:', and below it each service by its name");
     }
     Optional.ofNullable(all.entries().get("version")).ifPresent(ServiceFile::requireVersion);
-    return known(all.entries(), KEYS, "the file");
+    return requireKnownKeys(all.entries(), KEYS, "the file");
   }
 
   private static void requireVersion(Entry version) {
@@ -172,12 +174,12 @@ final class ServiceFile {
     }
   }
 
-  private static Map<String, Entry> known(
+  private static Map<String, Entry> requireKnownKeys(
       Map<String, Entry> entries, List<String> keys, String owner) {
     for (Entry entry : entries.values()) {
       String name = entry.key().text();
       if (!keys.contains(name) && !name.startsWith(EXTENSION)) {
-        throw entry.problem(unknown(name, keys, owner));
+        throw entry.problem(unknownKeyMessage(name, keys, owner));
       }
     }
     return entries;
@@ -187,7 +189,7 @@ final class ServiceFile {
    * Builds the error for an unknown key. An implausible key is not quoted, because it may be a
    * misplaced secret.
    */
-  private static String unknown(String name, List<String> keys, String owner) {
+  private static String unknownKeyMessage(String name, List<String> keys, String owner) {
     if (!name.matches("[A-Za-z_. -]{1,30}")) {
       return "%s has no such key; it takes %s".formatted(owner, String.join(", ", keys));
     }
@@ -224,7 +226,7 @@ final class ServiceFile {
     JsonObject request = JsonObject.of("service", name, "replace", true, "runtime", "standalone");
     check(named, request);
     Map<String, Entry> given =
-        known(
+        requireKnownKeys(
             entries(named, "its keys indented below it, such as 'jar: target/shop.jar'"),
             SERVICE_KEYS,
             "service " + name);
@@ -239,11 +241,11 @@ final class ServiceFile {
       }
     }
     boolean clustered = request.getString("runtime").equalsIgnoreCase("clustered");
-    List<ServiceOption<?>> ofOtherRuntime =
+    List<ServiceOption<?>> otherRuntimeOptions =
         clustered
             ? List.of(OptionTable.MAIN, OptionTable.ARGUMENTS, OptionTable.AGENT_MODE)
             : List.of(OptionTable.VERTICLE);
-    for (ServiceOption<?> key : ofOtherRuntime) {
+    for (ServiceOption<?> key : otherRuntimeOptions) {
       if (given.containsKey(key.key())) {
         String needed = clustered ? "standalone" : "clustered";
         throw given.get(key.key()).problem("'%s' needs 'runtime: %s'".formatted(key.key(), needed));
@@ -273,7 +275,10 @@ final class ServiceFile {
     return new Service(application, request, warnings);
   }
 
-  /** Resolves a * in a file name. A build leaves its sources and Javadoc beside the application. */
+  /**
+   * Resolves a * in a file name. Ignores the sources, Javadoc and test jars that a build leaves
+   * beside the application.
+   */
   private static Path onlyMatch(Entry jar, Path pattern) {
     String name = String.valueOf(pattern.getFileName());
     if (!name.contains("*") || Files.exists(pattern)) {
@@ -332,31 +337,31 @@ final class ServiceFile {
 
   // Values
 
-  private static IllegalArgumentException takes(Entry entry, String what) {
-    return entry.problem("'" + entry.key().text() + "' takes " + what);
+  private static IllegalArgumentException invalidValue(Entry entry, String expected) {
+    return entry.problem("'" + entry.key().text() + "' takes " + expected);
   }
 
-  private static Map<String, Entry> entries(Entry entry, String what) {
+  private static Map<String, Entry> entries(Entry entry, String expected) {
     if (entry.value() instanceof Entries mapping) {
       return mapping.entries();
     }
     if (entry.value().isNull()) {
       return Map.of();
     }
-    throw takes(entry, what);
+    throw invalidValue(entry, expected);
   }
 
   private static String text(Entry entry) {
     if (entry.value() instanceof Text scalar && !scalar.isNull() && !scalar.text().isBlank()) {
       return scalar.text().strip();
     }
-    throw takes(entry, "one value on its line");
+    throw invalidValue(entry, "one value on its line");
   }
 
   private static int number(Entry entry) {
     String text = text(entry);
     if (!text.matches("-?\\d{1,9}")) {
-      throw takes(entry, "a whole number");
+      throw invalidValue(entry, "a whole number");
     }
     return Integer.parseInt(text);
   }
@@ -366,7 +371,7 @@ final class ServiceFile {
     try {
       return text.equals(ServiceOption.NONE) ? 0 : DurationText.parseOrZero(text).toMillis();
     } catch (IllegalArgumentException invalid) {
-      throw takes(entry, "a duration: " + invalid.getMessage());
+      throw invalidValue(entry, "a duration: " + invalid.getMessage());
     }
   }
 
@@ -390,7 +395,7 @@ final class ServiceFile {
   private static List<String> words(Entry entry) {
     if (entry.value() instanceof Text scalar) {
       if (scalar.text().matches("(?s).*\\s.*")) {
-        throw takes(entry, "a list with one item for each word, as in [one, two]");
+        throw invalidValue(entry, "a list with one item for each word, as in [one, two]");
       }
       if (scalar.text().equals(ServiceOption.NONE)) {
         return List.of();
@@ -403,7 +408,7 @@ final class ServiceFile {
     try {
       return file.resolveSibling(UserText.path(text));
     } catch (IllegalArgumentException invalid) {
-      throw takes(entry, "a path: " + invalid.getMessage());
+      throw invalidValue(entry, "a path: " + invalid.getMessage());
     }
   }
 
@@ -417,7 +422,7 @@ final class ServiceFile {
     }
   }
 
-  /** Takes a list of paths, or a path for each name. */
+  /** Reads a list of paths, or a mapping from names to paths. */
   private JsonObject files(Entry entry) {
     Map<String, String> files = new LinkedHashMap<>();
     if (entry.value() instanceof Entries named) {
@@ -529,7 +534,7 @@ final class ServiceFile {
             ? parse(entry, text(entry), Json::decode)
             : json(entry.value());
     if (value != null && !(value instanceof JsonObject)) {
-      throw takes(entry, "keys and values, or a file with a JSON object");
+      throw invalidValue(entry, "keys and values, or a file with a JSON object");
     }
     return value == null ? new JsonObject() : (JsonObject) value;
   }

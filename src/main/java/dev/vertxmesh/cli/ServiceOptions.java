@@ -51,7 +51,10 @@ final class ServiceOptions extends OptionFlags {
     super(Scope.VERSION, Scope.FIELD);
   }
 
-  /** Takes the words after {@code --} as program arguments, before they count as the jar. */
+  /**
+   * Takes the words after {@code --} as program arguments, before picocli can parse one of them as
+   * the jar.
+   */
   static final class ProgramArguments implements IParameterPreprocessor {
     @Override
     public boolean preprocess(

@@ -68,7 +68,7 @@ final class UpCommand extends MeshCommand.NodeCommand {
     Optional<Successor> successor = successor(node, settings);
     CompletableFuture<Void> reload =
         successor.map(next -> enableReload(node, next)).orElseGet(CompletableFuture::new);
-    introduce(node);
+    printBanner(node);
     CompletableFuture<Void> lost = node.lost().toCompletionStage().toCompletableFuture();
     await.untilEnd(CompletableFuture.anyOf(lost, reload));
     if (reload.isDone()) {
@@ -124,14 +124,14 @@ final class UpCommand extends MeshCommand.NodeCommand {
     if (Successor.supervisor().isPresent()) {
       await.exitWith(Successor.RELOAD);
     } else {
-      CompletableFuture<Integer> last =
+      CompletableFuture<Integer> finalExitCode =
           Await.start(() -> successor.supervise(await.stopping, ADOPT_AND_STOP));
-      await.exitWith(await.outlast(Services.LONGEST, last));
+      await.exitWith(await.outlast(Services.LONGEST, finalExitCode));
     }
     return ExitCode.OK;
   }
 
-  private void introduce(HostNode node) {
+  private void printBanner(HostNode node) {
     String cluster = ClusteredVertx.clusterName(node.vertx());
     String address = node.memberAddress();
     console.line(console.paint(Console.Colour.GREEN, "Host " + node.name() + " is up."));

@@ -49,8 +49,8 @@ record ReadRoutes(
 
   private static final int MAX_OFFSET = 999_999_999;
   private static final int MAX_LINES = 100_000;
-  private static final int LINES = 100;
-  private static final int EVENTS = 100;
+  private static final int DEFAULT_LINES = 100;
+  private static final int DEFAULT_EVENTS = 100;
 
   void mount(Router router, boolean writes) {
     get(router, "/cluster", request -> summary(writes));
@@ -91,19 +91,19 @@ record ReadRoutes(
   }
 
   private void query(
-      Router router, String path, Function<RoutingContext, Future<JsonObject>> question) {
-    router.get(ApiServer.BASE + path).handler(responses.json(question));
+      Router router, String path, Function<RoutingContext, Future<JsonObject>> operation) {
+    router.get(ApiServer.BASE + path).handler(responses.json(operation));
   }
 
-  /** A route that takes no query parameters. */
+  /** Adds a route that takes no query parameters. */
   private void get(
-      Router router, String path, Function<RoutingContext, Future<JsonObject>> question) {
+      Router router, String path, Function<RoutingContext, Future<JsonObject>> operation) {
     query(
         router,
         path,
         request -> {
           Parameters.ofQuery(request);
-          return question.apply(request);
+          return operation.apply(request);
         });
   }
 
@@ -114,20 +114,20 @@ record ReadRoutes(
         request -> rows.get().map(found -> new JsonObject().put(name, new JsonArray(found))));
   }
 
-  /** One row of a list, whose name is in the field {@code what}. */
-  private void row(Router router, String what, Supplier<Future<List<JsonObject>>> rows) {
+  /** Adds a route for one row of a list, identified by the field {@code nameField}. */
+  private void row(Router router, String nameField, Supplier<Future<List<JsonObject>>> rows) {
     get(
         router,
-        "/" + what + "s/:" + what,
+        "/" + nameField + "s/:" + nameField,
         request ->
             rows.get()
                 .map(
                     found -> {
-                      String name = request.pathParam(what);
+                      String name = request.pathParam(nameField);
                       Map<String, JsonObject> byName = new LinkedHashMap<>();
-                      found.forEach(row -> byName.put(row.getString(what), row));
+                      found.forEach(row -> byName.put(row.getString(nameField), row));
                       if (!byName.containsKey(name)) {
-                        throw HttpProblem.unknown(what, name, List.copyOf(byName.keySet()));
+                        throw HttpProblem.unknown(nameField, name, List.copyOf(byName.keySet()));
                       }
                       return byName.get(name);
                     }));
@@ -187,7 +187,9 @@ record ReadRoutes(
                 state ->
                     details.describe(mesh, state).map(json -> ClusterJson.withLease(json, state)));
     return Future.all(
-            described, cluster.events(mesh.name(), Optional.empty(), EVENTS), evidence(mesh))
+            described,
+            cluster.events(mesh.name(), Optional.empty(), DEFAULT_EVENTS),
+            evidence(mesh))
         .map(
             found ->
                 described
@@ -277,7 +279,7 @@ record ReadRoutes(
   private Future<EventPage> page(String mesh, Optional<Long> before, OptionalInt limit) {
     return limit.isEmpty() && before.isEmpty()
         ? cluster.history(mesh, event -> false).map(all -> new EventPage(all, Optional.empty()))
-        : cluster.events(mesh, before, limit.orElse(EVENTS));
+        : cluster.events(mesh, before, limit.orElse(DEFAULT_EVENTS));
   }
 
   private static Parameters eventQuery(RoutingContext request) {
@@ -302,7 +304,7 @@ record ReadRoutes(
     Parameters query = logQuery(request);
     String proc = request.pathParam("proc");
     LogStream stream = query.constant("stream", LogStream.class).orElse(LogStream.OUT);
-    int lines = query.number("lines", 1, MAX_LINES).orElse(LINES);
+    int lines = query.number("lines", 1, MAX_LINES).orElse(DEFAULT_LINES);
     return cluster
         .readLog(proc, stream, query.flag("previous"), lines, since(query), query.flag("masked"))
         .map(
@@ -324,7 +326,7 @@ record ReadRoutes(
    * removed.
    */
   private Future<JsonObject> exits(RoutingContext request) {
-    ListExits question = new ListExits(request.pathParam("service"));
+    ListExits operation = new ListExits(request.pathParam("service"));
     List<ReplicaExit> exits = new ArrayList<>();
     List<String> unanswered = new ArrayList<>();
     return cluster
@@ -336,7 +338,7 @@ record ReadRoutes(
                         .map(
                             one ->
                                 cluster
-                                    .exits(one, question)
+                                    .exits(one, operation)
                                     .map(exits::addAll)
                                     .otherwise(failure -> unanswered.add(one.name())))
                         .toList()))
@@ -378,7 +380,7 @@ record ReadRoutes(
     }
     String proc = request.pathParam("proc");
     LogStream stream = query.constant("stream", LogStream.class).orElse(LogStream.OUT);
-    int lines = query.number("lines", 0, MAX_LINES).orElse(LINES);
+    int lines = query.number("lines", 0, MAX_LINES).orElse(DEFAULT_LINES);
     boolean masked = query.flag("masked");
     follow(
         request,
@@ -387,7 +389,7 @@ record ReadRoutes(
             cluster
                 .readLog(proc, stream, false, 1, Optional.empty(), masked)
                 .map(
-                    there ->
+                    exists ->
                         cluster.followLog(
                             proc, stream, lines, since(query), masked, handler::accept)));
   }

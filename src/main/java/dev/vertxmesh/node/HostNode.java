@@ -48,12 +48,12 @@ import org.slf4j.Logger;
 public final class HostNode {
 
   private static final Logger LOG = StderrLogging.logger(HostNode.class);
-  private static final Duration CLOSE_LIMIT = Duration.ofSeconds(60);
-  private static final Duration REST_LIMIT = Duration.ofSeconds(10);
+  private static final Duration AGENT_STOP_TIMEOUT = Duration.ofSeconds(60);
+  private static final Duration LEAVE_TIMEOUT = Duration.ofSeconds(10);
   private static final Duration STOP_LIMIT = Duration.ofSeconds(95);
 
   /** How long another host needs to take over a controller. */
-  private static final Duration TAKEOVER = Duration.ofSeconds(2);
+  private static final Duration TAKEOVER_TIME = Duration.ofSeconds(2);
 
   private final Vertx vertx;
   private final HostAgent agent;
@@ -110,7 +110,7 @@ public final class HostNode {
     return new HazelcastProperties(config).getInteger(new HazelcastProperty(name, byDefault));
   }
 
-  /** What {@link StateDirectory#strayState} finds for a host with these settings. Blocks. */
+  /** Runs {@link StateDirectory#strayState} for a host with these settings. Blocks. */
   public static Optional<String> strayState(Settings settings) {
     String cluster = HazelcastConfigs.load(ClusterOptions.host(settings)).getClusterName();
     Path directory = StateDirectory.of(settings, cluster, HostAgent.nameBy(settings));
@@ -128,8 +128,8 @@ public final class HostNode {
   }
 
   /**
-   * Checks, without starting anything, that a host with these settings can follow one whose {@link
-   * #replicaFormat()} is {@code format}. Blocks.
+   * Checks, without starting anything, that a host with these settings can take over from one whose
+   * {@link #replicaFormat()} is {@code format}. Blocks.
    *
    * @throws IllegalArgumentException with the reason, if it cannot
    */
@@ -150,11 +150,11 @@ public final class HostNode {
 
   /** Checks that leases cannot expire before a controller has failed over. */
   static void requireTakeover(Settings settings, Config config) {
-    HazelcastProperty silence = ClusterProperty.MAX_NO_HEARTBEAT_SECONDS;
-    long lost = new HazelcastProperties(config).getSeconds(silence);
+    HazelcastProperty heartbeatTimeout = ClusterProperty.MAX_NO_HEARTBEAT_SECONDS;
+    long lost = new HazelcastProperties(config).getSeconds(heartbeatTimeout);
     Duration poll = settings.get(MeshSettings.SUPERVISION_POLL_FREQUENCY);
     Duration lease = settings.get(MeshSettings.ORPHAN_TIMEOUT);
-    Duration needed = Duration.ofSeconds(lost).plus(poll).plus(TAKEOVER);
+    Duration needed = Duration.ofSeconds(lost).plus(poll).plus(TAKEOVER_TIME);
     if (!lease.isZero() && lease.compareTo(needed) < 0 && !HazelcastConfigs.isLocal(config)) {
       throw new IllegalArgumentException(
           ("%s = %s is too short for this cluster: it notices after %s s that a host has lost"
@@ -164,7 +164,7 @@ public final class HostNode {
                   MeshSettings.ORPHAN_TIMEOUT,
                   settings.text(MeshSettings.ORPHAN_TIMEOUT),
                   lost,
-                  silence.getName(),
+                  heartbeatTimeout.getName(),
                   settings.text(MeshSettings.SUPERVISION_POLL_FREQUENCY),
                   MeshSettings.SUPERVISION_POLL_FREQUENCY,
                   needed.plusMillis(999).toSeconds()));
@@ -222,7 +222,7 @@ public final class HostNode {
         .onSuccess(deployed -> started.complete(new HostNode(vertx, agent, deployed, api)))
         .onFailure(
             failure ->
-                ClusteredVertx.leave(vertx, REST_LIMIT)
+                ClusteredVertx.leave(vertx, LEAVE_TIMEOUT)
                     .onComplete(closed -> started.fail(failure)));
     return started.future();
   }
@@ -246,7 +246,7 @@ public final class HostNode {
                             vertx, settings, agent.name(), NodeQuorum.of(vertx), agent.jars()))
                     .compose(
                         store -> vertx.deployVerticle(new MeshSpawnService(settings, agent.name())))
-                    .compose(home -> deployNotifier(vertx, settings, agent))
+                    .compose(spawnService -> deployNotifier(vertx, settings, agent))
                     .compose(notifier -> api.serve(vertx, agent))
                     .map(deployed));
   }
@@ -303,9 +303,9 @@ public final class HostNode {
     LOG.debug("host {} stops: {}", name(), reason);
     leaving = true;
     return api.stop(vertx)
-        .transform(silent -> stopAgent())
+        .transform(apiStopped -> stopAgent())
         .onFailure(failure -> LOG.warn("host {}: its agent did not stop", name(), failure))
-        .transform(stopped -> ClusteredVertx.leave(vertx, REST_LIMIT));
+        .transform(stopped -> ClusteredVertx.leave(vertx, LEAVE_TIMEOUT));
   }
 
   /** The longest that {@link #stop} takes. It grows once the agent has begun to stop services. */
@@ -315,7 +315,7 @@ public final class HostNode {
 
   private Future<Void> stopAgent() {
     Future<Void> undeployed = vertx.undeploy(agentDeployment);
-    return Deadlines.within(vertx, CLOSE_LIMIT, "stopping procs", undeployed)
+    return Deadlines.within(vertx, AGENT_STOP_TIMEOUT, "stopping procs", undeployed)
         .recover(
             late ->
                 agent.stopExtension().isZero()

@@ -33,12 +33,14 @@ public final class ReplicaMessages {
    *
    * @param mesh the name under which ports are booked: JVMs with the same name share them
    * @param health the path that must answer 2xx before the replica gets traffic and is ready
-   * @param expectedPorts those of its predecessor; with any, it is ready only once it listens
-   * @param portPatience how long its readiness waits for all of those ports
+   * @param expectedPorts the ports of its predecessor; if there are any, it is ready only once it
+   *     listens
+   * @param portPatience the timeout for listening on all expected ports
    * @param beat the period of BEAT, above zero
    * @param hangTimeout after how long a blocked event loop is reported; zero for never
    * @param closeGrace how long the application may take to exit once the host is gone
-   * @param leaseDeadline the first deadline of the lease; without one, none until a {@link Lease}
+   * @param leaseDeadline the first deadline of the lease; if absent, there is no deadline until a
+   *     {@link Lease} arrives
    * @param detachedTimeout how long the replica waits for a host after its own has gone
    * @param logLimit the size in bytes at which it rotates its logs meanwhile
    * @param minimal whether the agent only manages the lifecycle and the ports, and sees no traffic
@@ -99,7 +101,10 @@ public final class ReplicaMessages {
       return new ControlMessage(Verb.NOTE, text());
     }
 
-    /** The note in as many messages as it needs. Those of two notes must not be interleaved. */
+    /**
+     * Splits the note into as many messages as it needs. The parts of two notes must not be
+     * interleaved.
+     */
     default List<ControlMessage> parts() {
       String text = text();
       if (text.length() <= PART_LENGTH) {
@@ -170,7 +175,7 @@ public final class ReplicaMessages {
   public record Lease(Duration deadline) implements Note {}
 
   /**
-   * Host → agent: close the listeners, drain for at most {@code drainTimeout}, say LAST_WORDS and
+   * Host → agent: close the listeners, drain for at most {@code drainTimeout}, send LAST_WORDS, and
    * send SIGTERM to the JVM. The host kills a JVM that does not exit then. A plain STOP does the
    * same, and drains for half of {@link AgentOptions#closeGrace}.
    */
@@ -184,13 +189,15 @@ public final class ReplicaMessages {
    * leave out health probes.
    *
    * @param ports the TCP ports on which the application listens
-   * @param addresses what it consumes on its own event bus, which no other service shares
-   * @param requests its messages, and the HTTP requests of servers on Netty, as those of Vert.x are
+   * @param addresses the addresses that it consumes on its own event bus, which no other service
+   *     shares
+   * @param requests its messages, and the HTTP requests of Netty-based servers, including Vert.x
    * @param failures how many of them failed
    * @param unhealthy before READY, what the agent waits for; then, why the health path fails now
    * @param heapUsed in bytes, as is {@code heapMax}
    * @param warnings what the agent cannot do for this application, as sentences for its operator
-   * @param heap the live share; measured only with evidence, or while half the heap is in use
+   * @param heap the fraction of the heap that is live; measured only with evidence, or while half
+   *     the heap is in use
    */
   public record State(
       long question,
@@ -208,7 +215,10 @@ public final class ReplicaMessages {
       Optional<Duration> blocked)
       implements Note {}
 
-  /** Host → agent: asks for {@link Examined}, and perhaps to take no more traffic after that. */
+  /**
+   * Host → agent: asks for {@link Examined}, and optionally withdraws the replica from traffic
+   * afterwards.
+   */
   public record Examine(long question, boolean withdraw) implements Note {}
 
   /** Agent → host: a thread dump and a class histogram. */

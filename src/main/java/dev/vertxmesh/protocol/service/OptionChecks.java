@@ -12,7 +12,10 @@ import java.util.Map;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
-/** The rules of the {@link OptionTable}. Each returns a value in the form in which it is stored. */
+/**
+ * The validators of the {@link OptionTable}. Each returns a value in the form in which it is
+ * stored.
+ */
 public final class OptionChecks {
 
   /**
