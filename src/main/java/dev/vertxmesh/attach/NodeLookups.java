@@ -14,6 +14,8 @@ import io.vertx.core.spi.cluster.RegistrationListener;
 import io.vertx.core.spi.cluster.RegistrationUpdateEvent;
 import java.net.InetSocketAddress;
 import java.util.List;
+import java.util.function.BooleanSupplier;
+import java.util.function.Supplier;
 
 /**
  * Safeguards for Vert.x's lookups of nodes and consumers. The cluster managers of members and of
@@ -21,7 +23,37 @@ import java.util.List;
  */
 public final class NodeLookups {
 
+  private static final long RETRY_MILLIS = 100;
+  private static final int MAX_RETRIES = 100;
+
   private NodeLookups() {}
+
+  /**
+   * Looks up a node's endpoint, and retries for about 10 s while that node is a member. A merge
+   * restores consumers and endpoints separately, and Vert.x silently drops the messages for a node
+   * without an endpoint.
+   */
+  public static Future<NodeInfo> awaitNodeInfo(
+      Vertx vertx, Supplier<Future<NodeInfo>> lookup, BooleanSupplier isMember) {
+    return awaitNodeInfo(vertx, lookup, isMember, MAX_RETRIES);
+  }
+
+  private static Future<NodeInfo> awaitNodeInfo(
+      Vertx vertx, Supplier<Future<NodeInfo>> lookup, BooleanSupplier isMember, int retries) {
+    return lookup
+        .get()
+        .recover(
+            failure -> {
+              boolean isMissing = failure instanceof VertxException;
+              if (!isMissing || retries == 0 || !isMember.getAsBoolean()) {
+                return Future.failedFuture(failure);
+              }
+              // On the sender's context, the timer would be cancelled when its verticle is
+              // undeployed.
+              return Contexts.on(Contexts.eventBus(vertx), () -> vertx.timer(RETRY_MILLIS))
+                  .compose(due -> awaitNodeInfo(vertx, lookup, isMember, retries - 1));
+            });
+  }
 
   /**
    * Passes a node's endpoint to Vert.x on the agents' event loop. Vert.x connects from that loop;

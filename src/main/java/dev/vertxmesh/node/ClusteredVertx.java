@@ -397,9 +397,12 @@ public final class ClusteredVertx {
 
     @Override
     public void getNodeInfo(String node, Completable<NodeInfo> promise) {
-      Promise<NodeInfo> found = Promise.promise();
-      super.getNodeInfo(node, found);
-      NodeLookups.provideNodeInfo(vertx, found.future(), promise);
+      Future<NodeInfo> found =
+          NodeLookups.awaitNodeInfo(
+              vertx,
+              () -> Future.future(entry -> super.getNodeInfo(node, entry)),
+              () -> getNodes().contains(node));
+      NodeLookups.provideNodeInfo(vertx, found, promise);
     }
 
     /** Skips the clean-up while this node is leaving: the remaining nodes do it. */
