@@ -17,11 +17,11 @@ import java.util.UUID;
 import java.util.concurrent.TimeUnit;
 import java.util.regex.Pattern;
 import org.awaitility.Awaitility;
+import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.MethodSource;
 
 @DisplayName("each tutorial does what it says, command by command")
 @Tag("full")
@@ -29,17 +29,50 @@ class HowToIT {
 
   @TempDir Path folder;
 
-  static List<Path> pages() {
-    return List.of(Path.of("docs", "getting-started.md"), Path.of("docs", "java-tutorial.md"));
+  private final MarkdownPage readme = MarkdownPage.of("README.md");
+
+  @AfterEach
+  void leavesNoProcess() {
+    ProcessList.awaitNoneLeft();
   }
 
-  @ParameterizedTest(name = "{0}")
-  @MethodSource("pages")
-  void commandsOfEachHowToPageWork(Path page) {
+  @Test
+  void gettingStartedPrintsTheRollbackThatTheReadmeShows() {
     try (Terminal terminal = new Terminal(folder)) {
-      terminal.run(MarkdownPage.of(page.toString()).blocks());
+      terminal.run(MarkdownPage.of("docs/getting-started.md").blocks());
+      assertThat(readme.blocks("text")).isNotEmpty().allSatisfy(terminal::assertHasShown);
     }
-    ProcessList.awaitNoneLeft();
+  }
+
+  @Test
+  void javaTutorial() {
+    try (Terminal terminal = new Terminal(folder)) {
+      terminal.run(MarkdownPage.of("docs/java-tutorial.md").blocks());
+    }
+  }
+
+  @Test
+  void launcherCommandOfTheReadmeStartsAHost() throws IOException {
+    String shipped = "cluster-config/loopback.xml";
+    String command =
+        readme.blocks("shell").stream()
+            .map(Block::text)
+            .filter(text -> text.contains(shipped))
+            .findFirst()
+            .orElseThrow();
+    String isolated =
+        Files.readString(Path.of(shipped))
+            .replace(">vertx-mesh-${user.name}<", ">readme-" + UUID.randomUUID() + "<")
+            .replace(">5701<", ">" + FreePorts.firstOf(20) + "<");
+    assertThat(isolated).contains(">readme-").doesNotContain(">5701<");
+    Path config = Files.writeString(folder.resolve("cluster.xml"), isolated);
+
+    try (Terminal terminal = new Terminal(folder)) {
+      terminal.run(
+          List.of(
+              new Block("", "shell", Terminal.STAYS, command.replace(shipped, config.toString())),
+              new Block("", "text", "", "…host alpha: starting…running: accepts up to")));
+    }
   }
 
   /**
@@ -61,7 +94,7 @@ class HowToIT {
     private final Map<String, String> environment;
     private final List<Script> staying = new ArrayList<>();
     private final Path session;
-    private int scripts;
+    private final List<Script> scripts = new ArrayList<>();
 
     /** A script that was started. */
     private record Script(String text, Process process, Path log) {
@@ -130,7 +163,7 @@ class HowToIT {
     }
 
     private Script start(Block block) {
-      Path log = folder.resolve("script-" + scripts++ + ".txt");
+      Path log = folder.resolve("script-" + scripts.size() + ".txt");
       String typed =
           block
               .text()
@@ -145,6 +178,7 @@ class HowToIT {
       try {
         Process process = bash.redirectErrorStream(true).redirectOutput(log.toFile()).start();
         Script script = new Script(block.text(), process, log);
+        scripts.add(script);
         if (block.info().equals(STAYS)) {
           staying.add(script);
         } else {
@@ -157,7 +191,16 @@ class HowToIT {
       }
     }
 
-    private static void awaitOutput(Script script, String expected) {
+    /** Asserts that a script has run the command after "$ ", and printed the lines below it. */
+    void assertHasShown(Block transcript) {
+      String[] parts = transcript.text().substring("$ ".length()).split("\n", 2);
+      assertThat(scripts)
+          .filteredOn(script -> script.text().contains(parts[0]))
+          .map(Script::output)
+          .anyMatch(patternOf(parts[1]).asPredicate());
+    }
+
+    private static Pattern patternOf(String expected) {
       StringBuilder regex = new StringBuilder();
       for (String line : expected.lines().toList()) {
         regex.append("(?m)^");
@@ -166,7 +209,11 @@ class HowToIT {
         }
         regex.append("$(?s:.*?)");
       }
-      Pattern pattern = Pattern.compile(regex.toString());
+      return Pattern.compile(regex.toString());
+    }
+
+    private static void awaitOutput(Script script, String expected) {
+      Pattern pattern = patternOf(expected);
       Awaitility.await()
           .atMost(RealCluster.GENEROUS)
           .failFast(
