@@ -7,7 +7,7 @@ import dev.vertxmesh.model.NameRules;
 import dev.vertxmesh.model.Ranks;
 import dev.vertxmesh.platform.Contexts;
 import dev.vertxmesh.platform.Platform;
-import dev.vertxmesh.proc.Offer;
+import dev.vertxmesh.proc.OfferedVerticle;
 import dev.vertxmesh.protocol.Action;
 import dev.vertxmesh.protocol.Addresses;
 import dev.vertxmesh.protocol.AgentMessages.DumpThreads;
@@ -164,7 +164,7 @@ public final class Mesh implements Shareable {
   private Future<ActorMesh> offer(OfferKind kind, int count, ActorSpec spec) {
     return client.call(
         () -> {
-          Offer offer = Offers.of(kind, count, spec, nodeId());
+          OfferedVerticle offer = OfferCheck.offer(kind, count, spec, nodeId());
           ApplicationNode node = ApplicationNode.of(client.vertx());
           Future<MeshRecord> registered =
               kind.failsOver()

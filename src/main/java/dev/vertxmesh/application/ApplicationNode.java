@@ -3,7 +3,7 @@ package dev.vertxmesh.application;
 import dev.vertxmesh.host.ApplicationHost;
 import dev.vertxmesh.model.MeshEvent;
 import dev.vertxmesh.platform.Contexts;
-import dev.vertxmesh.proc.Offer;
+import dev.vertxmesh.proc.OfferedVerticle;
 import dev.vertxmesh.protocol.ControllerMessages.SpawnMesh;
 import dev.vertxmesh.protocol.ErrorCode;
 import dev.vertxmesh.protocol.OfferKind;
@@ -92,7 +92,8 @@ public final class ApplicationNode implements Shareable {
   // Offers
 
   /** Supervises a verticle, unless it is running already. */
-  public Future<MeshRecord> supervise(Offer offer, Settings settings, Handler<MeshEvent> owner) {
+  public Future<MeshRecord> supervise(
+      OfferedVerticle offer, Settings settings, Handler<MeshEvent> owner) {
     return accept(
         offer.spec(),
         () -> supervisor(settings).compose(started -> started.supervise(offer, owner)));
@@ -100,7 +101,7 @@ public final class ApplicationNode implements Shareable {
 
   /** Offers this JVM for a mesh that fails over, and returns its record or a placeholder. */
   public Future<MeshRecord> offer(
-      Offer offer, Settings settings, Optional<Supplier<Future<Set<String>>>> nodes) {
+      OfferedVerticle offer, Settings settings, Optional<Supplier<Future<Set<String>>>> nodes) {
     return accept(
         offer.spec(),
         () ->

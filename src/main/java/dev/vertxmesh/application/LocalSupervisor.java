@@ -2,7 +2,7 @@ package dev.vertxmesh.application;
 
 import dev.vertxmesh.controller.OwnedController;
 import dev.vertxmesh.model.MeshEvent;
-import dev.vertxmesh.proc.Offer;
+import dev.vertxmesh.proc.OfferedVerticle;
 import dev.vertxmesh.proc.OfferedVerticles;
 import dev.vertxmesh.proc.ProcAgent;
 import dev.vertxmesh.protocol.ControllerMessages.SpawnMesh;
@@ -40,7 +40,7 @@ final class LocalSupervisor {
   }
 
   /** Starts the verticle. If it runs already, the offer applies from its next restart. */
-  Future<MeshRecord> supervise(Offer offer, Handler<MeshEvent> owner) {
+  Future<MeshRecord> supervise(OfferedVerticle offer, Handler<MeshEvent> owner) {
     offers.add(offer);
     if (!controllers.containsKey(offer.spec().mesh())) {
       return spawn(offer.spec(), owner);

@@ -8,7 +8,7 @@ import dev.vertxmesh.host.state.HostRegistration;
 import dev.vertxmesh.logging.StderrLogging;
 import dev.vertxmesh.platform.Contexts;
 import dev.vertxmesh.platform.Platform;
-import dev.vertxmesh.proc.Offer;
+import dev.vertxmesh.proc.OfferedVerticle;
 import dev.vertxmesh.proc.OfferedVerticles;
 import dev.vertxmesh.proc.ProcAgent;
 import dev.vertxmesh.proc.ProcHealth;
@@ -218,7 +218,7 @@ final class VotingHost {
     return Contexts.future(context, done -> Contexts.<T>on(context, step).onComplete(done));
   }
 
-  Future<Void> offer(Offer offer) {
+  Future<Void> offer(OfferedVerticle offer) {
     return onContext(
         () -> {
           offers.add(offer);

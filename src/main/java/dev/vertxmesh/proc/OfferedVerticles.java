@@ -13,7 +13,7 @@ import java.util.concurrent.ConcurrentHashMap;
 /** All that an application's proc agent may run. Such an agent loads no class by name. */
 public final class OfferedVerticles {
 
-  private final Map<String, Offer> offers = new ConcurrentHashMap<>();
+  private final Map<String, OfferedVerticle> offers = new ConcurrentHashMap<>();
   private final Optional<QuorumFence> fence;
 
   /** With a {@code fence}, the verticles work only while this JVM has quorum. */
@@ -22,18 +22,18 @@ public final class OfferedVerticles {
   }
 
   /** Adds or replaces an offer, for the instances that start from now on. Thread-safe. */
-  public void add(Offer offer) {
+  public void add(OfferedVerticle offer) {
     offers.put(offer.spec().mesh(), offer);
   }
 
   /** Returns the offer for a request, or refuses the request. */
-  Offer require(SpawnActors request) {
+  OfferedVerticle require(SpawnActors request) {
     if (OfferKind.of(request.type()).isEmpty()) {
       throw ErrorCode.FORBIDDEN.because(
           "class %s may not be spawned: this proc runs only the verticles that its application offers"
               .formatted(request.type()));
     }
-    Offer offer = offers.get(request.mesh());
+    OfferedVerticle offer = offers.get(request.mesh());
     if (offer == null || !offer.spec().type().equals(request.type())) {
       throw ErrorCode.UNAVAILABLE.because("this JVM does not offer '" + request.mesh() + "'");
     }

@@ -79,7 +79,7 @@ class FencingTest {
     SpawnMesh.Builder mesh = new SpawnMesh.Builder(ProcBench.MESH, MeshKind.ACTORS);
     mesh.type = OfferKind.SPREAD.type();
     SpawnMesh spec = mesh.build();
-    offers.add(new Offer(spec, new JsonObject(), verticle, getClass().getClassLoader()));
+    offers.add(new OfferedVerticle(spec, new JsonObject(), verticle, getClass().getClassLoader()));
     fence.extend(now.plus(DEADLINE));
     return spec.spawnActors(
             7,

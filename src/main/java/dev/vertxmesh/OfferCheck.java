@@ -3,7 +3,7 @@ package dev.vertxmesh;
 import dev.vertxmesh.application.ApplicationNode;
 import dev.vertxmesh.model.Extent;
 import dev.vertxmesh.model.UpdateOrder;
-import dev.vertxmesh.proc.Offer;
+import dev.vertxmesh.proc.OfferedVerticle;
 import dev.vertxmesh.protocol.ControllerMessages.SpawnMesh;
 import dev.vertxmesh.protocol.InternalNames;
 import dev.vertxmesh.protocol.OfferKind;
@@ -15,16 +15,16 @@ import java.util.Optional;
 import java.util.function.Supplier;
 
 /** Checks the specification of a verticle for the application's own JVMs, and makes it an offer. */
-final class Offers {
+final class OfferCheck {
 
-  private Offers() {}
+  private OfferCheck() {}
 
   /**
    * Creates the offer of the JVM that is {@code node}.
    *
    * @throws IllegalArgumentException with the remedy, if the specification is not usable
    */
-  static Offer of(OfferKind kind, int count, ActorSpec actors, String node) {
+  static OfferedVerticle offer(OfferKind kind, int count, ActorSpec actors, String node) {
     String name = InternalNames.requireMesh(actors.name);
     Supplier<? extends Deployable> supplier =
         actors.supplier.orElseThrow(
@@ -70,7 +70,8 @@ final class Offers {
         first == create(name, supplier),
         name,
         "its supplier returns the same instance each time, but a restart needs a new one: call the constructor in the supplier");
-    return new Offer(mesh, actors.config, supplier, Thread.currentThread().getContextClassLoader());
+    return new OfferedVerticle(
+        mesh, actors.config, supplier, Thread.currentThread().getContextClassLoader());
   }
 
   private static Deployable create(String name, Supplier<? extends Deployable> supplier) {

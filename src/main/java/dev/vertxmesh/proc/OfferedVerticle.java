@@ -17,7 +17,7 @@ import java.util.function.Supplier;
  * @param config stays in this JVM, like the supplier
  * @param loader the context class loader of the application
  */
-public record Offer(
+public record OfferedVerticle(
     SpawnMesh spec,
     JsonObject config,
     Supplier<? extends Deployable> supplier,
