@@ -611,19 +611,26 @@ class Cluster {
                         : failure));
   }
 
-  /** Declares an unreachable host dead. */
+  /** Declares an unreachable host or cluster dead, in whichever quorum knows it. */
   Future<Void> forget(String host, String reason) {
+    ForgetHost request = new ForgetHost(host, reason);
     return witnesses()
-        .map(
-            hosts ->
-                hosts.stream()
-                    .max(Comparator.comparing(one -> one.silent().contains(host)))
-                    .orElseThrow(
-                        () -> ErrorCode.UNAVAILABLE.because("no host of the cluster answers")))
-        .map(any -> Addresses.host(any.name()))
         .compose(
-            to ->
-                client.tell(to, Action.FORGET_HOST, new ForgetHost(host, reason), EVENTS_TIMEOUT));
+            hosts -> {
+              Future<Void> forgotten =
+                  Future.failedFuture(
+                      ErrorCode.UNAVAILABLE.because("no host of the cluster answers"));
+              List<HostState> missing =
+                  hosts.stream().filter(one -> one.silent().contains(host)).limit(1).toList();
+              for (HostState witness : missing.isEmpty() ? hosts : missing) {
+                String address = Addresses.host(witness.name());
+                forgotten =
+                    forgotten.recover(
+                        unknown ->
+                            client.tell(address, Action.FORGET_HOST, request, EVENTS_TIMEOUT));
+              }
+              return forgotten;
+            });
   }
 
   Future<Drill.Started> drill(String name, int rank, Drill.Fault fault, Duration duration) {

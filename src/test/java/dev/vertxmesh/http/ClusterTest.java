@@ -4,6 +4,7 @@ import static dev.vertxmesh.node.TestCluster.await;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import dev.vertxmesh.Mesh;
 import dev.vertxmesh.model.Extent;
 import dev.vertxmesh.model.MeshKind;
 import dev.vertxmesh.model.Status;
@@ -16,6 +17,7 @@ import dev.vertxmesh.protocol.ControllerMessages.EventsQuery;
 import dev.vertxmesh.protocol.ControllerMessages.RollMesh;
 import dev.vertxmesh.protocol.ErrorCode;
 import dev.vertxmesh.protocol.EventBusClient;
+import dev.vertxmesh.protocol.HostMessages.ForgetHost;
 import dev.vertxmesh.protocol.HostMessages.HostState;
 import dev.vertxmesh.protocol.Json;
 import dev.vertxmesh.protocol.MeshState;
@@ -24,6 +26,7 @@ import dev.vertxmesh.protocol.ProcMessages.ProcState;
 import dev.vertxmesh.protocol.ProcMessages.ProcState.Traffic;
 import dev.vertxmesh.protocol.TrafficReport;
 import dev.vertxmesh.protocol.TrafficReport.RouteRow;
+import dev.vertxmesh.registry.HostRecord;
 import dev.vertxmesh.registry.MeshRecord;
 import dev.vertxmesh.registry.ProcRecord;
 import dev.vertxmesh.registry.Registry;
@@ -60,6 +63,49 @@ class ClusterTest {
       throw ErrorCode.STALE_EPOCH.because("its controller fails over to another host");
     }
     return answer;
+  }
+
+  @Test
+  void forgetsAClusterThatEitherQuorumKnows() {
+    try (TestCluster nodes = TestCluster.of(1)) {
+      Vertx vertx = nodes.node(0);
+      serveForget(vertx, "host");
+      serveForget(vertx, "application");
+      Cluster cluster = new Cluster(vertx, Mesh.create(vertx));
+
+      await(cluster.forget("known-to-host", "down"));
+      await(cluster.forget("known-to-application", "down"));
+      assertThatThrownBy(() -> await(cluster.forget("other", "down")))
+          .hasMessageContaining("nothing to forget");
+    }
+  }
+
+  private static void serveForget(Vertx vertx, String name) {
+    Registry registry = Registry.of(vertx);
+    JsonObject host =
+        Json.toJson(
+                new HostRecord(
+                    name,
+                    registry.membership().localNode(),
+                    Addresses.host(name),
+                    1,
+                    Instant.EPOCH,
+                    "",
+                    0))
+            .put("application", name.equals("application"))
+            .put("stopping", false);
+    await(registry.hosts().claim(Json.readNews(HostRecord.class, host)));
+    await(
+        ActionConsumer.at(vertx, Addresses.host(name))
+            .on(Action.DESCRIBE_HOST, JsonObject.class, any -> Future.succeededFuture(host))
+            .on(
+                Action.FORGET_HOST,
+                ForgetHost.class,
+                request ->
+                    request.host().equals("known-to-" + name)
+                        ? Future.succeededFuture()
+                        : Future.failedFuture(ErrorCode.CONFLICT.because("nothing to forget")))
+            .open());
   }
 
   @Test
