@@ -148,6 +148,9 @@ public final class Ranks {
     if (other.size == 1) {
       return contains(other.first()) ? other : NONE;
     }
+    if (size == 1) {
+      return other.intersect(this);
+    }
     return other.spans(this) ? this : combine(other, (here, there) -> here && there);
   }
 

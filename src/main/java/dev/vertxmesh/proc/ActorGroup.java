@@ -187,6 +187,16 @@ final class ActorGroup implements Recipients, SpawnedActors.Listener {
   }
 
   @Override
+  public boolean isRunning(int rank) {
+    for (SpawnedActors spawn : spawns) {
+      if (spawn.isRunning(rank)) {
+        return true;
+      }
+    }
+    return false;
+  }
+
+  @Override
   public int inbox() {
     return inbox;
   }

@@ -165,6 +165,10 @@ final class SpawnedActors implements SupervisedActor.Supervisor {
     return live.build();
   }
 
+  boolean isRunning(int rank) {
+    return current.contains(rank) && states.status(rank) == Status.RUNNING;
+  }
+
   boolean isAllRunning() {
     return states.isAllRunning();
   }

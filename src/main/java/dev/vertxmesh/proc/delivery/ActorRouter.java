@@ -100,6 +100,11 @@ public final class ActorRouter {
     if (recipients == null) {
       return new Route(mesh, 0, List.of(), List.of(notHere(mesh, ranks)));
     }
+    if (ranks.size() == 1 && recipients.isRunning(ranks.first())) {
+      // The common case needs no report, even if other ranks have terminated or moved away.
+      Actor actor = Actor.of(recipients, ranks.first(), false);
+      return new Route(mesh, recipients.inbox(), List.of(actor), List.of());
+    }
     List<Outcome> returned = new ArrayList<>();
     Ranks open = ranks.intersect(recipients.ranks());
     Ranks elsewhere = open.equals(ranks) ? Ranks.none() : ranks.minus(open);

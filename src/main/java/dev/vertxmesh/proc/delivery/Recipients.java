@@ -11,6 +11,9 @@ public interface Recipients {
 
   boolean isAllRunning();
 
+  /** Whether this rank is on this proc, and running. */
+  boolean isRunning(int rank);
+
   StateReport report(Ranks ranks);
 
   /** The inbox address of a local rank. */
