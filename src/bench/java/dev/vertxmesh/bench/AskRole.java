@@ -68,10 +68,7 @@ public final class AskRole implements PeerRole {
   @Override
   public Future<JsonObject> order(String name, JsonObject args) {
     int bytes = args.getInteger("bytes", 0);
-    Object body =
-        bytes > 0
-            ? Buffer.buffer(new byte[bytes])
-            : JsonObject.of("id", 4711, "kind", "buy", "text", TEXT);
+    Object body = bytes > 0 ? Buffer.buffer(new byte[bytes]) : body();
     return switch (name) {
       case SPAWN -> spawn();
       case ASK -> new ClosedLoop(args).run(() -> actors.ask(0, body));
@@ -81,6 +78,11 @@ public final class AskRole implements PeerRole {
       case POLL -> pollDuring(order(args.getString("load"), args));
       default -> Future.failedFuture("no order " + name);
     };
+  }
+
+  /** A JSON body of 100 bytes. */
+  static JsonObject body() {
+    return JsonObject.of("id", 4711, "kind", "buy", "text", TEXT);
   }
 
   private Future<JsonObject> spawn() {

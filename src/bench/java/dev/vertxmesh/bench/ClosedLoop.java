@@ -49,7 +49,11 @@ final class ClosedLoop {
                 next(send);
               }
             },
-            result::tryFail);
+            this::fail);
+  }
+
+  void fail(Throwable failure) {
+    result.tryFail(failure);
   }
 
   /** Counts a reply, and returns whether another message is to be sent. */

@@ -95,7 +95,30 @@ enum Goal {
   /** Requests that fail during an update. */
   J23_FAILED(Target.valueAtMost(0)),
   /** Proportional set size of an idle host with one service: MiB. */
-  J24_MEMORY(Target.valueAtMost(160));
+  J24_MEMORY(Target.valueAtMost(160)),
+
+  /** The longest gap between a singleton's answers when its JVM leaves: over Pekko's. */
+  J26_GAP(Target.ratioAtMost(0.25)),
+  /** Asks that fail meanwhile. */
+  J26_FAILED(Target.valueAtMost(0)),
+  /** That gap after a power loss, with default settings: over Pekko's. */
+  J27_RATIO(Target.ratioAtMost(0.5)),
+  /** That gap after a power loss, with default settings: seconds. */
+  J27_GAP(Target.valueAtMost(22)),
+  /** Asks by key per second, 256 in flight: over Pekko's cluster sharding. */
+  J28_PIPELINED(Target.ratioAtLeast(3)),
+  /** Asks by key per second, one at a time: over Pekko's cluster sharding. */
+  J28_SERIAL(Target.ratioAtLeast(2)),
+  /** Plain requests per second to a supervised verticle: over an unsupervised one. */
+  J29_RATE(Target.ratioAtLeast(0.95)),
+  /** An exception → the verticle answers again: milliseconds above two plain redeployments. */
+  J29_RESTART(Target.valueAtMost(1)),
+  /** Start of an application that makes the three calls: over one that does not. */
+  J30_START(Target.ratioAtMost(1.15)),
+  /** Its private memory: MiB above the other's. */
+  J30_MEMORY(Target.valueAtMost(30)),
+  /** Its CPU time when idle: percent of a core above the other's. */
+  J30_CPU(Target.valueAtMost(1));
 
   private final Target.Kind kind;
   private final Target.Basis basis;

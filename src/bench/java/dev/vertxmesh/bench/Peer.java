@@ -132,6 +132,21 @@ final class Peer {
   }
 
   /**
+   * Sends SIGTERM, and waits for the exit. Unlike {@link Process#destroy}, it leaves stdin open.
+   */
+  void terminate() {
+    process.toHandle().destroy();
+    await("its exit", process.onExit(), ORDER_SECONDS);
+  }
+
+  /** Sends SIGSTOP. As after a power loss, the JVM stops answering, and closes no socket. */
+  void freeze() throws IOException, InterruptedException {
+    if (new ProcessBuilder("sh", "-c", "kill -STOP " + pid()).start().waitFor() != 0) {
+      throw new IOException("cannot freeze " + name);
+    }
+  }
+
+  /**
    * Has its role do something, and waits for the answer.
    *
    * @throws IllegalStateException if it fails, with the end of the JVM's log
@@ -160,7 +175,7 @@ final class Peer {
     return answer;
   }
 
-  private JsonObject await(String what, CompletableFuture<JsonObject> answer, int seconds) {
+  private <T> T await(String what, CompletableFuture<T> answer, int seconds) {
     try {
       return answer.get(seconds, TimeUnit.SECONDS);
     } catch (ExecutionException failure) {

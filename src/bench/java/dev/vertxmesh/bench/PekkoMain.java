@@ -1,5 +1,6 @@
 package dev.vertxmesh.bench;
 
+import com.typesafe.config.Config;
 import com.typesafe.config.ConfigFactory;
 import io.vertx.core.Promise;
 import io.vertx.core.json.JsonObject;
@@ -14,9 +15,11 @@ import org.apache.pekko.cluster.typed.Join;
 public final class PekkoMain {
 
   /**
-   * What its manual says: a serializer for messages, a downing provider, and how long that waits in
-   * a cluster of five nodes. All else is as it comes.
+   * The shortest wait of the split-brain resolver that Pekko's manual advises; the default is 20 s.
    */
+  static final String SHORTEST_WAIT = "pekko.cluster.split-brain-resolver.stable-after=7s";
+
+  /** What Pekko's manual requires: a serializer and a downing provider. */
   private static final String SETTINGS =
       """
       pekko {
@@ -25,11 +28,18 @@ public final class PekkoMain {
         actor.serialization-bindings { "dev.vertxmesh.bench.PekkoMessage" = jackson-cbor }
         remote.artery.canonical { hostname = "127.0.0.1", port = 0 }
         cluster.downing-provider-class = "org.apache.pekko.cluster.sbr.SplitBrainResolverProvider"
-        cluster.split-brain-resolver.stable-after = 7s
       }
       """;
 
   private PekkoMain() {}
+
+  /** Pekko's defaults, overridden by the required settings, {@code more}, and system properties. */
+  static Config config(String more) {
+    return ConfigFactory.defaultOverrides()
+        .withFallback(ConfigFactory.parseString(SETTINGS + more))
+        .withFallback(ConfigFactory.defaultReference())
+        .resolve();
+  }
 
   /**
    * Runs it until its input ends; then it leaves.
@@ -40,13 +50,7 @@ public final class PekkoMain {
     Orders orders = Orders.ofProcess();
     Promise<Void> up = Promise.promise();
     ActorSystem<PekkoMessage> system =
-        ActorSystem.create(
-            PekkoNode.named(arguments[0], up),
-            "bench",
-            ConfigFactory.defaultOverrides()
-                .withFallback(ConfigFactory.parseString(SETTINGS))
-                .withFallback(ConfigFactory.defaultReference())
-                .resolve());
+        ActorSystem.create(PekkoNode.named(arguments[0], up), "bench", config(SHORTEST_WAIT));
     Cluster cluster = Cluster.get(system);
     String own = cluster.selfMember().address().toString();
     cluster

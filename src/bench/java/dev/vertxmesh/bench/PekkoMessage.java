@@ -37,4 +37,8 @@ interface PekkoMessage {
       implements PekkoMessage {}
 
   record Pong() implements PekkoMessage {}
+
+  record GetPid(ActorRef<Long> from) implements PekkoMessage {}
+
+  record Stop() implements PekkoMessage {}
 }

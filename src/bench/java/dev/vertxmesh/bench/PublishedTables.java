@@ -19,6 +19,21 @@ final class PublishedTables {
 
   private static final String NOT_MEASURED = "not measured yet";
 
+  private static final List<Row> SINGLETON =
+      List.of(
+          new Row("SIGTERM", "handover", HandoverJob.GAP),
+          new Row("Failed in three such handovers", "handover", HandoverJob.FAILED),
+          new Row("Power loss, default settings", "failover", FailoverJob.DEFAULTS),
+          new Row("Power loss, shortest timeouts", "failover", FailoverJob.TUNED));
+
+  private static final List<Row> OVERHEAD =
+      List.of(
+          new Row("Start of a JVM, until its calls have completed", "overhead", OverheadJob.START),
+          new Row(
+              "Private memory, after a full garbage collection", "overhead", OverheadJob.MEMORY),
+          new Row("CPU when idle, without the JIT compiler", "overhead", OverheadJob.CPU),
+          new Row("Restart of a verticle, until it answers", "supervise", SuperviseJob.RESTART));
+
   private static final List<Row> FAILURES =
       List.of(
           new Row(
@@ -74,6 +89,15 @@ final class PublishedTables {
   /** Returns the table that follows {@code <!-- figures of NAME -->}. */
   String named(String name) {
     return switch (name) {
+      case "singleton" -> comparison("vertx-mesh", "Pekko", SINGLETON);
+      case "ha" ->
+          comparison(
+              "vertx-mesh",
+              "Vert.x `-ha`",
+              List.of(new Row("SIGKILL, default settings", "failover", FailoverJob.KILL)));
+      case "sharding" -> throughput(name, "Pekko's ask");
+      case "supervise" -> throughput(name, "plain");
+      case "overhead" -> comparison("vertx-mesh", "plain Vert.x", OVERHEAD);
       case "failures" -> values(FAILURES);
       case "procs" -> values(PROCS);
       case "ask" -> throughput(name, "`eventBus().request`");

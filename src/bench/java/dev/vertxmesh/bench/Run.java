@@ -24,6 +24,7 @@ final class Run {
   private final Path directory;
   private final Consumer<Figure> figures;
   private final List<BenchCluster> clusters = new ArrayList<>();
+  private final List<Application> applications = new ArrayList<>();
 
   /**
    * A run that is about to begin.
@@ -89,6 +90,14 @@ final class Run {
     return cluster;
   }
 
+  /** Returns an application without JVMs, which is closed at the end of the run at the latest. */
+  Application application(Application.Program program, String... jvmOptions) throws IOException {
+    Path logs = directory.resolve("application-" + (applications.size() + 1));
+    Application application = new Application(logs, program, List.of(jvmOptions), environment());
+    applications.add(application);
+    return application;
+  }
+
   /** Of its JVMs, beside that of this one. */
   Map<String, String> environment() {
     return quick ? HASTE : Map.of();
@@ -97,5 +106,6 @@ final class Run {
   /** Ends what the job has left. */
   void close() {
     clusters.forEach(BenchCluster::close);
+    applications.forEach(Application::close);
   }
 }

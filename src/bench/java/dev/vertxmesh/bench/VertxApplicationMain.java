@@ -1,0 +1,179 @@
+package dev.vertxmesh.bench;
+
+import com.hazelcast.config.Config;
+import com.hazelcast.config.JoinConfig;
+import dev.vertxmesh.ActorMesh;
+import dev.vertxmesh.Mesh;
+import dev.vertxmesh.MeshContext;
+import dev.vertxmesh.bench.Application.Program;
+import dev.vertxmesh.platform.Contexts;
+import dev.vertxmesh.quorum.NodeQuorum;
+import io.vertx.core.Context;
+import io.vertx.core.DeploymentOptions;
+import io.vertx.core.Future;
+import io.vertx.core.VerticleBase;
+import io.vertx.core.Vertx;
+import io.vertx.core.VertxOptions;
+import io.vertx.core.eventbus.DeliveryOptions;
+import io.vertx.core.eventbus.Message;
+import io.vertx.core.json.JsonObject;
+import io.vertx.spi.cluster.hazelcast.ConfigUtil;
+import io.vertx.spi.cluster.hazelcast.HazelcastClusterManager;
+import java.io.IOException;
+import java.time.Duration;
+import java.util.List;
+
+/**
+ * A JVM of an {@link Application} on Vert.x. It builds its own {@code Vertx}, on the default
+ * configuration of Hazelcast, except that it stays on loopback.
+ */
+public final class VertxApplicationMain {
+
+  /** Runs a full garbage collection. */
+  static final String COLLECT = "collect";
+
+  private static final String LOOPBACK = "127.0.0.1";
+  private static final String ADDRESS = "echo";
+  private static final int FEEDS = 12;
+
+  /**
+   * The verticles in one of three JVMs: one of its own, the singleton, and a third of the feeds.
+   */
+  private static final int PLAIN_VERTICLES = 2 + FEEDS / 3;
+
+  private final Program program;
+  private final HazelcastClusterManager manager;
+  private final Vertx vertx;
+  private final Context context;
+  private final LocalVerticles local;
+  private ActorMesh actors;
+  private GapProbe probe;
+
+  private VertxApplicationMain(Program program, Config config) {
+    this.program = program;
+    manager = new HazelcastClusterManager(config);
+    VertxOptions options = new VertxOptions().setHAEnabled(program == Program.VERTX_HA);
+    options.getEventBusOptions().setHost(LOOPBACK);
+    vertx = Vertx.builder().with(options).withClusterManager(manager).buildClustered().await();
+    context = vertx.getOrCreateContext();
+    local = new LocalVerticles(vertx);
+    Runtime.getRuntime().addShutdownHook(new Thread(() -> vertx.close().await()));
+  }
+
+  /** The arguments are the program, the name of the cluster, and the addresses of its members. */
+  public static void main(String[] arguments) throws IOException {
+    Orders orders = Orders.ofProcess();
+    List<String> members = List.of(arguments).subList(2, arguments.length);
+    VertxApplicationMain jvm =
+        new VertxApplicationMain(Program.valueOf(arguments[0]), config(arguments[1], members));
+    jvm.start(members.isEmpty()).await();
+    int port =
+        jvm.manager.getHazelcastInstance().getCluster().getLocalMember().getAddress().getPort();
+    orders.isUp(List.of(LOOPBACK + ":" + port));
+    orders.obey((name, args) -> Contexts.on(jvm.context, () -> jvm.execute(name, args)));
+    Runtime.getRuntime().halt(0);
+  }
+
+  private static Config config(String cluster, List<String> members) {
+    Config config =
+        ConfigUtil.loadConfig()
+            .setClusterName(cluster)
+            .setProperty("hazelcast.phone.home.enabled", "false")
+            .setProperty("hazelcast.socket.bind.any", "false");
+    config.getNetworkConfig().setPort(0).getInterfaces().setEnabled(true).addInterface(LOOPBACK);
+    JoinConfig join = config.getNetworkConfig().getJoin();
+    join.getAutoDetectionConfig().setEnabled(false);
+    join.getMulticastConfig().setEnabled(false);
+    join.getTcpIpConfig().setEnabled(true).setMembers(members);
+    return config;
+  }
+
+  private Future<?> start(boolean first) {
+    return switch (program) {
+      case SUPERVISE -> local.start();
+      case SINGLETON ->
+          Mesh.create(vertx).singleton("billing", Actor::new).map(mesh -> actors = mesh);
+      case SPREAD ->
+          Mesh.create(vertx)
+              .spread("feeds", ShardKeys.SHARDS, Actor::new)
+              .map(mesh -> actors = mesh);
+      case THREE_CALLS -> {
+        Mesh mesh = Mesh.create(vertx);
+        yield Future.all(
+            mesh.supervise("orders", Actor::new),
+            mesh.singleton("billing", Actor::new),
+            mesh.spread("feeds", FEEDS, Actor::new));
+      }
+      case PLAIN ->
+          vertx.deployVerticle(Plain::new, new DeploymentOptions().setInstances(PLAIN_VERTICLES));
+      case VERTX_HA ->
+          first
+              ? vertx.deployVerticle(Plain.class.getName(), new DeploymentOptions().setHa(true))
+              : Future.succeededFuture();
+      case PEKKO_SINGLETON, PEKKO_SHARDING -> Future.failedFuture(program + " needs Pekko");
+    };
+  }
+
+  private Future<JsonObject> execute(String name, JsonObject args) {
+    return switch (name) {
+      case Application.MEMBERS -> Future.succeededFuture(JsonObject.of("count", members().size()));
+      case Application.HOLDER ->
+          askSingleton(Application.LIMIT).map(pid -> JsonObject.of("pid", pid));
+      case Application.LOCAL_KEYS ->
+          ShardKeys.countLocal(key -> actors.askKey(key, null, Long.class));
+      case Application.ASK_KEYS -> {
+        ShardKeys keys = new ShardKeys();
+        JsonObject body = AskRole.body();
+        yield new ClosedLoop(args).run(() -> actors.askKey(keys.next(), body, JsonObject.class));
+      }
+      case GapProbe.START -> {
+        probe = new GapProbe(() -> Contexts.on(context, () -> askSingleton(GapProbe.TIMEOUT)));
+        yield probe.start(args);
+      }
+      case GapProbe.FINISH -> probe.finish();
+      case LocalVerticles.REQUEST -> local.request(args);
+      case LocalVerticles.RESTART -> local.restart(args);
+      case COLLECT -> {
+        System.gc();
+        yield Future.succeededFuture(Application.NOTHING);
+      }
+      default -> Future.failedFuture("unknown command " + name);
+    };
+  }
+
+  private List<String> members() {
+    return program == Program.PLAIN || program == Program.VERTX_HA
+        ? manager.getNodes()
+        : NodeQuorum.of(vertx).voters();
+  }
+
+  private Future<Long> askSingleton(Duration timeout) {
+    DeliveryOptions options = new DeliveryOptions().setSendTimeout(timeout.toMillis());
+    return program == Program.VERTX_HA
+        ? vertx.eventBus().<Long>request(ADDRESS, null, options).map(Message::body)
+        : actors.ask(0, null, Long.class, options);
+  }
+
+  /** Echoes a body, and answers a message without one with the pid. */
+  private static void reply(Message<Object> message) {
+    message.reply(message.body() == null ? ProcessHandle.current().pid() : message.body());
+  }
+
+  private static final class Actor extends VerticleBase {
+    @Override
+    public Future<?> start() {
+      return vertx
+          .eventBus()
+          .localConsumer(MeshContext.of(context).inbox(), VertxApplicationMain::reply)
+          .completion();
+    }
+  }
+
+  /** The verticle without vertx-mesh. After a failover, Vert.x creates it by its name. */
+  public static final class Plain extends VerticleBase {
+    @Override
+    public Future<?> start() {
+      return vertx.eventBus().consumer(ADDRESS, VertxApplicationMain::reply).completion();
+    }
+  }
+}
