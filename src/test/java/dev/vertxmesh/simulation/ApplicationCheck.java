@@ -6,6 +6,7 @@ import dev.vertxmesh.protocol.Addresses;
 import dev.vertxmesh.protocol.ControllerMessages.FindRanks;
 import dev.vertxmesh.protocol.ControllerMessages.FoundRanks;
 import dev.vertxmesh.registry.MeshRecord;
+import dev.vertxmesh.registry.Quorum;
 import dev.vertxmesh.simulation.Violation.Invariant;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -63,12 +64,18 @@ final class ApplicationCheck {
     return serving(mesh).stream().filter(actor -> actor.owner == jvm).count();
   }
 
+  void onQuorum(Quorum quorum) {
+    if (quorum.holds()) {
+      quorum.clusterIds().stream().findFirst().ifPresent(clusters::add);
+    }
+  }
+
   /** An instance never resumes its work, so comparing at each start covers all times. */
   void onStart(OfferedActor actor) {
     String mesh = actor.spawn.mesh();
     starts++;
-    actor.owner.quorum().clusterIds().stream().limit(1).forEach(clusters::add);
-    if (application.hasNodeList || clusters.size() == 1) {
+
+    if (application.hasNodeList || clusters.size() <= 1) {
       instances(mesh).stream()
           .filter(earlier -> earlier.rank == actor.rank)
           .forEach(earlier -> compare(earlier, actor));

@@ -126,6 +126,7 @@ final class ApplicationJvm implements SimulatedControllers.Environment {
     this.endpoint = host.serve(transport(0).endpoint(record.address(), Long.MAX_VALUE));
     agent.offered.addAll(offers.keySet());
     world.cluster.join(member);
+    jvm.thread.execute(() -> quorum.watch(() -> application.check.onQuorum(quorum)));
     this.started = jvm.main.call(this::start);
   }
 
