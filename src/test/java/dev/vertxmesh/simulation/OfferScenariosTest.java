@@ -6,8 +6,12 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.vertxmesh.model.Cause.DetectedBy;
 import dev.vertxmesh.model.MeshEvent;
+import dev.vertxmesh.model.Ranks;
 import dev.vertxmesh.model.Status;
 import dev.vertxmesh.protocol.Action;
+import dev.vertxmesh.protocol.Addresses;
+import dev.vertxmesh.protocol.ControllerMessages.FindRanks;
+import dev.vertxmesh.protocol.ControllerMessages.FoundRanks;
 import dev.vertxmesh.protocol.ControllerMessages.RollMesh;
 import dev.vertxmesh.protocol.ControllerMessages.ScaleMesh;
 import io.vertx.core.Future;
@@ -96,6 +100,34 @@ class OfferScenariosTest extends Scenario {
       application.powerOff(old.owner);
       assertThat(awaitSuccessor(old)).isLessThan(22_000);
     }
+  }
+
+  @Test
+  void asksWaitForARankThatIsStoppingForLackOfQuorum() {
+    start(1);
+    start(2);
+    OfferedActor old = singleton();
+    old.occupy(Duration.ofMinutes(1));
+    faults.partition(old.owner.member.machine, Network.Block.DROP, Duration.ofMinutes(1));
+    world.await("the fence", () -> !old.mayWork());
+    world.run(Duration.ofSeconds(3));
+
+    FindRanks query = new FindRanks(BILLING, Ranks.of(0), 0L, "", Duration.ZERO);
+    FoundRanks found =
+        world
+            .await(
+                old.owner
+                    .transport(0)
+                    .ask(
+                        Addresses.controller(BILLING),
+                        Action.FIND_RANKS,
+                        query,
+                        FoundRanks.class,
+                        Duration.ofSeconds(1)))
+            .result();
+
+    assertThat(old.isLive()).isTrue();
+    assertThat(found.coming()).isEqualTo(Ranks.of(0));
   }
 
   @Test

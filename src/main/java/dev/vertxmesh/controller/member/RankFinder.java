@@ -6,6 +6,7 @@ import dev.vertxmesh.controller.port.MeshView;
 import dev.vertxmesh.model.MeshEvent;
 import dev.vertxmesh.model.MeshKind;
 import dev.vertxmesh.model.Ranks;
+import dev.vertxmesh.model.Status;
 import dev.vertxmesh.protocol.Addresses;
 import dev.vertxmesh.protocol.ControllerMessages.FindRanks;
 import dev.vertxmesh.protocol.ControllerMessages.FoundRanks;
@@ -128,7 +129,18 @@ public final class RankFinder {
   }
 
   private Ranks coming(Ranks ranks) {
-    return mesh.pending().intersect(ranks);
+    Ranks fenced =
+        mesh.policy().direct()
+            ? mesh.ranks(slot -> isStoppingUnasked(slot.current()))
+            : Ranks.none();
+    return mesh.pending().union(fenced).intersect(ranks);
+  }
+
+  /**
+   * Whether its JVM stops it, as after a loss of quorum. Its restart is planned only afterwards.
+   */
+  private static boolean isStoppingUnasked(Instance instance) {
+    return instance.status() == Status.STOPPING && instance.stop().isEmpty();
   }
 
   private Ranks terminated(Ranks ranks) {
