@@ -28,6 +28,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Supplier;
 
 /**
@@ -39,7 +40,10 @@ final class MeshClientState implements Destination {
   /** How often to look for the controller of an offered mesh while it has none. */
   private static final long CONTROLLER_RETRY_MS = 50;
 
+  private static final long MAX_CONTROLLER_RETRY_MS = 1_000;
+
   private final MeshClient client;
+  private final AtomicInteger pausedQueries = new AtomicInteger();
   private volatile MeshRecord record;
   private volatile Region whole;
 
@@ -236,9 +240,7 @@ final class MeshClientState implements Destination {
             failure ->
                 record.hasEnded()
                     ? Future.failedFuture(failure)
-                    : client
-                        .vertx()
-                        .timer(CONTROLLER_RETRY_MS)
+                    : pauseQuery()
                         .map(
                             due ->
                                 new FoundRanks(
@@ -247,6 +249,13 @@ final class MeshClientState implements Destination {
                                     ranks,
                                     ApplicationNode.noQuorum(client.vertx()),
                                     Optional.empty())));
+  }
+
+  /** Each rank may have its own query, so the pause grows with their number. */
+  private Future<Void> pauseQuery() {
+    long millis =
+        Math.min(CONTROLLER_RETRY_MS * pausedQueries.incrementAndGet(), MAX_CONTROLLER_RETRY_MS);
+    return client.vertx().timer(millis).andThen(due -> pausedQueries.decrementAndGet());
   }
 
   private synchronized void onRunning(FoundRanks.Running found) {

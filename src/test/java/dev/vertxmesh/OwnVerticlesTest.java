@@ -10,10 +10,13 @@ import io.vertx.core.Future;
 import io.vertx.core.Promise;
 import io.vertx.core.VerticleBase;
 import io.vertx.core.json.JsonObject;
+import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Supplier;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -76,6 +79,35 @@ class OwnVerticlesTest {
 
   private static void refused(Future<?> call, String remedy) {
     assertThatThrownBy(() -> await(call)).hasMessageContaining(remedy);
+  }
+
+  @Test
+  void asksThatWaitForAControllerDoNotFloodTheCluster() {
+    try (TestMesh own = new TestMesh()) {
+      AtomicInteger queries = new AtomicInteger();
+      own.vertx()
+          .eventBus()
+          .addOutboundInterceptor(
+              Wiretap.of(
+                  sent -> {
+                    if ("find-ranks".equals(sent.message().headers().get("action"))) {
+                      queries.incrementAndGet();
+                    }
+                    sent.next();
+                  }));
+      MeshOptions noQuorum = new MeshOptions().set("mesh.quorum.initial-hosts", "2");
+      ActorMesh feeds =
+          own.await(Mesh.separate(own.vertx(), noQuorum).spread("feeds", 128, Counting::new));
+
+      List<Future<Integer>> asks =
+          IntStream.range(0, 128)
+              .mapToObj(rank -> feeds.ask(rank, "count", Integer.class, Duration.ofSeconds(3)))
+              .toList();
+      own.await(Future.join(asks).otherwiseEmpty());
+
+      assertThat(asks).allMatch(Future::failed);
+      assertThat(queries).hasValueBetween(1, 128 * 10);
+    }
   }
 
   @Test
