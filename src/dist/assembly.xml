@@ -66,6 +66,9 @@
         <include>cluster-config/**</include>
         <include>docs/**</include>
       </includes>
+      <excludes>
+        <exclude>docs/*/target/**</exclude>
+      </excludes>
       <fileMode>0644</fileMode>
     </fileSet>
     <fileSet>

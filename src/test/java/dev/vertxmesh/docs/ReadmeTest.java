@@ -179,7 +179,9 @@ class ReadmeTest {
 
   private static Map<String, String> regions() {
     Map<String, String> regions = new TreeMap<>();
-    for (String source : sources(EXAMPLES)) {
+    List<String> examples = new ArrayList<>(sources(EXAMPLES));
+    examples.addAll(sources(Path.of("docs", "shop", "src")));
+    for (String source : examples) {
       Matcher region = REGION.matcher(source);
       while (region.find()) {
         regions.put(region.group(1), region.group(2).stripTrailing().stripIndent() + "\n");
