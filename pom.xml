@@ -933,6 +933,7 @@
                 <configuration>
                   <includes>
                     <include>**/real/*IT.java</include>
+                    <include>**/ThreeCallsIT.java</include>
                   </includes>
                   <reportNameSuffix>vertx-5.0</reportNameSuffix>
                   <systemPropertyVariables>
@@ -971,6 +972,7 @@
                 <configuration>
                   <includes>
                     <include>**/real/*IT.java</include>
+                    <include>**/ThreeCallsIT.java</include>
                   </includes>
                   <reportNameSuffix>vertx-5.1</reportNameSuffix>
                   <systemPropertyVariables>
@@ -1024,6 +1026,41 @@
                   <profiles>
                     <profile>full</profile>
                   </profiles>
+                </configuration>
+              </execution>
+              <!-- These two depend on this jar. SampleIT and FrameworksIT run them. -->
+              <execution>
+                <id>sample</id>
+                <phase>pre-integration-test</phase>
+                <goals>
+                  <goal>install</goal>
+                  <goal>run</goal>
+                </goals>
+                <configuration>
+                  <projectsDirectory>docs</projectsDirectory>
+                  <pomIncludes>
+                    <pomInclude>shop/pom.xml</pomInclude>
+                  </pomIncludes>
+                  <cloneProjectsTo>${project.build.directory}/it-sample</cloneProjectsTo>
+                  <localRepositoryPath>${project.build.directory}/it-repository</localRepositoryPath>
+                  <settingsFile>src/it/settings.xml</settingsFile>
+                  <mergeUserSettings>true</mergeUserSettings>
+                </configuration>
+              </execution>
+              <execution>
+                <id>frameworks</id>
+                <phase>pre-integration-test</phase>
+                <goals>
+                  <goal>run</goal>
+                </goals>
+                <configuration>
+                  <pomIncludes>
+                    <pomInclude>frameworks/pom.xml</pomInclude>
+                  </pomIncludes>
+                  <cloneProjectsTo>${project.build.directory}/it-frameworks</cloneProjectsTo>
+                  <localRepositoryPath>${project.build.directory}/it-repository</localRepositoryPath>
+                  <settingsFile>src/it/settings.xml</settingsFile>
+                  <mergeUserSettings>true</mergeUserSettings>
                 </configuration>
               </execution>
             </executions>

@@ -87,7 +87,7 @@ public final class Lan implements AutoCloseable {
     }
 
     /** Mends its cable, to the network where this JVM is. */
-    void plug() {
+    public void plug() {
       bridge.ip("link set port" + number + " master " + MAINLAND);
       bridge.ip("link set port" + number + " up");
     }
@@ -189,7 +189,7 @@ public final class Lan implements AutoCloseable {
   }
 
   /** The address of this JVM. */
-  String here() {
+  public String here() {
     return addressOf(1);
   }
 

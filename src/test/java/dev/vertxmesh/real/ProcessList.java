@@ -45,7 +45,7 @@ public final class ProcessList {
   }
 
   /** Sends the signal of that name. */
-  static void signal(String signal, long pid) {
+  public static void signal(String signal, long pid) {
     try {
       Process kill =
           new ProcessBuilder("kill", "-" + signal, Long.toString(pid)).inheritIO().start();

@@ -1,0 +1,63 @@
+package ledger;
+
+import com.hazelcast.config.Config;
+import com.hazelcast.config.JoinConfig;
+import com.hazelcast.core.Hazelcast;
+import io.vertx.core.Vertx;
+import io.vertx.core.VertxOptions;
+import io.vertx.core.http.ClientAuth;
+import io.vertx.core.net.PfxOptions;
+import io.vertx.spi.cluster.hazelcast.ConfigUtil;
+import io.vertx.spi.cluster.hazelcast.HazelcastClusterManager;
+import java.util.List;
+import java.util.UUID;
+
+/** Joins the cluster without vertx-mesh or its cluster files, as an existing application does. */
+public final class PlainVertx {
+
+  static final String CLUSTER = System.getProperty("ledger.cluster");
+  static final String ADDRESS = System.getProperty("ledger.address");
+  static final List<String> MEMBERS = List.of(System.getProperty("ledger.members").split(","));
+
+  private PlainVertx() {}
+
+  /** Blocks until this JVM has joined. */
+  public static Vertx join() {
+    VertxOptions options = new VertxOptions();
+    options.getEventBusOptions().setHost(ADDRESS);
+    String keyStore = System.getProperty("ledger.event-bus-keys");
+    if (keyStore != null) {
+      PfxOptions keys = new PfxOptions().setPath(keyStore).setPassword("changeit");
+      options
+          .getEventBusOptions()
+          .setSsl(true)
+          .setClientAuth(ClientAuth.REQUIRED)
+          .setTrustAll(false)
+          .setKeyCertOptions(keys)
+          .setTrustOptions(keys);
+    }
+    return Vertx.builder().with(options).withClusterManager(manager()).buildClustered().await();
+  }
+
+  private static HazelcastClusterManager manager() {
+    Config config = config();
+    if (!Boolean.getBoolean("ledger.own-hazelcast")) {
+      return new HazelcastClusterManager(config);
+    }
+    config.getMemberAttributeConfig().setAttribute("__vertx.nodeId", UUID.randomUUID().toString());
+    return new HazelcastClusterManager(Hazelcast.newHazelcastInstance(config));
+  }
+
+  private static Config config() {
+    Config config = ConfigUtil.loadConfig().setClusterName(CLUSTER);
+    config.setProperty("hazelcast.logging.type", "slf4j");
+    config.setProperty("hazelcast.phone.home.enabled", "false");
+    config.setProperty("hazelcast.wait.seconds.before.join", "0");
+    config.getNetworkConfig().getInterfaces().clear().setEnabled(true).addInterface(ADDRESS);
+    JoinConfig join = config.getNetworkConfig().getJoin();
+    join.getAutoDetectionConfig().setEnabled(false);
+    join.getMulticastConfig().setEnabled(false);
+    join.getTcpIpConfig().setEnabled(true).setMembers(MEMBERS);
+    return config;
+  }
+}
