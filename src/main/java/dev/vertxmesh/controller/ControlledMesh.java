@@ -510,6 +510,13 @@ final class ControlledMesh implements MeshLifecycle, PlanRunner.Listener {
     finder.close();
   }
 
+  /** The voters that offer this mesh; empty unless it runs in the JVMs of an application. */
+  List<String> offeringNodes() {
+    return mesh.policy().direct()
+        ? members.observer().hosts().all().stream().map(host -> host.member().node()).toList()
+        : List.of();
+  }
+
   /** Hands the mesh over to another host, and redirects waiting callers there. */
   void leave() {
     mesh.handOver();

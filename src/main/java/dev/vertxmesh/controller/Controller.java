@@ -408,15 +408,20 @@ final class Controller {
     if (!order.resident() || mesh.phase() != Phase.RUNNING) {
       return Future.succeededFuture(Optional.empty());
     }
-    String here = node.registry().membership().localNode();
+    // Of an application's JVMs, those that no longer offer the mesh may be leaving too.
     return node.quorum()
         .review()
         .map(
             reviewed ->
-                Failover.successor(
-                    order.spec().mesh(),
-                    node.quorum().voters().stream().filter(node -> !node.equals(here))))
+                successorAmong(controlled.offeringNodes())
+                    .or(() -> successorAmong(node.quorum().voters())))
         .otherwise(Optional.empty());
+  }
+
+  private Optional<String> successorAmong(List<String> nodes) {
+    String here = node.registry().membership().localNode();
+    return Failover.successor(
+        order.spec().mesh(), nodes.stream().filter(other -> !other.equals(here)));
   }
 
   /** Asks the successor to take over, after this controller has stopped and stored its state. */

@@ -81,6 +81,32 @@ class OfferScenariosTest extends Scenario {
     assertThat(check.instances(BILLING)).hasSize(1 + moves);
   }
 
+  @ParameterizedTest
+  @ValueSource(ints = {1, 2, 3})
+  void controllerIsNotHandedToAJvmThatIsLeavingToo(int index) {
+    start(1);
+    start(5);
+    ApplicationJvm first = application.controllerOf(BILLING);
+    ApplicationJvm staying = application.up().get(index);
+    List<ApplicationJvm> slow =
+        application.up().stream().filter(jvm -> jvm != first && jvm != staying).toList();
+    check.serving(FEEDS).stream()
+        .filter(actor -> slow.contains(actor.owner))
+        .forEach(actor -> actor.occupy(Duration.ofSeconds(8)));
+    singleton().occupy(Duration.ofSeconds(2));
+
+    Future<Void> left = application.shutDown(first);
+    world.await("the first stop", () -> check.servedBy(first, FEEDS) == 0);
+    slow.forEach(application::shutDown);
+    world.await(left);
+
+    assertThat(List.of(BILLING, FEEDS))
+        .allSatisfy(
+            mesh ->
+                assertThat(world.network.listeners(Addresses.controller(mesh)))
+                    .containsExactly(staying.member));
+  }
+
   @Test
   void gracefulHandoverTakesOnlyRoundTrips() {
     world.network.latencyMillis = 1;
