@@ -57,7 +57,7 @@ public final class PlainVertx {
     JoinConfig join = config.getNetworkConfig().getJoin();
     join.getAutoDetectionConfig().setEnabled(false);
     join.getMulticastConfig().setEnabled(false);
-    join.getTcpIpConfig().setEnabled(true).setMembers(MEMBERS);
+    join.getTcpIpConfig().setEnabled(true).setMembers(MEMBERS).setConnectionTimeoutSeconds(30);
     return config;
   }
 }
