@@ -3,12 +3,11 @@ package dev.vertxmesh.bench;
 import dev.vertxmesh.bench.Application.Program;
 import java.io.IOException;
 import java.time.Duration;
-import java.util.List;
 
 /**
  * The oldest of three JVMs runs a singleton, and is frozen or killed while the others ask it.
- * Floors: Pekko's cluster singleton, and the high availability of Vert.x. A failover mostly waits
- * for timeouts, so all clusters lose their JVM at the same time.
+ * Floors: Pekko's cluster singleton, and the high availability of Vert.x. The clusters run one at a
+ * time, because together they would starve each other's failover on a small machine.
  */
 final class FailoverJob implements Job {
 
@@ -23,19 +22,9 @@ final class FailoverJob implements Job {
     "-Dhazelcast.max.no.heartbeat.seconds=5"
   };
 
-  /** A cluster whose singleton is being asked. */
-  private record Trial(Application application, Peer holder) {
-
-    static Trial begin(Application application) {
-      return new Trial(application, application.probeSingleton(INTERVAL));
-    }
-
-    /** Waits for the failover, and returns the longest gap between answers in seconds. */
-    double finish() {
-      try (application) {
-        return application.outage(holder).nanos() / Run.SECOND;
-      }
-    }
+  private enum Fault {
+    POWER_LOSS,
+    CRASH
   }
 
   @Override
@@ -56,45 +45,39 @@ final class FailoverJob implements Job {
   @Override
   public void run(Run run) throws Exception {
 
+    double tuned = gap(run, Fault.POWER_LOSS, Program.SINGLETON, SHORTEST_TIMEOUTS);
     if (run.quick()) {
-      Trial trial = Trial.begin(run.application(Program.SINGLETON, SHORTEST_TIMEOUTS).growTo(3));
-      trial.holder().freeze();
-      run.figure(TUNED, trial.finish(), "s", 1);
+      run.figure(TUNED, tuned, "s", 1);
       return;
     }
-    Application ours = run.application(Program.SINGLETON).growTo(3);
-    Application oursTuned = run.application(Program.SINGLETON, SHORTEST_TIMEOUTS).growTo(3);
-    Application oursKilled = run.application(Program.SINGLETON).growTo(3);
-    Application ha = run.application(Program.VERTX_HA).growTo(3);
-    Application pekko = run.application(Program.PEKKO_SINGLETON).growTo(3);
-    Application pekkoTuned =
-        run.application(Program.PEKKO_SINGLETON, "-D" + PekkoMain.SHORTEST_WAIT).growTo(3);
-    Gauge.rest(Duration.ofSeconds(3));
+    double pekkoTuned =
+        gap(run, Fault.POWER_LOSS, Program.PEKKO_SINGLETON, "-D" + PekkoMain.SHORTEST_WAIT);
+    run.figure(Figure.of(id(), TUNED, tuned, "s", 1).over(pekkoTuned));
 
-    Trial haTrial = Trial.begin(ha);
-    haTrial.holder().kill();
-    double haGap = haTrial.finish();
-    Trial killed = Trial.begin(oursKilled);
-    List<Trial> tuned = List.of(Trial.begin(oursTuned), Trial.begin(pekkoTuned));
-    List<Trial> defaults = List.of(Trial.begin(ours), Trial.begin(pekko));
-    freeze(defaults);
-    freeze(tuned);
-    // Otherwise this failover would compete with the one that has the same timeout.
-    Gauge.rest(Duration.ofSeconds(8));
-    killed.holder().kill();
-
-    run.figure(Figure.of(id(), TUNED, tuned.get(0).finish(), "s", 1).over(tuned.get(1).finish()));
-    run.figure(Figure.of(id(), KILL, killed.finish(), "s", 1).over(haGap));
-    double gap = defaults.get(0).finish();
-    run.figure(Goal.J27_RATIO, DEFAULTS, gap, "s", 1, defaults.get(1).finish());
+    double ours = gap(run, Fault.POWER_LOSS, Program.SINGLETON);
+    double pekko = gap(run, Fault.POWER_LOSS, Program.PEKKO_SINGLETON);
+    run.figure(Goal.J27_RATIO, DEFAULTS, ours, "s", 1, pekko);
     run.figure(
-        Figure.of(id(), "power loss, default settings", gap, "s", 1)
+        Figure.of(id(), "power loss, default settings", ours, "s", 1)
             .aimedAt(Goal.J27_GAP.target()));
+
+    double crash = gap(run, Fault.CRASH, Program.SINGLETON);
+    run.figure(Figure.of(id(), KILL, crash, "s", 1).over(gap(run, Fault.CRASH, Program.VERTX_HA)));
   }
 
-  private static void freeze(List<Trial> trials) throws IOException, InterruptedException {
-    for (Trial trial : trials) {
-      trial.holder().freeze();
+  /** Returns the longest gap between answers in a new cluster, in seconds. */
+  private static double gap(Run run, Fault fault, Program program, String... jvmOptions)
+      throws IOException, InterruptedException {
+    try (Application application = run.application(program, jvmOptions).growTo(3)) {
+      Peer holder = application.probeSingleton(INTERVAL);
+      // The failure detectors need some heartbeats, and the latest join has to settle.
+      Gauge.rest(Duration.ofSeconds(3));
+      if (fault == Fault.POWER_LOSS) {
+        holder.freeze();
+      } else {
+        holder.kill();
+      }
+      return application.outage(holder).nanos() / Run.SECOND;
     }
   }
 }
