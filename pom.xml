@@ -6,7 +6,7 @@
 
   <groupId>dev.vertxmesh</groupId>
   <artifactId>vertx-mesh</artifactId>
-  <version>0.5.0</version>
+  <version>0.6.0</version>
   <name>vertx-mesh</name>
   <description>Supervised meshes for clustered Vert.x: hosts, JVMs and verticles, each mesh of them watched by a controller.</description>
   <url>https://vertxmesh.dev</url>
@@ -63,6 +63,7 @@
     <slf4j.version>2.0.20</slf4j.version>
     <bench.classes>${project.build.directory}/bench-classes</bench.classes>
     <relocation.pom>${project.build.directory}/relocation.pom</relocation.pom>
+    <relocated.releases>${project.build.directory}/relocated-releases</relocated.releases>
     <!-- The phase of the sources and Javadoc jars: "mvn package" and the launcher do not wait for them. -->
     <attachments.phase>pre-integration-test</attachments.phase>
     <!-- The profiles below change these. .github/CONTRIBUTING.md explains the tags. -->
@@ -762,8 +763,48 @@
               <target>
                 <copy file="${project.basedir}/src/dist/relocation.xml" tofile="${relocation.pom}" overwrite="true">
                   <filterset>
+                    <filter token="earlier" value="0.1.0-SNAPSHOT"/>
                     <filter token="version" value="${project.version}"/>
                   </filterset>
+                </copy>
+                <copy file="${project.basedir}/src/dist/relocation.xml" tofile="${relocated.releases}/dev/vertxmesh/vertx-mesh/0.5.0/vertx-mesh-0.5.0.pom" overwrite="true">
+                  <filterset>
+                    <filter token="earlier" value="0.5.0"/>
+                    <filter token="version" value="${project.version}"/>
+                  </filterset>
+                </copy>
+              </target>
+            </configuration>
+          </execution>
+          <!-- The install plugin would overwrite a release that is installed already. -->
+          <execution>
+            <id>relocated-releases</id>
+            <phase>install</phase>
+            <goals>
+              <goal>run</goal>
+            </goals>
+            <configuration>
+              <target>
+                <copy todir="${settings.localRepository}">
+                  <fileset dir="${relocated.releases}">
+                    <present present="srconly" targetdir="${settings.localRepository}"/>
+                  </fileset>
+                </copy>
+              </target>
+            </configuration>
+          </execution>
+          <execution>
+            <id>relocated-releases-for-tests</id>
+            <phase>pre-integration-test</phase>
+            <goals>
+              <goal>run</goal>
+            </goals>
+            <configuration>
+              <target>
+                <copy todir="${project.build.directory}/it-repository">
+                  <fileset dir="${relocated.releases}">
+                    <present present="srconly" targetdir="${project.build.directory}/it-repository"/>
+                  </fileset>
                 </copy>
               </target>
             </configuration>

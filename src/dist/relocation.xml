@@ -1,17 +1,17 @@
 <?xml version="1.0" encoding="UTF-8"?>
-<!-- Releases 0.1 to 0.4 all had this version. "mvn install" installs this POM, so that their declarations keep resolving. -->
+<!-- "mvn install" installs this POM under each earlier version, so that its declarations keep resolving. -->
 <project xmlns="http://maven.apache.org/POM/4.0.0">
   <modelVersion>4.0.0</modelVersion>
 
   <groupId>dev.vertxmesh</groupId>
   <artifactId>vertx-mesh</artifactId>
-  <version>0.1.0-SNAPSHOT</version>
+  <version>@earlier@</version>
   <packaging>pom</packaging>
 
   <distributionManagement>
     <relocation>
       <version>@version@</version>
-      <message>Releases have numbers now: declare version @version@.</message>
+      <message>This build is a later release: declare version @version@.</message>
     </relocation>
   </distributionManagement>
 

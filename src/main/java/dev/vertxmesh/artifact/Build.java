@@ -40,7 +40,7 @@ public final class Build {
     }
   }
 
-  /** Returns the version number and the build id, as in {@code 0.5.0+3fa9c2d1}. */
+  /** Returns the version number and the build id, as in {@code 0.6.0+3fa9c2d1}. */
   public static String version() {
     return Objects.requireNonNullElse(Build.class.getPackage().getImplementationVersion(), UNKNOWN)
         + "+"
