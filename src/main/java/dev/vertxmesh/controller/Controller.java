@@ -434,10 +434,11 @@ final class Controller {
         .tell(Addresses.spawn(successor), Action.TAKE_OVER, new MeshQuery(name), limit)
         .onFailure(
             failure ->
-                LOG.warn(
-                    "mesh {}: node {} has not taken over its controller yet: {}",
-                    name,
-                    successor,
-                    ReplyFailures.describe(failure)));
+                LOG.atLevel(isDirect() ? Level.INFO : Level.WARN)
+                    .log(
+                        "mesh {}: node {} has not taken over its controller yet: {}",
+                        name,
+                        successor,
+                        ReplyFailures.describe(failure)));
   }
 }

@@ -294,6 +294,11 @@ public final class NodeQuorum implements Quorum, Shareable {
     return rule() instanceof VotingQuorum voting ? Optional.of(voting) : Optional.empty();
   }
 
+  @Override
+  public Quorum ofHosts() {
+    return application.isPresent() ? majority : this;
+  }
+
   private Quorum rule() {
     if (application.isPresent()) {
       return application.get().voting();

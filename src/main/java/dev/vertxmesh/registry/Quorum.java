@@ -10,6 +10,14 @@ import java.util.Optional;
 /** Decides which side of a network partition may start ranks and fail over controllers. */
 public interface Quorum {
 
+  /**
+   * What this node knows about the hosts of procs. The quorum of an application does not tell that,
+   * because it takes every member without a vote in it for fenced.
+   */
+  default Quorum ofHosts() {
+    return this;
+  }
+
   /** Whether this node has quorum. */
   boolean holds();
 

@@ -176,7 +176,6 @@ final class RegistryView {
 
   List<Registration> watch() {
     if (ports.isApplication()) {
-
       return List.of(listings.watch(this::onListing, removed -> {}));
     }
     return List.of(

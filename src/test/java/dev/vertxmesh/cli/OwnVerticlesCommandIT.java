@@ -5,13 +5,18 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import dev.vertxmesh.ActorMesh;
+import dev.vertxmesh.ActorSpec;
 import dev.vertxmesh.Mesh;
 import dev.vertxmesh.MeshContext;
 import dev.vertxmesh.MeshOptions;
+import dev.vertxmesh.ProcMesh;
 import dev.vertxmesh.http.ApiServer;
 import dev.vertxmesh.metrics.MeshMetrics;
+import dev.vertxmesh.model.Status;
 import dev.vertxmesh.node.ClusterOptions;
 import dev.vertxmesh.node.ClusteredVertx;
+import dev.vertxmesh.proc.ProcAgent;
+import dev.vertxmesh.quorum.NodeQuorum;
 import io.micrometer.core.instrument.MeterRegistry;
 import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
 import io.vertx.core.DeploymentOptions;
@@ -157,6 +162,30 @@ class OwnVerticlesCommandIT {
     mesh(true, "stop orders");
     assertThat(running).isEmpty();
   }
+
+  @Test
+  void ownedMeshKeepsRunningOnAMemberWithoutAVote() {
+    Mesh alpha = start("alpha");
+    Mesh beta = start("beta");
+    awaitFeedsOnBeta(2);
+    ProcAgent external = new ProcAgent();
+    get(nodes.get(1).deployVerticle(external));
+    ProcMesh procs = get(alpha.procs("pool", external.proc()));
+    ActorMesh owned =
+        get(procs.spawn(ActorSpec.of("owned", Idle.class).poll(Duration.ofMillis(100))));
+
+    get(beta.leave());
+
+    String left = beta.nodeId();
+    await()
+        .atMost(Duration.ofMinutes(1))
+        .until(() -> NodeQuorum.of(nodes.get(0)).fencedFor(left).isPresent());
+    await().during(Duration.ofSeconds(1)).until(() -> get(owned.states()).get(0) == Status.RUNNING);
+    get(owned.restart("its proc is still usable"));
+  }
+
+  /** An actor that a proc loads by its name. */
+  public static final class Idle extends VerticleBase {}
 
   private String askInJson() {
     EventBus bus = nodes.get(1).eventBus();

@@ -112,7 +112,7 @@ public final class RemnantWait {
   }
 
   private Future<Boolean> hasStopped(Remnant remnant) {
-    Quorum quorum = scope.node().quorum();
+    Quorum quorum = scope.memberQuorum();
     if (scope.now().minus(since).compareTo(remnant.left()) >= 0
         || Remnants.hasExited(quorum, remnant.node(), remnant.standalone())
         || (remnant.fenced() && quorum.fencedFor(remnant.node()).isPresent())) {

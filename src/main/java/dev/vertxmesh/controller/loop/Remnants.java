@@ -32,7 +32,7 @@ final class Remnants {
     if (scope.kind() == Policy.Kind.EXTERNAL) {
       return List.of();
     }
-    Quorum quorum = scope.node().quorum();
+    Quorum quorum = scope.memberQuorum();
     Map<Member, List<String>> procs = new LinkedHashMap<>();
     for (Placed placed : instances) {
       Member member = placed.instance().member();
@@ -77,7 +77,7 @@ final class Remnants {
     if (spec.startsFirst() || scope.lease().isZero()) {
       return WITHOUT_LEASE;
     }
-    Quorum quorum = scope.node().quorum();
+    Quorum quorum = scope.memberQuorum();
     Duration wait = LostNodes.waitAfter(scope.lease());
     return quorum
         .fencedFor(node)

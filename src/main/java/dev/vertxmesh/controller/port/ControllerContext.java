@@ -20,6 +20,7 @@ import dev.vertxmesh.protocol.service.ServiceDefinition;
 import dev.vertxmesh.reconciler.Member;
 import dev.vertxmesh.reconciler.Policy;
 import dev.vertxmesh.registry.MeshRegistry;
+import dev.vertxmesh.registry.Quorum;
 import dev.vertxmesh.runtime.AgentMetrics;
 import dev.vertxmesh.runtime.LocalHealth;
 import dev.vertxmesh.runtime.Scheduler;
@@ -126,6 +127,14 @@ public record ControllerContext(
 
   public MeshRegistry registry() {
     return node.registry();
+  }
+
+  /**
+   * The quorum that knows whether the members of this mesh are fenced. Do not keep it, because this
+   * JVM may become a voter later.
+   */
+  public Quorum memberQuorum() {
+    return spec.offerKind().isPresent() ? node.quorum() : node.quorum().ofHosts();
   }
 
   public long epoch() {

@@ -71,7 +71,6 @@ public final class LostNodes {
   private final MemberObserver observer;
   private final Poller poller;
   private final ControllerContext scope;
-  private final Quorum quorum;
   private final RestartedHosts restarted;
 
   private final Map<String, Duration> since = new LinkedHashMap<>();
@@ -83,7 +82,6 @@ public final class LostNodes {
     this.observer = observer;
     this.poller = poller;
     this.scope = mesh.scope();
-    this.quorum = scope.node().quorum();
     this.restarted = new RestartedHosts(mesh, this::onRestarted);
   }
 
@@ -143,6 +141,7 @@ public final class LostNodes {
   }
 
   private boolean isFenced(String node) {
+    Quorum quorum = scope.memberQuorum();
     return quorum.fencesItself(node) && quorum.fencedFor(node).isPresent();
   }
 
@@ -221,7 +220,7 @@ public final class LostNodes {
   private boolean isReloading(Instance instance) {
     Member host = instance.member();
     return mesh.serviceRules().isStandalone(instance)
-        && quorum.hasStopped(host.node())
+        && scope.memberQuorum().hasStopped(host.node())
         && !restarted.hasAnswered(host)
         && scope.now().minus(since.get(host.node())).compareTo(RELOAD_LIMIT) < 0;
   }
@@ -255,6 +254,7 @@ public final class LostNodes {
   }
 
   private boolean hasTerminated(Instance instance) {
+    Quorum quorum = scope.memberQuorum();
     Member member = instance.member();
     String node = member.node();
     boolean kept = mesh.serviceRules().isKept(instance);
