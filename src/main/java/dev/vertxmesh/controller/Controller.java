@@ -207,7 +207,31 @@ final class Controller {
     SavedMesh.State state =
         CurrentMesh.first(order.spec().withoutActorType(), found.shape(), found.members());
     return MeshRegistration.claim(scope, found.shape(), found.listing())
+        .compose(
+            entry -> scope.isDirect() ? requireNotStored(entry) : Future.succeededFuture(entry))
         .map(entry -> begin(scope, entry, state, found.survey()));
+  }
+
+  /**
+   * Gives the name back if another JVM has spawned the offered mesh meanwhile. A partition can lose
+   * its registry entry, and the claim then succeeds although that mesh runs.
+   */
+  private Future<MeshRegistration> requireNotStored(MeshRegistration entry) {
+    SpawnMesh spec = order.spec();
+    return node.registry()
+        .controllers()
+        .get(spec.mesh())
+        .compose(
+            stored ->
+                stored.filter(other -> other.order().type().equals(spec.type())).isEmpty()
+                    ? Future.succeededFuture(entry)
+                    : entry
+                        .remove()
+                        .compose(
+                            removed ->
+                                Future.failedFuture(
+                                    ErrorCode.UNAVAILABLE.because(
+                                        "another JVM has spawned '" + spec.mesh() + "'"))));
   }
 
   private ControlledMesh begin(

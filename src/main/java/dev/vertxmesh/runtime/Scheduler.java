@@ -30,6 +30,11 @@ public interface Scheduler extends Ticker {
   /** Runs {@code task} once after {@code delay}, and returns the id of the timer. */
   long after(Duration delay, Runnable task);
 
+  /** The time of day in milliseconds, on which epochs are based. It must not measure durations. */
+  default long epochMillis() {
+    return System.currentTimeMillis();
+  }
+
   /** Completes after {@code delay}. */
   default Future<Void> delay(Duration delay) {
     return Future.future(due -> after(delay, due::complete));

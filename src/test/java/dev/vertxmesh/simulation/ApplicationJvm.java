@@ -168,6 +168,11 @@ final class ApplicationJvm implements SimulatedControllers.Environment {
         () -> ApplicationHost.findMesh(registry, spec).compose(found -> host.offer(spec)));
   }
 
+  /** Spawns a singleton, as a JVM does that has not found it. */
+  Future<?> spawnSingleton(String mesh) {
+    return jvm.main.call(() -> controllers.spawn(spec(mesh, OfferKind.SINGLETON, 1).build()));
+  }
+
   /** Supervises a verticle on a proc agent of its own. */
   Future<Void> supervise(String mesh) {
     String proc = member.localNode() + "-" + mesh;

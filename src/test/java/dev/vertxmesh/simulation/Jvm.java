@@ -120,6 +120,11 @@ final class Jvm implements Scheduler {
   }
 
   @Override
+  public long epochMillis() {
+    return timeline.now();
+  }
+
+  @Override
   public long after(Duration delay, Runnable task) {
     Context owner = context();
     long[] id = {NO_TIMER};

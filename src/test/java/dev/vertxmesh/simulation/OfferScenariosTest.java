@@ -14,6 +14,7 @@ import dev.vertxmesh.protocol.ControllerMessages.FindRanks;
 import dev.vertxmesh.protocol.ControllerMessages.FoundRanks;
 import dev.vertxmesh.protocol.ControllerMessages.RollMesh;
 import dev.vertxmesh.protocol.ControllerMessages.ScaleMesh;
+import dev.vertxmesh.registry.MeshRecord;
 import io.vertx.core.Future;
 import java.time.Duration;
 import java.util.List;
@@ -154,6 +155,48 @@ class OfferScenariosTest extends Scenario {
 
     assertThat(old.isLive()).isTrue();
     assertThat(found.coming()).isEqualTo(Ranks.of(0));
+  }
+
+  @ParameterizedTest
+  @ValueSource(ints = {0, 1})
+  void fencingTokenRisesAfterTheMajorityThatKnewItIsLost(int index) {
+    start(1);
+    start(2);
+    ApplicationJvm survivor = application.up().get(index);
+    faults.partition(survivor.member.machine, Network.Block.DROP, Duration.ofMinutes(2));
+    world.run(Duration.ofSeconds(30));
+    application.shutDown(singleton().owner);
+    world.run(Duration.ofSeconds(10));
+    OfferedActor unseen = singleton();
+
+    application.up().stream().filter(jvm -> jvm != survivor).forEach(application::powerOff);
+    awaitSuccessor(unseen);
+
+    assertThat(singleton().spawn.fencingToken()).isGreaterThan(unseen.spawn.fencingToken());
+  }
+
+  @Test
+  void lateSpawnDoesNotReplaceAMeshWhoseRegistryEntryWasLost() {
+    start(1);
+    start(2);
+    OfferedActor running = singleton();
+    ApplicationJvm late = application.up().get(2);
+    Table<MeshRecord> registry = late.member.side.meshes;
+
+    Future<?> spawn = late.spawnSingleton(BILLING);
+    world.await(
+        "the answer",
+        () -> {
+          registry
+              .get(BILLING)
+              .filter(entry -> entry.epoch() == running.spawn.epoch())
+              .ifPresent(registry::remove);
+          return spawn.isComplete();
+        });
+    world.run(Duration.ofMinutes(2));
+
+    assertThat(spawn.cause()).hasMessageContaining("another JVM has spawned");
+    assertThat(check.serving(BILLING)).containsExactly(running);
   }
 
   @Test

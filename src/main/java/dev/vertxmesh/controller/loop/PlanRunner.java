@@ -81,6 +81,7 @@ public final class PlanRunner {
     long skipped = (scope.term().takeovers() - 1) * CurrentMesh.BLOCK;
     mesh.takeover = new Takeover(unverified, mesh.reserved);
     mesh.assignments = mesh.assignments.after(mesh.reserved + skipped);
+    skipUnseenIncarnations();
     mesh.reserved = mesh.assignments.incarnation() + CurrentMesh.BLOCK;
     // A start that may have been carried out is not sent again: a poll shows its outcome.
     loop.observe(
@@ -95,7 +96,20 @@ public final class PlanRunner {
     loop.start(this::reconcile);
   }
 
+  /**
+   * Raises the incarnation of an offered mesh to its age in milliseconds. Its records are only in
+   * memory, so the JVMs that knew the latest fencing tokens may all be gone.
+   */
+  private void skipUnseenIncarnations() {
+    if (scope.isDirect()) {
+      mesh.assignments = mesh.assignments.after(scope.scheduler().epochMillis() - scope.epoch());
+    }
+  }
+
   private void reconcile() {
+    if (!hadQuorum && mesh.noQuorum().isEmpty()) {
+      skipUnseenIncarnations();
+    }
     Assignments before = mesh.assignments;
     Rollout rollout = mesh.rollout();
     Policy rules = mesh.phase() == Phase.RUNNING ? mesh.policy() : mesh.policy().withoutRestarts();
