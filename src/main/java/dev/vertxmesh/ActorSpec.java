@@ -65,7 +65,7 @@ public final class ActorSpec extends MeshSpec<ActorSpec> {
 
   /** Sets the threading model; event loops by default. */
   public ActorSpec threading(Threading model) {
-    threading = model.inMessages();
+    threading = model.toProtocol();
     return this;
   }
 

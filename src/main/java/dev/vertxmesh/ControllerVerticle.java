@@ -70,7 +70,8 @@ public abstract sealed class ControllerVerticle<M extends MeshHandle<M>> extends
   }
 
   private Future<?> spawnConfigured(MeshClient client) {
-    ControllerContext.Order configured = ControllerContext.Order.from(Optional.of(kind), config());
+    ControllerContext.MeshConfig configured =
+        ControllerContext.MeshConfig.from(Optional.of(kind), config());
     SpawnMesh request = configured.spec();
     if (request.kind() != kind) {
       throw new IllegalArgumentException(

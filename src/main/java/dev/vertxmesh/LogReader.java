@@ -139,7 +139,7 @@ public final class LogReader {
 
   private ReadLog request(LogStream stream, boolean previous, long from) {
     ReadLog request =
-        new ReadLog(proc, stream.inMessages(), previous, from, ReadLog.MOST_BYTES, since);
+        new ReadLog(proc, stream.toProtocol(), previous, from, ReadLog.MOST_BYTES, since);
     return masked ? request.withMasking() : request;
   }
 

@@ -9,7 +9,7 @@ public enum LogStream {
   /** Standard error. */
   ERR;
 
-  HostMessages.LogStream inMessages() {
+  HostMessages.LogStream toProtocol() {
     return HostMessages.LogStream.valueOf(name());
   }
 }

@@ -402,7 +402,7 @@ public final class Mesh implements Shareable {
           return client.askHost(
               host,
               new Request<>(
-                  errorPrefix, Action.STOP_HOST, stop, HostStopped.class, Services.LONGEST));
+                  errorPrefix, Action.STOP_HOST, stop, HostStopped.class, Services.MAX_WAIT));
         });
   }
 
@@ -576,12 +576,12 @@ public final class Mesh implements Shareable {
     Request<ThreadDump> request =
         new Request<>(errorPrefix, Action.DUMP_THREADS, dump, ThreadDump.class, THREADS_TIMEOUT);
     return client
-        .call(() -> proc(procId, errorPrefix).compose(proc -> askAbout(proc, request)))
+        .call(() -> proc(procId, errorPrefix).compose(proc -> askHostOrProc(proc, request)))
         .map(ThreadDump::lines);
   }
 
   /** Asks the host of a proc, or an external proc itself. */
-  private <T> Future<T> askAbout(ProcRecord proc, Request<T> request) {
+  private <T> Future<T> askHostOrProc(ProcRecord proc, Request<T> request) {
     return proc.host().isEmpty()
         ? client.ask(Addresses.proc(proc.id()), Future.succeededFuture(proc.node()), request)
         : client.askHost(proc.host(), request);

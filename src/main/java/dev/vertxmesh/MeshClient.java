@@ -226,7 +226,7 @@ final class MeshClient {
         mesh,
         request.timeout(),
         failure ->
-            ReplyFailures.isNobodyThere(failure.getCause())
+            ReplyFailures.hasNoConsumer(failure.getCause())
                 || (isRepeatable(request.message()) && hasLeft(failure)),
         now -> ask(address, Future.succeededFuture(now.node()), request));
   }
@@ -357,7 +357,7 @@ final class MeshClient {
       return new MeshException(cause.getMessage(), cause);
     }
     String reason = cause.getMessage();
-    if (ReplyFailures.isNobodyThere(cause)) {
+    if (ReplyFailures.hasNoConsumer(cause)) {
       reason = "no host of the cluster accepts spawn requests; start one";
     } else if (ReplyFailures.isTimeout(cause)) {
       reason =
@@ -381,7 +381,7 @@ final class MeshClient {
         record.name(),
         (name, known) -> {
           MeshClientState present = known == null ? null : known.get();
-          if (present == null || !present.takeIfContinued(record)) {
+          if (present == null || !present.applyIfSameMesh(record)) {
             return new WeakReference<>(fresh);
           }
 
@@ -396,7 +396,7 @@ final class MeshClient {
     if (record.outlivesEpochs()) {
       Optional.ofNullable(meshes.get(record.name()))
           .map(WeakReference::get)
-          .ifPresent(open -> open.takeIfContinued(record));
+          .ifPresent(open -> open.applyIfSameMesh(record));
     }
   }
 

@@ -91,7 +91,7 @@ final class MeshClientState implements Destination {
   }
 
   /** Whether {@code other} is the record of the same mesh, and not of a later one of its name. */
-  boolean isStill(MeshRecord other) {
+  boolean hasSameEpoch(MeshRecord other) {
     return other.epoch() == record.epoch();
   }
 
@@ -119,26 +119,30 @@ final class MeshClientState implements Destination {
         .registry()
         .meshes()
         .get(name())
-        .onSuccess(found -> found.ifPresent(this::takeIfContinued));
+        .onSuccess(found -> found.ifPresent(this::applyIfSameMesh));
   }
 
   /** Applies a record if it describes this mesh, and returns whether it does. */
-  synchronized boolean takeIfContinued(MeshRecord found) {
+  synchronized boolean applyIfSameMesh(MeshRecord found) {
     boolean continued = found.continues(record);
     if (continued) {
-      take(found);
+      applyRecord(found);
     }
     return continued;
   }
 
   /** As {@link #refresh}, but also accepts the record of a mesh that was spawned again. */
   Future<?> reload() {
-    return client.registry().meshes().get(name()).onSuccess(found -> found.ifPresent(this::take));
+    return client
+        .registry()
+        .meshes()
+        .get(name())
+        .onSuccess(found -> found.ifPresent(this::applyRecord));
   }
 
   /** Applies a newer record of this mesh, or of a respawned one with another controller. */
-  synchronized void take(MeshRecord found) {
-    boolean successor = !isStill(found);
+  synchronized void applyRecord(MeshRecord found) {
+    boolean successor = !hasSameEpoch(found);
     boolean keepsKeys =
         found.continues(record)
             && found.extent().equals(record.extent())

@@ -64,7 +64,7 @@ public final class MeshException extends RuntimeException {
     if (cause instanceof TimeoutException || ReplyFailures.isTimeout(cause)) {
       return FailureKind.TIMEOUT;
     }
-    if (ReplyFailures.isNobodyThere(cause)) {
+    if (ReplyFailures.hasNoConsumer(cause)) {
       return FailureKind.UNREACHABLE;
     }
     if (ErrorCode.outcomeOf(cause).equals(Optional.of(RequestOutcome.NO_QUORUM))) {

@@ -180,7 +180,7 @@ public abstract sealed class MeshHandle<M extends MeshHandle<M>>
     return terminate(
         Action.STOP,
         new StopMesh(name(), ranksToStop(), reason, null, owned),
-        belongsToService() ? Services.LONGEST : maxStopTime);
+        belongsToService() ? Services.MAX_WAIT : maxStopTime);
   }
 
   /**
@@ -260,7 +260,7 @@ public abstract sealed class MeshHandle<M extends MeshHandle<M>>
                         Action.RESTART,
                         new RestartRanks(
                             name(), requireBaseRanks(ranks), reason, deadline.orElse(null)),
-                        deadline.orElse(Services.LONGEST).plus(STOP_GRACE))
+                        deadline.orElse(Services.MAX_WAIT).plus(STOP_GRACE))
                     .compose(
                         state ->
                             state.epoch() == mesh.epoch()
@@ -316,7 +316,7 @@ public abstract sealed class MeshHandle<M extends MeshHandle<M>>
                 request(
                         Action.SCALE,
                         new ScaleMesh(name(), label, size, reason, defaultDeadline().orElse(null)),
-                        defaultDeadline().orElse(Services.LONGEST).plus(STOP_GRACE))
+                        defaultDeadline().orElse(Services.MAX_WAIT).plus(STOP_GRACE))
                     .compose(state -> mesh.reload().map(state)));
   }
 
@@ -397,7 +397,7 @@ public abstract sealed class MeshHandle<M extends MeshHandle<M>>
   }
 
   private Throwable explainMissingController(Throwable failure) {
-    return ReplyFailures.isNobodyThere(failure.getCause())
+    return ReplyFailures.hasNoConsumer(failure.getCause())
         ? new MeshException(
             "mesh '"
                 + name()

@@ -53,7 +53,7 @@ record Singleton(MeshClient client, ActorSpec actor, ProcSpec proc) {
 
   private Future<MeshClientState> spawnOn(MeshClientState state, Optional<MeshRecord> before) {
     ProcMesh procs = new ProcMesh(state, state.whole(), false);
-    boolean isNew = before.filter(state::isStill).isEmpty();
+    boolean isNew = before.filter(state::hasSameEpoch).isEmpty();
     return client
         .call(() -> client.spawnOrFind(actor, Optional.of(procs)))
         .recover(

@@ -47,7 +47,7 @@ final class SingletonKeeper {
   private long retryTimer = Scheduler.NO_TIMER;
 
   /** The hosts that knew the singleton. While one of them runs, the cluster has not lost it. */
-  private List<String> witnesses;
+  private List<String> knownHosts;
 
   /** The last record of the singleton, unless the last host has stopped it. */
   private Optional<MeshRecord> lastSeen;
@@ -58,7 +58,7 @@ final class SingletonKeeper {
     this.handle = handle;
     this.membership = client.registry().membership();
     this.context = Contexts.detached(client.vertx());
-    this.witnesses = membership.dataNodes();
+    this.knownHosts = membership.dataNodes();
     this.lastSeen = Optional.of(handle.record());
   }
 
@@ -125,7 +125,7 @@ final class SingletonKeeper {
     if (listing.filter(MeshRecord::isRunning).isPresent()) {
       return follow(listing.get());
     }
-    if (!Collections.disjoint(witnesses, membership.dataNodes())) {
+    if (!Collections.disjoint(knownHosts, membership.dataNodes())) {
       return Future.succeededFuture();
     }
     return isForeign().compose(foreign -> foreign ? warnOfForeignCluster() : createAgain());
@@ -176,13 +176,13 @@ final class SingletonKeeper {
   }
 
   private Future<Void> follow(MeshRecord running) {
-    witnesses = membership.dataNodes();
-    if (handle.isStill(running)) {
+    knownHosts = membership.dataNodes();
+    if (handle.hasSameEpoch(running)) {
       lastSeen = lastSeen.map(earlier -> running);
       return Future.succeededFuture();
     }
     lastSeen = Optional.of(running);
-    handle.take(running);
+    handle.applyRecord(running);
     return watch.isEmpty() ? Future.succeededFuture() : subscribe().mapEmpty();
   }
 

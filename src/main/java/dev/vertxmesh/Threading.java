@@ -11,7 +11,7 @@ public enum Threading {
   /** Virtual threads, on which they may await futures. Their procs need Java 21 or later. */
   VIRTUAL_THREAD;
 
-  SpawnActors.Threading inMessages() {
+  SpawnActors.Threading toProtocol() {
     return SpawnActors.Threading.valueOf(name());
   }
 }

@@ -234,7 +234,7 @@ class OwnVerticlesTest {
   }
 
   @Test
-  void nameKeepsItsKind() {
+  void nameCannotBeReusedForAnotherKindOfMesh() {
     ActorMesh taken = await(mesh.singleton("taken", Counting::new));
     count(taken);
 

@@ -104,7 +104,7 @@ public class Encodings {
     }
 
     Object decode(Object message, Buffer bytes) {
-      return Json.readNews(message.getClass(), bytes);
+      return Json.readLenient(message.getClass(), bytes);
     }
 
     JsonObject fields(Object message) {

@@ -46,7 +46,7 @@ final class KeysJob implements Job {
 
   @Override
   public void run(Run run) throws Exception {
-    String keys = KeyFile.make(run.directory().resolve("keys-" + System.nanoTime())).toString();
+    String keys = KeyFile.generate(run.directory().resolve("keys-" + System.nanoTime())).toString();
     Measured plain = Measured.in(run.cluster());
     Measured secure = Measured.in(run.cluster("mesh.cluster.keys", keys));
     for (int round = 1; round <= run.size(1, 8); round++) {

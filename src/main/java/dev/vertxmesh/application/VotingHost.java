@@ -168,7 +168,8 @@ final class VotingHost {
             proc,
             settings);
     ActionConsumer endpoint =
-        ActionConsumer.at(vertx, record.address()).atMost(settings.get(MeshSettings.MESSAGE_LIMIT));
+        ActionConsumer.at(vertx, record.address())
+            .maxBodySize(settings.get(MeshSettings.MESSAGE_LIMIT));
     host.serve(endpoint);
     HostRegistration registration =
         new HostRegistration(
@@ -176,7 +177,7 @@ final class VotingHost {
     return deploy(agent)
         .onSuccess(id -> agentDeployment = id)
         .compose(deployed -> registration.begin())
-        .onSuccess(registered -> stopActions.push(registration::end))
+        .onSuccess(registered -> stopActions.push(registration::deregister))
         .compose(registered -> join(quorum))
         .compose(joined -> deploy(MeshSpawnService.forApplication(settings, record.name())))
         .compose(deployed -> host.start())

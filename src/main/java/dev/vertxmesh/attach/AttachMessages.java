@@ -12,7 +12,7 @@ final class AttachMessages {
 
   private AttachMessages() {}
 
-  enum Want {
+  enum RequestType {
     /** Joins the cluster as an attached node; answered with {@link Joined}. */
     JOIN,
     /** Publishes where the proc's event bus listens. */
@@ -42,7 +42,7 @@ final class AttachMessages {
    * @param sequence distinguishes the consumers of one node and address; in a lookup, the number of
    *     the proc's local consumers of that address
    */
-  record Request(long call, Want want, String name, long sequence, Optional<Place> place) {
+  record Request(long call, RequestType want, String name, long sequence, Optional<Place> place) {
 
     Request {
       want = Checks.require("want", want);
@@ -53,7 +53,7 @@ final class AttachMessages {
   /**
    * Host → proc.
    *
-   * @param call which request this answers; 0 for {@link News}
+   * @param call which request this answers; 0 for {@link Notification}
    */
   record Answer(long call, Optional<String> failure, Optional<JsonObject> result) {}
 
@@ -99,7 +99,7 @@ final class AttachMessages {
    *
    * @param address an address that was looked up, and must be looked up again
    */
-  record News(Optional<String> address, Optional<Change> change) {}
+  record Notification(Optional<String> address, Optional<Change> change) {}
 
   /** A membership change, with the resulting view. */
   record Change(String kind, String node, boolean data, int dataMembersLeft, View view) {}

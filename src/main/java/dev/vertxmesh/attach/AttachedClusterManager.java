@@ -9,10 +9,10 @@ import dev.vertxmesh.attach.AttachMessages.Change;
 import dev.vertxmesh.attach.AttachMessages.CommonConfig;
 import dev.vertxmesh.attach.AttachMessages.Consumers;
 import dev.vertxmesh.attach.AttachMessages.Joined;
-import dev.vertxmesh.attach.AttachMessages.News;
+import dev.vertxmesh.attach.AttachMessages.Notification;
 import dev.vertxmesh.attach.AttachMessages.Place;
 import dev.vertxmesh.attach.AttachMessages.Request;
-import dev.vertxmesh.attach.AttachMessages.Want;
+import dev.vertxmesh.attach.AttachMessages.RequestType;
 import dev.vertxmesh.attach.SharedDataMessages.Operation;
 import dev.vertxmesh.attach.SharedDataMessages.Payload;
 import dev.vertxmesh.platform.CloseHooks;
@@ -145,11 +145,12 @@ public final class AttachedClusterManager implements ClusterManager, Membership.
   public void join(Completable<Void> promise) {
     lookups = new ConsumerLookups(Contexts.eventBus(vertx), addresses);
     Context context = vertx.getOrCreateContext();
-    context.runOnContext(begin -> ask(Want.JOIN, "", 0).map(this::onJoined).onComplete(promise));
+    context.runOnContext(
+        begin -> ask(RequestType.JOIN, "", 0).map(this::onJoined).onComplete(promise));
   }
 
   private Void onJoined(JsonObject answer) {
-    joined = Json.readNews(Joined.class, answer);
+    joined = Json.readLenient(Joined.class, answer);
     sharedData = new SharedDataClient(vertx, Addresses.registry(hostNode()));
     // A newer view may already have arrived.
     view.compareAndSet(null, joined.view());
@@ -211,7 +212,8 @@ public final class AttachedClusterManager implements ClusterManager, Membership.
   @Override
   public void setNodeInfo(NodeInfo info, Completable<Void> promise) {
     own = info;
-    ask(new Request(calls.incrementAndGet(), Want.LISTEN, "", 0, Optional.of(Place.of(info))))
+    ask(new Request(
+            calls.incrementAndGet(), RequestType.LISTEN, "", 0, Optional.of(Place.of(info))))
         .<Void>mapEmpty()
         .onComplete(promise);
   }
@@ -219,7 +221,8 @@ public final class AttachedClusterManager implements ClusterManager, Membership.
   @Override
   public void getNodeInfo(String node, Completable<NodeInfo> promise) {
     Future<NodeInfo> found =
-        ask(Want.LOCATE, node, 0).map(answer -> Json.readNews(Place.class, answer).info());
+        ask(RequestType.LOCATE, node, 0)
+            .map(answer -> Json.readLenient(Place.class, answer).info());
     NodeLookups.provideNodeInfo(vertx, found, promise);
   }
 
@@ -230,7 +233,7 @@ public final class AttachedClusterManager implements ClusterManager, Membership.
       lookups.invalidate(address);
       promise.succeed();
     } else {
-      ask(Want.REGISTER, address, info.seq()).<Void>mapEmpty().onComplete(promise);
+      ask(RequestType.REGISTER, address, info.seq()).<Void>mapEmpty().onComplete(promise);
     }
   }
 
@@ -242,7 +245,7 @@ public final class AttachedClusterManager implements ClusterManager, Membership.
       lookups.invalidate(address);
       promise.succeed();
     } else {
-      ask(Want.UNREGISTER, address, info.seq()).<Void>mapEmpty().onComplete(promise);
+      ask(RequestType.UNREGISTER, address, info.seq()).<Void>mapEmpty().onComplete(promise);
     }
   }
 
@@ -264,12 +267,12 @@ public final class AttachedClusterManager implements ClusterManager, Membership.
   }
 
   private Future<List<RegistrationInfo>> consumers(String address) {
-    return ask(Want.LOOK_UP, address, localOnly.getOrDefault(address, Set.of()).size())
+    return ask(RequestType.LOOK_UP, address, localOnly.getOrDefault(address, Set.of()).size())
         .map(
             answer -> {
               List<RegistrationInfo> all =
                   new ArrayList<>(localOnly.getOrDefault(address, Set.of()));
-              Json.readNews(Consumers.class, answer)
+              Json.readLenient(Consumers.class, answer)
                   .nodes()
                   .forEach(
                       (node, count) ->
@@ -283,7 +286,7 @@ public final class AttachedClusterManager implements ClusterManager, Membership.
    * Sends a request to the host, and completes on the agents' event loop. Several callers may await
    * the same answer, and an actor that asked first must not delay them by blocking its own loop.
    */
-  private Future<JsonObject> ask(Want want, String name, long sequence) {
+  private Future<JsonObject> ask(RequestType want, String name, long sequence) {
     return ask(new Request(calls.incrementAndGet(), want, name, sequence, Optional.empty()));
   }
 
@@ -295,13 +298,13 @@ public final class AttachedClusterManager implements ClusterManager, Membership.
   }
 
   /** Handles a message from the host. Runs on the thread that reads the control socket. */
-  public void hear(String message) {
-    Answer answer = Json.readNews(Answer.class, message);
+  public void onHostMessage(String message) {
+    Answer answer = Json.readLenient(Answer.class, message);
     JsonObject result = answer.result().orElseGet(JsonObject::new);
     if (answer.call() == 0) {
-      News news = Json.readNews(News.class, result);
-      news.address().ifPresent(address -> lookups.invalidate(address));
-      news.change().ifPresent(this::onChange);
+      Notification notification = Json.readLenient(Notification.class, result);
+      notification.address().ifPresent(address -> lookups.invalidate(address));
+      notification.change().ifPresent(this::onChange);
       return;
     }
     Promise<JsonObject> pendingReply = pending.remove(answer.call());
@@ -391,7 +394,7 @@ public final class AttachedClusterManager implements ClusterManager, Membership.
       return;
     }
     HeldLock lock = new HeldLock(vertx.getOrCreateContext());
-    ask(new Request(lock.call, Want.LOCK, name, timeout, Optional.empty()))
+    ask(new Request(lock.call, RequestType.LOCK, name, timeout, Optional.empty()))
         .compose(granted -> lock.hold(name))
         .onComplete(promise);
   }
@@ -462,7 +465,7 @@ public final class AttachedClusterManager implements ClusterManager, Membership.
     public void release() {
       if (locks.remove(this)) {
         CloseHooks.remove(verticle, this);
-        ask(Want.UNLOCK, "", call);
+        ask(RequestType.UNLOCK, "", call);
       }
     }
 

@@ -8,7 +8,7 @@ import dev.vertxmesh.attach.AttachMessages.Change;
 import dev.vertxmesh.attach.AttachMessages.CommonConfig;
 import dev.vertxmesh.attach.AttachMessages.Consumers;
 import dev.vertxmesh.attach.AttachMessages.Joined;
-import dev.vertxmesh.attach.AttachMessages.News;
+import dev.vertxmesh.attach.AttachMessages.Notification;
 import dev.vertxmesh.attach.AttachMessages.Place;
 import dev.vertxmesh.attach.AttachMessages.Request;
 import dev.vertxmesh.platform.ClusterLocks;
@@ -79,13 +79,13 @@ public final class AttachedNodes {
 
     String node();
 
-    void hear(String request);
+    void onRequest(String request);
 
     /** Writes this node's proc record to the registry, and restores it if it is lost. */
-    Future<Void> enter(ProcRecord proc);
+    Future<Void> registerProc(ProcRecord proc);
 
     /** Removes all registrations of a node that is gone. Idempotent. */
-    void end();
+    void detach();
   }
 
   /**
@@ -122,9 +122,9 @@ public final class AttachedNodes {
     }
   }
 
-  /** Attaches the proc with that id; {@code tell} sends messages to it. Thread-safe. */
-  public Attachment attach(String id, Consumer<String> tell) {
-    Session session = new Session(id, tell);
+  /** Attaches the proc with that id; {@code send} sends messages to it. Thread-safe. */
+  public Attachment attach(String id, Consumer<String> send) {
+    Session session = new Session(id, send);
     LIVE_NODES.add(session.node);
     sessions.put(session.node, session);
     return session;
@@ -132,7 +132,7 @@ public final class AttachedNodes {
 
   public Future<Void> close() {
     watch.close();
-    sessions.values().forEach(Session::end);
+    sessions.values().forEach(Session::detach);
     return calls
         .unregister()
         .transform(unregistered -> listener)
@@ -185,8 +185,8 @@ public final class AttachedNodes {
     Change forwarded =
         new Change(
             change.kind().name(), change.node(), change.data(), change.dataMembersLeft(), view);
-    News news = new News(Optional.empty(), Optional.of(forwarded));
-    sessions.values().forEach(session -> session.tell(news));
+    Notification notification = new Notification(Optional.empty(), Optional.of(forwarded));
+    sessions.values().forEach(session -> session.send(notification));
     if (change.kind() == Kind.MERGED) {
       sessions.values().forEach(Session::onMerged);
     }
@@ -237,7 +237,7 @@ public final class AttachedNodes {
 
     private final String node = manager.getNodeId() + "/" + NODE_SEQUENCE.incrementAndGet();
     private final String id;
-    private final Consumer<String> tell;
+    private final Consumer<String> send;
     private final Context context = Contexts.detached(vertx);
     private final ProcLocks locks = new ProcLocks(new ClusterLocks(hazelcast, context));
 
@@ -250,9 +250,9 @@ public final class AttachedNodes {
 
     private record Registered(String address, RegistrationInfo info) {}
 
-    Session(String id, Consumer<String> tell) {
+    Session(String id, Consumer<String> send) {
       this.id = id;
-      this.tell = tell;
+      this.send = send;
     }
 
     @Override
@@ -261,9 +261,9 @@ public final class AttachedNodes {
     }
 
     @Override
-    public void hear(String text) {
+    public void onRequest(String text) {
       try {
-        Request request = Json.readNews(Request.class, text);
+        Request request = Json.readLenient(Request.class, text);
         context.runOnContext(turn -> handleRequest(request));
       } catch (RequestRejectedException unreadable) {
         LOG.warn("node {} sent an unreadable request: {}", node, unreadable.getMessage());
@@ -360,7 +360,7 @@ public final class AttachedNodes {
 
     void changed(String address) {
       if (lookedUp.remove(address) != null) {
-        tell(new News(Optional.of(address), Optional.empty()));
+        send(new Notification(Optional.of(address), Optional.empty()));
       }
     }
 
@@ -368,28 +368,28 @@ public final class AttachedNodes {
       Set.copyOf(lookedUp.keySet()).forEach(this::changed);
     }
 
-    void tell(News news) {
-      tell(new Answer(0, Optional.empty(), Optional.of(Json.toJson(news))));
+    void send(Notification notification) {
+      send(new Answer(0, Optional.empty(), Optional.of(Json.toJson(notification))));
     }
 
     private void answer(Request request, Future<?> done) {
       done.map(result -> Optional.ofNullable(result).map(Json::toJson))
-          .onSuccess(result -> tell(new Answer(request.call(), Optional.empty(), result)))
+          .onSuccess(result -> send(new Answer(request.call(), Optional.empty(), result)))
           .onFailure(
               failure -> {
                 String why = String.valueOf(failure.getMessage());
-                tell(new Answer(request.call(), Optional.of(why), Optional.empty()));
+                send(new Answer(request.call(), Optional.of(why), Optional.empty()));
               });
     }
 
-    private void tell(Answer answer) {
-      tell.accept(Json.toText(answer));
+    private void send(Answer answer) {
+      send.accept(Json.toText(answer));
     }
 
     @Override
-    public Future<Void> enter(ProcRecord entered) {
+    public Future<Void> registerProc(ProcRecord entered) {
       proc = Optional.of(entered);
-      return registry.enter(entered).compose(done -> removeIfEnded());
+      return registry.registerProc(entered).compose(done -> removeIfEnded());
     }
 
     /**
@@ -407,7 +407,7 @@ public final class AttachedNodes {
      * would look unresponsive.
      */
     @Override
-    public void end() {
+    public void detach() {
       LIVE_NODES.remove(node);
       if (sessions.remove(node) == null) {
         return;

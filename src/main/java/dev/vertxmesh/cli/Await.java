@@ -126,7 +126,7 @@ final class Await {
   }
 
   /** Waits silently for work that finishes within {@code limit} after JVM shutdown begins. */
-  <T> T outlast(Duration limit, CompletableFuture<T> work) {
+  <T> T getThroughShutdown(Duration limit, CompletableFuture<T> work) {
     cleanUpTimeouts.add(() -> limit);
     return result(work);
   }
@@ -148,7 +148,7 @@ final class Await {
     return result;
   }
 
-  void untilEnd(CompletableFuture<?> stage) {
+  void untilDoneOrShutdown(CompletableFuture<?> stage) {
     CompletableFuture.anyOf(stage, stopping).handle((value, failure) -> null).join();
   }
 

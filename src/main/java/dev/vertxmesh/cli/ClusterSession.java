@@ -1,7 +1,7 @@
 package dev.vertxmesh.cli;
 
 import static dev.vertxmesh.cli.ClusterAddress.TOKEN_VARIABLE;
-import static dev.vertxmesh.protocol.Json.readNews;
+import static dev.vertxmesh.protocol.Json.readLenient;
 
 import dev.vertxmesh.compat.OlderWording;
 import dev.vertxmesh.http.ApiSocket;
@@ -159,7 +159,7 @@ final class ClusterSession {
         hosts.put(
             host.getString("host"),
             Optional.ofNullable(host.getJsonObject("memory"))
-                .map(json -> readNews(Memory.class, Json.encode(json, false))));
+                .map(json -> readLenient(Memory.class, Json.encode(json, false))));
       }
     }
     return hosts;

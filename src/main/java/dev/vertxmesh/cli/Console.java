@@ -23,7 +23,7 @@ import java.util.regex.Pattern;
  *
  * @param program the name by which the user invoked this command, so that hints can be pasted
  */
-record Console(PrintWriter answers, PrintWriter remarks, boolean hasColours, String program) {
+record Console(PrintWriter stdout, PrintWriter stderr, boolean hasColours, String program) {
 
   enum Colour {
     RED(31),
@@ -85,7 +85,7 @@ record Console(PrintWriter answers, PrintWriter remarks, boolean hasColours, Str
 
   /** Whether the output has no reader, because the pipe or the terminal is closed. */
   boolean isClosed() {
-    return answers.checkError() || (isTerminal() && isHungUp());
+    return stdout.checkError() || (isTerminal() && isHungUp());
   }
 
   /** Detects a closed terminal even without SIGHUP, because it cannot be reopened. */
@@ -101,20 +101,19 @@ record Console(PrintWriter answers, PrintWriter remarks, boolean hasColours, Str
   }
 
   void line(String text) {
-    print(answers, text);
+    print(stdout, text);
   }
 
   void screen(List<String> lines) {
     List<String> clean = lines.stream().map(Console::escaped).toList();
     printRaw(
-        answers,
-        CURSOR_HOME + String.join(CLEAR_REST_OF_LINE + "\n", clean) + CLEAR_REST_OF_SCREEN);
+        stdout, CURSOR_HOME + String.join(CLEAR_REST_OF_LINE + "\n", clean) + CLEAR_REST_OF_SCREEN);
   }
 
   void trace(Throwable failure) {
     StringWriter trace = new StringWriter();
     failure.printStackTrace(new PrintWriter(trace));
-    print(remarks, trace.toString());
+    print(stderr, trace.toString());
   }
 
   void json(Object value) {
@@ -122,12 +121,12 @@ record Console(PrintWriter answers, PrintWriter remarks, boolean hasColours, Str
   }
 
   void remark(String text) {
-    print(remarks, paint(Colour.DIM, plain(withProgram(text))));
+    print(stderr, paint(Colour.DIM, plain(withProgram(text))));
   }
 
   /** Prints one line of detail about an error. */
   void evidence(String text) {
-    print(remarks, text);
+    print(stderr, text);
   }
 
   void property(String name, String value) {
@@ -149,7 +148,7 @@ record Console(PrintWriter answers, PrintWriter remarks, boolean hasColours, Str
   }
 
   void error(String text) {
-    print(remarks, paint(Colour.RED, ERROR) + plain(withProgram(text)));
+    print(stderr, paint(Colour.RED, ERROR) + plain(withProgram(text)));
   }
 
   /**

@@ -100,7 +100,7 @@ final class DrillCommand extends ClientCommand {
     String path = victim.path() + "/drill";
     JsonObject drill = session.post("requesting the " + fault, Duration.ZERO, path, request);
     String proc = drill.getString("proc") + ", pid " + drill.getLong("pid");
-    String due = DurationText.spoken(bound.within());
+    String due = DurationText.formatForDisplay(bound.within());
     console.remark(fault + " " + proc + "; the event is due within " + due + ".");
     CompletableFuture<Object> either = CompletableFuture.anyOf(measured, stream);
     await.get("waiting for the event", waitLimit.plusMinutes(1), either);
@@ -132,14 +132,17 @@ final class DrillCommand extends ClientCommand {
       console.json(result.put("event", event));
     } else if (event != null) {
       console.line(sentence(console, event));
-      console.line("measured  " + DurationText.spoken(elapsed));
-      console.line("bound     " + DurationText.spoken(bound.within()) + " = " + bound.formula());
+      console.line("measured  " + DurationText.formatForDisplay(elapsed));
+      console.line(
+          "bound     " + DurationText.formatForDisplay(bound.within()) + " = " + bound.formula());
     }
     if (elapsed.compareTo(bound.within()) <= 0) {
       return ExitCode.OK;
     }
     throw new CliException(
         event == null ? ExitCode.UNNOTICED : ExitCode.NOTICED_LATE,
-        "no event came within " + DurationText.spoken(bound.within()) + ". Is the machine busy?");
+        "no event came within "
+            + DurationText.formatForDisplay(bound.within())
+            + ". Is the machine busy?");
   }
 }

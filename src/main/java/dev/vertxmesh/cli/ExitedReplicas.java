@@ -30,30 +30,30 @@ record ExitedReplicas(List<JsonObject> all) {
     return new ExitedReplicas(Json.rows(found, "exits"));
   }
 
-  ExitedReplicas that(Predicate<JsonObject> test) {
+  ExitedReplicas filter(Predicate<JsonObject> test) {
     return new ExitedReplicas(all.stream().filter(test).toList());
   }
 
   ExitedReplicas failed() {
-    return that(exit -> exit.getBoolean("failed"));
+    return filter(exit -> exit.getBoolean("failed"));
   }
 
   ExitedReplicas since(Instant time) {
-    return that(exit -> !Instant.parse(exit.getString("ended")).isBefore(time));
+    return filter(exit -> !Instant.parse(exit.getString("ended")).isBefore(time));
   }
 
   /** The latest exit of each replica. */
   ExitedReplicas latest() {
     Map<Integer, JsonObject> byReplica = new HashMap<>();
     all.forEach(exit -> byReplica.put(exit.getInteger("replica"), exit));
-    return that(byReplica::containsValue);
+    return filter(byReplica::containsValue);
   }
 
   /** The latest exit of each replica, and its latest crash. */
   ExitedReplicas previous() {
     List<JsonObject> exits = latest().all;
     List<JsonObject> crashes = failed().latest().all;
-    return that(exit -> exits.contains(exit) || crashes.contains(exit));
+    return filter(exit -> exits.contains(exit) || crashes.contains(exit));
   }
 
   static String sentence(JsonObject exit) {

@@ -66,7 +66,8 @@ final class ExplainCommand extends MeshCommand.NodeCommand {
       console.json(bounds.stream().map(Bound::json).toList());
     } else {
       for (Bound bound : bounds) {
-        String within = bound.within().isZero() ? "never" : DurationText.spoken(bound.within());
+        String within =
+            bound.within().isZero() ? "never" : DurationText.formatForDisplay(bound.within());
         console.line(console.paint(Console.Colour.BOLD, bound.fault() + ": " + within));
         console.line("    = " + bound.formula());
         console.line("    " + bound.how());

@@ -243,7 +243,7 @@ final class FollowCommands {
       }
       ExitedReplicas exits =
           ExitedReplicas.of(name, session, console)
-              .that(
+              .filter(
                   exit -> wanted.ranks().isEmpty() || wanted.rank() == exit.getInteger("replica"));
       if (created.isPresent() || !exits.all().isEmpty()) {
         service = Optional.of(name);

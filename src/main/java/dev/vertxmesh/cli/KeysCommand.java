@@ -62,7 +62,7 @@ final class KeysCommand extends MeshCommand {
       }
     }
     Path directory =
-        (file == null ? KeyFile.usual().getParent() : file).toAbsolutePath().normalize();
+        (file == null ? KeyFile.defaultPath().getParent() : file).toAbsolutePath().normalize();
     Path keys = directory.resolve("api.p12");
     Path certificate = directory.resolve("api.pem");
     Path token = directory.resolve("api.token");
@@ -74,7 +74,7 @@ final class KeysCommand extends MeshCommand {
     }
     byte[] random = new byte[TOKEN_BYTES];
     new SecureRandom().nextBytes(random);
-    Files.writeString(certificate, KeyFile.read(KeyFile.make(keys, names)).pem());
+    Files.writeString(certificate, KeyFile.read(KeyFile.generate(keys, names)).pem());
     Files.createFile(
         token, PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rw-------")));
     Files.writeString(token, HexFormat.of().formatHex(random) + "\n");
@@ -106,9 +106,9 @@ final class KeysCommand extends MeshCommand {
   }
 
   private ExitCode makeClusterKeys() throws IOException {
-    Path output = file == null ? KeyFile.usual() : file;
+    Path output = file == null ? KeyFile.defaultPath() : file;
     try {
-      KeyFile.make(output);
+      KeyFile.generate(output);
     } catch (FileAlreadyExistsException exists) {
       throw new CliException(
           ExitCode.CONFLICT,

@@ -88,13 +88,13 @@ public final class Main {
       case "spawn" -> SpawnCommand.class;
       case "ask" -> MessageCommands.AskCommand.class;
       case "cast" -> MessageCommands.CastCommand.class;
-      case "stop" -> EndCommands.StopCommand.class;
-      case "kill" -> EndCommands.KillCommand.class;
-      case "restart" -> EndCommands.RestartCommand.class;
+      case "stop" -> StopCommands.StopCommand.class;
+      case "kill" -> StopCommands.KillCommand.class;
+      case "restart" -> StopCommands.RestartCommand.class;
       case "roll" -> RollCommand.class;
       case "rollback" -> RollbackCommand.class;
       case "scale" -> ScaleCommand.class;
-      case "drain" -> EndCommands.DrainCommand.class;
+      case "drain" -> StopCommands.DrainCommand.class;
       case "drill" -> DrillCommand.class;
       case "config" -> AboutCommands.ConfigCommand.class;
       case "explain" -> ExplainCommand.class;
@@ -147,8 +147,8 @@ public final class Main {
     }
     line.setCommandName(console.program());
     line.setExpandAtFiles(false);
-    line.setOut(console.answers());
-    line.setErr(console.remarks());
+    line.setOut(console.stdout());
+    line.setErr(console.stderr());
     line.setColorScheme(
         CommandLine.Help.defaultColorScheme(console.hasColours() ? Ansi.ON : Ansi.OFF));
     line.setUsageHelpWidth(WIDTH);

@@ -46,7 +46,7 @@ final class ReloadCommand extends ClientCommand {
     JsonObject before =
         session.post(
             "checking the installed version",
-            Services.LONGEST,
+            Services.MAX_WAIT,
             ClusterSession.path("hosts", host, "reload"),
             new JsonObject());
     List<String> replicas = before.getJsonArray("replicas").stream().map(String::valueOf).toList();

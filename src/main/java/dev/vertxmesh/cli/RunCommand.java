@@ -168,7 +168,7 @@ final class RunCommand extends MeshCommand.NodeCommand {
       await.get(
           "subscribing", host.mesh().find(serviceName).compose(all -> all.subscribe(printer)));
       Main.run(console, await, "logs", serviceName, "--follow", "--cluster", host.cluster());
-      await.untilEnd(ended);
+      await.untilDoneOrShutdown(ended);
       await.finish(
           "stopping " + serviceName,
           STOP_LIMIT.plus(
@@ -206,7 +206,7 @@ final class RunCommand extends MeshCommand.NodeCommand {
       console.line("More hosts:  " + host.join());
       console.line("Look at it:  " + host.describe(name));
       console.line("Ctrl-C stops it.");
-      await.untilEnd(ended);
+      await.untilDoneOrShutdown(ended);
     }
     if (lost || !failed.get().isEmpty()) {
       String problem = lost ? "it was lost." : failed.get().size() + " failed.";

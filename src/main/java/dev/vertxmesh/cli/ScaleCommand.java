@@ -20,7 +20,7 @@ import picocli.CommandLine.Parameters;
     footer = {"  ${COMMAND-FULL-NAME} shop 3", "  ${COMMAND-FULL-NAME} scores procs=12"})
 final class ScaleCommand extends ClientCommand {
   /** The host enforces the deadline, which depends on the timeouts of a service. */
-  private static final Duration LIMIT = Services.LONGEST;
+  private static final Duration LIMIT = Services.MAX_WAIT;
 
   @Parameters(
       index = "0",

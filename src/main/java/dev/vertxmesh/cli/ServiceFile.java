@@ -132,7 +132,7 @@ final class ServiceFile {
             throw new IllegalArgumentException("it has no 'services:'");
           }
           Map<String, Entry> named =
-              entries(services, "the name of each service, and below it its keys");
+              entries(services, "a mapping from service names to their options");
           if (named.isEmpty()) {
             throw services.problem("'services' is empty: indent each service below it");
           }

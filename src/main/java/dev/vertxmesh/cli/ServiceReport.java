@@ -59,7 +59,7 @@ record ServiceReport(ClientCommand command, JsonObject details) {
       if (option.getValue() instanceof JsonArray list) {
         value = key.equals("env") ? Json.joined(list) : Json.joined(list, " ");
       } else if (key.endsWith("-ms")) {
-        value = DurationText.spoken(Duration.ofMillis(options.getLong(key)));
+        value = DurationText.formatForDisplay(Duration.ofMillis(options.getLong(key)));
       }
       if (!value.isEmpty()) {
         console().property(key.replaceFirst("-ms$", ""), value);
@@ -254,7 +254,7 @@ record ServiceReport(ClientCommand command, JsonObject details) {
   }
 
   private static String cell(String text) {
-    return LogText.cut(text.lines().findFirst().orElse(""), MAX_CELL_LENGTH);
+    return LogText.truncate(text.lines().findFirst().orElse(""), MAX_CELL_LENGTH);
   }
 
   static String seconds(String time) {

@@ -56,7 +56,7 @@ final class UpCommand extends MeshCommand.NodeCommand {
           settings.with(SettingsLayer.commandLine(Map.of(MeshSettings.HOST_NAME.name(), host)));
     }
     if (replicaFormat != null) {
-      HostNode.requireSuccession(settings, replicaFormat);
+      HostNode.requireValidSuccessor(settings, replicaFormat);
       return ExitCode.OK;
     }
     Successor.supervisor().ifPresent(UpCommand::exitWith);
@@ -70,7 +70,7 @@ final class UpCommand extends MeshCommand.NodeCommand {
         successor.map(next -> enableReload(node, next)).orElseGet(CompletableFuture::new);
     printBanner(node);
     CompletableFuture<Void> lost = node.lost().toCompletionStage().toCompletableFuture();
-    await.untilEnd(CompletableFuture.anyOf(lost, reload));
+    await.untilDoneOrShutdown(CompletableFuture.anyOf(lost, reload));
     if (reload.isDone()) {
       return reload(node, successor.orElseThrow());
     }
@@ -126,7 +126,7 @@ final class UpCommand extends MeshCommand.NodeCommand {
     } else {
       CompletableFuture<Integer> finalExitCode =
           Await.start(() -> successor.supervise(await.stopping, ADOPT_AND_STOP));
-      await.exitWith(await.outlast(Services.LONGEST, finalExitCode));
+      await.exitWith(await.getThroughShutdown(Services.MAX_WAIT, finalExitCode));
     }
     return ExitCode.OK;
   }

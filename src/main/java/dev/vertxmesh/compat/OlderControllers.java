@@ -59,7 +59,7 @@ final class OlderControllers {
     return state(query.mesh())
         .compose(
             state -> {
-              FoundRanks found = found(query, state);
+              FoundRanks found = toFoundRanks(query, state);
               boolean known = !found.running().isEmpty() || !found.ended().isEmpty();
               return known || System.nanoTime() - deadline >= 0
                   ? Future.succeededFuture(found)
@@ -71,7 +71,7 @@ final class OlderControllers {
    * Emulates {@code find-ranks}. Release 0.1 reports no incarnations, so a running rank is assumed
    * to have the one after the incarnation in the query.
    */
-  private static FoundRanks found(FindRanks query, MeshState state) {
+  private static FoundRanks toFoundRanks(FindRanks query, MeshState state) {
     Ranks running = Ranks.none();
     Ranks terminated = Ranks.none();
     for (MeshState.StatusRun run : state.statuses()) {
@@ -90,10 +90,10 @@ final class OlderControllers {
     }
     Ranks coming = query.ranks().intersect(state.restarting());
     return new FoundRanks(
-        located, ends(state, query.ranks().intersect(terminated).minus(coming)), coming);
+        located, terminations(state, query.ranks().intersect(terminated).minus(coming)), coming);
   }
 
-  private static List<MeshEvent> ends(MeshState state, Ranks ranks) {
+  private static List<MeshEvent> terminations(MeshState state, Ranks ranks) {
     List<MeshEvent> ends = new ArrayList<>();
     Ranks remaining = ranks;
     for (int index = state.failures().size() - 1; index >= 0 && !remaining.isEmpty(); index--) {

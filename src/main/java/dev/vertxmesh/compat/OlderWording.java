@@ -57,7 +57,7 @@ public final class OlderWording {
     if (refusal.failure() != FailureKind.OTHER) {
       return refusal.failure();
     }
-    if (refusal.returned()) {
+    if (refusal.wasReturnedToSender()) {
       return FailureKind.RANK_DOWN;
     }
     String text = refusal.problem();

@@ -84,7 +84,7 @@ public record ReleasedState(
   // Reading
 
   public static Content read(JsonObject state) {
-    return Json.readNews(ReleasedState.class, state).content();
+    return Json.readLenient(ReleasedState.class, state).content();
   }
 
   private Content content() {
@@ -218,7 +218,7 @@ public record ReleasedState(
         where(specs.apply(desired.rollout().target()), desired.shape(), assignments, procEpoch),
         RankReport.together(assignments.slots().stream().map(ReleasedState::report)),
         new Restarts(List.of(), begun, desired.stopped(), givenUp),
-        assignments.ranks(Slot::isResting));
+        assignments.ranks(Slot::isIntentionallyDown));
   }
 
   private static RankReport report(Assignment one) {
@@ -231,7 +231,7 @@ public record ReleasedState(
     IntFunction<Version> version = number -> new Version(number, specs.apply(number));
     Map<Integer, Ranks> outdated = new TreeMap<>();
     for (Assignment one : assignments.slots()) {
-      if (!one.slot().isResting() && one.slot().version() != rollout.target()) {
+      if (!one.slot().isIntentionallyDown() && one.slot().version() != rollout.target()) {
         outdated.merge(one.slot().version(), one.ranks(), Ranks::union);
       }
     }

@@ -266,7 +266,7 @@ final class ControlledMesh implements MeshLifecycle, PlanRunner.Listener {
   }
 
   private Future<Void> onUp() {
-    enter(Phase.RUNNING, scope.isOffered() ? "it is offered" : "all ranks run");
+    enterPhase(Phase.RUNNING, scope.isOffered() ? "it is offered" : "all ranks run");
     owner.start();
     return register()
         .compose(listed -> loop.edit(UnaryOperator.identity()))
@@ -330,9 +330,9 @@ final class ControlledMesh implements MeshLifecycle, PlanRunner.Listener {
 
   // Running
 
-  private void enter(Phase next, String reason) {
+  private void enterPhase(Phase next, String reason) {
     publisher.logPhase(mesh.phase().text(), next.text(), reason);
-    mesh.enter(next);
+    mesh.enterPhase(next);
   }
 
   @Override
@@ -383,7 +383,7 @@ final class ControlledMesh implements MeshLifecycle, PlanRunner.Listener {
   }
 
   @Override
-  public void onCarriedOut() {
+  public void onStepsStarted() {
     beforeUpdate.ifPresent(BeforeUpdateRunner::onPlan);
     if (mesh.phase() != Phase.STARTING && mesh.isIdle()) {
       onIdle();
@@ -427,7 +427,7 @@ final class ControlledMesh implements MeshLifecycle, PlanRunner.Listener {
   }
 
   private void announceStop(String reason, boolean byOwner) {
-    enter(Phase.STOPPING, reason);
+    enterPhase(Phase.STOPPING, reason);
     if (!mesh.isExhausted()) {
       Notice notice = publisher.announce(Kind.STOPPED, Status.STOPPED, Ranks.none(), reason);
       if (!byOwner) {
@@ -442,13 +442,13 @@ final class ControlledMesh implements MeshLifecycle, PlanRunner.Listener {
         scope.after(
             deadline,
             () -> {
-              if (!health.mayJudge()) {
+              if (!health.canDetectFailures()) {
                 giveUpAfter(health.limits().hold());
                 return;
               }
-              String left = mesh.alive().named() + " did not stop in time";
+              String left = mesh.liveRanks().named() + " did not stop in time";
               publisher.logLater(Level.WARN, left + "; their lease or their host stops them");
-              end(left);
+              finishTermination(left);
             });
   }
 
@@ -456,7 +456,7 @@ final class ControlledMesh implements MeshLifecycle, PlanRunner.Listener {
   void replaced(String why) {
     publisher.logLater(Level.ERROR, "epoch %s: replaced: %s".formatted(scope.epoch(), why));
     announceStop("epoch " + scope.epoch() + " is superseded: " + why, false);
-    end("a newer controller holds the mesh");
+    finishTermination("a newer controller holds the mesh");
   }
 
   private void onIdle() {
@@ -468,28 +468,28 @@ final class ControlledMesh implements MeshLifecycle, PlanRunner.Listener {
             && (scope.isDirect()
                 || mesh.assignments().anyMatch(slot -> slot.outcome() == Outcome.GIVEN_UP));
     if (!revivable) {
-      end(message);
+      finishTermination(message);
     } else if (!mesh.isExhausted()) {
-      announceEnd(message);
+      announceTermination(message);
       mesh.setExhausted(true);
       register();
       succession.write();
     }
   }
 
-  private void announceEnd(String message) {
+  private void announceTermination(String message) {
     if (!mesh.isExhausted()) {
       publisher.logPhase(mesh.phase().text(), Phase.ENDED.text(), message);
       publisher.announce(Kind.ENDED, Status.STOPPED, Ranks.none(), message);
     }
   }
 
-  private void end(String message) {
+  private void finishTermination(String message) {
     if (mesh.phase() == Phase.ENDED) {
       return;
     }
-    announceEnd(message);
-    mesh.enter(Phase.ENDED);
+    announceTermination(message);
+    mesh.enterPhase(Phase.ENDED);
     stopParts();
     owner.meshEnded();
     Future.join(register(), succession.remove()).onComplete(done -> ended.tryComplete());
@@ -526,7 +526,7 @@ final class ControlledMesh implements MeshLifecycle, PlanRunner.Listener {
 
   /** Called when the controller stops, whether or not the mesh has terminated. */
   void close() {
-    mesh.enter(Phase.ENDED);
+    mesh.enterPhase(Phase.ENDED);
     ended.tryComplete();
     watch.close();
     barrier.close();

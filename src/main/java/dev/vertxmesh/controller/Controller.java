@@ -60,7 +60,7 @@ final class Controller {
   private static final Duration APPLICATION_HANDOVER = Duration.ofSeconds(1);
 
   private final ControllerHost node;
-  private final ControllerContext.Order order;
+  private final ControllerContext.MeshConfig meshConfig;
   private final Optional<Predecessor> predecessor;
 
   // Set once the name of the mesh is claimed
@@ -75,9 +75,9 @@ final class Controller {
   private volatile MeshSpawnService.SpawnedMesh spawned;
 
   /** Creates the controller of a new mesh. */
-  Controller(ControllerHost node, ControllerContext.Order order) {
+  Controller(ControllerHost node, ControllerContext.MeshConfig meshConfig) {
     this.node = node;
-    this.order = order;
+    this.meshConfig = meshConfig;
     this.predecessor = Optional.empty();
   }
 
@@ -85,7 +85,8 @@ final class Controller {
   Controller(ControllerHost node, Settings settings, MeshRecord mesh, Fenced fenced) {
     SavedMesh saved = SavedMesh.of(fenced.record());
     this.node = node;
-    this.order = new ControllerContext.Order(saved.spec(), settings, Optional.empty(), true);
+    this.meshConfig =
+        new ControllerContext.MeshConfig(saved.spec(), settings, Optional.empty(), true);
     this.predecessor =
         Optional.of(new Predecessor(mesh, saved, fenced.record().lineage(), fenced.takeovers()));
   }
@@ -95,7 +96,7 @@ final class Controller {
       ControllerHost node, SpawnMesh spec, Settings settings, Optional<Handler<MeshEvent>> owner) {
     boolean resident = spec.owner().isEmpty() && owner.isEmpty();
     Controller controller =
-        new Controller(node, new ControllerContext.Order(spec, settings, owner, resident));
+        new Controller(node, new ControllerContext.MeshConfig(spec, settings, owner, resident));
     return node.deploy(controller).map(deployed -> controller.spawned);
   }
 
@@ -106,7 +107,7 @@ final class Controller {
   }
 
   boolean isDirect() {
-    return order.spec().offerKind().filter(OfferKind::failsOver).isPresent();
+    return meshConfig.spec().offerKind().filter(OfferKind::failsOver).isPresent();
   }
 
   /** Whether any of {@code ranks} has failed, and will not be restarted. */
@@ -119,7 +120,7 @@ final class Controller {
   /** Starts this controller, which calls {@code undeployment} when it is no longer needed. */
   Future<?> start(Supplier<Future<?>> undeployment) {
     this.undeployment = undeployment;
-    node.controllers().add(order.spec().mesh(), this);
+    node.controllers().add(meshConfig.spec().mesh(), this);
     return Future.succeededFuture()
         .compose(begin -> predecessor.isPresent() ? takeOver(predecessor.get()) : spawnMesh())
         .onFailure(failure -> unlist());
@@ -130,12 +131,12 @@ final class Controller {
    * the registry still names this node.
    */
   private void unlist() {
-    node.controllers().remove(order.spec().mesh(), this);
+    node.controllers().remove(meshConfig.spec().mesh(), this);
   }
 
   private Future<Void> spawnMesh() {
-    InternalNames.requireMesh(order.spec().mesh());
-    OrphanCleaner orphans = node.orphans(order.settings());
+    InternalNames.requireMesh(meshConfig.spec().mesh());
+    OrphanCleaner orphans = node.orphans(meshConfig.settings());
     return claimName()
         .recover(refusal -> claimFromOrphan(orphans, refusal))
         .compose(claimed -> consumer.open())
@@ -146,7 +147,7 @@ final class Controller {
   private Future<Void> claimName() {
     return awaitQuorum(QUORUM_WAIT)
         .compose(quorum -> nextEpoch())
-        .map(epoch -> ControllerContext.of(node, order, new Term(epoch, 0)))
+        .map(epoch -> ControllerContext.of(node, meshConfig, new Term(epoch, 0)))
         .compose(scope -> new ShapeFinder(scope).find().compose(found -> claim(scope, found)))
         .mapEmpty();
   }
@@ -161,7 +162,7 @@ final class Controller {
     }
     return node.registry()
         .meshes()
-        .get(order.spec().mesh())
+        .get(meshConfig.spec().mesh())
         .compose(
             holder ->
                 holder.flatMap(MeshRecord::takeovers).isPresent()
@@ -176,13 +177,14 @@ final class Controller {
    */
   private Future<Void> awaitQuorum(Duration timeout) {
     Quorum quorum = node.quorum();
-    if (!order.resident() || quorum.holds()) {
+    if (!meshConfig.resident() || quorum.holds()) {
       return Future.succeededFuture();
     }
     if (timeout.isNegative()) {
       return Future.failedFuture(
           ErrorCode.noQuorum(
-              "cannot spawn '%s': no quorum, %s".formatted(order.spec().mesh(), quorum.reason())));
+              "cannot spawn '%s': no quorum, %s"
+                  .formatted(meshConfig.spec().mesh(), quorum.reason())));
     }
     return node.scheduler()
         .delay(QUORUM_INTERVAL)
@@ -196,8 +198,8 @@ final class Controller {
    */
   private Future<Long> nextEpoch() {
     Future<?> found =
-        order.resident()
-            ? node.registry().controllers().find(order.spec().mesh())
+        meshConfig.resident()
+            ? node.registry().controllers().find(meshConfig.spec().mesh())
             : Future.succeededFuture();
     Future<Long> epoch = node.registry().nextEpoch();
     return found.compose(listed -> epoch);
@@ -205,7 +207,7 @@ final class Controller {
 
   private Future<?> claim(ControllerContext scope, ShapeFinder.Found found) {
     SavedMesh.State state =
-        CurrentMesh.first(order.spec().withoutActorType(), found.shape(), found.members());
+        CurrentMesh.first(meshConfig.spec().withoutActorType(), found.shape(), found.members());
     return MeshRegistration.claim(scope, found.shape(), found.listing())
         .compose(
             entry -> scope.isDirect() ? requireNotStored(entry) : Future.succeededFuture(entry))
@@ -217,7 +219,7 @@ final class Controller {
    * its registry entry, and the claim then succeeds although that mesh runs.
    */
   private Future<MeshRegistration> requireNotStored(MeshRegistration entry) {
-    SpawnMesh spec = order.spec();
+    SpawnMesh spec = meshConfig.spec();
     return node.registry()
         .controllers()
         .get(spec.mesh())
@@ -237,7 +239,7 @@ final class Controller {
   private ControlledMesh begin(
       ControllerContext scope, MeshRegistration entry, SavedMesh.State state, HostSurvey survey) {
     registration = entry;
-    controlled = new ControlledMesh(scope.counted(), entry, state, survey, this::onSuperseded);
+    controlled = new ControlledMesh(scope.withMetrics(), entry, state, survey, this::onSuperseded);
     mesh = controlled.view();
     consumer = controlled.endpoint().on(Action.RETIRE, MeshQuery.class, this::onRetire);
     return controlled;
@@ -248,7 +250,9 @@ final class Controller {
         done -> {
           spawned = new MeshSpawnService.SpawnedMesh(controlled.state(), registration.record());
           keeper = Optional.of(registration.keep(consumer, this::onEntryTaken));
-          controlled.ended().onComplete(over -> node.controllers().retain(this, order.settings()));
+          controlled
+              .ended()
+              .onComplete(over -> node.controllers().retain(this, meshConfig.settings()));
         });
   }
 
@@ -256,7 +260,7 @@ final class Controller {
 
   private Future<Void> takeOver(Predecessor before) {
     Term term = new Term(before.mesh().epoch(), before.takeovers());
-    ControllerContext scope = ControllerContext.of(node, order, term);
+    ControllerContext scope = ControllerContext.of(node, meshConfig, term);
     SavedMesh.State state = before.saved().state();
     HostSurvey survey = new HostSurvey(scope, state.members().hosts());
     return MeshRegistration.takeOver(scope, before.mesh())
@@ -274,7 +278,7 @@ final class Controller {
   private Future<Void> onNotFound(Throwable failure) {
     LOG.warn(
         "mesh {}: the address of its controller is not registered yet",
-        order.spec().mesh(),
+        meshConfig.spec().mesh(),
         failure);
     return Future.succeededFuture();
   }
@@ -340,14 +344,14 @@ final class Controller {
   }
 
   private void giveUpAddress() {
-    keeper.ifPresent(RegistrationKeeper::end);
+    keeper.ifPresent(RegistrationKeeper::stop);
     consumer
         .close()
         .onFailure(
             failure ->
                 LOG.debug(
                     "{}: cannot unregister the controller's address",
-                    order.spec().mesh(),
+                    meshConfig.spec().mesh(),
                     failure));
   }
 
@@ -366,7 +370,8 @@ final class Controller {
   Future<?> undeploy() {
     return undeployment
         .get()
-        .onFailure(failure -> LOG.debug("{} was undeployed already", order.spec().mesh(), failure));
+        .onFailure(
+            failure -> LOG.debug("{} was undeployed already", meshConfig.spec().mesh(), failure));
   }
 
   Future<?> stop() {
@@ -395,7 +400,7 @@ final class Controller {
    */
   private boolean isResumedLater() {
     return mesh.phase() == Phase.RUNNING
-        && order.resident()
+        && meshConfig.resident()
         && (mesh.policy().persistent()
             || mesh.scope().quorum().isForeign()
             || !node.quorum().unreachableHosts().isEmpty());
@@ -406,7 +411,8 @@ final class Controller {
     Future<Void> stopped = controlled.stop(StopMesh.NODE_SHUTDOWN, limit);
     return node.scheduler()
         .within(limit, "stopping the mesh", stopped)
-        .onFailure(failure -> LOG.warn("mesh {} was not stopped", order.spec().mesh(), failure));
+        .onFailure(
+            failure -> LOG.warn("mesh {} was not stopped", meshConfig.spec().mesh(), failure));
   }
 
   private Future<Void> close() {
@@ -420,7 +426,7 @@ final class Controller {
     controlled.close();
     // A mesh that terminates during the shutdown is not retained.
     node.controllers().release(this);
-    keeper.ifPresent(RegistrationKeeper::end);
+    keeper.ifPresent(RegistrationKeeper::stop);
     return consumer
         .close()
         .otherwiseEmpty()
@@ -429,7 +435,7 @@ final class Controller {
 
   /** The node to which the controller can fail over; empty if the mesh stops with this node. */
   private Future<Optional<String>> successor() {
-    if (!order.resident() || mesh.phase() != Phase.RUNNING) {
+    if (!meshConfig.resident() || mesh.phase() != Phase.RUNNING) {
       return Future.succeededFuture(Optional.empty());
     }
     // Of an application's JVMs, those that no longer offer the mesh may be leaving too.
@@ -445,14 +451,14 @@ final class Controller {
   private Optional<String> successorAmong(List<String> nodes) {
     String here = node.registry().membership().localNode();
     return Failover.successor(
-        order.spec().mesh(), nodes.stream().filter(other -> !other.equals(here)));
+        meshConfig.spec().mesh(), nodes.stream().filter(other -> !other.equals(here)));
   }
 
   /** Asks the successor to take over, after this controller has stopped and stored its state. */
   private Future<Void> handOver(String successor) {
-    String name = order.spec().mesh();
+    String name = meshConfig.spec().mesh();
     Duration limit =
-        isDirect() ? APPLICATION_HANDOVER : order.settings().get(MeshSettings.CLEANUP_TIMEOUT);
+        isDirect() ? APPLICATION_HANDOVER : meshConfig.settings().get(MeshSettings.CLEANUP_TIMEOUT);
     return mesh.scope()
         .client()
         .tell(Addresses.spawn(successor), Action.TAKE_OVER, new MeshQuery(name), limit)

@@ -32,7 +32,7 @@ public final class MeshController extends AgentVerticle {
   @Override
   protected Future<?> start() {
     if (controller == null) {
-      ControllerContext.Order order = ControllerContext.Order.from(kind, config());
+      ControllerContext.MeshConfig order = ControllerContext.MeshConfig.from(kind, config());
       controller = new Controller(new VertxNode(vertx), order);
     }
     return controller.start(() -> vertx.undeploy(deploymentID()));

@@ -132,7 +132,7 @@ public final class MeshSpawnService extends VerticleBase {
 
   private ActionConsumer consumerAt(String address, Settings settings) {
     ActionConsumer orders =
-        ActionConsumer.at(vertx, address).atMost(settings.get(MeshSettings.MESSAGE_LIMIT));
+        ActionConsumer.at(vertx, address).maxBodySize(settings.get(MeshSettings.MESSAGE_LIMIT));
     consumers.add(orders);
     return application
         ? orders
@@ -140,7 +140,7 @@ public final class MeshSpawnService extends VerticleBase {
   }
 
   private Future<MeshState> spawn(SpawnMesh spec, Settings settings) {
-    ControllerContext.Order.requireNotOffered(spec);
+    ControllerContext.MeshConfig.requireNotOffered(spec);
     return requirePersistentBase(spec)
         .compose(checked -> spawn(vertx, spec, settings, Optional.empty()))
         .map(SpawnedMesh::state);

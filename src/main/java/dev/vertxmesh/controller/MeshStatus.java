@@ -47,14 +47,14 @@ record MeshStatus(
   /**
    * The maximum number of terminations in the state of a mesh. The event pages list all of them.
    */
-  private static final int MAX_ENDS = 100;
+  private static final int MAX_TERMINATIONS = 100;
 
   MeshState state() {
     ControllerContext scope = mesh.scope();
     EventLog log = publisher.log();
     Assignments assignments = mesh.assignments();
     Ranks alive = assignments.ranks(slot -> !slot.status().isTerminated());
-    Optional<MeshEvent> reason = log.stop().or(log::trouble);
+    Optional<MeshEvent> reason = log.stop().or(log::latestProblem);
     boolean failed =
         log.stop().isEmpty()
             && reason.isPresent()
@@ -74,7 +74,7 @@ record MeshStatus(
         events.forced(),
         publisher.subscribers().count(),
         watch.poller().stalls(),
-        log.latestEnds(MAX_ENDS, scope.now()),
+        log.latestTerminations(MAX_TERMINATIONS, scope.now()),
         log.forgotten(),
         watch.lease(),
         Optional.of(mesh.policy().restart())
@@ -105,10 +105,10 @@ record MeshStatus(
 
   private MeshState.DesiredState desired() {
     int target = mesh.rollout().target();
-    Predicate<Slot> ready = slot -> !slot.isResting() && slot.current().isServing();
+    Predicate<Slot> ready = slot -> !slot.isIntentionallyDown() && slot.current().isServing();
     return new MeshState.DesiredState(
         mesh.desired().generation(),
-        mesh.ranks(slot -> !slot.isResting()).size(),
+        mesh.ranks(slot -> !slot.isIntentionallyDown()).size(),
         mesh.ranks(ready).size(),
         mesh.ranks(ready.and(slot -> slot.current().version() == target)).size(),
         target,
@@ -215,7 +215,8 @@ record MeshStatus(
     if (rollout.state() == Rollout.State.COMPLETE) {
       return Optional.empty();
     }
-    Ranks left = mesh.ranks(slot -> !slot.isResting() && slot.version() != rollout.target());
+    Ranks left =
+        mesh.ranks(slot -> !slot.isIntentionallyDown() && slot.version() != rollout.target());
     String why = rollout.failure().isEmpty() ? "" : ": " + Vocabulary.withoutLog(rollout.failure());
     return Optional.of(
         new MeshState.Roll(

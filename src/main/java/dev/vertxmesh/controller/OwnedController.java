@@ -43,7 +43,8 @@ public final class OwnedController {
     this.onGivenUp = onGivenUp;
     this.controller =
         new Controller(
-            node, new ControllerContext.Order(spec, settings, Optional.of(this::onEvent), false));
+            node,
+            new ControllerContext.MeshConfig(spec, settings, Optional.of(this::onEvent), false));
   }
 
   /** Spawns the mesh, and completes once every rank runs. */

@@ -139,7 +139,7 @@ public final class ApplicationHost {
         .open()
         .onSuccess(
             open -> {
-              keeper.begin();
+              keeper.start();
               reviews.start();
               watches.add(
                   ports.quorum().watch(() -> meshes.values().forEach(OfferedMesh::recheck)));
@@ -282,7 +282,7 @@ public final class ApplicationHost {
 
   public Future<Void> stop() {
     reviews.stop();
-    keeper.end();
+    keeper.stop();
     watches.forEach(Registration::close);
     meshes.values().forEach(OfferedMesh::close);
     return queries.close();

@@ -270,7 +270,9 @@ final class ClassArchives {
    */
   private static Handler<LaunchedProcess> onCrash(Runnable action) {
     return process ->
-        process.remains().onSuccess(left -> left.crashReport().ifPresent(crash -> action.run()));
+        process
+            .exitDetails()
+            .onSuccess(left -> left.crashReport().ifPresent(crash -> action.run()));
   }
 
   private void disableAndDelete(Path archive) {
@@ -280,7 +282,7 @@ final class ClassArchives {
 
   private static LaunchPlan with(List<String> options, Path archive, LaunchPlan plan) {
     List<String> commandLine = new ArrayList<>(plan.command());
-    LaunchPlan.fitting(options, commandLine.get(0))
+    LaunchPlan.applicableOptions(options, commandLine.get(0))
         .forEach(option -> commandLine.add(1, option.replace("%s", archive.toString())));
     return plan.running(commandLine);
   }
@@ -314,7 +316,7 @@ final class ClassArchives {
     String classPath = plan.command().get(plan.command().indexOf("-cp") + 1);
     return Arrays.stream(classPath.split(File.pathSeparator))
         .takeWhile(element -> Files.isRegularFile(Path.of(element)))
-        .takeWhile(jar -> !UploadedJars.isOne(Path.of(jar)))
+        .takeWhile(jar -> !UploadedJars.isUploaded(Path.of(jar)))
         .toList();
   }
 
@@ -381,7 +383,7 @@ final class ClassArchives {
     commandLine.set(commandLine.indexOf("-cp") + 1, String.join(File.pathSeparator, jars(plan)));
     commandLine.add(commandLine.indexOf("-cp"), UNTOUCHED_HEAP);
     ProcBootstrap proc =
-        Json.readNews(ProcBootstrap.class, plan.environment().get(ProcBootstrap.VARIABLE));
+        Json.readLenient(ProcBootstrap.class, plan.environment().get(ProcBootstrap.VARIABLE));
     Map<String, String> settings = new HashMap<>(proc.settings());
     settings.put(MeshSettings.PROCESS_TERMINATE_TIMEOUT.name(), WRITE_TIMEOUT.toSeconds() + "s");
     settings.put(MeshSettings.SPAWN_ALLOW.name(), Echo.class.getName());
@@ -413,7 +415,7 @@ final class ClassArchives {
     process.onMessage(
         message -> {
           if (message.verb() == Verb.CLUSTER) {
-            node.hear(message.text());
+            node.onRequest(message.text());
           }
         });
     return process
@@ -422,7 +424,7 @@ final class ClassArchives {
         .compose(ready -> process.send(new ControlMessage(Verb.STOP, "its classes are loaded")))
         .compose(asked -> process.ended())
         .timeout(WRITE_TIMEOUT.toMillis(), TimeUnit.MILLISECONDS)
-        .onComplete(done -> process.kill().onComplete(gone -> node.end()));
+        .onComplete(done -> process.kill().onComplete(gone -> node.detach()));
   }
 
   /** Runs an actor in the training proc, so that the classes that actors need are archived too. */

@@ -59,7 +59,7 @@ final class ExitReporter {
       return;
     }
     procs.failed(proc, Cause.of(DetectedBy.START, rankPrefix(proc) + failure.getMessage()));
-    over(proc);
+    markGone(proc);
   }
 
   /** Reports a proc that was stopped before its process was launched. */
@@ -67,7 +67,7 @@ final class ExitReporter {
     String reason = proc.stopReason().orElse("no reason given");
     procs.stopped(
         proc, Cause.of(DetectedBy.REQUEST, "it was stopped (" + reason + ") and never ran"));
-    over(proc);
+    markGone(proc);
   }
 
   /**
@@ -97,7 +97,9 @@ final class ExitReporter {
                         .flatMap(Replica::startFailure)
                         .orElseGet(() -> Cause.of(DetectedBy.START, failure.getMessage() + advice));
                 Cause cause =
-                    known.says(rankPrefix(proc) + known.message()).found(proc.alive(procs.host()));
+                    known
+                        .says(rankPrefix(proc) + known.message())
+                        .found(proc.evidenceWhileRunning(procs.host()));
                 procs.failed(proc, cause.printed(output == null ? List.of() : output));
               }
               return process.kill().compose(killed -> proc.gone());
@@ -115,18 +117,20 @@ final class ExitReporter {
     proc.replica().flatMap(Replica::earlierStop).ifPresent(reason -> procs.stopping(proc, reason));
     if (proc.stopReason().isEmpty()) {
       reportUnexpectedExit(proc, exitDetails, evidence);
-      over(proc);
+      markGone(proc);
       return;
     }
     process
-        .end(Duration.ZERO)
+        .terminate(Duration.ZERO)
         .otherwise(EndedBy.KILL)
-        .onSuccess(by -> procs.stopped(proc, asked(proc, by, exitDetails.exit(), evidence)))
-        .onComplete(reported -> over(proc));
+        .onSuccess(
+            by -> procs.stopped(proc, requestedStopCause(proc, by, exitDetails.exit(), evidence)))
+        .onComplete(reported -> markGone(proc));
   }
 
   /** Builds the cause of a requested stop. */
-  private static Cause asked(LaunchedProc proc, EndedBy by, Exit exit, ExitEvidence evidence) {
+  private static Cause requestedStopCause(
+      LaunchedProc proc, EndedBy by, Exit exit, ExitEvidence evidence) {
     // A standalone application that shuts down gracefully exits with the code of SIGTERM.
     boolean graceful =
         proc.replica().isPresent() && by != EndedBy.KILL && exit.signal().orElse(0) == TERM;
@@ -196,7 +200,7 @@ final class ExitReporter {
   }
 
   /** Marks a proc as gone, and schedules its removal after the retention time. */
-  private void over(LaunchedProc proc) {
+  private void markGone(LaunchedProc proc) {
     LOG.debug("{} is gone", proc.id());
     proc.markGone();
     ended.put(proc, vertx.setTimer(retention.toMillis(), timerId -> forget(proc)));
@@ -209,7 +213,7 @@ final class ExitReporter {
     Long timer = ended.remove(proc);
     if (timer != null) {
       vertx.cancelTimer(timer);
-      procs.reporter().quiet().onComplete(reported -> procs.forget(proc));
+      procs.reporter().whenIdle().onComplete(reported -> procs.forget(proc));
     }
   }
 }

@@ -102,10 +102,10 @@ final class HeartbeatMonitor implements StandaloneReplica.Monitor {
   }
 
   /** Forwards the {@link HangReport} of a proc, and kills the proc if the report asks for that. */
-  void hear(LaunchedProc proc, String text) {
+  void onHangReport(LaunchedProc proc, String text) {
     HangReport hang;
     try {
-      hang = Json.readNews(HangReport.class, text);
+      hang = Json.readLenient(HangReport.class, text);
     } catch (RequestRejectedException unreadable) {
       LOG.warn(
           "{} sent an unreadable report of a blocked loop: {}", proc.id(), unreadable.getMessage());
@@ -161,8 +161,8 @@ final class HeartbeatMonitor implements StandaloneReplica.Monitor {
     note(self.timer(now.minus(due), now));
     // Procs that freeze together time out one by one, so count those past half their timeout.
     int missed = unresponsive.isEmpty() ? 0 : overdueProcs(2, watched, now).size();
-    note(self.sight(missed, watched.size(), now));
-    if (self.mayJudge(now)) {
+    note(self.recordReachability(missed, watched.size(), now));
+    if (self.canDetectFailures(now)) {
       unresponsive.forEach(proc -> terminateUnlessDumping(proc, now));
     }
   }
@@ -257,7 +257,7 @@ final class HeartbeatMonitor implements StandaloneReplica.Monitor {
     }
     LaunchedProcess process = proc.process().orElseThrow();
     proc.giveUp();
-    procs.timedOut(proc, cause.found(proc.alive(procs.host())));
+    procs.timedOut(proc, cause.found(proc.evidenceWhileRunning(procs.host())));
     process.kill();
   }
 }

@@ -106,7 +106,7 @@ public final class HostAgent extends AgentVerticle {
    * Creates a host agent.
    *
    * @param process the process-wide settings, which {@code config()} overrides
-   * @param leftovers how many procs {@link #endLeftovers} has terminated for this host
+   * @param leftovers how many procs {@link #terminateOrphans} has terminated for this host
    */
   public HostAgent(Settings process, int leftovers) {
     this(process, HostRegistration.Directory::of, UnaryOperator.identity(), Path.of("/"));
@@ -138,24 +138,24 @@ public final class HostAgent extends AgentVerticle {
    * @return the number of procs terminated
    * @throws IllegalArgumentException if a setting of the host is wrong
    */
-  public static int endLeftovers(Settings settings, String cluster) {
+  public static int terminateOrphans(Settings settings, String cluster) {
     HostAgentOptions options = HostAgentOptions.from(settings, new JsonObject(), cluster);
     if (System.getProperty(CACHE_PROPERTY) == null) {
       Path cache = new OrphanReaper(options.directory()).emptyCache(options.name());
       System.setProperty(CACHE_PROPERTY, cache.toString());
     }
-    return endLeftovers(options);
+    return terminateOrphans(options);
   }
 
   /** Returns the name that a host with these settings has on this machine. Blocks. */
-  public static String nameBy(Settings settings) {
+  public static String nameFrom(Settings settings) {
     return HostAgentOptions.name(settings, HostAgentOptions.machineName());
   }
 
-  private static int endLeftovers(HostAgentOptions options) {
+  private static int terminateOrphans(HostAgentOptions options) {
     List<String> procs =
         new OrphanReaper(options.directory())
-            .end(options.settings().get(MeshSettings.LIFELINE_CLOSE_GRACE));
+            .reap(options.settings().get(MeshSettings.LIFELINE_CLOSE_GRACE));
     if (!procs.isEmpty()) {
       LOG.warn(
           "terminated {} procs that an earlier run of a host had left in {}: {}",
@@ -271,7 +271,7 @@ public final class HostAgent extends AgentVerticle {
         .compose(
             options ->
                 vertx
-                    .executeBlocking(() -> endLeftovers(options), false)
+                    .executeBlocking(() -> terminateOrphans(options), false)
                     .compose(
                         procs -> {
                           leftovers += procs;
@@ -301,7 +301,7 @@ public final class HostAgent extends AgentVerticle {
 
   @Override
   protected Future<?> stop() {
-    return host.map(Host::end)
+    return host.map(Host::shutDown)
         .orElseGet(Future::succeededFuture)
         .onComplete(stopped -> isRunning = false);
   }
@@ -392,7 +392,7 @@ public final class HostAgent extends AgentVerticle {
     private ActionConsumer consumer() {
       return requests
           .serve(ActionConsumer.at(vertx, record.address()))
-          .atMost(settings.get(MeshSettings.MESSAGE_LIMIT))
+          .maxBodySize(settings.get(MeshSettings.MESSAGE_LIMIT))
           .on(Action.FORGET_HOST, ForgetHost.class, this::onForgetHost)
           .on(
               Action.RELOAD_HOST,
@@ -439,7 +439,7 @@ public final class HostAgent extends AgentVerticle {
     }
 
     private Future<?> deregister() {
-      return Future.join(registration.end(), directory.leaveQuorum())
+      return Future.join(registration.deregister(), directory.leaveQuorum())
           .onComplete(left -> runner.fencer().stop());
     }
 
@@ -581,7 +581,7 @@ public final class HostAgent extends AgentVerticle {
      */
     private static List<String> classesIn(Object body) {
       try {
-        return Json.readNews(DescribeHost.class, body).classes();
+        return Json.readLenient(DescribeHost.class, body).classes();
       } catch (ErrorCode.RequestRejectedException other) {
         return List.of();
       }
@@ -618,7 +618,7 @@ public final class HostAgent extends AgentVerticle {
     }
 
     /** Stops all procs, and refuses new ones. */
-    Future<Void> end() {
+    Future<Void> shutDown() {
       heartbeats.stop();
       keeper.stop();
       logs.stop();
@@ -656,9 +656,10 @@ public final class HostAgent extends AgentVerticle {
     private Future<Void> leave() {
       closeMeters.run();
       LOG.info("host {}: stopping → stopped: {}", record.name(), SHUTDOWN_REASON);
-      procs.hostStopped("it was undeployed");
+      procs.markHostStopped("it was undeployed");
       Duration timeout = settings.get(MeshSettings.NOTICE_TIMEOUT);
-      Future<?> reported = Future.join(procs.reporter().quiet(), logs.stored(), handover.leave());
+      Future<?> reported =
+          Future.join(procs.reporter().whenIdle(), logs.stored(), handover.leave());
       return Deadlines.within(vertx, timeout, "reporting the last states", reported)
           .transform(done -> deregister())
           .transform(closed -> launcher.close());

@@ -91,7 +91,7 @@ final class LogFile {
   }
 
   /** Rotates the log if it exceeds {@code limit}, and returns whether it did. */
-  synchronized boolean cut(long limit) throws IOException {
+  synchronized boolean rotate(long limit) throws IOException {
     return LogRotation.rotate(file, limit, length -> begin += length);
   }
 
@@ -112,7 +112,7 @@ final class LogFile {
             ? Math.max(retainedStart, end - maxBytes)
             : Math.min(Math.max(from, retainedStart), end);
     byte[] bytes = bytes(start, (int) Math.min(maxBytes, end - start));
-    int first = start > 0 && start != from ? afterFirstBreak(bytes) : 0;
+    int first = start > 0 && start != from ? firstLineStart(bytes) : 0;
     int last = wholeCharacters(bytes);
     String text = new String(bytes, first, Math.max(0, last - first), StandardCharsets.UTF_8);
     return new LogPart(text, start + last, end, live && !previous);
@@ -136,7 +136,7 @@ final class LogFile {
   }
 
   /** Where the first whole line begins; 0 if none does. */
-  private static int afterFirstBreak(byte[] bytes) {
+  private static int firstLineStart(byte[] bytes) {
     for (int i = 0; i < bytes.length - 1; i++) {
       if (bytes[i] == '\n') {
         return i + 1;

@@ -35,10 +35,10 @@ final class ProcDiagnostics {
   private final Vertx vertx;
   private final Procs procs;
   private final boolean drillsAllowed;
-  private final Map<Long, DumpRequest> questions = new HashMap<>();
+  private final Map<Long, DumpRequest> pendingRequests = new HashMap<>();
 
   /** The id of the latest thread dump request. */
-  private long asked;
+  private long lastRequestId;
 
   /** The frozen procs, each with the timer that resumes it. */
   private final Map<LaunchedProcess, Long> frozen = new HashMap<>();
@@ -63,9 +63,9 @@ final class ProcDiagnostics {
             .filter(proc -> !proc.hasExited())
             .flatMap(LaunchedProc::process)
             .orElseThrow(() -> notRunning(request.proc()));
-    long number = ++asked;
+    long number = ++lastRequestId;
     DumpRequest question = new DumpRequest(request.proc(), new StringBuilder(), Promise.promise());
-    questions.put(number, question);
+    pendingRequests.put(number, question);
     RuntimeException noAnswer =
         ErrorCode.UNAVAILABLE.because(
             "proc '%s' (pid %s) does not answer on its control socket: it is frozen or exiting"
@@ -73,16 +73,16 @@ final class ProcDiagnostics {
     process.send(ThreadDumpPart.ask(number)).onFailure(question.answer()::tryFail);
     return Deadlines.within(vertx, DUMP_TIMEOUT, "a thread dump", question.answer().future())
         .recover(unanswered -> Future.failedFuture(noAnswer))
-        .onComplete(done -> questions.remove(number));
+        .onComplete(done -> pendingRequests.remove(number));
   }
 
   /** Consumes a control message if it is part of a thread dump, and returns whether it was. */
-  boolean hear(ControlMessage message) {
+  boolean tryHandle(ControlMessage message) {
     return ThreadDumpPart.of(message).map(this::appendPart).orElse(false);
   }
 
   private boolean appendPart(ThreadDumpPart part) {
-    DumpRequest question = questions.get(part.question());
+    DumpRequest question = pendingRequests.get(part.question());
     if (question != null) {
       question.text().append(part.text());
       if (part.left() == 0) {

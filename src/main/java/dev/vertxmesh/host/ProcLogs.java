@@ -113,7 +113,7 @@ final class ProcLogs {
         replica.ended(
             Instant.now().truncatedTo(ChronoUnit.MILLIS),
             verticleFailed || proc.stopReason().isEmpty() || state.status().isFailure(),
-            LogText.cut(
+            LogText.truncate(
                 (verticleFailed ? "its verticle failed, and " : "") + cause, MAX_CAUSE_LENGTH));
     keep(() -> history.exited(exit));
   }
@@ -172,7 +172,7 @@ final class ProcLogs {
     return vertx.executeBlocking(
         () -> {
           running.forEach(LaunchedProcess::touchFiles);
-          folder.cut(withLog);
+          folder.rotateLogs(withLog);
           folder.forget(ended);
           return null;
         });
@@ -241,12 +241,12 @@ final class ProcLogs {
           .map(suffix -> file.substring(0, file.length() - suffix.length()));
     }
 
-    void cut(Set<String> procs) {
+    void rotateLogs(Set<String> procs) {
       for (String proc : procs) {
         for (LogStream stream : LogStream.values()) {
           try {
             file(proc, stream).mark(Ticker.sinceBoot().now());
-            if (file(proc, stream).cut(limit)) {
+            if (file(proc, stream).rotate(limit)) {
               LOG.debug("the log {} of {} was rotated at {} bytes", stream, proc, limit);
             }
           } catch (IOException failure) {

@@ -86,7 +86,7 @@ final class ProcReplacer {
             moved -> {
               procs.promote(successor);
               procs.repeat(plan.mesh(), plan.rank());
-              runner.end(List.of(predecessor), REASON, grace);
+              runner.stopProcs(List.of(predecessor), REASON, grace);
             })
         .recover(failure -> rollBack(predecessor, successor, failure));
   }
@@ -121,7 +121,7 @@ final class ProcReplacer {
                     lost.getMessage()))
         .transform(
             back -> {
-              runner.end(
+              runner.stopProcs(
                   List.of(successor), "the proc that it was to replace keeps running", grace);
               return Future.failedFuture(failure);
             });
@@ -158,7 +158,7 @@ final class ProcReplacer {
             failure -> {
               Optional<String> mesh = Addresses.meshOf(controller);
               boolean moved =
-                  ReplyFailures.isNobodyThere(failure) || ErrorCode.STALE_EPOCH.matches(failure);
+                  ReplyFailures.hasNoConsumer(failure) || ErrorCode.STALE_EPOCH.matches(failure);
               return moved && mesh.isPresent()
                   ? notifyCurrentController(mesh.get(), leave)
                   : Future.failedFuture(failure);
@@ -167,7 +167,7 @@ final class ProcReplacer {
 
   /** Sends the request to the mesh's current controller, waiting for any failover in progress. */
   private Future<Void> notifyCurrentController(String mesh, LeaveHost leave) {
-    return directory.tellController(
+    return directory.sendToController(
         mesh,
         leave.deadline(),
         () -> client.tell(Addresses.controller(mesh), Action.LEAVE_HOST, leave, leave.deadline()));
@@ -179,7 +179,7 @@ final class ProcReplacer {
    */
   private static Future<Void> ignoreIfUnsupported(Throwable failure) {
     boolean ignorable =
-        ReplyFailures.isNobodyThere(failure)
+        ReplyFailures.hasNoConsumer(failure)
             || ErrorCode.BAD_REQUEST.matches(failure)
             || ErrorCode.NOT_FOUND.matches(failure);
     return ignorable ? Future.succeededFuture() : Future.failedFuture(failure);

@@ -104,7 +104,7 @@ final class ProcRequests {
     Duration grace = request.deadline();
     Duration migrationTimeout =
         Collections.max(
-            List.of(Deadlines.forAnswers(grace), Deadlines.forThoseBelow(limit.minus(grace))));
+            List.of(Deadlines.forAnswers(grace), Deadlines.forNextLevel(limit.minus(grace))));
     return stopAllProcs(request, migrationTimeout, true, stays);
   }
 
@@ -227,7 +227,7 @@ final class ProcRequests {
 
   private Future<Ack> onStopProcs(StopRanks request) {
     runner
-        .end(matchingProcs(request), request.reason(), request.deadline())
+        .stopProcs(matchingProcs(request), request.reason(), request.deadline())
         .onFailure(failure -> LOG.error("cannot stop {}", request.mesh(), failure));
     return Future.succeededFuture(Ack.YES);
   }
@@ -280,7 +280,7 @@ final class ProcRequests {
       LOG.info("host {}: stopping → running: the drain is over", record.name());
       drained = true;
       readySince = scheduler.now();
-      procs.hostRuns();
+      procs.markHostRunning();
     }
   }
 
@@ -298,7 +298,7 @@ final class ProcRequests {
       Duration migrationTimeout,
       boolean useServiceTimeouts,
       Predicate<LaunchedProc> stays) {
-    procs.hostStops();
+    procs.markHostStopping();
     List<LaunchedProc> live = procs.live().stream().filter(stays.negate()).toList();
     Function<List<LaunchedProc>, Optional<Duration>> serviceTimeout =
         meshProcs -> deadlines.longest(meshProcs).filter(any -> useServiceTimeouts);
@@ -330,7 +330,7 @@ final class ProcRequests {
                   byMesh(toStop).values().stream()
                       .map(
                           meshProcs ->
-                              runner.end(
+                              runner.stopProcs(
                                   meshProcs,
                                   request.reason(),
                                   serviceTimeout.apply(meshProcs).orElse(request.deadline())))

@@ -148,10 +148,10 @@ final class ProcRunner implements ProcLauncher {
   }
 
   private void resumeStop(LaunchedProc proc) {
-    Duration deadline = Deadlines.toAnswerFor(proc.plan().stopTimeout().orElse(exitTimeout));
+    Duration deadline = Deadlines.stopDeadlineFor(proc.plan().stopTimeout().orElse(exitTimeout));
     proc.replica()
         .flatMap(Replica::earlierStop)
-        .ifPresent(reason -> end(List.of(proc), reason, deadline));
+        .ifPresent(reason -> stopProcs(List.of(proc), reason, deadline));
   }
 
   private Future<Void> watch(LaunchedProc proc, LaunchedProcess process) {
@@ -166,7 +166,7 @@ final class ProcRunner implements ProcLauncher {
                     .send(new ControlMessage(Verb.CLUSTER, text))
                     .onFailure(gone -> LOG.debug("{} did not receive {}", proc.id(), text)));
     if (proc.plan().request().isStandalone()) {
-      proc.standsIn(
+      proc.setReplica(
           new StandaloneReplica(
               vertx, proc, heartbeats, diagnostics::onDumpThreads, directory, settings));
     }
@@ -175,15 +175,17 @@ final class ProcRunner implements ProcLauncher {
         .ended()
         .onComplete(
             ended ->
-                vertx.setTimer(LaunchedProcess.CLEANUP_DELAY.toMillis(), reported -> node.end()));
-    process.remains().onSuccess(remains -> exits.exited(proc, process, remains));
+                vertx.setTimer(
+                    LaunchedProcess.CLEANUP_DELAY.toMillis(), reported -> node.detach()));
+    process.exitDetails().onSuccess(exitDetails -> exits.exited(proc, process, exitDetails));
     return proc.replica()
         .map(Replica::start)
         .orElseGet(process::ready)
         .onSuccess(address -> fencer.onReady(proc))
         .compose(
             address ->
-                proc.afterRegistration(node.enter(record(proc, process, node.node(), address))))
+                proc.afterRegistration(
+                    node.registerProc(record(proc, process, node.node(), address))))
         .compose(entered -> warmUp(proc))
         .transform(
             ready -> {
@@ -227,13 +229,14 @@ final class ProcRunner implements ProcLauncher {
   }
 
   private void onControlMessage(LaunchedProc proc, Attachment node, ControlMessage message) {
-    if (diagnostics.hear(message) || proc.replica().filter(one -> one.hear(message)).isPresent()) {
+    if (diagnostics.tryHandle(message)
+        || proc.replica().filter(one -> one.tryHandle(message)).isPresent()) {
       return;
     }
     switch (message.verb()) {
-      case CLUSTER -> node.hear(message.text());
+      case CLUSTER -> node.onRequest(message.text());
       case LAST_WORDS -> proc.recordFinalMessage(message.text());
-      case HANG -> heartbeats.hear(proc, message.text());
+      case HANG -> heartbeats.onHangReport(proc, message.text());
       case NOTE -> LOG.info("{} says: {}", proc.id(), message.text());
       default -> LOG.debug("{}: {}", proc.id(), message);
     }
@@ -247,10 +250,10 @@ final class ProcRunner implements ProcLauncher {
    * @return the number of procs that have exited, once all have exited or timed out
    */
   @Override
-  public Future<Integer> end(List<LaunchedProc> toStop, String reason, Duration deadline) {
+  public Future<Integer> stopProcs(List<LaunchedProc> toStop, String reason, Duration deadline) {
     toStop.forEach(proc -> procs.stopping(proc, reason));
     return Future.join(
-            toStop.stream().map(proc -> end(proc, reason, grace(proc, deadline))).toList())
+            toStop.stream().map(proc -> stopProcs(proc, reason, grace(proc, deadline))).toList())
         .transform(
             done ->
                 Future.succeededFuture((int) toStop.stream().filter(LaunchedProc::isGone).count()));
@@ -276,7 +279,7 @@ final class ProcRunner implements ProcLauncher {
             .compose(launched -> proc.gone()));
   }
 
-  private Future<Void> end(LaunchedProc proc, String reason, Duration grace) {
+  private Future<Void> stopProcs(LaunchedProc proc, String reason, Duration grace) {
     withdrawIfWaiting(proc);
     if (proc.isGone()) {
       return proc.gone();
@@ -319,10 +322,10 @@ final class ProcRunner implements ProcLauncher {
           .stop(reason, grace)
           .compose(asked -> awaitExit(proc, process, grace.plus(terminateTimeout)))
           .transform(
-              outcome -> process.end(outcome.succeeded() ? Duration.ZERO : terminateTimeout));
+              outcome -> process.terminate(outcome.succeeded() ? Duration.ZERO : terminateTimeout));
     }
     return (proc.isReady() ? leave(proc, process, reason, grace) : Future.<Void>succeededFuture())
-        .compose(outcome -> process.end(terminateTimeout));
+        .compose(outcome -> process.terminate(terminateTimeout));
   }
 
   /**
@@ -333,14 +336,14 @@ final class ProcRunner implements ProcLauncher {
       LaunchedProc proc, LaunchedProcess process, String reason, Duration grace) {
     // Requests may use up the whole stop timeout of a service, so allow extra time for stop().
     boolean extended = proc.plan().stopTimeout().isPresent();
-    Duration deadline = extended ? grace : Deadlines.forThoseBelow(grace);
+    Duration deadline = extended ? grace : Deadlines.forNextLevel(grace);
     StopAll request = new StopAll(reason, deadline, Optional.of(proc.isMoving()));
     client
         .tell(Addresses.proc(proc.id()), Action.STOP_ALL, request, grace)
         .recover(
             failure ->
-                ReplyFailures.isNobodyThere(failure)
-                    ? process.send(ControlMessage.fitting(Verb.STOP, reason))
+                ReplyFailures.hasNoConsumer(failure)
+                    ? process.send(ControlMessage.truncated(Verb.STOP, reason))
                     : Future.failedFuture(failure))
         .onFailure(
             failure -> {

@@ -116,7 +116,7 @@ final class ProcUsage {
       Measured current = now.get(pid);
       if (before != null && current != null) {
         Usage known = proc.usage().orElse(new Usage(List.of(), List.of(), 0));
-        proc.uses(
+        proc.recordUsage(
             new Usage(
                 appendSample(known.cpuPercent(), current.percentSince(before)),
                 appendSample(known.memoryBytes(), current.memory),

@@ -82,7 +82,7 @@ public class ApiServer extends VerticleBase {
 
   private final Optional<Settings> givenSettings;
   private final Optional<String> servedHost;
-  private final List<Consumer<Router>> more;
+  private final List<Consumer<Router>> extraRoutes;
   private final JarStore jars;
   private Settings settings;
   private Cluster cluster;
@@ -125,18 +125,18 @@ public class ApiServer extends VerticleBase {
    * @param host the host's name if this node is a host, which starts even without a free port
    */
   public ApiServer(
-      Settings settings, Optional<String> host, List<Consumer<Router>> more, JarStore jars) {
-    this(Optional.of(settings), host, more, jars);
+      Settings settings, Optional<String> host, List<Consumer<Router>> extraRoutes, JarStore jars) {
+    this(Optional.of(settings), host, extraRoutes, jars);
   }
 
   private ApiServer(
       Optional<Settings> settings,
       Optional<String> host,
-      List<Consumer<Router>> more,
+      List<Consumer<Router>> extraRoutes,
       JarStore jars) {
     this.givenSettings = settings;
     this.servedHost = host;
-    this.more = List.copyOf(more);
+    this.extraRoutes = List.copyOf(extraRoutes);
     this.jars = jars;
   }
 
@@ -308,7 +308,7 @@ public class ApiServer extends VerticleBase {
         .connectionHandler(connection -> connections.opened(connection, System.nanoTime()))
         .requestHandler(
             request -> {
-              connections.asked(request, System.nanoTime());
+              connections.onRequest(request, System.nanoTime());
               router.handle(request);
             })
         .listen(port, address)
@@ -361,7 +361,7 @@ public class ApiServer extends VerticleBase {
     reads.mount(router, trusted || settings.get(AdminSettings.WRITES));
     writes.mount(router, trusted);
     events.mount(router);
-    more.forEach(each -> each.accept(router));
+    extraRoutes.forEach(each -> each.accept(router));
     router
         .get("/webjars/*")
         .handler(request -> sendResource(request, "/META-INF/resources", "max-age=86400"));

@@ -85,7 +85,7 @@ final class ClientConnections {
     connection.closeHandler(gone -> clients.remove(connection));
   }
 
-  void asked(HttpServerRequest request, long now) {
+  void onRequest(HttpServerRequest request, long now) {
     Client client = clients.get(request.connection());
     if (client != null) {
       client.last = request;

@@ -336,7 +336,7 @@ class Cluster {
   Future<Followed> follow(String name, Handler<MeshEvent> handler) {
     Promise<Void> ended = Promise.promise();
     return mesh.find(name)
-        .compose(found -> found.subscribe(event -> pass(event, handler, ended)))
+        .compose(found -> found.subscribe(event -> forwardEvent(event, handler, ended)))
         .map(
             subscription ->
                 new Followed(
@@ -344,7 +344,8 @@ class Cluster {
                     () -> subscription.cancel().onComplete(gone -> ended.tryComplete())));
   }
 
-  private static void pass(MeshEvent event, Handler<MeshEvent> handler, Promise<Void> ended) {
+  private static void forwardEvent(
+      MeshEvent event, Handler<MeshEvent> handler, Promise<Void> ended) {
     handler.handle(event);
     MeshEvent.Kind kind = event.kind();
     if (kind == MeshEvent.Kind.ENDED) {
@@ -542,13 +543,13 @@ class Cluster {
    * Returns the unreachable hosts and whether the others have quorum, as seen by one host of each
    * quorum.
    */
-  Future<JsonObject> silence() {
-    return witnesses()
-        .compose(hosts -> meshes().map(all -> silence(hosts, all)))
-        .otherwise(silence(true, List.of()));
+  Future<JsonObject> quorumStatus() {
+    return oneHostPerQuorum()
+        .compose(hosts -> meshes().map(all -> quorumStatus(hosts, all)))
+        .otherwise(quorumStatus(true, List.of()));
   }
 
-  static JsonObject silence(List<HostState> hosts, List<MeshRecord> meshes) {
+  static JsonObject quorumStatus(List<HostState> hosts, List<MeshRecord> meshes) {
     List<String> clusterIds = hosts.stream().flatMap(host -> host.clusterIds().stream()).toList();
     List<String> foreign =
         meshes.stream()
@@ -557,18 +558,18 @@ class Cluster {
             .distinct()
             .toList();
     JsonObject json =
-        silence(
+        quorumStatus(
             hosts.stream().allMatch(HostState::majority),
             hosts.stream().flatMap(host -> host.silent().stream()).toList());
     return foreign.isEmpty() ? json : json.put("other-clusters", new JsonArray(foreign));
   }
 
-  static JsonObject silence(boolean majority, List<String> silent) {
-    return new JsonObject().put("majority", majority).put("silent", new JsonArray(silent));
+  static JsonObject quorumStatus(boolean majority, List<String> unreachable) {
+    return new JsonObject().put("majority", majority).put("silent", new JsonArray(unreachable));
   }
 
   /** The state of one host of each quorum: applications vote separately from the hosts of procs. */
-  private Future<List<HostState>> witnesses() {
+  private Future<List<HostState>> oneHostPerQuorum() {
     return hosts()
         .map(
             all ->
@@ -614,7 +615,7 @@ class Cluster {
   /** Declares an unreachable host or cluster dead, in whichever quorum knows it. */
   Future<Void> forget(String host, String reason) {
     ForgetHost request = new ForgetHost(host, reason);
-    return witnesses()
+    return oneHostPerQuorum()
         .compose(
             hosts -> {
               Future<Void> forgotten =

@@ -83,7 +83,7 @@ final class HttpProblem extends RuntimeException {
     if (failure instanceof TimeoutException || ReplyFailures.isTimeout(failure)) {
       return Kind.GATEWAY_TIMEOUT;
     }
-    if (failure instanceof MeshException || ReplyFailures.isNobodyThere(failure)) {
+    if (failure instanceof MeshException || ReplyFailures.hasNoConsumer(failure)) {
       return Kind.SERVICE_UNAVAILABLE;
     }
     return ErrorCode.of(failure).map(HttpProblem::kind).orElse(Kind.INTERNAL_ERROR);

@@ -160,7 +160,7 @@ record ReadRoutes(
 
   private Future<JsonObject> summary(boolean writes) {
     String version = ReadRoutes.class.getPackage().getImplementationVersion();
-    return Future.all(cluster.hosts(), cluster.procs(), cluster.meshes(), cluster.silence())
+    return Future.all(cluster.hosts(), cluster.procs(), cluster.meshes(), cluster.quorumStatus())
         .map(
             found ->
                 new JsonObject()

@@ -164,7 +164,7 @@ public final class Agent {
   private void connect() {
     options.leaseDeadline().ifPresent(fence::extend);
     if (!host.open()) {
-      ProcessGroup.endOwn();
+      ProcessGroup.killOwnGroup();
     }
   }
 
@@ -312,7 +312,7 @@ public final class Agent {
       } else if (message.verb() == Verb.STOP) {
         onStop(options.closeGrace().dividedBy(2), message.text());
       } else {
-        ThreadDumpPart.of(message).filter(ThreadDumpPart::asks).ifPresent(this::dumpThreads);
+        ThreadDumpPart.of(message).filter(ThreadDumpPart::isRequest).ifPresent(this::dumpThreads);
       }
     } catch (RuntimeException | LinkageError | OutOfMemoryError failure) {
       replica.warn("The agent cannot answer its host: " + failure);
@@ -390,7 +390,7 @@ public final class Agent {
       signal.getMethod("raise", signal).invoke(null, term);
     } catch (ReflectiveOperationException unhandled) {
       // With -Xrs the JVM has no signal handler, so SIGTERM would also terminate it immediately.
-      ProcessGroup.endOwn();
+      ProcessGroup.killOwnGroup();
     }
   }
 
@@ -400,7 +400,7 @@ public final class Agent {
       stop(options.closeGrace().dividedBy(2), reason);
       Daemons.pause(options.closeGrace());
     } finally {
-      ProcessGroup.endOwn();
+      ProcessGroup.killOwnGroup();
     }
   }
 
@@ -408,7 +408,7 @@ public final class Agent {
     try {
       sendFinalMessage("its lease has expired", FENCE_FLUSH_TIMEOUT);
     } finally {
-      ProcessGroup.endOwn();
+      ProcessGroup.killOwnGroup();
     }
   }
 
@@ -426,7 +426,7 @@ public final class Agent {
     // A JVM whose last thread finishes exits without a halt. The halt hook reports other codes.
     reportExit(0);
     if (host.isDetached()) {
-      ProcessGroup.endOthers();
+      ProcessGroup.killOthers();
     }
     if (!stopping.get()) {
       replica.startFailure().ifPresent(this::reportStartFailure);

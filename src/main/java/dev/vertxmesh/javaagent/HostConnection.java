@@ -137,7 +137,8 @@ final class HostConnection {
     onAbandoned.accept(
         timeout.isZero()
             ? "its host has gone"
-            : "its host has gone, and none has adopted it within " + DurationText.spoken(timeout));
+            : "its host has gone, and none has adopted it within "
+                + DurationText.formatForDisplay(timeout));
   }
 
   private void rotateLogs() {

@@ -258,7 +258,7 @@ public final class Replica {
         question.question(),
         ports.numbers(),
         consumers.values().stream()
-            .map(Names::harmless)
+            .map(Names::sanitize)
             .distinct()
             .sorted()
             .limit(MAX_LISTED)

@@ -61,7 +61,7 @@ final class JsonRequests {
       InternalMessages.reply(reply, null);
     }
     return call.isCast()
-        ? JsonOutcomes.of(Json.readNews(CastReply.class, reply.body()))
-        : JsonOutcomes.of(Json.readNews(AskReply.class, reply.body()));
+        ? JsonOutcomes.of(Json.readLenient(CastReply.class, reply.body()))
+        : JsonOutcomes.of(Json.readLenient(AskReply.class, reply.body()));
   }
 }

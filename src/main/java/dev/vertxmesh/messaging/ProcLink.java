@@ -157,7 +157,7 @@ final class ProcLink {
       return;
     }
     activeAt = System.nanoTime();
-    if (ReplyFailures.isNobodyThere(reply.cause())) {
+    if (ReplyFailures.hasNoConsumer(reply.cause())) {
       closeAfter(0, this::onAbsent);
     } else if (reply.failed()) {
       state = State.JSON;
@@ -279,7 +279,7 @@ final class ProcLink {
     for (Result result : results.results()) {
       Part part = sent.get(result.request());
       if (part != null) {
-        if (result.outcome().returned() && result.request() <= confirmedBefore) {
+        if (result.outcome().wasReturnedToSender() && result.request() <= confirmedBefore) {
           failOvertaken(part, result.outcome());
         }
         onOutcome(part, result.outcome());
@@ -313,7 +313,7 @@ final class ProcLink {
     if (reply.succeeded()) {
       reply.result().forEach(outcome -> onOutcome(part, outcome));
       part.settleAll(problem(FailureKind.OTHER, "sent no answer for this rank"));
-    } else if (ReplyFailures.isNobodyThere(reply.cause())) {
+    } else if (ReplyFailures.hasNoConsumer(reply.cause())) {
       part.onUndelivered();
       onAbsent(part);
     } else if (ReplyFailures.isTimeout(reply.cause())) {
@@ -328,7 +328,7 @@ final class ProcLink {
   private void onOutcome(Part part, Outcome reported) {
     Outcome outcome =
         reported.succeeded() ? reported : reported.withFailure(OlderWording.failure(reported));
-    if (outcome.returned()) {
+    if (outcome.wasReturnedToSender()) {
       Part returned = part.split(outcome.ranks());
       returned.onUndelivered();
       listener.onReturned(returned, outcome, "");
@@ -338,7 +338,7 @@ final class ProcLink {
   }
 
   private void onNotWritten(Part part, Throwable failure) {
-    if (ReplyFailures.isNobodyThere(failure)) {
+    if (ReplyFailures.hasNoConsumer(failure)) {
       onAbsent(part);
     } else {
       listener.onReturned(

@@ -74,7 +74,8 @@ final class RankSearch {
     this.reason = reason;
     this.gone = gone;
     this.ranks = reason.ranks();
-    this.after = reason.returned() ? reason.end().map(MeshEvent::incarnation).orElse(0L) : 0;
+    this.after =
+        reason.wasReturnedToSender() ? reason.end().map(MeshEvent::incarnation).orElse(0L) : 0;
   }
 
   Ranks ranks() {
@@ -124,7 +125,7 @@ final class RankSearch {
   }
 
   private boolean isRefusal() {
-    return reason.returned() && reason.end().isEmpty();
+    return reason.wasReturnedToSender() && reason.end().isEmpty();
   }
 
   private void ask() {

@@ -40,7 +40,7 @@ record MeshMetric(
           "Fix the cause that `mesh events` shows, then run `mesh restart`.",
           Label.MESH);
 
-  static final MeshMetric RANKS_OUT_OF_REACH =
+  static final MeshMetric RANKS_UNREACHABLE =
       gauge(
           "vertx.mesh.ranks.out.of.reach",
           "How many ranks do not answer at present; they may still run.",
@@ -139,7 +139,7 @@ record MeshMetric(
           Label.HOST,
           Label.STATUS);
 
-  static final MeshMetric PROCS_MOST =
+  static final MeshMetric PROCS_MAX =
       gauge(
           "vertx.mesh.host.procs.most",
           "How many procs this host can run (`mesh.host.max-procs`).",

@@ -188,7 +188,7 @@ public final class MeshMetrics {
     private final Counter stalls;
     private final AtomicInteger desired;
     private final AtomicInteger givenUp;
-    private final AtomicInteger outOfReach;
+    private final AtomicInteger unreachable;
     private final AtomicInteger subscribers;
 
     /** The age of the lease in seconds. It also grows while the controller hangs. */
@@ -215,7 +215,7 @@ public final class MeshMetrics {
       this.desired =
           group.level(MeshMetric.RANKS_DESIRED, Label.RESIDENT.text(), Boolean.toString(resident));
       this.givenUp = group.level(MeshMetric.RANKS_GIVEN_UP);
-      this.outOfReach = group.level(MeshMetric.RANKS_OUT_OF_REACH);
+      this.unreachable = group.level(MeshMetric.RANKS_UNREACHABLE);
       this.subscribers = group.level(MeshMetric.SUBSCRIBERS);
       group.gauge(MeshMetric.LEASE_AGE, leaseAge, age -> age.get().getAsDouble());
     }
@@ -226,12 +226,12 @@ public final class MeshMetrics {
     }
 
     @Override
-    public void outOfReach(int count) {
-      outOfReach.set(count);
+    public void unreachable(int count) {
+      unreachable.set(count);
     }
 
     @Override
-    public void strength(int toRun, int notRestarted) {
+    public void desiredAndGivenUp(int toRun, int notRestarted) {
       desired.set(toRun);
       givenUp.set(notRestarted);
     }
@@ -309,7 +309,7 @@ public final class MeshMetrics {
       this.procs = procs;
       this.group = new MeterGroup(registry, Tags.of(Label.HOST.text(), host));
       group.counter(MeshMetric.LEFTOVERS).increment(leftovers);
-      group.gauge(MeshMetric.PROCS_MOST, maxProcs, Integer::doubleValue);
+      group.gauge(MeshMetric.PROCS_MAX, maxProcs, Integer::doubleValue);
       group.gauge(MeshMetric.MAJORITY, majority, holds -> holds.getAsBoolean() ? 1 : 0);
       this.counts = group.multiGauge(MeshMetric.PROCS);
       this.memory = group.multiGauge(MeshMetric.PROC_MEMORY);

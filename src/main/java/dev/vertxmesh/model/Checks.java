@@ -27,7 +27,7 @@ public final class Checks {
           "field '%s' has %s characters; the maximum is %s"
               .formatted(field, text.length(), MAX_CHARACTERS));
     }
-    if (text.chars().anyMatch(LogText::breaks)) {
+    if (text.chars().anyMatch(LogText::isControl)) {
       throw new IllegalArgumentException(
           "field '" + field + "' has a line break or another control character");
     }

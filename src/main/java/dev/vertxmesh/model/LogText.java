@@ -11,14 +11,14 @@ public final class LogText {
 
   /** Escapes each character that may break a line or move a cursor. */
   public static String escape(String text) {
-    if (text.chars().noneMatch(LogText::breaks)) {
+    if (text.chars().noneMatch(LogText::isControl)) {
       return text;
     }
     StringBuilder line = new StringBuilder(text.length() + SHORT_ESCAPE_CHARACTERS.length());
     text.chars()
         .forEach(
             character -> {
-              if (!breaks(character)) {
+              if (!isControl(character)) {
                 line.append((char) character);
               } else if (SHORT_ESCAPE_CHARACTERS.indexOf(character) >= 0) {
                 line.append('\\')
@@ -32,7 +32,7 @@ public final class LogText {
   }
 
   /** Truncates {@code text}, and appends the number of omitted characters. */
-  public static String cut(String text, int maxLength) {
+  public static String truncate(String text, int maxLength) {
     return text.length() <= maxLength
         ? text
         : text.substring(0, maxLength)
@@ -42,7 +42,7 @@ public final class LogText {
   }
 
   /** Whether a terminal or a log viewer may treat {@code character} as a control character. */
-  public static boolean breaks(int character) {
+  public static boolean isControl(int character) {
     int type = Character.getType(character);
     return Character.isISOControl(character)
         || type == Character.LINE_SEPARATOR

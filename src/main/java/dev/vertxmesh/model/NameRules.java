@@ -5,14 +5,14 @@ import java.util.regex.Pattern;
 /** Validates the names of meshes, hosts and procs. */
 public final class NameRules {
 
-  public static final int MOST_CHARACTERS = 100;
+  public static final int MAX_LENGTH = 100;
   private static final Pattern LEGAL = Pattern.compile("[A-Za-z0-9][A-Za-z0-9._-]*");
 
   private NameRules() {}
 
   /** Whether {@code name} is valid according to {@link #require}. */
   public static boolean isLegal(String name) {
-    return name != null && name.length() <= MOST_CHARACTERS && LEGAL.matcher(name).matches();
+    return name != null && name.length() <= MAX_LENGTH && LEGAL.matcher(name).matches();
   }
 
   /**
@@ -26,10 +26,10 @@ public final class NameRules {
     if (name == null || name.isEmpty()) {
       throw new IllegalArgumentException(what + " is missing");
     }
-    if (name.length() > MOST_CHARACTERS) {
+    if (name.length() > MAX_LENGTH) {
       throw new IllegalArgumentException(
           "%s has %s characters; at most %s are allowed"
-              .formatted(what, name.length(), MOST_CHARACTERS));
+              .formatted(what, name.length(), MAX_LENGTH));
     }
     if (!LEGAL.matcher(name).matches()) {
       throw new IllegalArgumentException(

@@ -52,7 +52,7 @@ public record Restart(When when, int most, Duration window, Scope scope) {
     if (window.toMillis() < 1) {
       throw new IllegalArgumentException("the restart window must be at least 1 ms");
     }
-    if (window.compareTo(DurationText.LONGEST) > 0) {
+    if (window.compareTo(DurationText.MAX_DURATION) > 0) {
       throw new IllegalArgumentException("the restart window must be at most a year");
     }
   }

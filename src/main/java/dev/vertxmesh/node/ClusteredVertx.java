@@ -171,7 +171,7 @@ public final class ClusteredVertx {
       LOG.warn(HazelcastConfigs.OPEN);
       return Optional.empty();
     }
-    Path usual = KeyFile.usual();
+    Path usual = KeyFile.defaultPath();
     if (!Files.exists(usual)) {
       throw new IllegalArgumentException(
           ("Other machines can reach this node, and it has no keys. Create a key file"
@@ -229,7 +229,7 @@ public final class ClusteredVertx {
         .onComplete(
             ended -> {
               vertx.close().onSuccess(left::tryComplete).onFailure(left::tryFail);
-              after(timeout, () -> cutOff(instance, left));
+              after(timeout, () -> forceTerminate(instance, left));
             });
     return left.future();
   }
@@ -238,7 +238,7 @@ public final class ClusteredVertx {
    * Terminates a member that has not left in time. Completes {@code left} first, because
    * terminating Hazelcast waits for a shutdown in progress.
    */
-  private static void cutOff(HazelcastInstance instance, Promise<Void> left) {
+  private static void forceTerminate(HazelcastInstance instance, Promise<Void> left) {
     if (left.tryComplete()) {
       LOG.warn(
           "Leaving the cluster gracefully takes too long: disconnecting {}", instance.getName());
@@ -419,14 +419,14 @@ public final class ClusteredVertx {
       vertx
           .executeBlocking(
               () -> {
-                end(getHazelcastInstance().getLifecycleService());
+                stopMember(getHazelcastInstance().getLifecycleService());
                 return null;
               })
           .onFailure(cause -> LOG.warn("Hazelcast did not shut down gracefully", cause))
           .onComplete(shutDown -> super.leave((left, inactive) -> promise.succeed()));
     }
 
-    private void end(LifecycleService hazelcast) {
+    private void stopMember(LifecycleService hazelcast) {
       if (handsOver) {
         hazelcast.shutdown();
       } else {

@@ -32,7 +32,7 @@ final class HazelcastConfigs {
 
   static final String DEFAULT_RESOURCE = "cluster-config/loopback.xml";
 
-  static final String LOGS_THROUGH = "slf4j";
+  static final String LOGGING_BACKEND = "slf4j";
 
   private static final Pattern LOOPBACK = Pattern.compile("127\\.[0-9.*-]+|(0:){7}1|::1|localhost");
 
@@ -61,7 +61,7 @@ final class HazelcastConfigs {
   /** Changes {@code config} as the options say, and returns it. */
   static Config apply(ClusterOptions options, Config config) {
     options.clusterName.ifPresent(config::setClusterName);
-    config.setProperty(ClusterProperty.LOGGING_TYPE.getName(), LOGS_THROUGH);
+    config.setProperty(ClusterProperty.LOGGING_TYPE.getName(), LOGGING_BACKEND);
     // Vert.x closes Hazelcast when it closes.
     config.setProperty(ClusterProperty.SHUTDOWNHOOK_ENABLED.getName(), "false");
     config

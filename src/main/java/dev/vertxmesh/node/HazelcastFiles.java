@@ -154,7 +154,7 @@ final class HazelcastFiles {
           message
               .replaceAll("^cvc-[^:]*: |\\{\"[^\"]*\":|}", "")
               .replaceFirst("Invalid content .* element ('[^']*')\\. .*", "$1 is not allowed here");
-      return "line " + xml.getLineNumber() + ": " + LogText.cut(plain, MAX_PROBLEM_LENGTH);
+      return "line " + xml.getLineNumber() + ": " + LogText.truncate(plain, MAX_PROBLEM_LENGTH);
     }
     if (root instanceof ClassCastException || message.endsWith("0 are present")) {
       return "it has no Hazelcast settings; a YAML configuration begins with hazelcast:";

@@ -91,7 +91,7 @@ public final class HostNode {
     return Future.succeededFuture()
         .compose(
             begin -> {
-              requireSound(settings);
+              requireValid(settings);
               ClusterOptions options = ClusterOptions.host(settings);
               requireTakeover(settings, HazelcastConfigs.load(options));
               String cluster = "mesh-doctor-" + UUID.randomUUID();
@@ -113,7 +113,7 @@ public final class HostNode {
   /** Runs {@link StateDirectory#strayState} for a host with these settings. Blocks. */
   public static Optional<String> strayState(Settings settings) {
     String cluster = HazelcastConfigs.load(ClusterOptions.host(settings)).getClusterName();
-    Path directory = StateDirectory.of(settings, cluster, HostAgent.nameBy(settings));
+    Path directory = StateDirectory.of(settings, cluster, HostAgent.nameFrom(settings));
     return StateDirectory.strayState(directory, other -> false);
   }
 
@@ -133,8 +133,8 @@ public final class HostNode {
    *
    * @throws IllegalArgumentException with the reason, if it cannot
    */
-  public static void requireSuccession(Settings settings, int format) {
-    requireSound(settings);
+  public static void requireValidSuccessor(Settings settings, int format) {
+    requireValid(settings);
     requireTakeover(settings, HazelcastConfigs.load(ClusterOptions.host(settings)));
     if (format != ReplicaRecords.FORMAT) {
       throw new IllegalArgumentException(
@@ -143,7 +143,7 @@ public final class HostNode {
     }
   }
 
-  static void requireSound(Settings settings) {
+  static void requireValid(Settings settings) {
     settings.requireSound();
     ApiServer.requireSafeWrites(settings);
   }
@@ -194,12 +194,12 @@ public final class HostNode {
     settings.warnings().forEach(LOG::warn);
     return ClusteredVertx.inBackground(
             () -> {
-              requireSound(settings);
+              requireValid(settings);
               Config config = HazelcastConfigs.load(options);
               requireTakeover(settings, config);
               UserDirectory.keepTemporaryFiles(settings);
               // Terminate orphans before joining, because frozen members delay every join.
-              return HostAgent.endLeftovers(settings, config.getClusterName());
+              return HostAgent.terminateOrphans(settings, config.getClusterName());
             })
         .compose(
             ended -> {

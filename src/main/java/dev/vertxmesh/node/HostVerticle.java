@@ -48,7 +48,7 @@ public final class HostVerticle extends VerticleBase {
               + " such as org.slf4j:slf4j-jdk14");
     }
     LogSetup.apply(settings);
-    HostNode.requireSound(settings);
+    HostNode.requireValid(settings);
     if (Registry.of(vertx).membership().isLite()) {
       throw new IllegalStateException(
           "mesh:host cannot run in a lite member, because a host holds cluster data. Make this JVM a data member (no lite-member in its Hazelcast configuration, and no ClientNode), or deploy mesh:proc to run actors in it");

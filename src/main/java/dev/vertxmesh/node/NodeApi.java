@@ -199,7 +199,8 @@ final class NodeApi {
         ? Optional.empty()
         : Optional.of(
             "this host is alone, and keeps searching for other hosts for "
-                + DurationText.spoken(left.truncatedTo(ChronoUnit.SECONDS).plusSeconds(1)));
+                + DurationText.formatForDisplay(
+                    left.truncatedTo(ChronoUnit.SECONDS).plusSeconds(1)));
   }
 
   private static Future<Optional<String>> checkRegistered(Vertx vertx, String host) {

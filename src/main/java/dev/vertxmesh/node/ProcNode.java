@@ -44,7 +44,8 @@ public final class ProcNode implements ProcMain.Node, LiteMembers {
     // parallel.
     CompletableFuture<ProcBootstrap> parsed =
         CompletableFuture.supplyAsync(
-            () -> Json.readNews(ProcBootstrap.class, System.getenv().get(ProcBootstrap.VARIABLE)),
+            () ->
+                Json.readLenient(ProcBootstrap.class, System.getenv().get(ProcBootstrap.VARIABLE)),
             task -> new Thread(task).start());
     StderrLogging.findProvider();
     // The first check reads a jar, which the event loop of the agent must not do.
@@ -63,8 +64,8 @@ public final class ProcNode implements ProcMain.Node, LiteMembers {
   }
 
   @Override
-  public void hear(String message) {
-    manager.hear(message);
+  public void onHostMessage(String message) {
+    manager.onHostMessage(message);
   }
 
   @Override

@@ -35,7 +35,7 @@ record Ledger(Vertx vertx, Supplier<Future<Boolean>> quorum) {
                     .compose(
                         before ->
                             compare
-                                .apply(before.map(json -> Json.readNews(type, json)))
+                                .apply(before.map(json -> Json.readLenient(type, json)))
                                 .compose(step -> store(map, key, before, step))));
   }
 

@@ -103,12 +103,12 @@ public final class Notifier extends VerticleBase {
     cancelLaunchChecks.run();
     webhook.close();
     return scheduler
-        .within(STOP_TIMEOUT, "signing off", signOff())
+        .within(STOP_TIMEOUT, "signing off", deregisterHost())
         .onFailure(failure -> LOG.debug("host {} may be reported as lost", host, failure))
         .otherwiseEmpty();
   }
 
-  private Future<?> signOff() {
+  private Future<?> deregisterHost() {
     return ledger
         .advance(
             HOSTS,
@@ -116,7 +116,8 @@ public final class Notifier extends VerticleBase {
             before ->
                 Future.succeededFuture(
                     new Step<>(before.orElse(ReportedHosts.NONE).without(node), List.of())))
-        .compose(stored -> stored.isPresent() ? Future.succeededFuture() : signOff().mapEmpty());
+        .compose(
+            stored -> stored.isPresent() ? Future.succeededFuture() : deregisterHost().mapEmpty());
   }
 
   private void checkForChanges() {

@@ -495,7 +495,7 @@ final class ActorGroup implements Recipients, SpawnedActors.Listener {
     if (isDone()) {
       listener.onDone();
       reporter
-          .quiet()
+          .whenIdle()
           .onSuccess(
               delivered -> {
                 if (!settled && changes.isEmpty() && isAllReleased() && handover.isEmpty()) {
@@ -513,6 +513,6 @@ final class ActorGroup implements Recipients, SpawnedActors.Listener {
 
   /** Completes when every receiver has received all changes until now. */
   Future<Void> reported() {
-    return Contexts.on(agent.context(), reporter::quiet);
+    return Contexts.on(agent.context(), reporter::whenIdle);
   }
 }

@@ -468,7 +468,7 @@ final class ActorHost implements ActorGroup.Listener {
   @Override
   public void onSettled(ActorGroup group) {
     if (groups.get(group.mesh()) == group) {
-      leases.end(group.mesh());
+      leases.release(group.mesh());
       long retention = agent.settings().get(MeshSettings.ENDED_RETENTION).toMillis();
       Optional.ofNullable(removalTimers.get(group.mesh())).ifPresent(agent.vertx()::cancelTimer);
       removalTimers.put(

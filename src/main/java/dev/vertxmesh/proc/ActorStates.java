@@ -43,7 +43,7 @@ public final class ActorStates {
   }
 
   /** Terminates the live ranks among these with {@code event}, and returns them. */
-  public Ranks end(Ranks ranks, MeshEvent event) {
+  public Ranks terminate(Ranks ranks, MeshEvent event) {
     Ranks ended = move(ranks, event.status());
     if (events.length == 0) {
       events = new MeshEvent[table.size()];

@@ -99,7 +99,7 @@ public final class ProcAgent extends AgentVerticle {
   private ActionConsumer consumer;
   private Runnable removeFailureListener = () -> {};
   private Optional<RegistrationKeeper> registration = Optional.empty();
-  private volatile Optional<Cause> endCause = Optional.empty();
+  private volatile Optional<Cause> exitCause = Optional.empty();
   private boolean stopping;
 
   /**
@@ -242,7 +242,7 @@ public final class ProcAgent extends AgentVerticle {
     if (options.bootstrap().isPresent()
         && settings.get(MeshSettings.HANG_ACTION) == HangAction.END_PROC) {
       Duration limit = settings.get(MeshSettings.ACTOR_STOP_TIMEOUT);
-      fatalError.future().onSuccess(error -> endSilently(error, limit));
+      fatalError.future().onSuccess(error -> shutDownWithoutReports(error, limit));
     }
     removeFailureListener = ActorFailures.of(vertx).listen(this::onReportedFailure);
     Contexts.onClose(vertx, this::onClose);
@@ -250,7 +250,7 @@ public final class ProcAgent extends AgentVerticle {
     Duration askTimeout = settings.get(MeshSettings.ASK_TIMEOUT);
     consumer =
         ActionConsumer.at(vertx, address())
-            .atMost(settings.get(MeshSettings.MESSAGE_LIMIT))
+            .maxBodySize(settings.get(MeshSettings.MESSAGE_LIMIT))
             .on(
                 Action.SPAWN_ACTORS,
                 SpawnActors.class,
@@ -293,7 +293,7 @@ public final class ProcAgent extends AgentVerticle {
               loops.start();
               directory.registry().ifPresent(external -> OrphanCleaner.of(vertx, settings));
               registration = Optional.of(registrationKeeper());
-              registration.get().begin();
+              registration.get().start();
               LOG.info("proc {}: starting → running: takes actors at {}", proc(), address());
             });
   }
@@ -488,7 +488,7 @@ public final class ProcAgent extends AgentVerticle {
   // Stopping
 
   private void onLeaseExpired(Lease lease) {
-    Cause cause = LeaseMonitor.lapsed(lease);
+    Cause cause = LeaseMonitor.expiryCause(lease);
     LOG.warn(
         "lease of {} on proc {}: held by epoch {} → expired: {}",
         lease.mesh(),
@@ -514,7 +514,7 @@ public final class ProcAgent extends AgentVerticle {
     boolean external = options.bootstrap().isEmpty();
     LOG.info("proc {}: running → stopping all actors: {}", proc(), why);
     actors.close("it is stopping (" + why + ")");
-    endCause = endCause.or(() -> Optional.of(stop.cause()));
+    exitCause = exitCause.or(() -> Optional.of(stop.cause()));
     stopping |= !external;
     Future<Void> stopped = external ? actors.stopAll(stop) : stopPermanently(stop);
     stopped.onComplete(
@@ -532,7 +532,7 @@ public final class ProcAgent extends AgentVerticle {
   private void kill(String reason) {
     LOG.error("proc {} exits: {}", proc(), reason);
     Duration timeout = options.settings().get(MeshSettings.NOTICE_TIMEOUT);
-    endCause = Optional.of(Cause.of(DetectedBy.SELF, reason));
+    exitCause = Optional.of(Cause.of(DetectedBy.SELF, reason));
     actors.close(reason);
     Future<?> reported = actors.discardInboxes().eventually(() -> links.close(timeout));
     Deadlines.within(vertx, Lifecycle.GRACE, "the last reports", reported)
@@ -559,12 +559,12 @@ public final class ProcAgent extends AgentVerticle {
     if (caller.isPresent()) {
       ActorAddress actor = ActorAddress.parse(caller.get());
       String message = actor.mesh() + "[" + actor.rank() + "] has closed the Vertx of its proc";
-      endCause = Optional.of(Cause.of(DetectedBy.PROCESS_EXIT, message));
+      exitCause = Optional.of(Cause.of(DetectedBy.PROCESS_EXIT, message));
     }
     if (options.bootstrap().isPresent()) {
-      endSilently("its Vertx was closed", limit);
+      shutDownWithoutReports("its Vertx was closed", limit);
     } else {
-      endCause.ifPresent(
+      exitCause.ifPresent(
           cause -> context.runOnContext(turn -> stopActors(Stop.atOnce(cause, limit))));
     }
     completion.succeed();
@@ -576,9 +576,9 @@ public final class ProcAgent extends AgentVerticle {
    */
   @Override
   protected Future<?> stop() {
-    registration.ifPresent(RegistrationKeeper::end);
-    Cause cause = endCause.orElse(Cause.of(DetectedBy.REQUEST, "its proc agent is stopping"));
-    endCause = Optional.of(cause);
+    registration.ifPresent(RegistrationKeeper::stop);
+    Cause cause = exitCause.orElse(Cause.of(DetectedBy.REQUEST, "its proc agent is stopping"));
+    exitCause = Optional.of(cause);
     stopping = true;
     actors.close(cause.message());
     return stopPermanently(
@@ -603,13 +603,13 @@ public final class ProcAgent extends AgentVerticle {
   }
 
   /** Why this JVM must exit; called on the agent's context. */
-  String endReason() {
-    return endCause.map(Cause::message).orElse("no reason was given");
+  String exitReason() {
+    return exitCause.map(Cause::message).orElse("no reason was given");
   }
 
   /** Whether its exit was requested; called on the agent's context. */
-  boolean wasAskedToEnd() {
-    return endCause.filter(cause -> cause.learned() == DetectedBy.REQUEST).isPresent();
+  boolean wasExitRequested() {
+    return exitCause.filter(cause -> cause.learned() == DetectedBy.REQUEST).isPresent();
   }
 
   /** Renews the leases of meshes whose controllers are failing over. From any thread. */
@@ -618,19 +618,19 @@ public final class ProcAgent extends AgentVerticle {
   }
 
   /** Stops all actors; a JVM that a host started then exits. From any thread. */
-  void end(String reason, Duration deadline) {
+  void shutDown(String reason, Duration deadline) {
     context.runOnContext(turn -> stopActors(Stop.graceful(Stop.requested(reason), deadline)));
   }
 
   /**
-   * As {@link #end}, without reports: the exit of this JVM is a failure, which its host reports.
-   * From any thread.
+   * As {@link #shutDown}, without reports: the exit of this JVM is a failure, which its host
+   * reports. From any thread.
    */
-  void endSilently(String reason, Duration deadline) {
+  void shutDownWithoutReports(String reason, Duration deadline) {
     context.runOnContext(
         turn -> {
           actors.stopReports();
-          registration.ifPresent(RegistrationKeeper::end);
+          registration.ifPresent(RegistrationKeeper::stop);
           consumer.close().onFailure(failure -> LOG.debug("{} was not closed", address(), failure));
           stopActors(Stop.atOnce(Cause.of(DetectedBy.SELF, reason), deadline));
         });

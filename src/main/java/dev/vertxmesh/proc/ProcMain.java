@@ -62,7 +62,7 @@ public final class ProcMain {
     Future<Vertx> join(Consumer<String> sendMessage);
 
     /** Receives a message from the host, on the control socket's thread. */
-    void hear(String message);
+    void onHostMessage(String message);
   }
 
   /** The ways to terminate this JVM. None of these methods returns. */
@@ -94,7 +94,7 @@ public final class ProcMain {
         @Override
         public void killGroup() {
           flush();
-          ProcessGroup.endOwn();
+          ProcessGroup.killOwnGroup();
         }
 
         private void flush() {
@@ -136,10 +136,10 @@ public final class ProcMain {
   void begin() {
     if (connect()) {
       quorum.start();
-      node.join(text -> say(Verb.CLUSTER, text)).compose(this::deploy).onComplete(agent);
+      node.join(text -> sendToHost(Verb.CLUSTER, text)).compose(this::deploy).onComplete(agent);
       agent
           .future()
-          .onSuccess(deployed -> say(Verb.READY, deployed.address()))
+          .onSuccess(deployed -> sendToHost(Verb.READY, deployed.address()))
           .onFailure(this::onNotDeployed);
     }
   }
@@ -150,10 +150,10 @@ public final class ProcMain {
             any -> new ProcAgent.Options(bootstrap.id(), settings, Optional.of(bootstrap)),
             directories,
             Ticker.system(),
-            Optional.of(report -> say(Verb.HANG, Json.toBuffer(report).toString())));
+            Optional.of(report -> sendToHost(Verb.HANG, Json.toBuffer(report).toString())));
     deployed
         .ended()
-        .onSuccess(code -> onEnded(deployed.endReason(), deployed.wasAskedToEnd(), code));
+        .onSuccess(code -> onEnded(deployed.exitReason(), deployed.wasExitRequested(), code));
     return Contexts.deploy(vertx, () -> deployed, new DeploymentOptions()).map(deployed);
   }
 
@@ -187,10 +187,10 @@ public final class ProcMain {
    * event loops are blocked.
    */
   private void onMessage(ControlMessage message) {
-    ThreadDumpPart.of(message).filter(ThreadDumpPart::asks).ifPresent(this::sendThreadDump);
+    ThreadDumpPart.of(message).filter(ThreadDumpPart::isRequest).ifPresent(this::sendThreadDump);
     QuorumLease.of(message).ifPresent(this::onLease);
     switch (message.verb()) {
-      case CLUSTER -> node.hear(message.text());
+      case CLUSTER -> node.onHostMessage(message.text());
       case STOP -> stop(message.text());
       default -> LOG.debug("message from the host: {}", message);
     }
@@ -209,12 +209,13 @@ public final class ProcMain {
 
   private void stop(String reason) {
     Duration deadline = settings.get(MeshSettings.PROCESS_EXIT_TIMEOUT);
-    agent.future().onSuccess(deployed -> deployed.end(reason, deadline));
+    agent.future().onSuccess(deployed -> deployed.shutDown(reason, deadline));
   }
 
   private void sendThreadDump(ThreadDumpPart question) {
     String text = String.join("\n", ThreadDumper.lines());
-    ThreadDumpPart.answer(question.question(), text).forEach(part -> say(part.verb(), part.text()));
+    ThreadDumpPart.answer(question.question(), text)
+        .forEach(part -> sendToHost(part.verb(), part.text()));
   }
 
   /**
@@ -225,7 +226,9 @@ public final class ProcMain {
     hostGone.set(true);
     LOG.error("the host of this proc has gone (its control socket is closed): all actors stop");
     Duration grace = settings.get(MeshSettings.LIFELINE_CLOSE_GRACE);
-    agent.future().onSuccess(deployed -> deployed.endSilently("its host is gone", grace));
+    agent
+        .future()
+        .onSuccess(deployed -> deployed.shutDownWithoutReports("its host is gone", grace));
     try {
       if (!ended.await(grace.toMillis(), TimeUnit.MILLISECONDS)) {
         LOG.warn("not all actors have stopped within {} ms", grace.toMillis());
@@ -264,7 +267,7 @@ public final class ProcMain {
     Thread leaving =
         new Thread(
             () -> {
-              say(Verb.LAST_WORDS, finalMessage);
+              sendToHost(Verb.LAST_WORDS, finalMessage);
               controlSocket.ifPresent(socket -> socket.flush(FINAL_MESSAGE_TIMEOUT));
               LOG.info("this proc exits: {}", finalMessage);
               end.run();
@@ -273,7 +276,7 @@ public final class ProcMain {
     leaving.start();
   }
 
-  private void say(Verb verb, String text) {
+  private void sendToHost(Verb verb, String text) {
     controlSocket.ifPresent(socket -> socket.send(verb, text));
   }
 }

@@ -61,7 +61,7 @@ record ProcRegistration(Optional<Registry> registry, boolean isExposed) {
 
   /** Registers the proc of that id; its agent is not deployed before this has completed. */
   Future<Void> register(String id) {
-    return ifExternal(cluster -> cluster.enter(record(cluster, id)), null);
+    return ifExternal(cluster -> cluster.registerProc(record(cluster, id)), null);
   }
 
   private static ProcRecord record(Registry registry, String id) {

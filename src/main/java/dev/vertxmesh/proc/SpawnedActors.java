@@ -258,7 +258,7 @@ final class SpawnedActors implements SupervisedActor.Supervisor {
     gates.onUndeployed(Ranks.of(rank));
     if (states.status(rank) == Status.STOPPING && closesGates(stopRequests[rank - first].cause)) {
       // The stop has interrupted the start, so it is the real cause.
-      end(Ranks.of(rank), stopRequests[rank - first].stopped());
+      markTerminated(Ranks.of(rank), stopRequests[rank - first].stopped());
     } else {
       fail(rank, thrown(DetectedBy.START, failure), failure);
     }
@@ -302,7 +302,7 @@ final class SpawnedActors implements SupervisedActor.Supervisor {
         () -> {
           Ranks hung = Ranks.of(rank);
           if (!states.status(rank).isTerminated()) {
-            end(hung, timeout);
+            markTerminated(hung, timeout);
             undeploy(hung);
           }
         });
@@ -363,7 +363,7 @@ final class SpawnedActors implements SupervisedActor.Supervisor {
       LOG.debug("{} failed after it had stopped: {}", subject.name(), cause.message());
       return;
     }
-    end(failed, MeshEvent.ended(subject, Status.FAILED, cause, Instant.now()));
+    markTerminated(failed, MeshEvent.ended(subject, Status.FAILED, cause, Instant.now()));
     onAgent(
         () -> {
           LOG.warn("{}: {} → failed: {}", subject.name(), before.text(), cause.message());
@@ -393,7 +393,7 @@ final class SpawnedActors implements SupervisedActor.Supervisor {
       return;
     }
     Ranks moved = states.move(live, Status.STOPPING);
-    order(moved, stop.cause());
+    recordStopCause(moved, stop.cause());
     notifyChange(moved);
     if (closesGates(stop.cause())) {
       live.stream().forEach(rank -> gate(rank).close());
@@ -435,8 +435,9 @@ final class SpawnedActors implements SupervisedActor.Supervisor {
   void kill(Ranks ranks, Cause cause) {
     Ranks live = live(ranks);
     if (!live.isEmpty()) {
-      order(live, cause);
-      end(live, MeshEvent.ended(spawn.subject(live), Status.STOPPED, cause, Instant.now()));
+      recordStopCause(live, cause);
+      markTerminated(
+          live, MeshEvent.ended(spawn.subject(live), Status.STOPPED, cause, Instant.now()));
       undeploy(live);
       gates.force(live);
     }
@@ -465,7 +466,8 @@ final class SpawnedActors implements SupervisedActor.Supervisor {
     if (interrupted > 0) {
       String text = Vocabulary.interrupted(interrupted);
       LOG.warn("{}: {} by the deadline of its stop", spawn.name(overdue), text);
-      order(overdue, stopRequests[overdue.first() - first].cause.interrupting(interrupted));
+      recordStopCause(
+          overdue, stopRequests[overdue.first() - first].cause.interrupting(interrupted));
     }
     drain.cancel(overdue);
     answering = answering.minus(overdue);
@@ -477,7 +479,7 @@ final class SpawnedActors implements SupervisedActor.Supervisor {
   }
 
   /** Records the cause of the stop of {@code ranks}. */
-  private void order(Ranks ranks, Cause cause) {
+  private void recordStopCause(Ranks ranks, Cause cause) {
     if (stopRequests.length == 0) {
       stopRequests = new StopRequest[deployments.length];
     }
@@ -500,7 +502,7 @@ final class SpawnedActors implements SupervisedActor.Supervisor {
               String message = blocker.isEmpty() ? timeoutMessage : timeoutMessage + ": " + blocker;
               Cause cause = Cause.of(stop.cause().learned(), message);
               LOG.warn("{}: stopping → timeout: {}", spawn.name(ranks), message);
-              end(
+              markTerminated(
                   ranks,
                   MeshEvent.ended(spawn.subject(ranks), Status.TIMEOUT, cause, Instant.now()));
             });
@@ -555,7 +557,7 @@ final class SpawnedActors implements SupervisedActor.Supervisor {
       }
     }
     gates.onUndeployed(undeployed.build());
-    stopped.forEach((order, ranks) -> end(ranks.build(), order.stopped()));
+    stopped.forEach((order, ranks) -> markTerminated(ranks.build(), order.stopped()));
   }
 
   /** Waits for an undeployment that has failed, or that the agent did not begin. */
@@ -591,9 +593,10 @@ final class SpawnedActors implements SupervisedActor.Supervisor {
   private void undeployedItself(int rank, Future<?> stopped) {
     Ranks self = states.move(Ranks.of(rank), Status.STOPPING);
     if (!self.isEmpty()) {
-      order(self, Cause.of(DetectedBy.SELF, "it undeployed itself"));
+      recordStopCause(self, Cause.of(DetectedBy.SELF, "it undeployed itself"));
       notifyChange(self);
-      stopped.onSuccess(done -> onAgent(() -> end(self, stopRequests[rank - first].stopped())));
+      stopped.onSuccess(
+          done -> onAgent(() -> markTerminated(self, stopRequests[rank - first].stopped())));
     }
     stopped.onFailure(failure -> onAgent(() -> failStop(rank, failure)));
     awaitUndeployment(rank);
@@ -610,8 +613,8 @@ final class SpawnedActors implements SupervisedActor.Supervisor {
 
   // Reporting
 
-  private void end(Ranks ranks, MeshEvent event) {
-    Ranks ended = states.end(ranks, event);
+  private void markTerminated(Ranks ranks, MeshEvent event) {
+    Ranks ended = states.terminate(ranks, event);
     gates.close(ended);
     loops.release(ended);
     drain.cancel(ended);

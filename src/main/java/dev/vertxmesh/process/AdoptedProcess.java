@@ -96,7 +96,7 @@ final class AdoptedProcess extends Process {
    * crashes or is killed.
    */
   private Exited inferExit() {
-    if (ProcessExit.saysOutOfMemory(output.get())) {
+    if (ProcessExit.reportsOutOfMemory(output.get())) {
       return new Exited(ProcessExit.OUT_OF_MEMORY, Optional.empty(), Optional.empty());
     }
     if (Files.exists(crashReport)) {
@@ -124,7 +124,7 @@ final class AdoptedProcess extends Process {
 
   private void signal(boolean force) {
     if (isAlive()) {
-      ProcessGroup.end(pid(), force);
+      ProcessGroup.terminate(pid(), force);
     }
   }
 

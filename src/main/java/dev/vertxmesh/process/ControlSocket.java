@@ -102,7 +102,9 @@ public final class ControlSocket {
    */
   public boolean send(Verb verb, String text) {
     ControlMessage message =
-        verb == Verb.CLUSTER ? new ControlMessage(verb, text) : ControlMessage.fitting(verb, text);
+        verb == Verb.CLUSTER
+            ? new ControlMessage(verb, text)
+            : ControlMessage.truncated(verb, text);
     boolean hasRoom = queue.size() < CAPACITY || verb == Verb.CLUSTER;
     return !broken && hasRoom && queue.offer(() -> write(message));
   }

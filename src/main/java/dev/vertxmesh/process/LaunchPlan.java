@@ -137,7 +137,7 @@ public record LaunchPlan(
   }
 
   /** Returns the command line with its placeholders expanded. */
-  List<String> words(Path cacheDirectory) {
+  List<String> commandLine(Path cacheDirectory) {
     AtomicBoolean isFirst = new AtomicBoolean(true);
     String cache = cacheDirectory.resolve(name + CACHE).toString();
     return command.stream()
@@ -186,7 +186,7 @@ public record LaunchPlan(
       if (text == null) {
         throw new IllegalStateException(STANDARD_OPTIONS + " is missing from the jar");
       }
-      return fitting(
+      return applicableOptions(
           lines(new String(text.readAllBytes(), StandardCharsets.UTF_8)).toList(), program(java));
     } catch (IOException e) {
       throw new UncheckedIOException("Cannot read the resource " + STANDARD_OPTIONS, e);
@@ -194,7 +194,7 @@ public record LaunchPlan(
   }
 
   /** Returns the options that apply to the version of the {@code java} executable. Blocks. */
-  public static List<String> fitting(List<String> lines, String java) {
+  public static List<String> applicableOptions(List<String> lines, String java) {
     int version = version(java);
     return lines.stream().map(line -> option(line, version)).flatMap(Optional::stream).toList();
   }

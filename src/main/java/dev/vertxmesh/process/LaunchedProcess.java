@@ -62,7 +62,7 @@ public final class LaunchedProcess {
   private final LogTail err;
   private final CgroupMemory memory;
 
-  private final Promise<ProcessExit> remains = Promise.promise();
+  private final Promise<ProcessExit> exitDetails = Promise.promise();
   private final Promise<Exit> ended = Promise.promise();
   private final Promise<EndedBy> gone = Promise.promise();
   private final AtomicBoolean isTerminating = new AtomicBoolean();
@@ -102,7 +102,7 @@ public final class LaunchedProcess {
     public static final int OUT_OF_MEMORY = 3;
 
     /** Whether the output has the line that such a JVM writes before it exits. */
-    public static boolean saysOutOfMemory(List<String> output) {
+    public static boolean reportsOutOfMemory(List<String> output) {
       return output.stream()
           .anyMatch(line -> line.startsWith("Terminating due to java.lang.OutOfMemoryError"));
     }
@@ -113,7 +113,7 @@ public final class LaunchedProcess {
 
     /** Returns a remedy if the output shows a known problem, or an empty string. */
     public String advice() {
-      return sharedPort(System.getenv(), output);
+      return portConflictAdvice(System.getenv(), output);
     }
   }
 
@@ -218,7 +218,7 @@ public final class LaunchedProcess {
    * Completes with the text of the READY message. Fails with a {@link LaunchException} that
    * includes the last output if the process exits first, or if the plan's ready timeout expires. A
    * process that is making progress gets up to three times that timeout. After a timeout the
-   * process is still running, and the caller must {@link #end} it.
+   * process is still running, and the caller must {@link #terminate} it.
    */
   public Future<String> ready() {
     return connection.ready().future();
@@ -233,8 +233,8 @@ public final class LaunchedProcess {
   }
 
   /** The evidence of the exit. Completes just before {@link #ended()}. */
-  public Future<ProcessExit> remains() {
-    return remains.future();
+  public Future<ProcessExit> exitDetails() {
+    return exitDetails.future();
   }
 
   /**
@@ -273,11 +273,11 @@ public final class LaunchedProcess {
    * @return the strongest signal sent, once all have exited and {@link #ended()} is complete; fails
    *     with a {@link LaunchException} if any is still alive 10 s after SIGKILL
    */
-  public Future<EndedBy> end(Duration grace) {
-    return end(Duration.ZERO, grace);
+  public Future<EndedBy> terminate(Duration grace) {
+    return terminate(Duration.ZERO, grace);
   }
 
-  private Future<EndedBy> end(Duration pause, Duration grace) {
+  private Future<EndedBy> terminate(Duration pause, Duration grace) {
     if (isTerminating.compareAndSet(false, true)) {
       try {
         daemon(
@@ -294,11 +294,12 @@ public final class LaunchedProcess {
   }
 
   /**
-   * Sends SIGKILL to the process and its descendants, even during the grace period of {@link #end}.
+   * Sends SIGKILL to the process and its descendants, even during the grace period of {@link
+   * #terminate}.
    */
   public Future<EndedBy> kill() {
     skipGrace.countDown();
-    return end(Duration.ZERO);
+    return terminate(Duration.ZERO);
   }
 
   /**
@@ -388,13 +389,13 @@ public final class LaunchedProcess {
         "'%s' (pid %s) exited before it was ready: %s%s"
             .formatted(name(), pid(), details.exit(), output);
     connection.ready().tryFail(new LaunchException(message));
-    remains.complete(details);
+    exitDetails.complete(details);
     ended.complete(details.exit());
     killDescendants(CLEANUP_DELAY);
   }
 
   private void killDescendants(Duration pause) {
-    end(pause, Duration.ZERO).onFailure(details -> LOG.warn("{}", details.getMessage()));
+    terminate(pause, Duration.ZERO).onFailure(details -> LOG.warn("{}", details.getMessage()));
   }
 
   /** Measures progress as CPU time, plus one second for each byte of output. */
@@ -446,7 +447,7 @@ public final class LaunchedProcess {
                       .formatted(
                           name(),
                           pid(),
-                          DurationText.spoken(plan.readyTimeout()),
+                          DurationText.formatForDisplay(plan.readyTimeout()),
                           load(),
                           lastOutput(tail));
               connection.ready().tryFail(new LaunchException(message));
@@ -467,14 +468,14 @@ public final class LaunchedProcess {
         ? "; it wrote nothing"
         : "; its last output: "
             + String.join(System.lineSeparator(), tail)
-            + sharedPort(System.getenv(), tail);
+            + portConflictAdvice(System.getenv(), tail);
   }
 
   /**
    * Returns advice for a port conflict: with an agent on a fixed port, only one JVM per machine can
    * start.
    */
-  static String sharedPort(Map<String, String> environment, List<String> tail) {
+  static String portConflictAdvice(Map<String, String> environment, List<String> tail) {
     if (tail.stream().noneMatch(line -> ADDRESS_IN_USE.matcher(line).find())) {
       return "";
     }
@@ -498,7 +499,7 @@ public final class LaunchedProcess {
           throw new LaunchException(
               ("'%s' (pid %s) or one of its child processes still exists %s after KILL:"
                       + " it may be in uninterruptible sleep")
-                  .formatted(name(), pid(), DurationText.spoken(killLimit)));
+                  .formatted(name(), pid(), DurationText.formatForDisplay(killLimit)));
         }
       }
       tryRunOnContext(() -> gone.tryComplete(endedBy()));
@@ -537,7 +538,7 @@ public final class LaunchedProcess {
         isGone
             || (!process.isAlive()
                 && !(leadsGroup && ProcessGroup.isAlive(pid()))
-                && ProcessGroup.carrying(identity.token()).isEmpty());
+                && ProcessGroup.pidsWithToken(identity.token()).isEmpty());
     return isGone;
   }
 
@@ -549,7 +550,7 @@ public final class LaunchedProcess {
     if (process.isAlive()) {
       strongestSignal = force ? EndedBy.KILL : EndedBy.TERM;
     }
-    List<Long> outsideGroup = ProcessGroup.carrying(identity.token());
+    List<Long> outsideGroup = ProcessGroup.pidsWithToken(identity.token());
     outsideGroup.remove(pid());
     if (leadsGroup) {
       outsideGroup.removeAll(ProcessGroup.members(pid()));
@@ -561,7 +562,7 @@ public final class LaunchedProcess {
       }
     }
     boolean sent = leadsGroup && ProcessGroup.signal(pid(), signal);
-    outsideGroup.forEach(pid -> ProcessGroup.end(pid, force));
+    outsideGroup.forEach(pid -> ProcessGroup.terminate(pid, force));
     if (force) {
       process.destroyForcibly();
     } else if (!sent) {

@@ -76,7 +76,7 @@ record LogTail(Path file, long begin) {
   private static String truncate(String line) {
     return line.length() <= MAXIMUM_LINE_CHARACTERS
         ? line
-        : line.substring(0, MAXIMUM_LINE_CHARACTERS) + ControlMessage.CUT_MARK;
+        : line.substring(0, MAXIMUM_LINE_CHARACTERS) + ControlMessage.TRUNCATION_MARK;
   }
 
   /**

@@ -43,7 +43,7 @@ public final class OrphanReaper {
    *
    * @return a description of each orphan found
    */
-  public List<String> end(Duration grace) {
+  public List<String> reap(Duration grace) {
     List<String> orphans = new ArrayList<>();
     long deadline = System.nanoTime() + grace.toNanos();
     for (PidFile file : orphanedPidFiles()) {
@@ -56,7 +56,8 @@ public final class OrphanReaper {
       if (awaitExit(file.token(), KILL_TIMEOUT)) {
         file.remove(directory);
       } else {
-        LOG.error("{} still exists {} after KILL", file, DurationText.spoken(KILL_TIMEOUT));
+        LOG.error(
+            "{} still exists {} after KILL", file, DurationText.formatForDisplay(KILL_TIMEOUT));
       }
     }
     return orphans;
@@ -68,12 +69,13 @@ public final class OrphanReaper {
    * @return whether there were any
    */
   public boolean terminate(String name, String token, Duration grace) {
-    List<Long> found = ProcessGroup.carrying(token);
-    found.forEach(pid -> ProcessGroup.end(pid, false));
+    List<Long> found = ProcessGroup.pidsWithToken(token);
+    found.forEach(pid -> ProcessGroup.terminate(pid, false));
     if (!awaitExit(token, grace)) {
-      ProcessGroup.carrying(token).forEach(pid -> ProcessGroup.end(pid, true));
+      ProcessGroup.pidsWithToken(token).forEach(pid -> ProcessGroup.terminate(pid, true));
       if (!awaitExit(token, KILL_TIMEOUT)) {
-        LOG.error("{} still exists {} after KILL", name, DurationText.spoken(KILL_TIMEOUT));
+        LOG.error(
+            "{} still exists {} after KILL", name, DurationText.formatForDisplay(KILL_TIMEOUT));
       }
     }
     removeCache(directory, name);
@@ -144,20 +146,20 @@ public final class OrphanReaper {
   }
 
   private static boolean hasProcesses(PidFile file) {
-    return !ProcessGroup.carrying(file.token()).isEmpty();
+    return !ProcessGroup.pidsWithToken(file.token()).isEmpty();
   }
 
   private static boolean awaitExit(String token, Duration limit) {
     return ProcessGroup.await(
-        () -> ProcessGroup.carrying(token).isEmpty(), limit, new CountDownLatch(1));
+        () -> ProcessGroup.pidsWithToken(token).isEmpty(), limit, new CountDownLatch(1));
   }
 
   private static void kill(PidFile file) {
-    List<Long> left = ProcessGroup.carrying(file.token());
+    List<Long> left = ProcessGroup.pidsWithToken(file.token());
     if (ProcessGroup.members(file.pid()).stream().anyMatch(left::contains)) {
       ProcessGroup.signal(file.pid(), ProcessGroup.Signal.KILL);
     }
-    left.forEach(pid -> ProcessGroup.end(pid, true));
+    left.forEach(pid -> ProcessGroup.terminate(pid, true));
   }
 
   /**
@@ -208,7 +210,7 @@ public final class OrphanReaper {
     }
 
     static PidFile read(Path file) throws IOException {
-      return Json.readNews(PidFile.class, Files.readString(file));
+      return Json.readLenient(PidFile.class, Files.readString(file));
     }
 
     /** Removes the pid file, and the files that Vert.x cached for the process. */

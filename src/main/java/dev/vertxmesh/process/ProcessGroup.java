@@ -74,13 +74,13 @@ public final class ProcessGroup {
   private static boolean terminateAll(Supplier<List<Long>> find, boolean force) {
     Set<Long> signalled = new HashSet<>();
     for (List<Long> left = find.get(); !signalled.containsAll(left); left = find.get()) {
-      left.stream().filter(signalled::add).forEach(pid -> end(pid, force));
+      left.stream().filter(signalled::add).forEach(pid -> terminate(pid, force));
     }
     return !signalled.isEmpty();
   }
 
   /** Sends SIGTERM, or SIGKILL if forced. Does nothing if the process has exited. */
-  static void end(long pid, boolean force) {
+  static void terminate(long pid, boolean force) {
     ProcessHandle.of(pid)
         .ifPresent(force ? ProcessHandle::destroyForcibly : ProcessHandle::destroy);
   }
@@ -101,15 +101,15 @@ public final class ProcessGroup {
   }
 
   /** The pids of the processes that have this token in their environment, if that is readable. */
-  static List<Long> carrying(String token) {
-    return find(process -> carries(process, token));
+  static List<Long> pidsWithToken(String token) {
+    return find(process -> hasToken(process, token));
   }
 
-  static boolean carries(long pid, String token) {
-    return carries(PROCESSES.resolve(Long.toString(pid)), token);
+  static boolean hasToken(long pid, String token) {
+    return hasToken(PROCESSES.resolve(Long.toString(pid)), token);
   }
 
-  private static boolean carries(Path process, String token) {
+  private static boolean hasToken(Path process, String token) {
     String entry = ControlSocket.TOKEN_VARIABLE + "=" + token;
     return Arrays.asList(read(process.resolve("environ")).split("\0", -1)).contains(entry);
   }
@@ -118,21 +118,21 @@ public final class ProcessGroup {
    * Kills this process, its group if it is the leader, and its descendants in other sessions. Runs
    * no shutdown hooks, and does not return.
    */
-  public static void endOwn() {
+  public static void killOwnGroup() {
     try {
-      endOthers();
+      killOthers();
     } finally {
       Runtime.getRuntime().halt(KILLED);
     }
   }
 
-  /** Like {@link #endOwn}, but leaves this process running. */
-  public static void endOthers() {
+  /** Like {@link #killOwnGroup}, but leaves this process running. */
+  public static void killOthers() {
     long own = ProcessHandle.current().pid();
     String token = String.valueOf(System.getenv(ControlSocket.TOKEN_VARIABLE));
     terminateAll(
         () ->
-            Stream.of(carrying(token), members(own))
+            Stream.of(pidsWithToken(token), members(own))
                 .flatMap(List::stream)
                 .filter(pid -> pid != own)
                 .toList(),
@@ -193,10 +193,10 @@ public final class ProcessGroup {
   }
 
   /** Whether the process of that pid runs, and started at that time. */
-  static boolean runsSince(long pid, long start) {
+  static boolean isRunningSince(long pid, long start) {
     String[] fields = stat(PROCESSES.resolve(Long.toString(pid)));
     return fields.length > START_TIME_FIELD
-        && isLiving(fields)
+        && isLiveState(fields)
         && fields[START_TIME_FIELD].equals(Long.toString(start));
   }
 
@@ -205,10 +205,10 @@ public final class ProcessGroup {
    */
   private static boolean isLiveMember(Path process, long group) {
     String[] fields = stat(process);
-    return fields.length > 2 && isLiving(fields) && fields[2].equals(Long.toString(group));
+    return fields.length > 2 && isLiveState(fields) && fields[2].equals(Long.toString(group));
   }
 
-  private static boolean isLiving(String[] fields) {
+  private static boolean isLiveState(String[] fields) {
     return !fields[0].equals("Z") && !fields[0].equals("X");
   }
 

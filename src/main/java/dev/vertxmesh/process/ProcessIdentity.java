@@ -46,7 +46,7 @@ public record ProcessIdentity(
 
   /** Whether the process with this pid is the one that was launched. Blocks. */
   public boolean isRunning() {
-    return isOfThisBoot() && hasPid() && ProcessGroup.carries(pid, token);
+    return isOfThisBoot() && hasPid() && ProcessGroup.hasToken(pid, token);
   }
 
   /** Whether a host listens on its control socket; that host may be frozen. Blocks. */
@@ -56,7 +56,7 @@ public record ProcessIdentity(
 
   /** Whether the pid still belongs to the process. Call {@link #isRunning} first. Blocks. */
   boolean hasPid() {
-    return ProcessGroup.runsSince(pid, startTicks);
+    return ProcessGroup.isRunningSince(pid, startTicks);
   }
 
   private static String currentBootId() {

@@ -198,7 +198,7 @@ public final class ProcessLauncher {
     return failure instanceof TimeoutException
         ? new LaunchException(
             timeoutMessage.formatted(
-                plan.name(), DurationText.spoken(startLimit), plan.logDirectory()))
+                plan.name(), DurationText.formatForDisplay(startLimit), plan.logDirectory()))
         : failure;
   }
 
@@ -235,7 +235,7 @@ public final class ProcessLauncher {
               long timer = context.owner().setTimer(TRIAL_LIMIT.toMillis(), late -> process.kill());
               process.ended().onComplete(ended -> context.owner().cancelTimer(timer));
             })
-        .compose(LaunchedProcess::remains)
+        .compose(LaunchedProcess::exitDetails)
         .compose(
             details -> {
               if (details.exit().isClean()) {
@@ -288,7 +288,7 @@ public final class ProcessLauncher {
       ControlSocketServer.Connection connection) {
     List<String> commandLine = new ArrayList<>();
     setsid.ifPresent(program -> commandLine.add(program.toString()));
-    commandLine.addAll(plan.words(PidFile.folder(directory)));
+    commandLine.addAll(plan.commandLine(PidFile.folder(directory)));
     commandLine.addAll(plan.arguments());
     String input = plan.input();
     try {

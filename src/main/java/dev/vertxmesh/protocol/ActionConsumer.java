@@ -94,7 +94,7 @@ public final class ActionConsumer implements Endpoint {
   }
 
   /** Refuses requests whose body has more than {@code bytes}, except reports and notices. */
-  public ActionConsumer atMost(long bytes) {
+  public ActionConsumer maxBodySize(long bytes) {
     limit = bytes;
     return this;
   }
@@ -123,7 +123,7 @@ public final class ActionConsumer implements Endpoint {
   private <T> T read(Action action, Class<T> type, Message<Object> message) {
     Object body = bodyOf(message);
     if (UNLIMITED_ACTIONS.contains(action)) {
-      return Json.readNews(type, body);
+      return Json.readLenient(type, body);
     }
     return CONTROLLER_COMMANDS.contains(action)
         ? Json.readCommand(type, body, limit)
@@ -271,7 +271,7 @@ public final class ActionConsumer implements Endpoint {
       LOG.warn(
           "refused a message at {}: {}",
           address,
-          LogText.escape(LogText.cut(text, MAX_LOGGED_CHARACTERS)));
+          LogText.escape(LogText.truncate(text, MAX_LOGGED_CHARACTERS)));
     } else {
       LOG.error("a message at {} failed", address, failure);
     }
@@ -279,7 +279,7 @@ public final class ActionConsumer implements Endpoint {
     if (message.isSend() && message.replyAddress() != null) {
       String sentence =
           failure instanceof ReplyException ? "a downstream request failed: " + text : text;
-      Refusal refused = new Refusal(code, LogText.cut(sentence, MAX_CHARACTERS));
+      Refusal refused = new Refusal(code, LogText.truncate(sentence, MAX_CHARACTERS));
       Optional<RequestOutcome> outcome = ErrorCode.outcomeOf(failure);
       if (outcome.isPresent() && message.headers().contains(Headers.OUTCOME)) {
         InternalMessages.reply(

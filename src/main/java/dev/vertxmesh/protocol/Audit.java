@@ -31,6 +31,6 @@ public final class Audit {
   }
 
   private static String line(String text) {
-    return LogText.escape(LogText.cut(text, MAX_CHARACTERS));
+    return LogText.escape(LogText.truncate(text, MAX_CHARACTERS));
   }
 }

@@ -76,7 +76,7 @@ final class BatchReader {
     Outcome outcome =
         switch (kind) {
           case REPLIED -> Outcome.replied(ranks, payload());
-          case ENDED -> Outcome.ended(Json.readNews(MeshEvent.class, bytes())).at(ranks);
+          case ENDED -> Outcome.ended(Json.readLenient(MeshEvent.class, bytes())).at(ranks);
           case REFUSED -> Outcome.refused(ranks, FailureKind.OTHER, int32(), text());
           case ACCEPTED, NO_CONSUMER -> Outcome.of(kind, ranks);
         };

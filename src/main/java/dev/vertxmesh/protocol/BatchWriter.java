@@ -53,7 +53,7 @@ record BatchWriter(Buffer out) {
   private void result(Result result) {
     Outcome outcome = result.outcome();
     out.appendLong(result.request()).appendByte((byte) BatchReader.KINDS.indexOf(outcome.kind()));
-    flag(outcome.returned());
+    flag(outcome.wasReturnedToSender());
     ranks(outcome.ranks());
     switch (outcome.kind()) {
       case REPLIED -> payload((Payload) outcome.body());

@@ -20,7 +20,7 @@ public record ControlMessage(Verb verb, String text) {
   public static final int MAXIMUM_LINE_BYTES = 64 * 1024;
 
   /** The suffix of truncated text. */
-  public static final String CUT_MARK = "... [TRUNCATED]";
+  public static final String TRUNCATION_MARK = "... [TRUNCATED]";
 
   public enum Verb {
     /** proc → host, first on each connection; text: the token that the host gave the proc. */
@@ -49,10 +49,10 @@ public record ControlMessage(Verb verb, String text) {
   }
 
   /**
-   * A message whose text is truncated, and marked with {@link #CUT_MARK}, if it would not fit one
-   * line.
+   * A message whose text is truncated, and marked with {@link #TRUNCATION_MARK}, if it would not
+   * fit one line.
    */
-  public static ControlMessage fitting(Verb verb, String text) {
+  public static ControlMessage truncated(Verb verb, String text) {
     if (lineBytes(verb, text) <= MAXIMUM_LINE_BYTES) {
       return new ControlMessage(verb, text);
     }
@@ -60,13 +60,13 @@ public record ControlMessage(Verb verb, String text) {
     int high = text.length();
     while (low < high) {
       int middle = (low + high + 1) >>> 1;
-      if (lineBytes(verb, text.substring(0, middle) + CUT_MARK) <= MAXIMUM_LINE_BYTES) {
+      if (lineBytes(verb, text.substring(0, middle) + TRUNCATION_MARK) <= MAXIMUM_LINE_BYTES) {
         low = middle;
       } else {
         high = middle - 1;
       }
     }
-    return new ControlMessage(verb, text.substring(0, low) + CUT_MARK);
+    return new ControlMessage(verb, text.substring(0, low) + TRUNCATION_MARK);
   }
 
   public String encode() {
@@ -104,7 +104,7 @@ public record ControlMessage(Verb verb, String text) {
   }
 
   private static IllegalArgumentException unknownVerb(String name) {
-    String shown = name.length() > 40 ? name.substring(0, 40) + CUT_MARK : name;
+    String shown = name.length() > 40 ? name.substring(0, 40) + TRUNCATION_MARK : name;
     return new IllegalArgumentException(
         "A message on the control socket must begin with one of "
             + Arrays.toString(Verb.values())
@@ -164,12 +164,12 @@ public record ControlMessage(Verb verb, String text) {
               message.text().substring(matcher.end())));
     }
 
-    public boolean asks() {
+    public boolean isRequest() {
       return left == REQUEST_MARKER;
     }
 
     private ControlMessage message() {
-      return ControlMessage.fitting(Verb.NOTE, "threads " + question + " " + left + "\n" + text);
+      return ControlMessage.truncated(Verb.NOTE, "threads " + question + " " + left + "\n" + text);
     }
   }
 }

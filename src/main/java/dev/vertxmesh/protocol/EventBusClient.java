@@ -82,7 +82,7 @@ public class EventBusClient implements Transport {
 
   private static <R> R read(String address, Action action, Class<R> reply, Object body) {
     try {
-      return Json.readNews(reply, body);
+      return Json.readLenient(reply, body);
     } catch (RequestRejectedException unreadable) {
       throw ErrorCode.FAILED.because(
           "the reply of %s to %s cannot be read: %s"
@@ -115,7 +115,7 @@ public class EventBusClient implements Transport {
 
   @Override
   public Endpoint endpoint(String address, long maxBytes) {
-    return ActionConsumer.at(vertx, address).atMost(maxBytes);
+    return ActionConsumer.at(vertx, address).maxBodySize(maxBytes);
   }
 
   @Override
@@ -174,7 +174,7 @@ public class EventBusClient implements Transport {
   }
 
   private static Throwable refusalIn(Message<Object> reply) {
-    Refusal refusal = Json.readNews(Refusal.class, reply.body());
+    Refusal refusal = Json.readLenient(Refusal.class, reply.body());
     return ErrorCode.of(refusal.code())
         .orElse(ErrorCode.FAILED)
         .because(refusal.message(), RequestOutcome.named(reply.headers().get(Headers.OUTCOME)));

@@ -30,7 +30,7 @@ public final class InternalNames {
     String suffix =
         (incarnation == 1 ? "" : "." + incarnation) + (restarts == 0 ? "" : ".r" + restarts);
     String identity = "." + rank + ".e" + Long.toString(epoch, Character.MAX_RADIX) + suffix;
-    int maxMeshLength = NameRules.MOST_CHARACTERS - identity.length();
+    int maxMeshLength = NameRules.MAX_LENGTH - identity.length();
     if (mesh.length() <= maxMeshLength) {
       return mesh + identity;
     }

@@ -185,7 +185,7 @@ public final class Json {
    * @param body as for {@link #read(Class, Object)}
    * @throws RequestRejectedException if the body is invalid
    */
-  public static <T> T readNews(Class<T> type, Object body) {
+  public static <T> T readLenient(Class<T> type, Object body) {
     return read(Tolerance.UNKNOWN_FIELDS_AND_VALUES, type, body, Long.MAX_VALUE);
   }
 

@@ -28,7 +28,9 @@ public final class JsonOutcomes {
    * wrong for a rank that is merely busy.
    */
   private static boolean isMissed(Outcome outcome) {
-    return outcome.kind() == Kind.ENDED ? !outcome.mayHaveBeenProcessed() : outcome.returned();
+    return outcome.kind() == Kind.ENDED
+        ? !outcome.mayHaveBeenProcessed()
+        : outcome.wasReturnedToSender();
   }
 
   public static CastReply toCastReply(List<Outcome> outcomes) {

@@ -26,7 +26,8 @@ public record Offer(
    * @param type the type of the offered {@link OfferKind}; "" if the JVM does not offer the mesh,
    *     or is leaving
    * @param ranks how many ranks the JVM wants the whole mesh to have
-   * @param tenure the current period of the JVM's quorum; 0 without quorum
+   * @param tenure the number of the JVM's current tenure, or 0 without quorum. A tenure is an
+   *     uninterrupted period in which the JVM has quorum; the first has the number 1.
    * @param drained whether the JVM is only a last resort
    */
   public record Terms(String type, int ranks, long tenure, boolean drained) {

@@ -49,7 +49,7 @@ public enum OfferKind {
    * same name, so each gets a mesh of its own.
    */
   public static String supervisedName(String name, String node) {
-    int maxLength = NameRules.MOST_CHARACTERS - NODE_PREFIX_LENGTH - 1;
+    int maxLength = NameRules.MAX_LENGTH - NODE_PREFIX_LENGTH - 1;
     if (InternalNames.requireMesh(name).length() > maxLength) {
       throw new IllegalArgumentException(
           "the name of a supervised verticle has %s characters; at most %s are allowed"

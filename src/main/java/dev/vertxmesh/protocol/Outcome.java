@@ -150,7 +150,7 @@ public record Outcome(
     return kind == Kind.ACCEPTED || kind == Kind.REPLIED;
   }
 
-  public boolean returned() {
+  public boolean wasReturnedToSender() {
     return reach == Reach.RETURNED;
   }
 

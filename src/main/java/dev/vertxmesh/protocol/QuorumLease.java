@@ -31,7 +31,7 @@ public record QuorumLease(Duration deadline, List<String> failingOver) {
   }
 
   public ControlMessage message() {
-    return ControlMessage.fitting(
+    return ControlMessage.truncated(
         Verb.NOTE, "quorum " + deadline.toMillis() + "\n" + String.join("\n", failingOver));
   }
 }

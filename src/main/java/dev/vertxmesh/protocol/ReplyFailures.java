@@ -9,7 +9,7 @@ public final class ReplyFailures {
   private ReplyFailures() {}
 
   /** Whether the address has no handler. */
-  public static boolean isNobodyThere(Throwable failure) {
+  public static boolean hasNoConsumer(Throwable failure) {
     return failure instanceof ReplyException reply
         && reply.failureType() == ReplyFailure.NO_HANDLERS;
   }
@@ -20,7 +20,7 @@ public final class ReplyFailures {
 
   /** A readable message for {@code failure}, without reply addresses. */
   public static String describe(Throwable failure) {
-    if (isNobodyThere(failure)) {
+    if (hasNoConsumer(failure)) {
       return "nothing is registered at its address";
     }
     if (isTimeout(failure)) {

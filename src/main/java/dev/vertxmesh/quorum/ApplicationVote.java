@@ -55,7 +55,7 @@ final class ApplicationVote implements VotingQuorum.Observer {
     this.self = self;
     this.ports = ports;
     this.scheduler = ports.scheduler();
-    this.loop = scheduler.here();
+    this.loop = scheduler.currentExecutor();
     this.nodes = nodes;
     this.fence = fence;
     this.ticks = ticks;
@@ -99,7 +99,7 @@ final class ApplicationVote implements VotingQuorum.Observer {
   }
 
   <T> Future<T> onLoop(Supplier<Future<T>> task) {
-    return call(loop, scheduler.here(), task);
+    return call(loop, scheduler.currentExecutor(), task);
   }
 
   /** Runs {@code task} on {@code loop}, and completes on {@code caller}. */

@@ -32,7 +32,7 @@ final class ClusterFormation {
   }
 
   /** Founds a cluster if no member has a roster, and this host has started first. */
-  void found() {
+  void formCluster() {
     founders().ifPresent(founders -> roster.adopt(Roster.foundedBy(self, founders)));
   }
 

@@ -70,7 +70,8 @@ final class Departures {
     Duration earliest = peers.now().minus(self.timeout());
     exitedAt
         .keySet()
-        .removeIf(node -> isExcused(node) || peers.peer(node).answeredSince(earliest).isEmpty());
+        .removeIf(
+            node -> isExemptFromVoting(node) || peers.peer(node).answeredSince(earliest).isEmpty());
     exitedAt.keySet().stream()
         .filter(node -> !peers.isMember(node) && allAgreeSince(exitedAt.get(node)))
         .toList()
@@ -89,7 +90,8 @@ final class Departures {
    */
   private void forgetAbsent() {
     List<Voter> absent =
-        roster.listed(node -> !isExcused(node) && !(peers.isMember(node) && peers.answers(node)));
+        roster.listed(
+            node -> !isExemptFromVoting(node) && !(peers.isMember(node) && peers.answers(node)));
     absent.removeIf(voter -> !nodes.isAbsent(voter));
     absentSince.keySet().retainAll(absent.stream().map(Voter::node).toList());
     absent.forEach(voter -> absentSince.putIfAbsent(voter.node(), peers.now()));
@@ -139,7 +141,7 @@ final class Departures {
             || roster.former().stream().anyMatch(left -> left.clusterIds().contains(id));
   }
 
-  private boolean isExcused(String node) {
-    return roster.get().orElseThrow().isExcused(node);
+  private boolean isExemptFromVoting(String node) {
+    return roster.get().orElseThrow().isExemptFromVoting(node);
   }
 }

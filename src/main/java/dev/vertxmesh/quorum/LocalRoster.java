@@ -200,7 +200,7 @@ final class LocalRoster {
    * Whether this host propagates roster changes: it pushes its roster, and sends extra heartbeats.
    * If all hosts did, each change would cost O(n³). The others receive the roster in replies.
    */
-  boolean isSpeaker() {
+  boolean propagatesChanges() {
     return !peers.isLarge()
         || leaving
         || (self.isDiskless()
@@ -262,7 +262,8 @@ final class LocalRoster {
 
   /** The listed hosts whose vote is missing. */
   List<Voter> unreachableVoters() {
-    List<Voter> missing = listed(node -> !peers.isReachable(node) && !roster.get().isExcused(node));
+    List<Voter> missing =
+        listed(node -> !peers.isReachable(node) && !roster.get().isExemptFromVoting(node));
     if (missing.isEmpty()) {
       return missing;
     }

@@ -74,7 +74,7 @@ final class MemberHeartbeats implements Heartbeats {
     String[] parts = text.split(" ", 3);
     long id = Long.parseLong(parts[1]);
     Heartbeat heartbeat =
-        decoded.computeIfAbsent(parts[2], json -> Json.readNews(Heartbeat.class, json));
+        decoded.computeIfAbsent(parts[2], json -> Json.readLenient(Heartbeat.class, json));
     trim(decoded, heartbeat);
     if (parts[0].equals(REPLY)) {
       Optional.ofNullable(pending.remove(id)).ifPresent(reply -> reply.complete(heartbeat));

@@ -161,7 +161,7 @@ public final class NodeQuorum implements Quorum, Shareable {
     QuorumThread thread = new QuorumThread(quorum.scheduler);
     return ApplicationVote.call(
         thread::execute,
-        thread.here(),
+        thread.currentExecutor(),
         () -> {
           Voter self =
               Voter.diskless(
@@ -282,7 +282,8 @@ public final class NodeQuorum implements Quorum, Shareable {
   public List<String> unreachableHosts() {
     return voting()
         .map(VotingQuorum::unreachableHosts)
-        .orElseGet(() -> majority.verdict().silent().stream().map(Majority.Voter::name).toList());
+        .orElseGet(
+            () -> majority.verdict().unreachable().stream().map(Majority.Voter::name).toList());
   }
 
   @Override
@@ -397,7 +398,7 @@ public final class NodeQuorum implements Quorum, Shareable {
 
   @Override
   public Registration watch(Runnable listener) {
-    listeners.put(listener, scheduler.here());
+    listeners.put(listener, scheduler.currentExecutor());
     Registration members = majority.watch(listener);
     return () -> {
       listeners.remove(listener);
@@ -461,7 +462,8 @@ public final class NodeQuorum implements Quorum, Shareable {
       watches.add(voting.watch(NodeQuorum.this::notifyListeners));
       watches.add(ports.members().watch(this::onMembership));
       watches.add(scheduler.every(Voter.heartbeatInterval(self.timeout()), this::onTick)::run);
-      return Future.all(majority.join(entry).compose(joined -> look()), voting.start()).mapEmpty();
+      return Future.all(majority.join(entry).compose(joined -> refreshVerdict()), voting.start())
+          .mapEmpty();
     }
 
     /**
@@ -507,14 +509,14 @@ public final class NodeQuorum implements Quorum, Shareable {
       Set<String> present = new HashSet<>();
       known.present().forEach(host -> present.add(host.node()));
       boolean isCurrent =
-          known.silent().isEmpty() && present.equals(new HashSet<>(ports.hosts().get()));
+          known.unreachable().isEmpty() && present.equals(new HashSet<>(ports.hosts().get()));
       if (pendingRefresh.isComplete() && (known.hasOlderHosts() || !isCurrent)) {
-        pendingRefresh = look();
+        pendingRefresh = refreshVerdict();
       }
     }
 
-    private Future<?> look() {
-      return (voting().isPresent() ? majority.look() : majority.review())
+    private Future<?> refreshVerdict() {
+      return (voting().isPresent() ? majority.refreshVerdict() : majority.review())
           .onSuccess(this::onVerdict);
     }
 
@@ -524,7 +526,7 @@ public final class NodeQuorum implements Quorum, Shareable {
       if (verdict.hasOlderHosts()) {
         followOlderRule(verdict);
       } else {
-        verdict.silent().stream()
+        verdict.unreachable().stream()
             .filter(lost -> voting.fencedFor(lost.node()).isPresent())
             .forEach(majority::leave);
       }

@@ -26,8 +26,8 @@ import java.util.Optional;
  *       left.
  * </ol>
  *
- * <p>In a large cluster, only a {@linkplain LocalRoster#isSpeaker speaker} spreads changes. That
- * delays votes and changes, which no rule depends on.
+ * <p>In a large cluster, only a {@linkplain LocalRoster#propagatesChanges speaker} spreads changes.
+ * That delays votes and changes, which no rule depends on.
  */
 final class QuorumState {
 
@@ -150,7 +150,7 @@ final class QuorumState {
   // Steps; the roster must be on disk before each of them
 
   Heartbeat request(String node) {
-    return heartbeat(node, roster.isSpeaker()).asRequest();
+    return heartbeat(node, roster.propagatesChanges()).asRequest();
   }
 
   Heartbeat reply(String node) {
@@ -176,15 +176,15 @@ final class QuorumState {
 
   private Heartbeat heartbeat(String node, boolean mayIncludeRoster) {
     Optional<Roster> own = roster.get();
-    Optional<Roster> news =
+    Optional<Roster> rosterUpdate =
         mayIncludeRoster && own.isPresent() && !peers.peer(node).digest.equals(roster.digest())
             ? own
             : Optional.empty();
     return new Heartbeat(
         self,
         roster.digest(),
-        news,
-        news.isPresent() && lease.holds(),
+        rosterUpdate,
+        rosterUpdate.isPresent() && lease.holds(),
         own.isPresent() && reconfiguration.settles(own.get()),
         roster.isVoter(self.node())
             ? List.of()
@@ -197,7 +197,7 @@ final class QuorumState {
   /** Counts the votes, and changes the roster if that is due. */
   void advance() {
     lease.setSuspended(nodes.mayBeForgotten());
-    roster.get().ifPresentOrElse(this::advance, formation::found);
+    roster.get().ifPresentOrElse(this::advance, formation::formCluster);
   }
 
   private void advance(Roster current) {
@@ -220,7 +220,7 @@ final class QuorumState {
         && !peers.hasPassed(lease.deadline())
         && reply.digest().equals(roster.digest())
         && peer.answeredSince(peers.recently()).isPresent()
-        && (!roster.isSpeaker() || peer.reply.orElseThrow().equals(reply));
+        && (!roster.propagatesChanges() || peer.reply.orElseThrow().equals(reply));
   }
 
   /**

@@ -92,11 +92,11 @@ final class QuorumThread implements Scheduler {
   }
 
   @Override
-  public Executor here() {
+  public Executor currentExecutor() {
     if (Thread.currentThread() instanceof Worker) {
       return this::execute;
     }
-    Executor caller = callers.here();
+    Executor caller = callers.currentExecutor();
     return task -> {
       try {
         caller.execute(task);

@@ -64,8 +64,8 @@ final class Reconfiguration {
   void advance(Roster current, Optional<Duration> confirmed) {
     if (current.lists().size() > 1
         && current.isMajority(votes(settles(current), Heartbeat::settles))
-        && current.newest().isMajority(upToDate(), current::isExcused)) {
-      if (roster.isSpeaker() || pendingAt.compareTo(peers.recently()) <= 0) {
+        && current.newest().isMajority(upToDate(), current::isExemptFromVoting)) {
+      if (roster.propagatesChanges() || pendingAt.compareTo(peers.recently()) <= 0) {
         roster.adopt(current.settle());
       }
       return;

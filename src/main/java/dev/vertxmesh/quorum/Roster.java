@@ -137,7 +137,7 @@ public record Roster(
   }
 
   /** Whether the other voters can do without the vote of {@code node}. */
-  boolean isExcused(String node) {
+  boolean isExemptFromVoting(String node) {
     Liveness liveness = liveness(node);
     return liveness == Liveness.CRASHED || liveness == Liveness.FORGOTTEN;
   }
@@ -153,18 +153,18 @@ public record Roster(
 
   private boolean isDeserted(VoterList list) {
     List<String> nodes = list.voters().stream().map(Voter::node).toList();
-    long lead = 2 * nodes.stream().filter(this::isExcused).count() - nodes.size();
+    long lead = 2 * nodes.stream().filter(this::isExemptFromVoting).count() - nodes.size();
     return lead > 0 || (lead == 0 && liveness(nodes.get(0)) == Liveness.FORGOTTEN);
   }
 
   /** Whether every voter of the newest list is gone for good. */
   boolean isVacant() {
-    return newest().voters().stream().map(Voter::node).allMatch(this::isExcused);
+    return newest().voters().stream().map(Voter::node).allMatch(this::isExemptFromVoting);
   }
 
   boolean isMajority(Collection<Voter> votes) {
     for (VoterList list : lists) {
-      if (!list.isMajority(votes, this::isExcused)) {
+      if (!list.isMajority(votes, this::isExemptFromVoting)) {
         return false;
       }
     }

@@ -79,7 +79,7 @@ final class VoterFile implements VoterStore {
             "%s has format %s, and this version reads format %s. Start the newer version, or move the file away."
                 .formatted(file, format, FORMAT));
       }
-      return Optional.of(Json.readNews(Stored.class, json));
+      return Optional.of(Json.readLenient(Stored.class, json));
     } catch (IOException | DecodeException | RequestRejectedException unreadable) {
       keepDamaged(file, unreadable);
       return Optional.empty();
@@ -141,7 +141,7 @@ final class VoterFile implements VoterStore {
   private static Optional<Roster> peek(Path file) {
     try {
       return Optional.of(
-          Json.readNews(Stored.class, Buffer.buffer(Files.readAllBytes(file))).roster());
+          Json.readLenient(Stored.class, Buffer.buffer(Files.readAllBytes(file))).roster());
     } catch (IOException | DecodeException | RequestRejectedException unreadable) {
       return Optional.empty();
     }

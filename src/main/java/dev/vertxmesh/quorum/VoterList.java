@@ -44,7 +44,7 @@ record VoterList(long version, String author, List<Voter> voters) {
    * majority of the voters that are not excused would not suffice: the excused ones may have helped
    * any remaining voter to settle a newer list.
    */
-  boolean isMajority(Collection<Voter> votes, Predicate<String> isExcused) {
+  boolean isMajority(Collection<Voter> votes, Predicate<String> isExempt) {
     Set<String> seats = new HashSet<>();
     boolean hasFirst = false;
     for (Voter vote : votes) {
@@ -52,13 +52,13 @@ record VoterList(long version, String author, List<Voter> voters) {
       hasFirst |= vote.node().equals(voters.get(0).node());
     }
     int lead = voters.size();
-    boolean areExcused = true;
+    boolean areExempt = true;
     for (Voter voter : voters) {
       if (!seats.contains(voter.seat())) {
         lead -= 2;
-        areExcused = areExcused && isExcused.test(voter.node());
+        areExempt = areExempt && isExempt.test(voter.node());
       }
     }
-    return lead > 0 || (lead == 0 && hasFirst) || areExcused;
+    return lead > 0 || (lead == 0 && hasFirst) || areExempt;
   }
 }

@@ -103,7 +103,7 @@ public final class VotingQuorum implements Quorum {
     this.self = self;
     this.scheduler = scheduler;
     this.heartbeats = heartbeats;
-    this.loop = scheduler.here();
+    this.loop = scheduler.currentExecutor();
     this.hosts = hosts;
     this.store = store;
     this.requestTimeout = self.timeout().dividedBy(3);
@@ -355,7 +355,7 @@ public final class VotingQuorum implements Quorum {
   }
 
   private void announce() {
-    if (ticks.isRunning() && isStored() && state.roster().isSpeaker()) {
+    if (ticks.isRunning() && isStored() && state.roster().propagatesChanges()) {
       sendHeartbeats();
     }
   }
@@ -397,7 +397,7 @@ public final class VotingQuorum implements Quorum {
   }
 
   private synchronized void onFailure(String node, Duration askedAt, Throwable failure) {
-    if (ReplyFailures.isNobodyThere(failure)) {
+    if (ReplyFailures.hasNoConsumer(failure)) {
       state().onNoHandler(node, askedAt);
       advance();
     }
@@ -416,7 +416,7 @@ public final class VotingQuorum implements Quorum {
     state.onRequest(request);
     if (!isStored()) {
       advance();
-    } else if (state.roster().isSpeaker()
+    } else if (state.roster().propagatesChanges()
         && !state.roster().hasVote(node)
         && greeted.add(node + request.digest())) {
       ask(node, scheduler.now());
@@ -540,7 +540,7 @@ public final class VotingQuorum implements Quorum {
 
   private void log(Roster roster) {
     List<Voter> excused =
-        roster.listed().stream().filter(voter -> roster.isExcused(voter.node())).toList();
+        roster.listed().stream().filter(voter -> roster.isExemptFromVoting(voter.node())).toList();
     if (self.isDiskless() && roster.lists().size() == 1 && !excused.isEmpty()) {
       LOG.info(
           "host {} no longer waits for {}: exited or forgotten",
@@ -607,7 +607,8 @@ public final class VotingQuorum implements Quorum {
     }
     Promise<Boolean> result = Promise.promise();
     confirmations.add(
-        new Confirmation(scheduler.now().plus(self.timeout()), scheduler.here(), result));
+        new Confirmation(
+            scheduler.now().plus(self.timeout()), scheduler.currentExecutor(), result));
     scheduler.execute(this::tick);
     return result.future();
   }
@@ -747,7 +748,7 @@ public final class VotingQuorum implements Quorum {
 
   @Override
   public synchronized Registration watch(Runnable listener) {
-    listeners.put(listener, scheduler.here());
+    listeners.put(listener, scheduler.currentExecutor());
     return () -> unwatch(listener);
   }
 

@@ -108,7 +108,7 @@ public record Change(
         reason, message, version, after, stopDeadline, since, next, now, replacement, passedAt);
   }
 
-  Change saying(String text) {
+  Change withMessage(String text) {
     return new Change(
         reason,
         text,

@@ -77,7 +77,7 @@ final class Draft {
   }
 
   /** Chooses the wording for a mesh or for a service. */
-  String words(String ofMesh, String ofService) {
+  String wording(String ofMesh, String ofService) {
     return policy.vocabulary().choose(ofMesh, ofService);
   }
 
@@ -227,7 +227,8 @@ final class Draft {
 
   // Results
 
-  void end(Ranks ranks, Instance instance, MeshEvent event, Next next, boolean published) {
+  void recordTermination(
+      Ranks ranks, Instance instance, MeshEvent event, Next next, boolean published) {
     MeshEvent end = event.withRanks(ranks).ofIncarnation(instance.incarnation()).followedBy(next);
     End last = ends.isEmpty() ? null : ends.get(ends.size() - 1);
     if (last != null && last.published() == published && isSameEnd(last.event(), end)) {

@@ -43,7 +43,7 @@ final class KeptReplicas {
       draft.forget(leftover, ranks);
       draft.retire(ranks, replica, Stop.killed("it did not start in time"));
     } else if (report.evidence() == Evidence.REPLACED) {
-      Ranks surplus = ranks.minus(wantedBack(leftover));
+      Ranks surplus = ranks.minus(ranksToReinstate(leftover));
       if (!surplus.isEmpty()) {
         draft.forget(leftover, surplus);
         draft.retire(surplus, replica, replaced());
@@ -54,7 +54,7 @@ final class KeptReplicas {
       draft.forget(leftover, ranks);
       draft.leftovers.add(current);
       if (report.evidence() == Evidence.CURRENT) {
-        reinstate(current, wantedBack(current));
+        reinstate(current, ranksToReinstate(current));
       }
     }
   }
@@ -68,13 +68,13 @@ final class KeptReplicas {
       Instance actor = leftover.instance();
       if (draft.hasActors() && covers(actor) && !draft.isLost(actor.member())) {
         Ranks moved = draft.ranks(slot -> slot.current().incarnation() != actor.incarnation());
-        reinstate(leftover, wantedBack(leftover).intersect(moved));
+        reinstate(leftover, ranksToReinstate(leftover).intersect(moved));
       }
     }
   }
 
   /** The ranks that {@code leftover} gets back if it is still running. */
-  Ranks wantedBack(Placed leftover) {
+  Ranks ranksToReinstate(Placed leftover) {
     Instance replica = leftover.instance();
     if (replica.status().isTerminating()) {
       return Ranks.none();
@@ -85,7 +85,7 @@ final class KeptReplicas {
       Ranks fitting =
           draft.ranks(
               slot ->
-                  !slot.isResting()
+                  !slot.isIntentionallyDown()
                       && slot.version() == replica.version()
                       && (draft.hasProcs()
                           ? isBetter(replica, slot)

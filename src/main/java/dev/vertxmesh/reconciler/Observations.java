@@ -170,7 +170,7 @@ final class Observations {
         && report.incarnation() > slot.current().incarnation()
         && report.incarnation() <= draft.observed.takeover().upTo()
         && report.member().isSameAgent(slot.current().member())
-        && !slot.isResting();
+        && !slot.isIntentionallyDown();
   }
 
   // Instances that serve no rank
@@ -333,7 +333,8 @@ final class Observations {
     boolean planned =
         end.cause().learned() == DetectedBy.REQUEST
             || (current.stop().isPresent() && !end.isFailure());
-    draft.end(ranks, current, end, returns ? Next.RESTARTING : Next.FINAL, !(returns && planned));
+    draft.recordTermination(
+        ranks, current, end, returns ? Next.RESTARTING : Next.FINAL, !(returns && planned));
     return next;
   }
 
@@ -345,7 +346,7 @@ final class Observations {
    * Decides what follows the termination of {@code instance}, which {@code slot} already records.
    */
   private Slot decide(Ranks ranks, Slot slot, Instance instance, MeshEvent end) {
-    if (slot.isResting()) {
+    if (slot.isIntentionallyDown()) {
       return slot;
     }
     if (slot.replacement().filter(Instance::isAlive).isPresent()) {
@@ -440,7 +441,7 @@ final class Observations {
     }
     if (draft.policy.persistent() && !isFault(end) && detected != DetectedBy.REQUEST) {
       return restarting(
-          ranks, slot, draft.words("the mesh is persistent", "the service is resumed"));
+          ranks, slot, draft.wording("the mesh is persistent", "the service is resumed"));
     }
     if (hasLeftWithExternalProc(instance, detected)) {
       return restarting(ranks, slot, "its proc has stopped, and may return");
@@ -489,18 +490,18 @@ final class Observations {
    */
   private String stagger(Ranks ranks, long delay) {
     if (!draft.hasActors() || draft.policy.restart().scope() == Restart.Scope.ALL) {
-      return spoken(delay);
+      return formatMillis(delay);
     }
     SortedMap<Long, Ranks> groups =
         RestartHistory.stagger(ranks, draft.desired.shape().block(0).size(), delay);
     groups.forEach((extra, group) -> staggered.merge(extra, group, Ranks::union));
-    String first = spoken(delay + groups.firstKey());
-    String last = spoken(delay + groups.lastKey());
+    String first = formatMillis(delay + groups.firstKey());
+    String last = formatMillis(delay + groups.lastKey());
     return first.equals(last) ? first : first + " to " + last;
   }
 
-  private static String spoken(long millis) {
-    return DurationText.spoken(Duration.ofMillis(millis));
+  private static String formatMillis(long millis) {
+    return DurationText.formatForDisplay(Duration.ofMillis(millis));
   }
 
   private Slot restarting(Ranks ranks, Slot slot, String message) {

@@ -53,19 +53,19 @@ final class Progress {
             .filter(Instance::isStarting)
             .map(Instance::incarnation)
             .collect(Collectors.toSet());
-    draft.updateEach(draft.all(), slot -> isUp(slot) && carriesActors(slot), this::migrate);
+    draft.updateEach(draft.all(), slot -> isUp(slot) && waitsForActors(slot), this::migrate);
     // Ranks that were started together are announced together.
     draft.update(
         slot ->
             isUp(slot)
-                && !carriesActors(slot)
+                && !waitsForActors(slot)
                 && (slot.change().orElseThrow().reason().adds()
                     || !starting.contains(slot.candidate().orElseThrow().incarnation())),
         (ranks, slot) -> isHeld(ranks, slot) ? slot : activate(ranks, slot));
     Ranks migrating = draft.ranks(slot -> slot.is(Stage.MIGRATING) || slot.is(Stage.REVERTING));
     draft.await(
         migrating,
-        draft.words(
+        draft.wording(
             "its actors are migrating",
             "switching the traffic of " + Vocabulary.SERVICE.named(migrating)),
         Obstacle.TEMPORARY);
@@ -91,7 +91,7 @@ final class Progress {
             slot.with(
                 slot.change()
                     .orElseThrow()
-                    .saying(draft.words("its proc stays", "its old JVM stays"))))
+                    .withMessage(draft.wording("its proc stays", "its old JVM stays"))))
         : slot;
   }
 
@@ -105,7 +105,7 @@ final class Progress {
   }
 
   /** Whether the change is only complete once the actors of a proc run on the new one. */
-  private boolean carriesActors(Slot slot) {
+  private boolean waitsForActors(Slot slot) {
     return draft.hasProcs()
         && (slot.replacement().isPresent() || slot.change().orElseThrow().reason().renews());
   }
@@ -178,7 +178,7 @@ final class Progress {
       draft.announce(change.reason().done(), ranks, "the new instance has taken over");
     } else if (!change.reason().adds()) {
       long away = draft.now - change.since();
-      String message = "down for " + DurationText.spoken(Duration.ofMillis(away));
+      String message = "down for " + DurationText.formatForDisplay(Duration.ofMillis(away));
       draft.announce(change.reason().done(), ranks, message, away);
     }
     return slot.with(next).with(change.with(Optional.empty()));
@@ -186,7 +186,7 @@ final class Progress {
 
   private Slot commit(Ranks ranks, Slot slot) {
     Change change = slot.change().orElseThrow();
-    Slot next = carriesActors(slot) ? takeOver(ranks, slot) : slot;
+    Slot next = waitsForActors(slot) ? takeOver(ranks, slot) : slot;
     if (change.reason() == Reason.UPDATE) {
       draft.durable = true;
       next = next.withVersion(change.version());
@@ -304,7 +304,7 @@ final class Progress {
       boolean announced = !draft.hasProcs() && !slot.is(Stage.STARTING);
       return (announced ? slot : takeOver(ranks, slot)).settled(Outcome.NONE);
     }
-    Slot failed = slot.with(change.saying(why));
+    Slot failed = slot.with(change.withMessage(why));
     return slot.is(Stage.STARTING)
         ? reverted(ranks, failed)
         : enter(ranks, failed, Stage.REVERTING);

@@ -52,7 +52,8 @@ public final class Reconciler {
     resize();
     stopUnwanted();
     progress.advance();
-    draft.update(Slot::isResting, (ranks, slot) -> slot.withVersion(draft.rollout().lastGood()));
+    draft.update(
+        Slot::isIntentionallyDown, (ranks, slot) -> slot.withVersion(draft.rollout().lastGood()));
     if (!draft.desired.terminating()) {
       restartRequested();
       kept.followProcs();
@@ -93,14 +94,15 @@ public final class Reconciler {
     draft.announced = shape;
     draft.durable = true;
     String count = draft.policy.vocabulary().counted(shape.size());
-    String message = shape.size() == 0 ? count : draft.words(count + ", " + shape.extent(), count);
+    String message =
+        shape.size() == 0 ? count : draft.wording(count + ", " + shape.extent(), count);
     draft.announce(Kind.RESIZED, Ranks.range(0, shape.extent().ranks()), message);
   }
 
   private void stopUnwanted() {
     Stop surplus =
         Stop.graceful(
-            draft.words("the mesh", "the service") + " was scaled down",
+            draft.wording("the mesh", "the service") + " was scaled down",
             draft.policy.stopDeadline());
     stop(draft.all().minus(draft.desired.shape().ranks()), surplus, Outcome.REMOVED);
     for (StopRequest request : draft.desired.stops()) {
@@ -135,7 +137,7 @@ public final class Reconciler {
       begin(
           due,
           Reason.REQUEST,
-          draft.words("on request: ", "") + request.reason(),
+          draft.wording("on request: ", "") + request.reason(),
           request.stopDeadline());
     }
   }
@@ -172,7 +174,7 @@ public final class Reconciler {
       return;
     }
     draft.update(
-        slot -> slot.isIdle() && !slot.isResting() && slot.current().member().exists(),
+        slot -> slot.isIdle() && !slot.isIntentionallyDown() && slot.current().member().exists(),
         (ranks, slot) ->
             draft
                 .targetOf(ranks)
@@ -194,7 +196,7 @@ public final class Reconciler {
   private Change migration(Slot slot, Target target) {
     String message =
         target.message().isEmpty()
-            ? draft.words("its proc", "its JVM") + " was replaced"
+            ? draft.wording("its proc", "its JVM") + " was replaced"
             : target.message();
     return Change.of(Reason.MIGRATE, message, slot.version(), target.stopDeadlineMs(), draft.now);
   }
@@ -348,7 +350,7 @@ public final class Reconciler {
       boolean due =
           slot.version() != rollout.target()
               || (slot.hasFailed() && slot.current().incarnation() <= rollout.upTo());
-      if (due && !slot.isResting() && !(slot.hasFailed() && hasNoProc(one.ranks()))) {
+      if (due && !slot.isIntentionallyDown() && !(slot.hasFailed() && hasNoProc(one.ranks()))) {
         outdated.addAll(one.ranks());
       }
     }
@@ -433,7 +435,7 @@ public final class Reconciler {
           draft.ranks(
               slot ->
                   kept.covers(instance)
-                      ? !slot.isResting()
+                      ? !slot.isIntentionallyDown()
                       : Observations.mayReinstate(draft.policy, slot, instance));
       Ranks superseded = leftover.ranks().minus(spared);
       if (!superseded.isEmpty()) {

@@ -85,7 +85,7 @@ public record Slot(
   }
 
   /** Whether the rank is intentionally not running. */
-  public boolean isResting() {
+  public boolean isIntentionallyDown() {
     return outcome == Outcome.REMOVED || outcome == Outcome.STOPPED || outcome == Outcome.FINISHED;
   }
 

@@ -47,7 +47,7 @@ final class Starts {
   Slot begin(Ranks ranks, Slot slot, Change planned) {
     Instance current = slot.current();
     Change change = planned.replacing(current.incarnation());
-    if (!mayAct(ranks)) {
+    if (!canProceed(ranks)) {
       return slot;
     }
     Slot next = slot.with(change);
@@ -110,7 +110,7 @@ final class Starts {
     return slot.rejection().filter(rejection -> rejection.proc() == proc.incarnation()).isPresent();
   }
 
-  private boolean mayAct(Ranks ranks) {
+  private boolean canProceed(Ranks ranks) {
     Optional<String> obstacle =
         draft
             .observed
@@ -160,7 +160,7 @@ final class Starts {
     Instance instance = leftover.instance();
     if (kept.covers(instance)) {
       return draft.hasProcs() && mayAnswer(instance.member())
-          ? kept.wantedBack(leftover)
+          ? kept.ranksToReinstate(leftover)
           : Ranks.none();
     }
     if (!blocks(instance)) {
@@ -252,7 +252,7 @@ final class Starts {
 
   private Slot start(Ranks ranks, Slot waiting) {
     Slot slot = deferSpawn(ranks, giveUpWithoutProc(ranks, waiting));
-    if (slot.change().isEmpty() || !mayAct(ranks)) {
+    if (slot.change().isEmpty() || !canProceed(ranks)) {
       return slot;
     }
     if (!draft.isDue(slot.notBefore())) {
@@ -314,7 +314,7 @@ final class Starts {
     }
     if (target.filter(one -> one.isUsable() && !draft.isLost(one.member())).isEmpty()) {
       draft.await(
-          ranks, draft.words("its proc", "its JVM") + " does not run yet", Obstacle.TEMPORARY);
+          ranks, draft.wording("its proc", "its JVM") + " does not run yet", Obstacle.TEMPORARY);
       return Optional.empty();
     }
     if (target.get().state() == Target.State.TRIAL && isRejectedBy(slot, target.get().member())) {

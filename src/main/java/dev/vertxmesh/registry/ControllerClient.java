@@ -73,7 +73,7 @@ public final class ControllerClient {
                     : Future.failedFuture(failure))
         .recover(
             failure ->
-                ReplyFailures.isNobodyThere(failure) || Releases.isTooNew(failure)
+                ReplyFailures.hasNoConsumer(failure) || Releases.isTooNew(failure)
                     ? ask.apply(Addresses.spawn())
                     : Future.failedFuture(failure));
   }

@@ -62,7 +62,7 @@ public record ControllerRecord(
   public Lineage lineage() {
     return state.getValue(LINEAGE) instanceof JsonObject lineage
             && LINEAGE_VERSION.equals(lineage.getValue("version"))
-        ? Json.readNews(Lineage.class, lineage)
+        ? Json.readLenient(Lineage.class, lineage)
         : Lineage.upTo(generation);
   }
 

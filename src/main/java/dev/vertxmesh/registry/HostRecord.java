@@ -34,9 +34,10 @@ public record HostRecord(
     Optional<Boolean> application) {
 
   /**
-   * Increases with each release that needs a new capability on all hosts. Version 1 adds standalone
-   * services, and the later ones the options that have their number in the option table. From 3,
-   * hosts share a cluster with applications that vote.
+   * The protocol version of this host. It increases with each release that needs a new capability
+   * on all hosts. Version 1 added standalone services. Later versions added service options, each
+   * of which declares the version that it requires. Since version 3, hosts can share a cluster with
+   * applications that have their own quorum.
    */
   public static final int PROTOCOL = 3;
 

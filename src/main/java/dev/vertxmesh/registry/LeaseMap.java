@@ -136,7 +136,7 @@ final class LeaseMap implements Leases {
   private static Optional<LeaseRecord> decode(Object stored) {
     try {
       return stored instanceof HazelcastJsonValue json
-          ? Optional.of(Json.readNews(LeaseRecord.class, json.getValue()))
+          ? Optional.of(Json.readLenient(LeaseRecord.class, json.getValue()))
               .filter(record -> record.format() <= LeaseRecord.FORMAT)
           : Optional.empty();
     } catch (RequestRejectedException unreadable) {
@@ -157,7 +157,7 @@ final class LeaseMap implements Leases {
   }
 
   private static LeaseRecord recordOf(Call call) {
-    return Json.readNews(LeaseRecord.class, call.records().get(0));
+    return Json.readLenient(LeaseRecord.class, call.records().get(0));
   }
 
   private static String text(Object value) {
@@ -183,7 +183,8 @@ final class LeaseMap implements Leases {
     @Override
     public Future<Optional<Entry>> get(String mesh) {
       return call(Verb.GET, mesh, List.of())
-          .map(found -> found.stream().findFirst().map(text -> Json.readNews(Entry.class, text)));
+          .map(
+              found -> found.stream().findFirst().map(text -> Json.readLenient(Entry.class, text)));
     }
 
     @Override

@@ -49,24 +49,24 @@ public final class Majority implements Quorum, Shareable {
   /**
    * One host's view of the quorum.
    *
-   * @param silent the hosts that left unexpectedly, and may still be running
+   * @param unreachable the hosts that left unexpectedly, and may still be running
    * @param hasOlderHosts whether a host that knows only this rule may be running
    */
   public record Verdict(
-      boolean holds, List<Voter> present, List<Voter> silent, boolean hasOlderHosts) {
+      boolean holds, List<Voter> present, List<Voter> unreachable, boolean hasOlderHosts) {
 
     public Stream<Voter> all() {
-      return Stream.concat(present.stream(), silent.stream());
+      return Stream.concat(present.stream(), unreachable.stream());
     }
 
     /** A human-readable reason; "" if all hosts are reachable. */
     public String reason() {
-      if (silent.isEmpty()) {
+      if (unreachable.isEmpty()) {
         return "";
       }
-      String names = silent.stream().map(Voter::name).collect(Collectors.joining(", "));
+      String names = unreachable.stream().map(Voter::name).collect(Collectors.joining(", "));
       return "%s of %s hosts are unreachable (%s)"
-          .formatted(silent.size(), present.size() + silent.size(), names);
+          .formatted(unreachable.size(), present.size() + unreachable.size(), names);
     }
   }
 
@@ -139,7 +139,7 @@ public final class Majority implements Quorum, Shareable {
         .compose(
             found ->
                 Future.join(
-                        found.silent().stream()
+                        found.unreachable().stream()
                             .filter(voter -> voter.name().equals(host))
                             .map(this::leave)
                             .toList())
@@ -152,30 +152,30 @@ public final class Majority implements Quorum, Shareable {
    */
   @Override
   public Future<Verdict> review() {
-    return look()
+    return refreshVerdict()
         .compose(
             first -> {
               Future<Verdict> probed =
-                  first.silent().isEmpty()
+                  first.unreachable().isEmpty()
                       ? Future.succeededFuture(first)
-                      : Future.join(first.silent().stream().map(this::leaveIfDead).toList())
-                          .transform(done -> look());
+                      : Future.join(first.unreachable().stream().map(this::leaveIfDead).toList())
+                          .transform(done -> refreshVerdict());
               return first.holds() ? Future.succeededFuture(first) : probed;
             });
   }
 
   /** Updates the verdict without probing unreachable hosts. */
-  public Future<Verdict> look() {
+  public Future<Verdict> refreshVerdict() {
     return listing
         .list()
         .map(voters -> judge(voters, members::isPresent))
         .onSuccess(found -> verdict = found);
   }
 
-  private Future<?> leaveIfDead(Voter silent) {
+  private Future<?> leaveIfDead(Voter unreachable) {
     return listing
-        .isRefusing(silent)
-        .compose(dead -> dead ? leave(silent).mapEmpty() : Future.succeededFuture());
+        .isRefusing(unreachable)
+        .compose(dead -> dead ? leave(unreachable).mapEmpty() : Future.succeededFuture());
   }
 
   @Override
@@ -224,7 +224,7 @@ public final class Majority implements Quorum, Shareable {
           "list voters",
           () ->
               map().values().stream()
-                  .map(json -> Json.readNews(Voter.class, json.getValue()))
+                  .map(json -> Json.readLenient(Voter.class, json.getValue()))
                   .toList());
     }
 

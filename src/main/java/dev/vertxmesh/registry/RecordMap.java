@@ -451,10 +451,10 @@ public final class RecordMap<R> implements Records<R> {
       throw unreadable(value.getClass().getSimpleName(), "not JSON", null);
     }
     try {
-      return Json.readNews(kind.type(), json.getValue());
+      return Json.readLenient(kind.type(), json.getValue());
     } catch (RequestRejectedException unfit) {
-      String text = LogText.escape(LogText.cut(json.getValue(), MAX_SHOWN));
-      throw unreadable(text, LogText.cut(unfit.getMessage(), MAX_SHOWN), unfit);
+      String text = LogText.escape(LogText.truncate(json.getValue(), MAX_SHOWN));
+      throw unreadable(text, LogText.truncate(unfit.getMessage(), MAX_SHOWN), unfit);
     }
   }
 

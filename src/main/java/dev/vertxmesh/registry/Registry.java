@@ -206,7 +206,7 @@ public final class Registry implements MeshRegistry, Shareable {
   }
 
   /** Registers a running proc; fails if a newer proc has its id. */
-  public Future<Void> enter(ProcRecord proc) {
+  public Future<Void> registerProc(ProcRecord proc) {
     String taken = "the proc id '" + proc.id() + "' is taken by a newer proc";
     return procs
         .put(proc)
@@ -268,7 +268,7 @@ public final class Registry implements MeshRegistry, Shareable {
     return meshes
         .get(mesh)
         .map(found -> found.orElseThrow(() -> ErrorCode.NOT_FOUND.because(ended)))
-        .compose(known -> askController(known, timeout, ReplyFailures::isNobodyThere, askNode));
+        .compose(known -> askController(known, timeout, ReplyFailures::hasNoConsumer, askNode));
   }
 
   /** Fails as soon as {@code node}, which controls {@code mesh}, leaves the cluster. */
@@ -364,7 +364,7 @@ public final class Registry implements MeshRegistry, Shareable {
   /** Answers the call of a proc that is attached to this member. */
   public void serve(Message<Object> message) {
     Future.succeededFuture(message.body())
-        .map(body -> Json.readNews(RecordMap.Call.class, body))
+        .map(body -> Json.readLenient(RecordMap.Call.class, body))
         .compose(this::serve)
         .onSuccess(texts -> InternalMessages.reply(message, new JsonArray(texts)))
         .onFailure(

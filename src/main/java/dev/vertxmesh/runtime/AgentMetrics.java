@@ -60,7 +60,7 @@ public interface AgentMetrics extends Shareable {
 
     default void ranks(ToIntFunction<Status> count) {}
 
-    default void outOfReach(int ranks) {}
+    default void unreachable(int ranks) {}
 
     /**
      * Records the numbers of desired and given-up ranks.
@@ -68,7 +68,7 @@ public interface AgentMetrics extends Shareable {
      * @param desired how many ranks should run
      * @param givenUp how many of them are down, and no longer restarted
      */
-    default void strength(int desired, int givenUp) {}
+    default void desiredAndGivenUp(int desired, int givenUp) {}
 
     default void failed(Cause.DetectedBy cause, int ranks) {}
 

@@ -32,19 +32,19 @@ public final class Deadlines {
    * The part of its deadline in which an actor may answer pending asks; the rest is for its stop().
    */
   public static Duration forAnswers(Duration deadline) {
-    return minusOnePart(ANSWER_RESERVE_DIVISOR, deadline);
+    return minusFraction(ANSWER_RESERVE_DIVISOR, deadline);
   }
 
   /** The deadline to pass to the next level down. The rest is reserved for forced termination. */
-  public static Duration forThoseBelow(Duration deadline) {
-    return minusOnePart(AGENT_RESERVE_DIVISOR, deadline);
+  public static Duration forNextLevel(Duration deadline) {
+    return minusFraction(AGENT_RESERVE_DIVISOR, deadline);
   }
 
   /**
    * Returns a stop deadline that leaves {@code time} for pending requests, and enough time for the
    * JVM to exit.
    */
-  public static Duration toAnswerFor(Duration time) {
+  public static Duration stopDeadlineFor(Duration time) {
     Duration shared =
         time.multipliedBy(ANSWER_RESERVE_DIVISOR * AGENT_RESERVE_DIVISOR)
             .dividedBy((ANSWER_RESERVE_DIVISOR - 1) * (AGENT_RESERVE_DIVISOR - 1));
@@ -54,16 +54,15 @@ public final class Deadlines {
   /**
    * How long a replica of a service may spend on pending requests during a stop with the given
    * deadline. This is its own stop timeout, or the longer timeout from which the deadline was
-   * derived {@linkplain #toAnswerFor for a later version}.
+   * derived {@linkplain #stopDeadlineFor for a later version}.
    */
   public static Duration forRequests(Duration stopTimeout, Duration deadline) {
     Duration derived =
-        Collections.min(
-            List.of(forAnswers(forThoseBelow(deadline)), deadline.minus(JVM_EXIT_TIME)));
+        Collections.min(List.of(forAnswers(forNextLevel(deadline)), deadline.minus(JVM_EXIT_TIME)));
     return Collections.max(List.of(Collections.min(List.of(stopTimeout, deadline)), derived));
   }
 
-  private static Duration minusOnePart(int parts, Duration deadline) {
+  private static Duration minusFraction(int parts, Duration deadline) {
     return deadline.minus(deadline.dividedBy(parts));
   }
 }

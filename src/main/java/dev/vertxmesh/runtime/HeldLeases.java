@@ -33,28 +33,33 @@ public final class HeldLeases {
    * @param holder the address of the controller
    * @param epoch its term
    * @param length the duration; zero if the lease never expires
-   * @param lapsesAt the expiry time, on the agent's clock
-   * @param excused whether it was extended since its last renewal, because the agent was frozen
+   * @param expiresAt the expiry time, on the agent's clock
+   * @param extended whether it was extended since its last renewal, because the agent was frozen
    */
   public record Lease(
-      String mesh, String holder, long epoch, Duration length, Duration lapsesAt, boolean excused) {
+      String mesh,
+      String holder,
+      long epoch,
+      Duration length,
+      Duration expiresAt,
+      boolean extended) {
 
-    boolean lapsed(Duration now) {
-      return !length.isZero() && now.compareTo(lapsesAt) > 0;
+    boolean hasExpired(Duration now) {
+      return !length.isZero() && now.compareTo(expiresAt) > 0;
     }
 
-    private Lease until(Duration later, boolean isExcused) {
-      return new Lease(mesh, holder, epoch, length, later, isExcused);
+    private Lease until(Duration later, boolean isExtended) {
+      return new Lease(mesh, holder, epoch, length, later, isExtended);
     }
   }
 
   /** The highest epoch of a mesh whose lease is gone, and until when it excludes older epochs. */
-  private record Past(long epoch, Duration until) {}
+  private record FormerLease(long epoch, Duration until) {}
 
   private final Duration retention;
   private final boolean hasGrace;
   private final Map<String, Lease> leases = new HashMap<>();
-  private final Map<String, Past> past = new HashMap<>();
+  private final Map<String, FormerLease> past = new HashMap<>();
   private Optional<Duration> awakeUntil = Optional.empty();
 
   /**
@@ -74,11 +79,11 @@ public final class HeldLeases {
   /** Grants a lease of {@code length} from {@code now}; a length of zero never expires. */
   public Outcome grant(String mesh, String holder, long epoch, Duration length, Duration now) {
     Lease existing = leases.get(mesh);
-    if (epoch < obeyed(mesh, now).orElse(epoch)) {
+    if (epoch < minAcceptedEpoch(mesh, now).orElse(epoch)) {
       return Outcome.STALE;
     }
     boolean renews = existing != null && existing.epoch() == epoch;
-    if (renews && !hasGrace && existing.lapsed(now)) {
+    if (renews && !hasGrace && existing.hasExpired(now)) {
       return Outcome.LAPSED;
     }
     past.remove(mesh);
@@ -102,22 +107,22 @@ public final class HeldLeases {
   /** Renews the lease of {@code mesh} on behalf of its holder, unless it has already expired. */
   public void renew(String mesh, Duration now) {
     find(mesh)
-        .filter(lease -> !lease.lapsed(now))
+        .filter(lease -> !lease.hasExpired(now))
         .ifPresent(
             lease -> leases.put(mesh, lease.until(renewalTime(now).plus(lease.length()), false)));
   }
 
   /** The lowest epoch that is accepted for {@code mesh}; empty if it had no lease recently. */
-  public Optional<Long> obeyed(String mesh, Duration now) {
+  public Optional<Long> minAcceptedEpoch(String mesh, Duration now) {
     past.values().removeIf(one -> now.compareTo(one.until()) > 0);
     return find(mesh)
         .map(Lease::epoch)
-        .or(() -> Optional.ofNullable(past.get(mesh)).map(Past::epoch));
+        .or(() -> Optional.ofNullable(past.get(mesh)).map(FormerLease::epoch));
   }
 
-  public Optional<Lease> end(String mesh, Duration now) {
+  public Optional<Lease> release(String mesh, Duration now) {
     Optional<Lease> ended = Optional.ofNullable(leases.remove(mesh));
-    ended.ifPresent(lease -> past.put(mesh, new Past(lease.epoch(), now.plus(retention))));
+    ended.ifPresent(lease -> past.put(mesh, new FormerLease(lease.epoch(), now.plus(retention))));
     return ended;
   }
 
@@ -132,10 +137,10 @@ public final class HeldLeases {
    *
    * @return the leases that were extended
    */
-  public List<Lease> excuse(Duration now) {
+  public List<Lease> extendAfterFreeze(Duration now) {
     List<Lease> prolonged =
         leases.values().stream()
-            .filter(lease -> lease.lapsed(now) && !lease.excused())
+            .filter(lease -> lease.hasExpired(now) && !lease.extended())
             .map(lease -> lease.until(now.plus(interval(lease.length())), true))
             .toList();
     prolonged.forEach(lease -> leases.put(lease.mesh(), lease));
@@ -144,8 +149,8 @@ public final class HeldLeases {
 
   /** Removes, and returns, the leases that have expired. */
   public List<Lease> expired(Duration now) {
-    List<Lease> lapsed = leases.values().stream().filter(lease -> lease.lapsed(now)).toList();
-    lapsed.forEach(lease -> end(lease.mesh(), now));
+    List<Lease> lapsed = leases.values().stream().filter(lease -> lease.hasExpired(now)).toList();
+    lapsed.forEach(lease -> release(lease.mesh(), now));
     return lapsed;
   }
 

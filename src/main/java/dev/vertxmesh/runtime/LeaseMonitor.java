@@ -34,7 +34,7 @@ public final class LeaseMonitor {
   private final String proc;
   private final LocalHealth.Limits limits;
   private final boolean hasGrace;
-  private final Consumer<Lease> onLapse;
+  private final Consumer<Lease> onExpired;
   private final HeldLeases leases;
   private final PeriodicTask checks;
   private Duration currentInterval = NEVER;
@@ -45,12 +45,12 @@ public final class LeaseMonitor {
    * machine is suspended.
    */
   public LeaseMonitor(
-      Scheduler scheduler, Settings settings, String proc, Consumer<Lease> onLapse) {
+      Scheduler scheduler, Settings settings, String proc, Consumer<Lease> onExpired) {
     this.scheduler = scheduler;
     this.proc = proc;
     this.limits = LocalHealth.Limits.of(settings);
     this.hasGrace = settings.get(MeshSettings.LEASE_GRACE);
-    this.onLapse = onLapse;
+    this.onExpired = onExpired;
     this.leases = new HeldLeases(settings.get(MeshSettings.ENDED_RETENTION), hasGrace);
     this.checks = new PeriodicTask(scheduler, this::arm, this::check);
   }
@@ -63,7 +63,7 @@ public final class LeaseMonitor {
     if (outcome == Outcome.STALE) {
       throw ErrorCode.STALE_EPOCH.because(
           "epoch %s of %s is outdated on proc %s: it accepts epoch %s"
-              .formatted(epoch, mesh, proc, leases.obeyed(mesh, now).orElseThrow()));
+              .formatted(epoch, mesh, proc, leases.minAcceptedEpoch(mesh, now).orElseThrow()));
     }
     if (outcome == Outcome.GRANTED) {
       LOG.info(
@@ -97,16 +97,16 @@ public final class LeaseMonitor {
     leases.renew(mesh, scheduler.now());
   }
 
-  public static Cause lapsed(Lease lease) {
+  public static Cause expiryCause(Lease lease) {
     return Cause.of(
         DetectedBy.LEASE,
         "lease expired: no message from controller %s for %s ms"
             .formatted(lease.holder(), lease.length().toMillis()));
   }
 
-  public void end(String mesh) {
+  public void release(String mesh) {
     leases
-        .end(mesh, scheduler.now())
+        .release(mesh, scheduler.now())
         .ifPresent(
             lease ->
                 LOG.info(
@@ -118,7 +118,7 @@ public final class LeaseMonitor {
 
   /** When the lease of {@code mesh} expires; empty if it has no lease, or one without expiry. */
   public Optional<Duration> deadline(String mesh) {
-    return leases.find(mesh).filter(lease -> !lease.length().isZero()).map(Lease::lapsesAt);
+    return leases.find(mesh).filter(lease -> !lease.length().isZero()).map(Lease::expiresAt);
   }
 
   public void stop() {
@@ -152,16 +152,16 @@ public final class LeaseMonitor {
     leases.awakeUntil(due);
     resuming = frozen && !hasGrace;
     if (frozen && hasGrace) {
-      for (Lease lease : leases.excuse(now)) {
+      for (Lease lease : leases.extendAfterFreeze(now)) {
         LOG.warn(
             "proc {}: observer degraded: its own timer was {} ms late; the lease of {}, which"
                 + " has expired, is extended by {} ms more",
             proc,
             late.toMillis(),
             lease.mesh(),
-            lease.lapsesAt().minus(now).toMillis());
+            lease.expiresAt().minus(now).toMillis());
       }
     }
-    leases.expired(now).forEach(onLapse);
+    leases.expired(now).forEach(onExpired);
   }
 }

@@ -122,7 +122,7 @@ public final class LocalHealth {
   }
 
   /** Records how many of the watched peers were unreachable in a complete check. */
-  public Change sight(int lost, int watched, Duration now) {
+  public Change recordReachability(int lost, int watched, Duration now) {
     boolean wasIsolated = isolated;
     isolated = watched >= MIN_WATCHED && 2L * lost > watched;
     if (isolated && !wasIsolated) {
@@ -141,7 +141,7 @@ public final class LocalHealth {
   }
 
   private Change tryRecover(Duration now) {
-    if (!degraded || isolated || !mayJudge(now)) {
+    if (!degraded || isolated || !canDetectFailures(now)) {
       return Change.NOTHING;
     }
     degraded = false;
@@ -149,7 +149,7 @@ public final class LocalHealth {
     return Change.RECOVERED;
   }
 
-  public boolean mayJudge(Duration now) {
+  public boolean canDetectFailures(Duration now) {
     return isInTime(now) && !isBefore(now, isolatedUntil);
   }
 

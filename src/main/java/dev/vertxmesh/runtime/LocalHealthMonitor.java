@@ -59,12 +59,12 @@ public final class LocalHealthMonitor {
   }
 
   /** Records how many of the watched peers were unreachable in a complete check. */
-  public void sight(int lost, int watched) {
-    notifyListener(health.sight(lost, watched, scheduler.now()));
+  public void recordReachability(int lost, int watched) {
+    notifyListener(health.recordReachability(lost, watched, scheduler.now()));
   }
 
-  public boolean mayJudge() {
-    return health.mayJudge(scheduler.now());
+  public boolean canDetectFailures() {
+    return health.canDetectFailures(scheduler.now());
   }
 
   public void merged() {

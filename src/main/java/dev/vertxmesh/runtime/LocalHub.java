@@ -13,7 +13,7 @@ import java.util.Optional;
 @FunctionalInterface
 public interface LocalHub extends Shareable {
 
-  void take(Notice notice);
+  void deliver(Notice notice);
 
   /** The hub of a node, if it has one. */
   static Optional<LocalHub> of(Vertx vertx) {

@@ -133,7 +133,7 @@ final class OrphanCheck {
     LOG.debug("cannot check whether mesh {} is an orphan", mesh.name(), failure);
     spawns.forEach(spawn -> spawn.fail(failure));
     spawns.clear();
-    scheduler.after(OrphanPolicy.LONGEST_PAUSE, this::round);
+    scheduler.after(OrphanPolicy.MAX_PAUSE, this::round);
   }
 
   // Probing
@@ -176,7 +176,7 @@ final class OrphanCheck {
     return (hasEntry ? Future.succeededFuture(Agents.NOT_ASKED) : askAgents())
         .map(
             agents ->
-                policy.onSilence(
+                policy.onUnansweredProbe(
                     lease(),
                     registry.membership().isPresent(mesh.node()),
                     agents,

@@ -101,7 +101,7 @@ public final class OrphanCleaner implements Shareable {
    * any context.
    */
   public Future<Void> awaitVerdict(MeshRecord holder) {
-    Executor caller = scheduler.here();
+    Executor caller = scheduler.currentExecutor();
     Promise<Void> verdict = Promise.promise();
     context.execute(
         () ->

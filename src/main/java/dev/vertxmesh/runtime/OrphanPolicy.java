@@ -12,7 +12,7 @@ import java.util.List;
 final class OrphanPolicy {
 
   static final Duration PROBE_TIMEOUT = Duration.ofSeconds(2);
-  static final Duration LONGEST_PAUSE = Duration.ofSeconds(5);
+  static final Duration MAX_PAUSE = Duration.ofSeconds(5);
 
   private static final Duration MIN_PAUSE = Duration.ofMillis(100);
   private static final int PROBES_PER_LEASE = 12;
@@ -47,7 +47,7 @@ final class OrphanPolicy {
    *
    * @param isMember whether the node of the controller is still in the cluster
    */
-  Verdict onSilence(Duration lease, boolean isMember, Agents agents, Duration now) {
+  Verdict onUnansweredProbe(Duration lease, boolean isMember, Agents agents, Duration now) {
     // A round has three probes. Any time beyond their timeouts does not count, because this node
     // was then stalled itself.
     Duration round = pause(lease).plus(PROBE_TIMEOUT.multipliedBy(3));
@@ -76,7 +76,7 @@ final class OrphanPolicy {
    */
   Duration pause(Duration lease) {
     Duration usual = lease.dividedBy(PROBES_PER_LEASE);
-    Duration pause = Collections.min(List.of(unansweredFor, usual, LONGEST_PAUSE, timeLeft(lease)));
+    Duration pause = Collections.min(List.of(unansweredFor, usual, MAX_PAUSE, timeLeft(lease)));
     return Collections.max(List.of(pause, MIN_PAUSE));
   }
 }

@@ -25,7 +25,7 @@ public final class RegistrationKeeper {
 
   private static final Logger LOG = LoggerFactory.getLogger(RegistrationKeeper.class);
 
-  private final String who;
+  private final String ownerName;
   private final Endpoint consumer;
   private final Transport client;
   private final AgentMetrics meters;
@@ -45,7 +45,7 @@ public final class RegistrationKeeper {
   public RegistrationKeeper(
       Vertx vertx,
       Settings settings,
-      String who,
+      String ownerName,
       Endpoint consumer,
       Supplier<Future<Integer>> entries,
       Function<Handler<MembershipChange>, Registration> watch) {
@@ -54,7 +54,7 @@ public final class RegistrationKeeper {
         new EventBusClient(vertx),
         AgentMetrics.of(vertx),
         settings,
-        who,
+        ownerName,
         consumer,
         entries,
         watch);
@@ -65,12 +65,12 @@ public final class RegistrationKeeper {
       Transport client,
       AgentMetrics meters,
       Settings settings,
-      String who,
+      String ownerName,
       Endpoint consumer,
       Supplier<Future<Integer>> entries,
       Function<Handler<MembershipChange>, Registration> watch) {
     Duration interval = settings.get(MeshSettings.REGISTRY_RECONCILE_INTERVAL);
-    this.who = who;
+    this.ownerName = ownerName;
     this.consumer = consumer;
     this.client = client;
     this.meters = meters;
@@ -81,20 +81,20 @@ public final class RegistrationKeeper {
             scheduler, () -> scheduler.coalesced(interval), (due, now) -> checkRegistration());
   }
 
-  public void begin() {
+  public void start() {
     rounds.start();
     watching = Optional.of(watch.apply(this::onMembershipChange));
     reconcile();
   }
 
-  public void end() {
+  public void stop() {
     rounds.stop();
     watching.ifPresent(Registration::close);
   }
 
   private void onMembershipChange(MembershipChange change) {
     if (change.addressesForgotten()) {
-      LOG.info("{} registers its address again", who);
+      LOG.info("{} registers its address again", ownerName);
       reopen();
     }
     if (change.entriesForgotten()) {
@@ -108,7 +108,7 @@ public final class RegistrationKeeper {
         .onSuccess(
             listed -> {
               if (!listed && rounds.isRunning()) {
-                LOG.warn("the cluster has lost the address of {}", who);
+                LOG.warn("the cluster has lost the address of {}", ownerName);
                 reopen();
               }
             });
@@ -125,7 +125,7 @@ public final class RegistrationKeeper {
               if (count > 0) {
                 LOG.warn(
                     "the registry was wrong about {}: {} entries corrected, {} so far",
-                    who,
+                    ownerName,
                     count,
                     corrections);
               }
@@ -136,7 +136,7 @@ public final class RegistrationKeeper {
   /** Logs the failure once, until the registry answers again. */
   private void onNoAnswer(Throwable failure) {
     if (answered) {
-      LOG.warn("cannot check the registry entries of {}: {}", who, failure.getMessage());
+      LOG.warn("cannot check the registry entries of {}: {}", ownerName, failure.getMessage());
     }
     answered = false;
   }
@@ -145,7 +145,8 @@ public final class RegistrationKeeper {
     if (rounds.isRunning()) {
       consumer
           .reopen()
-          .onFailure(failure -> LOG.warn("cannot register the address of {} again", who, failure));
+          .onFailure(
+              failure -> LOG.warn("cannot register the address of {} again", ownerName, failure));
     }
   }
 }

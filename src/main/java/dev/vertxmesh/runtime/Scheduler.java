@@ -54,7 +54,7 @@ public interface Scheduler extends Ticker {
   void execute(Runnable task);
 
   /** Queues tasks on the context that is current now, from any thread. */
-  Executor here();
+  Executor currentExecutor();
 
   /**
    * Runs {@code task} repeatedly. Tasks with the same interval may share one timer.

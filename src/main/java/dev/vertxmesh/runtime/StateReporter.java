@@ -116,7 +116,7 @@ public final class StateReporter {
   }
 
   /** Completes when every receiver has received everything, or does not answer. */
-  public Future<Void> quiet() {
+  public Future<Void> whenIdle() {
     Promise<Void> quiet = Promise.promise();
     idleWaiters.add(quiet);
     completeIfIdle();
@@ -172,7 +172,7 @@ public final class StateReporter {
     }
     stream.misses++;
     stream.unreported = stream.unreported.union(reported);
-    if (ReplyFailures.isNobodyThere(failure) && isOpen(stream)) {
+    if (ReplyFailures.hasNoConsumer(failure) && isOpen(stream)) {
       LOG.info(
           "no longer reporting the states of {} to {}: {}",
           stream.mesh,

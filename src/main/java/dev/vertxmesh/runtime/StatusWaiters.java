@@ -15,7 +15,7 @@ import java.util.function.Function;
 /** Requests that wait until the ranks of a mesh reach a status, or one of them has terminated. */
 public final class StatusWaiters {
 
-  private record PendingStatus(Status least, Promise<StateReport> answer) {}
+  private record PendingStatus(Status minimum, Promise<StateReport> answer) {}
 
   private final Scheduler scheduler;
   private final Function<String, StateReport> present;
@@ -43,7 +43,7 @@ public final class StatusWaiters {
     if (waiters.containsKey(mesh)) {
       StateReport now = present.apply(mesh);
       List<PendingStatus> over =
-          waiters.get(mesh).stream().filter(waiter -> isSatisfied(now, waiter.least())).toList();
+          waiters.get(mesh).stream().filter(waiter -> isSatisfied(now, waiter.minimum())).toList();
       over.forEach(waiter -> remove(mesh, waiter));
       over.forEach(waiter -> waiter.answer().tryComplete(now));
     }

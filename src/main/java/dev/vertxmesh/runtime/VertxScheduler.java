@@ -53,7 +53,7 @@ record VertxScheduler(Vertx vertx, Ticker ticker) implements Scheduler {
   }
 
   @Override
-  public Executor here() {
+  public Executor currentExecutor() {
     Context context = vertx.getOrCreateContext();
     return task -> context.runOnContext(turn -> task.run());
   }

@@ -72,7 +72,7 @@ public final class KeyFile {
   }
 
   /** The default location of the key file, which may not exist. */
-  public static Path usual() {
+  public static Path defaultPath() {
     return Path.of(System.getProperty("user.home"), ".config", "mesh", "keys.p12");
   }
 
@@ -118,14 +118,15 @@ public final class KeyFile {
    *
    * @throws IOException if it exists, or cannot be made
    */
-  public static Path make(Path file) throws IOException {
-    return make(file, List.of());
+  public static Path generate(Path file) throws IOException {
+    return generate(file, List.of());
   }
 
   /**
-   * As {@link #make(Path)}, with a certificate that is valid for these host names and addresses.
+   * As {@link #generate(Path)}, with a certificate that is valid for these host names and
+   * addresses.
    */
-  public static Path make(Path file, List<String> names) throws IOException {
+  public static Path generate(Path file, List<String> names) throws IOException {
     Path parent = Files.createDirectories(file.toAbsolutePath().getParent());
     // keytool creates a world-readable file, so run it in a private directory.
     Path directory = Files.createTempDirectory(parent, ".keys");

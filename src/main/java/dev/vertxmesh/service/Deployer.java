@@ -124,7 +124,7 @@ public final class Deployer {
     }
     if (procs.isEmpty()) {
       if (stored.isPresent()) {
-        return again();
+        return retry();
       }
       return named.isPresent() ? removeActors(named.get()) : create(request, hosts);
     }
@@ -137,12 +137,12 @@ public final class Deployer {
       return removeLeftoverMesh(procs.get());
     }
     if (!procs.get().isRunning()) {
-      return again();
+      return retry();
     }
     if (service.get().follows()) {
       return update(request, service.get(), hosts);
     }
-    return stored.isEmpty() ? again() : handOver(request, service.get(), stored, hosts);
+    return stored.isEmpty() ? retry() : handOver(request, service.get(), stored, hosts);
   }
 
   private static Optional<MeshRecord> live(String name, List<MeshRecord> meshes) {
@@ -155,12 +155,12 @@ public final class Deployer {
             .formatted(other.name()));
   }
 
-  private static <T> Future<Optional<T>> again() {
+  private static <T> Future<Optional<T>> retry() {
     return Future.succeededFuture(Optional.empty());
   }
 
-  private static <T> Function<Throwable, Future<Optional<T>>> againIf(Predicate<Throwable> when) {
-    return failure -> when.test(failure) ? again() : Future.failedFuture(failure);
+  private static <T> Function<Throwable, Future<Optional<T>>> retryIf(Predicate<Throwable> when) {
+    return failure -> when.test(failure) ? retry() : Future.failedFuture(failure);
   }
 
   /**
@@ -169,7 +169,7 @@ public final class Deployer {
    */
   private Future<Optional<Deployed>> removeActors(MeshRecord actors) {
     return host.stored(ServiceMessages.procMesh(actors.name()))
-        .compose(procs -> procs.isPresent() ? again() : removeLeftoverMesh(actors));
+        .compose(procs -> procs.isPresent() ? retry() : removeLeftoverMesh(actors));
   }
 
   /**
@@ -185,10 +185,10 @@ public final class Deployer {
         .transport()
         .tell(Addresses.controller(mesh.name()), Action.STOP, stop, SETTLE_TIMEOUT.multipliedBy(2))
         .compose(
-            stopped -> again(),
+            stopped -> retry(),
             failure ->
                 Future.failedFuture(
-                    ReplyFailures.isNobodyThere(failure)
+                    ReplyFailures.hasNoConsumer(failure)
                         ? ErrorCode.UNAVAILABLE.because(
                             "mesh '%s' exists, but its controller is unreachable. Nothing has changed: see `mesh hosts`, and deploy again"
                                 .formatted(mesh.name()))
@@ -306,21 +306,21 @@ public final class Deployer {
             target.spec(),
             MeshState.class,
             target.limit(DEPLOYMENT_TIMEOUT))
-        .compose(procs -> awaitCreated(target, procs), failure -> againIfCreated(target, failure));
+        .compose(procs -> awaitCreated(target, procs), failure -> retryIfCreated(target, failure));
   }
 
   /**
    * Starts over if another host has created the service first. The store is read because that also
    * restores the registry.
    */
-  private Future<Optional<Deployed>> againIfCreated(Target target, Throwable failure) {
+  private Future<Optional<Deployed>> retryIfCreated(Target target, Throwable failure) {
     if (!ErrorCode.CONFLICT.matches(failure)) {
       return Future.failedFuture(failure);
     }
     String procs = target.spec().mesh();
     return host.stored(procs)
         .compose(stored -> services.registry().meshes().list())
-        .compose(all -> live(procs, all).isPresent() ? again() : Future.failedFuture(failure));
+        .compose(all -> live(procs, all).isPresent() ? retry() : Future.failedFuture(failure));
   }
 
   /**
@@ -348,10 +348,10 @@ public final class Deployer {
         .compose(
             state ->
                 !state.settled() || state.stopped()
-                    ? again()
+                    ? retry()
                     : resolve(request, Optional.of(state.spec()), hosts)
                         .compose(target -> update(service, state, target)),
-            againIf(Deployer::hasGone));
+            retryIf(Deployer::hasGone));
   }
 
   /**
@@ -372,18 +372,18 @@ public final class Deployer {
                 store(edit)
                     .compose(
                         ack ->
-                            ack.accepted() ? awaitOutcome(target, id).map(Optional::of) : again())
+                            ack.accepted() ? awaitOutcome(target, id).map(Optional::of) : retry())
                     .compose(
                         state ->
                             state.filter(ServiceState::known).isEmpty()
-                                ? again()
+                                ? retry()
                                 : services
                                     .incidents(service)
                                     .map(after -> Advice.since(before, after))
                                     .compose(
                                         newIncidents ->
                                             conclude(seen, target, state.get(), newIncidents)))
-                    .recover(againIf(Releases::isTooNew)));
+                    .recover(retryIf(Releases::isTooNew)));
   }
 
   /**
@@ -446,7 +446,7 @@ public final class Deployer {
             services
                 .query(mesh, Optional.of(id), QUERY_WAIT)
                 .map(Optional::of)
-                .recover(againIf(Services::isUnanswered));
+                .recover(retryIf(Services::isUnanswered));
     Supplier<RuntimeException> controllerUnreachable =
         () ->
             ErrorCode.UNAVAILABLE.because(

@@ -24,7 +24,7 @@ public record ServiceText(String service) {
   public String of(MeshEvent event) {
     String who = event.isMeshWide() ? "the service" : Vocabulary.SERVICE.named(event.ranks());
     String cause =
-        LogText.cut(event.cause().message().lines().findFirst().orElse(""), MAX_CAUSE_LENGTH);
+        LogText.truncate(event.cause().message().lines().findFirst().orElse(""), MAX_CAUSE_LENGTH);
     boolean abandoned = OlderWording.isAbandoned(event.cause());
     boolean several = event.ranks().size() > 1;
     String is = several ? " are " : " is ";

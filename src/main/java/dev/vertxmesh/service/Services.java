@@ -49,7 +49,7 @@ import java.util.function.Supplier;
 public record Services(Scheduler scheduler, Transport transport, MeshRegistry registry) {
 
   /** How long to wait for a controller that enforces the deadline itself. */
-  public static final Duration LONGEST = Duration.ofDays(1);
+  public static final Duration MAX_WAIT = Duration.ofDays(1);
 
   private static final Duration MARGIN = Duration.ofSeconds(10);
   private static final Duration FAILOVER_TIMEOUT = Duration.ofMinutes(1);
@@ -328,7 +328,7 @@ public record Services(Scheduler scheduler, Transport transport, MeshRegistry re
 
   /** Whether a controller did not answer, or has referred to a successor. */
   static boolean isUnanswered(Throwable failure) {
-    return ReplyFailures.isNobodyThere(failure)
+    return ReplyFailures.hasNoConsumer(failure)
         || ReplyFailures.isTimeout(failure)
         || ErrorCode.UNAVAILABLE.matches(failure)
         || ErrorCode.STALE_EPOCH.matches(failure);
@@ -336,7 +336,7 @@ public record Services(Scheduler scheduler, Transport transport, MeshRegistry re
 
   private Future<MeshState> command(
       MeshRecord mesh, Action action, Object request, Optional<Duration> deadline) {
-    return ask(mesh.name(), action, request, MeshState.class, deadline.orElse(LONGEST));
+    return ask(mesh.name(), action, request, MeshState.class, deadline.orElse(MAX_WAIT));
   }
 
   <R> Future<R> ask(String mesh, Action action, Object request, Class<R> reply, Duration deadline) {

@@ -158,7 +158,7 @@ public final class Heap {
       return text.toString()
           .lines()
           .limit(HEADER_ROWS + ROWS)
-          .map(row -> Names.harmless(row, ROW_LENGTH))
+          .map(row -> Names.sanitize(row, ROW_LENGTH))
           .collect(Collectors.joining("\n"));
     } catch (JMException unsupported) {
       return "no class histogram: " + unsupported;

@@ -104,12 +104,12 @@ public final class Names {
   }
 
   /** Truncates and sanitizes a name for reporting. */
-  public static String harmless(String name) {
-    return harmless(name, MAX_LENGTH);
+  public static String sanitize(String name) {
+    return sanitize(name, MAX_LENGTH);
   }
 
   /** Truncates to {@code limit} characters, and replaces unprintable ones with question marks. */
-  static String harmless(String text, int limit) {
+  static String sanitize(String text, int limit) {
     StringBuilder clean = new StringBuilder();
     text.substring(0, Math.min(text.length(), limit))
         .codePoints()
@@ -118,7 +118,7 @@ public final class Names {
   }
 
   private static boolean isPrintable(int point) {
-    return !LogText.breaks(point) && Character.getType(point) != Character.SURROGATE;
+    return !LogText.isControl(point) && Character.getType(point) != Character.SURROGATE;
   }
 
   /** The innermost frame of the application's own code. */
@@ -144,6 +144,6 @@ public final class Names {
     String file = frame.getFileName() == null ? "Unknown Source" : frame.getFileName();
     String line = frame.getLineNumber() > 0 ? ":" + frame.getLineNumber() : "";
     String method = type.substring(type.lastIndexOf('.') + 1) + '.' + frame.getMethodName();
-    return harmless(method + '(' + file + line + ')', 2 * MAX_LENGTH);
+    return sanitize(method + '(' + file + line + ')', 2 * MAX_LENGTH);
   }
 }

@@ -135,7 +135,7 @@ public final class Recorder {
     long latency = Math.min(nanos, UNANSWERED_NANOS);
     Tally tally = tally(call, status == STATUS_NOT_FOUND);
     tally.count(counted, latency);
-    for (Tally first : firsts(call, tally)) {
+    for (Tally first : firstCallTallies(call, tally)) {
       first.count(counted, latency);
     }
   }
@@ -143,7 +143,7 @@ public final class Recorder {
   private void countWaiting(Call call, Consumer<Tally> count) {
     Tally tally = tally(call, false);
     count.accept(tally);
-    List<Tally> firsts = firsts(call, tally);
+    List<Tally> firsts = firstCallTallies(call, tally);
     call.firsts = firsts;
     firsts.forEach(count);
   }
@@ -152,7 +152,7 @@ public final class Recorder {
    * Returns the {@link Evidence#firsts} tallies to update: the route's if this is the connection's
    * first call on the route, and also the overall one if it is the connection's first call.
    */
-  private List<Tally> firsts(Call call, Tally route) {
+  private List<Tally> firstCallTallies(Call call, Tally route) {
     if (call.firsts != null) {
       return call.firsts;
     }
@@ -241,7 +241,7 @@ public final class Recorder {
 
   /** Records an exception for a route, when the individual request is unknown. */
   public void thrown(Throwable exception, String route) {
-    add(describe(exception, Names.harmless(route)));
+    add(describe(exception, Names.sanitize(route)));
   }
 
   void thrown(Throwable exception, Call call) {
@@ -261,11 +261,11 @@ public final class Recorder {
       }
       frame = Names.frame(chosen.getStackTrace());
       String rawMessage = chosen.getMessage();
-      message = rawMessage == null ? "" : Names.harmless(rawMessage, MAX_MESSAGE_LENGTH);
+      message = rawMessage == null ? "" : Names.sanitize(rawMessage, MAX_MESSAGE_LENGTH);
     } catch (RuntimeException | StackOverflowError | LinkageError broken) {
       // The application may override these methods, and they may throw. The type is still recorded.
     }
-    String type = Names.harmless(chosen.getClass().getName(), MAX_MESSAGE_LENGTH);
+    String type = Names.sanitize(chosen.getClass().getName(), MAX_MESSAGE_LENGTH);
     return new Thrown(type, frame, message, route, 1);
   }
 

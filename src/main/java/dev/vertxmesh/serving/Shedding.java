@@ -30,8 +30,9 @@ public final class Shedding {
   }
 
   /**
-   * Sheds the given share of the open connections, replacing any earlier share. 0 changes nothing,
-   * because ordinary requests for a replica's state pass it.
+   * Sheds the given share of the open connections, replacing any earlier share. A share of 0 is
+   * ignored: every routine request for a replica's state contains 0, and must not cancel the
+   * shedding in progress.
    */
   public void shed(double share) {
     if (share > 0) {
@@ -57,7 +58,8 @@ public final class Shedding {
 
     /**
      * Whether this is the connection's first request on the given route. If the connection cannot
-     * be shed, every request counts as a first, because those requests are its only evidence.
+     * be shed, this is true for every request: its client cannot be made to reconnect, so there
+     * would otherwise be too few samples to compare versions.
      */
     synchronized boolean isFirstUse(int route) {
       if (used.get(route)) {

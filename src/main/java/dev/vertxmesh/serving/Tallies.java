@@ -79,7 +79,7 @@ final class Tallies {
    * unique.
    */
   private synchronized Tally add(String prefix, String rest) {
-    String name = prefix + Names.harmless(rest);
+    String name = prefix + Names.sanitize(rest);
     Tally tally = all.stream().filter(one -> one.name.equals(name)).findAny().orElse(null);
     if (tally == null) {
       tally = new Tally(name, all.size());

@@ -51,7 +51,7 @@ public final class ThreadDumper {
       String entry =
           lines.stream()
               .limit(rank(thread) == IDLE ? IDLE_LINES : lines.size() - 1L)
-              .map(line -> Names.harmless(line, LINE_LENGTH))
+              .map(line -> Names.sanitize(line, LINE_LENGTH))
               .collect(Collectors.joining("\n"))
               .strip();
       if (text.length() + entry.length() > limit - LINE_LENGTH) {

@@ -13,7 +13,7 @@ public final class DurationText {
   /**
    * The longest accepted duration, chosen so that sums of several cannot overflow a {@code long}.
    */
-  public static final Duration LONGEST = Duration.ofDays(365);
+  public static final Duration MAX_DURATION = Duration.ofDays(365);
 
   /** Matches a number and a unit. Each unit has its own capturing group. */
   private static final Pattern PART =
@@ -32,7 +32,7 @@ public final class DurationText {
 
   private DurationText() {}
 
-  /** Parses a duration above zero and up to {@link #LONGEST}. */
+  /** Parses a duration above zero and up to {@link #MAX_DURATION}. */
   public static Duration parse(String text) {
     Duration duration = parseOrZero(text);
     if (duration.isZero()) {
@@ -62,8 +62,8 @@ public final class DurationText {
             .map(DurationText::milliseconds)
             .reduce(BigDecimal.ZERO, BigDecimal::add)
             .setScale(0, RoundingMode.CEILING);
-    if (milliseconds.compareTo(BigDecimal.valueOf(LONGEST.toMillis())) > 0) {
-      throw new IllegalArgumentException("it is longer than " + format(LONGEST));
+    if (milliseconds.compareTo(BigDecimal.valueOf(MAX_DURATION.toMillis())) > 0) {
+      throw new IllegalArgumentException("it is longer than " + format(MAX_DURATION));
     }
     return Duration.ofMillis(milliseconds.longValueExact());
   }
@@ -95,7 +95,7 @@ public final class DurationText {
   /**
    * Formats a duration for display, as in {@code 13.5s}, or in whole milliseconds below one second.
    */
-  public static String spoken(Duration duration) {
+  public static String formatForDisplay(Duration duration) {
     long milliseconds = duration.toMillis();
     return milliseconds < 1000 || milliseconds % 1000 == 0
         ? format(duration)

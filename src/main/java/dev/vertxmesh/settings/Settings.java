@@ -185,7 +185,7 @@ public final class Settings {
           "%s leaves procs too little time to exit before they are replaced. Raise it to %s or more."
               .formatted(
                   nameAndValue(MeshSettings.QUORUM_TIMEOUT),
-                  DurationText.spoken(MIN_QUORUM_TIMEOUT)));
+                  DurationText.formatForDisplay(MIN_QUORUM_TIMEOUT)));
     }
     Duration poll = get(MeshSettings.SUPERVISION_POLL_FREQUENCY);
     Duration lease = get(MeshSettings.ORPHAN_TIMEOUT);

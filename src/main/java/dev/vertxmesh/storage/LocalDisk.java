@@ -44,7 +44,7 @@ record LocalDisk(Vertx vertx, SpaceReserve reserve) implements Disk {
 
   @Override
   public void write(Path file, byte[] content) throws IOException {
-    reserve.cover(() -> AtomicFiles.write(file, content));
+    reserve.runWithFallback(() -> AtomicFiles.write(file, content));
   }
 
   @Override

@@ -109,7 +109,7 @@ final class MeshFiles {
         || !parts.group(1).equals(checksum(parts.group(2).getBytes(StandardCharsets.UTF_8)))) {
       throw new DecodeException("wrong checksum");
     }
-    StoredMesh mesh = Json.readNews(StoredMesh.class, parts.group(2));
+    StoredMesh mesh = Json.readLenient(StoredMesh.class, parts.group(2));
     if (!mesh.name().equals(name)) {
       throw new IOException(
           "it belongs to mesh '" + mesh.name() + "'; move it out of the directory");

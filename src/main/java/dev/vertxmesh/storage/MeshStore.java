@@ -344,7 +344,7 @@ public final class MeshStore implements ControllerStore {
         done -> {
           ControllerRecord last = require(lost).controller().orElseThrow();
           if (last.takeovers() > takeovers) {
-            repairs.hurry();
+            repairs.runNow();
             throw ErrorCode.STALE_EPOCH.because("mesh '" + lost.name() + "' has a later state");
           }
           return new Fenced(takeovers, last);
@@ -386,16 +386,16 @@ public final class MeshStore implements ControllerStore {
       catchUps.onMembers(change.dataMembersLeft());
       repairs.onMembers(change.dataMembersLeft());
       onClusterChanged();
-      repairs.hurry();
+      repairs.runNow();
     }
   }
 
   private void onClusterChanged() {
     quorum.onDiskState(replica.isFailing());
-    catchUps.hurry();
+    catchUps.runNow();
     if (ports.isApplication()) {
       // A host of an earlier release may have removed the listing that a failover now needs.
-      repairs.hurry();
+      repairs.runNow();
     }
   }
 
@@ -410,7 +410,7 @@ public final class MeshStore implements ControllerStore {
             read -> {
               if (read.succeeded() && !caughtUp) {
                 caughtUp = true;
-                repairs.hurry();
+                repairs.runNow();
               }
               return replica
                   .saveAll(read.succeeded() && isClusterStable())
@@ -429,7 +429,7 @@ public final class MeshStore implements ControllerStore {
       if (complete) {
         roster.ifPresent(quorum::onCaughtUp);
       }
-      catchUps.soon();
+      catchUps.runSoon();
     }
   }
 
@@ -441,7 +441,7 @@ public final class MeshStore implements ControllerStore {
 
   /** Runs {@code task} on the context of the store, and completes on the caller's. */
   private <T> Future<T> onLoop(Supplier<Future<T>> task) {
-    Executor caller = ports.scheduler().here();
+    Executor caller = ports.scheduler().currentExecutor();
     Promise<T> result = Promise.promise();
     ports
         .loop()

@@ -371,7 +371,7 @@ final class Replica {
       copies.add(required.contains(jar) ? copy : copy.otherwiseEmpty());
     }
     Promise<Void> obtained = Promise.promise();
-    Executor here = scheduler.here();
+    Executor here = scheduler.currentExecutor();
     Future.join(copies)
         .<Void>mapEmpty()
         .onComplete(all -> here.execute(() -> obtained.handle(all)));

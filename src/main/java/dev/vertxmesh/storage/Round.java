@@ -200,7 +200,7 @@ final class Round {
   }
 
   private boolean hasNoStore(String node) {
-    return failure(node).filter(ReplyFailures::isNobodyThere).isPresent();
+    return failure(node).filter(ReplyFailures::hasNoConsumer).isPresent();
   }
 
   private boolean hasLaterState(String node) {

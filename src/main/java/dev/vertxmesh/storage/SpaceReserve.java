@@ -24,7 +24,7 @@ record SpaceReserve(Path file) {
   }
 
   /** Runs {@code write}, and once more without the reserve if it fails. */
-  void cover(Write write) throws IOException {
+  void runWithFallback(Write write) throws IOException {
     try {
       write.run();
     } catch (IOException failure) {

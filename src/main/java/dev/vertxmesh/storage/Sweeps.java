@@ -42,7 +42,7 @@ final class Sweeps {
   /** Starts the task, and returns the future of its first run. */
   Future<?> start() {
     started = true;
-    hurry();
+    runNow();
     return running;
   }
 
@@ -54,7 +54,7 @@ final class Sweeps {
   }
 
   /** Runs the task now, or as soon as the current run has completed. */
-  void hurry() {
+  void runNow() {
     pause = FIRST_PAUSE;
     run();
   }
@@ -69,7 +69,7 @@ final class Sweeps {
   }
 
   /** Limits the delay before the next run. */
-  void soon() {
+  void runSoon() {
     pause = Collections.min(List.of(pause, SHORT_PAUSE));
   }
 

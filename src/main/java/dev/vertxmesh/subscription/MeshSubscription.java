@@ -190,7 +190,7 @@ final class MeshSubscription {
       return;
     }
     Throwable reason =
-        ReplyFailures.isNobodyThere(cause)
+        ReplyFailures.hasNoConsumer(cause)
             ? ErrorCode.NOT_FOUND.because(
                 "mesh '"
                     + mesh
@@ -281,7 +281,7 @@ final class MeshSubscription {
   }
 
   /** Subscribes again, because the controller may have removed this node as unresponsive. */
-  private void onSilence() {
+  private void onWatchdogTimeout() {
     if (!requesting && !closed) {
       subscribeAgain = true;
       requestMissing();
@@ -327,7 +327,7 @@ final class MeshSubscription {
     closed = true;
     silence.stop();
     onClosed.run();
-    subscribed.stream().forEach(Subscription::end);
+    subscribed.stream().forEach(Subscription::deactivate);
     return unsubscribe(client, mesh, hubAddress);
   }
 
@@ -393,12 +393,12 @@ final class MeshSubscription {
       Duration sinceLastMessage = now.minus(lastMessage);
       LocalHealthMonitor.log(
           LOG, "subscriber of " + mesh, health, health.timer(now.minus(due), now));
-      if (sinceLastMessage.compareTo(timeout) >= 0 && health.mayJudge(now)) {
+      if (sinceLastMessage.compareTo(timeout) >= 0 && health.canDetectFailures(now)) {
         controllerLost(
             DetectedBy.PING,
             "unreachable for " + sinceLastMessage.toMillis() + " ms: its JVM has probably exited");
       } else if (sinceLastMessage.compareTo(checkInterval()) >= 0) {
-        onSilence();
+        onWatchdogTimeout();
       }
     }
 

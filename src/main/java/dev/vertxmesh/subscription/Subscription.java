@@ -89,7 +89,7 @@ public final class Subscription {
    */
   public Future<Void> cancel() {
     cancelled = true;
-    end();
+    deactivate();
     return onCancel.apply(this);
   }
 
@@ -106,12 +106,12 @@ public final class Subscription {
   }
 
   void refuse(Throwable cause) {
-    end();
+    deactivate();
     subscribed.tryFail(cause);
   }
 
   /** Marks the subscription as inactive. Events that are already queued are still handled. */
-  void end() {
+  void deactivate() {
     active = false;
     CloseHooks.remove(context, undeployed);
   }

@@ -146,15 +146,15 @@ final class SequentialTest {
   private static double likelihoodRatio(Counts block, double odds) {
     long bad = block.oldBad + block.newBad;
     long minNewBad = Math.max(0, bad - block.oldAll);
-    long most = Math.min(bad, block.newAll);
-    if (minNewBad == most) {
+    long maximum = Math.min(bad, block.newAll);
+    if (minNewBad == maximum) {
       return 1;
     }
     double logOdds = Math.log(odds);
     double logTerm = 0;
     double central = 0;
     double noncentral = (minNewBad - block.newBad) * logOdds;
-    for (long k = minNewBad; k < most; k++) {
+    for (long k = minNewBad; k < maximum; k++) {
       logTerm +=
           Math.log((double) (block.newAll - k) * (bad - k))
               - Math.log((k + 1.0) * (block.oldAll - bad + k + 1));

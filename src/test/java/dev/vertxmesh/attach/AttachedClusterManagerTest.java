@@ -11,7 +11,7 @@ import com.hazelcast.map.IMap;
 import com.hazelcast.multimap.MultiMap;
 import dev.vertxmesh.attach.AttachMessages.Answer;
 import dev.vertxmesh.attach.AttachMessages.Change;
-import dev.vertxmesh.attach.AttachMessages.News;
+import dev.vertxmesh.attach.AttachMessages.Notification;
 import dev.vertxmesh.attach.AttachedNodes.Attachment;
 import dev.vertxmesh.model.Extent;
 import dev.vertxmesh.model.MeshKind;
@@ -105,17 +105,17 @@ class AttachedClusterManagerTest {
         nodes.attach(
             "p",
             text -> {
-              Answer answer = Json.readNews(Answer.class, new JsonObject(text));
+              Answer answer = Json.readLenient(Answer.class, new JsonObject(text));
               answer
                   .result()
                   .filter(result -> result.containsKey("address"))
                   .ifPresent(result -> news.add(result.getString("address")));
-              manager.hear(text);
+              manager.onHostMessage(text);
             });
-    proc = await(manager.join(attachment::hear));
+    proc = await(manager.join(attachment::onRequest));
   }
 
-  private static String text(News news) {
+  private static String text(Notification news) {
     return Json.toJson(new Answer(0, Optional.empty(), Optional.of(Json.toJson(news)))).encode();
   }
 
@@ -176,7 +176,7 @@ class AttachedClusterManagerTest {
     assertThat(ask(other, "here")).isEqualTo("proc");
     assertThatThrownBy(() -> ask(other, "local")).hasMessageContaining("No handlers");
 
-    attachment.end();
+    attachment.detach();
     awaitNobody(other, "here");
     assertThat(await(Registry.of(other).nodes())).hasSize(2);
   }
@@ -316,7 +316,8 @@ class AttachedClusterManagerTest {
     String node = Registry.of(proc).membership().localNode();
     BlockingQueue<MembershipChange> changes = new LinkedBlockingQueue<>();
     Registry.of(other).membership().watch(changes::add);
-    await(attachment.enter(new ProcRecord("p", "m", 0, 1, "h", node, "a", 1, Instant.EPOCH)));
+    await(
+        attachment.registerProc(new ProcRecord("p", "m", 0, 1, "h", node, "a", 1, Instant.EPOCH)));
     assertThat(await(Registry.of(other).procs().get("p"))).isPresent();
     assertThat(node)
         .isEqualTo(attachment.node())
@@ -326,7 +327,7 @@ class AttachedClusterManagerTest {
     assertThat(await(nodes.reconcile())).isEqualTo(1);
     assertThat(await(nodes.reconcile())).isZero();
 
-    attachment.end();
+    attachment.detach();
     assertThat(changes.poll(30, TimeUnit.SECONDS))
         .isEqualTo(new MembershipChange(Kind.LEFT, node, false, 2));
     Awaitility.await()
@@ -336,14 +337,14 @@ class AttachedClusterManagerTest {
   @Test
   @DisplayName("a proc that exits as it becomes ready leaves no record")
   void enteredAfterItsEnd() {
-    attachment.end();
+    attachment.detach();
     Awaitility.await()
         .until(
             () ->
                 !Registry.hazelcast(host).getMap(Membership.PLACES).containsKey(attachment.node()));
 
     await(
-        attachment.enter(
+        attachment.registerProc(
             new ProcRecord("p", "m", 0, 1, "h", attachment.node(), "a", 1, Instant.EPOCH)));
 
     assertThat(await(Registry.of(other).procs().list())).isEmpty();
@@ -361,11 +362,12 @@ class AttachedClusterManagerTest {
             "q",
             text -> {
               if (text.contains("\"view\"")) {
-                manager.hear(text(new News(Optional.empty(), Optional.of(change))));
+                manager.onHostMessage(
+                    text(new Notification(Optional.empty(), Optional.of(change))));
               }
-              manager.hear(text);
+              manager.onHostMessage(text);
             });
-    Vertx joined = await(manager.join(joining::hear));
+    Vertx joined = await(manager.join(joining::onRequest));
     try {
       assertThat(Registry.of(joined).membership().nodes()).containsExactly("new");
     } finally {
@@ -471,7 +473,7 @@ class AttachedClusterManagerTest {
                 .buildClustered());
     AttachedNodes its = new AttachedNodes(application);
     ProcMain.Node manager = TestCluster.procNode(settings(config.getClusterName()));
-    Vertx attached = await(manager.join(its.attach("q", manager::hear)::hear));
+    Vertx attached = await(manager.join(its.attach("q", manager::onHostMessage)::onRequest));
     try {
       Counter counter = await(attached.sharedData().getCounter("counter"));
       assertThat(await(counter.incrementAndGet())).isEqualTo(1);
@@ -488,7 +490,7 @@ class AttachedClusterManagerTest {
   @Test
   @DisplayName("a host ignores malformed requests from a proc")
   void badRequests() {
-    List.of("", "{}", "{\"call\":1,\"want\":\"everything\"}", "[]").forEach(attachment::hear);
+    List.of("", "{}", "{\"call\":1,\"want\":\"everything\"}", "[]").forEach(attachment::onRequest);
     answer(proc, "still", "here");
     assertThat(ask(other, "still")).isEqualTo("here");
   }

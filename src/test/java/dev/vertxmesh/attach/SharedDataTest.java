@@ -112,8 +112,8 @@ class SharedDataTest {
     Map<String, String> settings =
         Map.of("mesh.cluster.name", cluster.name(), "mesh.cluster.interface", "127.0.0.1");
     ProcMain.Node manager = TestCluster.procNode(Settings.of(SettingsLayer.commandLine(settings)));
-    Attachment attachment = nodes.attach("p", text -> manager.hear(fromHost.apply(text)));
-    Vertx vertx = await(manager.join(attachment::hear));
+    Attachment attachment = nodes.attach("p", text -> manager.onHostMessage(fromHost.apply(text)));
+    Vertx vertx = await(manager.join(attachment::onRequest));
     procs.put(vertx, attachment);
     return vertx;
   }
@@ -409,7 +409,7 @@ class SharedDataTest {
     Future<Lock> awaited = lock(proc);
     assertExcluded(proc);
     assertThat(awaited.isComplete()).isFalse();
-    procs.get(proc).end();
+    procs.get(proc).detach();
     await(member.sharedData().getLockWithTimeout(name, 30_000)).release();
   }
 

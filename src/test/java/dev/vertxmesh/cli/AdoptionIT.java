@@ -241,7 +241,7 @@ final class AdoptionIT {
     JsonObject process = stored.getJsonObject("process");
     process.put("token", token).put("pid", pid).put("start-ticks", Long.parseLong(startTicks));
     bootId.ifPresent(other -> process.put("boot-id", other));
-    String id = dev.vertxmesh.protocol.Json.readNews(SpawnProcs.class, request).procId(0);
+    String id = dev.vertxmesh.protocol.Json.readLenient(SpawnProcs.class, request).procId(0);
     Files.writeString(original.resolveSibling(id + "." + token + ".json"), stored.encode());
   }
 

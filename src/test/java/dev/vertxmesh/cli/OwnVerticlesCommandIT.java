@@ -127,7 +127,7 @@ class OwnVerticlesCommandIT {
   }
 
   @Test
-  void commandSeesAndSteersTheVerticlesOfAnApplication() throws IOException {
+  void cliListsAndControlsTheVerticlesOfAnApplication() throws IOException {
     start("alpha");
     ActorMesh orders = get(start("beta").supervise("orders", () -> new Located("orders", "beta")));
     Files.writeString(folder.resolve("token"), TOKEN);

@@ -275,7 +275,7 @@ class ServiceFileTest {
           service:;  shop: {}                   | Did you mean 'services'?
           services:                             | 'services' is empty
           cluster: {api: http://a:b@c};services:| line 1: 'api' takes a URL without a user
-          services:;  - shop                    | takes the name of each service
+          services:;  - shop                    | takes a mapping from service names
           services:;  shop:;  jar: shop.jar     | line 2: service shop needs a 'jar'
           services:;  a/b: {jar: shop.jar}      | line 2: service name
           services:;  shop: {jar: none.jar}     | Build the application first

@@ -39,7 +39,7 @@ class ServiceScriptTest {
   }
 
   @Test
-  void outlivesAFailingHostWhileAReplicaServesAndTerminatesThatAtAStop() throws IOException {
+  void outlivesAFailingHostWhileAReplicaServesAndTerminatesTheReplicaOnStop() throws IOException {
     String host =
         """
         if [ -f serving ]; then echo "again: $*"; exit 2; fi

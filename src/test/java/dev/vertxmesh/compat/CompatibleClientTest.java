@@ -71,7 +71,7 @@ class CompatibleClientTest {
                 MeshQuery.class,
                 query -> {
                   asked.incrementAndGet();
-                  return Future.succeededFuture(Json.readNews(MeshState.class, state));
+                  return Future.succeededFuture(Json.readLenient(MeshState.class, state));
                 })
             .open());
   }

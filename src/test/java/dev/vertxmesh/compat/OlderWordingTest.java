@@ -36,7 +36,7 @@ class OlderWordingTest {
   @Test
   void outcomeFieldsAreReadRegardlessOfTheMessageText() {
     Cause sent = cause("asked to stop").interrupting(3).abandoning().says("other words");
-    Cause received = Json.readNews(Cause.class, Json.toJson(sent));
+    Cause received = Json.readLenient(Cause.class, Json.toJson(sent));
 
     assertThat(OlderWording.interrupted(received)).contains(3);
     assertThat(OlderWording.isAbandoned(received)).isTrue();

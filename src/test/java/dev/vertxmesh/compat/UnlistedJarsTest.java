@@ -22,7 +22,7 @@ class UnlistedJarsTest {
     Path file = GOLDEN.resolve("state-c8a465ea/state/golden/alpha/meshes/shop-procs.json");
     JsonObject mesh = new JsonObject(Files.readString(file)).getJsonObject("mesh");
     ControllerRecord record =
-        Json.readNews(ControllerRecord.class, mesh.getJsonObject("controller"));
+        Json.readLenient(ControllerRecord.class, mesh.getJsonObject("controller"));
 
     assertThat(record.jars())
         .containsOnly("shop-1.1.jar@fd2ab5ebb0bf9362", "shop-1.2.jar@281c5fc22ac27b92");

@@ -428,7 +428,7 @@ public final class ControllerTestSupport implements BeforeEachCallback, AfterEac
                         .transform(
                             answer ->
                                 Future.succeededFuture(
-                                    ReplyFailures.isNobodyThere(answer.cause())))));
+                                    ReplyFailures.hasNoConsumer(answer.cause())))));
   }
 
   /** How often nodes have asked the cluster so far who listens at some address. */

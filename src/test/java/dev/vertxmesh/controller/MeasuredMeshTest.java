@@ -40,7 +40,7 @@ class MeasuredMeshTest {
             assertThat(resident).isTrue();
             return new ControllerMetrics() {
               @Override
-              public void strength(int desired, int givenUp) {
+              public void desiredAndGivenUp(int desired, int givenUp) {
                 measured.add(desired + " " + givenUp);
               }
 

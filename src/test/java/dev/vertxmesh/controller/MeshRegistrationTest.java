@@ -6,7 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.vertxmesh.controller.loop.MeshRegistration;
 import dev.vertxmesh.controller.member.ShapeFinder;
 import dev.vertxmesh.controller.port.ControllerContext;
-import dev.vertxmesh.controller.port.ControllerContext.Order;
+import dev.vertxmesh.controller.port.ControllerContext.MeshConfig;
 import dev.vertxmesh.model.Phase;
 import dev.vertxmesh.node.TestCluster;
 import dev.vertxmesh.protocol.Term;
@@ -36,7 +36,7 @@ class MeshRegistrationTest {
       JsonObject config = new JsonObject().put("mesh", "farm").put("kind", "hosts");
       ControllerContext scope =
           ControllerContext.of(
-              new VertxNode(client), Order.from(Optional.empty(), config), new Term(1, 0));
+              new VertxNode(client), MeshConfig.from(Optional.empty(), config), new Term(1, 0));
       ShapeFinder.Found found = await(new ShapeFinder(scope).find());
       Shape shape = found.shape();
       MeshRegistration registration = await(MeshRegistration.claim(scope, shape, found.listing()));

@@ -222,7 +222,7 @@ class PollerTest implements Poller.Listener {
   }
 
   @Override
-  public Ranks ended(PollRequest request) {
+  public Ranks terminatedRanks(PollRequest request) {
     return Ranks.none();
   }
 

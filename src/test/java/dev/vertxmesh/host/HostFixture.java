@@ -382,7 +382,7 @@ final class HostFixture implements AutoCloseable {
 
     /** Another host has it as soon as somebody looks for it. */
     @Override
-    public Future<Void> tellController(
+    public Future<Void> sendToController(
         String mesh, Duration patience, Supplier<Future<Void>> tell) {
       return successor.apply(mesh).compose(there -> tell.get());
     }
@@ -402,18 +402,18 @@ final class HostFixture implements AutoCloseable {
         }
 
         @Override
-        public void hear(String request) {
+        public void onRequest(String request) {
           tell.accept(request);
         }
 
         @Override
-        public Future<Void> enter(ProcRecord proc) {
+        public Future<Void> registerProc(ProcRecord proc) {
           entered.put(proc.id(), proc);
           return entering;
         }
 
         @Override
-        public void end() {
+        public void detach() {
           entered.clear();
         }
       };

@@ -58,7 +58,7 @@ class LogFileTest {
   @DisplayName("a log below the limit is not rotated")
   void belowTheLimit() throws IOException {
     write("one\n");
-    assertThat(log.cut(4)).isFalse();
+    assertThat(log.rotate(4)).isFalse();
     assertThat(folder.resolve("w.out.1")).doesNotExist();
     assertThat(read(-1)).isEqualTo(new LogPart("one\n", 4, 4, true));
   }
@@ -67,7 +67,7 @@ class LogFileTest {
   @DisplayName("rotating an oversized log keeps its tail in the rotated copy and empties the file")
   void aboveTheLimit() throws IOException {
     write("one\ntwo\nthree\n");
-    assertThat(log.cut(10)).isTrue();
+    assertThat(log.rotate(10)).isTrue();
     assertThat(path).isEmptyFile();
     assertThat(folder.resolve("w.out.1")).hasContent("two\nthree\n");
     write("four\n");
@@ -85,7 +85,7 @@ class LogFileTest {
       String text = "line " + line + "\n";
       written.append(text);
       write(text);
-      log.cut(40);
+      log.rotate(40);
       LogPart part = log.read(false, from, 7, true);
       while (part.next() < part.end()) {
         seen.append(part.text());
@@ -106,7 +106,7 @@ class LogFileTest {
       String text = "line " + line + "\n";
       written.append(text);
       write(text);
-      log.cut(500);
+      log.rotate(500);
     }
     String kept = Files.readString(folder.resolve("w.out.1")) + Files.readString(path);
     assertThat(kept).hasSizeGreaterThan(500);
@@ -123,13 +123,13 @@ class LogFileTest {
       CompletableFuture<Void> writing = CompletableFuture.runAsync(() -> append(writer, 50_000));
       List<Long> copies = new ArrayList<>();
       while (!writing.isDone()) {
-        if (log.cut(limit)) {
+        if (log.rotate(limit)) {
           copies.add(Files.size(folder.resolve("w.out.1")));
         }
       }
       writing.join();
       write("the last line\n");
-      log.cut(limit);
+      log.rotate(limit);
       assertThat(copies).hasSizeGreaterThan(1);
       assertThat(Files.size(path)).isLessThanOrEqualTo(limit);
       assertThat(copies.get(0)).isGreaterThanOrEqualTo(limit);
@@ -154,7 +154,7 @@ class LogFileTest {
   void tail() throws IOException {
     write("one\ntwo\nthree\n");
     assertThat(log.read(false, -1, 8, true).text()).isEqualTo("three\n");
-    log.cut(10);
+    log.rotate(10);
     write("four\n");
     assertThat(log.read(false, -1, 12, true).text()).isEqualTo("three\nfour\n");
     assertThat(log.read(true, -1, ALL, true).text()).isEqualTo("three\n");
@@ -186,7 +186,7 @@ class LogFileTest {
     write("one\n");
     assertThat(read(99)).isEqualTo(new LogPart("", 4, 4, true));
     write("two\n");
-    log.cut(4);
+    log.rotate(4);
     LogFile again = new LogFile(path);
     assertThat(again.read(false, 0, ALL, false)).isEqualTo(new LogPart("two\n", 4, 4, false));
   }

@@ -74,7 +74,7 @@ class ProcLogsTest {
     write("w.0.e1.out", 1);
     Files.writeString(folder.resolve("w.0.e1.err"), "short\n");
     ProcLogs.Folder logs = new ProcLogs.Folder(folder, 8, 2);
-    logs.cut(logs.procs());
+    logs.rotateLogs(logs.procs());
     assertThat(names()).containsExactly("w.0.e1.err", "w.0.e1.out", "w.0.e1.out.1");
     assertThat(folder.resolve("w.0.e1.out.1")).hasSize(8);
   }

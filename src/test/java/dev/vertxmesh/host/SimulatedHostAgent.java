@@ -122,7 +122,7 @@ public final class SimulatedHostAgent {
   private static HostRegistration.Directory directory(Environment host) {
     return new HostRegistration.Directory(null, null) {
       @Override
-      public Future<Void> tellController(
+      public Future<Void> sendToController(
           String mesh, Duration patience, Supplier<Future<Void>> tell) {
         return host.tellController(mesh, patience, tell);
       }
@@ -212,8 +212,8 @@ public final class SimulatedHostAgent {
         .recover(late -> killAll(reloads))
         .transform(
             exited -> {
-              procs.hostStopped("it was undeployed");
-              return within(MeshSettings.NOTICE_TIMEOUT, procs.reporter().quiet());
+              procs.markHostStopped("it was undeployed");
+              return within(MeshSettings.NOTICE_TIMEOUT, procs.reporter().whenIdle());
             })
         .transform(reported -> endpoint.close())
         .onComplete(closed -> launcher.fencer().stop());

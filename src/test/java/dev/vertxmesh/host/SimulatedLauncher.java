@@ -138,7 +138,7 @@ final class SimulatedLauncher implements ProcLauncher {
   }
 
   @Override
-  public Future<Integer> end(List<LaunchedProc> wanted, String reason, Duration deadline) {
+  public Future<Integer> stopProcs(List<LaunchedProc> wanted, String reason, Duration deadline) {
     Duration grace =
         Collections.min(List.of(deadline, settings.get(MeshSettings.PROCESS_EXIT_TIMEOUT)));
     wanted.forEach(proc -> procs.stopping(proc, reason));
@@ -158,12 +158,12 @@ final class SimulatedLauncher implements ProcLauncher {
       scheduler.after(grace, () -> terminate(proc));
     } else if (proc.isReady()) {
       StopAll request =
-          new StopAll(reason, Deadlines.forThoseBelow(grace), Optional.of(proc.isMoving()));
+          new StopAll(reason, Deadlines.forNextLevel(grace), Optional.of(proc.isMoving()));
       host.transport(0)
           .tell(Addresses.proc(proc.id()), Action.STOP_ALL, request, grace)
           .onFailure(
               failure -> {
-                if (ReplyFailures.isNobodyThere(failure)) {
+                if (ReplyFailures.hasNoConsumer(failure)) {
                   signal(proc, child -> child.stop(reason));
                 }
               });
@@ -232,6 +232,6 @@ final class SimulatedLauncher implements ProcLauncher {
     proc.markGone();
     scheduler.after(
         settings.get(MeshSettings.ENDED_RETENTION),
-        () -> procs.reporter().quiet().onComplete(reported -> procs.forget(proc)));
+        () -> procs.reporter().whenIdle().onComplete(reported -> procs.forget(proc)));
   }
 }

@@ -30,7 +30,7 @@ public final class TestProc {
                 System.getenv(),
                 Duration.ofMillis(20),
                 message -> obey(behaviour, message),
-                ProcessGroup::endOwn)
+                ProcessGroup::killOwnGroup)
             .orElseThrow();
     System.err.println("proc " + id + " is here");
     switch (behaviour) {

@@ -76,7 +76,7 @@ final class AccessCheckTest {
             .findFirst();
     assumeTrue(address.isPresent(), "this machine has no network");
     String own = address.orElseThrow();
-    String keys = KeyFile.make(directory.resolve("keys.p12")).toString();
+    String keys = KeyFile.generate(directory.resolve("keys.p12")).toString();
     // A node that deploys the API serves it always, and a host that has it off does not start it.
     Map<String, String> open =
         Map.of(

@@ -94,7 +94,7 @@ class ClusterTest {
                     0))
             .put("application", name.equals("application"))
             .put("stopping", false);
-    await(registry.hosts().claim(Json.readNews(HostRecord.class, host)));
+    await(registry.hosts().claim(Json.readLenient(HostRecord.class, host)));
     await(
         ActionConsumer.at(vertx, Addresses.host(name))
             .on(Action.DESCRIBE_HOST, JsonObject.class, any -> Future.succeededFuture(host))
@@ -156,7 +156,7 @@ class ClusterTest {
       Registry registry = Registry.of(vertx);
       String node = registry.membership().localNode();
       JsonObject procs = Json.toJson(FakeCluster.STANDALONE_SHOP).put("node", node);
-      await(registry.meshes().put(Json.readNews(MeshRecord.class, procs)));
+      await(registry.meshes().put(Json.readLenient(MeshRecord.class, procs)));
       TrafficReport report = new TrafficReport(5000, List.of(), Optional.empty());
       await(
           ActionConsumer.at(vertx, Addresses.controller("shop-procs"))
@@ -201,7 +201,7 @@ class ClusterTest {
               .on(Action.DESCRIBE_PROC, DescribeProc.class, question -> serving(route.get()))
               .open());
       await(
-          registry.enter(
+          registry.registerProc(
               new ProcRecord("replica", "shop-procs", 0, 1, "alpha", "n", "p", 18, Instant.EPOCH)));
       Cluster cluster = new Cluster(vertx, null);
       TrafficRecorder recorder = new TrafficRecorder(cluster);
@@ -236,7 +236,7 @@ class ClusterTest {
   private static MeshRecord enterShop(Registry registry, Cluster cluster, long epoch) {
     JsonObject json = Json.toJson(FakeCluster.STANDALONE_SHOP).put("epoch", epoch);
     MeshRecord procs =
-        Json.readNews(MeshRecord.class, json.put("node", registry.membership().localNode()));
+        Json.readLenient(MeshRecord.class, json.put("node", registry.membership().localNode()));
     await(registry.meshes().put(procs));
     Awaitility.await().until(() -> cluster.epochOf("shop") == epoch);
     return procs;
@@ -273,19 +273,20 @@ class ClusterTest {
             .put("started-at", Instant.EPOCH.toString())
             .put("stopping", false)
             .put("max-procs", 1);
-    HostState older = Json.readNews(HostState.class, json);
+    HostState older = Json.readLenient(HostState.class, json);
     HostState host =
-        Json.readNews(HostState.class, json.put("cluster-ids", List.of("own", "absorbed")));
+        Json.readLenient(HostState.class, json.put("cluster-ids", List.of("own", "absorbed")));
     List<MeshRecord> meshes =
         Stream.of("own", "absorbed", "other", "other")
             .map(
                 id ->
-                    Json.readNews(MeshRecord.class, Json.toJson(record("n")).put("cluster-id", id)))
+                    Json.readLenient(
+                        MeshRecord.class, Json.toJson(record("n")).put("cluster-id", id)))
             .toList();
 
-    assertThat(Cluster.silence(List.of(host), meshes).getJsonArray("other-clusters"))
+    assertThat(Cluster.quorumStatus(List.of(host), meshes).getJsonArray("other-clusters"))
         .containsExactly("other");
-    assertThat(Cluster.silence(List.of(older), meshes).fieldNames())
+    assertThat(Cluster.quorumStatus(List.of(older), meshes).fieldNames())
         .containsOnly("majority", "silent");
   }
 

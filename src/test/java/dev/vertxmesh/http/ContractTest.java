@@ -151,7 +151,7 @@ final class ContractTest {
     TrafficReport sent =
         new TrafficReport(
             5000, List.of(point), Optional.of(TrafficReport.Recent.of(FakeCluster.EVIDENCE, 7)));
-    api.cluster.recorded = Optional.of(Json.readNews(TrafficReport.class, Json.toBuffer(sent)));
+    api.cluster.recorded = Optional.of(Json.readLenient(TrafficReport.class, Json.toBuffer(sent)));
     JsonObject history = api.get("/api/v1/meshes/shop/traffic?minutes=15").json();
     assertFits(history, "TrafficHistory");
     assertThat(history.encode())

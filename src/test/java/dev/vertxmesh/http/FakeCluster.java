@@ -526,8 +526,8 @@ final class FakeCluster extends Cluster {
   }
 
   @Override
-  Future<JsonObject> silence() {
-    return Future.succeededFuture(silence(true, List.of("gamma")));
+  Future<JsonObject> quorumStatus() {
+    return Future.succeededFuture(quorumStatus(true, List.of("gamma")));
   }
 
   @Override

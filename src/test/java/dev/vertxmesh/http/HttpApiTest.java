@@ -704,7 +704,7 @@ final class HttpApiTest {
                 .connectionHandler(connection -> two.opened(connection, opened.incrementAndGet()))
                 .requestHandler(
                     request -> {
-                      two.asked(request, opened.get());
+                      two.onRequest(request, opened.get());
                       if (request.path().equals("/served")) {
                         served.add(request);
                       } else {

@@ -254,7 +254,7 @@ final class FakeHost implements AutoCloseable {
 
     /** Waits for the exit, and returns all that it printed. */
     List<String> output() throws TimeoutException {
-      return get(process.remains()).output().stream()
+      return get(process.exitDetails()).output().stream()
           .filter(line -> !line.startsWith("Picked up JAVA_TOOL_OPTIONS"))
           .toList();
     }

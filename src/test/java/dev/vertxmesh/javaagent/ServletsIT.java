@@ -52,7 +52,7 @@ final class ServletsIT {
 
   @BeforeAll
   static void makeKeys(@TempDir Path folder) throws Exception {
-    keys = KeyFile.make(folder.resolve("keys.p12"));
+    keys = KeyFile.generate(folder.resolve("keys.p12"));
     KeyStore store = KeyStore.getInstance(keys.toFile(), PASSWORD.toCharArray());
     trusting = KeyFile.context(null, store.getCertificate(store.aliases().nextElement()));
   }

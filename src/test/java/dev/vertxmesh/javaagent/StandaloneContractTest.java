@@ -55,7 +55,7 @@ class StandaloneContractTest extends ReplicaContract {
   @Override
   protected int awaitStop() throws TimeoutException {
     jvm.lastWords();
-    FakeHost.get(jvm.process.remains());
+    FakeHost.get(jvm.process.exitDetails());
     return jvm.notes(Interrupted.class).stream().mapToInt(Interrupted::requests).sum();
   }
 }

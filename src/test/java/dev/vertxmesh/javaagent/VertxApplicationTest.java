@@ -159,7 +159,7 @@ class VertxApplicationTest {
   @DisplayName(
       "With TLS, connections are refused until the health check passes, and a drain sends GOAWAY")
   void http2() throws Exception {
-    KeyFile.make(directory.resolve("keys.p12"));
+    KeyFile.generate(directory.resolve("keys.p12"));
     Path sick = signal("sick");
     host.health = Optional.of("/health");
     Jvm jvm = start();

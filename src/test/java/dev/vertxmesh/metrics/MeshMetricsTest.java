@@ -164,8 +164,8 @@ class MeshMetricsTest {
   void mesh() {
     AgentMetrics.ControllerMetrics scores = meters.mesh("scores", true);
     scores.ranks(status -> status == Status.RUNNING ? 6 : status == Status.FAILED ? 2 : 0);
-    scores.strength(8, 1);
-    scores.outOfReach(4);
+    scores.desiredAndGivenUp(8, 1);
+    scores.unreachable(4);
     scores.failed(Cause.DetectedBy.PROCESS_EXIT, 2);
     scores.acknowledged(Duration.ofMillis(3));
     scores.acknowledged(Duration.ofMillis(60));

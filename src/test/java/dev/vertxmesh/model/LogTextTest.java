@@ -21,7 +21,7 @@ final class LogTextTest {
   @Test
   @DisplayName("truncated text states how many characters were omitted")
   void cuts() {
-    assertThat(LogText.cut("abcdef", 6)).isEqualTo("abcdef");
-    assertThat(LogText.cut("abcdef", 2)).isEqualTo("ab ... and 4 characters more");
+    assertThat(LogText.truncate("abcdef", 6)).isEqualTo("abcdef");
+    assertThat(LogText.truncate("abcdef", 2)).isEqualTo("ab ... and 4 characters more");
   }
 }

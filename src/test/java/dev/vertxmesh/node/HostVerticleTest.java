@@ -114,7 +114,7 @@ class HostVerticleTest {
   void procsAreRefusedIfTheApplicationSecuresItsEventBusItself(@TempDir Path directory)
       throws IOException {
     VertxOptions options = new VertxOptions();
-    KeyFile.read(KeyFile.make(directory.resolve("own.p12")))
+    KeyFile.read(KeyFile.generate(directory.resolve("own.p12")))
         .secure(options.getEventBusOptions().setHost("127.0.0.1"));
     try (TestCluster cluster = TestCluster.of(1)) {
       Vertx vertx =

@@ -42,7 +42,7 @@ class LauncherHookTest {
 
   @BeforeAll
   static void makeKeys(@TempDir Path directory) throws IOException {
-    keys = KeyFile.make(directory.resolve("keys.p12")).toString();
+    keys = KeyFile.generate(directory.resolve("keys.p12")).toString();
   }
 
   @AfterEach

@@ -66,7 +66,7 @@ class StrangersTest {
   @BeforeAll
   static void start() throws IOException {
     Files.setPosixFilePermissions(directory, PosixFilePermissions.fromString("rwx--x--x"));
-    keys = KeyFile.make(directory.resolve("keys.p12"));
+    keys = KeyFile.generate(directory.resolve("keys.p12"));
     local = TestCluster.of(1);
     secured = TestCluster.with(keys);
     secured.addData();
@@ -274,7 +274,7 @@ class StrangersTest {
   @Test
   @DisplayName("a node with the wrong keys cannot join, and both sides report the mismatch")
   void otherKeys() throws IOException {
-    Path others = KeyFile.make(directory.resolve("others.p12"));
+    Path others = KeyFile.generate(directory.resolve("others.p12"));
     String text = Files.readString(Path.of("cluster-config/loopback.xml"));
     Path reachable = directory.resolve("reachable.xml");
     Files.writeString(

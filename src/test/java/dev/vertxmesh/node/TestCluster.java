@@ -112,7 +112,7 @@ public final class TestCluster implements AutoCloseable {
     if (attached == null) {
       attached = new AttachedNodes(node(0));
     }
-    return await(manager.join(attached.attach(id, manager::hear)::hear));
+    return await(manager.join(attached.attach(id, manager::onHostMessage)::onRequest));
   }
 
   /** The node of a proc that has not joined yet. */

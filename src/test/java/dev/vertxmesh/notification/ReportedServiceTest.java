@@ -274,7 +274,8 @@ class ReportedServiceTest {
     for (int turn = 0; turn < seconds; turn++) {
       now = now.plusSeconds(1);
       Step<ReportedService> step = ReportedService.compare(reported, state, watchedSince, now);
-      reported = Optional.of(Json.readNews(ReportedService.class, Json.toBuffer(step.reported())));
+      reported =
+          Optional.of(Json.readLenient(ReportedService.class, Json.toBuffer(step.reported())));
       step.changes().forEach(change -> texts.add(change.text()));
     }
     return texts;
@@ -334,6 +335,6 @@ class ReportedServiceTest {
               new MeshState.Roll(
                   Ranks.of(0), Ranks.of(1), outcomes.contains("rolling"), "half rolled")));
     }
-    return Json.readNews(MeshState.class, state);
+    return Json.readLenient(MeshState.class, state);
   }
 }

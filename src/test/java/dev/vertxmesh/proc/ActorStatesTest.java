@@ -47,20 +47,20 @@ class ActorStatesTest {
   @Test
   @DisplayName("a rank terminates once, and keeps its first cause")
   void endsOnce() {
-    assertThat(ledger.end(Ranks.of(11), CRASH)).isEqualTo(Ranks.of(11));
-    assertThat(ledger.end(Ranks.parse("11-12"), STOP)).isEqualTo(Ranks.of(12));
+    assertThat(ledger.terminate(Ranks.of(11), CRASH)).isEqualTo(Ranks.of(11));
+    assertThat(ledger.terminate(Ranks.parse("11-12"), STOP)).isEqualTo(Ranks.of(12));
     assertThat(ledger.report(Ranks.parse("11-13")))
         .extracting(report -> report.state().event())
         .containsExactlyInAnyOrder(Optional.of(CRASH), Optional.of(STOP), Optional.empty());
-    assertThat(ledger.end(Ranks.of(11), Samples.ended(Status.TIMEOUT, "hung")))
+    assertThat(ledger.terminate(Ranks.of(11), Samples.ended(Status.TIMEOUT, "hung")))
         .isEqualTo(Ranks.none());
   }
 
   @Test
   @DisplayName("terminated ranks are grouped into one report per cause")
   void reportsByCause() {
-    ledger.end(Ranks.of(10, 12), CRASH);
-    ledger.end(Ranks.of(11), OTHER_CRASH);
+    ledger.terminate(Ranks.of(10, 12), CRASH);
+    ledger.terminate(Ranks.of(11), OTHER_CRASH);
     ResourceState first = new ResourceState(Status.FAILED, 2, 2, Optional.of(CRASH));
     ResourceState second = new ResourceState(Status.FAILED, 2, 2, Optional.of(OTHER_CRASH));
     assertThat(ledger.report(Ranks.parse("10-12")))
@@ -71,9 +71,9 @@ class ActorStatesTest {
   @Test
   @DisplayName("the group is gone once its last rank has terminated")
   void allGone() {
-    ledger.end(Ranks.parse("10-12"), STOP);
+    ledger.terminate(Ranks.parse("10-12"), STOP);
     assertThat(ledger.isAllTerminated()).isFalse();
-    ledger.end(Ranks.of(13), CRASH);
+    ledger.terminate(Ranks.of(13), CRASH);
     assertThat(ledger.isAllTerminated()).isTrue();
   }
 }

@@ -299,7 +299,7 @@ class FailureTest {
     closeAll();
     Awaitility.await().until(() -> bench.agent.ended().isComplete());
     assertThat(bench.agent.ended().result()).isEqualTo(1);
-    assertThat(bench.agent.endReason()).isEqualTo("scores[3] has closed the Vertx of its proc");
+    assertThat(bench.agent.exitReason()).isEqualTo("scores[3] has closed the Vertx of its proc");
     assertThat(ended()).isEmpty();
   }
 
@@ -389,7 +389,7 @@ class FailureTest {
     cast(2, "memory");
     Awaitility.await().atMost(ProcBench.PATIENCE).until(() -> bench.agent.ended().isComplete());
     assertThat(bench.agent.ended().result()).isEqualTo(1);
-    assertThat(bench.agent.endReason())
+    assertThat(bench.agent.exitReason())
         .contains("scores[2]", "threw java.lang.OutOfMemoryError: no memory");
     assertThat(bench.told(2)).as("its host reports it").doesNotContain(Status.FAILED);
   }

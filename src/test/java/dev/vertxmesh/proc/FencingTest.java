@@ -118,7 +118,7 @@ class FencingTest {
   }
 
   @Test
-  void rankWhoseThreadIsStuckCallsForARestartOfTheJvm() {
+  void stuckRankThreadRequiresAJvmRestart() {
     Promise<Void> blocked = Promise.promise();
     bench.running(
         offer(

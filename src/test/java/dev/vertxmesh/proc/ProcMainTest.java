@@ -272,7 +272,7 @@ class ProcMainTest {
           }
 
           @Override
-          public void hear(String message) {
+          public void onHostMessage(String message) {
             ends.add(message);
           }
         };

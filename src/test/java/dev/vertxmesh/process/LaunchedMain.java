@@ -152,7 +152,10 @@ public final class LaunchedMain {
   private static ControlSocket connect() throws Exception {
     LaunchTicket.redeem(System.getenv());
     return ControlSocket.fromEnvironment(
-            System.getenv(), Duration.ofMillis(20), message -> System.exit(5), ProcessGroup::endOwn)
+            System.getenv(),
+            Duration.ofMillis(20),
+            message -> System.exit(5),
+            ProcessGroup::killOwnGroup)
         .orElseThrow();
   }
 
@@ -177,7 +180,7 @@ public final class LaunchedMain {
     told.add(launcher.problem(trial).await(20, TimeUnit.SECONDS).orElse("fine"));
     told.add(launcher.launch(plan).map("fine").otherwise(Throwable::getMessage).await());
     told.add(launcher.problem(trial).await(20, TimeUnit.SECONDS).orElse("fine"));
-    told.add("ended by " + before.end(Duration.ofSeconds(20)).await(20, TimeUnit.SECONDS));
+    told.add("ended by " + before.terminate(Duration.ofSeconds(20)).await(20, TimeUnit.SECONDS));
     Files.move(kept, helper, StandardCopyOption.REPLACE_EXISTING);
     told.add(launcher.problem(trial).await(20, TimeUnit.SECONDS).orElse("fine"));
     Files.createSymbolicLink(modules, old);

@@ -59,16 +59,16 @@ class OrphanReaperTest {
     groups.add(proc);
     assertThat(ProcessGroup.members(proc)).hasSize(2);
     signal("STOP", proc);
-    assertThat(new OrphanReaper(ofHost).end(GRACE)).as("while its host lives").isEmpty();
+    assertThat(new OrphanReaper(ofHost).reap(GRACE)).as("while its host lives").isEmpty();
 
     get(host.kill());
     assertThat(ProcessGroup.members(proc)).as("it cannot end itself").hasSize(2);
-    List<String> ended = new OrphanReaper(ofHost).end(GRACE);
+    List<String> ended = new OrphanReaper(ofHost).reap(GRACE);
 
     assertThat(ended).containsExactly("proc (pid " + proc + ")");
     awaitReaped(proc);
     assertThat(records(ofHost)).isEmpty();
-    assertThat(new OrphanReaper(ofHost).end(GRACE)).as("a second time").isEmpty();
+    assertThat(new OrphanReaper(ofHost).reap(GRACE)).as("a second time").isEmpty();
   }
 
   @Test
@@ -85,7 +85,7 @@ class OrphanReaperTest {
     get(host.kill());
     assertThat(isAlive(child)).isTrue();
     assertThat(isAlive(daemon)).isTrue();
-    assertThat(new OrphanReaper(ofHost).end(GRACE)).containsExactly("proc (pid " + proc + ")");
+    assertThat(new OrphanReaper(ofHost).reap(GRACE)).containsExactly("proc (pid " + proc + ")");
 
     await().atMost(LIMIT).until(() -> !isAlive(child) && !isAlive(daemon));
   }
@@ -107,7 +107,7 @@ class OrphanReaperTest {
     PidFile own = record(directory);
     new PidFile("old", own.pid(), "a token", own.launcher(), own.launcherStart() - 1).write(ofHost);
 
-    assertThat(new OrphanReaper(ofHost).end(GRACE)).isEmpty();
+    assertThat(new OrphanReaper(ofHost).reap(GRACE)).isEmpty();
 
     assertThat(ProcessGroup.isAlive(stranger.pid())).isTrue();
     assertThat(records(ofHost)).as("nothing is left of it").isEmpty();
@@ -120,11 +120,11 @@ class OrphanReaperTest {
     LaunchedProcess left = launch(plan("left", "ready"));
     get(left.ready());
     PidFile own = record(directory);
-    assertThat(new OrphanReaper(directory).end(GRACE)).as("this very launcher lives").isEmpty();
+    assertThat(new OrphanReaper(directory).reap(GRACE)).as("this very launcher lives").isEmpty();
     new PidFile("left", own.pid(), own.token(), own.launcher(), own.launcherStart() - 1)
         .write(ofHost);
 
-    assertThat(new OrphanReaper(ofHost).end(GRACE))
+    assertThat(new OrphanReaper(ofHost).reap(GRACE))
         .containsExactly("left (pid " + left.pid() + ")");
 
     assertThat(get(left.ended()).signal()).hasValue(9);
@@ -190,8 +190,8 @@ class OrphanReaperTest {
         folder.resolve("short.json"),
         "{'pid':1,'launcher':1,'launcher-start':1}".replace('\'', '"'));
 
-    assertThat(new OrphanReaper(ofHost).end(GRACE)).isEmpty();
-    assertThat(new OrphanReaper(directory.resolve("none")).end(GRACE)).isEmpty();
+    assertThat(new OrphanReaper(ofHost).reap(GRACE)).isEmpty();
+    assertThat(new OrphanReaper(directory.resolve("none")).reap(GRACE)).isEmpty();
     assertThat(records(ofHost)).hasSize(3);
   }
 

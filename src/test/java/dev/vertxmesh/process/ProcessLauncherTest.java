@@ -146,9 +146,10 @@ class ProcessLauncherTest {
     List<String> output =
         List.of("ERROR: transport error 202: bind failed: Address already in use");
     Map<String, String> agent = Map.of("JAVA_TOOL_OPTIONS", "-agentlib:jdwp=address=5005");
-    assertThat(LaunchedProcess.sharedPort(agent, output)).contains("JAVA_TOOL_OPTIONS", "port 0");
-    assertThat(LaunchedProcess.sharedPort(agent, List.of("no class"))).isEmpty();
-    assertThat(LaunchedProcess.sharedPort(Map.of("JAVA_TOOL_OPTIONS", "-Xmx1g"), output))
+    assertThat(LaunchedProcess.portConflictAdvice(agent, output))
+        .contains("JAVA_TOOL_OPTIONS", "port 0");
+    assertThat(LaunchedProcess.portConflictAdvice(agent, List.of("no class"))).isEmpty();
+    assertThat(LaunchedProcess.portConflictAdvice(Map.of("JAVA_TOOL_OPTIONS", "-Xmx1g"), output))
         .endsWith("in its JVM options");
   }
 
@@ -184,7 +185,7 @@ class ProcessLauncherTest {
             () ->
                 assertThat(heard)
                     .containsExactly("LAST_WORDS goodbye", "exited with non-zero code 7"));
-    assertThat(get(jvm.end(LIMIT))).isEqualTo(EndedBy.ITSELF);
+    assertThat(get(jvm.terminate(LIMIT))).isEqualTo(EndedBy.ITSELF);
   }
 
   @Test
@@ -193,7 +194,7 @@ class ProcessLauncherTest {
     List<String> command = List.of("sh", "-c", "seq 1 30; exit 3");
     LaunchedProcess jvm = launch(plan("counts").running(command).with(LIMIT, 25));
 
-    ProcessExit left = get(jvm.ended().compose(exit -> jvm.remains()));
+    ProcessExit left = get(jvm.ended().compose(exit -> jvm.exitDetails()));
 
     assertThat(left.exit()).isEqualTo(new Exit(3));
     assertThat(left.output()).hasSize(25).startsWith("6").endsWith("30");
@@ -215,7 +216,7 @@ class ProcessLauncherTest {
 
     LaunchedProcess process = launch(plan("killed").running(command));
 
-    assertThat(get(process.remains()).lackedMemory()).isTrue();
+    assertThat(get(process.exitDetails()).lackedMemory()).isTrue();
   }
 
   @Test
@@ -228,7 +229,7 @@ class ProcessLauncherTest {
     Exit exit = get(jvm.ended());
 
     assertThat(exit.signal()).hasValue(9);
-    assertThat(get(jvm.end(LIMIT))).isEqualTo(EndedBy.ITSELF);
+    assertThat(get(jvm.terminate(LIMIT))).isEqualTo(EndedBy.ITSELF);
   }
 
   @Test
@@ -328,7 +329,7 @@ class ProcessLauncherTest {
     LaunchedProcess jvm = launch("ready");
     get(jvm.ready());
 
-    assertThat(get(jvm.end(LIMIT))).isEqualTo(EndedBy.TERM);
+    assertThat(get(jvm.terminate(LIMIT))).isEqualTo(EndedBy.TERM);
     assertThat(get(jvm.ended()).signal()).hasValue(15);
     assertThat(get(jvm.kill())).as("ended already").isEqualTo(EndedBy.TERM);
   }
@@ -340,7 +341,7 @@ class ProcessLauncherTest {
     get(jvm.ready());
 
     long begin = System.nanoTime();
-    assertThat(get(jvm.end(Duration.ofMillis(500)))).isEqualTo(EndedBy.KILL);
+    assertThat(get(jvm.terminate(Duration.ofMillis(500)))).isEqualTo(EndedBy.KILL);
 
     assertThat(Duration.ofNanos(System.nanoTime() - begin)).isGreaterThan(Duration.ofMillis(500));
     assertThat(get(jvm.ended()).signal()).hasValue(9);
@@ -352,7 +353,7 @@ class ProcessLauncherTest {
     LaunchedProcess jvm = launch("deaf");
     get(jvm.ready());
 
-    Future<EndedBy> ending = jvm.end(Duration.ofDays(1));
+    Future<EndedBy> ending = jvm.terminate(Duration.ofDays(1));
     jvm.kill();
 
     assertThat(get(ending)).isEqualTo(EndedBy.KILL);
@@ -365,7 +366,7 @@ class ProcessLauncherTest {
     long[] children = pids(get(jvm.ready()));
     assertThat(ProcessGroup.members(jvm.pid())).contains(children[0]).doesNotContain(children[1]);
 
-    assertThat(get(jvm.end(LIMIT))).isEqualTo(EndedBy.TERM);
+    assertThat(get(jvm.terminate(LIMIT))).isEqualTo(EndedBy.TERM);
 
     assertThat(ProcessGroup.isAlive(jvm.pid())).isFalse();
     assertThat(ProcessGroup.isAlive(children[1])).isFalse();
@@ -591,7 +592,7 @@ class ProcessLauncherTest {
       Vertx closing = Vertx.vertx();
       LaunchedProcess jvm = get(new ProcessLauncher(closing, directory, ROOT).launch(plan("deaf")));
       get(jvm.ready());
-      Future<EndedBy> unheard = jvm.end(Duration.ofMillis(500));
+      Future<EndedBy> unheard = jvm.terminate(Duration.ofMillis(500));
       get(closing.close());
 
       await()

@@ -270,7 +270,7 @@ class ActionConsumerTest {
   void limit() throws Exception {
     ActionConsumer door =
         ActionConsumer.at(vertx, ADDRESS)
-            .atMost(5)
+            .maxBodySize(5)
             .on(Action.GET_STATE, MeshQuery.class, query -> Future.succeededFuture())
             .on(Action.NOTICE, MeshQuery.class, query -> Future.succeededFuture());
     await(door.open());
@@ -362,10 +362,10 @@ class ActionConsumerTest {
     Duration soon = Duration.ofMillis(50);
     Throwable late = failureOf(caller.tell(ADDRESS, Action.GET_STATE, QUERY, soon));
     assertThat(((ReplyException) late).failureType()).isEqualTo(ReplyFailure.TIMEOUT);
-    assertThat(ReplyFailures.isNobodyThere(late)).isFalse();
+    assertThat(ReplyFailures.hasNoConsumer(late)).isFalse();
     await(door.close());
     Throwable nobody = failureOf(caller.tell(ADDRESS, Action.GET_STATE, QUERY, TIMEOUT));
-    assertThat(ReplyFailures.isNobodyThere(nobody)).isTrue();
+    assertThat(ReplyFailures.hasNoConsumer(nobody)).isTrue();
   }
 
   @Test
@@ -407,7 +407,7 @@ class ActionConsumerTest {
     await(door.close());
     await(door.reopen());
     Throwable nobody = failureOf(caller.tell(ADDRESS, Action.GET_STATE, QUERY, TIMEOUT));
-    assertThat(ReplyFailures.isNobodyThere(nobody)).isTrue();
+    assertThat(ReplyFailures.hasNoConsumer(nobody)).isTrue();
   }
 
   @Test

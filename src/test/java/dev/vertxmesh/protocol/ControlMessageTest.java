@@ -63,11 +63,11 @@ class ControlMessageTest {
   @Test
   @DisplayName("A text that would not fit is cut and marked, and fills the line")
   void fitting() {
-    ControlMessage cut = ControlMessage.fitting(Verb.HANG, "at x\n".repeat(20_000));
+    ControlMessage cut = ControlMessage.truncated(Verb.HANG, "at x\n".repeat(20_000));
 
     assertThat(cut.text()).startsWith("at x\nat x\n").endsWith("... [TRUNCATED]");
     assertThat(cut.encode().getBytes(StandardCharsets.UTF_8).length)
         .isBetween(MAXIMUM - 1, MAXIMUM);
-    assertThat(ControlMessage.fitting(Verb.HANG, "short").text()).isEqualTo("short");
+    assertThat(ControlMessage.truncated(Verb.HANG, "short").text()).isEqualTo("short");
   }
 }

@@ -35,7 +35,7 @@ class DeferredFieldsTest {
     assertThat(encodings).hasValue(0);
 
     assertThat(Json.toJson(new Envelope(deferred))).isEqualTo(JsonObject.of("state", plain));
-    assertThat(Json.readNews(Part.class, deferred).lastValue()).isEqualTo(7);
+    assertThat(Json.readLenient(Part.class, deferred).lastValue()).isEqualTo(7);
     assertThat(deferred).isEqualTo(plain);
     assertThat(encodings).hasValue(1);
   }

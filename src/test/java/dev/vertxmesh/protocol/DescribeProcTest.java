@@ -44,6 +44,6 @@ class DescribeProcTest {
             Optional.of(evidence),
             Optional.of(0.5),
             Optional.of(Duration.ofSeconds(2)));
-    assertThat(Json.readNews(Traffic.class, Json.toJson(traffic))).isEqualTo(traffic);
+    assertThat(Json.readLenient(Traffic.class, Json.toJson(traffic))).isEqualTo(traffic);
   }
 }

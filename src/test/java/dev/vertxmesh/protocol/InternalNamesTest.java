@@ -21,7 +21,7 @@ class InternalNamesTest {
   @DisplayName("procs get distinct ids for any valid mesh name, however long")
   void longNames() {
     Set<String> ids = new TreeSet<>();
-    for (int length = 80; length <= NameRules.MOST_CHARACTERS; length++) {
+    for (int length = 80; length <= NameRules.MAX_LENGTH; length++) {
       String mesh = InternalNames.requireMesh("m".repeat(length));
       ids.add(InternalNames.proc(mesh, 0, 1L << 40, 1));
       ids.add(InternalNames.proc(mesh, 1_000_000, 1L << 40, 1_000_000));

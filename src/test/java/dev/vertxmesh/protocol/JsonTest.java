@@ -124,7 +124,7 @@ class JsonTest {
         .getJsonObject(0)
         .getJsonObject("event")
         .put("exact-kind", "threw");
-    Notice read = Json.readNews(Notice.class, notice);
+    Notice read = Json.readLenient(Notice.class, notice);
     assertThat(read.failures().get(0).kind()).isEqualTo(MeshEvent.Kind.THREW);
     assertThat(Json.toJson(read).encode()).contains("\"answers-again\",\"exact-kind\":\"threw\"");
   }
@@ -138,7 +138,7 @@ class JsonTest {
     event.put("kind", "teleported").put("status", "elsewhere");
     event.getJsonObject("subject").put("kind", "satellite");
     event.getJsonObject("cause").put("learned", "telepathy");
-    MeshEvent read = Json.readNews(Notice.class, notice).failures().get(0);
+    MeshEvent read = Json.readLenient(Notice.class, notice).failures().get(0);
     assertThat(read.kind()).isEqualTo(MeshEvent.Kind.OTHER);
     assertThat(read.status()).isEqualTo(Status.UNKNOWN);
     assertThat(read.isFailure() || read.isEnd()).isFalse();
@@ -152,7 +152,7 @@ class JsonTest {
             "field 'failures[0].event.kind': 'teleported' is not one of failed, ");
     JsonObject state = Json.toJson(MessageExamples.of("mesh-state"));
     state.getJsonObject("restarts").put("policy", "on-tuesdays");
-    assertThat(Json.readNews(MeshState.class, state).restarts()).isPresent();
+    assertThat(Json.readLenient(MeshState.class, state).restarts()).isPresent();
   }
 
   @Test

@@ -161,8 +161,8 @@ class MessageErrorsTest {
   @DisplayName("tolerant reading ignores unknown fields, but refuses wrong types")
   void tolerantReading() {
     JsonObject later = new JsonObject("{'mesh':'m','since':{'release':9}}".replace('\'', '"'));
-    assertThat(Json.readNews(MeshQuery.class, later)).isEqualTo(new MeshQuery("m"));
-    assertThatThrownBy(() -> Json.readNews(MeshQuery.class, later.put("mesh", 1)))
+    assertThat(Json.readLenient(MeshQuery.class, later)).isEqualTo(new MeshQuery("m"));
+    assertThatThrownBy(() -> Json.readLenient(MeshQuery.class, later.put("mesh", 1)))
         .isInstanceOf(RequestRejectedException.class)
         .hasMessageContaining("field 'mesh'");
   }

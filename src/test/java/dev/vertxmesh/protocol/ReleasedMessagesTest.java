@@ -107,9 +107,9 @@ class ReleasedMessagesTest {
   @MethodSource("news")
   @DisplayName("released replies, reports, notices and records are read, even with extra fields")
   void news(String name, Class<?> type, JsonObject then) {
-    Object read = Json.readNews(type, then);
+    Object read = Json.readLenient(type, then);
     assertSaysAll(name, then, Json.toJson(read));
-    assertThat(Json.toJson(Json.readNews(type, later(then)))).isEqualTo(Json.toJson(read));
+    assertThat(Json.toJson(Json.readLenient(type, later(then)))).isEqualTo(Json.toJson(read));
   }
 
   private static void assertSaysAll(String where, Object then, Object now) {
@@ -189,9 +189,9 @@ class ReleasedMessagesTest {
       MeshEvent event = new MeshEvent(kind, subject, Status.RUNNING, cause, Instant.EPOCH);
       JsonObject json = Json.toJson(event);
       assertThat(texts(file("words"), "kind of an event")).contains(json.getString("kind"));
-      assertThat(Json.readNews(MeshEvent.class, json)).isEqualTo(event);
+      assertThat(Json.readLenient(MeshEvent.class, json)).isEqualTo(event);
       JsonObject later = json.put("exact-kind", "teleported");
-      assertThat(Json.toJson(Json.readNews(MeshEvent.class, later)).getString("kind"))
+      assertThat(Json.toJson(Json.readLenient(MeshEvent.class, later)).getString("kind"))
           .isEqualTo(json.getString("kind"));
     }
   }

@@ -18,7 +18,7 @@ class ThreadDumpPartTest {
     assertThat(ThreadDumpPart.of(asked))
         .hasValueSatisfying(
             note -> {
-              assertThat(note.asks()).isTrue();
+              assertThat(note.isRequest()).isTrue();
               assertThat(note.question()).isEqualTo(7);
             });
   }
@@ -32,7 +32,7 @@ class ThreadDumpPartTest {
     int left = parts.size();
     for (ControlMessage part : parts) {
       ThreadDumpPart note = ThreadDumpPart.of(ControlMessage.decode(part.encode())).orElseThrow();
-      assertThat(note.asks()).isFalse();
+      assertThat(note.isRequest()).isFalse();
       assertThat(note.left()).isEqualTo(--left);
       whole.append(note.text());
     }

@@ -68,14 +68,14 @@ class DeparturesTest {
   }
 
   @Test
-  void exitProvesNothingOnceTheVotersMayHaveRemovedThisOne() {
+  void peerExitGivesNoQuorumIfThisVoterMayHaveBeenRemoved() {
     exitAfter(16, "c");
 
     assertThat(hasQuorum()).isFalse();
   }
 
   @Test
-  void exitWaitsForAMemberThatMayKnowALaterList() {
+  void peerExitIsNotCountedWhileAMemberMayHaveANewerVoterList() {
     Roster known = host("a").roster().get().orElseThrow();
     host("d")
         .roster()

@@ -58,7 +58,7 @@ class VoterFileTest {
     VoterFile file = open("alpha", MACHINE);
     Stored stored = file.restored().orElseThrow();
     assertThat(file.host().seat()).isEqualTo("seat-1");
-    assertThat(stored.roster().isExcused("node-2")).isTrue();
+    assertThat(stored.roster().isExemptFromVoting("node-2")).isTrue();
     Files.delete(path);
     file.save(stored).await();
     JsonObject expected = new JsonObject(Files.readString(GOLDEN));

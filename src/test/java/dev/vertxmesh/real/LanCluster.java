@@ -62,7 +62,7 @@ final class LanCluster implements AutoCloseable {
 
   private static Path makeKeys(Path directory) {
     try {
-      return KeyFile.make(directory.resolve(UUID.randomUUID() + ".p12"));
+      return KeyFile.generate(directory.resolve(UUID.randomUUID() + ".p12"));
     } catch (IOException failure) {
       throw new UncheckedIOException(failure);
     }

@@ -68,7 +68,7 @@ class LauncherKeysIT {
   @DisplayName(
       "a host and an owner join over mutual TLS, and a launcher with other keys does not start")
   void join() throws IOException {
-    String keys = KeyFile.make(directory.resolve("keys.p12")).toString();
+    String keys = KeyFile.generate(directory.resolve("keys.p12")).toString();
     Launcher host =
         launch(
             0,
@@ -98,7 +98,7 @@ class LauncherKeysIT {
     owner.awaitExit();
     eventually(() -> assertThat(await(mesh.procList())).isEmpty());
 
-    Launcher stranger = launchOwner(KeyFile.make(directory.resolve("other.p12")).toString());
+    Launcher stranger = launchOwner(KeyFile.generate(directory.resolve("other.p12")).toString());
     stranger.awaitExit();
     assertThat(stranger.process().exitValue()).isNotZero();
     assertThat(stranger.output()).content().contains("ClusterStartException", "mesh.cluster.keys");

@@ -109,7 +109,7 @@ class WithoutHostsIT {
             .consumer(
                 Addresses.events(SHOP),
                 notice ->
-                    Json.readNews(Notice.class, notice.body()).failures().forEach(topic::handle))
+                    Json.readLenient(Notice.class, notice.body()).failures().forEach(topic::handle))
             .completion());
   }
 
@@ -118,7 +118,7 @@ class WithoutHostsIT {
     lan = Optional.of(Lan.of(1));
     settings.put(
         "mesh.cluster.config", RealCluster.quickConfiguration("lan.xml", 8, directory).toString());
-    settings.put("mesh.cluster.keys", KeyFile.make(directory.resolve("keys.p12")).toString());
+    settings.put("mesh.cluster.keys", KeyFile.generate(directory.resolve("keys.p12")).toString());
     settings.put("mesh.cluster.interface", lan.get().here());
     found();
     settings.put("mesh.cluster.interface", lan.get().machine(0).address());

@@ -134,7 +134,7 @@ class RestartTest {
     mesh.end(ONE, status, detected, "over");
     assertThat(mesh.slot(1).outcome()).isEqualTo(outcome);
     assertThat(mesh.starts()).isEqualTo(outcome == Outcome.NONE ? ONE : Ranks.none());
-    assertThat(mesh.slot(1).isResting())
+    assertThat(mesh.slot(1).isIntentionallyDown())
         .as("no longer desired")
         .isEqualTo(outcome == Outcome.FINISHED);
   }
@@ -162,7 +162,7 @@ class RestartTest {
     mesh.fail(Ranks.of(0, 1));
     mesh.stop(ONE);
     assertThat(mesh.ranks(Slot::hasFailed)).isEqualTo(Ranks.of(0));
-    assertThat(mesh.ranks(Slot::isResting)).isEqualTo(ONE);
+    assertThat(mesh.ranks(Slot::isIntentionallyDown)).isEqualTo(ONE);
   }
 
   @Test

@@ -13,7 +13,7 @@ class ControllerRecordTest {
         """
         {"mesh":"pool","epoch":7,"takeovers":1,"order":{"mesh":"pool","kind":"procs"},"state":{}}
         """;
-    ControllerRecord record = Json.readNews(ControllerRecord.class, released);
+    ControllerRecord record = Json.readLenient(ControllerRecord.class, released);
     assertThat(record.generation()).isZero();
     assertThat(record.isPersistent()).isFalse();
   }

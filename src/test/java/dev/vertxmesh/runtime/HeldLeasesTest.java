@@ -78,8 +78,8 @@ class HeldLeasesTest {
     grant("long", 1, 60, 0);
     grant("short", 1, 2, 0);
     assertThat(ledger.checkInterval()).contains(Duration.ofMillis(500));
-    assertThat(ledger.end("short", Duration.ofSeconds(100))).isPresent();
-    assertThat(ledger.end("short", Duration.ofSeconds(100))).isEmpty();
+    assertThat(ledger.release("short", Duration.ofSeconds(100))).isPresent();
+    assertThat(ledger.release("short", Duration.ofSeconds(100))).isEmpty();
     assertThat(ledger.checkInterval()).contains(Duration.ofSeconds(15));
   }
 
@@ -88,9 +88,9 @@ class HeldLeasesTest {
   void excusedOnce() {
     ledger.grant("scores", "controller", 3, TEN, at(0));
     ledger.grant("fresh", "controller", 4, TEN, at(20));
-    assertThat(ledger.excuse(at(25))).extracting(Lease::mesh).containsExactly("scores");
+    assertThat(ledger.extendAfterFreeze(at(25))).extracting(Lease::mesh).containsExactly("scores");
     assertThat(ledger.expired(at(27))).isEmpty();
-    assertThat(ledger.excuse(at(28))).isEmpty();
+    assertThat(ledger.extendAfterFreeze(at(28))).isEmpty();
     assertThat(ledger.expired(at(28))).extracting(Lease::mesh).containsExactly("scores");
   }
 
@@ -98,10 +98,10 @@ class HeldLeasesTest {
   @DisplayName("a renewal allows another extension after a stall")
   void excusedAfterRenewal() {
     ledger.grant("scores", "controller", 3, TEN, at(0));
-    ledger.excuse(at(11));
+    ledger.extendAfterFreeze(at(11));
     ledger.grant("scores", "controller", 3, TEN, at(12));
     assertThat(ledger.expired(at(22))).isEmpty();
-    assertThat(ledger.excuse(at(23))).hasSize(1);
+    assertThat(ledger.extendAfterFreeze(at(23))).hasSize(1);
   }
 
   @Test
@@ -114,9 +114,9 @@ class HeldLeasesTest {
     Duration retained = Duration.ofSeconds(71);
 
     assertThat(ledger.grant("lapsed", "c1", 1, length, retained)).isEqualTo(Outcome.STALE);
-    assertThat(ledger.obeyed("lapsed", retained)).contains(2L);
+    assertThat(ledger.minAcceptedEpoch("lapsed", retained)).contains(2L);
     assertThat(ledger.grant("ended", "c3", 3, length, retained)).isEqualTo(Outcome.GRANTED);
-    assertThat(ledger.end("ended", retained)).isPresent();
+    assertThat(ledger.release("ended", retained)).isPresent();
     assertThat(ledger.grant("ended", "c2", 2, length, retained)).isEqualTo(Outcome.STALE);
   }
 

@@ -55,19 +55,19 @@ class LocalHealthMonitorTest {
         .<Void>executeBlocking(
             () -> {
               self.start();
-              assertThat(self.mayJudge()).isTrue();
+              assertThat(self.canDetectFailures()).isTrue();
               later(Duration.ofSeconds(10));
-              assertThat(self.mayJudge()).isFalse();
+              assertThat(self.canDetectFailures()).isFalse();
               return null;
             })
         .await(PATIENCE.toMillis(), TimeUnit.MILLISECONDS);
 
     Awaitility.await().atMost(PATIENCE).until(() -> heard.contains(Change.DEGRADED));
-    assertThat(self.mayJudge()).isFalse();
+    assertThat(self.canDetectFailures()).isFalse();
     step.set(Duration.ofMillis(40));
     Awaitility.await().atMost(PATIENCE).until(() -> heard.contains(Change.RECOVERED));
     step.set(Duration.ZERO);
-    assertThat(self.mayJudge()).isTrue();
+    assertThat(self.canDetectFailures()).isTrue();
     assertThat(heard).containsExactly(Change.DEGRADED, Change.RECOVERED);
   }
 
@@ -75,11 +75,11 @@ class LocalHealthMonitorTest {
   @DisplayName(
       "losing contact with most peers degrades health, even if the monitor was never started")
   void lossOfSight() {
-    self.sight(1, 3);
+    self.recordReachability(1, 3);
     assertThat(heard).isEmpty();
-    self.sight(2, 3);
+    self.recordReachability(2, 3);
     assertThat(heard).containsExactly(Change.DEGRADED);
-    assertThat(self.mayJudge()).isFalse();
+    assertThat(self.canDetectFailures()).isFalse();
   }
 
   @Test

@@ -26,7 +26,7 @@ class LocalHealthTest {
   @DisplayName("a node whose timers fire on time may declare failures without extra delay")
   void inTime() {
     assertThat(self.timer(ms(1000), ms(0))).isEqualTo(Change.NOTHING);
-    assertThat(self.mayJudge(ms(0))).isTrue();
+    assertThat(self.canDetectFailures(ms(0))).isTrue();
   }
 
   @Test
@@ -35,11 +35,11 @@ class LocalHealthTest {
     assertThat(self.timer(ms(10_000), ms(0))).isEqualTo(Change.DEGRADED);
     assertThat(self.reason())
         .isEqualTo("its own timer was 10000 ms late, more than the 1000 ms allowed");
-    assertThat(self.mayJudge(ms(4999))).isFalse();
+    assertThat(self.canDetectFailures(ms(4999))).isFalse();
     assertThat(self.isInTime(ms(4999))).isFalse();
     assertThat(self.timer(ms(0), ms(4999))).isEqualTo(Change.NOTHING);
 
-    assertThat(self.mayJudge(ms(5000))).isTrue();
+    assertThat(self.canDetectFailures(ms(5000))).isTrue();
     assertThat(self.timer(ms(0), ms(5000))).isEqualTo(Change.RECOVERED);
     assertThat(self.timer(ms(0), ms(5500))).isEqualTo(Change.NOTHING);
   }
@@ -49,42 +49,44 @@ class LocalHealthTest {
   void lateAgain() {
     self.timer(ms(2000), ms(0));
     assertThat(self.timer(ms(3000), ms(4000))).isEqualTo(Change.NOTHING);
-    assertThat(self.mayJudge(ms(8999))).isFalse();
-    assertThat(self.mayJudge(ms(9000))).isTrue();
+    assertThat(self.canDetectFailures(ms(8999))).isFalse();
+    assertThat(self.canDetectFailures(ms(9000))).isTrue();
   }
 
   @Test
   @DisplayName("failure detection is suspended even before the overdue timer has fired")
   void overdue() {
     self.expect(ms(500));
-    assertThat(self.mayJudge(ms(1500))).isTrue();
-    assertThat(self.mayJudge(ms(1501))).isFalse();
+    assertThat(self.canDetectFailures(ms(1500))).isTrue();
+    assertThat(self.canDetectFailures(ms(1501))).isFalse();
   }
 
   @ParameterizedTest
   @CsvSource({"1, 1, false", "1, 2, false", "2, 2, true", "2, 4, false", "3, 4, true"})
   @DisplayName("health degrades when more than half of at least two peers are unreachable")
   void sight(int lost, int watched, boolean doubts) {
-    assertThat(self.sight(lost, watched, ms(0)))
+    assertThat(self.recordReachability(lost, watched, ms(0)))
         .isEqualTo(doubts ? Change.DEGRADED : Change.NOTHING);
-    assertThat(self.mayJudge(ms(0))).isEqualTo(!doubts);
+    assertThat(self.canDetectFailures(ms(0))).isEqualTo(!doubts);
   }
 
   @Test
   @DisplayName(
       "each loss of contact suspends failure detection once, and health recovers with contact")
   void lossOfSight() {
-    assertThat(self.sight(3, 4, ms(0))).isEqualTo(Change.DEGRADED);
+    assertThat(self.recordReachability(3, 4, ms(0))).isEqualTo(Change.DEGRADED);
     assertThat(self.reason()).isEqualTo("it cannot reach 3 of the 4 peers that it monitors");
-    assertThat(self.sight(4, 4, ms(4000))).isEqualTo(Change.NOTHING);
-    assertThat(self.mayJudge(ms(4000))).isFalse();
+    assertThat(self.recordReachability(4, 4, ms(4000))).isEqualTo(Change.NOTHING);
+    assertThat(self.canDetectFailures(ms(4000))).isFalse();
     assertThat(self.isInTime(ms(4000))).as("who is not seen is missing").isTrue();
-    assertThat(self.mayJudge(ms(5000))).as("the dead are declared dead in the end").isTrue();
+    assertThat(self.canDetectFailures(ms(5000)))
+        .as("the dead are declared dead in the end")
+        .isTrue();
     assertThat(self.timer(ms(0), ms(6000))).isEqualTo(Change.NOTHING);
 
-    assertThat(self.sight(2, 4, ms(7000))).isEqualTo(Change.RECOVERED);
-    assertThat(self.sight(3, 4, ms(8000))).isEqualTo(Change.DEGRADED);
-    assertThat(self.mayJudge(ms(12_999))).isFalse();
+    assertThat(self.recordReachability(2, 4, ms(7000))).isEqualTo(Change.RECOVERED);
+    assertThat(self.recordReachability(3, 4, ms(8000))).isEqualTo(Change.DEGRADED);
+    assertThat(self.canDetectFailures(ms(12_999))).isFalse();
   }
 
   @Test

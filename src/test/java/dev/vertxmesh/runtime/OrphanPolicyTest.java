@@ -30,15 +30,16 @@ class OrphanPolicyTest {
   void meshIsNotDeclaredOrphanedUntilItsControllerTimesOut(
       boolean isMember, Agents agents, int seconds, Verdict verdict) {
     for (int now = 0; now < seconds; now++) {
-      assertThat(policy.onSilence(LEASE, isMember, agents, ofSeconds(now)))
+      assertThat(policy.onUnansweredProbe(LEASE, isMember, agents, ofSeconds(now)))
           .isEqualTo(Verdict.UNDECIDED);
     }
-    assertThat(policy.onSilence(LEASE, isMember, agents, ofSeconds(seconds))).isEqualTo(verdict);
+    assertThat(policy.onUnansweredProbe(LEASE, isMember, agents, ofSeconds(seconds)))
+        .isEqualTo(verdict);
   }
 
   @Test
   void observerStallDoesNotCountAsUnreachableTime() {
-    assertThat(policy.onSilence(LEASE, false, Agents.STOPPED, Duration.ofMinutes(10)))
+    assertThat(policy.onUnansweredProbe(LEASE, false, Agents.STOPPED, Duration.ofMinutes(10)))
         .isEqualTo(Verdict.UNDECIDED);
   }
 }

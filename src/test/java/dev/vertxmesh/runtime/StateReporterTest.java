@@ -69,7 +69,7 @@ class StateReporterTest {
     await().atMost(LIMIT).until(() -> heard.size() == 2);
     assertThat(heard).containsExactly(Ranks.of(0), Ranks.of(1, 2));
     unanswered.remove().reply(null);
-    onContext(() -> streams.quiet()).await(1, TimeUnit.MINUTES);
+    onContext(() -> streams.whenIdle()).await(1, TimeUnit.MINUTES);
   }
 
   @Test
@@ -77,7 +77,7 @@ class StateReporterTest {
   void sharesIdenticalReports() throws Exception {
     receiver("r", message -> message.reply(null));
     receiver("s", message -> message.reply(null));
-    onContext(() -> streams.quiet()).await(1, TimeUnit.MINUTES);
+    onContext(() -> streams.whenIdle()).await(1, TimeUnit.MINUTES);
     lookedUp.set(0);
     tell(Ranks.of(4));
 
@@ -93,7 +93,7 @@ class StateReporterTest {
     open(Duration.ofMillis(200));
     receiver("r", message -> {});
     tell(Ranks.of(3));
-    onContext(() -> streams.quiet()).await(1, TimeUnit.MINUTES);
+    onContext(() -> streams.whenIdle()).await(1, TimeUnit.MINUTES);
     assertThat(heard).containsExactly(Ranks.of(3), Ranks.of(3));
 
     tell(Ranks.of(5));
@@ -108,7 +108,7 @@ class StateReporterTest {
             () -> {
               streams.open("m", "nobody");
               streams.changed("m", Ranks.of(0));
-              return streams.quiet();
+              return streams.whenIdle();
             })
         .await(1, TimeUnit.MINUTES);
     assertThat(onContext(() -> streams.receivers("m"))).isEmpty();
@@ -128,7 +128,7 @@ class StateReporterTest {
       onContext(
               () -> {
                 streams.open("m", address);
-                return streams.quiet();
+                return streams.whenIdle();
               })
           .await(1, TimeUnit.MINUTES);
     }
@@ -140,7 +140,7 @@ class StateReporterTest {
   void refuses() throws Exception {
     receiver("r", message -> message.fail(ErrorCode.CONFLICT.code(), "no"));
     tell(Ranks.of(0));
-    onContext(() -> streams.quiet()).await(1, TimeUnit.MINUTES);
+    onContext(() -> streams.whenIdle()).await(1, TimeUnit.MINUTES);
 
     assertThat(heard).containsExactly(Ranks.of(0));
     assertThat(onContext(() -> streams.receivers("m"))).containsExactly("r");

@@ -14,12 +14,12 @@ class StopTimeoutsTest {
   @DisplayName("each layer reserves part of a deadline, so that answers arrive before it expires")
   void shares() {
     Duration deadline = Duration.ofSeconds(8);
-    Duration below = Deadlines.forThoseBelow(deadline);
+    Duration below = Deadlines.forNextLevel(deadline);
     assertThat(below).isEqualTo(Duration.ofSeconds(7));
     assertThat(Deadlines.forAnswers(deadline)).isEqualTo(Duration.ofSeconds(6));
     assertThat(Deadlines.forAnswers(below)).isLessThan(below);
     assertThat(Deadlines.forAnswers(Duration.ZERO)).isEqualTo(Duration.ZERO);
-    assertThat(Deadlines.forThoseBelow(Duration.ZERO)).isEqualTo(Duration.ZERO);
+    assertThat(Deadlines.forNextLevel(Duration.ZERO)).isEqualTo(Duration.ZERO);
   }
 
   @ParameterizedTest(name = "own {0} s, longest in use {1} s")
@@ -27,7 +27,7 @@ class StopTimeoutsTest {
   void stopDeadlineLeavesRequestsTheLongestStopTimeout(int own, int longest) {
     assertThat(
             Deadlines.forRequests(
-                Duration.ofSeconds(own), Deadlines.toAnswerFor(Duration.ofSeconds(longest))))
+                Duration.ofSeconds(own), Deadlines.stopDeadlineFor(Duration.ofSeconds(longest))))
         .isBetween(
             Duration.ofSeconds(longest).minusMillis(1), Duration.ofSeconds(longest).plusMillis(1));
   }

@@ -24,19 +24,19 @@ class KeyFileTest {
   @Test
   @DisplayName("a generated key file is owner-only, and never overwrites an existing file")
   void made() throws IOException {
-    Path file = KeyFile.make(directory.resolve("new/keys.p12"));
+    Path file = KeyFile.generate(directory.resolve("new/keys.p12"));
 
     assertThat(PosixFilePermissions.toString(Files.getPosixFilePermissions(file)))
         .isEqualTo("rw-------");
     assertThat(file.getParent()).isDirectoryContaining(file::equals);
-    assertThatThrownBy(() -> KeyFile.make(file)).isInstanceOf(IOException.class);
+    assertThatThrownBy(() -> KeyFile.generate(file)).isInstanceOf(IOException.class);
   }
 
   @Test
   @DisplayName(
       "a key file may be group-readable, as in a Kubernetes Secret, but not world-readable")
   void permissions() throws IOException {
-    Path file = KeyFile.make(directory.resolve("keys.p12"));
+    Path file = KeyFile.generate(directory.resolve("keys.p12"));
     permit(file, "r--r-----");
     Path link = Files.createSymbolicLink(directory.resolve("link"), file);
     assertThat(KeyFile.read(link).context().getProtocol()).isEqualTo("TLSv1.3");
@@ -50,10 +50,10 @@ class KeyFileTest {
   @Test
   @DisplayName("keys stay as they were read when their file is replaced")
   void replaced() throws IOException {
-    Path file = KeyFile.make(directory.resolve("keys.p12"));
+    Path file = KeyFile.generate(directory.resolve("keys.p12"));
     byte[] before = Files.readAllBytes(file);
     KeyFile keys = KeyFile.read(file);
-    Files.move(KeyFile.make(directory.resolve("new.p12")), file, REPLACE_EXISTING);
+    Files.move(KeyFile.generate(directory.resolve("new.p12")), file, REPLACE_EXISTING);
 
     assertThat(keys.options().getValue().getBytes()).isEqualTo(before);
     Path copy = keys.copyTo(directory.resolve("copy.p12"));

@@ -39,7 +39,9 @@ class MemoryAdviceTest {
 
   private static String advice(int replicas, int gibibytes, JsonObject... hosts) {
     List<HostState> states =
-        List.of(hosts).stream().map(host -> Json.readNews(HostState.class, host.encode())).toList();
+        List.of(hosts).stream()
+            .map(host -> Json.readLenient(HostState.class, host.encode()))
+            .toList();
     return MemoryAdvice.ofService("shop", replicas, gibibytes * GIB, states).orElse("");
   }
 

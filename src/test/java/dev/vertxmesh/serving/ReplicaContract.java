@@ -111,7 +111,7 @@ public abstract class ReplicaContract {
   }
 
   @Test
-  void runsNoRequestBehindTheLastResponse() throws Exception {
+  void ignoresRequestsPipelinedAfterTheLastResponse() throws Exception {
     start(TIMEOUT);
     answer("/order", "200 ordered");
     try (Socket client = openRequest("/slow")) {

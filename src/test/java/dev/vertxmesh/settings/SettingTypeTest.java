@@ -62,7 +62,7 @@ class SettingTypeTest {
   @CsvSource({"0,0", "1,1ms", "999,999ms", "1000,1s", "13500,13.5s", "1250,1.25s", "76000,76s"})
   @DisplayName("a computed duration is written in seconds, with a fraction")
   void spoken(long millis, String text) {
-    assertThat(DurationText.spoken(Duration.ofMillis(millis))).isEqualTo(text);
+    assertThat(DurationText.formatForDisplay(Duration.ofMillis(millis))).isEqualTo(text);
   }
 
   @Test

@@ -74,7 +74,7 @@ class ApplicationCheckTest extends Scenario {
   }
 
   @Test
-  void findsAMoveAtRest() {
+  void detectsARankThatMovesInAStableCluster() {
     start(2);
     application.drain(application.up().get(0));
     assertThatThrownBy(check::requireRest).hasMessageStartingWith("ranks move at rest");

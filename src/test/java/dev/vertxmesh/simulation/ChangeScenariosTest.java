@@ -89,7 +89,7 @@ class ChangeScenariosTest extends ScriptedScenario {
     deployActors(2, 2);
 
     assertThat(failure(scale(3)))
-        .hasMessageContainingAll("1 more procs", "'pool' has 2", "scale that first");
+        .hasMessageContainingAll("1 more procs", "'pool' has 2", "scale the proc mesh first");
     assertThat(result(scale(1)).agents()).hasSize(1);
     assertThat(failure(scale("rows", 2))).hasMessageContaining("no dimension 'rows'");
     assertThat(result(scale("procs", 2)).agents())

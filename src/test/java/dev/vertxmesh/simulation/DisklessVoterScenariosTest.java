@@ -80,7 +80,7 @@ class DisklessVoterScenariosTest {
 
   @ParameterizedTest
   @ValueSource(booleans = {false, true})
-  void foundingAndJoiningWaitForNoHeartbeat(boolean hasList) {
+  void clusterFormationAndJoiningDoNotWaitForAHeartbeat(boolean hasList) {
     jvms.hasList = hasList;
     jvms.launch("a", "b", "c");
     assertThat(jvms.converge()).isLessThan(ofMillis(200));
@@ -109,7 +109,7 @@ class DisklessVoterScenariosTest {
   }
 
   @Test
-  void onlyVoterMayLeaveAtAnyMomentWhileOthersJoin() {
+  void soleVoterMayLeaveAtAnyMomentWhileOthersJoin() {
     for (int millis = 0; millis < 40; millis++) {
       useSeed(millis);
       start("a");
@@ -243,7 +243,7 @@ class DisklessVoterScenariosTest {
   }
 
   @Test
-  void foundingWaitsForTheListedNodes() {
+  void clusterFormationWaitsForTheListedNodes() {
     jvms.hasList = true;
     world.machine("b");
     isolate("a");
@@ -319,7 +319,7 @@ class DisklessVoterScenariosTest {
 
   @ParameterizedTest
   @EnumSource
-  void badListNeitherTakesNorGivesQuorum(BadList bad) {
+  void invalidNodeListDoesNotAffectQuorum(BadList bad) {
     startWithList("a", "b");
     jvms.list = bad::read;
     start("c");
@@ -331,7 +331,7 @@ class DisklessVoterScenariosTest {
   }
 
   @Test
-  void listThatLagsDoesNotMakeAMinorityForgetNewVoters() {
+  void staleNodeListDoesNotMakeAMinorityForgetNewVoters() {
     startWithList("a");
     jvms.list = () -> Future.succeededFuture(Set.of("a"));
     start("b", "c");
@@ -360,7 +360,7 @@ class DisklessVoterScenariosTest {
 
   @ParameterizedTest
   @MethodSource("seeds")
-  void gracefulChangesEndNoTenure(long seed) {
+  void gracefulChangesNeverInterruptQuorum(long seed) {
     useSeed(seed);
     jvms.hasList = seed % 2 == 0;
     start("a", "b", "c");
@@ -381,7 +381,7 @@ class DisklessVoterScenariosTest {
 
   @ParameterizedTest
   @MethodSource("seeds")
-  void everyRunWithATruthfulListConverges(long seed) {
+  void everyRunWithAnAccurateNodeListConverges(long seed) {
     useSeed(seed);
     jvms.hasList = true;
     world.cluster.disagreesUntil = seed % 3 == 0 ? 100_000 : 0;

@@ -348,7 +348,7 @@ final class FakeActor {
     }
     Subject subject = subject();
     lifecycle.terminate();
-    states.end(ranks, MeshEvent.ended(subject, status, cause, timeline.instant()));
+    states.terminate(ranks, MeshEvent.ended(subject, status, cause, timeline.instant()));
     instance.enter(status);
     onChange.accept(this);
     abandonRequests();

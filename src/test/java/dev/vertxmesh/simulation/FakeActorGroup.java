@@ -246,7 +246,7 @@ final class FakeActorGroup {
 
   /** Completes when every receiver has received all changes until now. */
   Future<Void> reported() {
-    return proc.jvm.main.call(reporter::quiet);
+    return proc.jvm.main.call(reporter::whenIdle);
   }
 
   private void onChange(FakeActor actor) {
@@ -297,7 +297,7 @@ final class FakeActorGroup {
       reporter.changed(mesh, changed);
     }
     if (unreleased.isEmpty()) {
-      reporter.quiet().onSuccess(reported -> settle());
+      reporter.whenIdle().onSuccess(reported -> settle());
     }
   }
 

@@ -277,7 +277,7 @@ final class FakeOfferAgent {
                         () ->
                             Future.join(
                                 groups.values().stream()
-                                    .map(group -> group.reporter.quiet())
+                                    .map(group -> group.reporter.whenIdle())
                                     .toList()))))
         .transform(reported -> endpoint.close());
   }

@@ -242,7 +242,7 @@ final class FakeProcAgent {
   }
 
   private void onLapse(Lease lease) {
-    Cause cause = LeaseMonitor.lapsed(lease);
+    Cause cause = LeaseMonitor.expiryCause(lease);
     if (lease.mesh().equals(own.mesh())) {
       stopSilently(cause);
     } else {
@@ -294,7 +294,7 @@ final class FakeProcAgent {
 
   private void onSettled(FakeActorGroup group) {
     if (groups.get(group.mesh) == group) {
-      leases.end(group.mesh);
+      leases.release(group.mesh);
       Optional.ofNullable(removals.get(group.mesh)).ifPresent(proc.jvm::cancel);
       Runnable removal =
           () -> {

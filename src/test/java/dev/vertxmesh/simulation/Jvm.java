@@ -162,7 +162,7 @@ final class Jvm implements Scheduler {
   }
 
   @Override
-  public Executor here() {
+  public Executor currentExecutor() {
     return context()::execute;
   }
 

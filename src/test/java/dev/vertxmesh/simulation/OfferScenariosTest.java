@@ -333,7 +333,7 @@ class OfferScenariosTest extends Scenario {
   }
 
   @Test
-  void supervisedVerticleNeedsNobodyElse() {
+  void supervisedVerticleNeedsNoOtherNode() {
     start(3);
     ApplicationJvm jvm = application.up().get(0);
     world.await(jvm.supervise(ORDERS));

@@ -129,7 +129,7 @@ final class OfferedActor {
   private void end(Status last, Cause cause) {
     if (isLive()) {
       lifecycle.terminate();
-      states.end(
+      states.terminate(
           Ranks.of(rank),
           MeshEvent.ended(
               new Subject(Subject.Kind.ACTOR, spawn.mesh() + "[" + rank + "]"),

@@ -206,7 +206,7 @@ final class Operator {
         .ask(Addresses.controller(mesh), action, body, MeshState.class, timeout)
         .recover(
             failure -> {
-              if (retries == 0 || !ReplyFailures.isNobodyThere(failure)) {
+              if (retries == 0 || !ReplyFailures.hasNoConsumer(failure)) {
                 return Future.failedFuture(failure);
               }
               Promise<Void> later = Promise.promise();

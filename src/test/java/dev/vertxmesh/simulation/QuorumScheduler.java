@@ -35,8 +35,8 @@ record QuorumScheduler(World world, Jvm jvm, Duration heartbeat) implements Sche
   }
 
   @Override
-  public Executor here() {
-    return jvm.here();
+  public Executor currentExecutor() {
+    return jvm.currentExecutor();
   }
 
   @Override

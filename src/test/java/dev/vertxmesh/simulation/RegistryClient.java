@@ -152,7 +152,7 @@ final class RegistryClient implements MeshRegistry {
   }
 
   private static boolean hasMoved(Throwable failure) {
-    return ReplyFailures.isNobodyThere(failure)
+    return ReplyFailures.hasNoConsumer(failure)
         || ErrorCode.of(failure).equals(Optional.of(ErrorCode.STALE_EPOCH));
   }
 

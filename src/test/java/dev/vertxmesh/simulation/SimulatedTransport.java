@@ -101,7 +101,7 @@ record SimulatedTransport(
   }
 
   private static <R> R read(Class<R> type, Object reply) {
-    return type.isInstance(reply) ? type.cast(reply) : Json.readNews(type, Json.toJson(reply));
+    return type.isInstance(reply) ? type.cast(reply) : Json.readLenient(type, Json.toJson(reply));
   }
 
   @Override

@@ -19,7 +19,7 @@ class SpaceReserveTest {
   @BeforeEach
   void reserveSpace() throws IOException {
     reserve = new SpaceReserve(directory.resolve("reserve"));
-    reserve.cover(() -> {});
+    reserve.runWithFallback(() -> {});
   }
 
   private void writeToFullDisk() throws IOException {
@@ -31,8 +31,8 @@ class SpaceReserveTest {
 
   @Test
   void reservedSpaceAllowsRepeatedWritesToAFullDisk() throws IOException {
-    reserve.cover(this::writeToFullDisk);
-    reserve.cover(this::writeToFullDisk);
+    reserve.runWithFallback(this::writeToFullDisk);
+    reserve.runWithFallback(this::writeToFullDisk);
 
     assertThat(written).isEqualTo(2);
     assertThat(reserve.file()).hasSize(SpaceReserve.BYTES);
@@ -45,7 +45,7 @@ class SpaceReserveTest {
           throw new IOException("Input/output error");
         };
 
-    assertThatThrownBy(() -> reserve.cover(broken)).hasMessage("Input/output error");
+    assertThatThrownBy(() -> reserve.runWithFallback(broken)).hasMessage("Input/output error");
     assertThat(reserve.file()).hasSize(SpaceReserve.BYTES);
   }
 }

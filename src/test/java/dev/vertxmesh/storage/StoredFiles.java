@@ -25,6 +25,6 @@ public final class StoredFiles {
 
   private static StoredMesh read(byte[] file) {
     JsonObject mesh = new JsonObject(Buffer.buffer(file)).getJsonObject("mesh");
-    return Json.readNews(StoredMesh.class, mesh.encode());
+    return Json.readLenient(StoredMesh.class, mesh.encode());
   }
 }

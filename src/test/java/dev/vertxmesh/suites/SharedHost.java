@@ -33,12 +33,12 @@ final class SharedHost {
         Settings.of(SettingsLayer.commandLine(Map.of("mesh.cluster.name", CLUSTER.name())));
     AttachedClusterManager manager =
         new AttachedClusterManager((LiteMembers) TestCluster.procNode(settings));
-    Attachment attachment = NODES.attach("suite", manager::hear);
-    manager.connect(attachment::hear);
+    Attachment attachment = NODES.attach("suite", manager::onHostMessage);
+    manager.connect(attachment::onRequest);
     return new WrappedClusterManager(manager) {
       @Override
       public void leave(Completable<Void> promise) {
-        attachment.end();
+        attachment.detach();
         super.leave(promise);
       }
     };

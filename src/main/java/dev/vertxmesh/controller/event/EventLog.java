@@ -149,7 +149,7 @@ public final class EventLog {
   }
 
   /** The latest event, other than a stop, of the ranks that are down; empty if none has failed. */
-  public Optional<MeshEvent> trouble() {
+  public Optional<MeshEvent> latestProblem() {
     return failures().isEmpty()
         ? Optional.empty()
         : history.events().stream()
@@ -163,7 +163,7 @@ public final class EventLog {
   }
 
   /** The latest terminations of ranks, oldest first. */
-  public List<MeshEvent> latestEnds(int maxEvents, Duration now) {
+  public List<MeshEvent> latestTerminations(int maxEvents, Duration now) {
     List<MeshEvent> ends =
         page(Long.MAX_VALUE, Integer.MAX_VALUE, now).events().stream()
             .filter(event -> event.isEnd() || event.kind() == Kind.ENDED)
@@ -187,7 +187,7 @@ public final class EventLog {
   }
 
   /** The termination events of the ranks that are down, each with what happens next. */
-  public List<MeshEvent> ends(Ranks ranks) {
+  public List<MeshEvent> terminations(Ranks ranks) {
     List<MeshEvent> ends = new ArrayList<>();
     Ranks left = ranks;
     List<MeshEvent> latestFirst = new ArrayList<>(history.events());

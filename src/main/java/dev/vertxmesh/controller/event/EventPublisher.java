@@ -138,7 +138,7 @@ public final class EventPublisher {
     return Ack.YES;
   }
 
-  public void nodeEnded(String node) {
+  public void onNodeLeft(String node) {
     subscribers.nodeLeft(node).forEach(gone -> removed(gone, "its node left the cluster"));
   }
 
@@ -280,7 +280,7 @@ public final class EventPublisher {
       return track(hub, scope.client().tell(hub.address(), Action.NOTICE, encoded, timeout));
     }
     Duration sentAt = scope.now();
-    here.get().take(notice);
+    here.get().deliver(notice);
     onAcknowledged(hub.address(), sentAt);
     return Future.succeededFuture();
   }
@@ -315,11 +315,11 @@ public final class EventPublisher {
   }
 
   private void onNotAcknowledged(String address, Duration sentAt, Throwable failure) {
-    if (ReplyFailures.isNobodyThere(failure)) {
+    if (ReplyFailures.hasNoConsumer(failure)) {
       subscribers.remove(address).ifPresent(gone -> removed(gone, "it has no handler"));
     } else if (!ReplyFailures.isTimeout(failure)) {
       subscribers.acknowledged(address);
-    } else if (health.mayJudge()) {
+    } else if (health.canDetectFailures()) {
       subscribers
           .timedOut(address, sentAt, scope.now())
           .ifPresent(gone -> removed(gone, "it does not answer"));

@@ -53,7 +53,7 @@ public final class MeshMeters {
       Slot slot = one.slot();
       int size = one.ranks().size();
       counts.merge(slot.status(), size, Integer::sum);
-      desired += slot.isResting() && !slot.current().isAlive() ? 0 : size;
+      desired += slot.isIntentionallyDown() && !slot.current().isAlive() ? 0 : size;
       givenUp += slot.outcome() == Outcome.GIVEN_UP ? size : 0;
     }
     boolean stopped = log.stop().isPresent();
@@ -62,8 +62,8 @@ public final class MeshMeters {
     count(
         meters -> {
           meters.ranks(status -> counts.getOrDefault(status, 0));
-          meters.outOfReach(unreachable.getAsInt());
-          meters.strength(wanted, lacking);
+          meters.unreachable(unreachable.getAsInt());
+          meters.desiredAndGivenUp(wanted, lacking);
         });
   }
 }

@@ -73,7 +73,7 @@ public final class OwnerNotifier {
 
   private void checkLease(Duration now) {
     Duration silence = now.minus(renewedAt);
-    if (silence.compareTo(lease) > 0 && health.mayJudge()) {
+    if (silence.compareTo(lease) > 0 && health.canDetectFailures()) {
       leaseCheck.stop();
       LOG.warn(
           "{}: owner {} has not renewed the mesh for {} ms",

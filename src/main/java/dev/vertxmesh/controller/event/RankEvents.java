@@ -273,7 +273,7 @@ public final class RankEvents {
 
   /** Publishes an agent's warning about ranks that keep running. */
   public void warn(MeshEvent event, Ranks reported) {
-    Ranks ranks = reported.intersect(alive());
+    Ranks ranks = reported.intersect(liveRanks());
     if (mesh.isUp() && mesh.phase() != Phase.ENDED && !ranks.isEmpty()) {
       MeshEvent warning = new MeshEvent(scope.mesh(), ranks, event);
       Notice notice = publisher.publish(warning);
@@ -305,7 +305,7 @@ public final class RankEvents {
     return droppedCasts;
   }
 
-  private Ranks alive() {
+  private Ranks liveRanks() {
     return mesh.ranks(slot -> slot.current().isAlive());
   }
 
@@ -316,7 +316,7 @@ public final class RankEvents {
   public void onUnreachable(String agent, Ranks polled, Ranks served, Throwable failure) {
     String message = "cannot reach " + agent + ": " + ReplyFailures.describe(failure);
     publisher.logLater(Level.WARN, polled.named() + ": " + message);
-    Ranks lost = served.intersect(alive()).minus(unreachable);
+    Ranks lost = served.intersect(liveRanks()).minus(unreachable);
     if (!lost.isEmpty() && mesh.phase() != Phase.ENDED) {
       unreachable = unreachable.union(lost);
       meters.measure();
@@ -325,7 +325,7 @@ public final class RankEvents {
   }
 
   public void onReachable(String agent, Ranks served) {
-    Ranks found = served.intersect(alive()).intersect(unreachable);
+    Ranks found = served.intersect(liveRanks()).intersect(unreachable);
     if (!found.isEmpty() && mesh.phase() != Phase.ENDED) {
       String message = agent + " answers again";
       unreachable = unreachable.minus(found);

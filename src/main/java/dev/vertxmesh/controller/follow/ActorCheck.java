@@ -198,7 +198,7 @@ public final class ActorCheck {
               }
               boolean returns = actors.takeovers().isPresent() && actors.isRunning();
               boolean starts = Phase.STARTING.is(actors.status());
-              return ReplyFailures.isNobodyThere(failure) && !returns && !starts
+              return ReplyFailures.hasNoConsumer(failure) && !returns && !starts
                   ? Future.succeededFuture(ProcListing.Progress.of(Ranks.none(), List.of()))
                   : Future.failedFuture(failure);
             });

@@ -107,7 +107,7 @@ public final class MemberLookup {
             });
   }
 
-  public Future<MeshRecord> meshBelow(String name, MeshKind kind) {
+  public Future<MeshRecord> underlyingMesh(String name, MeshKind kind) {
     return scope
         .registry()
         .meshes()

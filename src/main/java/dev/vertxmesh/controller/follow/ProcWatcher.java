@@ -66,7 +66,7 @@ public final class ProcWatcher {
   private final Map<Integer, Target> pinned = new HashMap<>();
 
   private final long epoch;
-  private final boolean awaitsReturns;
+  private final boolean waitsForProcsToRejoin;
 
   /** The proc of each block of ranks. */
   private List<ProcListing.Proc> procs;
@@ -104,16 +104,16 @@ public final class ProcWatcher {
     this.lookup = new MemberLookup(scope);
     this.procMeshName = scope.spec().on().orElseThrow();
     this.epoch = epoch;
-    this.procs = known.stream().map(ProcWatcher::alone).toList();
+    this.procs = known.stream().map(ProcWatcher::singleNodeListing).toList();
     this.targets = known;
     this.unlisted = known.stream().allMatch(target -> target.member().host().isEmpty());
-    this.awaitsReturns =
+    this.waitsForProcsToRejoin =
         unlisted
             && known.stream().noneMatch(target -> Members.isAttached(target.member().node()))
             && scope.spec().restart().filter(Restart::isForever).isPresent();
   }
 
-  private static ProcListing.Proc alone(Target target) {
+  private static ProcListing.Proc singleNodeListing(Target target) {
     return new ProcListing.Proc(target, List.of(target.member().node()));
   }
 
@@ -132,8 +132,8 @@ public final class ProcWatcher {
   }
 
   /** Whether the procs are external, and ranks wait for one that has left to return by its name. */
-  public boolean awaitsReturns() {
-    return awaitsReturns;
+  public boolean waitsForProcsToRejoin() {
+    return waitsForProcsToRejoin;
   }
 
   public List<Target> listed() {
@@ -328,7 +328,7 @@ public final class ProcWatcher {
 
   /** Reads the procs, and completes with whether their controller has sent a listing. */
   private Future<Boolean> ask(Duration maxWait) {
-    if (awaitsReturns) {
+    if (waitsForProcsToRejoin) {
       return findExternal().map(false);
     }
     return (unlisted ? askForState().map(false) : askForListing(maxWait))
@@ -347,7 +347,10 @@ public final class ProcWatcher {
         .get(listed().stream().map(target -> target.member().name()).collect(Collectors.toSet()))
         .onSuccess(
             records -> {
-              procs = listed().stream().map(one -> alone(located(one.member(), records))).toList();
+              procs =
+                  listed().stream()
+                      .map(one -> singleNodeListing(located(one.member(), records)))
+                      .toList();
               update();
             });
   }
@@ -416,7 +419,7 @@ public final class ProcWatcher {
       return Future.succeededFuture(false);
     }
     return Future.succeededFuture(
-        record.takeovers().isEmpty() && ReplyFailures.isNobodyThere(failure));
+        record.takeovers().isEmpty() && ReplyFailures.hasNoConsumer(failure));
   }
 
   /**
@@ -469,7 +472,10 @@ public final class ProcWatcher {
                       UnlistedProcs.target(
                           rank, ids.get(rank), states.apply(rank), members, listed());
               replaceProcs(
-                  IntStream.range(0, ids.size()).mapToObj(target).map(ProcWatcher::alone).toList(),
+                  IntStream.range(0, ids.size())
+                      .mapToObj(target)
+                      .map(ProcWatcher::singleNodeListing)
+                      .toList(),
                   terminated);
             });
   }

@@ -360,7 +360,7 @@ public final class ServiceActors {
         .tell(Addresses.controller(name), Action.RETIRE, new MeshQuery(name), TIMEOUT)
         .recover(
             failure ->
-                ReplyFailures.isNobodyThere(failure)
+                ReplyFailures.hasNoConsumer(failure)
                     ? Future.succeededFuture()
                     : Future.failedFuture(failure));
   }

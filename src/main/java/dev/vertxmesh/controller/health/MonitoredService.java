@@ -107,7 +107,7 @@ record MonitoredService(MeshView mesh, PlanLoop loop, EventPublisher publisher, 
   boolean isAtRest() {
     return mesh.phase() == Phase.RUNNING
         && mesh.noQuorum().isEmpty()
-        && mesh.mayJudge()
+        && mesh.canDetectFailures()
         && !mesh.isEditing()
         && mesh.desired().openDeployment().isEmpty()
         && !rollout().isRunning()

@@ -178,7 +178,9 @@ final class ReleaseMonitor implements Sampler.Monitor {
         String cause =
             "replica %s has not answered for %s%s"
                 .formatted(
-                    replica.rank(), DurationText.spoken(limit), Vocabulary.seeLog(replica.proc()));
+                    replica.rank(),
+                    DurationText.formatForDisplay(limit),
+                    Vocabulary.seeLog(replica.proc()));
         faults.add(new Fault(Ranks.of(replica.rank()), replica.incarnation(), cause));
       }
     }

@@ -84,12 +84,12 @@ public final class BeforeUpdateRunner {
     Desired desired = mesh.desired();
     if (desired.terminating()) {
       cancel(desired);
-    } else if (!busy && mayAct()) {
+    } else if (!busy && canProceed()) {
       desired.awaitingBeforeUpdate().ifPresent(this::step);
     }
   }
 
-  private boolean mayAct() {
+  private boolean canProceed() {
     return !closed && mesh.phase() == Phase.RUNNING && mesh.isStored() && mesh.noQuorum().isEmpty();
   }
 
@@ -188,7 +188,7 @@ public final class BeforeUpdateRunner {
         .compose(
             state -> onState(waiting, run, state),
             requestFailure ->
-                overdue && mesh.mayJudge()
+                overdue && mesh.canDetectFailures()
                     ? fail(waiting, run, why)
                     : Future.failedFuture(requestFailure));
   }
@@ -214,7 +214,7 @@ public final class BeforeUpdateRunner {
    * read before this node's, so the converted deadline is never later than the stored one.
    */
   private Future<Void> start(Deployment waiting, BeforeUpdate run, RunState state) {
-    if (!mayAct()) {
+    if (!canProceed()) {
       return Future.succeededFuture();
     }
     SpawnMesh version = deployments.versionOf(waiting);

@@ -96,7 +96,7 @@ public final class CurrentMesh implements MeshView {
     this.assignments = saved.plan().assignments();
     this.reserved = saved.plan().reserved();
     this.exhausted = saved.exhausted();
-    enter(scope.term().takeovers() > 0 ? Phase.RUNNING : Phase.STARTING);
+    enterPhase(scope.term().takeovers() > 0 ? Phase.RUNNING : Phase.STARTING);
   }
 
   private static Policy policyOf(ControllerContext scope) {
@@ -134,7 +134,7 @@ public final class CurrentMesh implements MeshView {
 
   // Phases
 
-  public void enter(Phase next) {
+  public void enterPhase(Phase next) {
     phase = next;
     up |= next == Phase.RUNNING;
   }
@@ -309,8 +309,8 @@ public final class CurrentMesh implements MeshView {
   }
 
   @Override
-  public boolean mayJudge() {
-    return health.mayJudge();
+  public boolean canDetectFailures() {
+    return health.canDetectFailures();
   }
 
   @Override

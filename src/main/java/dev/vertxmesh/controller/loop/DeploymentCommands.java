@@ -77,7 +77,7 @@ public record DeploymentCommands(
   }
 
   private static ApplyService requestOf(Deployment waiting) {
-    return Json.readNews(ApplyService.class, waiting.beforeUpdate().orElseThrow().request());
+    return Json.readLenient(ApplyService.class, waiting.beforeUpdate().orElseThrow().request());
   }
 
   /** Returns the edit to apply after a successful before-update. */
@@ -170,7 +170,7 @@ public record DeploymentCommands(
 
   private Future<Void> scale(int replicas, Duration until) {
     return loop.await(
-            any -> mesh.desired().openDeployment().isEmpty() || maySupersede(), left(until))
+            any -> mesh.desired().openDeployment().isEmpty() || maySupersede(), timeLeft(until))
         .compose(
             free -> {
               commands.requireStartable("start more");
@@ -186,7 +186,7 @@ public record DeploymentCommands(
   }
 
   private Future<Void> awaitScaled(String id, Duration until) {
-    return loop.await(any -> state(Optional.of(id)).settled(), left(until))
+    return loop.await(any -> state(Optional.of(id)).settled(), timeLeft(until))
         .map(
             over -> {
               if (!over) {
@@ -200,7 +200,7 @@ public record DeploymentCommands(
             });
   }
 
-  private Duration left(Duration until) {
+  private Duration timeLeft(Duration until) {
     return Duration.ofMillis(Math.max(1, until.minus(mesh.scope().now()).toMillis()));
   }
 
@@ -278,7 +278,7 @@ public record DeploymentCommands(
     return !(rollingBack && isUpdating() && !isBlocked())
         && (mesh.phase() != Phase.RUNNING
             || observer.followers().generation() == mesh.desired().generation())
-        && mesh.desired().shape().ranks().containsAll(mesh.alive())
+        && mesh.desired().shape().ranks().containsAll(mesh.liveRanks())
         && commands.haveReplacedExited();
   }
 

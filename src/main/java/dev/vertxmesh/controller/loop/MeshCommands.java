@@ -63,7 +63,7 @@ public record MeshCommands(
 
   /** A refusal whose message begins with the name of the mesh. */
   RuntimeException refusal(ErrorCode code, String predicate) {
-    return code.because("'" + scope().knownAs() + "' " + predicate);
+    return code.because("'" + scope().displayName() + "' " + predicate);
   }
 
   private Future<Void> edit(UnaryOperator<Desired> change) {
@@ -81,7 +81,7 @@ public record MeshCommands(
   private void requireQuorum() {
     Optional<String> reason = mesh.noQuorum();
     if (reason.isPresent()) {
-      throw ErrorCode.noQuorum("'" + scope().knownAs() + "' cannot change: " + reason.get());
+      throw ErrorCode.noQuorum("'" + scope().displayName() + "' cannot change: " + reason.get());
     }
   }
 
@@ -106,7 +106,7 @@ public record MeshCommands(
             .orElse("");
     return ErrorCode.FAILED.because(
         "the %s of %s, %s, has not completed in time, and continues%s"
-            .formatted(what, scope().knownAs(), scope().vocabulary().named(ranks), reason));
+            .formatted(what, scope().displayName(), scope().vocabulary().named(ranks), reason));
   }
 
   private static void requireNone(List<Plan.Failure> failures, Reason reason, Ranks ranks) {
@@ -143,7 +143,7 @@ public record MeshCommands(
         .compose(
             stored ->
                 loop.await(
-                    any -> !mesh.alive().union(mesh.unverified()).intersects(ranks), deadline));
+                    any -> !mesh.liveRanks().union(mesh.unverified()).intersects(ranks), deadline));
   }
 
   // Restart
@@ -373,7 +373,7 @@ public record MeshCommands(
     if (rollout.terms().id() != id) {
       throw ErrorCode.CONFLICT.because(
           "the update of %s was superseded by another: %s"
-              .formatted(scope().knownAs(), rollout.terms().reason()));
+              .formatted(scope().displayName(), rollout.terms().reason()));
     }
     if (rollout.failure().isEmpty()) {
       return !rollout.isRunning();
@@ -420,7 +420,8 @@ public record MeshCommands(
             over -> {
               if (!over) {
                 Ranks wanted = mesh.desired().shape().ranks();
-                throw unfinished("scaling", wanted.minus(before).union(mesh.alive().minus(wanted)));
+                throw unfinished(
+                    "scaling", wanted.minus(before).union(mesh.liveRanks().minus(wanted)));
               }
               return null;
             });
@@ -493,7 +494,7 @@ public record MeshCommands(
     boolean reached =
         assignments.announced().equals(shape)
             && assignments.extent().equals(shape.extent())
-            && shape.ranks().containsAll(mesh.alive());
+            && shape.ranks().containsAll(mesh.liveRanks());
     boolean same = shape.size() == wanted.size() && shape.extent().equals(wanted.extent());
     if (!same && (reached || failures.isEmpty())) {
       requireNone(failures, Reason.SCALE, added);

@@ -160,7 +160,7 @@ public final class MeshRegistration {
             RETIRE_TIMEOUT)
         .recover(
             failure ->
-                ReplyFailures.isNobodyThere(failure)
+                ReplyFailures.hasNoConsumer(failure)
                     ? meshes.remove(mesh).mapEmpty()
                     : Future.failedFuture(failure));
   }
@@ -181,7 +181,7 @@ public final class MeshRegistration {
             consumer,
             () -> reconcile(onSuperseded),
             scope.registry().membership()::watch);
-    keeper.begin();
+    keeper.start();
     return keeper;
   }
 

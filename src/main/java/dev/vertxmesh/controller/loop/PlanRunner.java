@@ -35,7 +35,7 @@ public final class PlanRunner {
     void onPlan(Plan plan, Assignments before, Rollout rollout);
 
     /** Called once every permitted step of the plan has been started. */
-    void onCarriedOut();
+    void onStepsStarted();
   }
 
   private final CurrentMesh mesh;
@@ -132,7 +132,7 @@ public final class PlanRunner {
     if (mesh.isStored()) {
       loop.waiters().check();
     }
-    listener.onCarriedOut();
+    listener.onStepsStarted();
   }
 
   private Observed observed() {

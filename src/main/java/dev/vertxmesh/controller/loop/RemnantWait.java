@@ -75,8 +75,8 @@ public final class RemnantWait {
    */
   private List<Remnant> remnantsOf(ControllerRecord record) {
     SavedMesh saved = SavedMesh.of(record);
-    ControllerContext.Order order =
-        new ControllerContext.Order(saved.spec(), scope.settings(), Optional.empty(), true);
+    ControllerContext.MeshConfig order =
+        new ControllerContext.MeshConfig(saved.spec(), scope.settings(), Optional.empty(), true);
     return Remnants.of(
         ControllerContext.of(scope.node(), order, record.term()),
         saved.spec(),
@@ -180,7 +180,7 @@ public final class RemnantWait {
         .formatted(
             scope.service().orElse(scope.mesh()),
             places,
-            DurationText.spoken(Duration.ofSeconds(seconds)),
+            DurationText.formatForDisplay(Duration.ofSeconds(seconds)),
             remedy);
   }
 

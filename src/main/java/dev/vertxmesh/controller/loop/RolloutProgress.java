@@ -21,7 +21,7 @@ public record RolloutProgress(MeshView mesh) {
    */
   public String describe() {
     Rollout rollout = mesh.rollout();
-    Ranks wanted = mesh.ranks(slot -> !slot.isResting());
+    Ranks wanted = mesh.ranks(slot -> !slot.isIntentionallyDown());
     if (rollout.isRunning()) {
       Ranks updating = mesh.ranks(slot -> slot.is(Reason.UPDATE));
       Ranks verifying = mesh.ranks(slot -> slot.is(Stage.VERIFYING));
@@ -54,7 +54,7 @@ public record RolloutProgress(MeshView mesh) {
   }
 
   private Ranks ranksWithVersion(int version) {
-    return mesh.ranks(slot -> !slot.isResting() && slot.version() == version);
+    return mesh.ranks(slot -> !slot.isIntentionallyDown() && slot.version() == version);
   }
 
   /** Names a version by its class path or verticle, or by its number if that would be ambiguous. */

@@ -105,7 +105,7 @@ public final class ServiceFollower {
             request.patience());
     return commands
         .resize(scale)
-        .map(reached -> reached && !mesh.alive().intersects(request.stopped()));
+        .map(reached -> reached && !mesh.liveRanks().intersects(request.stopped()));
   }
 
   /**

@@ -192,7 +192,7 @@ public final class StartupBarrier {
 
   private void onIdle() {
     boolean sent = mesh.waiting().isEmpty();
-    if (!mesh.mayJudge()
+    if (!mesh.canDetectFailures()
         || mesh.startObstacle.isPresent()
         || (sent && scope.kind() != Policy.Kind.ACTORS)) {
       restartIdleTimer();

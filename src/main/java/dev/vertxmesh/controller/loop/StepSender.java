@@ -180,7 +180,7 @@ public final class StepSender {
       return;
     }
     boolean answered = ErrorCode.of(failure).isPresent();
-    boolean absent = ReplyFailures.isNobodyThere(failure);
+    boolean absent = ReplyFailures.hasNoConsumer(failure);
     if (ErrorCode.STALE_EPOCH.matches(failure)) {
       lifecycle.onSuperseded(
           placed.instance().member().name() + " has accepted a newer controller");
@@ -203,7 +203,8 @@ public final class StepSender {
   }
 
   private boolean isOverdue(Step step) {
-    return scope.now().minus(step.since).compareTo(members.startLimit()) >= 0 && mesh.mayJudge();
+    return scope.now().minus(step.since).compareTo(members.startLimit()) >= 0
+        && mesh.canDetectFailures();
   }
 
   /**
@@ -282,7 +283,8 @@ public final class StepSender {
               loop.observe(
                   starting(incarnation).stream()
                       .filter(one -> late.contains(one) && certain.get(late.indexOf(one)).result())
-                      .filter(one -> !closed && mesh.mayJudge() && mesh.noQuorum().isEmpty())
+                      .filter(
+                          one -> !closed && mesh.canDetectFailures() && mesh.noQuorum().isEmpty())
                       .map(this::timedOut)
                       .toList());
             });
@@ -309,7 +311,7 @@ public final class StepSender {
                     .map(RankReport::state)
                     .filter(state -> state.incarnation() == actor.instance().incarnation())
                     .noneMatch(state -> state.status() == Status.RUNNING))
-        .otherwise(ReplyFailures::isNobodyThere);
+        .otherwise(ReplyFailures::hasNoConsumer);
   }
 
   private Report timedOut(Placed actor) {
@@ -317,7 +319,7 @@ public final class StepSender {
         Cause.of(
             DetectedBy.START,
             "it did not start within "
-                + DurationText.spoken(members.startLimit())
+                + DurationText.formatForDisplay(members.startLimit())
                 + (scope.followsService() ? ": raise --start-timeout if it needs longer" : ""));
     return Reports.failed(actor, mesh.subjectOf(actor), cause, Evidence.UNCONFIRMED);
   }

@@ -252,7 +252,7 @@ final class ActorObserver implements MemberObserver {
       Member proc = placed.instance().member();
       ResourceState state = stopping.get(proc);
       if (state != null) {
-        Optional<MeshEvent> end = Reports.end(state, () -> scope.subjectOf(proc));
+        Optional<MeshEvent> end = Reports.terminationEvent(state, () -> scope.subjectOf(proc));
         reports.add(Reports.of(placed, state.status(), end, Evidence.REPORTED));
       }
     }

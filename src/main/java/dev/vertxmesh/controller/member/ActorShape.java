@@ -43,13 +43,13 @@ record ActorShape(MeshView mesh, ProcWatcher procs) implements MemberShape {
     ControllerContext scope = mesh.scope();
     String procMeshName = scope.spec().on().orElseThrow();
     return new MemberLookup(scope)
-        .meshBelow(procMeshName, MeshKind.PROCS)
+        .underlyingMesh(procMeshName, MeshKind.PROCS)
         .compose(
             procMesh -> {
               int all = procMesh.perMember() == 0 ? 0 : procMesh.members().size();
               if (blocks > scope.spec().slice().map(Region::ranks).orElse(all)) {
                 throw ErrorCode.UNAVAILABLE.because(
-                    "it needs %s more procs than the %s that it has, and mesh '%s' has %s: scale that first"
+                    "the new size needs %s more procs than the current %s, but proc mesh '%s' has %s; scale the proc mesh first"
                         .formatted(blocks - before, before, procMeshName, all));
               }
               return procs.extend(procMesh);

@@ -116,11 +116,12 @@ final class ActorSteps extends AgentSteps {
   @Override
   public Evidence refusal(Member proc, Throwable failure) {
     boolean leaves =
-        ReplyFailures.isNobodyThere(failure)
+        ReplyFailures.hasNoConsumer(failure)
             || (scope.isDirect() && ErrorCode.UNAVAILABLE.matches(failure))
             || OlderWording.outcome(failure).equals(Optional.of(RequestOutcome.PROC_CLOSED));
     return leaves
-            && (!proc.host().isEmpty() || procs.filter(ProcWatcher::awaitsReturns).isPresent())
+            && (!proc.host().isEmpty()
+                || procs.filter(ProcWatcher::waitsForProcsToRejoin).isPresent())
         ? Evidence.UNAVAILABLE
         : Evidence.REFUSED;
   }

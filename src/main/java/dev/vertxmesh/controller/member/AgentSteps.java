@@ -61,7 +61,7 @@ abstract class AgentSteps implements MemberSteps {
     Instance instance = placed.instance();
     Stop stop = instance.stop().orElseThrow();
     Duration deadline =
-        stop.kill() ? Duration.ZERO : Deadlines.forThoseBelow(Duration.ofMillis(stop.deadline()));
+        stop.kill() ? Duration.ZERO : Deadlines.forNextLevel(Duration.ofMillis(stop.deadline()));
     StopRanks request =
         new StopRanks(
             scope.mesh(),

@@ -13,7 +13,10 @@ public interface MemberShape {
   /** Returns the members to store for a failover, in addition to the state of the reconciler. */
   SavedMesh.Members save();
 
-  /** Checks that the mesh can have the {@code next} shape, and returns the homes of its blocks. */
+  /**
+   * Checks that the mesh can have the {@code next} shape, and returns the home host of each block
+   * of ranks (see {@link Shape}). The list is empty unless the ranks are procs.
+   */
   Future<List<String>> homesFor(Shape present, Shape next);
 
   /** The host or the proc at which a rank is reached. */

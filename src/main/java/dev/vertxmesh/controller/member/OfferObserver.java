@@ -121,7 +121,7 @@ final class OfferObserver implements MemberObserver {
     String host = request.host();
     Ranks leaving = ranksOn(host);
     // The ranks that move last begin to stop when half of the time has passed.
-    Duration timeout = Deadlines.forThoseBelow(request.deadline());
+    Duration timeout = Deadlines.forNextLevel(request.deadline());
     long now = mesh.now();
     Drain drain =
         new Drain(

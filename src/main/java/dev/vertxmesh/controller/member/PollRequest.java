@@ -17,8 +17,8 @@ import java.util.Optional;
  *
  * @param agent its display name, such as "proc NAME" or "host NAME"
  * @param states whether its answer has the states of ranks; otherwise the poll only checks liveness
- * @param decides whether the ranks are unreachable if it does not answer; false for the host of a
- *     proc, because the proc is polled too
+ * @param determinesReachability whether the ranks are unreachable if it does not answer; false for
+ *     the host of a proc, because the proc is polled too
  * @param keep for the procs of a service, whether they are start-first, and so keep running without
  *     a lease
  */
@@ -28,7 +28,7 @@ public record PollRequest(
     String mesh,
     boolean renews,
     boolean states,
-    boolean decides,
+    boolean determinesReachability,
     Ranks ranks,
     Duration timeout,
     Optional<Boolean> keep) {
@@ -40,15 +40,24 @@ public record PollRequest(
       String mesh,
       boolean renews,
       boolean states,
-      boolean decides,
+      boolean determinesReachability,
       Ranks ranks,
       Duration timeout) {
-    this(agent, address, mesh, renews, states, decides, ranks, timeout, Optional.empty());
+    this(
+        agent,
+        address,
+        mesh,
+        renews,
+        states,
+        determinesReachability,
+        ranks,
+        timeout,
+        Optional.empty());
   }
 
   PollRequest keeping(Optional<Boolean> startFirst) {
     return new PollRequest(
-        agent, address, mesh, renews, states, decides, ranks, timeout, startFirst);
+        agent, address, mesh, renews, states, determinesReachability, ranks, timeout, startFirst);
   }
 
   /** Asks a host about the procs of {@code procMesh}. */
@@ -63,9 +72,21 @@ public record PollRequest(
 
   /** Asks a proc about {@code mesh}, and renews its lease. */
   static PollRequest ofProc(
-      String id, String mesh, boolean states, boolean decides, Ranks ranks, Duration timeout) {
+      String id,
+      String mesh,
+      boolean states,
+      boolean determinesReachability,
+      Ranks ranks,
+      Duration timeout) {
     return new PollRequest(
-        "proc " + id, Addresses.proc(id), mesh, true, states, decides, ranks, timeout);
+        "proc " + id,
+        Addresses.proc(id),
+        mesh,
+        true,
+        states,
+        determinesReachability,
+        ranks,
+        timeout);
   }
 
   /** Asks a proc about the states of its actors, and renews their lease. */

@@ -46,7 +46,8 @@ record ProcDrains(MeshView mesh, PlanLoop loop, HostSurvey survey) {
               Ranks left = remaining(request.host()).minus(blocked(true));
               if (!left.isEmpty() && mesh.phase() == Phase.RUNNING) {
                 throw ErrorCode.CONFLICT.because(
-                    "mesh %s, %s: %s".formatted(request.mesh(), left.named(), whyLeft(left)));
+                    "mesh %s, %s: %s"
+                        .formatted(request.mesh(), left.named(), whyNotMigrated(left)));
               }
               return Ack.YES;
             })
@@ -95,7 +96,7 @@ record ProcDrains(MeshView mesh, PlanLoop loop, HostSurvey survey) {
         .reduce(Ranks.none(), Ranks::union);
   }
 
-  private String whyLeft(Ranks left) {
+  private String whyNotMigrated(Ranks left) {
     return mesh.waiting().stream()
         .filter(one -> one.ranks().intersects(left))
         .map(Waiting::reason)

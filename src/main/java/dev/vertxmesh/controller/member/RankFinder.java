@@ -59,7 +59,7 @@ public final class RankFinder {
     Search search = new Search(query);
     Optional<FoundRanks> known = resultOf(search);
     if (known.isPresent() || query.patience().isZero()) {
-      return Future.succeededFuture(known.orElseGet(() -> endsOf(query.ranks())));
+      return Future.succeededFuture(known.orElseGet(() -> terminationsOf(query.ranks())));
     }
     if (waiting(query.ranks()) >= MAX_WAITING) {
       throw ErrorCode.UNAVAILABLE.because("busy: too many asks wait for its restart");
@@ -67,7 +67,8 @@ public final class RankFinder {
     searches.add(search);
     search.gone.ifPresent(agent -> probe(search, agent));
     long timer =
-        scope.after(query.patience(), () -> search.found.tryComplete(endsOf(query.ranks())));
+        scope.after(
+            query.patience(), () -> search.found.tryComplete(terminationsOf(query.ranks())));
     return search
         .found
         .future()
@@ -120,18 +121,18 @@ public final class RankFinder {
         }
       }
     }
-    Ranks coming = coming(asked);
+    Ranks coming = pendingRanks(asked);
     Ranks over = terminated(asked).minus(coming);
-    List<MeshEvent> ended = over.isEmpty() ? List.of() : log.ends(over);
+    List<MeshEvent> ended = over.isEmpty() ? List.of() : log.terminations(over);
     return running.isEmpty() && ended.isEmpty()
         ? Optional.empty()
         : Optional.of(answer(running, ended, coming));
   }
 
-  private Ranks coming(Ranks ranks) {
+  private Ranks pendingRanks(Ranks ranks) {
     Ranks fenced =
         mesh.policy().direct()
-            ? mesh.ranks(slot -> isStoppingUnasked(slot.current()))
+            ? mesh.ranks(slot -> isStoppedByItsJvm(slot.current()))
             : Ranks.none();
     return mesh.pending().union(fenced).intersect(ranks);
   }
@@ -139,7 +140,7 @@ public final class RankFinder {
   /**
    * Whether its JVM stops it, as after a loss of quorum. Its restart is planned only afterwards.
    */
-  private static boolean isStoppingUnasked(Instance instance) {
+  private static boolean isStoppedByItsJvm(Instance instance) {
     return instance.status() == Status.STOPPING && instance.stop().isEmpty();
   }
 
@@ -147,8 +148,8 @@ public final class RankFinder {
     return mesh.ranks(slot -> slot.status().isTerminated()).intersect(ranks);
   }
 
-  private FoundRanks endsOf(Ranks ranks) {
-    return answer(List.of(), log.ends(terminated(ranks)), coming(ranks));
+  private FoundRanks terminationsOf(Ranks ranks) {
+    return answer(List.of(), log.terminations(terminated(ranks)), pendingRanks(ranks));
   }
 
   private FoundRanks answer(List<Running> running, List<MeshEvent> ended, Ranks coming) {
@@ -162,6 +163,7 @@ public final class RankFinder {
 
   /** Releases the waiting senders. */
   public void close() {
-    List.copyOf(searches).forEach(search -> search.found.tryComplete(endsOf(search.query.ranks())));
+    List.copyOf(searches)
+        .forEach(search -> search.found.tryComplete(terminationsOf(search.query.ranks())));
   }
 }

@@ -50,27 +50,27 @@ final class ReplicaReviewer {
   }
 
   void onPlan() {
-    if (timer == Scheduler.NO_TIMER && !returned().isEmpty()) {
-      timer = scope.after(CHECK_INTERVAL, this::checkReturned);
+    if (timer == Scheduler.NO_TIMER && !rejoinedReplicas().isEmpty()) {
+      timer = scope.after(CHECK_INTERVAL, this::checkRejoined);
     }
   }
 
-  private List<Placed> returned() {
+  private List<Placed> rejoinedReplicas() {
     return mesh.assignments().leftovers().stream()
         .filter(one -> mesh.policy().keepsReplicas() && one.instance().stop().isEmpty())
         .filter(one -> !mesh.isLost(one.instance().member()))
         .toList();
   }
 
-  private void checkReturned() {
+  private void checkRejoined() {
     timer = Scheduler.NO_TIMER;
-    for (Placed leftover : returned()) {
-      leftover.ranks().stream().forEach(rank -> checkReturned(rank, leftover.instance()));
+    for (Placed leftover : rejoinedReplicas()) {
+      leftover.ranks().stream().forEach(rank -> checkRejoined(rank, leftover.instance()));
     }
     onPlan();
   }
 
-  private void checkReturned(int rank, Instance replica) {
+  private void checkRejoined(int rank, Instance replica) {
     isServed(rank)
         .onSuccess(
             served -> {
@@ -179,11 +179,15 @@ final class ReplicaReviewer {
         .findFirst();
   }
 
-  /** Whether {@code rank} needs no replica beside the assigned ones, or must not have any. */
+  /**
+   * Whether an unassigned replica of {@code rank} should stop: the rank is intentionally down, must
+   * not run twice, or is already served by an assigned replica.
+   */
   private Future<Boolean> isUnwanted(int rank) {
-    boolean resting = mesh.assignments().slotOf(rank).map(Slot::isResting).orElse(true);
+    boolean intentionallyDown =
+        mesh.assignments().slotOf(rank).map(Slot::isIntentionallyDown).orElse(true);
     boolean exclusive = !mesh.policy().startFirst() && !mesh.unverified().contains(rank);
-    return resting || exclusive ? Future.succeededFuture(true) : isServed(rank);
+    return intentionallyDown || exclusive ? Future.succeededFuture(true) : isServed(rank);
   }
 
   void close() {

@@ -112,7 +112,7 @@ public record ReportReader(MeshView mesh, PlanLoop loop, RankEvents events) {
     Instance instance =
         new Instance(member, 0, state.incarnation(), state.status(), Optional.empty());
     Placed placed = new Placed(report.ranks(), instance);
-    Optional<MeshEvent> end = Reports.end(state, () -> mesh.subjectOf(placed));
+    Optional<MeshEvent> end = Reports.terminationEvent(state, () -> mesh.subjectOf(placed));
     end.filter(any -> state.status().isTerminated())
         .ifPresent(event -> events.onTerminated(placed, event));
     Status status = state.status() == Status.NOT_EXIST ? Status.STOPPED : state.status();

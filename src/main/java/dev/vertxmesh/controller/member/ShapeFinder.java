@@ -113,7 +113,7 @@ public final class ShapeFinder {
 
   private Future<Found> actors(String below) {
     return lookup
-        .meshBelow(below, MeshKind.PROCS)
+        .underlyingMesh(below, MeshKind.PROCS)
         .compose(
             procs ->
                 scope.followsService() && procs.serviceName().isPresent()
@@ -164,7 +164,7 @@ public final class ShapeFinder {
       return lookup.hosts(spec.hosts()).compose(all -> procsOn(List.of(), Optional.empty(), all));
     }
     return lookup
-        .meshBelow(spec.on().get(), MeshKind.HOSTS)
+        .underlyingMesh(spec.on().get(), MeshKind.HOSTS)
         .compose(
             below -> {
               Region slice = lookup.slice(below);

@@ -138,7 +138,7 @@ final class WatchedMembers implements MemberShape, MemberObserver, MemberSteps {
     for (RankReport one : report.states()) {
       ResourceState state = one.state();
       if (generations.merge(report.mesh(), state.generation(), Math::max) == state.generation()) {
-        Optional<MeshEvent> end = Reports.end(state, () -> mesh.subjectOf(host));
+        Optional<MeshEvent> end = Reports.terminationEvent(state, () -> mesh.subjectOf(host));
         Status status = end.map(MeshEvent::status).orElse(state.status());
         reports.add(Reports.of(host, status, end, Evidence.REPORTED));
       }

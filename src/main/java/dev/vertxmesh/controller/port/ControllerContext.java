@@ -55,13 +55,13 @@ public record ControllerContext(
    *
    * @param resident whether the mesh outlives this node, because another host takes over
    */
-  public record Order(
+  public record MeshConfig(
       SpawnMesh spec, Settings settings, Optional<Handler<MeshEvent>> owner, boolean resident) {
 
     private static final String SETTING_PREFIX = "mesh.";
 
     /** Reads a verticle's configuration: the mesh, and settings beside it. */
-    public static Order from(Optional<MeshKind> kind, JsonObject config) {
+    public static MeshConfig from(Optional<MeshKind> kind, JsonObject config) {
       Map<String, String> settings = new HashMap<>();
       JsonObject order = new JsonObject();
       kind.ifPresent(one -> order.put("kind", one.text()));
@@ -76,7 +76,7 @@ public record ControllerContext(
       Settings resolved = Settings.ofVerticle(settings);
       SpawnMesh spec = Json.read(SpawnMesh.class, order);
       requireNotOffered(spec);
-      return new Order(spec, resolved, Optional.empty(), false);
+      return new MeshConfig(spec, resolved, Optional.empty(), false);
     }
 
     /** Rejects a specification in JSON that needs a supplier. */
@@ -90,7 +90,7 @@ public record ControllerContext(
   }
 
   /** Creates the context of a mesh whose name is not claimed yet. */
-  public static ControllerContext of(ControllerNode node, Order order, Term term) {
+  public static ControllerContext of(ControllerNode node, MeshConfig order, Term term) {
     return new ControllerContext(
         node,
         node.transport(term.takeovers()),
@@ -104,7 +104,7 @@ public record ControllerContext(
   }
 
   /** Returns a copy that records metrics on this node. */
-  public ControllerContext counted() {
+  public ControllerContext withMetrics() {
     return new ControllerContext(
         node,
         client,
@@ -225,7 +225,7 @@ public record ControllerContext(
   }
 
   /** The name by which users know the mesh: that of its service, if it has one. */
-  public String knownAs() {
+  public String displayName() {
     return service().orElseGet(this::mesh);
   }
 

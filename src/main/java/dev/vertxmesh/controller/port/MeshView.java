@@ -107,7 +107,7 @@ public interface MeshView {
    * Whether missing replies count as failures; false for a while after a local stall, or after
    * losing contact with most peers.
    */
-  boolean mayJudge();
+  boolean canDetectFailures();
 
   /**
    * Why this node has no quorum; empty if it has, or if the mesh is not resident. Nothing may start
@@ -142,7 +142,7 @@ public interface MeshView {
   }
 
   /** The ranks that may have a running instance on a node that is not lost. */
-  default Ranks alive() {
+  default Ranks liveRanks() {
     return assignments().instances().stream()
         .filter(placed -> !isLost(placed.instance().member()))
         .map(Placed::ranks)

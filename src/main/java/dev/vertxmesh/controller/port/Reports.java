@@ -56,7 +56,8 @@ public final class Reports {
   }
 
   /** The event of a termination, synthesized if the agent gave none; empty while the ranks run. */
-  public static Optional<MeshEvent> end(ResourceState state, Supplier<Subject> subject) {
+  public static Optional<MeshEvent> terminationEvent(
+      ResourceState state, Supplier<Subject> subject) {
     Status status = state.status();
     if (!status.isTerminated() && status != Status.NOT_EXIST) {
       return Optional.empty();

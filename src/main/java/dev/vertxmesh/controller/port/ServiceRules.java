@@ -39,7 +39,7 @@ public record ServiceRules(Versions versions, Rollout rollout) {
 
   /** The stop deadline that gives requests their full stop timeout. */
   public Optional<Duration> stopDeadline() {
-    return longest(OptionTable.STOP_TIMEOUT::of).map(Deadlines::toAnswerFor);
+    return longest(OptionTable.STOP_TIMEOUT::of).map(Deadlines::stopDeadlineFor);
   }
 
   private Optional<Duration> longest(Function<ServiceDefinition, Optional<Duration>> option) {

@@ -10,8 +10,8 @@ import java.util.Optional;
 
 /**
  * The JSON of a {@link SavedMesh}. The field names appear in users' state files, so they must never
- * change, and new fields must be optional. Each record is the {@linkplain Twins twin} of the one
- * with its name in {@code SavedMesh} or the reconciler, which documents the fields.
+ * change, and new fields must be optional. Each record is the {@linkplain RecordMapper counterpart}
+ * of the one with its name in {@code SavedMesh} or the reconciler, which documents the fields.
  */
 record Format2(State state, List<Subscriber> subscribers, SavedLog events) {
 

@@ -46,7 +46,7 @@ public record SavedMesh(State state, List<Subscriber> subscribers, SavedLog even
       Stream<SpawnMesh> waiting =
           desired.awaitingBeforeUpdate().flatMap(Deployment::beforeUpdate).stream()
               .filter(run -> !run.request().isEmpty())
-              .flatMap(run -> Json.readNews(ApplyService.class, run.request()).update().stream())
+              .flatMap(run -> Json.readLenient(ApplyService.class, run.request()).update().stream())
               .map(update -> spec().with(update));
       return Stream.concat(versions.all().stream().map(Versions.Version::spec), waiting)
           .flatMap(spec -> spec.classPath().stream())
@@ -83,7 +83,7 @@ public record SavedMesh(State state, List<Subscriber> subscribers, SavedLog even
           "mesh '%s' is stored in format %s, and this host reads up to %s: upgrade it"
               .formatted(record.mesh(), format, FORMAT));
     }
-    SavedMesh saved = Twins.copy(Json.readNews(Format2.class, json), SavedMesh.class);
+    SavedMesh saved = RecordMapper.copy(Json.readLenient(Format2.class, json), SavedMesh.class);
     if (format == FORMAT) {
       return saved;
     }
@@ -123,7 +123,7 @@ public record SavedMesh(State state, List<Subscriber> subscribers, SavedLog even
     JsonObject json =
         Json.deferred(
             new JsonObject().mergeIn(format).mergeIn(forStore),
-            () -> List.of(Twins.copy(this, Format2.class), format, released, forStore));
+            () -> List.of(RecordMapper.copy(this, Format2.class), format, released, forStore));
     SpawnMesh spec = spec();
     return new ControllerRecord(
         spec.mesh(), term.epoch(), term.takeovers(), spec, json, state.revision);

@@ -95,13 +95,13 @@ public final class MeshWatch implements Poller.Listener, NodeMonitor.Listener {
         .filter(id -> !id.isEmpty() && !scope.registry().membership().isPresent(id))
         .distinct()
         .toList()
-        .forEach(this::onNodeEnded);
+        .forEach(this::onNodeLeft);
     lost.review();
   }
 
   @Override
-  public void onNodeEnded(String node) {
-    publisher.nodeEnded(node);
+  public void onNodeLeft(String node) {
+    publisher.onNodeLeft(node);
     if (lost.used().anyMatch(node::equals)) {
       lost.add(node);
       loop.run();
@@ -157,7 +157,7 @@ public final class MeshWatch implements Poller.Listener, NodeMonitor.Listener {
   }
 
   @Override
-  public Ranks ended(PollRequest request) {
+  public Ranks terminatedRanks(PollRequest request) {
     if (!request.mesh().equals(scope.mesh())) {
       return Ranks.none();
     }
@@ -188,7 +188,8 @@ public final class MeshWatch implements Poller.Listener, NodeMonitor.Listener {
   /** The ranks that are unreachable if the polled agent is. */
   private Ranks servedBy(PollRequest request) {
     return members.shape().places().stream()
-        .filter(place -> request.decides() && place.address().equals(request.address()))
+        .filter(
+            place -> request.determinesReachability() && place.address().equals(request.address()))
         .map(Place::ranks)
         .reduce(Ranks.none(), Ranks::union);
   }

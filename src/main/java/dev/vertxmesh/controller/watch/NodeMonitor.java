@@ -44,7 +44,7 @@ final class NodeMonitor {
 
   interface Listener {
 
-    void onNodeEnded(String node);
+    void onNodeLeft(String node);
 
     /** The members of the cluster, or its quorum, have changed. */
     void onClusterChanged();
@@ -83,7 +83,7 @@ final class NodeMonitor {
     }
 
     /** Marks a node as suspect: it is missing, but was not seen to leave. */
-    public void doubt(String node) {
+    public void markSuspect(String node) {
       suspects.add(node);
     }
 
@@ -151,7 +151,7 @@ final class NodeMonitor {
     lost.review();
     lost.used()
         .filter(node -> !lost.nodes().contains(node) && !membership.isPresent(node))
-        .forEach(departures::doubt);
+        .forEach(departures::markSuspect);
     probeSuspects();
   }
 
@@ -173,9 +173,9 @@ final class NodeMonitor {
     if (change.kind() == MembershipChange.Kind.LEFT
         && Members.isAttached(change.node())
         && health.maySeeDepartures()) {
-      listener.onNodeEnded(change.node());
+      listener.onNodeLeft(change.node());
     }
-    departures.update(present, health.maySeeDepartures()).forEach(listener::onNodeEnded);
+    departures.update(present, health.maySeeDepartures()).forEach(listener::onNodeLeft);
     probeSuspects();
     if (!Members.isAttached(change.node())) {
       observer.onMembership();
@@ -226,7 +226,7 @@ final class NodeMonitor {
 
   private void onUnanswered(String node) {
     if (departures.unanswered(node, health.maySeeDepartures())) {
-      listener.onNodeEnded(node);
+      listener.onNodeLeft(node);
     }
   }
 

@@ -101,7 +101,7 @@ final class PolledAgents {
   }
 
   /** Discards a missed poll that a stall of this node may have caused, so that it is repeated. */
-  void excuse(String name) {
+  void discardMiss(String name) {
     Optional.ofNullable(agents.get(name)).ifPresent(agent -> agent.askedAt = Optional.empty());
   }
 
@@ -118,14 +118,14 @@ final class PolledAgents {
 
   /** Makes the agent due for a poll, without back-off. */
   void retry(String name) {
-    excuse(name);
+    discardMiss(name);
     Optional.ofNullable(agents.get(name)).ifPresent(agent -> agent.notBefore = Optional.empty());
   }
 
   /**
    * Whether the agent has missed a poll, or has had one pending for longer than {@code timeout}.
    */
-  boolean isSilent(String name, Duration timeout, Duration now) {
+  boolean isUnresponsive(String name, Duration timeout, Duration now) {
     Agent agent = agents.get(name);
     return agent != null
         && (agent.misses > 0

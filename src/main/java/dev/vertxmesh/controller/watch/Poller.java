@@ -55,7 +55,7 @@ public final class Poller {
     void onRound(Duration late);
 
     /** The ranks on the polled agent that the controller knows to have terminated. */
-    Ranks ended(PollRequest request);
+    Ranks terminatedRanks(PollRequest request);
 
     /** Called when a poll is sent; returns the handler of its reply. */
     Consumer<StateReport> reader(PollRequest request);
@@ -157,7 +157,7 @@ public final class Poller {
     listener.onRound(stalled ? late : Duration.ZERO);
     List<PollRequest> all = requests.get();
     scope.meters().round(stalled, leaseAge(all, now));
-    health.sight(silent(all, now), all.size());
+    health.recordReachability(countUnresponsive(all, now), all.size());
     for (PollRequest request : all) {
       if (agents.ask(request.agent(), now)) {
         ask(request, now);
@@ -174,11 +174,13 @@ public final class Poller {
         .orElse(Duration.ZERO);
   }
 
-  private int silent(List<PollRequest> all, Duration now) {
+  private int countUnresponsive(List<PollRequest> all, Duration now) {
     Duration late = health.limits().late();
     Duration timeout = late.compareTo(interval) > 0 ? late : interval;
     return (int)
-        all.stream().filter(request -> agents.isSilent(request.agent(), timeout, now)).count();
+        all.stream()
+            .filter(request -> agents.isUnresponsive(request.agent(), timeout, now))
+            .count();
   }
 
   private void ask(PollRequest request, Duration askedAt) {
@@ -189,7 +191,7 @@ public final class Poller {
             request.mesh(),
             Optional.of(scope.renewal().keeping(request.keep()))
                 .filter(own -> request.renews() || fences(request)),
-            Optional.of(listener.ended(request)).filter(ranks -> !ranks.isEmpty()));
+            Optional.of(listener.terminatedRanks(request)).filter(ranks -> !ranks.isEmpty()));
     scope
         .client()
         .ask(request.address(), Action.GET_STATES, message, StateReport.class, request.timeout())
@@ -245,10 +247,10 @@ public final class Poller {
       return;
     }
     if (ReplyFailures.isTimeout(failure) && !health.isInTime()) {
-      agents.excuse(request.agent());
+      agents.discardMiss(request.agent());
       return;
     }
-    boolean gone = ReplyFailures.isNobodyThere(failure);
+    boolean gone = ReplyFailures.hasNoConsumer(failure);
     Duration now = scope.now();
     if (agents.missed(request.agent(), askedAt, gone, now) && pollGeneration == generation) {
       listener.onUnreachable(request, failure);

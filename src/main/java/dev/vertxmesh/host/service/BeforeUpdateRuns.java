@@ -132,7 +132,8 @@ public final class BeforeUpdateRuns {
     String timeoutMessage =
         "it did not exit within %s: raise --before-update-timeout, or make it exit when it is done"
             .formatted(
-                DurationText.spoken(OptionTable.BEFORE_UPDATE_TIMEOUT.orDefault(start.service())));
+                DurationText.formatForDisplay(
+                    OptionTable.BEFORE_UPDATE_TIMEOUT.orDefault(start.service())));
     if (stopping || overlaps || left.toMillis() <= 0) {
       String obstacle = overlaps ? "an earlier one still runs" : "its time limit had passed";
       run.failure.complete(

@@ -161,7 +161,7 @@ public final class ExitHistory {
   private static Optional<Stored> read(Path file) {
     try {
       Buffer content = Buffer.buffer(Files.readAllBytes(file));
-      return Optional.of(Json.readNews(Stored.class, content.toJsonObject()))
+      return Optional.of(Json.readLenient(Stored.class, content.toJsonObject()))
           .filter(stored -> stored.format() == FORMAT && stored.exit() != null);
     } catch (IOException | RuntimeException unreadable) {
       LOG.warn("{} is ignored: {}", file, unreadable.getMessage());

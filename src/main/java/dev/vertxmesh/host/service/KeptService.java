@@ -137,7 +137,7 @@ final class KeptService {
       return Future.succeededFuture();
     }
     onUnsupervised();
-    if (!ReplyFailures.isNobodyThere(failure) || !hasLasted(unsupervisedSince, GRACE_PERIOD)) {
+    if (!ReplyFailures.hasNoConsumer(failure) || !hasLasted(unsupervisedSince, GRACE_PERIOD)) {
       return Future.succeededFuture();
     }
     return host.scheduler()
@@ -179,7 +179,7 @@ final class KeptService {
                 .stopTimeout()
                 .orElseGet(() -> host.settings().get(MeshSettings.PROCESS_EXIT_TIMEOUT));
         host.runner()
-            .end(List.of(proc), reason, Deadlines.toAnswerFor(time))
+            .stopProcs(List.of(proc), reason, Deadlines.stopDeadlineFor(time))
             .onFailure(failure -> LOG.error("{} could not be drained", proc.id(), failure));
       }
     }

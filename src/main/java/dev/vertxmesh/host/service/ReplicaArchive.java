@@ -83,7 +83,7 @@ public record ReplicaArchive(LaunchPlan plan, Path directory, String key, List<S
     Stream.of(classPath.split(File.pathSeparator)).map(Path::of).forEach(files::add);
     Optional<Path> upload =
         Stream.iterate(files.get(0), Objects::nonNull, Path::getParent)
-            .filter(UploadedJars::isOne)
+            .filter(UploadedJars::isUploaded)
             .findFirst();
     files.add(LaunchPlan.release(command.get(0)).resolveSibling("lib/server/classes.jsa"));
     if (agent.isEmpty()
@@ -144,7 +144,7 @@ public record ReplicaArchive(LaunchPlan plan, Path directory, String key, List<S
 
   private LaunchPlan with(String option) {
     List<String> commandLine = new ArrayList<>(plan.command());
-    commandLine.addAll(1, LaunchPlan.fitting(QUIET, commandLine.get(0)));
+    commandLine.addAll(1, LaunchPlan.applicableOptions(QUIET, commandLine.get(0)));
     commandLine.add(1, option);
     return plan.running(commandLine);
   }

@@ -104,7 +104,7 @@ public final class ReplicaRecords {
 
   private static Optional<Stored> read(Path file, String proc, String token) {
     try {
-      return Optional.of(Json.readNews(Stored.class, Files.readString(file)))
+      return Optional.of(Json.readLenient(Stored.class, Files.readString(file)))
           .filter(stored -> stored.format() == FORMAT && stored.request().isStandalone())
           .filter(stored -> stored.request().procId(stored.rank()).equals(proc))
           .filter(stored -> stored.process().token().equals(token));

@@ -112,11 +112,11 @@ public final class StandaloneReplica implements Replica {
   private final String cluster;
   private final RegistrationKeeper registration;
   private final Promise<String> ready = Promise.promise();
-  private final Map<Long, Promise<Note>> questions = new HashMap<>();
+  private final Map<Long, Promise<Note>> pendingRequests = new HashMap<>();
   private final ReplicaMessages.Reader reader = new ReplicaMessages.Reader();
 
   /** The id of the latest request to the Java agent. */
-  private long asked;
+  private long lastRequestId;
 
   private Optional<Cause> startFailure = Optional.empty();
   private Optional<Duration> detachedTimeout = Optional.empty();
@@ -166,13 +166,13 @@ public final class StandaloneReplica implements Replica {
     SpawnProcs request = plan.request();
     leases.grant(plan.mesh(), request.controller(), plan.epoch(), request.lease());
     Future<Void> opened = consumer.open();
-    registration.begin();
+    registration.start();
     process
         .ended()
         .onComplete(
             exit -> {
               leases.stop();
-              registration.end();
+              registration.stop();
               consumer.close().onFailure(why -> LOG.debug("cannot unregister {}", proc.id(), why));
             });
     Optional<Duration> limit = plan.startTimeout();
@@ -180,7 +180,10 @@ public final class StandaloneReplica implements Replica {
         .map(time -> Deadlines.within(vertx, time, "the start", process.ready()))
         .orElseGet(process::ready)
         .recover(
-            failure -> process.ended().isComplete() ? Future.failedFuture(failure) : late(limit))
+            failure ->
+                process.ended().isComplete()
+                    ? Future.failedFuture(failure)
+                    : failWithStartTimeout(limit))
         .compose(text -> opened)
         .compose(open -> ask().otherwiseEmpty())
         .onComplete(state -> ready.tryComplete(consumer.address()), ready::tryFail);
@@ -188,9 +191,10 @@ public final class StandaloneReplica implements Replica {
   }
 
   /** Fails with a start timeout, including the reason why the replica is not ready. */
-  private Future<String> late(Optional<Duration> limit) {
+  private Future<String> failWithStartTimeout(Optional<Duration> limit) {
     String message = "it was not ready %s%s. Raise --start-timeout if it needs longer";
-    String when = limit.map(time -> "within " + DurationText.spoken(time)).orElse("in time");
+    String when =
+        limit.map(time -> "within " + DurationText.formatForDisplay(time)).orElse("in time");
     return ask()
         .map(state -> state.unhealthy().map(why -> ": " + why).orElse(""))
         .otherwise("")
@@ -262,7 +266,7 @@ public final class StandaloneReplica implements Replica {
   }
 
   private void onExpired(Lease lease) {
-    monitor.terminate(proc, LeaseMonitor.lapsed(lease));
+    monitor.terminate(proc, LeaseMonitor.expiryCause(lease));
   }
 
   // Queries
@@ -329,12 +333,12 @@ public final class StandaloneReplica implements Replica {
   }
 
   private Future<Note> ask(LongFunction<Note> question, Duration limit) {
-    long number = ++asked;
+    long number = ++lastRequestId;
     Promise<Note> answer = Promise.promise();
-    questions.put(number, answer);
+    pendingRequests.put(number, answer);
     process.send(question.apply(number).message()).onFailure(answer::tryFail);
     return Deadlines.within(vertx, limit, "the answer of " + proc.id(), answer.future())
-        .onComplete(done -> questions.remove(number))
+        .onComplete(done -> pendingRequests.remove(number))
         .recover(
             failure ->
                 Future.failedFuture(
@@ -344,7 +348,7 @@ public final class StandaloneReplica implements Replica {
   }
 
   private void onAnswer(long question, Note answer) {
-    Optional.ofNullable(questions.get(question)).ifPresent(one -> one.tryComplete(answer));
+    Optional.ofNullable(pendingRequests.get(question)).ifPresent(one -> one.tryComplete(answer));
   }
 
   // Messages from the Java agent
@@ -381,7 +385,7 @@ public final class StandaloneReplica implements Replica {
   }
 
   @Override
-  public boolean hear(ControlMessage message) {
+  public boolean tryHandle(ControlMessage message) {
     Optional<Note> read = reader.read(message);
     Note note = read.orElse(null);
     if (note instanceof State state) {

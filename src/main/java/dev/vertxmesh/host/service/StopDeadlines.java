@@ -33,7 +33,7 @@ public record StopDeadlines(Settings settings) {
 
   private Optional<Duration> of(ProcPlan plan) {
     return plan.stopTimeout()
-        .map(Deadlines::toAnswerFor)
+        .map(Deadlines::stopDeadlineFor)
         .or(
             () ->
                 Optional.of(settings.get(MeshSettings.PROC_STOP_MAX_IDLE))

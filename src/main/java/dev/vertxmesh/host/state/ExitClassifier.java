@@ -39,7 +39,7 @@ public record ExitClassifier(Status status, String message) {
    */
   public static Memory memory(
       Exit exit, List<String> output, boolean signalled, boolean oomKilled) {
-    if (exit.code() == ProcessExit.OUT_OF_MEMORY && ProcessExit.saysOutOfMemory(output)) {
+    if (exit.code() == ProcessExit.OUT_OF_MEMORY && ProcessExit.reportsOutOfMemory(output)) {
       return Memory.RAN_OUT;
     }
     boolean killed = exit.signal().orElse(0) == KILL && !signalled;

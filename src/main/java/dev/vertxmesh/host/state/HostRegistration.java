@@ -64,12 +64,12 @@ public final class HostRegistration {
                             directory
                                 .remove(record)
                                 .transform(removed -> Future.failedFuture(failure))))
-        .onSuccess(open -> keeper.begin());
+        .onSuccess(open -> keeper.start());
   }
 
   /** Removes the record, so that the cluster knows that the host has left, and stops listening. */
-  public Future<Void> end() {
-    keeper.end();
+  public Future<Void> deregister() {
+    keeper.stop();
     directory
         .close()
         .onFailure(
@@ -221,7 +221,8 @@ public final class HostRegistration {
     }
 
     /** Sends a request to the controller of a mesh, waiting for a failover if necessary. */
-    public Future<Void> tellController(String mesh, Duration timeout, Supplier<Future<Void>> send) {
+    public Future<Void> sendToController(
+        String mesh, Duration timeout, Supplier<Future<Void>> send) {
       return registry().askController(mesh, timeout, send);
     }
 

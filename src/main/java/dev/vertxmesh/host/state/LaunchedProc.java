@@ -72,7 +72,7 @@ public final class LaunchedProc {
     return secrets;
   }
 
-  void become(State next) {
+  void setState(State next) {
     state =
         next.with(
             end ->
@@ -113,7 +113,7 @@ public final class LaunchedProc {
     return process;
   }
 
-  public void standsIn(Replica standIn) {
+  public void setReplica(Replica standIn) {
     replica = Optional.of(standIn);
   }
 
@@ -158,7 +158,7 @@ public final class LaunchedProc {
         .orElseGet(() -> stopReason.orElse(ready ? "its process is ready" : "it will be launched"));
   }
 
-  void asked(String reason) {
+  void recordStopReason(String reason) {
     stopReason = Optional.of(stopReason.orElse(reason));
   }
 
@@ -181,7 +181,7 @@ public final class LaunchedProc {
     finalMessage = Optional.of(text);
   }
 
-  public void uses(Usage now) {
+  public void recordUsage(Usage now) {
     usage = Optional.of(now);
   }
 
@@ -257,7 +257,7 @@ public final class LaunchedProc {
   }
 
   /** Collects the evidence about a process that is still running. */
-  public ExitEvidence alive(String host) {
+  public ExitEvidence evidenceWhileRunning(String host) {
     return postMortem(host, process.orElseThrow(), Memory.NO_SIGN, Optional.empty());
   }
 
@@ -291,12 +291,12 @@ public final class LaunchedProc {
     Optional<State> exited(Exit exit, List<String> output, ExitEvidence found, Instant now) {
       ExitClassifier verdict = ExitClassifier.of(exit, found, isStopRequested());
       Cause cause = Cause.exit(verdict.message(), exit, output).found(found);
-      return end(verdict.status(), cause, now);
+      return terminated(verdict.status(), cause, now);
     }
 
     /** Records the completion of a stop. Refused if none was requested. */
     Optional<State> stopped(Cause cause, Instant now) {
-      return isStopRequested() ? end(Status.STOPPED, cause, now) : Optional.empty();
+      return isStopRequested() ? terminated(Status.STOPPED, cause, now) : Optional.empty();
     }
 
     /** Returns this terminal state, marked as a migration. */
@@ -320,11 +320,11 @@ public final class LaunchedProc {
     Optional<State> givenUp(Status failureStatus, Cause cause, Instant now) {
       String asked = "the process was asked to stop and failed: " + cause.message();
       return isStopRequested()
-          ? end(Status.STOPPED, cause.says(asked), now)
-          : end(failureStatus, cause, now);
+          ? terminated(Status.STOPPED, cause.says(asked), now)
+          : terminated(failureStatus, cause, now);
     }
 
-    private Optional<State> end(Status next, Cause cause, Instant now) {
+    private Optional<State> terminated(Status next, Cause cause, Instant now) {
       Subject subject = new Subject(Subject.Kind.PROC, "proc " + id);
       return next(next, Optional.of(MeshEvent.ended(subject, next, cause, now)));
     }

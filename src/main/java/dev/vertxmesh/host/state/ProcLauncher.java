@@ -10,7 +10,7 @@ public interface ProcLauncher {
   void start(LaunchedProc proc);
 
   /** Shuts the procs down gracefully, and returns how many of them have exited. */
-  Future<Integer> end(List<LaunchedProc> procs, String reason, Duration deadline);
+  Future<Integer> stopProcs(List<LaunchedProc> procs, String reason, Duration deadline);
 
   /** Kills the proc, and completes once it has exited. */
   Future<Void> kill(LaunchedProc proc, String reason);

@@ -92,15 +92,15 @@ public final class Procs {
     return hostState.status().isTerminating();
   }
 
-  public void hostStops() {
+  public void markHostStopping() {
     setHostStatus(Status.STOPPING, Optional.empty());
   }
 
-  public void hostRuns() {
+  public void markHostRunning() {
     setHostStatus(Status.RUNNING, Optional.empty());
   }
 
-  public void hostStopped(String reason) {
+  public void markHostStopped(String reason) {
     Subject subject = new Subject(Subject.Kind.HOST, "host " + host);
     Cause cause = Cause.of(DetectedBy.REQUEST, reason);
     setHostStatus(
@@ -278,7 +278,7 @@ public final class Procs {
   /** Records a stop request, unless the proc has exited or is already stopping. */
   public void stopping(LaunchedProc proc, String reason) {
     if (!proc.hasExited()) {
-      proc.asked(reason);
+      proc.recordStopReason(reason);
       transition(proc, proc.state().live(Status.STOPPING));
     }
   }
@@ -305,7 +305,7 @@ public final class Procs {
     next.ifPresent(
         state -> {
           Status before = proc.state().state().status();
-          proc.become(state);
+          proc.setState(state);
           publish(proc, before);
         });
   }

@@ -45,5 +45,5 @@ public interface Replica {
   int interrupted();
 
   /** Consumes a control message if it is a note from the Java agent, and returns whether it was. */
-  boolean hear(ControlMessage message);
+  boolean tryHandle(ControlMessage message);
 }

@@ -100,7 +100,7 @@ public final class UploadedJars implements JarCache {
   }
 
   /** Whether that file is in one of the folders of uploaded jars. */
-  public static boolean isOne(Path jar) {
+  public static boolean isUploaded(Path jar) {
     return jar.getParent() != null
         && InternalNames.isUploadedJar(String.valueOf(jar.getParent().getFileName()));
   }

@@ -64,12 +64,12 @@ public final class Conversation {
   private boolean active;
 
   /** Whether a request has begun since the last poll. */
-  private boolean asked;
+  private boolean requestSinceLastPoll;
 
   private int quietPolls;
 
   /** Whether the client keeps sending requests in a drain. */
-  private boolean stays;
+  private boolean keepsSending;
 
   /** Null once the connection is known to have no PROXY header, or is past it. */
   private ProxyHeader proxyHeader = new ProxyHeader();
@@ -105,7 +105,7 @@ public final class Conversation {
     if (admitted == 0 || (closing && mode == Mode.CLOSED)) {
       return 0;
     }
-    asked |= !unanswered;
+    requestSinceLastPoll |= !unanswered;
     unanswered = true;
     active = true;
     if (unread != null) {
@@ -339,16 +339,16 @@ public final class Conversation {
   /** See {@link Conversations#poll}. */
   synchronized boolean poll(int lingerPolls, boolean lingered) {
     quietPolls = active ? 0 : quietPolls + 1;
-    stays |= (mode != Mode.HTTP1 || keptOpen) && asked && lingered;
+    keepsSending |= (mode != Mode.HTTP1 || keptOpen) && requestSinceLastPoll && lingered;
     active = false;
-    asked = false;
+    requestSinceLastPoll = false;
     boolean quiet = quietPolls > lingerPolls;
     return switch (mode) {
       case HTTP1 ->
           open.isEmpty()
-              && (stays || (keptAlive == null && !fixedPort) || (quiet && closeIfIdle()));
-      case SERVLETS -> openServletRequests == 0 && (stays || quiet);
-      case UNKNOWN -> !fixedPort || stays || (quiet && !unanswered);
+              && (keepsSending || (keptAlive == null && !fixedPort) || (quiet && closeIfIdle()));
+      case SERVLETS -> openServletRequests == 0 && (keepsSending || quiet);
+      case UNKNOWN -> !fixedPort || keepsSending || (quiet && !unanswered);
       case CLOSED -> true;
     };
   }

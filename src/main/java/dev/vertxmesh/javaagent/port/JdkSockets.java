@@ -112,7 +112,7 @@ public final class JdkSockets implements Hooks.Sockets {
     while (true) {
       int moves;
       synchronized (listener) {
-        moves = listener.moves;
+        moves = listener.rebindCount;
       }
       try {
         int result = Natives.accept(socket, accepted, peer);
@@ -124,7 +124,7 @@ public final class JdkSockets implements Hooks.Sockets {
         }
         return result;
       } catch (IOException failure) {
-        if (listener.moves == moves) {
+        if (listener.rebindCount == moves) {
           throw failure;
         }
       }

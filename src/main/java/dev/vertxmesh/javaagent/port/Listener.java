@@ -48,7 +48,7 @@ public abstract class Listener {
   /**
    * Incremented when the socket is rebound or withdrawn, which can make a concurrent accept fail.
    */
-  volatile int moves;
+  volatile int rebindCount;
 
   /** Where the socket really listens; null until it does, and once it is withdrawn or closed. */
   private volatile InetSocketAddress actual;
@@ -169,7 +169,7 @@ public abstract class Listener {
    * Returns the private address if the socket is held and {@code address} refers to its public
    * port.
    */
-  final Optional<InetSocketAddress> standingFor(InetSocketAddress address) {
+  final Optional<InetSocketAddress> heldAddressFor(InetSocketAddress address) {
     InetSocketAddress now = actual;
     return isHeld() && address.getPort() == wanted.getPort() && isOwn(address.getAddress())
         ? Optional.ofNullable(now)
@@ -210,7 +210,7 @@ public abstract class Listener {
   protected void open() throws IOException {
     synchronized (this) {
       if (isHeld() && isListening()) {
-        moves++;
+        rebindCount++;
         Natives.stopListening(socket);
         releasePlaceholder();
         if (shared) {
@@ -234,7 +234,7 @@ public abstract class Listener {
       if (!isListening()) {
         return false;
       }
-      moves++;
+      rebindCount++;
       actual = null;
       Natives.stopListening(socket);
       return true;

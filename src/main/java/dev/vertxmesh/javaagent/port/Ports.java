@@ -163,7 +163,7 @@ public final class Ports {
     return opened
         ? address
         : listeners().stream()
-            .flatMap(listener -> listener.standingFor(address).stream())
+            .flatMap(listener -> listener.heldAddressFor(address).stream())
             .findFirst()
             .orElse(address);
   }

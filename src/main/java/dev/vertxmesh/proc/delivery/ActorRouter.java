@@ -57,7 +57,7 @@ public final class ActorRouter {
   private final Function<String, ? extends Recipients> meshes;
 
   /** The actors that have not answered all asks. */
-  private final Map<Lifecycle<Envelope>, OpenAsks> asked = new HashMap<>();
+  private final Map<Lifecycle<Envelope>, OpenAsks> openAsksByActor = new HashMap<>();
 
   /** One incarnation of a rank. */
   record Actor(Ranks rank, String address, Lifecycle<Envelope> lifecycle, boolean starting) {
@@ -72,9 +72,9 @@ public final class ActorRouter {
    * Where a message to some ranks goes; valid during the current event loop turn.
    *
    * @param inbox the capacity of each actor's inbox
-   * @param returned the outcomes for the ranks that take no messages
+   * @param undelivered the outcomes for the ranks that take no messages
    */
-  record Route(String mesh, int inbox, List<Actor> actors, List<Outcome> returned) {}
+  record Route(String mesh, int inbox, List<Actor> actors, List<Outcome> undelivered) {}
 
   private record OpenAsks(String mesh, Actor actor, Set<Envelope> asks) {}
 
@@ -166,7 +166,7 @@ public final class ActorRouter {
 
   /** Completes once {@code delivery} has reported an outcome for each rank of the route. */
   Future<Void> deliver(Route route, Delivery delivery) {
-    route.returned().forEach(delivery::report);
+    route.undelivered().forEach(delivery::report);
     Ranks.Builder busy = Ranks.builder();
     int refused = 0;
     delivery.begin(route.actors().size());
@@ -255,7 +255,7 @@ public final class ActorRouter {
             .request(actor.address(), envelope, envelope.options());
     actor.lifecycle().enqueue(envelope);
     OpenAsks open =
-        asked.computeIfAbsent(
+        openAsksByActor.computeIfAbsent(
             actor.lifecycle(), first -> new OpenAsks(mesh, actor, new HashSet<>()));
     open.asks().add(envelope);
     replied.onComplete(
@@ -264,7 +264,7 @@ public final class ActorRouter {
             Delivery ask = envelope.ask();
             ask.add(failure == null ? replied(actor, ask, reply) : refusal(actor, ask, failure));
             if (open.asks().isEmpty()) {
-              asked.remove(actor.lifecycle());
+              openAsksByActor.remove(actor.lifecycle());
               Optional.ofNullable(meshes.apply(mesh)).ifPresent(Recipients::onAnswer);
             }
           }
@@ -283,7 +283,7 @@ public final class ActorRouter {
   private static Outcome refusal(Actor actor, Delivery ask, Throwable failure) {
     String text = Objects.requireNonNullElse(failure.getMessage(), "");
     // An actor may reply with the failure of a request of its own, which names another address.
-    if (ReplyFailures.isNobodyThere(failure) && text.endsWith(actor.address())) {
+    if (ReplyFailures.hasNoConsumer(failure) && text.endsWith(actor.address())) {
       return actor.starting()
           ? starting(actor.rank())
           : Outcome.failed(FailureKind.NO_CONSUMER, NO_CONSUMER).at(actor.rank()).notDelivered();
@@ -321,7 +321,7 @@ public final class ActorRouter {
       if (!reclaimed.isEmpty()) {
         unprocessed.put(rank, reclaimed);
       }
-      OpenAsks open = asked.remove(lifecycle);
+      OpenAsks open = openAsksByActor.remove(lifecycle);
       if (open != null) {
         reclaimed.messages().forEach(open.asks()::remove);
         open.asks()
@@ -347,11 +347,11 @@ public final class ActorRouter {
 
   /** How many asks the actor has not answered. */
   private int unansweredAt(Actor actor) {
-    OpenAsks open = asked.get(actor.lifecycle());
+    OpenAsks open = openAsksByActor.get(actor.lifecycle());
     return open == null ? 0 : open.asks().size();
   }
 
   private List<OpenAsks> openAsksOf(String mesh) {
-    return asked.values().stream().filter(open -> open.mesh().equals(mesh)).toList();
+    return openAsksByActor.values().stream().filter(open -> open.mesh().equals(mesh)).toList();
   }
 }

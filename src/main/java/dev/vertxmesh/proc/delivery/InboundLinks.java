@@ -173,7 +173,7 @@ public final class InboundLinks {
     void report(long request, Outcome outcome) {
       results.add(new Result(request, outcome));
       openRanks -= outcome.ranks().size();
-      closed |= outcome.returned();
+      closed |= outcome.wasReturnedToSender();
       bytes += outcome.body() instanceof Payload body ? body.bytes().length() : 0;
       boolean full = results.size() >= Batches.MAX_ENTRIES || bytes >= Batches.MAX_BYTES;
       // Defer the flush while the request is being accepted, or it would be reported as not

@@ -186,15 +186,15 @@ public final class Inboxes implements VertxMetricsFactory, Shareable {
    */
   private final class Counting<H> implements EventBusMetrics<Inbox<H>> {
 
-    private final EventBusMetrics<H> more;
+    private final EventBusMetrics<H> delegate;
 
-    Counting(EventBusMetrics<H> more) {
-      this.more = more;
+    Counting(EventBusMetrics<H> delegate) {
+      this.delegate = delegate;
     }
 
     @Override
     public Inbox<H> handlerRegistered(String address) {
-      Inbox<H> inbox = new Inbox<>(address, more.handlerRegistered(address));
+      Inbox<H> inbox = new Inbox<>(address, delegate.handlerRegistered(address));
       if (ActorAddress.isInbox(address)) {
         inboxes.put(address, inbox);
       }
@@ -205,7 +205,7 @@ public final class Inboxes implements VertxMetricsFactory, Shareable {
     public void handlerUnregistered(Inbox<H> inbox) {
       inboxes.remove(inbox.address, inbox);
       release(inbox, 1);
-      more.handlerUnregistered(inbox.kept);
+      delegate.handlerUnregistered(inbox.kept);
     }
 
     @Override
@@ -217,65 +217,65 @@ public final class Inboxes implements VertxMetricsFactory, Shareable {
         inbox.lastProgressAt = System.nanoTime();
       }
       total.increment();
-      more.scheduleMessage(inbox.kept, local);
+      delegate.scheduleMessage(inbox.kept, local);
     }
 
     @Override
     public void discardMessage(Inbox<H> inbox, boolean local, Message<?> message) {
       if (inbox != null) {
-        took(inbox, local);
-        more.discardMessage(inbox.kept, local, message);
+        onDequeued(inbox, local);
+        delegate.discardMessage(inbox.kept, local, message);
       }
     }
 
     @Override
     public void messageDelivered(Inbox<H> inbox, boolean local) {
       if (inbox != null) {
-        took(inbox, local);
-        more.messageDelivered(inbox.kept, local);
+        onDequeued(inbox, local);
+        delegate.messageDelivered(inbox.kept, local);
       }
     }
 
     /** Updates the counters when a message leaves its queue. */
-    private void took(Inbox<H> inbox, boolean local) {
+    private void onDequeued(Inbox<H> inbox, boolean local) {
       inbox.lastProgressAt = System.nanoTime();
       int waiting = inbox.waiting.getAndUpdate(count -> Math.max(0, count - 1));
       release(inbox, Math.max(1, waiting));
       if (waiting > 0) {
         total.decrement();
       } else {
-        more.scheduleMessage(inbox.kept, local);
+        delegate.scheduleMessage(inbox.kept, local);
       }
     }
 
     @Override
     public void messageSent(String address, boolean publish, boolean local, boolean remote) {
-      more.messageSent(address, publish, local, remote);
+      delegate.messageSent(address, publish, local, remote);
     }
 
     @Override
     public void messageReceived(String address, boolean publish, boolean local, int handlers) {
-      more.messageReceived(address, publish, local, handlers);
+      delegate.messageReceived(address, publish, local, handlers);
     }
 
     @Override
     public void messageWritten(String address, int bytes) {
-      more.messageWritten(address, bytes);
+      delegate.messageWritten(address, bytes);
     }
 
     @Override
     public void messageRead(String address, int bytes) {
-      more.messageRead(address, bytes);
+      delegate.messageRead(address, bytes);
     }
 
     @Override
     public void replyFailure(String address, ReplyFailure failure) {
-      more.replyFailure(address, failure);
+      delegate.replyFailure(address, failure);
     }
 
     @Override
     public void close() {
-      more.close();
+      delegate.close();
     }
   }
 }

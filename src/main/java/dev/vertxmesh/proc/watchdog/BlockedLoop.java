@@ -164,7 +164,7 @@ record BlockedLoop(
    * Returns the failure of the blocking actor, followed by warnings for the others. The last notice
    * may ask the host to kill this JVM.
    */
-  List<Notice> notices(String proc, boolean endProc) {
+  List<Notice> notices(String proc, boolean terminatesProc) {
     List<Notice> notices = new ArrayList<>();
     Map<WatchedSpawn, Ranks> others = new LinkedHashMap<>(actors);
     if (blocker.isPresent()) {
@@ -179,7 +179,7 @@ record BlockedLoop(
     Cause cause = timeout.cause().says(who + ": " + message);
     MeshEvent warning = new MeshEvent(Kind.STALLED, subject, Status.RUNNING, cause, timeout.time());
     others.forEach((spawn, ranks) -> notices.addAll(notices(proc, message, spawn, ranks, warning)));
-    if (endProc) {
+    if (terminatesProc) {
       Notice last = notices.remove(notices.size() - 1);
       notices.add(
           new Notice(last.controller(), new HangReport(message, true, last.report().report())));

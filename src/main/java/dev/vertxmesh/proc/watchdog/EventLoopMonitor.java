@@ -59,7 +59,7 @@ public final class EventLoopMonitor implements AutoCloseable {
   private final Optional<Duration> explicitTimeout;
   private final LocalHealth.Limits limits;
   private final String proc;
-  private final boolean endProc;
+  private final boolean terminatesProc;
   private final BiConsumer<String, HangReport> reporter;
   private final WatchThreads threads = new WatchThreads();
 
@@ -99,7 +99,7 @@ public final class EventLoopMonitor implements AutoCloseable {
         Optional.of(timeout)
             .filter(any -> settings.explicit().containsKey(MeshSettings.HANG_TIMEOUT.name()));
     this.limits = LocalHealth.Limits.of(settings);
-    this.endProc = settings.get(MeshSettings.HANG_ACTION) == HangAction.END_PROC;
+    this.terminatesProc = settings.get(MeshSettings.HANG_ACTION) == HangAction.END_PROC;
     this.proc = proc;
     this.reporter = reporter;
     this.holds =
@@ -213,7 +213,7 @@ public final class EventLoopMonitor implements AutoCloseable {
                 "event loop monitor of " + proc,
                 localHealth,
                 localHealth.timer(now.minus(time), now)));
-    boolean locallyStalled = !localHealth.mayJudge(now);
+    boolean locallyStalled = !localHealth.canDetectFailures(now);
     blockedEventLoops = VertxThreads.blockedEventLoops(vertx, Pings.interval(timeout));
     watched().forEach(loop -> check(loop, now, locallyStalled));
     if (!locallyStalled) {
@@ -265,7 +265,7 @@ public final class EventLoopMonitor implements AutoCloseable {
       return;
     }
     LOG.warn("{}: {}", proc, blocked.message());
-    report(blocked.notices(proc, endProc && loop.isEventLoop()));
+    report(blocked.notices(proc, terminatesProc && loop.isEventLoop()));
     blocked.blocker().ifPresent(actor -> actor.spawn().onHang(actor.rank(), blocked.timeout()));
   }
 

@@ -88,7 +88,7 @@ final class Loop {
   Verdict check(Duration now, boolean locallyStalled) {
     Duration answered = answeredAt.getAndSet(null);
     if (answered == null && locallyStalled) {
-      pings.excuse(now);
+      pings.restartTimeout(now);
     }
     Optional<Task> running = worker.flatMap(VertxThreads::runningHandler);
     if (answered != null || !running.equals(sampled)) {

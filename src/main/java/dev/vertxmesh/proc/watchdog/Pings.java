@@ -63,7 +63,7 @@ final class Pings {
   }
 
   /** Restarts the timeout of an unanswered ping, because the whole process may have been frozen. */
-  void excuse(Duration now) {
+  void restartTimeout(Duration now) {
     waitingSince = waitingSince.map(since -> hangs ? since : now);
   }
 

@@ -66,7 +66,7 @@ public final class OptionChecks {
   /** Validates JVM options. An invalid option is not quoted, because it may hold a secret. */
   static List<String> jvmOptions(String field, List<String> options) {
     for (String option : words(field, options)) {
-      if (!option.startsWith("-") || option.chars().anyMatch(LogText::breaks)) {
+      if (!option.startsWith("-") || option.chars().anyMatch(LogText::isControl)) {
         throw new IllegalArgumentException(
             "field 'jvm-options' takes single-line items that begin with '-', as in"
                 + " -Dregion=eu or --add-opens=…");
@@ -115,7 +115,7 @@ public final class OptionChecks {
     if (time.compareTo(MIN_TIMEOUT) < 0 || time.compareTo(MAX_TIMEOUT) > 0) {
       throw new IllegalArgumentException(
           "field '%s' is %s: give a time from 1s to 30m"
-              .formatted(field, DurationText.spoken(time)));
+              .formatted(field, DurationText.formatForDisplay(time)));
     }
     return time;
   }

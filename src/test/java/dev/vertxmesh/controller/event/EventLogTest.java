@@ -81,7 +81,7 @@ class EventLogTest {
   void meshWideFailure() {
     log.record(told(CRASH), START);
     assertThat(log.stop()).isEmpty();
-    assertThat(log.trouble()).contains(told(CRASH));
+    assertThat(log.latestProblem()).contains(told(CRASH));
     assertThat(log.replay().failures()).containsExactly(told(CRASH));
   }
 
@@ -91,7 +91,7 @@ class EventLogTest {
     log.record(told(AWAY, 1), START);
     assertThat(log.since(0)).hasSize(1);
     assertThat(log.replay().failures()).isEmpty();
-    assertThat(log.trouble()).isEmpty();
+    assertThat(log.latestProblem()).isEmpty();
   }
 
   @Test
@@ -129,10 +129,10 @@ class EventLogTest {
   @DisplayName("the latest failure has its cause and all its ranks, and stops are ignored")
   void trouble() {
     log.record(told(STOP, 4), START);
-    assertThat(log.trouble()).isEmpty();
+    assertThat(log.latestProblem()).isEmpty();
     log.record(told(CRASH, 1), START);
     log.record(told(OTHER_CRASH, 2), START);
-    assertThat(log.trouble()).contains(told(OTHER_CRASH, 2));
+    assertThat(log.latestProblem()).contains(told(OTHER_CRASH, 2));
   }
 
   @Test
@@ -151,7 +151,8 @@ class EventLogTest {
         .filteredOn(end -> !end.cause().thrown().orElseThrow().stack().isEmpty())
         .hasSize(300);
     assertThat(told.get(4_999).toString()).endsWith("IllegalStateException: cause 4999");
-    assertThat(log.latestEnds(1_000, START)).allMatch(end -> end.cause().thrown().isPresent());
+    assertThat(log.latestTerminations(1_000, START))
+        .allMatch(end -> end.cause().thrown().isPresent());
 
     log.record(
         new MeshEvent(
@@ -172,7 +173,7 @@ class EventLogTest {
     MeshEvent over = happened(Kind.ENDED);
     log.record(over, START);
 
-    assertThat(log.latestEnds(1_000, START.plusSeconds(2)))
+    assertThat(log.latestTerminations(1_000, START.plusSeconds(2)))
         .containsExactly(end("first", Ranks.of(0, 2)), end("second", Ranks.of(1)), over);
     assertThat(log.forgotten()).isZero();
   }
@@ -185,7 +186,7 @@ class EventLogTest {
       log.record(end("rank " + rank, Ranks.of(rank)), START);
     }
 
-    assertThat(log.latestEnds(1_000, START))
+    assertThat(log.latestTerminations(1_000, START))
         .containsExactly(end("rank 3", Ranks.of(3)), end("rank 4", Ranks.of(4)));
     assertThat(log.forgotten()).isEqualTo(3);
   }
@@ -197,8 +198,8 @@ class EventLogTest {
     log.record(end("old", Ranks.of(0)), START);
     log.record(end("new", Ranks.of(1)), START.plusSeconds(1));
 
-    assertThat(log.latestEnds(1_000, START.plus(HOUR))).hasSize(2);
-    assertThat(log.latestEnds(1_000, START.plus(HOUR).plusSeconds(1)))
+    assertThat(log.latestTerminations(1_000, START.plus(HOUR))).hasSize(2);
+    assertThat(log.latestTerminations(1_000, START.plus(HOUR).plusSeconds(1)))
         .containsExactly(end("new", Ranks.of(1)));
     assertThat(log.forgotten()).isOne();
   }
@@ -208,11 +209,11 @@ class EventLogTest {
   void extremes() {
     EventLog ageless = log(3, 1, Duration.ZERO);
     ageless.record(end("old", Ranks.of(0)), START);
-    assertThat(ageless.latestEnds(1_000, START.plus(Duration.ofDays(300)))).hasSize(1);
+    assertThat(ageless.latestTerminations(1_000, START.plus(Duration.ofDays(300)))).hasSize(1);
 
     EventLog none = log(3, 0, HOUR);
     none.record(end("old", Ranks.of(0)), START);
-    assertThat(none.latestEnds(1_000, START)).isEmpty();
+    assertThat(none.latestTerminations(1_000, START)).isEmpty();
     assertThat(none.forgotten()).isOne();
   }
 

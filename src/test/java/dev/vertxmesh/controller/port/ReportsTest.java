@@ -18,7 +18,7 @@ import org.junit.jupiter.params.provider.EnumSource.Mode;
 class ReportsTest {
 
   private static Optional<MeshEvent> eventOf(ResourceState state) {
-    return Reports.end(state, () -> Samples.ACTOR);
+    return Reports.terminationEvent(state, () -> Samples.ACTOR);
   }
 
   @ParameterizedTest(name = "{0}")

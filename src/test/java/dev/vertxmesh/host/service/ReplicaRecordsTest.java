@@ -55,7 +55,7 @@ final class ReplicaRecordsTest {
   }
 
   private Entry read(String content) throws IOException {
-    String proc = Json.readNews(SpawnProcs.class, golden().getJsonObject("request")).procId(0);
+    String proc = Json.readLenient(SpawnProcs.class, golden().getJsonObject("request")).procId(0);
     Path folder = Files.createDirectories(state.resolve("replicas"));
     Files.writeString(folder.resolve(proc + "." + TOKEN + ".json"), content);
     return new ReplicaRecords(state).list().get(0);

@@ -46,7 +46,7 @@ class HostAgentOptionsTest {
   @Test
   @DisplayName("procs get the keys that their host has read, even if the file changes")
   void keys() throws IOException {
-    Path file = KeyFile.make(parent.resolve("keys.p12"));
+    Path file = KeyFile.generate(parent.resolve("keys.p12"));
     JsonObject config =
         new JsonObject()
             .put("mesh.host.name", "alpha")

@@ -80,7 +80,7 @@ class Http1ParserTest {
   }
 
   @Test
-  void givesUpOnALengthThatItHasNotKeptWhole() {
+  void stopsParsingAtATruncatedContentLength() {
     assertThat(parse(false, "HTTP/1.1 200|Content-Length:" + " ".repeat(48) + "12||"))
         .containsExactly("NOT_HTTP");
   }

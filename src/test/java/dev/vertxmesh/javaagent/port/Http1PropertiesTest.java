@@ -32,7 +32,7 @@ class Http1PropertiesTest {
   }
 
   @Test
-  void aWellFormedHeadInOneWriteAlwaysChanges() {
+  void alwaysRewritesAWellFormedHeadInASingleWrite() {
     forEachSeed(
         random ->
             assertThat(checkResponse(message(OK, random), WHOLE, sizes(random)))
@@ -40,7 +40,7 @@ class Http1PropertiesTest {
   }
 
   @Test
-  void theParserFindsTheSameHoweverTheBytesAreSplit() {
+  void parsingDoesNotDependOnHowTheBytesAreSplit() {
     forEachSeed(random -> checkParser(anyBytes(random), sizes(random)));
   }
 
@@ -59,7 +59,7 @@ class Http1PropertiesTest {
   }
 
   @Test
-  void aHeadInSeveralWritesChangesUnlessItsKeepAliveHasBeenSent() throws IOException {
+  void rewritesASplitHeadUnlessItsKeepAliveHeaderWasSent() throws IOException {
     String response = OK + "\nA: b\nKeep-Alive: 5\nConnection: Keep-Alive,\n a\n\n";
 
     assertThat(checkResponse(OK + "\nA: b\n\n", BYTEWISE, WHOLE))
@@ -70,7 +70,7 @@ class Http1PropertiesTest {
   }
 
   @Test
-  void aHeadChangesUpToTheLimit() throws IOException {
+  void rewritesAResponseHeadUpToTheSizeLimit() throws IOException {
     String head = OK + "\nA: b" + "\n c".repeat(20_000);
     String longest = head + "c".repeat(LastResponse.MAX_HEAD_BYTES - head.length() - 2);
 

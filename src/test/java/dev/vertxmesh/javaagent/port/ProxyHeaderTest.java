@@ -42,7 +42,7 @@ class ProxyHeaderTest {
 
   @ParameterizedTest
   @CsvSource({"GET /, 0", "PUT /, 1", "PROPFIND /, 3", "PROXY x, 107"})
-  void givesBackWhatIsNoHeader(String start, int taken) {
+  void returnsBytesThatAreNotAProxyHeader(String start, int taken) {
     String text = start + "x".repeat(200);
     int at = 0;
     while (header.take((byte) text.charAt(at))) {

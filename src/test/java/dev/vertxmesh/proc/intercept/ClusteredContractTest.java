@@ -84,7 +84,7 @@ class ClusteredContractTest extends ReplicaContract {
 
   @Override
   protected void beginStop(Duration stopTimeout) {
-    bench.stop(Ranks.of(0), Deadlines.toAnswerFor(stopTimeout));
+    bench.stop(Ranks.of(0), Deadlines.stopDeadlineFor(stopTimeout));
   }
 
   @Override

@@ -98,7 +98,7 @@ class ClusteredEvidenceTest extends EvidenceContract {
                         .transform(
                             sent ->
                                 Future.succeededFuture(
-                                    ReplyFailures.isNobodyThere(sent.cause())))));
+                                    ReplyFailures.hasNoConsumer(sent.cause())))));
     assertThat(bench.state(0).status()).isEqualTo(Status.RUNNING);
     bench.stop(Ranks.of(0), ProcBench.PATIENCE);
     assertThat(bench.awaitStatus(0, Status.STOPPED).event().orElseThrow().cause().message())

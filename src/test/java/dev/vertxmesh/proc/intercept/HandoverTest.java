@@ -66,7 +66,9 @@ class HandoverTest {
   void noRequestFails(boolean keys, @TempDir Path directory) throws IOException {
     STOPPED.clear();
     try (TestCluster cluster =
-        keys ? TestCluster.with(KeyFile.make(directory.resolve("keys.p12"))) : TestCluster.of(0)) {
+        keys
+            ? TestCluster.with(KeyFile.generate(directory.resolve("keys.p12")))
+            : TestCluster.of(0)) {
       Vertx client = cluster.addData();
       try (ProcBench first = ProcBench.in(cluster, "p1");
           ProcBench second = ProcBench.in(cluster, "p2")) {

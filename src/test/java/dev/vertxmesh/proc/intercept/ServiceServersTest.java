@@ -159,7 +159,7 @@ class ServiceServersTest {
   @Test
   void serversThatRedirectPlainRequestsPassTheHealthCheck(@TempDir Path folder) throws IOException {
     Path keys = folder.resolve("keys.p12");
-    KeyFile.make(keys);
+    KeyFile.generate(keys);
     spawn(Web.class, JsonObject.of("keys", keys.toString()), Optional.of("/health"));
     bench.awaitStatus(0, Status.RUNNING);
     assertThat(bench.traffic().unhealthy()).isEmpty();
@@ -188,7 +188,7 @@ class ServiceServersTest {
     bench.awaitStatus(0, Status.RUNNING);
     try (Socket socket = connect()) {
       awaitRequest(socket);
-      bench.stop(Ranks.of(0), Deadlines.toAnswerFor(Duration.ofSeconds(1)));
+      bench.stop(Ranks.of(0), Deadlines.stopDeadlineFor(Duration.ofSeconds(1)));
       assertThat(bench.awaitStatus(0, Status.STOPPED).event().orElseThrow().cause().message())
           .endsWith("1 request was interrupted");
     }

@@ -80,7 +80,7 @@ class PingsTest {
   void excused() {
     pings.pinged(ms(0));
     pings.check(ms(250));
-    pings.excuse(ms(9000));
+    pings.restartTimeout(ms(9000));
 
     assertThat(pings.check(ms(9000)).finding()).isEqualTo(LoopChange.NOTHING);
     for (long at = 9250; at <= 10_000; at += 250) {
@@ -92,12 +92,12 @@ class PingsTest {
   @Test
   @DisplayName("A stall of the monitor has no effect after a declared hang, or without a ping")
   void tooLateToExcuse() {
-    pings.excuse(ms(0));
+    pings.restartTimeout(ms(0));
     assertThat(pings.isPingDue()).isTrue();
     pings.pinged(ms(0));
     lookUntil(1100);
 
-    pings.excuse(ms(1200));
+    pings.restartTimeout(ms(1200));
 
     assertThat(pings.answered(ms(1500))).isEqualTo(new Verdict(LoopChange.RECOVERED, ms(1500)));
   }

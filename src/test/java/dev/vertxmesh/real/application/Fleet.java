@@ -80,7 +80,7 @@ final class Fleet implements AutoCloseable {
 
   Path keys() throws IOException {
     Path keys = directory.resolve("keys.p12");
-    return Files.exists(keys) ? keys : KeyFile.make(keys);
+    return Files.exists(keys) ? keys : KeyFile.generate(keys);
   }
 
   /** Lets the JVMs join through {@code ClusteredVertx}, with mutual TLS and {@code lan.xml}. */

@@ -29,7 +29,7 @@ final class MockKubernetes {
   MockKubernetes(Vertx vertx, String address, Path account) throws IOException {
     this.address = address;
     this.account = account;
-    KeyFile keys = KeyFile.read(KeyFile.make(account.resolve("server.p12"), List.of(address)));
+    KeyFile keys = KeyFile.read(KeyFile.generate(account.resolve("server.p12"), List.of(address)));
     Files.writeString(account.resolve("ca.crt"), keys.pem());
     Files.writeString(account.resolve("namespace"), "retail");
     issueToken();

@@ -90,7 +90,7 @@ class SampleIT {
     Map<String, String> environment = new HashMap<>(kubernetes.environment());
     environment.put("POD_SELECTOR", "app=shop");
     environment.put("CLUSTER_CONFIG", clusterFile().toString());
-    environment.put("CLUSTER_KEYS", KeyFile.make(directory.resolve("keys.p12")).toString());
+    environment.put("CLUSTER_KEYS", KeyFile.generate(directory.resolve("keys.p12")).toString());
     Node[] pods = new Node[3];
     for (int index = 0; index < pods.length; index++) {
       String name = "shop-" + index;

@@ -16,10 +16,10 @@ import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
 /** The commands that stop, kill and restart ranks, and drain hosts. */
-final class EndCommands {
-  private EndCommands() {}
+final class StopCommands {
+  private StopCommands() {}
 
-  private abstract static class EndCommand extends ClientCommand {
+  private abstract static class TerminatingCommand extends ClientCommand {
     @Option(
         names = "--reason",
         defaultValue = "by the mesh command",
@@ -35,12 +35,12 @@ final class EndCommands {
         })
     Duration deadline;
 
-    JsonObject withTerms(JsonObject body) {
+    JsonObject withReasonAndDeadline(JsonObject body) {
       return body.put("reason", reason).put("deadline", deadline.toMillis() + "ms");
     }
 
     /** Stops or kills ranks, and fails if any of them is still running. */
-    JsonObject end(ClusterSession session, Target selection, String operation) {
+    JsonObject terminate(ClusterSession session, Target selection, String operation) {
       return sendCommand(session, "stopping ", selection, operation, "left", "had not stopped");
     }
 
@@ -53,7 +53,7 @@ final class EndCommands {
         String overdueField,
         String problem) {
       String path = selection.path() + "/" + operation;
-      JsonObject body = withTerms(selection.body());
+      JsonObject body = withReasonAndDeadline(selection.body());
       boolean ownTimeouts = selection.isService() && !isGiven("--deadline");
       if (ownTimeouts) {
         body.remove("deadline");
@@ -64,7 +64,7 @@ final class EndCommands {
                   .follow(selection.mesh(), session.post(path, body))
               : session.post(
                   progressPrefix + selection,
-                  ownTimeouts ? Services.LONGEST : deadline,
+                  ownTimeouts ? Services.MAX_WAIT : deadline,
                   path,
                   body);
       warnOfUnconfirmed(selection, result);
@@ -98,7 +98,7 @@ final class EndCommands {
         "  ${COMMAND-FULL-NAME} scores --reason \"new model\" --deadline 30s",
         "  ${COMMAND-FULL-NAME} scores/0-3,8"
       })
-  static final class StopCommand extends EndCommand {
+  static final class StopCommand extends TerminatingCommand {
 
     @Parameters(
         paramLabel = "<mesh>[/<ranks>]",
@@ -114,7 +114,7 @@ final class EndCommands {
       List<JsonObject> meshes = session.list("meshes");
       Target selection = named.among(meshes);
       meshes.removeIf(mesh -> !selection.mesh().equals(mesh.getString("on")) || hasEnded(mesh));
-      JsonObject result = end(session, selection, "stop");
+      JsonObject result = terminate(session, selection, "stop");
       warnOfDroppedCasts(result);
       String forced = result.getString("forced");
       if (json) {
@@ -155,7 +155,7 @@ final class EndCommands {
         "  ${COMMAND-FULL-NAME} shop --reason \"new certificate\"",
         "  ${COMMAND-FULL-NAME} scores/3"
       })
-  static final class RestartCommand extends EndCommand {
+  static final class RestartCommand extends TerminatingCommand {
 
     @Parameters(
         paramLabel = "<mesh>[/<ranks>]",
@@ -181,7 +181,7 @@ final class EndCommands {
         "A proc gets SIGKILL, and its actors die with it. Killed ranks count as stopped."
       },
       footer = {"  ${COMMAND-FULL-NAME} pool/1", "  ${COMMAND-FULL-NAME} scores --yes"})
-  static final class KillCommand extends EndCommand {
+  static final class KillCommand extends TerminatingCommand {
 
     @Parameters(
         paramLabel = "<mesh>[/<ranks>]|<proc>",
@@ -202,7 +202,7 @@ final class EndCommands {
             "that kills " + count + ": " + selection + ". Add --yes to kill them all.");
       }
       JsonObject result =
-          count == 0 ? new JsonObject().put("ranks", "") : end(session, selection, "kill");
+          count == 0 ? new JsonObject().put("ranks", "") : terminate(session, selection, "kill");
       if (json) {
         console.json(result);
       } else {
@@ -260,7 +260,7 @@ final class EndCommands {
         "`mesh rebalance` lets ranks migrate back."
       },
       footer = {"  ${COMMAND-FULL-NAME} alpha --deadline 30s", "  ${COMMAND-FULL-NAME} --all"})
-  static final class DrainCommand extends EndCommand {
+  static final class DrainCommand extends TerminatingCommand {
 
     @Parameters(paramLabel = "<host>", arity = "0..*", description = "The names of hosts.")
     private List<String> hosts = new ArrayList<>();
@@ -281,7 +281,7 @@ final class EndCommands {
       List<CompletableFuture<JsonObject>> requests = new ArrayList<>();
       for (String host : hosts) {
         String path = ClusterSession.path("hosts", host, "drain");
-        JsonObject body = withTerms(new JsonObject());
+        JsonObject body = withReasonAndDeadline(new JsonObject());
         if (!isGiven("--deadline")) {
           body.remove("deadline");
         }
@@ -311,7 +311,7 @@ final class EndCommands {
 
     private JsonObject awaitDrain(CompletableFuture<JsonObject> request) {
       try {
-        Duration limit = isGiven("--deadline") ? deadline.plusMinutes(1) : Services.LONGEST;
+        Duration limit = isGiven("--deadline") ? deadline.plusMinutes(1) : Services.MAX_WAIT;
         return await.get("draining", limit, request);
       } catch (CliException failure) {
         throw failure.exitCode() == ExitCode.CONFLICT

@@ -15,12 +15,13 @@ import java.util.Map;
 import java.util.Optional;
 
 /**
- * Copies a record to its twin in {@link Format2}, or back. Twins have the same components in the
- * same order, whatever their names, and an enum constant of the reconciler is stored as a string.
+ * Copies a record to its counterpart in {@link Format2}, or back. Both have the same components in
+ * the same order, whatever their names, and an enum constant of the reconciler is stored as a
+ * string.
  */
-final class Twins {
+final class RecordMapper {
 
-  private static final Map<Enum<?>, String> WORDS =
+  private static final Map<Enum<?>, String> STORED_NAMES =
       Map.ofEntries(
           Map.entry(Rollout.State.RUNNING, "RUNNING"),
           Map.entry(Rollout.State.HALTED, "HALTED"),
@@ -62,13 +63,14 @@ final class Twins {
         }
       };
 
-  private Twins() {}
+  private RecordMapper() {}
 
-  static <T> T copy(Object record, Class<T> twin) {
+  static <T> T copy(Object record, Class<T> counterpart) {
     RecordComponent[] from = COMPONENTS.get(record.getClass());
-    RecordComponent[] to = COMPONENTS.get(twin);
+    RecordComponent[] to = COMPONENTS.get(counterpart);
     if (from.length != to.length) {
-      throw new IllegalStateException(twin + " needs the components of " + record.getClass());
+      throw new IllegalStateException(
+          counterpart + " needs the components of " + record.getClass());
     }
     Class<?>[] types = new Class<?>[to.length];
     Object[] values = new Object[to.length];
@@ -77,10 +79,11 @@ final class Twins {
         types[index] = to[index].getType();
         values[index] = value(from[index].getAccessor().invoke(record), to[index].getGenericType());
       }
-      return twin.getDeclaredConstructor(types).newInstance(values);
+      return counterpart.getDeclaredConstructor(types).newInstance(values);
     } catch (InvocationTargetException refused) {
       throw ErrorCode.BAD_REQUEST.because(
-          "a stored %s is incomplete: %s".formatted(twin.getSimpleName(), refused.getCause()));
+          "a stored %s is incomplete: %s"
+              .formatted(counterpart.getSimpleName(), refused.getCause()));
     } catch (ReflectiveOperationException hidden) {
       throw new IllegalStateException(hidden);
     }
@@ -102,12 +105,12 @@ final class Twins {
     if (type.isEnum()) {
       return constant(value, type);
     }
-    return value instanceof Enum<?> constant ? WORDS.get(constant) : copy(value, type);
+    return value instanceof Enum<?> constant ? STORED_NAMES.get(constant) : copy(value, type);
   }
 
   private static Object constant(Object word, Class<?> type) {
     for (Object constant : type.getEnumConstants()) {
-      if (word.equals(WORDS.get(constant))) {
+      if (word.equals(STORED_NAMES.get(constant))) {
         return constant;
       }
     }
