@@ -360,7 +360,11 @@ final class ClassArchives {
                     .compose(exit -> vertx.executeBlocking(() -> keep(part, key, exit), false))
                     .onFailure(failed -> disableAndDelete(part)))
         .onSuccess(file -> LOG.info("procs now start from the class archive {}", file))
-        .onFailure(why -> LOG.info("procs start without an archive: {}", why.toString()));
+        .onFailure(
+            why ->
+                LOG.info(
+                    "could not create the class archive, so procs start without it: {}",
+                    why.toString()));
   }
 
   private static void requireFreeSpace(Path directory) throws IOException {

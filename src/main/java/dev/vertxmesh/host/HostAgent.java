@@ -184,7 +184,7 @@ public final class HostAgent extends AgentVerticle {
     return ask(Host::refusal);
   }
 
-  /** Describes why this agent cannot launch procs, even if it accepts them. From any thread. */
+  /** Describes why this agent cannot launch procs, even if it accepts them. Thread-safe. */
   public Future<Optional<String>> launchProblem() {
     return host.map(
             running ->
@@ -197,7 +197,7 @@ public final class HostAgent extends AgentVerticle {
         .orElseGet(() -> Future.failedFuture(NOT_DEPLOYED));
   }
 
-  /** The replicas of this host that Prometheus can scrape. From any thread. */
+  /** The replicas of this host that Prometheus can scrape. Thread-safe. */
   public Future<List<Target>> metricsTargets() {
     return host.map(
             running ->
@@ -220,14 +220,14 @@ public final class HostAgent extends AgentVerticle {
 
   /**
    * The time that the stop timeouts of services add to the shutdown of this agent, and so to every
-   * deadline around it. Zero until the shutdown has begun. From any thread.
+   * deadline around it. Zero until the shutdown has begun. Thread-safe.
    */
   public Duration stopExtension() {
     return stopExtension;
   }
 
   /**
-   * Lets this host accept a reload. From any thread.
+   * Lets this host accept a reload. Thread-safe.
    *
    * @param check throws, with the reason, if the next run of this host would not start; may block
    * @return completes once a reload is accepted. The caller then undeploys this agent, which leaves

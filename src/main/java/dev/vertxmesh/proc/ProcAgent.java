@@ -612,19 +612,19 @@ public final class ProcAgent extends AgentVerticle {
     return exitCause.filter(cause -> cause.learned() == DetectedBy.REQUEST).isPresent();
   }
 
-  /** Renews the leases of meshes whose controllers are failing over. From any thread. */
+  /** Renews the leases of meshes whose controllers are failing over. Thread-safe. */
   void renewLeases(List<String> meshes) {
     context.runOnContext(turn -> meshes.forEach(leases::renew));
   }
 
-  /** Stops all actors; a JVM that a host started then exits. From any thread. */
+  /** Stops all actors; a JVM that a host started then exits. Thread-safe. */
   void shutDown(String reason, Duration deadline) {
     context.runOnContext(turn -> stopActors(Stop.graceful(Stop.requested(reason), deadline)));
   }
 
   /**
    * As {@link #shutDown}, without reports: the exit of this JVM is a failure, which its host
-   * reports. From any thread.
+   * reports. Thread-safe.
    */
   void shutDownWithoutReports(String reason, Duration deadline) {
     context.runOnContext(

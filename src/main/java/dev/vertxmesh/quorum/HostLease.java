@@ -115,7 +115,7 @@ final class HostLease {
     }
   }
 
-  /** Sets whether this host does without quorum, whatever the votes. */
+  /** While suspended, this host has no quorum, regardless of the votes. */
   void setSuspended(boolean suspend) {
     suspended = suspend;
     if (suspend) {

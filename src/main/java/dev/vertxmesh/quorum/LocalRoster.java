@@ -42,7 +42,7 @@ final class LocalRoster {
   private Set<String> voters = Set.of();
 
   private boolean leaving;
-  private Runnable onDeserted = () -> {};
+  private Runnable onMajorityLost = () -> {};
 
   /** {@code exitGrace} is how long procs may outlive a host that has crashed. */
   LocalRoster(Voter self, FailureDetector peers, Duration exitGrace) {
@@ -52,8 +52,8 @@ final class LocalRoster {
   }
 
   /** Sets what happens when a list becomes {@linkplain Roster#deserted deserted}. */
-  void onDeserted(Runnable action) {
-    onDeserted = action;
+  void onMajorityLost(Runnable action) {
+    onMajorityLost = action;
   }
 
   // Changes
@@ -87,7 +87,7 @@ final class LocalRoster {
 
   private void noteChanges(Roster previous, Roster next) {
     if (!previous.deserted().containsAll(next.deserted())) {
-      onDeserted.run();
+      onMajorityLost.run();
     }
     previous.listed().forEach(voter -> peers.peer(voter.node()).fencedAt = peers.now());
     next.newest().voters().stream()

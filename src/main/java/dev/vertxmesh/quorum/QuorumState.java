@@ -10,20 +10,22 @@ import java.util.Optional;
  * The quorum rules of one host, without I/O. This class passes heartbeats to the parts that apply
  * them.
  *
+ * <p>A {@link Roster} holds the current voter list and any proposed ones. A proposed list is
+ * <em>settled</em> (committed) when it replaces the earlier lists.
+ *
  * <ol>
- *   <li>A host in the newest voter list has quorum for its timeout after it <em>sent</em>
- *       heartbeats that a majority answered with its own roster ({@link HostLease}).
+ *   <li>A host in the newest voter list holds quorum for one timeout, measured from when it
+ *       <em>sent</em> the last heartbeats that a majority acknowledged with a matching roster
+ *       ({@link HostLease}).
  *   <li>A list that removes a host is settled only by a majority whose votes for that host have
- *       expired. So a host that is in no list has no quorum, and has fenced itself ({@link
- *       Fencing}).
- *   <li>A list is settled only once a majority of it has caught up from a majority of the earlier
- *       ones. So every majority has a host with each confirmed revision of a mesh.
+ *       expired. A removed host has therefore lost quorum and fenced itself ({@link Fencing}).
+ *   <li>A list is settled only after a majority of its voters have synchronized with a majority of
+ *       the previous voters. Every majority therefore holds each confirmed revision of a mesh.
  *   <li>The first reachable voter adds new hosts and removes lost ones. Safety does not depend on
  *       there being only one such host ({@link Reconfiguration}).
- *   <li>A host that changes to another cluster gets no quorum there until a majority of its old one
- *       has followed (the new cluster then absorbs the old one), or until it has fenced itself
- *       ({@link ClusterFormation}). If it returns, it brings back the roster with which it has
- *       left.
+ *   <li>A host that moves to another cluster gets no quorum there until a majority of its old
+ *       cluster has moved too (the clusters then merge), or until it has fenced itself ({@link
+ *       ClusterFormation}). If it returns, it restores the roster that it had when it left.
  * </ol>
  *
  * <p>In a large cluster, only a {@linkplain LocalRoster#propagatesChanges speaker} spreads changes.
@@ -44,7 +46,7 @@ final class QuorumState {
   /**
    * Creates a host without quorum.
    *
-   * @param founders how many hosts without a roster it takes to found one
+   * @param founders the number of new hosts needed to bootstrap a cluster
    * @param initialHosts how many hosts must agree on the roster before the first quorum
    * @param exitGrace how long procs may outlive a host that has crashed
    */
@@ -60,7 +62,7 @@ final class QuorumState {
     this.formation = new ClusterFormation(self, founders, peers, roster, lease, nodes);
     if (self.isDiskless()) {
       // The surviving records may not know which ranks run here, so those must stop.
-      roster.onDeserted(lease::expire);
+      roster.onMajorityLost(lease::expire);
     }
   }
 
@@ -116,7 +118,7 @@ final class QuorumState {
   void onRequest(Heartbeat request) {
     learn(request);
     if (self.isDiskless()) {
-      // Of two hosts that start together, one may have found no handler at the other.
+      // Our own heartbeat may have failed with NO_HANDLERS because the peer was still starting.
       Peer peer = peers.peer(request.from().node());
       peer.requestedAt = peers.now();
       peer.abstains = false;
@@ -160,7 +162,7 @@ final class QuorumState {
     return heartbeat(node, true);
   }
 
-  /** A reply that is no vote for any roster. */
+  /** A reply that does not count as a vote. */
   Heartbeat abstention() {
     return new Heartbeat(
         self,
@@ -224,8 +226,8 @@ final class QuorumState {
   }
 
   /**
-   * Whether nothing is changing, and every voter has answered the recent heartbeats of {@code
-   * askedAt}. Applications then send only every third round, to save processor time.
+   * Whether nothing is changing, and every voter has answered the heartbeats recently sent at
+   * {@code askedAt}. Applications then send only every third round, to save processor time.
    */
   boolean maySkipRound(Duration askedAt) {
     if (peers.hasPassed(askedAt.plus(self.timeout().dividedBy(6))) || !lease.holds()) {

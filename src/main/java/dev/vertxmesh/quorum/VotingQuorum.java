@@ -673,7 +673,8 @@ public final class VotingQuorum implements Quorum {
       return "; "
           + nodes
               .obstacle()
-              .orElse("they are forgotten soon after the list of nodes has dropped them");
+              .orElse(
+                  "they stop counting toward quorum soon after the list of nodes no longer names them");
     }
     return self.isDiskless()
         ? "; to recover from this automatically, supply the list of nodes with MeshOptions.nodes"

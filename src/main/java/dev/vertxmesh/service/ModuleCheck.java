@@ -37,7 +37,7 @@ final class ModuleCheck {
     this.application = application;
   }
 
-  /** Names the modules that cannot link, and a member that one of them misses. Blocks. */
+  /** Names the modules that cannot link, and one missing method or field. Blocks. */
   static Optional<String> problem(ApplicationJar jar) throws IOException {
     SortedMap<String, Use> broken = new TreeMap<>();
     try (URLClassLoader loader = Program.loader(jar.classPath())) {

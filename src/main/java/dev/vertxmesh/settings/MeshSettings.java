@@ -215,7 +215,7 @@ public final class MeshSettings {
   public static final Setting<Integer> OWNER_RETRIES =
       declare("mesh.owner.retries", integer(0, 100_000), "30")
           .means(
-              "How often an unacknowledged notice is resent to the owner.",
+              "How many times an unacknowledged notice is resent to the owner.",
               "Low: a briefly unreachable owner misses it. High: a dead one costs messages.");
 
   public static final Setting<Duration> ASK_TIMEOUT =

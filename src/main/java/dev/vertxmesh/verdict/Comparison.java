@@ -143,7 +143,7 @@ final class Comparison {
         connections.slowerThan(RouteComparison.slowFrom(oldFirstRequests, warmUp)),
         newReplicaShare);
     latencyTrend.add(sum.latency());
-    slow.standing(
+    slow.status(
         warmUp.judge(latencyTrend.hasPassed(slow.tolerated()), cold, latencyTrend.isSteady()));
   }
 
@@ -152,7 +152,7 @@ final class Comparison {
    * event loop.
    */
   private boolean excusesHolds() {
-    return (warmUp.granted() && !warmUp.isOver())
+    return (warmUp.configured() && !warmUp.isOver())
         || (cold && routes.values().stream().noneMatch(RouteComparison::isSlowBeyondWarmUp));
   }
 

@@ -138,7 +138,7 @@ final class RouteComparison {
    */
   void weigh(WarmUp warmUp, boolean cold, boolean logins) {
     boolean steady = latencyTrend.isSteady();
-    slow.standing(
+    slow.status(
         warmUp.judge(
             latencyTrend.hasPassed(slow.tolerated()),
             matchesOldWarmUp || (cold && !steady),
@@ -146,7 +146,7 @@ final class RouteComparison {
     boolean lockedOut =
         denialTrend.isAllBad()
             && (repeatedDenials >= REPEATED_DENIALS || denialTrend.total().all() >= Trend.MANY);
-    denials.standing(
+    denials.status(
         warmUp.judge(
             denialTrend.hasPassed(denials.tolerated()),
             logins && !(lockedOut && warmUp.isOver()),

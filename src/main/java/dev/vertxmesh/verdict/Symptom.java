@@ -11,13 +11,13 @@ import dev.vertxmesh.verdict.SequentialTest.Counts;
 final class Symptom {
 
   /** Whether the symptom counts against the version, or may be due to a cold JVM. */
-  enum Standing {
-    COUNTS,
+  enum Status {
+    CONFIRMED,
     /** The symptom may be temporary, so the trial waits for it to disappear. */
-    AWAITED,
+    PENDING,
     /** It has outlasted the warm-up, but a new replica of the old version would have it too. */
-    EXCUSED,
-    PASSED
+    TOLERATED,
+    RESOLVED
   }
 
   private static final int CONNECTION_TEST_PERSISTENCE = 2;
@@ -27,7 +27,7 @@ final class Symptom {
   private final int persistence;
   private SequentialTest requests;
   private SequentialTest connections;
-  private Standing standing = Standing.COUNTS;
+  private Status status = Status.CONFIRMED;
 
   /** The new version's bad connections in excess of its expected share; its variance follows. */
   private double surplus;
@@ -59,8 +59,8 @@ final class Symptom {
     variance += newReplicaShare * (1 - newReplicaShare) * bad;
   }
 
-  void standing(Standing next) {
-    standing = next;
+  void status(Status next) {
+    status = next;
   }
 
   /**
@@ -68,7 +68,7 @@ final class Symptom {
    * against the next replica.
    */
   void onNewReplica() {
-    if (standing != Standing.COUNTS && requests.isLikelyWorse()) {
+    if (status != Status.CONFIRMED && requests.isLikelyWorse()) {
       reset();
     }
   }
@@ -88,7 +88,7 @@ final class Symptom {
    * the old version look better than it is.
    */
   boolean isWorse(double falseAlarms) {
-    return standing == Standing.COUNTS
+    return status == Status.CONFIRMED
         && requests.isWorse(falseAlarms)
         && connections.isWorse(falseAlarms)
         && surplus >= STANDARD_DEVIATIONS * Math.sqrt(variance);
@@ -96,18 +96,18 @@ final class Symptom {
 
   /** Whether the requests are worse, but that is either unconfirmed by connections or excused. */
   boolean isUnproven(double falseAlarms) {
-    return standing != Standing.PASSED && requests.isWorse(falseAlarms);
+    return status != Status.RESOLVED && requests.isWorse(falseAlarms);
   }
 
   boolean isLikelyWorse() {
-    return standing == Standing.COUNTS && requests.isLikelyWorse();
+    return status == Status.CONFIRMED && requests.isLikelyWorse();
   }
 
   boolean isSuspect() {
-    return standing == Standing.COUNTS && requests.isSuspect();
+    return status == Status.CONFIRMED && requests.isSuspect();
   }
 
   boolean isAwaited() {
-    return standing == Standing.AWAITED && requests.isSuspect();
+    return status == Status.PENDING && requests.isSuspect();
   }
 }

@@ -1,24 +1,24 @@
 package dev.vertxmesh.verdict;
 
-import dev.vertxmesh.verdict.Symptom.Standing;
+import dev.vertxmesh.verdict.Symptom.Status;
 
 /**
- * Decides which symptoms are excused because the JVM of the newest replica is still warming up.
+ * Decides which symptoms are tolerated because the JVM of the newest replica is still warming up.
  * Times are in milliseconds.
  *
  * @param age for how long that replica has been ready
  * @param limit for how long a trial waits for it to warm up; zero if it is warm already
- * @param granted whether the service has configured that time, which then applies even without
+ * @param configured whether the service has configured that time, which then applies even without
  *     signs of improvement
  */
-record WarmUp(long age, long limit, boolean granted) {
+record WarmUp(long age, long limit, boolean configured) {
 
   static final WarmUp NONE = new WarmUp(Long.MAX_VALUE, 0, false);
 
-  /** The latency that is excused in a JVM that is one second old; it falls with the age. */
+  /** The latency tolerated in a JVM that is one second old; it decreases as the JVM ages. */
   private static final long MARGIN_MICROS = 600_000;
 
-  /** Before this age, latency and held event loops do not count at all. */
+  /** Before this age, latency and blocked event loops do not count at all. */
   private static final long COLD_MILLIS = 2_000;
 
   long marginMicros() {
@@ -32,16 +32,17 @@ record WarmUp(long age, long limit, boolean granted) {
   /**
    * Decides whether a symptom counts now.
    *
-   * @param explained whether any new replica would have it
-   * @param steady whether it shows no sign of improving
+   * @param resolved whether the symptom has disappeared
+   * @param expectedWhenCold whether any cold JVM would show it
+   * @param notImproving whether it shows no sign of improving
    */
-  Standing judge(boolean passed, boolean explained, boolean steady) {
-    if (passed) {
-      return Standing.PASSED;
+  Status judge(boolean resolved, boolean expectedWhenCold, boolean notImproving) {
+    if (resolved) {
+      return Status.RESOLVED;
     }
     if (isOver()) {
-      return explained ? Standing.EXCUSED : Standing.COUNTS;
+      return expectedWhenCold ? Status.TOLERATED : Status.CONFIRMED;
     }
-    return granted || explained || !steady ? Standing.AWAITED : Standing.COUNTS;
+    return configured || expectedWhenCold || !notImproving ? Status.PENDING : Status.CONFIRMED;
   }
 }

@@ -68,7 +68,7 @@ final class TrackedConsumer {
     return Consumers.isLocalOnly(consumer);
   }
 
-  /** Whether it has received a message that was not published. */
+  /** Whether it has received a point-to-point message. */
   boolean isPointToPoint() {
     return pointToPoint;
   }
