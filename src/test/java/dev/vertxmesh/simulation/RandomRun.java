@@ -184,7 +184,8 @@ final class RandomRun {
         return stopped;
       }
     }
-    return name.start(host);
+    // During the stop, the host may have joined a separately formed cluster.
+    return host.isInFirstCluster() ? name.start(host) : () -> true;
   }
 
   private void deployService() {
