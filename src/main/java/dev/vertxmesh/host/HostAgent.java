@@ -380,7 +380,14 @@ public final class HostAgent extends AgentVerticle {
       this.keeper =
           new ReplicaKeeper(
               new ReplicaKeeper.Ports(
-                  scheduler, transport, directory, procs, runner, this::plan, settings));
+                  record.name(),
+                  scheduler,
+                  transport,
+                  directory,
+                  procs,
+                  runner,
+                  this::plan,
+                  settings));
       this.beforeUpdates =
           new BeforeUpdateRuns(
               scheduler,

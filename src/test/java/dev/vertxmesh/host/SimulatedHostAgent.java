@@ -110,7 +110,14 @@ public final class SimulatedHostAgent {
     this.keeper =
         new ReplicaKeeper(
             new ReplicaKeeper.Ports(
-                scheduler, transport, directory(host), procs, launcher, launcher::plan, settings));
+                record.name(),
+                scheduler,
+                transport,
+                directory(host),
+                procs,
+                launcher,
+                launcher::plan,
+                settings));
     this.endpoint =
         transport
             .endpoint(record.address(), Long.MAX_VALUE)

@@ -13,6 +13,7 @@ import dev.vertxmesh.protocol.ReplicaReview.Replica;
 import dev.vertxmesh.protocol.ReplicaReview.Verdict;
 import dev.vertxmesh.settings.MeshSettings;
 import dev.vertxmesh.settings.SettingsLayer;
+import dev.vertxmesh.simulation.Network.Block;
 import dev.vertxmesh.simulation.SimulatedDisk.Fault;
 import dev.vertxmesh.simulation.SimulatedDisk.Snapshot;
 import io.vertx.core.Future;
@@ -169,6 +170,31 @@ class OutdatedDiskScenariosTest extends Scenario {
     assertThat(versions()).containsExactly(V2, V2, V2);
   }
 
+  @ParameterizedTest
+  @ValueSource(strings = {"standalone", "clustered"})
+  void replicaWithTheSameIncarnationOnTheOutdatedHostIsDrained(String runtime) {
+    world.start("a");
+    deploy("a", V1, 1, JsonObject.of("runtime", runtime));
+    Snapshot alone = disk.snapshot();
+    world.start("b", "c");
+    world.run(ofSeconds(10));
+    deploy("b", V2, 1, new JsonObject());
+    faults.partition(world.machine("a"), Block.REJECT, ofMinutes(5));
+    faults.powerOff(world.host("a"));
+    disk.restore(alone);
+    world.losses.onOutdatedDisk();
+    world.start("a");
+    world.run(ofMinutes(2));
+    assertThat(running(Deployments.PROCS))
+        .extracting(proc -> proc.incarnation)
+        .containsExactly(101L, 101L);
+
+    world.run(faults.remaining());
+    service.awaitConvergence();
+
+    assertThat(versions()).containsExactly(V2);
+  }
+
   private Future<Verdict> review(Instance proc) {
     Replica replica = new Replica(proc.proc.id, proc.epoch, proc.rank, proc.incarnation, false);
     return proc.proc
@@ -177,7 +203,7 @@ class OutdatedDiskScenariosTest extends Scenario {
         .ask(
             Addresses.controller(proc.mesh),
             Action.REVIEW_REPLICAS,
-            new ReplicaReview(proc.mesh, List.of(replica)),
+            new ReplicaReview(proc.mesh, List.of(replica), Optional.empty()),
             Verdict.class,
             ofSeconds(1));
   }

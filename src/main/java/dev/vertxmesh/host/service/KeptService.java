@@ -98,7 +98,8 @@ final class KeptService {
 
   private void review(List<LaunchedProc> replicas) {
     ReplicaReview review =
-        new ReplicaReview(mesh, replicas.stream().map(KeptService::describe).toList());
+        new ReplicaReview(
+            mesh, replicas.stream().map(KeptService::describe).toList(), Optional.of(host.name()));
     reviewing = true;
     Future<Verdict> answer =
         host.client()

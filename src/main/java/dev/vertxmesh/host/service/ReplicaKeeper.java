@@ -30,6 +30,7 @@ public final class ReplicaKeeper {
    * @param planner fails for a request that this host cannot run
    */
   public record Ports(
+      String name,
       Scheduler scheduler,
       Transport client,
       HostRegistration.Directory directory,
