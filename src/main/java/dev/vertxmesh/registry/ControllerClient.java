@@ -56,13 +56,29 @@ public final class ControllerClient {
    */
   public Future<MeshState> spawn(SpawnMesh request, Duration timeout) {
     Registry registry = Registry.of(vertx);
+    return registry
+        .hosts()
+        .list()
+        .otherwise(List.of())
+        .compose(hosts -> spawnOn(anyHost(hosts, registry.membership()), request, timeout));
+  }
+
+  /** Chooses the node of a host, or this node if the registry has just lost their records. */
+  private static String anyHost(List<HostRecord> hosts, Membership membership) {
+    List<String> nodes =
+        HostRecord.withoutApplications(hosts).stream()
+            .map(HostRecord::node)
+            .filter(membership::isPresent)
+            .toList();
+    return nodes.isEmpty()
+        ? membership.localNode()
+        : nodes.get(ThreadLocalRandom.current().nextInt(nodes.size()));
+  }
+
+  private Future<MeshState> spawnOn(String node, SpawnMesh request, Duration timeout) {
+    Registry registry = Registry.of(vertx);
     Function<String, Future<MeshState>> ask =
         address -> client.ask(address, Action.SPAWN_MESH, request, MeshState.class, timeout);
-    List<String> nodes = registry.membership().dataNodes();
-    if (nodes.isEmpty()) {
-      return ask.apply(Addresses.spawn());
-    }
-    String node = nodes.get(ThreadLocalRandom.current().nextInt(nodes.size()));
     return registry
         .whilePresent(node, request.mesh(), ask.apply(Addresses.spawn(node)))
         // An older host may refuse new fields. If this node is a host, it understands them.
