@@ -116,6 +116,12 @@ public record Desired(
         stopped.generation, shape, rollout, stopped.stops, List.of(), true, deployments);
   }
 
+  /** Records that the mesh has terminated. That is no request, so the generation stays. */
+  public Desired terminated(Stop stop) {
+    return new Desired(
+        generation, shape, rollout, terminate(stop, true).stops, List.of(), true, deployments);
+  }
+
   public Desired restart(RestartRequest request) {
     UnaryOperator<Ranks> others = ranks -> ranks.minus(request.ranks());
     List<RestartRequest> all = new ArrayList<>(restarts(others));

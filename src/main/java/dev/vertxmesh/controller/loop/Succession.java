@@ -2,6 +2,7 @@ package dev.vertxmesh.controller.loop;
 
 import dev.vertxmesh.controller.port.ControllerContext;
 import dev.vertxmesh.controller.port.MeshLifecycle;
+import dev.vertxmesh.controller.port.PlanLoop.Intent;
 import dev.vertxmesh.controller.stored.SavedMesh;
 import dev.vertxmesh.protocol.ErrorCode;
 import dev.vertxmesh.protocol.ReplyFailures;
@@ -453,7 +454,8 @@ public final class Succession {
    */
   private Future<Void> delete() {
     Stop stop = new Stop("it has terminated", mesh.stopDeadline().toMillis(), false, false);
-    Supplier<SavedMesh.Plan> last = () -> mesh.save(stop, true);
+    Supplier<SavedMesh.Plan> last =
+        () -> mesh.save(new Intent(mesh.desired().terminated(stop), mesh.versions));
     stopStored |= !mesh.isUp();
     return (stopStored ? Future.<Void>succeededFuture() : putWithFallback(last))
         .compose(
