@@ -71,16 +71,20 @@ public final class PlanRunner {
   /**
    * Prepares the first plan of a successor. Incarnations continue above the reserved ones. One more
    * block is skipped for each earlier takeover, so that fencing tokens also differ if two
-   * successors have read the same record.
+   * successors have read the same record. They start no lower than if this record had passed
+   * through every takeover, because a host with an outdated disk may have used the blocks of those
+   * takeovers.
    */
   public void takeOver(MemberSteps members) {
     Ranks unverified =
         mesh.ranks(
             slot ->
                 slot.current().member().exists() && (slot.current().isAlive() || slot.isPending()));
-    long skipped = (scope.term().takeovers() - 1) * CurrentMesh.BLOCK;
+    long takeovers = scope.term().takeovers();
+    long skipped = (takeovers - 1) * CurrentMesh.BLOCK;
+    long floor = takeovers * (takeovers + 1) / 2 * CurrentMesh.BLOCK;
     mesh.takeover = new Takeover(unverified, mesh.reserved);
-    mesh.assignments = mesh.assignments.after(mesh.reserved + skipped);
+    mesh.assignments = mesh.assignments.after(Math.max(mesh.reserved + skipped, floor));
     skipUnseenIncarnations();
     mesh.reserved = mesh.assignments.incarnation() + CurrentMesh.BLOCK;
     // A start that may have been carried out is not sent again: a poll shows its outcome.
