@@ -22,6 +22,7 @@ public final class Platform {
           "CloseHooks",
           "ClusterManagers",
           "Codecs",
+          "ConsumerCache",
           "Consumers",
           "Contexts",
           "Deployments",

@@ -9,6 +9,7 @@ import com.hazelcast.core.HazelcastInstanceNotActiveException;
 import com.hazelcast.core.LifecycleEvent;
 import com.hazelcast.core.LifecycleListener;
 import com.hazelcast.map.listener.EntryRemovedListener;
+import dev.vertxmesh.platform.ConsumerCache;
 import dev.vertxmesh.platform.EventBusMaps;
 import dev.vertxmesh.registry.Membership.MembershipChange.Kind;
 import io.vertx.core.Context;
@@ -260,6 +261,17 @@ public final class Membership implements Members {
           cluster.getMembers().stream()
               .map(one -> new Member(nodeOf(one), address(one.getAddress()), !one.isLiteMember()))
               .toList());
+    }
+
+    void refreshConsumersAfterMerges() {
+      instance
+          .getLifecycleService()
+          .addLifecycleListener(
+              event -> {
+                if (event.getState() == LifecycleEvent.LifecycleState.MERGED) {
+                  ConsumerCache.clear(vertx);
+                }
+              });
     }
 
     private static String address(Address address) {

@@ -95,6 +95,9 @@ public final class Registry implements MeshRegistry, Shareable {
     Membership.Source source =
         host.orElseGet(() -> new Membership.HazelcastMember(vertx, manager(vertx), instance.get()));
     membership = new Membership(vertx, source);
+    if (source instanceof Membership.HazelcastMember member) {
+      member.refreshConsumersAfterMerges();
+    }
   }
 
   /** An attached node's view of its host; empty for a member of the cluster. */

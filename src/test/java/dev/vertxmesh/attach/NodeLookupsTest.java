@@ -2,13 +2,19 @@ package dev.vertxmesh.attach;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import com.hazelcast.core.HazelcastInstance;
+import com.hazelcast.core.LifecycleEvent.LifecycleState;
+import com.hazelcast.instance.impl.HazelcastInstanceProxy;
+import com.hazelcast.instance.impl.LifecycleServiceImpl;
 import com.hazelcast.map.IMap;
+import com.hazelcast.multimap.impl.MultiMapService;
 import dev.vertxmesh.node.TestCluster;
 import dev.vertxmesh.platform.EventBusMaps;
 import dev.vertxmesh.registry.Registry;
 import io.vertx.core.Future;
 import io.vertx.core.Vertx;
 import io.vertx.core.eventbus.Message;
+import io.vertx.core.eventbus.MessageConsumer;
 import java.time.Duration;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.DisplayName;
@@ -43,5 +49,41 @@ class NodeLookupsTest {
 
       assertThat(TestCluster.await(reply).body()).isEqualTo("hello");
     }
+  }
+
+  @Test
+  void consumerThatMovedDuringAPartitionIsFoundAfterTheMerge() {
+    try (TestCluster cluster = TestCluster.of(2)) {
+      Vertx isolated = cluster.node(0);
+      Registry.of(isolated);
+      HazelcastInstance member = Registry.hazelcast(isolated);
+      MessageConsumer<Object> old =
+          isolated.eventBus().consumer("billing", message -> message.reply("old"));
+      TestCluster.await(old.completion());
+      assertThat(askBilling(isolated)).isEqualTo("old");
+
+      // Like a member on the other side of a partition, it receives no events.
+      ((HazelcastInstanceProxy) member)
+          .getOriginal()
+          .node
+          .getNodeEngine()
+          .getEventService()
+          .deregisterAllListeners(MultiMapService.SERVICE_NAME, "__vertx.subs", -1);
+      TestCluster.await(old.unregister());
+      TestCluster.await(
+          cluster
+              .node(1)
+              .eventBus()
+              .consumer("billing", message -> message.reply("new"))
+              .completion());
+      ((LifecycleServiceImpl) member.getLifecycleService())
+          .fireLifecycleEvent(LifecycleState.MERGED);
+
+      assertThat(askBilling(isolated)).isEqualTo("new");
+    }
+  }
+
+  private static Object askBilling(Vertx sender) {
+    return TestCluster.await(sender.eventBus().request("billing", "hello")).body();
   }
 }
