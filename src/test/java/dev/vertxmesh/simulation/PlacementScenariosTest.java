@@ -6,6 +6,9 @@ import static java.time.Duration.ofSeconds;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.vertxmesh.protocol.MeshState;
+import dev.vertxmesh.registry.HostRecord;
+import io.vertx.core.Future;
+import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -28,6 +31,21 @@ class PlacementScenariosTest extends Scenario {
 
     convergesOn(POOL, 3, V1);
     convergesOn(SHOP, 2, V1);
+  }
+
+  @Test
+  void spawnWaitsForAHostWhoseRecordTheRegistryHasLost() {
+    world.start("a");
+    Side registry = world.host("a").member.side;
+    List<HostRecord> lost = new ArrayList<>();
+    registry.hosts.removeIf(lost::add);
+
+    Future<?> spawn = world.host("a").spawn(Spec.pool(1).build());
+    world.run(ofSeconds(1));
+    lost.forEach(registry.hosts::put);
+
+    assertThat(world.await(spawn).cause()).isNull();
+    assertThat(hostsOf(POOL)).containsExactly("a");
   }
 
   @Test

@@ -9,8 +9,10 @@ import dev.vertxmesh.reconciler.Member;
 import dev.vertxmesh.registry.HostRecord;
 import dev.vertxmesh.registry.MeshRecord;
 import dev.vertxmesh.registry.ProcRecord;
+import dev.vertxmesh.registry.Quorum;
 import dev.vertxmesh.settings.MeshSettings;
 import io.vertx.core.Future;
+import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -24,6 +26,8 @@ public final class MemberLookup {
 
   private static final String START_MORE = "start more hosts";
   private static final int MAX_NAMED = 10;
+  private static final int MAX_RETRIES = 30;
+  private static final Duration RETRY_DELAY = Duration.ofMillis(100);
 
   private final ControllerContext scope;
 
@@ -41,15 +45,11 @@ public final class MemberLookup {
   }
 
   public Future<List<HostRecord>> hosts(int count) {
-    return scope
-        .registry()
-        .hosts()
-        .list()
+    return listHosts(Math.max(1, count), MAX_RETRIES)
         .map(
             found -> {
               List<HostRecord> all =
                   found.stream()
-                      .filter(host -> !host.isApplication())
                       .filter(host -> scope.spec().kind() == MeshKind.HOSTS || host.maxProcs() > 0)
                       .toList();
               if (all.isEmpty()) {
@@ -63,6 +63,31 @@ public final class MemberLookup {
               }
               return count == 0 ? all : all.subList(0, count);
             });
+  }
+
+  /**
+   * Lists the hosts. If too few are registered although enough vote, it waits for them to register
+   * again: the registry loses records when several members crash together.
+   */
+  private Future<List<HostRecord>> listHosts(int needed, int retries) {
+    return scope
+        .registry()
+        .hosts()
+        .list()
+        .map(HostRecord::withoutApplications)
+        .compose(
+            found ->
+                found.size() < needed && retries > 0 && votingHosts() >= needed
+                    ? scope
+                        .scheduler()
+                        .delay(RETRY_DELAY)
+                        .compose(due -> listHosts(needed, retries - 1))
+                    : Future.succeededFuture(found));
+  }
+
+  private int votingHosts() {
+    Quorum quorum = scope.memberQuorum();
+    return quorum.roster().isPresent() ? quorum.voters().size() : 0;
   }
 
   public Future<List<ProcRecord>> procs(List<String> ids, String hint) {
