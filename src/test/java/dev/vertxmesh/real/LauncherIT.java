@@ -9,6 +9,7 @@ import dev.vertxmesh.ActorMesh;
 import dev.vertxmesh.ActorMeshController;
 import dev.vertxmesh.Answer;
 import dev.vertxmesh.FreePorts;
+import dev.vertxmesh.HostMeshController;
 import dev.vertxmesh.Mesh;
 import dev.vertxmesh.MeshOptions;
 import dev.vertxmesh.ProcMeshController;
@@ -80,6 +81,21 @@ class LauncherIT {
   @DisplayName("controllers are deployed by short name, and their meshes stop with their JVMs")
   void byShortName() {
     controllers("mesh:procs", "mesh:actors");
+  }
+
+  @Test
+  void bothLaunchersDeployAHostMeshController() {
+    String controller = HostMeshController.class.getName();
+    List<CommandLines.Running> owners =
+        List.of(
+            lines.application(controller, JsonObject.of("mesh", "first")),
+            lines.legacy(controller, JsonObject.of("mesh", "second")));
+    eventually(() -> assertThat(runningMeshes()).contains("first", "second"));
+
+    owners.forEach(CommandLines.Running::end);
+
+    eventually(() -> assertThat(runningMeshes()).isEmpty());
+    assertThat(host.isAlive()).isTrue();
   }
 
   private static void controllers(String procController, String actorController) {
