@@ -13,9 +13,11 @@ import io.vertx.core.eventbus.Message;
 import io.vertx.core.json.JsonObject;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.DisplayName;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 @DisplayName("how an application tests its verticles")
+@Tag("slow")
 class ScoresTest {
 
   private static final JsonObject QUESTION = new JsonObject().put("text", "four");

@@ -36,6 +36,7 @@ import java.util.stream.Stream;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.DisplayName;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -165,6 +166,7 @@ final class ApiSocketTest {
   }
 
   @Test
+  @Tag("slow")
   @DisplayName("a host that sees another /tmp is found, as with PrivateTmp of systemd")
   void privateDirectory() throws IOException {
     Path hidden = Files.createTempDirectory("m");

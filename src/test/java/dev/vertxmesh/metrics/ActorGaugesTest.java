@@ -15,8 +15,10 @@ import io.vertx.core.VerticleBase;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.DisplayName;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
+@Tag("slow")
 class ActorGaugesTest {
 
   private static final PrometheusMeterRegistry REGISTRY =
