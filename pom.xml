@@ -642,6 +642,10 @@
             <logback.configurationFile>${project.basedir}/src/test/resources/logback-test.xml</logback.configurationFile>
             <test.quiet>${test.quiet}</test.quiet>
           </systemPropertyVariables>
+          <environmentVariables>
+            <!-- Without a locale, a JVM cannot open the files with non-ASCII names that tests create. -->
+            <LANG>C.UTF-8</LANG>
+          </environmentVariables>
         </configuration>
         <executions>
           <!-- Architecture, API and documentation are checked before any other test runs. -->
@@ -825,6 +829,7 @@
           <!-- The tests in "cli" are the longest, so they start first. -->
           <runOrder>alphabetical</runOrder>
           <environmentVariables>
+            <LANG>C.UTF-8</LANG>
             <!-- For the forks and every JVM that they start. These run for seconds, so the optimizing compiler does not pay off,
                  and unit tests have validated the cluster configuration. -->
             <JAVA_TOOL_OPTIONS>-XX:TieredStopAtLevel=1 -Dhazelcast.config.schema.validation.enabled=false '-XX:SharedArchiveFile=${test.class.archive}' -Xlog:cds=off -Xlog:cds+dynamic=off</JAVA_TOOL_OPTIONS>
