@@ -19,6 +19,7 @@ final class Losses {
   private final World world;
   private final Set<String> erasedSeats = new HashSet<>();
   private final Map<Path, Set<String>> damagedSeats = new TreeMap<>();
+  private final Map<String, Long> exitedAt = new TreeMap<>();
   private boolean residentMeshes;
   private boolean outdatedDisk;
   private long disksLostAt = Long.MIN_VALUE;
@@ -47,11 +48,19 @@ final class Losses {
                         && other.member.side.controllers.get(Spec.POOL).isPresent());
     residentMeshes |= isLast;
     long since = world.cluster.wholeAt();
+    exitedAt.put(host.machine.name, world.timeline.now());
+    // The hosts of the majority may have lost their quorum before they exit.
+    boolean wasInMajority = host.quorum().holds() || mostHostsExitedSince(since);
     // A registry that outlives all hosts lacks what it could not store while it was not whole.
-    if (isLast || (world.cluster.isSplit() && host.quorum().holds())) {
+    if (isLast || (world.cluster.isSplit() && wasInMajority)) {
       partitions.add(since);
       commands(false).forEach(command -> command.doubtSince(since));
     }
+  }
+
+  private boolean mostHostsExitedSince(long time) {
+    return 2 * exitedAt.values().stream().filter(exit -> exit >= time).count()
+        > world.machines().size();
   }
 
   /** Precedes the loss of a disk. */
