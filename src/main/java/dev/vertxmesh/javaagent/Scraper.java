@@ -8,11 +8,16 @@ import dev.vertxmesh.protocol.ApplicationMetrics;
 import dev.vertxmesh.protocol.ReplicaMessages.Note;
 import dev.vertxmesh.protocol.ReplicaMessages.Scrape;
 import dev.vertxmesh.protocol.ReplicaMessages.Scraped;
-import dev.vertxmesh.protocol.ReplicaMessages.ScrapedText;
+import dev.vertxmesh.protocol.ReplicaMessages.ScrapedPiece;
+import java.io.BufferedOutputStream;
+import java.io.ByteArrayOutputStream;
 import java.io.IOException;
+import java.io.OutputStream;
 import java.net.Socket;
+import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Base64;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
@@ -21,14 +26,18 @@ import java.util.Optional;
 import java.util.concurrent.Semaphore;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
+import java.util.zip.DeflaterOutputStream;
 
 /**
  * Requests the application's own metrics from the servers of this JVM, and streams them to the
- * host, because the application's heap may have no room for them.
+ * host, because the application's heap may have no room for them. They are compressed first: each
+ * message is copied several times, and in a nearly full heap that garbage causes one full
+ * collection after another.
  */
 final class Scraper {
 
   private static final int OK = 200;
+  private static final int PIECE_BYTES = 16 * 1024;
   private static final int QUEUED_PIECES = 8;
 
   private final Replica replica;
@@ -49,10 +58,8 @@ final class Scraper {
   /** How many characters of the current response have been streamed. */
   private int streamed;
 
-  private long pieces;
-
-  /** The text of the current response, for a host before 0.6, which takes no stream. */
-  private final List<String> collected = new ArrayList<>();
+  /** The current response, for a host before 0.6, which takes no stream. */
+  private ByteArrayOutputStream collected = new ByteArrayOutputStream();
 
   /** {@code flush} waits until the host has read what was sent, and returns whether it has. */
   Scraper(Replica replica, Consumer<Note> send, Predicate<Duration> flush) {
@@ -71,7 +78,7 @@ final class Scraper {
         metrics = firstAnswer(url);
         length = Optional.of(streamed).filter(any -> next.isStreamed());
       } finally {
-        collected.clear();
+        collected = new ByteArrayOutputStream();
         idle.release();
       }
     }
@@ -91,7 +98,8 @@ final class Scraper {
                 .get((int) ApplicationMetrics.TIMEOUT.toMillis());
         if (response.status() == OK) {
           source = Optional.of(listener);
-          return ApplicationMetrics.of(response.contentType(), String.join("", collected));
+          return ApplicationMetrics.of(
+              response.contentType(), collected.toString(StandardCharsets.UTF_8));
         }
         problems.add("port " + listener.port() + ": status " + response.status());
       } catch (IOException failure) {
@@ -108,26 +116,42 @@ final class Scraper {
 
   private ProbeResponse read(Socket socket, Prober prober) throws IOException {
     streamed = 0;
-    collected.clear();
-    return ProbeResponse.read(
-        socket,
-        ApplicationMetrics.MAX_BYTES,
-        piece -> {
-          if (prober.isReadingOwnResponse()) {
-            relay(piece);
-          }
-        });
+    collected = new ByteArrayOutputStream();
+    try (OutputStream body = request.isStreamed() ? compressing(new Relay(prober)) : collected) {
+      return ProbeResponse.read(socket, ApplicationMetrics.MAX_BYTES, body);
+    }
   }
 
-  private void relay(String piece) throws IOException {
-    if (!request.isStreamed()) {
-      collected.add(piece);
-      return;
+  private static OutputStream compressing(OutputStream sink) {
+    return new DeflaterOutputStream(
+        Base64.getEncoder().wrap(new BufferedOutputStream(sink, PIECE_BYTES)));
+  }
+
+  /** Sends each write to the host as one piece, and waits while too many pieces are queued. */
+  private final class Relay extends OutputStream {
+    private final Prober prober;
+    private int pieces;
+
+    Relay(Prober prober) {
+      this.prober = prober;
     }
-    send.accept(new ScrapedText(streamed, piece));
-    streamed += piece.length();
-    if (++pieces % QUEUED_PIECES == 0 && !flush.test(ApplicationMetrics.TIMEOUT)) {
-      throw new IOException("the host does not read the response");
+
+    @Override
+    public void write(int character) throws IOException {
+      write(new byte[] {(byte) character});
+    }
+
+    @Override
+    public void write(byte[] base64, int offset, int length) throws IOException {
+      if (!prober.isReadingOwnResponse()) {
+        return;
+      }
+      String piece = new String(base64, offset, length, StandardCharsets.US_ASCII);
+      send.accept(new ScrapedPiece(streamed, piece));
+      streamed += length;
+      if (++pieces % QUEUED_PIECES == 0 && !flush.test(ApplicationMetrics.TIMEOUT)) {
+        throw new IOException("the host does not read the response");
+      }
     }
   }
 }

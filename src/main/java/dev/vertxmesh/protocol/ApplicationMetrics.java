@@ -17,8 +17,8 @@ import java.util.zip.InflaterInputStream;
  * @param openMetrics whether the text has the OpenMetrics format rather than the Prometheus format
  * @param failure why there is no text. Every scraper can read it, so it quotes neither the path nor
  *     a response
- * @param deflated in place of the text, its compressed bytes in Base64. A clustered replica answers
- *     in one message, which is copied several times in its heap
+ * @param deflated in place of the text, its compressed bytes in Base64. Replicas send this form,
+ *     because a message is copied several times in their heap
  */
 public record ApplicationMetrics(
     boolean openMetrics, String text, Optional<String> failure, Optional<String> deflated) {
@@ -64,14 +64,15 @@ public record ApplicationMetrics(
     }
     byte[] bytes = Base64.getDecoder().decode(deflated.get());
     try (InputStream plain = new InflaterInputStream(new ByteArrayInputStream(bytes))) {
-      return withText(new String(plain.readNBytes(MAX_BYTES), StandardCharsets.UTF_8));
+      String inflated = new String(plain.readNBytes(MAX_BYTES), StandardCharsets.UTF_8);
+      return new ApplicationMetrics(openMetrics, inflated, failure, Optional.empty());
     } catch (IOException damaged) {
       return failed("its answer cannot be decompressed");
     }
   }
 
-  ApplicationMetrics withText(String plain) {
-    return new ApplicationMetrics(openMetrics, plain, failure, Optional.empty());
+  ApplicationMetrics withDeflated(String base64) {
+    return new ApplicationMetrics(openMetrics, "", failure, Optional.of(base64));
   }
 
   public static ApplicationMetrics failed(String reason) {

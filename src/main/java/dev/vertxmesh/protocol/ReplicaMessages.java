@@ -133,7 +133,7 @@ public final class ReplicaMessages {
 
     /**
      * As {@link ReplicaMessages#read}; the last part of a note yields the whole note, and {@link
-     * Scraped} has its text.
+     * Scraped} has its streamed pieces.
      */
     public Optional<Note> read(ControlMessage message) {
       Optional<Note> note = ReplicaMessages.read(message);
@@ -146,16 +146,16 @@ public final class ReplicaMessages {
           joined = new StringBuilder();
           return parse(whole);
         }
-      } else if (note.orElse(null) instanceof ScrapedText text) {
-        scraped.setLength(text.start() == 0 ? 0 : scraped.length());
-        scraped.append(text.piece());
+      } else if (note.orElse(null) instanceof ScrapedPiece piece) {
+        scraped.setLength(piece.start() == 0 ? 0 : scraped.length());
+        scraped.append(piece.deflated());
       } else if (note.orElse(null) instanceof Scraped end && end.streamed().isPresent()) {
-        return Optional.of(new Scraped(end.question(), withText(end), Optional.empty()));
+        return Optional.of(new Scraped(end.question(), withPieces(end), Optional.empty()));
       }
       return note;
     }
 
-    private ApplicationMetrics withText(Scraped end) {
+    private ApplicationMetrics withPieces(Scraped end) {
       int length = end.streamed().orElseThrow();
       String text = length == 0 ? "" : scraped.toString();
       scraped = new StringBuilder();
@@ -163,7 +163,7 @@ public final class ReplicaMessages {
         return end.metrics();
       }
       return text.length() == length
-          ? end.metrics().withText(text)
+          ? end.metrics().withDeflated(text)
           : ApplicationMetrics.failed("a part of the response was lost on the way to the host");
     }
   }
@@ -231,19 +231,22 @@ public final class ReplicaMessages {
       this(question, url, Optional.of(true));
     }
 
-    /** Whether the host reads {@link ScrapedText}; those before 0.6 do not. */
+    /** Whether the host reads {@link ScrapedPiece}; those before 0.6 do not. */
     public boolean isStreamed() {
       return stream.orElse(false);
     }
   }
 
-  /** Agent → host: a piece of the metrics. One that starts at 0 replaces all earlier ones. */
-  public record ScrapedText(int start, String piece) implements Note {}
+  /**
+   * Agent → host: a piece of {@link ApplicationMetrics#deflated}. One that starts at 0 replaces all
+   * earlier ones.
+   */
+  public record ScrapedPiece(int start, String deflated) implements Note {}
 
   /**
    * Agent → host: the application's own metrics.
    *
-   * @param streamed the length of their text, if that was sent ahead as {@link ScrapedText}
+   * @param streamed their compressed length, if they were sent ahead as {@link ScrapedPiece}
    */
   public record Scraped(long question, ApplicationMetrics metrics, Optional<Integer> streamed)
       implements Note {}

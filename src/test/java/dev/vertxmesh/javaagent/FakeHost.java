@@ -12,6 +12,8 @@ import dev.vertxmesh.protocol.ReplicaMessages;
 import dev.vertxmesh.protocol.ReplicaMessages.AgentOptions;
 import dev.vertxmesh.protocol.ReplicaMessages.Describe;
 import dev.vertxmesh.protocol.ReplicaMessages.Note;
+import dev.vertxmesh.protocol.ReplicaMessages.Scrape;
+import dev.vertxmesh.protocol.ReplicaMessages.Scraped;
 import dev.vertxmesh.protocol.ReplicaMessages.State;
 import io.vertx.core.Future;
 import io.vertx.core.Vertx;
@@ -226,9 +228,12 @@ final class FakeHost implements AutoCloseable {
     }
 
     ApplicationMetrics scrape(String url) throws TimeoutException {
-      long question = ++questions;
-      send(new ReplicaMessages.Scrape(question, url).message());
-      return note(ReplicaMessages.Scraped.class, answer -> answer.question() == question).metrics();
+      return scrape(new Scrape(++questions, url)).inflate();
+    }
+
+    ApplicationMetrics scrape(Scrape request) throws TimeoutException {
+      send(request.message());
+      return note(Scraped.class, answer -> answer.question() == request.question()).metrics();
     }
 
     <T extends Note> List<T> notes(Class<T> type) {

@@ -6,6 +6,7 @@ import java.io.BufferedReader;
 import java.io.IOException;
 import java.io.InputStreamReader;
 import java.io.UncheckedIOException;
+import java.lang.management.GarbageCollectorMXBean;
 import java.lang.management.ManagementFactory;
 import java.net.BindException;
 import java.net.DatagramSocket;
@@ -76,6 +77,10 @@ public final class PlainApplication {
         while (BALLAST.size() < BALLAST_KILOBYTES) {
           BALLAST.add(new byte[1024]);
         }
+        long before = collections();
+        Runtime.getRuntime()
+            .addShutdownHook(
+                new Thread(() -> System.out.println("collections " + (collections() - before))));
         serveChannel(port);
       }
       case "twins" -> serveTwice(port);
@@ -123,6 +128,12 @@ public final class PlainApplication {
         new CountDownLatch(1).await();
       }
     }
+  }
+
+  private static long collections() {
+    return ManagementFactory.getGarbageCollectorMXBeans().stream()
+        .mapToLong(GarbageCollectorMXBean::getCollectionCount)
+        .sum();
   }
 
   /** Starts this class with the options and the environment of this JVM. */

@@ -7,6 +7,7 @@ import static dev.vertxmesh.javaagent.FakeHost.get;
 import static dev.vertxmesh.javaagent.FakeHost.isRefused;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.tuple;
+import static org.assertj.core.api.InstanceOfAssertFactories.INTEGER;
 
 import dev.vertxmesh.FreePorts;
 import dev.vertxmesh.javaagent.FakeHost.Jvm;
@@ -35,6 +36,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.jar.JarFile;
+import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.zip.ZipEntry;
 import org.junit.jupiter.api.AfterEach;
@@ -174,9 +176,14 @@ class PlainApplicationTest {
   }
 
   @Test
-  @DisplayName("A large scrape passes through a replica whose heap is nearly full")
+  @DisplayName("A large scrape passes through a nearly full heap with few garbage collections")
   void scrapeInAFullHeap() throws Exception {
-    String metrics = "orders{city=\"Łódź🙂\"} 3\n".repeat(130_000);
+    String metrics =
+        IntStream.range(0, 90_000)
+            .mapToObj(
+                shop ->
+                    "orders{city=\"Łódź🙂\",shop=\"" + shop + "\"} " + shop * 7919 % 1009 + "\n")
+            .collect(Collectors.joining());
     Files.writeString(directory.resolve("body"), metrics);
     Jvm jvm = start("crowded").ready();
 
@@ -184,6 +191,23 @@ class PlainApplicationTest {
 
     assertThat(scraped.failure()).isEmpty();
     assertThat(scraped.text().equals(metrics)).as("the text is unchanged").isTrue();
+    jvm.stop(PATIENCE);
+    assertThat(jvm.output())
+        .filteredOn(line -> line.startsWith("collections "))
+        .map(line -> Integer.parseInt(line.substring("collections ".length())))
+        .singleElement(INTEGER)
+        .isLessThan(15);
+  }
+
+  @Test
+  @DisplayName("A host before 0.6 receives a scrape as plain text")
+  void scrapeForAnEarlierHost() throws Exception {
+    String metrics = "orders{city=\"Łódź🙂\"} 3\n".repeat(2_000);
+    Files.writeString(directory.resolve("body"), metrics);
+    Jvm jvm = start("channel").ready();
+
+    assertThat(jvm.scrape(new ReplicaMessages.Scrape(1, "/metrics", Optional.empty())))
+        .isEqualTo(ApplicationMetrics.of("", metrics));
   }
 
   @ParameterizedTest

@@ -5,12 +5,10 @@ import java.io.BufferedInputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.InputStream;
+import java.io.OutputStream;
 import java.net.ProtocolException;
 import java.net.Socket;
 import java.net.SocketTimeoutException;
-import java.nio.ByteBuffer;
-import java.nio.CharBuffer;
-import java.nio.charset.CodingErrorAction;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.regex.Matcher;
@@ -18,12 +16,6 @@ import java.util.regex.Pattern;
 
 /** A server's response to a {@link Prober}. The parts that were not read are empty. */
 public record ProbeResponse(int status, String contentType) {
-
-  /** Receives the text of a body, piece by piece. */
-  @FunctionalInterface
-  public interface Body {
-    void append(String piece) throws IOException;
-  }
 
   private static final String STATUS_LINE = "HTTP/1.1 200";
   private static final Pattern CONTENT_TYPE = Pattern.compile("(?im)^content-type: *(.*)");
@@ -43,21 +35,22 @@ public record ProbeResponse(int status, String contentType) {
   }
 
   /** Reads a whole response within the socket's timeout, and holds only a piece of it at a time. */
-  public static ProbeResponse read(Socket socket, int maxBytes, Body body) throws IOException {
+  public static ProbeResponse read(Socket socket, int maxBytes, OutputStream body)
+      throws IOException {
     long deadline = System.nanoTime() + Duration.ofMillis(socket.getSoTimeout()).toNanos();
     InputStream input = new BufferedInputStream(socket.getInputStream());
     Http1Parser parser = new Http1Parser(false);
     ByteArrayOutputStream head = new ByteArrayOutputStream();
-    ByteBuffer unsent = ByteBuffer.allocate(PIECE_BYTES);
+    byte[] piece = new byte[PIECE_BYTES];
     long bodyBytes = 0;
     boolean endsWithConnection = false;
     for (Event event = Event.NONE; event != Event.END; ) {
-      int inBody = (int) Math.min(parser.skippable(), unsent.remaining());
-      int read = inBody > 0 ? input.read(unsent.array(), unsent.position(), inBody) : input.read();
+      int inBody = (int) Math.min(parser.skippable(), piece.length);
+      int read = inBody > 0 ? input.read(piece, 0, inBody) : input.read();
       if (read < 0) {
         event = endsWithConnection ? Event.END : Event.NOT_HTTP;
       } else if (inBody > 0) {
-        unsent.position(unsent.position() + read);
+        body.write(piece, 0, read);
         bodyBytes += read;
         event = parser.skip(read);
       } else {
@@ -75,24 +68,11 @@ public record ProbeResponse(int status, String contentType) {
         throw new ProtocolException("the response has more than " + maxBytes + " bytes");
       } else if (System.nanoTime() - deadline > 0) {
         throw new SocketTimeoutException();
-      } else if (!unsent.hasRemaining() || event == Event.END) {
-        body.append(takeText(unsent, event == Event.END));
       }
     }
     skipRest(socket);
     Matcher type = CONTENT_TYPE.matcher(head.toString(StandardCharsets.ISO_8859_1));
     return new ProbeResponse(parser.status, type.find() ? type.group(1) : "");
-  }
-
-  /** Empties the buffer, except for an incomplete character that more bytes will follow. */
-  private static String takeText(ByteBuffer bytes, boolean last) {
-    CharBuffer text = CharBuffer.allocate(bytes.position());
-    StandardCharsets.UTF_8
-        .newDecoder()
-        .onMalformedInput(CodingErrorAction.REPLACE)
-        .decode(bytes.flip(), text, last);
-    bytes.compact();
-    return text.flip().toString();
   }
 
   /**

@@ -3,6 +3,7 @@ package dev.vertxmesh.javaagent.port;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.ServerSocket;
@@ -16,14 +17,14 @@ class ProbeResponseTest {
 
   private static final int LIMIT = 200;
 
-  private final StringBuilder body = new StringBuilder();
+  private final ByteArrayOutputStream body = new ByteArrayOutputStream();
 
   @ParameterizedTest
   @ValueSource(
       strings = {"Content-Length: 4||é 1", "Transfer-Encoding: chunked||2|é|2| 1|0||", "|é 1"})
   void readsABodyHoweverItIsFramed(String rest) throws IOException {
     assertThat(read(rest)).isEqualTo(new ProbeResponse(200, "text/plain"));
-    assertThat(body).hasToString("é 1");
+    assertThat(body.toString(StandardCharsets.UTF_8)).isEqualTo("é 1");
   }
 
   @ParameterizedTest
@@ -35,7 +36,7 @@ class ProbeResponseTest {
   @Test
   void refusesABodyBeyondTheLimit() throws IOException {
     read("|" + "x".repeat(LIMIT));
-    assertThat(body).hasSize(LIMIT);
+    assertThat(body.toByteArray()).hasSize(LIMIT);
     assertThatThrownBy(() -> read("|" + "x".repeat(LIMIT + 1)))
         .hasMessageContaining("more than 200 bytes");
   }
@@ -49,7 +50,7 @@ class ProbeResponseTest {
         accepted.getOutputStream().write(response.getBytes(StandardCharsets.UTF_8));
       }
       client.setSoTimeout(60_000);
-      return ProbeResponse.read(client, LIMIT, body::append);
+      return ProbeResponse.read(client, LIMIT, body);
     }
   }
 }
