@@ -161,7 +161,7 @@ public final class AttachedNodes {
     }
     return registry
         .procs()
-        .get(wanted.keySet())
+        .getUncached(wanted.keySet())
         .compose(
             known -> {
               known.forEach(proc -> wanted.remove(proc.id(), proc));

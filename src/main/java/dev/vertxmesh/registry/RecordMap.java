@@ -335,6 +335,17 @@ public final class RecordMap<R> implements Records<R> {
     return call("get " + keys + " from " + kind.map(), Verb.GET, keys, List.of());
   }
 
+  /**
+   * As {@link #get(Set)}, but a member waits for a slow cluster instead of using its cache, which
+   * still has the records of a lost partition. Each call occupies a worker thread meanwhile.
+   */
+  public Future<List<R>> getUncached(Set<String> keys) {
+    return local.isEmpty()
+        ? get(keys)
+        : registry.blocking(
+            "get " + keys + " from " + kind.map(), () -> now(Verb.GET, keys, List.of()));
+  }
+
   /** All records, ordered by key. Entries that cannot be read are left out and logged. */
   @Override
   public Future<List<R>> list() {

@@ -23,6 +23,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 import org.slf4j.Logger;
@@ -165,7 +166,7 @@ public final class HostRegistration {
     }
 
     public Future<Optional<HostRecord>> find(String name) {
-      return registry().hosts().get(name);
+      return registry().hosts().getUncached(Set.of(name)).map(found -> found.stream().findFirst());
     }
 
     public Future<List<HostRecord>> hosts() {
