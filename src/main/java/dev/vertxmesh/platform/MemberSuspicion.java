@@ -1,14 +1,18 @@
 package dev.vertxmesh.platform;
 
 import com.hazelcast.cluster.Member;
+import com.hazelcast.instance.EndpointQualifier;
 import com.hazelcast.instance.impl.Node;
 import com.hazelcast.internal.cluster.impl.ClusterServiceImpl;
+import com.hazelcast.internal.nio.Connection;
 import com.hazelcast.spi.properties.ClusterProperty;
 import com.hazelcast.spi.properties.HazelcastProperty;
 import io.vertx.core.Vertx;
 import java.lang.reflect.Constructor;
 import java.time.Duration;
+import java.util.HashSet;
 import java.util.Optional;
+import java.util.Set;
 
 /**
  * Runs Hazelcast's failure detection and its search for split clusters ahead of their timers, which
@@ -26,6 +30,8 @@ public final class MemberSuspicion {
 
   /** Does nothing unless this member is the master, or while an earlier call still runs. */
   private final Runnable search;
+
+  private Set<Connection> unanswered = Set.of();
 
   /** {@code nodeAttribute} is the attribute in which a member has its node id. */
   public MemberSuspicion(Vertx vertx, String nodeAttribute) {
@@ -68,6 +74,28 @@ public final class MemberSuspicion {
   public void searchForOtherClusters() {
     if (!isSet(ClusterProperty.MERGE_NEXT_RUN_DELAY_SECONDS)) {
       execute(ClusterServiceImpl.SPLIT_BRAIN_HANDLER_EXECUTOR_NAME, search);
+    }
+  }
+
+  /**
+   * Closes the connections to non-members that were already unanswered at the previous call. The
+   * kernel of a frozen JVM still accepts connections. While Hazelcast waits for the first answer on
+   * one, its I/O thread spins, and may stop writing to the members that share this thread.
+   */
+  public void closeUnansweredConnections() {
+    Set<Connection> earlier = unanswered;
+    unanswered = new HashSet<>();
+    for (Connection connection :
+        node.getServer().getConnectionManager(EndpointQualifier.MEMBER).getConnections()) {
+      if (node.getClusterService().isJoined()
+          && connection.lastReadTimeMillis() < 0
+          && connection.getRemoteAddress() != null
+          && node.getClusterService().getMember(connection.getRemoteAddress()) == null) {
+        unanswered.add(connection);
+        if (earlier.contains(connection)) {
+          execute(EXECUTOR, () -> connection.close("the other side does not answer", null));
+        }
+      }
     }
   }
 

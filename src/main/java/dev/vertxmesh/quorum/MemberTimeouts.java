@@ -15,6 +15,9 @@ final class MemberTimeouts {
   private static final Logger LOG = LoggerFactory.getLogger(MemberTimeouts.class);
   private static final Duration SEARCH_INTERVAL = Duration.ofSeconds(10);
 
+  /** A JVM that is not frozen answers a new connection within this time. */
+  private static final Duration ANSWER_TIME = Duration.ofSeconds(1);
+
   /** For how long a lost voter is searched for more often than Hazelcast would. */
   private static final Duration SEARCH_PERIOD = Duration.ofMinutes(5);
 
@@ -24,6 +27,7 @@ final class MemberTimeouts {
   private Duration tickedAt = FailureDetector.NEVER;
   private Duration awakeSince = FailureDetector.NEVER;
   private Duration searchedAt = FailureDetector.NEVER;
+  private Duration sweptAt = FailureDetector.NEVER;
   private boolean warned;
 
   MemberTimeouts(MemberSuspicion hazelcast, Duration timeout) {
@@ -56,6 +60,10 @@ final class MemberTimeouts {
       peers.otherMembers().stream()
           .filter(node -> !peers.peer(node).abstains && !peers.isReachable(node))
           .forEach(node -> suspect(node, peers));
+    }
+    if (peers.hasPassed(sweptAt.plus(ANSWER_TIME))) {
+      sweptAt = peers.now();
+      hazelcast.closeUnansweredConnections();
     }
     if (peers.hasPassed(FailureDetector.latest(searchedAt, awakeSince).plus(SEARCH_INTERVAL))
         && (!state.lease().holds() || missesVoter(peers))) {
