@@ -35,7 +35,7 @@ class FaultsIT {
     fleet.start("a");
     fleet.start("b", "c");
 
-    Node isolated = fleet.awaitSettled();
+    Node isolated = awaitThreeVoters(fleet);
     int partition = fleet.audit.mark();
     isolated.machine().unplug();
     fleet.exclude(isolated);
@@ -43,7 +43,7 @@ class FaultsIT {
     awaitNoQuorum(fleet, isolated);
     isolated.machine().plug();
     fleet.expect(isolated);
-    Node frozen = fleet.awaitSettled();
+    Node frozen = awaitThreeVoters(fleet);
     fleet.audit.assertNeverTwo();
     fleet.audit.assertSupervisedUndisturbed(partition, isolated);
 
@@ -56,7 +56,7 @@ class FaultsIT {
     frozen.signal("CONT");
     fleet.expect(frozen);
 
-    Node lost = fleet.awaitSettled();
+    Node lost = awaitThreeVoters(fleet);
     lost.machine().unplug();
     fleet.kill(lost);
     fleet.awaitSettled();
@@ -68,6 +68,22 @@ class FaultsIT {
         .doesNotHaveDuplicates();
     assertThat(fleet.audit.since(partition, "orders", Kind.STARTED, Kind.STOPPED)).isEmpty();
     assertThat(fleet.audit.since(partition, "liveness", Kind.UNHEALTHY)).isEmpty();
+  }
+
+  /**
+   * Waits until the cluster can lose a JVM, and returns the one that runs the singleton. A JVM is
+   * ready a moment before it is on the voter list.
+   */
+  private static Node awaitThreeVoters(Fleet fleet) {
+    for (Node node : fleet.nodes()) {
+      fleet.await(
+          () ->
+              assertThat(node.output().lines().filter(line -> line.contains("of the voter list: ")))
+                  .last()
+                  .asString()
+                  .matches(".*: \\w, \\w, \\w"));
+    }
+    return fleet.awaitSettled();
   }
 
   @Test
