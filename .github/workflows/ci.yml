@@ -17,7 +17,7 @@ concurrency:
 jobs:
   verify:
     runs-on: ubuntu-24.04
-    # The full run takes about three hours on two cores.
+    # The full run takes hours.
     timeout-minutes: 300
     env:
       # The nightly run and manual runs are full.
