@@ -56,6 +56,14 @@ class HostEndsIT {
     }
   }
 
+  /** Whether the controller has recovered from each stall. Its log names the former state first. */
+  private static boolean isHealthy(TestJvm jvm, String mesh) {
+    String log = jvm.text();
+    int stalled = log.lastIndexOf("controller of " + mesh + ": observer healthy");
+    int recovered = log.lastIndexOf("controller of " + mesh + ": observer degraded");
+    return recovered >= stalled;
+  }
+
   @Test
   @DisplayName("a controller frozen for 6 s counts a stall, and declares no rank dead")
   void frozenController() {
@@ -68,11 +76,16 @@ class HostEndsIT {
       controller.spawnActors("patient", PROCS.name(), 1, Obedient.class, lease);
       ActorMesh actors = await(MESH.findActors("patient"));
       await(actors.subscribe(subscriber));
+      // A new JVM may stall by itself. A freeze before its recovery would raise no second event.
+      eventually(() -> assertThat(isHealthy(controller, "patient")).isTrue());
 
       freeze(controller.pid(), Duration.ofSeconds(6));
 
-      subscriber.await(Kind.OBSERVER_DEGRADED);
-      subscriber.await(Kind.OBSERVER_RECOVERED);
+      eventually(
+          () ->
+              assertThat(subscriber.all())
+                  .extracting(MeshEvent::kind)
+                  .containsSubsequence(Kind.OBSERVER_DEGRADED, Kind.OBSERVER_RECOVERED));
       assertThat(subscriber.ofRanks()).isEmpty();
       assertThat(subscriber.of(Kind.OBSERVER_DEGRADED).get(0).cause().message())
           .contains("its own timer was", "ms late, more than the 1000 ms allowed");

@@ -21,6 +21,10 @@ final class ReceivedEvents implements Handler<MeshEvent> {
     failures.add(failure);
   }
 
+  List<MeshEvent> all() {
+    return List.copyOf(failures);
+  }
+
   /** All but how reliable who watches is: on a busy machine that changes at any time. */
   List<MeshEvent> ofRanks() {
     return failures.stream()
