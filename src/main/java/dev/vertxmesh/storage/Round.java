@@ -11,6 +11,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -41,14 +42,17 @@ final class Round {
   /** When each unanswered request was sent, by node. */
   private final Map<String, Duration> pending = new HashMap<>();
 
+  /** The nodes that have answered a request that was sent after the local store began to stop. */
+  private final Set<String> answeredLastAttempt = new HashSet<>();
+
   private final Promise<Optional<String>> result = Promise.promise();
   private Duration pause = INITIAL_BACKOFF;
   private long timer = Scheduler.NO_TIMER;
   private boolean hasFailures;
 
   /**
-   * The dependencies that all rounds of one host share. Rounds stop retrying once {@code
-   * isStopping} is true.
+   * The dependencies that all rounds of one host share. Once {@code isStopping} is true, a round
+   * makes one last attempt: the host has just left the voter list, which outdates earlier answers.
    */
   record Hosts(Scheduler scheduler, Quorum quorum, String localNode, BooleanSupplier isStopping) {}
 
@@ -102,7 +106,7 @@ final class Round {
     List<String> due = replicas();
     due.removeIf(node -> !needsRequest(node));
     due.forEach(node -> pending.put(node, now));
-    due.forEach(node -> request.ask().apply(node).onComplete(answer -> onAnswer(node, answer)));
+    due.forEach(this::send);
     evaluate();
   }
 
@@ -120,8 +124,16 @@ final class Round {
         : !hasAcknowledged(node) && refusal(node).isEmpty();
   }
 
-  private void onAnswer(String node, AsyncResult<Answer> answer) {
+  private void send(String node) {
+    boolean isLastAttempt = hosts.isStopping().getAsBoolean();
+    request.ask().apply(node).onComplete(answer -> onAnswer(node, answer, isLastAttempt));
+  }
+
+  private void onAnswer(String node, AsyncResult<Answer> answer, boolean isLastAttempt) {
     pending.remove(node);
+    if (isLastAttempt) {
+      answeredLastAttempt.add(node);
+    }
     if (answer.succeeded() || !hasAcknowledged(node)) {
       answers.put(node, answer);
       hasFailures |= answer.failed();
@@ -210,10 +222,12 @@ final class Round {
   }
 
   private boolean isRetryPointless(List<String> replicas) {
-    boolean canRetry =
-        quorum.holds() && quorum.roster().isPresent() && !hosts.isStopping().getAsBoolean();
-    return !canRetry
-        || replicas.stream().allMatch(node -> hasAcknowledged(node) || refusal(node).isPresent());
+    boolean canRetry = quorum.holds() && quorum.roster().isPresent();
+    return !canRetry || replicas.stream().allMatch(this::hasFinalAnswer);
+  }
+
+  private boolean hasFinalAnswer(String node) {
+    return hasAcknowledged(node) || refusal(node).isPresent() || answeredLastAttempt.contains(node);
   }
 
   private RuntimeException noMajority(Set<String> acknowledged) {

@@ -1,0 +1,188 @@
+package dev.vertxmesh.storage;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.vertxmesh.registry.Membership.Registration;
+import dev.vertxmesh.registry.Quorum;
+import dev.vertxmesh.runtime.Scheduler;
+import dev.vertxmesh.storage.Round.Answer;
+import io.vertx.core.Future;
+import io.vertx.core.Promise;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.Executor;
+import org.junit.jupiter.api.DisplayName;
+import org.junit.jupiter.api.Test;
+
+@DisplayName("a write of a host that leaves the voter list and then stops its store")
+class RoundTest {
+
+  private static final String LOCAL = "leaving";
+
+  private final ManualTimer timer = new ManualTimer();
+  private final List<Promise<Answer>> requests = new ArrayList<>();
+  private String roster = "with this host";
+  private boolean stopping;
+
+  @Test
+  @DisplayName("is sent again if the other hosts answered while the list was changing")
+  void retriesAfterStop() {
+    Future<?> written = write();
+    answerAll("changing");
+    leave();
+
+    timer.fire();
+    assertThat(written.isComplete()).isFalse();
+    answerAll(roster);
+
+    assertThat(written.succeeded()).isTrue();
+  }
+
+  @Test
+  @DisplayName("is sent again if such answers arrive after the stop")
+  void ignoresLateAnswers() {
+    Future<?> written = write();
+    leave();
+    answerAll("changing");
+
+    timer.fire();
+    answerAll(roster);
+
+    assertThat(written.succeeded()).isTrue();
+  }
+
+  @Test
+  @DisplayName("fails after one more attempt, because a stopped host learns no newer list")
+  void givesUpAfterLastAttempt() {
+    Future<?> written = write();
+    answerAll("changing");
+    leave();
+
+    timer.fire();
+    answerAll("with yet another host");
+
+    assertThat(written.cause())
+        .hasMessage("not stored: 1 of 2 required hosts succeeded; the voter list is changing");
+  }
+
+  private Future<?> write() {
+    return Round.run(
+        new Round.Hosts(timer, new TwoOtherVoters(), LOCAL, () -> stopping),
+        new Round.Request("not stored", Duration.ofSeconds(20), Duration.ZERO, this::ask));
+  }
+
+  private void leave() {
+    roster = "without this host";
+    stopping = true;
+  }
+
+  private Future<Answer> ask(String node) {
+    return node.equals(LOCAL)
+        ? Future.succeededFuture(answer(roster))
+        : Future.future(requests::add);
+  }
+
+  private void answerAll(String theirRoster) {
+    assertThat(requests).hasSize(2).allMatch(request -> request.tryComplete(answer(theirRoster)));
+    requests.clear();
+  }
+
+  private static Answer answer(String roster) {
+    return new Answer(Optional.of(roster), List.of(), List.of());
+  }
+
+  private final class TwoOtherVoters implements Quorum {
+
+    @Override
+    public boolean holds() {
+      return true;
+    }
+
+    @Override
+    public String reason() {
+      return "";
+    }
+
+    @Override
+    public List<String> voters() {
+      return List.of("first", "second");
+    }
+
+    @Override
+    public Optional<String> roster() {
+      return Optional.of(roster);
+    }
+
+    @Override
+    public boolean isDead(String node) {
+      return false;
+    }
+
+    @Override
+    public Optional<Duration> fencedFor(String node) {
+      return Optional.empty();
+    }
+
+    @Override
+    public Future<?> review() {
+      return Future.succeededFuture();
+    }
+
+    @Override
+    public Registration watch(Runnable listener) {
+      return () -> {};
+    }
+  }
+
+  /** The one timer of a round, which the test fires. */
+  private static final class ManualTimer implements Scheduler {
+
+    private Duration now = Duration.ZERO;
+    private Duration due = Duration.ZERO;
+    private Runnable next = () -> {};
+
+    void fire() {
+      now = due;
+      next.run();
+    }
+
+    @Override
+    public Duration now() {
+      return now;
+    }
+
+    @Override
+    public long after(Duration delay, Runnable task) {
+      due = now.plus(delay);
+      next = task;
+      return 0;
+    }
+
+    @Override
+    public void cancel(long timer) {
+      next = () -> {};
+    }
+
+    @Override
+    public void execute(Runnable task) {
+      task.run();
+    }
+
+    @Override
+    public Executor currentExecutor() {
+      return Runnable::run;
+    }
+
+    @Override
+    public Runnable every(Duration interval, Runnable task) {
+      throw new UnsupportedOperationException();
+    }
+
+    @Override
+    public double jitter() {
+      return 0;
+    }
+  }
+}
