@@ -24,6 +24,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CopyOnWriteArrayList;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Tag;
@@ -36,7 +37,7 @@ class MaintenanceIT {
   private static final Duration LONG = RealCluster.GENEROUS;
 
   @TempDir private Path directory;
-  private TestJvm leaver;
+  @AutoClose private TestJvm leaver;
   private ProcMesh procs;
   private ActorMesh actors;
   private final ReceivedEvents subscriber = new ReceivedEvents();
@@ -101,7 +102,6 @@ class MaintenanceIT {
     asking = false;
     await(procs.stop("the test is over"));
     await(MESH.findHosts("camp").compose(camp -> camp.stop("the test is over")));
-    leaver.close();
   }
 
   private void assertMoved() {
