@@ -76,14 +76,25 @@ final class LanCluster implements AutoCloseable {
         cluster.hosts.add(cluster.startHost(index).awaitUp());
       }
       cluster.client = await(ClientNode.join(cluster.settings(cluster.lan.here())));
-      // On a busy machine the second may have found nobody in time: two clusters, which merge.
-      RealCluster.eventually(
-          () -> assertThat(await(cluster.registry().hosts().list())).hasSize(hosts));
+      cluster.awaitFormed();
       return cluster;
     } catch (RuntimeException | AssertionError failure) {
       cluster.close();
       throw failure;
     }
+  }
+
+  /**
+   * Waits until every host is registered and votes. On a busy machine, a host may find no other in
+   * time and found its own cluster. The registries then merge seconds before the voter lists do.
+   */
+  private void awaitFormed() {
+    String allVoters = "of the voter list: (host-\\d+(, )?){" + hosts.size() + "}";
+    RealCluster.eventually(
+        () -> {
+          assertThat(await(registry().hosts().list())).hasSameSizeAs(hosts);
+          hosts.forEach(host -> assertThat(host.text()).containsPattern(allVoters));
+        });
   }
 
   private Settings settings(String address) {
