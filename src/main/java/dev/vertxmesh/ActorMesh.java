@@ -50,6 +50,23 @@ public final class ActorMesh extends MeshHandle<ActorMesh> {
   }
 
   /**
+   * Waits until each rank of this view has completed its {@code start()}, so that plain requests
+   * reach its consumers. Messages through this handle wait by themselves.
+   *
+   * <p>It also waits through failed starts, restarts and a lack of quorum. Use {@link
+   * Future#timeout} for a limit.
+   *
+   * @return failed, with the cause, if a rank has stopped or was given up
+   */
+  public Future<Void> running() {
+    return client()
+        .call(
+            () ->
+                Future.future(
+                    done -> mesh().awaitRunning(() -> region().baseRanks(), Ranks.none(), done)));
+  }
+
+  /**
    * Sends {@code body} to the inbox of each rank without expecting a reply. Success does not mean
    * that an actor has processed it: use {@link #ask} for that.
    *

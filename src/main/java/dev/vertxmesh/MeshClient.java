@@ -45,6 +45,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
@@ -78,6 +79,7 @@ final class MeshClient {
   private final Map<String, SingletonKeeper> singletons = new ConcurrentHashMap<>();
 
   private final AtomicBoolean watchesRegistry = new AtomicBoolean();
+  private final AtomicInteger pausedQueries = new AtomicInteger();
 
   /** Spawns a mesh with a controller in this JVM; {@code owner} gets its failures. */
   interface Spawner {
@@ -148,6 +150,11 @@ final class MeshClient {
   /** The singletons that this node creates again after a restart of all hosts, by name. */
   Map<String, SingletonKeeper> singletons() {
     return singletons;
+  }
+
+  /** How many queries of this client are waiting to be repeated. */
+  AtomicInteger pausedQueries() {
+    return pausedQueries;
   }
 
   SubscriptionHub hub() {

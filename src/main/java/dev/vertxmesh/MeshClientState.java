@@ -5,6 +5,7 @@ import dev.vertxmesh.application.ApplicationNode;
 import dev.vertxmesh.messaging.ActorMessenger;
 import dev.vertxmesh.messaging.Destination;
 import dev.vertxmesh.model.Extent;
+import dev.vertxmesh.model.FailureKind;
 import dev.vertxmesh.model.MeshEvent;
 import dev.vertxmesh.model.MeshEvent.Kind;
 import dev.vertxmesh.model.MeshKind;
@@ -15,6 +16,7 @@ import dev.vertxmesh.protocol.Addresses;
 import dev.vertxmesh.protocol.ControllerMessages.FindRanks;
 import dev.vertxmesh.protocol.ControllerMessages.FoundRanks;
 import dev.vertxmesh.protocol.ErrorCode;
+import dev.vertxmesh.protocol.ReplyFailures;
 import dev.vertxmesh.registry.MeshRecord;
 import dev.vertxmesh.settings.MeshSettings;
 import dev.vertxmesh.subscription.Subscription;
@@ -42,8 +44,11 @@ final class MeshClientState implements Destination {
 
   private static final long MAX_CONTROLLER_RETRY_MS = 1_000;
 
+  /** How long a controller holds a query for ranks that do not run yet. */
+  private static final Duration LONG_POLL_WAIT = Duration.ofSeconds(3);
+
   private final MeshClient client;
-  private final AtomicInteger pausedQueries = new AtomicInteger();
+
   private volatile MeshRecord record;
   private volatile Region whole;
 
@@ -255,11 +260,50 @@ final class MeshClientState implements Destination {
                                     Optional.empty())));
   }
 
-  /** Each rank may have its own query, so the pause grows with their number. */
+  /** Each rank of each mesh may have its own query, so the pause grows with their number. */
   private Future<Void> pauseQuery() {
+    AtomicInteger pausedQueries = client.pausedQueries();
     long millis =
         Math.min(CONTROLLER_RETRY_MS * pausedQueries.incrementAndGet(), MAX_CONTROLLER_RETRY_MS);
     return client.vertx().timer(millis).andThen(due -> pausedQueries.decrementAndGet());
+  }
+
+  /**
+   * Completes {@code done} once the {@code wanted} ranks that were not {@code seen} yet have run.
+   */
+  void awaitRunning(Supplier<Ranks> wanted, Ranks seen, Promise<Void> done) {
+    Ranks missing = wanted.get().intersect(whole.baseRanks()).minus(seen);
+    if (missing.isEmpty()) {
+      done.complete();
+      return;
+    }
+    find(new FindRanks(name(), missing, 0L, "", LONG_POLL_WAIT), LONG_POLL_WAIT.multipliedBy(2))
+        .compose(
+            found -> Future.succeededFuture(runningRanks(found)),
+            failure ->
+                ReplyFailures.isTimeout(failure.getCause())
+                    ? Future.succeededFuture(Ranks.none())
+                    : Future.failedFuture(failure))
+        .compose(
+            running ->
+                running.isEmpty() ? pauseQuery().map(running) : Future.succeededFuture(running))
+        .onComplete(running -> awaitRunning(wanted, seen.union(running), done), done::fail);
+  }
+
+  /** Returns the ranks that were found running, and throws if another one will not run again. */
+  private Ranks runningRanks(FoundRanks found) {
+    for (MeshEvent end : found.ended()) {
+      Ranks down = end.ranks().minus(found.coming());
+      if (!down.isEmpty()) {
+        throw new MeshException(
+            FailureKind.RANK_DOWN,
+            "mesh '%s', %s will not run without a restart: %s"
+                .formatted(name(), down.named(), end.cause().message()));
+      }
+    }
+    return found.running().stream()
+        .map(FoundRanks.Running::ranks)
+        .reduce(Ranks.none(), Ranks::union);
   }
 
   private synchronized void onRunning(FoundRanks.Running found) {
@@ -284,6 +328,7 @@ final class MeshClientState implements Destination {
   /** Repeats a subscription to an offered mesh until the mesh has a controller. */
   private Future<Subscription> retryUntilControlled(
       Supplier<Future<Subscription>> subscribe, Duration remaining) {
+    long begun = System.nanoTime();
     return subscribe
         .get()
         .recover(
@@ -292,13 +337,11 @@ final class MeshClientState implements Destination {
                         && !record.hasEnded()
                         && ErrorCode.NOT_FOUND.matches(failure)
                         && !remaining.isNegative()
-                    ? client
-                        .vertx()
-                        .timer(CONTROLLER_RETRY_MS)
+                    ? pauseQuery()
                         .compose(
                             due ->
                                 retryUntilControlled(
-                                    subscribe, remaining.minusMillis(CONTROLLER_RETRY_MS)))
+                                    subscribe, remaining.minusNanos(System.nanoTime() - begun)))
                     : Future.failedFuture(failure));
   }
 

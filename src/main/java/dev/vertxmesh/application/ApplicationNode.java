@@ -2,6 +2,7 @@ package dev.vertxmesh.application;
 
 import dev.vertxmesh.host.ApplicationHost;
 import dev.vertxmesh.model.MeshEvent;
+import dev.vertxmesh.platform.CloseHooks;
 import dev.vertxmesh.platform.Contexts;
 import dev.vertxmesh.proc.OfferedVerticle;
 import dev.vertxmesh.protocol.ControllerMessages.SpawnMesh;
@@ -54,7 +55,7 @@ public final class ApplicationNode implements Shareable {
     this.context = Contexts.eventBus(vertx);
     this.vertx = context.owner();
     this.registry = Registry.of(vertx);
-    Contexts.onClose(vertx, closed -> close().onComplete(done -> closed.succeed()));
+    CloseHooks.beforeClose(vertx, this::close);
   }
 
   public static ApplicationNode of(Vertx vertx) {

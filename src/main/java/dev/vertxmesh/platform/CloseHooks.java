@@ -3,13 +3,17 @@ package dev.vertxmesh.platform;
 import io.vertx.core.Closeable;
 import io.vertx.core.Context;
 import io.vertx.core.Future;
+import io.vertx.core.Vertx;
+import io.vertx.core.impl.VertxImpl;
 import io.vertx.core.internal.CloseFuture;
 import io.vertx.core.internal.ContextInternal;
 import java.lang.invoke.VarHandle;
+import java.lang.reflect.Field;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.function.Consumer;
+import java.util.function.Supplier;
 
 /**
  * The close hooks of a verticle. Each of its consumers and timers registers a hook, whichever
@@ -19,7 +23,33 @@ public final class CloseHooks {
 
   private static final VarHandle HOOKS = PrivateMembers.handle(CloseFuture.class, "children");
 
+  private static final Field ROOT = PrivateMembers.field(VertxImpl.class, "closeFuture");
+
   private CloseHooks() {}
+
+  /**
+   * Makes {@code vertx.close()} wait for {@code step} before it closes anything. An ordinary hook
+   * would run at the same time as those of the application's clients, pools and servers.
+   */
+  public static void beforeClose(Vertx vertx, Supplier<Future<?>> step) {
+    Vertx owner = Contexts.eventBus(vertx).owner();
+    CloseFuture delayed =
+        new CloseFuture() {
+          @Override
+          public Future<Void> close() {
+            return Future.succeededFuture()
+                .compose(begun -> step.get())
+                .transform(done -> super.close());
+          }
+        };
+    synchronized (owner) {
+      CloseFuture present = (CloseFuture) PrivateMembers.read(ROOT, owner);
+      if (!present.isClosed()) {
+        delayed.add(present);
+        PrivateMembers.write(ROOT, owner, delayed);
+      }
+    }
+  }
 
   /** Returns the hooks that {@code context} has now. */
   static List<Closeable> of(Context context) {

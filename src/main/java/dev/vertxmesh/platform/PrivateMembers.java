@@ -72,6 +72,15 @@ final class PrivateMembers {
     }
   }
 
+  /** Sets a field, even a final one. */
+  static void write(Field field, Object owner, Object value) {
+    try {
+      field.set(owner, value);
+    } catch (IllegalAccessException denied) {
+      throw new LinkageError(field.toString(), denied);
+    }
+  }
+
   /** Returns a public method that only some versions have. */
   static Optional<Method> optionalMethod(Class<?> owner, String name) {
     return Arrays.stream(owner.getMethods())

@@ -26,6 +26,11 @@ public final class OfferedVerticles {
     offers.put(offer.spec().mesh(), offer);
   }
 
+  /** Drops an offer, so that no further instance starts. Thread-safe. */
+  public void remove(String mesh) {
+    offers.remove(mesh);
+  }
+
   /** Returns the offer for a request, or refuses the request. */
   OfferedVerticle require(SpawnActors request) {
     if (OfferKind.of(request.type()).isEmpty()) {

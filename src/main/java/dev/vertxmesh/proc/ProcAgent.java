@@ -359,6 +359,20 @@ public final class ProcAgent extends AgentVerticle {
                 new ProcHealth(actors.failures(), actors.stuckMeshes(), actors.fatalError())));
   }
 
+  /**
+   * Stops the actors of one mesh, and completes once they have terminated. From any thread. This is
+   * not a part of the API.
+   */
+  public Future<?> stopMesh(String mesh, String reason) {
+    Duration deadline = options.settings().get(MeshSettings.ACTOR_STOP_TIMEOUT);
+    return Contexts.on(
+        context,
+        () -> {
+          actors.stop(mesh, Stop.graceful(Stop.requested(reason), deadline));
+          return onWaitStatus(new WaitStatus(mesh, Status.STOPPED, deadline.multipliedBy(2)));
+        });
+  }
+
   // Messages
 
   private static Future<Ack> acknowledge(Runnable command) {
