@@ -35,6 +35,7 @@ final class Application implements AutoCloseable {
   enum Program {
     SUPERVISE(VertxApplicationMain.class),
     SINGLETON(VertxApplicationMain.class),
+    MANY_SINGLETONS(VertxApplicationMain.class),
     SPREAD(VertxApplicationMain.class),
     /** Calls {@code supervise}, {@code singleton} and {@code spread}. */
     THREE_CALLS(VertxApplicationMain.class),

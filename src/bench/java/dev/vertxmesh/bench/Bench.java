@@ -54,6 +54,7 @@ public final class Bench {
           new ShardingJob(),
           new SuperviseJob(),
           new OverheadJob(),
+          new NamesJob(),
           new TomcatJob(),
           new LimitsJob(),
           new KeysJob(),

@@ -118,7 +118,13 @@ enum Goal {
   /** Its private memory: MiB above the other's. */
   J30_MEMORY(Target.valueAtMost(30)),
   /** Its CPU time when idle: percent of a core above the other's. */
-  J30_CPU(Target.valueAtMost(1));
+  J30_CPU(Target.valueAtMost(1)),
+  /** SIGTERM to one of three JVMs with 300 singletons → its exit: seconds. */
+  J35_EXIT(Target.valueAtMost(10)),
+  /** Asks that fail during their rolling update. */
+  J35_FAILED(Target.valueAtMost(0)),
+  /** The CPU time of such a JVM when idle: percent of a core. */
+  J35_CPU(Target.valueAtMost(4));
 
   private final Target.Kind kind;
   private final Target.Basis basis;

@@ -46,6 +46,7 @@ public final class VertxApplicationMain {
   private final Vertx vertx;
   private final Context context;
   private final LocalVerticles local;
+  private final ManySingletons singletons;
   private ActorMesh actors;
   private GapProbe probe;
 
@@ -57,6 +58,7 @@ public final class VertxApplicationMain {
     vertx = Vertx.builder().with(options).withClusterManager(manager).buildClustered().await();
     context = vertx.getOrCreateContext();
     local = new LocalVerticles(vertx);
+    singletons = new ManySingletons(vertx);
     Runtime.getRuntime().addShutdownHook(new Thread(() -> vertx.close().await()));
   }
 
@@ -93,6 +95,7 @@ public final class VertxApplicationMain {
       case SUPERVISE -> local.start();
       case SINGLETON ->
           Mesh.create(vertx).singleton("billing", Actor::new).map(mesh -> actors = mesh);
+      case MANY_SINGLETONS -> singletons.start(Actor::new);
       case SPREAD ->
           Mesh.create(vertx)
               .spread("feeds", ShardKeys.SHARDS, Actor::new)
@@ -133,6 +136,9 @@ public final class VertxApplicationMain {
       case GapProbe.FINISH -> probe.finish();
       case LocalVerticles.REQUEST -> local.request(args);
       case LocalVerticles.RESTART -> local.restart(args);
+      case ManySingletons.SHARE -> singletons.share();
+      case ManySingletons.LOAD -> singletons.load();
+      case ManySingletons.UNLOAD -> singletons.unload();
       case COLLECT -> {
         System.gc();
         yield Future.succeededFuture(Application.NOTHING);
