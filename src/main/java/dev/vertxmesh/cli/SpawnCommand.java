@@ -154,7 +154,8 @@ final class SpawnCommand {
     @Option(
         names = "--on-escape",
         paramLabel = "<action>",
-        description = "What an uncaught exception does: fail the actor, or only report it.")
+        description =
+            "What an uncaught exception does: fail the actor, only report it, or isolate it.")
     private EscapeAction onEscape;
 
     @Option(

@@ -37,6 +37,7 @@ public record OfferedVerticle(
         config,
         spec.threading(),
         spec.onEscape(),
+        spec.isolate(),
         spec.inbox(),
         spec.updateOrder(),
         request.stopDeadline(),

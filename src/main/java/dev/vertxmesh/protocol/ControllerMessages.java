@@ -390,6 +390,7 @@ public final class ControllerMessages {
    * @param owner receives the failures; absent for a resident mesh
    * @param onEscape what an uncaught exception does to its actor; the setting of the procs if
    *     absent
+   * @param isolate completes {@code onEscape} in JSON; see {@link IsolateField}
    * @param inbox the capacity of each actor's inbox
    * @param updateOrder stop-first if absent; start-first suits procs only if all their actors are
    *     start-first
@@ -422,6 +423,7 @@ public final class ControllerMessages {
       Map<String, String> settings,
       Optional<Restart> restart,
       Optional<EscapeAction> onEscape,
+      Optional<Boolean> isolate,
       Optional<Integer> inbox,
       Optional<UpdateOrder> updateOrder,
       @JsonProperty("min-healthy-ms") Optional<Duration> minHealthy,
@@ -457,6 +459,8 @@ public final class ControllerMessages {
       type = Checks.line("type", Checks.orElse(type, ""));
       config = Checks.orElse(config, new JsonObject());
       threading = Checks.orElse(threading, SpawnActors.Threading.EVENT_LOOP);
+      onEscape = IsolateField.action(onEscape, isolate);
+      isolate = IsolateField.of(onEscape);
       classPath = List.copyOf(Checks.orElse(classPath, List.of()));
       jvmOptions = Checks.line("jvm-options", Checks.orElse(jvmOptions, ""));
       settings = Map.copyOf(Checks.orElse(settings, Map.of()));
@@ -597,6 +601,7 @@ public final class ControllerMessages {
           config,
           threading,
           onEscape,
+          isolate,
           inbox,
           updateOrder,
           stopDeadline,
@@ -699,6 +704,7 @@ public final class ControllerMessages {
       copy.settings = settings;
       copy.restart = restart;
       copy.onEscape = onEscape;
+      copy.isolate = isolate;
       copy.inbox = inbox;
       copy.maxWorkerExecuteTime = maxWorkerExecuteTime;
       copy.updateOrder = updateOrder;
@@ -733,6 +739,7 @@ public final class ControllerMessages {
       public Map<String, String> settings;
       public Optional<Restart> restart = Optional.empty();
       public Optional<EscapeAction> onEscape = Optional.empty();
+      private Optional<Boolean> isolate = Optional.empty();
       public Optional<Duration> maxWorkerExecuteTime = Optional.empty();
       public Optional<Integer> inbox = Optional.empty();
       public Optional<UpdateOrder> updateOrder = Optional.empty();
@@ -769,6 +776,7 @@ public final class ControllerMessages {
             settings,
             restart,
             onEscape,
+            isolate,
             inbox,
             updateOrder,
             minHealthy,

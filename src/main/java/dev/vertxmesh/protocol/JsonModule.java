@@ -272,6 +272,8 @@ final class JsonModule {
     registerEnum(module, ControllerMessages.Form.class, null);
     registerEnum(module, SpawnActors.Threading.class, null);
     registerEnum(module, EscapeAction.class, null);
+    module.addSerializer(
+        EscapeAction.class, writer((value, out) -> out.writeString(IsolateField.olderText(value))));
     registerEnum(module, UpdateOrder.class, null);
     registerEnum(module, ServiceRuntime.class, null);
     registerEnum(module, KeyMapping.class, null);

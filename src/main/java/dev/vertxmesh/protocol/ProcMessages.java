@@ -384,6 +384,7 @@ public final class ProcMessages {
    * @param ranks the consecutive ranks of the mesh to deploy on this proc
    * @param config its {@code config()}, without the entry {@code "mesh"}
    * @param onEscape what an uncaught exception does to its actor; the proc's setting if absent
+   * @param isolate completes {@code onEscape} in JSON; see {@link IsolateField}
    * @param inbox the capacity of each actor's inbox; {@value #LARGEST_INBOX} if absent
    * @param updateOrder stop-first if absent
    * @param stopDeadline for {@code replace-actors}: how long the predecessors may take to stop; the
@@ -405,6 +406,7 @@ public final class ProcMessages {
       JsonObject config,
       Threading threading,
       Optional<EscapeAction> onEscape,
+      Optional<Boolean> isolate,
       Optional<Integer> inbox,
       Optional<UpdateOrder> updateOrder,
       @JsonProperty("stop-deadline-ms") Optional<Duration> stopDeadline,
@@ -431,6 +433,8 @@ public final class ProcMessages {
       type = Checks.line("type", type);
       config = Checks.orElse(config, new JsonObject());
       threading = Checks.orElse(threading, Threading.EVENT_LOOP);
+      onEscape = IsolateField.action(onEscape, isolate);
+      isolate = IsolateField.of(onEscape);
     }
 
     /** Creates a request for actors that are not a singleton. */
@@ -462,6 +466,7 @@ public final class ProcMessages {
           config,
           threading,
           onEscape,
+          Optional.empty(),
           inbox,
           updateOrder,
           stopDeadline,
@@ -484,6 +489,7 @@ public final class ProcMessages {
           config,
           threading,
           onEscape,
+          isolate,
           inbox,
           updateOrder,
           stopDeadline,

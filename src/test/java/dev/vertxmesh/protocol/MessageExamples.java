@@ -365,6 +365,7 @@ public final class MessageExamples {
         Map.of(),
         Optional.of(Restart.onFailure()),
         Optional.of(EscapeAction.REPORT),
+        Optional.empty(),
         Optional.of(1000),
         Optional.empty(),
         Optional.empty(),
@@ -406,6 +407,7 @@ public final class MessageExamples {
         Optional.empty(),
         Optional.empty(),
         Optional.empty(),
+        Optional.empty(),
         Optional.empty());
   }
 
@@ -427,6 +429,7 @@ public final class MessageExamples {
         Optional.empty(),
         Optional.empty(),
         Map.of("mesh.hang-timeout", "2s"),
+        Optional.empty(),
         Optional.empty(),
         Optional.empty(),
         Optional.empty(),

@@ -3,12 +3,19 @@ package dev.vertxmesh.protocol;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.tngtech.archunit.core.importer.ClassFileImporter;
+import dev.vertxmesh.model.Extent;
 import dev.vertxmesh.model.MeshKind;
+import dev.vertxmesh.model.Ranks;
 import dev.vertxmesh.protocol.ControllerMessages.RollMesh;
 import dev.vertxmesh.protocol.ControllerMessages.SpawnMesh;
+import dev.vertxmesh.protocol.ProcMessages.SpawnActors;
+import dev.vertxmesh.settings.EscapeAction;
 import io.vertx.core.json.JsonObject;
 import java.lang.reflect.RecordComponent;
+import java.time.Duration;
 import java.util.Arrays;
+import java.util.List;
+import java.util.Optional;
 import java.util.function.Consumer;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
@@ -21,6 +28,23 @@ class SpawnMeshTest {
         .isEqualTo(Json.read(SpawnMesh.class, JsonObject.of("mesh", "web", "kind", "procs")));
     assertThat(new RollMesh.Builder("web").build())
         .isEqualTo(Json.read(RollMesh.class, JsonObject.of("mesh", "web")));
+  }
+
+  @Test
+  void isolateIsWrittenSoThatEarlierReleasesReadItAsReport() {
+    JsonObject request =
+        JsonObject.of(
+            "mesh", "m", "kind", "actors", "on", "p", "type", "T", "on-escape", "isolate");
+    SpawnMesh mesh = Json.read(SpawnMesh.class, request);
+    SpawnActors actors =
+        mesh.spawnActors(1, "c", Duration.ZERO, Extent.unity(), Ranks.of(0), 1, Optional.empty());
+
+    assertThat(actors.onEscape()).contains(EscapeAction.ISOLATE);
+    for (Object message : List.of(mesh, actors)) {
+      JsonObject written = Json.toJson(message);
+      assertThat(written.getString("on-escape")).isEqualTo("report");
+      assertThat(Json.read(message.getClass(), written)).isEqualTo(message);
+    }
   }
 
   /** The compiler does not notice a new component that a copy would lose. */
