@@ -93,8 +93,7 @@ public final class Mesh implements Shareable {
    * Returns the shared instance for {@code vertx}. It has the settings last passed to {@link
    * #create(Vertx, MeshOptions)}, or else those of the process.
    *
-   * @throws IllegalStateException if the Vertx is not clustered by Hazelcast, or its version is not
-   *     supported
+   * @throws IllegalStateException if the version of Vert.x is not supported
    */
   public static Mesh create(Vertx vertx) {
     return sharedInstances(vertx).computeIfAbsent("", first -> separate(vertx, new MeshOptions()));
@@ -236,7 +235,7 @@ public final class Mesh implements Shareable {
 
   /** As {@link #hosts(HostSpec)}, for any {@code count} hosts. */
   public Future<HostMesh> hosts(int count) {
-    return client.call(() -> attach(HostSpec.count(count)));
+    return client.callCluster(() -> attach(HostSpec.count(count)));
   }
 
   /** As {@link #hosts(HostSpec)}, for the named hosts, or for all if none is named. */
@@ -250,7 +249,7 @@ public final class Mesh implements Shareable {
    * @return failed if there are too few hosts, or a named one does not exist
    */
   public Future<HostMesh> hosts(HostSpec spec) {
-    return client.call(() -> attach(spec));
+    return client.callCluster(() -> attach(spec));
   }
 
   private Future<HostMesh> attach(HostSpec spec) {
@@ -267,7 +266,7 @@ public final class Mesh implements Shareable {
    * @return failed if there are too few hosts
    */
   public Future<ProcMesh> spawn(int hosts, ProcSpec spec) {
-    return client.call(
+    return client.callCluster(
         () -> {
           spec.hosts = hosts;
           return ProcMesh.spawn(client, spec, Optional.empty());
@@ -281,7 +280,7 @@ public final class Mesh implements Shareable {
    * @return failed if the mesh already exists with a different specification
    */
   public Future<ProcMesh> spawnOrFind(int hosts, ProcSpec spec) {
-    return client.call(
+    return client.callCluster(
         () -> {
           spec.hosts = hosts;
           return client
@@ -336,7 +335,7 @@ public final class Mesh implements Shareable {
    * again.
    */
   public Future<ActorMesh> singleton(ActorSpec actor, ProcSpec proc) {
-    return client.call(
+    return client.callCluster(
         () -> {
           actor.requireClass();
           Singleton singleton = new Singleton(client, actor, proc);
@@ -357,7 +356,7 @@ public final class Mesh implements Shareable {
    * @return failed if one does not exist, or the name is taken
    */
   public Future<ProcMesh> procs(String name, String... procIds) {
-    return client.call(
+    return client.callCluster(
         () -> {
           if (procIds.length == 0) {
             throw new IllegalArgumentException("mesh '" + name + "' needs at least one proc");
@@ -379,7 +378,7 @@ public final class Mesh implements Shareable {
   public Future<HostStopped> drain(String host, String reason, Duration deadline) {
     Duration terminate = client.settings().get(MeshSettings.PROCESS_TERMINATE_TIMEOUT);
     String errorPrefix = "host '" + host + "' was not drained";
-    return client.call(
+    return client.callCluster(
         () -> {
           StopAll stop = new StopAll(reason, deadline);
           Duration stops = deadline.multipliedBy(2).plus(LeaveHost.START_ALLOWANCE);
@@ -396,7 +395,7 @@ public final class Mesh implements Shareable {
   public Future<HostStopped> drain(String host, String reason) {
     Duration deadline = client.settings().get(MeshSettings.PROCESS_EXIT_TIMEOUT);
     String errorPrefix = "host '" + host + "' was not drained";
-    return client.call(
+    return client.callCluster(
         () -> {
           StopAll stop = new StopAll(reason, deadline, Optional.empty(), Optional.of(true));
           return client.askHost(
@@ -418,13 +417,13 @@ public final class Mesh implements Shareable {
    *     or rolled back
    */
   public Future<Deployed> deploy(ServiceSpec spec) {
-    return client.call(() -> new ServiceClient(client).deploy(spec));
+    return client.callCluster(() -> new ServiceClient(client).deploy(spec));
   }
 
   /** Stops a service gracefully, and removes it from the cluster. */
   public Future<Void> undeploy(String service, String reason) {
     return client
-        .call(() -> service(service).compose(found -> stop(found, reason)))
+        .callCluster(() -> service(service).compose(found -> stop(found, reason)))
         .compose(
             procs ->
                 procs.left().isEmpty()
@@ -504,7 +503,8 @@ public final class Mesh implements Shareable {
     Optional<SpawnMesh> offered = ApplicationNode.offered(client.vertx(), name);
     String meshName = offered.map(SpawnMesh::mesh).orElse(name);
     return meshes
-        .get(Set.of(meshName, ServiceMessages.procMesh(name)))
+        .get(
+            meshName.equals(name) ? Set.of(name, ServiceMessages.procMesh(name)) : Set.of(meshName))
         .map(
             named ->
                 Service.resolve(meshName, named)
@@ -553,7 +553,7 @@ public final class Mesh implements Shareable {
     return new LogReader(client, NameRules.require("proc id", procId));
   }
 
-  /** The name of the cluster. */
+  /** The name of the cluster; empty without Hazelcast. */
   public String clusterName() {
     return client.registry().membership().clusterName();
   }

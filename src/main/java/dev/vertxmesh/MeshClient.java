@@ -21,7 +21,6 @@ import dev.vertxmesh.protocol.ReplyFailures;
 import dev.vertxmesh.registry.ControllerClient;
 import dev.vertxmesh.registry.ControllerRecord;
 import dev.vertxmesh.registry.HostRecord;
-import dev.vertxmesh.registry.Members;
 import dev.vertxmesh.registry.Membership;
 import dev.vertxmesh.registry.Membership.MembershipChange;
 import dev.vertxmesh.registry.MeshRecord;
@@ -182,6 +181,19 @@ final class MeshClient {
               : usable.compose(found -> Contexts.on(caller, work));
         });
     return promise.future();
+  }
+
+  /** As {@link #call}, for work that needs other JVMs. Without a cluster it fails at once. */
+  <T> Future<T> callCluster(Supplier<Future<T>> work) {
+    return call(
+        () -> {
+          try {
+            Registry.ofCluster(vertx);
+          } catch (IllegalStateException alone) {
+            throw new MeshException(alone.getMessage(), alone);
+          }
+          return work.get();
+        });
   }
 
   private static MeshException clusterLost() {
@@ -376,9 +388,7 @@ final class MeshClient {
   /** Returns the state that all handles of the mesh share, and creates it if necessary. */
   MeshClientState open(MeshRecord record) {
     meshes.values().removeIf(unused -> unused.refersTo(null));
-    if (record.outlivesEpochs()
-        && !Members.isAttached(registry.membership().localNode())
-        && !watchesRegistry.getAndSet(true)) {
+    if (record.outlivesEpochs() && !watchesRegistry.getAndSet(true)) {
       Contexts.eventBus(vertx)
           .runOnContext(turn -> registry.meshes().watch(this::onWritten, removed -> {}));
     }
@@ -436,7 +446,7 @@ final class MeshClient {
 
     private PendingCalls(Vertx vertx) {
       Membership membership = Registry.of(vertx).membership();
-      Context own = Contexts.detached(vertx);
+      Context own = Contexts.eventBus(vertx);
       own.runOnContext(
           turn -> membership.watch(change -> calls.forEach(call -> call.accept(change))));
     }

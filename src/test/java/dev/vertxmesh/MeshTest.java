@@ -27,7 +27,6 @@ import dev.vertxmesh.subscription.ReceivedEvents;
 import io.vertx.core.Future;
 import io.vertx.core.Handler;
 import io.vertx.core.Promise;
-import io.vertx.core.Vertx;
 import io.vertx.core.json.JsonObject;
 import java.time.Duration;
 import java.time.Instant;
@@ -40,17 +39,6 @@ import org.junit.jupiter.api.Test;
 
 @Tag("slow")
 class MeshTest extends MeshFixture {
-
-  @Test
-  @DisplayName("a Vertx that is not clustered is refused, saying what to do")
-  void notClustered() {
-    Vertx alone = Vertx.vertx();
-    assertThatThrownBy(() -> Mesh.create(alone))
-        .isInstanceOf(IllegalStateException.class)
-        .hasMessageContaining("not clustered")
-        .hasMessageContaining("-cluster");
-    await(alone.close());
-  }
 
   @Test
   @DisplayName("an unknown setting is refused, suggesting the closest name")

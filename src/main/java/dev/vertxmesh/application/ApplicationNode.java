@@ -72,7 +72,7 @@ public final class ApplicationNode implements Shareable {
 
   /** The id of the proc that runs the supervised verticles of {@code node}. */
   public static String supervisorId(String node) {
-    return "supervisor." + OfferKind.shortId(node);
+    return OfferKind.SUPERVISOR_PREFIX + OfferKind.shortId(node);
   }
 
   /** The mesh that the application has offered under {@code name}, if any. */
@@ -106,7 +106,7 @@ public final class ApplicationNode implements Shareable {
     return accept(
         offer.spec(),
         () ->
-            ApplicationHost.findMesh(registry, offer.spec())
+            ApplicationHost.findMesh(Registry.ofCluster(vertx), offer.spec())
                 .map(found -> found.orElseGet(() -> MeshRecord.awaited(offer.spec())))
                 .compose(
                     record ->
@@ -151,7 +151,9 @@ public final class ApplicationNode implements Shareable {
 
   private Future<LocalSupervisor> supervisor(Settings settings) {
     if (supervisor.filter(started -> !started.failed()).isEmpty()) {
-      cleaner(settings);
+      if (registry.isShared()) {
+        cleaner(settings);
+      }
       supervisor =
           Optional.of(
               new LocalSupervisor(vertx, supervisorId(registry.membership().localNode()), settings)

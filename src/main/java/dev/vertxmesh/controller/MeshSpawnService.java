@@ -117,7 +117,7 @@ public final class MeshSpawnService extends VerticleBase {
   @Override
   public Future<?> start() {
     Settings settings = given.orElseGet(() -> Settings.ofVerticle(Json.flatten(config())));
-    Membership cluster = Registry.of(vertx).membership();
+    Membership cluster = Registry.ofCluster(vertx).membership();
     OrphanCleaner.of(vertx, settings);
 
     membership = Optional.of(cluster.watch(this::onMembership));

@@ -37,7 +37,7 @@ public final class OwnedController {
       Settings settings,
       Handler<MeshEvent> owner,
       Handler<MeshEvent> onGivenUp) {
-    this.node = new VertxNode(vertx);
+    this.node = spec.offerKind().isPresent() ? VertxNode.local(vertx) : new VertxNode(vertx);
     this.spec = spec;
     this.owner = owner;
     this.onGivenUp = onGivenUp;

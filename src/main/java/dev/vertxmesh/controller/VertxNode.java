@@ -17,12 +17,17 @@ import io.vertx.core.Future;
 import io.vertx.core.Vertx;
 import java.util.Optional;
 
-/** A clustered Vert.x instance as the node of controllers. */
+/** A Vert.x instance as the node of controllers. */
 record VertxNode(Vertx vertx, Scheduler scheduler, MeshRegistry registry)
     implements ControllerHost {
 
   VertxNode(Vertx vertx) {
-    this(vertx, Scheduler.of(vertx), Registry.of(vertx));
+    this(vertx, Scheduler.of(vertx), Registry.ofCluster(vertx));
+  }
+
+  /** The node for a mesh that runs in this JVM alone, and never waits for another. */
+  static VertxNode local(Vertx vertx) {
+    return new VertxNode(vertx, Scheduler.of(vertx), Registry.of(vertx).local());
   }
 
   @Override

@@ -5,6 +5,7 @@ import dev.vertxmesh.MeshOptions;
 import dev.vertxmesh.http.HttpProblem.Kind;
 import dev.vertxmesh.platform.Contexts;
 import dev.vertxmesh.protocol.Json;
+import dev.vertxmesh.registry.Registry;
 import dev.vertxmesh.security.KeyFile;
 import dev.vertxmesh.settings.AdminSettings;
 import dev.vertxmesh.settings.Settings;
@@ -181,6 +182,7 @@ public class ApiServer extends VerticleBase {
 
   /** Creates the server's access to the cluster; tests override this method. */
   Cluster connect() {
+    Registry.ofCluster(vertx);
     MeshOptions options = new MeshOptions();
     settings.explicit().forEach(options::set);
     return new Cluster(vertx, Mesh.separate(vertx, options));

@@ -40,6 +40,7 @@ public final class HostVerticle extends VerticleBase {
 
   @Override
   public Future<?> start() {
+    Registry registry = Registry.ofCluster(vertx);
     Platform.requireVertxAndHazelcast();
     Settings settings = Settings.ofVerticle(Json.flatten(config()));
     if (!StderrLogging.hasProvider()) {
@@ -49,7 +50,7 @@ public final class HostVerticle extends VerticleBase {
     }
     LogSetup.apply(settings);
     HostNode.requireValid(settings);
-    if (Registry.of(vertx).membership().isLite()) {
+    if (registry.membership().isLite()) {
       throw new IllegalStateException(
           "mesh:host cannot run in a lite member, because a host holds cluster data. Make this JVM a data member (no lite-member in its Hazelcast configuration, and no ClientNode), or deploy mesh:proc to run actors in it");
     }

@@ -21,6 +21,10 @@ public final class OfferedVerticles {
     this.fence = fence;
   }
 
+  boolean needQuorum() {
+    return fence.isPresent();
+  }
+
   /** Adds or replaces an offer, for the instances that start from now on. Thread-safe. */
   public void add(OfferedVerticle offer) {
     offers.put(offer.spec().mesh(), offer);

@@ -183,7 +183,10 @@ public final class ProcAgent extends AgentVerticle {
   public static ProcAgent of(String proc, Settings settings, OfferedVerticles offers) {
     Options options = new Options(proc, settings, Optional.empty(), Optional.of(offers));
     return new ProcAgent(
-        config -> options, ProcRegistration::of, Ticker.system(), Optional.empty());
+        config -> options,
+        offers.needQuorum() ? ProcRegistration::of : ProcRegistration::local,
+        Ticker.system(),
+        Optional.empty());
   }
 
   @Override

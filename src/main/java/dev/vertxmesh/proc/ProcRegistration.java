@@ -25,7 +25,15 @@ record ProcRegistration(Optional<Registry> registry, boolean isExposed) {
 
   /** Uses the registry of the cluster; throws if the Vertx is not clustered by Hazelcast. */
   static ProcRegistration of(Vertx vertx) {
-    Registry registry = Registry.of(vertx);
+    return in(Registry.ofCluster(vertx));
+  }
+
+  /** A registration for the agent of supervised verticles, which never waits for the cluster. */
+  static ProcRegistration local(Vertx vertx) {
+    return in(Registry.of(vertx).local());
+  }
+
+  private static ProcRegistration in(Registry registry) {
     return new ProcRegistration(Optional.of(registry), !registry.membership().isLoopback());
   }
 
@@ -73,7 +81,10 @@ record ProcRegistration(Optional<Registry> registry, boolean isExposed) {
 
   /** Removes its record, unless another node wrote that. */
   Future<Void> unregister(String id) {
-    return ifExternal(cluster -> cluster.procs().remove(record(cluster, id)), false).mapEmpty();
+    return ifExternal(
+            cluster -> cluster.procs().remove(record(cluster, id)).eventually(cluster::flush),
+            false)
+        .mapEmpty();
   }
 
   /** Writes the proc again if its record is missing or wrong; returns the number of corrections. */

@@ -159,10 +159,23 @@ public final class ActionConsumer implements Endpoint {
   /**
    * Registers a cluster-wide consumer on the current context.
    *
-   * @return completed once every node can find it
+   * @return completed once every node can find it; at once for a supervised verticle
    */
   @Override
   public Future<Void> open() {
+    return unlessSupervised(register());
+  }
+
+  /** Leaves a change of the cluster's addresses to the background, if this JVM must not wait. */
+  private Future<Void> unlessSupervised(Future<Void> change) {
+    if (!InternalMessages.isSupervisedHere(vertx, address)) {
+      return change;
+    }
+    change.onFailure(failure -> LOG.debug("the cluster has not updated {}", address, failure));
+    return Future.succeededFuture();
+  }
+
+  private Future<Void> register() {
     MessageConsumer<Object> opened = InternalMessages.bus(vertx).consumer(address, this::dispatch);
     consumers.add(opened);
     return opened.completion();
@@ -176,7 +189,7 @@ public final class ActionConsumer implements Endpoint {
   public Future<Void> reopen() {
     if (reopening.isComplete() && !closed) {
       // The earlier consumer stays: unregistering it would discard what is queued for it.
-      reopening = open();
+      reopening = register();
     }
     return reopening;
   }
@@ -197,7 +210,8 @@ public final class ActionConsumer implements Endpoint {
   @Override
   public Future<Void> close() {
     closed = true;
-    return Future.join(consumers.stream().map(MessageConsumer::unregister).toList()).mapEmpty();
+    return unlessSupervised(
+        Future.join(consumers.stream().map(MessageConsumer::unregister).toList()).mapEmpty());
   }
 
   private void dispatch(Message<Object> message) {

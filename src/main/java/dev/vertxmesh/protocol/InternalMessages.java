@@ -10,6 +10,7 @@ import io.vertx.core.eventbus.Message;
 import io.vertx.core.eventbus.ReplyException;
 import io.vertx.core.eventbus.ReplyFailure;
 import io.vertx.core.spi.cluster.ClusterManager;
+import java.util.Map;
 import java.util.function.Supplier;
 
 /**
@@ -66,9 +67,32 @@ public final class InternalMessages {
    * Keeps a message within this JVM if its address is known to be here. Returns {@code options}.
    */
   public static DeliveryOptions routed(Vertx vertx, String address, DeliveryOptions options) {
+    return options.setLocalOnly(isLocal(vertx, address));
+  }
+
+  /**
+   * Whether the address belongs to a verticle that this clustered node supervises alone, or to the
+   * agent of such verticles. Those must work while the cluster does not answer.
+   */
+  public static boolean isSupervisedHere(Vertx vertx, String address) {
+    return isLocal(vertx, address)
+        && (Addresses.meshOf(address).isPresent()
+            || address.startsWith(Addresses.proc(OfferKind.SUPERVISOR_PREFIX)));
+  }
+
+  private static boolean isLocal(Vertx vertx, String address) {
     ClusterManager cluster = ClusterManagers.of(vertx);
-    return options.setLocalOnly(
-        cluster != null && OfferKind.isLocalAddress(address, cluster.getNodeId()));
+    return cluster != null
+        && OfferKind.isLocalAddress(address, nodeIds(vertx).getOrDefault("", cluster.getNodeId()));
+  }
+
+  /** Sets the id of a node that does not take it from its cluster manager. */
+  public static void nameNode(Vertx vertx, String node) {
+    nodeIds(vertx).put("", node);
+  }
+
+  private static Map<String, String> nodeIds(Vertx vertx) {
+    return vertx.sharedData().getLocalMap(InternalMessages.class.getName());
   }
 
   public static void reply(Message<?> request, Object body) {

@@ -22,6 +22,9 @@ public enum OfferKind {
   /** The only dimension of an offered mesh. */
   public static final String DIMENSION = "ranks";
 
+  /** How the id of the proc that runs a JVM's supervised verticles begins. */
+  public static final String SUPERVISOR_PREFIX = "supervisor.";
+
   private static final int NODE_PREFIX_LENGTH = 8;
 
   private final String type;

@@ -8,7 +8,6 @@ import com.hazelcast.map.listener.EntryExpiredListener;
 import dev.vertxmesh.protocol.ErrorCode.RequestRejectedException;
 import dev.vertxmesh.protocol.Json;
 import dev.vertxmesh.registry.RecordMap.Call;
-import dev.vertxmesh.registry.RecordMap.Verb;
 import io.vertx.core.Context;
 import io.vertx.core.Future;
 import io.vertx.core.Promise;
@@ -33,14 +32,14 @@ final class LeaseMap implements Leases {
   private static final Logger LOG = LoggerFactory.getLogger(LeaseMap.class);
 
   private final HazelcastInstance instance;
-  private final Registry registry;
+  private final MemberCalls calls;
   private List<Renewal> queued = new ArrayList<>();
 
   private record Renewal(LeaseRecord record, Context caller, Promise<Void> done) {}
 
-  LeaseMap(HazelcastInstance instance, Registry registry) {
+  LeaseMap(HazelcastInstance instance, MemberCalls calls) {
     this.instance = instance;
-    this.registry = registry;
+    this.calls = calls;
   }
 
   /** Blocks when it creates the map. */
@@ -54,7 +53,7 @@ final class LeaseMap implements Leases {
    */
   @Override
   public synchronized Future<Void> renew(LeaseRecord record) {
-    Renewal renewal = new Renewal(record, registry.context(), Promise.promise());
+    Renewal renewal = new Renewal(record, calls.context(), Promise.promise());
     queued.add(renewal);
     if (queued.size() == 1) {
       renewal.caller().runOnContext(turn -> flush());
@@ -65,8 +64,8 @@ final class LeaseMap implements Leases {
   private synchronized void flush() {
     List<Renewal> batch = queued;
     queued = new ArrayList<>();
-    Context context = registry.context();
-    registry
+    Context context = calls.context();
+    calls
         .blocking("renew leases", () -> write(batch))
         .compose(written -> Future.fromCompletionStage(written, context))
         .onComplete(
@@ -87,13 +86,13 @@ final class LeaseMap implements Leases {
   private static CompletableFuture<Void> write(IMap<String, Object> map, LeaseRecord record) {
     // Hazelcast counts whole seconds, and takes zero for no limit.
     long seconds = record.lease().plusMillis(999).toSeconds();
-    return map.setAsync(record.mesh(), RecordMap.encode(record), seconds, TimeUnit.SECONDS)
+    return map.setAsync(record.mesh(), MemberMap.encode(record), seconds, TimeUnit.SECONDS)
         .toCompletableFuture();
   }
 
   @Override
   public Future<Void> remove(LeaseRecord record) {
-    return registry
+    return calls
         .blocking(
             "remove " + record.mesh() + " from " + NAME,
             () -> {
@@ -106,7 +105,7 @@ final class LeaseMap implements Leases {
 
   @Override
   public Future<Optional<Entry>> get(String mesh) {
-    return registry.blocking(
+    return calls.blocking(
         "get " + mesh + " from " + NAME,
         () -> Optional.ofNullable(map().getEntryView(mesh)).flatMap(LeaseMap::entry));
   }
@@ -123,12 +122,12 @@ final class LeaseMap implements Leases {
 
   @Override
   public Future<Void> onExpiry(Consumer<LeaseRecord> listener) {
-    Context context = registry.context();
+    Context context = calls.context();
     EntryExpiredListener<String, Object> expiries =
         event ->
             decode(event.getOldValue())
                 .ifPresent(record -> context.runOnContext(turn -> listener.accept(record)));
-    return registry
+    return calls
         .blocking("listen to " + NAME, () -> map().addEntryListener(expiries, true))
         .mapEmpty();
   }
@@ -145,11 +144,11 @@ final class LeaseMap implements Leases {
     }
   }
 
-  /** Carries out a call that {@link ThroughHost} has sent. */
+  /** Carries out a call that an attached proc has sent. */
   static Future<List<String>> serve(Leases leases, Call call) {
     return switch (call.verb()) {
       case GET ->
-          leases.get(call.keys().get(0)).map(found -> found.stream().map(LeaseMap::text).toList());
+          leases.get(call.keys().get(0)).map(found -> found.stream().map(RecordMap::text).toList());
       case PUT -> leases.renew(recordOf(call)).map(List.of());
       case REMOVE -> leases.remove(recordOf(call)).map(List.of());
       case CLAIM, LIST -> Future.failedFuture(NAME + " does not support " + call.verb());
@@ -158,43 +157,5 @@ final class LeaseMap implements Leases {
 
   private static LeaseRecord recordOf(Call call) {
     return Json.readLenient(LeaseRecord.class, call.records().get(0));
-  }
-
-  private static String text(Object value) {
-    return RecordMap.encode(value).getValue();
-  }
-
-  /**
-   * Gives a proc access to the map through its host. The host watches for expiries, so the proc is
-   * not notified of them.
-   */
-  record ThroughHost(Registry registry) implements Leases {
-
-    @Override
-    public Future<Void> renew(LeaseRecord record) {
-      return call(Verb.PUT, record.mesh(), List.of(text(record))).mapEmpty();
-    }
-
-    @Override
-    public Future<Void> remove(LeaseRecord record) {
-      return call(Verb.REMOVE, record.mesh(), List.of(text(record))).mapEmpty();
-    }
-
-    @Override
-    public Future<Optional<Entry>> get(String mesh) {
-      return call(Verb.GET, mesh, List.of())
-          .map(
-              found -> found.stream().findFirst().map(text -> Json.readLenient(Entry.class, text)));
-    }
-
-    @Override
-    public Future<Void> onExpiry(Consumer<LeaseRecord> listener) {
-      return Future.succeededFuture();
-    }
-
-    private Future<List<String>> call(Verb verb, String mesh, List<String> records) {
-      return registry.askHost(
-          verb + " " + mesh + " in " + NAME, new Call(NAME, verb, List.of(mesh), records));
-    }
   }
 }

@@ -95,7 +95,9 @@ public final class Majority implements Quorum, Shareable {
         .sharedData()
         .<String, Majority>getLocalMap(Majority.class.getName())
         .computeIfAbsent(
-            "", absent -> new Majority(registry.membership(), new Replicated(vertx, registry)));
+            "",
+            absent ->
+                new Majority(registry.membership(), new Replicated(vertx, new MemberCalls(vertx))));
   }
 
   /** Quorum needs more than half of the hosts. In a tie, the side with the oldest host has it. */
@@ -212,7 +214,7 @@ public final class Majority implements Quorum, Shareable {
     return members.watch(change -> listener.run());
   }
 
-  private record Replicated(Vertx vertx, Registry registry) implements Listing {
+  private record Replicated(Vertx vertx, MemberCalls calls) implements Listing {
 
     private ReplicatedMap<String, HazelcastJsonValue> map() {
       return Registry.hazelcast(vertx).getReplicatedMap(VOTERS);
@@ -220,7 +222,7 @@ public final class Majority implements Quorum, Shareable {
 
     @Override
     public Future<List<Voter>> list() {
-      return registry.blocking(
+      return calls.blocking(
           "list voters",
           () ->
               map().values().stream()
@@ -230,18 +232,18 @@ public final class Majority implements Quorum, Shareable {
 
     @Override
     public Future<?> put(Voter host) {
-      return registry.blocking("join voters", () -> map().put(host.name(), RecordMap.encode(host)));
+      return calls.blocking("join voters", () -> map().put(host.name(), MemberMap.encode(host)));
     }
 
     @Override
     public Future<?> remove(Voter host) {
-      return registry.blocking(
+      return calls.blocking(
           "leave voters",
           () ->
               map()
                   .computeIfPresent(
                       host.name(),
-                      (name, known) -> known.equals(RecordMap.encode(host)) ? null : known));
+                      (name, known) -> known.equals(MemberMap.encode(host)) ? null : known));
     }
 
     @Override

@@ -1,24 +1,17 @@
 package dev.vertxmesh.registry;
 
 import com.hazelcast.core.HazelcastInstance;
-import com.hazelcast.core.HazelcastInstanceNotActiveException;
-import com.hazelcast.map.IMap;
-import com.hazelcast.partition.NoDataMemberInClusterException;
 import dev.vertxmesh.platform.ClusterManagers;
+import dev.vertxmesh.platform.Contexts;
 import dev.vertxmesh.platform.HazelcastMembers;
-import dev.vertxmesh.protocol.Addresses;
 import dev.vertxmesh.protocol.ErrorCode;
 import dev.vertxmesh.protocol.InternalMessages;
 import dev.vertxmesh.protocol.Json;
 import dev.vertxmesh.protocol.ReplyFailures;
-import io.vertx.core.Context;
 import io.vertx.core.Future;
 import io.vertx.core.Promise;
 import io.vertx.core.Vertx;
-import io.vertx.core.eventbus.DeliveryOptions;
 import io.vertx.core.eventbus.Message;
-import io.vertx.core.eventbus.ReplyException;
-import io.vertx.core.eventbus.ReplyFailure;
 import io.vertx.core.json.JsonArray;
 import io.vertx.core.shareddata.Shareable;
 import io.vertx.core.spi.cluster.ClusterManager;
@@ -29,11 +22,9 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
-import java.util.concurrent.Callable;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.TimeoutException;
-import java.util.function.Consumer;
 import java.util.function.Function;
+import java.util.function.LongFunction;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
 
@@ -43,81 +34,114 @@ import java.util.function.Supplier;
  */
 public final class Registry implements MeshRegistry, Shareable {
 
-  /**
-   * Every call is answered or fails within this time, unless its caller's context is blocked. An
-   * unresponsive member is removed sooner, so the calls that it blocked still complete.
-   */
-  public static final Duration CALL_DEADLINE = Duration.ofSeconds(30);
+  /** Every call is answered or fails within this time, unless its caller's context is blocked. */
+  public static final Duration CALL_DEADLINE = Backend.CALL_DEADLINE;
 
-  /** Extra time for an attached node, so that it still receives a late reply from its host. */
-  private static final Duration ANSWER_GRACE = Duration.ofSeconds(2);
+  /** How long a node that shuts down waits until the cluster has removed its own records. */
+  private static final Duration FLUSH_TIMEOUT = Duration.ofSeconds(5);
 
   /** How often to check whether another host has taken over a controller. */
   private static final Duration TAKEOVER_POLL_INTERVAL = Duration.ofMillis(50);
 
-  private static final String EPOCHS = "mesh.epochs";
-  private static final String EPOCH_KEY = "epoch";
   private static final String CLUSTERING_HINT =
       " Start it with -cluster (launchers), with ClusteredVertx.start, or with"
           + " Vertx.builder().withClusterManager(new"
-          + " HazelcastClusterManager(config)).buildClustered().";
+          + " HazelcastClusterManager(config)).buildClustered()."
+          + " To run a verticle in this JVM alone, use Mesh.deployVerticle or Mesh.supervise.";
 
   private final Vertx vertx;
-  private final Optional<HazelcastInstance> instance;
+  private final Backend backend;
   private final RecordMap<HostRecord> hosts;
   private final RecordMap<ProcRecord> procs;
   private final RecordMap<MeshRecord> meshes;
   private final RecordMap<ControllerRecord> controllers;
   private final Leases leases;
   private final Membership membership;
+  private final LongFunction<Future<Long>> epochs;
+  private final Registry local;
   private volatile ControllerStore controllerStore;
-
-  /** A failed registry call. The message names the operation, its target and the cause. */
-  public static final class RegistryException extends RuntimeException {
-    private static final long serialVersionUID = 1L;
-
-    RegistryException(String message, Throwable cause) {
-      super(message, cause);
-    }
-  }
 
   private Registry(Vertx vertx) {
     this.vertx = vertx;
-    Optional<Membership.Source> host = host(vertx);
-    instance = host.isPresent() ? Optional.empty() : Optional.of(hazelcast(vertx));
-    hosts = new RecordMap<>(RecordMap.Kind.HOSTS, instance, this);
-    procs = new RecordMap<>(RecordMap.Kind.PROCS, instance, this);
-    meshes = new RecordMap<>(RecordMap.Kind.MESHES, instance, this);
-    controllers = new RecordMap<>(RecordMap.Kind.CONTROLLERS, instance, this);
-    leases =
-        instance.isPresent() ? new LeaseMap(instance.get(), this) : new LeaseMap.ThroughHost(this);
+    backend = backendOf(vertx);
+    hosts = backend.map(RecordMap.Kind.HOSTS);
+    procs = backend.map(RecordMap.Kind.PROCS);
+    meshes = backend.map(RecordMap.Kind.MESHES);
+    controllers = backend.map(RecordMap.Kind.CONTROLLERS);
+    leases = backend.leases();
+    epochs = backend::nextEpoch;
     controllerStore = new ControllerStore.InMemory(controllers);
-    Membership.Source source =
-        host.orElseGet(() -> new Membership.HazelcastMember(vertx, manager(vertx), instance.get()));
-    membership = new Membership(vertx, source);
-    if (source instanceof Membership.HazelcastMember member) {
-      member.refreshConsumersAfterMerges();
+    membership = new Membership(vertx, backend.members());
+    local = new Registry(this);
+  }
+
+  /** Creates the {@linkplain #local() local part} of a registry. */
+  private Registry(Registry whole) {
+    vertx = whole.vertx;
+    backend = whole.backend;
+    hosts = whole.hosts.own();
+    procs = whole.procs.own();
+    meshes = whole.meshes.own();
+    controllers = whole.controllers.own();
+    leases = whole.leases;
+    epochs = MemoryBackend::nextLocalEpoch;
+    controllerStore = new ControllerStore.InMemory(controllers);
+    membership = whole.membership;
+    local = this;
+  }
+
+  private static Backend backendOf(Vertx vertx) {
+    if (ClusterManagers.of(vertx) instanceof Membership.Source host) {
+      return new AttachedBackend(vertx, host);
     }
+    return ClusterManagers.isHazelcast(vertx)
+        ? new MemberBackend(vertx, hazelcast(vertx))
+        : new MemoryBackend(vertx);
   }
 
-  /** An attached node's view of its host; empty for a member of the cluster. */
-  private static Optional<Membership.Source> host(Vertx vertx) {
-    return ClusterManagers.of(vertx) instanceof Membership.Source host
-        ? Optional.of(host)
-        : Optional.empty();
-  }
-
-  /**
-   * The registry of this node's cluster.
-   *
-   * @throws IllegalStateException when the Vertx is not clustered by Hazelcast; the message says
-   *     what to do
-   */
+  /** The registry of this node's cluster; without Hazelcast, of this node alone. */
   public static Registry of(Vertx vertx) {
     return vertx
         .sharedData()
         .<String, Registry>getLocalMap(Registry.class.getName())
         .computeIfAbsent("", absent -> new Registry(vertx));
+  }
+
+  /**
+   * As {@link #of}, for a part that needs other JVMs.
+   *
+   * @throws IllegalStateException when the Vertx is not clustered by Hazelcast; the message says
+   *     what to do
+   */
+  public static Registry ofCluster(Vertx vertx) {
+    Registry registry = of(vertx);
+    if (!registry.isShared()) {
+      throw noCluster(vertx);
+    }
+    return registry;
+  }
+
+  /** Whether other JVMs can share this registry. */
+  public boolean isShared() {
+    return backend.isShared();
+  }
+
+  /**
+   * The part of the registry for what runs in this JVM alone, under names that no other JVM uses.
+   * Its records and epochs never wait for the cluster, which gets copies in the background.
+   */
+  public Registry local() {
+    return local;
+  }
+
+  /** Waits briefly until the cluster has the earlier changes of the local part. Never fails. */
+  public Future<Void> flush() {
+    Registry whole = of(vertx);
+    return Contexts.<Void>future(
+            vertx.getOrCreateContext(),
+            done -> whole.meshes.copied().compose(copied -> whole.procs.copied()).onComplete(done))
+        .timeout(FLUSH_TIMEOUT.toMillis(), TimeUnit.MILLISECONDS)
+        .otherwiseEmpty();
   }
 
   /**
@@ -136,16 +160,20 @@ public final class Registry implements MeshRegistry, Shareable {
   }
 
   public static HazelcastClusterManager manager(Vertx vertx) {
-    ClusterManager manager = ClusterManagers.of(vertx);
-    if (manager instanceof HazelcastClusterManager hazelcast) {
-      return hazelcast;
+    if (!ClusterManagers.isHazelcast(vertx)) {
+      throw noCluster(vertx);
     }
-    throw new IllegalStateException(
+    return (HazelcastClusterManager) ClusterManagers.of(vertx);
+  }
+
+  private static IllegalStateException noCluster(Vertx vertx) {
+    ClusterManager manager = ClusterManagers.of(vertx);
+    return new IllegalStateException(
         manager == null
             ? "This Vertx is not clustered." + CLUSTERING_HINT
             : "This Vertx is clustered by "
                 + manager.getClass().getName()
-                + "; a mesh needs Hazelcast (vertx-hazelcast)."
+                + "; a mesh across JVMs needs Hazelcast (vertx-hazelcast)."
                 + CLUSTERING_HINT);
   }
 
@@ -198,14 +226,14 @@ public final class Registry implements MeshRegistry, Shareable {
 
   /** Whether this node's Hazelcast member runs. Once it has shut down, it never restarts. */
   public boolean isMemberRunning() {
-    return instance.map(member -> member.getLifecycleService().isRunning()).orElse(true);
+    return backend.isRunning();
   }
 
   /**
    * Keeps this member in the cluster during the shutdown of its JVM, until {@code first} returns.
    */
   public void postponeShutdown(Runnable first) {
-    HazelcastMembers.postponeShutdownHook(instance.orElseThrow(), first);
+    HazelcastMembers.postponeShutdownHook(hazelcast(vertx), first);
   }
 
   /** Registers a running proc; fails if a newer proc has its id. */
@@ -300,16 +328,14 @@ public final class Registry implements MeshRegistry, Shareable {
 
   @Override
   public Future<Set<String>> nodes() {
-    return blocking(
-        "list nodes",
-        () -> {
-          Set<String> nodes = new HashSet<>(membership.nodes());
-          instance.orElseThrow().<String, Object>getMap(Membership.PLACES).keySet().stream()
-              .filter(Members::isAttached)
-              .filter(membership::isPresent)
-              .forEach(nodes::add);
-          return nodes;
-        });
+    return backend
+        .attachedNodes()
+        .map(
+            attached -> {
+              Set<String> nodes = new HashSet<>(membership.nodes());
+              attached.stream().filter(membership::isPresent).forEach(nodes::add);
+              return nodes;
+            });
   }
 
   /**
@@ -319,11 +345,7 @@ public final class Registry implements MeshRegistry, Shareable {
    */
   @Override
   public Future<Long> nextEpoch() {
-    String operation = "next epoch";
-    return instance.isPresent()
-        ? blocking(operation, () -> raiseEpoch(Instant.now().toEpochMilli(), 1))
-        : askHost(operation, new RecordMap.Call(EPOCHS, RecordMap.Verb.CLAIM, List.of(), List.of()))
-            .map(answer -> Long.parseLong(answer.get(0)));
+    return epochs.apply(Instant.now().toEpochMilli());
   }
 
   /** Makes all later epochs exceed a stored one, even if the clock was set back since. */
@@ -331,37 +353,7 @@ public final class Registry implements MeshRegistry, Shareable {
     if (used < Instant.now().toEpochMilli()) {
       return Future.succeededFuture();
     }
-    return blocking("reserve an epoch", () -> raiseEpoch(used, 0));
-  }
-
-  Context context() {
-    return vertx.getOrCreateContext();
-  }
-
-  /** Raises the last epoch by {@code step}, and to {@code least} if that is more. Blocks. */
-  private long raiseEpoch(long least, long step) {
-    IMap<String, Object> epochs = instance.orElseThrow().getMap(EPOCHS);
-    return (Long)
-        epochs.compute(
-            EPOCH_KEY,
-            (key, last) -> last instanceof Long epoch ? Math.max(least, epoch + step) : least);
-  }
-
-  /** Delegates an operation to this node's host, and returns the records in their stored form. */
-  Future<List<String>> askHost(String operation, RecordMap.Call call) {
-    String host = Members.memberOf(membership.localNode());
-    DeliveryOptions options =
-        new DeliveryOptions().setSendTimeout(CALL_DEADLINE.plus(ANSWER_GRACE).toMillis());
-    return InternalMessages.bus(vertx)
-        .<JsonArray>request(Addresses.registry(host), Json.toBuffer(call), options)
-        .map(answer -> answer.body().stream().map(Object::toString).toList())
-        .recover(
-            cause ->
-                Future.failedFuture(
-                    cause instanceof ReplyException refused
-                            && refused.failureType() == ReplyFailure.RECIPIENT_FAILURE
-                        ? new RegistryException(refused.getMessage(), refused)
-                        : registryFailure(operation, cause)));
+    return epochs.apply(used);
   }
 
   /** Answers the call of a proc that is attached to this member. */
@@ -377,7 +369,7 @@ public final class Registry implements MeshRegistry, Shareable {
   }
 
   private Future<List<String>> serve(RecordMap.Call call) {
-    if (call.map().equals(EPOCHS)) {
+    if (call.map().equals(Backend.EPOCHS)) {
       return nextEpoch().map(epoch -> List.of(epoch.toString()));
     }
     if (call.map().equals(LeaseMap.NAME)) {
@@ -392,40 +384,5 @@ public final class Registry implements MeshRegistry, Shareable {
       }
     }
     return Future.failedFuture("the registry has no map '" + call.map() + "'");
-  }
-
-  /** Runs a blocking call on a worker thread, concurrently with others. */
-  <T> Future<T> blocking(String operation, Callable<T> call) {
-    return blocking(operation, call, done -> {});
-  }
-
-  /**
-   * Runs a blocking call that can be undone.
-   *
-   * @param undo reverts a call that succeeds after its caller has received a failure
-   */
-  <T> Future<T> blocking(String operation, Callable<T> call, Consumer<T> undo) {
-    return bounded(operation, vertx.executeBlocking(call, false), CALL_DEADLINE, undo);
-  }
-
-  static <T> Future<T> bounded(String operation, Future<T> call, Duration limit, Consumer<T> undo) {
-    return call.timeout(limit.toMillis(), TimeUnit.MILLISECONDS)
-        .recover(
-            cause -> {
-              call.onSuccess(undo::accept);
-              return Future.failedFuture(registryFailure(operation, cause));
-            });
-  }
-
-  private static RegistryException registryFailure(String operation, Throwable cause) {
-    String reason = String.valueOf(cause.getMessage());
-    if (cause instanceof NoDataMemberInClusterException) {
-      reason = "no host is left in the cluster. Start one, then restart whatever depended on it.";
-    } else if (cause instanceof HazelcastInstanceNotActiveException) {
-      reason = "this node has left the cluster.";
-    } else if (cause instanceof TimeoutException) {
-      reason = "no answer within " + CALL_DEADLINE.toSeconds() + " s. Are the hosts reachable?";
-    }
-    return new RegistryException("Registry: " + operation + " failed: " + reason, cause);
   }
 }

@@ -83,11 +83,7 @@ public final class SubscriptionHub implements Shareable {
         });
   }
 
-  /**
-   * The hub of this node.
-   *
-   * @throws IllegalStateException when the Vertx is not clustered by Hazelcast
-   */
+  /** The hub of this node. */
   public static SubscriptionHub of(Vertx vertx) {
     LocalMap<String, SubscriptionHub> hubs =
         vertx.sharedData().getLocalMap(SubscriptionHub.class.getName());
@@ -138,8 +134,14 @@ public final class SubscriptionHub implements Shareable {
   }
 
   private Future<Subscription> begin(Subscription subscription) {
+    // A controller on this node notifies the hub directly, and so does not need its address.
+    boolean local =
+        InternalMessages.isSupervisedHere(vertx, Addresses.controller(subscription.mesh()));
     context.runOnContext(
-        go -> open().onSuccess(opened -> add(subscription)).onFailure(subscription::refuse));
+        go ->
+            (local ? Future.succeededFuture() : open())
+                .onSuccess(opened -> add(subscription))
+                .onFailure(subscription::refuse));
     return subscription.subscribed();
   }
 

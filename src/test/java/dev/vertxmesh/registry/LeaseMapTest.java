@@ -56,7 +56,7 @@ class LeaseMapTest {
   @Test
   void foreignValueOrLaterFormatCountsAsMissing() {
     LeaseRecord later = new LeaseRecord(LeaseRecord.FORMAT + 1, "odd", 1, HOUR, List.of());
-    for (Object value : List.of("text", new HazelcastJsonValue("{}"), RecordMap.encode(later))) {
+    for (Object value : List.of("text", new HazelcastJsonValue("{}"), MemberMap.encode(later))) {
       Registry.hazelcast(CLUSTER.node(0)).getMap(LeaseMap.NAME).set("odd", value);
       assertThat(await(leases.get("odd"))).isEmpty();
     }

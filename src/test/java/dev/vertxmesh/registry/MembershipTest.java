@@ -10,7 +10,6 @@ import dev.vertxmesh.node.TestCluster;
 import dev.vertxmesh.registry.Membership.MembershipChange;
 import dev.vertxmesh.registry.Membership.MembershipChange.Kind;
 import dev.vertxmesh.registry.Membership.Registration;
-import dev.vertxmesh.registry.Registry.RegistryException;
 import io.vertx.core.Context;
 import io.vertx.core.Promise;
 import io.vertx.core.Vertx;

@@ -12,7 +12,6 @@ import dev.vertxmesh.model.Extent;
 import dev.vertxmesh.model.MeshKind;
 import dev.vertxmesh.node.TestCluster;
 import dev.vertxmesh.protocol.Json;
-import dev.vertxmesh.registry.Registry.RegistryException;
 import io.vertx.core.Context;
 import io.vertx.core.Future;
 import io.vertx.core.Promise;
@@ -25,7 +24,6 @@ import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
@@ -118,7 +116,7 @@ class RegistryTest {
   @Test
   @DisplayName("JSON has kebab-case names and ISO 8601 times, and no nulls")
   void json() {
-    assertThat(RecordMap.encode(host("h", "n")).getValue())
+    assertThat(MemberMap.encode(host("h", "n")).getValue())
         .contains("\"name\":\"h\"", "\"started-at\":\"2026-01-02T03:04:05.678Z\"")
         .doesNotContain("null");
   }
@@ -297,7 +295,7 @@ class RegistryTest {
     Promise<String> claim = Promise.promise();
     List<String> undone = new ArrayList<>();
     Future<String> told =
-        Registry.bounded("claim", claim.future(), Duration.ofMillis(1), undone::add);
+        MemberCalls.bounded("claim", claim.future(), Duration.ofMillis(1), undone::add);
     assertThatThrownBy(() -> await(told)).isInstanceOf(RegistryException.class);
     assertThat(undone).isEmpty();
     claim.complete("taken");
@@ -309,11 +307,11 @@ class RegistryTest {
   void repeatedClaim() {
     AtomicReference<Object> entry = new AtomicReference<>();
     RecordMap<MeshRecord> meshes =
-        new RecordMap<>(RecordMap.Kind.MESHES, Optional.of(repeating(entry)), host);
+        new MemberMap<>(RecordMap.Kind.MESHES, repeating(entry), new MemberCalls(cluster.node(0)));
     assertThat(await(meshes.claim(mesh("twice", "n1", 1)))).isTrue();
     assertThat(await(meshes.claim(mesh("twice", "n1", 1)))).as("of another").isFalse();
     assertThat(await(meshes.claim(mesh("twice", "n2", 2)))).isFalse();
-    assertThat(entry.get()).isEqualTo(RecordMap.encode(mesh("twice", "n1", 1)));
+    assertThat(entry.get()).isEqualTo(MemberMap.encode(mesh("twice", "n1", 1)));
   }
 
   /** Writes, and finds its own entry: the member that wrote it left before it answered. */
@@ -366,7 +364,7 @@ class RegistryTest {
   void notClustered() {
     Vertx plain = Vertx.vertx();
     try {
-      assertThatThrownBy(() -> Registry.of(plain))
+      assertThatThrownBy(() -> Registry.ofCluster(plain))
           .isInstanceOf(IllegalStateException.class)
           .hasMessageContainingAll("not clustered", "-cluster", "ClusteredVertx.start");
     } finally {

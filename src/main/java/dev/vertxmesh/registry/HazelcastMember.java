@@ -1,0 +1,166 @@
+package dev.vertxmesh.registry;
+
+import com.hazelcast.cluster.Address;
+import com.hazelcast.cluster.Cluster;
+import com.hazelcast.cluster.MembershipEvent;
+import com.hazelcast.cluster.MembershipListener;
+import com.hazelcast.core.HazelcastInstance;
+import com.hazelcast.core.HazelcastInstanceNotActiveException;
+import com.hazelcast.core.LifecycleEvent;
+import com.hazelcast.core.LifecycleListener;
+import com.hazelcast.map.listener.EntryRemovedListener;
+import dev.vertxmesh.platform.ConsumerCache;
+import dev.vertxmesh.registry.Membership.Member;
+import dev.vertxmesh.registry.Membership.MembershipChange;
+import dev.vertxmesh.registry.Membership.MembershipChange.Kind;
+import dev.vertxmesh.registry.Membership.Registration;
+import dev.vertxmesh.registry.Membership.View;
+import io.vertx.core.Vertx;
+import io.vertx.core.shareddata.Shareable;
+import io.vertx.core.spi.cluster.ClusterManager;
+import java.util.Collection;
+import java.util.Set;
+import java.util.UUID;
+import java.util.concurrent.Callable;
+import java.util.concurrent.CopyOnWriteArraySet;
+import java.util.function.Consumer;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** The membership of the cluster, as a Hazelcast member sees it. */
+record HazelcastMember(Vertx vertx, ClusterManager manager, HazelcastInstance instance)
+    implements Membership.Source {
+
+  private static final Logger LOG = LoggerFactory.getLogger(Membership.class);
+
+  @Override
+  public String getNodeId() {
+    return manager.getNodeId();
+  }
+
+  @Override
+  public View view() {
+    Cluster cluster = instance.getCluster();
+    com.hazelcast.cluster.Member local = cluster.getLocalMember();
+    return new View(
+        instance.getConfig().getClusterName(),
+        local.getAddress().getHost(),
+        address(local.getAddress()),
+        !local.isLiteMember(),
+        cluster.getMembers().stream()
+            .map(one -> new Member(nodeOf(one), address(one.getAddress()), !one.isLiteMember()))
+            .toList());
+  }
+
+  void refreshConsumersAfterMerges() {
+    instance
+        .getLifecycleService()
+        .addLifecycleListener(
+            event -> {
+              if (event.getState() == LifecycleEvent.LifecycleState.MERGED) {
+                ConsumerCache.clear(vertx);
+              }
+            });
+  }
+
+  private static String address(Address address) {
+    String host = address.getHost();
+    return (host.contains(":") ? "[" + host + "]" : host) + ":" + address.getPort();
+  }
+
+  private static String nodeOf(com.hazelcast.cluster.Member member) {
+    String node = member.getAttribute(Membership.NODE_ATTRIBUTE);
+    return node == null ? "" : node;
+  }
+
+  @Override
+  public Registration listen(Consumer<MembershipChange> listener) {
+    MembershipListener onMember =
+        new MembershipListener() {
+          @Override
+          public void memberAdded(MembershipEvent event) {
+            listener.accept(change(Kind.JOINED, event));
+          }
+
+          @Override
+          public void memberRemoved(MembershipEvent event) {
+            listener.accept(change(Kind.LEFT, event));
+          }
+        };
+    LifecycleListener onState =
+        event -> {
+          if (event.getState() == LifecycleEvent.LifecycleState.MERGED) {
+            boolean lite = instance.getCluster().getLocalMember().isLiteMember();
+            listener.accept(change(Kind.MERGED, getNodeId(), !lite));
+          }
+        };
+    UUID members = instance.getCluster().addMembershipListener(onMember);
+    UUID merges = instance.getLifecycleService().addLifecycleListener(onState);
+    Registration departures = AttachedDepartures.of(this).add(listener);
+    return () -> {
+      departures.close();
+      try {
+        instance.getCluster().removeMembershipListener(members);
+        instance.getLifecycleService().removeLifecycleListener(merges);
+      } catch (HazelcastInstanceNotActiveException left) {
+        // A node that has left its cluster receives no events, so there is nothing to remove.
+        return;
+      }
+    };
+  }
+
+  private MembershipChange change(Kind kind, String node, boolean data) {
+    return change(kind, node, data, instance.getCluster().getMembers());
+  }
+
+  private static MembershipChange change(Kind kind, MembershipEvent event) {
+    com.hazelcast.cluster.Member member = event.getMember();
+    return change(kind, nodeOf(member), !member.isLiteMember(), event.getMembers());
+  }
+
+  private static MembershipChange change(
+      Kind kind, String node, boolean data, Collection<com.hazelcast.cluster.Member> after) {
+    int left = (int) after.stream().filter(member -> !member.isLiteMember()).count();
+    return new MembershipChange(kind, node, data, left);
+  }
+
+  /** Notifies the listeners of one Vertx when a member removes an attached node. */
+  private static final class AttachedDepartures implements Shareable {
+
+    private final Set<Consumer<MembershipChange>> listeners = new CopyOnWriteArraySet<>();
+
+    static AttachedDepartures of(HazelcastMember member) {
+      return member
+          .vertx()
+          .sharedData()
+          .<String, AttachedDepartures>getLocalMap(AttachedDepartures.class.getName())
+          .computeIfAbsent("", absent -> new AttachedDepartures().listening(member));
+    }
+
+    private AttachedDepartures listening(HazelcastMember member) {
+      EntryRemovedListener<String, Object> onRemoved =
+          event -> {
+            if (Members.isAttached(event.getKey())) {
+              MembershipChange left = member.change(Kind.LEFT, event.getKey(), false);
+              listeners.forEach(listener -> listener.accept(left));
+            }
+          };
+      Callable<UUID> listen =
+          () ->
+              member
+                  .instance()
+                  .<String, Object>getMap(Membership.PLACES)
+                  .addEntryListener(onRemoved, false);
+      member
+          .vertx()
+          .executeBlocking(listen, false)
+          .onFailure(failure -> LOG.warn("proc exits may be reported late", failure));
+      return this;
+    }
+
+    Registration add(Consumer<MembershipChange> listener) {
+      listeners.add(listener);
+      return () -> listeners.remove(listener);
+    }
+  }
+}
