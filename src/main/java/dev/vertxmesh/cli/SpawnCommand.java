@@ -44,9 +44,22 @@ final class SpawnCommand {
         description = "The restart limit of each rank: a number per duration.")
     private String limit;
 
+    @Option(
+        names = "--backoff",
+        paramLabel = "<min..max>",
+        description =
+            "The delays between the restarts of a rank that cannot run, as in 100ms..10s.")
+    private String backoff;
+
     Restart policy() {
-      return CliException.reading(
-          "--restart, --restarts: ", () -> Restart.parse(when + " " + limit));
+      Restart policy =
+          CliException.reading("--restart, --restarts: ", () -> Restart.parse(when + " " + limit));
+      if (backoff == null) {
+        return policy;
+      }
+      Restart.Backoff delays =
+          CliException.reading("--backoff: ", () -> Restart.Backoff.parse(backoff));
+      return policy.backoff(delays.min(), delays.max());
     }
   }
 

@@ -16,6 +16,7 @@ import java.util.Optional;
  * @param interrupted how many requests a stop has interrupted; absent if none
  * @param abandoned true if a replacement was given up, so that the old instance stays
  * @param dropped how many confirmed casts no actor has processed; absent if none
+ * @param input true if the actor failed while it handled a message or a request
  */
 public record Cause(
     DetectedBy learned,
@@ -27,7 +28,8 @@ public record Cause(
     Optional<String> trace,
     Optional<Integer> interrupted,
     Optional<Boolean> abandoned,
-    Optional<Integer> dropped) {
+    Optional<Integer> dropped,
+    Optional<Boolean> input) {
 
   /** How a failure or stop was detected. */
   public enum DetectedBy {
@@ -60,6 +62,33 @@ public record Cause(
     interrupted = interrupted == null ? Optional.empty() : interrupted;
     abandoned = abandoned == null ? Optional.empty() : abandoned;
     dropped = dropped == null ? Optional.empty() : dropped;
+    input = input == null ? Optional.empty() : input;
+  }
+
+  /** Creates a cause that is not attributed to a message or a request. */
+  public Cause(
+      DetectedBy learned,
+      String message,
+      Optional<ExceptionInfo> thrown,
+      Optional<Exit> exit,
+      List<String> output,
+      Optional<ExitEvidence> postMortem,
+      Optional<String> trace,
+      Optional<Integer> interrupted,
+      Optional<Boolean> abandoned,
+      Optional<Integer> dropped) {
+    this(
+        learned,
+        message,
+        thrown,
+        exit,
+        output,
+        postMortem,
+        trace,
+        interrupted,
+        abandoned,
+        dropped,
+        Optional.empty());
   }
 
   /** Creates a cause without dropped casts. */
@@ -137,7 +166,8 @@ public record Cause(
         trace,
         interrupted,
         abandoned,
-        dropped);
+        dropped,
+        input);
   }
 
   /**
@@ -162,13 +192,54 @@ public record Cause(
   /** Returns a copy with the given trace. */
   public Cause in(Optional<String> other) {
     return new Cause(
-        learned, message, thrown, exit, output, postMortem, other, interrupted, abandoned, dropped);
+        learned,
+        message,
+        thrown,
+        exit,
+        output,
+        postMortem,
+        other,
+        interrupted,
+        abandoned,
+        dropped,
+        input);
+  }
+
+  /** Returns a copy that records whether a message or a request has caused the failure. */
+  public Cause byInput(boolean caused) {
+    return new Cause(
+        learned,
+        message,
+        thrown,
+        exit,
+        output,
+        postMortem,
+        trace,
+        interrupted,
+        abandoned,
+        dropped,
+        caused ? Optional.of(true) : Optional.empty());
+  }
+
+  /** Whether a message or a request has caused the failure, so that no back-off applies. */
+  public boolean isByInput() {
+    return input.orElse(false);
   }
 
   /** Returns a copy with the given message. */
   public Cause says(String other) {
     return new Cause(
-        learned, other, thrown, exit, output, postMortem, trace, interrupted, abandoned, dropped);
+        learned,
+        other,
+        thrown,
+        exit,
+        output,
+        postMortem,
+        trace,
+        interrupted,
+        abandoned,
+        dropped,
+        input);
   }
 
   /** Returns a copy with the given process exit. */
@@ -183,13 +254,24 @@ public record Cause(
         trace,
         interrupted,
         abandoned,
-        dropped);
+        dropped,
+        input);
   }
 
   /** Returns a copy with the last lines that the process printed. */
   public Cause printed(List<String> lines) {
     return new Cause(
-        learned, message, thrown, exit, lines, postMortem, trace, interrupted, abandoned, dropped);
+        learned,
+        message,
+        thrown,
+        exit,
+        lines,
+        postMortem,
+        trace,
+        interrupted,
+        abandoned,
+        dropped,
+        input);
   }
 
   /** Returns a copy with post-mortem details of the process. */
@@ -204,7 +286,8 @@ public record Cause(
         trace,
         interrupted,
         abandoned,
-        dropped);
+        dropped,
+        input);
   }
 
   /** Returns a copy that records, also in its message, how many requests a stop interrupted. */
@@ -222,7 +305,8 @@ public record Cause(
             trace,
             Optional.of(requests),
             abandoned,
-            dropped);
+            dropped,
+            input);
   }
 
   /** Returns a copy for a replacement that was given up. */
@@ -237,7 +321,8 @@ public record Cause(
         trace,
         interrupted,
         Optional.of(true),
-        dropped);
+        dropped,
+        input);
   }
 
   /** Returns a copy that counts dropped casts, in {@link #dropped} and in its message. */
@@ -252,7 +337,8 @@ public record Cause(
         trace,
         interrupted,
         abandoned,
-        Optional.of(casts));
+        Optional.of(casts),
+        input);
   }
 
   /** Returns a copy without the secrets that an application may have printed or thrown. */
@@ -277,7 +363,8 @@ public record Cause(
         trace,
         interrupted,
         abandoned,
-        dropped);
+        dropped,
+        input);
   }
 
   /**

@@ -4,6 +4,7 @@ import dev.vertxmesh.settings.DurationText;
 import dev.vertxmesh.settings.UserText;
 import java.time.Duration;
 import java.util.Objects;
+import java.util.Optional;
 
 /**
  * A restart policy: which ranks are restarted, and how often. A rank that was asked to stop is
@@ -14,18 +15,21 @@ import java.util.Objects;
  *     .restart(Restart.onFailure().atMost(10, Duration.ofMinutes(5)));
  * }</pre>
  *
- * <p>The text form is {@code on-failure 10/5m all} or {@code always forever}; only the first word
- * is required.
+ * <p>The text form is {@code on-failure 10/5m all} or {@code always forever backoff=100ms..10s};
+ * only the first word is required.
  *
  * @param when which terminations cause a restart
  * @param most how many restarts each rank may have within {@code window} before it is given up
  * @param window the period of the limit; the back-off resets after this long without a failure
  * @param scope which ranks are restarted when one terminates
+ * @param backoff the delays between restarts; from about a second to about a minute if absent
  */
-public record Restart(When when, int most, Duration window, Scope scope) {
+public record Restart(
+    When when, int most, Duration window, Scope scope, Optional<Backoff> backoff) {
 
   private static final int DEFAULT_LIMIT = 5;
   private static final Duration WINDOW = Duration.ofMinutes(1);
+  private static final String BACKOFF_PREFIX = "backoff=";
 
   public enum When {
     /** Nothing is restarted. */
@@ -43,7 +47,47 @@ public record Restart(When when, int most, Duration window, Scope scope) {
     ALL
   }
 
+  /**
+   * The delays between the restarts of a rank that keeps failing. The text form is {@code
+   * 100ms..10s}.
+   *
+   * @param min the delay of the second restart, which doubles with each further one
+   * @param max the longest delay
+   */
+  public record Backoff(Duration min, Duration max) {
+
+    public Backoff {
+      Objects.requireNonNull(min, "min");
+      Objects.requireNonNull(max, "max");
+      if (min.compareTo(Duration.ofMillis(1)) < 0) {
+        throw new IllegalArgumentException("the minimum back-off must be at least 1 ms");
+      }
+      if (max.compareTo(min) < 0) {
+        throw new IllegalArgumentException("the maximum back-off must not be below the minimum");
+      }
+      if (max.compareTo(DurationText.MAX_DURATION) > 0) {
+        throw new IllegalArgumentException("the maximum back-off must be at most a year");
+      }
+    }
+
+    /** Reads the text form. */
+    public static Backoff parse(String text) {
+      String[] bounds = text.split("\\.\\.", -1);
+      if (bounds.length != 2) {
+        throw new IllegalArgumentException(
+            "'" + text + "' is not a back-off: give its minimum and maximum, as in 100ms..10s");
+      }
+      return new Backoff(DurationText.parseOrZero(bounds[0]), DurationText.parseOrZero(bounds[1]));
+    }
+
+    @Override
+    public String toString() {
+      return DurationText.format(min) + ".." + DurationText.format(max);
+    }
+  }
+
   public Restart {
+    Objects.requireNonNull(backoff, "backoff");
     Objects.requireNonNull(when, "when");
     Objects.requireNonNull(scope, "scope");
     if (most < 1) {
@@ -55,6 +99,11 @@ public record Restart(When when, int most, Duration window, Scope scope) {
     if (window.compareTo(DurationText.MAX_DURATION) > 0) {
       throw new IllegalArgumentException("the restart window must be at most a year");
     }
+  }
+
+  /** Creates a policy with the default back-off. */
+  public Restart(When when, int most, Duration window, Scope scope) {
+    this(when, most, window, scope, Optional.empty());
   }
 
   /** Failures are reported, and nothing is restarted: the default. */
@@ -74,17 +123,30 @@ public record Restart(When when, int most, Duration window, Scope scope) {
 
   /** Returns a copy with another limit. */
   public Restart atMost(int restarts, Duration within) {
-    return new Restart(when, restarts, within, scope);
+    return new Restart(when, restarts, within, scope, backoff);
   }
 
-  /** Returns a copy without a limit. The back-off is at most a minute. */
+  /** Returns a copy without a limit. */
   public Restart forever() {
     return atMost(Integer.MAX_VALUE, window);
   }
 
   /** Returns a copy that restarts the whole mesh, for ranks that work in lock-step. */
   public Restart all() {
-    return new Restart(when, most, window, Scope.ALL);
+    return new Restart(when, most, window, Scope.ALL, backoff);
+  }
+
+  /**
+   * Returns a copy with another back-off. The first restart is immediate, the second waits for
+   * {@code min}, and the delay then doubles up to {@code max}. A failure that a message or a
+   * request has caused has no back-off.
+   */
+  public Restart backoff(Duration min, Duration max) {
+    return with(new Backoff(min, max));
+  }
+
+  private Restart with(Backoff delays) {
+    return new Restart(when, most, window, scope, Optional.of(delays));
   }
 
   /** Whether any rank may be restarted. */
@@ -117,6 +179,8 @@ public record Restart(When when, int most, Duration window, Scope scope) {
         parsed = parsed.all();
       } else if (words[index].equals("forever")) {
         parsed = parsed.forever();
+      } else if (words[index].startsWith(BACKOFF_PREFIX)) {
+        parsed = parsed.with(Backoff.parse(words[index].substring(BACKOFF_PREFIX.length())));
       } else if (limit.length == 2 && limit[0].matches("[0-9]{1,10}")) {
         parsed =
             parsed.atMost(
@@ -134,12 +198,13 @@ public record Restart(When when, int most, Duration window, Scope scope) {
         "'"
             + text
             + "' is not a restart policy: use never, on-failure or always, optionally with a"
-            + " limit (such as 5/1m, or forever) and 'all'");
+            + " limit (such as 5/1m, or forever), a back-off (such as backoff=100ms..10s) and 'all'");
   }
 
   @Override
   public String toString() {
     String word = UserText.of(when);
-    return isEnabled() ? word + " " + limit() + (scope == Scope.ALL ? " all" : "") : word;
+    String delays = backoff.map(range -> " " + BACKOFF_PREFIX + range).orElse("");
+    return isEnabled() ? word + " " + limit() + (scope == Scope.ALL ? " all" : "") + delays : word;
   }
 }

@@ -129,6 +129,14 @@ public final class Contexts {
     return ((ContextInternal) context).unwrap();
   }
 
+  /**
+   * Whether this thread works for a message or a request. Vert.x duplicates the context for each,
+   * and runs their later callbacks on that duplicate too.
+   */
+  public static boolean isHandlingInput() {
+    return Vertx.currentContext() instanceof ContextInternal current && current.isDuplicate();
+  }
+
   public static EventLoop eventLoopOf(Context context) {
     return ((ContextInternal) context).nettyEventLoop();
   }

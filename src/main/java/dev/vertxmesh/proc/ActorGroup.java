@@ -393,12 +393,12 @@ final class ActorGroup implements Recipients, SpawnedActors.Listener {
     }
   }
 
-  void onReportedFailure(ActorAddress actor, Throwable failure) {
+  void onReportedFailure(ActorAddress actor, Throwable failure, boolean byInput) {
     spawns.stream()
         .filter(spawn -> spawn.ranks().contains(actor.rank()))
         .filter(spawn -> spawn.address(actor.rank()).equals(actor.address()))
         .findFirst()
-        .ifPresent(spawn -> spawn.onReportedFailure(actor.rank(), failure));
+        .ifPresent(spawn -> spawn.onReportedFailure(actor.rank(), failure, byInput));
   }
 
   void reportTo(String receiver) {

@@ -442,8 +442,8 @@ final class ActorHost implements ActorGroup.Listener {
 
   // Changes
 
-  void onReportedFailure(ActorAddress actor, Throwable failure) {
-    find(actor.mesh()).ifPresent(group -> group.onReportedFailure(actor, failure));
+  void onReportedFailure(ActorAddress actor, Throwable failure, boolean byInput) {
+    find(actor.mesh()).ifPresent(group -> group.onReportedFailure(actor, failure, byInput));
   }
 
   @Override

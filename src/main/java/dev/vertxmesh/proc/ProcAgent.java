@@ -5,6 +5,7 @@ import dev.vertxmesh.logging.StderrLogging;
 import dev.vertxmesh.metrics.ProcMetrics;
 import dev.vertxmesh.model.Cause;
 import dev.vertxmesh.model.Cause.DetectedBy;
+import dev.vertxmesh.model.EscalatedFailure;
 import dev.vertxmesh.model.NameRules;
 import dev.vertxmesh.model.RankReport;
 import dev.vertxmesh.model.RankReport.ResourceState;
@@ -311,7 +312,9 @@ public final class ProcAgent extends AgentVerticle {
         && caller.address().equals(address)) {
       caller.gate().close();
     }
-    context.runOnContext(turn -> actors.onReportedFailure(actor, failure));
+    // An escalation arrives in a message of the mesh, which is not the actor's input.
+    boolean byInput = Contexts.isHandlingInput() && !(failure instanceof EscalatedFailure);
+    context.runOnContext(turn -> actors.onReportedFailure(actor, failure, byInput));
   }
 
   private RegistrationKeeper registrationKeeper() {

@@ -10,6 +10,7 @@ import dev.vertxmesh.model.Ranks;
 import dev.vertxmesh.model.Secrets;
 import dev.vertxmesh.model.Status;
 import dev.vertxmesh.model.Vocabulary;
+import dev.vertxmesh.platform.Contexts;
 import dev.vertxmesh.proc.intercept.Drain;
 import dev.vertxmesh.proc.intercept.Gate;
 import dev.vertxmesh.proc.intercept.SpawnEndpoints;
@@ -316,7 +317,8 @@ final class SpawnedActors implements SupervisedActor.Supervisor {
       gate(rank).close();
     }
     endpoints.recorder().uncaught(failure);
-    Cause cause = thrown(DetectedBy.ESCAPE, failure).in(Traces.current());
+    Cause cause =
+        thrown(DetectedBy.ESCAPE, failure).in(Traces.current()).byInput(Contexts.isHandlingInput());
     if (action == EscapeAction.FAIL) {
       onAgent(() -> fail(rank, cause, failure));
       return;
@@ -336,8 +338,8 @@ final class SpawnedActors implements SupervisedActor.Supervisor {
     onAgent(() -> escapes.add(rank, thrown(DetectedBy.ESCAPE, failure)));
   }
 
-  void onReportedFailure(int rank, Throwable failure) {
-    fail(rank, thrown(DetectedBy.SELF, failure), failure);
+  void onReportedFailure(int rank, Throwable failure, boolean byInput) {
+    fail(rank, thrown(DetectedBy.SELF, failure).byInput(byInput), failure);
   }
 
   private Cause thrown(DetectedBy learned, Throwable failure) {

@@ -388,6 +388,7 @@ public final class ControllerMessages {
    * @param lease how long ranks run without a message from the controller; zero for no limit; the
    *     controller's setting if absent
    * @param owner receives the failures; absent for a resident mesh
+   * @param backoff the back-off of {@code restart}, which is a field of its own in JSON
    * @param onEscape what an uncaught exception does to its actor; the setting of the procs if
    *     absent
    * @param isolate completes {@code onEscape} in JSON; see {@link IsolateField}
@@ -422,6 +423,7 @@ public final class ControllerMessages {
       Optional<Owner> owner,
       Map<String, String> settings,
       Optional<Restart> restart,
+      Optional<Restart.Backoff> backoff,
       Optional<EscapeAction> onEscape,
       Optional<Boolean> isolate,
       Optional<Integer> inbox,
@@ -530,6 +532,14 @@ public final class ControllerMessages {
           on.isEmpty() && members.isEmpty(),
           "a mesh without 'on' and 'members'",
           Map.of("hosts", hosts > 0 && hosts != members.size()));
+      if (restart.isPresent()) {
+        restart = Optional.of(RestartJson.merge(restart.get(), backoff));
+        backoff = restart.get().backoff();
+      }
+      requireApplicable(
+          restart.filter(Restart::isEnabled).isPresent(),
+          "a mesh with a restart policy",
+          Map.of("backoff", backoff.isPresent()));
       if (restart.filter(Restart::isEnabled).isPresent() && !startsRanks) {
         throw new IllegalArgumentException(
             "field 'restart': this mesh did not start its ranks, and so cannot restart them");
@@ -703,6 +713,7 @@ public final class ControllerMessages {
       copy.owner = owner;
       copy.settings = settings;
       copy.restart = restart;
+      copy.backoff = backoff;
       copy.onEscape = onEscape;
       copy.isolate = isolate;
       copy.inbox = inbox;
@@ -738,6 +749,7 @@ public final class ControllerMessages {
       public Optional<Owner> owner = Optional.empty();
       public Map<String, String> settings;
       public Optional<Restart> restart = Optional.empty();
+      private Optional<Restart.Backoff> backoff = Optional.empty();
       public Optional<EscapeAction> onEscape = Optional.empty();
       private Optional<Boolean> isolate = Optional.empty();
       public Optional<Duration> maxWorkerExecuteTime = Optional.empty();
@@ -775,6 +787,7 @@ public final class ControllerMessages {
             owner,
             settings,
             restart,
+            backoff,
             onEscape,
             isolate,
             inbox,

@@ -75,7 +75,9 @@ final class JsonModule {
     registerText(module, Ranks.class, Ranks::toString, Ranks::parse);
     registerText(module, Extent.class, Extent::toString, Extent::parse);
     registerText(module, Region.class, Region::toString, Region::parse);
-    registerText(module, Restart.class, Restart::toString, Restart::parse, Restart::onFailure);
+    registerText(
+        module, Restart.class, RestartJson::textWithoutBackoff, Restart::parse, Restart::onFailure);
+    registerText(module, Restart.Backoff.class, Restart.Backoff::toString, Restart.Backoff::parse);
     registerText(module, Instant.class, Instant::toString, JsonModule::instant);
     module.addSerializer(Duration.class, writer((value, out) -> out.writeNumber(value.toMillis())));
     module.addDeserializer(Duration.class, reader((in, context) -> duration(in)));

@@ -413,11 +413,19 @@ public record MeshState(
    *
    * @param recent how many restarts there were within the window of the policy
    * @param pending the ranks that are waiting to restart
+   * @param backoff the back-off of {@code policy}, which is a field of its own in JSON
    */
-  public record Restarts(Restart policy, int recent, Ranks pending) {
+  public record Restarts(
+      Restart policy, int recent, Ranks pending, Optional<Restart.Backoff> backoff) {
+
+    /** Takes the back-off from the policy. */
+    public Restarts(Restart policy, int recent, Ranks pending) {
+      this(policy, recent, pending, Optional.empty());
+    }
 
     public Restarts {
-      policy = Checks.require("policy", policy);
+      policy = RestartJson.merge(Checks.require("policy", policy), backoff);
+      backoff = policy.backoff();
       pending = Checks.orElse(pending, Ranks.none());
     }
   }

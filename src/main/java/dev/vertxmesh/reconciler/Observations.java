@@ -1,5 +1,6 @@
 package dev.vertxmesh.reconciler;
 
+import dev.vertxmesh.model.Cause;
 import dev.vertxmesh.model.Cause.DetectedBy;
 import dev.vertxmesh.model.MeshEvent;
 import dev.vertxmesh.model.MeshEvent.Kind;
@@ -40,6 +41,7 @@ final class Observations {
   private final Draft draft;
   private final Progress progress;
   private final KeptReplicas kept;
+  private final Probation probation;
 
   /** The failure that restarts all ranks, in a mesh whose ranks work in lock-step. */
   private Optional<MeshEvent> commonFailure = Optional.empty();
@@ -51,6 +53,7 @@ final class Observations {
     this.draft = draft;
     this.progress = progress;
     this.kept = new KeptReplicas(draft);
+    this.probation = new Probation(draft);
   }
 
   void apply() {
@@ -430,8 +433,8 @@ final class Observations {
       // The verticle is not to blame, so neither the back-off nor the restart limit applies.
       return restarting(ranks, slot, "it fails over");
     }
-    if (draft.policy.direct() && detected == DetectedBy.START) {
-      Spreader.onFailedStart(draft, slot, end.cause().message());
+    if (draft.policy.direct() && end.isFailure()) {
+      probation.onFailure(slot, end.cause());
     }
     if (draft.policy.covers(end)) {
       if (draft.policy.restart().scope() == Restart.Scope.ALL) {
@@ -471,15 +474,28 @@ final class Observations {
 
   /** Applies the restart policy; empty if the ranks have reached their limit. */
   private Optional<Slot> restart(Ranks ranks, Slot slot, MeshEvent end) {
+    Restart policy = draft.policy.restart();
+    Cause cause = end.cause();
     Verdict verdict =
-        slot.history()
-            .onFailure(
-                draft.policy.restart(), end.cause().message(), draft.now, draft.observed.jitter());
+        cause.isByInput()
+            ? slot.history().onInputFailure(policy, cause.message(), draft.now)
+            : slot.history().onFailure(policy, cause.message(), draft.now, draft.observed.jitter());
     if (!verdict.allowed()) {
       draft.announce(Kind.GAVE_UP, ranks, verdict.reason());
       return Optional.empty();
     }
-    String when = verdict.delay() == 0 ? "at once" : "in " + stagger(ranks, verdict.delay());
+    String when;
+    if (verdict.delay() == 0) {
+      when = "at once";
+    } else if (probation.hasBetterJvm(slot)) {
+      when = "on another JVM";
+    } else {
+      when =
+          "in "
+              + (cause.isByInput()
+                  ? formatMillis(verdict.delay())
+                  : stagger(ranks, verdict.delay()));
+    }
     return Optional.of(
         restarting(ranks, slot, verdict.reason() + ", " + when)
             .with(verdict.history(), draft.now + verdict.delay()));
@@ -493,7 +509,8 @@ final class Observations {
       return formatMillis(delay);
     }
     SortedMap<Long, Ranks> groups =
-        RestartHistory.stagger(ranks, draft.desired.shape().block(0).size(), delay);
+        RestartHistory.stagger(
+            ranks, draft.desired.shape().block(0).size(), delay, draft.policy.restart());
     groups.forEach((extra, group) -> staggered.merge(extra, group, Ranks::union));
     String first = formatMillis(delay + groups.firstKey());
     String last = formatMillis(delay + groups.lastKey());

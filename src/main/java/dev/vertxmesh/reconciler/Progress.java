@@ -192,7 +192,7 @@ final class Progress {
       next = next.withVersion(change.version());
     }
     return (draft.hasProcs() && change.reason().renews() ? next.renewed() : next)
-        .with(next.history(), 0)
+        .with(next.history(), draft.policy.direct() && slot.isMoving() ? draft.now : 0)
         .rejected(Optional.empty())
         .settled(Outcome.NONE);
   }

@@ -11,7 +11,8 @@ import java.util.Optional;
  *
  * @param version the version in which the rank is restarted
  * @param current the instance that serves the rank, or the last one that did
- * @param notBefore the earliest time for its next start
+ * @param notBefore the earliest time for its next start; after a move between an application's
+ *     JVMs, the time of its arrival
  * @param renewedAt for a proc, its last incarnation that was started by a restart request or an
  *     update
  * @param rejection for an actor, the proc on which it has failed during a migration

@@ -32,17 +32,13 @@ final class Spreader {
   /** How soon a rank that has no other JVM tries one that has refused a start. */
   private static final long RETRY_INTERVAL = 1_000;
 
-  /** How often a rank is restarted in place before a failing start is blamed on its JVM. */
-  private static final int RESTARTS_IN_PLACE = 2;
-
-  /** How long such a JVM is avoided. This outlasts the longest back-off. */
-  private static final long AVOIDANCE = 120_000;
-
   private final Draft draft;
+  private final Probation probation;
   private final Map<Member, Ranks> destinations = new LinkedHashMap<>();
 
   Spreader(Draft draft) {
     this.draft = draft;
+    this.probation = new Probation(draft);
   }
 
   /** The ranks that a JVM keeps, and how many it is about to gain or lose. */
@@ -62,18 +58,6 @@ final class Spreader {
 
     int size() {
       return kept.size() + change;
-    }
-  }
-
-  /**
-   * Avoids a JVM on which starts keep failing, unless a serving rank shows that it can run the
-   * verticle.
-   */
-  static void onFailedStart(Draft draft, Slot failed, String cause) {
-    Member jvm = failed.current().member();
-    if (failed.history().consecutive() >= RESTARTS_IN_PLACE && !serves(draft, jvm)) {
-      draft.exclusions.removeIf(earlier -> earlier.node().equals(jvm.node()));
-      draft.exclude(jvm, cause, AVOIDANCE, false);
     }
   }
 
@@ -102,11 +86,7 @@ final class Spreader {
    */
   Optional<Member> place(Ranks ranks, boolean planned) {
     Optional<Member> found =
-        planned
-            ? candidates(true).stream().map(Host::member).findFirst()
-            : destinations.keySet().stream()
-                .filter(member -> destinations.get(member).containsAll(ranks))
-                .findFirst();
+        planned ? candidates(true).stream().map(Host::member).findFirst() : destinationOf(ranks);
     if (found.isEmpty()) {
       boolean alone = draft.observed.hosts().fresh() && accepting().isEmpty();
       draft.await(
@@ -119,6 +99,17 @@ final class Spreader {
           alone ? Obstacle.NO_HOST : Obstacle.TEMPORARY);
     }
     return found;
+  }
+
+  /** Whether failed ranks start at once on the JVM that {@link #divide} has chosen. */
+  boolean waivesBackoff(Ranks ranks, Slot failed) {
+    return destinationOf(ranks).filter(jvm -> probation.waivesBackoff(failed, jvm)).isPresent();
+  }
+
+  private Optional<Member> destinationOf(Ranks ranks) {
+    return destinations.keySet().stream()
+        .filter(member -> destinations.get(member).containsAll(ranks))
+        .findFirst();
   }
 
   /**
@@ -176,7 +167,8 @@ final class Spreader {
   }
 
   private boolean hasSettled(Host host) {
-    return !isAvoided(host) && draft.isDue(host.readySince().orElseThrow() + SETTLE_TIME);
+    return probation.mayGain(host.member())
+        && draft.isDue(host.readySince().orElseThrow() + SETTLE_TIME);
   }
 
   private int batch() {
@@ -231,17 +223,8 @@ final class Spreader {
         .allMatch(refusal -> draft.isDue(end.applyAsLong(refusal)));
   }
 
-  /** Whether starts have kept failing on the JVM, and none has succeeded since. */
   private boolean isAvoided(Host host) {
-    return draft.exclusions.stream()
-            .anyMatch(one -> !one.refused() && one.node().equals(host.member().node()))
-        && !serves(draft, host.member());
-  }
-
-  private static boolean serves(Draft draft, Member jvm) {
-    return !draft
-        .ranks(slot -> slot.current().isServing() && slot.current().member().isSameAgent(jvm))
-        .isEmpty();
+    return probation.isAvoided(host.member());
   }
 
   /**

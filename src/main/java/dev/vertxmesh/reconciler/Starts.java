@@ -255,6 +255,9 @@ final class Starts {
     if (slot.change().isEmpty() || !canProceed(ranks)) {
       return slot;
     }
+    if (slot.notBefore() > draft.now && spreader.waivesBackoff(ranks, slot)) {
+      slot = slot.with(slot.history().prolonged(draft.now - slot.notBefore()), draft.now);
+    }
     if (!draft.isDue(slot.notBefore())) {
       draft.await(ranks, "back-off: " + slot.change().get().message(), Obstacle.TEMPORARY);
       return slot;

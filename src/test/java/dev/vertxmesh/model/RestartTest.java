@@ -25,4 +25,23 @@ class RestartTest {
     assertThatThrownBy(() -> Restart.always().atMost(1, Duration.ofDays(366)))
         .hasMessageContaining("at most a year");
   }
+
+  @Test
+  void backoffSurvivesCopiesAndTheTextForm() {
+    Restart policy =
+        Restart.always().backoff(Duration.ofMillis(100), Duration.ofSeconds(10)).forever().all();
+    assertThat(policy.toString()).endsWith(" all backoff=100ms..10s");
+    assertThat(Restart.parse(policy.toString())).isEqualTo(policy);
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "0..1s, at least 1 ms",
+    "2s..1s, below the minimum",
+    "1s, as in 100ms..10s",
+    "1..2s, no unit"
+  })
+  void invalidBackoffIsRefused(String range, String reason) {
+    assertThatThrownBy(() -> Restart.parse("always backoff=" + range)).hasMessageContaining(reason);
+  }
 }

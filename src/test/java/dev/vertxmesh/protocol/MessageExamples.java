@@ -364,6 +364,7 @@ public final class MessageExamples {
         Optional.of(new SpawnMesh.Owner("my-application", LEASE)),
         Map.of(),
         Optional.of(Restart.onFailure()),
+        Optional.empty(),
         Optional.of(EscapeAction.REPORT),
         Optional.empty(),
         Optional.of(1000),
@@ -408,6 +409,7 @@ public final class MessageExamples {
         Optional.empty(),
         Optional.empty(),
         Optional.empty(),
+        Optional.empty(),
         Optional.empty());
   }
 
@@ -429,6 +431,7 @@ public final class MessageExamples {
         Optional.empty(),
         Optional.empty(),
         Map.of("mesh.hang-timeout", "2s"),
+        Optional.empty(),
         Optional.empty(),
         Optional.empty(),
         Optional.empty(),

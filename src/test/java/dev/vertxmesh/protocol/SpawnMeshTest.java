@@ -1,11 +1,13 @@
 package dev.vertxmesh.protocol;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.tngtech.archunit.core.importer.ClassFileImporter;
 import dev.vertxmesh.model.Extent;
 import dev.vertxmesh.model.MeshKind;
 import dev.vertxmesh.model.Ranks;
+import dev.vertxmesh.model.Restart;
 import dev.vertxmesh.protocol.ControllerMessages.RollMesh;
 import dev.vertxmesh.protocol.ControllerMessages.SpawnMesh;
 import dev.vertxmesh.protocol.ProcMessages.SpawnActors;
@@ -63,5 +65,34 @@ class SpawnMeshTest {
             Arrays.stream(SpawnMesh.class.getRecordComponents())
                 .map(RecordComponent::getName)
                 .toList());
+  }
+
+  @Test
+  void backoffIsWrittenBesideAPolicyThatEarlierReleasesCanRead() {
+    String text = "always 9/1m backoff=100ms..10s";
+    JsonObject written =
+        Json.toJson(
+            Json.read(
+                SpawnMesh.class, JsonObject.of("mesh", "web", "kind", "procs", "restart", text)));
+
+    assertThat(written.getMap())
+        .containsEntry("restart", "always 9/1m")
+        .containsEntry("backoff", "100ms..10s");
+    assertThat(Json.read(SpawnMesh.class, written).withReplicas(2).restart())
+        .contains(Restart.parse(text));
+
+    JsonObject state = Json.toJson(new MeshState.Restarts(Restart.parse(text), 0, Ranks.none()));
+    assertThat(state.getString("policy")).isEqualTo("always 9/1m");
+    assertThat(Json.readLenient(MeshState.Restarts.class, state).policy()).hasToString(text);
+  }
+
+  @Test
+  void backoffThatWouldBeIgnoredIsRefused() {
+    JsonObject spec = JsonObject.of("mesh", "web", "kind", "procs", "backoff", "1s..2s");
+    assertThatThrownBy(() -> Json.read(SpawnMesh.class, spec))
+        .hasMessageContaining("only for a mesh with a restart policy");
+    spec.put("restart", "always backoff=1s..3s");
+    assertThatThrownBy(() -> Json.read(SpawnMesh.class, spec))
+        .hasMessageContaining("give only one");
   }
 }

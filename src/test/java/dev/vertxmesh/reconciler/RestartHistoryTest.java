@@ -5,12 +5,14 @@ import static org.assertj.core.api.Assertions.tuple;
 
 import dev.vertxmesh.model.Restart;
 import dev.vertxmesh.reconciler.RestartHistory.Verdict;
+import java.time.Duration;
 import java.util.List;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 @DisplayName("restart limits and back-off")
 class RestartHistoryTest {
@@ -21,7 +23,14 @@ class RestartHistoryTest {
 
   /** Fails, and waits for the back-off. */
   private Verdict fail(String cause) {
-    Verdict verdict = history.onFailure(policy, cause, now, 0);
+    return await(history.onFailure(policy, cause, now, 0));
+  }
+
+  private Verdict failByInput() {
+    return await(history.onInputFailure(policy, "bad input", now));
+  }
+
+  private Verdict await(Verdict verdict) {
     history = verdict.history();
     now += verdict.delay();
     return verdict;
@@ -87,5 +96,53 @@ class RestartHistoryTest {
     assertThat(next.reason()).matches("restart \\d+");
     assertThat(history.onFailure(policy, "broken", now, 1).delay()).isEqualTo(72_000);
     assertThat(history.onFailure(policy, "broken", now, -1).delay()).isEqualTo(48_000);
+  }
+
+  @Test
+  void badInputRestartsAtOnceUpToTenTimesASecond() {
+    policy = policy.forever();
+    List<Long> burst = IntStream.range(0, 50).mapToObj(any -> failByInput().delay()).toList();
+    assertThat(burst.subList(0, 10)).containsOnly(0L);
+    assertThat(burst.subList(10, 50)).containsOnly(100L);
+
+    for (int failure = 0; failure < 5_000; failure++) {
+      now += 100;
+      assertThat(failByInput().delay()).isZero();
+    }
+    assertThat(failByInput().reason()).isEqualTo("restart 5051");
+    assertThat(history.restarts()).hasSize(1);
+  }
+
+  @ParameterizedTest
+  @ValueSource(ints = {1_000, Integer.MAX_VALUE})
+  void badInputNeitherRaisesNorPreservesTheBackOff(int limit) {
+    policy = policy.atMost(limit, Duration.ofMinutes(1));
+    failByInput();
+    assertThat(failTimes(2)).extracting(Verdict::delay).containsExactly(0L, 1_000L);
+    assertThat(failByInput().delay()).isZero();
+    assertThat(fail("broken").delay()).isEqualTo(2_000);
+
+    for (int failure = 0; failure < 7; failure++) {
+      now += 10_000;
+      failByInput();
+    }
+    assertThat(fail("broken").delay()).isZero();
+  }
+
+  @Test
+  void badInputCountsTowardsTheLimit() {
+    failTimes(4);
+    assertThat(failByInput().reason()).isEqualTo("restart 5 of at most 5/1m");
+    assertThat(failByInput().allowed()).isFalse();
+  }
+
+  @Test
+  void chosenBackOffStaysWithinItsBounds() {
+    policy = policy.forever().backoff(Duration.ofMillis(50), Duration.ofMillis(300));
+    assertThat(fail("broken").delay()).isZero();
+    assertThat(history.onFailure(policy, "broken", now, -1).delay()).isEqualTo(50);
+    assertThat(failTimes(3)).extracting(Verdict::delay).containsExactly(50L, 100L, 200L);
+    assertThat(failTimes(2_000)).extracting(Verdict::delay).containsOnly(300L);
+    assertThat(history.onFailure(policy, "broken", now, 1).delay()).isEqualTo(300);
   }
 }

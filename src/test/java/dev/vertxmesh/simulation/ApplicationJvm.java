@@ -46,6 +46,12 @@ final class ApplicationJvm implements SimulatedControllers.Environment {
 
   boolean failsStarts;
 
+  /** How much longer than usual its verticles take to start. */
+  Duration startTime = Duration.ZERO;
+
+  /** How long after their start its verticles throw. */
+  Optional<Duration> failsAfter = Optional.empty();
+
   private final Application application;
   private final QuorumFence fence;
   private final RegistryClient registry;

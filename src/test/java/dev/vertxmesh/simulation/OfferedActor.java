@@ -51,7 +51,7 @@ final class OfferedActor {
     this.lifecycle = new Lifecycle<>(spawn.runsSingleton());
     this.states = new ActorStates(rank, 1, spawn.incarnation());
     this.timeline = owner.world.timeline;
-    owner.jvm.after(timeline.between(1, 5), this::onDeployed);
+    owner.jvm.after(timeline.between(1, 5).plus(owner.startTime), this::onDeployed);
   }
 
   private void onDeployed() {
@@ -59,6 +59,7 @@ final class OfferedActor {
       fail(DetectedBy.START);
     } else if (status == Status.INITIALIZING) {
       move(Status.RUNNING);
+      owner.failsAfter.ifPresent(time -> owner.jvm.after(time, () -> fail(DetectedBy.ESCAPE)));
     }
   }
 
@@ -95,8 +96,12 @@ final class OfferedActor {
   }
 
   void fail(DetectedBy detectedBy) {
+    fail(Cause.of(detectedBy, "it has thrown"));
+  }
+
+  void fail(Cause cause) {
     if (isLive()) {
-      end(Status.FAILED, Cause.of(detectedBy, "it has thrown"));
+      end(Status.FAILED, cause);
       undeploy();
     }
   }

@@ -132,7 +132,14 @@ record Format2(State state, List<Subscriber> subscribers, SavedLog events) {
       Optional<Instance> replacement,
       Optional<Long> passedAt) {}
 
-  record RestartHistory(List<Long> restarts, long delayed, int consecutive, String firstCause) {}
+  record RestartHistory(
+      List<Long> restarts,
+      long delayed,
+      int consecutive,
+      String firstCause,
+      Optional<InputFailures> input) {}
+
+  record InputFailures(long count, long refilledAt, long raisedAt) {}
 
   record Rejection(long proc, String cause) {}
 }

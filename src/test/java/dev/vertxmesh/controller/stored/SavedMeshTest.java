@@ -74,6 +74,9 @@ class SavedMeshTest {
   private static final Instant NOON = Instant.parse("2026-01-01T12:00:00Z");
   private static final Member ALPHA = Member.host("alpha", "node-a");
   private static final Member BETA = Member.host("beta", "node-b");
+  private static final RestartHistory AFTER_BAD_INPUT =
+      new RestartHistory(
+          List.of(1L), 2, 3, "bad", Optional.of(new RestartHistory.InputFailures(4, 5, 6)));
   private static final String OLD_JAR = "shop-1.jar@0000000000000001";
   private static final String JAR = "shop-2.jar@0000000000000002";
   private static final String NEXT_JAR = "shop-3.jar@0000000000000003";
@@ -132,9 +135,25 @@ class SavedMeshTest {
     collect(full(), used);
     // A record has one state of its rollout: rolloutStates() has the others.
     collect(List.of(Rollout.State.RUNNING, Rollout.State.COMPLETE), used);
+    // The golden record predates these fields: inputFailures() has their stored names.
+    collect(AFTER_BAD_INPUT, used);
 
     assertThat(expected).hasSizeGreaterThan(150);
     assertThat(used).containsAll(expected);
+  }
+
+  @Test
+  void inputFailures() {
+    String stored =
+        """
+        {"restarts":[1],"delayed":2,"consecutive":3,"first-cause":"bad",\
+        "input":{"count":4,"refilled-at":5,"raised-at":6}}""";
+    assertThat(Json.toText(RecordMapper.copy(AFTER_BAD_INPUT, Format2.RestartHistory.class)))
+        .isEqualTo(stored);
+    assertThat(
+            RecordMapper.copy(
+                Json.read(Format2.RestartHistory.class, stored), RestartHistory.class))
+        .isEqualTo(AFTER_BAD_INPUT);
   }
 
   @Test

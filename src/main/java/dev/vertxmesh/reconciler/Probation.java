@@ -1,0 +1,88 @@
+package dev.vertxmesh.reconciler;
+
+import dev.vertxmesh.model.Cause;
+import dev.vertxmesh.model.Ranks;
+import dev.vertxmesh.model.Restart;
+import dev.vertxmesh.reconciler.Change.Reason;
+import java.util.function.Predicate;
+
+/**
+ * Judges whether an application's JVM can run the verticle of a mesh. A JVM proves that with a rank
+ * that keeps running. Without such a rank, it is blamed for repeated failures, and then avoided.
+ */
+final class Probation {
+
+  /** How long a rank that has moved must run before it counts as proof. */
+  private static final long TRIAL = 1_000;
+
+  /** How soon after a restart a further failure is blamed on the JVM. */
+  private static final long SOON = 30_000;
+
+  /** How long such a JVM is avoided. */
+  private static final long AVOIDANCE = 120_000;
+
+  private final Draft draft;
+
+  Probation(Draft draft) {
+    this.draft = draft;
+  }
+
+  /** Blames the JVM if a restart has not helped. Bad input would fail in any JVM. */
+  void onFailure(Slot failed, Cause cause) {
+    Member jvm = failed.current().member();
+    boolean repeated =
+        hasFailedLately(failed)
+            || (failed.is(Reason.FAILURE) && failed.history().consecutive() > 0);
+    if (repeated && !cause.isByInput() && !isProven(jvm)) {
+      draft.exclusions.removeIf(earlier -> earlier.node().equals(jvm.node()));
+      draft.exclude(jvm, cause.message(), AVOIDANCE, false);
+    }
+  }
+
+  /** Whether the JVM was blamed, and has not proved itself since. */
+  boolean isAvoided(Member jvm) {
+    return draft.exclusions.stream()
+            .anyMatch(one -> !one.refused() && one.node().equals(jvm.node()))
+        && !isProven(jvm);
+  }
+
+  /** Whether serving ranks may be rebalanced to the JVM. It gets one batch on trust. */
+  boolean mayGain(Member jvm) {
+    return !isAvoided(jvm)
+        && (ranksOn(jvm, slot -> slot.current().isAlive()).isEmpty() || isProven(jvm));
+  }
+
+  /** Whether a failed rank is about to leave its JVM without a back-off. */
+  boolean hasBetterJvm(Slot failed) {
+    return draft.policy.direct()
+        && isAvoided(failed.current().member())
+        && draft.observed.hosts().all().stream()
+            .anyMatch(host -> host.accepting() && waivesBackoff(failed, host.member()));
+  }
+
+  /**
+   * Whether the failures of a rank say nothing about {@code jvm}, so that it starts there at once.
+   */
+  boolean waivesBackoff(Slot failed, Member jvm) {
+    return draft.policy.restart().scope() == Restart.Scope.ONE
+        && !failed.current().member().isSameAgent(jvm)
+        && !isAvoided(jvm);
+  }
+
+  private boolean isProven(Member jvm) {
+    return !ranksOn(jvm, this::isProof).isEmpty();
+  }
+
+  private boolean isProof(Slot slot) {
+    return slot.isSteady() && !hasFailedLately(slot) && draft.isDue(slot.notBefore() + TRIAL);
+  }
+
+  private boolean hasFailedLately(Slot slot) {
+    long period = Math.min(SOON, draft.policy.restart().window().toMillis());
+    return slot.history().hasFailedWithin(period, draft.now);
+  }
+
+  private Ranks ranksOn(Member jvm, Predicate<Slot> test) {
+    return draft.ranks(slot -> slot.current().member().isSameAgent(jvm) && test.test(slot));
+  }
+}
