@@ -920,16 +920,8 @@
 
   <profiles>
     <profile>
-      <!-- Active only if this project is the root of the build: the linter and the formatter need .mvn/jvm.config. -->
+      <!-- The format check, Error Prone and warnings as errors. They need .mvn/jvm.config. -->
       <id>lint</id>
-      <activation>
-        <property>
-          <name>!skipTests</name>
-        </property>
-        <file>
-          <exists>${maven.multiModuleProjectDirectory}/launcher/proc.jvmopts</exists>
-        </file>
-      </activation>
       <build>
         <plugins>
           <plugin>
@@ -977,6 +969,7 @@
         <vertx-5.0.version>5.0.10</vertx-5.0.version>
         <vertx-5.1.version>5.1.6</vertx-5.1.version>
         <vertx.replaced>com.hazelcast:*,io.netty:*,io.vertx:vertx-core*,io.vertx:vertx-web,io.vertx:*-common,io.vertx:vertx-hazelcast,io.vertx:vertx-micrometer-metrics,io.vertx:vertx-launcher-application</vertx.replaced>
+        <test.long.partitions>**/PartitionIT.java,**/SeparateClustersIT.java</test.long.partitions>
         <vertx.suites.phase>integration-test</vertx.suites.phase>
         <test.excluded.groups>endurance</test.excluded.groups>
       </properties>
@@ -996,6 +989,9 @@
                     <include>**/real/*IT.java</include>
                     <include>**/ThreeCallsIT.java</include>
                   </includes>
+                  <excludes>
+                    <exclude>${test.long.partitions}</exclude>
+                  </excludes>
                   <reportNameSuffix>vertx-5.0</reportNameSuffix>
                   <systemPropertyVariables>
                     <test.vertx.version>${vertx-5.0.version}</test.vertx.version>
@@ -1035,6 +1031,9 @@
                     <include>**/real/*IT.java</include>
                     <include>**/ThreeCallsIT.java</include>
                   </includes>
+                  <excludes>
+                    <exclude>${test.long.partitions}</exclude>
+                  </excludes>
                   <reportNameSuffix>vertx-5.1</reportNameSuffix>
                   <systemPropertyVariables>
                     <test.vertx.version>${vertx-5.1.version}</test.vertx.version>

@@ -17,11 +17,17 @@ concurrency:
 jobs:
   verify:
     runs-on: ubuntu-24.04
-    # The full run takes hours.
-    timeout-minutes: 300
+    timeout-minutes: 60
+    strategy:
+      fail-fast: false
+      matrix:
+        # The nightly run and manual runs have all parts of the full build.
+        part: >-
+          ${{ fromJSON((github.event_name == 'schedule' || github.event_name == 'workflow_dispatch')
+          && '["verify", "seeds", "unit", "applications", "hosts", "services", "vertx-5.0", "vertx-5.1", "timed"]'
+          || '["verify"]') }}
     env:
-      # The nightly run and manual runs are full.
-      SCOPE: ${{ (github.event_name == 'schedule' || github.event_name == 'workflow_dispatch') && 'full' || '' }}
+      PART: ${{ matrix.part }}
       CHROMIUM: /usr/bin/google-chrome
     steps:
       - uses: actions/checkout@v5
@@ -40,11 +46,11 @@ jobs:
       - name: Run the tests as root, which network namespaces need
         run: >-
           sudo env "PATH=$PATH" "JAVA_HOME=$JAVA_HOME" "JAVA_25_HOME=$JAVA_HOME_25_X64" "CHROMIUM=$CHROMIUM"
-          .ci/run ${SCOPE:+"$SCOPE"}
+          .ci/run full "$PART"
       - uses: actions/upload-artifact@v4
         if: ${{ !cancelled() }}
         with:
-          name: test-reports
+          name: test-reports-${{ matrix.part }}
           path: |
             target/test-times.txt
             target/*-reports

@@ -12,11 +12,13 @@ import java.util.IntSummaryStatistics;
 import java.util.List;
 import java.util.function.Consumer;
 import org.junit.jupiter.api.DisplayName;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Drains and graceful shutdowns of hosts, and the rebalancing that follows them. */
+@Tag("slow")
 class DrainScenariosTest extends Scenario {
 
   @ParameterizedTest

@@ -18,11 +18,13 @@ import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.DisplayName;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** The replicas of a service while their host has no quorum, no controller, or a new JVM. */
+@Tag("slow")
 class KeptReplicaScenariosTest extends ScriptedScenario {
 
   private static final String STANDALONE = "standalone";

@@ -13,9 +13,11 @@ import java.time.Duration;
 import java.util.List;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.DisplayName;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** The keepalive of an owned mesh. Its actors run on a and b, and its controller on c. */
+@Tag("slow")
 class OrphanScenariosTest extends ScriptedScenario {
 
   private static final Duration LEASE = ofSeconds(60);

@@ -24,12 +24,14 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.DisplayName;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** A takeover from an outdated disk never destroys a later confirmed state. */
+@Tag("slow")
 class OutdatedDiskScenariosTest extends Scenario {
 
   private final Deployments service = new Deployments(world);

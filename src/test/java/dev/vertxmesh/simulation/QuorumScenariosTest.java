@@ -25,6 +25,7 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.DisplayName;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -34,6 +35,7 @@ import org.junit.jupiter.params.provider.EnumSource;
  * The quorum of hosts without meshes, whose views of the membership never have to agree. A run
  * fails as soon as a host with quorum is reported as fenced.
  */
+@Tag("slow")
 class QuorumScenariosTest {
 
   private static final Duration TIMEOUT = ofSeconds(15);

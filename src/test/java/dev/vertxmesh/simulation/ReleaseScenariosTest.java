@@ -32,11 +32,13 @@ import java.util.List;
 import java.util.Optional;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.DisplayName;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** The trial of a service's new version, the watch after it, and liveness. */
+@Tag("slow")
 class ReleaseScenariosTest extends Scenario {
 
   private static final Version FAILING = new Version(2, Defect.FAILS_REQUESTS);

@@ -13,12 +13,14 @@ import dev.vertxmesh.simulation.Version.Defect;
 import java.util.IntSummaryStatistics;
 import java.util.List;
 import org.junit.jupiter.api.DisplayName;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Rolling updates and rollbacks, alone and with other commands and faults. */
+@Tag("slow")
 class RollScenariosTest extends Scenario {
 
   private static final Version THROWING = new Version(2, Defect.THROWS);

@@ -13,9 +13,11 @@ import io.vertx.core.Future;
 import io.vertx.core.json.JsonObject;
 import java.util.List;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** A service returns to any of its last good versions, and says if a verdict is unknown. */
+@Tag("slow")
 class RollbackScenariosTest extends ScriptedScenario {
 
   private static final Version BROKEN = new Version(9, Version.Defect.PROC_FAILS_AT_START);

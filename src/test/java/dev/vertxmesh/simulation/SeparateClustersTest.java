@@ -12,11 +12,13 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.DisplayName;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Hosts with empty disks form a cluster of their own, and meet the records of another. */
+@Tag("slow")
 class SeparateClustersTest extends Scenario {
 
   private static final Duration PARTITION = ofMinutes(6);

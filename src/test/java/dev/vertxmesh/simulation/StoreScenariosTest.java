@@ -14,12 +14,14 @@ import io.vertx.core.Future;
 import java.util.List;
 import java.util.Optional;
 import org.junit.jupiter.api.DisplayName;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** A confirmed command is never lost, and a refused one never runs. */
+@Tag("slow")
 class StoreScenariosTest extends Scenario {
 
   private void deployPersistent(String... hosts) {
