@@ -1,5 +1,6 @@
 package dev.vertxmesh.model;
 
+import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
@@ -13,10 +14,12 @@ import java.util.function.Supplier;
 import java.util.stream.Stream;
 
 /** Calls the methods of exceptions that applications define, which may throw or never return. */
-final class GuardedThrowables {
+public final class GuardedThrowables {
 
   /** How long a method of an exception may take. */
   private static final long TIMEOUT_MILLIS = 2000;
+
+  private static final int MAX_PRINTED_CAUSES = 50;
 
   /** Runs application code that may never return. */
   private static final Executor THREADS =
@@ -32,7 +35,7 @@ final class GuardedThrowables {
       new ClassValue<>() {
         @Override
         protected Boolean computeValue(Class<?> type) {
-          return Stream.of("getMessage", "getCause", "getStackTrace")
+          return Stream.of("getMessage", "getCause", "getStackTrace", "toString")
               .allMatch(method -> isDeclaredByJdk(type, method));
         }
       };
@@ -41,6 +44,25 @@ final class GuardedThrowables {
   private static final Set<String> HANGING_TYPES = ConcurrentHashMap.newKeySet();
 
   private GuardedThrowables() {}
+
+  /** Whether a logger can print {@code throwable} with its causes, without throwing or hanging. */
+  public static boolean isPrintable(Throwable throwable) {
+    Throwable next = throwable;
+    for (int depth = 0; next != null; depth++) {
+      if (depth == MAX_PRINTED_CAUSES
+          || !call(next, GuardedThrowables::describesItself, broken -> false)) {
+        return false;
+      }
+      next = next.getCause();
+    }
+    return true;
+  }
+
+  private static boolean describesItself(Throwable throwable) {
+    return throwable.toString() != null
+        && !throwable.equals(throwable.getCause())
+        && Stream.of(throwable.getStackTrace()).allMatch(Objects::nonNull);
+  }
 
   /**
    * Calls a method of an exception.

@@ -73,6 +73,7 @@ import java.util.Optional;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import org.slf4j.Logger;
+import org.slf4j.event.Level;
 
 /**
  * The agent of one JVM that runs actors: starts and stops them when a controller asks for that,
@@ -222,6 +223,7 @@ public final class ProcAgent extends AgentVerticle {
             proc(),
             client,
             loops,
+            new ActorLog(context),
             fatalError,
             new ControllerCalls(
                 client,
@@ -252,8 +254,11 @@ public final class ProcAgent extends AgentVerticle {
     Contexts.onClose(vertx, this::onClose);
     links = new InboundLinks(vertx, actors.router());
     Duration askTimeout = settings.get(MeshSettings.ASK_TIMEOUT);
+    // The log of an application is about its verticles, not about this agent.
+    Level routine = options.offers().isPresent() ? Level.DEBUG : Level.INFO;
     consumer =
         ActionConsumer.at(vertx, address())
+            .auditLevel(routine)
             .maxBodySize(settings.get(MeshSettings.MESSAGE_LIMIT))
             .on(
                 Action.SPAWN_ACTORS,
@@ -298,7 +303,8 @@ public final class ProcAgent extends AgentVerticle {
               directory.registry().ifPresent(external -> OrphanCleaner.of(vertx, settings));
               registration = Optional.of(registrationKeeper());
               registration.get().start();
-              LOG.info("proc {}: starting → running: takes actors at {}", proc(), address());
+              LOG.atLevel(routine)
+                  .log("proc {}: starting → running: takes actors at {}", proc(), address());
             });
   }
 

@@ -274,7 +274,9 @@ final class SpawnedActors implements SupervisedActor.Supervisor {
   }
 
   private void onRunning(Ranks ranks) {
-    notifyChange(states.move(ranks, Status.RUNNING));
+    Ranks running = states.move(ranks, Status.RUNNING);
+    notifyChange(running);
+    agent.log().started(spawn, running);
     if (states.isAllRunning() && allRunning.tryComplete()) {
       if (spawn.startsFirst() || spawn.service().isPresent()) {
         agent.loops().watchHolds();
@@ -324,8 +326,7 @@ final class SpawnedActors implements SupervisedActor.Supervisor {
       return;
     }
     String name = spawn.name(Ranks.of(rank));
-    LOG.warn(
-        "{}: uncaught exception; the actor continues, because on-escape = report", name, failure);
+    agent.log().threw(spawn, rank, cause, failure);
     onAgent(
         () -> {
           checkFatal(name, failure);
@@ -334,7 +335,7 @@ final class SpawnedActors implements SupervisedActor.Supervisor {
   }
 
   private void onListenFailure(int rank, Throwable failure) {
-    LOG.warn("{}: listen() failed: {}", spawn.name(Ranks.of(rank)), failure.toString());
+    LOG.warn("{}: listen() failed: {}", ActorLog.name(spawn, Ranks.of(rank)), failure.toString());
     onAgent(() -> escapes.add(rank, thrown(DetectedBy.ESCAPE, failure)));
   }
 
@@ -368,8 +369,7 @@ final class SpawnedActors implements SupervisedActor.Supervisor {
     markTerminated(failed, MeshEvent.ended(subject, Status.FAILED, cause, Instant.now()));
     onAgent(
         () -> {
-          LOG.warn("{}: {} → failed: {}", subject.name(), before.text(), cause.message());
-          LOG.debug("{} failed: {}", subject.name(), cause.thrown());
+          agent.log().failed(spawn, rank, cause, failure);
           undeploy(failed);
         });
   }
@@ -467,7 +467,7 @@ final class SpawnedActors implements SupervisedActor.Supervisor {
     int interrupted = drain.inFlight(overdue);
     if (interrupted > 0) {
       String text = Vocabulary.interrupted(interrupted);
-      LOG.warn("{}: {} by the deadline of its stop", spawn.name(overdue), text);
+      LOG.warn("{}: {} by the deadline of its stop", ActorLog.name(spawn, overdue), text);
       recordStopCause(
           overdue, stopRequests[overdue.first() - first].cause.interrupting(interrupted));
     }
@@ -503,7 +503,7 @@ final class SpawnedActors implements SupervisedActor.Supervisor {
             (blocker, ranks) -> {
               String message = blocker.isEmpty() ? timeoutMessage : timeoutMessage + ": " + blocker;
               Cause cause = Cause.of(stop.cause().learned(), message);
-              LOG.warn("{}: stopping → timeout: {}", spawn.name(ranks), message);
+              LOG.warn("{} {}", ActorLog.name(spawn, ranks), message);
               markTerminated(
                   ranks,
                   MeshEvent.ended(spawn.subject(ranks), Status.TIMEOUT, cause, Instant.now()));
@@ -626,6 +626,9 @@ final class SpawnedActors implements SupervisedActor.Supervisor {
     if (!ended.isEmpty()) {
       notifyChange(ended);
       listener.onEnd(this, ended, event);
+      if (!event.isFailure()) {
+        agent.log().stopped(spawn, ended, event.cause());
+      }
       if (!allRunning.future().isComplete()) {
         allRunning.fail(
             ErrorCode.FAILED.because(

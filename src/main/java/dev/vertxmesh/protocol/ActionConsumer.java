@@ -25,6 +25,7 @@ import java.util.function.Function;
 import java.util.stream.Collectors;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
+import org.slf4j.event.Level;
 
 /**
  * Consumes the messages at one address, with a handler for each action. A message that cannot be
@@ -68,6 +69,7 @@ public final class ActionConsumer implements Endpoint {
   private final Map<Action, Consumer<Message<Object>>> handlers = new EnumMap<>(Action.class);
   private final List<MessageConsumer<Object>> consumers = new CopyOnWriteArrayList<>();
   private long limit = Long.MAX_VALUE;
+  private Level auditLevel = Level.INFO;
   private Future<Void> reopening = Future.succeededFuture();
 
   private final LatestControllers controllers = new LatestControllers();
@@ -86,6 +88,12 @@ public final class ActionConsumer implements Endpoint {
   /** A consumer for {@code address} that does not listen yet. */
   public static ActionConsumer at(Vertx vertx, String address) {
     return new ActionConsumer(vertx, address);
+  }
+
+  /** Sets the level at which commands are written to the {@link Audit} log. */
+  public ActionConsumer auditLevel(Level level) {
+    auditLevel = level;
+    return this;
   }
 
   @Override
@@ -110,7 +118,9 @@ public final class ActionConsumer implements Endpoint {
           Future<?> result = handler.apply(request);
           if (request instanceof Order order) {
             String sender = message.headers().get(Headers.FROM);
+            // A host that leaves asks each of its meshes. The command behind that has its own line.
             Audit.log(
+                action == Action.LEAVE_HOST ? Level.DEBUG : auditLevel,
                 action.text() + order.describe() + " at " + address,
                 sender == null ? "an unknown node" : "node " + sender,
                 result);

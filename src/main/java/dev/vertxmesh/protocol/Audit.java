@@ -4,6 +4,7 @@ import dev.vertxmesh.model.LogText;
 import io.vertx.core.Future;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
+import org.slf4j.event.Level;
 
 /**
  * Writes one line per command to the logger {@code dev.vertxmesh.audit}: the command, its sender
@@ -22,8 +23,14 @@ public final class Audit {
    * @param sender the sender, as far as it is known
    */
   public static <T> Future<T> log(String command, String sender, Future<T> outcome) {
+    return log(Level.INFO, command, sender, outcome);
+  }
+
+  static <T> Future<T> log(Level level, String command, String sender, Future<T> outcome) {
     return outcome.onComplete(
-        done -> LOG.info("{}, by {}: {}", line(command), line(sender), describe(done.cause())));
+        done ->
+            LOG.atLevel(level)
+                .log("{}, by {}: {}", line(command), line(sender), describe(done.cause())));
   }
 
   private static String describe(Throwable failure) {

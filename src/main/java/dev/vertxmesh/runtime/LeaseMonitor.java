@@ -16,6 +16,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.function.Consumer;
 import org.slf4j.Logger;
+import org.slf4j.event.Level;
 
 /**
  * Expires the leases of this proc by its own clock, checking four times per shortest lease. A late
@@ -66,16 +67,17 @@ public final class LeaseMonitor {
               .formatted(epoch, mesh, proc, leases.minAcceptedEpoch(mesh, now).orElseThrow()));
     }
     if (outcome == Outcome.GRANTED) {
-      LOG.info(
-          "lease of {} on proc {}: {} → held by epoch {}: granted by {} {}",
-          mesh,
-          proc,
-          before.map(held -> "held by epoch " + held).orElse("none"),
-          epoch,
-          holder,
-          length.equals(ReplicaReview.KEPT_LEASE)
-              ? "without expiry"
-              : "for " + length.toMillis() + " ms");
+      LOG.atLevel(levelOf(length))
+          .log(
+              "lease of {} on proc {}: {} → held by epoch {}: granted by {} {}",
+              mesh,
+              proc,
+              before.map(held -> "held by epoch " + held).orElse("none"),
+              epoch,
+              holder,
+              length.equals(ReplicaReview.KEPT_LEASE)
+                  ? "without expiry"
+                  : "for " + length.toMillis() + " ms");
     }
     checkSooner(length);
   }
@@ -109,11 +111,19 @@ public final class LeaseMonitor {
         .release(mesh, scheduler.now())
         .ifPresent(
             lease ->
-                LOG.info(
-                    "lease of {} on proc {}: held by epoch {} → none: the mesh has stopped here",
-                    mesh,
-                    proc,
-                    lease.epoch()));
+                LOG.atLevel(levelOf(lease.length()))
+                    .log(
+                        "lease of {} on proc {}: held by epoch {} → none: the mesh has stopped here",
+                        mesh,
+                        proc,
+                        lease.epoch()));
+  }
+
+  /**
+   * A mesh without a lease, such as that of an application's own verticles, has the length zero.
+   */
+  private static Level levelOf(Duration length) {
+    return length.isZero() ? Level.DEBUG : Level.INFO;
   }
 
   /** When the lease of {@code mesh} expires; empty if it has no lease, or one without expiry. */

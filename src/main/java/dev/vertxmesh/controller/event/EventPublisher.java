@@ -40,6 +40,7 @@ import org.slf4j.event.Level;
 public final class EventPublisher {
 
   private static final Logger LOG = LoggerFactory.getLogger(EventPublisher.class);
+  private static final int RESTART_LINES_PER_MINUTE = 60;
 
   private final ControllerContext scope;
   private final LocalHealthMonitor health;
@@ -50,6 +51,8 @@ public final class EventPublisher {
   private final Consumer<EncodedMessage> topicPublisher;
   private final String localHubAddress;
   private boolean quiet = true;
+  private long restartMinute;
+  private int restartLines;
   private Ranks stalled = Ranks.none();
   private Future<?> lastReplies = Future.succeededFuture();
 
@@ -144,7 +147,7 @@ public final class EventPublisher {
 
   private void removed(Subscriber gone, String why) {
     scope.meters().subscribers(subscribers.count());
-    LOG.info("mesh {}, subscriber {}: removed: {}", scope.mesh(), gone.address(), why);
+    write(Level.INFO, "subscriber " + gone.address() + ": removed: " + why);
   }
 
   // Notices
@@ -185,7 +188,7 @@ public final class EventPublisher {
   void logEnd(MeshEvent end, Status before, boolean stopping) {
     MeshEvent event = end.event();
     logLater(
-        event.isFailure() ? Level.WARN : stopping ? Level.DEBUG : Level.INFO,
+        event.isFailure() ? levelOf(event) : stopping ? Level.DEBUG : Level.INFO,
         "%s: %s → %s: %s: %s"
             .formatted(
                 end.ranks().named(),
@@ -200,7 +203,37 @@ public final class EventPublisher {
    * mesh are logged this way, which keeps them in order.
    */
   public void logLater(Level level, String line) {
-    later(() -> LOG.atLevel(level).log("mesh {}, {}", scope.mesh(), line));
+    later(() -> write(level, line));
+  }
+
+  /**
+   * The agent logs the routine events of an application's own verticles, in the JVM where they run.
+   */
+  private void write(Level level, String line) {
+    Optional<String> offered = scope.spec().offerKind().map(kind -> kind.offeredName(scope.mesh()));
+    LOG.atLevel(offered.isPresent() && level == Level.INFO ? Level.DEBUG : level)
+        .log("mesh {}, {}", offered.orElse(scope.mesh()), line);
+  }
+
+  /** The level of a failure or warning. The log of an application has its exceptions already. */
+  Level levelOf(MeshEvent problem) {
+    if (problem.cause().thrown().isEmpty()) {
+      return Level.WARN;
+    }
+    return scope.spec().offerKind().isPresent() ? Level.DEBUG : unlessFrequent(Level.WARN);
+  }
+
+  /**
+   * Limits the lines about exceptions and restarts, which bad input can cause many times a second.
+   */
+  Level unlessFrequent(Level level) {
+    long minute = scope.now().toMinutes();
+    restartLines = minute == restartMinute ? restartLines + 1 : 1;
+    restartMinute = minute;
+    if (restartLines == RESTART_LINES_PER_MINUTE + 1) {
+      logLater(Level.INFO, "further exceptions and restarts in this minute are logged at DEBUG");
+    }
+    return restartLines > RESTART_LINES_PER_MINUTE ? Level.DEBUG : level;
   }
 
   /** Sends a heartbeat, unless another notice was sent since the last one. */

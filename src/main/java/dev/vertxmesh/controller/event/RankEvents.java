@@ -221,7 +221,13 @@ public final class RankEvents {
         Optional.ofNullable(kind == Kind.RESTARTING ? restartCauses.remove(ranks) : null);
     Cause announced = Cause.of(DetectedBy.POLL, announcement.message());
     Cause cause = found.orElse(announcement.abandoned() ? announced.abandoning() : announced);
-    publisher.logLater(Level.INFO, ranks.named() + ": " + what + ": " + cause.message());
+    Level level =
+        switch (kind) {
+          case GAVE_UP -> Level.WARN;
+          case RESTARTING, RESTARTED -> publisher.unlessFrequent(Level.INFO);
+          default -> Level.INFO;
+        };
+    publisher.logLater(level, ranks.named() + ": " + what + ": " + cause.message());
     Notice notice = publisher.announce(kind, status, ranks, incarnation, cause);
     if (!mesh.desired().isStoppedByOwner(ranks)) {
       owner.send(notice);
@@ -281,7 +287,7 @@ public final class RankEvents {
         meters.count(series -> series.escaped(ranks.size()));
         owner.send(notice);
       }
-      publisher.logLater(Level.WARN, ranks.named() + ": " + event);
+      publisher.logLater(publisher.levelOf(event), ranks.named() + ": " + event);
     }
   }
 
