@@ -66,11 +66,8 @@ final class MeshClient {
   private final Vertx vertx;
   private final Settings settings;
   private final Registry registry;
-  private final SubscriptionHub hub;
   private final EventBusClient eventBus;
   private final Spawner spawner;
-  private final Outbox outbox;
-  private final PendingCalls pending;
 
   /** The meshes with handles: handles of one mesh share one subscription. */
   private final Map<String, WeakReference<MeshClientState>> meshes = new ConcurrentHashMap<>();
@@ -79,6 +76,11 @@ final class MeshClient {
 
   private final AtomicBoolean watchesRegistry = new AtomicBoolean();
   private final AtomicInteger pausedQueries = new AtomicInteger();
+
+  /** Looked up at their first use, because deploying a verticle needs none of them. */
+  private volatile NodeParts parts;
+
+  private record NodeParts(SubscriptionHub hub, Outbox outbox, PendingCalls pending) {}
 
   /** Spawns a mesh with a controller in this JVM; {@code owner} gets its failures. */
   interface Spawner {
@@ -110,12 +112,20 @@ final class MeshClient {
     this.vertx = vertx;
     this.settings = settings;
     this.registry = Registry.of(vertx);
-    this.hub = SubscriptionHub.of(vertx);
     this.eventBus = new CompatibleClient(vertx);
     this.spawner = spawner;
-    this.outbox = Outbox.of(vertx);
-    this.pending = PendingCalls.of(vertx);
-    OrphanCleaner.of(vertx, settings);
+    if (registry.isShared()) {
+      // These watch the cluster from now on.
+      parts();
+      OrphanCleaner.of(vertx, settings);
+    }
+  }
+
+  private NodeParts parts() {
+    if (parts == null) {
+      parts = new NodeParts(SubscriptionHub.of(vertx), Outbox.of(vertx), PendingCalls.of(vertx));
+    }
+    return parts;
   }
 
   Vertx vertx() {
@@ -131,7 +141,7 @@ final class MeshClient {
   }
 
   Outbox outbox() {
-    return outbox;
+    return parts().outbox();
   }
 
   /** Completes once earlier messages for {@code mesh}, and the meshes on it, have been sent. */
@@ -157,29 +167,31 @@ final class MeshClient {
   }
 
   SubscriptionHub hub() {
-    return hub;
+    return parts().hub();
   }
 
   /** Does {@code work} on the caller's context, and completes there. */
   <T> Future<T> call(Supplier<Future<T>> work) {
     Promise<T> promise = Contexts.promise(vertx);
-    pending.run(
-        promise,
-        change -> {
-          if (change.clusterLost()) {
-            promise.tryFail(clusterLost());
-          }
-        },
-        () -> {
-          if (!registry.membership().hasData()) {
-            throw clusterLost();
-          }
-          Context caller = vertx.getOrCreateContext();
-          Future<Void> usable = hub.usable();
-          return usable.isComplete()
-              ? work.get()
-              : usable.compose(found -> Contexts.on(caller, work));
-        });
+    parts()
+        .pending()
+        .run(
+            promise,
+            change -> {
+              if (change.clusterLost()) {
+                promise.tryFail(clusterLost());
+              }
+            },
+            () -> {
+              if (!registry.membership().hasData()) {
+                throw clusterLost();
+              }
+              Context caller = vertx.getOrCreateContext();
+              Future<Void> usable = hub().usable();
+              return usable.isComplete()
+                  ? work.get()
+                  : usable.compose(found -> Contexts.on(caller, work));
+            });
     return promise.future();
   }
 
@@ -220,15 +232,17 @@ final class MeshClient {
           }
         };
     node.onSuccess(known -> check.run());
-    pending.run(
-        promise,
-        change -> {
-          if (change.kind() == MembershipChange.Kind.LEFT && !change.clusterLost()) {
-            departedNodes.add(change.node());
-            check.run();
-          }
-        },
-        () -> send(address, request));
+    parts()
+        .pending()
+        .run(
+            promise,
+            change -> {
+              if (change.kind() == MembershipChange.Kind.LEFT && !change.clusterLost()) {
+                departedNodes.add(change.node());
+                check.run();
+              }
+            },
+            () -> send(address, request));
     return promise.future();
   }
 

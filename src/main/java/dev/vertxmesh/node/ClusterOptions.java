@@ -158,7 +158,7 @@ public final class ClusterOptions {
     return this;
   }
 
-  /** Sets how long joining may take. Below about 5 s it fails on a busy machine. */
+  /** Sets how long joining may take. The time for loading classes extends it, at most tenfold. */
   public ClusterOptions joinDeadline(Duration deadline) {
     joinDeadline = deadline;
     return this;

@@ -113,7 +113,8 @@ public final class ClusterStartException extends RuntimeException {
     } else {
       advice =
           ". Check that these members run and are reachable from here, that no firewall drops"
-              + " packets, that all have the same cluster name and the same keys, or "
+              + " packets, that all have the same cluster name and the same keys, that this JVM"
+              + " gets enough CPU time, or "
               + DEADLINE_ADVICE
               + ". "
               + versionAdvice(config);

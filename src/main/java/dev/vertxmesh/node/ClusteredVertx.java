@@ -32,6 +32,7 @@ import io.vertx.core.spi.cluster.NodeInfo;
 import io.vertx.core.spi.cluster.RegistrationInfo;
 import io.vertx.core.spi.cluster.RegistrationListener;
 import io.vertx.spi.cluster.hazelcast.HazelcastClusterManager;
+import java.lang.management.ManagementFactory;
 import java.net.InetAddress;
 import java.net.UnknownHostException;
 import java.nio.file.Files;
@@ -87,7 +88,8 @@ public final class ClusteredVertx {
       return Future.failedFuture(e);
     }
     Promise<Vertx> joined = Promise.promise();
-    after(options.joinDeadline, () -> joined.tryFail(new TimeoutException()));
+    long begun = System.nanoTime();
+    failAt(new JoinDeadline(options.joinDeadline, loadedClasses()), joined);
     Runnable join =
         () -> {
           try {
@@ -112,6 +114,11 @@ public final class ClusteredVertx {
                       inBackground(Executors.callable(end))
                           .onComplete(ended -> joined.tryFail(cause));
                     });
+          } catch (IllegalStateException notJoined) {
+            // Hazelcast searches for the same time, and gives no reason when that is over.
+            boolean late = System.nanoTime() - begun >= options.joinDeadline.toNanos();
+            joined.tryFail(
+                late && notJoined.getCause() == null ? new TimeoutException() : notJoined);
           } catch (RuntimeException | Error failure) {
             joined.tryFail(failure);
           }
@@ -125,6 +132,22 @@ public final class ClusteredVertx {
                     () -> {
                       throw ClusterStartException.explain(cause, config, options.joinDeadline);
                     }));
+  }
+
+  private static void failAt(JoinDeadline deadline, Promise<Vertx> joined) {
+    after(
+        deadline.step(),
+        () -> {
+          if (deadline.hasPassed(loadedClasses())) {
+            joined.tryFail(new TimeoutException());
+          } else if (!joined.future().isComplete()) {
+            failAt(deadline, joined);
+          }
+        });
+  }
+
+  private static long loadedClasses() {
+    return ManagementFactory.getClassLoadingMXBean().getTotalLoadedClassCount();
   }
 
   /** Blocks until the member has joined. */

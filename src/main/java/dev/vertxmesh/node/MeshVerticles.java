@@ -18,17 +18,6 @@ import java.util.concurrent.Callable;
  */
 public final class MeshVerticles implements VerticleFactory {
 
-  private static final Map<String, Callable<? extends Deployable>> VERTICLES =
-      new TreeMap<>(
-          Map.of(
-              "admin", ApiServer::new,
-              "host", HostVerticle::new,
-              "home", MeshSpawnService::new,
-              "proc", ProcAgent::new,
-              "hosts", () -> new MeshController(MeshKind.HOSTS),
-              "procs", () -> new MeshController(MeshKind.PROCS),
-              "actors", () -> new MeshController(MeshKind.ACTORS)));
-
   /** Found by the service loader. */
   public MeshVerticles() {}
 
@@ -43,14 +32,27 @@ public final class MeshVerticles implements VerticleFactory {
       ClassLoader classLoader,
       Promise<Callable<? extends Deployable>> promise) {
     Callable<? extends Deployable> verticle =
-        VERTICLES.get(VerticleFactory.removePrefix(verticleName));
+        verticles().get(VerticleFactory.removePrefix(verticleName));
     if (verticle == null) {
-      String known = "mesh:" + String.join(", mesh:", VERTICLES.keySet());
+      String known = "mesh:" + String.join(", mesh:", verticles().keySet());
       promise.fail(
           new IllegalArgumentException(
               "no verticle is called '" + verticleName + "'; there are " + known));
     } else {
       promise.complete(verticle);
     }
+  }
+
+  /** Built on demand, because every Vertx creates this factory, and few use it. */
+  private static Map<String, Callable<? extends Deployable>> verticles() {
+    return new TreeMap<>(
+        Map.of(
+            "admin", ApiServer::new,
+            "host", HostVerticle::new,
+            "home", MeshSpawnService::new,
+            "proc", ProcAgent::new,
+            "hosts", () -> new MeshController(MeshKind.HOSTS),
+            "procs", () -> new MeshController(MeshKind.PROCS),
+            "actors", () -> new MeshController(MeshKind.ACTORS)));
   }
 }

@@ -100,7 +100,9 @@ public class EventBusClient implements Transport {
   @Override
   public Consumer<EncodedMessage> topic(String address, Action action) {
     // Without a local consumer, Vert.x would ask the cluster for consumers at each message.
-    InternalMessages.bus(vertx).localConsumer(address, ignored -> {});
+    if (vertx.isClustered()) {
+      InternalMessages.bus(vertx).localConsumer(address, ignored -> {});
+    }
     return message -> publish(address, action, message);
   }
 

@@ -33,7 +33,7 @@ public final class OwnVertx {
         .toList();
   }
 
-  private static Vertx join(Config config) {
+  static Vertx join(Config config) {
     VertxOptions options = new VertxOptions();
     options.getEventBusOptions().setHost(LOOPBACK);
     return Vertx.builder()
@@ -43,7 +43,7 @@ public final class OwnVertx {
         .await();
   }
 
-  private static Config config(String cluster, int port, int portOfFirstMember) {
+  static Config config(String cluster, int port, int portOfFirstMember) {
     Config config = ConfigUtil.loadConfig().setClusterName(cluster);
     config.setProperty("hazelcast.logging.type", "slf4j");
     config.setProperty("hazelcast.phone.home.enabled", "false");
