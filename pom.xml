@@ -271,6 +271,11 @@
       <scope>test</scope>
     </dependency>
     <dependency>
+      <groupId>tools.jackson.core</groupId>
+      <artifactId>jackson-databind</artifactId>
+      <scope>test</scope>
+    </dependency>
+    <dependency>
       <groupId>com.fasterxml.jackson.dataformat</groupId>
       <artifactId>jackson-dataformat-yaml</artifactId>
       <scope>test</scope>
@@ -890,7 +895,7 @@
               </goals>
             </configuration>
           </execution>
-          <!-- An application on plain Vert.x, as users have them, with this jar as its dependency. -->
+          <!-- Applications on plain Vert.x, as users have them, with this jar as their dependency. -->
           <execution>
             <id>applications</id>
             <phase>integration-test</phase>
@@ -902,6 +907,7 @@
             <configuration>
               <pomIncludes>
                 <pomInclude>plain-application/pom.xml</pomInclude>
+                <pomInclude>starter/pom.xml</pomInclude>
               </pomIncludes>
               <localRepositoryPath>${project.build.directory}/it-repository</localRepositoryPath>
               <settingsFile>src/it/settings.xml</settingsFile>
@@ -1086,6 +1092,24 @@
                   <profiles>
                     <profile>full</profile>
                   </profiles>
+                </configuration>
+              </execution>
+              <execution>
+                <id>infinispan</id>
+                <goals>
+                  <goal>run</goal>
+                </goals>
+                <configuration>
+                  <pomIncludes>
+                    <pomInclude>starter/pom.xml</pomInclude>
+                  </pomIncludes>
+                  <profiles>
+                    <profile>infinispan</profile>
+                  </profiles>
+                  <cloneProjectsTo>${project.build.directory}/it-infinispan</cloneProjectsTo>
+                  <localRepositoryPath>${project.build.directory}/it-repository</localRepositoryPath>
+                  <settingsFile>src/it/settings.xml</settingsFile>
+                  <mergeUserSettings>true</mergeUserSettings>
                 </configuration>
               </execution>
               <!-- These two depend on this jar. SampleIT and FrameworksIT run them. -->
