@@ -5,7 +5,6 @@ import dev.vertxmesh.model.Region;
 import dev.vertxmesh.model.ValueMesh;
 import dev.vertxmesh.protocol.Action;
 import dev.vertxmesh.protocol.Outcome;
-import dev.vertxmesh.settings.MeshSettings;
 import io.vertx.core.Future;
 import io.vertx.core.eventbus.DeliveryOptions;
 import io.vertx.core.tracing.TracingPolicy;
@@ -209,7 +208,7 @@ public final class ActorMesh extends MeshHandle<ActorMesh> {
   }
 
   private Duration defaultTimeout() {
-    return client().settings().get(MeshSettings.ASK_TIMEOUT);
+    return mesh().askTimeout();
   }
 
   private static DeliveryOptions options(Duration timeout) {

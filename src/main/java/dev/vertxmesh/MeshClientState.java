@@ -48,6 +48,7 @@ final class MeshClientState implements Destination {
   private static final Duration LONG_POLL_WAIT = Duration.ofSeconds(3);
 
   private final MeshClient client;
+  private final Duration askTimeout;
 
   private volatile MeshRecord record;
   private volatile Region whole;
@@ -60,6 +61,7 @@ final class MeshClientState implements Destination {
 
   MeshClientState(MeshClient client, MeshRecord record) {
     this.client = client;
+    this.askTimeout = client.settings().get(MeshSettings.ASK_TIMEOUT);
     this.record = record;
     this.whole = Region.of(record.extent());
     this.members = record.members();
@@ -196,6 +198,10 @@ final class MeshClientState implements Destination {
 
   // Messages
 
+  Duration askTimeout() {
+    return askTimeout;
+  }
+
   ActorMessenger messenger() {
     return messenger == null ? createMessenger() : messenger;
   }
@@ -214,7 +220,15 @@ final class MeshClientState implements Destination {
 
   @Override
   public Future<Void> whileConnected(Supplier<Future<Void>> work) {
-    return client.call(work);
+    return client.call(work).recover(lost -> Future.failedFuture(unreachable(lost)));
+  }
+
+  private MeshException unreachable(Throwable cause) {
+    return cause instanceof MeshException known
+        ? known
+        : new MeshException(
+            FailureKind.UNREACHABLE,
+            "mesh '" + name() + "': this node is closing, or has left its cluster: " + cause);
   }
 
   @Override

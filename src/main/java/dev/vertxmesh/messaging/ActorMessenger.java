@@ -1,5 +1,6 @@
 package dev.vertxmesh.messaging;
 
+import dev.vertxmesh.messaging.Shortcuts.Shortcut;
 import dev.vertxmesh.model.FailureKind;
 import dev.vertxmesh.model.MeshEvent;
 import dev.vertxmesh.model.Ranks;
@@ -8,7 +9,6 @@ import dev.vertxmesh.platform.MessageSpans;
 import dev.vertxmesh.protocol.Action;
 import dev.vertxmesh.protocol.Batches;
 import dev.vertxmesh.protocol.Outcome;
-import dev.vertxmesh.protocol.Payload;
 import dev.vertxmesh.runtime.Deadlines;
 import io.vertx.core.Context;
 import io.vertx.core.Future;
@@ -26,6 +26,7 @@ import java.util.Queue;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 import org.slf4j.Logger;
@@ -33,7 +34,8 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Takes the casts and asks for one mesh from any thread, and routes them in order on the event loop
- * of the event bus. One timer serves all of them, and runs only while some are pending.
+ * of the event bus. One timer serves all of them, and runs only while some are pending. A call to
+ * one rank in this JVM takes one of the {@link Shortcuts} instead, if it can.
  */
 public final class ActorMessenger {
 
@@ -46,11 +48,17 @@ public final class ActorMessenger {
   /** How long messages wait for the registry, and commands for earlier messages. */
   private static final Duration MAX_DELAY = Duration.ofSeconds(1);
 
+  private static final Outcome CLOSED =
+      Outcome.failed(FailureKind.UNREACHABLE, "the sender's Vert.x is closed");
+
   private final Outbox outbox;
   private final Context context;
   private final Vertx vertx;
   private final Destination mesh;
   private final Routes routes;
+  private final Shortcuts shortcuts;
+  private final AtomicLong sequence = new AtomicLong();
+  private final AtomicLong pendingBytes = new AtomicLong();
   private final Queue<Call> calls = new ConcurrentLinkedQueue<>();
   private final AtomicBoolean drainDue = new AtomicBoolean();
 
@@ -64,7 +72,6 @@ public final class ActorMessenger {
   private boolean subscribed;
   private boolean hasWarned;
   private boolean stale = true;
-  private long sequence;
   private long timer = -1;
 
   public ActorMessenger(Outbox outbox, Destination mesh) {
@@ -72,7 +79,8 @@ public final class ActorMessenger {
     this.context = outbox.context();
     this.vertx = context.owner();
     this.mesh = mesh;
-    this.routes = new Routes(outbox, mesh);
+    this.shortcuts = new Shortcuts(mesh.size());
+    this.routes = new Routes(outbox, mesh, shortcuts);
     busy.complete();
   }
 
@@ -84,25 +92,82 @@ public final class ActorMessenger {
    */
   public Future<List<Outcome>> send(
       Action action, Supplier<Ranks> target, Object body, DeliveryOptions options) {
-    Promise<List<Outcome>> promise = Contexts.promise(vertx);
+    Ranks ranks = preview(target);
+    if (outbox.isClosed()) {
+      return refuseAsClosed(ranks);
+    }
+    Context caller = vertx.getOrCreateContext();
+    Promise<List<Outcome>> promise = Contexts.promiseOn(caller);
     try {
-      Optional<Payload> payload = outbox.payloads().encode(body, options.getCodecName());
+      int lane = shortcuts.laneOf(ranks, mesh.size());
+      Shortcut shortcut = shortcuts.find(ranks, lane);
       Call call =
           new Call(
+              sequence.incrementAndGet(),
               action,
               target,
-              payload.isPresent() ? payload.get() : body,
+              shortcut == null
+                  ? outbox.payloads().encode(body, options.getCodecName())
+                  : outbox.payloads().snapshot(body, options.getCodecName()),
               headers(action, options, promise.future()),
               options.getSendTimeout(),
               promise);
-      if (outbox.admit(call, promise.future())) {
+      if (outbox.admit(call, pendingBytes, promise.future())
+          && (shortcut == null || !offer(call, shortcut, lane, caller))) {
+        shortcuts.occupy(lane, call);
         calls.add(call);
         drainSoon();
       }
+    } catch (RejectedExecutionException closed) {
+      return refuseAsClosed(ranks);
     } catch (RuntimeException refused) {
       promise.tryFail(refused);
     }
     return promise.future();
+  }
+
+  /** The ranks of a call by the size that is known now; none if they are not valid for it. */
+  private static Ranks preview(Supplier<Ranks> target) {
+    try {
+      return target.get();
+    } catch (RuntimeException reportedWhenRouted) {
+      return Ranks.none();
+    }
+  }
+
+  /** The future has no context, because that could no longer run its handlers. */
+  private static Future<List<Outcome>> refuseAsClosed(Ranks ranks) {
+    return Future.succeededFuture(List.of(CLOSED.at(ranks).notDelivered()));
+  }
+
+  /** Completes the call in a later turn, so that no caller's handler runs within an actor's. */
+  private boolean offer(Call call, Shortcut shortcut, int lane, Context caller) {
+    Part part = call.begin(shortcut.rank());
+    Consumer<Outcome> sender =
+        outcome -> {
+          if (outcome.wasReturnedToSender()) {
+            shortcuts.occupy(lane, call);
+            Contexts.dispatch(
+                context,
+                () -> {
+                  routes.onReturnedBy(shortcut.proc(), part, outcome);
+                  prepare();
+                });
+          } else {
+            completeOn(caller, call, outcome);
+          }
+        };
+    return shortcut
+        .inbox()
+        .offer(call.body(), call.bodyBytes(), call.headers(), call.timeoutMillis(), sender);
+  }
+
+  private void completeOn(Context caller, Call call, Outcome outcome) {
+    try {
+      caller.runOnContext(turn -> call.add(outcome));
+    } catch (RejectedExecutionException undeployed) {
+      LOG.debug("mesh {}: a sender has stopped before its answer came", mesh.name(), undeployed);
+    }
   }
 
   /** A copy of the caller's headers, with the trace if there is a tracer. */
@@ -157,6 +222,7 @@ public final class ActorMessenger {
     context.runOnContext(
         turn -> {
           routes.onNewEpoch();
+          shortcuts.clear();
           subscribed = false;
         });
   }
@@ -181,20 +247,34 @@ public final class ActorMessenger {
   }
 
   private void drain(int maxCalls) {
+    if (outbox.isClosed()) {
+      failAll(part -> part.settleAll(CLOSED));
+    }
     if (calls.isEmpty() || !prepare()) {
       return;
     }
     for (int routed = 0; routed < maxCalls && !calls.isEmpty(); routed++) {
-      Call call = calls.remove();
-      try {
-        routes.route(call.begin(++sequence));
-      } catch (RuntimeException invalid) {
-        call.fail(invalid);
-      }
+      begin(calls.remove(), routes::route);
     }
     routes.flush();
     if (!calls.isEmpty()) {
       drainSoon();
+    }
+  }
+
+  private static void begin(Call call, Consumer<Part> next) {
+    try {
+      next.accept(call.begin());
+    } catch (RuntimeException invalid) {
+      call.fail(invalid);
+    }
+  }
+
+  private void failAll(Consumer<Part> fail) {
+    busy.tryComplete();
+    routes.failAll(fail);
+    for (int left = calls.size(); left > 0; left--) {
+      begin(calls.remove(), fail);
     }
   }
 
@@ -216,6 +296,7 @@ public final class ActorMessenger {
     Promise<Void> period = Promise.promise();
     busy = period;
     connected = false;
+    outbox.listen(period.future(), () -> drain(0));
     routes.tick(System.nanoTime());
     schedule(TICK_MILLIS);
     mesh.whileConnected(
@@ -225,13 +306,12 @@ public final class ActorMessenger {
               return period.future();
             })
         .onFailure(
-            lost -> {
-              period.tryComplete();
-              routes.failAll(lost);
-              for (int left = calls.size(); left > 0; left--) {
-                calls.remove().fail(lost);
-              }
-            });
+            lost ->
+                failAll(
+                    part -> {
+                      part.call().fail(lost);
+                      part.settleAll(Outcome.failed(FailureKind.UNREACHABLE, lost.toString()));
+                    }));
   }
 
   private void schedule(long millis) {
@@ -279,6 +359,7 @@ public final class ActorMessenger {
     if (event.kind() == MeshEvent.Kind.RESIZED && event.ranks().size() > mesh.size()) {
       refresh();
     } else if (event.kind() == MeshEvent.Kind.CONTROLLER_LOST) {
+      shortcuts.clear();
       subscribed = false;
       stale = true;
     }

@@ -2,6 +2,7 @@ package dev.vertxmesh.messaging;
 
 import dev.vertxmesh.model.Ranks;
 import dev.vertxmesh.protocol.Action;
+import dev.vertxmesh.protocol.HeapSize;
 import dev.vertxmesh.protocol.Outcome;
 import dev.vertxmesh.protocol.Payload;
 import io.vertx.core.Promise;
@@ -33,11 +34,20 @@ final class Call {
   private final Promise<List<Outcome>> promise;
   private final long createdAt = System.nanoTime();
   private final List<Outcome> outcomes = new ArrayList<>(1);
-  private long sequence;
+  private final long sequence;
+  private final long bodyBytes;
+  private Runnable beforeCompletion = () -> {};
+  private boolean complete;
   private int openRanks;
 
-  /** A call whose {@code body} is a {@link Payload}, unless its codec only works locally. */
+  /**
+   * Creates a call.
+   *
+   * @param sequence its position among the calls to the same mesh
+   * @param body a {@link Payload}, or a plain copy for an actor in this JVM
+   */
   Call(
+      long sequence,
       Action action,
       Supplier<Ranks> target,
       Object body,
@@ -46,19 +56,23 @@ final class Call {
       Promise<List<Outcome>> promise) {
     this.action = action;
     this.target = target;
+    this.sequence = sequence;
     this.body = body;
+    this.bodyBytes = HeapSize.of(body);
     this.headers = headers;
     this.timeoutMillis = Math.min(timeoutMillis, MAX_TIMEOUT_MILLIS);
     this.promise = promise;
   }
 
-  /** Selects the ranks, and gives the call its position among those to the same mesh. */
-  Part begin(long position) {
-    Ranks ranks = target.get();
-    sequence = position;
+  /** Selects the ranks. */
+  Part begin() {
+    return begin(target.get());
+  }
+
+  Part begin(Ranks ranks) {
     openRanks = ranks.size();
     if (ranks.isEmpty()) {
-      promise.complete(outcomes);
+      complete(null);
     }
     return new Part(this, ranks);
   }
@@ -67,12 +81,29 @@ final class Call {
     outcomes.add(outcome);
     openRanks -= outcome.ranks().size();
     if (openRanks == 0) {
-      promise.tryComplete(outcomes);
+      complete(null);
     }
   }
 
   void fail(Throwable cause) {
-    promise.tryFail(cause);
+    complete(cause);
+  }
+
+  void beforeCompletion(Runnable task) {
+    beforeCompletion = task;
+  }
+
+  private void complete(Throwable failure) {
+    if (!complete) {
+      complete = true;
+      beforeCompletion.run();
+      promise.complete(outcomes, failure);
+    }
+  }
+
+  /** The timeout that a proc is given: 0 for a cast. */
+  long timeoutMillis() {
+    return isCast() ? 0 : timeoutMillis;
   }
 
   Action action() {
@@ -95,12 +126,12 @@ final class Call {
     return sequence;
   }
 
-  int bodyBytes() {
-    return body instanceof Payload payload ? payload.bytes().length() : 0;
+  long bodyBytes() {
+    return bodyBytes;
   }
 
   long heapBytes() {
-    return (long) bodyBytes() + OVERHEAD_BYTES;
+    return bodyBytes + HeapSize.ofHeaders(headers) + OVERHEAD_BYTES;
   }
 
   long deadline() {

@@ -16,7 +16,10 @@ import io.vertx.core.eventbus.Message;
 import io.vertx.core.shareddata.LocalMap;
 import io.vertx.core.shareddata.Shareable;
 import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.concurrent.atomic.AtomicLong;
 
 /** The state shared by the senders of one node: the address for results, and a memory limit. */
@@ -27,7 +30,9 @@ public final class Outbox implements Shareable {
   private final long limit;
   private final AtomicLong bytes = new AtomicLong();
   private final Map<Long, ProcLink> links = new HashMap<>();
+  private final Set<Runnable> closeListeners = new HashSet<>();
   private boolean listening;
+  private volatile boolean closed;
 
   Outbox(Vertx vertx, long limit) {
     this.context = Contexts.eventBus(vertx);
@@ -52,16 +57,23 @@ public final class Outbox implements Shareable {
 
   /**
    * Reserves memory for {@code call} until {@code done} completes, or refuses the call at the
-   * limit. Thread-safe.
+   * limit. A further quarter is left to the meshes with little pending. Thread-safe.
+   *
+   * @param ofMesh the pending bytes of the call's mesh
    */
-  boolean admit(Call call, Future<?> done) {
-    if (bytes.get() >= limit) {
-      call.begin(0).settleAll(busy(limit));
+  boolean admit(Call call, AtomicLong ofMesh, Future<?> done) {
+    long size = call.heapBytes();
+    if (bytes.get() >= (ofMesh.get() + size <= limit / 32 ? limit + limit / 4 : limit)) {
+      call.begin().settleAll(busy(limit));
       return false;
     }
-    long size = call.heapBytes();
     bytes.addAndGet(size);
-    done.onComplete((result, failure) -> bytes.addAndGet(-size));
+    ofMesh.addAndGet(size);
+    done.onComplete(
+        (result, failure) -> {
+          bytes.addAndGet(-size);
+          ofMesh.addAndGet(-size);
+        });
     return true;
   }
 
@@ -79,12 +91,31 @@ public final class Outbox implements Shareable {
             .formatted(limit / 1024));
   }
 
-  void register(long id, ProcLink link) {
+  /** Whether Vert.x has closed its event bus, which it does after all verticles. Thread-safe. */
+  boolean isClosed() {
+    return closed;
+  }
+
+  /** Listens for results, and calls {@code onClose} if the event bus closes before {@code done}. */
+  void listen(Future<?> done, Runnable onClose) {
+    closeListeners.add(onClose);
+    done.onComplete(result -> closeListeners.remove(onClose));
     if (!listening) {
       listening = true;
       // Results are sent to this node directly, so they need not wait for the registration.
-      context.owner().eventBus().consumer(Addresses.results(), this::onResults);
+      context
+          .owner()
+          .eventBus()
+          .consumer(Addresses.results(), this::onResults)
+          .endHandler(
+              ended -> {
+                closed = true;
+                List.copyOf(closeListeners).forEach(Runnable::run);
+              });
     }
+  }
+
+  void register(long id, ProcLink link) {
     links.put(id, link);
   }
 

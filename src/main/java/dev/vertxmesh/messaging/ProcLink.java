@@ -12,6 +12,7 @@ import dev.vertxmesh.protocol.Batches.Requests;
 import dev.vertxmesh.protocol.Batches.Result;
 import dev.vertxmesh.protocol.Batches.Results;
 import dev.vertxmesh.protocol.InternalMessages;
+import dev.vertxmesh.protocol.LocalProc;
 import dev.vertxmesh.protocol.Outcome;
 import dev.vertxmesh.protocol.Payload;
 import dev.vertxmesh.protocol.ReplyFailures;
@@ -30,6 +31,7 @@ import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Queue;
 import java.util.Set;
 import java.util.concurrent.ThreadLocalRandom;
@@ -92,6 +94,7 @@ final class ProcLink {
   private final Set<Part> sentAsJson = new HashSet<>();
   private final Queue<Unconfirmed> unconfirmed = new ArrayDeque<>();
   private State state = State.OPENING;
+  private Optional<LocalProc> local = Optional.empty();
   private List<Request> batch = new ArrayList<>();
   private long batchBytes;
   private long batchCost;
@@ -161,6 +164,9 @@ final class ProcLink {
       closeAfter(0, this::onAbsent);
     } else if (reply.failed()) {
       state = State.JSON;
+    } else if (reply.result().body() instanceof LocalProc here) {
+      state = State.OPEN;
+      local = Optional.of(here);
     } else if (reply.result().body() instanceof Boolean accepted && accepted) {
       state = State.OPEN;
     } else {
@@ -174,6 +180,11 @@ final class ProcLink {
   /** Completes once the proc has answered, and the first messages have been sent. */
   Future<Void> opened() {
     return opened.future();
+  }
+
+  /** The proc, once it is known to be in this Vert.x instance. */
+  Optional<LocalProc> local() {
+    return local;
   }
 
   boolean isClosed() {
@@ -204,9 +215,18 @@ final class ProcLink {
 
   private void send(Part part) {
     Call call = part.call();
+    Payload body =
+        call.body() instanceof Payload encoded
+            ? encoded
+            : outbox.payloads().encode(call.body(), null);
+    if (body.unencodable().isPresent() && local.isEmpty()) {
+      IllegalArgumentException failure = body.unencodable().get();
+      call.fail(failure);
+      part.settleAll(Outcome.failed(FailureKind.CODEC, failure.getMessage()));
+      return;
+    }
     part.onSent();
-    if (state == State.JSON || !(call.body() instanceof Payload body)) {
-      writeBatch();
+    if (state == State.JSON) {
       sendAsJson(part);
       return;
     }

@@ -214,14 +214,14 @@ final class RankSearch {
 
   /**
    * Fails the messages for terminated ranks, unless they can wait: asks wait for any restart, and
-   * casts only for a planned one.
+   * casts only for one without back-off.
    */
   private void onEnded(MeshEvent end, Ranks coming, long lastSequence) {
     if (end.next().orElse(Next.FINAL) == Next.FINAL) {
       settle(
           Outcome.ended(end).at(end.ranks().minus(coming)),
           call -> call.sequence() <= lastSequence);
-    } else if (end.isFailure()) {
+    } else if (end.isFailure() && !end.cause().isByInput()) {
       settle(
           Outcome.ended("restarting: ", end),
           call -> call.isCast() && call.sequence() <= lastSequence);

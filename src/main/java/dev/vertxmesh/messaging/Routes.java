@@ -26,6 +26,7 @@ final class Routes implements ProcLink.Listener, RankSearch.Listener {
 
   private final Outbox outbox;
   private final Destination mesh;
+  private final Shortcuts shortcuts;
   private final Map<String, Ranks> procs = new LinkedHashMap<>();
 
   /** The ranks that the controller has located, by their incarnation. */
@@ -38,7 +39,8 @@ final class Routes implements ProcLink.Listener, RankSearch.Listener {
 
   private final List<RankSearch> searches = new CopyOnWriteArrayList<>();
 
-  Routes(Outbox outbox, Destination mesh) {
+  Routes(Outbox outbox, Destination mesh, Shortcuts shortcuts) {
+    this.shortcuts = shortcuts;
     this.outbox = outbox;
     this.mesh = mesh;
   }
@@ -70,9 +72,21 @@ final class Routes implements ProcLink.Listener, RankSearch.Listener {
         return;
       }
       if (proc.getValue().intersects(part.ranks())) {
-        linkTo(proc.getKey()).add(part.split(proc.getValue()));
+        send(proc.getKey(), part.split(proc.getValue()));
       }
     }
+  }
+
+  private void send(String proc, Part part) {
+    ProcLink link = linkTo(proc);
+    Ranks ranks = part.ranks();
+    if (ranks.size() == 1 && link.local().isPresent()) {
+      link.local()
+          .get()
+          .inboxOf(ranks.first())
+          .ifPresent(inbox -> shortcuts.add(new Shortcuts.Shortcut(proc, ranks, inbox)));
+    }
+    link.add(part);
   }
 
   private ProcLink linkTo(String proc) {
@@ -104,12 +118,22 @@ final class Routes implements ProcLink.Listener, RankSearch.Listener {
     route(part);
   }
 
+  /** Resends an ask that took a shortcut, unless later messages may have gone to another proc. */
+  void onReturnedBy(String proc, Part part, Outcome reason) {
+    if (procs.getOrDefault(proc, Ranks.none()).intersects(part.ranks())) {
+      onReturned(part, reason, "");
+    } else {
+      part.settleAll(reason);
+    }
+  }
+
   /** Holds the messages for the ranks of {@code reason} until the controller has located them. */
   private void suspend(Outcome reason, String absentProc, boolean pause) {
     Ranks ranks = notSearched(reason.ranks()).intersect(Ranks.range(0, mesh.size()));
     if (ranks.isEmpty()) {
       return;
     }
+    shortcuts.remove(ranks);
     RankSearch search =
         new RankSearch(mesh, this, outbox.newBacklog(), reason.at(ranks), absentProc);
     if (pause) {
@@ -241,6 +265,7 @@ final class Routes implements ProcLink.Listener, RankSearch.Listener {
 
   /** Forgets where the ranks of {@code outcome} run, and completes their held messages with it. */
   void forget(Outcome outcome) {
+    shortcuts.remove(outcome.ranks());
     remove(procs, outcome.ranks());
     remove(incarnations, outcome.ranks());
     searches.forEach(search -> search.abandon(outcome));
@@ -251,12 +276,9 @@ final class Routes implements ProcLink.Listener, RankSearch.Listener {
     incarnations.clear();
   }
 
-  void failAll(Throwable cause) {
-    Consumer<Part> fail =
-        part -> {
-          part.call().fail(cause);
-          part.settleAll(Outcome.failed(FailureKind.UNREACHABLE, cause.toString()));
-        };
+  /** Passes each pending part to {@code fail}, which must settle it. */
+  void failAll(Consumer<Part> fail) {
+    shortcuts.clear();
     inFlight().forEach(fail);
     links.forEach(link -> link.backlog().update(fail));
     searches.forEach(search -> search.backlog().update(fail));

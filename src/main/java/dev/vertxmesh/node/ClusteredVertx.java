@@ -11,7 +11,7 @@ import dev.vertxmesh.attach.NodeLookups;
 import dev.vertxmesh.metrics.MeshMetrics;
 import dev.vertxmesh.metrics.ProcMetrics;
 import dev.vertxmesh.platform.Platform;
-import dev.vertxmesh.proc.delivery.Inboxes;
+import dev.vertxmesh.proc.delivery.InboxBudget;
 import dev.vertxmesh.registry.Registry;
 import dev.vertxmesh.runtime.Deadlines;
 import dev.vertxmesh.runtime.PeriodicTask.Ticker;
@@ -25,7 +25,6 @@ import io.vertx.core.Promise;
 import io.vertx.core.Vertx;
 import io.vertx.core.VertxBuilder;
 import io.vertx.core.VertxOptions;
-import io.vertx.core.metrics.MetricsOptions;
 import io.vertx.core.spi.VertxMetricsFactory;
 import io.vertx.core.spi.cluster.ClusterManager;
 import io.vertx.core.spi.cluster.NodeInfo;
@@ -205,23 +204,19 @@ public final class ClusteredVertx {
     return Optional.of(KeyFile.read(usual));
   }
 
-  /**
-   * Creates a node that is attached to a cluster member, and measures the queue depth of actors.
-   */
+  /** Creates a node that is attached to a cluster member. */
   static Future<Vertx> attach(
       ClusterOptions options, ClusterManager manager, Optional<ProcMetrics> metrics) {
     return build(
             options,
-            vertx -> {
-              vertx.setMetricsOptions(new MetricsOptions().setEnabled(true));
-              Inboxes inboxes = new Inboxes(metrics.map(counting -> counting.countVertx(vertx)));
-              metrics.ifPresent(counting -> counting.showInboxes(inboxes::total, inboxes::refused));
-              return Optional.of(inboxes);
-            },
+            vertx -> metrics.map(counting -> counting.countVertx(vertx)),
             options.keys.map(KeyFile::read),
             manager)
         .map(
             vertx -> {
+              InboxBudget inboxes = InboxBudget.of(vertx);
+              metrics.ifPresent(
+                  counting -> counting.showInboxes(inboxes::waiting, inboxes::refused));
               metrics.ifPresent(counting -> counting.install(vertx));
               return vertx;
             });

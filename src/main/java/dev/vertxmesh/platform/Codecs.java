@@ -23,6 +23,23 @@ public final class Codecs {
   /** A wrapper that is sent in place of a body. Consumers and interceptors see only the body. */
   public interface Wrapper {
     Object body();
+
+    /** Notes whether an interceptor has the message, and may never pass it on. */
+    default void setIntercepted(boolean intercepted) {}
+  }
+
+  /** The body of a local reply, and the codec that its sender chose. */
+  public record Reply(MessageCodec<?, ?> codec, Object body) {
+
+    public static Reply of(Message<?> reply) {
+      MessageCodec<?, ?> codec = ((MessageImpl<?, ?>) reply).codec();
+      Object sent = sentBody(reply);
+      Object copy = reply.body();
+      // An application's codec may transform into another type, which it cannot encode.
+      boolean usable =
+          codec.systemCodecID() >= 0 || sent == null || sent.getClass().isInstance(copy);
+      return new Reply(codec, usable ? copy : sent);
+    }
   }
 
   public Codecs(EventBus bus) {
@@ -51,13 +68,13 @@ public final class Codecs {
     return manager.lookupCodec(body, null, false);
   }
 
-  /** The codec that copies {@code body} for a local consumer; throws if there is none. */
-  public MessageCodec<?, ?> localFor(Object body) {
-    return manager.lookupCodec(body, null, true);
-  }
-
-  public static MessageCodec<?, ?> of(Message<?> message) {
-    return ((MessageImpl<?, ?>) message).codec();
+  /**
+   * The codec that copies {@code body} for a local consumer; throws if there is none.
+   *
+   * @param name null for the default codec of the body
+   */
+  public MessageCodec<?, ?> localFor(Object body, String name) {
+    return manager.lookupCodec(body, name, true);
   }
 
   /** The body of a local message before its codec has transformed it. */

@@ -53,6 +53,11 @@ public final class Interceptors {
     return new Filtered<>(interceptor, hidden);
   }
 
+  static boolean isEmpty(EventBus bus) {
+    return ((Object[]) INBOUND.getVolatile((EventBusImpl) bus)).length == 0
+        && ((Object[]) OUTBOUND.getVolatile((EventBusImpl) bus)).length == 0;
+  }
+
   /** Wraps each registered interceptor that is not filtered yet. */
   public static void filterAll(
       EventBus bus, Predicate<Message<?>> hiddenInbound, Predicate<Message<?>> hiddenOutbound) {
@@ -99,6 +104,9 @@ public final class Interceptors {
 
     @Override
     public void handle(DeliveryContext<T> delivery) {
+      if (Codecs.sentBody(delivery.message()) instanceof Codecs.Wrapper wrapper) {
+        wrapper.setIntercepted(true);
+      }
       if (hidden.test(delivery.message())) {
         delivery.next();
       } else if (delivery.body() instanceof Codecs.Wrapper sent) {

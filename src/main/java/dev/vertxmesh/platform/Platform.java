@@ -26,6 +26,7 @@ public final class Platform {
           "Consumers",
           "Contexts",
           "Deployments",
+          "DirectMessage",
           "EventBusTls",
           "Interceptors",
           "MessageSpans",

@@ -309,6 +309,7 @@ final class ActorGroup implements Recipients, SpawnedActors.Listener {
         request
             .stopDeadline()
             .orElseGet(() -> agent.settings().get(MeshSettings.ACTOR_STOP_TIMEOUT));
+    retireInboxes(spawn, request.ranks());
     spawn.stop(request.ranks(), Stop.graceful(Stop.requested(reason), deadline), Ranks.none());
   }
 
@@ -368,8 +369,13 @@ final class ActorGroup implements Recipients, SpawnedActors.Listener {
   }
 
   private void stop(List<SpawnedActors> chosen, Ranks ranks, Stop stop) {
+    chosen.forEach(spawn -> retireInboxes(spawn, ranks));
     Ranks withOpenAsks = router.unanswered(mesh);
     chosen.forEach(spawn -> spawn.stop(ranks, stop, withOpenAsks.intersect(spawn.current())));
+  }
+
+  private void retireInboxes(SpawnedActors spawn, Ranks ranks) {
+    router.retire(ranks.intersect(spawn.ranks()), rank -> spawn.gate(rank).lifecycle());
   }
 
   void killAll(Cause cause) {

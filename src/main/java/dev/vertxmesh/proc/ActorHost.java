@@ -6,7 +6,6 @@ import dev.vertxmesh.model.MeshEvent;
 import dev.vertxmesh.model.Ranks;
 import dev.vertxmesh.model.Status;
 import dev.vertxmesh.proc.delivery.ActorRouter;
-import dev.vertxmesh.proc.delivery.Inboxes;
 import dev.vertxmesh.proc.intercept.ActorType;
 import dev.vertxmesh.protocol.ActionConsumer.Ack;
 import dev.vertxmesh.protocol.ActorAddress;
@@ -75,7 +74,6 @@ final class ActorHost implements ActorGroup.Listener {
   ActorHost(
       AgentContext agent,
       LeaseMonitor leases,
-      Inboxes inboxes,
       boolean exposed,
       Optional<ServiceDefinition> service,
       Optional<OfferedVerticles> offers) {
@@ -84,7 +82,7 @@ final class ActorHost implements ActorGroup.Listener {
     this.agent = agent;
     this.leases = leases;
     this.exposed = exposed;
-    this.router = new ActorRouter(agent.context(), agent.proc(), inboxes, groups::get);
+    this.router = new ActorRouter(agent.context(), agent.proc(), groups::get);
   }
 
   ActorRouter router() {

@@ -13,7 +13,6 @@ import dev.vertxmesh.model.Ranks;
 import dev.vertxmesh.model.Status;
 import dev.vertxmesh.platform.Contexts;
 import dev.vertxmesh.proc.delivery.InboundLinks;
-import dev.vertxmesh.proc.delivery.Inboxes;
 import dev.vertxmesh.proc.delivery.JsonDelivery;
 import dev.vertxmesh.proc.intercept.Caller;
 import dev.vertxmesh.proc.intercept.SupervisedVertx;
@@ -212,7 +211,6 @@ public final class ProcAgent extends AgentVerticle {
             proc(),
             (controller, hang) -> report(client, controller, hang),
             actor -> SupervisedActor.recorderOf(actor, context));
-    Inboxes inboxes = Inboxes.of(vertx);
     Promise<String> fatalError = Promise.promise();
     AgentContext agent =
         new AgentContext(
@@ -241,7 +239,6 @@ public final class ProcAgent extends AgentVerticle {
         new ActorHost(
             agent,
             leases,
-            inboxes,
             directory.isExposed(),
             options.bootstrap().flatMap(ProcBootstrap::service),
             options.offers());
@@ -276,7 +273,7 @@ public final class ProcAgent extends AgentVerticle {
                 resize -> ResizeHandlers.of(vertx).call(resize).map(Ack.YES))
             .on(Action.STOP_ALL, StopAll.class, stop -> acknowledge(() -> onStopAll(stop)))
             .on(Action.DUMP_THREADS, DumpThreads.class, this::onDumpThreads)
-            .on(Action.DESCRIBE_PROC, DescribeProc.class, question -> describe(inboxes, question))
+            .on(Action.DESCRIBE_PROC, DescribeProc.class, this::describe)
             .on(Action.EXAMINE_PROC, ExamineProc.class, this::examine)
             .on(Action.SCRAPE_REPLICA, ApplicationMetrics.Query.class, this::scrape)
             .on(Action.GET_STATES, GetStates.class, this::onGetStates)
@@ -419,13 +416,14 @@ public final class ProcAgent extends AgentVerticle {
    * Describes this proc. Uses the worker pool only for metrics, because actors may have exhausted
    * it.
    */
-  private Future<ProcState> describe(Inboxes inboxes, DescribeProc question) {
+  private Future<ProcState> describe(DescribeProc question) {
+    List<ProcState.Backlog> backlogs = actors.router().backlogs();
     List<Traffic> traffic = actors.traffic(question);
     Future<Optional<String>> metrics =
         question.metrics()
             ? vertx.executeBlocking(() -> ProcMetrics.scrape(vertx), false)
             : Future.succeededFuture(Optional.empty());
-    return metrics.map(text -> new ProcState(proc(), inboxes.backlogs(), text, traffic));
+    return metrics.map(text -> new ProcState(proc(), backlogs, text, traffic));
   }
 
   private Future<ApplicationMetrics> scrape(ApplicationMetrics.Query query) {

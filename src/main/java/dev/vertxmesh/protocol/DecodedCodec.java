@@ -23,6 +23,7 @@ final class DecodedCodec implements MessageCodec<Wrapper, Object> {
 
   @Override
   public Object transform(Wrapper message) {
+    message.setIntercepted(false);
     return message.body();
   }
 

@@ -9,6 +9,7 @@ import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 
 /**
  * A binary form of plain JSON objects, because a JSON parser and generator for each small body cost
@@ -28,6 +29,9 @@ final class PackedJson {
   private static final byte ARRAY = 7;
   private static final byte OBJECT = 8;
 
+  /** Stands for a value that only Jackson can convert. */
+  private static final Object NOT_PLAIN = new Object();
+
   private PackedJson() {}
 
   /** The packed object, or its JSON text if it holds a value that only Jackson can convert. */
@@ -40,6 +44,59 @@ final class PackedJson {
     return bytes.getByte(0) == OBJECT
         ? new JsonObject(readObject(ByteBuffer.wrap(bytes.getBytes()).position(1)))
         : new JsonObject(bytes);
+  }
+
+  /** What packing and unpacking would give; empty if that needs Jackson. */
+  static Optional<JsonObject> copy(JsonObject object) {
+    Map<String, Object> copy = new LinkedHashMap<>();
+    return copyInto(copy, object.getMap(), 0)
+        ? Optional.of(new JsonObject(copy))
+        : Optional.empty();
+  }
+
+  private static boolean copyInto(Map<String, Object> copy, Map<?, ?> map, int depth) {
+    for (Map.Entry<?, ?> entry : map.entrySet()) {
+      Object value = copyValue(entry.getValue(), depth);
+      if (value == NOT_PLAIN || !(entry.getKey() instanceof String key)) {
+        return false;
+      }
+      copy.put(key, value);
+    }
+    return true;
+  }
+
+  private static Object copyValue(Object value, int depth) {
+    if (value == null
+        || value instanceof String
+        || value instanceof Integer
+        || value instanceof Boolean) {
+      return value;
+    } else if (value instanceof Long number) {
+      return number == number.intValue() ? Integer.valueOf(number.intValue()) : value;
+    } else if (value instanceof Double number) {
+      return Double.isFinite(number) ? value : NOT_PLAIN;
+    } else if (value instanceof JsonObject object) {
+      return copyValue(object.getMap(), depth);
+    } else if (value instanceof JsonArray array) {
+      return copyValue(array.getList(), depth);
+    }
+    return depth < MAX_DEPTH ? copyNested(value, depth + 1) : NOT_PLAIN;
+  }
+
+  private static Object copyNested(Object value, int depth) {
+    if (value instanceof List<?> list) {
+      List<Object> copy = new ArrayList<>(list.size());
+      for (Object item : list) {
+        Object copied = copyValue(item, depth);
+        if (copied == NOT_PLAIN) {
+          return NOT_PLAIN;
+        }
+        copy.add(copied);
+      }
+      return copy;
+    }
+    Map<String, Object> copy = new LinkedHashMap<>();
+    return (value instanceof Map<?, ?> map && copyInto(copy, map, depth)) ? copy : NOT_PLAIN;
   }
 
   private static boolean write(Buffer out, Object value, int depth) {

@@ -53,32 +53,81 @@ public final class Payloads {
    * Encodes a snapshot of {@code body}.
    *
    * @param codecName null for the default codec of the body
-   * @return empty if a user's codec only works within one Vert.x instance
    * @throws IllegalArgumentException if there is no such codec, or a built-in one fails
    */
-  public Optional<Payload> encode(Object body, String codecName) {
+  public Payload encode(Object body, String codecName) {
     MessageCodec<?, ?> codec = codecName == null ? codecs.defaultFor(body) : named(codecName);
     try {
-      return Optional.of(encodeWith(codec, body instanceof Buffer bytes ? bytes.copy() : body));
+      return encodeWith(codec, body);
     } catch (IllegalArgumentException failed) {
-      if (failed.getCause() instanceof UnsupportedOperationException) {
-        return Optional.empty();
+      if (codec.systemCodecID() != Payload.USER_CODEC || body == null) {
+        throw failed;
       }
-      throw failed;
+      return new Payload(
+          Payload.USER_CODEC,
+          codec.name(),
+          Buffer.buffer(0),
+          Optional.of(body),
+          Optional.of(failed));
     }
   }
 
-  /** The body of a local reply, encoded by the codec that its sender chose. */
-  public Payload encodeReply(Message<?> reply) {
-    MessageCodec<?, ?> codec = Codecs.of(reply);
-    Object copy = reply.body();
-    if (codec.systemCodecID() != Payload.USER_CODEC) {
-      Object body = portable(copy);
-      return encodeWith(codecs.defaultFor(body), body);
+  /**
+   * As {@link #encode}, for one receiver in this Vert.x instance. A body of a common type is only
+   * copied, to the value that decoding would give.
+   */
+  public Object snapshot(Object body, String codecName) {
+    if (codecName != null) {
+      return encode(body, codecName);
+    } else if (body instanceof JsonObject object) {
+      Optional<JsonObject> copy = PackedJson.copy(object);
+      return copy.isPresent() ? copy.get() : encode(body, null);
+    } else if (body == null
+        || body instanceof String
+        || body instanceof Integer
+        || body instanceof Long) {
+      return body;
     }
-    // A codec may transform into another type, which it cannot encode.
-    Object sent = Codecs.sentBody(reply);
-    return encodeWith(codec, sent != null && sent.getClass().isInstance(copy) ? copy : sent);
+    return body instanceof Buffer bytes ? copyOf(bytes) : encode(body, null);
+  }
+
+  /** Encodes a reply for a sender on another node. */
+  public Payload encodeReply(Codecs.Reply reply) {
+    if (reply.codec().systemCodecID() == Payload.USER_CODEC) {
+      return new Payload(
+          Payload.USER_CODEC,
+          reply.codec().name(),
+          bytesOf(reply.codec(), reply.body()),
+          Optional.empty());
+    }
+    return encode(portable(reply.body()), null);
+  }
+
+  /** Whether a reply is text, bytes or JSON with its built-in codec, which can always encode it. */
+  public static boolean isCommon(Codecs.Reply reply) {
+    Object body = reply.body();
+    return reply.codec().systemCodecID() != Payload.USER_CODEC
+        && (body instanceof JsonObject
+            || body instanceof String
+            || body instanceof JsonArray
+            || body instanceof byte[]
+            || body instanceof Buffer);
+  }
+
+  /** Copies a reply for a sender in this Vert.x instance. Its codec needs no wire format. */
+  public Object copyReply(Codecs.Reply reply) {
+    Object body = reply.body();
+    if (reply.codec().systemCodecID() == Payload.USER_CODEC) {
+      return transform(reply.codec(), body);
+    } else if (body instanceof JsonObject || body instanceof JsonArray) {
+      Object snapshot = snapshot(body, null);
+      return snapshot instanceof Payload payload ? decode(payload) : snapshot;
+    }
+    return copy(portable(body));
+  }
+
+  private static Buffer copyOf(Buffer bytes) {
+    return Buffer.buffer(bytes.length()).appendBuffer(bytes);
   }
 
   /**
@@ -86,6 +135,9 @@ public final class Payloads {
    * cluster has no codec.
    */
   private static Object portable(Object body) {
+    if (body instanceof JsonObject) {
+      return body;
+    }
     if (body instanceof Number number && !(body instanceof Comparable<?>)) {
       return new JsonArray("[" + number + "]").getValue(0);
     }
@@ -106,7 +158,7 @@ public final class Payloads {
    */
   private static Buffer bytesOf(MessageCodec<?, ?> codec, Object body) {
     if (codec.systemCodecID() == Codecs.BUFFER) {
-      return (Buffer) body;
+      return copyOf((Buffer) body);
     }
     if (codec.systemCodecID() == Codecs.JSON_OBJECT) {
       return PackedJson.pack((JsonObject) body);
@@ -128,7 +180,7 @@ public final class Payloads {
   public Object decode(Payload payload) {
     byte id = payload.codecId();
     if (id == Codecs.BUFFER) {
-      return Buffer.buffer(payload.bytes().length()).appendBuffer(payload.bytes());
+      return copyOf(payload.bytes());
     }
     MessageCodec<?, ?> codec =
         id == Payload.USER_CODEC ? named(payload.codecName()) : codecs.system(id);
@@ -146,7 +198,10 @@ public final class Payloads {
 
   /** The copy of {@code body} that a local consumer would get. */
   public Object copy(Object body) {
-    MessageCodec<?, ?> codec = codecs.localFor(body);
+    return transform(codecs.localFor(body, null), body);
+  }
+
+  private static Object transform(MessageCodec<?, ?> codec, Object body) {
     try {
       return body == null ? null : TRANSFORM.invoke(codec, body);
     } catch (Throwable failure) {

@@ -8,7 +8,6 @@ import dev.vertxmesh.model.Status;
 import dev.vertxmesh.model.UpdateOrder;
 import dev.vertxmesh.node.TestCluster;
 import dev.vertxmesh.platform.Contexts;
-import dev.vertxmesh.proc.delivery.Inboxes;
 import dev.vertxmesh.protocol.Action;
 import dev.vertxmesh.protocol.Action.Headers;
 import dev.vertxmesh.protocol.ActionConsumer.Ack;
@@ -35,11 +34,9 @@ import dev.vertxmesh.settings.SettingsLayer;
 import io.vertx.core.Context;
 import io.vertx.core.Future;
 import io.vertx.core.Vertx;
-import io.vertx.core.VertxOptions;
 import io.vertx.core.eventbus.DeliveryOptions;
 import io.vertx.core.eventbus.Message;
 import io.vertx.core.json.JsonObject;
-import io.vertx.core.metrics.MetricsOptions;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
@@ -79,10 +76,7 @@ public final class ProcBench implements AutoCloseable {
       Optional<ProcBootstrap> worker,
       Optional<Consumer<HangReport>> lifeline) {
     this(
-        Vertx.builder()
-            .with(new VertxOptions().setMetricsOptions(new MetricsOptions().setEnabled(true)))
-            .withMetrics(new Inboxes(Optional.empty()))
-            .build(),
+        Vertx.vertx(),
         worker.map(ProcBootstrap::id).orElse("p1"),
         settings,
         worker,

@@ -2,38 +2,33 @@ package dev.vertxmesh.proc.delivery;
 
 import dev.vertxmesh.model.Cause;
 import dev.vertxmesh.model.Cause.DetectedBy;
-import dev.vertxmesh.model.FailureKind;
 import dev.vertxmesh.model.MeshEvent;
 import dev.vertxmesh.model.MeshEvent.Subject;
 import dev.vertxmesh.model.RankReport;
 import dev.vertxmesh.model.Ranks;
 import dev.vertxmesh.model.Status;
+import dev.vertxmesh.platform.Contexts;
 import dev.vertxmesh.proc.lifecycle.Lifecycle;
 import dev.vertxmesh.proc.lifecycle.Lifecycle.Unprocessed;
-import dev.vertxmesh.protocol.ActorAddress;
-import dev.vertxmesh.protocol.ActorFailures;
 import dev.vertxmesh.protocol.AgentMessages.StateReport;
-import dev.vertxmesh.protocol.ErrorCode;
-import dev.vertxmesh.protocol.InternalMessages;
+import dev.vertxmesh.protocol.LocalProc.LocalInbox;
 import dev.vertxmesh.protocol.Outcome;
-import dev.vertxmesh.protocol.Outcome.Kind;
 import dev.vertxmesh.protocol.Payloads;
 import dev.vertxmesh.protocol.ProcMessages.AskReply;
-import dev.vertxmesh.protocol.ReplyFailures;
+import dev.vertxmesh.protocol.ProcMessages.ProcState.Backlog;
 import io.vertx.core.Context;
 import io.vertx.core.Future;
-import io.vertx.core.eventbus.Message;
-import io.vertx.core.eventbus.ReplyException;
+import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.EnumMap;
 import java.util.HashMap;
-import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
-import java.util.Set;
 import java.util.function.Function;
 import java.util.function.IntFunction;
 
@@ -44,29 +39,17 @@ import java.util.function.IntFunction;
  */
 public final class ActorRouter {
 
-  private static final String NO_CONSUMER =
-      "does not consume what it is sent: its verticle needs"
-          + " vertx.eventBus().consumer(config().getString(\""
-          + ActorAddress.CONFIG_KEY
-          + "\"), message -> ...)";
+  private static final int MIN_BACKLOG_MESSAGES = 10;
+  private static final Duration MIN_BACKLOG_IDLE = Duration.ofSeconds(1);
+  private static final int MAX_BACKLOGS = 20;
 
   private final Context context;
   private final String proc;
-  private final Inboxes inboxes;
-  private final Payloads payloads;
+  private final Inbox.Shared shared;
   private final Function<String, ? extends Recipients> meshes;
 
-  /** The actors that have not answered all asks. */
-  private final Map<Lifecycle<Envelope>, OpenAsks> openAsksByActor = new HashMap<>();
-
-  /** One incarnation of a rank. */
-  record Actor(Ranks rank, String address, Lifecycle<Envelope> lifecycle, boolean starting) {
-
-    static Actor of(Recipients mesh, int rank, boolean starting) {
-      return new Actor(
-          Ranks.range(rank, rank + 1), mesh.address(rank), mesh.lifecycle(rank), starting);
-    }
-  }
+  /** The inboxes of the live instances that were sent a message. */
+  private final Map<Lifecycle<Envelope>, Inbox> inboxes = new HashMap<>();
 
   /**
    * Where a message to some ranks goes; valid during the current event loop turn.
@@ -74,25 +57,40 @@ public final class ActorRouter {
    * @param inbox the capacity of each actor's inbox
    * @param undelivered the outcomes for the ranks that take no messages
    */
-  record Route(String mesh, int inbox, List<Actor> actors, List<Outcome> undelivered) {}
-
-  private record OpenAsks(String mesh, Actor actor, Set<Envelope> asks) {}
+  record Route(String mesh, int inbox, List<Inbox> actors, List<Outcome> undelivered) {}
 
   /** {@code meshes} returns null for a mesh that is not here. */
-  public ActorRouter(
-      Context context,
-      String proc,
-      Inboxes inboxes,
-      Function<String, ? extends Recipients> meshes) {
+  public ActorRouter(Context context, String proc, Function<String, ? extends Recipients> meshes) {
     this.context = context;
     this.proc = proc;
-    this.inboxes = inboxes;
-    this.payloads = new Payloads(context.owner());
+    Context detached = Contexts.eventBus(context.owner());
+    this.shared =
+        new Inbox.Shared(
+            detached,
+            new Payloads(context.owner()),
+            InboxBudget.of(context.owner()),
+            new AskTimer(
+                detached, now -> List.copyOf(inboxes.values()).forEach(inbox -> inbox.expire(now))),
+            mesh -> Optional.ofNullable(meshes.apply(mesh)).ifPresent(Recipients::onAnswer));
     this.meshes = meshes;
   }
 
   Payloads payloads() {
-    return payloads;
+    return shared.payloads();
+  }
+
+  private Inbox inboxOf(String mesh, Recipients recipients, int rank, boolean starting) {
+    Inbox inbox =
+        inboxes.computeIfAbsent(
+            recipients.lifecycle(rank), first -> new Inbox(shared, mesh, recipients, rank));
+    inbox.setStarting(starting);
+    return inbox;
+  }
+
+  Optional<LocalInbox> localInbox(String mesh, int rank) {
+    return Optional.ofNullable(meshes.apply(mesh))
+        .filter(recipients -> recipients.isRunning(rank))
+        .map(recipients -> inboxOf(mesh, recipients, rank, false));
   }
 
   Route route(String mesh, Ranks ranks) {
@@ -102,7 +100,7 @@ public final class ActorRouter {
     }
     if (ranks.size() == 1 && recipients.isRunning(ranks.first())) {
       // The common case needs no report, even if other ranks have terminated or moved away.
-      Actor actor = Actor.of(recipients, ranks.first(), false);
+      Inbox actor = inboxOf(mesh, recipients, ranks.first(), false);
       return new Route(mesh, recipients.inbox(), List.of(actor), List.of());
     }
     List<Outcome> returned = new ArrayList<>();
@@ -116,17 +114,17 @@ public final class ActorRouter {
       Ranks inheriting = starting.intersect(recipients.inheriting());
       open = starting.minus(inheriting).union(ranksIn(states, Status.RUNNING));
       if (!inheriting.isEmpty()) {
-        returned.add(starting(inheriting));
+        returned.add(Inbox.starting(inheriting));
       }
       returned.addAll(unavailable(mesh, report.epoch().orElseThrow(), states));
     }
     if (!elsewhere.isEmpty()) {
       returned.add(notHere(mesh, elsewhere));
     }
-    List<Actor> actors = new ArrayList<>();
+    List<Inbox> actors = new ArrayList<>();
     for (Ranks.Run run : open.runs()) {
       for (int rank = run.start(); rank < run.end(); rank++) {
-        actors.add(Actor.of(recipients, rank, starting.contains(rank)));
+        actors.add(inboxOf(mesh, recipients, rank, starting.contains(rank)));
       }
     }
     return new Route(mesh, recipients.inbox(), actors, returned);
@@ -164,58 +162,23 @@ public final class ActorRouter {
     return Outcome.ended(new MeshEvent(mesh, ranks, end)).asReturned();
   }
 
-  /** Completes once {@code delivery} has reported an outcome for each rank of the route. */
-  Future<Void> deliver(Route route, Delivery delivery) {
+  /** Makes {@code delivery} report an outcome for each rank of the route, now or later. */
+  void deliver(Route route, Delivery delivery) {
     route.undelivered().forEach(delivery::report);
-    Ranks.Builder busy = Ranks.builder();
-    int refused = 0;
+    Map<Inbox.Limit, Ranks.Builder> full = new EnumMap<>(Inbox.Limit.class);
     delivery.begin(route.actors().size());
-    for (Actor actor : route.actors()) {
-      if (isBusy(actor, route.inbox())) {
-        busy.addAll(actor.rank());
-        refused++;
-      } else if (delivery.isAsk() || inboxes.reserve(actor.address(), delivery.bytes())) {
-        send(route.mesh(), actor, delivery);
-      } else {
-        inboxes.refused(1);
-        delivery.add(Outcome.refused(AskReply.Refused.full(route.mesh(), actor.rank())));
-      }
+    for (Inbox inbox : route.actors()) {
+      inbox
+          .deliver(delivery)
+          .ifPresent(
+              limit -> full.computeIfAbsent(limit, first -> Ranks.builder()).addAll(inbox.rank()));
     }
-    if (refused > 0) {
-      inboxes.refused(refused);
-      delivery.add(
-          Outcome.refused(AskReply.Refused.busy(route.mesh(), busy.build(), route.inbox())));
+    if (!full.isEmpty()) {
+      full.forEach(
+          (limit, ranks) ->
+              delivery.add(limit.refusal(route.mesh(), ranks.build(), route.inbox())));
     }
-    return delivery.sent();
-  }
-
-  private boolean isBusy(Actor actor, int inbox) {
-    return inboxes.waiting(actor.address()) >= inbox || unansweredAt(actor) >= inbox;
-  }
-
-  private void send(String mesh, Actor actor, Delivery delivery) {
-    try {
-      Envelope envelope = new Envelope(actor.rank(), delivery);
-      if (delivery.isAsk()) {
-        ask(mesh, actor, envelope);
-      } else {
-        cast(actor, envelope)
-            .onSuccess(
-                accepted -> {
-                  Outcome outcome =
-                      Outcome.of(accepted ? Kind.ACCEPTED : Kind.NO_CONSUMER, actor.rank());
-                  delivery.add(!accepted && actor.starting() ? outcome.asReturned() : outcome);
-                });
-      }
-    } catch (IllegalArgumentException undecodable) {
-      // An actor that is starting may not have registered its codec yet.
-      delivery.add(
-          actor.starting()
-              ? starting(actor.rank())
-              : Outcome.failed(FailureKind.CODEC, undecodable.getMessage())
-                  .at(actor.rank())
-                  .notDelivered());
-    }
+    delivery.reportGathered();
   }
 
   /**
@@ -225,84 +188,18 @@ public final class ActorRouter {
    */
   public Future<Integer> redeliver(
       String mesh, Recipients recipients, int rank, List<Envelope> inherited) {
-    Actor actor = Actor.of(recipients, rank, false);
-    List<Future<Boolean>> casts = new ArrayList<>();
-    for (Envelope envelope : inherited) {
-      if (envelope.isCast()) {
-        // It was accepted before, so it is counted towards the limit, but never refused.
-        inboxes.reserve(actor.address(), envelope.bytes());
-        casts.add(cast(actor, new Envelope(envelope)));
-      } else {
-        ask(mesh, actor, new Envelope(envelope));
-      }
-    }
-    return Future.all(casts)
-        .map(all -> (int) casts.stream().filter(cast -> !cast.result()).count());
+    Inbox inbox = inboxOf(mesh, recipients, rank, false);
+    List<Future<Boolean>> sent = inherited.stream().map(inbox::inherit).toList();
+    return Future.all(sent).map(all -> (int) sent.stream().filter(one -> !one.result()).count());
   }
 
-  /** Completes with whether the cast is in the inbox. */
-  private Future<Boolean> cast(Actor actor, Envelope cast) {
-    Future<Void> written =
-        InternalMessages.bus(context.owner()).sender(actor.address(), cast.options()).write(cast);
-    actor.lifecycle().enqueue(cast);
-    return written.transform(
-        result -> Future.succeededFuture(result.succeeded() || !actor.lifecycle().settle(cast)));
-  }
-
-  private void ask(String mesh, Actor actor, Envelope envelope) {
-    Future<Message<Object>> replied =
-        InternalMessages.bus(context.owner())
-            .request(actor.address(), envelope, envelope.options());
-    actor.lifecycle().enqueue(envelope);
-    OpenAsks open =
-        openAsksByActor.computeIfAbsent(
-            actor.lifecycle(), first -> new OpenAsks(mesh, actor, new HashSet<>()));
-    open.asks().add(envelope);
-    replied.onComplete(
-        (reply, failure) -> {
-          if (actor.lifecycle().settle(envelope) && open.asks().remove(envelope)) {
-            Delivery ask = envelope.ask();
-            ask.add(failure == null ? replied(actor, ask, reply) : refusal(actor, ask, failure));
-            if (open.asks().isEmpty()) {
-              openAsksByActor.remove(actor.lifecycle());
-              Optional.ofNullable(meshes.apply(mesh)).ifPresent(Recipients::onAnswer);
-            }
-          }
-        });
-  }
-
-  private static Outcome replied(Actor actor, Delivery ask, Message<Object> reply) {
-    try {
-      return Outcome.replied(actor.rank(), ask.bodyOf(reply));
-    } catch (RuntimeException unencodable) {
-      return Outcome.failed(FailureKind.CODEC, ReplyFailures.describe(unencodable))
-          .at(actor.rank());
-    }
-  }
-
-  private static Outcome refusal(Actor actor, Delivery ask, Throwable failure) {
-    String text = Objects.requireNonNullElse(failure.getMessage(), "");
-    // An actor may reply with the failure of a request of its own, which names another address.
-    if (ReplyFailures.hasNoConsumer(failure) && text.endsWith(actor.address())) {
-      return actor.starting()
-          ? starting(actor.rank())
-          : Outcome.failed(FailureKind.NO_CONSUMER, NO_CONSUMER).at(actor.rank()).notDelivered();
-    }
-    if (ReplyFailures.isTimeout(failure)) {
-      return Outcome.failed(
-              FailureKind.TIMEOUT, "did not reply within " + ask.options().getSendTimeout() + " ms")
-          .at(actor.rank());
-    }
-    FailureKind kind =
-        failure instanceof ActorFailures.Thrown ? FailureKind.THREW : FailureKind.REFUSED;
-    return failure instanceof ReplyException reply
-        ? Outcome.refused(actor.rank(), kind, reply.failureCode(), text)
-        : Outcome.failed(FailureKind.OTHER, failure.toString()).at(actor.rank());
-  }
-
-  private static Outcome starting(Ranks ranks) {
-    return Outcome.refused(ranks, FailureKind.RANK_DOWN, ErrorCode.CONFLICT.code(), "is starting")
-        .asReturned();
+  /** Keeps the senders in this JVM from reaching instances that are about to be stopped. */
+  public void retire(Ranks ranks, IntFunction<Lifecycle<Envelope>> lifecycles) {
+    ranks.stream()
+        .mapToObj(lifecycles)
+        .map(inboxes::get)
+        .filter(Objects::nonNull)
+        .forEach(Inbox::retire);
   }
 
   /**
@@ -316,19 +213,16 @@ public final class ActorRouter {
     Map<Integer, Unprocessed<Envelope>> unprocessed = new LinkedHashMap<>();
     Map<Delivery, Ranks.Builder> lost = new LinkedHashMap<>();
     for (int rank : end.ranks().stream().toArray()) {
-      Lifecycle<Envelope> lifecycle = lifecycles.apply(rank);
-      Unprocessed<Envelope> reclaimed = lifecycle.reclaimInbox();
-      if (!reclaimed.isEmpty()) {
-        unprocessed.put(rank, reclaimed);
+      Inbox inbox = inboxes.remove(lifecycles.apply(rank));
+      if (inbox != null) {
+        unprocessed.put(
+            rank,
+            inbox.reclaim(ask -> lost.computeIfAbsent(ask, first -> Ranks.builder()).add(rank)));
       }
-      OpenAsks open = openAsksByActor.remove(lifecycle);
-      if (open != null) {
-        reclaimed.messages().forEach(open.asks()::remove);
-        open.asks()
-            .forEach(
-                begun -> lost.computeIfAbsent(begun.ask(), first -> Ranks.builder()).add(rank));
-        open.asks().clear();
-      }
+    }
+    unprocessed.values().removeIf(Unprocessed::isEmpty);
+    if (inboxes.isEmpty()) {
+      shared.timer().cancel();
     }
     if (!lost.isEmpty()) {
       context.runOnContext(
@@ -341,17 +235,26 @@ public final class ActorRouter {
   /** The ranks of a mesh that have not answered all asks. */
   public Ranks unanswered(String mesh) {
     Ranks.Builder ranks = Ranks.builder();
-    openAsksOf(mesh).forEach(open -> ranks.addAll(open.actor().rank()));
+    inboxes.values().stream()
+        .filter(inbox -> inbox.mesh().equals(mesh) && inbox.hasOpenAsks())
+        .forEach(inbox -> ranks.addAll(inbox.rank()));
     return ranks.build();
   }
 
-  /** How many asks the actor has not answered. */
-  private int unansweredAt(Actor actor) {
-    OpenAsks open = openAsksByActor.get(actor.lifecycle());
-    return open == null ? 0 : open.asks().size();
-  }
-
-  private List<OpenAsks> openAsksOf(String mesh) {
-    return openAsksByActor.values().stream().filter(open -> open.mesh().equals(mesh)).toList();
+  /** The actors that are behind, the longest queues first. */
+  public List<Backlog> backlogs() {
+    if (shared.budget().waiting() == 0) {
+      return List.of();
+    }
+    long now = System.nanoTime();
+    return inboxes.values().stream()
+        .map(inbox -> inbox.backlog(now))
+        .filter(
+            one ->
+                one.messages() >= MIN_BACKLOG_MESSAGES
+                    || one.idle().compareTo(MIN_BACKLOG_IDLE) >= 0)
+        .sorted(Comparator.comparingInt(Backlog::messages).reversed())
+        .limit(MAX_BACKLOGS)
+        .toList();
   }
 }

@@ -1,65 +1,104 @@
 package dev.vertxmesh.proc.delivery;
 
 import dev.vertxmesh.model.Ranks;
-import dev.vertxmesh.protocol.Batches;
+import dev.vertxmesh.platform.Codecs;
+import dev.vertxmesh.protocol.HeapSize;
 import dev.vertxmesh.protocol.Outcome;
 import io.vertx.core.Future;
 import io.vertx.core.Promise;
-import io.vertx.core.eventbus.DeliveryOptions;
-import io.vertx.core.eventbus.Message;
 import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Map;
 
 /** One cast or ask to actors of this proc. Equal outcomes of several actors are reported as one. */
 abstract class Delivery {
 
-  private final DeliveryOptions options =
-      new DeliveryOptions().setLocalOnly(true).setCodecName(Batches.DECODED_CODEC);
-  private final boolean ask;
-  private final Promise<Void> done = Promise.promise();
-  private final Map<Outcome, Ranks.Builder> gathered = new LinkedHashMap<>();
-  private int actors;
+  /** Roughly the heap that a queued cast needs besides its body. An ask needs twice as much. */
+  private static final long OVERHEAD_BYTES = 192;
+
+  private final long timeoutMillis;
+  private final List<Map.Entry<String, String>> headers;
+  private long bodyBytes;
+
+  /** Whether {@link #bodyBytes} is still the encoded size, which decoding may multiply. */
+  private boolean encoded;
+
+  /** Null unless somebody waits for it. */
+  private Promise<Void> done;
+
+  /** Null for one actor. */
+  private Map<Outcome, Ranks.Builder> gathered;
 
   /** The number of actors without an outcome yet. */
   private int open;
 
   /** An ask with that timeout, or a cast if it is 0. */
-  Delivery(long timeoutMillis) {
-    ask = timeoutMillis > 0;
-    if (ask) {
-      options.setSendTimeout(timeoutMillis);
-    }
+  Delivery(
+      long timeoutMillis,
+      List<Map.Entry<String, String>> headers,
+      long bodyBytes,
+      boolean encoded) {
+    this.timeoutMillis = timeoutMillis;
+    this.headers = headers;
+    this.bodyBytes = bodyBytes;
+    this.encoded = encoded;
   }
 
   /** A copy of the body for one actor. */
   abstract Object body();
 
-  /** The size of the body on the wire; 0 if it is unknown. */
-  int bytes() {
-    return 0;
-  }
-
-  /** The body of a reply in the form that the sender gets; throws if it cannot be sent. */
-  abstract Object bodyOf(Message<Object> reply);
+  /**
+   * A copy of a reply in the form that the sender gets; throws if it cannot be sent. Thread-safe.
+   */
+  abstract Object bodyOf(Codecs.Reply reply);
 
   /** Passes an outcome to the sender. */
   abstract void report(Outcome outcome);
 
-  final boolean isAsk() {
-    return ask;
+  /** Whether an outcome may be added outside the agent's event loop. */
+  boolean reportsOnAnyThread() {
+    return false;
   }
 
-  final DeliveryOptions options() {
-    return options;
+  /** Whether equal replies of this kind are interchangeable. */
+  boolean isComparable(Object reply) {
+    return true;
+  }
+
+  final boolean isAsk() {
+    return timeoutMillis > 0;
+  }
+
+  final long timeoutMillis() {
+    return timeoutMillis;
+  }
+
+  final List<Map.Entry<String, String>> headers() {
+    return headers;
+  }
+
+  /** Returns {@link #body}, and measures the first copy. */
+  final Object copyBody() {
+    Object copy = body();
+    if (encoded) {
+      encoded = false;
+      bodyBytes = Math.max(bodyBytes, HeapSize.of(copy));
+    }
+    return copy;
+  }
+
+  /** The heap that the message takes in one inbox. */
+  final long bytes() {
+    return bodyBytes + HeapSize.ofHeaders(headers) + (isAsk() ? 2 : 1) * OVERHEAD_BYTES;
   }
 
   final void begin(int receivers) {
-    actors = receivers;
+    gathered = receivers > 1 ? new LinkedHashMap<>() : null;
     open = receivers;
   }
 
   final void add(Outcome outcome) {
-    if (actors == 1) {
+    if (gathered == null || !isComparable(outcome.body())) {
       report(outcome);
     } else {
       gathered
@@ -78,19 +117,19 @@ abstract class Delivery {
     reportGathered();
   }
 
-  /**
-   * Flushes the outcomes so far, so that returned messages are reported before any later one. Call
-   * it after sending the message to all actors. Completes once all have an outcome.
-   */
-  final Future<Void> sent() {
-    reportGathered();
-    return done.future();
+  /** Completes once all actors have an outcome. Call it once, after sending to all of them. */
+  final Future<Void> completion() {
+    done = Promise.promise();
+    return open == 0 ? Future.succeededFuture() : done.future();
   }
 
-  private void reportGathered() {
-    gathered.forEach((outcome, ranks) -> report(outcome.at(ranks.build())));
-    gathered.clear();
-    if (open == 0) {
+  /** Flushes the outcomes so far, so that returned messages are reported before any later one. */
+  final void reportGathered() {
+    if (gathered != null) {
+      gathered.forEach((outcome, ranks) -> report(outcome.at(ranks.build())));
+      gathered.clear();
+    }
+    if (open == 0 && done != null) {
       done.tryComplete();
     }
   }

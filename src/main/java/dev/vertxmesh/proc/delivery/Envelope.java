@@ -2,53 +2,67 @@ package dev.vertxmesh.proc.delivery;
 
 import dev.vertxmesh.model.FailureKind;
 import dev.vertxmesh.model.MeshEvent;
-import dev.vertxmesh.model.Ranks;
 import dev.vertxmesh.platform.Codecs;
+import dev.vertxmesh.platform.DirectMessage;
 import dev.vertxmesh.proc.lifecycle.InboxMessage;
 import dev.vertxmesh.protocol.Outcome;
-import io.vertx.core.eventbus.DeliveryOptions;
+import io.vertx.core.MultiMap;
+import java.util.List;
+import java.util.Map;
 import java.util.concurrent.TimeUnit;
 
 /**
- * A cast or an ask for one instance. The router sends it to the inbox address, whose consumer sees
- * only its body.
+ * A cast or an ask for one instance, whose consumer sees only its body. Its memory counts while it
+ * is queued, and while it is unanswered. The lifecycle of the instance guards its state.
  */
-public final class Envelope extends InboxMessage implements Codecs.Wrapper {
+public final class Envelope extends InboxMessage implements DirectMessage.Request {
 
-  private final Ranks rank;
+  private final Inbox inbox;
   private final Object body;
-  private final DeliveryOptions options;
-  private final int bytes;
+  private final List<Map.Entry<String, String>> headers;
+  private final long bytes;
 
   /** Null for a cast, which is confirmed at once, and must not keep its encoded body in memory. */
   private final Delivery ask;
 
   private final long deadlineNanos;
+  private volatile boolean intercepted;
+  private boolean queued;
+
+  /** The consumers to which it was sent. */
+  Iterable<?> consumers;
+
+  /** Null if it was sent over the event bus. */
+  DirectMessage message;
+
+  /** Whether it is in the {@link OpenAsks} of its inbox. */
+  boolean open;
+
+  Envelope previous;
+  Envelope next;
+
+  /** Whether its sender has an outcome, although the instance may not have begun it. */
+  boolean timedOut;
 
   /** Decodes the body of {@code delivery}; throws IllegalArgumentException if that fails. */
-  Envelope(Ranks rank, Delivery delivery) {
-    this.rank = rank;
-    this.body = delivery.body();
-    this.options = delivery.options();
+  Envelope(Inbox inbox, Delivery delivery) {
+    this.inbox = inbox;
+    this.body = delivery.copyBody();
+    this.headers = delivery.headers();
     this.bytes = delivery.bytes();
     this.ask = delivery.isAsk() ? delivery : null;
     this.deadlineNanos =
-        ask == null
-            ? 0
-            : System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(options.getSendTimeout());
+        ask == null ? 0 : System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(ask.timeoutMillis());
   }
 
-  /** Copies a message for a successor, with the remaining timeout. */
-  Envelope(Envelope inherited) {
-    this.rank = inherited.rank;
+  /** Copies a message for a successor, with the same deadline. */
+  Envelope(Inbox successor, Envelope inherited) {
+    this.inbox = successor;
     this.body = inherited.body;
+    this.headers = inherited.headers;
     this.bytes = inherited.bytes;
     this.ask = inherited.ask;
     this.deadlineNanos = inherited.deadlineNanos;
-    this.options =
-        ask == null
-            ? inherited.options
-            : new DeliveryOptions(inherited.options).setSendTimeout(Math.max(1, millisLeft()));
   }
 
   @Override
@@ -56,16 +70,26 @@ public final class Envelope extends InboxMessage implements Codecs.Wrapper {
     return body;
   }
 
-  DeliveryOptions options() {
-    return options;
-  }
-
-  int bytes() {
-    return bytes;
+  /** A copy of the headers; null if there are none. */
+  MultiMap headers() {
+    if (headers.isEmpty()) {
+      return null;
+    }
+    MultiMap copy = MultiMap.caseInsensitiveMultiMap();
+    headers.forEach(header -> copy.add(header.getKey(), header.getValue()));
+    return copy;
   }
 
   Delivery ask() {
     return ask;
+  }
+
+  long deadlineNanos() {
+    return deadlineNanos;
+  }
+
+  long millisLeft() {
+    return TimeUnit.NANOSECONDS.toMillis(deadlineNanos - System.nanoTime());
   }
 
   @Override
@@ -73,20 +97,58 @@ public final class Envelope extends InboxMessage implements Codecs.Wrapper {
     return ask == null;
   }
 
-  private long millisLeft() {
-    return TimeUnit.NANOSECONDS.toMillis(deadlineNanos - System.nanoTime());
+  @Override
+  public boolean expectsReply() {
+    return !isCast();
+  }
+
+  @Override
+  public void onReply(Codecs.Reply reply) {
+    inbox.onReply(this, reply);
+  }
+
+  @Override
+  public void setIntercepted(boolean now) {
+    intercepted = now;
+  }
+
+  @Override
+  protected boolean mayBeLost() {
+    return intercepted || !inbox.hasConsumers(consumers);
+  }
+
+  @Override
+  protected void setQueued(boolean now) {
+    queued = now;
+    inbox.addWaiting(now ? 1 : -1);
+    if (!open) {
+      inbox.addBytes(now ? bytes : -bytes);
+    }
+  }
+
+  void setOpen(boolean now) {
+    open = now;
+    if (!queued) {
+      inbox.addBytes(now ? bytes : -bytes);
+    }
+  }
+
+  void ignoreReplies() {
+    if (message != null) {
+      message.close();
+    }
   }
 
   @Override
   protected boolean expire() {
-    boolean expired = !isCast() && millisLeft() <= 0;
-    if (expired) {
+    if (!timedOut && !isCast() && millisLeft() <= 0) {
+      timedOut = true;
       ask.add(
           Outcome.failed(FailureKind.RANK_DOWN, "it is restarting, and did not run again in time")
-              .at(rank)
+              .at(inbox.rank())
               .notDelivered());
     }
-    return expired;
+    return timedOut;
   }
 
   @Override

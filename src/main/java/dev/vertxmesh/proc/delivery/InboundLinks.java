@@ -2,6 +2,8 @@ package dev.vertxmesh.proc.delivery;
 
 import dev.vertxmesh.model.NameRules;
 import dev.vertxmesh.model.Ranks;
+import dev.vertxmesh.platform.Codecs;
+import dev.vertxmesh.platform.Consumers;
 import dev.vertxmesh.platform.Contexts;
 import dev.vertxmesh.platform.MessageSpans;
 import dev.vertxmesh.proc.delivery.ActorRouter.Route;
@@ -15,6 +17,7 @@ import dev.vertxmesh.protocol.Batches.Result;
 import dev.vertxmesh.protocol.Batches.Results;
 import dev.vertxmesh.protocol.ErrorCode;
 import dev.vertxmesh.protocol.InternalMessages;
+import dev.vertxmesh.protocol.LocalProc;
 import dev.vertxmesh.protocol.Outcome;
 import dev.vertxmesh.protocol.Payload;
 import dev.vertxmesh.protocol.Payloads;
@@ -63,14 +66,24 @@ public final class InboundLinks {
     this.payloads = router.payloads();
   }
 
-  /** Handles {@link Action#OPEN_LINK}; the reply says whether the link is open. */
+  /**
+   * Handles {@link Action#OPEN_LINK}; the reply is a {@link LocalProc}, or whether the link is
+   * open.
+   */
   public void open(Message<Object> message) {
     String mesh =
         NameRules.require("header '" + Headers.MESH + "'", message.headers().get(Headers.MESH));
     if (!(message.body() instanceof Long id)) {
       throw notForApplications();
     }
-    InternalMessages.reply(message, !exiting);
+    if (exiting || Consumers.isFromAnotherNode(message)) {
+      InternalMessages.reply(message, !exiting);
+    } else {
+      LocalProc proc = rank -> router.localInbox(mesh, rank);
+      Codecs.Wrapper wrapped = () -> proc;
+      InternalMessages.reply(
+          message, wrapped, new DeliveryOptions().setCodecName(Batches.DECODED_CODEC));
+    }
     prune();
     if (!exiting) {
       links.computeIfAbsent(id, fresh -> new Link(id, mesh, message));
@@ -144,13 +157,17 @@ public final class InboundLinks {
 
     void accept(Requests batch) {
       closed |= batch.first() != received + 1;
-      Map<Ranks, Route> routes = new HashMap<>();
+      Route route = null;
+      Ranks routed = null;
       for (Request request : batch.requests()) {
         if (closed) {
           break;
         }
-        accept(
-            request, routes.computeIfAbsent(request.ranks(), ranks -> router.route(mesh, ranks)));
+        if (!request.ranks().equals(routed)) {
+          routed = request.ranks();
+          route = router.route(mesh, routed);
+        }
+        accept(request, route);
         received++;
       }
       if (closed || batch.confirm()) {
@@ -161,10 +178,18 @@ public final class InboundLinks {
     private void accept(Request request, Route route) {
       openRanks += request.ranks().size();
       Delivery delivery = new Linked(this, received + 1, request);
-      MultiMap headers = delivery.options().getHeaders();
-      if (headers != null && MessageSpans.isEnabled(context)) {
+      if (!request.headers().isEmpty() && MessageSpans.isEnabled(context)) {
+        MultiMap headers = MultiMap.caseInsensitiveMultiMap();
+        request.headers().forEach(header -> headers.add(header.getKey(), header.getValue()));
         String name = (delivery.isAsk() ? Action.ASK : Action.CAST).text() + " " + mesh;
-        MessageSpans.receive(context, name, headers, () -> router.deliver(route, delivery));
+        MessageSpans.receive(
+            context,
+            name,
+            headers,
+            () -> {
+              router.deliver(route, delivery);
+              return delivery.completion();
+            });
       } else {
         router.deliver(route, delivery);
       }
@@ -228,12 +253,10 @@ public final class InboundLinks {
     private final Payload body;
 
     Linked(Link link, long number, Request request) {
-      super(request.timeoutMillis());
+      super(request.timeoutMillis(), request.headers(), request.body().bytes().length(), true);
       this.link = link;
       this.number = number;
       this.body = request.body();
-
-      request.headers().forEach(header -> options().addHeader(header.getKey(), header.getValue()));
     }
 
     @Override
@@ -242,13 +265,15 @@ public final class InboundLinks {
     }
 
     @Override
-    int bytes() {
-      return body.bytes().length();
+    Object bodyOf(Codecs.Reply reply) {
+      return (Consumers.isFromAnotherNode(link.sender) || Payloads.isCommon(reply))
+          ? payloads.encodeReply(reply)
+          : payloads.copyReply(reply);
     }
 
     @Override
-    Object bodyOf(Message<Object> reply) {
-      return payloads.encodeReply(reply);
+    boolean isComparable(Object reply) {
+      return reply == null || reply instanceof Payload;
     }
 
     @Override

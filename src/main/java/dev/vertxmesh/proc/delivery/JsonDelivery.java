@@ -2,7 +2,9 @@ package dev.vertxmesh.proc.delivery;
 
 import dev.vertxmesh.model.NameRules;
 import dev.vertxmesh.model.Ranks;
+import dev.vertxmesh.platform.Codecs;
 import dev.vertxmesh.protocol.Action.Headers;
+import dev.vertxmesh.protocol.HeapSize;
 import dev.vertxmesh.protocol.JsonOutcomes;
 import dev.vertxmesh.protocol.Outcome;
 import dev.vertxmesh.protocol.ProcMessages.AskReply;
@@ -13,6 +15,7 @@ import io.vertx.core.eventbus.Message;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.regex.Pattern;
 
 /** A message with the action {@code cast} or {@code ask}, which is answered with JSON. */
@@ -25,19 +28,19 @@ public final class JsonDelivery extends Delivery {
   private final List<Outcome> outcomes = new ArrayList<>();
 
   private JsonDelivery(ActorRouter router, Message<Object> message, long timeoutMillis) {
-    super(timeoutMillis);
+    super(timeoutMillis, headersForActors(message), HeapSize.of(message.body()), false);
     this.router = router;
     this.message = message;
-    MultiMap forActors =
-        MultiMap.caseInsensitiveMultiMap()
-            .addAll(message.headers())
-            .remove(Headers.ACTION)
-            .remove(Headers.MESH)
-            .remove(Headers.RANKS)
-            .remove(Headers.TIMEOUT_MS);
-    if (!forActors.isEmpty()) {
-      options().setHeaders(forActors);
-    }
+  }
+
+  private static List<Map.Entry<String, String>> headersForActors(Message<Object> message) {
+    return MultiMap.caseInsensitiveMultiMap()
+        .addAll(message.headers())
+        .remove(Headers.ACTION)
+        .remove(Headers.MESH)
+        .remove(Headers.RANKS)
+        .remove(Headers.TIMEOUT_MS)
+        .entries();
   }
 
   public static Future<CastReply> cast(ActorRouter router, Message<Object> message) {
@@ -58,7 +61,8 @@ public final class JsonDelivery extends Delivery {
   private Future<List<Outcome>> deliver() {
     String mesh =
         NameRules.require("header '" + Headers.MESH + "'", message.headers().get(Headers.MESH));
-    return router.deliver(router.route(mesh, ranks()), this).map(outcomes);
+    router.deliver(router.route(mesh, ranks()), this);
+    return completion().map(outcomes);
   }
 
   private Ranks ranks() {
@@ -80,8 +84,8 @@ public final class JsonDelivery extends Delivery {
   }
 
   @Override
-  Object bodyOf(Message<Object> reply) {
-    return AskReply.Reply.of(0, reply.body()).body();
+  Object bodyOf(Codecs.Reply reply) {
+    return AskReply.Reply.of(0, router.payloads().copyReply(reply)).body();
   }
 
   @Override

@@ -27,6 +27,6 @@ public interface Recipients {
   /** The capacity of each rank's inbox. */
   int inbox();
 
-  /** Called when an actor has answered its last open ask. */
+  /** Called when a stopping actor has answered its last open ask. */
   void onAnswer();
 }

@@ -110,7 +110,7 @@ public final class Handover<M extends InboxMessage> {
     if (entry.inboxes.isEmpty()) {
       return Future.succeededFuture();
     }
-    entry.inboxes.values().forEach(inbox -> inbox.removeIf(InboxMessage::expire));
+    entry.inboxes.values().forEach(inbox -> inbox.removeIf(Handover::expire));
     return controller
         .findSuccessors(entry.spawn, entry.ranks())
         .andThen(
@@ -160,12 +160,21 @@ public final class Handover<M extends InboxMessage> {
     Map<Integer, List<M>> removed = new TreeMap<>();
     entry.ranks().intersect(ranks).stream()
         .forEach(rank -> removed.put(rank, entry.inboxes.remove(rank)));
-    removed.values().forEach(inbox -> inbox.removeIf(InboxMessage::expire));
+    removed.values().forEach(inbox -> inbox.removeIf(Handover::expire));
+    removed.values().forEach(inbox -> inbox.forEach(message -> message.setQueued(false)));
     if (entry.inboxes.isEmpty()) {
       scheduler.cancel(entry.timer);
       kept.remove(entry);
     }
     return removed;
+  }
+
+  private static boolean expire(InboxMessage message) {
+    boolean expired = message.expire();
+    if (expired) {
+      message.setQueued(false);
+    }
+    return expired;
   }
 
   /** The keys of {@code byRank}. */

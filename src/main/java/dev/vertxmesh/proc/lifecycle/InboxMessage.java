@@ -21,6 +21,14 @@ public abstract class InboxMessage {
   /** Whether it is a cast, whose sender has a confirmation already. */
   protected abstract boolean isCast();
 
+  /** Called when the message has entered a queue, and when it has left the last one. */
+  protected void setQueued(boolean queued) {}
+
+  /** Whether Vert.x or an interceptor may have dropped it on its way to the handler. */
+  protected boolean mayBeLost() {
+    return false;
+  }
+
   /** Fails an ask whose timeout has passed, and returns whether its sender has stopped waiting. */
   protected abstract boolean expire();
 

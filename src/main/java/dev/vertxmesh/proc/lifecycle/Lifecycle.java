@@ -80,12 +80,23 @@ public final class Lifecycle<M extends InboxMessage> {
     tracksInbox = true;
   }
 
-  /** Notes a message that was just sent to the instance, which may have begun it already. */
+  /** Whether the instance still takes messages from its inbox. */
+  public boolean admitsMessages() {
+    return phase == Phase.SERVING;
+  }
+
+  /** How many messages the instance has not begun, including asks that have timed out. */
+  public synchronized int queueDepth() {
+    return inbox == null ? 0 : inbox.size();
+  }
+
+  /** Notes a message that is sent to the instance, which may have begun it already. */
   public synchronized void enqueue(M message) {
     if (tracksInbox && message.state == State.NEW) {
       inbox = inbox == null ? new ArrayDeque<>(2) : inbox;
       message.state = State.QUEUED;
       inbox.add(message);
+      message.setQueued(true);
     }
   }
 
@@ -95,13 +106,30 @@ public final class Lifecycle<M extends InboxMessage> {
       return false;
     }
     while (message.state == State.QUEUED) {
-      M first = inbox.remove();
-      first.state = State.OVERTAKEN;
-      overtakenCasts += first.isCast() ? 1 : 0;
+      skipFirst();
     }
     overtakenCasts -= message.state == State.OVERTAKEN && message.isCast() ? 1 : 0;
     message.state = State.BEGUN;
     return true;
+  }
+
+  /**
+   * Removes the oldest message if it may never arrive, and returns whether it did. Such messages
+   * would otherwise keep the inbox full for ever.
+   */
+  public synchronized boolean evictLost() {
+    boolean lost = admitsMessages() && queueDepth() > 0 && inbox.element().mayBeLost();
+    if (lost) {
+      skipFirst();
+    }
+    return lost;
+  }
+
+  private void skipFirst() {
+    M first = inbox.remove();
+    first.state = State.OVERTAKEN;
+    first.setQueued(false);
+    overtakenCasts += first.isCast() ? 1 : 0;
   }
 
   /**
@@ -113,6 +141,7 @@ public final class Lifecycle<M extends InboxMessage> {
     if (message.state == State.QUEUED && phase == Phase.SERVING) {
       inbox.remove(message);
       message.state = State.NEW;
+      message.setQueued(false);
     }
     return message.state != State.QUEUED && message.state != State.RECLAIMED;
   }

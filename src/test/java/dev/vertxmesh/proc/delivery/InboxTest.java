@@ -8,23 +8,20 @@ import dev.vertxmesh.proc.Blocking;
 import dev.vertxmesh.proc.ProcBench;
 import dev.vertxmesh.proc.TestActors.Obedient;
 import dev.vertxmesh.protocol.Action;
-import dev.vertxmesh.protocol.ActorAddress;
 import dev.vertxmesh.protocol.ErrorCode;
 import dev.vertxmesh.protocol.ProcMessages.AskReply;
 import dev.vertxmesh.protocol.ProcMessages.AskReply.Refused;
 import dev.vertxmesh.protocol.ProcMessages.CastReply;
 import dev.vertxmesh.protocol.ProcMessages.SpawnActors;
-import io.vertx.core.VertxOptions;
-import io.vertx.core.spi.metrics.EventBusMetrics;
 import java.util.Optional;
-import java.util.stream.IntStream;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Test;
 
-class InboxesTest {
+class InboxTest {
 
+  private static final long MEGABYTE = 1 << 20;
   private static final Ranks FIRST = Ranks.of(2);
   private static final Ranks OTHER = Ranks.of(3);
   private static final Refused BUSY =
@@ -81,7 +78,7 @@ class InboxesTest {
     cast(FIRST, "work");
     bench.kill(FIRST);
     Blocking.letGo();
-    Awaitility.await().until(() -> Inboxes.of(bench.vertx).total() == 0);
+    Awaitility.await().until(() -> InboxBudget.of(bench.vertx).waiting() == 0);
   }
 
   private CastReply cast(Ranks ranks, String body) {
@@ -90,57 +87,29 @@ class InboxesTest {
 
   @Test
   @DisplayName(
-      "A message that arrives just before its consumer is registered does not distort the queue"
-          + " depth")
-  void early() {
-    Inboxes inboxes = new Inboxes(Optional.empty());
-    EventBusMetrics<?> bus = inboxes.metrics(new VertxOptions()).createEventBusMetrics();
-    deliverEarly(bus);
-    assertThat(inboxes.total()).isZero();
-  }
-
-  @Test
-  @DisplayName(
-      "Queued casts are limited in bytes, other actors keep their share, and capacity is released"
-          + " again")
+      "Inboxes are limited in bytes, other actors keep their share, and capacity is released again")
   void bytes() {
-    Inboxes inboxes = new Inboxes(Optional.empty());
-    EventBusMetrics<?> bus = inboxes.metrics(new VertxOptions()).createEventBusMetrics();
-    fill(inboxes, bus);
+    InboxBudget budget = new InboxBudget(10 * MEGABYTE);
+    budget.addInboxes(2);
+    assertThat(fill(budget, 0)).isEqualTo(10);
+    assertThat(fill(budget, 0)).isEqualTo(5);
+
+    budget.addInboxes(1);
+    assertThat(fill(budget, 0)).isZero();
+    assertThat(budget.hasRoom(0, 100_000)).isTrue();
+
+    budget.addBytes(-8 * MEGABYTE);
+    assertThat(fill(budget, 2)).isEqualTo(3);
   }
 
-  private static <H> void fill(Inboxes inboxes, EventBusMetrics<H> bus) {
-    String slow = ActorAddress.PREFIX + "/slow";
-    String other = ActorAddress.PREFIX + "/other";
-    H slowInbox = bus.handlerRegistered(slow);
-    H otherInbox = bus.handlerRegistered(other);
-    int tenth = (int) (Runtime.getRuntime().maxMemory() / 8 / 10);
-    assertThat(offer(inboxes, bus, slow, slowInbox, tenth)).isEqualTo(10);
-    assertThat(offer(inboxes, bus, other, otherInbox, tenth)).isEqualTo(5);
-
-    IntStream.range(0, 8).forEach(taken -> bus.messageDelivered(slowInbox, true));
-    assertThat(offer(inboxes, bus, slow, slowInbox, tenth)).isEqualTo(3);
-
-    bus.handlerUnregistered(otherInbox);
-    assertThat(offer(inboxes, bus, slow, slowInbox, tenth)).isEqualTo(5);
-  }
-
-  /** Offers twenty casts, and returns how many were accepted. */
-  private static <H> int offer(
-      Inboxes inboxes, EventBusMetrics<H> bus, String address, H inbox, int bytes) {
+  /** Offers twenty megabytes to an inbox that holds some, and returns how many it accepts. */
+  private static int fill(InboxBudget budget, int held) {
     int accepted = 0;
-    while (accepted < 20 && inboxes.reserve(address, bytes)) {
-      bus.scheduleMessage(inbox, true);
+    while (accepted < 20 && budget.hasRoom((held + accepted) * MEGABYTE, MEGABYTE)) {
+      budget.addBytes(MEGABYTE);
       accepted++;
     }
     return accepted;
-  }
-
-  private static <H> void deliverEarly(EventBusMetrics<H> bus) {
-    bus.scheduleMessage(null, true);
-    bus.messageDelivered(bus.handlerRegistered("mesh.actor.scores.1.0"), true);
-    bus.scheduleMessage(null, true);
-    bus.messageDelivered(null, true);
   }
 
   private AskReply ask(Ranks ranks) {

@@ -1,0 +1,417 @@
+package dev.vertxmesh.proc.delivery;
+
+import dev.vertxmesh.model.FailureKind;
+import dev.vertxmesh.model.Ranks;
+import dev.vertxmesh.platform.Codecs;
+import dev.vertxmesh.platform.DirectMessage;
+import dev.vertxmesh.proc.lifecycle.Lifecycle;
+import dev.vertxmesh.proc.lifecycle.Lifecycle.Unprocessed;
+import dev.vertxmesh.protocol.ActorAddress;
+import dev.vertxmesh.protocol.ActorFailures;
+import dev.vertxmesh.protocol.Batches;
+import dev.vertxmesh.protocol.ErrorCode;
+import dev.vertxmesh.protocol.HeapSize;
+import dev.vertxmesh.protocol.InternalMessages;
+import dev.vertxmesh.protocol.LocalProc.LocalInbox;
+import dev.vertxmesh.protocol.Outcome;
+import dev.vertxmesh.protocol.Outcome.Kind;
+import dev.vertxmesh.protocol.Payloads;
+import dev.vertxmesh.protocol.ProcMessages.AskReply.Refused;
+import dev.vertxmesh.protocol.ProcMessages.ProcState.Backlog;
+import dev.vertxmesh.protocol.ReplyFailures;
+import io.vertx.core.Context;
+import io.vertx.core.Future;
+import io.vertx.core.eventbus.DeliveryOptions;
+import io.vertx.core.eventbus.EventBus;
+import io.vertx.core.eventbus.ReplyException;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.concurrent.RejectedExecutionException;
+import java.util.function.Consumer;
+
+/**
+ * The inbox of one instance: admits messages within its limits, passes them to the consumer, and
+ * gives each ask one outcome. {@link #offer} and {@link #onReply} are called on any thread, and the
+ * rest on the agent's event loop.
+ *
+ * <p>Senders hold the monitor of the inbox, so that the consumer and the lifecycle see the same
+ * order. The counts are guarded by the lifecycle, so that the actor never waits for a whole send.
+ */
+final class Inbox implements LocalInbox {
+
+  private static final String NO_CONSUMER =
+      "does not consume what it is sent: its verticle needs"
+          + " vertx.eventBus().consumer(config().getString(\""
+          + ActorAddress.CONFIG_KEY
+          + "\"), message -> ...)";
+
+  /**
+   * What the inboxes of a proc share.
+   *
+   * @param context on the agent's event loop, outside any deployment
+   * @param onAnswered gets the mesh of a retired inbox whose last ask was answered
+   */
+  record Shared(
+      Context context,
+      Payloads payloads,
+      InboxBudget budget,
+      AskTimer timer,
+      Consumer<String> onAnswered) {}
+
+  private final Shared shared;
+  private final String mesh;
+  private final Ranks rank;
+  private final String address;
+  private final int capacity;
+  private final Lifecycle<Envelope> lifecycle;
+  private final OpenAsks asks = new OpenAsks();
+  private long bytes;
+  private long progressAt;
+  private boolean starting;
+  private boolean reclaimed;
+  private volatile boolean retired;
+
+  Inbox(Shared shared, String mesh, Recipients recipients, int rank) {
+    this.shared = shared;
+    this.mesh = mesh;
+    this.rank = Ranks.range(rank, rank + 1);
+    this.address = recipients.address(rank);
+    this.capacity = recipients.inbox();
+    this.lifecycle = recipients.lifecycle(rank);
+    shared.budget().addInboxes(1);
+  }
+
+  String mesh() {
+    return mesh;
+  }
+
+  Ranks rank() {
+    return rank;
+  }
+
+  /** A starting actor may still register its consumer and its codecs, so failures are not final. */
+  void setStarting(boolean now) {
+    starting = now;
+  }
+
+  // Sending
+
+  @Override
+  public synchronized boolean offer(
+      Object body,
+      long size,
+      List<Map.Entry<String, String>> headers,
+      long timeoutMillis,
+      Consumer<Outcome> sender) {
+    Iterable<?> consumers = consumers();
+    if (retired || !lifecycle.admitsMessages() || !isDirect(consumers)) {
+      return false;
+    }
+    Delivery delivery =
+        new DirectDelivery(shared.payloads(), body, size, headers, timeoutMillis, sender);
+    Optional<Limit> reached = limitFor(delivery);
+    if (reached.isPresent()) {
+      delivery.add(reached.get().refusal(mesh, rank, capacity));
+    } else {
+      send(delivery, consumers);
+    }
+    return true;
+  }
+
+  /** Sends a message, or else returns the limit that prevents it. */
+  synchronized Optional<Limit> deliver(Delivery delivery) {
+    Optional<Limit> reached = limitFor(delivery);
+    if (reached.isEmpty()) {
+      send(delivery, consumers());
+    }
+    return reached;
+  }
+
+  /**
+   * Sends a predecessor's message, regardless of the limits. Completes with false if it is lost.
+   */
+  synchronized Future<Boolean> inherit(Envelope inherited) {
+    return post(new Envelope(this, inherited), consumers());
+  }
+
+  /** Why an inbox is full. */
+  enum Limit {
+    MESSAGES,
+    BYTES;
+
+    Outcome refusal(String mesh, Ranks ranks, int capacity) {
+      return Outcome.refused(
+          this == MESSAGES ? Refused.busy(mesh, ranks, capacity) : Refused.full(mesh, ranks));
+    }
+  }
+
+  private Optional<Limit> limitFor(Delivery delivery) {
+    synchronized (lifecycle) {
+      while (true) {
+        boolean tooMany = lifecycle.queueDepth() >= capacity || asks.size() >= capacity;
+        if (!tooMany && shared.budget().hasRoom(bytes, delivery.bytes())) {
+          return Optional.empty();
+        }
+        if (!lifecycle.evictLost()) {
+          shared.budget().onRefused();
+          return Optional.of(tooMany ? Limit.MESSAGES : Limit.BYTES);
+        }
+      }
+    }
+  }
+
+  private void send(Delivery delivery, Iterable<?> consumers) {
+    Envelope envelope;
+    try {
+      envelope = new Envelope(this, delivery);
+    } catch (IllegalArgumentException undecodable) {
+      delivery.add(notReceived(FailureKind.CODEC, undecodable.getMessage()));
+      return;
+    }
+    Future<Boolean> posted = post(envelope, consumers);
+    if (envelope.isCast()) {
+      posted.onSuccess(
+          accepted -> {
+            Outcome outcome = Outcome.of(accepted ? Kind.ACCEPTED : Kind.NO_CONSUMER, rank);
+            delivery.add(!accepted && starting ? outcome.asReturned() : outcome);
+          });
+    }
+  }
+
+  /** Completes with false for a cast that is not in the inbox. */
+  private Future<Boolean> post(Envelope envelope, Iterable<?> consumers) {
+    envelope.consumers = consumers;
+    if (isDirect(consumers)) {
+      envelope.message = new DirectMessage(shared.context(), address, envelope.headers(), envelope);
+    }
+    synchronized (lifecycle) {
+      lifecycle.enqueue(envelope);
+      if (!envelope.isCast()) {
+        asks.add(envelope);
+      }
+    }
+    if (!envelope.isCast()) {
+      shared.timer().watch(envelope.deadlineNanos());
+    }
+    try {
+      if (envelope.message == null) {
+        return postOnEventBus(envelope);
+      }
+      envelope.message.deliverTo(consumers);
+      return Future.succeededFuture(true);
+    } catch (RejectedExecutionException undeployed) {
+      // The successor inherits the message.
+      return Future.succeededFuture(!envelope.isCast() || !lifecycle.settle(envelope));
+    }
+  }
+
+  private Future<Boolean> postOnEventBus(Envelope envelope) {
+    EventBus bus = InternalMessages.bus(shared.context().owner());
+    DeliveryOptions options =
+        new DeliveryOptions()
+            .setLocalOnly(true)
+            .setCodecName(Batches.DECODED_CODEC)
+            .setHeaders(envelope.headers());
+    if (envelope.isCast()) {
+      Future<Void> written = bus.sender(address, options).write(envelope);
+      // A starting actor may have registered its consumer in the meantime.
+      lifecycle.enqueue(envelope);
+      return written.transform(
+          result -> Future.succeededFuture(result.succeeded() || !lifecycle.settle(envelope)));
+    }
+    Future<Codecs.Reply> replied =
+        bus.request(
+                address, envelope, options.setSendTimeout(Math.max(0, envelope.millisLeft()) + 2))
+            .map(Codecs.Reply::of);
+    lifecycle.enqueue(envelope);
+    replied.onComplete(
+        reply -> settle(envelope, replied(envelope, reply)),
+        failure -> {
+          // An ask that times out may still be queued, and is left to the sweep.
+          if (!ReplyFailures.isTimeout(failure) || envelope.millisLeft() > 0) {
+            settle(envelope, refusal(envelope, failure));
+          }
+        });
+    return Future.succeededFuture(true);
+  }
+
+  private Iterable<?> consumers() {
+    return DirectMessage.consumersOf(shared.context().owner().eventBus(), address);
+  }
+
+  private boolean isDirect(Iterable<?> consumers) {
+    return consumers != null && DirectMessage.canReach(shared.context(), consumers);
+  }
+
+  boolean hasConsumers(Iterable<?> earlier) {
+    return consumers() == earlier;
+  }
+
+  // Answers
+
+  /** Takes a reply on the actor's thread. */
+  void onReply(Envelope envelope, Codecs.Reply reply) {
+    if (reply.body() instanceof ReplyException failure) {
+      onAgent(() -> settle(envelope, refusal(envelope, failure)));
+      return;
+    }
+    Delivery ask = envelope.ask();
+    Outcome outcome = replied(envelope, reply);
+    if (!lifecycle.admitsWork()) {
+      // The agent must first learn why the instance has terminated.
+      onAgent(() -> settle(envelope, outcome));
+    } else if (ask.reportsOnAnyThread()) {
+      settle(envelope, outcome);
+    } else if (close(envelope)) {
+      long size = HeapSize.of(outcome.body());
+      shared.budget().addBytes(size);
+      onAgent(
+          () -> {
+            shared.budget().addBytes(-size);
+            report(ask, outcome);
+          });
+    }
+  }
+
+  private void settle(Envelope envelope, Outcome outcome) {
+    if (close(envelope)) {
+      report(envelope.ask(), outcome);
+    }
+  }
+
+  /** Returns whether the caller is the one to report the outcome of this ask. */
+  private boolean close(Envelope envelope) {
+    synchronized (lifecycle) {
+      return lifecycle.settle(envelope) && asks.remove(envelope);
+    }
+  }
+
+  private void report(Delivery ask, Outcome outcome) {
+    ask.add(outcome);
+    if (retired && !hasOpenAsks()) {
+      onAgent(() -> shared.onAnswered().accept(mesh));
+    }
+  }
+
+  private void onAgent(Runnable task) {
+    shared.context().runOnContext(turn -> task.run());
+  }
+
+  /** Fails the asks whose deadline has passed. Those that are still queued keep their place. */
+  void expire(long now) {
+    List<Envelope> expired;
+    synchronized (lifecycle) {
+      if (asks.size() == 0) {
+        return;
+      }
+      expired = asks.stream().filter(ask -> now - ask.deadlineNanos() >= 0).toList();
+      expired.forEach(asks::remove);
+      asks.stream().mapToLong(Envelope::deadlineNanos).min().ifPresent(shared.timer()::watch);
+    }
+    for (Envelope envelope : expired) {
+      envelope.timedOut = true;
+      envelope.ignoreReplies();
+      report(envelope.ask(), timedOut(envelope));
+    }
+  }
+
+  private Outcome replied(Envelope envelope, Codecs.Reply reply) {
+    try {
+      return Outcome.replied(rank, envelope.ask().bodyOf(reply));
+    } catch (RuntimeException unencodable) {
+      return Outcome.failed(FailureKind.CODEC, ReplyFailures.describe(unencodable)).at(rank);
+    }
+  }
+
+  private Outcome refusal(Envelope envelope, Throwable failure) {
+    String text = Objects.requireNonNullElse(failure.getMessage(), "");
+    // An actor may reply with the failure of a request of its own, which names another address.
+    if (ReplyFailures.hasNoConsumer(failure) && text.endsWith(address)) {
+      return notReceived(FailureKind.NO_CONSUMER, NO_CONSUMER);
+    }
+    if (ReplyFailures.isTimeout(failure)) {
+      return timedOut(envelope);
+    }
+    FailureKind kind =
+        failure instanceof ActorFailures.Thrown ? FailureKind.THREW : FailureKind.REFUSED;
+    return failure instanceof ReplyException reply
+        ? Outcome.refused(rank, kind, reply.failureCode(), text)
+        : Outcome.failed(FailureKind.OTHER, failure.toString()).at(rank);
+  }
+
+  private Outcome timedOut(Envelope envelope) {
+    String problem = "did not reply within " + envelope.ask().timeoutMillis() + " ms";
+    return Outcome.failed(FailureKind.TIMEOUT, problem).at(rank);
+  }
+
+  private Outcome notReceived(FailureKind kind, String problem) {
+    return starting ? starting(rank) : Outcome.failed(kind, problem).at(rank).notDelivered();
+  }
+
+  static Outcome starting(Ranks ranks) {
+    return Outcome.refused(ranks, FailureKind.RANK_DOWN, ErrorCode.CONFLICT.code(), "is starting")
+        .asReturned();
+  }
+
+  // Stopping
+
+  /** Declines all further offers. */
+  synchronized void retire() {
+    retired = true;
+  }
+
+  boolean hasOpenAsks() {
+    synchronized (lifecycle) {
+      return asks.size() > 0;
+    }
+  }
+
+  /**
+   * Returns what a terminated instance has not begun, and passes its other asks to {@code lost}.
+   */
+  Unprocessed<Envelope> reclaim(Consumer<Delivery> lost) {
+    retire();
+    shared.budget().addInboxes(-1);
+    Unprocessed<Envelope> unprocessed;
+    List<Envelope> begun;
+    synchronized (lifecycle) {
+      unprocessed = lifecycle.reclaimInbox();
+      // Only their memory still counts, until a successor has them.
+      addWaiting(-unprocessed.messages().size());
+      reclaimed = true;
+      unprocessed.messages().forEach(asks::remove);
+      begun = asks.stream().toList();
+      begun.forEach(asks::remove);
+    }
+    unprocessed.messages().forEach(Envelope::ignoreReplies);
+    begun.forEach(Envelope::ignoreReplies);
+    begun.stream().map(Envelope::ask).forEach(lost);
+    return unprocessed;
+  }
+
+  // Counts
+
+  void addBytes(long change) {
+    bytes += change;
+    shared.budget().addBytes(change);
+  }
+
+  void addWaiting(int change) {
+    shared.budget().addWaiting(reclaimed ? 0 : change);
+    int depth = lifecycle.queueDepth();
+    if (change > 0 ? depth == 1 : depth > 0) {
+      progressAt = System.nanoTime();
+    }
+  }
+
+  Backlog backlog(long now) {
+    synchronized (lifecycle) {
+      int depth = lifecycle.queueDepth();
+      Duration idle = Duration.ofNanos(depth == 0 ? 0 : Math.max(0, now - progressAt));
+      return new Backlog(mesh, rank.first(), depth, idle);
+    }
+  }
+}
