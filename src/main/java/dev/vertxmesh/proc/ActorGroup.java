@@ -37,12 +37,15 @@ import java.util.Map;
 import java.util.NoSuchElementException;
 import java.util.Optional;
 import java.util.function.Function;
+import java.util.stream.Stream;
 
 /**
  * The actors of one mesh on this proc, from one spawn or several, and the receivers of their
  * states. Changes within one event-loop turn are combined into one report.
  */
 final class ActorGroup implements Recipients, SpawnedActors.Listener {
+
+  private static final Duration QUICK_RESTART = Duration.ofSeconds(5);
 
   private final AgentContext agent;
   private final String mesh;
@@ -66,6 +69,9 @@ final class ActorGroup implements Recipients, SpawnedActors.Listener {
   private int inbox = SpawnActors.LARGEST_INBOX;
   private boolean settled;
   private boolean answerCheckScheduled;
+
+  /** The {@link System#nanoTime} until which a restart after bad input counts as ready. */
+  private long excusedUntil = System.nanoTime();
 
   private record Replacement(Ranks ranks, long incarnation, Future<Void> outcome) {}
 
@@ -126,6 +132,28 @@ final class ActorGroup implements Recipients, SpawnedActors.Listener {
     }
     return new StateReport(mesh, agent.proc(), Optional.of(epoch), true, states)
         .withUnreleased(blockingRanks().intersect(ranks));
+  }
+
+  /**
+   * Describes the ranks that have failed, or are starting. Callers wait through a quick restart,
+   * and bad input must not take a JVM out of its load balancer.
+   */
+  Stream<String> unready() {
+    return System.nanoTime() - excusedUntil < 0
+        ? Stream.empty()
+        : report(ranks()).states().stream().flatMap(report -> whyUnready(report).stream());
+  }
+
+  private Optional<String> whyUnready(RankReport report) {
+    if (report.state().status() == Status.INITIALIZING) {
+      return Optional.of(
+          spawnOf(report.ranks().first()).spawn().name(report.ranks()) + " is starting");
+    }
+    return report
+        .state()
+        .event()
+        .filter(MeshEvent::isFailure)
+        .map(end -> end.subject().name() + " has failed: " + end.cause().message());
   }
 
   private Ranks blockingRanks() {
@@ -424,6 +452,7 @@ final class ActorGroup implements Recipients, SpawnedActors.Listener {
   @Override
   public void onEnd(SpawnedActors spawn, Ranks ended, MeshEvent event) {
     MeshEvent end = new MeshEvent(mesh, ended, event).ofIncarnation(spawn.incarnation());
+    excusedUntil = System.nanoTime() + (event.cause().isByInput() ? QUICK_RESTART.toNanos() : 0);
     Ranks replaced = ended.minus(spawn.current());
     if (!replaced.equals(ended)) {
       listener.onEnd(end.withRanks(ended.minus(replaced)));

@@ -105,14 +105,9 @@ final class ActorHost implements ActorGroup.Listener {
     return anyFailed;
   }
 
-  /** Describes the actors whose latest instance has failed. */
+  /** Describes the actors that have failed, or are starting. */
   List<String> failures() {
-    return groups.values().stream()
-        .flatMap(group -> group.report(group.ranks()).states().stream())
-        .flatMap(report -> report.state().event().stream())
-        .filter(MeshEvent::isFailure)
-        .map(end -> end.subject().name() + " has failed: " + end.cause().message())
-        .toList();
+    return groups.values().stream().flatMap(ActorGroup::unready).toList();
   }
 
   /** The meshes with an instance that still runs after its stop deadline, and is not abandoned. */

@@ -7,7 +7,7 @@ import java.util.stream.Stream;
 /**
  * What is wrong with the actors of a proc.
  *
- * @param failures describes the actors that have failed, and have not been started again
+ * @param failures describes the actors that have failed, or are starting
  * @param stuckMeshes the meshes with an instance that still runs after its stop deadline
  * @param fatalError the error after which the proc starts no actors
  */

@@ -274,6 +274,7 @@ final class SpawnedActors implements SupervisedActor.Supervisor {
   }
 
   private void onRunning(Ranks ranks) {
+    loops.started(ranks);
     Ranks running = states.move(ranks, Status.RUNNING);
     notifyChange(running);
     agent.log().started(spawn, running);

@@ -562,6 +562,69 @@ public final class ControllerMessages {
       }
     }
 
+    /** Takes the components of release 0.6, whose programs can reach this constructor. */
+    public SpawnMesh(
+        String mesh,
+        MeshKind kind,
+        Optional<String> on,
+        List<String> members,
+        Integer hosts,
+        Optional<Region> slice,
+        Extent extent,
+        String type,
+        JsonObject config,
+        SpawnActors.Threading threading,
+        List<String> classPath,
+        String jvmOptions,
+        Optional<Duration> lease,
+        Optional<Duration> poll,
+        Optional<Owner> owner,
+        Map<String, String> settings,
+        Optional<Restart> restart,
+        Optional<EscapeAction> onEscape,
+        Optional<Integer> inbox,
+        Optional<UpdateOrder> updateOrder,
+        Optional<Duration> minHealthy,
+        Optional<Integer> replicas,
+        Optional<ServiceDefinition> service,
+        Optional<Boolean> persistent,
+        Optional<Boolean> fastFailover,
+        Optional<KeyMapping> keyMapping,
+        Optional<Duration> maxWorkerExecuteTime,
+        Optional<String> actorType) {
+      this(
+          mesh,
+          kind,
+          on,
+          members,
+          hosts,
+          slice,
+          extent,
+          type,
+          config,
+          threading,
+          classPath,
+          jvmOptions,
+          lease,
+          poll,
+          owner,
+          settings,
+          restart,
+          Optional.empty(),
+          onEscape,
+          Optional.empty(),
+          inbox,
+          updateOrder,
+          minHealthy,
+          replicas,
+          service,
+          persistent,
+          fastFailover,
+          keyMapping,
+          maxWorkerExecuteTime,
+          actorType);
+    }
+
     /** Whether a new instance of a rank becomes ready before the old one stops. */
     public boolean startsFirst() {
       return updateOrder.equals(Optional.of(UpdateOrder.START_FIRST));

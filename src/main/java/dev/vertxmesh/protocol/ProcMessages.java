@@ -437,6 +437,46 @@ public final class ProcMessages {
       isolate = IsolateField.of(onEscape);
     }
 
+    /** Takes the components of release 0.6, whose programs can reach this constructor. */
+    public SpawnActors(
+        String mesh,
+        long epoch,
+        String controller,
+        Duration lease,
+        Extent extent,
+        Ranks ranks,
+        long incarnation,
+        String type,
+        JsonObject config,
+        Threading threading,
+        Optional<EscapeAction> onEscape,
+        Optional<Integer> inbox,
+        Optional<UpdateOrder> updateOrder,
+        Optional<Duration> stopDeadline,
+        Optional<Duration> maxWorkerExecuteTime,
+        Optional<Boolean> singleton,
+        Optional<Long> tenure) {
+      this(
+          mesh,
+          epoch,
+          controller,
+          lease,
+          extent,
+          ranks,
+          incarnation,
+          type,
+          config,
+          threading,
+          onEscape,
+          Optional.empty(),
+          inbox,
+          updateOrder,
+          stopDeadline,
+          maxWorkerExecuteTime,
+          singleton,
+          tenure);
+    }
+
     /** Creates a request for actors that are not a singleton. */
     public SpawnActors(
         String mesh,

@@ -110,7 +110,7 @@ public final class MeshSettings {
   public static final Setting<Duration> ACTOR_SPAWN_MAX_IDLE =
       declare("mesh.actor.spawn-max-idle", duration(), "30s")
           .means(
-              "A spawn of actors fails after this long without progress.",
+              "A spawn of actors fails after this long without progress; if set, so does any start.",
               "Short: slow starts fail. Long: a spawn on a hung proc fails late.");
 
   public static final Setting<Duration> ACTOR_STOP_TIMEOUT =

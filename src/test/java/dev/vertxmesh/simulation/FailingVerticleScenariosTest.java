@@ -111,4 +111,32 @@ class FailingVerticleScenariosTest extends Scenario {
           .matches(next -> next != old && next.owner == home);
     }
   }
+
+  @ParameterizedTest
+  @ValueSource(ints = {35, 280})
+  void slowStartCompletesAtItsFirstAttempt(int seconds) {
+    ApplicationJvm jvm = application.launch();
+    jvm.startTime = Duration.ofSeconds(seconds);
+    world.run(Duration.ofSeconds(10));
+    assertThat(world.await(jvm.supervise("orders")).cause()).isNull();
+    world.run(Duration.ofMinutes(6));
+
+    assertThat(check.instances("orders")).singleElement().matches(OfferedActor::isServing);
+    assertThat(check.instances(BILLING)).singleElement().matches(OfferedActor::isServing);
+    assertThat(check.instances(FEEDS)).hasSize(12).allMatch(OfferedActor::isServing);
+  }
+
+  @Test
+  void hangingStartIsRetriedAfterFiveMinutes() {
+    ApplicationJvm jvm = application.launch();
+    jvm.startTime = Duration.ofDays(1);
+    world.run(Duration.ofMinutes(4));
+    jvm.startTime = Duration.ZERO;
+    world.run(Duration.ofMinutes(2));
+
+    assertThat(check.instances(BILLING)).map(OfferedActor::isServing).containsExactly(false, true);
+    assertThat(world.network.events(BILLING))
+        .map(event -> event.cause().message())
+        .contains("it did not start within 5m");
+  }
 }

@@ -11,6 +11,7 @@ import dev.vertxmesh.protocol.Action;
 import dev.vertxmesh.protocol.AgentMessages.StateReport;
 import dev.vertxmesh.protocol.ErrorCode;
 import dev.vertxmesh.protocol.ProcMessages.SpawnActors;
+import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import org.junit.jupiter.api.DisplayName;
@@ -149,6 +150,20 @@ class RestartPolicyScenariosTest extends ScriptedScenario {
 
     assertThat(subscriber.await(Kind.GAVE_UP).ranks()).isEqualTo(Ranks.of(1));
     assertThat(subscriber.await(Kind.RESTARTED).ranks()).isEqualTo(Ranks.of(0));
+  }
+
+  @Test
+  void restartHasFiveMinutesBeforeItIsBegunAgain() {
+    deployActors(1, "on-failure");
+    faults.hangsAtStart = actor -> true;
+    fail(0, "broken");
+    world.run(Duration.ofSeconds(5));
+    faults.hangsAtStart = actor -> false;
+
+    world.run(Duration.ofMinutes(4));
+    assertThat(statuses(SHOP)).containsExactly(Status.INITIALIZING);
+    world.run(Duration.ofSeconds(70));
+    assertThat(statuses(SHOP)).containsExactly(Status.RUNNING);
   }
 
   @Test

@@ -18,14 +18,17 @@ import dev.vertxmesh.model.Status;
 import dev.vertxmesh.protocol.ErrorCode;
 import dev.vertxmesh.protocol.ReplyFailures;
 import dev.vertxmesh.reconciler.Assignments.Placed;
+import dev.vertxmesh.reconciler.Change.Reason;
 import dev.vertxmesh.reconciler.Instance;
 import dev.vertxmesh.reconciler.Observed.Evidence;
 import dev.vertxmesh.reconciler.Observed.Report;
 import dev.vertxmesh.reconciler.Policy;
 import dev.vertxmesh.runtime.Scheduler;
+import dev.vertxmesh.runtime.SlowStarts;
 import dev.vertxmesh.settings.DurationText;
 import io.vertx.core.Future;
 import java.time.Duration;
+import java.util.Collections;
 import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -42,6 +45,7 @@ public final class StepSender {
 
   private static final Logger LOG = LoggerFactory.getLogger(StepSender.class);
   private static final Duration RETRY_DELAY = Duration.ofMillis(500);
+  private static final Duration SLOW_START = Duration.ofSeconds(10);
 
   private final MeshView mesh;
   private final PlanLoop loop;
@@ -261,9 +265,44 @@ public final class StepSender {
         (incarnation, count) ->
             batches.computeIfAbsent(
                 incarnation,
-                first ->
-                    new Batch(
-                        count, scope.after(members.startLimit(), () -> onIdle(incarnation)))));
+                first -> new Batch(count, scope.after(warningTime(), () -> onSlow(incarnation)))));
+  }
+
+  private Duration warningTime() {
+    return Collections.min(List.of(SLOW_START, members.startLimit().dividedBy(2)));
+  }
+
+  /** Gives a slow start the rest of its time, with a warning unless a command waits for it. */
+  private void onSlow(long incarnation) {
+    Ranks slow =
+        starting(incarnation).stream().map(Placed::ranks).reduce(Ranks.none(), Ranks::union);
+    boolean retried = !slow.isEmpty() && isRetried(slow);
+    if (retried) {
+      LOG.warn(
+          "{}, {}: still starting after {}; {}",
+          scope
+              .spec()
+              .offerKind()
+              .map(kind -> kind.offeredName(scope.mesh()))
+              .orElseGet(scope::title),
+          slow.named(),
+          DurationText.formatForDisplay(warningTime()),
+          SlowStarts.describeLimit(scope.settings()));
+    }
+    Duration limit = retried ? SlowStarts.limit(scope.settings()) : members.startLimit();
+    batches.computeIfPresent(
+        incarnation,
+        (same, batch) ->
+            new Batch(
+                batch.starting(),
+                scope.after(limit.minus(warningTime()), () -> onIdle(incarnation, limit))));
+  }
+
+  /** Whether a timeout would only begin the same start again. A service has its own limit. */
+  private boolean isRetried(Ranks ranks) {
+    return scope.isOffered()
+        || (!scope.followsService()
+            && mesh.ranks(slot -> slot.is(Reason.FAILURE)).containsAll(ranks));
   }
 
   private List<Placed> starting() {
@@ -272,7 +311,7 @@ public final class StepSender {
         .toList();
   }
 
-  private void onIdle(long incarnation) {
+  private void onIdle(long incarnation, Duration limit) {
     List<Placed> late = starting(incarnation);
     List<Future<Boolean>> certain = late.stream().map(this::isCertainlyLate).toList();
     Future.all(certain)
@@ -285,7 +324,7 @@ public final class StepSender {
                       .filter(one -> late.contains(one) && certain.get(late.indexOf(one)).result())
                       .filter(
                           one -> !closed && mesh.canDetectFailures() && mesh.noQuorum().isEmpty())
-                      .map(this::timedOut)
+                      .map(one -> timedOut(one, limit))
                       .toList());
             });
   }
@@ -314,12 +353,12 @@ public final class StepSender {
         .otherwise(ReplyFailures::hasNoConsumer);
   }
 
-  private Report timedOut(Placed actor) {
+  private Report timedOut(Placed actor, Duration limit) {
     Cause cause =
         Cause.of(
             DetectedBy.START,
             "it did not start within "
-                + DurationText.formatForDisplay(members.startLimit())
+                + DurationText.formatForDisplay(limit)
                 + (scope.followsService() ? ": raise --start-timeout if it needs longer" : ""));
     return Reports.failed(actor, mesh.subjectOf(actor), cause, Evidence.UNCONFIRMED);
   }

@@ -11,10 +11,12 @@ import dev.vertxmesh.proc.watchdog.BlockedLoop.Notice;
 import dev.vertxmesh.proc.watchdog.BlockingTasks.Overdue;
 import dev.vertxmesh.proc.watchdog.Pings.Verdict;
 import dev.vertxmesh.protocol.HostMessages.HangReport;
+import dev.vertxmesh.protocol.OfferKind;
 import dev.vertxmesh.protocol.ProcMessages.SpawnActors;
 import dev.vertxmesh.runtime.LocalHealth;
 import dev.vertxmesh.runtime.LocalHealthMonitor;
 import dev.vertxmesh.runtime.PeriodicTask.Ticker;
+import dev.vertxmesh.runtime.SlowStarts;
 import dev.vertxmesh.serving.LoopWatch;
 import dev.vertxmesh.serving.Recorder;
 import dev.vertxmesh.settings.MeshSettings;
@@ -59,6 +61,7 @@ public final class EventLoopMonitor implements AutoCloseable {
   private final Optional<Duration> explicitTimeout;
   private final LocalHealth.Limits limits;
   private final String proc;
+  private final String startLimit;
   private final boolean terminatesProc;
   private final BiConsumer<String, HangReport> reporter;
   private final WatchThreads threads = new WatchThreads();
@@ -101,6 +104,7 @@ public final class EventLoopMonitor implements AutoCloseable {
     this.limits = LocalHealth.Limits.of(settings);
     this.terminatesProc = settings.get(MeshSettings.HANG_ACTION) == HangAction.END_PROC;
     this.proc = proc;
+    this.startLimit = SlowStarts.describeLimit(settings);
     this.reporter = reporter;
     this.holds =
         new LoopWatch(
@@ -260,6 +264,11 @@ public final class EventLoopMonitor implements AutoCloseable {
     }
     BlockedLoop blocked =
         BlockedLoop.on(thread, loop.context().map(actors()::get), ranks, loop.limit());
+    if (blocked.blocker().filter(actor -> actor.spawn().mayBlock(actor.rank())).isPresent()) {
+      LOG.warn("{}, which is still starting; {}", blocked.message(), startLimit);
+      report(blocked.warnings(proc));
+      return;
+    }
     if (!loop.failsActor()) {
       warn(blocked);
       return;
@@ -364,6 +373,7 @@ public final class EventLoopMonitor implements AutoCloseable {
     private final Context[] contexts;
     private final BitSet stopping = new BitSet();
     private int assigned;
+    private volatile Ranks started = Ranks.none();
 
     private Assignments(
         SpawnActors request, IntFunction<Subject> subjects, BiConsumer<Integer, MeshEvent> onHang) {
@@ -382,6 +392,16 @@ public final class EventLoopMonitor implements AutoCloseable {
     @Override
     public Subject subject(int rank) {
       return subjects.apply(rank);
+    }
+
+    /** Notes that {@code ranks} are running. Only the agent's context calls it. */
+    public void started(Ranks ranks) {
+      started = started.union(ranks);
+    }
+
+    @Override
+    public boolean mayBlock(int rank) {
+      return OfferKind.of(request.type()).isPresent() && !started.contains(rank);
     }
 
     @Override

@@ -11,6 +11,12 @@ interface WatchedSpawn {
 
   Subject subject(int rank);
 
+  /**
+   * Whether the actor is an application's own verticle, and still starting. As on plain Vert.x,
+   * blocking is then only a warning. Its controller limits the time of the start.
+   */
+  boolean mayBlock(int rank);
+
   /** Fails the actor of that rank, because it blocks its thread. */
   void onHang(int rank, MeshEvent timeout);
 }
