@@ -23,7 +23,8 @@ import java.util.concurrent.atomic.AtomicLong;
  * A message that goes straight into the queue of a local consumer, and whose reply is a method
  * call. That saves the timer and the temporary consumer of an ordinary request. Thread-safe.
  */
-public final class DirectMessage extends MessageImpl<Codecs.Wrapper, Object> {
+public final class DirectMessage extends MessageImpl<Codecs.Wrapper, Object>
+    implements LocalMessage {
 
   private static final VarHandle HANDLERS = PrivateMembers.handle(EventBusImpl.class, "handlerMap");
   private static final Method RECEIVE =
@@ -78,7 +79,7 @@ public final class DirectMessage extends MessageImpl<Codecs.Wrapper, Object> {
         : message.replyAddress() != null;
   }
 
-  /** Queues this message for the only one of {@code consumers}, without running its handler. */
+  @Override
   public void deliverTo(Iterable<?> consumers) {
     MetricsProvider provider = bus;
     if (provider.getMetrics() instanceof EventBusMetrics<?> metrics) {
@@ -130,7 +131,7 @@ public final class DirectMessage extends MessageImpl<Codecs.Wrapper, Object> {
     }
   }
 
-  /** Ignores all further replies. Returns false if it did so already. */
+  @Override
   public synchronized boolean close() {
     if (closed) {
       return false;

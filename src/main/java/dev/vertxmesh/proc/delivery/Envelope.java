@@ -4,6 +4,7 @@ import dev.vertxmesh.model.FailureKind;
 import dev.vertxmesh.model.MeshEvent;
 import dev.vertxmesh.platform.Codecs;
 import dev.vertxmesh.platform.DirectMessage;
+import dev.vertxmesh.platform.LocalMessage;
 import dev.vertxmesh.proc.lifecycle.InboxMessage;
 import dev.vertxmesh.protocol.Outcome;
 import io.vertx.core.MultiMap;
@@ -33,7 +34,7 @@ public final class Envelope extends InboxMessage implements DirectMessage.Reques
   Iterable<?> consumers;
 
   /** Null if it was sent over the event bus. */
-  DirectMessage message;
+  LocalMessage message;
 
   /** Whether it is in the {@link OpenAsks} of its inbox. */
   boolean open;
