@@ -53,6 +53,7 @@ public final class Bench {
           new FailoverJob(),
           new ShardingJob(),
           new SuperviseJob(),
+          new LocalAskJob(),
           new OverheadJob(),
           new NamesJob(),
           new TomcatJob(),

@@ -108,9 +108,9 @@ enum Goal {
   /** Asks by key per second, 256 in flight: over Pekko's cluster sharding. */
   J28_PIPELINED(Target.ratioAtLeast(3)),
   /** Asks by key per second, one at a time: over Pekko's cluster sharding. */
-  J28_SERIAL(Target.ratioAtLeast(2)),
+  J28_SERIAL(Target.ratioAtLeast(3)),
   /** Plain requests per second to a supervised verticle: over an unsupervised one. */
-  J29_RATE(Target.ratioAtLeast(0.95)),
+  J29_RATE(Target.ratioAtLeast(0.97)),
   /** An exception → the verticle answers again: milliseconds above two plain redeployments. */
   J29_RESTART(Target.valueAtMost(1)),
   /** Start of an application that makes the three calls: over one that does not. */
@@ -119,6 +119,10 @@ enum Goal {
   J30_MEMORY(Target.valueAtMost(30)),
   /** Its CPU time when idle: percent of a core above the other's. */
   J30_CPU(Target.valueAtMost(1)),
+  /** Asks of a rank in the same JVM per second, 256 in flight: over local requests. */
+  J32_PIPELINED(Target.ratioAtLeast(1)),
+  /** Asks of a rank in the same JVM per second, one at a time: over local requests. */
+  J32_SERIAL(Target.ratioAtLeast(0.9)),
   /** SIGTERM to one of three JVMs with 300 singletons → its exit: seconds. */
   J35_EXIT(Target.valueAtMost(10)),
   /** Asks that fail during their rolling update. */

@@ -1,7 +1,9 @@
 package dev.vertxmesh.bench;
 
+import dev.vertxmesh.ActorMesh;
 import dev.vertxmesh.ActorSpec;
 import dev.vertxmesh.Mesh;
+import dev.vertxmesh.MeshContext;
 import dev.vertxmesh.model.Restart;
 import dev.vertxmesh.platform.Contexts;
 import io.netty.channel.EventLoop;
@@ -10,14 +12,19 @@ import io.vertx.core.Future;
 import io.vertx.core.Promise;
 import io.vertx.core.VerticleBase;
 import io.vertx.core.Vertx;
+import io.vertx.core.eventbus.DeliveryOptions;
 import io.vertx.core.eventbus.Message;
 import io.vertx.core.internal.VertxInternal;
 import io.vertx.core.json.JsonObject;
 import java.time.Duration;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Supplier;
 
-/** The two verticles of {@link SuperviseJob}: one class, supervised and plainly deployed. */
+/**
+ * The two verticles of {@link SuperviseJob} and {@link LocalAskJob}: one class, supervised and
+ * plainly deployed.
+ */
 final class LocalVerticles {
 
   /** Runs a {@link ClosedLoop} of plain requests to the verticle at {@code address}. */
@@ -31,6 +38,12 @@ final class LocalVerticles {
   static final String SUPERVISED = "supervised";
   static final String PLAIN = "plain";
 
+  /** In place of an address: asks through the handle of the supervised verticle. */
+  static final String HANDLE = "handle";
+
+  /** In place of an address: requests to the plain verticle that need no lookup in the cluster. */
+  static final String LOCAL_ONLY = "local-only";
+
   private static final String THROW = "throw";
 
   /** Restarts are further apart than this window, so none has a back-off. */
@@ -40,6 +53,7 @@ final class LocalVerticles {
 
   private final Vertx vertx;
   private final Map<String, Context> contexts = new ConcurrentHashMap<>();
+  private volatile ActorMesh handle;
   private volatile Promise<Void> started = Promise.promise();
 
   LocalVerticles(Vertx vertx) {
@@ -49,15 +63,23 @@ final class LocalVerticles {
   Future<?> start() {
     return Future.all(
         Mesh.create(vertx)
-            .supervise(ActorSpec.of(SUPERVISED, () -> new Echo(SUPERVISED)).restart(POLICY)),
+            .supervise(ActorSpec.of(SUPERVISED, () -> new Echo(SUPERVISED)).restart(POLICY))
+            .onSuccess(supervised -> handle = supervised)
+            .compose(ActorMesh::running),
         vertx.deployVerticle(new Echo(PLAIN)));
   }
 
   Future<JsonObject> request(JsonObject args) {
     String address = args.getString("address");
     JsonObject body = AskRole.body();
-    return Contexts.on(
-        sender(), () -> new ClosedLoop(args).run(() -> vertx.eventBus().request(address, body)));
+    DeliveryOptions local = new DeliveryOptions().setLocalOnly(true);
+    Supplier<Future<?>> send =
+        switch (address) {
+          case HANDLE -> () -> handle.ask(0, body, JsonObject.class);
+          case LOCAL_ONLY -> () -> vertx.eventBus().request(PLAIN, body, local);
+          default -> () -> vertx.eventBus().request(address, body);
+        };
+    return Contexts.on(sender(), () -> new ClosedLoop(args).run(send));
   }
 
   /** A verticle on the sender's event loop would have an advantage, so the sender avoids both. */
@@ -105,6 +127,8 @@ final class LocalVerticles {
     @Override
     public Future<?> start() {
       contexts.put(address, context);
+      String inbox = address.equals(SUPERVISED) ? MeshContext.of(context).inbox() : "plain-inbox";
+      vertx.eventBus().localConsumer(inbox, this::reply);
       return vertx
           .eventBus()
           .consumer(address, this::reply)

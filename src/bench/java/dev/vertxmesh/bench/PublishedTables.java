@@ -97,6 +97,7 @@ final class PublishedTables {
               List.of(new Row("SIGKILL, default settings", "failover", FailoverJob.KILL)));
       case "sharding" -> throughput(name, "Pekko's ask");
       case "supervise" -> throughput(name, "plain");
+      case "local-ask" -> throughput(name, "local request");
       case "overhead" -> comparison("vertx-mesh", "plain Vert.x", OVERHEAD);
       case "failures" -> values(FAILURES);
       case "procs" -> values(PROCS);
