@@ -9,8 +9,12 @@ import dev.vertxmesh.protocol.ControllerMessages.SpawnMesh;
 import dev.vertxmesh.protocol.ProcMessages.SpawnActors;
 import dev.vertxmesh.settings.EscapeAction;
 import io.vertx.core.Deployable;
+import io.vertx.core.DeploymentOptions;
+import io.vertx.core.ThreadingModel;
+import io.vertx.core.VertxOptions;
 import io.vertx.core.json.JsonObject;
 import java.time.Duration;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.function.Supplier;
 
@@ -21,6 +25,7 @@ import java.util.function.Supplier;
 public final class ActorSpec extends MeshSpec<ActorSpec> {
 
   Optional<Supplier<? extends Deployable>> supplier = Optional.empty();
+  DeploymentOptions deployment = new DeploymentOptions();
 
   private ActorSpec(String name, String type) {
     super(MeshKind.ACTORS, name);
@@ -61,6 +66,31 @@ public final class ActorSpec extends MeshSpec<ActorSpec> {
   public ActorSpec config(JsonObject json) {
     config = json.copy();
     return this;
+  }
+
+  /**
+   * Applies the options of a Vert.x deployment. Each instance is a rank: in this JVM for {@link
+   * Mesh#supervise(ActorSpec)}, and on each proc for a class. A worker pool and a class loader need
+   * a supplier. Options with their default values leave this specification unchanged.
+   */
+  public ActorSpec deployment(DeploymentOptions options) {
+    Objects.requireNonNull(options, "options");
+    deployment =
+        new DeploymentOptions(options).setClassLoader(options.getClassLoader()).setConfig(null);
+    if (options.getConfig() != null) {
+      config(options.getConfig());
+    }
+    ThreadingModel model = options.getThreadingModel();
+    if (model == ThreadingModel.WORKER || model == ThreadingModel.VIRTUAL_THREAD) {
+      threading(Threading.valueOf(model.name()));
+      long limit = options.getMaxWorkerExecuteTimeUnit().toNanos(options.getMaxWorkerExecuteTime());
+      if (limit != VertxOptions.DEFAULT_MAX_WORKER_EXECUTE_TIME) {
+        maxWorkerExecuteTime(Duration.ofNanos(limit));
+      }
+    }
+    return supplier.isEmpty() && options.getInstances() > 1
+        ? perProc(Extent.of("instances", options.getInstances()))
+        : this;
   }
 
   /** Sets the threading model; event loops by default. */
@@ -137,6 +167,25 @@ public final class ActorSpec extends MeshSpec<ActorSpec> {
     if (supplier.isPresent()) {
       throw new IllegalArgumentException(
           "mesh '%s': a supplier cannot be sent to other JVMs. Name the verticle's class, or use Mesh.supervise, singleton or spread"
+              .formatted(name));
+    }
+    requireValidDeployment();
+    if (deployment.getWorkerPoolName() != null || deployment.getClassLoader() != null) {
+      throw new IllegalArgumentException(
+          "mesh '%s': a worker pool or a class loader cannot be sent to other JVMs. Remove it, or use a supplier"
+              .formatted(name));
+    }
+  }
+
+  void requireValidDeployment() {
+    if (deployment.getInstances() < 1) {
+      throw new IllegalArgumentException(
+          "mesh '%s': setInstances() needs 1 or more, not %s"
+              .formatted(name, deployment.getInstances()));
+    }
+    if (deployment.isHa()) {
+      throw new IllegalArgumentException(
+          "mesh '%s': remove setHa(), and use Mesh.singleton for a verticle that fails over"
               .formatted(name));
     }
   }

@@ -8,8 +8,11 @@ import dev.vertxmesh.protocol.ControllerMessages.SpawnMesh;
 import dev.vertxmesh.protocol.InternalNames;
 import dev.vertxmesh.protocol.OfferKind;
 import io.vertx.core.Deployable;
+import io.vertx.core.DeploymentOptions;
 import io.vertx.core.json.JsonObject;
+import java.lang.reflect.Modifier;
 import java.time.Duration;
+import java.util.Arrays;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Supplier;
@@ -24,8 +27,15 @@ final class OfferCheck {
    *
    * @throws IllegalArgumentException with the remedy, if the specification is not usable
    */
-  static OfferedVerticle offer(OfferKind kind, int count, ActorSpec actors, String node) {
+  static OfferedVerticle offer(OfferKind kind, int ranks, ActorSpec actors, String node) {
     String name = InternalNames.requireMesh(actors.name);
+    actors.requireValidDeployment();
+    int instances = actors.deployment.getInstances();
+    int count = kind.failsOver() ? ranks : instances;
+    refuseIf(
+        instances != 1 && instances != count,
+        name,
+        "remove setInstances(), and give Mesh.spread the number of verticles");
     Supplier<? extends Deployable> supplier =
         actors.supplier.orElseThrow(
             () ->
@@ -70,8 +80,44 @@ final class OfferCheck {
         first == create(name, supplier),
         name,
         "its supplier returns the same instance each time, but a restart needs a new one: call the constructor in the supplier");
-    return new OfferedVerticle(
-        mesh, actors.config, supplier, Thread.currentThread().getContextClassLoader());
+    ClassLoader loader =
+        Optional.ofNullable(actors.deployment.getClassLoader())
+            .orElse(Thread.currentThread().getContextClassLoader());
+    return new OfferedVerticle(mesh, actors.config, supplier, loader)
+        .with(new DeploymentOptions(actors.deployment).setInstances(1));
+  }
+
+  /**
+   * Checks the arguments of {@code deployVerticle}, where {@code verticle} is a supplier, a class
+   * or a name.
+   *
+   * @throws IllegalArgumentException with the remedy
+   */
+  static void requireDeployable(Object verticle, DeploymentOptions options) {
+    if (verticle == null || (verticle instanceof String name && name.isBlank())) {
+      throw new IllegalArgumentException(
+          "deployVerticle needs a verticle: pass a supplier such as Web::new, a class or its name");
+    }
+    if (options == null) {
+      throw new IllegalArgumentException(
+          "the options of deployVerticle are null: pass new DeploymentOptions(), or leave them out");
+    }
+    if (options.getInstances() < 1) {
+      throw new IllegalArgumentException(
+          "deployVerticle cannot deploy %s instances: give setInstances() 1 or more"
+              .formatted(options.getInstances()));
+    }
+    if (verticle instanceof Class<?> type && !isInstantiable(type)) {
+      throw new IllegalArgumentException(
+          "deployVerticle cannot create a %s: pass a supplier, or a concrete public class with a public constructor without parameters"
+              .formatted(type.getName()));
+    }
+  }
+
+  private static boolean isInstantiable(Class<?> type) {
+    return !Modifier.isAbstract(type.getModifiers())
+        && Arrays.stream(type.getConstructors())
+            .anyMatch(constructor -> constructor.getParameterCount() == 0);
   }
 
   private static Deployable create(String name, Supplier<? extends Deployable> supplier) {

@@ -4,11 +4,15 @@ import io.vertx.core.Context;
 import io.vertx.core.Deployable;
 import io.vertx.core.DeploymentOptions;
 import io.vertx.core.Future;
+import io.vertx.core.Promise;
 import io.vertx.core.Vertx;
 import io.vertx.core.impl.VertxImpl;
 import io.vertx.core.impl.deployment.DefaultDeployment;
+import io.vertx.core.impl.deployment.DefaultDeploymentManager;
 import io.vertx.core.impl.verticle.VerticleManager;
+import io.vertx.core.internal.CloseFuture;
 import io.vertx.core.internal.ContextInternal;
+import io.vertx.core.internal.deployment.DeploymentContext;
 import io.vertx.core.internal.deployment.DeploymentManager;
 import java.lang.invoke.VarHandle;
 import java.lang.reflect.Field;
@@ -18,6 +22,8 @@ import java.lang.reflect.Method;
 import java.lang.reflect.Proxy;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Function;
+import java.util.function.UnaryOperator;
 
 /** Hooks into the deployments of a Vert.x instance, for which Vert.x has no SPI. */
 public final class Deployments {
@@ -40,10 +46,74 @@ public final class Deployments {
     /** Returns the verticle to deploy in place of {@code verticle}. */
     Deployable onVerticle(Context parent, Deployable verticle);
 
-    void onDeployment(Context parent, Future<?> deployed);
+    /** Receives the outcome of a deployment, which is one of its contexts. */
+    void onDeployment(Context parent, Future<Context> deployed);
   }
 
+  /** Options that carry the replacement of the verticles to the deployment manager. */
+  private static final class Substituting extends DeploymentOptions {
+
+    private final UnaryOperator<List<Deployable>> substitute;
+
+    Substituting(DeploymentOptions options, UnaryOperator<List<Deployable>> substitute) {
+      super(options);
+      // Vert.x does not copy the class loader.
+      setClassLoader(options.getClassLoader());
+      this.substitute = substitute;
+    }
+  }
+
+  private static final class Unlisted extends DeploymentOptions {}
+
   private Deployments() {}
+
+  /**
+   * Returns a copy of {@code options} with which a Vert.x that has a listener creates the verticles
+   * as usual, but deploys their substitutes. Without any, the deployment fails.
+   */
+  public static DeploymentOptions substituting(
+      DeploymentOptions options, UnaryOperator<List<Deployable>> substitute) {
+    return new Substituting(options, substitute);
+  }
+
+  /**
+   * Returns the verticle that {@code deploy} creates with the class loader of the current context,
+   * instead of deploying it.
+   */
+  public static Future<Deployable> createVerticle(
+      Function<DeploymentOptions, Future<String>> deploy) {
+    Promise<Deployable> created = Promise.promise();
+    ClassLoader loader = ContextInternal.current().classLoader();
+    deploy
+        .apply(
+            substituting(
+                new DeploymentOptions().setClassLoader(loader),
+                verticles -> {
+                  created.complete(verticles.get(0));
+                  return List.of();
+                }))
+        .onFailure(created::tryFail);
+    return created.future();
+  }
+
+  /**
+   * Options with which a Vert.x that has a listener omits a deployment from {@link
+   * Vertx#deploymentIDs}, where the application expects only its own.
+   */
+  public static DeploymentOptions unlisted() {
+    return new Unlisted();
+  }
+
+  /** A new context in the same deployment, whose resources stay open until {@link #close}. */
+  public static Context closeableCopy(Context context) {
+    return ((ContextInternal) context)
+        .toBuilder().withCloseFuture(new CloseFuture(DefaultDeploymentManager.log)).build();
+  }
+
+  /** Closes the resources and the task queues of {@code context}, as an undeployment does. */
+  public static Future<Void> close(Context context) {
+    return ((ContextInternal) context).close();
+  }
 
   /** The first verticle of the deployment to which {@code context}, which may be null, belongs. */
   public static Optional<Deployable> verticleOf(Context context) {
@@ -93,20 +163,41 @@ public final class Deployments {
       if (method.getName().equals("deployment")) {
         return manager.deployment((String) arguments[0]);
       }
+      if (method.getName().equals("deployments")) {
+        return manager.deployments().stream().filter(ObservedManager::isListed).toList();
+      }
       try {
         if (method.getName().equals("deploy")
             && arguments[1] instanceof Context parent
             && arguments[2] instanceof DefaultDeployment deployment) {
           List<Deployable> verticles = (List<Deployable>) VERTICLES.get(deployment);
-          verticles.replaceAll(verticle -> listener.onVerticle(parent, verticle));
+          if (OPTIONS.get(deployment) instanceof Substituting options) {
+            List<Deployable> created = List.copyOf(verticles);
+            verticles.clear();
+            verticles.addAll(options.substitute.apply(created));
+          } else {
+            verticles.replaceAll(verticle -> listener.onVerticle(parent, verticle));
+          }
+          if (verticles.isEmpty()) {
+            return Future.failedFuture("there is no verticle to deploy");
+          }
           Future<?> deployed = (Future<?>) method.invoke(manager, arguments);
-          listener.onDeployment(parent, deployed);
+          listener.onDeployment(parent, deployed.map(ObservedManager::anyContext));
           return deployed;
         }
         return method.invoke(manager, arguments);
       } catch (InvocationTargetException thrown) {
         throw thrown.getCause();
       }
+    }
+
+    private static boolean isListed(DeploymentContext deployed) {
+      return !(deployed.deployment() instanceof DefaultDeployment deployment
+          && OPTIONS.get(deployment) instanceof Unlisted);
+    }
+
+    private static Context anyContext(Object deployed) {
+      return ((DeploymentContext) deployed).deployment().contexts().iterator().next();
     }
   }
 }

@@ -28,6 +28,7 @@ public final class Platform {
           "Deployments",
           "DirectMessage",
           "EventBusTls",
+          "EventLoopShares",
           "Interceptors",
           "MessageSpans",
           "Registrations",

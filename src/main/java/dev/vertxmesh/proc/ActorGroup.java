@@ -171,7 +171,8 @@ final class ActorGroup implements Recipients, SpawnedActors.Listener {
    * Whether the stop is finished: each spawn has released all its ranks, or has a stuck singleton.
    */
   boolean isDone() {
-    return spawns.stream().allMatch(spawn -> spawn.isAllReleased() || spawn.gates().isStuck());
+    return spawns.stream()
+        .allMatch(spawn -> spawn.isAllReleased() || spawn.gates().isStuck() || spawn.isClosing());
   }
 
   boolean isStuck() {
@@ -276,6 +277,38 @@ final class ActorGroup implements Recipients, SpawnedActors.Listener {
     spawn.deploy();
   }
 
+  /**
+   * Starts the first actors of a shared deployment, on any thread, before any other use of this
+   * group. They may run before {@code adopt} does, on the agent's context.
+   */
+  void startAhead(SpawnActors command, ActorType type, Runnable adopt) {
+    SpawnedActors spawn = new SpawnedActors(agent, new Spawn(command, type), this);
+    Runnable observe = spawn.deployAhead();
+    agent
+        .context()
+        .runOnContext(
+            turn -> {
+              adopt.run();
+              spawns.add(spawn);
+              promote(spawn, command);
+              observe.run();
+            });
+  }
+
+  /** Drains and stops the broken actors whose successors run. */
+  private void retireBroken() {
+    for (SpawnedActors spawn : List.copyOf(spawns)) {
+      Ranks replaced =
+          Ranks.of(
+              spawn.broken().minus(spawn.current()).stream().filter(this::isRunning).toArray());
+      if (!replaced.isEmpty()) {
+        Duration deadline = agent.settings().get(MeshSettings.ACTOR_STOP_TIMEOUT);
+        spawn.stop(
+            replaced, Stop.graceful(Stop.requested("it was replaced"), deadline), Ranks.none());
+      }
+    }
+  }
+
   private void promote(SpawnedActors successor, SpawnActors request) {
     spawns.forEach(spawn -> spawn.replace(request.ranks()));
     successor.promote();
@@ -347,7 +380,9 @@ final class ActorGroup implements Recipients, SpawnedActors.Listener {
    */
   void requireStartable(SpawnActors command) {
     requireNewer(command);
-    Ranks alive = collect(spawn -> spawn.live(command.ranks().intersect(spawn.current())));
+    Ranks alive =
+        collect(
+            spawn -> spawn.live(command.ranks().intersect(spawn.current())).minus(spawn.broken()));
     if (!alive.isEmpty()) {
       throw ErrorCode.CONFLICT.because(
           "an earlier incarnation of ranks %s of %s still runs; stop it first"
@@ -511,6 +546,7 @@ final class ActorGroup implements Recipients, SpawnedActors.Listener {
   }
 
   private void reportChanges() {
+    retireBroken();
     Ranks changed = changes.orElseGet(Ranks::builder).build();
     changes = Optional.empty();
     waiters.changed(mesh);

@@ -9,10 +9,12 @@ import dev.vertxmesh.proc.delivery.ActorRouter;
 import dev.vertxmesh.proc.intercept.ActorType;
 import dev.vertxmesh.protocol.ActionConsumer.Ack;
 import dev.vertxmesh.protocol.ActorAddress;
+import dev.vertxmesh.protocol.Addresses;
 import dev.vertxmesh.protocol.AgentMessages.GetStates.Renewal;
 import dev.vertxmesh.protocol.AgentMessages.StateReport;
 import dev.vertxmesh.protocol.AgentMessages.StopRanks;
 import dev.vertxmesh.protocol.AgentMessages.WaitStatus;
+import dev.vertxmesh.protocol.ControllerMessages.SpawnMesh;
 import dev.vertxmesh.protocol.ErrorCode;
 import dev.vertxmesh.protocol.ProcMessages.DescribeProc;
 import dev.vertxmesh.protocol.ProcMessages.ProcState.Traffic;
@@ -156,11 +158,47 @@ final class ActorHost implements ActorGroup.Listener {
   }
 
   /** Starts actors beside their predecessors, and completes when they have taken over. */
-  Future<Ack> replace(SpawnActors spawn) {
-    if (offers.isPresent()) {
+  Future<Ack> replace(SpawnActors request) {
+    SpawnActors spawn =
+        offers
+            .filter(own -> request.staysAvailable())
+            .map(own -> own.require(request).localize(request))
+            .orElse(request);
+    if (offers.isPresent() && !spawn.staysAvailable()) {
       throw ErrorCode.FORBIDDEN.because("offered verticles never run beside their predecessors");
     }
     return accept(spawn, type -> adopt(groupFor(spawn), spawn).replace(spawn, type).map(Ack.YES));
+  }
+
+  /** Starts the actors that the controller of {@code offer} will request first. Thread-safe. */
+  void startAhead(OfferedVerticle offer, long epoch) {
+    SpawnMesh spec = offer.spec();
+    SpawnActors spawn =
+        spec.spawnActors(
+            epoch,
+            Addresses.controller(spec.mesh()),
+            Duration.ZERO,
+            spec.extent(),
+            Ranks.range(0, spec.extent().ranks()),
+            1,
+            Optional.empty());
+    ActorGroup group = new ActorGroup(agent, spec.mesh(), epoch, router, this);
+    group.startAhead(
+        spawn,
+        offer.type(),
+        () -> {
+          offers.orElseThrow().add(offer);
+          groups.put(spec.mesh(), group);
+        });
+  }
+
+  /** Drops the offer and the states of a mesh that has no controller any more. */
+  void forget(String mesh) {
+    offers.orElseThrow().remove(mesh);
+    Optional.ofNullable(groups.remove(mesh)).ifPresent(ActorGroup::stopReports);
+    Optional.ofNullable(removalTimers.remove(mesh)).ifPresent(agent.vertx()::cancelTimer);
+    leases.release(mesh);
+    checkEnd();
   }
 
   private Future<Ack> accept(SpawnActors spawn, Function<ActorType, Future<Ack>> start) {
@@ -257,6 +295,10 @@ final class ActorHost implements ActorGroup.Listener {
     ActorGroup group = groups.get(spawn.mesh());
     renew(group, spawn.controller(), spawn.lease());
     group.reportTo(spawn.controller());
+    if (spawn.staysAvailable()) {
+      // The actors may have started before their controller.
+      group.onChange(spawn.ranks());
+    }
     return Ack.YES;
   }
 

@@ -7,11 +7,13 @@ import dev.vertxmesh.model.RankTable;
 import dev.vertxmesh.model.RankTable.Cell;
 import dev.vertxmesh.model.Ranks;
 import dev.vertxmesh.model.Status;
+import dev.vertxmesh.proc.lifecycle.Handover;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.TreeMap;
 import java.util.stream.Stream;
 
 /**
@@ -23,6 +25,9 @@ public final class ActorStates {
   private final int first;
   private final RankTable table;
   private MeshEvent[] events = new MeshEvent[0];
+
+  /** The terminations that were reported while the actor kept running, by rank. */
+  private final Map<Integer, MeshEvent> writtenOff = new TreeMap<>();
 
   /** The states of {@code count} actors that are about to start in that incarnation. */
   public ActorStates(int first, int count, long incarnation) {
@@ -50,6 +55,42 @@ public final class ActorStates {
     }
     ended.stream().forEach(rank -> events[rank - first] = event);
     return ended;
+  }
+
+  /**
+   * Makes ranks count as terminated for their controller, but leaves their states unchanged.
+   * Returns those for which that is new.
+   */
+  Ranks writeOff(Ranks ranks, MeshEvent event) {
+    Ranks added = ranks.minus(Handover.ranksOf(writtenOff));
+    added.stream().forEach(rank -> writtenOff.put(rank, event));
+    return added;
+  }
+
+  Ranks writtenOffAndServing() {
+    return Ranks.of(
+        Handover.ranksOf(writtenOff).stream()
+            .filter(rank -> !status(rank).isTerminating())
+            .toArray());
+  }
+
+  /** As {@link #report}, with the ranks that are written off as terminated. */
+  List<RankReport> reportToController(Ranks ranks) {
+    if (writtenOff.isEmpty()) {
+      return report(ranks);
+    }
+    Ranks ended = ranks.intersect(Handover.ranksOf(writtenOff));
+    List<RankReport> reports = report(ranks.minus(ended));
+    for (int rank : ended.stream().toArray()) {
+      MeshEvent end = writtenOff.get(rank);
+      long incarnation = table.get(rank - first).incarnation();
+      reports.add(
+          new RankReport(
+              Ranks.of(rank),
+              new ResourceState(
+                  end.status(), incarnation, ResourceState.LAST_GENERATION, Optional.of(end))));
+    }
+    return reports;
   }
 
   private static Cell moved(Cell stored, Status next) {

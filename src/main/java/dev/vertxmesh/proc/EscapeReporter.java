@@ -8,6 +8,7 @@ import dev.vertxmesh.model.RankReport;
 import dev.vertxmesh.model.RankReport.ResourceState;
 import dev.vertxmesh.model.Ranks;
 import dev.vertxmesh.model.Status;
+import dev.vertxmesh.proc.intercept.SharedDeployment;
 import dev.vertxmesh.protocol.Action;
 import dev.vertxmesh.protocol.AgentMessages.StateReport;
 import dev.vertxmesh.protocol.ProcMessages.SpawnActors;
@@ -53,6 +54,17 @@ final class EscapeReporter {
   EscapeReporter(AgentContext agent, Spawn spawn) {
     this.agent = agent;
     this.spawn = spawn;
+    // The first instances of a deployment start before their controller.
+    spawn
+        .type()
+        .deployment()
+        .map(SharedDeployment::controlled)
+        .filter(controlled -> !controlled.isComplete())
+        .ifPresent(
+            controlled -> {
+              throttled = true;
+              controlled.onSuccess(started -> agent.context().runOnContext(turn -> sendReport()));
+            });
   }
 
   void add(int rank, Cause cause) {

@@ -37,6 +37,7 @@ import dev.vertxmesh.protocol.ApplicationMetrics;
 import dev.vertxmesh.protocol.ErrorCode;
 import dev.vertxmesh.protocol.EventBusClient;
 import dev.vertxmesh.protocol.HostMessages.HangReport;
+import dev.vertxmesh.protocol.InternalMessages;
 import dev.vertxmesh.protocol.Json;
 import dev.vertxmesh.protocol.ProcMessages.DescribeProc;
 import dev.vertxmesh.protocol.ProcMessages.Examination;
@@ -58,7 +59,9 @@ import dev.vertxmesh.serving.ThreadDumper;
 import dev.vertxmesh.settings.MeshSettings;
 import dev.vertxmesh.settings.MeshSettings.HangAction;
 import dev.vertxmesh.settings.Settings;
+import dev.vertxmesh.settings.SettingsLayer;
 import io.vertx.core.Completable;
+import io.vertx.core.Context;
 import io.vertx.core.Future;
 import io.vertx.core.Promise;
 import io.vertx.core.Vertx;
@@ -68,6 +71,7 @@ import java.net.UnknownHostException;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.function.Consumer;
 import java.util.function.Function;
@@ -85,6 +89,8 @@ import org.slf4j.event.Level;
 public final class ProcAgent extends AgentVerticle {
 
   private static final Logger LOG = StderrLogging.logger(ProcAgent.class);
+
+  private static final long INTERCEPTOR_CHECK_MS = 1000;
 
   private final Function<JsonObject, Options> optionsOf;
   private final Function<Vertx, ProcRegistration> directories;
@@ -190,13 +196,42 @@ public final class ProcAgent extends AgentVerticle {
         Optional.empty());
   }
 
-  @Override
-  protected Future<?> start() {
-    options = optionsOf.apply(config());
-    directory = directories.apply(vertx);
+  /**
+   * Creates the agent of {@code Mesh.deployVerticle}, which can {@linkplain #startAhead start
+   * actors} before it is deployed. It leaves blocked threads to Vert.x. This is not a part of the
+   * API.
+   *
+   * @param context on the event loop of the agents
+   */
+  public static ProcAgent forDeployments(String proc, Settings settings, Context context) {
+    Settings patient =
+        settings.with(SettingsLayer.commandLine(Map.of(MeshSettings.HANG_TIMEOUT.name(), "0s")));
+    ProcAgent agent = of(proc, patient, new OfferedVerticles(Optional.empty()));
+    agent.vertx = context.owner();
+    agent.context = context;
+    agent.options = agent.optionsOf.apply(JsonObject.of());
+    agent.assemble(true);
+    return agent;
+  }
+
+  /**
+   * Starts the verticles of a deployment before their controller. From any thread. This is not a
+   * part of the API.
+   */
+  public void startAhead(OfferedVerticle offer, long epoch) {
+    actors.startAhead(offer, epoch);
+  }
+
+  /** Forgets an undeployed mesh. From any thread. This is not a part of the API. */
+  public void forget(String mesh) {
+    context.runOnContext(turn -> actors.forget(mesh));
+  }
+
+  /** Creates the parts that run actors, which need neither the registry nor an address. */
+  private void assemble(boolean forDeployments) {
     Settings settings = options.settings();
     settings.warnings().forEach(LOG::warn);
-    if (Contexts.isOnlyLoop(vertx)) {
+    if (!forDeployments && Contexts.isOnlyLoop(vertx)) {
       LOG.warn(
           "proc {}: this Vertx has one event loop: an actor that blocks it blocks the whole proc;"
               + " give VertxOptions an event loop pool of 2 or more",
@@ -215,7 +250,7 @@ public final class ProcAgent extends AgentVerticle {
     AgentContext agent =
         new AgentContext(
             vertx,
-            new SupervisedVertx(vertx),
+            new SupervisedVertx(vertx, forDeployments),
             context,
             settings,
             proc(),
@@ -248,6 +283,19 @@ public final class ProcAgent extends AgentVerticle {
       fatalError.future().onSuccess(error -> shutDownWithoutReports(error, limit));
     }
     removeFailureListener = ActorFailures.of(vertx).listen(this::onReportedFailure);
+  }
+
+  @Override
+  protected Future<?> start() {
+    options = optionsOf.apply(config());
+    directory = directories.apply(vertx);
+    Settings settings = options.settings();
+    if (actors == null) {
+      assemble(false);
+    }
+    // An idle proc sends nothing, so it would not notice an interceptor on an injected event bus.
+    vertx.setPeriodic(INTERCEPTOR_CHECK_MS, tick -> InternalMessages.filterInterceptors(vertx));
+    Inboxes inboxes = Inboxes.of(vertx);
     Contexts.onClose(vertx, this::onClose);
     links = new InboundLinks(vertx, actors.router());
     Duration askTimeout = settings.get(MeshSettings.ASK_TIMEOUT);
@@ -312,7 +360,8 @@ public final class ProcAgent extends AgentVerticle {
   private void onReportedFailure(String address, Throwable failure) {
     ActorAddress actor = ActorAddress.parse(address);
     if (Caller.current().orElse(null) instanceof SupervisedActor caller
-        && caller.address().equals(address)) {
+        && caller.address().equals(address)
+        && !caller.staysAvailable()) {
       caller.gate().close();
     }
     // An escalation arrives in a message of the mesh, which is not the actor's input.
@@ -580,7 +629,7 @@ public final class ProcAgent extends AgentVerticle {
   private void onClose(Completable<Void> completion) {
     Optional<String> caller = ActorAddress.of(Vertx.currentContext());
     Duration limit = options.settings().get(MeshSettings.ACTOR_STOP_TIMEOUT);
-    if (caller.isPresent()) {
+    if (caller.isPresent() && Caller.current().filter(Caller::staysAvailable).isEmpty()) {
       ActorAddress actor = ActorAddress.parse(caller.get());
       String message = actor.mesh() + "[" + actor.rank() + "] has closed the Vertx of its proc";
       exitCause = Optional.of(Cause.of(DetectedBy.PROCESS_EXIT, message));

@@ -33,6 +33,10 @@ record Spawn(SpawnActors request, ActorType type, ActorAddresses addresses) {
     return request.startsFirst();
   }
 
+  boolean staysAvailable() {
+    return type.deployment().isPresent();
+  }
+
   DeploymentOptions options(int rank) {
     ThreadingModel threading =
         switch (request.threading()) {
@@ -40,7 +44,7 @@ record Spawn(SpawnActors request, ActorType type, ActorAddresses addresses) {
           case WORKER -> ThreadingModel.WORKER;
           case VIRTUAL_THREAD -> ThreadingModel.VIRTUAL_THREAD;
         };
-    return new DeploymentOptions()
+    return new DeploymentOptions(type.options())
         .setConfig(config(rank))
         .setClassLoader(type.loader())
         .setThreadingModel(threading);

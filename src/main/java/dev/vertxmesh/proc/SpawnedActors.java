@@ -13,6 +13,7 @@ import dev.vertxmesh.model.Vocabulary;
 import dev.vertxmesh.platform.Contexts;
 import dev.vertxmesh.proc.intercept.Drain;
 import dev.vertxmesh.proc.intercept.Gate;
+import dev.vertxmesh.proc.intercept.SharedDeployment;
 import dev.vertxmesh.proc.intercept.SpawnEndpoints;
 import dev.vertxmesh.proc.watchdog.EventLoopMonitor;
 import dev.vertxmesh.protocol.ErrorCode;
@@ -68,6 +69,9 @@ final class SpawnedActors implements SupervisedActor.Supervisor {
 
   /** The ranks that are stopping and have not answered all asks. */
   private Ranks answering = Ranks.none();
+
+  /** Whether these actors have started before their controller, which cannot retry that start. */
+  private boolean startedAhead;
 
   /** The cause of a stop. Its ranks share one event, so that they are reported together. */
   private static final class StopRequest {
@@ -153,7 +157,7 @@ final class SpawnedActors implements SupervisedActor.Supervisor {
   }
 
   List<RankReport> report(Ranks ranks) {
-    return states.report(ranks.intersect(current));
+    return states.reportToController(ranks.intersect(current));
   }
 
   Ranks live(Ranks ranks) {
@@ -218,7 +222,22 @@ final class SpawnedActors implements SupervisedActor.Supervisor {
     return allRunning.future();
   }
 
+  /**
+   * Gives the first actors to their shared deployment, on any thread.
+   *
+   * @return what the agent must run in place of {@link #deploy()}
+   */
+  Runnable deployAhead() {
+    startedAhead = true;
+    List<Future<String>> starts = ranks().stream().mapToObj(this::deploy).toList();
+    return () -> Batch.run(agent, ranks(), rank -> starts.get(rank - first), this::onDeployed);
+  }
+
   private Future<String> deploy(int rank) {
+    if (spawn.staysAvailable()) {
+      SupervisedActor actor = new SupervisedActor(agent, spawn, rank, this);
+      return onAgent(shared().deploy(rank, address(rank), actor, gate(rank)).map(address(rank)));
+    }
     agent.loops().avoidBlockedLoops();
     return agent
         .vertx()
@@ -245,9 +264,10 @@ final class SpawnedActors implements SupervisedActor.Supervisor {
         continue;
       }
       Future<?> ready = endpoints.ready(rank);
-      if (ready.succeeded()) {
+      if (ready.succeeded() || startedAhead) {
         running.add(rank);
-      } else {
+      }
+      if (!ready.succeeded()) {
         ready.onComplete(done -> onAgent(() -> onReady(rank, done.cause())));
       }
     }
@@ -260,6 +280,9 @@ final class SpawnedActors implements SupervisedActor.Supervisor {
     if (states.status(rank) == Status.STOPPING && closesGates(stopRequests[rank - first].cause)) {
       // The stop has interrupted the start, so it is the real cause.
       markTerminated(Ranks.of(rank), stopRequests[rank - first].stopped());
+    } else if (startedAhead || isClosing()) {
+      // The whole deployment is being undeployed, and its caller gets the failure.
+      markTerminated(Ranks.of(rank), stopped(Ranks.of(rank), Stop.requested("it is undeployed")));
     } else {
       fail(rank, thrown(DetectedBy.START, failure), failure);
     }
@@ -268,7 +291,7 @@ final class SpawnedActors implements SupervisedActor.Supervisor {
   private void onReady(int rank, Throwable failure) {
     if (failure == null) {
       onRunning(Ranks.of(rank));
-    } else if (states.status(rank) == Status.INITIALIZING) {
+    } else if (states.status(rank) == Status.INITIALIZING || startedAhead) {
       fail(rank, thrown(DetectedBy.START, failure), failure);
     }
   }
@@ -279,7 +302,7 @@ final class SpawnedActors implements SupervisedActor.Supervisor {
     notifyChange(running);
     agent.log().started(spawn, running);
     if (states.isAllRunning() && allRunning.tryComplete()) {
-      if (spawn.startsFirst() || spawn.service().isPresent()) {
+      if ((spawn.startsFirst() && !spawn.staysAvailable()) || spawn.service().isPresent()) {
         agent.loops().watchHolds();
       }
     }
@@ -341,6 +364,9 @@ final class SpawnedActors implements SupervisedActor.Supervisor {
   }
 
   void onReportedFailure(int rank, Throwable failure, boolean byInput) {
+    if (startedAhead && shared().failStart(rank, address(rank), failure)) {
+      return;
+    }
     fail(rank, thrown(DetectedBy.SELF, failure).byInput(byInput), failure);
   }
 
@@ -367,7 +393,12 @@ final class SpawnedActors implements SupervisedActor.Supervisor {
       LOG.debug("{} failed after it had stopped: {}", subject.name(), cause.message());
       return;
     }
-    markTerminated(failed, MeshEvent.ended(subject, Status.FAILED, cause, Instant.now()));
+    MeshEvent event = MeshEvent.ended(subject, Status.FAILED, cause, Instant.now());
+    if (survives(rank, cause)) {
+      onBroken(rank, event, failure);
+      return;
+    }
+    markTerminated(failed, event);
     onAgent(
         () -> {
           agent.log().failed(spawn, rank, cause, failure);
@@ -384,6 +415,10 @@ final class SpawnedActors implements SupervisedActor.Supervisor {
    * @param withOpenAsks the ranks with unanswered asks
    */
   void stop(Ranks ranks, Stop requested, Ranks withOpenAsks) {
+    if (isClosing()) {
+      notifyChange(states.writeOff(live(ranks), stopped(ranks, requested.cause())));
+      return;
+    }
     Stop stop =
         spawn
             .service()
@@ -522,11 +557,14 @@ final class SpawnedActors implements SupervisedActor.Supervisor {
               undeployRequested[rank - first] = true;
               deployed.add(rank);
             });
-    Batch.<Void>run(
-        agent,
-        deployed.build(),
-        rank -> agent.vertx().undeploy(deployments[rank - first]),
-        this::onUndeployed);
+    Batch.<Void>run(agent, deployed.build(), this::undeployOne, this::onUndeployed);
+  }
+
+  private Future<Void> undeployOne(int rank) {
+    String id = deployments[rank - first];
+    return spawn.staysAvailable()
+        ? onAgent(shared().undeploy(rank, id).<Void>mapEmpty())
+        : agent.vertx().undeploy(id);
   }
 
   /** Takes terminated actors out of service, which Vert.x would do only after their stop(). */
@@ -596,7 +634,8 @@ final class SpawnedActors implements SupervisedActor.Supervisor {
   private void undeployedItself(int rank, Future<?> stopped) {
     Ranks self = states.move(Ranks.of(rank), Status.STOPPING);
     if (!self.isEmpty()) {
-      recordStopCause(self, Cause.of(DetectedBy.SELF, "it undeployed itself"));
+      String reason = spawn.staysAvailable() ? "it was undeployed" : "it undeployed itself";
+      recordStopCause(self, Cause.of(DetectedBy.SELF, reason));
       notifyChange(self);
       stopped.onSuccess(
           done -> onAgent(() -> markTerminated(self, stopRequests[rank - first].stopped())));
@@ -614,7 +653,54 @@ final class SpawnedActors implements SupervisedActor.Supervisor {
     agent.context().runOnContext(turn -> task.run());
   }
 
+  private <T> Future<T> onAgent(Future<T> outcome) {
+    return Contexts.future(agent.context(), outcome::onComplete);
+  }
+
+  // Actors that stay available
+
+  private SharedDeployment shared() {
+    return spawn.type().deployment().orElseThrow();
+  }
+
+  /** Whether Vert.x is undeploying these actors, so that the agent leaves them alone. */
+  boolean isClosing() {
+    return spawn.staysAvailable() && shared().isClosing();
+  }
+
+  /**
+   * Whether an actor keeps serving after a failure, which is neither that of a successor's start
+   * nor that of a stop.
+   */
+  private boolean survives(int rank, Cause failure) {
+    boolean starting =
+        states.status(rank) == Status.INITIALIZING || failure.learned() == DetectedBy.START;
+    return spawn.staysAvailable()
+        && (startedAhead || !starting)
+        && failure.learned() != DetectedBy.REQUEST;
+  }
+
+  /** Has the controller replace an actor that keeps serving. Its further failures are warnings. */
+  private void onBroken(int rank, MeshEvent event, Throwable failure) {
+    if (states.status(rank) == Status.STOPPING || broken().contains(rank)) {
+      agent.log().threw(spawn, rank, event.cause(), failure);
+      escapes.add(rank, event.cause());
+    } else {
+      notifyChange(states.writeOff(Ranks.of(rank), event));
+      agent.log().failed(spawn, rank, event.cause(), failure);
+    }
+  }
+
+  /** The ranks that are reported as terminated, but serve until their successors run. */
+  Ranks broken() {
+    return states.writtenOffAndServing();
+  }
+
   // Reporting
+
+  private MeshEvent stopped(Ranks ranks, Cause cause) {
+    return MeshEvent.ended(spawn.subject(ranks), Status.STOPPED, cause, Instant.now());
+  }
 
   private void markTerminated(Ranks ranks, MeshEvent event) {
     Ranks ended = states.terminate(ranks, event);

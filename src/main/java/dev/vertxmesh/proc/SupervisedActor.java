@@ -9,6 +9,7 @@ import dev.vertxmesh.proc.intercept.Listeners;
 import dev.vertxmesh.proc.intercept.SpawnEndpoints;
 import dev.vertxmesh.proc.intercept.SupervisedVertx;
 import dev.vertxmesh.protocol.ActorAddress;
+import dev.vertxmesh.protocol.OfferKind;
 import dev.vertxmesh.protocol.service.ServiceDefinition;
 import dev.vertxmesh.runtime.AgentMetrics;
 import dev.vertxmesh.serving.Recorder;
@@ -100,9 +101,19 @@ final class SupervisedActor implements Deployable, Caller {
   }
 
   @Override
+  public boolean staysAvailable() {
+    return spawn.staysAvailable();
+  }
+
+  @Override
+  public boolean staysInThisJvm() {
+    return spawn.request().type().equals(OfferKind.SUPERVISED.type());
+  }
+
+  @Override
   public Optional<String> portGroup() {
     String group = agent.settings().get(MeshSettings.CLUSTER_NAME) + "/" + spawn.request().mesh();
-    return startsFirst() ? Optional.of(group) : Optional.empty();
+    return startsFirst() && !staysAvailable() ? Optional.of(group) : Optional.empty();
   }
 
   @Override
@@ -120,8 +131,8 @@ final class SupervisedActor implements Deployable, Caller {
   /** Prepares the context of the actor, or of one of its children. */
   private void adopt(Context verticleContext) {
     SupervisedVertx.adopt(verticleContext, this);
-    // A service's config must stay unmodified, so the address is stored in the context instead.
-    if (isService()) {
+    // Their config must stay unmodified, so the address is stored in the context instead.
+    if (isService() || staysAvailable()) {
       verticleContext.put(ActorAddress.CONTEXT_KEY, address());
     }
   }
@@ -132,7 +143,7 @@ final class SupervisedActor implements Deployable, Caller {
 
   @Override
   public Future<?> deploy(Context deploymentContext) throws Exception {
-    context = Contexts.avoidEventBus(deploymentContext);
+    context = staysAvailable() ? deploymentContext : Contexts.avoidEventBus(deploymentContext);
     return SupervisedVertx.call(deploymentContext, context, this::start);
   }
 

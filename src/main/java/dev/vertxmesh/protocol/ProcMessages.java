@@ -550,6 +550,11 @@ public final class ProcMessages {
       return updateOrder.equals(Optional.of(UpdateOrder.START_FIRST));
     }
 
+    /** Whether these are verticles of {@code Mesh.deployVerticle}. */
+    public boolean staysAvailable() {
+      return startsFirst() && type.equals(OfferKind.SUPERVISED.type());
+    }
+
     /** Whether no instance may be abandoned, because it could then work beside its successor. */
     public boolean runsSingleton() {
       return OfferKind.of(type).map(OfferKind::failsOver).orElse(singleton.orElse(false));

@@ -30,6 +30,10 @@ record OfferedShape(MeshView mesh, List<Target> targets) implements MemberShape 
     return new Shape(extent, extent.ranks(), 1, List.of(), false, OfferKind.DIMENSION);
   }
 
+  static Shape onOneProc(Extent extent) {
+    return new Shape(extent, extent.ranks(), extent.ranks(), List.of(), false, OfferKind.DIMENSION);
+  }
+
   @Override
   public SavedMesh.Members save() {
     return new SavedMesh.Members(List.of(), targets, 0);
@@ -48,6 +52,9 @@ record OfferedShape(MeshView mesh, List<Target> targets) implements MemberShape 
 
   @Override
   public List<String> listing(Shape shape) {
+    if (!targets.isEmpty()) {
+      return List.of(targets.get(0).member().name());
+    }
     List<String> procs = new ArrayList<>(Collections.nCopies(shape.size(), ""));
     byProc()
         .forEach(

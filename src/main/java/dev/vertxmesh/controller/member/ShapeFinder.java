@@ -100,7 +100,10 @@ public final class ShapeFinder {
    */
   private Future<Found> offered() {
     lookup.requireAllowed(spec.extent());
-    Shape shape = OfferedShape.of(spec.extent());
+    Shape shape =
+        spec.members().isEmpty()
+            ? OfferedShape.of(spec.extent())
+            : OfferedShape.onOneProc(spec.extent());
     List<Target> own =
         spec.members().stream().map(proc -> Target.of(new Member(proc, "", "", 0, 1))).toList();
     return Future.succeededFuture(

@@ -4,6 +4,7 @@ import dev.vertxmesh.platform.Contexts;
 import dev.vertxmesh.protocol.service.ServiceDefinition;
 import dev.vertxmesh.runtime.QuorumFence.Tenure;
 import io.vertx.core.Deployable;
+import io.vertx.core.DeploymentOptions;
 import io.vertx.core.Future;
 import io.vertx.core.Promise;
 import io.vertx.core.Vertx;
@@ -22,16 +23,39 @@ import java.util.concurrent.Callable;
  *
  * @param service present if the actor runs the service of its proc
  * @param tenure present if the actor may work only while its JVM has quorum
+ * @param options the worker pool of its deployment
+ * @param deployment present if the actors have no Vert.x deployments of their own
  */
 public record ActorType(
     String name,
     ClassLoader loader,
     Callable<? extends Deployable> creator,
     Optional<ServiceDefinition> service,
-    Optional<Tenure> tenure) {
+    Optional<Tenure> tenure,
+    DeploymentOptions options,
+    Optional<SharedDeployment> deployment) {
 
   public ActorType(String name, ClassLoader loader, Callable<? extends Deployable> creator) {
-    this(name, loader, creator, Optional.empty(), Optional.empty());
+    this(
+        name,
+        loader,
+        creator,
+        Optional.empty(),
+        Optional.empty(),
+        new DeploymentOptions(),
+        Optional.empty());
+  }
+
+  /** The type of the verticles that {@code deployment} creates. */
+  public static ActorType deployedIn(SharedDeployment deployment, Class<?> type) {
+    return new ActorType(
+        type.getName(),
+        type.getClassLoader(),
+        DeployedInstance::currentVerticle,
+        Optional.empty(),
+        Optional.empty(),
+        new DeploymentOptions(),
+        Optional.of(deployment));
   }
 
   /** Asks the factories for the prefix of {@code name} in their order; empty if there is none. */
@@ -100,7 +124,16 @@ public record ActorType(
   }
 
   public ActorType asService(ServiceDefinition definition) {
-    return new ActorType(name, loader, creator, Optional.of(definition), tenure);
+    return new ActorType(
+        name, loader, creator, Optional.of(definition), tenure, options, deployment);
+  }
+
+  public ActorType inTenure(Optional<Tenure> current) {
+    return new ActorType(name, loader, creator, service, current, options, deployment);
+  }
+
+  public ActorType with(DeploymentOptions pool) {
+    return new ActorType(name, loader, creator, service, tenure, pool, deployment);
   }
 
   /** Creates a verticle, and rethrows any exception from its constructor. */

@@ -23,6 +23,14 @@ public interface Caller {
 
   boolean startsFirst();
 
+  /**
+   * Whether {@code Mesh.deployVerticle} has deployed it: it then serves until its successor runs.
+   */
+  boolean staysAvailable();
+
+  /** Whether it is supervised by the application's own JVM, and never moves. */
+  boolean staysInThisJvm();
+
   /** The name under which it shares ports with the actors of other procs, if it does. */
   Optional<String> portGroup();
 
@@ -43,7 +51,11 @@ public interface Caller {
   }
 
   static Optional<Caller> of(Context context) {
-    Deployable verticle = Deployments.verticleOf(context).orElse(null);
+    Deployable verticle =
+        DeployedInstance.of(context)
+            .map(DeployedInstance::actor)
+            .or(() -> Deployments.verticleOf(context))
+            .orElse(null);
     if (verticle instanceof Descendant child) {
       return child.actor();
     }

@@ -41,7 +41,9 @@ final class ChildVerticle implements Deployable, Caller.Descendant {
           }
 
           @Override
-          public void onDeployment(Context parent, Future<?> deployed) {
+          public void onDeployment(Context parent, Future<Context> deployed) {
+            DeployedInstance.of(parent)
+                .ifPresent(instance -> deployed.onSuccess(instance::addChild));
             Caller.of(parent)
                 .filter(Caller::startsFirst)
                 .ifPresent(actor -> actor.endpoints().awaitAtStart(deployed));
@@ -56,7 +58,8 @@ final class ChildVerticle implements Deployable, Caller.Descendant {
 
   @Override
   public Future<?> deploy(Context deploymentContext) throws Exception {
-    context = Contexts.avoidEventBus(deploymentContext);
+    context =
+        actor.staysAvailable() ? deploymentContext : Contexts.avoidEventBus(deploymentContext);
     actor.gate().onChildStart(context);
     context.exceptionHandler(reportToParent);
     return SupervisedVertx.call(

@@ -3,7 +3,6 @@ package dev.vertxmesh.proc.intercept;
 import dev.vertxmesh.platform.CloseHooks;
 import dev.vertxmesh.platform.Contexts;
 import dev.vertxmesh.proc.intercept.Proxies.Interceptor;
-import dev.vertxmesh.protocol.InternalMessages;
 import io.vertx.core.AbstractVerticle;
 import io.vertx.core.Context;
 import io.vertx.core.Deployable;
@@ -32,15 +31,13 @@ import java.util.concurrent.atomic.AtomicBoolean;
  */
 public final class SupervisedVertx {
 
-  private static final long INTERCEPTOR_CHECK_MS = 1000;
-
   private final Vertx supervised;
   private final Listeners listeners = new Listeners();
 
-  public SupervisedVertx(Vertx vertx) {
+  /** With {@code mayClose}, the actors may close {@code vertx}, as plain verticles may. */
+  public SupervisedVertx(Vertx vertx, boolean mayClose) {
     EventBus eventBus = SupervisedEventBus.of(vertx.eventBus());
-    // An idle proc sends nothing, so it would not notice an interceptor on an injected event bus.
-    vertx.setPeriodic(INTERCEPTOR_CHECK_MS, tick -> InternalMessages.filterInterceptors(vertx));
+
     ChildVerticle.superviseAll(Contexts.eventBus(vertx).owner());
     this.supervised =
         (Vertx)
@@ -52,7 +49,7 @@ public final class SupervisedVertx {
                       case "createHttpServer", "createNetServer", "httpServerBuilder" ->
                           supervise(method.invoke(vertx, arguments), enablesTls(arguments));
                       case "timer" -> timer(vertx, method, arguments);
-                      case "close" -> refuseClose();
+                      case "close" -> mayClose ? method.invoke(vertx, arguments) : refuseClose();
                       default -> method.invoke(vertx, arguments);
                     });
   }
