@@ -302,9 +302,7 @@ final class ActorGroup implements Recipients, SpawnedActors.Listener {
           Ranks.of(
               spawn.broken().minus(spawn.current()).stream().filter(this::isRunning).toArray());
       if (!replaced.isEmpty()) {
-        Duration deadline = agent.settings().get(MeshSettings.ACTOR_STOP_TIMEOUT);
-        spawn.stop(
-            replaced, Stop.graceful(Stop.requested("it was replaced"), deadline), Ranks.none());
+        retire(spawn, replaced, Optional.empty(), "it was replaced");
       }
     }
   }
@@ -366,12 +364,14 @@ final class ActorGroup implements Recipients, SpawnedActors.Listener {
   }
 
   private void retire(SpawnedActors spawn, SpawnActors request, String reason) {
+    retire(spawn, request.ranks(), request.stopDeadline(), reason);
+  }
+
+  private void retire(SpawnedActors spawn, Ranks ranks, Optional<Duration> limit, String reason) {
     Duration deadline =
-        request
-            .stopDeadline()
-            .orElseGet(() -> agent.settings().get(MeshSettings.ACTOR_STOP_TIMEOUT));
-    retireInboxes(spawn, request.ranks());
-    spawn.stop(request.ranks(), Stop.graceful(Stop.requested(reason), deadline), Ranks.none());
+        limit.orElseGet(() -> agent.settings().get(MeshSettings.ACTOR_STOP_TIMEOUT));
+    retireInboxes(spawn, ranks);
+    spawn.stop(ranks, Stop.graceful(Stop.requested(reason), deadline), Ranks.none());
   }
 
   /**

@@ -295,7 +295,6 @@ public final class ProcAgent extends AgentVerticle {
     }
     // An idle proc sends nothing, so it would not notice an interceptor on an injected event bus.
     vertx.setPeriodic(INTERCEPTOR_CHECK_MS, tick -> InternalMessages.filterInterceptors(vertx));
-    Inboxes inboxes = Inboxes.of(vertx);
     Contexts.onClose(vertx, this::onClose);
     links = new InboundLinks(vertx, actors.router());
     Duration askTimeout = settings.get(MeshSettings.ASK_TIMEOUT);
