@@ -81,7 +81,7 @@ public record RestartHistory(
   Verdict onInputFailure(Restart policy, String cause, long now) {
     RestartHistory recent = recent(policy, now);
     long count = recent.input.map(InputFailures::count).orElse(0L) + 1;
-    long refilledAt = Math.max(now, input.map(InputFailures::refilledAt).orElse(now)) + PACE;
+    long refilledAt = Math.max(now, recent.input.map(InputFailures::refilledAt).orElse(now)) + PACE;
     long delay = Math.max(0, refilledAt - now - BURST * PACE);
     return recent
         .with(recent.consecutive, Optional.of(new InputFailures(count, refilledAt, raisedAt())))

@@ -130,6 +130,15 @@ class RestartHistoryTest {
   }
 
   @Test
+  void windowWithoutAFailureAlsoResetsThePace() {
+    policy = policy.atMost(5, Duration.ofMillis(1));
+    for (int failure = 0; failure < 50; failure++) {
+      now += 2;
+      assertThat(failByInput().delay()).isZero();
+    }
+  }
+
+  @Test
   void badInputCountsTowardsTheLimit() {
     failTimes(4);
     assertThat(failByInput().reason()).isEqualTo("restart 5 of at most 5/1m");
