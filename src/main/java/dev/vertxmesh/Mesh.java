@@ -180,6 +180,26 @@ public final class Mesh implements Shareable {
   }
 
   /**
+   * Undoes this JVM's call of {@link #supervise}, {@link #spread} or {@link #singleton(String,
+   * Supplier)}, and releases the supplier. The verticles move to the other JVMs that have made the
+   * call. If there is none, they stop, and the name is free again.
+   *
+   * @return completed once they have moved or stopped; failed if this JVM has no such name
+   */
+  public Future<Void> withdraw(String name) {
+    return client.call(
+        () ->
+            ApplicationNode.of(client.vertx())
+                .withdraw(NameRules.require("name", name))
+                .recover(
+                    cause ->
+                        Future.failedFuture(
+                            new MeshException(
+                                "'" + name + "' was not withdrawn: " + cause.getMessage(),
+                                cause))));
+  }
+
+  /**
    * Hands this JVM's singletons and spread verticles over to the other JVMs, and gives up its vote.
    * {@code vertx.close()} and SIGTERM do so too, in any order. Call it before closing what those
    * verticles use, such as a database pool. Handles and supervised verticles keep working.

@@ -21,12 +21,12 @@ import io.vertx.core.Vertx;
 import io.vertx.core.shareddata.LocalMap;
 import io.vertx.core.shareddata.Shareable;
 import java.util.ArrayList;
-import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Function;
 import java.util.function.Supplier;
 
@@ -43,8 +43,13 @@ public final class ApplicationNode implements Shareable {
   /** The accepted offers, by the name that the application has given. */
   private final Map<String, SpawnMesh> accepted = new ConcurrentHashMap<>();
 
-  /** The latest call for each name. Calls for one name run in turn. */
-  private final Map<String, Future<?>> calls = new HashMap<>();
+  /** The latest unfinished call for each name. Calls for one name run in turn. */
+  private final Map<String, Future<?>> calls = new ConcurrentHashMap<>();
+
+  private final AtomicInteger registrations = new AtomicInteger();
+
+  /** Completes once the offers so far have reached the host, which needs them in their order. */
+  private Future<?> earlierOffers = Future.succeededFuture();
 
   private Optional<Future<?>> cleaner = Optional.empty();
   private Optional<Future<LocalSupervisor>> supervisor = Optional.empty();
@@ -105,14 +110,19 @@ public final class ApplicationNode implements Shareable {
       OfferedVerticle offer, Settings settings, Optional<Supplier<Future<Set<String>>>> nodes) {
     return accept(
         offer.spec(),
-        () ->
-            ApplicationHost.findMesh(Registry.ofCluster(vertx), offer.spec())
-                .map(found -> found.orElseGet(() -> MeshRecord.awaited(offer.spec())))
-                .compose(
-                    record ->
-                        host(settings, nodes)
-                            .compose(started -> started.offer(offer))
-                            .map(record)));
+        () -> {
+          Future<MeshRecord> found =
+              ApplicationHost.findMesh(Registry.ofCluster(vertx), offer.spec())
+                  .map(mesh -> mesh.orElseGet(() -> MeshRecord.awaited(offer.spec())));
+          Future<Future<Void>> submitted =
+              earlierOffers
+                  .transform(done -> found)
+                  .compose(record -> Contexts.<VotingHost>on(context, () -> host(settings, nodes)))
+                  .map(started -> started.offer(offer));
+          // The future of the chain itself would retain the supplier.
+          earlierOffers = Future.future(next -> submitted.onComplete(done -> next.complete()));
+          return submitted.compose(offered -> offered).compose(offered -> found);
+        });
   }
 
   private Future<MeshRecord> accept(SpawnMesh spec, Supplier<Future<MeshRecord>> register) {
@@ -121,25 +131,53 @@ public final class ApplicationNode implements Shareable {
           "a host has launched this JVM, and already supervises its verticles. Deploy the verticle with vertx.deployVerticle, or run the application with `mesh deploy --standalone`");
     }
     String name = spec.offerKind().orElseThrow().offeredName(spec.mesh());
+    return inTurn(
+        name,
+        () -> {
+          String type = accepted.getOrDefault(name, spec).type();
+          if (!type.equals(spec.type())) {
+            throw nameConflict(name, type);
+          }
+          registrations.incrementAndGet();
+          return Future.succeededFuture()
+              .compose(begun -> register.get())
+              .andThen(
+                  done -> {
+                    if (done.succeeded()) {
+                      accepted.put(name, spec);
+                    }
+                    registrations.decrementAndGet();
+                  });
+        });
+  }
+
+  /** Takes back the offer with the name that the application has given. */
+  public Future<Void> withdraw(String name) {
+    return inTurn(
+        name,
+        () -> {
+          SpawnMesh spec = accepted.remove(name);
+          if (spec == null) {
+            throw ErrorCode.NOT_FOUND.because(
+                "this JVM has not passed that name to supervise, singleton or spread, or has withdrawn it already");
+          }
+          return spec.offerKind().orElseThrow().failsOver()
+              ? ifStarted(host, started -> started.withdraw(spec.mesh()))
+              : ifStarted(supervisor, started -> started.withdraw(spec.mesh()));
+        });
+  }
+
+  private <T> Future<T> inTurn(String name, Supplier<Future<T>> work) {
     return Contexts.on(
         context,
         () -> {
-          Future<MeshRecord> call =
-              calls
-                  .getOrDefault(name, Future.succeededFuture())
-                  .transform(
-                      earlier ->
-                          Contexts.<MeshRecord>on(
-                              context,
-                              () -> {
-                                String type = accepted.getOrDefault(name, spec).type();
-                                return type.equals(spec.type())
-                                    ? register.get()
-                                    : Future.failedFuture(nameConflict(name, type));
-                              }))
-                  .onSuccess(record -> accepted.put(name, spec));
+          Future<?> earlier = calls.get(name);
+          Future<T> call =
+              earlier == null
+                  ? work.get()
+                  : earlier.transform(done -> Contexts.<T>on(context, work));
           calls.put(name, call);
-          return call;
+          return call.andThen(done -> calls.remove(name, call));
         });
   }
 
@@ -209,7 +247,7 @@ public final class ApplicationNode implements Shareable {
           List<Future<List<String>>> parts = new ArrayList<>();
           supervisor.map(Future::result).ifPresent(part -> parts.add(part.problems(readiness)));
           host.map(Future::result).ifPresent(part -> parts.add(part.problems(readiness)));
-          if (readiness && !calls.values().stream().allMatch(Future::isComplete)) {
+          if (readiness && registrations.get() > 0) {
             parts.add(Future.succeededFuture(List.of("its verticles are starting")));
           }
           return Future.all(parts)

@@ -8,13 +8,19 @@ import dev.vertxmesh.proc.ProcAgent;
 import dev.vertxmesh.protocol.ControllerMessages.SpawnMesh;
 import dev.vertxmesh.registry.MeshRecord;
 import dev.vertxmesh.registry.Registry;
+import dev.vertxmesh.runtime.Deadlines;
+import dev.vertxmesh.runtime.Scheduler;
+import dev.vertxmesh.settings.MeshSettings;
 import dev.vertxmesh.settings.Settings;
 import io.vertx.core.Future;
 import io.vertx.core.Handler;
 import io.vertx.core.Vertx;
+import java.util.Collections;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 
 /**
@@ -29,6 +35,9 @@ final class LocalSupervisor {
   private final ProcAgent agent;
   private final Map<String, OwnedController> controllers = new ConcurrentHashMap<>();
 
+  /** The meshes in the order in which they were first offered. */
+  private final Set<String> order = Collections.synchronizedSet(new LinkedHashSet<>());
+
   LocalSupervisor(Vertx vertx, String proc, Settings settings) {
     this.vertx = vertx;
     this.settings = settings;
@@ -42,6 +51,7 @@ final class LocalSupervisor {
   /** Starts the verticle. If it runs already, the offer applies from its next restart. */
   Future<MeshRecord> supervise(OfferedVerticle offer, Handler<MeshEvent> owner) {
     offers.add(offer);
+    order.add(offer.spec().mesh());
     if (!controllers.containsKey(offer.spec().mesh())) {
       return spawn(offer.spec(), owner);
     }
@@ -71,9 +81,29 @@ final class LocalSupervisor {
                     : health.reasonsToRestart());
   }
 
-  /** Stops the meshes before Vert.x undeploys their verticles, which would count as failures. */
+  /** Stops a verticle, and forgets its supplier and its controller. */
+  Future<Void> withdraw(String mesh) {
+    OwnedController controller = controllers.get(mesh);
+    return (controller == null ? Future.succeededFuture() : controller.stop())
+        .andThen(
+            stopped -> {
+              controllers.remove(mesh);
+              order.remove(mesh);
+              offers.remove(mesh);
+            })
+        .mapEmpty();
+  }
+
+  /**
+   * Stops the meshes, in reverse order, before Vert.x undeploys their verticles, which would count
+   * as failures.
+   */
   Future<Void> stop() {
-    return Future.join(controllers.values().stream().map(OwnedController::stop).toList())
+    return Deadlines.stopInReverse(
+            Scheduler.of(vertx),
+            settings.get(MeshSettings.ACTOR_STOP_TIMEOUT),
+            List.copyOf(order),
+            this::withdraw)
         .mapEmpty();
   }
 }

@@ -2,6 +2,7 @@ package dev.vertxmesh.application;
 
 import dev.vertxmesh.artifact.Build;
 import dev.vertxmesh.controller.MeshSpawnService;
+import dev.vertxmesh.controller.stored.SavedMesh;
 import dev.vertxmesh.host.ApplicationHost;
 import dev.vertxmesh.host.state.HostAgentOptions;
 import dev.vertxmesh.host.state.HostRegistration;
@@ -163,7 +164,9 @@ final class VotingHost {
                 fence,
                 AgentMetrics.of(vertx),
                 spec -> MeshSpawnService.spawn(vertx, spec, settings, Optional.empty()),
-                quorum::forget),
+                quorum::forget,
+                mesh -> onContext(() -> agent.stopMesh(mesh, "its JVM no longer offers it")),
+                SavedMesh::desiredOf),
             record,
             proc,
             settings);
@@ -225,6 +228,12 @@ final class VotingHost {
           offers.add(offer);
           return host.offer(offer.spec());
         });
+  }
+
+  Future<Void> withdraw(String mesh) {
+    return onContext(() -> host.withdraw(mesh, settings.get(MeshSettings.CLEANUP_TIMEOUT)))
+        .andThen(done -> offers.remove(mesh))
+        .mapEmpty();
   }
 
   /** Why this JVM has no quorum; empty if it has, or has left. Thread-safe. */

@@ -45,6 +45,7 @@ import dev.vertxmesh.protocol.MeshState;
 import dev.vertxmesh.reconciler.Assignments;
 import dev.vertxmesh.reconciler.Change.Reason;
 import dev.vertxmesh.reconciler.Member;
+import dev.vertxmesh.reconciler.Observed.Host;
 import dev.vertxmesh.reconciler.Plan;
 import dev.vertxmesh.reconciler.Rollout;
 import dev.vertxmesh.reconciler.Shape;
@@ -510,10 +511,15 @@ final class ControlledMesh implements MeshLifecycle, PlanRunner.Listener {
     finder.close();
   }
 
-  /** The voters that offer this mesh; empty unless it runs in the JVMs of an application. */
+  /**
+   * The voters that accept ranks of this mesh; empty unless it runs in the JVMs of an application.
+   */
   List<String> offeringNodes() {
     return mesh.policy().direct()
-        ? members.observer().hosts().all().stream().map(host -> host.member().node()).toList()
+        ? members.observer().hosts().all().stream()
+            .filter(Host::accepting)
+            .map(host -> host.member().node())
+            .toList()
         : List.of();
   }
 

@@ -439,8 +439,8 @@ final class Controller {
       return Future.succeededFuture(Optional.empty());
     }
     // Of an application's JVMs, those that no longer offer the mesh may be leaving too.
-    return node.quorum()
-        .review()
+    // Their heartbeats keep the voters current, and a review would cost a query for each mesh.
+    return (isDirect() ? Future.succeededFuture() : node.quorum().review())
         .map(
             reviewed ->
                 successorAmong(controlled.offeringNodes())

@@ -1,6 +1,7 @@
 package dev.vertxmesh.controller;
 
 import dev.vertxmesh.controller.port.ControllerNode;
+import dev.vertxmesh.controller.port.RankCensus;
 import dev.vertxmesh.model.MeshEvent;
 import dev.vertxmesh.protocol.ControllerMessages.SpawnMesh;
 import dev.vertxmesh.protocol.MeshState;
@@ -14,6 +15,11 @@ import java.util.Optional;
 interface ControllerHost extends ControllerNode {
 
   LocalControllers controllers();
+
+  @Override
+  default RankCensus census() {
+    return controllers().census();
+  }
 
   /** Returns the cleaner of this node, which starts with these settings unless it is running. */
   OrphanCleaner orphans(Settings settings);

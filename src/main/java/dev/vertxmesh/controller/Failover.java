@@ -13,6 +13,7 @@ import dev.vertxmesh.registry.MeshRegistry;
 import dev.vertxmesh.registry.Quorum;
 import dev.vertxmesh.runtime.LocalHealth;
 import dev.vertxmesh.runtime.LocalHealthMonitor;
+import dev.vertxmesh.runtime.Pacer;
 import dev.vertxmesh.runtime.PeriodicTask;
 import dev.vertxmesh.runtime.Scheduler;
 import dev.vertxmesh.settings.MeshSettings;
@@ -42,12 +43,19 @@ final class Failover {
 
   private static final Logger LOG = LoggerFactory.getLogger(Failover.class);
 
+  /**
+   * How many sweeps of an application, which may have hundreds of meshes, read the registry at a
+   * time. Further requests share one sweep.
+   */
+  private static final int MAX_SWEEPS = 4;
+
   private final ControllerHost node;
   private final MeshRegistry registry;
   private final Settings settings;
   private final boolean application;
   private final LocalHealthMonitor health;
   private final PeriodicTask rounds;
+  private final Pacer takeovers;
   private final List<Registration> watches = new ArrayList<>();
   private final Map<String, Future<Void>> resuming = new HashMap<>();
   private final Set<String> blocked = new HashSet<>();
@@ -55,6 +63,8 @@ final class Failover {
   private final Set<String> foreign = new HashSet<>();
   private long retryTimer = Scheduler.NO_TIMER;
 
+  private int sweeps;
+  private boolean sweepDue;
   private boolean stopped;
 
   /** The JVM of an {@code application} recovers only offered meshes, and a host only the others. */
@@ -63,6 +73,7 @@ final class Failover {
     this.node = node;
     this.registry = node.registry();
     this.settings = settings;
+    this.takeovers = new Pacer(node.scheduler());
     this.health =
         new LocalHealthMonitor(
             node.scheduler(), "failover", LocalHealth.Limits.of(settings), (change, reason) -> {});
@@ -86,7 +97,10 @@ final class Failover {
     rounds.start();
     watches.add(registry.membership().watch(this::onMembership));
     watches.add(node.quorum().watch(this::sweep));
-    watches.add(registry.meshes().watch(this::onListed, removed -> {}));
+    watches.add(
+        registry
+            .meshes()
+            .watch(this::onListed, removed -> node.census().onUnlisted(removed.name())));
     return sweep().otherwiseEmpty();
   }
 
@@ -128,6 +142,7 @@ final class Failover {
    * registry.
    */
   private void onListed(MeshRecord mesh) {
+    node.census().onListed(mesh);
     if (!registry.membership().isPresent(mesh.node())) {
       sweep();
     }
@@ -142,17 +157,33 @@ final class Failover {
 
   /** Looks for meshes without a controller, or with one on a node that has left or is fenced. */
   Future<?> sweep() {
-    return node.quorum()
-        .review()
+    sweepDue = application && sweeps >= MAX_SWEEPS;
+    if (sweepDue) {
+      return Future.succeededFuture();
+    }
+    sweeps++;
+    return findLost()
+        .andThen(
+            found -> {
+              sweeps--;
+              if (sweepDue && !stopped) {
+                sweep();
+              }
+            })
+        .compose(this::recover)
+        .onFailure(failure -> LOG.warn("cannot fail over controllers: {}", failure.getMessage()));
+  }
+
+  private Future<List<MeshRecord>> findLost() {
+    return Future.succeededFuture()
+        .compose(begun -> node.quorum().review())
         .compose(reviewed -> registry.meshes().list())
+        .onSuccess(meshes -> node.census().onListed(registry.meshes().cached()))
         .compose(
             meshes ->
                 registry
                     .nodes()
-                    .compose(
-                        nodes ->
-                            recover(meshes.stream().filter(mesh -> isLost(mesh, nodes)).toList())))
-        .onFailure(failure -> LOG.warn("cannot fail over controllers: {}", failure.getMessage()));
+                    .map(nodes -> meshes.stream().filter(mesh -> isLost(mesh, nodes)).toList()));
   }
 
   private boolean isLost(MeshRecord mesh, Set<String> nodes) {
@@ -196,7 +227,7 @@ final class Failover {
     // After a freeze or a merge of this node, live nodes can appear to have left.
     return Future.join(
         lost.stream()
-            .filter(mesh -> !isForeign(mesh))
+            .filter(mesh -> !isForeign(mesh) && !(application && resuming.containsKey(mesh.name())))
             .filter(mesh -> isFenced(mesh) || health.maySeeDepartures())
             .map(this::recover)
             .toList());
@@ -317,15 +348,24 @@ final class Failover {
     if (resuming.putIfAbsent(mesh.name(), over.future()) != null) {
       return Future.succeededFuture();
     }
-    return registry
-        .meshes()
-        .get(mesh.name())
-        .<Void>compose(
-            current ->
-                current.filter(mesh::equals).isPresent() ? deploy(mesh) : Future.succeededFuture())
+    return takeovers
+        .run(() -> deployIfUnchanged(mesh))
         .onFailure(failure -> onFailed(mesh, failure))
         .onComplete(done -> resuming.remove(mesh.name()))
         .onComplete(over);
+  }
+
+  private Future<Void> deployIfUnchanged(MeshRecord mesh) {
+    return stopped
+        ? Future.succeededFuture()
+        : registry
+            .meshes()
+            .get(mesh.name())
+            .compose(
+                current ->
+                    current.filter(mesh::equals).isPresent()
+                        ? deploy(mesh)
+                        : Future.succeededFuture());
   }
 
   /**

@@ -1,5 +1,7 @@
 package dev.vertxmesh.controller;
 
+import dev.vertxmesh.controller.port.RankCensus;
+import dev.vertxmesh.runtime.Pacer;
 import dev.vertxmesh.runtime.Scheduler;
 import dev.vertxmesh.settings.MeshSettings;
 import dev.vertxmesh.settings.Settings;
@@ -17,11 +19,17 @@ import java.util.Set;
 final class LocalControllers implements Shareable {
 
   private final Scheduler scheduler;
+  private final RankCensus census;
   private final Map<String, Set<Controller>> byMesh = new HashMap<>();
   private final Map<Controller, Long> timers = new LinkedHashMap<>();
 
   LocalControllers(Scheduler scheduler) {
     this.scheduler = scheduler;
+    this.census = new RankCensus(scheduler);
+  }
+
+  RankCensus census() {
+    return census;
   }
 
   synchronized void add(String mesh, Controller controller) {
@@ -41,7 +49,9 @@ final class LocalControllers implements Shareable {
   synchronized Future<Void> undeployDirect() {
     List<Controller> direct =
         byMesh.values().stream().flatMap(Set::stream).filter(Controller::isDirect).toList();
-    return Future.join(direct.stream().map(Controller::undeploy).toList())
+    Pacer handovers = new Pacer(scheduler);
+    return Future.join(
+            direct.stream().map(one -> handovers.run(() -> one.undeploy().mapEmpty())).toList())
         .<Void>mapEmpty()
         .otherwiseEmpty();
   }

@@ -17,12 +17,16 @@ import dev.vertxmesh.protocol.Offer;
 import dev.vertxmesh.protocol.ReplyFailures;
 import dev.vertxmesh.protocol.ServiceMessages;
 import dev.vertxmesh.protocol.Transport;
+import dev.vertxmesh.reconciler.Desired;
+import dev.vertxmesh.registry.ControllerRecord;
 import dev.vertxmesh.registry.HostRecord;
 import dev.vertxmesh.registry.Membership.Registration;
 import dev.vertxmesh.registry.MeshRecord;
 import dev.vertxmesh.registry.MeshRegistry;
 import dev.vertxmesh.registry.Quorum;
 import dev.vertxmesh.runtime.AgentMetrics;
+import dev.vertxmesh.runtime.Deadlines;
+import dev.vertxmesh.runtime.Pacer;
 import dev.vertxmesh.runtime.PeriodicTask;
 import dev.vertxmesh.runtime.QuorumFence;
 import dev.vertxmesh.runtime.RegistrationKeeper;
@@ -58,6 +62,8 @@ public final class ApplicationHost {
    *
    * @param spawner spawns a resident mesh whose controller runs in this JVM
    * @param forgetter declares an unreachable host dead; false if there is none of that name
+   * @param stopper stops the verticles that a mesh has in this JVM
+   * @param desired reads the desired state from the record of a controller
    */
   public record Ports(
       Scheduler scheduler,
@@ -67,7 +73,9 @@ public final class ApplicationHost {
       QuorumFence fence,
       AgentMetrics metrics,
       Function<SpawnMesh, Future<?>> spawner,
-      Function<String, Future<Boolean>> forgetter) {}
+      Function<String, Future<Boolean>> forgetter,
+      Function<String, Future<?>> stopper,
+      Function<ControllerRecord, Desired> desired) {}
 
   private final Ports ports;
   private final HostRecord record;
@@ -75,9 +83,14 @@ public final class ApplicationHost {
   private final Endpoint queries;
   private final RegistrationKeeper keeper;
   private final PeriodicTask reviews;
+  private final Pacer pacer;
   private final Duration recheckInterval;
+  private final Duration orderedStopTime;
   private final Duration startedAt;
+
+  /** The meshes in the order in which they were first offered. */
   private final Map<String, OfferedMesh> meshes = new LinkedHashMap<>();
+
   private final List<Registration> watches = new ArrayList<>();
   private long sequence;
   private boolean drained;
@@ -111,6 +124,8 @@ public final class ApplicationHost {
         new PeriodicTask(
             scheduler, () -> scheduler.coalesced(REVIEW_INTERVAL), (due, now) -> review());
     this.recheckInterval = settings.get(MeshSettings.REGISTRY_RECONCILE_INTERVAL);
+    this.orderedStopTime = settings.get(MeshSettings.ACTOR_STOP_TIMEOUT);
+    this.pacer = new Pacer(scheduler);
     this.startedAt = scheduler.now();
   }
 
@@ -155,7 +170,7 @@ public final class ApplicationHost {
 
   /**
    * Offers this JVM to a mesh, which is spawned once there is quorum unless it exists. A repeated
-   * offer replaces the earlier one, and waits until a stopped mesh runs again.
+   * offer replaces the earlier one, and resumes the mesh if a command has stopped it.
    */
   public Future<Void> offer(SpawnMesh spec) {
     String name = spec.mesh();
@@ -163,11 +178,14 @@ public final class ApplicationHost {
       return Future.failedFuture(
           ErrorCode.CONFLICT.because("cannot offer '" + name + "': this JVM has left the mesh"));
     }
-    OfferedMesh mesh = new OfferedMesh(ports, spec, () -> offerFor(name), recheckInterval);
+    OfferedMesh mesh = new OfferedMesh(ports, pacer, spec, () -> offerFor(name), recheckInterval);
     Optional<OfferedMesh> earlier = Optional.ofNullable(meshes.put(name, mesh));
     earlier.ifPresent(OfferedMesh::close);
+    if (earlier.isPresent()) {
+      return mesh.resume().mapEmpty();
+    }
     mesh.review();
-    return earlier.isPresent() ? mesh.checked().mapEmpty() : Future.succeededFuture();
+    return Future.succeededFuture();
   }
 
   /** Finds the mesh that an offer would join, and fails if a mesh of another kind has the name. */
@@ -201,12 +219,17 @@ public final class ApplicationHost {
   }
 
   private Offer offerFor(String name) {
-    Optional<OfferedMesh> mesh = find(name).filter(any -> !leaving);
+    Optional<OfferedMesh> mesh = find(name).filter(one -> !one.isWithdrawn());
     Offer.Terms terms =
         new Offer.Terms(
             mesh.map(one -> one.spec().type()).orElse(""),
             mesh.map(one -> one.spec().extent().ranks()).orElse(1),
-            ports.fence().tenure().map(QuorumFence.Tenure::number).orElse(0L),
+            ports
+                .fence()
+                .tenure()
+                .filter(any -> mesh.filter(OfferedMesh::isClosed).isEmpty())
+                .map(QuorumFence.Tenure::number)
+                .orElse(0L),
             drained);
     return new Offer(
         record.name(),
@@ -223,7 +246,7 @@ public final class ApplicationHost {
    */
   private Future<HostStopped> onDrain(StopAll request) {
     drained = true;
-    return moveOut(request.reason(), request.deadline())
+    return Future.join(moveOut(request.reason(), request.deadline()).values().stream().toList())
         .map(new HostStopped(1, 1, 0))
         .recover(
             failure ->
@@ -255,14 +278,35 @@ public final class ApplicationHost {
   }
 
   /**
-   * Withdraws the offers, and succeeds once the ranks run elsewhere, cannot move, or {@code
-   * deadline} has passed. The proc agent must then stop whatever is left.
+   * Withdraws one offer, and completes once its ranks have moved or stopped. A mesh that no other
+   * JVM offers is deleted.
+   */
+  public Future<?> withdraw(String name, Duration deadline) {
+    OfferedMesh mesh = meshes.get(name);
+    if (mesh == null || leaving) {
+      return Future.succeededFuture();
+    }
+    return ports
+        .scheduler()
+        .within(deadline, "the spawn", mesh.close())
+        .transform(closed -> mesh.moveOut("its JVM has withdrawn it", deadline))
+        .transform(moved -> mesh.stopHere())
+        .eventually(mesh::freeName)
+        .andThen(done -> meshes.remove(name, mesh));
+  }
+
+  /**
+   * Withdraws the offers, and moves the ranks away. The meshes that cannot move then stop in
+   * reverse order, because a {@code stop()} may use those that were offered before. Succeeds at the
+   * {@code deadline} at the latest, when the proc agent must stop whatever is left.
    */
   public Future<?> leave(Duration deadline) {
     leaving = true;
     List<Future<?>> steps = new ArrayList<>();
     meshes.values().forEach(mesh -> steps.add(mesh.close()));
-    steps.add(moveOut("its JVM is leaving", deadline));
+    Map<OfferedMesh, Future<Void>> moves = moveOut("its JVM is leaving", deadline);
+    moves.forEach((mesh, move) -> move.onSuccess(moved -> mesh.withdraw()));
+    steps.add(Future.join(List.copyOf(moves.values())).transform(moved -> stopRemaining()));
     return ports
         .scheduler()
         .within(deadline, "the handover", Future.join(steps))
@@ -275,9 +319,25 @@ public final class ApplicationHost {
         .otherwiseEmpty();
   }
 
-  private Future<?> moveOut(String reason, Duration deadline) {
-    return Future.join(
-        meshes.values().stream().map(mesh -> mesh.moveOut(reason, deadline)).toList());
+  private Future<?> stopRemaining() {
+    List<OfferedMesh> remaining =
+        meshes.values().stream().filter(mesh -> !mesh.isWithdrawn()).toList();
+    return Deadlines.stopInReverse(
+        ports.scheduler(), orderedStopTime, remaining, OfferedMesh::stopHere);
+  }
+
+  /** Moves a few meshes at a time. All have begun once a quarter of the time has passed. */
+  private Map<OfferedMesh, Future<Void>> moveOut(String reason, Duration deadline) {
+    Scheduler scheduler = ports.scheduler();
+    Duration end = scheduler.now().plus(deadline);
+    Pacer batches = new Pacer(scheduler);
+    long timer = scheduler.after(deadline.dividedBy(4), batches::flush);
+    Map<OfferedMesh, Future<Void>> moves = new LinkedHashMap<>();
+    for (OfferedMesh mesh : meshes.values()) {
+      moves.put(mesh, batches.run(() -> mesh.moveOut(reason, end.minus(scheduler.now()))));
+    }
+    Future.join(List.copyOf(moves.values())).onComplete(done -> scheduler.cancel(timer));
+    return moves;
   }
 
   public Future<Void> stop() {

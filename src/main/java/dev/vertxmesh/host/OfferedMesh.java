@@ -6,13 +6,16 @@ import dev.vertxmesh.protocol.Addresses;
 import dev.vertxmesh.protocol.AgentMessages.GetStates;
 import dev.vertxmesh.protocol.AgentMessages.LeaveHost;
 import dev.vertxmesh.protocol.AgentMessages.StateReport;
+import dev.vertxmesh.protocol.ControllerMessages.MeshQuery;
 import dev.vertxmesh.protocol.ControllerMessages.RestartRanks;
 import dev.vertxmesh.protocol.ControllerMessages.SpawnMesh;
 import dev.vertxmesh.protocol.ErrorCode;
 import dev.vertxmesh.protocol.Offer;
 import dev.vertxmesh.protocol.Term;
+import dev.vertxmesh.reconciler.Desired;
 import dev.vertxmesh.registry.Membership.Registration;
 import dev.vertxmesh.registry.MeshRecord;
+import dev.vertxmesh.runtime.Pacer;
 import dev.vertxmesh.runtime.Scheduler;
 import dev.vertxmesh.settings.UserText;
 import io.vertx.core.Future;
@@ -35,6 +38,7 @@ final class OfferedMesh {
 
   private final ApplicationHost.Ports ports;
   private final Scheduler scheduler;
+  private final Pacer pacer;
   private final SpawnMesh spec;
   private final Supplier<Offer> offer;
   private final Duration recheckInterval;
@@ -48,18 +52,28 @@ final class OfferedMesh {
   private Duration checkDue;
   private Optional<Term> term = Optional.empty();
 
-  /** Whether the mesh has run since it was offered. Only a new offer revives a stopped mesh. */
+  /**
+   * Whether the mesh has run since it was offered. Only a new offer revives a mesh that was given
+   * up.
+   */
   private boolean hasRun;
 
+  /** Whether a repeated offer has yet to resume the mesh, in case a command has stopped it. */
+  private boolean resuming;
+
+  private boolean reviewQueued;
   private boolean closed;
+  private boolean withdrawn;
 
   OfferedMesh(
       ApplicationHost.Ports ports,
+      Pacer pacer,
       SpawnMesh spec,
       Supplier<Offer> offer,
       Duration recheckInterval) {
     this.ports = ports;
     this.scheduler = ports.scheduler();
+    this.pacer = pacer;
     this.spec = spec;
     this.offer = offer;
     this.recheckInterval = recheckInterval;
@@ -120,31 +134,58 @@ final class OfferedMesh {
     review();
   }
 
-  /** Sends whatever is due. */
+  /** Resumes the mesh if it is stopped, and completes after the first attempt. */
+  Future<?> resume() {
+    resuming = true;
+    sendDue();
+    return check.otherwiseEmpty();
+  }
+
+  /** Sends whatever is due, in its turn. */
   void review() {
-    if (closed || !ports.quorum().holds()) {
-      return;
+    if (!reviewQueued && (isAnnouncementDue() || isCheckDue())) {
+      reviewQueued = true;
+      pacer.run(this::sendDue);
     }
-    if (conflict.isEmpty() && !acknowledged.equals(Optional.of(offer.get().terms()))) {
-      announce();
+  }
+
+  private boolean isAnnouncementDue() {
+    return !closed && conflict.isEmpty() && !acknowledged.equals(Optional.of(offer.get().terms()));
+  }
+
+  private boolean isCheckDue() {
+    return !closed && check.isComplete() && scheduler.now().compareTo(checkDue) >= 0;
+  }
+
+  private Future<Void> sendDue() {
+    reviewQueued = false;
+    if (!ports.quorum().holds()) {
+      return Future.succeededFuture();
     }
-    if (check.isComplete() && scheduler.now().compareTo(checkDue) >= 0) {
-      checkDue = scheduler.now().plus(recheckInterval);
-      check =
-          ports
-              .registry()
-              .meshes()
-              .get(spec.mesh())
-              .compose(this::ensureExists)
-              .onFailure(
-                  failure -> {
-                    checkDue = scheduler.now();
-                    if (ErrorCode.BAD_REQUEST.matches(failure)) {
-                      conflict = Optional.of(failure.getMessage());
-                    }
-                    LOG.debug("mesh {} is not spawned yet", spec.mesh(), failure);
-                  });
-    }
+    return Future.join(
+            isAnnouncementDue() ? announce() : Future.succeededFuture(),
+            isCheckDue() ? check() : Future.succeededFuture())
+        .mapEmpty();
+  }
+
+  private Future<?> check() {
+    checkDue = scheduler.now().plus(recheckInterval);
+    check =
+        ports
+            .registry()
+            .meshes()
+            .get(spec.mesh())
+            .compose(this::ensureExists)
+            .onSuccess(exists -> resuming = false)
+            .onFailure(
+                failure -> {
+                  checkDue = scheduler.now();
+                  if (ErrorCode.BAD_REQUEST.matches(failure)) {
+                    conflict = Optional.of(failure.getMessage());
+                  }
+                  LOG.debug("mesh {} is not spawned yet", spec.mesh(), failure);
+                });
+    return check;
   }
 
   private Future<Void> announce() {
@@ -159,7 +200,8 @@ final class OfferedMesh {
     conflict = listed.flatMap(holder -> conflict(spec, holder));
     if (listed.filter(holder -> !holder.hasEnded()).isPresent()) {
       hasRun |= conflict.isEmpty();
-      return Future.succeededFuture();
+      // The registry may not show yet that a stop has completed.
+      return resuming && conflict.isEmpty() ? resumeIfStopped() : Future.succeededFuture();
     }
     return ports
         .registry()
@@ -174,14 +216,47 @@ final class OfferedMesh {
               if (stored
                   .filter(record -> hasRun || record.order().type().equals(spec.type()))
                   .isEmpty()) {
+                // Even if this spawn loses a race, any stop is now later than the offer.
+                resuming = false;
                 return ports.spawner().apply(spec).onSuccess(spawned -> hasRun = true).mapEmpty();
               }
-              return hasRun || listed.isEmpty() ? Future.succeededFuture() : revive();
+              Desired desired = ports.desired().apply(stored.orElseThrow());
+              if (desired.terminating()) {
+                return Future.failedFuture("its predecessor is being deleted");
+              }
+              return (hasRun && !resuming) || listed.isEmpty()
+                  ? Future.succeededFuture()
+                  : revive(desired);
             });
   }
 
-  private Future<Void> revive() {
-    RestartRanks restart = new RestartRanks(spec.mesh(), Ranks.none(), "it is offered again", null);
+  private Future<Void> resumeIfStopped() {
+    return ports
+        .registry()
+        .controllers()
+        .get(spec.mesh())
+        .compose(
+            stored ->
+                stored
+                    .map(ports.desired())
+                    .filter(desired -> desired.isStopped() && !desired.terminating())
+                    .map(this::revive)
+                    .orElseGet(Future::succeededFuture));
+  }
+
+  /** Restarts the ranks of a terminated mesh. The start of a JVM does not undo a command. */
+  private Future<Void> revive(Desired desired) {
+    Ranks ranks = desired.shape().ranks().minus(resuming ? Ranks.none() : desired.stopped());
+    if (ranks.isEmpty()) {
+      hasRun = true;
+      LOG.warn(
+          "{} stays stopped, as requested ({}). To resume it, run `mesh restart {}`, or call restart() on its handle",
+          spec.mesh(),
+          desired.stops().get(0).stop().reason(),
+          spec.mesh());
+      return Future.succeededFuture();
+    }
+    RestartRanks restart = new RestartRanks(spec.mesh(), ranks, "it is offered again", null);
     return tell(Action.RESTART, restart, TIMEOUT).onSuccess(running -> hasRun = true);
   }
 
@@ -252,13 +327,48 @@ final class OfferedMesh {
     return ports.transport().tell(Addresses.controller(spec.mesh()), action, request, timeout);
   }
 
-  /** Spawns the mesh no more, and completes once a spawn in progress is over. */
+  /**
+   * Accepts no more ranks, spawns the mesh no more, and completes once a spawn in progress is over.
+   */
   Future<?> close() {
     closed = true;
-    return checked();
+    return check.otherwiseEmpty();
   }
 
-  Future<?> checked() {
-    return check.otherwiseEmpty();
+  boolean isClosed() {
+    return closed;
+  }
+
+  /** Withdraws the offer. If it was the last one, the controller stops and deletes the mesh. */
+  Future<Void> withdraw() {
+    withdrawn = true;
+    return announce();
+  }
+
+  boolean isWithdrawn() {
+    return withdrawn;
+  }
+
+  /** Withdraws the offer, and stops the ranks that are still here, even without a controller. */
+  Future<?> stopHere() {
+    return withdraw().transform(announced -> ports.stopper().apply(spec.mesh()));
+  }
+
+  /**
+   * Retires the controller of a deleted mesh, which would answer for the next mesh of this name
+   * until that is spawned. Never fails, because the controller also retires by itself.
+   */
+  Future<?> freeName() {
+    if (!ports.quorum().holds() || conflict.isPresent()) {
+      return Future.succeededFuture();
+    }
+    return announce()
+        .compose(deleted -> ports.registry().controllers().find(spec.mesh()))
+        .compose(
+            stored ->
+                stored.isEmpty()
+                    ? tell(Action.RETIRE, new MeshQuery(spec.mesh()), TIMEOUT)
+                    : Future.succeededFuture())
+        .otherwiseEmpty();
   }
 }

@@ -24,10 +24,11 @@ public record Offer(
    * The part of an offer whose changes the controller must know.
    *
    * @param type the type of the offered {@link OfferKind}; "" if the JVM does not offer the mesh,
-   *     or is leaving
+   *     or has withdrawn it
    * @param ranks how many ranks the JVM wants the whole mesh to have
-   * @param tenure the number of the JVM's current tenure, or 0 without quorum. A tenure is an
-   *     uninterrupted period in which the JVM has quorum; the first has the number 1.
+   * @param tenure the number of the JVM's current tenure, or 0 if it accepts no ranks because it
+   *     has no quorum or is moving them away. A tenure is an uninterrupted period in which the JVM
+   *     has quorum; the first has the number 1.
    * @param drained whether the JVM is only a last resort
    */
   public record Terms(String type, int ranks, long tenure, boolean drained) {

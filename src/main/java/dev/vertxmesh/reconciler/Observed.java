@@ -116,10 +116,17 @@ public record Observed(
    *
    * @param requirements what a host needs to run each version, by version number; a version that
    *     runs on every host has no entry
+   * @param turn whether a directly placed rank may now leave a JVM that other meshes crowd
    */
-  public record Hosts(List<Host> all, boolean fresh, Map<Integer, Requirement> requirements) {
+  public record Hosts(
+      List<Host> all, boolean fresh, Map<Integer, Requirement> requirements, boolean turn) {
 
     public static final Hosts UNKNOWN = new Hosts(List.of(), false);
+
+    /** Hosts for procs. */
+    public Hosts(List<Host> all, boolean fresh, Map<Integer, Requirement> requirements) {
+      this(all, fresh, requirements, false);
+    }
 
     /** Hosts for versions without requirements. */
     public Hosts(List<Host> all, boolean fresh) {
@@ -140,10 +147,11 @@ public record Observed(
   /**
    * A host, with the facts that placement needs.
    *
-   * @param load how many procs it runs
+   * @param load how many procs it runs; for an application's JVM, how many ranks of other meshes
    * @param accepting whether it answers, and is neither stopping nor being drained
    * @param drained whether it was drained, and is only a last resort
-   * @param equipped whether it is known to have the class path entries of the mesh
+   * @param equipped whether it is known to have the class path entries of the mesh; for an
+   *     application's JVM, whether no mesh is known to avoid it
    * @param readySince when it began to accept procs; empty for a host of an earlier release
    * @param heapRoom how many more heaps of this mesh fit into its memory; negative if it is
    *     overcommitted

@@ -12,7 +12,8 @@ import java.util.List;
  * @param durable whether it must be stored before its steps are sent
  * @param ends the instances that have terminated; they precede the announcements
  * @param failures the requests that were abandoned
- * @param needsHosts whether a decision waits for a fresh list of hosts
+ * @param needsHosts whether a decision waits for a fresh list of hosts, or for its {@link
+ *     Observed.Hosts#turn}
  * @param wakeUp when to reconcile again if nothing is observed; {@link #NEVER} if no timer is
  *     needed
  */

@@ -104,13 +104,18 @@ public record Slot(
   }
 
   /** Whether the rank serves, and no change is in progress. */
-  boolean isSteady() {
+  public boolean isSteady() {
     return change.isEmpty() && current.isServing();
   }
 
   /** Whether the change in progress takes the rank away from its member. */
   public boolean isMoving() {
     return is(Reason.MIGRATE) || is(Reason.REBALANCE);
+  }
+
+  /** Whether the rank remains on the member of its current instance. */
+  public boolean staysOnMember() {
+    return (isMoving() || is(Reason.SCALE)) ? candidate().isPresent() : outcome == Outcome.NONE;
   }
 
   /** Whether another change may begin: a new instance is never abandoned while it starts. */

@@ -17,9 +17,10 @@ import java.util.function.ToLongFunction;
 import java.util.stream.Stream;
 
 /**
- * Spreads actors evenly over the JVMs that offer them. Among equally loaded JVMs it prefers the
- * youngest, which a rolling update replaces last. A rank is down while it moves, so ranks move in
- * batches, and the destination is chosen only once the old instance has stopped.
+ * Spreads actors evenly over the JVMs that offer them. Among JVMs with equal shares it avoids those
+ * that other meshes crowd, and then prefers the youngest, which a rolling update replaces last. A
+ * rank is down while it moves, so ranks move in batches, and the destination is chosen only once
+ * the old instance has stopped.
  */
 final class Spreader {
 
@@ -32,6 +33,12 @@ final class Spreader {
   /** How soon a rank that has no other JVM tries one that has refused a start. */
   private static final long RETRY_INTERVAL = 1_000;
 
+  /**
+   * How many more ranks of other meshes a JVM may run than the emptiest one before it is crowded.
+   * Without this slack, a singleton would move at each step of a rolling update.
+   */
+  private static final int SLACK = 2;
+
   private final Draft draft;
   private final Probation probation;
   private final Map<Member, Ranks> destinations = new LinkedHashMap<>();
@@ -43,9 +50,6 @@ final class Spreader {
 
   /** The ranks that a JVM keeps, and how many it is about to gain or lose. */
   private static final class Share {
-    private static final Comparator<Share> PREFERENCE =
-        Comparator.comparingInt(Share::size)
-            .thenComparingLong(share -> -share.host.readySince().orElseThrow());
 
     private final Host host;
     private final Ranks kept;
@@ -61,6 +65,23 @@ final class Spreader {
     }
   }
 
+  /** Orders the JVMs, beginning with the one that should get the next rank. */
+  private static Comparator<Share> preference(List<Share> shares) {
+    int tolerated = toleratedLoad(shares.stream());
+    return Comparator.comparingInt(Share::size)
+        .thenComparing(share -> !share.host.equipped())
+        .thenComparingInt(share -> Math.max(share.host.load(), tolerated))
+        .thenComparingLong(share -> -share.host.readySince().orElseThrow());
+  }
+
+  private static int toleratedLoad(Stream<Share> shares) {
+    return shares
+        .filter(share -> share.host.equipped())
+        .mapToInt(share -> share.host.load() + SLACK)
+        .min()
+        .orElse(0);
+  }
+
   /**
    * Chooses the JVMs of ranks that are down, and returns the ranks in groups with the same
    * destination. A rank restarts in place if it can.
@@ -68,8 +89,9 @@ final class Spreader {
   List<Ranks> divide(Ranks due) {
     List<Share> shares = shares(candidates(false));
     Ranks left = shares.stream().map(share -> share.kept).reduce(due, Ranks::minus);
+    Comparator<Share> preference = preference(shares);
     for (int count = left.size(); count > 0 && !shares.isEmpty(); count--) {
-      Collections.min(shares, Share.PREFERENCE).change++;
+      Collections.min(shares, preference).change++;
     }
     for (Share share : shares) {
       Ranks gained = first(share.change, left);
@@ -151,19 +173,40 @@ final class Spreader {
         || !shares.stream().map(share -> share.kept).reduce(failing, Ranks::minus).isEmpty()) {
       return Ranks.none();
     }
+    Comparator<Share> preference = preference(shares);
     for (int count = 0; count < batch(); count++) {
-      Share from = Collections.max(shares, Share.PREFERENCE);
-      Share to = Collections.min(shares, Share.PREFERENCE);
+      Share from = Collections.max(shares, preference);
+      Share to = Collections.min(shares, preference);
       if (from.size() - to.size() < 2 || to.kept.intersects(failing) || !hasSettled(to.host)) {
         break;
       }
       from.change--;
       to.change++;
     }
+    if (failing.isEmpty() && shares.stream().allMatch(share -> share.change == 0)) {
+      relieve(Collections.max(shares, preference), Collections.min(shares, preference), shares);
+    }
     Ranks steady = draft.ranks(Slot::isSteady);
     return shares.stream()
         .map(share -> first(-share.change, share.kept.intersect(steady)))
         .reduce(Ranks.none(), Ranks::union);
+  }
+
+  /**
+   * Takes one rank from a crowded JVM, if the shares of this mesh stay even, and it has its turn.
+   */
+  private void relieve(Share from, Share to, List<Share> shares) {
+    if (from.size() - to.size() == 1
+        && to.host.equipped()
+        && from.host.load()
+            > toleratedLoad(shares.stream().filter(share -> share.size() == to.size()))
+        && hasSettled(to.host)) {
+      if (draft.observed.hosts().turn()) {
+        from.change--;
+      } else {
+        draft.needsHosts = true;
+      }
+    }
   }
 
   private boolean hasSettled(Host host) {
@@ -190,15 +233,10 @@ final class Spreader {
                 new Share(
                     host,
                     draft.ranks(
-                        slot -> stays(slot) && slot.current().member().isSameAgent(host.member()))))
+                        slot ->
+                            slot.staysOnMember()
+                                && slot.current().member().isSameAgent(host.member()))))
         .toList();
-  }
-
-  /** Whether the rank remains on the member of its current instance. */
-  private static boolean stays(Slot slot) {
-    return (slot.isMoving() || slot.is(Reason.SCALE))
-        ? slot.candidate().isPresent()
-        : slot.outcome() == Slot.Outcome.NONE;
   }
 
   /**

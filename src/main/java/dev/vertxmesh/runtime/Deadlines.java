@@ -1,11 +1,15 @@
 package dev.vertxmesh.runtime;
 
 import io.vertx.core.Future;
+import io.vertx.core.Promise;
 import io.vertx.core.Vertx;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
+import java.util.concurrent.Executor;
 import java.util.concurrent.TimeoutException;
+import java.util.function.Function;
 
 /** Timeouts for futures, and the division of a stop's deadline among its stages. */
 public final class Deadlines {
@@ -26,6 +30,29 @@ public final class Deadlines {
           : Future.failedFuture(future.cause());
     }
     return Scheduler.of(vertx).within(limit, what, future);
+  }
+
+  /**
+   * Stops {@code parts} one after another, the last one first. Those that are left after {@code
+   * limit} stop together. Never fails.
+   */
+  public static <T> Future<?> stopInReverse(
+      Scheduler scheduler, Duration limit, List<T> parts, Function<T, Future<?>> stop) {
+    Promise<Void> overdue = Promise.promise();
+    long timer = scheduler.after(limit, overdue::complete);
+    Executor context = scheduler.currentExecutor();
+    List<Future<?>> stops = new ArrayList<>();
+    Future<?> previous = Future.succeededFuture();
+    for (int index = parts.size() - 1; index >= 0; index--) {
+      T part = parts.get(index);
+      previous =
+          Future.any(previous, overdue.future())
+              .compose(due -> Future.<Void>future(turn -> context.execute(turn::complete)))
+              .compose(turn -> stop.apply(part))
+              .otherwiseEmpty();
+      stops.add(previous);
+    }
+    return Future.join(stops).andThen(done -> scheduler.cancel(timer));
   }
 
   /**

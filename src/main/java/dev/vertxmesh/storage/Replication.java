@@ -25,6 +25,7 @@ import java.util.Set;
 import java.util.function.Function;
 import java.util.function.UnaryOperator;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /**
  * Sends and serves the reads and writes between the hosts' replicas. Each term of a mesh has one
@@ -54,6 +55,9 @@ final class Replication {
 
   /** The meshes whose file was damaged on a host that has answered the last read. */
   private final Set<String> damaged = new HashSet<>();
+
+  /** The hosts whose answers are {@link Answer#selective}. */
+  private final Set<String> selective = new HashSet<>();
 
   /** A {@link StoredMesh} to store; on the disk unless {@code durability} says otherwise. */
   record Write(
@@ -130,17 +134,26 @@ final class Replication {
         .map(
             granted ->
                 new Answer(
-                    hosts.quorum().roster(), newerThan(read.revisions()), replica.damaged()));
+                    hosts.quorum().roster(),
+                    newerThan(read),
+                    replica.damaged(),
+                    Optional.of(true)));
   }
 
-  private List<StoredMesh> newerThan(Map<String, Revision> known) {
-    return replica.all().stream()
+  private List<StoredMesh> newerThan(Read read) {
+    Map<String, Revision> known = read.revisions();
+    return concernedBy(read.fence())
         .filter(
             mesh ->
                 mesh.claim().isPresent()
                     || mesh.remnants().isPresent()
                     || mesh.revision().isAfter(known.getOrDefault(mesh.name(), Revision.NONE)))
         .toList();
+  }
+
+  /** A claim concerns one mesh, and any other read all of them. */
+  private Stream<StoredMesh> concernedBy(Optional<StoredMesh> fence) {
+    return fence.isPresent() ? replica.get(fence.get().name()).stream() : replica.all().stream();
   }
 
   /** Succeeds as soon as a majority has the mesh. */
@@ -191,8 +204,12 @@ final class Replication {
 
   private Future<Optional<String>> read(
       String failure, Optional<StoredMesh> fence, Durability durability) {
+    List<String> replicas = hosts.quorum().replicas();
+    selective.retainAll(replicas);
+    selective.add(hosts.localNode());
     Map<String, Revision> known =
-        replica.all().stream().collect(Collectors.toMap(StoredMesh::name, StoredMesh::revision));
+        concernedBy(fence.filter(any -> selective.containsAll(replicas)))
+            .collect(Collectors.toMap(StoredMesh::name, StoredMesh::revision));
     Read read = new Read(known, fence, durability);
     Map<String, Answer> answers = new HashMap<>();
     Function<String, Future<Answer>> ask =
@@ -237,7 +254,13 @@ final class Replication {
   private Future<Answer> ask(String node, Action action, Record request, Duration timeout) {
     return transport
         .ask(addressOf.apply(node), action, request, Answer.class, timeout)
-        .onSuccess(answer -> older.onAnswer(node, answer.roster()));
+        .onSuccess(
+            answer -> {
+              older.onAnswer(node, answer.roster());
+              if (answer.selective().orElse(false)) {
+                selective.add(node);
+              }
+            });
   }
 
   /**

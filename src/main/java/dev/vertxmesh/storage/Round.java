@@ -73,10 +73,20 @@ final class Round {
    * @param meshes the meshes that are newer than the caller's, if it has asked for them
    * @param damaged the meshes whose file was damaged, so that the replica may have lost a confirmed
    *     revision
+   * @param selective whether it answers a claim with the claimed mesh alone. Up to release 0.6, it
+   *     sends every mesh whose revision the request omits
    */
-  record Answer(Optional<String> roster, List<StoredMesh> meshes, List<String> damaged) {
+  record Answer(
+      Optional<String> roster,
+      List<StoredMesh> meshes,
+      List<String> damaged,
+      Optional<Boolean> selective) {
+    Answer(Optional<String> roster, List<StoredMesh> meshes, List<String> damaged) {
+      this(roster, meshes, damaged, Optional.empty());
+    }
 
     Answer {
+      selective = Objects.requireNonNullElse(selective, Optional.empty());
       roster = Objects.requireNonNullElse(roster, Optional.empty());
       meshes = Objects.requireNonNullElse(meshes, List.of());
       damaged = Objects.requireNonNullElse(damaged, List.of());

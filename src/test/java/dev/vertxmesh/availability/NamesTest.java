@@ -17,6 +17,8 @@ import io.vertx.core.eventbus.Message;
 import io.vertx.core.http.HttpClient;
 import io.vertx.core.http.HttpClientResponse;
 import io.vertx.core.http.HttpMethod;
+import java.lang.ref.WeakReference;
+import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.TimeUnit;
@@ -119,6 +121,80 @@ class NamesTest {
     get(shared.eventBus().request(call, "plain"));
     get(handle.stop("enough"));
     assertThatThrownBy(() -> get(handle.running())).isInstanceOf(MeshException.class);
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"supervise", "singleton", "spread"})
+  void withdrawnNameReleasesItsSupplierAndCanBeDeclaredAgain(String call) {
+    String name = "tenant-" + call;
+    List<WeakReference<Object>> suppliers =
+        IntStream.range(0, 4).mapToObj(round -> declareAndWithdraw(call, name, round)).toList();
+
+    await()
+        .untilAsserted(
+            () -> assertThat(get(mesh.list())).noneMatch(record -> record.name().startsWith(name)));
+    assertThatThrownBy(() -> get(mesh.withdraw(name))).hasMessageContaining("withdrawn it already");
+    await()
+        .pollInterval(Duration.ofSeconds(1))
+        .untilAsserted(
+            () -> {
+              System.gc();
+              assertThat(suppliers).allMatch(supplier -> supplier.refersTo(null));
+            });
+  }
+
+  private static WeakReference<Object> declareAndWithdraw(String call, String name, int round) {
+    AtomicInteger stops = new AtomicInteger();
+    Supplier<Scripted> supplier =
+        () ->
+            new Scripted(
+                name,
+                NOTHING,
+                () -> Future.succeededFuture(round),
+                () -> Future.succeededFuture(stops.incrementAndGet()));
+    ActorMesh handle = get(declare(call, name, supplier));
+    get(handle.running());
+    assertThat(get(handle.ask(0, "which round?"))).isEqualTo(round);
+    if (round % 2 == 1) {
+      get(handle.stop("enough"));
+    }
+    get(mesh.withdraw(name));
+    assertThat(stops).hasValue(handle.ranks());
+    return new WeakReference<>(supplier);
+  }
+
+  @Test
+  void stopCanAskTheNameThatWasDeclaredBeforeIt() {
+    Vertx vertx = OwnVertx.clustered();
+    Mesh last = Mesh.create(vertx);
+    List<Object> answers = new CopyOnWriteArrayList<>();
+    List<Future<ActorMesh>> handles = new CopyOnWriteArrayList<>();
+    IntStream.range(0, 8)
+        .forEach(
+            index -> {
+              String name = "layer-" + index;
+              Supplier<Future<?>> flush =
+                  () ->
+                      handles
+                          .get(index - 1)
+                          .result()
+                          .ask(0, "flush")
+                          .otherwise(Throwable::getMessage)
+                          .map(answers::add);
+              Supplier<Scripted> layer =
+                  () ->
+                      new Scripted(
+                          name,
+                          NOTHING,
+                          () -> Future.succeededFuture(index),
+                          index == 0 ? NOTHING : flush);
+              handles.add(index < 3 ? last.supervise(name, layer) : last.singleton(name, layer));
+            });
+    handles.forEach(handle -> get(handle.compose(ActorMesh::running)));
+
+    get(vertx.close());
+
+    assertThat(answers).containsExactly(6, 5, 4, 3, 2, 1, 0);
   }
 
   private static Future<String> fetch(HttpClient client, int port) {

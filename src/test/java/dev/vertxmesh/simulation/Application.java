@@ -1,6 +1,7 @@
 package dev.vertxmesh.simulation;
 
 import dev.vertxmesh.model.Ranks;
+import dev.vertxmesh.model.Restart;
 import dev.vertxmesh.protocol.Action;
 import dev.vertxmesh.protocol.Addresses;
 import dev.vertxmesh.protocol.AgentMessages.StopAll;
@@ -40,6 +41,7 @@ final class Application {
   final Map<String, Integer> version = new TreeMap<>(Map.of(BILLING, 1, FEEDS, 12));
 
   boolean hasNodeList = true;
+  Restart restartPolicy = Restart.always().forever();
 
   /** False plants a fault in the JVMs that start from now on. */
   boolean agentsFence = true;
@@ -87,7 +89,7 @@ final class Application {
     String node = name + "-" + jvms.size();
     world.history.step("start " + node + " with " + version);
     nodes.add(name);
-    check.stopped.clear();
+
     ApplicationJvm jvm = new ApplicationJvm(this, name, node, version);
     jvms.add(jvm);
     return jvm;

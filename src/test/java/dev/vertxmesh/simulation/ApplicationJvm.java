@@ -1,10 +1,10 @@
 package dev.vertxmesh.simulation;
 
 import dev.vertxmesh.controller.SimulatedControllers;
+import dev.vertxmesh.controller.stored.SavedMesh;
 import dev.vertxmesh.host.ApplicationHost;
 import dev.vertxmesh.model.Extent;
 import dev.vertxmesh.model.MeshKind;
-import dev.vertxmesh.model.Restart;
 import dev.vertxmesh.protocol.Action;
 import dev.vertxmesh.protocol.Addresses;
 import dev.vertxmesh.protocol.ControllerMessages.SpawnMesh;
@@ -125,7 +125,9 @@ final class ApplicationJvm implements SimulatedControllers.Environment {
                 fence,
                 AgentMetrics.NONE,
                 controllers::spawn,
-                quorum::forget),
+                quorum::forget,
+                agent::stopMesh,
+                SavedMesh::desiredOf),
             record,
             node,
             world.settings);
@@ -174,6 +176,12 @@ final class ApplicationJvm implements SimulatedControllers.Environment {
         () -> ApplicationHost.findMesh(registry, spec).compose(found -> host.offer(spec)));
   }
 
+  Future<Void> withdraw(String mesh) {
+    offers.remove(mesh);
+    return jvm.main.call(
+        () -> host.withdraw(mesh, world.settings.get(MeshSettings.CLEANUP_TIMEOUT)));
+  }
+
   /** Spawns a singleton, as a JVM does that has not found it. */
   Future<?> spawnSingleton(String mesh) {
     return jvm.main.call(() -> controllers.spawn(spec(mesh, OfferKind.SINGLETON, 1).build()));
@@ -191,11 +199,11 @@ final class ApplicationJvm implements SimulatedControllers.Environment {
         () -> own.endpoint.open().compose(open -> controllers.spawnOwned(spec.build())));
   }
 
-  private static SpawnMesh.Builder spec(String mesh, OfferKind kind, int ranks) {
+  private SpawnMesh.Builder spec(String mesh, OfferKind kind, int ranks) {
     SpawnMesh.Builder spec = new SpawnMesh.Builder(mesh, MeshKind.ACTORS);
     spec.type = kind.type();
     spec.extent = Extent.of(OfferKind.DIMENSION, ranks);
-    spec.restart = Optional.of(Restart.always().forever());
+    spec.restart = Optional.of(application.restartPolicy);
     return spec;
   }
 

@@ -133,11 +133,14 @@ final class ApplicationRun {
     if (application.up().size() > 1) {
       world.await(application.shutDown(application.controllerOf(mesh)));
     }
+    application.start(timeline.random.nextInt(2));
     world.run(timeline.between(1_000, 40_000));
     if (timeline.chance(0.5)) {
       application.restart(mesh);
     } else {
-      application.launch();
+      ApplicationJvm jvm = timeline.pick(application.up());
+      check.stopped.remove(mesh);
+      jvm.offer(mesh, jvm.offers.get(mesh));
     }
     check.awaitConvergence();
   }

@@ -225,6 +225,11 @@ final class FakeOfferAgent {
                     () -> stopAll(Cause.of(DetectedBy.LEASE, "its JVM has lost quorum"))));
   }
 
+  Future<?> stopMesh(String mesh) {
+    Cause cause = Cause.of(DetectedBy.REQUEST, "its JVM no longer offers it");
+    return find(mesh).<Future<?>>map(group -> group.stop(cause)).orElseGet(Future::succeededFuture);
+  }
+
   private Future<?> stopAll(Cause cause) {
     return Future.join(groups.values().stream().map(group -> group.stop(cause)).toList());
   }

@@ -281,7 +281,8 @@ class OfferScenariosTest extends Scenario {
     world.run(Duration.ofMinutes(3));
     assertThat(check.serving(FEEDS)).isEmpty();
 
-    start(1);
+    application.up().get(0).offer(FEEDS, 12);
+    check.awaitConvergence();
     assertThat(check.serving(FEEDS)).hasSize(12);
   }
 

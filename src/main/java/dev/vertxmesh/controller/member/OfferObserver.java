@@ -47,15 +47,28 @@ final class OfferObserver implements MemberObserver {
 
   private static final Logger LOG = LoggerFactory.getLogger(OfferObserver.class);
 
+  /**
+   * For each so many meshes, a mesh at rest skips one more survey of the JVMs without its ranks.
+   */
+  private static final int MESHES_PER_SKIPPED_SURVEY = 32;
+
+  private static final int MAX_SKIPPED_SURVEYS = 5;
+
   private final MeshView mesh;
   private final PlanLoop loop;
   private final MeshLifecycle lifecycle;
   private final ControllerContext scope;
   private final ReportReader reader;
   private final Offers offers;
+  private final SharedPlacement placement;
 
   /** Set while a new size is being stored, and after a failed attempt until the next round. */
   private boolean resizing;
+
+  /** Whether the current round asks all JVMs, and not only those that should have ranks. */
+  private boolean surveying = true;
+
+  private int surveysToSkip;
 
   OfferObserver(MeshParts parts, ReportReader reader) {
     this.mesh = parts.mesh();
@@ -64,12 +77,13 @@ final class OfferObserver implements MemberObserver {
     this.scope = mesh.scope();
     this.reader = reader;
     this.offers = new Offers(mesh, loop::run);
+    this.placement = new SharedPlacement(scope, loop);
   }
 
   @Override
   public void serve(Endpoint endpoint) {
     endpoint
-        .on(Action.OFFER, Offer.class, offers::onOffer)
+        .on(Action.OFFER, Offer.class, this::onOffer)
         .on(Action.LEAVE_HOST, LeaveHost.class, this::onLeaveHost)
         .on(
             Action.FIND_SUCCESSORS,
@@ -77,9 +91,17 @@ final class OfferObserver implements MemberObserver {
             new SuccessorFinder(mesh, loop, this::targets)::find);
   }
 
+  /** Records an offer. If it withdraws the last one, the reply waits until the mesh is deleted. */
+  private Future<Ack> onOffer(Offer offer) {
+    offers.onOffer(offer);
+    return offer.terms().type().isEmpty() && mesh.desired().terminating()
+        ? lifecycle.ended().map(Ack.YES)
+        : Future.succeededFuture(Ack.YES);
+  }
+
   @Override
   public Hosts hosts() {
-    return offers.hosts();
+    return offers.hosts(placement.hasTurn());
   }
 
   @Override
@@ -90,11 +112,35 @@ final class OfferObserver implements MemberObserver {
   @Override
   public void onRound() {
     resizing = false;
-    offers.askAll();
+    surveying = surveysToSkip-- == 0;
+    if (surveying) {
+      surveysToSkip =
+          Math.min(MAX_SKIPPED_SURVEYS, scope.node().census().meshes() / MESHES_PER_SKIPPED_SURVEY);
+      offers.askAll();
+    }
+  }
+
+  @Override
+  public void onMembership() {
+    resumeSurveys();
+  }
+
+  private void resumeSurveys() {
+    surveying = true;
+    surveysToSkip = 0;
+  }
+
+  @Override
+  public void close() {
+    placement.close();
   }
 
   @Override
   public void onPlan(Plan plan) {
+    placement.onPlan(plan);
+    if (plan.durable() || !plan.waiting().isEmpty() || mesh.noQuorum().isPresent()) {
+      resumeSurveys();
+    }
     offers.askNewVoters();
     if (mesh.phase() == Phase.RUNNING && !mesh.isEditing() && mesh.noQuorum().isEmpty()) {
       offers.agreedCount().ifPresent(this::resize);
@@ -177,7 +223,9 @@ final class OfferObserver implements MemberObserver {
   @Override
   public List<PollRequest> polls() {
     Map<String, Ranks> procs = new LinkedHashMap<>();
-    hosts().all().forEach(host -> procs.put(host.member().name(), Ranks.none()));
+    if (surveying) {
+      hosts().all().forEach(host -> procs.put(host.member().name(), Ranks.none()));
+    }
     PollRequest.pollable(mesh)
         .forEach((proc, ranks) -> procs.merge(proc.name(), ranks, Ranks::union));
     return procs.entrySet().stream()

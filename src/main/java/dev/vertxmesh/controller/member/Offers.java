@@ -2,8 +2,8 @@ package dev.vertxmesh.controller.member;
 
 import dev.vertxmesh.controller.port.ControllerContext;
 import dev.vertxmesh.controller.port.MeshView;
+import dev.vertxmesh.controller.port.RankCensus;
 import dev.vertxmesh.protocol.Action;
-import dev.vertxmesh.protocol.ActionConsumer.Ack;
 import dev.vertxmesh.protocol.Addresses;
 import dev.vertxmesh.protocol.ControllerMessages.MeshQuery;
 import dev.vertxmesh.protocol.Offer;
@@ -33,6 +33,7 @@ final class Offers {
   private final MeshView mesh;
   private final ControllerContext scope;
   private final Quorum quorum;
+  private final RankCensus census;
   private final Runnable onChange;
   private final Map<String, Known> known = new TreeMap<>();
   private final Map<String, Future<?>> queries = new HashMap<>();
@@ -45,6 +46,7 @@ final class Offers {
     this.mesh = mesh;
     this.scope = mesh.scope();
     this.quorum = scope.node().quorum();
+    this.census = scope.node().census();
     this.onChange = onChange;
   }
 
@@ -83,11 +85,10 @@ final class Offers {
         });
   }
 
-  Future<Ack> onOffer(Offer offer) {
+  void onOffer(Offer offer) {
     if (record(offer)) {
       onChange.run();
     }
-    return Future.succeededFuture(Ack.YES);
   }
 
   /** Records an offer unless a later one is known, and returns whether its terms are new. */
@@ -101,8 +102,8 @@ final class Offers {
   }
 
   /** The voters that offer the mesh. */
-  Hosts hosts() {
-    return new Hosts(offered(quorum.voters()).map(Offers::host).toList(), surveyed);
+  Hosts hosts(boolean turn) {
+    return new Hosts(offered(quorum.voters()).map(this::host).toList(), surveyed, Map.of(), turn);
   }
 
   private Stream<Known> offered(List<String> voters) {
@@ -111,16 +112,16 @@ final class Offers {
         .filter(one -> one.offer().terms().type().equals(scope.spec().type()));
   }
 
-  private static Host host(Known one) {
+  private Host host(Known one) {
     Offer offer = one.offer();
     long tenure = offer.terms().tenure();
     return new Host(
         new Member(offer.proc(), offer.host(), offer.node(), 0, tenure),
-        0,
+        census.othersOn(offer.proc(), scope.mesh()),
         0,
         tenure > 0,
         offer.terms().drained(),
-        true,
+        !census.isAvoided(offer.node()),
         Optional.of(one.since()));
   }
 

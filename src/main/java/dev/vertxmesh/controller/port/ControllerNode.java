@@ -31,6 +31,8 @@ public interface ControllerNode {
 
   AgentMetrics metrics();
 
+  RankCensus census();
+
   /** The hub of the subscribers on this node, if there are any. */
   Optional<LocalHub> hub();
 

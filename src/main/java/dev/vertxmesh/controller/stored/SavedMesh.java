@@ -75,6 +75,10 @@ public record SavedMesh(State state, List<Subscriber> subscribers, SavedLog even
 
   public record Subscriber(String address, String node, Form form, Ranks ranks, int handlers) {}
 
+  public static Desired desiredOf(ControllerRecord record) {
+    return of(record).state().plan().desired();
+  }
+
   public static SavedMesh of(ControllerRecord record) {
     JsonObject json = record.state();
     int format = json.getInteger("format", 1);
