@@ -2,6 +2,7 @@ package dev.vertxmesh;
 
 import dev.vertxmesh.MeshClient.Request;
 import dev.vertxmesh.application.ApplicationNode;
+import dev.vertxmesh.application.DeployedVerticles;
 import dev.vertxmesh.model.MeshKind;
 import dev.vertxmesh.model.NameRules;
 import dev.vertxmesh.model.Ranks;
@@ -31,6 +32,7 @@ import dev.vertxmesh.service.Service;
 import dev.vertxmesh.service.Services;
 import dev.vertxmesh.settings.MeshSettings;
 import io.vertx.core.Deployable;
+import io.vertx.core.DeploymentOptions;
 import io.vertx.core.Future;
 import io.vertx.core.Handler;
 import io.vertx.core.Promise;
@@ -125,6 +127,68 @@ public final class Mesh implements Shareable {
   }
 
   /**
+   * Deploys verticles as {@link Vertx#deployVerticle(Supplier, DeploymentOptions)} does, and keeps
+   * them available. An exception fails only its request or message. A broken instance is replaced,
+   * and serves until its successor runs. This needs no cluster.
+   *
+   * <p>Each instance is a rank of a mesh that is named after its class, as in {@code find("Web")}.
+   * A second deployment of that class is called {@code Web-2}.
+   *
+   * @param verticle is called once for each instance, and once for each restart
+   * @return the deployment id, which stays valid across restarts; failed with the verticle's own
+   *     exception if its first start fails
+   */
+  public Future<String> deployVerticle(
+      Supplier<? extends Deployable> verticle, DeploymentOptions options) {
+    return deployVerticle(
+        verticle, options, given -> client.vertx().deployVerticle(verticle, given));
+  }
+
+  /** As {@link #deployVerticle(Supplier, DeploymentOptions)}, with the default options. */
+  public Future<String> deployVerticle(Supplier<? extends Deployable> verticle) {
+    return deployVerticle(verticle, new DeploymentOptions());
+  }
+
+  /**
+   * As {@link #deployVerticle(Supplier, DeploymentOptions)}, for a class with a public constructor
+   * without parameters.
+   */
+  public Future<String> deployVerticle(
+      Class<? extends Deployable> type, DeploymentOptions options) {
+    return deployVerticle(type, options, given -> client.vertx().deployVerticle(type, given));
+  }
+
+  /** As {@link #deployVerticle(Class, DeploymentOptions)}, with the default options. */
+  public Future<String> deployVerticle(Class<? extends Deployable> type) {
+    return deployVerticle(type, new DeploymentOptions());
+  }
+
+  /**
+   * As {@link #deployVerticle(Supplier, DeploymentOptions)}, for a class name, or a name that a
+   * verticle factory resolves.
+   */
+  public Future<String> deployVerticle(String name, DeploymentOptions options) {
+    return deployVerticle(name, options, given -> client.vertx().deployVerticle(name, given));
+  }
+
+  /** As {@link #deployVerticle(String, DeploymentOptions)}, with the default options. */
+  public Future<String> deployVerticle(String name) {
+    return deployVerticle(name, new DeploymentOptions());
+  }
+
+  private Future<String> deployVerticle(
+      Object verticle,
+      DeploymentOptions options,
+      Function<DeploymentOptions, Future<String>> call) {
+    try {
+      OfferCheck.requireDeployable(verticle, options);
+      return DeployedVerticles.deploy(client.vertx(), client.settings(), call, options);
+    } catch (RuntimeException refused) {
+      return Future.failedFuture(refused);
+    }
+  }
+
+  /**
    * Runs a verticle in this JVM, and restarts it whenever it fails. It needs no other JVM and no
    * quorum, and runs until it is stopped or Vert.x closes.
    *
@@ -163,6 +227,11 @@ public final class Mesh implements Shareable {
   private Future<ActorMesh> offer(OfferKind kind, int count, ActorSpec spec) {
     return client.call(
         () -> {
+          if (DeployedVerticles.meshName(client.vertx(), spec.name).isPresent()) {
+            throw new MeshException(
+                "the name '%s' is taken by a deployed verticle of this JVM: choose another name"
+                    .formatted(spec.name));
+          }
           OfferedVerticle offer = OfferCheck.offer(kind, count, spec, nodeId());
           ApplicationNode node = ApplicationNode.of(client.vertx());
           Future<MeshRecord> registered =
@@ -519,9 +588,17 @@ public final class Mesh implements Shareable {
   }
 
   private Future<MeshRecord> record(String name) {
+    return DeployedVerticles.listed(client.vertx()).compose(listed -> lookUp(name));
+  }
+
+  private Future<MeshRecord> lookUp(String name) {
     RecordMap<MeshRecord> meshes = client.registry().meshes();
     Optional<SpawnMesh> offered = ApplicationNode.offered(client.vertx(), name);
-    String meshName = offered.map(SpawnMesh::mesh).orElse(name);
+    String meshName =
+        offered
+            .map(SpawnMesh::mesh)
+            .or(() -> DeployedVerticles.meshName(client.vertx(), name))
+            .orElse(name);
     return meshes
         .get(
             meshName.equals(name) ? Set.of(name, ServiceMessages.procMesh(name)) : Set.of(meshName))
@@ -549,7 +626,10 @@ public final class Mesh implements Shareable {
 
   /** Lists all meshes, sorted by name, including recently stopped ones. */
   public Future<List<MeshRecord>> list() {
-    return client.call(() -> client.registry().meshes().list());
+    return client.call(
+        () ->
+            DeployedVerticles.listed(client.vertx())
+                .compose(listed -> client.registry().meshes().list()));
   }
 
   /** Lists all hosts, sorted by name. */

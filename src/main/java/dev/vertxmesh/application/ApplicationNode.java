@@ -245,6 +245,7 @@ public final class ApplicationNode implements Shareable {
         context,
         () -> {
           List<Future<List<String>>> parts = new ArrayList<>();
+          parts.add(DeployedVerticles.problems(vertx));
           supervisor.map(Future::result).ifPresent(part -> parts.add(part.problems(readiness)));
           host.map(Future::result).ifPresent(part -> parts.add(part.problems(readiness)));
           if (readiness && registrations.get() > 0) {

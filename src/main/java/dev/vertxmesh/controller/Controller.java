@@ -72,6 +72,7 @@ final class Controller {
 
   private Optional<RegistrationKeeper> keeper = Optional.empty();
   private boolean steppedDown;
+  private Optional<Long> givenEpoch = Optional.empty();
   private volatile MeshSpawnService.SpawnedMesh spawned;
 
   /** Creates the controller of a new mesh. */
@@ -104,6 +105,20 @@ final class Controller {
 
   MeshRecord record() {
     return spawned.record();
+  }
+
+  /** Makes the spawn use the epoch in which its agent has already started the ranks. */
+  void useEpoch(long epoch) {
+    givenEpoch = Optional.of(epoch);
+  }
+
+  /** Whether this controls a call of {@code Mesh.deployVerticle}. */
+  boolean followsDeployment() {
+    return givenEpoch.isPresent();
+  }
+
+  Future<Void> ended() {
+    return controlled.ended();
   }
 
   boolean isDirect() {
@@ -201,7 +216,8 @@ final class Controller {
         meshConfig.resident()
             ? node.registry().controllers().find(meshConfig.spec().mesh())
             : Future.succeededFuture();
-    Future<Long> epoch = node.registry().nextEpoch();
+    Future<Long> epoch =
+        givenEpoch.map(Future::succeededFuture).orElseGet(node.registry()::nextEpoch);
     return found.compose(listed -> epoch);
   }
 

@@ -57,6 +57,17 @@ public final class OwnedController {
         .map(deployed -> controller.record());
   }
 
+  /** As {@link #start}, for ranks that their agent has already started in {@code epoch}. */
+  public Future<MeshRecord> startInEpoch(long epoch) {
+    controller.useEpoch(epoch);
+    return start();
+  }
+
+  /** Completes when the mesh, which must have started, has stopped. */
+  public Future<Void> ended() {
+    return controller.ended();
+  }
+
   /** Stops the mesh and frees its name. The controller of an ended mesh may be gone already. */
   public Future<?> stop() {
     return Contexts.run(node.vertx(), () -> controller.undeploy().otherwiseEmpty());

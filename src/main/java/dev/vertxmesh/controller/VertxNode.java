@@ -2,6 +2,7 @@ package dev.vertxmesh.controller;
 
 import dev.vertxmesh.compat.CompatibleClient;
 import dev.vertxmesh.platform.Contexts;
+import dev.vertxmesh.platform.Deployments;
 import dev.vertxmesh.protocol.Transport;
 import dev.vertxmesh.quorum.NodeQuorum;
 import dev.vertxmesh.registry.MeshRegistry;
@@ -65,6 +66,9 @@ record VertxNode(Vertx vertx, Scheduler scheduler, MeshRegistry registry)
 
   @Override
   public Future<?> deploy(Controller controller) {
-    return Contexts.deploy(vertx, () -> new MeshController(controller), new DeploymentOptions());
+    return Contexts.deploy(
+        vertx,
+        () -> new MeshController(controller),
+        controller.followsDeployment() ? Deployments.unlisted() : new DeploymentOptions());
   }
 }

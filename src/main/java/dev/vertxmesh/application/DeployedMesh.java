@@ -1,0 +1,210 @@
+package dev.vertxmesh.application;
+
+import dev.vertxmesh.controller.OwnedController;
+import dev.vertxmesh.logging.StderrLogging;
+import dev.vertxmesh.model.Extent;
+import dev.vertxmesh.model.MeshKind;
+import dev.vertxmesh.model.Restart;
+import dev.vertxmesh.model.UpdateOrder;
+import dev.vertxmesh.platform.Contexts;
+import dev.vertxmesh.platform.Deployments;
+import dev.vertxmesh.platform.EventLoopShares;
+import dev.vertxmesh.proc.OfferedVerticle;
+import dev.vertxmesh.proc.ProcAgent;
+import dev.vertxmesh.proc.intercept.ActorType;
+import dev.vertxmesh.proc.intercept.SharedDeployment;
+import dev.vertxmesh.protocol.ControllerMessages.SpawnMesh;
+import dev.vertxmesh.protocol.OfferKind;
+import dev.vertxmesh.settings.EscapeAction;
+import dev.vertxmesh.settings.Settings;
+import io.vertx.core.Context;
+import io.vertx.core.Deployable;
+import io.vertx.core.DeploymentOptions;
+import io.vertx.core.Future;
+import io.vertx.core.Promise;
+import io.vertx.core.Vertx;
+import io.vertx.core.json.JsonObject;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.Function;
+import org.slf4j.Logger;
+
+/**
+ * The mesh of one call of {@code Mesh.deployVerticle}. Its first instances start without a
+ * controller. That follows once they run, and takes them as the answer to its first request.
+ * Thread-safe.
+ */
+final class DeployedMesh implements SharedDeployment.Owner {
+
+  private static final Logger LOG = StderrLogging.logger(DeployedMesh.class);
+
+  private static final Duration RETRY_DELAY = Duration.ofSeconds(5);
+
+  private final Vertx vertx;
+  private final Context context;
+  private final Settings settings;
+  private final ProcAgent agent;
+  private final Node node;
+  private final Function<DeploymentOptions, Future<String>> call;
+  private final long epoch;
+  private final Promise<Void> controlled = Promise.promise();
+
+  // Set once Vert.x has created the verticles.
+  private volatile SharedDeployment deployment;
+  private volatile SpawnMesh spec;
+
+  // Guarded by this.
+  private Future<?> attempt = Future.succeededFuture();
+  private Optional<Future<OwnedController>> controller = Optional.empty();
+  private Optional<Future<?>> stopped = Optional.empty();
+  private long retryTimer = -1;
+
+  /** What the deployments of one Vert.x instance share. */
+  interface Node {
+
+    /** Returns a free mesh name that is made from the name of the class. */
+    String claimName(Class<?> verticle, DeployedMesh mesh);
+
+    void releaseName(String mesh);
+
+    /** No other JVM uses these names, so their epochs need not come from the cluster. */
+    long nextEpoch();
+
+    /** Completes once the agent takes requests. */
+    Future<?> deployAgent();
+  }
+
+  DeployedMesh(
+      Context context,
+      Settings settings,
+      ProcAgent agent,
+      Node node,
+      Function<DeploymentOptions, Future<String>> call) {
+    this.vertx = context.owner();
+    this.context = context;
+    this.settings = settings;
+    this.agent = agent;
+    this.node = node;
+    this.call = call;
+    this.epoch = node.nextEpoch();
+  }
+
+  Future<String> deploy(DeploymentOptions options, EventLoopShares loops) {
+    return call.apply(Deployments.substituting(options, verticles -> slots(verticles, loops)))
+        .map(
+            id -> {
+              control(id);
+              return id;
+            });
+  }
+
+  private List<Deployable> slots(List<Deployable> verticles, EventLoopShares loops) {
+    Class<?> type = verticles.get(0).getClass();
+    deployment = new SharedDeployment(this, loops, verticles);
+    SpawnMesh.Builder mesh = new SpawnMesh.Builder(node.claimName(type, this), MeshKind.ACTORS);
+    mesh.type = OfferKind.SUPERVISED.type();
+    mesh.members = List.of(agent.proc());
+    mesh.extent = Extent.of(OfferKind.DIMENSION, verticles.size());
+    mesh.lease = Optional.of(Duration.ZERO);
+    mesh.restart = Optional.of(Restart.onFailure().forever());
+    mesh.updateOrder = Optional.of(UpdateOrder.START_FIRST);
+    mesh.onEscape = Optional.of(EscapeAction.ISOLATE);
+    spec = mesh.build();
+    agent.startAhead(
+        new OfferedVerticle(spec, new JsonObject(), ActorType.deployedIn(deployment, type)), epoch);
+    return deployment.slots();
+  }
+
+  @Override
+  public Future<Deployable> createVerticle() {
+    return Deployments.createVerticle(call);
+  }
+
+  // The controller
+
+  @Override
+  public Future<?> controlled() {
+    return controlled.future();
+  }
+
+  /** Completes when no controller is starting. */
+  synchronized Future<?> latestAttempt() {
+    return attempt;
+  }
+
+  private synchronized void control(String id) {
+    if (!deployment.isClosing()) {
+      attempt =
+          node.deployAgent()
+              .compose(deployed -> Contexts.on(context, () -> startController(id)))
+              .onFailure(failure -> context.runOnContext(turn -> retry(id, failure)));
+    }
+  }
+
+  private synchronized Future<?> startController(String id) {
+    if (deployment.isClosing() || stopped.isPresent()) {
+      return Future.succeededFuture();
+    }
+    OwnedController next = new OwnedController(vertx, spec, settings, logged -> {}, givenUp -> {});
+    controller = Optional.of(next.startInEpoch(epoch).map(next));
+    return controller
+        .get()
+        .onSuccess(
+            started -> {
+              controlled.complete();
+              started.ended().onComplete(ended -> context.runOnContext(turn -> onEnded(id)));
+            });
+  }
+
+  private synchronized void retry(String id, Throwable failure) {
+    if (!deployment.isClosing() && stopped.isEmpty()) {
+      LOG.warn(
+          "{} runs, but is not restarted until its controller starts: {}",
+          spec.mesh(),
+          failure.getMessage());
+      retryTimer = vertx.setTimer(RETRY_DELAY.toMillis(), due -> control(id));
+    }
+  }
+
+  /** Undeploys a mesh that a command has stopped. */
+  private synchronized void onEnded(String id) {
+    if (!deployment.isClosing() && stopped.isEmpty()) {
+      vertx
+          .undeploy(id)
+          .onFailure(failure -> LOG.warn("{} was not undeployed", spec.mesh(), failure));
+    }
+  }
+
+  // Stopping
+
+  /** Stops the controller alone: Vert.x is about to undeploy the verticles. */
+  Future<?> onVertxClose() {
+    deployment.markClosing();
+    return stopController();
+  }
+
+  @Override
+  public synchronized Future<?> stop() {
+    if (stopped.isEmpty()) {
+      stopped =
+          Optional.of(
+              stopController()
+                  .andThen(
+                      done -> {
+                        agent.forget(spec.mesh());
+                        node.releaseName(spec.mesh());
+                      }));
+    }
+    return stopped.get();
+  }
+
+  private synchronized Future<?> stopController() {
+    vertx.cancelTimer(retryTimer);
+    Optional<Future<OwnedController>> running = controller;
+    controller = Optional.empty();
+    return running.isEmpty()
+        ? Future.succeededFuture()
+        : running.get().compose(OwnedController::stop).otherwiseEmpty();
+  }
+}

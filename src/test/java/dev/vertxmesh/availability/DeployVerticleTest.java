@@ -1,0 +1,505 @@
+package dev.vertxmesh.availability;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.awaitility.Awaitility.await;
+
+import dev.vertxmesh.ActorMesh;
+import dev.vertxmesh.ActorSpec;
+import dev.vertxmesh.FreePorts;
+import dev.vertxmesh.Mesh;
+import dev.vertxmesh.MeshContext;
+import dev.vertxmesh.MeshOptions;
+import dev.vertxmesh.model.MeshEvent;
+import dev.vertxmesh.platform.Contexts;
+import dev.vertxmesh.settings.MeshSettings;
+import io.vertx.core.Context;
+import io.vertx.core.DeploymentOptions;
+import io.vertx.core.Future;
+import io.vertx.core.Promise;
+import io.vertx.core.ThreadingModel;
+import io.vertx.core.VerticleBase;
+import io.vertx.core.Vertx;
+import io.vertx.core.VertxOptions;
+import io.vertx.core.http.HttpClient;
+import io.vertx.core.http.HttpMethod;
+import io.vertx.core.internal.VertxInternal;
+import io.vertx.core.json.JsonObject;
+import java.io.IOException;
+import java.net.BindException;
+import java.net.ConnectException;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
+import java.net.ServerSocket;
+import java.time.Duration;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.Function;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.DisplayName;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
+import org.junit.jupiter.params.provider.ValueSource;
+
+@Tag("slow")
+@Timeout(90)
+@DisplayName("mesh.deployVerticle heals a verticle, and otherwise behaves as vertx.deployVerticle")
+class DeployVerticleTest {
+
+  private static final String LOOPBACK = "127.0.0.1";
+  private static final int LOOPS = 4;
+
+  /** Longer than each limit that {@link #impatient} sets. */
+  private static final long BEYOND_LIMITS_MS = 1200;
+
+  private final Vertx vertx = Vertx.vertx(new VertxOptions().setEventLoopPoolSize(LOOPS));
+  private final List<Web> started = new CopyOnWriteArrayList<>();
+  private final List<Web> stopped = new CopyOnWriteArrayList<>();
+  private final AtomicInteger created = new AtomicInteger();
+  private final int port = FreePorts.one();
+
+  private Mesh mesh = Mesh.create(vertx);
+  private volatile Function<Web, Future<?>> onStart = web -> Future.succeededFuture();
+  private volatile Function<Web, Future<?>> onStop = web -> Future.succeededFuture();
+
+  /** Who deploys; plain Vert.x is the control. */
+  enum Way {
+    PLAIN,
+    MESH
+  }
+
+  private final class Web extends VerticleBase {
+
+    private final int number = created.incrementAndGet();
+    private Thread thread;
+
+    @Override
+    public Future<?> start() {
+      thread = Thread.currentThread();
+      return onStart
+          .apply(this)
+          .andThen(
+              done -> {
+                if (done.succeeded()) {
+                  started.add(this);
+                }
+              });
+    }
+
+    @Override
+    public Future<?> stop() {
+      return onStop.apply(this).andThen(done -> stopped.add(this));
+    }
+
+    Vertx own() {
+      return this.vertx;
+    }
+
+    Context context() {
+      return context;
+    }
+
+    Future<?> listen() {
+      return own()
+          .createHttpServer()
+          .requestHandler(request -> own().setTimer(5, due -> request.response().end("" + number)))
+          .listen(port, LOOPBACK);
+    }
+
+    void breakDown() {
+      MeshContext.of(context).fail(new IOException("the connection is lost"));
+    }
+
+    void throwInATask() {
+      context.runOnContext(
+          turn -> {
+            throw new IllegalStateException("the stream has died");
+          });
+    }
+  }
+
+  /** Fails when it gets a message, and answers with its incarnation. */
+  public static final class Named extends VerticleBase {
+    @Override
+    public Future<?> start() {
+      MeshContext own = MeshContext.of(context);
+      vertx.eventBus().consumer("fail", message -> own.fail(new IOException("lost")));
+      return vertx
+          .eventBus()
+          .consumer(own.inbox(), ask -> ask.reply(own.incarnation()))
+          .completion();
+    }
+  }
+
+  @AfterEach
+  void close() {
+    vertx.close().await();
+  }
+
+  @ParameterizedTest
+  @EnumSource
+  void appliesEveryOption(Way way) {
+    JsonObject config = JsonObject.of("mesh", JsonObject.of("size", 1));
+    ClassLoader loader = new ClassLoader(getClass().getClassLoader()) {};
+    List<ClassLoader> loaders = new CopyOnWriteArrayList<>();
+    onStart = web -> Future.succeededFuture(loaders.add(web.thread.getContextClassLoader()));
+    String id =
+        deploy(
+                way,
+                instances(3)
+                    .setConfig(config)
+                    .setClassLoader(loader)
+                    .setThreadingModel(ThreadingModel.WORKER)
+                    .setWorkerPoolName("own")
+                    .setWorkerPoolSize(1))
+            .await();
+    assertThat(created).hasValue(3);
+    if (way == Way.MESH) {
+      restart(started.get(0));
+      assertThat(created).hasValue(4);
+    }
+
+    assertThat(loaders).containsOnly(loader);
+    assertThat(vertx.deploymentIDs()).containsExactly(id);
+    for (Web web : started) {
+      assertThat(web.config()).isEqualTo(config);
+      assertThat(web.deploymentID()).isEqualTo(id);
+      assertThat(web.context().getInstanceCount()).isEqualTo(3);
+      assertThat(web.thread.getName()).isEqualTo("own-0");
+      assertThat(web.own()).isInstanceOf(VertxInternal.class);
+    }
+  }
+
+  @Test
+  void usesAllEventLoopsAndNamesEachDeployment() {
+    for (String name : List.of("Web", "Web-2")) {
+      deploy(Way.MESH, instances(LOOPS / 2)).await();
+      ActorMesh found = mesh.findActors(name).await();
+      assertThat(found.ranks()).isEqualTo(LOOPS / 2);
+      found.running().await();
+    }
+    restart(started.get(1));
+
+    assertThat(live().stream().map(web -> web.thread)).hasSize(LOOPS).doesNotHaveDuplicates();
+  }
+
+  @ParameterizedTest
+  @EnumSource
+  void takenPortFailsTheFutureAndLeavesNothing(Way way) throws IOException {
+    onStart =
+        web ->
+            web.own()
+                .eventBus()
+                .consumer("left", ask -> ask.reply(""))
+                .completion()
+                .compose(registered -> web.number == 1 ? web.listen() : Future.succeededFuture());
+    try (ServerSocket taken = new ServerSocket()) {
+      taken.bind(new InetSocketAddress(InetAddress.getLoopbackAddress(), port));
+      assertThatThrownBy(deploy(way, instances(2))::await).isInstanceOf(BindException.class);
+    }
+
+    assertThat(stopped).hasSize(1).isEqualTo(started);
+    assertThat(vertx.deploymentIDs()).isEmpty();
+    assertThat(mesh.list().await()).isEmpty();
+    assertThatThrownBy(vertx.eventBus().request("left", "")::await)
+        .hasMessageContaining("No handlers");
+    deploy(Way.MESH, instances(1)).await();
+    mesh.findActors("Web").compose(ActorMesh::running).await();
+    assertThat(created).hasValue(3);
+  }
+
+  @Test
+  void restartsLoseNoRequestAndKeepTheId() {
+    onStart = Web::listen;
+    String id = deploy(Way.MESH, instances(2)).await();
+    List<MeshEvent> events = new CopyOnWriteArrayList<>();
+    mesh.find("Web").await().subscribe(events::add).await();
+    HttpClient client = vertx.createHttpClient();
+
+    for (int restart = 1; restart <= 3; restart++) {
+      live().get(0).breakDown();
+      while (stopped.size() < restart) {
+        Future.all(get(client), get(client), get(client)).await();
+      }
+    }
+
+    await().until(() -> events.stream().filter(MeshEvent::isBack).count() == 3);
+    assertThat(events).filteredOn(MeshEvent::isFailure).hasSize(3);
+    vertx.undeploy(id).await();
+    assertThat(stopped).hasSize(5).containsExactlyInAnyOrderElementsOf(started);
+    assertThat(mesh.list().await()).isEmpty();
+    assertThatThrownBy(get(vertx.createHttpClient())::await).isInstanceOf(ConnectException.class);
+  }
+
+  @Test
+  void oldInstanceStaysUntilASuccessorStarts() {
+    AtomicInteger ticks = new AtomicInteger();
+    onStart =
+        web -> web.listen().map(bound -> web.own().setPeriodic(5, due -> ticks.incrementAndGet()));
+    deploy(Way.MESH, instances(1)).await();
+    onStart = web -> Future.failedFuture("the table exists already");
+    HttpClient client = vertx.createHttpClient();
+
+    started.get(0).breakDown();
+    while (created.get() < 4) {
+      assertThat(get(client).await()).isEqualTo("1");
+    }
+
+    ticks.set(0);
+    await().until(() -> ticks.get() > 1);
+    Future.future(mesh.readiness()).await();
+    assertThat(stopped).isEmpty();
+    onStart = Web::listen;
+    await().until(() -> stopped.size() == 1);
+    assertThat(get(vertx.createHttpClient()).await()).isNotEqualTo("1");
+  }
+
+  @Test
+  void sharedResourceSurvivesARestart() {
+    List<Thread> workers = new CopyOnWriteArrayList<>();
+    onStart =
+        web ->
+            web.own()
+                .createSharedWorkerExecutor("shared", 1)
+                .executeBlocking(() -> workers.add(Thread.currentThread()));
+    deploy(Way.MESH, instances(1)).await();
+
+    restart(started.get(0));
+
+    assertThat(workers).hasSize(2).containsOnly(workers.get(0)).allMatch(Thread::isAlive);
+  }
+
+  @Test
+  void supplierOfOneObjectKeepsItRunning() {
+    Web only = new Web();
+    mesh.deployVerticle(() -> only).await();
+    List<String> causes = new CopyOnWriteArrayList<>();
+    mesh.find("Web").await().onFailure(event -> causes.add(event.cause().message())).await();
+
+    only.breakDown();
+
+    await().until(() -> causes.toString().contains("call the constructor in the supplier"));
+    assertThat(started).hasSize(1);
+    assertThat(stopped).isEmpty();
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {true, false})
+  void restartsAClassOrAName(boolean byName) {
+    (byName ? mesh.deployVerticle(Named.class.getName()) : mesh.deployVerticle(Named.class))
+        .await();
+    ActorMesh named = mesh.findActors("Named").await();
+    long first = named.ask(0, "", Long.class).await();
+
+    vertx.eventBus().send("fail", "");
+
+    await().until(() -> named.ask(0, "", Long.class).await() > first);
+  }
+
+  @Test
+  void obeysItsController() {
+    deploy(Way.MESH, instances(2)).await();
+    ActorMesh web = mesh.findActors("Web").await();
+
+    web.restart("a test").await();
+    await().until(() -> stopped.size() == 2);
+    assertThat(live()).hasSize(2);
+
+    web.stop("a test").await();
+    assertThat(live()).isEmpty();
+    await().until(() -> vertx.deploymentIDs().isEmpty());
+  }
+
+  @ParameterizedTest
+  @EnumSource
+  void childrenStopBeforeTheirOwnParent(Way child) {
+    onStart = web -> web.number % 2 == 1 ? deploy(child, instances(1)) : Future.succeededFuture();
+    String id = deploy(Way.MESH, instances(1)).await();
+
+    restart(started.get(1));
+    assertThat(stopped).extracting(web -> web.number).containsExactly(2, 1);
+    vertx.undeploy(id).await();
+
+    assertThat(stopped).extracting(web -> web.number).containsExactly(2, 1, 4, 3);
+    assertThat(vertx.deploymentIDs()).isEmpty();
+  }
+
+  @Test
+  void childOfAPlainVerticleStopsWithItAfterARestart() {
+    String parent = vertx.deployVerticle(context -> deploy(Way.MESH, instances(1))).await();
+    restart(started.get(0));
+
+    vertx.undeploy(parent).await();
+
+    assertThat(stopped).hasSize(2);
+  }
+
+  @Test
+  void undeploysWhileASuccessorStarts() {
+    String id = deploy(Way.MESH, instances(1)).await();
+    onStart = web -> Promise.promise().future();
+    started.get(0).breakDown();
+    await().until(() -> created.get() == 2);
+
+    vertx.undeploy(id).await();
+
+    assertThat(stopped).hasSize(1);
+    assertThat(mesh.list().await()).isEmpty();
+  }
+
+  @Test
+  void blockingStartHasNoLimitAndDelaysNoOtherDeployment() {
+    impatient();
+    CompletableFuture<Void> release = new CompletableFuture<>();
+    onStart = web -> Future.succeededFuture(web.number <= LOOPS ? release.join() : null);
+    Future<String> blocked = deploy(Way.MESH, instances(LOOPS));
+    try {
+      deploy(Way.MESH, instances(1).setThreadingModel(ThreadingModel.WORKER));
+      await().during(Duration.ofMillis(BEYOND_LIMITS_MS)).until(() -> started.size() == 1);
+    } finally {
+      release.complete(null);
+    }
+
+    blocked.await();
+    mesh.findActors("Web").compose(ActorMesh::running).await();
+    assertThat(created).hasValue(LOOPS + 1);
+  }
+
+  @ParameterizedTest
+  @EnumSource
+  void verticleClosesVertxWhichWaitsForItsSlowStop(Way way) {
+    impatient();
+    AtomicBoolean flushed = new AtomicBoolean();
+    onStop = web -> web.own().timer(BEYOND_LIMITS_MS).onSuccess(due -> flushed.set(true));
+    deploy(way, instances(1)).await();
+    mesh.list().await();
+    Web web = started.get(0);
+
+    Contexts.on(web.context(), web.own()::close).await();
+
+    assertThat(flushed).isTrue();
+    assertThat(stopped).containsExactly(web);
+  }
+
+  @ParameterizedTest
+  @EnumSource
+  void failedStopFailsTheUndeployment(Way way) {
+    Exception own = new IOException("not flushed");
+    onStop = web -> Future.failedFuture(own);
+    String id = deploy(way, instances(1)).await();
+    mesh.list().await();
+
+    assertThatThrownBy(vertx.undeploy(id)::await).isSameAs(own);
+
+    assertThat(vertx.deploymentIDs()).isEmpty();
+    assertThat(created).hasValue(1);
+  }
+
+  @ParameterizedTest
+  @EnumSource
+  void exceptionHandlersAreCalled(Way way) {
+    List<String> handlers = new CopyOnWriteArrayList<>();
+    vertx.exceptionHandler(failure -> handlers.add("vertx"));
+    deploy(way, instances(2)).await();
+    started.get(0).context().exceptionHandler(failure -> handlers.add("context"));
+
+    List.copyOf(started).forEach(Web::throwInATask);
+
+    await().untilAsserted(() -> assertThat(handlers).containsExactlyInAnyOrder("vertx", "context"));
+  }
+
+  @Test
+  void badInputFailsAtOnceWithTheRemedy() {
+    assertThat(deploy(Way.MESH, instances(0)).cause()).hasMessageContaining("1 or more");
+    assertThat(deploy(Way.MESH, null).cause()).hasMessageContaining("new DeploymentOptions()");
+    assertThat(mesh.deployVerticle((String) null).cause()).hasMessageContaining("pass a supplier");
+    assertThat(mesh.deployVerticle(Web.class).cause()).hasMessageContaining("public constructor");
+    assertThat(mesh.deployVerticle(() -> null).cause()).hasMessageContaining("null");
+    assertThatThrownBy(mesh.deployVerticle("no.Such")::await)
+        .isInstanceOf(ClassNotFoundException.class);
+    assertThatThrownBy(
+            mesh.supervise(ActorSpec.of("ha", Web::new).deployment(instances(1).setHa(true)))
+                ::await)
+        .hasMessageContaining("use Mesh.singleton");
+    assertThat(created).hasValue(0);
+    assertThat(vertx.deploymentIDs()).isEmpty();
+    assertThat(mesh.list().await()).isEmpty();
+  }
+
+  @Test
+  void superviseTakesDeploymentOptions() {
+    DeploymentOptions options =
+        instances(3)
+            .setConfig(JsonObject.of("size", 1))
+            .setThreadingModel(ThreadingModel.WORKER)
+            .setWorkerPoolName("own");
+    onStart =
+        web -> {
+          MeshContext own = MeshContext.of(web.context());
+          return web.own()
+              .eventBus()
+              .consumer(own.inbox(), ask -> ask.reply(own.rank() + web.config().getInteger("size")))
+              .completion();
+        };
+    ActorMesh web = mesh.supervise(ActorSpec.of("web", Web::new).deployment(options)).await();
+
+    restart(started.get(2));
+
+    for (int rank = 0; rank < 3; rank++) {
+      assertThat(web.ask(rank, "", Integer.class).await()).isEqualTo(rank + 1);
+    }
+    assertThat(started).hasSize(4).allMatch(one -> one.thread.getName().startsWith("own-"));
+  }
+
+  private void impatient() {
+    MeshOptions options = new MeshOptions();
+    Stream.of(
+            MeshSettings.ACTOR_SPAWN_MAX_IDLE,
+            MeshSettings.ACTOR_STOP_TIMEOUT,
+            MeshSettings.CLEANUP_TIMEOUT,
+            MeshSettings.HANG_TIMEOUT)
+        .forEach(limit -> options.set(limit.name(), "800ms"));
+    mesh = Mesh.create(vertx, options);
+  }
+
+  private Future<String> deploy(Way way, DeploymentOptions options) {
+    return way == Way.MESH
+        ? mesh.deployVerticle(Web::new, options)
+        : vertx.deployVerticle(Web::new, options);
+  }
+
+  private static DeploymentOptions instances(int count) {
+    return new DeploymentOptions().setInstances(count);
+  }
+
+  private void restart(Web web) {
+    web.breakDown();
+    await().until(() -> stopped.contains(web));
+  }
+
+  private List<Web> live() {
+    return started.stream().filter(web -> !stopped.contains(web)).toList();
+  }
+
+  private Future<String> get(HttpClient client) {
+    return Contexts.run(
+        vertx,
+        () ->
+            client
+                .request(HttpMethod.GET, port, LOOPBACK, "/")
+                .compose(
+                    request ->
+                        request
+                            .send()
+                            .expecting(response -> response.statusCode() == 200)
+                            .compose(response -> response.body()))
+                .map(Object::toString));
+  }
+}
