@@ -55,6 +55,7 @@ public final class Bench {
           new SuperviseJob(),
           new LocalAskJob(),
           new OverheadJob(),
+          new AdoptionJob(),
           new NamesJob(),
           new TomcatJob(),
           new LimitsJob(),

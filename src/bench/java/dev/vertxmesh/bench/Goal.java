@@ -119,6 +119,14 @@ enum Goal {
   J30_MEMORY(Target.valueAtMost(30)),
   /** Its CPU time when idle: percent of a core above the other's. */
   J30_CPU(Target.valueAtMost(1)),
+  /** Start with mesh.deployVerticle until the first answer: over vertx.deployVerticle. */
+  J31_START(Target.ratioAtMost(1.3)),
+  /** Its private memory: MiB above the other's. */
+  J31_MEMORY(Target.valueAtMost(25)),
+  /** Its threads: above the other's. */
+  J31_THREADS(Target.valueAtMost(3)),
+  /** Its HTTP requests per second: over the other's. */
+  J31_RATE(Target.ratioAtLeast(0.97)),
   /** Asks of a rank in the same JVM per second, 256 in flight: over local requests. */
   J32_PIPELINED(Target.ratioAtLeast(1)),
   /** Asks of a rank in the same JVM per second, one at a time: over local requests. */

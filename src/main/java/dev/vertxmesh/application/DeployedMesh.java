@@ -46,9 +46,14 @@ final class DeployedMesh implements SharedDeployment.Owner {
   private final Settings settings;
   private final ProcAgent agent;
   private final Node node;
-  private final Function<DeploymentOptions, Future<String>> call;
+
   private final long epoch;
   private final Promise<Void> controlled = Promise.promise();
+
+  /**
+   * Replaced at the stop, because a context may outlive the deployment, and leads to this object.
+   */
+  private volatile Function<DeploymentOptions, Future<String>> call;
 
   // Set once Vert.x has created the verticles.
   private volatile SharedDeployment deployment;
@@ -192,6 +197,7 @@ final class DeployedMesh implements SharedDeployment.Owner {
               stopController()
                   .andThen(
                       done -> {
+                        call = options -> Future.failedFuture("it is undeployed");
                         agent.forget(spec.mesh());
                         node.releaseName(spec.mesh());
                       }));

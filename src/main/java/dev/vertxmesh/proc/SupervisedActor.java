@@ -229,6 +229,8 @@ final class SupervisedActor implements Deployable, Caller {
     } catch (Exception | LinkageError | StackOverflowError | AssertionError failure) {
       stopped = Future.failedFuture(failure);
     }
+    // A context may outlive its verticle, and refers to this object.
+    verticle = null;
     Future<?> outcome = stopped == null ? returnedNull("stop") : stopped;
     supervisor.onStopCalled(rank, outcome);
     meters().ifPresent(meters -> outcome.onComplete(done -> meters.actorStopped(address())));

@@ -107,6 +107,9 @@ final class DeployedInstance {
       Future.join(children.stream().map(DeployedInstance::undeploy).toList())
           .transform(undeployed -> stopVerticle())
           .eventually(() -> Deployments.close(context))
+
+          // The context may outlive the verticle, and refers to this object.
+          .andThen(done -> verticle = null)
           .onComplete(closed);
     }
     return closed.future();
