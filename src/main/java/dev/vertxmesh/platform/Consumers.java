@@ -6,15 +6,19 @@ import io.vertx.core.Handler;
 import io.vertx.core.eventbus.Message;
 import io.vertx.core.eventbus.MessageConsumer;
 import io.vertx.core.eventbus.impl.BodyReadStream;
+import io.vertx.core.eventbus.impl.HandlerHolder;
 import io.vertx.core.eventbus.impl.HandlerRegistration;
 import io.vertx.core.eventbus.impl.MessageConsumerImpl;
 import io.vertx.core.eventbus.impl.clustered.ClusteredMessage;
 import io.vertx.core.streams.ReadStream;
 import java.lang.invoke.VarHandle;
 import java.lang.reflect.Method;
+import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.List;
 import java.util.Optional;
 import java.util.function.Function;
+import java.util.function.Predicate;
 
 /**
  * The private state of event-bus consumers. Vert.x 5.2 keeps a consumer's handler as a processor,
@@ -85,6 +89,35 @@ public final class Consumers {
       handler.handle(message);
       return Future.succeededFuture();
     };
+  }
+
+  /** The consumers in a result of {@link DirectMessage#consumersOf}. */
+  public static List<MessageConsumer<?>> in(Iterable<?> holders) {
+    List<MessageConsumer<?>> consumers = new ArrayList<>();
+    for (Object holder : holders) {
+      if (((HandlerHolder<?>) holder).getHandler() instanceof MessageConsumer<?> consumer) {
+        consumers.add(consumer);
+      }
+    }
+    return consumers;
+  }
+
+  /** Keeps the messages that fail {@code admitted} from the present handler of a consumer. */
+  public static void filter(MessageConsumer<?> consumer, Predicate<Message<?>> admitted) {
+    synchronized (consumer) {
+      Optional<Function<Message<Object>, Future<?>>> present =
+          HANDLER.get(consumer) instanceof Marked marked
+              ? Optional.of(marked)
+              : foreignProcessor(consumer);
+      present.ifPresent(
+          processor ->
+              setProcessor(
+                  consumer,
+                  message ->
+                      admitted.test(message)
+                          ? processor.apply(message)
+                          : Future.succeededFuture()));
+    }
   }
 
   /** The context on which the handler of {@code consumer} runs. */

@@ -7,6 +7,7 @@ import dev.vertxmesh.model.Ranks;
 import dev.vertxmesh.model.Status;
 import dev.vertxmesh.proc.delivery.ActorRouter;
 import dev.vertxmesh.proc.intercept.ActorType;
+import dev.vertxmesh.proc.intercept.Caller;
 import dev.vertxmesh.protocol.ActionConsumer.Ack;
 import dev.vertxmesh.protocol.ActorAddress;
 import dev.vertxmesh.protocol.Addresses;
@@ -84,7 +85,9 @@ final class ActorHost implements ActorGroup.Listener {
     this.agent = agent;
     this.leases = leases;
     this.exposed = exposed;
-    this.router = new ActorRouter(agent.context(), agent.proc(), groups::get);
+    this.router =
+        new ActorRouter(
+            agent.context(), agent.proc(), context -> Caller.of(context).isPresent(), groups::get);
   }
 
   ActorRouter router() {

@@ -133,7 +133,7 @@ public final class ProcMessages {
       }
 
       public static Refused full(String mesh, Ranks ranks) {
-        String why = "busy: its queued casts have reached the memory limit of its proc";
+        String why = "busy: queued messages have reached the memory limit of the JVM";
         return new Refused(
             ranks,
             ErrorCode.UNAVAILABLE.code(),

@@ -235,6 +235,33 @@ class LocalMessagingTest {
   }
 
   @Test
+  void consumerOfAForeignContextIsLimitedToo() {
+    ActorMesh actor = warm(supervise(3));
+    await(inbox.unregister());
+    inbox =
+        vertx
+            .eventBus()
+            .localConsumer(inbox.address(), message -> received.add((Integer) message.body()));
+    for (int first = 0; first < 9; first += 3) {
+      inbox.pause();
+      IntStream.range(first, first + 3).forEach(number -> await(actor.cast(0, number)));
+      assertThat(failureOf(actor.cast(0, -1))).isEqualTo(FailureKind.BUSY);
+      inbox.resume();
+      assertReceivedInOrder(first + 3);
+    }
+  }
+
+  @Test
+  void castsWaitThroughARestartThatAMessageHasCaused() {
+    ActorMesh actor = supervise(LARGE);
+    for (int number = 0; number < 5; number++) {
+      assertThat(failureOf(actor.ask(0, "throw"))).isEqualTo(FailureKind.THREW);
+      await(actor.cast(0, number));
+    }
+    assertReceivedInOrder(5);
+  }
+
+  @Test
   void castsThatAnInterceptorDropsDoNotFillTheInbox() {
     ActorMesh actor = warm(supervise(3));
     Semaphore dropped = new Semaphore(0);

@@ -75,7 +75,7 @@ class SlowActorIT {
     assertThat(fill(limited).missed().get(0).problem())
         .isEqualTo("rank 0 of limited is busy: 5 messages are already queued");
     assertThat(fill(unlimited).missed().get(0).problem())
-        .endsWith("its queued casts have reached the memory limit of its proc");
+        .endsWith("queued messages have reached the memory limit of the JVM");
 
     assertThat(await(neighbours.ask("who")).values()).allMatch(Answer::succeeded);
     assertThat(events.of(Kind.FAILED)).isEmpty();

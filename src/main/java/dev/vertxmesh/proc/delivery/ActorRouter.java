@@ -31,6 +31,7 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.function.Function;
 import java.util.function.IntFunction;
+import java.util.function.Predicate;
 
 /**
  * Delivers casts and asks to the inboxes of actors. When an actor terminates, the asks that it has
@@ -59,8 +60,17 @@ public final class ActorRouter {
    */
   record Route(String mesh, int inbox, List<Inbox> actors, List<Outcome> undelivered) {}
 
-  /** {@code meshes} returns null for a mesh that is not here. */
-  public ActorRouter(Context context, String proc, Function<String, ? extends Recipients> meshes) {
+  /**
+   * Creates a router.
+   *
+   * @param hasGate whether a context belongs to an actor
+   * @param meshes returns null for a mesh that is not here
+   */
+  public ActorRouter(
+      Context context,
+      String proc,
+      Predicate<Context> hasGate,
+      Function<String, ? extends Recipients> meshes) {
     this.context = context;
     this.proc = proc;
     Context detached = Contexts.eventBus(context.owner());
@@ -71,6 +81,7 @@ public final class ActorRouter {
             InboxBudget.of(context.owner()),
             new AskTimer(
                 detached, now -> List.copyOf(inboxes.values()).forEach(inbox -> inbox.expire(now))),
+            hasGate,
             mesh -> Optional.ofNullable(meshes.apply(mesh)).ifPresent(Recipients::onAnswer));
     this.meshes = meshes;
   }

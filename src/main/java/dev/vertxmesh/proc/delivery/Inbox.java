@@ -3,6 +3,7 @@ package dev.vertxmesh.proc.delivery;
 import dev.vertxmesh.model.FailureKind;
 import dev.vertxmesh.model.Ranks;
 import dev.vertxmesh.platform.Codecs;
+import dev.vertxmesh.platform.Consumers;
 import dev.vertxmesh.platform.DirectMessage;
 import dev.vertxmesh.proc.lifecycle.Lifecycle;
 import dev.vertxmesh.proc.lifecycle.Lifecycle.Unprocessed;
@@ -23,6 +24,7 @@ import io.vertx.core.Context;
 import io.vertx.core.Future;
 import io.vertx.core.eventbus.DeliveryOptions;
 import io.vertx.core.eventbus.EventBus;
+import io.vertx.core.eventbus.MessageConsumer;
 import io.vertx.core.eventbus.ReplyException;
 import java.time.Duration;
 import java.util.List;
@@ -31,6 +33,7 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.function.Consumer;
+import java.util.function.Predicate;
 
 /**
  * The inbox of one instance: admits messages within its limits, passes them to the consumer, and
@@ -52,6 +55,7 @@ final class Inbox implements LocalInbox {
    * What the inboxes of a proc share.
    *
    * @param context on the agent's event loop, outside any deployment
+   * @param hasGate whether a context belongs to an actor
    * @param onAnswered gets the mesh of a retired inbox whose last ask was answered
    */
   record Shared(
@@ -59,6 +63,7 @@ final class Inbox implements LocalInbox {
       Payloads payloads,
       InboxBudget budget,
       AskTimer timer,
+      Predicate<Context> hasGate,
       Consumer<String> onAnswered) {}
 
   private final Shared shared;
@@ -68,6 +73,7 @@ final class Inbox implements LocalInbox {
   private final int capacity;
   private final Lifecycle<Envelope> lifecycle;
   private final OpenAsks asks = new OpenAsks();
+  private Iterable<?> tracked;
   private long bytes;
   private long progressAt;
   private boolean starting;
@@ -184,6 +190,10 @@ final class Inbox implements LocalInbox {
   /** Completes with false for a cast that is not in the inbox. */
   private Future<Boolean> post(Envelope envelope, Iterable<?> consumers) {
     envelope.consumers = consumers;
+    if (consumers != tracked && consumers != null) {
+      tracked = consumers;
+      Consumers.in(consumers).forEach(this::track);
+    }
     if (isDirect(consumers)) {
       envelope.message = new DirectMessage(shared.context(), address, envelope.headers(), envelope);
     }
@@ -203,8 +213,18 @@ final class Inbox implements LocalInbox {
       envelope.message.deliverTo(consumers);
       return Future.succeededFuture(true);
     } catch (RejectedExecutionException undeployed) {
-      // The successor inherits the message.
+      // A worker pool has closed with its verticle, whose successor inherits the message.
       return Future.succeededFuture(!envelope.isCast() || !lifecycle.settle(envelope));
+    }
+  }
+
+  /** Counts the messages of a consumer that its verticle has registered from a foreign context. */
+  private void track(MessageConsumer<?> consumer) {
+    if (!shared.hasGate().test(Consumers.contextOf(consumer))) {
+      Consumers.filter(
+          consumer,
+          message -> !(Codecs.sentBody(message) instanceof Envelope sent) || lifecycle.begin(sent));
+      lifecycle.trackInbox();
     }
   }
 
@@ -361,6 +381,7 @@ final class Inbox implements LocalInbox {
   /** Declines all further offers. */
   synchronized void retire() {
     retired = true;
+    tracked = null;
   }
 
   boolean hasOpenAsks() {
