@@ -9,6 +9,7 @@ import io.vertx.core.internal.CloseFuture;
 import io.vertx.core.internal.ContextInternal;
 import java.lang.invoke.VarHandle;
 import java.lang.reflect.Field;
+import java.util.Collection;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -105,6 +106,16 @@ public final class CloseHooks {
       Map<Closeable, CloseFuture> present = (Map<Closeable, CloseFuture>) HOOKS.get(owner);
       HOOKS.set(owner, new ObservedHooks(present == null ? Map.of() : present, listener));
     }
+  }
+
+  /**
+   * As {@link #onClose}, for a task that needs all hooks of an {@link #observe observed} context.
+   */
+  public static void onCloseWithOthers(Context context, Consumer<Collection<Closeable>> task) {
+    CloseFuture owner = ((ContextInternal) context).closeFuture();
+    // Vert.x drops this map when it closes the context, but leaves its entries in it.
+    Map<Closeable, CloseFuture> hooks = (Map<Closeable, CloseFuture>) HOOKS.get(owner);
+    onClose(context, () -> task.accept(hooks == null ? List.of() : hooks.keySet()));
   }
 
   private static final class ObservedHooks extends HashMap<Closeable, CloseFuture> {

@@ -99,7 +99,10 @@ public final class Contexts {
     while (other == first) {
       other = group.next();
     }
-    return given.toBuilder().withEventLoop(other).build();
+    ContextInternal substitute = given.toBuilder().withEventLoop(other).build();
+    // Vert.x interrupts only the blocking task of the context that it has created itself.
+    given.closeFuture().future().onComplete(undeployed -> substitute.close());
+    return substitute;
   }
 
   /** Whether a node has only one event loop: code that blocks it also blocks its agents. */
@@ -127,14 +130,6 @@ public final class Contexts {
   /** Returns the original of a duplicated context, or else the context itself. */
   public static Context unwrap(Context context) {
     return ((ContextInternal) context).unwrap();
-  }
-
-  /**
-   * Whether this thread works for a message or a request. Vert.x duplicates the context for each,
-   * and runs their later callbacks on that duplicate too.
-   */
-  public static boolean isHandlingInput() {
-    return Vertx.currentContext() instanceof ContextInternal current && current.isDuplicate();
   }
 
   public static EventLoop eventLoopOf(Context context) {

@@ -88,6 +88,11 @@ final class PrivateMembers {
         .findAny();
   }
 
+  /** Returns a class, or throws a LinkageError that names it. */
+  static Class<?> type(String name) {
+    return type(name, name);
+  }
+
   /** Returns the first class that exists, or throws a LinkageError that names the first. */
   static Class<?> type(String name, String inOlderVersions) {
     try {

@@ -55,7 +55,7 @@ public final class Servers {
    * Since then, the hook holds a lambda of the class that manages every bound socket, including
    * those for UDP and QUIC.
    */
-  private static boolean closesServer(Closeable hook) {
+  public static boolean closesServer(Closeable hook) {
     if (!hook.getClass().getName().equals("io.vertx.core.impl.ResourceHook")) {
       return hook instanceof HttpServer || hook instanceof NetServer;
     }

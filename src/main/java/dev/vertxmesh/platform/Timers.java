@@ -1,31 +1,27 @@
 package dev.vertxmesh.platform;
 
-import io.netty.util.concurrent.ScheduledFuture;
 import io.vertx.core.Closeable;
 import io.vertx.core.Context;
 import io.vertx.core.Handler;
-import io.vertx.core.Timer;
-import io.vertx.core.impl.TimerImpl;
-import io.vertx.core.impl.VertxImpl;
 import io.vertx.core.internal.ContextInternal;
 import java.lang.invoke.VarHandle;
 import java.lang.reflect.Field;
-import java.util.Arrays;
-import java.util.Objects;
-import java.util.concurrent.TimeUnit;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CancellationException;
 import java.util.function.BooleanSupplier;
 
-/** Keeps the timers of a verticle from firing while it is still deployed. */
+/** The private state of what {@code setTimer} and {@code setPeriodic} have scheduled. */
 public final class Timers {
 
-  private static final Class<?> HANDLER =
-      Arrays.stream(VertxImpl.class.getDeclaredClasses())
-          .filter(nested -> nested.getSimpleName().equals("InternalTimerHandler"))
-          .findAny()
-          .orElseThrow(() -> new LinkageError(VertxImpl.class.getName() + ".InternalTimerHandler"));
+  private static final Class<?> TIMER =
+      PrivateMembers.type("io.vertx.core.impl.VertxImpl$InternalTimerHandler");
 
-  private static final VarHandle TASK = PrivateMembers.handle(HANDLER, "handler");
-  private static final Field WRITABLE_TASK = PrivateMembers.field(HANDLER, "handler");
+  private static final VarHandle ID = PrivateMembers.handle(TIMER, "id");
+  private static final VarHandle CONTEXT = PrivateMembers.handle(TIMER, "context");
+  private static final VarHandle PERIODIC = PrivateMembers.handle(TIMER, "periodic");
+  private static final VarHandle TASK = PrivateMembers.handle(TIMER, "handler");
+  private static final Field WRITABLE_TASK = PrivateMembers.field(TIMER, "handler");
 
   private Timers() {}
 
@@ -34,50 +30,65 @@ public final class Timers {
    * timer.
    */
   public static void guard(Closeable hook, BooleanSupplier mayFire) {
-    if (!HANDLER.isInstance(hook)) {
-      return;
-    }
-    Handler<Long> task = (Handler<Long>) TASK.get(hook);
-    Handler<Long> guarded =
-        id -> {
-          if (mayFire.getAsBoolean()) {
-            task.handle(id);
-          }
-        };
-    try {
-      WRITABLE_TASK.set(hook, guarded);
-    } catch (IllegalAccessException denied) {
-      throw new IllegalStateException(
-          "cannot fence timers: start this JVM with --enable-final-field-mutation=ALL-UNNAMED",
-          denied);
+    if (TIMER.isInstance(hook)) {
+      PrivateMembers.write(
+          WRITABLE_TASK, hook, new Guarded((Handler<Long>) TASK.get(hook), mayFire));
     }
   }
 
-  /** Cancels what {@code setTimer} and {@code setPeriodic} have scheduled on {@code context}. */
-  public static void cancelAll(Context context) {
-    for (Closeable hook : CloseHooks.of(context)) {
-      if (HANDLER.isInstance(hook)) {
-        hook.close((cancelled, failure) -> {});
+  public static boolean isPeriodic(Closeable hook) {
+    return TIMER.isInstance(hook) && (boolean) PERIODIC.get(hook);
+  }
+
+  /** The timers that {@code context} has now. */
+  public static List<Wait> allOf(Context context) {
+    return CloseHooks.of(context).stream().flatMap(hook -> of(hook).stream()).toList();
+  }
+
+  /** The timer that a close hook cancels, if any. */
+  public static Optional<Wait> of(Closeable hook) {
+    return TIMER.isInstance(hook) ? Optional.of(new Scheduled(hook)) : Optional.empty();
+  }
+
+  /** The timer or the reply that an event loop's task stands for, if its verticle is undeployed. */
+  static Optional<Wait> ofUndeployed(Object task) {
+    return TIMER.isInstance(task)
+            && (Object) CONTEXT.get(task) instanceof ContextInternal context
+            && context.deploymentID() != null
+            && context.closeFuture().isClosed()
+        ? PendingReply.of(TASK.get(task)).or(() -> of((Closeable) task))
+        : Optional.empty();
+  }
+
+  private record Guarded(Handler<Long> task, BooleanSupplier mayFire) implements Handler<Long> {
+    @Override
+    public void handle(Long id) {
+      if (mayFire.getAsBoolean()) {
+        task.handle(id);
       }
     }
   }
 
-  /** As {@code Vertx.timer}, but it never completes if {@code mayFire} is false when it is due. */
-  public static Timer conditional(
-      Context context, long delay, TimeUnit unit, BooleanSupplier mayFire) {
-    Objects.requireNonNull(unit, "unit");
-    if (delay <= 0) {
-      throw new IllegalArgumentException("Invalid timer delay: " + delay);
+  private record Scheduled(Closeable timer) implements Wait {
+    @Override
+    public Context context() {
+      return (Context) CONTEXT.get(timer);
     }
-    ContextInternal owner = (ContextInternal) context;
-    ScheduledFuture<Void> due = owner.nettyEventLoop().schedule(() -> null, delay, unit);
-    TimerImpl timer = new TimerImpl(owner, due);
-    due.addListener(
-        done -> {
-          if (!due.isSuccess() || mayFire.getAsBoolean()) {
-            timer.operationComplete(due);
-          }
-        });
-    return timer;
+
+    @Override
+    public Object continuation() {
+      Object task = TASK.get(timer);
+      return task instanceof Guarded guarded ? guarded.task() : task;
+    }
+
+    @Override
+    public boolean cancel() {
+      return context().owner().cancelTimer((long) ID.get(timer));
+    }
+
+    @Override
+    public void fail(String reason) {
+      Continuations.failPromises(continuation(), new CancellationException(reason));
+    }
   }
 }

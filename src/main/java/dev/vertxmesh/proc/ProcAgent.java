@@ -16,6 +16,7 @@ import dev.vertxmesh.proc.delivery.InboundLinks;
 import dev.vertxmesh.proc.delivery.JsonDelivery;
 import dev.vertxmesh.proc.intercept.Caller;
 import dev.vertxmesh.proc.intercept.SupervisedVertx;
+import dev.vertxmesh.proc.intercept.Units;
 import dev.vertxmesh.proc.lifecycle.ControllerCalls;
 import dev.vertxmesh.proc.lifecycle.Lifecycle;
 import dev.vertxmesh.proc.watchdog.EventLoopMonitor;
@@ -364,7 +365,7 @@ public final class ProcAgent extends AgentVerticle {
       caller.gate().close();
     }
     // An escalation arrives in a message of the mesh, which is not the actor's input.
-    boolean byInput = Contexts.isHandlingInput() && !(failure instanceof EscalatedFailure);
+    boolean byInput = Units.isInput() && !(failure instanceof EscalatedFailure);
     context.runOnContext(turn -> actors.onReportedFailure(actor, failure, byInput));
   }
 

@@ -13,8 +13,10 @@ import dev.vertxmesh.model.Vocabulary;
 import dev.vertxmesh.platform.Contexts;
 import dev.vertxmesh.proc.intercept.Drain;
 import dev.vertxmesh.proc.intercept.Gate;
+import dev.vertxmesh.proc.intercept.Isolation;
 import dev.vertxmesh.proc.intercept.SharedDeployment;
 import dev.vertxmesh.proc.intercept.SpawnEndpoints;
+import dev.vertxmesh.proc.intercept.Units;
 import dev.vertxmesh.proc.watchdog.EventLoopMonitor;
 import dev.vertxmesh.protocol.ErrorCode;
 import dev.vertxmesh.protocol.service.OptionTable;
@@ -336,16 +338,20 @@ final class SpawnedActors implements SupervisedActor.Supervisor {
   }
 
   @Override
+  public EscapeAction escapeAction() {
+    return spawn.request().onEscape().orElseGet(() -> agent.settings().get(MeshSettings.ON_ESCAPE));
+  }
+
+  @Override
   public void onEscape(int rank, Throwable failure) {
-    EscapeAction action =
-        spawn.request().onEscape().orElseGet(() -> agent.settings().get(MeshSettings.ON_ESCAPE));
-    if (action == EscapeAction.FAIL) {
+    // Answering the unit ends its span.
+    Cause cause = thrown(DetectedBy.ESCAPE, failure).in(Traces.current()).byInput(Units.isInput());
+    boolean broken = !Isolation.confine(escapeAction(), failure);
+    if (broken && !spawn.staysAvailable()) {
       gate(rank).close();
     }
     endpoints.recorder().uncaught(failure);
-    Cause cause =
-        thrown(DetectedBy.ESCAPE, failure).in(Traces.current()).byInput(Contexts.isHandlingInput());
-    if (action == EscapeAction.FAIL) {
+    if (broken) {
       onAgent(() -> fail(rank, cause, failure));
       return;
     }

@@ -13,6 +13,7 @@ import dev.vertxmesh.protocol.OfferKind;
 import dev.vertxmesh.protocol.service.ServiceDefinition;
 import dev.vertxmesh.runtime.AgentMetrics;
 import dev.vertxmesh.serving.Recorder;
+import dev.vertxmesh.settings.EscapeAction;
 import dev.vertxmesh.settings.MeshSettings;
 import io.vertx.core.Context;
 import io.vertx.core.Deployable;
@@ -48,6 +49,8 @@ final class SupervisedActor implements Deployable, Caller {
     Optional<Recorder> recorder();
 
     void onStart(int rank, Context context);
+
+    EscapeAction escapeAction();
 
     void onEscape(int rank, Throwable failure);
 
@@ -88,6 +91,11 @@ final class SupervisedActor implements Deployable, Caller {
   @Override
   public Listeners listeners() {
     return agent.forActors().listeners();
+  }
+
+  @Override
+  public boolean isolates() {
+    return supervisor.escapeAction() == EscapeAction.ISOLATE;
   }
 
   @Override

@@ -253,8 +253,7 @@ public final class MeshSettings {
       declare("mesh.on-escape", oneOf(EscapeAction.class), "fail")
           .means(
               "What an uncaught exception does to its actor.",
-              "fail: the actor fails. report: the actor continues in whatever state it is."
-                  + " isolate: only the request, message or tick fails.");
+              "fail: the actor fails. report: it continues. isolate: only the request, message or tick fails.");
 
   public static final Setting<FatalErrorPolicy> POISON =
       declare("mesh.poison", oneOf(FatalErrorPolicy.class), "fatal-error")

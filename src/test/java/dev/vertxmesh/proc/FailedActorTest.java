@@ -231,7 +231,7 @@ class FailedActorTest {
     script.firstStart =
         actor -> {
           actor.vertx(injected).setPeriodic(1, id -> actor.note("tick"));
-          tickByFuture(actor);
+          tickByFuture(actor, injected);
           return Future.succeededFuture();
         };
     script.firstStop =
@@ -241,12 +241,21 @@ class FailedActorTest {
     ask("throw");
 
     awaitEntry("2 start");
-    assertThat(script.ledger).endsWith("1 throw", "1 flush", "2 start");
+    assertThat(script.ledger)
+        .filteredOn(entry -> !entry.equals("1 cancelled"))
+        .endsWith("1 throw", "1 flush", "2 start");
+    assertThat(script.ledger).filteredOn("1 cancelled"::equals).hasSizeBetween(1, 3);
   }
 
-  private static void tickByFuture(Scripted actor) {
-    actor.note("tick");
-    actor.vertx(false).timer(1).onComplete(due -> tickByFuture(actor));
+  private static void tickByFuture(Scripted actor, boolean injected) {
+    actor
+        .vertx(injected)
+        .timer(1)
+        .onComplete(
+            due -> {
+              actor.note(due.succeeded() ? "tick" : "cancelled");
+              tickByFuture(actor, injected);
+            });
   }
 
   @ParameterizedTest

@@ -55,6 +55,8 @@ class FencingTest {
                   case "periodic" -> vertx.setPeriodic(1, id -> ledger.add("periodic"));
                   case "injected" -> bench.vertx.setTimer(1, id -> ledger.add("timer"));
                   case "future" -> vertx.timer(1).onSuccess(due -> ledger.add("timer"));
+                  case "injected future" ->
+                      bench.vertx.timer(1).onSuccess(due -> ledger.add("timer"));
                   default -> {}
                 }
                 now = DEADLINE;
@@ -93,7 +95,8 @@ class FencingTest {
   }
 
   @ParameterizedTest
-  @ValueSource(strings = {"message", "periodic", "injected", "future", "nothing"})
+  @ValueSource(
+      strings = {"message", "periodic", "injected", "future", "injected future", "nothing"})
   void onlyStopRunsAfterTheDeadline(String work) {
     bench.running(offer(Freezing::new, 1));
 

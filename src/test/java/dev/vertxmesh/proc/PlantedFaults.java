@@ -141,6 +141,16 @@ final class PlantedFaults {
                           new DeploymentOptions(),
                           child -> at.consume(at.injected())))),
           row(
+              "an exception in the only callback of a future without a context, such as `Future.all(…)` or `Promise.promise()`",
+              Outcome.FAILS,
+              new Fault("Future.all", at -> Future.all(at.later(), at.later()).onSuccess(at::fail)),
+              new Fault("promise", at -> at.later().onSuccess(at::fail))),
+          row(
+              "the same if that future has several callbacks, such as `onSuccess` and `onFailure`: Vert.x discards it",
+              Outcome.UNDETECTED,
+              new Fault(
+                  "two callbacks", at -> at.later().onSuccess(at::fail).onFailure(never -> {}))),
+          row(
               "an unhandled error of RxJava or of a Kotlin coroutine, on the verticle's context",
               Outcome.FAILS,
               new Fault("RxJava consumer", Site::subscribeWithRx),
@@ -354,6 +364,10 @@ final class PlantedFaults {
 
     private static Future<?> planted() {
       throw new IllegalStateException("planted");
+    }
+
+    Future<Long> later() {
+      return Future.future(due -> vertx().setTimer(1, due::complete));
     }
 
     void confirmLater() {

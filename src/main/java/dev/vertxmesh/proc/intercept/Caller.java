@@ -19,6 +19,9 @@ public interface Caller {
 
   Listeners listeners();
 
+  /** Whether an exception in a unit of work fails only that unit. */
+  boolean isolates();
+
   boolean isService();
 
   boolean startsFirst();

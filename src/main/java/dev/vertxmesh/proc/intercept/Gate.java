@@ -12,14 +12,12 @@ import io.vertx.core.Closeable;
 import io.vertx.core.Context;
 import io.vertx.core.Future;
 import io.vertx.core.Promise;
-import io.vertx.core.Timer;
 import io.vertx.core.eventbus.Message;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
-import java.util.concurrent.TimeUnit;
 
 /**
  * Applies the {@link Lifecycle} of one instance to Vert.x: once the gate is closed, no message,
@@ -31,6 +29,7 @@ public final class Gate {
 
   private final Lifecycle<Envelope> lifecycle;
   private final Optional<Tenure> tenure;
+  private final Waits waits;
 
   /** The context of the actor, from its start until its release. */
   private Context context;
@@ -44,6 +43,7 @@ public final class Gate {
   public Gate(boolean singleton, Optional<Tenure> tenure) {
     this.tenure = tenure;
     this.lifecycle = new Lifecycle<>(singleton);
+    this.waits = new Waits(lifecycle, this::isOpen);
   }
 
   public Lifecycle<Envelope> lifecycle() {
@@ -94,25 +94,27 @@ public final class Gate {
    * them. The timers of a terminated actor's stop() are left alone.
    */
   void fenceTimer(Closeable hook) {
-    if (tenure.isPresent() && lifecycle.admitsWork()) {
+    boolean fenced = tenure.isPresent() && lifecycle.admitsWork();
+    if (Timers.isPeriodic(hook)) {
+      Timers.guard(
+          hook,
+          () -> {
+            Units.beginTick();
+            return !fenced || isOpen();
+          });
+    } else if (fenced) {
       Timers.guard(hook, this::isOpen);
     }
   }
 
-  /**
-   * Creates a timer that respects this gate. Vert.x never cancels the result of {@code
-   * Vertx.timer}, even when it undeploys the verticle.
-   */
-  Timer timer(Context current, long delay, TimeUnit unit) {
-    boolean createdWhileOpen = lifecycle.admitsWork();
-    return Timers.conditional(
-        current, delay, unit, createdWhileOpen ? this::isOpen : lifecycle::awaitsStop);
+  Waits waits() {
+    return waits;
   }
 
   /** Terminates the instance. When this returns, on any thread, it begins no further work. */
   public synchronized void close() {
     if (lifecycle.terminate()) {
-      contexts().forEach(Timers::cancelAll);
+      waits.onTerminated(contexts());
     }
   }
 

@@ -2,6 +2,8 @@ package dev.vertxmesh.proc.intercept;
 
 import dev.vertxmesh.platform.CloseHooks;
 import dev.vertxmesh.platform.Contexts;
+import dev.vertxmesh.platform.FutureTimer;
+import dev.vertxmesh.platform.HttpHandlers;
 import dev.vertxmesh.proc.intercept.Proxies.Interceptor;
 import io.vertx.core.AbstractVerticle;
 import io.vertx.core.Context;
@@ -23,6 +25,7 @@ import java.util.Optional;
 import java.util.concurrent.Callable;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.Consumer;
 
 /**
  * The Vertx that all actors of a proc are given. It records each actor's {@link Endpoints}, and
@@ -80,7 +83,7 @@ public final class SupervisedVertx {
    * if it uses an injected Vertx.
    */
   public static void adopt(Context context, Caller actor) {
-    UncaughtExceptions.install();
+    UncaughtExceptions.install(context);
     CloseHooks.observe(
         context,
         hook -> {
@@ -88,8 +91,10 @@ public final class SupervisedVertx {
             TrackedConsumer.adopt(consumer, actor);
           } else {
             actor.gate().fenceTimer(hook);
+            HttpHandlers.of(hook).ifPresent(TrackedServer::beginUnits);
           }
         });
+    WaitObserver.observe(context, actor);
   }
 
   /** Starts {@code verticle} on {@code context}, as {@link Deployable#deploy} does. */
@@ -138,13 +143,16 @@ public final class SupervisedVertx {
 
   private static Object timer(Vertx vertx, Method method, Object[] arguments)
       throws ReflectiveOperationException {
-    Optional<Caller> actor = Caller.current();
-    if (actor.isEmpty()) {
+    Context context = vertx.getOrCreateContext();
+    Optional<Consumer<FutureTimer>> owner = WaitObserver.INSTANCE.onTimer(context);
+    if (owner.isEmpty()) {
       return method.invoke(vertx, arguments);
     }
     long delay = arguments[0] instanceof Duration time ? time.toMillis() : (long) arguments[0];
     TimeUnit unit = arguments.length > 1 ? (TimeUnit) arguments[1] : TimeUnit.MILLISECONDS;
-    return actor.get().gate().timer(vertx.getOrCreateContext(), delay, unit);
+    FutureTimer timer = FutureTimer.create(context, delay, unit);
+    owner.get().accept(timer);
+    return timer.continuation();
   }
 
   // Servers

@@ -2,6 +2,7 @@ package dev.vertxmesh.proc.intercept;
 
 import dev.vertxmesh.platform.Consumers;
 import dev.vertxmesh.platform.Contexts;
+import dev.vertxmesh.platform.DirectMessage;
 import dev.vertxmesh.protocol.ActorAddress;
 import dev.vertxmesh.protocol.ActorFailures;
 import dev.vertxmesh.protocol.Addresses;
@@ -34,12 +35,14 @@ final class TrackedConsumer {
   private final MessageConsumer<?> consumer;
   private final Optional<Gate> gate;
   private final Optional<Endpoints> endpoints;
+  private final boolean isolates;
   private volatile boolean pointToPoint;
 
   /** Without an {@code actor}, it only reports exceptions. */
   TrackedConsumer(MessageConsumer<?> consumer, Optional<Caller> actor) {
     this.consumer = consumer;
     this.gate = actor.map(Caller::gate);
+    this.isolates = actor.filter(Caller::isolates).isPresent();
     // The router already waits for the asks in an inbox; only a health gate needs them counted.
     this.endpoints =
         actor
@@ -141,7 +144,7 @@ final class TrackedConsumer {
     }
     boolean remote = Consumers.isFromAnotherNode(message);
     Call call = owner.onMessage(consumer.address());
-    if (message.replyAddress() != null) {
+    if (DirectMessage.expectsReply(message)) {
       return process(processor, new OpenRequest(message, owner, remote, call), call::threw);
     }
     Future<?> processed = process(processor, message, call::threw);
@@ -158,14 +161,18 @@ final class TrackedConsumer {
    * Calls the handler. If it throws, the exception is first reported to the agent, and then sent as
    * the reply.
    */
-  private static Future<?> process(
+  private Future<?> process(
       Function<Message<Object>, Future<?>> processor,
       Message<Object> message,
       Handler<Throwable> onThrown) {
+    if (isolates && (message instanceof OpenRequest || DirectMessage.expectsReply(message))) {
+      Units.begin(message);
+    }
     try {
       return processor.apply(message);
     } catch (Throwable escaped) {
       onThrown.handle(escaped);
+      Units.markAnswered();
       Contexts.reportException(Vertx.currentContext(), escaped);
       message.reply(new ActorFailures.Thrown(escaped));
       return Future.failedFuture(escaped);

@@ -1,6 +1,8 @@
 package dev.vertxmesh.proc.intercept;
 
 import dev.vertxmesh.platform.Contexts;
+import dev.vertxmesh.platform.Duplicates;
+import dev.vertxmesh.platform.HttpHandlers;
 import dev.vertxmesh.platform.RoutedRequest;
 import dev.vertxmesh.platform.Servers;
 import dev.vertxmesh.serving.Call;
@@ -37,6 +39,7 @@ final class TrackedServer {
   private final Gate gate;
   private final Listeners listeners;
   private final boolean tls;
+  private final boolean isolates;
 
   /**
    * Whether a stop waits for TCP connections, as it does for services and start-first actors. Other
@@ -63,6 +66,7 @@ final class TrackedServer {
   TrackedServer(Object server, boolean tls, Caller actor) {
     this.server = server;
     this.tls = tls;
+    this.isolates = actor.isolates();
     this.gate = actor.gate();
     this.owner = actor.endpoints();
     this.drainsTcp = actor.startsFirst() || actor.isService();
@@ -95,7 +99,29 @@ final class TrackedServer {
 
   private NetServer intercept(NetServer tcp) {
     connectHandler = tcp.connectHandler();
-    return connectHandler == null || !drainsTcp ? tcp : tcp.connectHandler(this::connect);
+    if (connectHandler == null) {
+      return tcp;
+    }
+    Handler<NetSocket> next = drainsTcp ? this::connect : connectHandler;
+    return tcp.connectHandler(
+        isolates ? socket -> Contexts.callAs(Duplicates.assignTo(socket), socket, next) : next);
+  }
+
+  /** Begins the units that no proxy sees: handshakes, and the requests of an injected Vertx. */
+  static void beginUnits(HttpHandlers server) {
+    server.wrapHandshakes(handler -> preceded(Units::begin, handler));
+    server.wrapRequests(handler -> preceded(Units::begin, handler));
+  }
+
+  /** Leaves a handler of this class as it is, because that begins its unit itself. */
+  private static <T> Handler<T> preceded(Handler<T> first, Handler<T> handler) {
+    if (handler.getClass().getNestHost() == TrackedServer.class) {
+      return handler;
+    }
+    return event -> {
+      first.handle(event);
+      handler.handle(event);
+    };
   }
 
   /**
@@ -203,6 +229,7 @@ final class TrackedServer {
     if (closing) {
       responses.endKeepAlive(request);
     }
+    Units.begin(request);
     try {
       application.handle(hasRouter ? RoutedRequest.of(request, new Routing(call)) : request);
     } catch (Throwable escaped) {

@@ -1,5 +1,7 @@
 package dev.vertxmesh.proc.intercept;
 
+import dev.vertxmesh.platform.Stacks;
+import dev.vertxmesh.platform.ThreadHandlers;
 import io.vertx.core.Context;
 import io.vertx.core.Vertx;
 import java.lang.Thread.UncaughtExceptionHandler;
@@ -25,19 +27,34 @@ final class UncaughtExceptions implements UncaughtExceptionHandler {
   }
 
   /**
-   * Covers the current event loop with a handler of its own. Worker and virtual threads come and
-   * go, so they depend on the default handler of the JVM.
+   * Gives the threads of the current context a handler of their own. Those of {@code
+   * executeBlocking} depend on the default handler of the JVM.
    */
-  static void install() {
-    Thread thread = Thread.currentThread();
-    if (Context.isOnEventLoopThread()
-        && !(thread.getUncaughtExceptionHandler() instanceof UncaughtExceptions)) {
-      thread.setUncaughtExceptionHandler(
-          new UncaughtExceptions(thread.getUncaughtExceptionHandler()));
-    }
+  static void install(Context current) {
+    ThreadHandlers.install(
+        current, UncaughtExceptions::cover, UncaughtExceptions::onCallbackException);
     UncaughtExceptionHandler ofJvm = Thread.getDefaultUncaughtExceptionHandler();
     if (!(ofJvm instanceof UncaughtExceptions)) {
       Thread.setDefaultUncaughtExceptionHandler(new UncaughtExceptions(ofJvm));
+    }
+  }
+
+  private static void cover(Thread thread) {
+    if (!(thread.getUncaughtExceptionHandler() instanceof UncaughtExceptions)) {
+      thread.setUncaughtExceptionHandler(
+          new UncaughtExceptions(thread.getUncaughtExceptionHandler()));
+    }
+  }
+
+  /** Whether this thread is reporting an exception that a library has given up on. */
+  static boolean isReporting() {
+    return NESTED.get();
+  }
+
+  /** Reports what the callback of a future without a context has thrown. */
+  private static void onCallbackException(Throwable failure) {
+    if (Caller.current().isPresent() && !Stacks.isFromLibrary(failure)) {
+      SupervisedVertx.report(Vertx.currentContext(), failure);
     }
   }
 

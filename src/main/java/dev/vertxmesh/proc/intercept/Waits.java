@@ -1,0 +1,173 @@
+package dev.vertxmesh.proc.intercept;
+
+import dev.vertxmesh.platform.Continuations;
+import dev.vertxmesh.platform.Duplicates;
+import dev.vertxmesh.platform.FutureTimer;
+import dev.vertxmesh.platform.PendingReply;
+import dev.vertxmesh.platform.Timers;
+import dev.vertxmesh.platform.Wait;
+import dev.vertxmesh.proc.lifecycle.Lifecycle;
+import dev.vertxmesh.protocol.Addresses;
+import io.vertx.core.Closeable;
+import io.vertx.core.Context;
+import java.util.Collection;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Set;
+import java.util.concurrent.RejectedExecutionException;
+import java.util.function.BooleanSupplier;
+import java.util.function.Consumer;
+
+/**
+ * Fails the timers and replies that a terminated instance waits for, so that it releases what it
+ * holds. Thread-safe.
+ *
+ * <p>A loop may ignore the failure, and wait again. So each unit of work gets only a few further
+ * failures. Its next wait never completes, and a transaction around that is rolled back directly.
+ */
+final class Waits {
+
+  private static final String REASON =
+      "cancelled, because this instance of the verticle has terminated";
+  private static final int FURTHER_FAILURES = 2;
+
+  /** Whether this thread runs the callbacks of a failed wait, as opposed to those of stop(). */
+  private static final ThreadLocal<Boolean> FAILING = ThreadLocal.withInitial(() -> false);
+
+  private final Lifecycle<?> lifecycle;
+  private final BooleanSupplier gateIsOpen;
+  private volatile boolean undeployed;
+
+  /**
+   * The pending results of {@code Vertx.timer}; null until the first, to keep idle actors small.
+   */
+  private Set<FutureTimer> timers;
+
+  Waits(Lifecycle<?> lifecycle, BooleanSupplier gateIsOpen) {
+    this.lifecycle = lifecycle;
+    this.gateIsOpen = gateIsOpen;
+  }
+
+  /** Returns what takes over a timer that is created now. The timers of stop() may still fire. */
+  Consumer<FutureTimer> newTimer() {
+    boolean working = lifecycle.admitsWork();
+    if (isOver() || (!working && FAILING.get())) {
+      return Waits::refuse;
+    }
+    return timer -> track(timer, () -> !isOver() && (!working || gateIsOpen.getAsBoolean()));
+  }
+
+  private boolean isOver() {
+    return undeployed || !lifecycle.awaitsStop();
+  }
+
+  private void track(FutureTimer timer, BooleanSupplier mayFire) {
+    synchronized (this) {
+      timers = timers == null ? new HashSet<>() : timers;
+      timers.add(timer);
+    }
+    timer.onDue(
+        () -> {
+          synchronized (this) {
+            timers.remove(timer);
+          }
+          if (mayFire.getAsBoolean()) {
+            timer.fire();
+          } else {
+            cancel(timer);
+          }
+        });
+    if (!mayFire.getAsBoolean()) {
+      cancel(timer);
+    }
+  }
+
+  /** Cancels all timers of an instance that has terminated. Its stop() may need the replies. */
+  void onTerminated(List<Context> contexts) {
+    contexts.forEach(context -> Timers.allOf(context).forEach(Waits::cancelAndFail));
+    pendingTimers().forEach(Waits::cancel);
+  }
+
+  /** Fails what Vert.x discards when it runs the close hooks of the actor or of a child. */
+  void onClosed(Collection<Closeable> hooks, boolean child) {
+    if (!child) {
+      undeployed = true;
+      pendingTimers().forEach(Waits::cancel);
+    }
+    for (Closeable hook : hooks) {
+      Timers.of(hook).ifPresent(Waits::cancelAndFail);
+      PendingReply.of(hook).filter(Waits::isOfApplication).ifPresent(Waits::cancel);
+    }
+  }
+
+  /** Handles a {@code setTimer} or a request on a closed context, which Vert.x would let run. */
+  void onWaitAfterClose(Wait wait) {
+    if (isOver() && isOfApplication(wait)) {
+      refuse(wait);
+    }
+  }
+
+  /** Vert.x and this library need their own timeouts and requests to clean up after an actor. */
+  private static boolean isOfApplication(Wait wait) {
+    if (wait instanceof PendingReply reply) {
+      return !Addresses.isInternal(reply.address());
+    }
+    Class<?> handler = wait.continuation().getClass();
+    return !handler.getName().startsWith("io.vertx.")
+        && !(handler.getName().startsWith("dev.vertxmesh.")
+            && handler.getProtectionDomain().equals(Waits.class.getProtectionDomain()));
+  }
+
+  private synchronized List<FutureTimer> pendingTimers() {
+    return timers == null ? List.of() : List.copyOf(timers);
+  }
+
+  private static void cancel(Wait wait) {
+    if (wait.cancel()) {
+      later(wait, () -> fail(wait));
+    }
+  }
+
+  /** Also fails a timer that the gate or its own close hook has kept from firing just before. */
+  private static void cancelAndFail(Wait timer) {
+    timer.cancel();
+    later(timer, () -> fail(timer));
+  }
+
+  private static void refuse(Wait wait) {
+    later(
+        wait,
+        () -> {
+          if (!wait.cancel()) {
+            return;
+          }
+          if (countRefusal(wait.context()) <= FURTHER_FAILURES) {
+            fail(wait);
+          } else {
+            Continuations.closeSqlConnections(wait.continuation());
+          }
+        });
+  }
+
+  private static int countRefusal(Context unit) {
+    return (int) Duplicates.locals(unit).merge(Waits.class, 1, (count, one) -> (int) count + 1);
+  }
+
+  private static void fail(Wait wait) {
+    FAILING.set(true);
+    try {
+      wait.fail(REASON);
+    } finally {
+      FAILING.remove();
+    }
+  }
+
+  /** Runs {@code task} outside of any lock, and after the verticle has added its callbacks. */
+  private static void later(Wait wait, Runnable task) {
+    try {
+      wait.context().runOnContext(turn -> task.run());
+    } catch (RejectedExecutionException closed) {
+      // Vert.x or the verticle's own worker pool is closed, so no callback can run.
+    }
+  }
+}
