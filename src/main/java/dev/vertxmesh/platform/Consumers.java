@@ -3,6 +3,7 @@ package dev.vertxmesh.platform;
 import io.vertx.core.Context;
 import io.vertx.core.Future;
 import io.vertx.core.Handler;
+import io.vertx.core.buffer.Buffer;
 import io.vertx.core.eventbus.Message;
 import io.vertx.core.eventbus.MessageConsumer;
 import io.vertx.core.eventbus.impl.BodyReadStream;
@@ -40,6 +41,9 @@ public final class Consumers {
       PrivateMembers.handle(MessageConsumerImpl.class, "localOnly");
   private static final VarHandle CONTEXT =
       PrivateMembers.handle(HandlerRegistration.class, "context");
+
+  private static final VarHandle WIRE_BUFFER =
+      PrivateMembers.handle(ClusteredMessage.class, "wireBuffer");
 
   /** Marks a processor that was set through this class. */
   private record Marked(Function<Message<Object>, Future<?>> processor)
@@ -136,5 +140,10 @@ public final class Consumers {
 
   public static boolean isFromAnotherNode(Message<?> message) {
     return message instanceof ClusteredMessage<?, ?> clustered && clustered.isFromWire();
+  }
+
+  /** The size of a message from another node, without decoding it. */
+  public static int sizeOnWire(Message<?> message) {
+    return ((Buffer) WIRE_BUFFER.get(message)).length();
   }
 }

@@ -19,6 +19,7 @@ public final class Platform {
   /** The classes that use private parts of Vert.x; by name, because they may fail to load. */
   static final List<String> VERTX_USERS =
       List.of(
+          "Binding",
           "CloseHooks",
           "ClusterManagers",
           "Codecs",
@@ -28,16 +29,19 @@ public final class Platform {
           "Continuations",
           "Deployments",
           "DirectMessage",
+          "Diversion",
           "Duplicates",
           "EventBusTls",
           "EventLoopShares",
           "FutureTimer",
+          "Http1Connections",
           "HttpHandlers",
           "Interceptors",
           "MessageSpans",
           "PendingReply",
           "Registrations",
           "RoutedRequest",
+          "Routes",
           "ScheduledTasks",
           "Servers",
           "ThreadHandlers",

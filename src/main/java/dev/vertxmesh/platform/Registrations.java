@@ -55,6 +55,19 @@ public final class Registrations {
     }
   }
 
+  /** Stops other nodes from sending to a consumer, which stays reachable within this JVM. */
+  public static Future<?> withdrawFromCluster(MessageConsumer<?> consumer) {
+    Registrations registrations = new Registrations(Routes.busOf(consumer));
+    if (registrations.handlers.get(consumer.address()) instanceof Iterable<?> registered) {
+      for (Object entry : registered) {
+        if (entry instanceof HandlerHolder<?> holder && holder.getHandler() == consumer) {
+          registrations.removeFromCluster(holder);
+        }
+      }
+    }
+    return Future.join(registrations.removals);
+  }
+
   /**
    * Withdraws the given consumers of one address. A consumer stays reachable within this JVM unless
    * another one here can take its messages.
@@ -65,7 +78,9 @@ public final class Registrations {
     if (handlers.get(address) instanceof Iterable<?> registered) {
       for (Object entry : registered) {
         HandlerHolder<?> holder = (HandlerHolder<?>) entry;
-        (consumers.contains(holder.getHandler()) ? leaving : staying).add(holder);
+        if (!Diversion.isDiverted(holder.getHandler())) {
+          (consumers.contains(holder.getHandler()) ? leaving : staying).add(holder);
+        }
       }
     }
     for (HandlerHolder<?> holder : leaving) {
@@ -77,11 +92,15 @@ public final class Registrations {
             .future()
             .onComplete(undeployed -> holder.getHandler().unregister());
       }
-      if (!holder.isLocalOnly()) {
-        Promise<Void> removed = Promise.promise();
-        REMOVE_FROM_CLUSTER.invoke(bus, holder, removed);
-        removals.add(removed.future());
-      }
+      removeFromCluster(holder);
+    }
+  }
+
+  private void removeFromCluster(HandlerHolder<?> holder) {
+    if (!holder.isLocalOnly()) {
+      Promise<Void> removed = Promise.promise();
+      PrivateMembers.call(REMOVE_FROM_CLUSTER, bus, holder, removed);
+      removals.add(removed.future());
     }
   }
 }

@@ -14,6 +14,7 @@ import dev.vertxmesh.proc.intercept.SpawnEndpoints;
 import dev.vertxmesh.proc.lifecycle.Handover;
 import dev.vertxmesh.proc.lifecycle.Lifecycle;
 import dev.vertxmesh.proc.lifecycle.Lifecycle.Unprocessed;
+import dev.vertxmesh.proc.restart.WaitingRooms;
 import dev.vertxmesh.protocol.ActorAddress;
 import dev.vertxmesh.protocol.AgentMessages.StateReport;
 import dev.vertxmesh.protocol.AgentMessages.StopRanks;
@@ -56,6 +57,7 @@ final class ActorGroup implements Recipients, SpawnedActors.Listener {
   private final List<Replacement> replacements = new ArrayList<>();
   private final StateReporter reporter;
   private final StatusWaiters waiters;
+  private final WaitingRooms rooms;
   private final Handover<Envelope> handover;
   private final Map<Promise<Void>, Ranks> awaitingRelease = new LinkedHashMap<>();
 
@@ -105,6 +107,7 @@ final class ActorGroup implements Recipients, SpawnedActors.Listener {
     this.handover =
         new Handover<>(
             Scheduler.of(agent.vertx()), agent.controller(), () -> onChange(Ranks.none()));
+    this.rooms = new WaitingRooms(agent.context(), agent.controller(), SpawnEndpoints::receiverOf);
     this.waiters = new StatusWaiters(Scheduler.of(agent.vertx()), name -> report(ranks()));
   }
 
@@ -271,7 +274,7 @@ final class ActorGroup implements Recipients, SpawnedActors.Listener {
    * reported, because the reply already implies it.
    */
   void start(SpawnActors command, ActorType type) {
-    SpawnedActors spawn = new SpawnedActors(agent, new Spawn(command, type), this);
+    SpawnedActors spawn = new SpawnedActors(agent, new Spawn(command, type), rooms, this);
     spawns.add(spawn);
     promote(spawn, command);
     spawn.deploy();
@@ -282,7 +285,7 @@ final class ActorGroup implements Recipients, SpawnedActors.Listener {
    * group. They may run before {@code adopt} does, on the agent's context.
    */
   void startAhead(SpawnActors command, ActorType type, Runnable adopt) {
-    SpawnedActors spawn = new SpawnedActors(agent, new Spawn(command, type), this);
+    SpawnedActors spawn = new SpawnedActors(agent, new Spawn(command, type), rooms, this);
     Runnable observe = spawn.deployAhead();
     agent
         .context()
@@ -340,7 +343,7 @@ final class ActorGroup implements Recipients, SpawnedActors.Listener {
       }
     }
     requireNewer(request);
-    SpawnedActors successor = new SpawnedActors(agent, new Spawn(request, type), this);
+    SpawnedActors successor = new SpawnedActors(agent, new Spawn(request, type), rooms, this);
     spawns.add(successor);
     settled = false;
     Future<Void> outcome =
@@ -403,6 +406,10 @@ final class ActorGroup implements Recipients, SpawnedActors.Listener {
   }
 
   void stop(StopRanks request) {
+    if (request.restartsInPlace()) {
+      matchingSpawns(request)
+          .forEach(spawn -> spawn.endpoints().expectSuccessors(spawn.live(request.ranks())));
+    }
     stop(
         matchingSpawns(request),
         request.ranks(),
@@ -423,7 +430,7 @@ final class ActorGroup implements Recipients, SpawnedActors.Listener {
    */
   Future<?> discardInboxes() {
     closed = true;
-    return handover.discardAll();
+    return Future.join(rooms.close(), handover.discardAll());
   }
 
   void stopAll(Stop stop) {

@@ -7,8 +7,10 @@ import dev.vertxmesh.proc.lifecycle.Lifecycle;
 import dev.vertxmesh.settings.MeshSettings;
 import io.vertx.core.Future;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.HashSet;
+import java.util.List;
 import java.util.Set;
 import java.util.function.Consumer;
 import org.slf4j.Logger;
@@ -34,8 +36,8 @@ final class Gates {
   /** The ranks that have terminated, and are not undeployed yet. */
   private Ranks undeploying = Ranks.none();
 
-  /** The ranks that have terminated, and whose inboxes may still have to be reported as lost. */
-  private Ranks handingOver = Ranks.none();
+  /** The ranks that have terminated, once for each inbox or port whose fate is undecided. */
+  private final List<Ranks> handovers = new ArrayList<>();
 
   private boolean stuck;
 
@@ -55,7 +57,7 @@ final class Gates {
 
   /** The ranks that have terminated, and whose stop-first successors must wait. */
   Ranks unreleased() {
-    return undeploying.union(handingOver);
+    return handovers.stream().reduce(undeploying, Ranks::union);
   }
 
   /** Whether a singleton still runs after its deadline, in a JVM that cannot be killed. */
@@ -75,11 +77,11 @@ final class Gates {
 
   /** Does not release {@code ranks} before {@code handedOver} completes. */
   void holdUntil(Ranks ranks, Future<?> handedOver) {
-    handingOver = handingOver.union(ranks);
+    handovers.add(ranks);
     handedOver.onComplete(
         done -> {
-          handingOver = handingOver.minus(ranks);
-          onReleased.accept(ranks.minus(undeploying));
+          handovers.remove(ranks);
+          onReleased.accept(ranks.minus(unreleased()));
         });
   }
 
@@ -142,7 +144,7 @@ final class Gates {
         timers.forEach(agent.vertx()::cancelTimer);
         timers.clear();
       }
-      onReleased.accept(awaited.minus(handingOver));
+      onReleased.accept(awaited.minus(unreleased()));
     }
     return released;
   }

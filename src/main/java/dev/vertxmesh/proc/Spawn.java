@@ -3,6 +3,7 @@ package dev.vertxmesh.proc;
 import dev.vertxmesh.model.MeshEvent.Subject;
 import dev.vertxmesh.model.Ranks;
 import dev.vertxmesh.proc.intercept.ActorType;
+import dev.vertxmesh.proc.restart.Succession;
 import dev.vertxmesh.protocol.ActorAddress;
 import dev.vertxmesh.protocol.ActorAddress.ActorAddresses;
 import dev.vertxmesh.protocol.ProcMessages.SpawnActors;
@@ -35,6 +36,16 @@ record Spawn(SpawnActors request, ActorType type, ActorAddresses addresses) {
 
   boolean staysAvailable() {
     return type.deployment().isPresent();
+  }
+
+  Succession succession() {
+    if (service().isPresent()) {
+      return Succession.NONE;
+    }
+    if (staysAvailable()) {
+      return Succession.START_FIRST;
+    }
+    return startsFirst() ? Succession.ADDRESSES : Succession.STOP_FIRST;
   }
 
   DeploymentOptions options(int rank) {

@@ -17,6 +17,8 @@ import dev.vertxmesh.proc.intercept.Isolation;
 import dev.vertxmesh.proc.intercept.SharedDeployment;
 import dev.vertxmesh.proc.intercept.SpawnEndpoints;
 import dev.vertxmesh.proc.intercept.Units;
+import dev.vertxmesh.proc.restart.Receiver;
+import dev.vertxmesh.proc.restart.WaitingRooms;
 import dev.vertxmesh.proc.watchdog.EventLoopMonitor;
 import dev.vertxmesh.protocol.ErrorCode;
 import dev.vertxmesh.protocol.service.OptionTable;
@@ -57,6 +59,7 @@ final class SpawnedActors implements SupervisedActor.Supervisor {
   private final EscapeReporter escapes;
   private final SpawnEndpoints endpoints;
   private final Drain drain;
+  private final WaitingRooms rooms;
   private final Gates gates;
   private final Promise<Void> allRunning = Promise.promise();
   private final int first;
@@ -107,9 +110,10 @@ final class SpawnedActors implements SupervisedActor.Supervisor {
     void onEnd(SpawnedActors spawn, Ranks ended, MeshEvent event);
   }
 
-  SpawnedActors(AgentContext agent, Spawn spawn, Listener listener) {
+  SpawnedActors(AgentContext agent, Spawn spawn, WaitingRooms rooms, Listener listener) {
     this.agent = agent;
     this.spawn = spawn;
+    this.rooms = rooms;
     this.listener = listener;
     this.secrets =
         spawn
@@ -124,7 +128,12 @@ final class SpawnedActors implements SupervisedActor.Supervisor {
     this.escapes = new EscapeReporter(agent, spawn);
     this.endpoints =
         new SpawnEndpoints(
-            agent.vertx(), agent.settings(), spawn.service(), secrets, this::onListenFailure);
+            agent.vertx(),
+            agent.settings(),
+            spawn.service(),
+            secrets,
+            this::receiver,
+            this::onListenFailure);
     this.drain =
         new Drain(
             agent.vertx(),
@@ -216,10 +225,16 @@ final class SpawnedActors implements SupervisedActor.Supervisor {
     return endpoints;
   }
 
+  private Receiver receiver(int rank) {
+    return rooms.receiver(
+        spawn.request(), rank, spawn.succession(), gate(rank).lifecycle()::admitsWork);
+  }
+
   // Starting
 
   /** Completes when all ranks run; fails with the cause if one terminates before that. */
   Future<Void> deploy() {
+    rooms.onStarting(spawn.request());
     Batch.run(agent, ranks(), this::deploy, this::onDeployed);
     return allRunning.future();
   }
@@ -301,6 +316,7 @@ final class SpawnedActors implements SupervisedActor.Supervisor {
   private void onRunning(Ranks ranks) {
     loops.started(ranks);
     Ranks running = states.move(ranks, Status.RUNNING);
+    rooms.onRunning(spawn.request(), running);
     notifyChange(running);
     agent.log().started(spawn, running);
     if (states.isAllRunning() && allRunning.tryComplete()) {
@@ -554,6 +570,7 @@ final class SpawnedActors implements SupervisedActor.Supervisor {
   }
 
   private void undeploy(Ranks ranks) {
+    endpoints.beforeUndeploy(ranks);
     disconnect(ranks.intersect(gates.unreleased()));
     Ranks.Builder deployed = Ranks.builder();
     ranks.stream()
@@ -711,6 +728,11 @@ final class SpawnedActors implements SupervisedActor.Supervisor {
   private void markTerminated(Ranks ranks, MeshEvent event) {
     Ranks ended = states.terminate(ranks, event);
     gates.close(ended);
+    endpoints.onTerminated(ended, current);
+    Future<?> portsSettled = rooms.onTerminated(spawn.request(), ended);
+    if (!portsSettled.isComplete()) {
+      gates.holdUntil(ended, portsSettled);
+    }
     loops.release(ended);
     drain.cancel(ended);
     endpoints.stopProbes(ended);

@@ -258,7 +258,8 @@ public final class AgentMessages {
    * @param ranks which of its ranks; ranks that the agent does not have are ignored
    * @param incarnation the one to stop, so that a late or duplicated request spares other
    *     instances; all if absent
-   * @param moving for procs: whether their actors migrate to a replacement proc
+   * @param moving for procs: whether their actors migrate to a replacement proc. For actors it is
+   *     false if they restart on the same proc, and otherwise absent
    */
   public record StopRanks(
       String mesh,
@@ -280,6 +281,11 @@ public final class AgentMessages {
     /** Creates a request that stops every incarnation of the ranks. */
     public StopRanks(String mesh, long epoch, Ranks ranks, String reason, Duration deadline) {
       this(mesh, epoch, ranks, reason, deadline, Optional.empty(), Optional.empty());
+    }
+
+    /** Whether the successors of these actors will start on the same proc. */
+    public boolean restartsInPlace() {
+      return !moving.orElse(true);
     }
 
     /** Whether this request applies to an instance of the given epoch and incarnation. */

@@ -3,11 +3,13 @@ package dev.vertxmesh.controller.member;
 import dev.vertxmesh.controller.port.ControllerContext;
 import dev.vertxmesh.controller.port.MeshView;
 import dev.vertxmesh.controller.port.Reports;
+import dev.vertxmesh.model.Ranks;
 import dev.vertxmesh.model.Status;
 import dev.vertxmesh.protocol.Action;
 import dev.vertxmesh.protocol.AgentMessages.StopRanks;
 import dev.vertxmesh.protocol.ControllerMessages.SpawnMesh;
 import dev.vertxmesh.reconciler.Assignments.Placed;
+import dev.vertxmesh.reconciler.Change.Reason;
 import dev.vertxmesh.reconciler.Instance;
 import dev.vertxmesh.reconciler.Observed.Report;
 import dev.vertxmesh.reconciler.Policy;
@@ -70,10 +72,18 @@ abstract class AgentSteps implements MemberSteps {
             stop.reason(),
             deadline,
             Optional.of(instance.incarnation()),
-            Optional.of(true).filter(yes -> stop.moving() && scope.kind() == Policy.Kind.PROCS));
+            moving(placed, stop));
     return scope
         .client()
         .tell(scope.addressOf(instance.member()), action, request, ATTEMPT)
         .map(List.of(Reports.of(placed, Status.INITIALIZING)));
+  }
+
+  private Optional<Boolean> moving(Placed placed, Stop stop) {
+    if (scope.kind() == Policy.Kind.PROCS) {
+      return Optional.of(true).filter(yes -> stop.moving());
+    }
+    Ranks restarting = mesh.ranks(slot -> slot.is(Reason.REQUEST) || slot.is(Reason.FAILURE));
+    return Optional.of(false).filter(inPlace -> placed.ranks().minus(restarting).isEmpty());
   }
 }

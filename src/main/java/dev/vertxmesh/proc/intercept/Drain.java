@@ -3,14 +3,17 @@ package dev.vertxmesh.proc.intercept;
 import dev.vertxmesh.logging.StderrLogging;
 import dev.vertxmesh.model.Ranks;
 import dev.vertxmesh.platform.Registrations;
+import dev.vertxmesh.proc.restart.Server;
 import io.vertx.core.Future;
 import io.vertx.core.Vertx;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
+import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import java.util.stream.Stream;
 import org.slf4j.Logger;
@@ -90,11 +93,21 @@ public final class Drain {
       return;
     }
     Duration linger = linger(limit);
-    Future<?> withdrawn = withdraw(stopping.values(), limit);
+    for (Endpoints actor : stopping.values()) {
+      if (actor.receiver().expectsSuccessor()) {
+        actor.receiver().hold(actor.plainConsumers(TrackedConsumer::isPointToPoint));
+      }
+    }
+    Future<?> withdrawn =
+        withdrawConsumers(
+            stopping.values().stream()
+                .filter(actor -> !actor.receiver().expectsSuccessor())
+                .toList());
+    shutDown(stopping.values().stream().filter(actor -> !hasSuccessorHere(actor)).toList(), limit);
     stopping.forEach(
         (rank, endpoints) -> {
           Future<?> closed =
-              Future.join(endpoints.closingServers().stream().map(TrackedServer::closed).toList());
+              hasSuccessorHere(endpoints) ? handOver(endpoints, limit) : serversClosed(endpoints);
           long quietPolls =
               serving(endpoints).findAny().isPresent() ? linger.toMillis() / POLL_MS : 0;
           actors.put(rank, new Progress(endpoints, withdrawn, closed, quietPolls));
@@ -105,7 +118,9 @@ public final class Drain {
 
   /** Stops routing traffic to the actors. */
   public void withdraw(Ranks ranks, Duration limit) {
-    withdraw(spawn.existing(ranks).values(), limit);
+    Collection<Endpoints> leaving = spawn.existing(ranks).values();
+    withdrawConsumers(leaving);
+    shutDown(leaving, limit);
   }
 
   /** Routes no further messages to the consumers of the actors. */
@@ -124,14 +139,51 @@ public final class Drain {
             failure -> LOG.warn("Cannot withdraw the consumers of stopping actors", failure));
   }
 
-  /** Takes the given endpoints out of service, and completes when their consumers are withdrawn. */
-  private Future<?> withdraw(Collection<Endpoints> leaving, Duration limit) {
-    Future<?> withdrawn = withdrawConsumers(leaving);
+  private void shutDown(Collection<Endpoints> leaving, Duration limit) {
     List<TrackedServer> servers =
         leaving.stream().flatMap(endpoints -> endpoints.servers().stream()).toList();
     servers.forEach(TrackedServer::markDraining);
     servers.forEach(server -> server.shutDown(linger(limit), limit.plus(CLOSE_DELAY)));
-    return withdrawn;
+  }
+
+  private static Future<?> serversClosed(Endpoints actor) {
+    return Future.join(actor.closingServers().stream().map(TrackedServer::closed).toList());
+  }
+
+  private static boolean hasSuccessorHere(Endpoints actor) {
+    return actor.receiver().expectsSuccessor() || actor.receiver().isReplaced();
+  }
+
+  /** Moves the connections that can move to the successor, and then drains the others. */
+  private Future<?> handOver(Endpoints actor, Duration limit) {
+    List<Server> servers = actor.receiver().servers();
+    long begun = System.nanoTime();
+    return Future.join(servers.stream().map(server -> server.handOver(limit.dividedBy(2))).toList())
+        .compose(
+            moved -> {
+              Duration rest = limit.minusNanos(System.nanoTime() - begun);
+              return drainRest(actor, servers, rest.isNegative() ? Duration.ZERO : rest);
+            });
+  }
+
+  private Future<?> drainRest(Endpoints actor, List<Server> servers, Duration limit) {
+    Duration linger = linger(limit);
+    Duration timeout = limit.plus(CLOSE_DELAY);
+    List<TrackedServer> tracked = actor.servers();
+    List<Future<?>> closed = new ArrayList<>();
+    for (Server server : servers) {
+      server
+          .connections()
+          .forEach(open -> open.pipeline().addFirst(new LingeringShutdown(() -> linger)));
+      // A server of an injected Vertx is not tracked.
+      if (tracked.stream().noneMatch(one -> one.port() == server.tcp().actualPort())) {
+        closed.add(server.tcp().shutdown(timeout.toMillis(), TimeUnit.MILLISECONDS));
+      }
+    }
+    tracked.forEach(TrackedServer::markDraining);
+    tracked.forEach(server -> server.shutDownBesideSuccessor(timeout));
+    closed.add(serversClosed(actor));
+    return Future.join(closed);
   }
 
   private Duration linger(Duration limit) {
@@ -139,12 +191,14 @@ public final class Drain {
   }
 
   /**
-   * Returns the consumers to withdraw. Local subscribers are left alone: a request in flight may
-   * depend on them.
+   * Returns the consumers to withdraw. Local subscribers are left alone unless they are replaced: a
+   * request in flight may depend on them.
    */
   private static Stream<TrackedConsumer> serving(Endpoints endpoints) {
     return endpoints.consumers().stream()
-        .filter(consumer -> !consumer.isLocal() || consumer.isPointToPoint());
+        .filter(
+            consumer ->
+                !consumer.isLocal() || consumer.isPointToPoint() || endpoints.isReplaced(consumer));
   }
 
   /** The ranks that are still draining. */

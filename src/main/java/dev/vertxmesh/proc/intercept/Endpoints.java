@@ -1,9 +1,11 @@
 package dev.vertxmesh.proc.intercept;
 
+import dev.vertxmesh.proc.restart.Receiver;
 import dev.vertxmesh.protocol.ActorAddress;
 import dev.vertxmesh.serving.Call;
 import dev.vertxmesh.serving.Recorder;
 import io.vertx.core.Future;
+import io.vertx.core.eventbus.MessageConsumer;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
@@ -13,6 +15,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Consumer;
+import java.util.function.Predicate;
 import java.util.function.Supplier;
 
 /**
@@ -25,9 +28,11 @@ public final class Endpoints {
 
   private final Consumer<Throwable> reporter;
   private final Set<TrackedConsumer> consumers = new HashSet<>();
+  private final Set<TrackedConsumer> registeredAtStart = new HashSet<>();
   private final List<TrackedServer> servers = new ArrayList<>();
   private final List<Future<?>> starting = new ArrayList<>();
   private final Recorder recorder;
+  private final Receiver receiver;
   private final Set<Integer> fixedPorts = ConcurrentHashMap.newKeySet();
   private final AtomicInteger openMessages = new AtomicInteger();
   private final AtomicInteger connections = new AtomicInteger();
@@ -43,7 +48,13 @@ public final class Endpoints {
    * that do not fail the start. If {@code holding}, servers get no connections before {@link
    * #release}.
    */
-  Endpoints(boolean started, boolean holding, Recorder recorder, Consumer<Throwable> reporter) {
+  Endpoints(
+      boolean started,
+      boolean holding,
+      Recorder recorder,
+      Receiver receiver,
+      Consumer<Throwable> reporter) {
+    this.receiver = receiver;
     this.recorder = recorder;
     this.holding = holding;
     this.started = started;
@@ -54,8 +65,12 @@ public final class Endpoints {
     awaitAtStart(consumer.consumer().completion());
     synchronized (this) {
       consumers.add(consumer);
+      if (!started) {
+        registeredAtStart.add(consumer);
+      }
       if (consumers.size() >= pruneAt) {
         consumers.removeIf(known -> !known.consumer().isRegistered());
+        registeredAtStart.retainAll(consumers);
         pruneAt = Math.max(MIN_PRUNE_SIZE, 2 * consumers.size());
       }
     }
@@ -71,6 +86,24 @@ public final class Endpoints {
 
   synchronized List<TrackedConsumer> consumers() {
     return consumers.stream().filter(known -> known.consumer().isRegistered()).toList();
+  }
+
+  /** The consumers that pass {@code test}, and whose messages a successor can take. */
+  List<MessageConsumer<?>> plainConsumers(Predicate<TrackedConsumer> test) {
+    return consumers().stream()
+        .filter(test)
+        .<MessageConsumer<?>>map(TrackedConsumer::consumer)
+        .filter(TrackedConsumer::isPlain)
+        .toList();
+  }
+
+  /** Whether a successor runs, whose start has registered its own consumer in place of this one. */
+  synchronized boolean isReplaced(TrackedConsumer consumer) {
+    return receiver.isReplaced() && registeredAtStart.contains(consumer);
+  }
+
+  Receiver receiver() {
+    return receiver;
   }
 
   synchronized List<TrackedServer> servers() {
@@ -155,7 +188,10 @@ public final class Endpoints {
 
   /** The messages and connections that a stop would interrupt, once idle ones have closed. */
   int inFlight() {
-    return openMessages.get() + connections.get();
+    // The connections of an inherited socket are counted for the actor that has bound it.
+    int ofServers =
+        receiver.servers().stream().mapToInt(server -> server.connections().size()).sum();
+    return openMessages.get() + Math.max(connections.get(), ofServers);
   }
 
   Recorder recorder() {

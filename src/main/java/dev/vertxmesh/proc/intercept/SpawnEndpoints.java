@@ -3,6 +3,7 @@ package dev.vertxmesh.proc.intercept;
 import dev.vertxmesh.model.ProbeUrl;
 import dev.vertxmesh.model.Ranks;
 import dev.vertxmesh.model.Secrets;
+import dev.vertxmesh.proc.restart.Receiver;
 import dev.vertxmesh.protocol.ActorAddress;
 import dev.vertxmesh.protocol.ApplicationMetrics;
 import dev.vertxmesh.protocol.ProcMessages.ProcState.Traffic;
@@ -16,6 +17,7 @@ import dev.vertxmesh.serving.Recorder.Totals;
 import dev.vertxmesh.settings.MeshSettings;
 import dev.vertxmesh.settings.Settings;
 import dev.vertxmesh.verdict.Evidence;
+import io.vertx.core.Context;
 import io.vertx.core.Future;
 import io.vertx.core.Vertx;
 import java.time.Duration;
@@ -29,6 +31,7 @@ import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.BiConsumer;
 import java.util.function.Function;
+import java.util.function.IntFunction;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
@@ -42,6 +45,7 @@ public final class SpawnEndpoints {
   private final Optional<ProbeUrl> metricsPath;
   private final Duration startTimeout;
   private final Secrets secrets;
+  private final IntFunction<Receiver> receivers;
   private final BiConsumer<Integer, Throwable> reporter;
   private final Map<Integer, Endpoints> endpoints = new ConcurrentHashMap<>();
   private final Map<Integer, HealthProbe> probes = new HashMap<>();
@@ -55,6 +59,7 @@ public final class SpawnEndpoints {
       Settings settings,
       Optional<ServiceDefinition> service,
       Secrets secrets,
+      IntFunction<Receiver> receivers,
       BiConsumer<Integer, Throwable> reporter) {
     this.vertx = vertx;
     this.healthPath = service.flatMap(OptionTable.HEALTH::of).flatMap(ProbeUrl::parse);
@@ -63,6 +68,7 @@ public final class SpawnEndpoints {
     Duration byDefault = Deadlines.forAnswers(settings.get(MeshSettings.ACTOR_SPAWN_MAX_IDLE));
     this.startTimeout = service.flatMap(OptionTable.START_TIMEOUT::of).orElse(byDefault);
     this.secrets = secrets;
+    this.receivers = receivers;
     this.reporter = reporter;
   }
 
@@ -80,6 +86,7 @@ public final class SpawnEndpoints {
           deployed.get(rank),
           healthPath.isPresent(),
           recorder,
+          receivers.apply(rank),
           failure -> reporter.accept(rank, failure));
     }
   }
@@ -91,6 +98,33 @@ public final class SpawnEndpoints {
             .filter(endpoints::containsKey)
             .boxed()
             .collect(Collectors.toMap(rank -> rank, endpoints::get));
+  }
+
+  /** The receiver of the actor that owns {@code context}. Thread-safe. */
+  public static Optional<Receiver> receiverOf(Context context) {
+    return Caller.of(context).map(actor -> actor.endpoints().receiver());
+  }
+
+  /** Notes that the graceful stop which follows is part of a restart in this JVM. */
+  public void expectSuccessors(Ranks ranks) {
+    existing(ranks).values().forEach(actor -> actor.receiver().expectSuccessor());
+  }
+
+  /** Keeps the addresses of restarting actors, which their undeployment would unregister. */
+  public void beforeUndeploy(Ranks ranks) {
+    existing(ranks).values().stream()
+        .filter(actor -> actor.receiver().expectsSuccessor())
+        .forEach(actor -> actor.receiver().hold(actor.plainConsumers(any -> true)));
+  }
+
+  /** Saves the messages and connections of terminated actors; {@code current} were not replaced. */
+  public void onTerminated(Ranks ranks, Ranks current) {
+    existing(ranks)
+        .forEach(
+            (rank, actor) ->
+                actor
+                    .receiver()
+                    .onTerminated(actor.plainConsumers(any -> true), current.contains(rank)));
   }
 
   /** Completes, on any thread, when a deployed actor serves requests and its health path passes. */

@@ -4,7 +4,9 @@ import dev.vertxmesh.platform.CloseHooks;
 import dev.vertxmesh.platform.Contexts;
 import dev.vertxmesh.platform.FutureTimer;
 import dev.vertxmesh.platform.HttpHandlers;
+import dev.vertxmesh.platform.Servers;
 import dev.vertxmesh.proc.intercept.Proxies.Interceptor;
+import dev.vertxmesh.proc.restart.Receiver;
 import io.vertx.core.AbstractVerticle;
 import io.vertx.core.Context;
 import io.vertx.core.Deployable;
@@ -89,10 +91,14 @@ public final class SupervisedVertx {
         hook -> {
           if (hook instanceof MessageConsumer<?> consumer) {
             TrackedConsumer.adopt(consumer, actor);
+          } else if (Servers.closesServer(hook)) {
+            Receiver receiver = actor.endpoints().receiver();
+            // Vert.x holds locks now, and before version 5.2 the server has no socket yet.
+            context.runOnContext(turn -> receiver.onServer(hook));
           } else {
             actor.gate().fenceTimer(hook);
-            HttpHandlers.of(hook).ifPresent(TrackedServer::beginUnits);
           }
+          HttpHandlers.of(hook).ifPresent(TrackedServer::beginUnits);
         });
     WaitObserver.observe(context, actor);
   }

@@ -3,6 +3,7 @@ package dev.vertxmesh.proc.intercept;
 import dev.vertxmesh.platform.Consumers;
 import dev.vertxmesh.platform.Contexts;
 import dev.vertxmesh.platform.DirectMessage;
+import dev.vertxmesh.proc.restart.Receiver;
 import dev.vertxmesh.protocol.ActorAddress;
 import dev.vertxmesh.protocol.ActorFailures;
 import dev.vertxmesh.protocol.Addresses;
@@ -15,7 +16,6 @@ import io.vertx.core.eventbus.DeliveryOptions;
 import io.vertx.core.eventbus.Message;
 import io.vertx.core.eventbus.MessageConsumer;
 import io.vertx.core.eventbus.ReplyException;
-import io.vertx.core.eventbus.ReplyFailure;
 import java.lang.reflect.Method;
 import java.util.Objects;
 import java.util.Optional;
@@ -52,6 +52,9 @@ final class TrackedConsumer {
 
   /** Tracks a consumer that {@code actor} is registering on an event bus that is not supervised. */
   static void adopt(MessageConsumer<?> consumer, Caller actor) {
+    if (actor.startsFirst() && isPlain(consumer)) {
+      actor.endpoints().receiver().onConsumer(consumer);
+    }
     Consumers.foreignProcessor(consumer)
         .filter(any -> !Addresses.isInternal(consumer.address()))
         .ifPresent(
@@ -122,15 +125,18 @@ final class TrackedConsumer {
         });
   }
 
-  /**
-   * Replies with Vert.x's NO_HANDLERS failure, which shows the sender that no handler has seen the
-   * message.
-   */
-  private static Future<?> refuse(Message<Object> message) {
-    message.reply(
-        new ReplyException(
-            ReplyFailure.NO_HANDLERS, "No handlers for address " + message.address()));
+  /** Leaves a message to the successor, or tells its sender that no handler has seen it. */
+  private Future<?> refuse(Message<Object> message) {
+    endpoints
+        .filter(any -> isPlain(consumer))
+        .ifPresentOrElse(
+            owner -> owner.receiver().onRefused(consumer, message), () -> Receiver.fail(message));
     return Future.succeededFuture();
+  }
+
+  /** Whether its address is the application's own, which a successor can register again. */
+  static boolean isPlain(MessageConsumer<?> consumer) {
+    return !ActorAddress.isInbox(consumer.address()) && !Addresses.isInternal(consumer.address());
   }
 
   private void addToEndpoints() {

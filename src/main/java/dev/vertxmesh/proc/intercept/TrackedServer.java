@@ -5,6 +5,7 @@ import dev.vertxmesh.platform.Duplicates;
 import dev.vertxmesh.platform.HttpHandlers;
 import dev.vertxmesh.platform.RoutedRequest;
 import dev.vertxmesh.platform.Servers;
+import dev.vertxmesh.proc.restart.Connection;
 import dev.vertxmesh.serving.Call;
 import dev.vertxmesh.serving.Shedding;
 import io.netty.channel.Channel;
@@ -261,13 +262,13 @@ final class TrackedServer {
     Responses responses = new Responses(channel, context, shedding.add());
     channel.attr(RESPONSES).set(responses);
     connections.add(responses);
-    channel
-        .closeFuture()
-        .addListener(
-            gone -> {
-              connections.remove(responses);
-              responses.onClose();
-            });
+    Connection.onLeave(
+        channel,
+        () -> {
+          channel.attr(RESPONSES).set(null);
+          connections.remove(responses);
+          responses.onClose();
+        });
     return responses;
   }
 
@@ -293,28 +294,34 @@ final class TrackedServer {
    * @param linger how long an idle connection may still send a request
    */
   void shutDown(Duration linger, Duration timeout) {
-    if (shuttingDown.getAndSet(true)) {
-      return;
+    if (!shuttingDown.getAndSet(true)) {
+      listeners.leave(port, linger, () -> beginShutdown(timeout));
     }
-    listeners.leave(
-        port,
-        linger,
-        () ->
-            Contexts.on(
-                context,
-                () -> {
-                  if (server instanceof HttpServer http) {
-                    closing = true;
-                    connections.forEach(Responses::endKeepAlive);
-                    http.shutdown(timeout.toMillis(), TimeUnit.MILLISECONDS).onComplete(closed);
-                  } else if (drainsTcp) {
-                    ((NetServer) server)
-                        .shutdown(timeout.toMillis(), TimeUnit.MILLISECONDS)
-                        .onComplete(closed);
-                  } else {
-                    closed.complete();
-                  }
-                  return Future.succeededFuture();
-                }));
+  }
+
+  /** Shuts down without touching the listening socket, which a successor takes over. */
+  void shutDownBesideSuccessor(Duration timeout) {
+    if (!shuttingDown.getAndSet(true)) {
+      beginShutdown(timeout);
+    }
+  }
+
+  private Future<?> beginShutdown(Duration timeout) {
+    return Contexts.on(
+        context,
+        () -> {
+          if (server instanceof HttpServer http) {
+            closing = true;
+            connections.forEach(Responses::endKeepAlive);
+            http.shutdown(timeout.toMillis(), TimeUnit.MILLISECONDS).onComplete(closed);
+          } else if (drainsTcp) {
+            ((NetServer) server)
+                .shutdown(timeout.toMillis(), TimeUnit.MILLISECONDS)
+                .onComplete(closed);
+          } else {
+            closed.complete();
+          }
+          return Future.succeededFuture();
+        });
   }
 }

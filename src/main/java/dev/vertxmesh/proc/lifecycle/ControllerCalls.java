@@ -32,7 +32,7 @@ public record ControllerCalls(
   private static final Logger LOG = StderrLogging.logger(ControllerCalls.class);
 
   /** Returns those of {@code ranks} whose next instances are expected on this proc. */
-  Future<Ranks> findSuccessors(SpawnActors spawn, Ranks ranks) {
+  public Future<Ranks> findSuccessors(SpawnActors spawn, Ranks ranks) {
     FindSuccessors query =
         new FindSuccessors(spawn.mesh(), spawn.epoch(), proc, ranks, spawn.incarnation());
     return transport

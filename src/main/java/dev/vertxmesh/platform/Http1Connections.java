@@ -1,0 +1,49 @@
+package dev.vertxmesh.platform;
+
+import io.netty.channel.Channel;
+import io.netty.handler.codec.ByteToMessageDecoder;
+import io.netty.handler.codec.http.HttpObjectDecoder;
+import io.vertx.core.net.impl.VertxHandler;
+import java.lang.reflect.Field;
+import java.lang.reflect.Method;
+
+/** The private state of a server's HTTP/1 connections. Call it on a connection's event loop. */
+public final class Http1Connections {
+
+  private static final Class<?> CONNECTION =
+      PrivateMembers.type(
+          "io.vertx.core.http.impl.http1.Http1ServerConnection",
+          "io.vertx.core.http.impl.Http1xServerConnection");
+  private static final Field REQUEST = PrivateMembers.field(CONNECTION, "requestInProgress");
+  private static final Field RESPONSE = PrivateMembers.field(CONNECTION, "responseInProgress");
+  private static final Field CLOSING = PrivateMembers.field(CONNECTION, "wantClose");
+  private static final Field PARTIAL_HEAD =
+      PrivateMembers.field(HttpObjectDecoder.class, "message");
+  private static final Method UNDECODED_BYTES =
+      PrivateMembers.method(ByteToMessageDecoder.class, "actualReadableBytes");
+
+  private Http1Connections() {}
+
+  /** Whether the connection speaks HTTP/1, and has not been upgraded. */
+  public static boolean isHttp1(Channel channel) {
+    return CONNECTION.isInstance(connectionOf(channel));
+  }
+
+  /** Whether each byte that the server has read belongs to a request that it has answered. */
+  public static boolean isBetweenRequests(Channel channel) {
+    Object connection = connectionOf(channel);
+    HttpObjectDecoder decoder = channel.pipeline().get(HttpObjectDecoder.class);
+    return CONNECTION.isInstance(connection)
+        && PrivateMembers.read(REQUEST, connection) == null
+        && PrivateMembers.read(RESPONSE, connection) == null
+        && !(boolean) PrivateMembers.read(CLOSING, connection)
+        && decoder != null
+        && PrivateMembers.read(PARTIAL_HEAD, decoder) == null
+        && (int) PrivateMembers.call(UNDECODED_BYTES, decoder) == 0;
+  }
+
+  private static Object connectionOf(Channel channel) {
+    VertxHandler<?> handler = channel.pipeline().get(VertxHandler.class);
+    return handler == null ? null : handler.getConnection();
+  }
+}

@@ -1,0 +1,96 @@
+package dev.vertxmesh.proc.restart;
+
+import io.vertx.core.eventbus.Message;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.Deque;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.Predicate;
+
+/** The messages of one {@link Backlog}, in the order of their sending. Not thread-safe. */
+final class MessageQueue {
+
+  private static final int MAX_MESSAGES = 100_000;
+
+  /** The memory of all queues of this JVM. One queue may take half of it. */
+  private static final long MAX_BYTES = Runtime.getRuntime().maxMemory() / 8;
+
+  private static final int OVERHEAD_BYTES = 512;
+  private static final AtomicLong TOTAL_BYTES = new AtomicLong();
+
+  /** How far a message had come. One that had come further was sent earlier. */
+  enum Stage {
+    AT_HANDLER,
+    QUEUED,
+    SENT
+  }
+
+  private record Entry(Message<?> message, long bytes, long since) {}
+
+  private final Deque<Entry> atHandler = new ArrayDeque<>();
+  private final Deque<Entry> queued = new ArrayDeque<>();
+  private final Deque<Entry> sent = new ArrayDeque<>();
+  private final List<Deque<Entry>> stages = List.of(atHandler, queued, sent);
+  private int size;
+  private long bytes;
+
+  /** Adds a message, unless the queue is full. */
+  boolean offer(Message<?> message, long messageBytes, Stage stage) {
+    long needed = messageBytes + OVERHEAD_BYTES;
+    if (size >= MAX_MESSAGES
+        || bytes + needed > MAX_BYTES / 2
+        || TOTAL_BYTES.get() + needed > MAX_BYTES) {
+      return false;
+    }
+    Deque<Entry> entries =
+        switch (stage) {
+          case AT_HANDLER -> atHandler;
+          case QUEUED -> queued;
+          case SENT -> sent;
+        };
+    entries.add(new Entry(message, needed, System.nanoTime()));
+    count(1, needed);
+    return true;
+  }
+
+  /** Takes the oldest message. If a handler refuses it, it returns to the front. */
+  Optional<Message<?>> poll() {
+    while (!atHandler.isEmpty()) {
+      queued.addFirst(atHandler.removeLast());
+    }
+    return size == 0 ? Optional.empty() : Optional.of(take(queued.isEmpty() ? sent : queued));
+  }
+
+  List<Message<?>> takeAll() {
+    return takeWhile(any -> true);
+  }
+
+  List<Message<?>> takeExpired() {
+    long now = System.nanoTime();
+    return takeWhile(entry -> now - entry.since() > Held.LIMIT.toNanos());
+  }
+
+  private List<Message<?>> takeWhile(Predicate<Entry> test) {
+    List<Message<?>> taken = new ArrayList<>();
+    for (Deque<Entry> entries : stages) {
+      while (!entries.isEmpty() && test.test(entries.peek())) {
+        taken.add(take(entries));
+      }
+    }
+    return taken;
+  }
+
+  private Message<?> take(Deque<Entry> entries) {
+    Entry first = entries.remove();
+    count(-1, -first.bytes());
+    return first.message();
+  }
+
+  private void count(int messages, long theirBytes) {
+    size += messages;
+    bytes += theirBytes;
+    TOTAL_BYTES.addAndGet(theirBytes);
+  }
+}

@@ -1,0 +1,105 @@
+package dev.vertxmesh.proc.restart;
+
+import dev.vertxmesh.protocol.ProcMessages.SpawnActors;
+import io.vertx.core.Future;
+import io.vertx.core.Promise;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+
+/**
+ * What waits for the next instance of one rank, and how far that instance has come. The agent
+ * reports the instances; the other methods are thread-safe.
+ */
+final class WaitingRoom {
+
+  private final Runnable onHeld;
+  private final Set<Held> held = new HashSet<>();
+  private Optional<SpawnActors> vacatedBy = Optional.empty();
+  private volatile Optional<Start> start = Optional.empty();
+  private volatile long latestRunning = -1;
+
+  private record Start(long incarnation, Promise<Void> running) {}
+
+  WaitingRoom(Runnable onHeld) {
+    this.onHeld = onHeld;
+  }
+
+  // Instances
+
+  void onStarting(long incarnation) {
+    start = Optional.of(new Start(incarnation, Promise.promise()));
+  }
+
+  void onRunning(long incarnation) {
+    vacatedBy = Optional.empty();
+    latestRunning = incarnation;
+    finishStart(incarnation).ifPresent(Promise::complete);
+  }
+
+  void onTerminated(long incarnation) {
+    finishStart(incarnation).ifPresent(running -> running.fail("the instance has terminated"));
+  }
+
+  void vacate(SpawnActors predecessor) {
+    vacatedBy = Optional.of(predecessor);
+  }
+
+  private Optional<Promise<Void>> finishStart(long incarnation) {
+    Optional<Promise<Void>> running = startOf(incarnation);
+    running.ifPresent(finished -> start = Optional.empty());
+    return running;
+  }
+
+  private Optional<Promise<Void>> startOf(long incarnation) {
+    return start.filter(one -> one.incarnation() == incarnation).map(Start::running);
+  }
+
+  /** Completes when a successor runs. It is complete for the first instance of a rank. */
+  Future<Void> running(long incarnation) {
+    return startOf(incarnation).map(Promise::future).orElseGet(Future::succeededFuture);
+  }
+
+  boolean isSuccessorStarting() {
+    return start.isPresent();
+  }
+
+  boolean isReplaced(long incarnation) {
+    return latestRunning > incarnation;
+  }
+
+  /** The spawn of the last instance, while no successor runs. Confined to the agent's context. */
+  Optional<SpawnActors> vacatedBy() {
+    return vacatedBy;
+  }
+
+  // Addresses and ports
+
+  synchronized void add(Held resource) {
+    held.add(resource);
+    onHeld.run();
+  }
+
+  synchronized void remove(Held resource) {
+    held.remove(resource);
+  }
+
+  synchronized List<Held> held() {
+    return List.copyOf(held);
+  }
+
+  void onTick() {
+    for (Held resource : held()) {
+      if (resource.isOverdue(vacatedBy.isEmpty())) {
+        resource.release();
+      } else {
+        resource.onTick();
+      }
+    }
+  }
+
+  Future<?> release() {
+    return Future.join(held().stream().map(Held::release).toList());
+  }
+}

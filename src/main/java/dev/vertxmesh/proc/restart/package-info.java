@@ -1,0 +1,5 @@
+/**
+ * Internal: carries plain event-bus messages, ports and connections from an instance to its
+ * successor in the same JVM.
+ */
+package dev.vertxmesh.proc.restart;
