@@ -166,7 +166,7 @@ public final class Diversion {
   }
 
   /** A closed queue keeps no state, and disposes of each message on the thread that adds it. */
-  private static final class Bypass extends InboundMessageQueue<Message<?>> {
+  private static final class Bypass extends InboundMessageQueue<Object> {
 
     private final MessageConsumer<?> consumer;
     private final Sink sink;
@@ -179,7 +179,8 @@ public final class Diversion {
     }
 
     @Override
-    protected void handleDispose(Message<?> message) {
+    protected void handleDispose(Object added) {
+      Message<?> message = (Message<?>) added;
       boolean local = !Consumers.isFromAnotherNode(message);
       metrics(consumer).ifPresent(metrics -> metrics.messageDelivered(METRIC.get(consumer), local));
       if (IN_SEND.get()) {

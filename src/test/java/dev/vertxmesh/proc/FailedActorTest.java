@@ -283,14 +283,17 @@ class FailedActorTest {
             .vertx()
             .eventBus()
             .request("plain", "late", new DeliveryOptions().setLocalOnly(true));
-    assertThat(causeOf(request))
-        .isInstanceOfSatisfying(
-            ReplyException.class,
-            refusal -> assertThat(refusal.failureType()).isEqualTo(ReplyFailure.NO_HANDLERS));
     await().atMost(TIMEOUT).until(() -> !accepts(port.get()));
+    assertThat(request.isComplete()).as("the request waits for a successor").isFalse();
     assertThat(script.ledger).endsWith("1 throw");
     assertThat(events).noneMatch(MeshEvent::isForced);
     stop.complete();
+    assertThat(causeOf(request))
+        .as("the successor does not register the address")
+        .isInstanceOfSatisfying(
+            ReplyException.class,
+            refusal -> assertThat(refusal.failureType()).isEqualTo(ReplyFailure.NO_HANDLERS));
+    assertThat(script.ledger).endsWith("1 throw", "2 start");
   }
 
   private static boolean accepts(int port) {
