@@ -6,6 +6,7 @@ import java.io.BufferedReader;
 import java.io.EOFException;
 import java.io.IOException;
 import java.io.InputStreamReader;
+import java.net.InetAddress;
 import java.net.Socket;
 
 /** One connection to an {@link Echo}. Unlike an HTTP library, it never reconnects or retries. */
@@ -17,7 +18,7 @@ final class EchoClient implements AutoCloseable {
   private final BufferedReader in;
 
   EchoClient(int port) throws IOException {
-    socket = new Socket(Echo.HOST, port);
+    socket = new Socket(InetAddress.getLoopbackAddress(), port);
     socket.setSoTimeout(20_000);
     in = new BufferedReader(new InputStreamReader(socket.getInputStream(), US_ASCII));
   }
