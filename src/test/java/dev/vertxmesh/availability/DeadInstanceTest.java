@@ -3,6 +3,7 @@ package dev.vertxmesh.availability;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import dev.vertxmesh.ActorMesh;
 import dev.vertxmesh.ActorSpec;
 import dev.vertxmesh.Mesh;
 import dev.vertxmesh.Threading;
@@ -156,6 +157,30 @@ class DeadInstanceTest {
 
     sendAndAwait("throw", starts);
 
+    assertStopped(rounds);
+  }
+
+  @Test
+  void loopsStopAfterAGracefulRestart() {
+    ActorMesh bank = supervise(Threading.EVENT_LOOP);
+    List<AtomicInteger> rounds = startLoops();
+
+    bank.restart("a test").await();
+
+    assertStopped(rounds);
+  }
+
+  @Test
+  void loopsStopOnceADeployedVerticleIsReplaced() {
+    Mesh.create(injected).deployVerticle(Bank::new).await();
+    List<AtomicInteger> rounds = startLoops();
+
+    sendAndAwait("throw", starts);
+
+    assertStopped(rounds);
+  }
+
+  private void assertStopped(List<AtomicInteger> rounds) {
     AtomicInteger before = new AtomicInteger();
     await()
         .during(Duration.ofMillis(300))
@@ -211,13 +236,15 @@ class DeadInstanceTest {
     return counts.stream().mapToInt(AtomicInteger::get).sum();
   }
 
-  private void supervise(Threading threading) {
+  private ActorMesh supervise(Threading threading) {
     Duration delay = Duration.ofMillis(1);
     ActorSpec spec =
         ActorSpec.of("bank", Bank::new)
             .threading(threading)
             .restart(Restart.onFailure().forever().backoff(delay, delay));
-    Mesh.create(injected).supervise(spec).await().running().await();
+    ActorMesh bank = Mesh.create(injected).supervise(spec).await();
+    bank.running().await();
+    return bank;
   }
 
   private Future<?> transfer(Function<SqlConnection, Future<?>> whileLocked) {

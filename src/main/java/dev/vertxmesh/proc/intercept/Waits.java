@@ -112,10 +112,13 @@ final class Waits {
     if (wait instanceof PendingReply reply) {
       return !Addresses.isInternal(reply.address());
     }
-    Class<?> handler = wait.continuation().getClass();
-    return !handler.getName().startsWith("io.vertx.")
-        && !(handler.getName().startsWith("dev.vertxmesh.")
-            && handler.getProtectionDomain().equals(Waits.class.getProtectionDomain()));
+    return !wait.continuation().getClass().getName().startsWith("io.vertx.") && !isOfMesh(wait);
+  }
+
+  private static boolean isOfMesh(Wait timer) {
+    Class<?> handler = timer.continuation().getClass();
+    return handler.getName().startsWith("dev.vertxmesh.")
+        && handler.getProtectionDomain().equals(Waits.class.getProtectionDomain());
   }
 
   private synchronized List<FutureTimer> pendingTimers() {
@@ -131,7 +134,10 @@ final class Waits {
   /** Also fails a timer that the gate or its own close hook has kept from firing just before. */
   private static void cancelAndFail(Wait timer) {
     timer.cancel();
-    later(timer, () -> fail(timer));
+    // Our own timers are deadlines of operations that continue, and that others may wait for.
+    if (!isOfMesh(timer)) {
+      later(timer, () -> fail(timer));
+    }
   }
 
   private static void refuse(Wait wait) {
