@@ -72,6 +72,7 @@ class IsolationTest {
   private final WebSocketClient webSockets = own.createWebSocketClient();
   private final NetClient tcp = own.createNetClient();
   private final AtomicInteger starts = new AtomicInteger();
+  private final AtomicInteger stops = new AtomicInteger();
   private final AtomicInteger thrown = new AtomicInteger();
   private final List<HttpServerRequest> held = new CopyOnWriteArrayList<>();
   private final List<WebSocket> openSockets = new ArrayList<>();
@@ -122,6 +123,11 @@ class IsolationTest {
                   .connectHandler(socket -> socket.handler(data -> throwIn(data.toString())))
                   .listen(tcpPort, HOST))
           .onSuccess(listening -> starts.incrementAndGet());
+    }
+
+    @Override
+    public Future<?> stop() {
+      return Future.succeededFuture(stops.incrementAndGet());
     }
 
     private String inbox() {
@@ -289,8 +295,8 @@ class IsolationTest {
 
     for (String fault : List.of("no unit", "reported")) {
       int before = starts.get();
-      own.eventBus().publish("throw", fault);
-      until(() -> starts.get() > before);
+      own.eventBus().send("throw", fault);
+      awaitReplacementOf(before);
     }
   }
 
@@ -302,7 +308,7 @@ class IsolationTest {
     for (int round = 1; round <= 3; round++) {
       int before = starts.get();
       assertThat(failure(own.eventBus().request("stream", "bad"))).hasMessageContaining("secret");
-      until(() -> starts.get() > before);
+      awaitReplacementOf(before);
       assertThat(result(own.eventBus().request("stream", "good")).body()).isEqualTo("ok");
     }
   }
@@ -337,6 +343,11 @@ class IsolationTest {
   private Future<?> supervise(ActorSpec spec) {
     supervised = result(Mesh.create(own).supervise(spec));
     return supervised.running();
+  }
+
+  /** With start-first, the predecessor still gets messages when the successor's start() ends. */
+  private void awaitReplacementOf(int instance) {
+    until(() -> starts.get() > instance && stops.get() >= instance);
   }
 
   private void openBystanders() {
