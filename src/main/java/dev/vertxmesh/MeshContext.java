@@ -1,6 +1,7 @@
 package dev.vertxmesh;
 
 import dev.vertxmesh.model.Extent;
+import dev.vertxmesh.proc.HealthCheck;
 import dev.vertxmesh.proc.ResizeHandlers;
 import dev.vertxmesh.protocol.ActorAddress;
 import dev.vertxmesh.protocol.ActorFailures;
@@ -10,8 +11,10 @@ import io.vertx.core.Context;
 import io.vertx.core.Future;
 import io.vertx.core.Handler;
 import io.vertx.micrometer.backends.BackendRegistries;
+import java.time.Duration;
 import java.util.List;
 import java.util.Objects;
+import java.util.function.Supplier;
 
 /**
  * Gives an actor its rank, its inbox and access to its mesh. Using it is optional: any verticle can
@@ -27,6 +30,9 @@ import java.util.Objects;
  * }</pre>
  */
 public final class MeshContext {
+
+  private static final Duration HEALTH_INTERVAL = Duration.ofSeconds(1);
+  private static final Duration HEALTH_TIMEOUT = Duration.ofSeconds(5);
 
   private final Context context;
   private final String inbox;
@@ -85,6 +91,31 @@ public final class MeshContext {
   public MeshContext onResize(Handler<Extent> handler) {
     ResizeHandlers.of(context.owner())
         .add(meshName(), context, Objects.requireNonNull(handler, "handler"));
+    return this;
+  }
+
+  /**
+   * Adds a check for what never throws, such as a lost database connection. While the verticle
+   * runs, it is called on its context every second, but never twice at once, and may take 5 s.
+   * Three failures or timeouts in a row {@linkplain #fail fail} the verticle.
+   *
+   * <p>Check only what a restart repairs. A pool reconnects by itself, and needs no check.
+   *
+   * @return this mesh context
+   */
+  public MeshContext healthCheck(Supplier<? extends Future<?>> check) {
+    return healthCheck(HEALTH_INTERVAL, HEALTH_TIMEOUT, check);
+  }
+
+  /** As {@link #healthCheck(Supplier)}, with another interval and timeout. */
+  public MeshContext healthCheck(
+      Duration interval, Duration timeout, Supplier<? extends Future<?>> check) {
+    if (interval.toMillis() < 1 || timeout.toMillis() < 1) {
+      throw new IllegalArgumentException(
+          "the interval and the timeout of a health check must be at least 1 ms");
+    }
+    new HealthCheck(context, timeout, Objects.requireNonNull(check, "check"), this::fail)
+        .start(interval);
     return this;
   }
 

@@ -28,7 +28,7 @@ record AgentContext(
     String proc,
     EventBusClient client,
     EventLoopMonitor loops,
-    ActorLog log,
+    ActorLogger log,
     Promise<String> fatalError,
     ControllerCalls controller,
     Optional<Consumer<String>> killProc) {}

@@ -257,7 +257,7 @@ public final class ProcAgent extends AgentVerticle {
             proc(),
             client,
             loops,
-            new ActorLog(context),
+            new ActorLogger(context),
             fatalError,
             new ControllerCalls(
                 client,

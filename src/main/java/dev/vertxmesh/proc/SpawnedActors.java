@@ -381,7 +381,8 @@ final class SpawnedActors implements SupervisedActor.Supervisor {
   }
 
   private void onListenFailure(int rank, Throwable failure) {
-    LOG.warn("{}: listen() failed: {}", ActorLog.name(spawn, Ranks.of(rank)), failure.toString());
+    LOG.warn(
+        "{}: listen() failed: {}", ActorLogger.name(spawn, Ranks.of(rank)), failure.toString());
     onAgent(() -> escapes.add(rank, thrown(DetectedBy.ESCAPE, failure)));
   }
 
@@ -525,7 +526,7 @@ final class SpawnedActors implements SupervisedActor.Supervisor {
     int interrupted = drain.inFlight(overdue);
     if (interrupted > 0) {
       String text = Vocabulary.interrupted(interrupted);
-      LOG.warn("{}: {} by the deadline of its stop", ActorLog.name(spawn, overdue), text);
+      LOG.warn("{}: {} by the deadline of its stop", ActorLogger.name(spawn, overdue), text);
       recordStopCause(
           overdue, stopRequests[overdue.first() - first].cause.interrupting(interrupted));
     }
@@ -561,7 +562,7 @@ final class SpawnedActors implements SupervisedActor.Supervisor {
             (blocker, ranks) -> {
               String message = blocker.isEmpty() ? timeoutMessage : timeoutMessage + ": " + blocker;
               Cause cause = Cause.of(stop.cause().learned(), message);
-              LOG.warn("{} {}", ActorLog.name(spawn, ranks), message);
+              LOG.warn("{} {}", ActorLogger.name(spawn, ranks), message);
               markTerminated(
                   ranks,
                   MeshEvent.ended(spawn.subject(ranks), Status.TIMEOUT, cause, Instant.now()));

@@ -40,6 +40,7 @@ final class SupervisedActor implements Deployable, Caller {
   private final Supervisor supervisor;
   private Context context;
   private Deployable verticle;
+  private volatile boolean running;
 
   /** Keeps the state of actors. It is called on their threads. */
   interface Supervisor {
@@ -145,6 +146,11 @@ final class SupervisedActor implements Deployable, Caller {
     }
   }
 
+  /** Whether the verticle has started, takes work, and has not begun its stop(). */
+  boolean isRunning() {
+    return running && gate().isOpen();
+  }
+
   String address() {
     return spawn.addresses().address(rank);
   }
@@ -173,7 +179,7 @@ final class SupervisedActor implements Deployable, Caller {
       return returnedNull("start");
     }
     Future<?> awaited = gate().awaitStart(withOtherInstances(started));
-    awaited.onFailure(failure -> gate().close());
+    awaited.onComplete(result -> running = true, failure -> gate().close());
     // If the start completes after the deployment was abandoned, Vert.x will not call stop().
     awaited.onFailure(
         abandoned -> started.onSuccess(result -> context.runOnContext(late -> stop())));
@@ -230,6 +236,7 @@ final class SupervisedActor implements Deployable, Caller {
   }
 
   private Future<?> stop() {
+    running = false;
     supervisor.onStop(rank);
     Future<?> stopped;
     try {

@@ -21,9 +21,9 @@ import org.slf4j.event.Level;
  * repeat bad input at any rate, so the exceptions of a burst are counted instead of being logged
  * one by one. Thread-safe.
  */
-final class ActorLog {
+final class ActorLogger {
 
-  private static final Logger LOG = StderrLogging.logger(ActorLog.class);
+  private static final Logger LOG = StderrLogging.logger(ActorLogger.class);
   private static final Duration SUMMARY_INTERVAL = Duration.ofSeconds(10);
   private static final int ENTRIES_PER_LOCATION = 3;
   private static final int MAX_LOCATIONS = 20;
@@ -72,7 +72,7 @@ final class ActorLog {
     }
   }
 
-  ActorLog(Context agent) {
+  ActorLogger(Context agent) {
     this.agent = agent;
   }
 
