@@ -135,7 +135,12 @@ class HealthCheckTest {
   }
 
   @ParameterizedTest
-  @CsvSource({"fails, no route", "throws, no pool", "hangs, longer than 200 ms", "null, returned null"})
+  @CsvSource({
+    "fails, no route",
+    "throws, no pool",
+    "hangs, longer than 200 ms",
+    "null, returned null"
+  })
   void threeFailuresInARowRestartTheVerticleWithTheReason(String fault, String reason) {
     AtomicInteger faultsLeft = new AtomicInteger();
     Supplier<Future<?>> check =
