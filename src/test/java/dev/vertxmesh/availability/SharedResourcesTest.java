@@ -46,7 +46,9 @@ class SharedResourcesTest {
   private static final String REDIS_URL = "redis://127.0.0.1:" + REDIS_PORT;
 
   @AutoClose private static Postgres postgres;
-  @AutoClose private static AutoCloseable redisServer;
+
+  @AutoClose("destroy")
+  private static Process redis;
 
   private final Vertx vertx = Vertx.vertx();
   private final List<Instance> started = new CopyOnWriteArrayList<>();
@@ -82,7 +84,7 @@ class SharedResourcesTest {
     assumeTrue(Files.isExecutable(REDIS_SERVER), "Redis is not installed");
     postgres = Postgres.start();
     Path log = directory.resolve("redis.log");
-    Process redis =
+    redis =
         new ProcessBuilder(
                 REDIS_SERVER.toString(),
                 "--bind",
@@ -94,8 +96,10 @@ class SharedResourcesTest {
             .directory(directory.toFile())
             .redirectOutput(log.toFile())
             .start();
-    redisServer = redis::destroyForcibly;
-    await().until(() -> Files.readString(log).contains("Ready to accept connections"));
+
+    await()
+        .until(
+            () -> redis.isAlive() && Files.readString(log).contains("Ready to accept connections"));
   }
 
   @AfterEach
