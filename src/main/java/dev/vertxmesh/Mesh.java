@@ -3,6 +3,7 @@ package dev.vertxmesh;
 import dev.vertxmesh.MeshClient.Request;
 import dev.vertxmesh.application.ApplicationNode;
 import dev.vertxmesh.application.DeployedVerticles;
+import dev.vertxmesh.application.FirstOptions;
 import dev.vertxmesh.model.MeshKind;
 import dev.vertxmesh.model.NameRules;
 import dev.vertxmesh.model.Ranks;
@@ -102,12 +103,15 @@ public final class Mesh implements Shareable {
   }
 
   /**
-   * As {@link #create(Vertx)}, with settings that also apply to later calls without any.
+   * As {@link #create(Vertx)}, with settings that also apply to later calls without any. Verticles
+   * in this JVM keep the options of the first call of their kind, and a warning names those that
+   * come too late.
    *
    * @throws IllegalArgumentException if a setting is unknown or invalid
    */
   public static Mesh create(Vertx vertx, MeshOptions options) {
     Mesh mesh = separate(vertx, options);
+    FirstOptions.of(vertx).compare(mesh.client.settings(), mesh.nodes);
     sharedInstances(vertx).put("", mesh);
     return mesh;
   }
@@ -115,6 +119,7 @@ public final class Mesh implements Shareable {
   /** Creates an instance that is not shared, so that the settings apply only to it. */
   public static Mesh separate(Vertx vertx, MeshOptions options) {
     Platform.requireVertx();
+    JacksonCheck.run();
     return new Mesh(new MeshClient(vertx, options.resolve()), options.nodes());
   }
 

@@ -1,9 +1,11 @@
 package dev.vertxmesh.application;
 
+import dev.vertxmesh.application.FirstOptions.Part;
 import dev.vertxmesh.host.ApplicationHost;
 import dev.vertxmesh.model.MeshEvent;
 import dev.vertxmesh.platform.CloseHooks;
 import dev.vertxmesh.platform.Contexts;
+import dev.vertxmesh.platform.Deployments;
 import dev.vertxmesh.proc.OfferedVerticle;
 import dev.vertxmesh.protocol.ControllerMessages.SpawnMesh;
 import dev.vertxmesh.protocol.ErrorCode;
@@ -189,14 +191,14 @@ public final class ApplicationNode implements Shareable {
 
   private Future<LocalSupervisor> supervisor(Settings settings) {
     if (supervisor.filter(started -> !started.failed()).isEmpty()) {
-      if (registry.isShared()) {
-        cleaner(settings);
-      }
+      startCleaner(vertx, settings);
+      FirstOptions.of(vertx).onStart(Part.SUPERVISOR, settings, Optional.empty());
       supervisor =
           Optional.of(
               new LocalSupervisor(vertx, supervisorId(registry.membership().localNode()), settings)
                   .start());
     }
+    FirstOptions.of(vertx).compare(Part.SUPERVISOR, settings, Optional.empty());
     return supervisor.get();
   }
 
@@ -207,12 +209,22 @@ public final class ApplicationNode implements Shareable {
           "this JVM has left the cluster's voters, and cannot join them again");
     }
     if (host.filter(started -> !started.failed()).isEmpty()) {
+      FirstOptions.of(vertx).onStart(Part.VOTER, settings, nodes);
       host =
           Optional.of(
               cleaner(settings)
                   .compose(cleaned -> new VotingHost(context, settings, nodes).start(this::leave)));
     }
+    FirstOptions.of(vertx).compare(Part.VOTER, settings, nodes);
     return host.get();
+  }
+
+  /** Starts the {@link #cleaner} in the background, if other JVMs share the registry. */
+  static void startCleaner(Vertx vertx, Settings settings) {
+    if (Registry.of(vertx).isShared()) {
+      ApplicationNode node = of(vertx);
+      node.context.runOnContext(turn -> node.cleaner(settings));
+    }
   }
 
   /**
@@ -220,7 +232,9 @@ public final class ApplicationNode implements Shareable {
    */
   private Future<?> cleaner(Settings settings) {
     if (cleaner.isEmpty()) {
-      cleaner = Optional.of(vertx.deployVerticle(new RegistryCleaner(vertx, settings)));
+      cleaner =
+          Optional.of(
+              vertx.deployVerticle(new RegistryCleaner(vertx, settings), Deployments.unlisted()));
     }
     return cleaner.get();
   }

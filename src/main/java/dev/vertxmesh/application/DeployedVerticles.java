@@ -1,5 +1,6 @@
 package dev.vertxmesh.application;
 
+import dev.vertxmesh.application.FirstOptions.Part;
 import dev.vertxmesh.platform.Contexts;
 import dev.vertxmesh.platform.Deployments;
 import dev.vertxmesh.platform.EventLoopShares;
@@ -50,6 +51,8 @@ public final class DeployedVerticles implements Shareable {
             settings,
             context);
     this.loops = new EventLoopShares(vertx);
+    FirstOptions.of(vertx).onStart(Part.DEPLOYMENTS, settings, Optional.empty());
+    ApplicationNode.startCleaner(context.owner(), settings);
     Contexts.onClose(vertx, closed -> onClose().onComplete(done -> closed.succeed()));
   }
 
@@ -70,6 +73,7 @@ public final class DeployedVerticles implements Shareable {
     }
     DeployedVerticles all =
         instances(vertx).computeIfAbsent("", first -> new DeployedVerticles(vertx, settings));
+    FirstOptions.of(vertx).compare(Part.DEPLOYMENTS, settings, Optional.empty());
     return new DeployedMesh(all.context, settings, all.agent, all.new MeshNode(), call)
         .deploy(options, all.loops);
   }

@@ -7,6 +7,7 @@ import dev.vertxmesh.host.ApplicationHost;
 import dev.vertxmesh.host.state.HostAgentOptions;
 import dev.vertxmesh.host.state.HostRegistration;
 import dev.vertxmesh.logging.StderrLogging;
+import dev.vertxmesh.metrics.ApplicationMeters;
 import dev.vertxmesh.platform.Contexts;
 import dev.vertxmesh.platform.Platform;
 import dev.vertxmesh.proc.OfferedVerticle;
@@ -20,7 +21,6 @@ import dev.vertxmesh.protocol.OfferKind;
 import dev.vertxmesh.quorum.NodeQuorum;
 import dev.vertxmesh.registry.HostRecord;
 import dev.vertxmesh.registry.Registry;
-import dev.vertxmesh.runtime.AgentMetrics;
 import dev.vertxmesh.runtime.Deadlines;
 import dev.vertxmesh.runtime.PeriodicTask.Ticker;
 import dev.vertxmesh.runtime.QuorumFence;
@@ -162,7 +162,7 @@ final class VotingHost {
                 registry,
                 quorum,
                 fence,
-                AgentMetrics.of(vertx),
+                ApplicationMeters.of(vertx),
                 spec -> MeshSpawnService.spawn(vertx, spec, settings, Optional.empty()),
                 quorum::forget,
                 mesh -> onContext(() -> agent.stopMesh(mesh, "its JVM no longer offers it")),
@@ -187,7 +187,7 @@ final class VotingHost {
         .map(
             started -> {
               Runnable closeMeters =
-                  AgentMetrics.of(vertx)
+                  ApplicationMeters.of(vertx)
                       .host(
                           record.name(),
                           0,

@@ -1,6 +1,7 @@
 package dev.vertxmesh.controller;
 
 import dev.vertxmesh.compat.CompatibleClient;
+import dev.vertxmesh.metrics.ApplicationMeters;
 import dev.vertxmesh.platform.Contexts;
 import dev.vertxmesh.platform.Deployments;
 import dev.vertxmesh.protocol.Transport;
@@ -43,7 +44,7 @@ record VertxNode(Vertx vertx, Scheduler scheduler, MeshRegistry registry)
 
   @Override
   public AgentMetrics metrics() {
-    return AgentMetrics.of(vertx);
+    return ApplicationMeters.of(vertx);
   }
 
   @Override

@@ -62,10 +62,12 @@ public final class Platform {
           "MemberSuspicion",
           "SerializedMap");
 
+  /** The Vert.x that the build has checked, so that an application's start need not. */
+  static final String CHECKED_VERTX = "5.2.3";
+
   private static final String VERSION_FILE = "/META-INF/vertx/vertx-version.txt";
   private static final String VERTX_VERSION = readVersion();
-  private static final Optional<String> VERTX_PROBLEM =
-      VERTX_VERSION.matches("[1-4]\\..*") ? Optional.of("is too old") : problem(VERTX_USERS);
+  private static final Optional<String> VERTX_PROBLEM = vertxProblem();
 
   /** Holds the result of the Hazelcast check, so that it runs on first use. */
   private static final class HazelcastCheck {
@@ -97,6 +99,13 @@ public final class Platform {
                   BuildInfoProvider.getBuildInfo().getVersion(),
                   HazelcastCheck.PROBLEM.get()));
     }
+  }
+
+  private static Optional<String> vertxProblem() {
+    if (VERTX_VERSION.equals(CHECKED_VERTX)) {
+      return Optional.empty();
+    }
+    return VERTX_VERSION.matches("[1-4]\\..*") ? Optional.of("is too old") : problem(VERTX_USERS);
   }
 
   private static Optional<String> problem(List<String> users) {

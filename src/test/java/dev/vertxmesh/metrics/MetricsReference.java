@@ -36,7 +36,7 @@ final class MetricsReference {
 
       A verticle can add its own metrics to the Micrometer registry of its proc. It gets that registry from `MeshContext.of(context).metrics()` or `BackendRegistries.getDefaultNow()`.
 
-      An application that owns meshes gets their metrics by calling `MeshMetrics.install(vertx, registry)` after it has deployed `mesh:host`.
+      An application finds the metrics of the meshes that it controls in its own registry: that of its `Vertx`, or else `Metrics.globalRegistry`, if a registry was added to it before the mesh started. For any other registry, or after deploying `mesh:host`, call `MeshMetrics.install(vertx, registry)` before starting meshes. The series of a singleton or a spread mesh are in only one JVM at a time, so scrape all.
 
       ## Reference
 

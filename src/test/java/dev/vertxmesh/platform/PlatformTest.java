@@ -64,6 +64,12 @@ class PlatformTest {
   }
 
   @Test
+  void onlyTheVersionThatThisTestChecksIsExempt() {
+    assertThat(Platform.class.getResourceAsStream("/META-INF/vertx/vertx-version.txt"))
+        .hasContent(Platform.CHECKED_VERTX);
+  }
+
+  @Test
   void acceptsANewerVersionWithAllRequiredMembers() {
     assertThatNoException().isThrownBy(new NextVersion("", "")::check);
   }

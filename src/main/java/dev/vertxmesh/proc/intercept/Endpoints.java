@@ -1,5 +1,6 @@
 package dev.vertxmesh.proc.intercept;
 
+import dev.vertxmesh.platform.Consumers;
 import dev.vertxmesh.proc.restart.Receiver;
 import dev.vertxmesh.protocol.ActorAddress;
 import dev.vertxmesh.serving.Call;
@@ -62,7 +63,12 @@ public final class Endpoints {
   }
 
   void add(TrackedConsumer consumer) {
-    awaitAtStart(consumer.consumer().completion());
+    // The start of a verticle that stays in this JVM must not depend on the cluster.
+    if (Caller.of(Consumers.contextOf(consumer.consumer()))
+        .filter(Caller::staysInThisJvm)
+        .isEmpty()) {
+      awaitAtStart(consumer.consumer().completion());
+    }
     synchronized (this) {
       consumers.add(consumer);
       if (!started) {

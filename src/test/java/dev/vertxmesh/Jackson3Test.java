@@ -1,0 +1,96 @@
+package dev.vertxmesh;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.vertxmesh.process.Jdks;
+import io.vertx.core.Deployable;
+import io.vertx.core.Vertx;
+import io.vertx.core.json.EncodeException;
+import io.vertx.core.json.JsonObject;
+import java.io.File;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.LocalDate;
+import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+/** An application that has Jackson 3, on a JDK on which Vert.x supports it. */
+@Tag("slow")
+class Jackson3Test {
+
+  private static final String RESOURCE = "META-INF/services/io.vertx.core.spi.JsonFactory";
+
+  @TempDir Path folder;
+
+  /** Encodes a date, which only Jackson 3 can do without a module, and sends it to a verticle. */
+  public static final class Application {
+
+    public static void main(String[] arguments) {
+      Vertx vertx = Vertx.vertx();
+      try {
+        Mesh mesh = Mesh.create(vertx);
+        JsonObject order = new JsonObject(JsonObject.of("due", LocalDate.of(2030, 1, 2)).encode());
+        System.out.println(mesh.supervise("echo", () -> echo(vertx)).await().ask(0, order).await());
+      } catch (EncodeException onJackson2) {
+        System.out.println("the date was refused");
+      } finally {
+        vertx.close().await();
+      }
+    }
+
+    private static Deployable echo(Vertx vertx) {
+      return context ->
+          vertx
+              .eventBus()
+              .consumer(MeshContext.of(context).inbox(), message -> message.reply(message.body()))
+              .completion();
+    }
+  }
+
+  @Test
+  void startWarnsWithARemedyThatWorks() throws Exception {
+    assertThat(run()).contains("the date was refused", RESOURCE, Jackson3Factory.class.getName());
+
+    Files.createDirectories(folder.resolve(RESOURCE).getParent());
+    Files.writeString(folder.resolve(RESOURCE), Jackson3Factory.class.getName());
+
+    assertThat(run()).contains("{\"due\":\"2030-01-02\"}").doesNotContain(RESOURCE);
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "vertx-core-5:jackson-core-2:jackson-core-3:vertx-mesh-0, true",
+    "vertx-core-5:jackson-core-3:vertx-mesh-0:jackson-core-2, false",
+    "vertx-mesh-0:vertx-core-5:jackson-core-2:jackson-core-3, false",
+    "jackson-core-2:jackson-core-3:vertx-core-5:vertx-mesh-0, false",
+    "shop-fat.jar, false"
+  })
+  void onlyAnApplicationWithItsOwnJackson2IsNotWarned(String classPath, boolean own) {
+    assertThat(JacksonCheck.hasOwnJackson2(classPath)).isEqualTo(own);
+  }
+
+  private String run() throws Exception {
+    Path log = folder.resolve("application.log");
+    String classPath = folder + File.pathSeparator + System.getProperty("java.class.path");
+    Process application =
+        new ProcessBuilder(
+                Jdks.java(25).toString(),
+                "-XX:TieredStopAtLevel=1",
+                "-cp",
+                classPath,
+                Application.class.getName())
+            .redirectErrorStream(true)
+            .redirectOutput(log.toFile())
+            .start();
+    try {
+      assertThat(application.waitFor(2, TimeUnit.MINUTES)).as("it has exited").isTrue();
+      return Files.readString(log);
+    } finally {
+      application.destroyForcibly();
+    }
+  }
+}
