@@ -18,6 +18,9 @@ import java.util.stream.Collectors;
  */
 final class AdoptionJob implements Job {
 
+  static final String THREADS = "threads";
+  static final String LOAD = HttpJob.LOAD + "all event loops";
+
   private static final double KIB = 1024;
 
   @Override
@@ -53,12 +56,12 @@ final class AdoptionJob implements Job {
           ours.nanos.size(),
           plain.nanos.median() / Run.SECOND);
       compare(run, HttpJob.MEMORY, "MiB", KIB, ours.kib, plain.kib, Goal.J31_MEMORY);
-      compare(run, "threads", "threads", 1, ours.threads, plain.threads, Goal.J31_THREADS);
+      compare(run, THREADS, "threads", 1, ours.threads, plain.threads, Goal.J31_THREADS);
 
       Throughput floor = HttpJob.server(run, client, plain.port);
       Throughput rate = HttpJob.server(run, client, ours.port);
       Throughput.alternate(run.size(0, 30), run.size(1, 21), List.of(floor, rate));
-      rate.report(run, id(), HttpJob.LOAD + "all event loops", floor, Optional.of(Goal.J31_RATE));
+      rate.report(run, id(), LOAD, floor, Optional.of(Goal.J31_RATE));
     }
   }
 
@@ -107,7 +110,7 @@ final class AdoptionJob implements Job {
       builder.environment().putAll(run.environment());
       jvm = Optional.of(builder.start());
       nanos.add(client.order(HttpRole.PID, JsonObject.of("port", port)).getLong("age"));
-      Gauge.rest(Duration.ofSeconds(run.size(0, 3)));
+      Gauge.rest(Duration.ofSeconds(run.size(0, 4)));
       kib.add(Gauge.ownKib(jvm.get().pid()));
       threads.add(Gauge.threads(jvm.get().pid()));
     }

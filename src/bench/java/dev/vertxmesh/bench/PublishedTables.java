@@ -26,6 +26,13 @@ final class PublishedTables {
           new Row("Power loss, default settings", "failover", FailoverJob.DEFAULTS),
           new Row("Power loss, shortest timeouts", "failover", FailoverJob.TUNED));
 
+  private static final List<Row> ADOPTION =
+      List.of(
+          new Row("Start of the JVM, until the first answer", "adoption", HttpJob.START),
+          new Row("Private memory", "adoption", HttpJob.MEMORY),
+          new Row("Threads", "adoption", AdoptionJob.THREADS),
+          new Row("HTTP requests on 32 connections", "adoption", AdoptionJob.LOAD + ", rate"));
+
   private static final List<Row> OVERHEAD =
       List.of(
           new Row("Start of a JVM, until its calls have completed", "overhead", OverheadJob.START),
@@ -98,6 +105,7 @@ final class PublishedTables {
       case "sharding" -> throughput(name, "Pekko's ask");
       case "supervise" -> throughput(name, "plain");
       case "local-ask" -> throughput(name, "local request");
+      case "adoption" -> comparison("`mesh.deployVerticle`", "`vertx.deployVerticle`", ADOPTION);
       case "overhead" -> comparison("vertx-mesh", "plain Vert.x", OVERHEAD);
       case "failures" -> values(FAILURES);
       case "procs" -> values(PROCS);

@@ -3,6 +3,7 @@ package dev.vertxmesh.application;
 import dev.vertxmesh.controller.OwnedController;
 import dev.vertxmesh.logging.StderrLogging;
 import dev.vertxmesh.model.Extent;
+import dev.vertxmesh.model.MeshEvent;
 import dev.vertxmesh.model.MeshKind;
 import dev.vertxmesh.model.Restart;
 import dev.vertxmesh.model.UpdateOrder;
@@ -28,6 +29,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Function;
+import java.util.function.Supplier;
 import org.slf4j.Logger;
 
 /**
@@ -135,23 +137,28 @@ final class DeployedMesh implements SharedDeployment.Owner {
 
   /** Completes when no controller is starting. */
   synchronized Future<?> latestAttempt() {
+    Preloader.hurry();
     return attempt;
   }
 
   private synchronized void control(String id) {
-    if (!deployment.isClosing()) {
-      attempt =
-          node.deployAgent()
-              .compose(deployed -> Contexts.on(context, () -> startController(id)))
-              .onFailure(failure -> context.runOnContext(turn -> retry(id, failure)));
-    }
+    attempt =
+        Preloader.done()
+            .compose(loaded -> unlessClosing(node::deployAgent))
+            .compose(deployed -> unlessClosing(() -> startController(id)))
+            .recover(failure -> unlessClosing(() -> retry(id, failure)));
+  }
+
+  /** Runs {@code step} on the agents' event loop, which may be gone once Vert.x closes. */
+  private Future<Object> unlessClosing(Supplier<Future<?>> step) {
+    return deployment.isClosing() ? Future.succeededFuture() : Contexts.on(context, step);
   }
 
   private synchronized Future<?> startController(String id) {
     if (deployment.isClosing() || stopped.isPresent()) {
       return Future.succeededFuture();
     }
-    OwnedController next = new OwnedController(vertx, spec, settings, logged -> {}, givenUp -> {});
+    OwnedController next = new OwnedController(vertx, spec, settings, this::onEvent, givenUp -> {});
     controller = Optional.of(next.startInEpoch(epoch).map(next));
     return controller
         .get()
@@ -162,13 +169,24 @@ final class DeployedMesh implements SharedDeployment.Owner {
             });
   }
 
-  private synchronized void retry(String id, Throwable failure) {
+  private synchronized Future<?> retry(String id, Throwable failure) {
     if (!deployment.isClosing() && stopped.isEmpty()) {
       LOG.warn(
           "{} runs, but is not restarted until its controller starts: {}",
           spec.mesh(),
           failure.getMessage());
       retryTimer = vertx.setTimer(RETRY_DELAY.toMillis(), due -> control(id));
+    }
+    return Future.failedFuture(failure);
+  }
+
+  /**
+   * Stops the broken instances of ranks that a command has stopped, the only reason to give up. The
+   * controller does not, because it counts them as terminated.
+   */
+  private void onEvent(MeshEvent event) {
+    if (event.kind() == MeshEvent.Kind.GAVE_UP) {
+      event.ranks().stream().forEach(deployment::vacate);
     }
   }
 

@@ -11,6 +11,7 @@ import dev.vertxmesh.Mesh;
 import dev.vertxmesh.MeshContext;
 import dev.vertxmesh.MeshOptions;
 import dev.vertxmesh.model.MeshEvent;
+import dev.vertxmesh.model.Ranks;
 import dev.vertxmesh.platform.Contexts;
 import dev.vertxmesh.settings.MeshSettings;
 import io.vertx.core.Context;
@@ -22,9 +23,12 @@ import io.vertx.core.VerticleBase;
 import io.vertx.core.Vertx;
 import io.vertx.core.VertxOptions;
 import io.vertx.core.http.HttpClient;
+import io.vertx.core.http.HttpClientOptions;
 import io.vertx.core.http.HttpMethod;
 import io.vertx.core.internal.VertxInternal;
 import io.vertx.core.json.JsonObject;
+import io.vertx.sqlclient.Pool;
+import io.vertx.sqlclient.PoolOptions;
 import java.io.IOException;
 import java.net.BindException;
 import java.net.ConnectException;
@@ -35,6 +39,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Function;
@@ -224,7 +229,7 @@ class DeployVerticleTest {
     HttpClient client = vertx.createHttpClient();
 
     for (int restart = 1; restart <= 3; restart++) {
-      live().get(0).breakDown();
+      live().get(0).throwInATask();
       while (stopped.size() < restart) {
         Future.all(get(client), get(client), get(client)).await();
       }
@@ -238,18 +243,23 @@ class DeployVerticleTest {
     assertThatThrownBy(get(vertx.createHttpClient())::await).isInstanceOf(ConnectException.class);
   }
 
-  @Test
-  void oldInstanceStaysUntilASuccessorStarts() {
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void oldInstanceStaysUntilASuccessorStarts(boolean listensFirst) {
     AtomicInteger ticks = new AtomicInteger();
     onStart =
         web -> web.listen().map(bound -> web.own().setPeriodic(5, due -> ticks.incrementAndGet()));
     deploy(Way.MESH, instances(1)).await();
-    onStart = web -> Future.failedFuture("the table exists already");
-    HttpClient client = vertx.createHttpClient();
+    onStart =
+        web ->
+            (listensFirst ? web.listen() : Future.succeededFuture())
+                .compose(bound -> web.own().timer(50))
+                .compose(due -> Future.failedFuture("the table exists already"));
+    HttpClient client = vertx.createHttpClient(new HttpClientOptions().setKeepAlive(false));
 
     started.get(0).breakDown();
     while (created.get() < 4) {
-      assertThat(get(client).await()).isEqualTo("1");
+      Future.all(get(client), get(client), get(client)).await();
     }
 
     ticks.set(0);
@@ -262,18 +272,83 @@ class DeployVerticleTest {
   }
 
   @Test
-  void sharedResourceSurvivesARestart() {
-    List<Thread> workers = new CopyOnWriteArrayList<>();
+  void sharedPoolSurvivesARestartUnlikeARedeployment() {
+    try (Postgres postgres = Postgres.start()) {
+      List<Pool> pools = new CopyOnWriteArrayList<>();
+      onStart =
+          web ->
+              Future.succeededFuture(
+                  pools.add(
+                      Pool.pool(
+                          web.own(),
+                          postgres.options(),
+                          new PoolOptions().setShared(true).setMaxSize(1))));
+      String id = deploy(Way.MESH, instances(1)).await();
+      int session = session(pools.get(0));
+
+      restart(started.get(0));
+      assertThat(session(pools.get(1))).isEqualTo(session);
+
+      vertx.undeploy(id).compose(gone -> deploy(Way.PLAIN, instances(1))).await();
+      assertThat(session(pools.get(2))).isNotEqualTo(session);
+    }
+  }
+
+  private static int session(Pool pool) {
+    return pool.query("SELECT pg_backend_pid()").execute().await().iterator().next().getInteger(0);
+  }
+
+  @ParameterizedTest
+  @EnumSource
+  void strayExceptionDoesNotFailTheFirstStart(Way way) {
     onStart =
-        web ->
-            web.own()
-                .createSharedWorkerExecutor("shared", 1)
-                .executeBlocking(() -> workers.add(Thread.currentThread()));
-    deploy(Way.MESH, instances(1)).await();
+        web -> {
+          if (web.number == 1) {
+            web.throwInATask();
+          }
+          return web.own().timer(20);
+        };
 
+    deploy(way, instances(1)).await();
+
+    await().until(() -> started.size() == (way == Way.MESH ? 2 : 1));
+  }
+
+  @Test
+  void blockedEventLoopsRestartNothing() {
+    impatient();
+    deploy(Way.MESH, instances(LOOPS)).await();
+    ActorMesh found = mesh.findActors("Web").await();
+    CompletableFuture<Void> release =
+        new CompletableFuture<Void>()
+            .completeOnTimeout(null, Long.getLong("blk", BEYOND_LIMITS_MS), TimeUnit.MILLISECONDS);
+
+    Future.all(
+            started.stream()
+                .map(
+                    web -> Contexts.on(web.context(), () -> Future.succeededFuture(release.join())))
+                .toList())
+        .await();
+
+    found.running().await();
     restart(started.get(0));
+    assertThat(created).hasValue(LOOPS + 1);
+  }
 
-    assertThat(workers).hasSize(2).containsOnly(workers.get(0)).allMatch(Thread::isAlive);
+  @Test
+  void stopOfARankReachesItsBrokenInstance() {
+    deploy(Way.MESH, instances(2)).await();
+    onStart = web -> Future.failedFuture("the table exists already");
+    Web broken = started.get(0);
+    broken.breakDown();
+    await().until(() -> created.get() > 3);
+
+    mesh.find("Web")
+        .await()
+        .stop(Ranks.of(MeshContext.of(broken.context()).rank()), "a test", Duration.ofSeconds(20))
+        .await();
+
+    await().untilAsserted(() -> assertThat(stopped).containsExactly(broken));
   }
 
   @Test

@@ -81,6 +81,11 @@ public final class SharedDeployment {
     return instance == null ? Future.succeededFuture() : instance.stop();
   }
 
+  /** Stops all instances of a rank. */
+  public void vacate(int rank) {
+    slots.get(rank).instances.values().forEach(DeployedInstance::stop);
+  }
+
   /** Fails the start of an instance, and returns false if that is over. */
   public boolean failStart(int rank, String id, Throwable failure) {
     DeployedInstance instance = slots.get(rank).instances.get(id);

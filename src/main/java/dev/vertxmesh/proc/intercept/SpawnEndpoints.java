@@ -62,11 +62,12 @@ public final class SpawnEndpoints {
       IntFunction<Receiver> receivers,
       BiConsumer<Integer, Throwable> reporter) {
     this.vertx = vertx;
-    this.healthPath = service.flatMap(OptionTable.HEALTH::of).flatMap(ProbeUrl::parse);
-    this.metricsPath = service.flatMap(OptionTable.METRICS::of).flatMap(ProbeUrl::parse);
+    // A method reference would load the table of options even without a service.
+    this.healthPath = service.flatMap(own -> OptionTable.HEALTH.of(own)).flatMap(ProbeUrl::parse);
+    this.metricsPath = service.flatMap(own -> OptionTable.METRICS.of(own)).flatMap(ProbeUrl::parse);
     // The cause must reach the controller before it gives up on the spawn.
     Duration byDefault = Deadlines.forAnswers(settings.get(MeshSettings.ACTOR_SPAWN_MAX_IDLE));
-    this.startTimeout = service.flatMap(OptionTable.START_TIMEOUT::of).orElse(byDefault);
+    this.startTimeout = service.flatMap(own -> OptionTable.START_TIMEOUT.of(own)).orElse(byDefault);
     this.secrets = secrets;
     this.receivers = receivers;
     this.reporter = reporter;

@@ -1,0 +1,86 @@
+package dev.vertxmesh.application;
+
+import dev.vertxmesh.controller.OwnedController;
+import dev.vertxmesh.model.Notice;
+import dev.vertxmesh.protocol.AgentMessages.GetStates;
+import dev.vertxmesh.protocol.AgentMessages.StateReport;
+import dev.vertxmesh.protocol.Json;
+import dev.vertxmesh.protocol.ProcMessages.SpawnActors;
+import dev.vertxmesh.reconciler.Reconciler;
+import dev.vertxmesh.registry.MeshRecord;
+import dev.vertxmesh.registry.ProcRecord;
+import io.vertx.core.Future;
+import io.vertx.core.Promise;
+import java.lang.reflect.Field;
+import java.time.Duration;
+import java.util.HashSet;
+import java.util.Set;
+import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.TimeUnit;
+
+/**
+ * Loads Jackson and the classes of the first controller of this JVM, on a thread that then exits.
+ * On an event loop that would stall the application's requests.
+ */
+final class Preloader {
+
+  /** Leaves the CPU to the rest of the application's start, and to its first requests. */
+  private static final Duration DELAY = Duration.ofSeconds(1);
+
+  private static final CountDownLatch AWAITED = new CountDownLatch(1);
+
+  private static final Future<Void> DONE = Future.future(Preloader::start);
+
+  private Preloader() {}
+
+  /** Starts the work at the first call. Never fails. */
+  static Future<Void> done() {
+    return DONE;
+  }
+
+  /** Skips the delay, because a caller waits for a controller. */
+  static void hurry() {
+    AWAITED.countDown();
+  }
+
+  private static void start(Promise<Void> done) {
+    Thread thread = new Thread(() -> run(done), "mesh-preloader");
+    thread.setDaemon(true);
+    thread.start();
+  }
+
+  private static void run(Promise<Void> done) {
+    try {
+      AWAITED.await(DELAY.toMillis(), TimeUnit.MILLISECONDS);
+      Json.prepare(
+          SpawnActors.class,
+          StateReport.class,
+          GetStates.class,
+          MeshRecord.class,
+          ProcRecord.class,
+          Notice.class);
+      Set<Class<?>> loaded = new HashSet<>();
+      loadParts(OwnedController.class, loaded);
+      loadParts(Reconciler.class, loaded);
+    } catch (InterruptedException skipped) {
+      Thread.currentThread().interrupt();
+    } finally {
+      done.complete();
+    }
+  }
+
+  /** Loads and verifies the parts of a controller, as far as its fields lead to them. */
+  private static void loadParts(Class<?> type, Set<Class<?>> loaded) {
+    String home = type.getPackageName();
+    if ((home.startsWith(OwnedController.class.getPackageName())
+            || home.equals(Reconciler.class.getPackageName()))
+        && loaded.add(type)) {
+      for (Field part : type.getDeclaredFields()) {
+        loadParts(part.getType(), loaded);
+      }
+      for (Class<?> nested : type.getDeclaredClasses()) {
+        loadParts(nested, loaded);
+      }
+    }
+  }
+}
