@@ -7,6 +7,7 @@ import io.vertx.core.Vertx;
 import io.vertx.core.impl.VertxImpl;
 import io.vertx.core.internal.CloseFuture;
 import io.vertx.core.internal.ContextInternal;
+import io.vertx.core.net.NetClient;
 import java.lang.invoke.VarHandle;
 import java.lang.reflect.Field;
 import java.util.Collection;
@@ -25,6 +26,8 @@ public final class CloseHooks {
   private static final VarHandle HOOKS = PrivateMembers.handle(CloseFuture.class, "children");
 
   private static final Field ROOT = PrivateMembers.field(VertxImpl.class, "closeFuture");
+
+  private static final String SHARED_RESOURCES = "io.vertx.core.impl.SharedResourceHolder";
 
   private CloseHooks() {}
 
@@ -118,6 +121,18 @@ public final class CloseHooks {
     onClose(context, () -> task.accept(hooks == null ? List.of() : hooks.keySet()));
   }
 
+  /**
+   * Whether a shared resource that is being created, such as a SQL pool, adds the hook of its own
+   * client. That resource closes the client itself. Vert.x would close it with the verticle that
+   * came first, and so break the resource for all others.
+   */
+  private static boolean isClientOfSharedResource(Closeable hook) {
+    return (hook instanceof NetClient || hook.getClass().getName().endsWith("ResourceHook"))
+        && StackWalker.getInstance()
+            .walk(
+                frames -> frames.anyMatch(frame -> frame.getClassName().equals(SHARED_RESOURCES)));
+  }
+
   private static final class ObservedHooks extends HashMap<Closeable, CloseFuture> {
 
     private static final long serialVersionUID = 1L;
@@ -131,6 +146,9 @@ public final class CloseHooks {
 
     @Override
     public CloseFuture put(Closeable hook, CloseFuture owner) {
+      if (isClientOfSharedResource(hook)) {
+        return null;
+      }
       listener.accept(hook);
       return super.put(hook, owner);
     }

@@ -13,6 +13,7 @@ import io.vertx.core.Vertx;
 import io.vertx.core.internal.ContextInternal;
 import io.vertx.core.internal.VertxInternal;
 import java.util.Iterator;
+import java.util.concurrent.Callable;
 import java.util.function.Supplier;
 
 /**
@@ -125,6 +126,17 @@ public final class Contexts {
   /** Calls {@code handler} now, on this thread, with {@code context} as the current one. */
   public static <T> void callAs(Context context, T event, Handler<T> handler) {
     ((ContextInternal) context).dispatch(event, handler);
+  }
+
+  /** Calls {@code task} now, on this thread, so that what it creates belongs to no verticle. */
+  public static <T> T callOutsideVerticles(Vertx vertx, Callable<T> task) throws Exception {
+    ContextInternal neutral = (ContextInternal) eventBus(vertx);
+    ContextInternal previous = neutral.beginDispatch();
+    try {
+      return task.call();
+    } finally {
+      neutral.endDispatch(previous);
+    }
   }
 
   /** Returns the original of a duplicated context, or else the context itself. */

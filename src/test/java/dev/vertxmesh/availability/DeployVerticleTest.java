@@ -12,6 +12,7 @@ import dev.vertxmesh.MeshContext;
 import dev.vertxmesh.MeshOptions;
 import dev.vertxmesh.model.MeshEvent;
 import dev.vertxmesh.model.Ranks;
+import dev.vertxmesh.platform.CloseHooks;
 import dev.vertxmesh.platform.Contexts;
 import dev.vertxmesh.settings.MeshSettings;
 import io.vertx.core.Context;
@@ -271,26 +272,32 @@ class DeployVerticleTest {
     assertThat(get(vertx.createHttpClient()).await()).isNotEqualTo("1");
   }
 
-  @Test
-  void sharedPoolSurvivesARestartUnlikeARedeployment() {
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void sharedPoolSurvivesTheRestartOfItsCreator(boolean injectedVertx) {
     try (Postgres postgres = Postgres.start()) {
       List<Pool> pools = new CopyOnWriteArrayList<>();
       onStart =
-          web ->
-              Future.succeededFuture(
-                  pools.add(
-                      Pool.pool(
-                          web.own(),
-                          postgres.options(),
-                          new PoolOptions().setShared(true).setMaxSize(1))));
+          web -> {
+            Pool pool =
+                Pool.pool(
+                    injectedVertx ? vertx : web.own(),
+                    postgres.options(),
+                    new PoolOptions().setShared(true).setMaxSize(1));
+            pools.add(pool);
+            return pool.query("SELECT 1").execute();
+          };
       String id = deploy(Way.MESH, instances(1)).await();
       int session = session(pools.get(0));
 
       restart(started.get(0));
-      assertThat(session(pools.get(1))).isEqualTo(session);
+      CloseHooks.closed(started.get(0).context()).await();
 
-      vertx.undeploy(id).compose(gone -> deploy(Way.PLAIN, instances(1))).await();
-      assertThat(session(pools.get(2))).isNotEqualTo(session);
+      assertThat(session(pools.get(1))).isEqualTo(session);
+      postgres.killConnections();
+      await().ignoreExceptions().until(() -> session(pools.get(1)) != session);
+      vertx.undeploy(id).await();
+      await().until(() -> postgres.connections().isEmpty());
     }
   }
 
@@ -321,7 +328,7 @@ class DeployVerticleTest {
     ActorMesh found = mesh.findActors("Web").await();
     CompletableFuture<Void> release =
         new CompletableFuture<Void>()
-            .completeOnTimeout(null, Long.getLong("blk", BEYOND_LIMITS_MS), TimeUnit.MILLISECONDS);
+            .completeOnTimeout(null, BEYOND_LIMITS_MS, TimeUnit.MILLISECONDS);
 
     Future.all(
             started.stream()

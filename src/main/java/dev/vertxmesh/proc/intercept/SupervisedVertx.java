@@ -54,6 +54,10 @@ public final class SupervisedVertx {
                       case "createHttpServer", "createNetServer", "httpServerBuilder" ->
                           supervise(method.invoke(vertx, arguments), enablesTls(arguments));
                       case "timer" -> timer(vertx, method, arguments);
+                      // The timers of a shared pool must survive the restart of its first user.
+                      case "createSharedResource" ->
+                          Contexts.callOutsideVerticles(
+                              vertx, () -> method.invoke(vertx, arguments));
                       case "close" -> mayClose ? method.invoke(vertx, arguments) : refuseClose();
                       default -> method.invoke(vertx, arguments);
                     });
