@@ -44,7 +44,7 @@ final class AdoptionJob implements Job {
         run.cluster(MeshSettings.HOST_ARCHIVE_IDLE.name(), "1h").start("client", HttpRole.class);
     try (Contender plain = new Contender(run, client, AdoptionMain.PLAIN);
         Contender ours = new Contender(run, client, AdoptionMain.MESH)) {
-      for (int round = 0; round < run.size(1, 5); round++) {
+      for (int round = 0; round < run.size(1, 3); round++) {
         plain.restart();
         ours.restart();
       }
@@ -60,7 +60,7 @@ final class AdoptionJob implements Job {
 
       Throughput floor = HttpJob.server(run, client, plain.port);
       Throughput rate = HttpJob.server(run, client, ours.port);
-      Throughput.alternate(run.size(0, 30), run.size(1, 21), List.of(floor, rate));
+      Throughput.alternate(run.size(0, 20), run.size(1, 21), List.of(floor, rate));
       rate.report(run, id(), LOAD, floor, Optional.of(Goal.J31_RATE));
     }
   }

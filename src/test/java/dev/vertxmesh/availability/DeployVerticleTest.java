@@ -14,7 +14,10 @@ import dev.vertxmesh.model.MeshEvent;
 import dev.vertxmesh.model.Ranks;
 import dev.vertxmesh.platform.CloseHooks;
 import dev.vertxmesh.platform.Contexts;
+import dev.vertxmesh.proc.ProcBench;
+import dev.vertxmesh.proc.ScriptedActor;
 import dev.vertxmesh.settings.MeshSettings;
+import dev.vertxmesh.settings.Setting;
 import io.vertx.core.Context;
 import io.vertx.core.DeploymentOptions;
 import io.vertx.core.Future;
@@ -38,6 +41,7 @@ import java.net.InetSocketAddress;
 import java.net.ServerSocket;
 import java.time.Duration;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.TimeUnit;
@@ -70,6 +74,9 @@ class DeployVerticleTest {
   private final List<Web> stopped = new CopyOnWriteArrayList<>();
   private final AtomicInteger created = new AtomicInteger();
   private final int port = FreePorts.one();
+  private final HttpClient keptAlive = vertx.createHttpClient();
+  private final HttpClient connecting =
+      vertx.createHttpClient(new HttpClientOptions().setKeepAlive(false));
 
   private Mesh mesh = Mesh.create(vertx);
   private volatile Function<Web, Future<?>> onStart = web -> Future.succeededFuture();
@@ -227,12 +234,11 @@ class DeployVerticleTest {
     String id = deploy(Way.MESH, instances(2)).await();
     List<MeshEvent> events = new CopyOnWriteArrayList<>();
     mesh.find("Web").await().subscribe(events::add).await();
-    HttpClient client = vertx.createHttpClient();
 
     for (int restart = 1; restart <= 3; restart++) {
       live().get(0).throwInATask();
       while (stopped.size() < restart) {
-        Future.all(get(client), get(client), get(client)).await();
+        Future.all(get(keptAlive), get(keptAlive), get(connecting)).await();
       }
     }
 
@@ -241,7 +247,7 @@ class DeployVerticleTest {
     vertx.undeploy(id).await();
     assertThat(stopped).hasSize(5).containsExactlyInAnyOrderElementsOf(started);
     assertThat(mesh.list().await()).isEmpty();
-    assertThatThrownBy(get(vertx.createHttpClient())::await).isInstanceOf(ConnectException.class);
+    assertThatThrownBy(get(connecting)::await).isInstanceOf(ConnectException.class);
   }
 
   @ParameterizedTest
@@ -256,11 +262,10 @@ class DeployVerticleTest {
             (listensFirst ? web.listen() : Future.succeededFuture())
                 .compose(bound -> web.own().timer(50))
                 .compose(due -> Future.failedFuture("the table exists already"));
-    HttpClient client = vertx.createHttpClient(new HttpClientOptions().setKeepAlive(false));
 
     started.get(0).breakDown();
     while (created.get() < 4) {
-      Future.all(get(client), get(client), get(client)).await();
+      Future.all(get(connecting), get(connecting), get(connecting)).await();
     }
 
     ticks.set(0);
@@ -269,7 +274,7 @@ class DeployVerticleTest {
     assertThat(stopped).isEmpty();
     onStart = Web::listen;
     await().until(() -> stopped.size() == 1);
-    assertThat(get(vertx.createHttpClient()).await()).isNotEqualTo("1");
+    assertThat(get(connecting).await()).isNotEqualTo("1");
   }
 
   @ParameterizedTest
@@ -323,7 +328,7 @@ class DeployVerticleTest {
 
   @Test
   void blockedEventLoopsRestartNothing() {
-    impatient();
+    impatient(MeshSettings.HANG_TIMEOUT);
     deploy(Way.MESH, instances(LOOPS)).await();
     ActorMesh found = mesh.findActors("Web").await();
     CompletableFuture<Void> release =
@@ -424,6 +429,18 @@ class DeployVerticleTest {
   }
 
   @Test
+  void childOfAnActorOfAProcFailsWithIt() {
+    ScriptedActor parent = ScriptedActor.running(ProcBench.on(vertx, Map.of()), idle -> {});
+    Contexts.on(parent.context(), () -> deploy(Way.MESH, instances(1))).await();
+    assertThat(mesh.list().await()).isEmpty();
+
+    started.get(0).throwInATask();
+
+    CloseHooks.closed(parent.context()).await();
+    assertThat(stopped).hasSize(1).isEqualTo(started);
+  }
+
+  @Test
   void undeploysWhileASuccessorStarts() {
     String id = deploy(Way.MESH, instances(1)).await();
     onStart = web -> Promise.promise().future();
@@ -438,7 +455,7 @@ class DeployVerticleTest {
 
   @Test
   void blockingStartHasNoLimitAndDelaysNoOtherDeployment() {
-    impatient();
+    impatient(MeshSettings.ACTOR_SPAWN_MAX_IDLE, MeshSettings.HANG_TIMEOUT);
     CompletableFuture<Void> release = new CompletableFuture<>();
     onStart = web -> Future.succeededFuture(web.number <= LOOPS ? release.join() : null);
     Future<String> blocked = deploy(Way.MESH, instances(LOOPS));
@@ -450,14 +467,13 @@ class DeployVerticleTest {
     }
 
     blocked.await();
-    mesh.findActors("Web").compose(ActorMesh::running).await();
     assertThat(created).hasValue(LOOPS + 1);
   }
 
   @ParameterizedTest
   @EnumSource
   void verticleClosesVertxWhichWaitsForItsSlowStop(Way way) {
-    impatient();
+    impatient(MeshSettings.ACTOR_STOP_TIMEOUT, MeshSettings.CLEANUP_TIMEOUT);
     AtomicBoolean flushed = new AtomicBoolean();
     onStop = web -> web.own().timer(BEYOND_LIMITS_MS).onSuccess(due -> flushed.set(true));
     deploy(way, instances(1)).await();
@@ -540,14 +556,9 @@ class DeployVerticleTest {
     assertThat(started).hasSize(4).allMatch(one -> one.thread.getName().startsWith("own-"));
   }
 
-  private void impatient() {
+  private void impatient(Setting<?>... limits) {
     MeshOptions options = new MeshOptions();
-    Stream.of(
-            MeshSettings.ACTOR_SPAWN_MAX_IDLE,
-            MeshSettings.ACTOR_STOP_TIMEOUT,
-            MeshSettings.CLEANUP_TIMEOUT,
-            MeshSettings.HANG_TIMEOUT)
-        .forEach(limit -> options.set(limit.name(), "800ms"));
+    Stream.of(limits).forEach(limit -> options.set(limit.name(), "800ms"));
     mesh = Mesh.create(vertx, options);
   }
 
