@@ -139,6 +139,7 @@
         <dependency>
           <groupId>io.vertx</groupId>
           <artifactId>vertx-infinispan</artifactId>
+          <version>5.0.7</version>
         </dependency>
       </dependencies>
     </profile>

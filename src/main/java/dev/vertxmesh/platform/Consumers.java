@@ -62,6 +62,11 @@ public final class Consumers {
 
   private Consumers() {}
 
+  /** Keeps Vert.x from logging the messages that {@code consumer} drops when it is unregistered. */
+  public static void discardSilently(MessageConsumer<?> consumer) {
+    ((MessageConsumerImpl<?>) consumer).discardHandler(dropped -> {});
+  }
+
   /** Sets the handler of {@code consumer}, and registers it if necessary. */
   public static void setProcessor(
       MessageConsumer<?> consumer, Function<Message<Object>, Future<?>> processor) {

@@ -1,6 +1,7 @@
 package dev.vertxmesh.protocol;
 
 import dev.vertxmesh.platform.ClusterManagers;
+import dev.vertxmesh.platform.Consumers;
 import dev.vertxmesh.platform.Contexts;
 import dev.vertxmesh.protocol.Action.Headers;
 import dev.vertxmesh.protocol.ActionConsumer.Refusal;
@@ -101,7 +102,7 @@ public class EventBusClient implements Transport {
   public Consumer<EncodedMessage> topic(String address, Action action) {
     // Without a local consumer, Vert.x would ask the cluster for consumers at each message.
     if (vertx.isClustered()) {
-      InternalMessages.bus(vertx).localConsumer(address, ignored -> {});
+      Consumers.discardSilently(InternalMessages.bus(vertx).localConsumer(address, ignored -> {}));
     }
     return message -> publish(address, action, message);
   }

@@ -24,7 +24,6 @@ class InfinispanIT {
 
   @BeforeAll
   static void startCluster() {
-    System.setProperty("vertx.jgroups.config", "loopback-jgroups.xml");
     first = join();
     second = join();
   }
