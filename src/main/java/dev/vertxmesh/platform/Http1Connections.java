@@ -29,12 +29,16 @@ public final class Http1Connections {
     return CONNECTION.isInstance(connectionOf(channel));
   }
 
+  /** Whether the server waits for no further part of a request. */
+  public static boolean hasReadRequest(Channel channel) {
+    return isHttp1(channel) && PrivateMembers.read(REQUEST, connectionOf(channel)) == null;
+  }
+
   /** Whether each byte that the server has read belongs to a request that it has answered. */
   public static boolean isBetweenRequests(Channel channel) {
     Object connection = connectionOf(channel);
     HttpObjectDecoder decoder = channel.pipeline().get(HttpObjectDecoder.class);
-    return CONNECTION.isInstance(connection)
-        && PrivateMembers.read(REQUEST, connection) == null
+    return hasReadRequest(channel)
         && PrivateMembers.read(RESPONSE, connection) == null
         && !(boolean) PrivateMembers.read(CLOSING, connection)
         && decoder != null

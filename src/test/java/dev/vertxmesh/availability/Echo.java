@@ -1,6 +1,7 @@
 package dev.vertxmesh.availability;
 
 import dev.vertxmesh.FreePorts;
+import dev.vertxmesh.MeshContext;
 import io.vertx.core.Context;
 import io.vertx.core.Future;
 import io.vertx.core.Handler;
@@ -105,6 +106,8 @@ final class Echo {
       echo.received.add(message.body());
       if (message.body().equals("pause")) {
         consumer.pause();
+      } else if (message.body().equals("break")) {
+        MeshContext.of(context).fail(new IllegalStateException("planted"));
       }
       respond(message.body(), message::reply);
     }

@@ -13,6 +13,8 @@ import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelInboundHandlerAdapter;
 import io.netty.handler.codec.http.HttpResponseStatus;
 import io.netty.util.AttributeKey;
+import io.vertx.core.Closeable;
+import io.vertx.core.Completable;
 import io.vertx.core.Context;
 import io.vertx.core.Future;
 import io.vertx.core.Handler;
@@ -42,6 +44,9 @@ final class TrackedServer {
   private final boolean tls;
   private final boolean isolates;
 
+  /** False for a verticle that stays available: no release check reads its requests. */
+  private final boolean recordsRequests;
+
   /**
    * Whether a stop waits for TCP connections, as it does for services and start-first actors. Other
    * actors are unavailable while they stop, and must not wait for idle connections.
@@ -68,6 +73,7 @@ final class TrackedServer {
     this.server = server;
     this.tls = tls;
     this.isolates = actor.isolates();
+    this.recordsRequests = !actor.staysAvailable();
     this.gate = actor.gate();
     this.owner = actor.endpoints();
     this.drainsTcp = actor.startsFirst() || actor.isService();
@@ -95,7 +101,11 @@ final class TrackedServer {
 
   private HttpServer intercept(HttpServer http) {
     handler = http.requestHandler();
-    return handler == null ? http : http.requestHandler(this::handle);
+    if (handler == null) {
+      return http;
+    }
+    return http.requestHandler(
+        recordsRequests ? inPlaceOf(handler, this::handle) : preceded(Units::begin, handler));
   }
 
   private NetServer intercept(NetServer tcp) {
@@ -119,10 +129,32 @@ final class TrackedServer {
     if (handler.getClass().getNestHost() == TrackedServer.class) {
       return handler;
     }
-    return event -> {
-      first.handle(event);
+    return inPlaceOf(
+        handler,
+        event -> {
+          first.handle(event);
+          handler.handle(event);
+        });
+  }
+
+  /** Vert.x closes a closeable handler with its server, so the wrapper must be closeable too. */
+  private static <T> Handler<T> inPlaceOf(Handler<T> handler, Handler<T> wrapper) {
+    return handler instanceof Closeable resource
+        ? new CloseableHandler<>(wrapper, resource)
+        : wrapper;
+  }
+
+  private record CloseableHandler<T>(Handler<T> handler, Closeable resource)
+      implements Handler<T>, Closeable {
+    @Override
+    public void handle(T event) {
       handler.handle(event);
-    };
+    }
+
+    @Override
+    public void close(Completable<Void> closed) {
+      resource.close(closed);
+    }
   }
 
   /**

@@ -128,9 +128,14 @@ public final class Connection extends ChannelInboundHandlerAdapter {
         && pipeline.get(AbstractTrafficShapingHandler.class) == null;
   }
 
+  /** Moves if it is idle. If it can never move, its client is asked to reconnect. */
   void leaveIfIdle() {
-    if (mayLeave()
-        && (!used || Http1Connections.isBetweenRequests(channel))
+    if (moving) {
+      return;
+    }
+    if (!mayLeave()) {
+      LastResponse.announce(channel);
+    } else if ((!used || Http1Connections.isBetweenRequests(channel))
         && channel.unsafe().outboundBuffer().totalPendingWriteBytes() == 0) {
       server.connections().remove(channel);
       move();

@@ -121,6 +121,7 @@ public final class Server {
       agent.runOnContext(turn -> agent.owner().setTimer(POLL_MS, due -> loop().execute(again)));
     } else {
       releasesConnections = false;
+      connections.forEach(LastResponse::announce);
       done.complete();
     }
   }
