@@ -34,6 +34,9 @@ public final class Stacks {
           "io\\.vertx\\.core\\..*(\\.receiveFrame|\\.handlePacket|DataMessageHandler\\.handle"
               + "|NetSocketImpl\\$\\d+\\.handleMessage)");
 
+  private static final Pattern TIMER =
+      Pattern.compile("io\\.(vertx|netty)\\..*(InternalTimerHandler|ScheduledFutureTask)\\..*");
+
   private static final Pattern RX = Pattern.compile("io\\.reactivex\\..*");
   private static final Pattern RX_STREAM =
       Pattern.compile("io\\.reactivex\\..*(Flowable|Observable|Subscriber|\\.LambdaObserver).*");
@@ -67,6 +70,11 @@ public final class Stacks {
   public static boolean isInRxSingle() {
     List<String> frames = current();
     return has(frames, RX) && !has(frames, RX_STREAM);
+  }
+
+  /** Whether the callback of a timer has just thrown {@code failure} on this thread. */
+  public static boolean isFromTimer(Throwable failure) {
+    return has(handlerOf(failure), TIMER) || has(current(), TIMER);
   }
 
   public static boolean isInCoroutine() {

@@ -361,7 +361,10 @@ final class SpawnedActors implements SupervisedActor.Supervisor {
   @Override
   public void onEscape(int rank, Throwable failure) {
     // Answering the unit ends its span.
-    Cause cause = thrown(DetectedBy.ESCAPE, failure).in(Traces.current()).byInput(Units.isInput());
+    Cause cause =
+        thrown(DetectedBy.ESCAPE, failure)
+            .in(Traces.current())
+            .byInput(Units.isProbablyInput(failure));
     boolean broken = !Isolation.confine(escapeAction(), failure);
     if (broken && !spawn.staysAvailable()) {
       gate(rank).close();

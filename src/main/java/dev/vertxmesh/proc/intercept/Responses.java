@@ -139,6 +139,10 @@ final class Responses extends ChannelDuplexHandler {
     checkLater();
   }
 
+  boolean hasOpenRequests() {
+    return !open.isEmpty();
+  }
+
   KeptAlive keptAlive() {
     return keptAlive;
   }

@@ -228,6 +228,10 @@ final class TrackedServer {
     return !Servers.isClosed(server);
   }
 
+  boolean hasOpenRequests() {
+    return connections.stream().anyMatch(Responses::hasOpenRequests);
+  }
+
   boolean isDraining() {
     return draining;
   }

@@ -69,6 +69,27 @@ public final class Units {
     return isInUnit() && current() != TICK;
   }
 
+  /**
+   * Whether an exception on this thread is attributed to input. A callback leaves its unit through
+   * the verticle's own context, or a future of that context. A back-off would then deny service, so
+   * an unanswered request is presumed to be the cause, unless the actor serves until it is
+   * replaced.
+   */
+  public static boolean isProbablyInput(Throwable failure) {
+    return isInUnit()
+        ? isInput()
+        : !Stacks.isFromTimer(failure)
+            && Caller.current()
+                .filter(actor -> !actor.staysAvailable() && owesAnswers(actor))
+                .isPresent();
+  }
+
+  private static boolean owesAnswers(Caller actor) {
+    return actor.gate().lifecycle().hasUnansweredAsks()
+        || actor.endpoints().hasOpenMessages()
+        || actor.endpoints().servers().stream().anyMatch(TrackedServer::hasOpenRequests);
+  }
+
   /** Whether this thread works for an HTTP request whose response has not ended. */
   static boolean isInOpenRequest() {
     return current() instanceof Request request && request.isOpen();

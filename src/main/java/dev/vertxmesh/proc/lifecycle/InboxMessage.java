@@ -11,6 +11,7 @@ public abstract class InboxMessage {
     /** The instance has begun a later message first, so a successor must not get this one. */
     OVERTAKEN,
     BEGUN,
+    ANSWERED,
     /** The message was removed from the inbox before the instance began processing it. */
     RECLAIMED
   }

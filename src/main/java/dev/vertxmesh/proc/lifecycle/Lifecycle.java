@@ -48,6 +48,7 @@ public final class Lifecycle<M extends InboxMessage> {
   private volatile Phase phase = Phase.SERVING;
   private boolean tracksInbox;
   private int overtakenCasts;
+  private int unansweredAsks;
 
   /** Null until the first message, to keep idle actors small. */
   private Deque<M> inbox;
@@ -109,6 +110,7 @@ public final class Lifecycle<M extends InboxMessage> {
       skipFirst();
     }
     overtakenCasts -= message.state == State.OVERTAKEN && message.isCast() ? 1 : 0;
+    unansweredAsks += message.isCast() ? 0 : 1;
     message.state = State.BEGUN;
     return true;
   }
@@ -138,12 +140,21 @@ public final class Lifecycle<M extends InboxMessage> {
    * rejected the message, which is kept for the successor.
    */
   public synchronized boolean settle(M message) {
+    if (message.state == State.BEGUN && !message.isCast()) {
+      message.state = State.ANSWERED;
+      unansweredAsks--;
+    }
     if (message.state == State.QUEUED && phase == Phase.SERVING) {
       inbox.remove(message);
       message.state = State.NEW;
       message.setQueued(false);
     }
     return message.state != State.QUEUED && message.state != State.RECLAIMED;
+  }
+
+  /** Whether the instance has begun an ask that it has not answered. */
+  public synchronized boolean hasUnansweredAsks() {
+    return unansweredAsks > 0;
   }
 
   /** Leaves the rest of the inbox to the successor, so that it does not delay stop(). */
