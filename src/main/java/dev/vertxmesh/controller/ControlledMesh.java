@@ -79,6 +79,9 @@ final class ControlledMesh implements MeshLifecycle, PlanRunner.Listener {
   /** The maximum number of notices that a crashed controller may not have saved. */
   private static final long UNSAVED_NOTICES = 1_000;
 
+  /** With more names than this, an event for each of them would prolong a stall of their JVM. */
+  private static final int MAX_NAMES_WITH_STALL_EVENTS = 32;
+
   private final ControllerContext scope;
   private final MeshRegistration registration;
   private final Consumer<String> onSuperseded;
@@ -120,6 +123,9 @@ final class ControlledMesh implements MeshLifecycle, PlanRunner.Listener {
             "controller of " + scope.mesh(),
             scope.healthLimits(),
             this::onHealth);
+    if (scope.isOffered()) {
+      health.mute();
+    }
     mesh = new CurrentMesh(scope, state, health, this::isLost);
     succession = new Succession(mesh, this, registration, this::snapshot, state.revision());
     loop = new PlanInput(mesh, succession);
@@ -392,6 +398,9 @@ final class ControlledMesh implements MeshLifecycle, PlanRunner.Listener {
   }
 
   private void onHealth(LocalHealth.Change change, String reason) {
+    if (scope.isDirect() && scope.node().census().meshes() > MAX_NAMES_WITH_STALL_EVENTS) {
+      return;
+    }
     if (mesh.isUp() && mesh.phase() != Phase.ENDED && !mesh.isExhausted()) {
       boolean degraded = change == LocalHealth.Change.DEGRADED;
       publisher.announce(
@@ -521,6 +530,15 @@ final class ControlledMesh implements MeshLifecycle, PlanRunner.Listener {
             .map(host -> host.member().node())
             .toList()
         : List.of();
+  }
+
+  /** Whether all ranks serve, and no JVM is about to ask for their move. */
+  boolean isAtRest() {
+    return mesh.phase() == Phase.RUNNING
+        && !mesh.isEditing()
+        && !mesh.assignments().anyMatch(slot -> !slot.isSteady())
+        && members.observer().hosts().all().stream()
+            .allMatch(host -> host.accepting() && !host.drained());
   }
 
   /** Hands the mesh over to another host, and redirects waiting callers there. */

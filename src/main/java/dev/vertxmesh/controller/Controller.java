@@ -32,9 +32,11 @@ import dev.vertxmesh.settings.MeshSettings;
 import dev.vertxmesh.settings.Settings;
 import io.vertx.core.Future;
 import io.vertx.core.Handler;
+import io.vertx.core.Promise;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.Executor;
 import java.util.function.Supplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -59,6 +61,9 @@ final class Controller {
    */
   private static final Duration APPLICATION_HANDOVER = Duration.ofSeconds(1);
 
+  /** The wait grows by this for each mesh, because the successor may be busy with the others. */
+  private static final Duration HANDOVER_PER_MESH = Duration.ofMillis(15);
+
   private final ControllerHost node;
   private final ControllerContext.MeshConfig meshConfig;
   private final Optional<Predecessor> predecessor;
@@ -73,6 +78,12 @@ final class Controller {
   private Optional<RegistrationKeeper> keeper = Optional.empty();
   private boolean steppedDown;
   private Optional<Long> givenEpoch = Optional.empty();
+  private Executor context;
+
+  /** The node to which this controller moves although its own node stays. */
+  private Optional<String> destination = Optional.empty();
+
+  private volatile boolean takenOver;
   private volatile MeshSpawnService.SpawnedMesh spawned;
 
   /** Creates the controller of a new mesh. */
@@ -135,6 +146,7 @@ final class Controller {
   /** Starts this controller, which calls {@code undeployment} when it is no longer needed. */
   Future<?> start(Supplier<Future<?>> undeployment) {
     this.undeployment = undeployment;
+    this.context = node.scheduler().currentExecutor();
     node.controllers().add(meshConfig.spec().mesh(), this);
     return Future.succeededFuture()
         .compose(begin -> predecessor.isPresent() ? takeOver(predecessor.get()) : spawnMesh())
@@ -307,9 +319,37 @@ final class Controller {
     return registered;
   }
 
+  /**
+   * Hands this controller over if its mesh is at rest, and the other node offers it. Fails if that
+   * node has not confirmed the takeover. From any thread.
+   */
+  Future<Void> moveTo(String other) {
+    Promise<Void> moved = Promise.promise();
+    context.execute(() -> moveNow(other).onComplete(moved));
+    return moved.future();
+  }
+
+  private Future<Void> moveNow(String other) {
+    if (spawned == null || !controlled.isAtRest() || !controlled.offeringNodes().contains(other)) {
+      return Future.succeededFuture();
+    }
+    destination = Optional.of(other);
+    return undeploy()
+        .transform(
+            left -> {
+              unlist();
+              return takenOver ? Future.succeededFuture() : Future.failedFuture("no confirmation");
+            });
+  }
+
   /** Leaves the ranks running for a successor, or for this host after its restart. */
   private Future<Void> leave(String where) {
-    controlled.publisher().logPhase(Phase.RUNNING.text(), where, "this node is shutting down");
+    controlled
+        .publisher()
+        .logPhase(
+            Phase.RUNNING.text(),
+            where,
+            destination.isPresent() ? "rebalancing" : "this node is shutting down");
     return consumer
         .close()
         .transform(
@@ -454,6 +494,9 @@ final class Controller {
     if (!meshConfig.resident() || mesh.phase() != Phase.RUNNING) {
       return Future.succeededFuture(Optional.empty());
     }
+    if (destination.isPresent()) {
+      return Future.succeededFuture(destination);
+    }
     // Of an application's JVMs, those that no longer offer the mesh may be leaving too.
     // Their heartbeats keep the voters current, and a review would cost a query for each mesh.
     return (isDirect() ? Future.succeededFuture() : node.quorum().review())
@@ -474,10 +517,13 @@ final class Controller {
   private Future<Void> handOver(String successor) {
     String name = meshConfig.spec().mesh();
     Duration limit =
-        isDirect() ? APPLICATION_HANDOVER : meshConfig.settings().get(MeshSettings.CLEANUP_TIMEOUT);
+        isDirect()
+            ? APPLICATION_HANDOVER.plus(HANDOVER_PER_MESH.multipliedBy(node.census().meshes()))
+            : meshConfig.settings().get(MeshSettings.CLEANUP_TIMEOUT);
     return mesh.scope()
         .client()
         .tell(Addresses.spawn(successor), Action.TAKE_OVER, new MeshQuery(name), limit)
+        .onSuccess(confirmed -> takenOver = true)
         .onFailure(
             failure ->
                 LOG.atLevel(isDirect() ? Level.INFO : Level.WARN)

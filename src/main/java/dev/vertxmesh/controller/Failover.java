@@ -56,6 +56,7 @@ final class Failover {
   private final LocalHealthMonitor health;
   private final PeriodicTask rounds;
   private final Pacer takeovers;
+  private final ControllerBalancer balancer;
   private final List<Registration> watches = new ArrayList<>();
   private final Map<String, Future<Void>> resuming = new HashMap<>();
   private final Set<String> blocked = new HashSet<>();
@@ -73,6 +74,7 @@ final class Failover {
     this.node = node;
     this.registry = node.registry();
     this.settings = settings;
+    this.balancer = new ControllerBalancer(node, this::sweep);
     this.takeovers = new Pacer(node.scheduler());
     this.health =
         new LocalHealthMonitor(
@@ -115,7 +117,7 @@ final class Failover {
     rounds.stop();
     health.stop();
     return application
-        ? Future.join(List.copyOf(resuming.values()))
+        ? Future.join(balancer.stop(), Future.join(List.copyOf(resuming.values())))
             .transform(resumed -> node.controllers().undeployDirect())
         : Future.succeededFuture();
   }
@@ -223,6 +225,8 @@ final class Failover {
     if (!lost.isEmpty()) {
       node.scheduler().cancel(retryTimer);
       retryTimer = node.scheduler().after(health.limits().hold(), this::sweep);
+    } else if (application && settings.get(MeshSettings.REBALANCE)) {
+      balancer.review();
     }
     // After a freeze or a merge of this node, live nodes can appear to have left.
     return Future.join(

@@ -45,13 +45,16 @@ final class LocalControllers implements Shareable {
     return byMesh.containsKey(mesh);
   }
 
+  /** The controllers of directly placed meshes. */
+  synchronized List<Controller> direct() {
+    return byMesh.values().stream().flatMap(Set::stream).filter(Controller::isDirect).toList();
+  }
+
   /** Undeploys the controllers of directly placed meshes, which hands them over. */
-  synchronized Future<Void> undeployDirect() {
-    List<Controller> direct =
-        byMesh.values().stream().flatMap(Set::stream).filter(Controller::isDirect).toList();
+  Future<Void> undeployDirect() {
     Pacer handovers = new Pacer(scheduler);
     return Future.join(
-            direct.stream().map(one -> handovers.run(() -> one.undeploy().mapEmpty())).toList())
+            direct().stream().map(one -> handovers.run(() -> one.undeploy().mapEmpty())).toList())
         .<Void>mapEmpty()
         .otherwiseEmpty();
   }

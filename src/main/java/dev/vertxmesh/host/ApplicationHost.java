@@ -92,6 +92,8 @@ public final class ApplicationHost {
   private final Map<String, OfferedMesh> meshes = new LinkedHashMap<>();
 
   private final List<Registration> watches = new ArrayList<>();
+  private Future<?> listing = Future.succeededFuture();
+  private Duration listingDue;
   private long sequence;
   private boolean drained;
   private boolean leaving;
@@ -127,6 +129,7 @@ public final class ApplicationHost {
     this.orderedStopTime = settings.get(MeshSettings.ACTOR_STOP_TIMEOUT);
     this.pacer = new Pacer(scheduler);
     this.startedAt = scheduler.now();
+    this.listingDue = startedAt.plus(recheckInterval);
   }
 
   /** Adds the handlers of the host's address to {@code endpoint}, and returns it. */
@@ -156,8 +159,7 @@ public final class ApplicationHost {
             open -> {
               keeper.start();
               reviews.start();
-              watches.add(
-                  ports.quorum().watch(() -> meshes.values().forEach(OfferedMesh::recheck)));
+              watches.add(ports.quorum().watch(this::onQuorumChanged));
               watches.add(
                   ports
                       .registry()
@@ -178,7 +180,8 @@ public final class ApplicationHost {
       return Future.failedFuture(
           ErrorCode.CONFLICT.because("cannot offer '" + name + "': this JVM has left the mesh"));
     }
-    OfferedMesh mesh = new OfferedMesh(ports, pacer, spec, () -> offerFor(name), recheckInterval);
+    OfferedMesh mesh =
+        new OfferedMesh(ports, pacer, spec, () -> offerFor(name), () -> termsFor(name));
     Optional<OfferedMesh> earlier = Optional.ofNullable(meshes.put(name, mesh));
     earlier.ifPresent(OfferedMesh::close);
     if (earlier.isPresent()) {
@@ -214,30 +217,52 @@ public final class ApplicationHost {
     return Optional.ofNullable(meshes.get(name));
   }
 
+  private void onQuorumChanged() {
+    listingDue = ports.scheduler().now();
+    review();
+  }
+
+  /** Repeats what has failed, and sometimes reads the registry, whose events may have been lost. */
   private void review() {
     meshes.values().forEach(OfferedMesh::review);
+    Duration now = ports.scheduler().now();
+    if (!leaving && listing.isComplete() && now.compareTo(listingDue) >= 0) {
+      listingDue = now.plus(recheckInterval);
+      listing =
+          ports.registry().meshes().list().onComplete(this::onListing, failure -> listingDue = now);
+    }
+  }
+
+  private void onListing(List<MeshRecord> all) {
+    Map<String, OfferedMesh> unlisted = new LinkedHashMap<>(meshes);
+    for (MeshRecord listed : all) {
+      Optional.ofNullable(unlisted.remove(listed.name())).ifPresent(mesh -> mesh.onListed(listed));
+    }
+    unlisted.values().forEach(OfferedMesh::recheck);
+  }
+
+  private Offer.Terms termsFor(String name) {
+    Optional<OfferedMesh> mesh = find(name).filter(one -> !one.isWithdrawn());
+    return new Offer.Terms(
+        mesh.map(one -> one.spec().type()).orElse(""),
+        mesh.map(one -> one.spec().extent().ranks()).orElse(1),
+        ports
+            .fence()
+            .tenure()
+            .filter(any -> mesh.filter(OfferedMesh::isClosed).isEmpty())
+            .map(QuorumFence.Tenure::number)
+            .orElse(0L),
+        drained);
   }
 
   private Offer offerFor(String name) {
-    Optional<OfferedMesh> mesh = find(name).filter(one -> !one.isWithdrawn());
-    Offer.Terms terms =
-        new Offer.Terms(
-            mesh.map(one -> one.spec().type()).orElse(""),
-            mesh.map(one -> one.spec().extent().ranks()).orElse(1),
-            ports
-                .fence()
-                .tenure()
-                .filter(any -> mesh.filter(OfferedMesh::isClosed).isEmpty())
-                .map(QuorumFence.Tenure::number)
-                .orElse(0L),
-            drained);
     return new Offer(
         record.name(),
         record.node(),
         proc,
         ++sequence,
-        mesh.map(OfferedMesh::age).orElse(Duration.ZERO),
-        terms);
+        find(name).map(OfferedMesh::age).orElse(Duration.ZERO),
+        termsFor(name));
   }
 
   /**

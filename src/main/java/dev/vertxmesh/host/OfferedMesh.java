@@ -41,7 +41,8 @@ final class OfferedMesh {
   private final Pacer pacer;
   private final SpawnMesh spec;
   private final Supplier<Offer> offer;
-  private final Duration recheckInterval;
+  private final Supplier<Offer.Terms> terms;
+
   private final Duration offeredAt;
 
   /** The terms that the controller has acknowledged. */
@@ -49,7 +50,7 @@ final class OfferedMesh {
 
   private Optional<String> conflict = Optional.empty();
   private Future<?> check = Future.succeededFuture();
-  private Duration checkDue;
+  private boolean checkDue = true;
   private Optional<Term> term = Optional.empty();
 
   /**
@@ -70,15 +71,15 @@ final class OfferedMesh {
       Pacer pacer,
       SpawnMesh spec,
       Supplier<Offer> offer,
-      Duration recheckInterval) {
+      Supplier<Offer.Terms> terms) {
     this.ports = ports;
     this.scheduler = ports.scheduler();
     this.pacer = pacer;
     this.spec = spec;
     this.offer = offer;
-    this.recheckInterval = recheckInterval;
+    this.terms = terms;
+
     this.offeredAt = scheduler.now();
-    this.checkDue = offeredAt;
   }
 
   /** Throws if {@code holder} keeps the offered mesh from having its name. */
@@ -120,17 +121,19 @@ final class OfferedMesh {
   }
 
   void onListed(MeshRecord listed) {
-    hasRun |= listed.isRunning() && listed.type().equals(spec.type());
+    boolean runs = listed.isRunning() && listed.type().equals(spec.type());
+    hasRun |= runs;
+    checkDue |= !runs || conflict.isPresent();
     if (!term.equals(Optional.of(listed.term())) || !listed.isRunning()) {
       term = Optional.of(listed.term());
       acknowledged = Optional.empty();
-      recheck();
     }
+    review();
   }
 
   /** Checks again that the mesh exists. */
   void recheck() {
-    checkDue = scheduler.now();
+    checkDue = true;
     review();
   }
 
@@ -150,11 +153,11 @@ final class OfferedMesh {
   }
 
   private boolean isAnnouncementDue() {
-    return !closed && conflict.isEmpty() && !acknowledged.equals(Optional.of(offer.get().terms()));
+    return !closed && conflict.isEmpty() && !acknowledged.equals(Optional.of(terms.get()));
   }
 
   private boolean isCheckDue() {
-    return !closed && check.isComplete() && scheduler.now().compareTo(checkDue) >= 0;
+    return !closed && check.isComplete() && checkDue;
   }
 
   private Future<Void> sendDue() {
@@ -169,7 +172,7 @@ final class OfferedMesh {
   }
 
   private Future<?> check() {
-    checkDue = scheduler.now().plus(recheckInterval);
+    checkDue = false;
     check =
         ports
             .registry()
@@ -179,7 +182,7 @@ final class OfferedMesh {
             .onSuccess(exists -> resuming = false)
             .onFailure(
                 failure -> {
-                  checkDue = scheduler.now();
+                  checkDue = true;
                   if (ErrorCode.BAD_REQUEST.matches(failure)) {
                     conflict = Optional.of(failure.getMessage());
                   }

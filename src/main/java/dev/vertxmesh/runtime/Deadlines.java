@@ -47,9 +47,13 @@ public final class Deadlines {
       T part = parts.get(index);
       previous =
           Future.any(previous, overdue.future())
-              .compose(due -> Future.<Void>future(turn -> context.execute(turn::complete)))
-              .compose(turn -> stop.apply(part))
-              .otherwiseEmpty();
+              .transform(
+                  due -> {
+                    Promise<Void> turn = Promise.promise();
+                    Future<?> stopped = turn.future().compose(begun -> stop.apply(part));
+                    context.execute(turn::complete);
+                    return stopped.otherwiseEmpty();
+                  });
       stops.add(previous);
     }
     return Future.join(stops).andThen(done -> scheduler.cancel(timer));

@@ -22,6 +22,7 @@ public final class LocalHealthMonitor {
   private final BiConsumer<Change, String> listener;
   private final Duration interval;
   private Runnable cancelTimer = () -> {};
+  private boolean logs = true;
   private Duration due = Duration.ZERO;
 
   /**
@@ -38,6 +39,11 @@ public final class LocalHealthMonitor {
     this.health = new LocalHealth(limits);
     this.listener = listener;
     this.interval = limits.late().dividedBy(TICKS_PER_LIMIT);
+  }
+
+  /** Leaves the log to another observer of the same node. */
+  public void mute() {
+    logs = false;
   }
 
   public void start() {
@@ -89,7 +95,9 @@ public final class LocalHealthMonitor {
 
   private void notifyListener(Change change) {
     if (change != Change.NOTHING) {
-      log(LOG, observer, health, change);
+      if (logs) {
+        log(LOG, observer, health, change);
+      }
       listener.accept(change, health.reason());
     }
   }

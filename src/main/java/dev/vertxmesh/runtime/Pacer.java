@@ -19,7 +19,7 @@ public final class Pacer {
   private static final int BATCH = 16;
 
   /** Another batch begins if no task completes within this time. */
-  private static final Duration PATIENCE = Duration.ofSeconds(1);
+  private static final Duration PATIENCE = Duration.ofSeconds(3);
 
   private final Scheduler scheduler;
 

@@ -325,9 +325,33 @@ public final class MeshStore implements ControllerStore {
   public Future<Fenced> fence(MeshRecord lost) {
     return onLoop(
         () ->
-            Future.join(awaitMajority(ports.scheduler().now()), registry.copy(lost.name()))
-                .compose(read -> registry.restore(lost.name()))
-                .compose(restored -> claim(lost)));
+            seemsCurrent(lost)
+                ? claim(lost).recover(refused -> catchUpAndClaim(lost))
+                : catchUpAndClaim(lost));
+  }
+
+  /**
+   * Whether an application may claim the mesh without reading all its meshes first. If this replica
+   * has missed a term, the majority refuses the claim; if it has missed a revision, their answers
+   * have it.
+   */
+  private boolean seemsCurrent(MeshRecord lost) {
+    return ports.isApplication()
+        && quorum.holds()
+        && quorum.unsyncedNodes().isEmpty()
+        && isClusterStable()
+        && replica
+            .get(lost.name())
+            .filter(
+                known ->
+                    known.epoch() == lost.epoch() && known.takeovers() == lost.term().takeovers())
+            .isPresent();
+  }
+
+  private Future<Fenced> catchUpAndClaim(MeshRecord lost) {
+    return Future.join(awaitMajority(ports.scheduler().now()), registry.copy(lost.name()))
+        .compose(read -> registry.restore(lost.name()))
+        .compose(restored -> claim(lost));
   }
 
   private Future<Fenced> claim(MeshRecord lost) {

@@ -21,7 +21,6 @@ import dev.vertxmesh.protocol.EventBusClient;
 import dev.vertxmesh.protocol.ReplyFailures;
 import dev.vertxmesh.runtime.LocalHealth;
 import dev.vertxmesh.runtime.LocalHealth.Limits;
-import dev.vertxmesh.runtime.LocalHealthMonitor;
 import dev.vertxmesh.runtime.PeriodicTask;
 import dev.vertxmesh.runtime.Scheduler;
 import io.vertx.core.Future;
@@ -391,8 +390,8 @@ final class MeshSubscription {
 
     private void check(Duration due, Duration now) {
       Duration sinceLastMessage = now.minus(lastMessage);
-      LocalHealthMonitor.log(
-          LOG, "subscriber of " + mesh, health, health.timer(now.minus(due), now));
+      // The hub logs a stall once for all subscriptions.
+      health.timer(now.minus(due), now);
       if (sinceLastMessage.compareTo(timeout) >= 0 && health.canDetectFailures(now)) {
         controllerLost(
             DetectedBy.PING,

@@ -71,6 +71,30 @@ class NamesScenariosTest extends Scenario {
     assertEvenAndAtRest();
   }
 
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void controllersSpreadEvenIfAJvmIsLostMeanwhile(boolean lost) {
+    declare(48, 1);
+    start(1);
+    ApplicationJvm first = application.up().get(0);
+    application.start(2);
+    world.await("a handover", () -> controllersOn(first) < 48);
+    if (lost) {
+      application.powerOff(application.up().get(1));
+    }
+
+    world.run(Duration.ofSeconds(70));
+
+    check.awaitConvergence();
+    assertThat(application.up()).allMatch(jvm -> controllersOn(first) - controllersOn(jvm) <= 16);
+  }
+
+  private long controllersOn(ApplicationJvm jvm) {
+    return application.version.keySet().stream()
+        .filter(name -> world.network.listeners(Addresses.controller(name)).contains(jvm.member))
+        .count();
+  }
+
   @Test
   void jvmThatFailsOneNameIsNotTriedWithAllOthers() {
     declare(30, 1);

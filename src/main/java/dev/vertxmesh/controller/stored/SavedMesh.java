@@ -17,6 +17,7 @@ import dev.vertxmesh.registry.ControllerRecord;
 import dev.vertxmesh.registry.Lineage;
 import io.vertx.core.json.JsonObject;
 import java.util.List;
+import java.util.Optional;
 import java.util.stream.Stream;
 
 /**
@@ -115,20 +116,29 @@ public record SavedMesh(State state, List<Subscriber> subscribers, SavedLog even
 
   private ControllerRecord toRecord(Term term, JsonObject lineage) {
     Plan plan = state.plan;
-    ReleasedState released =
-        ReleasedState.of(
-            number -> plan.versions.spec(number, plan.desired.shape()),
-            plan.desired,
-            plan.assignments,
-            state.members.procEpoch,
-            state.exhausted);
+    SpawnMesh spec = spec();
+    // No release that needs format 1 takes over an offered mesh.
+    Optional<ReleasedState> released =
+        spec.offerKind().isPresent()
+            ? Optional.empty()
+            : Optional.of(
+                ReleasedState.of(
+                    number -> plan.versions.spec(number, plan.desired.shape()),
+                    plan.desired,
+                    plan.assignments,
+                    state.members.procEpoch,
+                    state.exhausted));
     JsonObject format = JsonObject.of("format", FORMAT);
     JsonObject forStore = ControllerRecord.listing(plan.jars()).mergeIn(lineage);
     JsonObject json =
         Json.deferred(
             new JsonObject().mergeIn(format).mergeIn(forStore),
-            () -> List.of(RecordMapper.copy(this, Format2.class), format, released, forStore));
-    SpawnMesh spec = spec();
+            () -> {
+              Format2 current = RecordMapper.copy(this, Format2.class);
+              return released.isPresent()
+                  ? List.of(current, format, released.get(), forStore)
+                  : List.of(current, format, forStore);
+            });
     return new ControllerRecord(
         spec.mesh(), term.epoch(), term.takeovers(), spec, json, state.revision);
   }
