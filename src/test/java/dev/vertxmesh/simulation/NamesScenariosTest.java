@@ -96,6 +96,19 @@ class NamesScenariosTest extends Scenario {
   }
 
   @Test
+  void slowMovesDoNotPileUp() {
+    declare(20, 1);
+    start(1);
+    instances().forEach(actor -> actor.occupy(Duration.ofSeconds(16)));
+    application.launch();
+
+    world.run(Duration.ofSeconds(15));
+
+    assertThat(instances().filter(OfferedActor::wasMoved)).hasSize(4);
+    assertEvenAndAtRest();
+  }
+
+  @Test
   void jvmThatFailsOneNameIsNotTriedWithAllOthers() {
     declare(30, 1);
     start(1);

@@ -7,6 +7,7 @@ import dev.vertxmesh.reconciler.Assignments;
 import dev.vertxmesh.reconciler.Assignments.Assignment;
 import dev.vertxmesh.reconciler.Assignments.Exclusion;
 import dev.vertxmesh.reconciler.Plan;
+import dev.vertxmesh.reconciler.Slot;
 import dev.vertxmesh.runtime.Scheduler;
 import java.time.Duration;
 import java.util.HashMap;
@@ -56,7 +57,7 @@ final class SharedPlacement {
 
   private void takeTurn() {
     timer = Scheduler.NO_TIMER;
-    turn = !census.isSpreading();
+    turn = !census.isBusy();
     loop.run();
   }
 
@@ -79,7 +80,7 @@ final class SharedPlacement {
                                     && !slot.current().member().node().equals(one.node())))
             .map(Exclusion::node)
             .collect(Collectors.toSet());
-    census.onPlanned(scope.mesh(), shares, avoided);
+    census.onPlanned(scope.mesh(), shares, avoided, assignments.anyMatch(Slot::isMoving));
   }
 
   void close() {

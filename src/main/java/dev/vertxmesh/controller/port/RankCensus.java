@@ -21,6 +21,9 @@ public final class RankCensus {
   /** How long after its last move such a mesh is assumed to be still spreading. */
   private static final Duration SPREADING_TIME = Duration.ofSeconds(5);
 
+  /** How many meshes of this node may be moving before the others wait. */
+  private static final int MAX_MOVING = 4;
+
   private final Ticker clock;
 
   /** The shares of each mesh, by proc. */
@@ -32,6 +35,7 @@ public final class RankCensus {
   /** The nodes on which the verticle of a mesh has failed, for the meshes that have any. */
   private final Map<String, Set<String>> avoided = new HashMap<>();
 
+  private final Set<String> moving = new HashSet<>();
   private Duration spreadingUntil;
 
   public RankCensus(Ticker clock) {
@@ -65,7 +69,12 @@ public final class RankCensus {
 
   /** Records the plan of a controller on this node. */
   public synchronized void onPlanned(
-      String mesh, Map<String, Integer> shares, Set<String> avoidedNodes) {
+      String mesh, Map<String, Integer> shares, Set<String> avoidedNodes, boolean isMoving) {
+    if (isMoving) {
+      moving.add(mesh);
+    } else {
+      moving.remove(mesh);
+    }
     update(mesh, () -> planned.put(mesh, shares));
     avoided.compute(mesh, (name, before) -> avoidedNodes.isEmpty() ? null : avoidedNodes);
   }
@@ -73,6 +82,7 @@ public final class RankCensus {
   public synchronized void onControllerClosed(String mesh) {
     update(mesh, () -> planned.remove(mesh));
     avoided.remove(mesh);
+    moving.remove(mesh);
   }
 
   private void update(String mesh, Runnable change) {
@@ -103,9 +113,12 @@ public final class RankCensus {
     return avoided.values().stream().anyMatch(nodes -> nodes.contains(node));
   }
 
-  /** Whether a large mesh has just moved ranks, and may yet even out the JVMs by itself. */
-  public synchronized boolean isSpreading() {
-    return clock.now().compareTo(spreadingUntil) < 0;
+  /**
+   * Whether a further move should wait: several are under way, or a large mesh has just moved ranks
+   * and may yet even out the JVMs by itself.
+   */
+  public synchronized boolean isBusy() {
+    return moving.size() >= MAX_MOVING || clock.now().compareTo(spreadingUntil) < 0;
   }
 
   public synchronized int meshes() {
