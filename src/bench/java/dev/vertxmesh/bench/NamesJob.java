@@ -5,7 +5,6 @@ import io.vertx.core.json.JsonObject;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
-import java.util.Collections;
 import java.util.DoubleSummaryStatistics;
 import java.util.List;
 import java.util.stream.IntStream;
@@ -35,15 +34,19 @@ final class NamesJob implements Job {
   @Override
   public void run(Run run) throws Exception {
     Application application = run.application(Program.MANY_SINGLETONS, "-Xmx256m").growTo(JVMS);
-    Gauge.rest(Duration.ofSeconds(run.size(0, 40)));
-    List<Integer> shares =
-        application.jvms().stream()
-            .map(jvm -> jvm.order(ManySingletons.SHARE, Application.NOTHING).getInteger("count"))
-            .toList();
-    run.figure("largest share of a JVM", Collections.max(shares), "singletons", JVMS);
-    Gauge.rest(Duration.ofSeconds(run.size(0, 5)));
+    // The first asks subscribe each JVM to each name, which is not a part of being idle.
+    largestShare(application);
+    Gauge.rest(Duration.ofSeconds(run.size(0, 45)));
     measureIdleCpu(run, application.jvms());
+    run.figure("largest share of a JVM", largestShare(application), "singletons", JVMS);
     replaceJvms(run, application);
+  }
+
+  private static int largestShare(Application application) {
+    return application.jvms().stream()
+        .mapToInt(jvm -> jvm.order(ManySingletons.SHARE, Application.NOTHING).getInteger("count"))
+        .max()
+        .orElseThrow();
   }
 
   private void measureIdleCpu(Run run, List<Peer> jvms) {

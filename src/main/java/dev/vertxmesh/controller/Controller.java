@@ -62,7 +62,7 @@ final class Controller {
   private static final Duration APPLICATION_HANDOVER = Duration.ofSeconds(1);
 
   /** The wait grows by this for each mesh, because the successor may be busy with the others. */
-  private static final Duration HANDOVER_PER_MESH = Duration.ofMillis(15);
+  private static final Duration HANDOVER_PER_MESH = Duration.ofMillis(50);
 
   private final ControllerHost node;
   private final ControllerContext.MeshConfig meshConfig;

@@ -1,7 +1,9 @@
 package dev.vertxmesh.controller;
 
 import dev.vertxmesh.controller.watch.LostNodes;
+import dev.vertxmesh.protocol.Action;
 import dev.vertxmesh.protocol.ActionConsumer.Ack;
+import dev.vertxmesh.protocol.Addresses;
 import dev.vertxmesh.protocol.ControllerMessages.MeshQuery;
 import dev.vertxmesh.protocol.ControllerMessages.SpawnMesh;
 import dev.vertxmesh.protocol.ErrorCode;
@@ -354,9 +356,29 @@ final class Failover {
     }
     return takeovers
         .run(() -> deployIfUnchanged(mesh))
+        .recover(failure -> passOn(mesh, failure))
         .onFailure(failure -> onFailed(mesh, failure))
         .onComplete(done -> resuming.remove(mesh.name()))
         .onComplete(over);
+  }
+
+  /**
+   * Asks another JVM to resume a controller that this one has abandoned and cannot deploy, as while
+   * Vert.x closes. The others would wait for its exit, and the exit for that controller.
+   */
+  private Future<Void> passOn(MeshRecord mesh, Throwable failure) {
+    Optional<String> other =
+        successor(
+            mesh.name(),
+            node.quorum().voters().stream().filter(voter -> !voter.equals(mesh.node())));
+    return application && isAbandoned(mesh) && ErrorCode.of(failure).isEmpty() && other.isPresent()
+        ? node.transport(0)
+            .tell(
+                Addresses.spawn(other.get()),
+                Action.TAKE_OVER,
+                new MeshQuery(mesh.name()),
+                settings.get(MeshSettings.NOTICE_TIMEOUT))
+        : Future.failedFuture(failure);
   }
 
   private Future<Void> deployIfUnchanged(MeshRecord mesh) {

@@ -57,6 +57,8 @@ public final class SimulatedControllers {
   private final Endpoint handovers;
   private final Map<Controller, Deployment> deployed = new LinkedHashMap<>();
 
+  private boolean closing;
+
   public SimulatedControllers(Environment host, Settings settings) {
     this(host, settings, false);
   }
@@ -89,6 +91,11 @@ public final class SimulatedControllers {
   /** Leaves the meshes of lost nodes to their leases, as a node that is no host does. */
   public void stopFailover() {
     failover.stop();
+  }
+
+  /** Refuses to deploy controllers, as a Vert.x does that is closing. */
+  public void refuseDeployments(boolean refuse) {
+    closing = refuse;
   }
 
   /** Spawns a resident mesh. */
@@ -168,6 +175,9 @@ public final class SimulatedControllers {
 
     @Override
     public Future<?> deploy(Controller controller) {
+      if (closing) {
+        return Future.failedFuture("Vert.x closed");
+      }
       Deployment deployment = host.newDeployment();
       return deployment
           .call(() -> controller.start(() -> undeploy(controller)))

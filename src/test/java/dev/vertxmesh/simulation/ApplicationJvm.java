@@ -40,6 +40,7 @@ final class ApplicationJvm implements SimulatedControllers.Environment {
   final Jvm jvm;
   final Member member;
   final FakeOfferAgent agent;
+  final SimulatedControllers controllers;
 
   /** The number of ranks that it offers for each mesh; 1 stands for a singleton. */
   final Map<String, Integer> offers;
@@ -57,7 +58,7 @@ final class ApplicationJvm implements SimulatedControllers.Environment {
   private final RegistryClient registry;
   private final NodeQuorum quorum;
   private final MeshStore store;
-  private final SimulatedControllers controllers;
+
   private final ApplicationHost host;
   private final Endpoint endpoint;
   private final Future<Void> started;

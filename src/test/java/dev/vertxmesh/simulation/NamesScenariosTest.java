@@ -89,6 +89,24 @@ class NamesScenariosTest extends Scenario {
     assertThat(application.up()).allMatch(jvm -> controllersOn(first) - controllersOn(jvm) <= 16);
   }
 
+  @Test
+  void jvmThatIsClosingPassesOnAControllerThatItCannotTakeBack() {
+    declare(20, 1);
+    start(1);
+    ApplicationJvm closing = application.up().get(0);
+    closing.controllers.refuseDeployments(true);
+    ApplicationJvm other = application.launch();
+    other.controllers.refuseDeployments(true);
+    world.await("a handover", () -> controllersOn(closing) < 20);
+    world.run(Duration.ofSeconds(1));
+    assertThat(controllersOn(other)).isZero();
+
+    other.controllers.refuseDeployments(false);
+
+    check.awaitConvergence();
+    assertThat(controllersOn(closing) + controllersOn(other)).isEqualTo(20);
+  }
+
   private long controllersOn(ApplicationJvm jvm) {
     return application.version.keySet().stream()
         .filter(name -> world.network.listeners(Addresses.controller(name)).contains(jvm.member))
@@ -97,7 +115,8 @@ class NamesScenariosTest extends Scenario {
 
   @Test
   void slowMovesDoNotPileUp() {
-    declare(20, 1);
+    // With so few names, all controllers stay on one node, and share its limit.
+    declare(16, 1);
     start(1);
     instances().forEach(actor -> actor.occupy(Duration.ofSeconds(16)));
     application.launch();
