@@ -291,6 +291,10 @@ public final class ActionConsumer implements Endpoint {
       // Replicas are also polled while they start and exit, and the caller handles a missing
       // answer.
       LOG.debug("{} cannot be described now", address);
+    } else if (refusal.equals(Optional.of(ErrorCode.STALE_EPOCH))
+        && Action.STORE_MESH.text().equals(message.headers().get(Headers.ACTION))) {
+      // The last write before a handover may reach a third replica after the successor's claim.
+      LOG.debug("{} has refused an outdated write", address);
     } else if (refusal.isPresent()) {
       LOG.warn(
           "refused a message at {}: {}",
