@@ -6,7 +6,6 @@ import dev.vertxmesh.protocol.AgentMessages.GetStates;
 import dev.vertxmesh.protocol.AgentMessages.StateReport;
 import dev.vertxmesh.protocol.Json;
 import dev.vertxmesh.protocol.ProcMessages.SpawnActors;
-import dev.vertxmesh.reconciler.Reconciler;
 import dev.vertxmesh.registry.MeshRecord;
 import dev.vertxmesh.registry.ProcRecord;
 import io.vertx.core.Future;
@@ -59,9 +58,7 @@ final class Preloader {
           MeshRecord.class,
           ProcRecord.class,
           Notice.class);
-      Set<Class<?>> loaded = new HashSet<>();
-      loadParts(OwnedController.class, loaded);
-      loadParts(Reconciler.class, loaded);
+      loadParts(OwnedController.class, new HashSet<>());
     } catch (InterruptedException skipped) {
       Thread.currentThread().interrupt();
     } finally {
@@ -71,9 +68,7 @@ final class Preloader {
 
   /** Loads and verifies the parts of a controller, as far as its fields lead to them. */
   private static void loadParts(Class<?> type, Set<Class<?>> loaded) {
-    String home = type.getPackageName();
-    if ((home.startsWith(OwnedController.class.getPackageName())
-            || home.equals(Reconciler.class.getPackageName()))
+    if (type.getPackageName().startsWith(OwnedController.class.getPackageName())
         && loaded.add(type)) {
       for (Field part : type.getDeclaredFields()) {
         loadParts(part.getType(), loaded);

@@ -7,7 +7,6 @@ import dev.vertxmesh.model.RankTable;
 import dev.vertxmesh.model.RankTable.Cell;
 import dev.vertxmesh.model.Ranks;
 import dev.vertxmesh.model.Status;
-import dev.vertxmesh.proc.lifecycle.Handover;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -62,16 +61,20 @@ public final class ActorStates {
    * Returns those for which that is new.
    */
   Ranks writeOff(Ranks ranks, MeshEvent event) {
-    Ranks added = ranks.minus(Handover.ranksOf(writtenOff));
+    Ranks added = ranks.minus(writtenOffRanks());
     added.stream().forEach(rank -> writtenOff.put(rank, event));
     return added;
   }
 
+  private Ranks writtenOffRanks() {
+    Ranks.Builder ranks = Ranks.builder();
+    writtenOff.keySet().forEach(ranks::add);
+    return ranks.build();
+  }
+
   Ranks writtenOffAndServing() {
     return Ranks.of(
-        Handover.ranksOf(writtenOff).stream()
-            .filter(rank -> !status(rank).isTerminating())
-            .toArray());
+        writtenOffRanks().stream().filter(rank -> !status(rank).isTerminating()).toArray());
   }
 
   /** As {@link #report}, with the ranks that are written off as terminated. */
@@ -79,7 +82,7 @@ public final class ActorStates {
     if (writtenOff.isEmpty()) {
       return report(ranks);
     }
-    Ranks ended = ranks.intersect(Handover.ranksOf(writtenOff));
+    Ranks ended = ranks.intersect(writtenOffRanks());
     List<RankReport> reports = report(ranks.minus(ended));
     for (int rank : ended.stream().toArray()) {
       MeshEvent end = writtenOff.get(rank);
