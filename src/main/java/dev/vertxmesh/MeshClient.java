@@ -427,6 +427,8 @@ final class MeshClient {
     if (record.outlivesEpochs()) {
       Optional.ofNullable(meshes.get(record.name()))
           .map(WeakReference::get)
+          // A late event of a withdrawn mesh must not terminate the handle of the next one.
+          .filter(open -> record.isRunning() || !open.record().isAwaited())
           .ifPresent(open -> open.applyIfSameMesh(record));
     }
   }

@@ -34,6 +34,7 @@ final class OfferedMesh {
 
   private static final Logger LOG = LoggerFactory.getLogger(ApplicationHost.class);
   private static final Duration TIMEOUT = Duration.ofSeconds(2);
+  private static final Duration DELETION_TIMEOUT = Duration.ofSeconds(10);
   private static final Duration RETRY_DELAY = Duration.ofMillis(100);
 
   private final ApplicationHost.Ports ports;
@@ -365,12 +366,12 @@ final class OfferedMesh {
     if (!ports.quorum().holds() || conflict.isPresent()) {
       return Future.succeededFuture();
     }
-    return announce()
+    return tell(Action.OFFER, offer.get(), DELETION_TIMEOUT)
         .compose(deleted -> ports.registry().controllers().find(spec.mesh()))
         .compose(
             stored ->
                 stored.isEmpty()
-                    ? tell(Action.RETIRE, new MeshQuery(spec.mesh()), TIMEOUT)
+                    ? tell(Action.RETIRE, new MeshQuery(spec.mesh()), DELETION_TIMEOUT)
                     : Future.succeededFuture())
         .otherwiseEmpty();
   }
