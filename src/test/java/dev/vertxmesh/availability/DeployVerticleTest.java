@@ -441,6 +441,24 @@ class DeployVerticleTest {
   }
 
   @Test
+  void failedStartReleasesAChildThatIsStillStarting() {
+    Promise<Context> child = Promise.promise();
+    onStart =
+        web -> {
+          if (web.number == 2) {
+            child.complete(web.context());
+            return Promise.promise().future();
+          }
+          deploy(Way.PLAIN, instances(1));
+          return child.future().compose(starting -> Future.failedFuture("no database"));
+        };
+
+    assertThatThrownBy(deploy(Way.MESH, instances(1))::await).hasMessage("no database");
+
+    await().until(CloseHooks.closed(child.future().result())::isComplete);
+  }
+
+  @Test
   void undeploysWhileASuccessorStarts() {
     String id = deploy(Way.MESH, instances(1)).await();
     onStart = web -> Promise.promise().future();

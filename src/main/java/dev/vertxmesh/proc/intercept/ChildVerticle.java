@@ -62,8 +62,22 @@ final class ChildVerticle implements Deployable, Caller.Descendant {
         actor.staysAvailable() ? deploymentContext : Contexts.avoidEventBus(deploymentContext);
     actor.gate().onChildStart(context);
     context.exceptionHandler(reportToParent);
-    return SupervisedVertx.call(
-        deploymentContext, context, () -> actor.startChild(verticle, context));
+    return SupervisedVertx.call(deploymentContext, context, this::start);
+  }
+
+  /**
+   * Starts the child. The timers of a terminated actor do not fire, so a start that is pending then
+   * might never complete, and would keep its ports and consumers.
+   */
+  private Future<?> start() throws Exception {
+    Future<?> started = actor.startChild(verticle, context);
+    if (!actor.staysAvailable()) {
+      return started;
+    }
+    return actor
+        .gate()
+        .awaitStart(started)
+        .onFailure(abandoned -> started.onSuccess(late -> context.runOnContext(turn -> stop())));
   }
 
   @Override

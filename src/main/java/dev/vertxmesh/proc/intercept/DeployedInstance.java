@@ -117,12 +117,15 @@ final class DeployedInstance {
 
   /** As in Vert.x, only a verticle that has started gets a call of stop(). */
   private Future<Void> stopVerticle() {
-    if (startOutcome.future().succeeded()) {
-      return call(() -> actor.undeploy(context));
-    }
-    gate.close();
-    gate.stopWaiting();
-    return Future.succeededFuture();
+    Future<Void> stopped =
+        startOutcome.future().succeeded()
+            ? call(() -> actor.undeploy(context))
+            : Future.succeededFuture();
+    return stopped.andThen(
+        done -> {
+          gate.close();
+          gate.stopWaiting();
+        });
   }
 
   private static Future<?> undeploy(Context child) {
