@@ -32,6 +32,7 @@ import io.vertx.core.Future;
 import io.vertx.core.Promise;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -54,6 +55,10 @@ final class ActorGroup implements Recipients, SpawnedActors.Listener {
   private final ActorRouter router;
   private final Listener listener;
   private final List<SpawnedActors> spawns = new ArrayList<>();
+
+  /** Saves each message a search where every rank has its own spawn, as spread ones do. */
+  private final Map<Integer, SpawnedActors> singleSpawns = new HashMap<>();
+
   private final List<Replacement> replacements = new ArrayList<>();
   private final StateReporter reporter;
   private final StatusWaiters waiters;
@@ -220,12 +225,8 @@ final class ActorGroup implements Recipients, SpawnedActors.Listener {
 
   @Override
   public boolean isRunning(int rank) {
-    for (SpawnedActors spawn : spawns) {
-      if (spawn.isRunning(rank)) {
-        return true;
-      }
-    }
-    return false;
+    SpawnedActors spawn = findSpawn(rank);
+    return spawn != null && spawn.isRunning(rank);
   }
 
   @Override
@@ -249,12 +250,27 @@ final class ActorGroup implements Recipients, SpawnedActors.Listener {
   }
 
   private SpawnedActors spawnOf(int rank) {
+    SpawnedActors spawn = findSpawn(rank);
+    if (spawn == null) {
+      throw new NoSuchElementException("rank " + rank + " of " + mesh + " is not on this proc");
+    }
+    return spawn;
+  }
+
+  private SpawnedActors findSpawn(int rank) {
+    SpawnedActors known = singleSpawns.get(rank);
+    if (known != null && known.current().contains(rank)) {
+      return known;
+    }
     for (SpawnedActors spawn : spawns) {
       if (spawn.current().contains(rank)) {
+        if (spawn.ranks().size() == 1) {
+          singleSpawns.put(rank, spawn);
+        }
         return spawn;
       }
     }
-    throw new NoSuchElementException("rank " + rank + " of " + mesh + " is not on this proc");
+    return null;
   }
 
   // Commands
@@ -322,6 +338,7 @@ final class ActorGroup implements Recipients, SpawnedActors.Listener {
 
   private void prune() {
     spawns.removeIf(spawn -> spawn.current().isEmpty() && spawn.isAllReleased());
+    singleSpawns.values().removeIf(spawn -> spawn.current().isEmpty());
   }
 
   /**
