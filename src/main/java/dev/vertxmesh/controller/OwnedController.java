@@ -49,8 +49,8 @@ public final class OwnedController {
 
   /** Spawns the mesh, and completes once every rank runs. */
   public Future<MeshRecord> start() {
-    return Contexts.run(
-            node.vertx(),
+    return Contexts.on(
+            Contexts.eventBus(node.vertx()),
             () ->
                 MeshSpawnService.requireNoService(node, spec)
                     .compose(free -> node.deploy(controller)))
@@ -70,7 +70,8 @@ public final class OwnedController {
 
   /** Stops the mesh and frees its name. The controller of an ended mesh may be gone already. */
   public Future<?> stop() {
-    return Contexts.run(node.vertx(), () -> controller.undeploy().otherwiseEmpty());
+    return Contexts.on(
+        Contexts.eventBus(node.vertx()), () -> controller.undeploy().otherwiseEmpty());
   }
 
   private void onEvent(MeshEvent event) {

@@ -67,9 +67,11 @@ record VertxNode(Vertx vertx, Scheduler scheduler, MeshRegistry registry)
 
   @Override
   public Future<?> deploy(Controller controller) {
-    return Contexts.deploy(
-        vertx,
-        () -> new MeshController(controller),
-        controller.followsDeployment() ? Deployments.unlisted() : new DeploymentOptions());
+    return Contexts.on(
+        Contexts.eventBus(vertx),
+        () ->
+            vertx.deployVerticle(
+                () -> new MeshController(controller),
+                controller.followsDeployment() ? Deployments.unlisted() : new DeploymentOptions()));
   }
 }
