@@ -81,6 +81,7 @@ final class Failover {
     this.health =
         new LocalHealthMonitor(
             node.scheduler(), "failover", LocalHealth.Limits.of(settings), (change, reason) -> {});
+    health.mute();
     Duration interval = settings.get(MeshSettings.REGISTRY_RECONCILE_INTERVAL);
     this.rounds = new PeriodicTask(node.scheduler(), () -> interval, (due, now) -> sweep());
   }

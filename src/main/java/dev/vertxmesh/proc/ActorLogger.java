@@ -6,6 +6,7 @@ import dev.vertxmesh.model.Cause.ExceptionInfo;
 import dev.vertxmesh.model.GuardedThrowables;
 import dev.vertxmesh.model.LogText;
 import dev.vertxmesh.model.Ranks;
+import dev.vertxmesh.protocol.ControllerMessages.StopMesh;
 import dev.vertxmesh.protocol.OfferKind;
 import io.vertx.core.Context;
 import java.time.Duration;
@@ -27,6 +28,7 @@ final class ActorLogger {
   private static final Duration SUMMARY_INTERVAL = Duration.ofSeconds(10);
   private static final int ENTRIES_PER_LOCATION = 3;
   private static final int MAX_LOCATIONS = 20;
+  private static final Cause CLEANUP = Stop.requested(StopMesh.NODE_SHUTDOWN);
 
   private final Context agent;
   private final Map<String, Burst> burstsByMesh = new HashMap<>();
@@ -91,7 +93,8 @@ final class ActorLogger {
   /** Logs the stop of an application's own verticles. For other actors, their controller does. */
   void stopped(Spawn spawn, Ranks ranks, Cause cause) {
     if (offerKind(spawn).isPresent()) {
-      LOG.info("{} has stopped ({})", name(spawn, ranks), LogText.escape(cause.message()));
+      String reason = cause.equals(CLEANUP) ? "it is undeployed" : cause.message();
+      LOG.info("{} has stopped ({})", name(spawn, ranks), LogText.escape(reason));
     }
   }
 

@@ -299,11 +299,9 @@ public final class ProcAgent extends AgentVerticle {
     Contexts.onClose(vertx, this::onClose);
     links = new InboundLinks(vertx, actors.router());
     Duration askTimeout = settings.get(MeshSettings.ASK_TIMEOUT);
-    // The log of an application is about its verticles, not about this agent.
-    Level routine = options.offers().isPresent() ? Level.DEBUG : Level.INFO;
     consumer =
         ActionConsumer.at(vertx, address())
-            .auditLevel(routine)
+            .auditLevel(routineLevel())
             .maxBodySize(settings.get(MeshSettings.MESSAGE_LIMIT))
             .on(
                 Action.SPAWN_ACTORS,
@@ -348,7 +346,7 @@ public final class ProcAgent extends AgentVerticle {
               directory.registry().ifPresent(external -> OrphanCleaner.of(vertx, settings));
               registration = Optional.of(registrationKeeper());
               registration.get().start();
-              LOG.atLevel(routine)
+              LOG.atLevel(routineLevel())
                   .log("proc {}: starting → running: takes actors at {}", proc(), address());
             });
   }
@@ -367,6 +365,11 @@ public final class ProcAgent extends AgentVerticle {
     // An escalation arrives in a message of the mesh, which is not the actor's input.
     boolean byInput = Units.isInput() && !(failure instanceof EscalatedFailure);
     context.runOnContext(turn -> actors.onReportedFailure(actor, failure, byInput));
+  }
+
+  /** The log of an application is about its verticles, not about this agent. */
+  private Level routineLevel() {
+    return options.offers().isPresent() ? Level.DEBUG : Level.INFO;
   }
 
   private RegistrationKeeper registrationKeeper() {
@@ -585,7 +588,7 @@ public final class ProcAgent extends AgentVerticle {
   private void stopActors(Stop stop) {
     String why = stop.cause().message();
     boolean external = options.bootstrap().isEmpty();
-    LOG.info("proc {}: running → stopping all actors: {}", proc(), why);
+    LOG.atLevel(routineLevel()).log("proc {}: running → stopping all actors: {}", proc(), why);
     actors.close("it is stopping (" + why + ")");
     exitCause = exitCause.or(() -> Optional.of(stop.cause()));
     stopping |= !external;

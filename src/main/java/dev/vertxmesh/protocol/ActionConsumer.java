@@ -280,26 +280,36 @@ public final class ActionConsumer implements Endpoint {
     return requestBody instanceof Buffer ? Json.toBuffer(reply) : Json.toBody(reply);
   }
 
+  /** Whether a refusal is a part of normal operation, which its sender handles. */
+  private static boolean isRoutine(Message<Object> message, ErrorCode refusal) {
+    return Action.of(message.headers().get(Headers.ACTION))
+        .filter(
+            action ->
+                switch (action) {
+                  // Replicas are also polled while they start and exit.
+                  case DESCRIBE_PROC -> refusal == ErrorCode.UNAVAILABLE;
+                  // The last write before a handover may reach a third replica after the
+                  // successor's claim.
+                  case STORE_MESH -> refusal == ErrorCode.STALE_EPOCH;
+                  // The ranks of the last host have nowhere to move.
+                  case LEAVE_HOST -> refusal == ErrorCode.CONFLICT;
+                  default -> false;
+                })
+        .isPresent();
+  }
+
   private void refuse(Message<Object> message, Throwable failure) {
     String text = failure.getMessage() == null ? failure.toString() : failure.getMessage();
     Optional<ErrorCode> refusal = ErrorCode.of(failure);
     if (refusal.isEmpty() && failure instanceof IllegalArgumentException) {
       refusal = Optional.of(ErrorCode.BAD_REQUEST);
     }
-    if (refusal.equals(Optional.of(ErrorCode.UNAVAILABLE))
-        && Action.DESCRIBE_PROC.text().equals(message.headers().get(Headers.ACTION))) {
-      // Replicas are also polled while they start and exit, and the caller handles a missing
-      // answer.
-      LOG.debug("{} cannot be described now", address);
-    } else if (refusal.equals(Optional.of(ErrorCode.STALE_EPOCH))
-        && Action.STORE_MESH.text().equals(message.headers().get(Headers.ACTION))) {
-      // The last write before a handover may reach a third replica after the successor's claim.
-      LOG.debug("{} has refused an outdated write", address);
-    } else if (refusal.isPresent()) {
-      LOG.warn(
-          "refused a message at {}: {}",
-          address,
-          LogText.escape(LogText.truncate(text, MAX_LOGGED_CHARACTERS)));
+    if (refusal.isPresent()) {
+      LOG.atLevel(isRoutine(message, refusal.get()) ? Level.DEBUG : Level.WARN)
+          .log(
+              "refused a message at {}: {}",
+              address,
+              LogText.escape(LogText.truncate(text, MAX_LOGGED_CHARACTERS)));
     } else {
       LOG.error("a message at {} failed", address, failure);
     }

@@ -237,7 +237,7 @@ public abstract class RecordMap<R> implements Records<R> {
             removed -> {
               if (!removed.isEmpty()) {
                 List<String> keys = removed.stream().map(kind.key()).toList();
-                LOG.info("removed {} from {}: their nodes are gone", keys, kind.map());
+                LOG.debug("removed {} from {}: their nodes are gone", keys, kind.map());
               }
             })
         .mapEmpty();

@@ -42,6 +42,7 @@ public final class RegistryCleaner extends VerticleBase {
 
     this.health =
         new LocalHealthMonitor(scheduler, "registry cleaner", limits, (change, reason) -> {});
+    health.mute();
     this.rounds = new PeriodicTask(scheduler, () -> interval, (due, now) -> sweep());
   }
 
