@@ -14,6 +14,10 @@ import java.util.stream.IntStream;
  * singletons 100 times a second until it is about to get SIGTERM.
  */
 final class NamesJob implements Job {
+  static final String CPU = "idle CPU of the busiest JVM, without the JIT compiler";
+  static final String EXIT = "SIGTERM until the exit, longest";
+  static final String SHARE = "largest share of a JVM";
+
   private static final int JVMS = 3;
 
   @Override
@@ -38,7 +42,7 @@ final class NamesJob implements Job {
     largestShare(application);
     Gauge.rest(Duration.ofSeconds(run.size(0, 45)));
     measureIdleCpu(run, application.jvms());
-    run.figure("largest share of a JVM", largestShare(application), "singletons", JVMS);
+    run.figure(SHARE, largestShare(application), "singletons", JVMS);
     replaceJvms(run, application);
   }
 
@@ -59,13 +63,7 @@ final class NamesJob implements Job {
             .mapToDouble(
                 used -> 100.0 * used.cpu().minus(used.compiling()).toNanos() / window.toNanos())
             .summaryStatistics();
-    report(
-        run,
-        Goal.J35_CPU,
-        "idle CPU of the busiest JVM, without the JIT compiler",
-        percent.getMax(),
-        "% of a core",
-        JVMS);
+    report(run, Goal.J35_CPU, CPU, percent.getMax(), "% of a core", JVMS);
     run.figure("the same, mean of the JVMs", percent.getAverage(), "% of a core", JVMS);
   }
 
@@ -92,13 +90,7 @@ final class NamesJob implements Job {
     application
         .jvms()
         .forEach(jvm -> loads.add(jvm.order(ManySingletons.UNLOAD, Application.NOTHING)));
-    report(
-        run,
-        Goal.J35_EXIT,
-        "SIGTERM until the exit, longest",
-        exits.max() / Run.SECOND,
-        "s",
-        exits.size());
+    report(run, Goal.J35_EXIT, EXIT, exits.max() / Run.SECOND, "s", exits.size());
     report(run, Goal.J35_FAILED, "failed", sum(loads, "failed"), "asks", sum(loads, "sent"));
   }
 

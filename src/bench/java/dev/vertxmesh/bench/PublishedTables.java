@@ -41,6 +41,14 @@ final class PublishedTables {
           new Row("CPU when idle, without the JIT compiler", "overhead", OverheadJob.CPU),
           new Row("Restart of a verticle, until it answers", "supervise", SuperviseJob.RESTART));
 
+  private static final List<Row> NAMES =
+      List.of(
+          new Row("Largest share of a JVM", "names", NamesJob.SHARE),
+          new Row(
+              "CPU of the busiest JVM when idle, without the JIT compiler", "names", NamesJob.CPU),
+          new Row("SIGTERM until the exit, the longest of three", "names", NamesJob.EXIT),
+          new Row("Failed during the rolling update", "names", "failed"));
+
   private static final List<Row> FAILURES =
       List.of(
           new Row(
@@ -107,6 +115,7 @@ final class PublishedTables {
       case "local-ask" -> throughput(name, "local request");
       case "adoption" -> comparison("`mesh.deployVerticle`", "`vertx.deployVerticle`", ADOPTION);
       case "overhead" -> comparison("vertx-mesh", "plain Vert.x", OVERHEAD);
+      case "names" -> values(NAMES);
       case "failures" -> values(FAILURES);
       case "procs" -> values(PROCS);
       case "ask" -> throughput(name, "`eventBus().request`");
