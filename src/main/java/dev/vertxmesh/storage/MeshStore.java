@@ -1,6 +1,5 @@
 package dev.vertxmesh.storage;
 
-import dev.vertxmesh.protocol.Addresses;
 import dev.vertxmesh.protocol.Endpoint;
 import dev.vertxmesh.protocol.ErrorCode;
 import dev.vertxmesh.protocol.Transport;
@@ -127,12 +126,7 @@ public final class MeshStore implements ControllerStore {
     this.ports = ports;
     this.quorum = ports.quorum();
     this.replica = new Replica(scheduler, ports.disk(), host, directory, ports.jars());
-    this.replication =
-        new Replication(
-            replica,
-            ports.transport(),
-            ports.isApplication() ? Addresses::applicationStore : Addresses::store,
-            hosts);
+    this.replication = new Replication(replica, ports.transport(), ports.isApplication(), hosts);
     this.registry =
         new RegistryView(ports, replica, mesh -> replication.write(mesh, Durability.DISK));
     this.endpoint = replication.endpoint();

@@ -2,6 +2,7 @@ package dev.vertxmesh.storage;
 
 import dev.vertxmesh.compat.OlderReplicas;
 import dev.vertxmesh.protocol.Action;
+import dev.vertxmesh.protocol.Addresses;
 import dev.vertxmesh.protocol.Endpoint;
 import dev.vertxmesh.protocol.Transport;
 import dev.vertxmesh.registry.ControllerRecord;
@@ -47,6 +48,7 @@ final class Replication {
   private final Replica replica;
   private final Transport transport;
   private final UnaryOperator<String> addressOf;
+  private final boolean application;
   private final Round.Hosts hosts;
   private final OlderReplicas older = new OlderReplicas();
 
@@ -105,11 +107,11 @@ final class Replication {
     }
   }
 
-  Replication(
-      Replica replica, Transport transport, UnaryOperator<String> addressOf, Round.Hosts hosts) {
+  Replication(Replica replica, Transport transport, boolean application, Round.Hosts hosts) {
     this.replica = replica;
     this.transport = transport;
-    this.addressOf = addressOf;
+    this.application = application;
+    this.addressOf = application ? Addresses::applicationStore : Addresses::store;
     this.hosts = hosts;
   }
 
@@ -137,7 +139,7 @@ final class Replication {
                     hosts.quorum().roster(),
                     newerThan(read),
                     replica.damaged(),
-                    Optional.of(true)));
+                    Optional.of(application)));
   }
 
   private List<StoredMesh> newerThan(Read read) {
@@ -151,9 +153,14 @@ final class Replication {
         .toList();
   }
 
-  /** A claim concerns one mesh, and any other read all of them. */
+  /**
+   * In an application, a claim concerns one mesh. A host with a disk reads all of them, because it
+   * regards its damaged files as restored after any read.
+   */
   private Stream<StoredMesh> concernedBy(Optional<StoredMesh> fence) {
-    return fence.isPresent() ? replica.get(fence.get().name()).stream() : replica.all().stream();
+    return application && fence.isPresent()
+        ? replica.get(fence.get().name()).stream()
+        : replica.all().stream();
   }
 
   /** Succeeds as soon as a majority has the mesh. */

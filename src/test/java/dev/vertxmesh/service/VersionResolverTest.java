@@ -137,12 +137,15 @@ class VersionResolverTest {
     assertThat(isStandalone(generated(older, inherited), "")).isFalse();
     current = Optional.of(resolve(generated(), "").definition());
 
-    Path jar = generated(older, inherited, module("io/vertx/pgclient/impl/Pool", "gone", "()V"));
-    assertThat(resolve(jar, "").warnings()).singleElement().asString().contains("vertx-pg-client");
+    Path jar = generated(older, inherited, module("io/vertx/mysqlclient/impl/Pool", "gone", "()V"));
+    assertThat(resolve(jar, "").warnings())
+        .singleElement()
+        .asString()
+        .contains("vertx-mysql-client");
     current = Optional.empty();
     assertThat(isStandalone(jar, "")).isTrue();
     assertThatThrownBy(() -> resolve(jar, "'runtime': 'clustered'"))
-        .hasMessageContainingAll("5.0.7", "vertx-pg-client", "Vertx.gone", "--standalone")
+        .hasMessageContainingAll("5.0.7", "vertx-mysql-client", "Vertx.gone", "--standalone")
         .hasMessageNotContaining("vertx-config");
   }
 

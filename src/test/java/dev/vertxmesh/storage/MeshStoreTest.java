@@ -170,6 +170,29 @@ class MeshStoreTest {
   }
 
   @Test
+  void answerToAClaimHasTheOtherMeshesWhoseFilesMayBeDamaged() {
+    put(1);
+    awaitOnDisk(1, 1);
+    String other = name + "-other";
+    StoredMesh claimed =
+        StoredMesh.of(listing(other), controller(other, false, 1))
+            .with(Optional.of(new StoredMesh.Claim(1, node(0))));
+    Replication.Read read = new Replication.Read(Map.of(), Optional.of(claimed), Durability.MEMORY);
+
+    Round.Answer answer =
+        await(
+            new EventBusClient(cluster.node(0))
+                .ask(
+                    Addresses.store(node(1)),
+                    Action.SYNC_MESHES,
+                    read,
+                    Round.Answer.class,
+                    Duration.ofMinutes(1)));
+
+    assertThat(answer.meshes()).extracting(StoredMesh::name).contains(name);
+  }
+
+  @Test
   void lastHostRepairsTheRegistry() {
     ControllerRecord resident = controller(name, false, 1);
     put(0, resident);
