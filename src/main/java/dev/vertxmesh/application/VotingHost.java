@@ -90,7 +90,7 @@ final class VotingHost {
   Future<VotingHost> start(Runnable onExit) {
     return vertx
         .executeBlocking(this::createRecord, false)
-        .onSuccess(own -> record = own)
+        .map(own -> record = own)
         .compose(own -> registry.hosts().list())
         .compose(
             hosts -> refusal(hosts).map(Future::<Void>failedFuture).orElseGet(this::startParts))
@@ -178,7 +178,7 @@ final class VotingHost {
         new HostRegistration(
             vertx, new HostRegistration.Directory(vertx), record, endpoint, settings);
     return deploy(agent)
-        .onSuccess(id -> agentDeployment = id)
+        .map(id -> agentDeployment = id)
         .compose(deployed -> registration.begin())
         .onSuccess(registered -> stopActions.push(registration::deregister))
         .compose(registered -> join(quorum))

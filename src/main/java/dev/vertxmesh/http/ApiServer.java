@@ -208,9 +208,9 @@ public class ApiServer extends VerticleBase {
     String keyFile = settings.get(AdminSettings.KEYS);
     return vertx
         .executeBlocking(() -> keyFile.isEmpty() ? null : KeyFile.read(Path.of(keyFile)), false)
-        .onSuccess(read -> keys = Optional.ofNullable(read))
+        .map(read -> keys = Optional.ofNullable(read))
         .compose(read -> vertx.executeBlocking(() -> new AccessCheck(settings), false))
-        .onSuccess(check -> access = check)
+        .map(check -> access = check)
         .compose(read -> servedHost.map(Future::succeededFuture).orElseGet(cluster::ownHost))
         .onSuccess(this::prepare)
         .compose(host -> servedHost.isPresent() ? serveHost(host) : listen(port()));
