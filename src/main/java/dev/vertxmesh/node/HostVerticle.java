@@ -40,6 +40,7 @@ public final class HostVerticle extends VerticleBase {
 
   @Override
   public Future<?> start() {
+    Platform.requireVertx();
     Registry registry = Registry.ofCluster(vertx);
     Platform.requireVertxAndHazelcast();
     Settings settings = Settings.ofVerticle(Json.flatten(config()));
