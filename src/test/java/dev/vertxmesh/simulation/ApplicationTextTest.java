@@ -14,8 +14,10 @@ import net.jqwik.api.Arbitrary;
 import net.jqwik.api.ForAll;
 import net.jqwik.api.Property;
 import net.jqwik.api.Provide;
+import net.jqwik.api.Tag;
 
 /** What an application says reaches its users unchanged, even if it resembles our own words. */
+@Tag("slow")
 class ApplicationTextTest {
 
   @Provide

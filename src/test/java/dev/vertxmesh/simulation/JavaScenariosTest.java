@@ -11,11 +11,13 @@ import io.vertx.core.Future;
 import io.vertx.core.json.JsonObject;
 import java.util.List;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /** Replicas and migrations run only on hosts that have their Java. */
+@Tag("slow")
 class JavaScenariosTest extends ScriptedScenario {
 
   private final JsonObject options =

@@ -10,11 +10,13 @@ import dev.vertxmesh.protocol.Action;
 import io.vertx.core.Future;
 import java.util.List;
 import java.util.function.Supplier;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Restarts and stops of ranks, and meshes whose ranks were given up. */
+@Tag("slow")
 class RestartScenariosTest extends Scenario {
 
   @Test

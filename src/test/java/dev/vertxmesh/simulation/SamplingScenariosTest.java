@@ -18,9 +18,11 @@ import io.vertx.core.json.JsonObject;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** How often the controller of a service asks its replicas, and the traffic history from that. */
+@Tag("slow")
 class SamplingScenariosTest extends Scenario {
 
   /** Liveness has five rounds in this time and the history three, of which one is the same. */

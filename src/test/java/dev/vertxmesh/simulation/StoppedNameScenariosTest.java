@@ -17,11 +17,13 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import org.junit.jupiter.api.DisplayName;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** A stop-first mesh does not start while a stopped mesh of its name may still run. */
+@Tag("slow")
 class StoppedNameScenariosTest extends ScriptedScenario {
 
   private static final JsonObject STOP_FIRST = JsonObject.of("update-order", "stop-first");

@@ -10,11 +10,13 @@ import dev.vertxmesh.simulation.Version.Defect;
 import io.vertx.core.json.JsonObject;
 import java.util.Optional;
 import org.junit.jupiter.api.DisplayName;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
 /** A mesh is stored before it starts, and a rollback before it is reported. */
+@Tag("slow")
 class StoreEdgeScenariosTest extends Scenario {
 
   private static final Version BAD = new Version(2, Defect.FAILS_AT_START);
