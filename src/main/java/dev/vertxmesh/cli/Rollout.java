@@ -37,7 +37,8 @@ record Rollout(Console console, Await await, ClusterSession session) {
 
   /** Matches log lines that the error message repeats, and the JVM's notes about its options. */
   private static final Pattern NOISE =
-      Pattern.compile("\\.proc\\.SpawnedActors - .* → failed: |^(NOTE: )?Picked up \\w+_OPTIONS: ");
+      Pattern.compile(
+          "\\.proc\\.(ActorLogger - .* has failed|SpawnedActors - .* → failed: )|^(NOTE: )?Picked up \\w+_OPTIONS: ");
 
   /**
    * Matches the platform's stack frames, which would push the exception itself out of the last
@@ -45,7 +46,7 @@ record Rollout(Console console, Await await, ClusterSession session) {
    */
   private static final Pattern PLATFORM_FRAME =
       Pattern.compile(
-          "^\\s+at (java\\.base/|io\\.netty\\.|io\\.vertx\\.core\\.|org\\.springframework\\.)");
+          "^\\s+at (java\\.base/|io\\.netty\\.|io\\.vertx\\.core\\.|dev\\.vertxmesh\\.|org\\.springframework\\.)");
 
   /** Uploads a jar, a directory or an archive, and returns the name that the host gave it. */
   String upload(Path application) {
