@@ -35,7 +35,7 @@ final class ActorLogger {
 
   private record Location(String type, List<String> stack) {}
 
-  private record Entry(Level level, String headline, Cause cause, Throwable thrown) {
+  private record Entry(boolean inApplication, String headline, Cause cause, Throwable thrown) {
 
     Location location() {
       ExceptionInfo root = cause.thrown().orElseThrow().root();
@@ -44,8 +44,11 @@ final class ActorLogger {
 
     void write(String remark) {
       String text = headline + remark + ": " + LogText.escape(cause.message());
+      // Plain Vert.x logs an error, on which the alerts of an application may depend.
+      Level level = inApplication ? Level.ERROR : Level.WARN;
       if (GuardedThrowables.isPrintable(thrown)) {
-        LOG.atLevel(level).setCause(thrown).log(text);
+        // The log of a proc is read by its last lines, which a whole stack trace would fill.
+        LOG.atLevel(level).setCause(inApplication ? thrown : new ShortTrace(thrown)).log(text);
       } else {
         LOG.atLevel(level).log("{}, at {}", text, location().stack());
       }
@@ -108,9 +111,9 @@ final class ActorLogger {
   }
 
   private void log(Spawn spawn, int rank, String outcome, Cause cause, Throwable thrown) {
-    // Plain Vert.x logs an error, on which the alerts of an application may depend.
-    Level level = offerKind(spawn).isPresent() ? Level.ERROR : Level.WARN;
-    Entry entry = new Entry(level, name(spawn, Ranks.of(rank)) + outcome, cause, thrown);
+    Entry entry =
+        new Entry(
+            offerKind(spawn).isPresent(), name(spawn, Ranks.of(rank)) + outcome, cause, thrown);
     if (admits(spawn.request().mesh(), entry)) {
       entry.write("");
     }
