@@ -42,6 +42,8 @@
     <errorprone.version>2.42.0</errorprone.version>
     <archunit.version>1.4.1</archunit.version>
     <hdrhistogram.version>2.2.2</hdrhistogram.version>
+    <cron-utils.version>9.2.1</cron-utils.version>
+    <fabric8.version>7.9.0</fabric8.version>
     <asm.version>9.10.1</asm.version>
     <mutiny.version>3.3.0</mutiny.version>
     <assertj.version>3.27.6</assertj.version>
@@ -225,6 +227,18 @@
       <version>${asm.version}</version>
     </dependency>
     <dependency>
+      <groupId>com.cronutils</groupId>
+      <artifactId>cron-utils</artifactId>
+      <version>${cron-utils.version}</version>
+    </dependency>
+    <!-- For SqlArbiter. It comes with the application's driver, and stays off the class path of hosts. -->
+    <dependency>
+      <groupId>io.vertx</groupId>
+      <artifactId>vertx-sql-client</artifactId>
+      <scope>provided</scope>
+      <optional>true</optional>
+    </dependency>
+    <dependency>
       <groupId>org.slf4j</groupId>
       <artifactId>slf4j-api</artifactId>
       <version>${slf4j.version}</version>
@@ -283,6 +297,11 @@
     <dependency>
       <groupId>io.vertx</groupId>
       <artifactId>vertx-pg-client</artifactId>
+      <scope>test</scope>
+    </dependency>
+    <dependency>
+      <groupId>io.vertx</groupId>
+      <artifactId>vertx-mysql-client</artifactId>
       <scope>test</scope>
     </dependency>
     <dependency>
@@ -380,7 +399,25 @@
       <version>${junit.version}</version>
       <scope>test</scope>
     </dependency>
-    <!-- The benchmarks compare with Pekko. -->
+    <!-- The benchmarks compare with fabric8's leader election, and with Pekko. -->
+    <dependency>
+      <groupId>io.fabric8</groupId>
+      <artifactId>kubernetes-client</artifactId>
+      <version>${fabric8.version}</version>
+      <scope>test</scope>
+      <exclusions>
+        <exclusion>
+          <groupId>io.fabric8</groupId>
+          <artifactId>kubernetes-httpclient-vertx</artifactId>
+        </exclusion>
+      </exclusions>
+    </dependency>
+    <dependency>
+      <groupId>io.fabric8</groupId>
+      <artifactId>kubernetes-httpclient-jdk</artifactId>
+      <version>${fabric8.version}</version>
+      <scope>test</scope>
+    </dependency>
     <dependency>
       <groupId>org.apache.pekko</groupId>
       <artifactId>pekko-cluster-sharding-typed_2.13</artifactId>

@@ -137,15 +137,15 @@ class VersionResolverTest {
     assertThat(isStandalone(generated(older, inherited), "")).isFalse();
     current = Optional.of(resolve(generated(), "").definition());
 
-    Path jar = generated(older, inherited, module("io/vertx/mysqlclient/impl/Pool", "gone", "()V"));
+    Path jar = generated(older, inherited, module("io/vertx/mssqlclient/impl/Pool", "gone", "()V"));
     assertThat(resolve(jar, "").warnings())
         .singleElement()
         .asString()
-        .contains("vertx-mysql-client");
+        .contains("vertx-mssql-client");
     current = Optional.empty();
     assertThat(isStandalone(jar, "")).isTrue();
     assertThatThrownBy(() -> resolve(jar, "'runtime': 'clustered'"))
-        .hasMessageContainingAll("5.0.7", "vertx-mysql-client", "Vertx.gone", "--standalone")
+        .hasMessageContainingAll("5.0.7", "vertx-mssql-client", "Vertx.gone", "--standalone")
         .hasMessageNotContaining("vertx-config");
   }
 
