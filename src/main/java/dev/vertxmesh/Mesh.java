@@ -3,6 +3,7 @@ package dev.vertxmesh;
 import dev.vertxmesh.MeshClient.Request;
 import dev.vertxmesh.application.ApplicationNode;
 import dev.vertxmesh.application.DeployedVerticles;
+import dev.vertxmesh.application.FailoverOptions;
 import dev.vertxmesh.application.FirstOptions;
 import dev.vertxmesh.model.MeshKind;
 import dev.vertxmesh.model.NameRules;
@@ -32,6 +33,7 @@ import dev.vertxmesh.registry.RecordMap;
 import dev.vertxmesh.service.Service;
 import dev.vertxmesh.service.Services;
 import dev.vertxmesh.settings.MeshSettings;
+import dev.vertxmesh.settings.Settings;
 import io.vertx.core.Deployable;
 import io.vertx.core.DeploymentOptions;
 import io.vertx.core.Future;
@@ -81,15 +83,15 @@ public final class Mesh implements Shareable {
   private static final Duration DRAIN_GRACE = Duration.ofSeconds(20);
 
   private final MeshClient client;
-  private final Optional<Supplier<Future<Set<String>>>> nodes;
+  private final FailoverOptions failover;
 
   Mesh(MeshClient client) {
-    this(client, Optional.empty());
+    this(client, FailoverOptions.NONE);
   }
 
-  private Mesh(MeshClient client, Optional<Supplier<Future<Set<String>>>> nodes) {
+  private Mesh(MeshClient client, FailoverOptions failover) {
     this.client = client;
-    this.nodes = nodes;
+    this.failover = failover;
   }
 
   /**
@@ -111,7 +113,7 @@ public final class Mesh implements Shareable {
    */
   public static Mesh create(Vertx vertx, MeshOptions options) {
     Mesh mesh = separate(vertx, options);
-    FirstOptions.of(vertx).compare(mesh.client.settings(), mesh.nodes);
+    FirstOptions.of(vertx).compare(mesh.client.settings(), mesh.failover);
     sharedInstances(vertx).put("", mesh);
     return mesh;
   }
@@ -120,7 +122,8 @@ public final class Mesh implements Shareable {
   public static Mesh separate(Vertx vertx, MeshOptions options) {
     Platform.requireVertx();
     JacksonCheck.run();
-    return new Mesh(new MeshClient(vertx, options.resolve()), options.nodes());
+    Settings settings = options.resolve();
+    return new Mesh(new MeshClient(vertx, settings), options.failover(settings));
   }
 
   private static LocalMap<String, Mesh> sharedInstances(Vertx vertx) {
@@ -241,7 +244,7 @@ public final class Mesh implements Shareable {
           ApplicationNode node = ApplicationNode.of(client.vertx());
           Future<MeshRecord> registered =
               kind.failsOver()
-                  ? node.offer(offer, client.settings(), nodes)
+                  ? node.offer(offer, client.settings(), failover)
                   : node.supervise(
                       offer,
                       client.settings(),

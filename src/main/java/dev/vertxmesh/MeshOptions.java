@@ -1,5 +1,7 @@
 package dev.vertxmesh;
 
+import dev.vertxmesh.application.FailoverOptions;
+import dev.vertxmesh.settings.MeshSettings;
 import dev.vertxmesh.settings.Settings;
 import io.vertx.core.Future;
 import io.vertx.core.json.JsonObject;
@@ -34,6 +36,22 @@ public final class MeshOptions {
   }
 
   /**
+   * Names the application, as the setting {@code mesh.application} does. Its JVMs then decide among
+   * themselves where its singletons and spread verticles run, whatever happens to other
+   * applications in the cluster. The names of those verticles must still be unique in the cluster.
+   *
+   * @param name one line of up to 128 characters, the same in all JVMs of the application
+   * @throws IllegalArgumentException if the name is null or blank
+   */
+  public MeshOptions application(String name) {
+    if (name == null || name.isBlank()) {
+      throw new IllegalArgumentException(
+          "the name of the application is missing: pass one such as \"shop\"");
+    }
+    return set(MeshSettings.APPLICATION.name(), name);
+  }
+
+  /**
    * Supplies the names of the application's JVMs that exist, such as the pods of a Kubernetes
    * Deployment. With them, {@link Mesh#singleton(String, Supplier)} and {@link Mesh#spread} recover
    * by themselves after most JVMs were killed.
@@ -48,8 +66,8 @@ public final class MeshOptions {
     return this;
   }
 
-  Optional<Supplier<Future<Set<String>>>> nodes() {
-    return nodes;
+  FailoverOptions failover(Settings resolved) {
+    return new FailoverOptions(resolved.get(MeshSettings.APPLICATION), nodes);
   }
 
   /** Returns these settings in the form that {@link #MeshOptions(JsonObject)} reads. */

@@ -26,7 +26,6 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Function;
@@ -109,7 +108,7 @@ public final class ApplicationNode implements Shareable {
 
   /** Offers this JVM for a mesh that fails over, and returns its record or a placeholder. */
   public Future<MeshRecord> offer(
-      OfferedVerticle offer, Settings settings, Optional<Supplier<Future<Set<String>>>> nodes) {
+      OfferedVerticle offer, Settings settings, FailoverOptions options) {
     return accept(
         offer.spec(),
         () -> {
@@ -119,7 +118,8 @@ public final class ApplicationNode implements Shareable {
           Future<Future<Void>> submitted =
               earlierOffers
                   .transform(done -> found)
-                  .compose(record -> Contexts.<VotingHost>on(context, () -> host(settings, nodes)))
+                  .compose(
+                      record -> Contexts.<VotingHost>on(context, () -> host(settings, options)))
                   .map(started -> started.offer(offer));
           // The future of the chain itself would retain the supplier.
           earlierOffers = Future.future(next -> submitted.onComplete(done -> next.complete()));
@@ -192,30 +192,30 @@ public final class ApplicationNode implements Shareable {
   private Future<LocalSupervisor> supervisor(Settings settings) {
     if (supervisor.filter(started -> !started.failed()).isEmpty()) {
       startCleaner(vertx, settings);
-      FirstOptions.of(vertx).onStart(Part.SUPERVISOR, settings, Optional.empty());
+      FirstOptions.of(vertx).onStart(Part.SUPERVISOR, settings, FailoverOptions.NONE);
       supervisor =
           Optional.of(
               new LocalSupervisor(vertx, supervisorId(registry.membership().localNode()), settings)
                   .start());
     }
-    FirstOptions.of(vertx).compare(Part.SUPERVISOR, settings, Optional.empty());
+    FirstOptions.of(vertx).compare(Part.SUPERVISOR, settings, FailoverOptions.NONE);
     return supervisor.get();
   }
 
-  private Future<VotingHost> host(
-      Settings settings, Optional<Supplier<Future<Set<String>>>> nodes) {
+  private Future<VotingHost> host(Settings settings, FailoverOptions options) {
     if (leaving.isPresent()) {
       return Future.failedFuture(
           "this JVM has left the cluster's voters, and cannot join them again");
     }
     if (host.filter(started -> !started.failed()).isEmpty()) {
-      FirstOptions.of(vertx).onStart(Part.VOTER, settings, nodes);
+      FirstOptions.of(vertx).onStart(Part.VOTER, settings, options);
       host =
           Optional.of(
               cleaner(settings)
-                  .compose(cleaned -> new VotingHost(context, settings, nodes).start(this::leave)));
+                  .compose(
+                      cleaned -> new VotingHost(context, settings, options).start(this::leave)));
     }
-    FirstOptions.of(vertx).compare(Part.VOTER, settings, nodes);
+    FirstOptions.of(vertx).compare(Part.VOTER, settings, options);
     return host.get();
   }
 

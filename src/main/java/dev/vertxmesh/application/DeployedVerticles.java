@@ -51,7 +51,7 @@ public final class DeployedVerticles implements Shareable {
             settings,
             context);
     this.loops = new EventLoopShares(vertx);
-    FirstOptions.of(vertx).onStart(Part.DEPLOYMENTS, settings, Optional.empty());
+    FirstOptions.of(vertx).onStart(Part.DEPLOYMENTS, settings, FailoverOptions.NONE);
     ApplicationNode.startCleaner(context.owner(), settings);
     Contexts.onClose(vertx, closed -> onClose().onComplete(done -> closed.succeed()));
   }
@@ -73,7 +73,7 @@ public final class DeployedVerticles implements Shareable {
     }
     DeployedVerticles all =
         instances(vertx).computeIfAbsent("", first -> new DeployedVerticles(vertx, settings));
-    FirstOptions.of(vertx).compare(Part.DEPLOYMENTS, settings, Optional.empty());
+    FirstOptions.of(vertx).compare(Part.DEPLOYMENTS, settings, FailoverOptions.NONE);
     return new DeployedMesh(all.context, settings, all.agent, all.new MeshNode(), call)
         .deploy(options, all.loops);
   }

@@ -9,7 +9,6 @@ import java.util.EnumMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import java.util.Set;
 
 /**
@@ -31,7 +30,7 @@ public final class FirstOptions implements Shareable {
     }
   }
 
-  private record Options(Map<String, String> settings, Optional<?> nodes) {}
+  private record Options(Map<String, String> settings, FailoverOptions failover) {}
 
   private final Map<Part, Options> started = new EnumMap<>(Part.class);
   private final Set<String> warnings = new HashSet<>();
@@ -45,14 +44,14 @@ public final class FirstOptions implements Shareable {
         .computeIfAbsent("", absent -> new FirstOptions());
   }
 
-  synchronized void onStart(Part part, Settings settings, Optional<?> nodes) {
-    started.put(part, new Options(settings.explicit(), nodes));
+  synchronized void onStart(Part part, Settings settings, FailoverOptions failover) {
+    started.put(part, new Options(settings.explicit(), failover));
   }
 
   /** Warns if any part runs with other options. */
-  public synchronized void compare(Settings settings, Optional<?> nodes) {
+  public synchronized void compare(Settings settings, FailoverOptions failover) {
     for (Part part : started.keySet()) {
-      compare(part, settings, nodes);
+      compare(part, settings, failover);
     }
   }
 
@@ -60,7 +59,7 @@ public final class FirstOptions implements Shareable {
    * Warns if a part that has started runs with other options. Values may be secret, and are not
    * shown.
    */
-  synchronized void compare(Part part, Settings settings, Optional<?> nodes) {
+  synchronized void compare(Part part, Settings settings, FailoverOptions failover) {
     Options first = started.get(part);
     List<String> ignored = new ArrayList<>();
     for (Map.Entry<String, String> setting : settings.explicit().entrySet()) {
@@ -68,7 +67,9 @@ public final class FirstOptions implements Shareable {
         ignored.add(setting.getKey());
       }
     }
-    if (part == Part.VOTER && nodes.isPresent() && !nodes.equals(first.nodes())) {
+    if (part == Part.VOTER
+        && failover.nodes().isPresent()
+        && !failover.nodes().equals(first.failover().nodes())) {
       ignored.add("MeshOptions.nodes");
     }
     if (!ignored.isEmpty() && warnings.add(part + " " + ignored)) {

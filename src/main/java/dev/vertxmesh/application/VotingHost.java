@@ -39,7 +39,6 @@ import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.List;
 import java.util.Optional;
-import java.util.Set;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.slf4j.Logger;
@@ -64,7 +63,7 @@ final class VotingHost {
   private final Vertx vertx;
   private final Registry registry;
   private final Settings settings;
-  private final Optional<Supplier<Future<Set<String>>>> nodes;
+  private final FailoverOptions options;
   private final QuorumFence fence = new QuorumFence(Ticker.sinceBootCached());
   private final OfferedVerticles offers = new OfferedVerticles(Optional.of(fence));
 
@@ -78,12 +77,12 @@ final class VotingHost {
   private ShutdownHook hook;
   private volatile boolean leaving;
 
-  VotingHost(Context context, Settings settings, Optional<Supplier<Future<Set<String>>>> nodes) {
+  VotingHost(Context context, Settings settings, FailoverOptions options) {
     this.context = context;
     this.vertx = context.owner();
     this.registry = Registry.of(vertx);
     this.settings = settings;
-    this.nodes = nodes;
+    this.options = options;
   }
 
   /** Starts all parts, or none. {@code onExit} is called when the JVM is terminated. */
@@ -108,7 +107,7 @@ final class VotingHost {
     Platform.requireVertxAndHazelcast();
     settings.requireSound();
     String machine = HostAgentOptions.machineName();
-    boolean named = nodes.isPresent() || !settings.get(MeshSettings.HOST_NAME).isEmpty();
+    boolean named = options.nodes().isPresent() || !settings.get(MeshSettings.HOST_NAME).isEmpty();
     String name = named ? HostAgentOptions.name(settings, machine) : unique(machine);
     return new HostRecord(
         name,
@@ -207,7 +206,7 @@ final class VotingHost {
    * Starts the vote and the store. The store stops last, so that the remaining voters can copy it.
    */
   private Future<?> join(NodeQuorum quorum) {
-    return NodeQuorum.joinAsApplication(vertx, record.name(), settings, nodes, fence)
+    return NodeQuorum.joinAsApplication(vertx, record.name(), settings, options.nodes(), fence)
         .compose(joined -> deploy(StoreVerticle.inMemory(vertx, settings, record.name(), quorum)))
         .andThen(done -> stopActions.push(quorum::leave));
   }

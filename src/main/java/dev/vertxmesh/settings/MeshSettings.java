@@ -461,6 +461,12 @@ public final class MeshSettings {
               "Whether a node without keys may accept connections from other machines.",
               "true: whoever reaches its ports can run programs on all machines of the cluster.");
 
+  public static final Setting<String> APPLICATION =
+      declare("mesh.application", SettingType.line("a name", 128, "shop"), "")
+          .means(
+              "Name of the application, whose JVMs then have a quorum of their own.",
+              "If not set: all such applications in a cluster share one quorum.");
+
   public static final Setting<Duration> QUORUM_TIMEOUT =
       declare("mesh.quorum.timeout", duration(), "15s")
           .means(

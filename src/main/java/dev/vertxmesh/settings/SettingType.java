@@ -83,6 +83,21 @@ record SettingType<T>(String accepts, String example, Function<String, T> parser
     return new SettingType<>(description + ", or nothing", example, Function.identity());
   }
 
+  /** One line of text, which may be empty. */
+  static SettingType<String> line(String description, int maxLength, String example) {
+    Function<String, String> parser =
+        text -> {
+          if (text.length() > maxLength) {
+            throw new IllegalArgumentException("it has more than " + maxLength + " characters");
+          }
+          if (text.chars().anyMatch(Character::isISOControl)) {
+            throw new IllegalArgumentException("it contains a control character");
+          }
+          return text;
+        };
+    return new SettingType<>(description + ", or nothing", example, parser);
+  }
+
   /** Possibly empty text, from which surrounding quotes and a trailing comment are removed. */
   static SettingType<String> word(String description, String example) {
     return new SettingType<>(description + ", or nothing", example, UserText::value);
