@@ -1,4 +1,4 @@
-# Alerts for clusters of vertx-mesh, for Prometheus (rule_files). What each number means: docs/metrics.md.
+# Alerts for clusters of vertx-mesh, for Prometheus (rule_files). What each number means: docs/reference/metrics.md.
 # If there are several clusters, each target needs the label `cluster`, with the name of its own.
 # They suit the default settings, and a scrape every 30 s or more often: a stopped mesh is shown for a minute.
 groups:

@@ -1,5 +1,5 @@
 <?xml version="1.0" encoding="UTF-8"?>
-<!-- The sample of java-tutorial.md: one executable jar, target/shop.jar. -->
+<!-- The sample of application/tutorial.md: one executable jar, target/shop.jar. -->
 <project xmlns="http://maven.apache.org/POM/4.0.0">
   <modelVersion>4.0.0</modelVersion>
 

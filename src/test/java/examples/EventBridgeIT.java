@@ -60,7 +60,7 @@ class EventBridgeIT {
 
   @Test
   void manualShowsTheClient() throws IOException {
-    assertThat(Path.of("docs", "other-languages.md"))
+    assertThat(Path.of("docs/reference/other-languages.md"))
         .content()
         .contains(Files.readString(SCRIPTS.resolve("watch.js")));
   }

@@ -6,7 +6,10 @@ import io.vertx.core.eventbus.DeliveryOptions;
 import io.vertx.core.eventbus.Message;
 import io.vertx.core.json.JsonObject;
 
-/** The same without a class of ours: JSON on the event bus, as in {@code docs/event-bus.md}. */
+/**
+ * The same without a class of ours: JSON on the event bus, as in {@code
+ * docs/reference/event-bus.md}.
+ */
 public final class PlainJson {
 
   private PlainJson() {}

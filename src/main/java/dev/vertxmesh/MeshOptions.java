@@ -13,7 +13,7 @@ import java.util.function.Supplier;
 
 /**
  * Settings for a {@link Mesh}, which override the environment and system properties. {@code
- * docs/settings.md} lists them.
+ * docs/reference/settings.md} lists them.
  */
 public final class MeshOptions {
 

@@ -304,7 +304,7 @@ class HouseTest {
     classes.forEach(one -> uses.add(packageOf(one), packageOf(one)));
     dependencies(classes)
         .forEach(use -> uses.add(packageOf(use.getOriginClass()), packageOf(target(use))));
-    Path page = Path.of("docs/architecture.md");
+    Path page = Path.of("docs/internals/architecture.md");
     assertThat(new PackageDiagram(read(page)).differences(uses))
         .as("the diagram of " + page)
         .isEmpty();

@@ -15,7 +15,7 @@ import org.junit.jupiter.api.Test;
 class PerformanceDocTest {
 
   private static final Path RUNS = Path.of("src/bench/runs");
-  private static final Path PAGE = Path.of("docs/performance.md");
+  private static final Path PAGE = Path.of("docs/reference/performance.md");
   private static final Pattern BLOCK =
       Pattern.compile("(?s)(<!-- figures of ([\\w-]+) -->\n).*?(<!-- end of figures -->)");
   private static final Pattern COMMAND = Pattern.compile("`mesh bench (\\w[\\w-]*)`");

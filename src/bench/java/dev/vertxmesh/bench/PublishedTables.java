@@ -11,7 +11,7 @@ import java.util.function.Function;
 import java.util.function.ToDoubleFunction;
 import java.util.stream.Stream;
 
-/** The Markdown tables of docs/performance.md, made from stored reports. */
+/** The Markdown tables of docs/reference/performance.md, made from stored reports. */
 final class PublishedTables {
 
   /** One metric of a benchmark, with its description in the manual. */

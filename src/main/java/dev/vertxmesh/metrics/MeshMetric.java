@@ -5,7 +5,7 @@ import java.util.List;
 import java.util.Locale;
 
 /**
- * Declares all metrics; a test writes {@code docs/metrics.md} from them.
+ * Declares all metrics; a test writes {@code docs/reference/metrics.md} from them.
  *
  * @param id its name in Micrometer: words joined by dots, without the unit
  * @param advice how to interpret it, or what to do about it

@@ -19,7 +19,10 @@ import io.vertx.micrometer.MicrometerMetricsOptions;
 import java.util.EnumSet;
 import java.util.UUID;
 
-/** The metrics of one node, for Prometheus: those of docs/metrics.md, of Vert.x and of the JVM. */
+/**
+ * The metrics of one node, for Prometheus: those of docs/reference/metrics.md, of Vert.x and of the
+ * JVM.
+ */
 public final class MeshMetrics {
 
   /**

@@ -279,7 +279,7 @@ public final class ClusteredVertx {
     if (used.isEmpty() && !settings.get(MeshSettings.CLUSTER_KEYS).isEmpty()) {
       LOG.warn(
           "{} ({}) has no effect, because this Vertx has joined its cluster without keys. Give a"
-              + " Vert.x launcher that setting as a system property; see docs/security.md",
+              + " Vert.x launcher that setting as a system property; see docs/hosts/security.md",
           KEYS,
           settings.source(MeshSettings.CLUSTER_KEYS));
     }

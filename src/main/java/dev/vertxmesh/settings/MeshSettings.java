@@ -21,7 +21,8 @@ import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
 /**
- * Every setting except those of the HTTP API; a test generates {@code docs/settings.md} from them.
+ * Every setting except those of the HTTP API; a test generates {@code docs/reference/settings.md}
+ * from them.
  */
 public final class MeshSettings {
   private static final List<Setting<?>> DECLARED = new ArrayList<>();

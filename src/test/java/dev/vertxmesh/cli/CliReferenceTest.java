@@ -21,7 +21,7 @@ import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Model.OptionSpec;
 
 final class CliReferenceTest {
-  private static final Path REFERENCE = Path.of("docs", "cli.md");
+  private static final Path REFERENCE = Path.of("docs/reference/cli.md");
 
   private static final String HEAD =
       """
@@ -37,13 +37,14 @@ final class CliReferenceTest {
       - `keys`, `config`, `explain`, `doctor`, `completion` and `version` work without a running host.
       - All others send a request to a host. By default that is a host of the same user on this machine, which they reach through its Unix-domain socket. `--api` selects another host.
 
-      Where a command takes `<mesh>`, you can give the name of a service. A [rank](concepts.md) of a service is the number of a replica, so `mesh logs shop/1` prints the log of replica 1.
+      Where a command takes `<mesh>`, you can give the name of a service. A [rank](../hosts/concepts.md) of a service is the number of a replica, so `mesh logs shop/1` prints the log of replica 1.
 
       ## Common options and exit codes
       """;
 
   @Test
-  @DisplayName("docs/cli.md is what the commands declare (-Dgolden.update=true writes it)")
+  @DisplayName(
+      "docs/reference/cli.md is what the commands declare (-Dgolden.update=true writes it)")
   void golden() throws IOException {
     String page = page();
     if (Boolean.getBoolean("golden.update")) {
@@ -53,9 +54,9 @@ final class CliReferenceTest {
   }
 
   @Test
-  @DisplayName("the options of a service are documented in docs/deploying-services.md")
+  @DisplayName("the options of a service are documented in docs/services/deploying-services.md")
   void serviceOptions() throws IOException {
-    assertThat(Files.readString(Path.of("docs", "deploying-services.md")))
+    assertThat(Files.readString(Path.of("docs/services/deploying-services.md")))
         .contains(
             spec(commandLine(), "deploy").mixins().get("service").options().stream()
                 .map(option -> "`" + option.longestName() + "`")
@@ -128,7 +129,7 @@ final class CliReferenceTest {
             ? command.mixins().get("service").options()
             : List.of();
     if (!ofServices.isEmpty()) {
-      options.append("- All [options of a service](deploying-services.md#options).\n");
+      options.append("- All [options of a service](../services/deploying-services.md#options).\n");
     }
     for (OptionSpec option : command.options()) {
       if (option.hidden() || common.contains(option.userObject()) || ofServices.contains(option)) {

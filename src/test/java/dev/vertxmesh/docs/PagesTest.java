@@ -16,9 +16,9 @@ import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.DisplayName;
-import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 @DisplayName("messages and settings quoted in the docs exist")
 class PagesTest {
@@ -37,16 +37,17 @@ class PagesTest {
         .filter(page -> !page.endsWith("event-bus.md"));
   }
 
-  @Test
+  @ParameterizedTest
+  @ValueSource(strings = {"application", "hosts", "services"})
   @DisplayName("each message that troubleshooting.md lists as a symptom exists in the code")
-  void symptoms() {
+  void symptoms(String folder) {
     String sources =
         files(MAIN, file -> file.toString().endsWith(".java")).stream()
             .map(PagesTest::read)
             .map(source -> JOINED.matcher(source).replaceAll(""))
             .collect(Collectors.joining("\n"));
     List<String> quoted =
-        found(SYMPTOM, read(Path.of("docs", "troubleshooting.md"))).stream()
+        found(SYMPTOM, read(Path.of("docs", folder, "troubleshooting.md"))).stream()
             .flatMap(cell -> found(QUOTED, cell).stream())
             .filter(text -> !COMMANDS.contains(text))
             .toList();

@@ -28,8 +28,8 @@ class ReadmeTest {
 
   private static final Path EXAMPLES = Path.of("src", "test", "java", "examples");
   private static final Path VERBS = Path.of("src", "main", "java", "dev", "vertxmesh", "cli");
-  private static final Path README = Path.of("README.md");
-  private static final Path LIBRARY = Path.of("docs", "library.md");
+  private static final Path INDEX = Path.of("docs", "README.md");
+  private static final Path LIBRARY = Path.of("docs/hosts/library.md");
   private static final Pattern REGION =
       Pattern.compile("^ *// tag::([\\w-]+)\\[]\\n(.*?)^ *// end::\\1\\[]", allLines());
   private static final Pattern VERB = Pattern.compile("name = \"([a-z]+)\"");
@@ -101,36 +101,38 @@ class ReadmeTest {
   @Test
   @DisplayName("Getting started covers only services")
   void gettingStarted() {
-    assertThat(read(Path.of("docs", "getting-started.md")))
+    assertThat(read(Path.of("docs/services/getting-started.md")))
         .doesNotContainPattern("(?i)\\b(rank|extent|lease|proc|actor)s?\\b");
   }
 
   @Test
-  @DisplayName("the README links to every page")
+  @DisplayName("the index links to every page")
   void index() {
-    List<Path> linked = found(PAGE, read(README)).stream().map(Path::of).toList();
-    assertThat(pageFiles()).filteredOn(page -> page.startsWith("docs")).isSubsetOf(linked);
+    List<Path> linked = found(LINK, read(INDEX)).stream().map(INDEX::resolveSibling).toList();
+    assertThat(pageFiles())
+        .filteredOn(page -> page.startsWith("docs") && !page.equals(INDEX))
+        .isSubsetOf(linked);
   }
 
   @ParameterizedTest(name = "{0}")
   @CsvSource({
-    "rolling update, rolling-updates",
-    "rollback, rolling-updates",
-    "failover, high-availability",
-    "quorum, high-availability",
-    "high availability, high-availability",
-    "graceful, graceful-shutdown",
-    "backpressure, messaging",
-    "mutual TLS, security",
-    "cluster singleton, supervision"
+    "rolling update, hosts/rolling-updates",
+    "rollback, hosts/rolling-updates",
+    "failover, hosts/high-availability",
+    "quorum, hosts/high-availability",
+    "high availability, hosts/high-availability",
+    "graceful, services/graceful-shutdown",
+    "backpressure, application/messaging",
+    "mutual TLS, hosts/security",
+    "cluster singleton, hosts/actors"
   })
-  @DisplayName("the README links each standard term to its page")
+  @DisplayName("the index links each standard term to its page")
   void terms(String term, String name) {
-    String page = "docs/" + name + ".md";
-    assertThat(read(README).lines())
+    String page = name + ".md";
+    assertThat(read(INDEX).lines())
         .anySatisfy(
             row -> assertThat(row).startsWith("|").contains(page).containsIgnoringCase(term));
-    assertThat(read(Path.of(page))).containsIgnoringCase(term);
+    assertThat(read(INDEX.resolveSibling(page))).containsIgnoringCase(term);
   }
 
   @Test
@@ -151,7 +153,7 @@ class ReadmeTest {
     Pattern declaration = Pattern.compile("(?:class|interface|record|enum) ([A-Z]\\w+)");
     Set<String> declared = new TreeSet<>();
     sources(Path.of("src")).forEach(source -> declared.addAll(found(declaration, source)));
-    assertThat(found(TYPE, read(Path.of("docs", "architecture.md"))))
+    assertThat(found(TYPE, read(Path.of("docs/internals/architecture.md"))))
         .isNotEmpty()
         .filteredOn(type -> !declared.contains(type))
         .isEmpty();

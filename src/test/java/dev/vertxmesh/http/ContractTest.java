@@ -280,11 +280,11 @@ final class ContractTest {
   }
 
   @Test
-  @DisplayName("docs/http-api.md uses only routes and parameters that exist")
+  @DisplayName("docs/reference/http-api.md uses only routes and parameters that exist")
   void page() throws IOException {
     Matcher asked =
         Pattern.compile("http://127.0.0.1:7080(/api[^\\s'?]+)(?:\\?([^\\s']+))?")
-            .matcher(Files.readString(Path.of("docs/http-api.md")));
+            .matcher(Files.readString(Path.of("docs/reference/http-api.md")));
     JsonObject paths = contract.getJsonObject("paths");
     int found = 0;
     while (asked.find()) {

@@ -5,20 +5,23 @@ import java.util.Locale;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
-/** The reference of all metrics as Markdown, {@code docs/metrics.md}, from the declarations. */
+/**
+ * The reference of all metrics as Markdown, {@code docs/reference/metrics.md}, from the
+ * declarations.
+ */
 final class MetricsReference {
 
   private static final String INTRODUCTION =
       """
       # Metrics
 
-      Each host serves `GET /metrics` for Prometheus. A service can also expose [its own metrics](observability.md#metrics-of-an-application).
+      Each host serves `GET /metrics` for Prometheus. A service can also expose [its own metrics](../hosts/observability.md#metrics-of-an-application).
 
       ## Scraping
 
       Scrape all hosts, because each reports only the meshes whose controllers it runs.
 
-      [grafana/vertx-mesh.json](grafana/vertx-mesh.json) is a dashboard for Grafana, and [alerts/vertx-mesh.rules.yml](alerts/vertx-mesh.rules.yml) has alert rules. Both distinguish clusters by the label `cluster`, so give your targets that label:
+      [grafana/vertx-mesh.json](../grafana/vertx-mesh.json) is a dashboard for Grafana, and [alerts/vertx-mesh.rules.yml](../alerts/vertx-mesh.rules.yml) has alert rules. Both distinguish clusters by the label `cluster`, so give your targets that label:
 
       ```yaml
       rule_files: [vertx-mesh.rules.yml]

@@ -10,10 +10,11 @@ import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Test;
 
 class MetricsReferenceTest {
-  private static final Path REFERENCE = Path.of("docs", "metrics.md");
+  private static final Path REFERENCE = Path.of("docs/reference/metrics.md");
 
   @Test
-  @DisplayName("docs/metrics.md is what the declarations say (-Dgolden.update=true writes it)")
+  @DisplayName(
+      "docs/reference/metrics.md is what the declarations say (-Dgolden.update=true writes it)")
   void golden() throws IOException {
     if (Boolean.getBoolean("golden.update")) {
       Files.writeString(REFERENCE, MetricsReference.markdown());

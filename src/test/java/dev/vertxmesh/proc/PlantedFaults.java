@@ -44,8 +44,8 @@ final class PlantedFaults {
   private static final String UNNOTICED = "still running after the fault";
 
   enum Outcome {
-    FAILS("the actor fails"),
-    TIMES_OUT("the actor times out"),
+    FAILS("the verticle fails"),
+    TIMES_OUT("the verticle times out"),
     WARNING("a `STALLED` event with the stack"),
     UNDETECTED("not detected");
 
@@ -187,12 +187,12 @@ final class PlantedFaults {
                               child -> child.setTimer(1, at::hang))))
               .only(Threading.EVENT_LOOP),
           row(
-                  "a handler of a worker actor exceeds its time limit",
+                  "a handler of a worker verticle exceeds its time limit",
                   Outcome.TIMES_OUT,
                   new Fault("blocked worker", at -> at.consumer().handler(at::hang)))
               .only(Threading.WORKER),
           row(
-                  "a handler blocks its virtual thread, other than in `await()`, and the actor has no time limit",
+                  "a handler blocks its virtual thread, other than in `await()`, and the verticle has no time limit",
                   Outcome.WARNING,
                   new Fault("blocked virtual thread", at -> at.consumer().handler(at::hang)))
               .only(Threading.VIRTUAL_THREAD),

@@ -81,7 +81,7 @@ class PlantedFaultsTest {
   @DisplayName("The manual's table of detected faults matches the tested faults")
   void manual() throws IOException {
     List<String> documented =
-        Files.readAllLines(Path.of("docs/supervision.md")).stream()
+        Files.readAllLines(Path.of("docs/application/supervision.md")).stream()
             .dropWhile(line -> !line.equals("| fault | outcome |"))
             .skip(2)
             .takeWhile(line -> line.startsWith("|"))

@@ -30,11 +30,12 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
-@DisplayName("docs/event-bus.md and docs/agent-messages.md say what the code does")
+@DisplayName(
+    "docs/reference/event-bus.md and docs/internals/agent-messages.md say what the code does")
 class EventBusDocTest {
 
-  private static final String CONTRACT = "docs/event-bus.md";
-  private static final String INTERNAL = "docs/agent-messages.md";
+  private static final String CONTRACT = "docs/reference/event-bus.md";
+  private static final String INTERNAL = "docs/internals/agent-messages.md";
   private static final int WIDTH = 140;
   private static final Set<String> OF_USERS = Set.of("config", "settings", "value");
 
@@ -72,7 +73,7 @@ class EventBusDocTest {
     assertThat(MessageExamples.all())
         .map(MessageExamples.Example::name)
         .filteredOn(name -> !shown.contains(name))
-        .filteredOn(name -> !text.contains("](messages/" + name + ".json)"))
+        .filteredOn(name -> !text.contains("](../messages/" + name + ".json)"))
         .isEmpty();
   }
 

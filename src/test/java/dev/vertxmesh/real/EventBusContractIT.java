@@ -16,7 +16,7 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Test;
 
-@DisplayName("docs/event-bus.md, exercised by a node that uses only JSON")
+@DisplayName("docs/reference/event-bus.md, exercised by a node that uses only JSON")
 class EventBusContractIT {
 
   private static PlainNode node;

@@ -39,7 +39,7 @@ class HowToIT {
   @Test
   void gettingStartedPrintsTheRollbackThatTheReadmeShows() {
     try (Terminal terminal = new Terminal(folder)) {
-      terminal.run(MarkdownPage.of("docs/getting-started.md").blocks());
+      terminal.run(MarkdownPage.of("docs/services/getting-started.md").blocks());
       assertThat(readme.blocks("text")).isNotEmpty().allSatisfy(terminal::assertHasShown);
     }
   }
@@ -47,7 +47,7 @@ class HowToIT {
   @Test
   void javaTutorial() {
     try (Terminal terminal = new Terminal(folder)) {
-      terminal.run(MarkdownPage.of("docs/java-tutorial.md").blocks());
+      terminal.run(MarkdownPage.of("docs/hosts/tutorial.md").blocks());
     }
   }
 

@@ -136,11 +136,11 @@ final class RoutesIT {
   }
 
   @Test
-  @DisplayName("the commands of docs/http-api.md do what the page says")
+  @DisplayName("the commands of docs/reference/http-api.md do what the page says")
   void documented() throws Exception {
     spawn("scores");
     int commands = 0;
-    for (Block block : MarkdownPage.of("docs/http-api.md").blocks("shell")) {
+    for (Block block : MarkdownPage.of("docs/reference/http-api.md").blocks("shell")) {
       for (String command : block.text().replace("\\\n", " ").lines().toList()) {
         run(command);
         commands++;

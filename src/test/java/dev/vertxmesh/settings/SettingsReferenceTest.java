@@ -16,7 +16,7 @@ import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Test;
 
 class SettingsReferenceTest {
-  private static final Path REFERENCE = Path.of("docs", "settings.md");
+  private static final Path REFERENCE = Path.of("docs/reference/settings.md");
 
   private static final Path DECLARATIONS =
       Path.of("src/main/java/dev/vertxmesh/settings/MeshSettings.java");
@@ -27,13 +27,13 @@ class SettingsReferenceTest {
       """
       # Settings
 
-      Settings configure a host or another node of the cluster. The options of a service, such as its replicas and its heap, are [given at its deployment](deploying-services.md#options) instead.
+      Settings configure a host or another node of the cluster. The options of a service, such as its replicas and its heap, are [given at its deployment](../services/deploying-services.md#options) instead.
 
       A host on one machine needs no setting. Write those that you change into a `.properties` file, and start the host with `mesh up --config FILE`. `mesh config` shows the value of each setting and where it came from. [Sources and syntax](#sources-and-syntax) describes the other ways to set them.
 
       ## The ten settings that are changed most
 
-      These turn a host on a laptop into a [production setup](production-setup.md).
+      These turn a host on a laptop into a [production setup](../hosts/production-setup.md).
 
       | setting | default (values) | meaning | when to set it |
       | --- | --- | --- | --- |
@@ -46,12 +46,12 @@ class SettingsReferenceTest {
       mesh.cluster.config: For several machines, name a copy of `cluster-config/lan.xml`. Without it, the cluster listens on loopback and is limited to this machine.
       mesh.cluster.members: List the addresses of all hosts. Without it, those in the cluster configuration apply. If you list only one, no node can join while that one is down.
       mesh.cluster.interface: Give this machine's address in the cluster's network, or a pattern such as `10.0.0.*`. Without it, the cluster configuration decides. Any address other than loopback requires keys.
-      mesh.cluster.keys: For several machines, name the [key file](security.md#keys) that all nodes share. Without it, `~/.config/mesh/keys.p12` is used. A cluster on loopback needs no keys.
-      mesh.quorum.initial-hosts: Raise it for several machines; see [hosts with empty state directories](high-availability.md#hosts-with-empty-state-directories).
+      mesh.cluster.keys: For several machines, name the [key file](../hosts/security.md#keys) that all nodes share. Without it, `~/.config/mesh/keys.p12` is used. A cluster on loopback needs no keys.
+      mesh.quorum.initial-hosts: Raise it for several machines; see [hosts with empty state directories](../hosts/high-availability.md#hosts-with-empty-state-directories).
       mesh.host.jar-limit: Set it, for example to `500MB`, to allow `mesh deploy` in a cluster of several machines, or raise it for a larger jar. Without it, the limit is 500MB on a loopback cluster, and other clusters accept no jars. A host keeps the ten most recently used jars on its disk.
       mesh.spawn.allow: Name your own packages, such as `com.example.`, to run verticles in a cluster of several machines. Without it, a loopback cluster allows every verticle, and other clusters allow none. A short prefix allows nearly everything. Once it is set, it also applies to the main class of a standalone service.
-      mesh.host.webhook: Set it to be [notified](observability.md#notifications) of deployments, rollbacks, crash loops and lost hosts. Give all hosts the same URL.
-      mesh.admin.interface: Set it so that other machines can reach the metrics and the health checks. For the dashboard and the rest of the API, they also need [TLS and the token](security.md#http-api).
+      mesh.host.webhook: Set it to be [notified](../hosts/observability.md#notifications) of deployments, rollbacks, crash loops and lost hosts. Give all hosts the same URL.
+      mesh.admin.interface: Set it so that other machines can reach the metrics and the health checks. For the dashboard and the rest of the API, they also need [TLS and the token](../hosts/security.md#http-api).
       """;
 
   private static final String SYNTAX =
@@ -76,7 +76,8 @@ class SettingsReferenceTest {
       """;
 
   @Test
-  @DisplayName("docs/settings.md is what the declarations say (-Dgolden.update=true writes it)")
+  @DisplayName(
+      "docs/reference/settings.md is what the declarations say (-Dgolden.update=true writes it)")
   void golden() throws IOException {
     if (Boolean.getBoolean("golden.update")) {
       Files.writeString(REFERENCE, markdown());
