@@ -18,6 +18,7 @@ import dev.vertxmesh.registry.Membership.Registration;
 import dev.vertxmesh.registry.MeshRecord;
 import dev.vertxmesh.registry.Quorum;
 import dev.vertxmesh.registry.Registry;
+import dev.vertxmesh.registry.TokenCeiling;
 import dev.vertxmesh.runtime.PeriodicTask.Ticker;
 import dev.vertxmesh.runtime.QuorumFence;
 import dev.vertxmesh.runtime.Scheduler;
@@ -389,6 +390,16 @@ public final class NodeQuorum implements Quorum, Shareable {
   public boolean mayStillControl(String node) {
     // On one machine, a node that no voter list has named ran before the last reboot.
     return rule().mayStillControl(node) && (rule().fencesItself(node) || !isLoopback());
+  }
+
+  @Override
+  public Optional<TokenCeiling> tokenCeiling() {
+    return rule().tokenCeiling();
+  }
+
+  @Override
+  public boolean isStandby() {
+    return rule().isStandby();
   }
 
   @Override

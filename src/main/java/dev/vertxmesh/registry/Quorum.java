@@ -146,6 +146,19 @@ public interface Quorum {
     return false;
   }
 
+  /** The source of fencing tokens; empty without an arbiter. */
+  default Optional<TokenCeiling> tokenCeiling() {
+    return Optional.empty();
+  }
+
+  /**
+   * Whether an arbiter has given the application to JVMs that this one cannot reach. Asks then fail
+   * at once, with the {@link #reason}. Cheap, and safe from any thread.
+   */
+  default boolean isStandby() {
+    return false;
+  }
+
   /** Refreshes the quorum state from the current membership. */
   Future<?> review();
 
