@@ -9,9 +9,13 @@ import dev.vertxmesh.protocol.ControllerMessages.MeshQuery;
 import dev.vertxmesh.protocol.ControllerMessages.RestartRanks;
 import dev.vertxmesh.protocol.ControllerMessages.StopMesh;
 import dev.vertxmesh.protocol.MeshState;
+import dev.vertxmesh.settings.MeshSettings;
+import dev.vertxmesh.settings.Settings;
+import dev.vertxmesh.settings.SettingsLayer;
 import dev.vertxmesh.simulation.Violation.Invariant;
 import io.vertx.core.Future;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.IntSummaryStatistics;
 import java.util.List;
@@ -29,18 +33,43 @@ final class Application {
   static final String BILLING = "billing";
   static final String FEEDS = "feeds";
 
+  private static final Instant BEGINNING = Instant.parse("2026-03-01T00:00:00Z");
   private static final Duration DEADLINE = Duration.ofSeconds(30);
 
   final World world;
   final ApplicationCheck check;
 
+  /** The names of its singleton and of its spread verticles. */
+  final String billing;
+
+  final String feeds;
+
+  final List<Workload> workloads = new ArrayList<>();
+
+  /** The applications with which it shares its voters, including itself. */
+  final List<Application> electorate = new ArrayList<>(List.of(this));
+
   /** The nodes that exist. */
   final Set<String> nodes = new TreeSet<>();
 
   /** What the JVMs that start from now on offer. */
-  final Map<String, Integer> version = new TreeMap<>(Map.of(BILLING, 1, FEEDS, 12));
+  final Map<String, Integer> version = new TreeMap<>();
+
+  /** What {@code MeshOptions.application} sets; empty for an unnamed one. */
+  String name = "";
 
   boolean hasNodeList = true;
+
+  /**
+   * Whether a host name has a suffix for its run, as it has without a list or a configured name.
+   */
+  boolean namesEachRun;
+
+  /**
+   * By how much the wall clocks may differ. If absent, all clocks show the time of the timeline.
+   */
+  Optional<Duration> clockSkew = Optional.empty();
+
   Restart restartPolicy = Restart.always().forever();
 
   /** False plants a fault in the JVMs that start from now on. */
@@ -48,7 +77,18 @@ final class Application {
 
   private final List<ApplicationJvm> jvms = new ArrayList<>();
 
+  private final String prefix;
+
   Application(World world) {
+    this(world, "");
+  }
+
+  /** The names of its nodes and meshes begin with {@code prefix}. */
+  Application(World world, String prefix) {
+    this.prefix = prefix;
+    this.billing = prefix + BILLING;
+    this.feeds = prefix + FEEDS;
+    version.putAll(Map.of(billing, 1, feeds, 12));
     this.world = world;
     this.check = new ApplicationCheck(world, this);
   }
@@ -57,6 +97,28 @@ final class Application {
     return hasNodeList
         ? Optional.of(() -> Future.succeededFuture(Set.copyOf(nodes)))
         : Optional.empty();
+  }
+
+  Settings settings() {
+    return name.isEmpty()
+        ? world.settings
+        : world.settings.with(
+            SettingsLayer.commandLine(Map.of(MeshSettings.APPLICATION.name(), name)));
+  }
+
+  void setClocks(Jvm jvm) {
+    if (clockSkew.isPresent()) {
+      jvm.monotonicOrigin = world.timeline.random.nextLong(Duration.ofDays(400).toMillis());
+      setWallClock(jvm);
+    }
+  }
+
+  void setWallClock(Jvm jvm) {
+    Duration ahead = world.timeline.between(0, clockSkew.orElseThrow().toMillis());
+    jvm.wallOrigin = BEGINNING.plus(ahead).toEpochMilli();
+    if (!ahead.isZero()) {
+      world.history.step("the clock of " + jvm + " is ahead by " + ahead);
+    }
   }
 
   /** The JVMs that are up, oldest first. */
@@ -82,15 +144,14 @@ final class Application {
   }
 
   String nextName() {
-    return "pod" + jvms.size();
+    return prefix + "pod" + jvms.size();
   }
 
-  ApplicationJvm launch(String name) {
-    String node = name + "-" + jvms.size();
+  ApplicationJvm launch(String pod) {
+    String node = pod + "-" + jvms.size();
     world.history.step("start " + node + " with " + version);
-    nodes.add(name);
-
-    ApplicationJvm jvm = new ApplicationJvm(this, name, node, version);
+    nodes.add(pod);
+    ApplicationJvm jvm = new ApplicationJvm(this, pod, node, version);
     jvms.add(jvm);
     return jvm;
   }
@@ -110,13 +171,31 @@ final class Application {
 
   void delete(ApplicationJvm jvm) {
     jvm.kill();
-    nodes.remove(jvm.name);
+    nodes.remove(jvm.pod);
+  }
+
+  /** Kills the JVM, and starts the next one on its node, as Kubernetes restarts a container. */
+  ApplicationJvm restartAtOnce(ApplicationJvm jvm) {
+    jvm.kill();
+    return launch(jvm.pod);
+  }
+
+  /** Lets the next JVMs offer another count, and perhaps another singleton. */
+  void changeVersion(Dice dice) {
+    version.put(feeds, dice.pick(List.of(2, 5, 9)));
+    version.compute(prefix + "extra", (mesh, before) -> dice.chance(0.3) ? 1 : null);
+  }
+
+  /** Lets the workloads take a step, and a little time pass. */
+  void pause(Dice dice) {
+    workloads.forEach(workload -> workload.step(dice));
+    world.run(dice.between(0, dice.pick(List.of(20, 300, 4_000))));
   }
 
   void powerOff(ApplicationJvm jvm) {
     world.history.step(jvm + " loses power");
     jvm.jvm.exit();
-    nodes.remove(jvm.name);
+    nodes.remove(jvm.pod);
   }
 
   /**

@@ -73,7 +73,8 @@ final class ApplicationCheck {
   /** An instance never resumes its work, so comparing at each start covers all times. */
   void onStart(OfferedActor actor) {
     String mesh = actor.spawn.mesh();
-    starts++;
+    boolean isOwn = !isOfAWorkload(mesh);
+    starts += isOwn ? 1 : 0;
 
     if (application.hasNodeList || clusters.size() <= 1) {
       instances(mesh).stream()
@@ -83,10 +84,15 @@ final class ApplicationCheck {
     if (stopped.contains(mesh)) {
       world.fail(Invariant.STAYS_STOPPED, "a stopped mesh starts", actor);
     }
-    if (graceful) {
+    if (graceful && isOwn) {
       checkBudget(actor);
     }
     actors.computeIfAbsent(mesh, first -> new ArrayList<>()).add(actor);
+    application.workloads.forEach(workload -> workload.onChange(actor));
+  }
+
+  private boolean isOfAWorkload(String mesh) {
+    return application.workloads.stream().anyMatch(workload -> workload.owns(mesh));
   }
 
   private void compare(OfferedActor earlier, OfferedActor later) {
@@ -138,7 +144,7 @@ final class ApplicationCheck {
         world.fail(Invariant.GRACEFUL, "a JVM loses quorum", jvm);
       }
     }
-    String mesh = world.timeline.pick(List.of(Application.BILLING, Application.FEEDS));
+    String mesh = world.timeline.pick(List.of(application.billing, application.feeds));
     int ranks = application.up().stream().mapToInt(jvm -> jvm.offers.get(mesh)).min().orElseThrow();
     ask(mesh, world.timeline.random.nextInt(ranks), world.timeline.now());
     world.timeline.after(world.timeline.between(1, 1_000), this::probe);
@@ -174,7 +180,7 @@ final class ApplicationCheck {
             });
   }
 
-  private boolean isAnswered(FindRanks query, FoundRanks found) {
+  boolean isAnswered(FindRanks query, FoundRanks found) {
     return found.running().stream()
         .anyMatch(
             at ->
@@ -225,7 +231,8 @@ final class ApplicationCheck {
   }
 
   boolean isOneCluster() {
-    List<ApplicationJvm> up = application.up();
+    List<ApplicationJvm> up =
+        application.electorate.stream().flatMap(one -> one.up().stream()).toList();
     return up.stream()
         .allMatch(
             jvm ->
@@ -239,7 +246,8 @@ final class ApplicationCheck {
     return Stream.concat(
             actors.keySet().stream(),
             application.up().stream().flatMap(jvm -> jvm.offers.keySet().stream()))
-        .distinct();
+        .distinct()
+        .filter(mesh -> !isOfAWorkload(mesh));
   }
 
   private Stream<ApplicationJvm> offering(String mesh) {

@@ -21,6 +21,7 @@ import dev.vertxmesh.runtime.AgentMetrics;
 import dev.vertxmesh.runtime.QuorumFence;
 import dev.vertxmesh.runtime.Scheduler;
 import dev.vertxmesh.settings.MeshSettings;
+import dev.vertxmesh.settings.Settings;
 import dev.vertxmesh.storage.MeshStore;
 import io.vertx.core.Future;
 import java.time.Duration;
@@ -36,7 +37,15 @@ import java.util.TreeMap;
 final class ApplicationJvm implements SimulatedControllers.Environment {
 
   final World world;
+  final Application application;
+
+  /** The name of its node, which a restarted container keeps. */
+  final String pod;
+
+  /** The name of its host. */
   final String name;
+
+  final Settings settings;
   final Jvm jvm;
   final Member member;
   final FakeOfferAgent agent;
@@ -53,7 +62,6 @@ final class ApplicationJvm implements SimulatedControllers.Environment {
   /** How long after their start its verticles throw. */
   Optional<Duration> failsAfter = Optional.empty();
 
-  private final Application application;
   private final QuorumFence fence;
   private final RegistryClient registry;
   private final NodeQuorum quorum;
@@ -65,13 +73,16 @@ final class ApplicationJvm implements SimulatedControllers.Environment {
   private boolean leaving;
 
   /** Starts the JVM, which offers its meshes in turn. */
-  ApplicationJvm(Application application, String name, String node, Map<String, Integer> offers) {
+  ApplicationJvm(Application application, String pod, String node, Map<String, Integer> offers) {
     this.application = application;
     this.world = application.world;
-    this.name = name;
+    this.settings = application.settings();
+    this.pod = pod;
+    this.name = application.namesEachRun ? pod + "." + node : pod;
     this.offers = new TreeMap<>(offers);
     this.jvm = new Jvm(world.timeline, node);
-    this.member = new Member(node, world.machine(name), jvm);
+    application.setClocks(jvm);
+    this.member = new Member(node, world.machine(pod), jvm);
     this.fence = new QuorumFence(jvm);
     this.registry = new RegistryClient(world.timeline, world.cluster, member, this::store);
     this.quorum =
@@ -94,9 +105,9 @@ final class ApplicationJvm implements SimulatedControllers.Environment {
                 registry.meshes(),
                 registry.controllerMap(),
                 registry::reserveEpoch),
-            world.settings,
+            settings,
             name);
-    this.controllers = new SimulatedControllers(this, world.settings, true);
+    this.controllers = new SimulatedControllers(this, settings, true);
     this.agent =
         new FakeOfferAgent(
             this,
@@ -109,8 +120,8 @@ final class ApplicationJvm implements SimulatedControllers.Environment {
             node,
             Addresses.host(name),
             0,
-            world.timeline.instant(),
-            name,
+            jvm.instant(),
+            pod,
             0,
             "",
             HostRecord.PROTOCOL,
@@ -131,7 +142,7 @@ final class ApplicationJvm implements SimulatedControllers.Environment {
                 SavedMesh::desiredOf),
             record,
             node,
-            world.settings);
+            settings);
     this.endpoint = host.serve(transport(0).endpoint(record.address(), Long.MAX_VALUE));
     agent.offered.addAll(offers.keySet());
     world.cluster.join(member);
@@ -144,9 +155,9 @@ final class ApplicationJvm implements SimulatedControllers.Environment {
         Voter.diskless(
             name,
             member.localNode(),
-            name,
-            world.settings.get(MeshSettings.QUORUM_TIMEOUT),
-            world.timeline.instant());
+            pod,
+            settings.get(MeshSettings.QUORUM_TIMEOUT),
+            jvm.instant());
     Future<Void> done =
         Future.all(agent.endpoint.open(), endpoint.open())
             .compose(
@@ -154,12 +165,15 @@ final class ApplicationJvm implements SimulatedControllers.Environment {
                     jvm.thread.call(
                         () ->
                             quorum.joinAsApplication(
-                                voter, world.settings, application.nodeList(), fence)))
+                                voter, settings, application.nodeList(), fence)))
             .compose(joined -> store.start())
             .compose(stored -> controllers.start())
             .compose(ready -> host.start());
     for (Map.Entry<String, Integer> offer : offers.entrySet()) {
       done = done.compose(previous -> offerWithRetries(offer.getKey(), offer.getValue()));
+    }
+    for (Workload workload : application.workloads) {
+      done = done.compose(previous -> workload.call(this).mapEmpty());
     }
     return done;
   }
@@ -179,8 +193,7 @@ final class ApplicationJvm implements SimulatedControllers.Environment {
 
   Future<Void> withdraw(String mesh) {
     offers.remove(mesh);
-    return jvm.main.call(
-        () -> host.withdraw(mesh, world.settings.get(MeshSettings.CLEANUP_TIMEOUT)));
+    return jvm.main.call(() -> host.withdraw(mesh, settings.get(MeshSettings.CLEANUP_TIMEOUT)));
   }
 
   /** Spawns a singleton, as a JVM does that has not found it. */
@@ -230,7 +243,7 @@ final class ApplicationJvm implements SimulatedControllers.Environment {
         any ->
             jvm.main.call(
                 () ->
-                    host.leave(world.settings.get(MeshSettings.CLEANUP_TIMEOUT))
+                    host.leave(settings.get(MeshSettings.CLEANUP_TIMEOUT))
                         .transform(moved -> agent.close())
                         .transform(stopped -> host.stop())
                         .transform(stopped -> controllers.leave())

@@ -45,13 +45,21 @@ final class Batch {
 
   /**
    * Runs a range of seeds, which {@code simulation.first} and {@code simulation.seeds} override.
+   * {@code simulation.kinds} selects among those of applications.
    */
   static Batch range(long defaultFirst, long defaultCount) {
     long first = Long.getLong("simulation.first", defaultFirst);
     long count = Long.getLong("simulation.seeds", defaultCount);
     System.out.printf("Running -Dsimulation.first=%s -Dsimulation.seeds=%s%n", first, count);
-    Batch batch = of(LongStream.range(first, first + count).toArray());
-    System.out.println("What the checks have judged in " + count + " seeds:\n" + batch.coverage);
+    String kinds = System.getProperty("simulation.kinds", ".*");
+    Batch batch =
+        of(
+            LongStream.range(first, first + count)
+                .filter(seed -> seed >= 0 || ApplicationRuns.Kind.of(seed).name().matches(kinds))
+                .toArray());
+    System.out.println(
+        "What the checks have judged in " + batch.seeds + " seeds:\n" + batch.coverage);
+    System.out.println(batch.report());
     return batch;
   }
 

@@ -95,6 +95,19 @@ final class Cluster {
     return member.isUpToDate();
   }
 
+  /** Whether no fault hinders the members of {@code side} among themselves. */
+  boolean isSound(Side side) {
+    return failureRate == 0
+        && network.noise.equals(Network.Noise.NONE)
+        && side.members.stream()
+            .allMatch(
+                one ->
+                    reachesItsSide(one)
+                        && !one.jvm.isBlocked()
+                        && side.members.stream()
+                            .allMatch(other -> network.passesMessages(one.machine, other.machine)));
+  }
+
   private boolean isLinked(Member one, Member other) {
     return network.passesMembers(one.machine, other.machine)
         && network.passesMembers(other.machine, one.machine);

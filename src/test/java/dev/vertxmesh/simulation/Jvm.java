@@ -5,6 +5,7 @@ import dev.vertxmesh.runtime.PeriodicTask;
 import dev.vertxmesh.runtime.Scheduler;
 import io.vertx.core.eventbus.ReplyException;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -32,6 +33,12 @@ final class Jvm implements Scheduler {
   /** When its latest message arrives; a connection keeps the order of messages. */
   long lastArrival;
 
+  /** What its monotonic clock shows when the timeline begins, in milliseconds. */
+  long monotonicOrigin;
+
+  /** What its wall clock shows when the timeline begins. A change is a step of that clock. */
+  long wallOrigin;
+
   private record Timer(Context owner, Timeline.Task task) {}
 
   Jvm(Timeline timeline, String name) {
@@ -52,6 +59,10 @@ final class Jvm implements Scheduler {
 
   boolean isResponsive() {
     return alive && timeline.now() >= frozenUntil;
+  }
+
+  boolean isBlocked() {
+    return blockers > 0;
   }
 
   /** When its latest freeze is over, or was. */
@@ -116,12 +127,16 @@ final class Jvm implements Scheduler {
 
   @Override
   public Duration now() {
-    return Duration.ofMillis(timeline.now());
+    return Duration.ofMillis(monotonicOrigin + timeline.now());
   }
 
   @Override
   public long epochMillis() {
-    return timeline.now();
+    return wallOrigin + timeline.now();
+  }
+
+  Instant instant() {
+    return Instant.ofEpochMilli(epochMillis());
   }
 
   @Override

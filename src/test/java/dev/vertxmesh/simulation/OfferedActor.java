@@ -140,7 +140,7 @@ final class OfferedActor {
               new Subject(Subject.Kind.ACTOR, spawn.mesh() + "[" + rank + "]"),
               last,
               cause,
-              timeline.instant()));
+              owner.jvm.instant()));
       enter(last);
     }
   }
@@ -149,6 +149,7 @@ final class OfferedActor {
     status = next;
     owner.world.history.detail(() -> this + " " + next.text());
     onChange.run();
+    owner.application.workloads.forEach(workload -> workload.onChange(this));
   }
 
   @Override

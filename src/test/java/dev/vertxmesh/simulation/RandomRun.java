@@ -20,7 +20,7 @@ import java.util.function.Supplier;
  * One seed: a random setup, random commands and faults, a recovery, convergence, and a last
  * failover. Of twenty seeds, eleven command meshes, six deploy a service, two reuse a stopped name,
  * and one has owned meshes. In four of the eleven the actors are slow, and in two of those the mesh
- * is a singleton. A negative seed is an {@link ApplicationRun}.
+ * is a singleton. A negative seed is one of the {@link ApplicationRuns}.
  */
 final class RandomRun {
 
@@ -46,7 +46,7 @@ final class RandomRun {
   Optional<Violation> run() {
     try {
       if (seed < 0) {
-        new ApplicationRun(world).run();
+        new ApplicationRuns(world, seed).run();
         return Optional.empty();
       }
       switch (Math.floorMod(seed, 10)) {
@@ -64,6 +64,8 @@ final class RandomRun {
       return Optional.empty();
     } catch (Violation violation) {
       return Optional.of(violation);
+    } catch (RuntimeException thrown) {
+      return Optional.of(Violation.escaped(thrown));
     }
   }
 

@@ -20,6 +20,7 @@ import io.vertx.core.Promise;
 import java.time.Duration;
 import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Map.Entry;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.BiConsumer;
@@ -124,13 +125,15 @@ final class RegistryClient implements MeshRegistry {
   }
 
   Future<?> reserveEpoch(long used) {
-    member.side.reserveEpoch(used);
+    if (used >= member.jvm.epochMillis()) {
+      member.side.reserveEpoch(used);
+    }
     return Future.succeededFuture();
   }
 
   @Override
   public Future<Long> nextEpoch() {
-    return callAll(side -> side.nextEpoch(timeline.now()));
+    return callAll(side -> side.nextEpoch(member.jvm.epochMillis()));
   }
 
   @Override

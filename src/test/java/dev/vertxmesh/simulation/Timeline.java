@@ -3,20 +3,16 @@ package dev.vertxmesh.simulation;
 import dev.vertxmesh.simulation.Violation.Invariant;
 import java.time.Duration;
 import java.time.Instant;
-import java.util.List;
 import java.util.Optional;
 import java.util.PriorityQueue;
-import java.util.SplittableRandom;
 import java.util.function.BooleanSupplier;
 
 /** The one queue of a simulation, with its virtual clock in milliseconds and its randomness. */
-final class Timeline {
+final class Timeline extends Dice {
 
   private static final int MOST_TASKS_PER_INSTANT = 100_000;
 
   private static final long NEAR_MILLIS = 10;
-
-  final SplittableRandom random;
 
   /** Timers are many, so they have a queue apart from the messages. */
   private final PriorityQueue<Task> distant = new PriorityQueue<>();
@@ -54,7 +50,7 @@ final class Timeline {
   }
 
   Timeline(long seed) {
-    this.random = new SplittableRandom(seed);
+    super(seed);
   }
 
   long now() {
@@ -68,18 +64,6 @@ final class Timeline {
   /** The context of the task that is running. */
   Context current() {
     return current;
-  }
-
-  boolean chance(double probability) {
-    return probability > 0 && random.nextDouble() < probability;
-  }
-
-  <T> T pick(List<T> choices) {
-    return choices.get(random.nextInt(choices.size()));
-  }
-
-  Duration between(long leastMillis, long mostMillis) {
-    return Duration.ofMillis(random.nextLong(leastMillis, mostMillis + 1));
   }
 
   Task schedule(Context context, long delayMillis, Runnable work) {

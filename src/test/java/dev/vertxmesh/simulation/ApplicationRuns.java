@@ -1,0 +1,143 @@
+package dev.vertxmesh.simulation;
+
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.Function;
+import java.util.stream.Stream;
+
+/**
+ * The random runs of applications, which have the negative seeds. The remainder of a seed chooses
+ * its {@link Kind}. Its steps come from dice of their own, so that a change in the product's
+ * messages does not turn it into another run.
+ */
+final class ApplicationRuns {
+  /** Each is added to a quarter of the runs. Append new ones. */
+  private static final List<Function<Application, Workload>> WORKLOADS = List.of();
+
+  private static final boolean ALL = Boolean.getBoolean("simulation.all");
+
+  enum Kind {
+    /** One application on one clock. Its steps share their dice with the network. */
+    PLAIN,
+    PLATFORM,
+    CRASH_LOOP,
+    NEIGHBOURS,
+    ARBITER,
+    ARBITER_ROLLOUT;
+
+    static Kind of(long seed) {
+      return switch (Math.floorMod(-seed, 20)) {
+        case 7, 8, 12, 13, 14 -> PLAIN;
+        case 1, 2, 11 -> PLATFORM;
+        case 3, 4 -> CRASH_LOOP;
+        case 5, 15 -> NEIGHBOURS;
+        case 0, 10 -> ARBITER_ROLLOUT;
+        default -> ARBITER;
+      };
+    }
+  }
+
+  private final World world;
+  private final Kind kind;
+  private final Dice dice;
+  private final Application application;
+  private final ApplicationFaults faults;
+
+  ApplicationRuns(World world, long seed) {
+    this.world = world;
+    this.kind = Kind.of(seed);
+    this.dice = kind == Kind.PLAIN ? world.timeline : new Dice(~seed);
+    this.application = new Application(world);
+    this.faults = new ApplicationFaults(application, dice);
+  }
+
+  void run() {
+    application.hasNodeList = dice.chance(0.7) || kind == Kind.NEIGHBOURS;
+    world.history.step(
+        kind + (application.hasNodeList ? ", with" : ", without") + " a list of nodes");
+    application.changeVersion(dice);
+    if (dice.chance(0.15)) {
+      world.startApplication();
+    } else if (dice.chance(0.1)) {
+      world.start("host");
+    }
+    if (kind == Kind.PLAIN) {
+      runAlone(0.4, faults::changeOrFault);
+      return;
+    }
+    application.namesEachRun = dice.chance(0.7) && !application.hasNodeList;
+    application.clockSkew =
+        Optional.of(Duration.ofSeconds(ALL ? dice.pick(List.of(0, 2, 3_600)) : 0));
+    Dice forWorkloads = new Dice(dice.random.nextLong());
+    WORKLOADS.stream()
+        .filter(any -> forWorkloads.chance(0.25))
+        .forEach(workload -> application.workloads.add(workload.apply(application)));
+    AskCheck asks = new AskCheck(application);
+    if (!ALL) {
+      runAlone(0.4, faults::changeOrFault);
+      application.workloads.forEach(Workload::awaitConvergence);
+      return;
+    }
+    asks.start();
+    switch (kind) {
+      case CRASH_LOOP -> {
+        CrashLoops loops = new CrashLoops(application, dice);
+        either(0.5, loops::crashNewcomer, loops::crashInTurn);
+      }
+      case NEIGHBOURS -> runBesideNeighbour();
+      default ->
+          runAlone(0.2, () -> either(0.4, faults::faultOfThePlatform, faults::changeOrFault));
+    }
+    asks.askFromAll();
+    application.workloads.forEach(Workload::awaitConvergence);
+  }
+
+  private void either(double chance, Runnable one, Runnable other) {
+    (dice.chance(chance) ? one : other).run();
+  }
+
+  private void runAlone(double gracefulShare, Runnable step) {
+    either(
+        gracefulShare,
+        new GracefulChanges(application, dice)::run,
+        () -> faults.run(dice.random.nextInt(2, 5), step));
+  }
+
+  /** Two applications share a cluster, and each lists only its own nodes. */
+  private void runBesideNeighbour() {
+    Application other = new Application(world, "other-");
+    other.clockSkew = application.clockSkew;
+    other.changeVersion(dice);
+    application.electorate.add(other);
+    other.electorate.add(application);
+    ApplicationFaults otherFaults = new ApplicationFaults(other, dice);
+    List<Application> both = dice.shuffled(List.of(application, other));
+    Application small = both.get(0);
+    Application large = both.get(1);
+    List<Runnable> starts =
+        List.of(
+            () -> small.start(dice.pick(List.of(1, 1, 2))),
+            () -> large.start(dice.pick(List.of(1, 3, 3, 4))));
+    dice.shuffled(starts).forEach(Runnable::run);
+    both.forEach(one -> one.check.awaitConvergence());
+    for (int steps = dice.random.nextInt(1, 5); steps > 0; steps--) {
+      ApplicationFaults hit = dice.pick(List.of(faults, otherFaults));
+      if (dice.chance(0.35)) {
+        world.faults.partition(
+            Stream.concat(small.up().stream(), Stream.of(dice.pick(large.up())))
+                .map(jvm -> jvm.member.machine)
+                .toList(),
+            Network.Block.DROP,
+            dice.between(20_000, 90_000));
+      } else {
+        either(0.2, hit::faultOfThePlatform, hit::changeOrFault);
+      }
+      hit.pause();
+    }
+    world.run(world.faults.remaining());
+    otherFaults.awaitEnd();
+    faults.recover();
+    otherFaults.recover();
+  }
+}
