@@ -232,6 +232,11 @@ final class MeshClientState implements Destination {
   }
 
   @Override
+  public Optional<String> standby() {
+    return record.outlivesEpochs() ? ApplicationNode.standby(client.vertx()) : Optional.empty();
+  }
+
+  @Override
   public Future<FoundRanks> find(FindRanks query, Duration timeout) {
     Context caller = client.vertx().getOrCreateContext();
     Promise<FoundRanks> answer = Promise.promise();

@@ -96,6 +96,11 @@ public final class ApplicationNode implements Shareable {
     return find(vertx).flatMap(node -> node.host).map(Future::result).flatMap(VotingHost::noQuorum);
   }
 
+  /** Why this JVM is a standby; empty if it is none. */
+  public static Optional<String> standby(Vertx vertx) {
+    return find(vertx).flatMap(node -> node.host).map(Future::result).flatMap(VotingHost::standby);
+  }
+
   // Offers
 
   /** Supervises a verticle, unless it is running already. */

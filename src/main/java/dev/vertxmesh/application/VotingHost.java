@@ -62,6 +62,7 @@ final class VotingHost {
   private final Context context;
   private final Vertx vertx;
   private final Registry registry;
+  private final NodeQuorum quorum;
   private final Settings settings;
   private final FailoverOptions options;
   private final QuorumFence fence = new QuorumFence(Ticker.sinceBootCached());
@@ -81,6 +82,7 @@ final class VotingHost {
     this.context = context;
     this.vertx = context.owner();
     this.registry = Registry.of(vertx);
+    this.quorum = NodeQuorum.of(vertx);
     this.settings = settings;
     this.options = options;
   }
@@ -151,7 +153,7 @@ final class VotingHost {
 
   private Future<Void> startParts() {
     String proc = unique(record.name());
-    NodeQuorum quorum = NodeQuorum.of(vertx);
+
     agent = ProcAgent.of(proc, settings, offers);
     host =
         new ApplicationHost(
@@ -180,7 +182,7 @@ final class VotingHost {
         .map(id -> agentDeployment = id)
         .compose(deployed -> registration.begin())
         .onSuccess(registered -> stopActions.push(registration::deregister))
-        .compose(registered -> join(quorum))
+        .compose(registered -> join())
         .compose(joined -> deploy(MeshSpawnService.forApplication(settings, record.name())))
         .compose(deployed -> host.start())
         .map(
@@ -205,7 +207,7 @@ final class VotingHost {
   /**
    * Starts the vote and the store. The store stops last, so that the remaining voters can copy it.
    */
-  private Future<?> join(NodeQuorum quorum) {
+  private Future<?> join() {
     return NodeQuorum.joinAsApplication(vertx, record.name(), settings, options.nodes(), fence)
         .compose(joined -> deploy(StoreVerticle.inMemory(vertx, settings, record.name(), quorum)))
         .andThen(done -> stopActions.push(quorum::leave));
@@ -237,10 +239,15 @@ final class VotingHost {
 
   /** Why this JVM has no quorum; empty if it has, or has left. Thread-safe. */
   Optional<String> noQuorum() {
-    NodeQuorum quorum = NodeQuorum.of(vertx);
+
     return leaving || quorum.holds()
         ? Optional.empty()
         : Optional.of("no quorum, " + quorum.reason());
+  }
+
+  /** Why this JVM is a standby; empty if it is none. Thread-safe. */
+  Optional<String> standby() {
+    return quorum.isStandby() ? Optional.of(quorum.reason()) : Optional.empty();
   }
 
   Future<List<String>> problems(boolean readiness) {

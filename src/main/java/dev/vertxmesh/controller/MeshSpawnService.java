@@ -12,7 +12,6 @@ import dev.vertxmesh.protocol.Json;
 import dev.vertxmesh.protocol.MeshState;
 import dev.vertxmesh.protocol.ServiceMessages;
 import dev.vertxmesh.registry.ControllerRecord;
-import dev.vertxmesh.registry.Membership;
 import dev.vertxmesh.registry.Membership.MembershipChange;
 import dev.vertxmesh.registry.Membership.Registration;
 import dev.vertxmesh.registry.MeshRecord;
@@ -89,7 +88,7 @@ public final class MeshSpawnService extends VerticleBase {
   public static Future<SpawnedMesh> spawn(
       Vertx vertx, SpawnMesh spec, Settings settings, Optional<Handler<MeshEvent>> owner) {
     return Future.succeededFuture(vertx)
-        .map(VertxNode::new)
+        .map(spec.offerKind().isPresent() ? VertxNode::ofApplication : VertxNode::new)
         .compose(
             node ->
                 requireNoService(node, spec)
@@ -117,17 +116,16 @@ public final class MeshSpawnService extends VerticleBase {
   @Override
   public Future<?> start() {
     Settings settings = given.orElseGet(() -> Settings.ofVerticle(Json.flatten(config())));
-    Membership cluster = Registry.ofCluster(vertx).membership();
+    VertxNode node = application ? VertxNode.ofApplication(vertx) : new VertxNode(vertx);
     OrphanCleaner.of(vertx, settings);
 
-    membership = Optional.of(cluster.watch(this::onMembership));
+    membership = Optional.of(node.registry().membership().watch(this::onMembership));
     if (application) {
-      return startFailover(cluster, settings);
+      return startFailover(node, settings);
     }
     return consumerAt(Addresses.spawn(), settings)
         .open()
-        .compose(
-            open -> host.isEmpty() ? Future.succeededFuture() : startFailover(cluster, settings));
+        .compose(open -> host.isEmpty() ? Future.succeededFuture() : startFailover(node, settings));
   }
 
   private ActionConsumer consumerAt(String address, Settings settings) {
@@ -163,10 +161,10 @@ public final class MeshSpawnService extends VerticleBase {
   }
 
   /** Makes this host take over the controllers of lost or stopping hosts. */
-  private Future<?> startFailover(Membership cluster, Settings settings) {
-    Failover controllers = new Failover(new VertxNode(vertx), settings, application);
+  private Future<?> startFailover(VertxNode node, Settings settings) {
+    Failover controllers = new Failover(node, settings, application);
     failover = Optional.of(controllers);
-    return consumerAt(Addresses.spawn(cluster.localNode()), settings)
+    return consumerAt(Addresses.spawn(node.registry().membership().localNode()), settings)
         .on(Action.TAKE_OVER, MeshQuery.class, controllers::onHandover)
         .open()
         .compose(open -> controllers.start());

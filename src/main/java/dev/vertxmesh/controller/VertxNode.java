@@ -27,6 +27,11 @@ record VertxNode(Vertx vertx, Scheduler scheduler, MeshRegistry registry)
     this(vertx, Scheduler.of(vertx), Registry.ofCluster(vertx));
   }
 
+  /** The node for singletons and spread verticles, which with an arbiter need no cluster. */
+  static VertxNode ofApplication(Vertx vertx) {
+    return new VertxNode(vertx, Scheduler.of(vertx), Registry.of(vertx));
+  }
+
   /** The node for a mesh that runs in this JVM alone, and never waits for another. */
   static VertxNode local(Vertx vertx) {
     return new VertxNode(vertx, Scheduler.of(vertx), Registry.of(vertx).local());

@@ -8,6 +8,7 @@ import io.vertx.core.Future;
 import io.vertx.core.Handler;
 import java.time.Duration;
 import java.util.Map;
+import java.util.Optional;
 import java.util.function.Supplier;
 
 /** A sender's view of the destination mesh. */
@@ -29,6 +30,11 @@ public interface Destination {
 
   /** Subscribes to the events of the mesh; the handler runs on the event loop of the event bus. */
   Future<?> follow(Handler<MeshEvent> handler);
+
+  /** Why this JVM can reach no rank at all, if it is a standby. */
+  default Optional<String> standby() {
+    return Optional.empty();
+  }
 
   /** Reads the size and the procs of the mesh again. */
   Future<?> refresh();

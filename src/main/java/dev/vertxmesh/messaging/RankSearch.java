@@ -11,6 +11,7 @@ import dev.vertxmesh.protocol.Outcome;
 import io.vertx.core.Future;
 import java.time.Duration;
 import java.util.List;
+import java.util.Optional;
 import java.util.function.Predicate;
 
 /**
@@ -78,6 +79,11 @@ final class RankSearch {
         reason.wasReturnedToSender() ? reason.end().map(MeshEvent::incarnation).orElse(0L) : 0;
   }
 
+  /** The outcome of every message while this JVM is a standby. */
+  static Optional<Outcome> refusalOnStandby(Destination mesh) {
+    return mesh.standby().map(why -> Outcome.failed(FailureKind.NO_QUORUM, why));
+  }
+
   Ranks ranks() {
     return ranks;
   }
@@ -110,6 +116,7 @@ final class RankSearch {
 
   void tick(long now) {
     paused = false;
+    refusalOnStandby(mesh).ifPresent(refusal -> settle(refusal.at(ranks), call -> true));
     backlog.expire(now, expired);
     if (now - askedAt > LONG_POLL_WAIT.toNanos()) {
       askAgain();

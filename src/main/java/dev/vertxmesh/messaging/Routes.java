@@ -14,6 +14,7 @@ import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.TreeMap;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.Consumer;
@@ -47,6 +48,11 @@ final class Routes implements ProcLink.Listener, RankSearch.Listener {
 
   @Override
   public void route(Part part) {
+    Optional<Outcome> refusal = RankSearch.refusalOnStandby(mesh);
+    if (refusal.isPresent()) {
+      part.settleAll(refusal.get());
+      return;
+    }
     for (RankSearch search : searches) {
       if (search.ranks().intersects(part.ranks())) {
         search.add(part.split(search.ranks()));

@@ -192,7 +192,7 @@ public final class ProcAgent extends AgentVerticle {
     Options options = new Options(proc, settings, Optional.empty(), Optional.of(offers));
     return new ProcAgent(
         config -> options,
-        offers.needQuorum() ? ProcRegistration::of : ProcRegistration::local,
+        offers.needQuorum() ? ProcRegistration::ofApplication : ProcRegistration::local,
         Ticker.system(),
         Optional.empty());
   }

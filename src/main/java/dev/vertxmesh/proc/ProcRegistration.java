@@ -28,6 +28,11 @@ record ProcRegistration(Optional<Registry> registry, boolean isExposed) {
     return in(Registry.ofCluster(vertx));
   }
 
+  /** A registration for the agent of singletons, which with an arbiter need no cluster. */
+  static ProcRegistration ofApplication(Vertx vertx) {
+    return in(Registry.of(vertx));
+  }
+
   /** A registration for the agent of supervised verticles, which never waits for the cluster. */
   static ProcRegistration local(Vertx vertx) {
     return in(Registry.of(vertx).local());

@@ -72,26 +72,37 @@ public final class InternalMessages {
 
   /**
    * Whether the address belongs to a verticle that this clustered node supervises alone, or to the
-   * agent of such verticles. Those must work while the cluster does not answer.
+   * agent of such verticles, or to any part of a node whose cluster is not Hazelcast. Those must
+   * work while the cluster does not answer.
    */
   public static boolean isSupervisedHere(Vertx vertx, String address) {
     return isLocal(vertx, address)
-        && (Addresses.meshOf(address).isPresent()
+        && (isAlone(vertx)
+            || Addresses.meshOf(address).isPresent()
             || address.startsWith(Addresses.proc(OfferKind.SUPERVISOR_PREFIX)));
   }
 
   private static boolean isLocal(Vertx vertx, String address) {
     ClusterManager cluster = ClusterManagers.of(vertx);
     return cluster != null
-        && OfferKind.isLocalAddress(address, nodeIds(vertx).getOrDefault("", cluster.getNodeId()));
+        && (isAlone(vertx)
+            ? Addresses.isInternal(address)
+            : OfferKind.isLocalAddress(address, cluster.getNodeId()));
   }
 
-  /** Sets the id of a node that does not take it from its cluster manager. */
-  public static void nameNode(Vertx vertx, String node) {
-    nodeIds(vertx).put("", node);
+  /**
+   * Keeps all requests of the mesh within a node that shares no registry. Its standbys may be on
+   * the same event bus, with controllers at the same addresses.
+   */
+  public static void keepLocal(Vertx vertx) {
+    alone(vertx).put("", true);
   }
 
-  private static Map<String, String> nodeIds(Vertx vertx) {
+  private static boolean isAlone(Vertx vertx) {
+    return !alone(vertx).isEmpty();
+  }
+
+  private static Map<String, Boolean> alone(Vertx vertx) {
     return vertx.sharedData().getLocalMap(InternalMessages.class.getName());
   }
 

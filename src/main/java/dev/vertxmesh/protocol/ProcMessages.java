@@ -543,6 +543,11 @@ public final class ProcMessages {
      * the same name.
      */
     public long fencingToken() {
+      return fencingToken(epoch, incarnation);
+    }
+
+    /** The token of an incarnation in a mesh whose epoch is a time in milliseconds. */
+    public static long fencingToken(long epoch, long incarnation) {
       return epoch * 1_000 + incarnation;
     }
 

@@ -39,6 +39,9 @@ interface Backend {
     return true;
   }
 
+  /** Keeps working during the shutdown of the JVM, until {@code first} returns. */
+  default void postponeShutdown(Runnable first) {}
+
   /** Whether it still works. Once it has shut down, it never restarts. */
   default boolean isRunning() {
     return true;

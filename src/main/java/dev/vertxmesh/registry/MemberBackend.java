@@ -3,6 +3,7 @@ package dev.vertxmesh.registry;
 import com.hazelcast.core.HazelcastInstance;
 import com.hazelcast.map.IMap;
 import dev.vertxmesh.platform.ClusterManagers;
+import dev.vertxmesh.platform.HazelcastMembers;
 import io.vertx.core.Future;
 import io.vertx.core.Vertx;
 import java.util.List;
@@ -58,6 +59,11 @@ final class MemberBackend implements Backend {
   @Override
   public Future<Long> nextEpoch(long least) {
     return calls.blocking("next epoch", () -> raiseEpoch(least));
+  }
+
+  @Override
+  public void postponeShutdown(Runnable first) {
+    HazelcastMembers.postponeShutdownHook(instance, first);
   }
 
   private long raiseEpoch(long least) {

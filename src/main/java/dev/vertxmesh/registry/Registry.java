@@ -3,7 +3,6 @@ package dev.vertxmesh.registry;
 import com.hazelcast.core.HazelcastInstance;
 import dev.vertxmesh.platform.ClusterManagers;
 import dev.vertxmesh.platform.Contexts;
-import dev.vertxmesh.platform.HazelcastMembers;
 import dev.vertxmesh.protocol.ErrorCode;
 import dev.vertxmesh.protocol.InternalMessages;
 import dev.vertxmesh.protocol.Json;
@@ -233,7 +232,7 @@ public final class Registry implements MeshRegistry, Shareable {
    * Keeps this member in the cluster during the shutdown of its JVM, until {@code first} returns.
    */
   public void postponeShutdown(Runnable first) {
-    HazelcastMembers.postponeShutdownHook(hazelcast(vertx), first);
+    backend.postponeShutdown(first);
   }
 
   /** Registers a running proc; fails if a newer proc has its id. */

@@ -20,6 +20,7 @@ import dev.vertxmesh.runtime.Scheduler;
 import io.vertx.core.Future;
 import java.time.Duration;
 import java.util.List;
+import java.util.Optional;
 
 /**
  * Runs the reconciler of one mesh, and carries its plans out: it publishes the events, stores the
@@ -46,6 +47,7 @@ public final class PlanRunner {
   private final StepSender steps;
   private final Listener listener;
   private final ControllerContext scope;
+  private final FencingTokens tokens;
   private long timer = Scheduler.NO_TIMER;
   private long timerDue = Plan.NEVER;
   private boolean hadQuorum = true;
@@ -66,6 +68,7 @@ public final class PlanRunner {
     this.steps = steps;
     this.listener = listener;
     this.scope = mesh.scope();
+    this.tokens = new FencingTokens(mesh, loop::run);
   }
 
   /**
@@ -85,7 +88,7 @@ public final class PlanRunner {
     long floor = takeovers * (takeovers + 1) / 2 * CurrentMesh.BLOCK;
     mesh.takeover = new Takeover(unverified, mesh.reserved);
     mesh.assignments = mesh.assignments.after(Math.max(mesh.reserved + skipped, floor));
-    skipUnseenIncarnations();
+    tokens.skipToClock();
     mesh.reserved = mesh.assignments.incarnation() + CurrentMesh.BLOCK;
     // A start that may have been carried out is not sent again: a poll shows its outcome.
     loop.observe(
@@ -100,24 +103,14 @@ public final class PlanRunner {
     loop.start(this::reconcile);
   }
 
-  /**
-   * Raises the incarnation of an offered mesh to its age in milliseconds. Its records are only in
-   * memory, so the JVMs that knew the latest fencing tokens may all be gone.
-   */
-  private void skipUnseenIncarnations() {
-    if (scope.isDirect()) {
-      mesh.assignments = mesh.assignments.after(scope.scheduler().epochMillis() - scope.epoch());
-    }
-  }
-
   private void reconcile() {
     if (!hadQuorum && mesh.noQuorum().isEmpty()) {
-      skipUnseenIncarnations();
+      tokens.skipToClock();
     }
+    Optional<String> noToken = tokens.prepare();
     Assignments before = mesh.assignments;
     Rollout rollout = mesh.rollout();
-    Policy rules = mesh.phase() == Phase.RUNNING ? mesh.policy() : mesh.policy().withoutRestarts();
-    Plan plan = Reconciler.reconcile(rules, mesh.desired, before, observed(), mesh.now());
+    Plan plan = plan(observed(noToken));
     mesh.desired = plan.desired();
     mesh.assignments = plan.assignments();
     mesh.waiting = plan.waiting();
@@ -139,7 +132,18 @@ public final class PlanRunner {
     listener.onStepsStarted();
   }
 
-  private Observed observed() {
+  private Plan plan(Observed observed) {
+    Policy rules = mesh.phase() == Phase.RUNNING ? mesh.policy() : mesh.policy().withoutRestarts();
+    Plan plan = Reconciler.reconcile(rules, mesh.desired, mesh.assignments, observed, mesh.now());
+    if (!tokens.lagsBehindClock(plan.assignments())) {
+      return plan;
+    }
+    // Skipping before every plan would make a mesh at rest write its record.
+    tokens.skipToClock();
+    return Reconciler.reconcile(rules, mesh.desired, mesh.assignments, observed, mesh.now());
+  }
+
+  private Observed observed(Optional<String> noToken) {
     List<Report> reports = loop.takeReports();
     reports.addAll(lost.reports());
     loop.markVerified(lost::contains);
@@ -147,7 +151,7 @@ public final class PlanRunner {
     return new Observed(
         reports,
         lost.nodes(),
-        mesh.startObstacle.or(mesh::noQuorum),
+        mesh.startObstacle.or(mesh::noQuorum).or(() -> noToken),
         mesh.takeover,
         observer.hosts(),
         mesh.drains,
@@ -204,6 +208,7 @@ public final class PlanRunner {
   /** Stops the runner, and completes the waiting callers based on the current state. */
   public void close() {
     scope.scheduler().cancel(timer);
+    tokens.close();
     steps.close();
     loop.waiters().close();
   }

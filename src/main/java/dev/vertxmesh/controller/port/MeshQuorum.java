@@ -2,6 +2,7 @@ package dev.vertxmesh.controller.port;
 
 import dev.vertxmesh.protocol.ErrorCode;
 import dev.vertxmesh.registry.Quorum;
+import dev.vertxmesh.registry.TokenCeiling;
 import io.vertx.core.Future;
 import java.util.List;
 import java.util.Optional;
@@ -44,6 +45,11 @@ public final class MeshQuorum {
   /** Whether the quorum is missing although all voters are reachable, as under overload. */
   public boolean awaitsConfirmation() {
     return !quorum.holds() && !isForeign() && quorum.unreachableHosts().isEmpty();
+  }
+
+  /** The source of fencing tokens; empty without an arbiter. */
+  public Optional<TokenCeiling> tokenCeiling() {
+    return quorum.tokenCeiling();
   }
 
   String reason() {
