@@ -38,6 +38,7 @@ final class Application {
 
   final World world;
   final ApplicationCheck check;
+  final SimulatedArbiter arbiter;
 
   /** The names of its singleton and of its spread verticles. */
   final String billing;
@@ -57,6 +58,12 @@ final class Application {
 
   /** What {@code MeshOptions.application} sets; empty for an unnamed one. */
   String name = "";
+
+  /** Whether the JVMs that start from now on use the arbiter. */
+  boolean hasArbiter;
+
+  /** False if the JVMs that start from now on have no cluster manager. */
+  boolean isClustered = true;
 
   boolean hasNodeList = true;
 
@@ -90,6 +97,7 @@ final class Application {
     this.feeds = prefix + FEEDS;
     version.putAll(Map.of(billing, 1, feeds, 12));
     this.world = world;
+    this.arbiter = new SimulatedArbiter(world);
     this.check = new ApplicationCheck(world, this);
   }
 
@@ -124,6 +132,11 @@ final class Application {
   /** The JVMs that are up, oldest first. */
   List<ApplicationJvm> up() {
     return jvms.stream().filter(ApplicationJvm::isUp).toList();
+  }
+
+  /** The JVMs that are up, without the standbys of an application that has no cluster. */
+  List<ApplicationJvm> active() {
+    return up().stream().filter(jvm -> isClustered || jvm.tenure() > 0).toList();
   }
 
   IntSummaryStatistics countsEverOffered(String mesh) {
@@ -162,7 +175,9 @@ final class Application {
     check.await(
         Invariant.ONE_CLUSTER,
         "a JVM does not get ready",
-        () -> added.stream().allMatch(ApplicationJvm::isReady));
+        () ->
+            added.stream()
+                .allMatch(jvm -> jvm.isReady() || (!isClustered && jvm.quorum().isStandby())));
   }
 
   Future<Void> shutDown(ApplicationJvm jvm) {

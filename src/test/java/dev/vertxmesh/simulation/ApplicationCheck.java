@@ -76,11 +76,11 @@ final class ApplicationCheck {
     boolean isOwn = !isOfAWorkload(mesh);
     starts += isOwn ? 1 : 0;
 
-    if (application.hasNodeList || clusters.size() <= 1) {
-      instances(mesh).stream()
-          .filter(earlier -> earlier.rank == actor.rank)
-          .forEach(earlier -> compare(earlier, actor));
-    }
+    boolean isOneCluster = application.hasNodeList || clusters.size() <= 1;
+    instances(mesh).stream()
+        .filter(earlier -> earlier.rank == actor.rank)
+        .filter(earlier -> isOneCluster || (earlier.owner.hasArbiter() && actor.owner.hasArbiter()))
+        .forEach(earlier -> compare(earlier, actor));
     if (stopped.contains(mesh)) {
       world.fail(Invariant.STAYS_STOPPED, "a stopped mesh starts", actor);
     }
@@ -231,6 +231,10 @@ final class ApplicationCheck {
   }
 
   boolean isOneCluster() {
+    if (!application.isClustered) {
+      return application.active().size() == 1
+          && application.up().stream().allMatch(jvm -> jvm.isReady() != jvm.quorum().isStandby());
+    }
     List<ApplicationJvm> up =
         application.electorate.stream().flatMap(one -> one.up().stream()).toList();
     return up.stream()
@@ -251,7 +255,7 @@ final class ApplicationCheck {
   }
 
   private Stream<ApplicationJvm> offering(String mesh) {
-    return application.up().stream().filter(jvm -> jvm.offers.containsKey(mesh));
+    return application.active().stream().filter(jvm -> jvm.offers.containsKey(mesh));
   }
 
   /**
@@ -259,20 +263,26 @@ final class ApplicationCheck {
    * right.
    */
   private boolean matchesOffers(String mesh) {
+    if (application.active().isEmpty()) {
+      return false;
+    }
+    Side side = application.active().get(0).member.side;
     List<Integer> counts = offering(mesh).map(jvm -> jvm.offers.get(mesh)).distinct().toList();
     List<String> serving =
         serving(mesh).stream()
             .sorted(Comparator.comparingInt(actor -> actor.rank))
             .map(actor -> actor.owner.member.localNode())
             .toList();
-    Optional<MeshRecord> listed =
-        application.up().get(0).member.side.meshes.get(mesh).filter(record -> !record.hasEnded());
+    Optional<MeshRecord> listed = side.meshes.get(mesh).filter(record -> !record.hasEnded());
     if (counts.isEmpty()) {
       return serving.isEmpty() && listed.isEmpty();
     }
     return listed.filter(record -> record.members().equals(serving)).isPresent()
         && (counts.size() > 1 || counts.get(0) == serving.size())
-        && world.network.listeners(Addresses.controller(mesh)).size() == 1;
+        && world.network.listeners(Addresses.controller(mesh)).stream()
+                .filter(member -> application.isClustered || member.side == side)
+                .count()
+            == 1;
   }
 
   private boolean isEven(String mesh) {

@@ -1,5 +1,6 @@
 package dev.vertxmesh.simulation;
 
+import dev.vertxmesh.arbiter.Arbiter;
 import dev.vertxmesh.controller.SimulatedControllers;
 import dev.vertxmesh.controller.stored.SavedMesh;
 import dev.vertxmesh.host.ApplicationHost;
@@ -63,6 +64,7 @@ final class ApplicationJvm implements SimulatedControllers.Environment {
   Optional<Duration> failsAfter = Optional.empty();
 
   private final QuorumFence fence;
+  private final Optional<Arbiter.Session> session;
   private final RegistryClient registry;
   private final NodeQuorum quorum;
   private final MeshStore store;
@@ -84,6 +86,8 @@ final class ApplicationJvm implements SimulatedControllers.Environment {
     application.setClocks(jvm);
     this.member = new Member(node, world.machine(pod), jvm);
     this.fence = new QuorumFence(jvm);
+    this.session =
+        application.hasArbiter ? Optional.of(application.arbiter.open(this)) : Optional.empty();
     this.registry = new RegistryClient(world.timeline, world.cluster, member, this::store);
     this.quorum =
         new NodeQuorum(
@@ -145,7 +149,11 @@ final class ApplicationJvm implements SimulatedControllers.Environment {
             settings);
     this.endpoint = host.serve(transport(0).endpoint(record.address(), Long.MAX_VALUE));
     agent.offered.addAll(offers.keySet());
-    world.cluster.join(member);
+    if (application.isClustered) {
+      world.cluster.join(member);
+    } else {
+      Cluster.keepApart(member);
+    }
     jvm.thread.execute(() -> quorum.watch(() -> application.check.onQuorum(quorum)));
     this.started = jvm.main.call(this::start);
   }
@@ -226,6 +234,10 @@ final class ApplicationJvm implements SimulatedControllers.Environment {
     return jvm.isAlive() && !leaving;
   }
 
+  boolean hasArbiter() {
+    return session.isPresent();
+  }
+
   boolean isReady() {
     return started.succeeded() && tenure() > 0;
   }
@@ -248,6 +260,7 @@ final class ApplicationJvm implements SimulatedControllers.Environment {
                         .transform(stopped -> host.stop())
                         .transform(stopped -> controllers.leave())
                         .transform(handedOver -> quorum.leave())
+                        .andThen(left -> session.ifPresent(Arbiter.Session::close))
                         .transform(left -> store.stop())
                         .transform(stopped -> endpoint.close())));
   }
@@ -257,6 +270,7 @@ final class ApplicationJvm implements SimulatedControllers.Environment {
     world.history.step(this + " exits");
     jvm.exit();
     world.cluster.onExit(member);
+    session.ifPresent(any -> application.arbiter.onExit(this));
   }
 
   /** Sends a command from this JVM. */

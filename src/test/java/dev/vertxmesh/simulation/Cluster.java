@@ -76,6 +76,12 @@ final class Cluster {
     review();
   }
 
+  /** Gives {@code member} a registry and an event bus of its own, as without a cluster manager. */
+  static void keepApart(Member member) {
+    new Side().add(member);
+    member.updateView(member.side.nodes());
+  }
+
   /** The process of {@code member} has exited, which those notice at once who can reach it. */
   void onExit(Member member) {
     member.portClosed = true;

@@ -79,6 +79,12 @@ final class Jvm implements Scheduler {
     timeline.after(time, this::resume);
   }
 
+  /** Ends a freeze early. */
+  void thaw() {
+    frozenUntil = Math.min(frozenUntil, timeline.now());
+    resume();
+  }
+
   private void resume() {
     if (isResponsive()) {
       overdue.forEach(timeline::resume);
