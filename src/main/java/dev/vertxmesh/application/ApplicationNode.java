@@ -118,7 +118,8 @@ public final class ApplicationNode implements Shareable {
         offer.spec(),
         () -> {
           Future<MeshRecord> found =
-              ApplicationHost.findMesh(Registry.ofCluster(vertx), offer.spec())
+              ApplicationHost.findMesh(
+                      Registry.ofCluster(vertx), offer.spec(), options.application())
                   .map(mesh -> mesh.orElseGet(() -> MeshRecord.awaited(offer.spec())));
           Future<Future<Void>> submitted =
               earlierOffers

@@ -355,7 +355,8 @@ final class ControlledMesh implements MeshLifecycle, PlanRunner.Listener {
 
   @Override
   public void onClusterChanged() {
-    if (!registration.record().clusterId().equals(scope.quorum().clusterId())) {
+    if (!registration.record().clusterId().equals(scope.quorum().clusterId())
+        || !registration.record().application().equals(scope.quorum().application())) {
       register();
     }
   }

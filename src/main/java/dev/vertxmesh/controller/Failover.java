@@ -201,7 +201,9 @@ final class Failover {
    * verticle.
    */
   private boolean isResponsibleFor(MeshRecord mesh) {
-    return mesh.offerKind().map(kind -> application || !kind.failsOver()).orElse(!application);
+    Quorum quorum = node.quorum();
+    return mesh.offerKind().map(kind -> application || !kind.failsOver()).orElse(!application)
+        && !mesh.isOfAnotherApplication(quorum.application(), quorum.clusterIds());
   }
 
   /**

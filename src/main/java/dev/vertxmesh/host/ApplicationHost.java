@@ -80,6 +80,7 @@ public final class ApplicationHost {
   private final Ports ports;
   private final HostRecord record;
   private final String proc;
+  private final String application;
   private final Endpoint queries;
   private final RegistrationKeeper keeper;
   private final PeriodicTask reviews;
@@ -103,6 +104,7 @@ public final class ApplicationHost {
     this.ports = ports;
     this.record = record;
     this.proc = proc;
+    this.application = settings.get(MeshSettings.APPLICATION);
     Scheduler scheduler = ports.scheduler();
     this.queries =
         ports
@@ -181,9 +183,11 @@ public final class ApplicationHost {
           ErrorCode.CONFLICT.because("cannot offer '" + name + "': this JVM has left the mesh"));
     }
     OfferedMesh mesh =
-        new OfferedMesh(ports, pacer, spec, () -> offerFor(name), () -> termsFor(name));
+        new OfferedMesh(
+            ports, pacer, spec, application, () -> offerFor(name), () -> termsFor(name));
     Optional<OfferedMesh> earlier = Optional.ofNullable(meshes.put(name, mesh));
     earlier.ifPresent(OfferedMesh::close);
+    ports.quorum().onOffered(meshes.keySet());
     if (earlier.isPresent()) {
       return mesh.resume().mapEmpty();
     }
@@ -191,14 +195,24 @@ public final class ApplicationHost {
     return Future.succeededFuture();
   }
 
-  /** Finds the mesh that an offer would join, and fails if a mesh of another kind has the name. */
-  public static Future<Optional<MeshRecord>> findMesh(MeshRegistry registry, SpawnMesh spec) {
+  /**
+   * Finds the mesh that an offer would join, and fails if a mesh of another kind, or another
+   * running application, has the name.
+   */
+  public static Future<Optional<MeshRecord>> findMesh(
+      MeshRegistry registry, SpawnMesh spec, String application) {
     return registry
         .meshes()
         .get(Set.of(spec.mesh(), ServiceMessages.procMesh(spec.mesh())))
         .map(
             holders -> {
               holders.forEach(holder -> OfferedMesh.requireCompatible(spec, holder));
+              for (MeshRecord holder : holders) {
+                if (OfferedMesh.isRival(application, holder)
+                    && registry.membership().isPresent(holder.node())) {
+                  throw ErrorCode.CONFLICT.because(OfferedMesh.takenBy(holder));
+                }
+              }
               return holders.stream()
                   .filter(holder -> holder.name().equals(spec.mesh()) && !holder.hasEnded())
                   .findAny();
@@ -262,7 +276,8 @@ public final class ApplicationHost {
         proc,
         ++sequence,
         find(name).map(OfferedMesh::age).orElse(Duration.ZERO),
-        termsFor(name));
+        termsFor(name),
+        Optional.of(application).filter(given -> !given.isEmpty()));
   }
 
   /**
@@ -317,7 +332,11 @@ public final class ApplicationHost {
         .transform(closed -> mesh.moveOut("its JVM has withdrawn it", deadline))
         .transform(moved -> mesh.stopHere())
         .eventually(mesh::freeName)
-        .andThen(done -> meshes.remove(name, mesh));
+        .andThen(
+            done -> {
+              meshes.remove(name, mesh);
+              ports.quorum().onOffered(meshes.keySet());
+            });
   }
 
   /**

@@ -41,6 +41,7 @@ final class OfferedMesh {
   private final Scheduler scheduler;
   private final Pacer pacer;
   private final SpawnMesh spec;
+  private final String application;
   private final Supplier<Offer> offer;
   private final Supplier<Offer.Terms> terms;
 
@@ -48,6 +49,9 @@ final class OfferedMesh {
 
   /** The terms that the controller has acknowledged. */
   private Optional<Offer.Terms> acknowledged = Optional.empty();
+
+  /** The mesh of another application that has the name. A partition may lose its listing. */
+  private Optional<MeshRecord> rival = Optional.empty();
 
   private Optional<String> conflict = Optional.empty();
   private Future<?> check = Future.succeededFuture();
@@ -71,12 +75,14 @@ final class OfferedMesh {
       ApplicationHost.Ports ports,
       Pacer pacer,
       SpawnMesh spec,
+      String application,
       Supplier<Offer> offer,
       Supplier<Offer.Terms> terms) {
     this.ports = ports;
     this.scheduler = ports.scheduler();
     this.pacer = pacer;
     this.spec = spec;
+    this.application = application;
     this.offer = offer;
     this.terms = terms;
 
@@ -109,6 +115,40 @@ final class OfferedMesh {
             .formatted(spec.mesh(), kind));
   }
 
+  /** Whether another application runs the mesh. An unnamed one counts as the same application. */
+  static boolean isRival(String application, MeshRecord holder) {
+    return !application.isEmpty()
+        && !holder.hasEnded()
+        && !holder.application().orElse(application).equals(application);
+  }
+
+  static String takenBy(MeshRecord holder) {
+    return "the name '%s' is taken by the application '%s' in this cluster: choose another name"
+        .formatted(holder.name(), holder.application().orElseThrow());
+  }
+
+  /** Remembers a rival until it has terminated, or its cluster was declared dead. */
+  private void noteRival(Optional<MeshRecord> listed) {
+    boolean wasKnown = rival.isPresent();
+    rival =
+        listed
+            .or(() -> rival)
+            .filter(
+                holder ->
+                    isRival(application, holder)
+                        && holder.isOfAnotherApplication(application, ports.quorum().clusterIds()));
+    if (rival.isPresent()) {
+      conflict =
+          rival.map(
+              holder ->
+                  "%s. If all its JVMs are down, run `mesh hosts forget %s`"
+                      .formatted(takenBy(holder), holder.clusterId().orElse("")));
+      if (!wasKnown) {
+        LOG.warn("{}", conflict.get());
+      }
+    }
+  }
+
   SpawnMesh spec() {
     return spec;
   }
@@ -122,7 +162,8 @@ final class OfferedMesh {
   }
 
   void onListed(MeshRecord listed) {
-    boolean runs = listed.isRunning() && listed.type().equals(spec.type());
+    noteRival(Optional.of(listed));
+    boolean runs = listed.isRunning() && listed.type().equals(spec.type()) && rival.isEmpty();
     hasRun |= runs;
     checkDue |= !runs || conflict.isPresent();
     if (!term.equals(Optional.of(listed.term())) || !listed.isRunning()) {
@@ -200,8 +241,11 @@ final class OfferedMesh {
   }
 
   private Future<Void> ensureExists(Optional<MeshRecord> listed) {
-
     conflict = listed.flatMap(holder -> conflict(spec, holder));
+    noteRival(listed);
+    if (rival.isPresent()) {
+      return Future.succeededFuture();
+    }
     if (listed.filter(holder -> !holder.hasEnded()).isPresent()) {
       hasRun |= conflict.isEmpty();
       // The registry may not show yet that a stop has completed.

@@ -61,6 +61,7 @@ import io.vertx.core.json.JsonObject;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Comparator;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -570,6 +571,29 @@ class Cluster {
 
   /** The state of one host of each quorum: applications vote separately from the hosts of procs. */
   private Future<List<HostState>> oneHostPerQuorum() {
+    return meshes()
+        .otherwise(List.of())
+        .compose(
+            all ->
+                all.stream().anyMatch(one -> one.application().isPresent())
+                    ? oneHostPerCluster()
+                    : oneHostPerKind());
+  }
+
+  /** Asks all hosts, because the registry does not show which application a JVM belongs to. */
+  private Future<List<HostState>> oneHostPerCluster() {
+    return hosts()
+        .compose(all -> answers(all.stream().map(host -> describe(host, EVENTS_TIMEOUT))))
+        .map(
+            states -> {
+              Map<Optional<String>, HostState> byCluster = new LinkedHashMap<>();
+              states.forEach(
+                  one -> byCluster.putIfAbsent(one.clusterIds().stream().findFirst(), one));
+              return List.copyOf(byCluster.values());
+            });
+  }
+
+  private Future<List<HostState>> oneHostPerKind() {
     return hosts()
         .map(
             all ->

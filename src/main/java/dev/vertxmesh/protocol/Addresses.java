@@ -95,6 +95,11 @@ public final class Addresses {
     return quorum("application." + node);
   }
 
+  /** As {@link #applicationQuorum(String)}, for one application; "" for the unnamed ones. */
+  public static String applicationQuorum(String node, String application) {
+    return applicationQuorum(application.isEmpty() ? node : node + "@" + application);
+  }
+
   /** As {@link #store}, for the separate store of application hosts. */
   public static String applicationStore(String node) {
     return store("application." + node);

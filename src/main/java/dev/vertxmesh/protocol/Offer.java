@@ -4,6 +4,7 @@ import com.fasterxml.jackson.annotation.JsonProperty;
 import dev.vertxmesh.model.Checks;
 import dev.vertxmesh.model.NameRules;
 import java.time.Duration;
+import java.util.Optional;
 
 /**
  * An application's JVM → controller: whether this JVM runs ranks of the mesh. Sent when that
@@ -11,6 +12,7 @@ import java.time.Duration;
  *
  * @param sequence orders the offers of one JVM
  * @param age for how long the JVM has offered the mesh
+ * @param application the name of the JVM's application
  */
 public record Offer(
     String host,
@@ -18,7 +20,8 @@ public record Offer(
     String proc,
     long sequence,
     @JsonProperty("age-ms") Duration age,
-    Terms terms) {
+    Terms terms,
+    Optional<String> application) {
 
   /**
    * The part of an offer whose changes the controller must know.
@@ -47,5 +50,6 @@ public record Offer(
     node = Checks.line("node", node);
     age = Checks.require("age-ms", age);
     terms = Checks.require("terms", terms);
+    application = Checks.orElse(application, Optional.empty());
   }
 }

@@ -3,13 +3,17 @@ package dev.vertxmesh.quorum;
 import dev.vertxmesh.protocol.ReplyFailures;
 import dev.vertxmesh.registry.Membership.MembershipChange;
 import dev.vertxmesh.registry.Membership.Registration;
+import dev.vertxmesh.registry.MeshRecord;
 import dev.vertxmesh.runtime.QuorumFence;
 import dev.vertxmesh.runtime.Scheduler;
+import dev.vertxmesh.settings.MeshSettings;
 import dev.vertxmesh.settings.Settings;
 import io.vertx.core.Future;
 import io.vertx.core.Promise;
 import java.time.Duration;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
@@ -37,7 +41,11 @@ final class ApplicationVote implements VotingQuorum.Observer {
   private final QuorumFence fence;
   private final Consumer<QuorumState> ticks;
   private final LocalProcesses processes;
+  private final Optional<NamedHeartbeats> named;
+  private final Optional<UnnamedPeers> unnamed;
   private final VotingQuorum voting;
+  private volatile String application;
+  private volatile List<String> offered = List.of();
   private Registration membership = () -> {};
   private Optional<Future<Void>> left = Optional.empty();
   private Duration granted = FailureDetector.NEVER;
@@ -52,7 +60,8 @@ final class ApplicationVote implements VotingQuorum.Observer {
       Optional<Supplier<Future<Set<String>>>> nodes,
       QuorumFence fence,
       Consumer<QuorumState> ticks) {
-    this.self = self;
+    this.application = settings.get(MeshSettings.APPLICATION);
+    this.self = self.of(application);
     this.ports = ports;
     this.scheduler = ports.scheduler();
     this.loop = scheduler.currentExecutor();
@@ -60,14 +69,38 @@ final class ApplicationVote implements VotingQuorum.Observer {
     this.fence = fence;
     this.ticks = ticks;
     this.processes = new LocalProcesses(self.machine());
+    this.named =
+        application.isEmpty()
+            ? Optional.empty()
+            : Optional.of(new NamedHeartbeats(application, heartbeats));
+    this.unnamed = named.map(own -> new UnnamedPeers(ports.transport(), loop, this::onUnnamedPeer));
     this.voting =
         new VotingQuorum(
-            self, scheduler, heartbeats, ports.hosts(), new VoterStore.None(), settings);
+            this.self,
+            scheduler,
+            named.isPresent() ? named.get() : heartbeats,
+            ports.hosts(),
+            new VoterStore.None(),
+            settings);
     postponeWarning();
   }
 
   VotingQuorum voting() {
     return voting;
+  }
+
+  /** The name of the application, unless the voter list has a JVM without it. Thread-safe. */
+  String application() {
+    return application;
+  }
+
+  /** Notes the meshes that this JVM offers. Thread-safe. */
+  void onOffered(Set<String> meshes) {
+    offered = List.copyOf(meshes);
+  }
+
+  private void onUnnamedPeer(String node) {
+    voting.update(state -> named.orElseThrow().include(node));
   }
 
   /** Starts voting, without waiting for quorum. */
@@ -119,15 +152,30 @@ final class ApplicationVote implements VotingQuorum.Observer {
     state.roster().unreachableVoters().stream()
         .filter(processes::hasExited)
         .forEach(voter -> state.departures().onExited(voter.node()));
-    List<String> own = voting.clusterIds();
-    state
-        .departures()
-        .onForeignClusters(
-            ports.meshes().get().stream()
-                .filter(mesh -> mesh.offerKind().isPresent() && mesh.isForeignTo(own))
-                .flatMap(mesh -> mesh.clusterId().stream())
-                .toList());
+    unnamed.ifPresent(search -> search.onTick(state, offered));
+    state.departures().onForeignClusters(foreignClusters());
     warn(state);
+  }
+
+  /** The other clusters of this application that have meshes in the registry. */
+  private List<String> foreignClusters() {
+    List<String> own = voting.clusterIds();
+    Map<String, Boolean> ours = new LinkedHashMap<>();
+    for (MeshRecord mesh : ports.meshes().get()) {
+      if (mesh.offerKind().isPresent() && mesh.isForeignTo(own)) {
+        ours.merge(mesh.clusterId().orElseThrow(), mayContinue(mesh), Boolean::logicalAnd);
+      }
+    }
+    return ours.keySet().stream().filter(ours::get).toList();
+  }
+
+  /** Whether the mesh is this application's, perhaps from before it gained or lost its name. */
+  private boolean mayContinue(MeshRecord mesh) {
+    String owner = mesh.application().orElse("");
+    return owner.equals(self.application())
+        || ((owner.isEmpty() || named.isEmpty())
+            && offered.contains(mesh.name())
+            && !ports.hosts().get().contains(mesh.node()));
   }
 
   private void warn(QuorumState state) {
@@ -161,6 +209,8 @@ final class ApplicationVote implements VotingQuorum.Observer {
       fence.extend(fence.now().plus(deadline.minus(scheduler.now())));
     }
     granted = deadline;
+    application = state.nodes().sharesVoters() ? "" : self.application();
+    named.ifPresent(heartbeats -> heartbeats.review(state));
     processes.watch(state.roster().listed());
     if (nodes.isPresent() && state.nodes().beginRequest(state.lease().holds())) {
       loop.execute(this::readNodes);

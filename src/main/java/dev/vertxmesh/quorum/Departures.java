@@ -15,9 +15,6 @@ import java.util.Map;
  */
 final class Departures {
 
-  /** For how many quorum timeouts the list of nodes may lack a node that has started. */
-  private static final int MAX_LAG_TIMEOUTS = 8;
-
   private final Voter self;
   private final FailureDetector peers;
   private final LocalRoster roster;
@@ -95,7 +92,7 @@ final class Departures {
     absent.removeIf(voter -> !nodes.isAbsent(voter));
     absentSince.keySet().retainAll(absent.stream().map(Voter::node).toList());
     absent.forEach(voter -> absentSince.putIfAbsent(voter.node(), peers.now()));
-    if (!absent.isEmpty() && !lease.holds() && nodes.areAllPresent()) {
+    if (!absent.isEmpty() && !lease.holds() && nodes.mayForget()) {
       absent.stream()
           .filter(this::hasFencedItself)
           .forEach(voter -> roster.declare(voter.node(), Liveness.FORGOTTEN));
@@ -109,7 +106,7 @@ final class Departures {
   private boolean hasFencedItself(Voter voter) {
     Duration wait =
         nodes.mayPredate(voter)
-            ? voter.timeout().multipliedBy(MAX_LAG_TIMEOUTS)
+            ? voter.timeout().multipliedBy(NodeList.MAX_LAG_TIMEOUTS)
             : Voter.fencedAfter(voter.timeout());
     Duration since =
         FailureDetector.latest(absentSince.get(voter.node()), peers.peer(voter.node()).votedAt);

@@ -23,21 +23,46 @@ interface Heartbeats {
 
   Future<Void> close();
 
+  /** Creates heartbeats of the same kind that reach only the JVMs of a named application. */
+  Heartbeats within(String application);
+
   /** Heartbeats as ordinary requests. */
-  record OverTransport(Transport transport, UnaryOperator<String> addressOf, Endpoint endpoint)
-      implements Heartbeats {
+  final class OverTransport implements Heartbeats {
 
     private static final long MAX_BYTES = 8 << 20;
 
+    private final Transport transport;
+    private final String self;
+    private final UnaryOperator<String> addressOf;
+    private Endpoint endpoint;
+
+    private OverTransport(Transport transport, String self, UnaryOperator<String> addressOf) {
+      this.transport = transport;
+      this.self = self;
+      this.addressOf = addressOf;
+      this.endpoint = newEndpoint();
+    }
+
     static Heartbeats of(Transport transport, Voter self) {
-      UnaryOperator<String> addressOf =
-          self.isDiskless() ? Addresses::applicationQuorum : Addresses::quorum;
       return new OverTransport(
-          transport, addressOf, transport.endpoint(addressOf.apply(self.node()), MAX_BYTES));
+          transport,
+          self.node(),
+          self.isDiskless() ? Addresses::applicationQuorum : Addresses::quorum);
+    }
+
+    private Endpoint newEndpoint() {
+      return transport.endpoint(addressOf.apply(self), MAX_BYTES);
+    }
+
+    @Override
+    public Heartbeats within(String application) {
+      return new OverTransport(
+          transport, self, node -> Addresses.applicationQuorum(node, application));
     }
 
     @Override
     public Future<Void> open(Function<Heartbeat, Future<Heartbeat>> handler) {
+      endpoint = newEndpoint();
       return endpoint.on(Action.CONFIRM_QUORUM, Heartbeat.class, handler::apply).open();
     }
 

@@ -27,7 +27,8 @@ final class MemberHeartbeats implements Heartbeats {
 
   private final MemberChannel channel;
   private final Scheduler thread;
-  private final String address;
+  private final String self;
+  private final String application;
   private final Map<Long, Promise<Heartbeat>> pending = new HashMap<>();
   private Optional<Function<Heartbeat, Future<Heartbeat>>> handler = Optional.empty();
   private Runnable unregister = () -> {};
@@ -38,9 +39,20 @@ final class MemberHeartbeats implements Heartbeats {
   private final Map<String, Heartbeat> decoded = new HashMap<>();
 
   MemberHeartbeats(MemberChannel channel, QuorumThread thread, String node) {
+    this(channel, thread, node, "");
+  }
+
+  private MemberHeartbeats(
+      MemberChannel channel, Scheduler thread, String node, String application) {
     this.channel = channel;
     this.thread = thread;
-    this.address = Addresses.applicationQuorum(node);
+    this.self = node;
+    this.application = application;
+  }
+
+  @Override
+  public Heartbeats within(String name) {
+    return new MemberHeartbeats(channel, thread, self, name);
   }
 
   @Override
@@ -54,7 +66,9 @@ final class MemberHeartbeats implements Heartbeats {
     Promise<Runnable> registered = Promise.promise();
     var unused =
         channel
-            .listen(address, text -> thread.execute(() -> receive(text)))
+            .listen(
+                Addresses.applicationQuorum(self, application),
+                text -> thread.execute(() -> receive(text)))
             .whenCompleteAsync(registered::complete, thread::execute);
     return registered
         .future()
@@ -102,7 +116,7 @@ final class MemberHeartbeats implements Heartbeats {
         .compose(
             turn ->
                 channel.send(
-                        Addresses.applicationQuorum(node),
+                        Addresses.applicationQuorum(node, application),
                         kind + " " + id + " " + encode(heartbeat))
                     ? Future.succeededFuture()
                     : Future.failedFuture(new ReplyException(ReplyFailure.NO_HANDLERS)));

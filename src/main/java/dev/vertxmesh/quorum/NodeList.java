@@ -2,7 +2,9 @@ package dev.vertxmesh.quorum;
 
 import dev.vertxmesh.settings.MeshSettings;
 import java.time.Duration;
+import java.util.HashMap;
 import java.util.HashSet;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
@@ -14,12 +16,26 @@ import java.util.stream.Stream;
  */
 final class NodeList {
 
+  /** For how many quorum timeouts the list may lack a node that has started. */
+  static final int MAX_LAG_TIMEOUTS = 8;
+
+  private static final int MAX_HEARTBEATS_PER_REQUEST = 5;
+
   private final Voter self;
   private final FailureDetector peers;
   private final LocalRoster roster;
 
   /** The nodes of the voters whose names have been in the list. */
   private final Set<String> named = new HashSet<>();
+
+  /** When a host that the list has never named first answered, by node. */
+  private final Map<String, Duration> unnamedSince = new HashMap<>();
+
+  /** The nodes of other applications, about which this list says nothing. */
+  private final Set<String> strangers = new HashSet<>();
+
+  /** How many requests without quorum have found no change. */
+  private int repetitions;
 
   private boolean expected;
   private Set<String> names = Set.of();
@@ -54,21 +70,26 @@ final class NodeList {
   /** Outdates the list, in which the name of the new host may stand for an earlier run. */
   void onNewHost() {
     hostsMet++;
+    repetitions = 0;
   }
 
   /**
    * Returns true if the list must be read now. An answer or a failure must follow within the quorum
-   * timeout.
+   * timeout. Without quorum it is read more often, and then less and less often.
    */
   boolean beginRequest(boolean hasQuorum) {
     Duration interval =
-        hasQuorum ? self.timeout().dividedBy(2) : Voter.heartbeatInterval(self.timeout());
+        hasQuorum
+            ? self.timeout().dividedBy(2)
+            : Voter.heartbeatInterval(self.timeout())
+                .multipliedBy(Math.min(1 + repetitions, MAX_HEARTBEATS_PER_REQUEST));
     if (!expected
         || pending
         || (latest.hostsMet() == hostsMet && !peers.hasPassed(latest.time().plus(interval)))) {
       return false;
     }
     pending = true;
+    repetitions = hasQuorum ? 0 : repetitions + 1;
     latest = new Request(peers.now(), hostsMet);
     return true;
   }
@@ -81,12 +102,28 @@ final class NodeList {
     pending = false;
     completedAt = latest.time();
     failure = Optional.empty();
+    repetitions = existing.equals(names) ? repetitions : 0;
     names = existing;
     answered = latest;
     named.removeIf(node -> !peers.isMember(node) && !roster.isListed(node));
     Stream.concat(roster.listed().stream(), answering())
         .filter(host -> names.contains(host.name()))
         .forEach(host -> named.add(host.node()));
+    noteStrangers();
+  }
+
+  /** Finds the hosts that have run unlisted for longer than the list may lag. */
+  private void noteStrangers() {
+    unlisted().forEach(host -> unnamedSince.putIfAbsent(host.node(), peers.now()));
+    Duration earliest = answered.time().minus(self.timeout().multipliedBy(MAX_LAG_TIMEOUTS));
+    unlisted()
+        .map(Voter::node)
+        .filter(node -> unnamedSince.get(node).compareTo(earliest) < 0)
+        .forEach(strangers::add);
+    unnamedSince
+        .keySet()
+        .removeIf(node -> named.contains(node) || !(peers.isMember(node) || roster.isListed(node)));
+    strangers.retainAll(unnamedSince.keySet());
   }
 
   void onFailure(String message) {
@@ -99,6 +136,34 @@ final class NodeList {
 
   boolean isExpected() {
     return expected;
+  }
+
+  boolean contains(String name) {
+    return names.contains(name);
+  }
+
+  /** Whether the voter list may have the JVMs of other applications. */
+  boolean sharesVoters() {
+    String own = self.application();
+    return own.isEmpty()
+        || roster.listed().stream().anyMatch(voter -> !voter.application().equals(own));
+  }
+
+  /** The hosts that answer although the list lacks them, and may belong to another application. */
+  private Stream<Voter> unlisted() {
+    return names.contains(self.name()) && sharesVoters()
+        ? answering()
+            .filter(
+                host -> !names.contains(host.name()) && peers.peer(host.node()).deadAt.isEmpty())
+        : Stream.empty();
+  }
+
+  /**
+   * Whether absent voters may be forgotten. The JVM of another application would gain quorum by
+   * that, although its peers may still run.
+   */
+  boolean mayForget() {
+    return areAllPresent() && unlisted().findAny().isEmpty();
   }
 
   /**
@@ -139,6 +204,7 @@ final class NodeList {
   /** Whether the node of {@code voter} no longer exists, or has restarted. */
   boolean isAbsent(Voter voter) {
     return names.contains(self.name())
+        && !strangers.contains(voter.node())
         && (!names.contains(voter.name())
             || answering()
                 .anyMatch(
@@ -200,6 +266,17 @@ final class NodeList {
         .map(
             missing ->
                 "waiting for the listed nodes %s: each must join this cluster and call singleton or spread, or leave the list (MeshOptions.nodes)"
-                    .formatted(String.join(", ", missing)));
+                    .formatted(String.join(", ", missing)))
+        .or(this::otherApplication);
+  }
+
+  private Optional<String> otherApplication() {
+    return Stream.concat(unlisted(), roster.listed(strangers::contains).stream())
+        .findFirst()
+        .filter(any -> roster.get().isPresent())
+        .map(
+            host ->
+                "the list of nodes (MeshOptions.nodes) lacks the voter %s, so it does not show who is gone: give each application its own MeshOptions.application"
+                    .formatted(host.name()));
   }
 }

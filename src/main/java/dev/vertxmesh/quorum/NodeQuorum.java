@@ -270,6 +270,16 @@ public final class NodeQuorum implements Quorum, Shareable {
     return isLoopback() ? List.of() : rule().clusterIds();
   }
 
+  @Override
+  public String application() {
+    return application.map(ApplicationVote::application).orElse("");
+  }
+
+  @Override
+  public void onOffered(Set<String> meshes) {
+    application.ifPresent(own -> own.onOffered(meshes));
+  }
+
   private boolean isLoopback() {
     return vote().filter(own -> own.isLoopback).isPresent();
   }

@@ -46,6 +46,19 @@ public record Voter(
     return seat.startsWith(DISKLESS_SEAT);
   }
 
+  /** Adds the name of an application to the seat, which release 0.6 passes on unchanged. */
+  Voter of(String application) {
+    return application.isEmpty()
+        ? this
+        : new Voter(seat + "@" + application, name, node, machine, lock, timeoutMs, startedAt);
+  }
+
+  /** The name of its application, or "". */
+  String application() {
+    int separator = seat.indexOf('@');
+    return separator < 0 ? "" : seat.substring(separator + 1);
+  }
+
   Voter withLock(String other) {
     return new Voter(seat, name, node, machine, other, timeoutMs, startedAt);
   }

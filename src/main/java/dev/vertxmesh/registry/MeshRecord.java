@@ -33,6 +33,7 @@ import java.util.Optional;
  * @param takeovers how often its controller has failed over; absent if it cannot fail over
  * @param keyMapping how keys select ranks; modulo if absent
  * @param clusterId the cluster whose quorum its controller follows; if absent, any may take over
+ * @param application the named application whose JVMs alone form that cluster
  */
 public record MeshRecord(
     String name,
@@ -49,7 +50,8 @@ public record MeshRecord(
     Instant startedAt,
     Optional<Long> takeovers,
     Optional<KeyMapping> keyMapping,
-    Optional<String> clusterId) {
+    Optional<String> clusterId,
+    Optional<String> application) {
 
   public MeshRecord {
     NameRules.require("name", name);
@@ -65,6 +67,43 @@ public record MeshRecord(
     takeovers = Objects.requireNonNullElse(takeovers, Optional.empty());
     keyMapping = Objects.requireNonNullElse(keyMapping, Optional.empty());
     clusterId = Objects.requireNonNullElse(clusterId, Optional.empty());
+    application = Objects.requireNonNullElse(application, Optional.empty());
+  }
+
+  /** A record that belongs to no named application. */
+  public MeshRecord(
+      String name,
+      MeshKind kind,
+      long epoch,
+      String node,
+      String owner,
+      Extent extent,
+      String on,
+      List<String> members,
+      int perMember,
+      String type,
+      String status,
+      Instant startedAt,
+      Optional<Long> takeovers,
+      Optional<KeyMapping> keyMapping,
+      Optional<String> clusterId) {
+    this(
+        name,
+        kind,
+        epoch,
+        node,
+        owner,
+        extent,
+        on,
+        members,
+        perMember,
+        type,
+        status,
+        startedAt,
+        takeovers,
+        keyMapping,
+        clusterId,
+        Optional.empty());
   }
 
   /** A record without a cluster id. */
@@ -240,6 +279,16 @@ public record MeshRecord(
     return clusterId.filter(id -> Quorum.isForeign(id, clusterIds)).isPresent();
   }
 
+  /**
+   * Whether it belongs to another application than the one with this {@link Quorum#application} and
+   * these {@link Quorum#clusterIds}.
+   */
+  public boolean isOfAnotherApplication(String own, List<String> clusterIds) {
+    return outlivesEpochs()
+        && !application.orElse("").equals(own)
+        && clusterId.filter(clusterIds::contains).isEmpty();
+  }
+
   /** The same entry in a later term, which supersedes its controller. */
   public MeshRecord withTakeovers(long count) {
     return new MeshRecord(
@@ -257,7 +306,8 @@ public record MeshRecord(
         startedAt,
         Optional.of(count),
         keyMapping,
-        clusterId);
+        clusterId,
+        application);
   }
 
   public Term term() {

@@ -6,6 +6,7 @@ import java.time.Duration;
 import java.util.Collection;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 
 /** Decides which side of a network partition may start ranks and fail over controllers. */
 public interface Quorum {
@@ -99,6 +100,14 @@ public interface Quorum {
   default List<String> clusterIds() {
     return List.of();
   }
+
+  /** The name of the application whose JVMs alone form this quorum; otherwise "". */
+  default String application() {
+    return "";
+  }
+
+  /** Reports the meshes that this JVM offers, by which it recognizes its unnamed peers. */
+  default void onOffered(Set<String> meshes) {}
 
   /** Whether {@code id} names another cluster than the one with these {@link #clusterIds}. */
   static boolean isForeign(String id, List<String> clusterIds) {

@@ -196,7 +196,9 @@ final class ApplicationJvm implements SimulatedControllers.Environment {
   Future<Void> offer(String mesh, int ranks) {
     SpawnMesh spec = spec(mesh, ranks == 1 ? OfferKind.SINGLETON : OfferKind.SPREAD, ranks).build();
     return jvm.main.call(
-        () -> ApplicationHost.findMesh(registry, spec).compose(found -> host.offer(spec)));
+        () ->
+            ApplicationHost.findMesh(registry, spec, settings.get(MeshSettings.APPLICATION))
+                .compose(found -> host.offer(spec)));
   }
 
   Future<Void> withdraw(String mesh) {

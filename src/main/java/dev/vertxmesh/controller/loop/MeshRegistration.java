@@ -77,7 +77,8 @@ public final class MeshRegistration {
         startedAt,
         Optional.of(scope.term().takeovers()).filter(count -> scope.resident()),
         spec.keyMapping(),
-        scope.resident() ? scope.quorum().clusterId() : Optional.empty());
+        scope.resident() ? scope.quorum().clusterId() : Optional.empty(),
+        scope.resident() ? scope.quorum().application() : Optional.empty());
   }
 
   public MeshRecord record() {
@@ -119,7 +120,8 @@ public final class MeshRegistration {
             before.startedAt(),
             Optional.of(scope.term().takeovers()),
             before.keyMapping(),
-            scope.quorum().clusterId());
+            scope.quorum().clusterId(),
+            scope.quorum().application());
     return scope
         .registry()
         .meshes()
@@ -238,6 +240,7 @@ public final class MeshRegistration {
     return found.term().equals(written.term())
         && found.node().equals(written.node())
         && found.clusterId().equals(written.clusterId())
+        && found.application().equals(written.application())
         && found.status().equals(written.status())
         && found.members().equals(written.members())
         && found.perMember() == written.perMember();

@@ -34,6 +34,11 @@ public final class MeshQuorum {
     return clusterId;
   }
 
+  /** The named application to which the mesh belongs. */
+  public Optional<String> application() {
+    return Optional.of(quorum.application()).filter(name -> !name.isEmpty());
+  }
+
   public boolean isForeign() {
     return clusterId.isPresent() && Quorum.isForeign(clusterId.get(), quorum.clusterIds());
   }
