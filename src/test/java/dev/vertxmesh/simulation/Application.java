@@ -139,6 +139,11 @@ final class Application {
     return up().stream().filter(jvm -> isClustered || jvm.tenure() > 0).toList();
   }
 
+  /** Whether any of its JVMs has run without an arbiter. */
+  boolean hasHadVoters() {
+    return !jvms.stream().allMatch(ApplicationJvm::hasArbiter);
+  }
+
   IntSummaryStatistics countsEverOffered(String mesh) {
     return jvms.stream()
         .filter(jvm -> jvm.offers.containsKey(mesh))

@@ -11,8 +11,10 @@ import dev.vertxmesh.simulation.Violation.Invariant;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Comparator;
+import java.util.HashMap;
 import java.util.HashSet;
 import java.util.IntSummaryStatistics;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.LongSummaryStatistics;
 import java.util.Map;
@@ -43,6 +45,12 @@ final class ApplicationCheck {
   private final Map<String, List<OfferedActor>> actors = new TreeMap<>();
   private final Set<String> clusters = new HashSet<>();
   private final Set<ApplicationJvm> hadQuorum = new HashSet<>();
+  private final Map<OfferedActor, Long> createdAt = new HashMap<>();
+  private final Map<ApplicationJvm, Long> tenures = new LinkedHashMap<>();
+
+  /** When a JVM last began a tenure while no other had one. */
+  private long quorumRegainedAt;
+
   private boolean graceful;
   private int starts;
 
@@ -68,18 +76,27 @@ final class ApplicationCheck {
     if (quorum.holds()) {
       quorum.clusterIds().stream().findFirst().ifPresent(clusters::add);
     }
+    tenures
+        .entrySet()
+        .removeIf(
+            held -> !held.getKey().jvm.isAlive() || held.getKey().tenure() != held.getValue());
+    if (tenures.isEmpty()) {
+      quorumRegainedAt = world.timeline.now();
+    }
+    application.up().stream()
+        .filter(jvm -> jvm.tenure() > 0)
+        .forEach(jvm -> tenures.put(jvm, jvm.tenure()));
   }
 
   /** An instance never resumes its work, so comparing at each start covers all times. */
   void onStart(OfferedActor actor) {
     String mesh = actor.spawn.mesh();
+    createdAt.put(actor, world.timeline.now());
     boolean isOwn = !isOfAWorkload(mesh);
     starts += isOwn ? 1 : 0;
 
-    boolean isOneCluster = application.hasNodeList || clusters.size() <= 1;
     instances(mesh).stream()
         .filter(earlier -> earlier.rank == actor.rank)
-        .filter(earlier -> isOneCluster || (earlier.owner.hasArbiter() && actor.owner.hasArbiter()))
         .forEach(earlier -> compare(earlier, actor));
     if (stopped.contains(mesh)) {
       world.fail(Invariant.STAYS_STOPPED, "a stopped mesh starts", actor);
@@ -95,13 +112,37 @@ final class ApplicationCheck {
     return application.workloads.stream().anyMatch(workload -> workload.owns(mesh));
   }
 
-  private void compare(OfferedActor earlier, OfferedActor later) {
+  /** Applies checks 1 and 2 to an instance that starts, and one of its predecessors. */
+  void compare(OfferedActor earlier, OfferedActor later) {
     if (earlier.mayWork()) {
-      world.fail(Invariant.SINGLE_INSTANCE, "two verticles admit work", earlier + " and " + later);
-    } else if (earlier.spawn.fencingToken() >= later.spawn.fencingToken()) {
+      if (!mayBeApart(earlier, later)) {
+        world.fail(
+            Invariant.SINGLE_INSTANCE, "two verticles admit work", earlier + " and " + later);
+      }
+    } else if (earlier.spawn.fencingToken() >= later.spawn.fencingToken()
+        && !mayHaveLowerToken(earlier, later)) {
       world.fail(
           Invariant.RISING_TOKENS, "a verticle has no higher token", later + " after " + earlier);
     }
+  }
+
+  /** Whether the two may belong to clusters that have formed separately. */
+  boolean mayBeApart(OfferedActor earlier, OfferedActor later) {
+    return !application.hasNodeList && clusters.size() > 1 && !haveArbiter(earlier, later);
+  }
+
+  private static boolean haveArbiter(OfferedActor one, OfferedActor other) {
+    return one.owner.hasArbiter() && other.owner.hasArbiter();
+  }
+
+  /** Whether the earlier token may be lost, and the wall clocks differ too much to replace it. */
+  boolean mayHaveLowerToken(OfferedActor earlier, OfferedActor later) {
+    Duration tolerance = application.clockSkew.orElse(Duration.ZERO).plusSeconds(1);
+    boolean mayBeLost =
+        haveArbiter(earlier, later)
+            ? earlier.owner != later.owner && application.arbiter.mayHaveLostWritesOf(earlier.owner)
+            : mayBeApart(earlier, later) || createdAt.get(earlier) < quorumRegainedAt;
+    return mayBeLost && createdAt.get(later) - createdAt.get(earlier) <= tolerance.toMillis();
   }
 
   /**

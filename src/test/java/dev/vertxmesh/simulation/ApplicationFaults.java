@@ -122,7 +122,11 @@ final class ApplicationFaults {
       case 6, 7 ->
           faults.partition(machine, dice.pick(List.of(Network.Block.values())), duration());
       case 8 -> faults.partitionOneWay(machine, dice.chance(0.5), duration());
-      case 9 -> faults.cutLink(machine, dice.pick(faults.others(machine)), duration());
+      case 9 -> {
+        if (!faults.others(machine).isEmpty()) {
+          faults.cutLink(machine, dice.pick(faults.others(machine)), duration());
+        }
+      }
       case 10 -> faults.addNoise(new Network.Noise(0.05, 0.05, 0.05), duration());
       case 11 -> {
         if (dice.chance(0.5)) {
@@ -175,13 +179,14 @@ final class ApplicationFaults {
   }
 
   void awaitEnd() {
+    world.run(world.faults.remaining());
     world.run(Duration.ofMillis(Math.max(0, faultsUntil - world.timeline.now()) + 2_000));
     world.await("the shutdowns", () -> leaving.stream().noneMatch(one -> one.jvm.isAlive()));
   }
 
   void recover() {
     awaitEnd();
-    if (!application.hasNodeList) {
+    if (!application.hasNodeList && application.hasHadVoters()) {
       check.await(
           Invariant.CONVERGENCE, "forgetting does not restore quorum", this::forgetDeadHosts);
     }

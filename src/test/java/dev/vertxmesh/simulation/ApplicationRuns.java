@@ -23,6 +23,7 @@ final class ApplicationRuns {
     PLATFORM,
     CRASH_LOOP,
     NEIGHBOURS,
+    NAMED_NEIGHBOURS,
     ARBITER,
     ARBITER_ROLLOUT;
 
@@ -31,7 +32,8 @@ final class ApplicationRuns {
         case 7, 8, 12, 13, 14 -> PLAIN;
         case 1, 2, 11 -> PLATFORM;
         case 3, 4 -> CRASH_LOOP;
-        case 5, 15 -> NEIGHBOURS;
+        case 5 -> NEIGHBOURS;
+        case 15 -> NAMED_NEIGHBOURS;
         case 0, 10 -> ARBITER_ROLLOUT;
         default -> ARBITER;
       };
@@ -53,7 +55,8 @@ final class ApplicationRuns {
   }
 
   void run() {
-    application.hasNodeList = dice.chance(0.7) || kind == Kind.NEIGHBOURS;
+    application.hasNodeList =
+        dice.chance(kind == Kind.ARBITER ? 0.15 : 0.7) || kind == Kind.NEIGHBOURS;
     world.history.step(
         kind + (application.hasNodeList ? ", with" : ", without") + " a list of nodes");
     application.changeVersion(dice);
@@ -85,7 +88,10 @@ final class ApplicationRuns {
         CrashLoops loops = new CrashLoops(application, dice);
         either(0.5, loops::crashNewcomer, loops::crashInTurn);
       }
-      case NEIGHBOURS -> runBesideNeighbour();
+      case NEIGHBOURS -> runBesideNeighbour(false);
+      case NAMED_NEIGHBOURS -> runBesideNeighbour(true);
+      case ARBITER -> new ArbiterFaults(application, dice).run();
+      case ARBITER_ROLLOUT -> new ArbiterFaults(application, dice).rollOut();
       default ->
           runAlone(0.2, () -> either(0.4, faults::faultOfThePlatform, faults::changeOrFault));
     }
@@ -105,12 +111,21 @@ final class ApplicationRuns {
   }
 
   /** Two applications share a cluster, and each lists only its own nodes. */
-  private void runBesideNeighbour() {
+  private void runBesideNeighbour(boolean isNamed) {
     Application other = new Application(world, "other-");
     other.clockSkew = application.clockSkew;
     other.changeVersion(dice);
-    application.electorate.add(other);
-    other.electorate.add(application);
+    if (isNamed) {
+      application.name = "shop";
+      other.name = dice.pick(List.of("", "other"));
+      application.hasArbiter = dice.chance(0.3) && Boolean.getBoolean("simulation.arbiter");
+      world.history.step(
+          "'shop' %s an arbiter runs beside '%s'"
+              .formatted(application.hasArbiter ? "with" : "without", other.name));
+    } else {
+      application.electorate.add(other);
+      other.electorate.add(application);
+    }
     ApplicationFaults otherFaults = new ApplicationFaults(other, dice);
     List<Application> both = dice.shuffled(List.of(application, other));
     Application small = both.get(0);
@@ -135,7 +150,7 @@ final class ApplicationRuns {
       }
       hit.pause();
     }
-    world.run(world.faults.remaining());
+
     otherFaults.awaitEnd();
     faults.recover();
     otherFaults.recover();

@@ -125,6 +125,12 @@ final class Faults {
   /** Separates the machines of {@code side} from all others, in both directions. */
   void partition(List<Machine> side, Block block, Duration time) {
     isolate("partition " + side + " (" + block + ")", time, minority(side));
+    separate(side, block);
+    healAfter(time);
+  }
+
+  /** As {@link #partition}, until the network heals. */
+  void separate(List<Machine> side, Block block) {
     for (Machine machine : side) {
       for (Machine other : others(machine)) {
         if (!side.contains(other)) {
@@ -133,7 +139,6 @@ final class Faults {
         }
       }
     }
-    healAfter(time);
   }
 
   /** Lets these machines reach each other again. */

@@ -23,6 +23,7 @@ final class Violation extends AssertionError {
     GRACEFUL("13. Graceful changes lose neither quorum nor an ask"),
     AT_REST("14. At rest, rank counts differ by one at most, and nothing moves"),
     ONE_CLUSTER("15. With a truthful list of nodes, the JVMs converge to one cluster unaided"),
+    ANY_SURVIVOR("15. With an arbiter, any survivor takes over unaided"),
     BYSTANDERS("16. Healthy JVMs keep their quorum while others crash one at a time"),
     ASKS("17. An ask finds a rank that serves within reach of its sender"),
     NO_EXCEPTION("No exception escapes");
