@@ -596,6 +596,7 @@
           <!-- The API, as PublicApiTest defines it: the entry points, and the types in their signatures. -->
           <sourceFileIncludes>
             <include>dev/vertxmesh/*.java</include>
+            <include>dev/vertxmesh/arbiter/*.java</include>
             <include>dev/vertxmesh/model/Cause.java</include>
             <include>dev/vertxmesh/model/Exit.java</include>
             <include>dev/vertxmesh/model/Extent.java</include>

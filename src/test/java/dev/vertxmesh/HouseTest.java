@@ -68,6 +68,7 @@ class HouseTest {
   /** Classes that read the messages of the JVM, of a library or of an application. */
   private static final List<String> READ_FOREIGN_TEXT =
       List.of(
+          "arbiter/SqlDialect",
           "attach/MapSerializer",
           "cli/Rollout",
           "cli/YamlNode",
@@ -372,7 +373,8 @@ class HouseTest {
   @DisplayName("the Javadoc of each internal package marks it as internal")
   void internalPackagesAreMarked() throws IOException {
     Path root = SOURCES.resolve(ROOT.replace('.', '/'));
-    List<Path> api = List.of(root, root.resolve("model"), root.resolve("testing"));
+    List<Path> api =
+        List.of(root, root.resolve("arbiter"), root.resolve("model"), root.resolve("testing"));
     assertThat(sources().keySet().stream().map(Path::getParent).distinct())
         .filteredOn(folder -> !api.contains(folder))
         .allSatisfy(

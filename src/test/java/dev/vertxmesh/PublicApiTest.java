@@ -2,6 +2,9 @@ package dev.vertxmesh;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.vertxmesh.arbiter.ArbiterConfigurationException;
+import dev.vertxmesh.arbiter.KubernetesArbiter;
+import dev.vertxmesh.arbiter.SqlArbiter;
 import dev.vertxmesh.metrics.MeshMetrics;
 import dev.vertxmesh.node.ClientNode;
 import dev.vertxmesh.node.ClusterOptions;
@@ -45,12 +48,15 @@ class PublicApiTest {
   /** What applications use of other packages, as the manual says. */
   private static final List<Class<?>> ENTRIES =
       List.of(
+          ArbiterConfigurationException.class,
           ClientNode.class,
           ClusterOptions.class,
           ClusteredVertx.class,
           HostVerticle.class,
+          KubernetesArbiter.class,
           MeshMetrics.class,
           ProcAgent.class,
+          SqlArbiter.class,
           TestMesh.class);
 
   /** What configurations and commands name: classes with a constructor without parameters. */
