@@ -1,10 +1,12 @@
 package dev.vertxmesh;
 
 import dev.vertxmesh.application.FailoverOptions;
+import dev.vertxmesh.settings.DurationText;
 import dev.vertxmesh.settings.MeshSettings;
 import dev.vertxmesh.settings.Settings;
 import io.vertx.core.Future;
 import io.vertx.core.json.JsonObject;
+import java.time.Duration;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
@@ -56,7 +58,7 @@ public final class MeshOptions {
    * Deployment. With them, {@link Mesh#singleton(String, Supplier)} and {@link Mesh#spread} recover
    * by themselves after most JVMs were killed.
    *
-   * <p>A JVM's name is {@code mesh.host.name}, or else the name of its machine. List every JVM that
+   * <p>A JVM's name is its {@link #nodeName}, or else the name of its machine. List every JVM that
    * makes those calls and may still run, even if it is unreachable, not ready or terminating, and
    * no other. Fail the future if that is unknown. The supplier is called on a worker thread every
    * few seconds.
@@ -64,6 +66,45 @@ public final class MeshOptions {
   public MeshOptions nodes(Supplier<Future<Set<String>>> names) {
     nodes = Optional.of(names);
     return this;
+  }
+
+  /**
+   * Names this JVM in logs and in the {@linkplain #nodes list of nodes}: {@code mesh.host.name}.
+   */
+  public MeshOptions nodeName(String name) {
+    return set(MeshSettings.HOST_NAME.name(), name);
+  }
+
+  /**
+   * Sets how many JVMs must find each other before any of them runs a singleton: {@code
+   * mesh.quorum.initial-hosts}, 1 by default. An application with an arbiter or a list of nodes
+   * does not need it.
+   */
+  public MeshOptions initialNodes(int count) {
+    return set(MeshSettings.QUORUM_INITIAL_HOSTS.name(), String.valueOf(count));
+  }
+
+  /**
+   * Sets for how long a JVM keeps its singletons without reaching a majority or its arbiter: {@code
+   * mesh.quorum.timeout}, 15 s by default. A failover takes a few seconds longer.
+   */
+  public MeshOptions quorumTimeout(Duration timeout) {
+    return set(MeshSettings.QUORUM_TIMEOUT.name(), DurationText.format(timeout));
+  }
+
+  /**
+   * Sets how long a verticle may take to stop: {@code mesh.actor.stop-timeout}, 10 s by default.
+   */
+  public MeshOptions stopTimeout(Duration timeout) {
+    return set(MeshSettings.ACTOR_STOP_TIMEOUT.name(), DurationText.format(timeout));
+  }
+
+  /**
+   * Sets the timeout of asks that have none of their own: {@code mesh.ask.timeout}, 30 s by
+   * default.
+   */
+  public MeshOptions askTimeout(Duration timeout) {
+    return set(MeshSettings.ASK_TIMEOUT.name(), DurationText.format(timeout));
   }
 
   FailoverOptions failover(Settings resolved) {
