@@ -601,12 +601,14 @@
             <include>dev/vertxmesh/model/Exit.java</include>
             <include>dev/vertxmesh/model/Extent.java</include>
             <include>dev/vertxmesh/model/FailureKind.java</include>
+            <include>dev/vertxmesh/model/JobStatus.java</include>
             <include>dev/vertxmesh/model/KeyMapping.java</include>
             <include>dev/vertxmesh/model/MeshEvent.java</include>
             <include>dev/vertxmesh/model/MeshKind.java</include>
             <include>dev/vertxmesh/model/Ranks.java</include>
             <include>dev/vertxmesh/model/Region.java</include>
             <include>dev/vertxmesh/model/Restart.java</include>
+            <include>dev/vertxmesh/model/RunReport.java</include>
             <include>dev/vertxmesh/model/Secrets.java</include>
             <include>dev/vertxmesh/model/Status.java</include>
             <include>dev/vertxmesh/model/UpdateOrder.java</include>

@@ -30,6 +30,7 @@ import dev.vertxmesh.registry.HostRecord;
 import dev.vertxmesh.registry.MeshRecord;
 import dev.vertxmesh.registry.ProcRecord;
 import dev.vertxmesh.registry.RecordMap;
+import dev.vertxmesh.schedule.DeclaredJob;
 import dev.vertxmesh.service.Service;
 import dev.vertxmesh.service.Services;
 import dev.vertxmesh.settings.MeshSettings;
@@ -232,6 +233,59 @@ public final class Mesh implements Shareable {
     return offer(OfferKind.SPREAD, count, spec);
   }
 
+  /**
+   * Runs a job once in the application for each planned time, on a {@linkplain #singleton(String,
+   * Supplier) singleton} of that name. Runs never overlap, and missed times collapse into one late
+   * run. A run that fails is reported, and is not repeated.
+   *
+   * <pre>{@code
+   * mesh.schedule("purge", "0 3 * * *", run -> purge(run.plannedTime()));
+   * }</pre>
+   *
+   * @param cron an expression as in crontab(5), in UTC; six fields begin with the seconds
+   * @param job is called on an event loop; the run lasts until its future completes
+   * @return completed once this JVM is registered, even without quorum
+   */
+  public Future<ScheduledJob> schedule(
+      String name, String cron, Function<JobRun, ? extends Future<?>> job) {
+    return schedule(name, cron, new ScheduleOptions(), job);
+  }
+
+  /** As {@link #schedule(String, String, Function)}, with options such as the time zone. */
+  public Future<ScheduledJob> schedule(
+      String name,
+      String cron,
+      ScheduleOptions options,
+      Function<JobRun, ? extends Future<?>> job) {
+    return jobClient().cron(name, cron, options, job);
+  }
+
+  /**
+   * As {@link #schedule(String, String, Function)}, at each multiple of an interval since 1970. An
+   * interval of an hour runs on the hour, whenever JVMs start or stop.
+   */
+  public Future<ScheduledJob> schedule(
+      String name, Duration interval, Function<JobRun, ? extends Future<?>> job) {
+    return schedule(name, interval, new ScheduleOptions(), job);
+  }
+
+  /** As {@link #schedule(String, Duration, Function)}, with options. */
+  public Future<ScheduledJob> schedule(
+      String name,
+      Duration interval,
+      ScheduleOptions options,
+      Function<JobRun, ? extends Future<?>> job) {
+    return jobClient().every(name, interval, options, job);
+  }
+
+  private JobClient jobClient() {
+    return new JobClient(client, jobs(), this::singleton);
+  }
+
+  private LocalMap<String, DeclaredJob> jobs() {
+    return client.vertx().sharedData().getLocalMap("dev.vertxmesh.schedule");
+  }
+
   private Future<ActorMesh> offer(OfferKind kind, int count, ActorSpec spec) {
     return client.call(
         () -> {
@@ -257,9 +311,9 @@ public final class Mesh implements Shareable {
   }
 
   /**
-   * Undoes this JVM's call of {@link #supervise}, {@link #spread} or {@link #singleton(String,
-   * Supplier)}, and releases the supplier. The verticles move to the other JVMs that have made the
-   * call. If there is none, they stop, and the name is free again.
+   * Undoes this JVM's call of {@link #supervise}, {@code schedule}, {@link #spread} or {@link
+   * #singleton(String, Supplier)}, and releases the supplier. The verticles move to the other JVMs
+   * that have made the call. If there is none, they stop, and the name is free again.
    *
    * @return completed once they have moved or stopped; failed if this JVM has no such name
    */
@@ -268,6 +322,11 @@ public final class Mesh implements Shareable {
         () ->
             ApplicationNode.of(client.vertx())
                 .withdraw(NameRules.require("name", name))
+                .compose(
+                    moved ->
+                        jobs().containsKey(name)
+                            ? jobClient().remove(name)
+                            : Future.succeededFuture())
                 .recover(
                     cause ->
                         Future.failedFuture(

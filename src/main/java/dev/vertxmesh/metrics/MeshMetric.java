@@ -119,6 +119,20 @@ record MeshMetric(
           "The lease expires when this reaches `mesh.orphan-timeout`.",
           Label.MESH);
 
+  static final MeshMetric JOB_RUNS =
+      counter(
+          "vertx.mesh.job.runs",
+          "How many runs of a job this JVM has reported. Times that are skipped together count once.",
+          "The log has the cause of each run that has not succeeded.",
+          Label.MESH,
+          Label.OUTCOME);
+  static final MeshMetric JOB_OVERDUE =
+      gaugeOf(
+          Unit.SECONDS,
+          "vertx.mesh.job.overdue",
+          "Time since the first planned run of a job that has not started, in each JVM that has declared it; 0 while it is paused.",
+          "If it grows, the job runs nowhere, or its last run has not finished.",
+          Label.MESH);
   static final MeshMetric RECONCILIATIONS =
       counter(
           "vertx.mesh.registry.reconciliations",
@@ -225,6 +239,7 @@ record MeshMetric(
     RESIDENT,
     STATUS,
     CAUSE,
+    OUTCOME,
     HOST,
     CLUSTER,
     RANK;

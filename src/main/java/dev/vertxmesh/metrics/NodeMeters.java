@@ -2,6 +2,7 @@ package dev.vertxmesh.metrics;
 
 import dev.vertxmesh.metrics.MeshMetric.Label;
 import dev.vertxmesh.model.Cause.DetectedBy;
+import dev.vertxmesh.model.RunReport;
 import dev.vertxmesh.model.Status;
 import dev.vertxmesh.runtime.AgentMetrics;
 import dev.vertxmesh.runtime.AgentMetrics.ProcSample;
@@ -20,9 +21,11 @@ import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Collections;
 import java.util.EnumMap;
+import java.util.EnumSet;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.atomic.AtomicInteger;
@@ -85,6 +88,28 @@ final class NodeMeters implements AgentMetrics {
     return () -> {
       meters.removeMeters();
       hosts.remove(host, meters);
+    };
+  }
+
+  @Override
+  public JobMetrics job(String name, DoubleSupplier overdueSeconds) {
+    MeterGroup group = new MeterGroup(registry, Tags.of(Label.MESH.text(), name));
+    group.gauge(MeshMetric.JOB_OVERDUE, overdueSeconds, DoubleSupplier::getAsDouble);
+    Map<RunReport.Outcome, Counter> runs = new EnumMap<>(RunReport.Outcome.class);
+    for (RunReport.Outcome outcome : EnumSet.complementOf(EnumSet.of(RunReport.Outcome.RUNNING))) {
+      runs.put(
+          outcome, group.counter(MeshMetric.JOB_RUNS, Label.OUTCOME.text(), UserText.of(outcome)));
+    }
+    return new JobMetrics() {
+      @Override
+      public void count(RunReport.Outcome outcome) {
+        Optional.ofNullable(runs.get(outcome)).ifPresent(Counter::increment);
+      }
+
+      @Override
+      public void close() {
+        group.removeAll();
+      }
     };
   }
 

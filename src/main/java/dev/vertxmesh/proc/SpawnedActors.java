@@ -383,6 +383,11 @@ final class SpawnedActors implements SupervisedActor.Supervisor {
         });
   }
 
+  @Override
+  public void onHandled(int rank, Cause cause) {
+    onAgent(() -> escapes.add(rank, cause));
+  }
+
   private void onListenFailure(int rank, Throwable failure) {
     LOG.warn(
         "{}: listen() failed: {}", ActorLogger.name(spawn, Ranks.of(rank)), failure.toString());

@@ -1,5 +1,6 @@
 package dev.vertxmesh.proc;
 
+import dev.vertxmesh.model.Cause;
 import dev.vertxmesh.platform.Contexts;
 import dev.vertxmesh.platform.Deployments;
 import dev.vertxmesh.proc.intercept.Caller;
@@ -55,6 +56,8 @@ final class SupervisedActor implements Deployable, Caller {
 
     void onEscape(int rank, Throwable failure);
 
+    void onHandled(int rank, Cause cause);
+
     void onStop(int rank);
 
     void onStopCalled(int rank, Future<?> stopped);
@@ -92,6 +95,11 @@ final class SupervisedActor implements Deployable, Caller {
   @Override
   public Listeners listeners() {
     return agent.forActors().listeners();
+  }
+
+  @Override
+  public void report(Cause handled) {
+    supervisor.onHandled(rank, handled);
   }
 
   @Override

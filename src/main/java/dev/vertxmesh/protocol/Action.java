@@ -30,10 +30,15 @@ public enum Action {
   BEFORE_UPDATE,
   // to the JVMs of applications
   GET_OFFER,
+  GET_JOB,
+  TRIGGER_JOB,
+  PAUSE_JOB,
+  RESUME_JOB,
 
   // to the stores of hosts
   STORE_MESH,
   SYNC_MESHES,
+  STORE_ENTRY,
   // to proc agents
   SPAWN_ACTORS,
   REPLACE_ACTORS,

@@ -41,7 +41,8 @@ public final class ActionConsumer implements Endpoint {
    * Messages that have no size limit, because they grow with the events and state that they carry.
    */
   private static final Set<Action> UNLIMITED_ACTIONS =
-      EnumSet.of(Action.REPORT, Action.NOTICE, Action.STORE_MESH, Action.SYNC_MESHES);
+      EnumSet.of(
+          Action.REPORT, Action.NOTICE, Action.STORE_MESH, Action.SYNC_MESHES, Action.STORE_ENTRY);
 
   /**
    * Commands that only controllers send. They are read tolerantly, because the sender may be newer.

@@ -20,7 +20,9 @@ public final class Addresses {
           registry(""),
           store(""),
           traffic(""),
-          events(""));
+          events(""),
+          job(""),
+          runs(""));
 
   private Addresses() {}
 
@@ -127,6 +129,16 @@ public final class Addresses {
         || address.startsWith(offers(""))
         || address.startsWith(traffic(""))
         || (address.startsWith(proc("")) && !address.equals(proc(proc)));
+  }
+
+  /** Where each JVM that has declared a job takes its commands. */
+  public static String job(String name) {
+    return ROOT + "job." + name;
+  }
+
+  /** Where the reports of a job's runs are published. */
+  public static String runs(String job) {
+    return ROOT + "runs." + job;
   }
 
   /** Where the notices of a mesh are published, for consumers that do not acknowledge them. */

@@ -54,6 +54,11 @@ public interface ControllerStore {
    */
   Future<List<Remnant>> remnants(String mesh);
 
+  /** The entries that are replicated with the records; empty on a node without a replica. */
+  default Optional<FencedEntries> entries() {
+    return Optional.empty();
+  }
+
   /** The store of a node that is not a host, and so has no replica: the hosts copy its records. */
   record InMemory(Records<ControllerRecord> records) implements ControllerStore {
 

@@ -1,6 +1,7 @@
 package dev.vertxmesh.runtime;
 
 import dev.vertxmesh.model.Cause;
+import dev.vertxmesh.model.RunReport;
 import dev.vertxmesh.model.Status;
 import io.vertx.core.Future;
 import io.vertx.core.Vertx;
@@ -10,6 +11,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.OptionalLong;
 import java.util.function.BooleanSupplier;
+import java.util.function.DoubleSupplier;
 import java.util.function.Supplier;
 import java.util.function.ToIntFunction;
 
@@ -53,6 +55,18 @@ public interface AgentMetrics extends Shareable {
 
   /** Records that the actor with that inbox address has stopped. */
   default void actorStopped(String address) {}
+
+  /** Registers the metrics of a job. {@code overdueSeconds} is called from any thread. */
+  default JobMetrics job(String name, DoubleSupplier overdueSeconds) {
+    return new JobMetrics() {};
+  }
+
+  interface JobMetrics {
+
+    default void count(RunReport.Outcome outcome) {}
+
+    default void close() {}
+  }
 
   interface ControllerMetrics {
 

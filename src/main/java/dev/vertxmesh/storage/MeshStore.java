@@ -5,6 +5,9 @@ import dev.vertxmesh.protocol.ErrorCode;
 import dev.vertxmesh.protocol.Transport;
 import dev.vertxmesh.registry.ControllerRecord;
 import dev.vertxmesh.registry.ControllerStore;
+import dev.vertxmesh.registry.ControllerStore.Durability;
+import dev.vertxmesh.registry.ControllerStore.Fenced;
+import dev.vertxmesh.registry.FencedEntries;
 import dev.vertxmesh.registry.Members;
 import dev.vertxmesh.registry.Membership.MembershipChange;
 import dev.vertxmesh.registry.Membership.Registration;
@@ -49,6 +52,7 @@ public final class MeshStore implements ControllerStore {
   private final Ports ports;
   private final Quorum quorum;
   private final Replica replica;
+  private final ReplicatedEntries entries;
   private final Replication replication;
   private final RegistryView registry;
   private final Endpoint endpoint;
@@ -126,7 +130,9 @@ public final class MeshStore implements ControllerStore {
     this.ports = ports;
     this.quorum = ports.quorum();
     this.replica = new Replica(scheduler, ports.disk(), host, directory, ports.jars());
-    this.replication = new Replication(replica, ports.transport(), ports.isApplication(), hosts);
+    this.entries = new ReplicatedEntries(ports.loop(), ports.transport(), hosts);
+    this.replication =
+        new Replication(replica, entries, ports.transport(), ports.isApplication(), hosts);
     this.registry =
         new RegistryView(ports, replica, mesh -> replication.write(mesh, Durability.DISK));
     this.endpoint = replication.endpoint();
@@ -267,6 +273,11 @@ public final class MeshStore implements ControllerStore {
               .eventually(() -> registry.retract(record))
               .map(true);
         });
+  }
+
+  @Override
+  public Optional<FencedEntries> entries() {
+    return Optional.of(entries);
   }
 
   @Override
@@ -459,15 +470,17 @@ public final class MeshStore implements ControllerStore {
 
   /** Runs {@code task} on the context of the store, and completes on the caller's. */
   private <T> Future<T> onLoop(Supplier<Future<T>> task) {
-    Executor caller = ports.scheduler().currentExecutor();
+    return onLoop(ports.loop(), ports.scheduler(), task);
+  }
+
+  static <T> Future<T> onLoop(Executor loop, Scheduler scheduler, Supplier<Future<T>> task) {
+    Executor caller = scheduler.currentExecutor();
     Promise<T> result = Promise.promise();
-    ports
-        .loop()
-        .execute(
-            () ->
-                Future.succeededFuture()
-                    .compose(begun -> task.get())
-                    .onComplete(done -> caller.execute(() -> result.handle(done))));
+    loop.execute(
+        () ->
+            Future.succeededFuture()
+                .compose(begun -> task.get())
+                .onComplete(done -> caller.execute(() -> result.handle(done))));
     return result.future();
   }
 }

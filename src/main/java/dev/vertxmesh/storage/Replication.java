@@ -7,6 +7,7 @@ import dev.vertxmesh.protocol.Endpoint;
 import dev.vertxmesh.protocol.Transport;
 import dev.vertxmesh.registry.ControllerRecord;
 import dev.vertxmesh.registry.ControllerStore.Durability;
+import dev.vertxmesh.registry.FencedEntry;
 import dev.vertxmesh.registry.Lineage;
 import dev.vertxmesh.registry.MeshRecord;
 import dev.vertxmesh.registry.Quorum;
@@ -46,6 +47,7 @@ final class Replication {
   private static final Duration READ_GRACE = Duration.ofSeconds(3);
 
   private final Replica replica;
+  private final ReplicatedEntries entries;
   private final Transport transport;
   private final UnaryOperator<String> addressOf;
   private final boolean application;
@@ -107,8 +109,14 @@ final class Replication {
     }
   }
 
-  Replication(Replica replica, Transport transport, boolean application, Round.Hosts hosts) {
+  Replication(
+      Replica replica,
+      ReplicatedEntries entries,
+      Transport transport,
+      boolean application,
+      Round.Hosts hosts) {
     this.replica = replica;
+    this.entries = entries;
     this.transport = transport;
     this.application = application;
     this.addressOf = application ? Addresses::applicationStore : Addresses::store;
@@ -120,6 +128,7 @@ final class Replication {
     return transport
         .endpoint(addressOf.apply(hosts.localNode()), Long.MAX_VALUE)
         .on(Action.STORE_MESH, Write.class, this::onWrite)
+        .on(Action.STORE_ENTRY, FencedEntry.class, entries::onStore)
         .on(Action.SYNC_MESHES, Read.class, this::onRead);
   }
 
@@ -139,7 +148,8 @@ final class Replication {
                     hosts.quorum().roster(),
                     newerThan(read),
                     replica.damaged(),
-                    Optional.of(application)));
+                    Optional.of(application),
+                    read.fence().isEmpty() ? entries.all() : List.of()));
   }
 
   private List<StoredMesh> newerThan(Read read) {
@@ -225,6 +235,7 @@ final class Replication {
                 ? onRead(read)
                 : ask(node, Action.SYNC_MESHES, read, READ_TIMEOUT)
                     .onSuccess(answer -> answer.meshes().forEach(replica::learn))
+                    .onSuccess(answer -> answer.entries().forEach(entries::learn))
                     .onSuccess(answer -> answers.put(node, answer));
     return Round.run(hosts, new Round.Request(failure, READ_TIMEOUT, READ_GRACE, ask))
         .onSuccess(

@@ -2,6 +2,7 @@ package dev.vertxmesh.storage;
 
 import dev.vertxmesh.protocol.ErrorCode;
 import dev.vertxmesh.protocol.ReplyFailures;
+import dev.vertxmesh.registry.FencedEntry;
 import dev.vertxmesh.registry.Quorum;
 import dev.vertxmesh.runtime.Scheduler;
 import io.vertx.core.AsyncResult;
@@ -75,17 +76,20 @@ final class Round {
    *     revision
    * @param selective whether it answers a claim with the claimed mesh alone. Up to release 0.6, it
    *     sends every mesh whose revision the request omits
+   * @param entries the fenced entries that the caller has asked for; none up to release 0.6
    */
   record Answer(
       Optional<String> roster,
       List<StoredMesh> meshes,
       List<String> damaged,
-      Optional<Boolean> selective) {
+      Optional<Boolean> selective,
+      List<FencedEntry> entries) {
     Answer(Optional<String> roster, List<StoredMesh> meshes, List<String> damaged) {
-      this(roster, meshes, damaged, Optional.empty());
+      this(roster, meshes, damaged, Optional.empty(), List.of());
     }
 
     Answer {
+      entries = Objects.requireNonNullElse(entries, List.of());
       selective = Objects.requireNonNullElse(selective, Optional.empty());
       roster = Objects.requireNonNullElse(roster, Optional.empty());
       meshes = Objects.requireNonNullElse(meshes, List.of());

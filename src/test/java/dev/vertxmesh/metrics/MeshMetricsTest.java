@@ -67,6 +67,8 @@ class MeshMetricsTest {
     meters.mesh("scores", true);
     meters.host("alpha", 64, 2, () -> true, MeshMetricsTest::oneWorker);
 
+    meters.job("purge", () -> 0);
+
     Exposition page =
         new Exposition(
             JoinedScrapes.join(List.of(await(metrics.scrape(vertx)), ofProc(3), ofReplica())));

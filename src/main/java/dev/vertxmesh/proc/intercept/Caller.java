@@ -1,5 +1,6 @@
 package dev.vertxmesh.proc.intercept;
 
+import dev.vertxmesh.model.Cause;
 import dev.vertxmesh.platform.Deployments;
 import io.vertx.core.Context;
 import io.vertx.core.Deployable;
@@ -18,6 +19,9 @@ public interface Caller {
   Endpoints endpoints();
 
   Listeners listeners();
+
+  /** Publishes an exception that the actor has handled, as an event of its mesh. */
+  void report(Cause handled);
 
   /** Whether an exception in a unit of work fails only that unit. */
   boolean isolates();

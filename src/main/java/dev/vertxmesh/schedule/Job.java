@@ -1,0 +1,30 @@
+package dev.vertxmesh.schedule;
+
+import dev.vertxmesh.model.RunReport;
+import io.vertx.core.Future;
+import java.time.Duration;
+import java.time.Instant;
+import java.time.InstantSource;
+import java.util.function.Function;
+
+/**
+ * A job as one JVM has declared it.
+ *
+ * @param retries how often a planned run that has not succeeded is repeated
+ * @param catchUp whether each missed time gets a run of its own
+ * @param work performs one run
+ */
+public record Job(
+    String name,
+    Timetable timetable,
+    Duration timeout,
+    int retries,
+    Duration retryDelay,
+    boolean catchUp,
+    InstantSource clock,
+    Function<RunReport, Future<?>> work) {
+
+  Instant now() {
+    return Instant.ofEpochMilli(clock.millis());
+  }
+}

@@ -1,0 +1,406 @@
+package dev.vertxmesh.schedule;
+
+import dev.vertxmesh.logging.StderrLogging;
+import dev.vertxmesh.model.Cause.ExceptionInfo;
+import dev.vertxmesh.model.JobStatus;
+import dev.vertxmesh.model.LogText;
+import dev.vertxmesh.model.RunReport;
+import dev.vertxmesh.model.RunReport.Outcome;
+import dev.vertxmesh.protocol.ErrorCode;
+import dev.vertxmesh.protocol.Json;
+import dev.vertxmesh.registry.FencedEntries;
+import dev.vertxmesh.runtime.Scheduler;
+import dev.vertxmesh.settings.DurationText;
+import io.vertx.core.Future;
+import io.vertx.core.Promise;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.concurrent.Executor;
+import java.util.concurrent.TimeoutException;
+import java.util.function.Supplier;
+import org.slf4j.Logger;
+
+/**
+ * Runs a job in one instance of its singleton. Each step drafts a state from the stored one and
+ * from what has happened since, stores it, and only then acts on it. So a claim whose write has
+ * failed is simply drafted again. Confined to the context of the instance.
+ */
+public final class JobRunner {
+
+  private static final Logger LOG = StderrLogging.logger(JobRunner.class);
+
+  /** The time of day is read at least this often, because it may be set. */
+  private static final Duration CLOCK_INTERVAL = Duration.ofSeconds(1);
+
+  private static final Duration STORE_RETRY = Duration.ofMillis(250);
+  private static final Duration WARNING_DELAY = Duration.ofSeconds(5);
+  private static final Duration TOLERATED_SKEW = Duration.ofMinutes(1);
+
+  /** How long a graceful stop waits for a write. */
+  private static final Duration LAST_WRITE_TIME = Duration.ofSeconds(5);
+
+  /** How long a terminated instance waits for its run, and then for the last write. */
+  private static final Duration STOP_GRACE = Duration.ofMillis(500);
+
+  /**
+   * An instance that is still active this long after it was fenced has no successor: the higher
+   * token stems from a separately formed cluster, which has merged with this one.
+   */
+  private static final Duration FENCED_WAIT = Duration.ofSeconds(30);
+
+  private static final int MAX_MESSAGE_LENGTH = 200;
+
+  /** The instance of the singleton. */
+  public interface Instance {
+
+    long fencingToken();
+
+    /** Whether it may still begin work. */
+    boolean isActive();
+
+    /** Has it restarted, which cancels what a run waits for, and outdates the run's token. */
+    void fail(Throwable cause);
+
+    void report(RunReport run, Optional<Throwable> cause);
+  }
+
+  private record PauseRequest(boolean paused, Promise<JobStatus> stored) {}
+
+  private final String name;
+  private final Supplier<Job> job;
+  private final Instance instance;
+  private final FencedEntries store;
+  private final Scheduler scheduler;
+  private final Promise<Void> started = Promise.promise();
+  private final Promise<Void> stopped = Promise.promise();
+
+  // What has happened since the state was stored
+  private final List<PauseRequest> pauses = new ArrayList<>();
+  private final List<Promise<RunReport>> triggers = new ArrayList<>();
+  private Optional<FencedEntries.Opened> opened = Optional.empty();
+  private Optional<RunReport> finished = Optional.empty();
+  private Optional<Duration> failingSince = Optional.empty();
+
+  private Optional<JobState> stored = Optional.empty();
+
+  /** Completing it finishes the current run. */
+  private Optional<Promise<Void>> running = Optional.empty();
+
+  private long fence;
+  private long timer = Scheduler.NO_TIMER;
+  private long stopTimer = Scheduler.NO_TIMER;
+  private Duration retryAt;
+  private boolean storing;
+  private boolean stopping;
+  private boolean warned;
+
+  /** Creates a runner for the latest declaration that {@code job} supplies. */
+  public JobRunner(Supplier<Job> job, Instance instance, FencedEntries store, Scheduler scheduler) {
+    this.name = job.get().name();
+    this.job = job;
+    this.instance = instance;
+    this.store = store;
+    this.scheduler = scheduler;
+    this.fence = instance.fencingToken();
+    this.retryAt = scheduler.now().plus(job.get().retryDelay());
+  }
+
+  /** Takes the job over, and completes once that is stored. */
+  public Future<Void> start() {
+    step();
+    return started.future();
+  }
+
+  /** Claims no further run, and completes once the current one has finished. */
+  public Future<Void> stop() {
+    stopping = true;
+    limitStop();
+    step();
+    return stopped.future();
+  }
+
+  public Future<JobStatus> status() {
+    return started.future().map(done -> draft().state().status(name));
+  }
+
+  /** Completes once the change is stored. */
+  public Future<JobStatus> setPaused(boolean paused) {
+    PauseRequest request = new PauseRequest(paused, Promise.promise());
+    pauses.add(request);
+    step();
+    return request.stored().future();
+  }
+
+  /** Adds a run after the current one, and completes with its outcome. */
+  public Future<RunReport> trigger() {
+    Promise<RunReport> outcome = Promise.promise();
+    triggers.add(outcome);
+    step();
+    return outcome.future();
+  }
+
+  private void step() {
+    if (storing || stopped.future().isComplete()) {
+      return;
+    }
+    scheduler.cancel(timer);
+    if (stored.isEmpty()) {
+      open();
+      return;
+    }
+    JobDraft draft = draft();
+    pauses.forEach(request -> draft.setPaused(request.paused()));
+    if (running.isEmpty() && !stopping && instance.isActive()) {
+      draft.claim(!triggers.isEmpty(), scheduler.now().compareTo(retryAt) >= 0);
+    }
+    if (opened.isPresent()
+        || finished.isPresent()
+        || failingSince.isPresent()
+        || !pauses.isEmpty()
+        || !draft.state().equals(stored.get())) {
+      write(draft);
+    } else if (!stopping) {
+      timer = scheduler.after(idleTime(stored.get()), this::step);
+    } else if (running.isEmpty()) {
+      close();
+    }
+  }
+
+  private JobDraft draft() {
+    Job current = job.get();
+    JobDraft draft =
+        new JobDraft(stored.orElseThrow(), current, instance.fencingToken(), current.now());
+    opened.ifPresent(found -> draft.takeOver(found.complete()));
+    finished.ifPresent(draft::finish);
+    return draft;
+  }
+
+  private Duration idleTime(JobState state) {
+    if (state.paused() || running.isPresent() || !instance.isActive()) {
+      return CLOCK_INTERVAL;
+    }
+    long millis =
+        state.failed().isPresent()
+            ? retryAt.minus(scheduler.now()).toMillis()
+            : state.next().toEpochMilli() - job.get().clock().millis();
+    return Duration.ofMillis(Math.max(1, Math.min(millis, CLOCK_INTERVAL.toMillis())));
+  }
+
+  // The store
+
+  private void open() {
+    storing = true;
+    store
+        .open(name, fence)
+        .map(
+            found -> {
+              stored = Optional.of(read(found.text()));
+              return found;
+            })
+        .onComplete(
+            found -> {
+              opened = Optional.of(found);
+              storing = false;
+              step();
+            },
+            failure -> onStoreFailure(failure, this::open));
+  }
+
+  private JobState read(String text) {
+    Instant now = job.get().now();
+    if (text.isEmpty()) {
+      return JobState.initial(job.get().timetable(), now);
+    }
+    JobState state =
+        JobState.read(text)
+            .orElseThrow(
+                () -> new IllegalStateException("a later release has stored it: upgrade this JVM"));
+    if (state.settled().isAfter(now.plus(TOLERATED_SKEW))) {
+      LOG.warn(
+          "{} waits until {}, because a clock has already shown {}. Check the clocks of the machines",
+          name,
+          state.next(),
+          state.settled());
+    }
+    return state;
+  }
+
+  private void write(JobDraft draft) {
+    Optional<RunReport> included = finished;
+    List<PauseRequest> applied = List.copyOf(pauses);
+    JobState state = draft.state();
+    storing = true;
+    store
+        .write(name, fence, Json.toText(state))
+        .onComplete(
+            written -> {
+              stored = Optional.of(state);
+              opened = Optional.empty();
+              finished = included.isPresent() ? Optional.empty() : finished;
+              failingSince = Optional.empty();
+              warned = false;
+              pauses.removeAll(applied);
+              started.tryComplete();
+              applied.forEach(request -> request.stored().tryComplete(state.status(name)));
+              draft.reports().forEach(run -> instance.report(run, Optional.empty()));
+              draft.claimed().ifPresent(this::run);
+              resume();
+            },
+            failure -> onStoreFailure(failure, this::resume));
+  }
+
+  private void resume() {
+    storing = false;
+    step();
+  }
+
+  private void onStoreFailure(Throwable failure, Runnable retry) {
+    if (stopped.future().isComplete() || !instance.isActive()) {
+      storing = false;
+      failingSince = Optional.of(scheduler.now());
+      return;
+    }
+    LOG.debug("the state of {} was not stored", name, failure);
+    Duration since = failingSince.orElseGet(scheduler::now);
+    failingSince = Optional.of(since);
+    if (!warned && scheduler.now().minus(since).compareTo(WARNING_DELAY) >= 0) {
+      warned = true;
+      LOG.warn("{} cannot claim its runs, and waits: {}", name, failure.getMessage());
+    }
+    timer =
+        ErrorCode.STALE_EPOCH.matches(failure)
+            ? scheduler.after(FENCED_WAIT, this::reopen)
+            : scheduler.after(STORE_RETRY, retry);
+  }
+
+  private void reopen() {
+    if (instance.isActive() && !stopping) {
+      fence = store.known(name).orElseThrow().fence() + 1;
+      open();
+    }
+  }
+
+  // A run
+
+  private void run(RunReport run) {
+    Job current = job.get();
+    List<Promise<RunReport>> waiting = run.triggered() ? List.copyOf(triggers) : List.of();
+    triggers.removeAll(waiting);
+    Promise<Void> result = Promise.promise();
+    running = Optional.of(result);
+    long timeout =
+        scheduler.after(
+            current.timeout(), () -> result.tryFail(new RunTimeoutException(current.timeout())));
+    result
+        .future()
+        .onComplete(
+            done -> {
+              scheduler.cancel(timeout);
+              onFinished(run, Optional.ofNullable(done.cause()), waiting);
+            });
+    // The JVM may have been frozen, or the instance stopped, while the claim was stored.
+    if (!instance.isActive() || stopped.future().isComplete()) {
+      interrupt();
+      return;
+    }
+    scheduler.cancel(stopTimer);
+    instance.report(run, Optional.empty());
+    Executor context = scheduler.currentExecutor();
+    call(current, run)
+        .onComplete(
+            value -> context.execute(result::tryComplete),
+            failure -> context.execute(() -> result.tryFail(failure)));
+  }
+
+  private static Future<?> call(Job job, RunReport run) {
+    try {
+      return Objects.requireNonNull(
+          job.work().apply(run), "the job has returned null; it must return a Future");
+    } catch (Exception | LinkageError | StackOverflowError | AssertionError thrown) {
+      return Future.failedFuture(thrown);
+    }
+  }
+
+  private void onFinished(
+      RunReport run, Optional<Throwable> cause, List<Promise<RunReport>> waiting) {
+    Outcome outcome = cause.map(this::outcomeOf).orElse(Outcome.SUCCEEDED);
+    String message =
+        cause
+            .map(
+                thrown ->
+                    outcome == Outcome.TIMED_OUT
+                        ? thrown.getMessage()
+                        : ExceptionInfo.of(thrown).toString())
+            .orElse("");
+    RunReport report =
+        run.finished(
+            outcome, Optional.of(job.get().now()), LogText.truncate(message, MAX_MESSAGE_LENGTH));
+    running = Optional.empty();
+    finished = Optional.of(report);
+    stopping |= outcome == Outcome.TIMED_OUT;
+    if (!run.triggered()) {
+      retryAt = scheduler.now().plus(job.get().retryDelay());
+    }
+    instance.report(report, cause);
+    waiting.forEach(caller -> caller.complete(report));
+    limitStop();
+    step();
+    if (outcome == Outcome.TIMED_OUT) {
+      // A future cannot be cancelled, so the next run must be that of another instance.
+      instance.fail(new TimeoutException(report.toString()));
+    }
+  }
+
+  private Outcome outcomeOf(Throwable failure) {
+    if (failure instanceof RunTimeoutException) {
+      return Outcome.TIMED_OUT;
+    }
+    return instance.isActive() && !stopped.future().isComplete()
+        ? Outcome.FAILED
+        : Outcome.INTERRUPTED;
+  }
+
+  /** Distinguishes the timeout of a run from one with which the job fails. */
+  private static final class RunTimeoutException extends TimeoutException {
+
+    private static final long serialVersionUID = 1L;
+
+    RunTimeoutException(Duration timeout) {
+      super("it took longer than " + DurationText.format(timeout));
+    }
+  }
+
+  // Stopping
+
+  /** Bounds a stop, except while it waits for a healthy run: that has the singleton's deadline. */
+  private void limitStop() {
+    scheduler.cancel(stopTimer);
+    if (!stopping || stopped.future().isComplete()) {
+      return;
+    }
+    if (running.isEmpty()) {
+      stopTimer = scheduler.after(instance.isActive() ? LAST_WRITE_TIME : STOP_GRACE, this::close);
+    } else if (!instance.isActive()) {
+      stopTimer = scheduler.after(STOP_GRACE, this::interrupt);
+    }
+  }
+
+  private void interrupt() {
+    running.ifPresent(result -> result.tryFail("its singleton has terminated"));
+  }
+
+  private void close() {
+    scheduler.cancel(timer);
+    scheduler.cancel(stopTimer);
+    String reason = "the job is moving or stopping: try again";
+    started.tryFail(reason);
+    triggers.forEach(caller -> caller.tryFail(reason));
+    triggers.clear();
+    pauses.forEach(request -> request.stored().tryFail(reason));
+    stopped.tryComplete();
+  }
+}

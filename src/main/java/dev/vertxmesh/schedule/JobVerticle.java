@@ -1,0 +1,127 @@
+package dev.vertxmesh.schedule;
+
+import dev.vertxmesh.logging.StderrLogging;
+import dev.vertxmesh.model.Cause;
+import dev.vertxmesh.model.GuardedThrowables;
+import dev.vertxmesh.model.RunReport;
+import dev.vertxmesh.model.RunReport.Outcome;
+import dev.vertxmesh.proc.intercept.Caller;
+import dev.vertxmesh.protocol.ActorAddress;
+import dev.vertxmesh.protocol.ActorFailures;
+import dev.vertxmesh.protocol.ErrorCode;
+import dev.vertxmesh.protocol.Json;
+import dev.vertxmesh.runtime.Scheduler;
+import io.vertx.core.Future;
+import io.vertx.core.VerticleBase;
+import io.vertx.core.eventbus.Message;
+import io.vertx.core.json.JsonObject;
+import java.time.Duration;
+import java.util.Optional;
+import java.util.concurrent.CancellationException;
+import org.slf4j.Logger;
+import org.slf4j.event.Level;
+
+/** The singleton of a job. It gives a {@link JobRunner} its commands, and reports its runs. */
+final class JobVerticle extends VerticleBase implements JobRunner.Instance {
+
+  private static final Logger LOG = StderrLogging.logger(JobVerticle.class);
+
+  /** How long the start, and with it the JVM that hands the job over, waits for the store. */
+  private static final Duration START_WAIT = Duration.ofSeconds(3);
+
+  /** Further successful runs within this time are logged at DEBUG. */
+  private static final Duration QUIET_TIME = Duration.ofMinutes(1);
+
+  private final DeclaredJob declared;
+  private Scheduler scheduler;
+  private Caller actor;
+  private String inbox;
+  private JobRunner runner;
+  private Duration quietUntil;
+
+  JobVerticle(DeclaredJob declared) {
+    this.declared = declared;
+  }
+
+  @Override
+  public Future<?> start() {
+    scheduler = Scheduler.of(context.owner());
+    quietUntil = scheduler.now();
+    actor = Caller.of(context).orElseThrow();
+    inbox = ActorAddress.of(context).orElseThrow();
+    runner = new JobRunner(declared::job, this, declared.store().orElseThrow(), scheduler);
+    vertx.eventBus().localConsumer(inbox, this::onCommand);
+    return scheduler.within(START_WAIT, "the store", runner.start()).otherwiseEmpty();
+  }
+
+  @Override
+  public Future<?> stop() {
+    return runner.stop();
+  }
+
+  private void onCommand(Message<Object> command) {
+    Future<?> result =
+        switch (String.valueOf(command.body())) {
+          case "get-job" -> runner.status();
+          case "trigger-job" -> runner.trigger();
+          case "pause-job" ->
+              runner.setPaused(true).onSuccess(status -> LOG.info("{} is paused", status.job()));
+          case "resume-job" ->
+              runner.setPaused(false).onSuccess(status -> LOG.info("{} is resumed", status.job()));
+          default ->
+              Future.failedFuture(
+                  "a job takes only get-job, trigger-job, pause-job and resume-job");
+        };
+    result.onComplete(
+        answer -> command.reply(new JsonObject(Json.toText(answer))),
+        failure -> command.fail(ErrorCode.FAILED.code(), failure.getMessage()));
+  }
+
+  @Override
+  public long fencingToken() {
+    return ActorAddress.parse(inbox).incarnation();
+  }
+
+  @Override
+  public boolean isActive() {
+    return actor.gate().isOpen();
+  }
+
+  @Override
+  public void fail(Throwable cause) {
+    ActorFailures.of(context.owner()).report(inbox, cause);
+  }
+
+  @Override
+  public void report(RunReport run, Optional<Throwable> cause) {
+    declared.publish(run);
+    Level level =
+        switch (run.outcome()) {
+          // A timeout is logged and published as the failure of this verticle.
+          case RUNNING, TIMED_OUT -> Level.DEBUG;
+          case SUCCEEDED -> successLevel();
+          case INTERRUPTED, SKIPPED -> Level.WARN;
+          case FAILED -> Level.ERROR;
+        };
+    LOG.atLevel(level)
+        .setCause(
+            cause
+                .filter(
+                    thrown ->
+                        run.outcome() == Outcome.FAILED && GuardedThrowables.isPrintable(thrown))
+                .orElse(null))
+        .log("{}: {}", run.job(), run);
+    if (level == Level.WARN || level == Level.ERROR) {
+      Throwable thrown = cause.orElseGet(() -> new CancellationException(run.message()));
+      actor.report(Cause.thrown(Cause.DetectedBy.SELF, thrown).says(run.toString()));
+    }
+  }
+
+  private Level successLevel() {
+    if (scheduler.now().compareTo(quietUntil) < 0) {
+      return Level.DEBUG;
+    }
+    quietUntil = scheduler.now().plus(QUIET_TIME);
+    return Level.INFO;
+  }
+}
