@@ -114,7 +114,7 @@ class CronTest {
     long sinceSunday = (date.toEpochDay() + 4) % 7;
     boolean byWeek = weekday.values().stream().anyMatch(value -> value % 7 == sinceSunday);
     boolean byMonth = day.has(date.getDayOfMonth());
-    return day.text().charAt(0) == '*' || weekday.text().charAt(0) == '*'
+    return (day.text().charAt(0) == '*' || weekday.text().charAt(0) == '*')
         ? byWeek && byMonth
         : byWeek || byMonth;
   }
