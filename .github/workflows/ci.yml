@@ -43,6 +43,8 @@ jobs:
       - uses: actions/setup-node@v5
         with:
           node-version: 20
+      # .ci/run installs the Kubernetes API server with it.
+      - uses: mamba-org/setup-micromamba@v2
       - name: Run the tests as root, which network namespaces need
         run: >-
           sudo env "PATH=$PATH" "JAVA_HOME=$JAVA_HOME" "JAVA_25_HOME=$JAVA_HOME_25_X64" "CHROMIUM=$CHROMIUM"

@@ -13,8 +13,8 @@ import io.vertx.core.http.HttpMethod;
 import io.vertx.core.http.RequestOptions;
 import io.vertx.core.json.DecodeException;
 import io.vertx.core.json.JsonObject;
+import io.vertx.core.net.HostAndPort;
 import io.vertx.core.net.PemTrustOptions;
-import io.vertx.core.net.SocketAddress;
 import java.net.URLEncoder;
 import java.util.Map;
 import java.util.Optional;
@@ -60,7 +60,7 @@ final class KubernetesApi {
   }
 
   private final Vertx vertx;
-  private final SocketAddress server;
+  private final HostAndPort server;
   private final ServiceAccount account;
   private final String namespace;
   private final HttpClient client;
@@ -78,7 +78,7 @@ final class KubernetesApi {
     return vertx.executeBlocking(() -> new KubernetesApi(vertx, environment));
   }
 
-  private static SocketAddress server(Map<String, String> environment) {
+  private static HostAndPort server(Map<String, String> environment) {
     String host =
         environment.getOrDefault("KUBERNETES_SERVICE_HOST", "").replaceAll("[\\[\\]\\s]", "");
     String port = environment.getOrDefault("KUBERNETES_SERVICE_PORT", "443").strip();
@@ -91,7 +91,7 @@ final class KubernetesApi {
       throw new ArbiterConfigurationException(
           "KUBERNETES_SERVICE_PORT must be a port number, but is '" + port + "'");
     }
-    return SocketAddress.inetSocketAddress(Integer.parseInt(port), host);
+    return HostAndPort.create(host.contains(":") ? "[" + host + "]" : host, Integer.parseInt(port));
   }
 
   String namespace() {
@@ -121,8 +121,7 @@ final class KubernetesApi {
   private Future<Response> exchange(HttpMethod method, String path, Buffer body) {
     RequestOptions options =
         new RequestOptions()
-            .setServer(server)
-            .setHost(server.host().contains(":") ? "[" + server.host() + "]" : server.host())
+            .setHost(server.host())
             .setPort(server.port())
             .setMethod(method)
             .setURI(path)
