@@ -31,12 +31,16 @@ final class FailureDetector {
   private List<String> otherMembers = List.of();
   private Duration now;
 
+  /** Whether this seat may have given votes that {@link #peers} does not record. */
+  private boolean hasUnknownVotes;
+
   FailureDetector(Voter self, Duration now) {
     this.self = self;
     this.timeout = self.timeout();
     this.recent = timeout.dividedBy(3);
     this.fencedAfter = Voter.fencedAfter(timeout);
     this.now = now;
+    this.hasUnknownVotes = !self.isDiskless();
   }
 
   /** Sets the time, and the hosts that share a registry with this one. */
@@ -51,6 +55,7 @@ final class FailureDetector {
   }
 
   private void onJoined(Peer peer) {
+    peer.joinedAt = now;
     peer.seenAt = now;
     peer.steadySince = now;
   }
@@ -64,7 +69,11 @@ final class FailureDetector {
     if (askedAt.compareTo(peer.askedAt) < 0) {
       return false;
     }
+    if (peer.reply.isEmpty()) {
+      peer.metAt = now;
+    }
     peer.reply = Optional.of(reply);
+    peer.repliedAt = now;
     peer.askedAt = askedAt;
     if (peer.isUnseenFor(recent, now)) {
       peer.steadySince = now;
@@ -76,8 +85,9 @@ final class FailureDetector {
 
   /** Discards all observations, because this host changes to another cluster. */
   void reset() {
+    hasUnknownVotes = true;
     peers.clear();
-    members.stream().sorted().forEach(this::peer);
+    members.stream().sorted().map(this::peer).forEach(this::onJoined);
   }
 
   /** Discards the nodes that have long been neither members nor in {@code roster}. */
@@ -92,7 +102,7 @@ final class FailureDetector {
   }
 
   Peer peer(String node) {
-    return peers.computeIfAbsent(node, unknown -> new Peer(now, fencedAfter));
+    return peers.computeIfAbsent(node, unknown -> new Peer(now, fencedAfter, hasUnknownVotes));
   }
 
   boolean isKnown(String node) {

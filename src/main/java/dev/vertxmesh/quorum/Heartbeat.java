@@ -1,6 +1,7 @@
 package dev.vertxmesh.quorum;
 
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 
@@ -16,6 +17,7 @@ import java.util.Optional;
  * @param unsynced the nodes that may have later records than the sender's registry
  * @param behind whether the sender has yet to catch up for a change of the voter list
  * @param diskFails whether the sender cannot store meshes
+ * @param voteAgesMs by node, for how long neither the sender nor a dropped list has confirmed it
  */
 record Heartbeat(
     Voter from,
@@ -26,7 +28,8 @@ record Heartbeat(
     List<String> unreachable,
     List<String> unsynced,
     Optional<Boolean> behind,
-    Optional<Boolean> diskFails) {
+    Optional<Boolean> diskFails,
+    Optional<Map<String, Long>> voteAgesMs) {
 
   Heartbeat {
     Objects.requireNonNull(from, "from");
@@ -34,6 +37,7 @@ record Heartbeat(
     unsynced = List.copyOf(Objects.requireNonNullElse(unsynced, List.of()));
     behind = Objects.requireNonNullElse(behind, Optional.empty());
     diskFails = Objects.requireNonNullElse(diskFails, Optional.empty());
+    voteAgesMs = Objects.requireNonNullElse(voteAgesMs, Optional.empty());
     digest = Objects.requireNonNullElse(digest, "");
     roster = Objects.requireNonNullElse(roster, Optional.empty());
   }
@@ -51,6 +55,7 @@ record Heartbeat(
         settles,
         unreachable,
         unsynced,
+        Optional.empty(),
         Optional.empty(),
         Optional.empty());
   }

@@ -71,7 +71,8 @@ final class HostLease {
   /** The number of distinct hosts that agree on this host's roster, including this host. */
   long agreeingHosts() {
     return peers.hostsOf(peers.agreeingAfter(FailureDetector.NEVER, roster.digest())).stream()
-        .map(Voter::name)
+        .filter(host -> !host.isDiskless() || peers.isMember(host.node()))
+        .map(host -> host.isDiskless() ? host.node() : host.name())
         .distinct()
         .count();
   }

@@ -1,6 +1,7 @@
 package dev.vertxmesh.quorum;
 
 import java.io.IOException;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.HashMap;
@@ -68,12 +69,25 @@ final class LocalProcesses {
   }
 
   boolean hasExited(Voter voter) {
-    // On Linux, isAlive is also false when this JVM has run out of file descriptors.
     return processes
         .getOrDefault(voter, Optional.empty())
-        .filter(
-            process ->
-                !process.isAlive() && Files.notExists(PROC.resolve(Long.toString(process.pid()))))
+        .filter(LocalProcesses::hasExited)
         .isPresent();
+  }
+
+  private static boolean hasExited(ProcessHandle process) {
+    Path directory = PROC.resolve(Long.toString(process.pid()));
+    // On Linux, isAlive is also false when this JVM has run out of file descriptors.
+    return (!process.isAlive() && Files.notExists(directory)) || isZombie(directory);
+  }
+
+  /** The state is that of the first thread, which the others may outlive. */
+  private static boolean isZombie(Path directory) {
+    try {
+      return Files.readAllLines(directory.resolve("status"), StandardCharsets.ISO_8859_1)
+          .containsAll(List.of("State:\tZ (zombie)", "Threads:\t1"));
+    } catch (IOException unknown) {
+      return false;
+    }
   }
 }

@@ -64,6 +64,10 @@ final class LocalRoster {
       return;
     }
     roster.ifPresent(previous -> noteChanges(previous, next));
+    if (roster.map(Roster::settled).filter(next.settled()::equals).isEmpty()) {
+      // Until now, the dropped lists could confirm any voter. LastVotes finds an earlier bound.
+      next.listed().forEach(voter -> peers.peer(voter.node()).votedAt = peers.now());
+    }
     next.listed().forEach(voter -> peers.peer(voter.node()).wasListed = true);
     next.facts().forEach(fact -> noteLiveness(peers.peer(fact.node()), fact.liveness()));
     peers.prune(next);
@@ -108,11 +112,6 @@ final class LocalRoster {
                       removed.listedAt.plus(self.timeout().multipliedBy(STABLE_TIMEOUTS)));
               removed.removals = wasStable ? 1 : removed.removals + 1;
             });
-    if (!next.settled().equals(previous.settled())) {
-      // Treat every voter as just confirmed: until now, the dropped lists could form a majority
-      // that does not overlap one of the new list.
-      next.listed().forEach(voter -> peers.peer(voter.node()).votedAt = peers.now());
-    }
   }
 
   private void noteLiveness(Peer peer, Liveness liveness) {

@@ -1,6 +1,7 @@
 package dev.vertxmesh.quorum;
 
 import java.time.Duration;
+import java.util.Map;
 import java.util.Optional;
 
 /**
@@ -15,10 +16,22 @@ final class Peer {
   /** When the request of that reply was sent. */
   Duration askedAt;
 
+  /** When that reply arrived. */
+  Duration repliedAt = FailureDetector.NEVER;
+
+  /** When its first reply arrived. */
+  Duration metAt = FailureDetector.NEVER;
+
+  /** When it last became a member. */
+  Duration joinedAt = FailureDetector.NEVER;
+
   /** When it last replied, joined the cluster, or was added to the voter list. */
   Duration seenAt;
 
   /** The latest time at which it may have received a vote of the observer. */
+  Duration ownVoteAt;
+
+  /** Like {@link #ownVoteAt}, but also covers the majorities of lists that have been dropped. */
   Duration votedAt;
 
   /** The time from which the peer counts as fenced, provided that it is in no voter list. */
@@ -51,13 +64,34 @@ final class Peer {
   /** Whether the last heartbeat to the peer found no handler. */
   boolean abstains;
 
-  Peer(Duration now, Duration fencedAfter) {
+  Peer(Duration now, Duration fencedAfter, boolean mayHaveVote) {
     askedAt = now;
     seenAt = now;
     steadySince = now;
     listedAt = now;
+    ownVoteAt = mayHaveVote ? now : FailureDetector.NEVER;
     votedAt = now;
     fencedAt = now.plus(fencedAfter);
+  }
+
+  void onVoteGiven(Duration now) {
+    ownVoteAt = now;
+    votedAt = now;
+  }
+
+  /** Notes that no dropped list has confirmed the peer after {@code time}. */
+  void boundInheritedVotes(Duration time) {
+    if (time.compareTo(votedAt) < 0) {
+      votedAt = FailureDetector.latest(ownVoteAt, time);
+    }
+    // An observer that has joined after the loss of the peer continues the wait of the others.
+    if (joinedAt.equals(FailureDetector.NEVER) && votedAt.compareTo(seenAt) < 0) {
+      seenAt = votedAt;
+    }
+  }
+
+  Map<String, Long> voteAgesMs() {
+    return reply.flatMap(Heartbeat::voteAgesMs).orElse(Map.of());
   }
 
   boolean isUnseenFor(Duration time, Duration now) {

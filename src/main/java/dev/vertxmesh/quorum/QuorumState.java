@@ -4,6 +4,7 @@ import dev.vertxmesh.quorum.Roster.Liveness;
 import dev.vertxmesh.quorum.VoterStore.Stored;
 import java.time.Duration;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 
 /**
@@ -38,6 +39,7 @@ final class QuorumState {
   private final LocalRoster roster;
   private final Fencing fencing;
   private final HostLease lease;
+  private final LastVotes lastVotes;
   private final Reconfiguration reconfiguration;
   private final ClusterFormation formation;
   private final NodeList nodes;
@@ -56,7 +58,8 @@ final class QuorumState {
     this.roster = new LocalRoster(self, peers, exitGrace);
     this.fencing = new Fencing(peers, roster);
     this.lease = new HostLease(self, initialHosts, peers, roster, fencing);
-    this.reconfiguration = new Reconfiguration(self, peers, roster);
+    this.lastVotes = new LastVotes(self, peers, roster);
+    this.reconfiguration = new Reconfiguration(self, peers, roster, lastVotes);
     this.nodes = new NodeList(self, peers, roster);
     this.departures = new Departures(self, peers, roster, lease, nodes);
     this.formation = new ClusterFormation(self, founders, peers, roster, lease, nodes);
@@ -141,6 +144,7 @@ final class QuorumState {
     if (peers.onReply(reply, askedAt) && roster.hasVote(node)) {
       peers.peer(node).hasVoted |= roster.get().isPresent();
       fencing.onVote(reply);
+      lastVotes.learnFrom(peers.peer(node));
     }
   }
 
@@ -152,14 +156,14 @@ final class QuorumState {
   // Steps; the roster must be on disk before each of them
 
   Heartbeat request(String node) {
-    return heartbeat(node, roster.propagatesChanges()).asRequest();
+    return heartbeat(node, roster.propagatesChanges(), Optional.empty()).asRequest();
   }
 
   Heartbeat reply(String node) {
     if (roster.isVoter(node)) {
-      peers.peer(node).votedAt = peers.now();
+      peers.peer(node).onVoteGiven(peers.now());
     }
-    return heartbeat(node, true);
+    return heartbeat(node, true, lastVotes.report());
   }
 
   /** A reply that does not count as a vote. */
@@ -173,10 +177,12 @@ final class QuorumState {
         List.of(),
         List.of(),
         Optional.empty(),
+        Optional.empty(),
         Optional.empty());
   }
 
-  private Heartbeat heartbeat(String node, boolean mayIncludeRoster) {
+  private Heartbeat heartbeat(
+      String node, boolean mayIncludeRoster, Optional<Map<String, Long>> voteAges) {
     Optional<Roster> own = roster.get();
     Optional<Roster> rosterUpdate =
         mayIncludeRoster && own.isPresent() && !peers.peer(node).digest.equals(roster.digest())
@@ -193,7 +199,8 @@ final class QuorumState {
             : roster.nodes(other -> roster.isVoter(other) && !peers.answers(other)),
         fencing.unsynced(),
         Optional.of(reconfiguration.isBehind()),
-        Optional.of(reconfiguration.hasFailingDisk(self)));
+        Optional.of(reconfiguration.hasFailingDisk(self)),
+        voteAges);
   }
 
   /** Counts the votes, and changes the roster if that is due. */
@@ -218,6 +225,7 @@ final class QuorumState {
   boolean isRoutine(Heartbeat reply) {
     Peer peer = peers.peer(reply.from().node());
     return !roster.isLeaving()
+        && !reconfiguration.awaitsReplies()
         && !departures.awaitsReplies()
         && !peers.hasPassed(lease.deadline())
         && reply.digest().equals(roster.digest())
@@ -244,6 +252,16 @@ final class QuorumState {
       }
     }
     return current.lists().size() == 1 && peers.candidates().size() + 1 == roster.listed().size();
+  }
+
+  /** Whether this host is new, and a majority answers it but has not given it a vote yet. */
+  boolean awaitsAdmission() {
+    return !peers.peer(self.node()).wasListed
+        && !roster.isLeaving()
+        && roster
+            .get()
+            .filter(known -> !known.isVacant() && known.isMajority(roster.reachablePeers(known)))
+            .isPresent();
   }
 
   Optional<Duration> fencedFor(String node) {

@@ -1,6 +1,7 @@
 package dev.vertxmesh.quorum;
 
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -19,22 +20,27 @@ final class Reconfiguration {
   private final Duration timeout;
   private final FailureDetector peers;
   private final LocalRoster roster;
+  private final LastVotes lastVotes;
+  private final Admission admission;
   private Duration proposedAt = FailureDetector.NEVER;
 
   /** When the newest list was last found not ready to be settled. */
   private Duration pendingAt = FailureDetector.NEVER;
 
+  private boolean hasWaitingHosts;
   private boolean hasReplica;
   private boolean diskFails;
 
   /** The digest of the roster under which this host's replica of the meshes last caught up. */
   private String caughtUpDigest = "";
 
-  Reconfiguration(Voter self, FailureDetector peers, LocalRoster roster) {
+  Reconfiguration(Voter self, FailureDetector peers, LocalRoster roster, LastVotes lastVotes) {
     this.self = self;
     this.timeout = self.timeout();
     this.peers = peers;
     this.roster = roster;
+    this.lastVotes = lastVotes;
+    this.admission = new Admission(self, peers, roster);
   }
 
   /** Sets whether changes of the voter list wait for {@link #onCaughtUp}. */
@@ -50,6 +56,11 @@ final class Reconfiguration {
     diskFails = failing;
   }
 
+  /** Whether the next reply may admit a new host. */
+  boolean awaitsReplies() {
+    return hasWaitingHosts && !peers.isLarge();
+  }
+
   boolean isBehind() {
     return hasReplica
         && roster.isVoter(self.node())
@@ -62,11 +73,12 @@ final class Reconfiguration {
    * send time of the latest heartbeats acknowledged by a majority.
    */
   void advance(Roster current, Optional<Duration> confirmed) {
+    hasWaitingHosts = false;
     if (current.lists().size() > 1
         && current.isMajority(votes(settles(current), Heartbeat::settles))
         && current.newest().isMajority(upToDate(), current::isExemptFromVoting)) {
       if (roster.propagatesChanges() || pendingAt.compareTo(peers.recently()) <= 0) {
-        roster.adopt(current.settle());
+        lastVotes.settle(current);
       }
       return;
     }
@@ -129,7 +141,7 @@ final class Reconfiguration {
     if (!seats.isEmpty() && !seats.get(0).equals(self.seat())) {
       return Optional.empty();
     }
-    // Hosts that were lost together are removed together: each change restarts the wait.
+    // Hosts that were lost together are removed together.
     boolean removes = newest.stream().anyMatch(peers::isLost);
     Stream<Voter> awaited =
         newest.stream()
@@ -141,7 +153,13 @@ final class Reconfiguration {
     Stream<Voter> present =
         Stream.concat(seats.stream().map(reachable::get), reachable.values().stream())
             .sorted(Comparator.comparing(this::hasFailingDisk));
-    List<Voter> next = Stream.concat(present, awaited).distinct().toList();
+    List<Voter> next = new ArrayList<>(Stream.concat(present, awaited).distinct().toList());
+    List<Voter> waiting = admission.waiting(current, List.copyOf(reachable.values()));
+    // In a handover, the voters that stay may need the new hosts for a majority.
+    if (!seats.isEmpty()
+        && 2 * (reachable.size() - waiting.size()) >= next.size() - waiting.size()) {
+      hasWaitingHosts = next.removeAll(waiting);
+    }
     boolean isSame =
         next.size() == newest.size() && next.stream().allMatch(v -> roster.isVoter(v.node()));
     return isSame ? Optional.empty() : Optional.of(next);

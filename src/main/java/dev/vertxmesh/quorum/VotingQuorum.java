@@ -31,6 +31,7 @@ import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
+import org.slf4j.event.Level;
 
 /**
  * The quorum of a voting host: exchanges heartbeats, and stores each roster before it acts on it.
@@ -64,6 +65,7 @@ public final class VotingQuorum implements Quorum {
   private Runnable onExtended = () -> {};
   private Observer observer = new Observer() {};
   private Answers published = new Answers(false, "", List.of(), List.of());
+  private String loggedNames = "";
   private String storedDigest = "";
   private Duration storedAt = FailureDetector.NEVER;
   private Duration askedAllAt = FailureDetector.NEVER;
@@ -472,10 +474,10 @@ public final class VotingQuorum implements Quorum {
       state.fencing().noteOutage();
     }
     if (answers.holds() && !published.holds()) {
-      LOG.info("host {} has quorum", self.name());
+      LOG.info("{} has quorum", subject());
       scheduler.execute(confirmed::tryComplete);
     } else if (!answers.holds() && published.holds() && left.isEmpty()) {
-      LOG.warn("host {} has lost quorum: {}", self.name(), reason(state));
+      LOG.warn("{} has lost quorum: {}", subject(), reason(state));
     }
     if (!answers.equals(published)) {
       published = answers;
@@ -538,22 +540,27 @@ public final class VotingQuorum implements Quorum {
     advance();
   }
 
+  /** Logs a settled list. The log of an application gets it only if its names have changed. */
   private void log(Roster roster) {
-    List<Voter> excused =
-        roster.listed().stream().filter(voter -> roster.isExemptFromVoting(voter.node())).toList();
-    if (self.isDiskless() && roster.lists().size() == 1 && !excused.isEmpty()) {
-      LOG.info(
-          "host {} no longer waits for {}: exited or forgotten",
-          self.name(),
-          String.join(", ", names(excused)));
+    if (roster.lists().size() > 1) {
+      return;
     }
-    if (roster.lists().size() == 1) {
-      LOG.info(
-          "host {} has version {} of the voter list: {}",
-          self.name(),
-          roster.settled().version(),
-          String.join(", ", names(roster.listed())));
+    String names = String.join(", ", names(roster.listed()));
+    LOG.atLevel(self.isDiskless() ? Level.DEBUG : Level.INFO)
+        .log(
+            "host {} has version {} of the voter list: {}",
+            self.name(),
+            roster.settled().version(),
+            names);
+    if (self.isDiskless() && left.isEmpty() && !names.equals(loggedNames)) {
+      loggedNames = names;
+      LOG.info("the JVMs of the voter list: {}", names);
     }
+  }
+
+  /** How the log refers to this host. */
+  private String subject() {
+    return (self.isDiskless() ? "JVM " : "host ") + self.name();
   }
 
   // Queries
@@ -598,6 +605,13 @@ public final class VotingQuorum implements Quorum {
   @Override
   public synchronized boolean holds() {
     return state().lease().holds();
+  }
+
+  /** Whether this host has quorum, and its vote counts in every list in force. */
+  public synchronized boolean hasVote() {
+    return holds()
+        && state.roster().get().orElseThrow().lists().stream()
+            .allMatch(list -> list.contains(self.node()));
   }
 
   @Override
@@ -652,12 +666,19 @@ public final class VotingQuorum implements Quorum {
               MeshSettings.QUORUM_INITIAL_HOSTS,
               missing.isEmpty() ? "" : " (unreachable: " + String.join(", ", missing) + ")");
     }
+    if (self.isDiskless() && state.awaitsAdmission()) {
+      return "this JVM is new, and gets its vote "
+          + (missing.isEmpty()
+              ? "within seconds"
+              : "once the others have stopped waiting for " + String.join(", ", missing));
+    }
     if (missing.isEmpty()) {
       return state.lease().holds() ? "" : "the other hosts have not confirmed this one yet";
     }
     int listed = names(state.roster().get().get().listed()).size();
     String remedy =
         missing.stream()
+            .distinct()
             .map(name -> "`mesh hosts forget " + name + "`")
             .collect(Collectors.joining(" and ", "; for a host that is certainly down, run ", ""));
     return "%s of %s hosts are unreachable (%s)%s"
@@ -681,8 +702,11 @@ public final class VotingQuorum implements Quorum {
         : "";
   }
 
+  /** One name for each vote. Two runs share a vote only if they share a disk. */
   private static List<String> names(List<Voter> voters) {
-    return voters.isEmpty() ? List.of() : voters.stream().map(Voter::name).distinct().toList();
+    Map<String, String> bySeat = new LinkedHashMap<>();
+    voters.forEach(voter -> bySeat.put(voter.seat(), voter.name()));
+    return List.copyOf(bySeat.values());
   }
 
   @Override

@@ -166,6 +166,9 @@ public record Observed(
       Optional<Long> readySince,
       long heapRoom) {
 
+    /** How long an application's JVM must have run before it takes work from older ones. */
+    public static final long WARM_UP_MS = 12_000;
+
     /** A host whose memory does not matter, or is unknown. */
     public Host(
         Member member,

@@ -8,6 +8,7 @@ import dev.vertxmesh.reconciler.Observed.Host;
 import dev.vertxmesh.reconciler.Plan.Obstacle;
 import java.util.Collections;
 import java.util.Comparator;
+import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -21,6 +22,9 @@ import java.util.stream.Stream;
  * that other meshes crowd, and then prefers the youngest, which a rolling update replaces last. A
  * rank is down while it moves, so ranks move in batches, and the destination is chosen only once
  * the old instance has stopped.
+ *
+ * <p>A new JVM may be about to crash, which would cost its ranks a whole failover. Until it has
+ * warmed up, it gets only the ranks that a JVM hands over, and those that no other JVM can run.
  */
 final class Spreader {
 
@@ -29,6 +33,9 @@ final class Spreader {
 
   /** How long a JVM must have offered the mesh before serving ranks are rebalanced to it. */
   private static final long SETTLE_TIME = 3_000;
+
+  /** A JVM that is at most this much younger than the oldest one needs no warm-up. */
+  private static final long SAME_AGE = 3_000;
 
   /** How soon a rank that has no other JVM tries one that has refused a start. */
   private static final long RETRY_INTERVAL = 1_000;
@@ -60,6 +67,10 @@ final class Spreader {
       this.kept = kept;
     }
 
+    long since() {
+      return host.readySince().orElseThrow();
+    }
+
     int size() {
       return kept.size() + change;
     }
@@ -71,7 +82,7 @@ final class Spreader {
     return Comparator.comparingInt(Share::size)
         .thenComparing(share -> !share.host.equipped())
         .thenComparingInt(share -> Math.max(share.host.load(), tolerated))
-        .thenComparingLong(share -> -share.host.readySince().orElseThrow());
+        .thenComparingLong(share -> -share.since());
   }
 
   private static int toleratedLoad(Stream<Share> shares) {
@@ -89,16 +100,40 @@ final class Spreader {
   List<Ranks> divide(Ranks due) {
     List<Share> shares = shares(candidates(false));
     Ranks left = shares.stream().map(share -> share.kept).reduce(due, Ranks::minus);
-    Comparator<Share> preference = preference(shares);
-    for (int count = left.size(); count > 0 && !shares.isEmpty(); count--) {
-      Collections.min(shares, preference).change++;
+    if (shares.isEmpty()) {
+      return List.of(due);
     }
+    shares.forEach(share -> destinations.put(share.host.member(), due.intersect(share.kept)));
+    Ranks handedOver = left.intersect(draft.ranks(slot -> slot.is(Reason.MIGRATE)));
+    distribute(left.minus(handedOver), established(shares));
+    distribute(handedOver, shares);
+    return List.copyOf(destinations.values());
+  }
+
+  private void distribute(Ranks ranks, List<Share> shares) {
+    Comparator<Share> preference = preference(shares);
+    Map<Share, Integer> gains = new HashMap<>();
+    for (int count = ranks.size(); count > 0; count--) {
+      Share next = Collections.min(shares, preference);
+      next.change++;
+      gains.merge(next, 1, Integer::sum);
+    }
+    Ranks left = ranks;
     for (Share share : shares) {
-      Ranks gained = first(share.change, left);
-      destinations.put(share.host.member(), due.intersect(share.kept).union(gained));
+      Ranks gained = first(gains.getOrDefault(share, 0), left);
+      destinations.merge(share.host.member(), gained, Ranks::union);
       left = left.minus(gained);
     }
-    return Stream.concat(destinations.values().stream(), Stream.of(left)).toList();
+  }
+
+  /** Omits the JVMs that are still warming up. The oldest one always remains. */
+  private List<Share> established(List<Share> shares) {
+    long oldest = shares.stream().mapToLong(Share::since).min().orElse(0);
+    return shares.stream()
+        .filter(
+            share ->
+                share.since() <= oldest + SAME_AGE || draft.isDue(share.since() + Host.WARM_UP_MS))
+        .toList();
   }
 
   /**
@@ -166,7 +201,7 @@ final class Spreader {
         || !draft.ranks(slot -> slot.change().isPresent() && !slot.is(Reason.FAILURE)).isEmpty()) {
       return Ranks.none();
     }
-    List<Share> shares = shares(candidates(true));
+    List<Share> shares = established(shares(candidates(true)));
     Ranks failing = draft.ranks(slot -> slot.is(Reason.FAILURE));
     // Ranks that still need a JVM may even out the shares by themselves.
     if (shares.isEmpty()

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.vertxmesh.protocol.Json;
 import java.time.Instant;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
 
@@ -23,8 +24,10 @@ class HeartbeatTest {
             List.of(),
             List.of(),
             Optional.of(true),
-            Optional.of(true));
+            Optional.of(true),
+            Optional.of(Map.of("lost", 7L)));
     assertThat(Json.toJson(reply).fieldNames()).contains("behind", "disk-fails");
+    assertThat(Json.readLenient(Heartbeat.class, Json.toText(reply))).isEqualTo(reply);
     assertThat(Json.toJson(reply.asRequest()).fieldNames())
         .isSubsetOf("digest", "from", "quorum", "roster", "settles", "unreachable", "unsynced");
   }

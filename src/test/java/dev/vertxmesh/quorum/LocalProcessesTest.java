@@ -3,9 +3,11 @@ package dev.vertxmesh.quorum;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.io.IOException;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
+import org.awaitility.Awaitility;
 import org.junit.jupiter.api.Test;
 
 class LocalProcessesTest {
@@ -13,6 +15,26 @@ class LocalProcessesTest {
   private static Voter voter(String machine, String process) {
     return Voter.diskless("a", "a", machine, Duration.ofSeconds(15), Instant.EPOCH)
         .withLock(process);
+  }
+
+  @Test
+  void zombieHasExited() throws IOException, InterruptedException {
+    Process parent = new ProcessBuilder("sh", "-c", "sleep 600 & exec cat").start();
+    try {
+      Awaitility.await().until(() -> parent.info().command().orElse("").endsWith("cat"));
+      ProcessHandle child = parent.children().findAny().orElseThrow();
+      Voter voter = voter("10.0.0.1", LocalProcesses.identify(child));
+      LocalProcesses processes = new LocalProcesses("10.0.0.1");
+      processes.watch(List.of(voter));
+      assertThat(processes.hasExited(voter)).isFalse();
+
+      child.destroyForcibly();
+      Awaitility.await().until(() -> processes.hasExited(voter));
+      assertThat(Path.of("/proc/" + child.pid())).exists();
+    } finally {
+      parent.children().forEach(ProcessHandle::destroyForcibly);
+      parent.destroyForcibly().waitFor();
+    }
   }
 
   @Test
