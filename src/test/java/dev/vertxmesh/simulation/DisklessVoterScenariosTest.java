@@ -375,7 +375,8 @@ class DisklessVoterScenariosTest {
         jvms.launch("n" + step + "-" + added);
         world.run(world.timeline.between(0, 20));
       }
-      assertThat(jvms.converge()).isLessThan(ofSeconds(8));
+      // New JVMs that would outvote the others first have to run for 12 s.
+      assertThat(jvms.converge()).isLessThan(ofSeconds(12 + 8));
       assertFirstTenures();
       world.run(world.timeline.between(0, 2_000));
     }
