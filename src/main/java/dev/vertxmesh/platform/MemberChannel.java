@@ -13,7 +13,6 @@ import io.vertx.spi.cluster.hazelcast.HazelcastClusterManager;
 import java.lang.reflect.Constructor;
 import java.util.Collection;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.ThreadLocalRandom;
 import java.util.function.Consumer;
 
 /**
@@ -30,10 +29,12 @@ public final class MemberChannel {
 
   private final Node node;
   private final EventService events;
+  private final EventBypass bypass;
 
   public MemberChannel(Vertx vertx) {
     this.node = nodeOf(vertx);
     this.events = node.getNodeEngine().getEventService();
+    this.bypass = EventBypass.of(node.getNodeEngine());
   }
 
   static Node nodeOf(Vertx vertx) {
@@ -42,17 +43,23 @@ public final class MemberChannel {
   }
 
   /**
-   * Passes the texts for {@code address} to {@code receiver}, on Hazelcast's threads. Completes
-   * once all members know the address, with the action that removes it.
+   * Passes the texts for {@code address} to {@code receiver}, which must not block. Completes once
+   * all members know the address, with the action that removes it.
    */
   public CompletableFuture<Runnable> listen(String address, Consumer<String> receiver) {
     MessageListener<String> listener = message -> receiver.accept(message.getMessageObject());
     return events
         .registerListenerAsync(SERVICE, address, listener)
-        .thenApplyAsync(registration -> () -> remove(address, registration), Runnable::run);
+        .thenApplyAsync(
+            registration -> {
+              bypass.add(registration.getId());
+              return () -> remove(address, registration);
+            },
+            Runnable::run);
   }
 
   private void remove(String address, EventRegistration registration) {
+    bypass.remove(registration.getId());
     // If this fails, the other members drop the address when this one leaves.
     var unused = events.deregisterListenerAsync(SERVICE, address, registration.getId());
   }
@@ -78,9 +85,7 @@ public final class MemberChannel {
     Object event =
         PrivateMembers.create(
             EVENT, address, node.getNodeEngine().toData(text), node.getThisAddress());
-    // The key selects one of the receiver's event threads, which another listener may block.
-    events.publishEvent(
-        SERVICE, receivers, event, ThreadLocalRandom.current().nextInt(Integer.MAX_VALUE));
+    events.publishEvent(SERVICE, receivers, event, EventBypass.orderKey());
     return true;
   }
 }

@@ -11,6 +11,7 @@ import com.hazelcast.instance.impl.HazelcastInstanceFactory;
 import com.hazelcast.instance.impl.Node;
 import com.hazelcast.instance.impl.NodeExtension;
 import com.hazelcast.internal.cluster.Joiner;
+import com.hazelcast.internal.cluster.impl.DiscoveryJoiner;
 import com.hazelcast.internal.cluster.impl.TcpIpJoiner;
 import com.hazelcast.internal.networking.ChannelInitializer;
 import com.hazelcast.internal.networking.HandlerStatus;
@@ -75,11 +76,16 @@ public final class MemberExtension extends DefaultNodeExtension {
             Address own = node.getThisAddress();
             onListening.accept(new InetSocketAddress(own.getHost(), own.getPort()));
             Joiner defaultJoiner = super.createJoiner(node);
-            if (joiner.isEmpty()
-                && (defaultJoiner == null || defaultJoiner.getClass() != TcpIpJoiner.class)) {
+            if (joiner.isEmpty() && !(defaultJoiner instanceof TcpIpJoiner)) {
               return defaultJoiner;
             }
-            MemberSearch search = new MemberSearch(node, joiner.orElseGet(defaultJoiner::getType));
+            MemberSearch search =
+                new MemberSearch(
+                    node,
+                    joiner.orElseGet(defaultJoiner::getType),
+                    defaultJoiner instanceof DiscoveryJoiner discovery
+                        ? Optional.of(discovery)
+                        : Optional.empty());
             config.addListenerConfig(new ListenerConfig(search));
             return search;
           }

@@ -10,12 +10,15 @@ import com.hazelcast.core.LifecycleListener;
 import com.hazelcast.instance.EndpointQualifier;
 import com.hazelcast.instance.impl.Node;
 import com.hazelcast.internal.cluster.impl.ClusterServiceImpl;
+import com.hazelcast.internal.cluster.impl.DiscoveryJoiner;
 import com.hazelcast.internal.cluster.impl.SplitBrainJoinMessage;
 import com.hazelcast.internal.cluster.impl.TcpIpJoiner;
 import com.hazelcast.internal.cluster.impl.operations.SplitBrainMergeValidationOp;
 import com.hazelcast.internal.server.ServerConnection;
 import com.hazelcast.internal.server.ServerConnectionManager;
+import java.lang.reflect.Method;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
 import java.util.Optional;
@@ -23,6 +26,7 @@ import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.concurrent.locks.LockSupport;
+import java.util.stream.Collectors;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -44,7 +48,13 @@ final class MemberSearch extends TcpIpJoiner implements MembershipListener, Life
 
   private static final long HANDSHAKE_POLL_MILLISECONDS = 20;
 
+  private static final Method DISCOVER =
+      PrivateMembers.method(DiscoveryJoiner.class, "getPossibleAddresses");
+  private static final Method DISCOVER_AT_START =
+      PrivateMembers.method(DiscoveryJoiner.class, "getPossibleAddressesForInitialJoin");
+
   private final String type;
+  private final Optional<DiscoveryJoiner> discovery;
   private final MergeBackoff backoff = new MergeBackoff();
   private boolean mergeDeferred;
 
@@ -52,10 +62,30 @@ final class MemberSearch extends TcpIpJoiner implements MembershipListener, Life
    * Creates the joiner of a starting member. It must be registered as a membership listener.
    *
    * @param type the joiner type that it reports, which must be the same on all members
+   * @param discovery finds the addresses if the configuration does not list them, as on Kubernetes
    */
-  MemberSearch(Node node, String type) {
+  MemberSearch(Node node, String type, Optional<DiscoveryJoiner> discovery) {
     super(node);
     this.type = type;
+    this.discovery = discovery;
+  }
+
+  @Override
+  protected Collection<Address> getPossibleAddresses() {
+    return discovery.isPresent() ? discover(DISCOVER) : super.getPossibleAddresses();
+  }
+
+  @Override
+  protected Collection<Address> getPossibleAddressesForInitialJoin() {
+    return discovery.isPresent()
+        ? discover(DISCOVER_AT_START)
+        : super.getPossibleAddressesForInitialJoin();
+  }
+
+  /** Returns a list that Hazelcast may modify. */
+  private Collection<Address> discover(Method method) {
+    Collection<?> found = (Collection<?>) PrivateMembers.call(method, discovery.orElseThrow());
+    return found.stream().map(Address.class::cast).collect(Collectors.toCollection(ArrayList::new));
   }
 
   @Override

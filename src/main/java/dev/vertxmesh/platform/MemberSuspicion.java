@@ -5,8 +5,11 @@ import com.hazelcast.instance.EndpointQualifier;
 import com.hazelcast.instance.impl.Node;
 import com.hazelcast.internal.cluster.impl.ClusterServiceImpl;
 import com.hazelcast.internal.nio.Connection;
+import com.hazelcast.spi.impl.eventservice.impl.EventServiceImpl;
+import com.hazelcast.spi.impl.eventservice.impl.EventServiceSegment;
 import com.hazelcast.spi.properties.ClusterProperty;
 import com.hazelcast.spi.properties.HazelcastProperty;
+import com.hazelcast.topic.impl.TopicService;
 import io.vertx.core.Vertx;
 import java.lang.reflect.Constructor;
 import java.time.Duration;
@@ -25,6 +28,7 @@ public final class MemberSuspicion {
       PrivateMembers.constructor(
           "com.hazelcast.internal.cluster.impl.SplitBrainHandler", Node.class);
 
+  private final Vertx vertx;
   private final Node node;
   private final String nodeAttribute;
 
@@ -35,6 +39,7 @@ public final class MemberSuspicion {
 
   /** {@code nodeAttribute} is the attribute in which a member has its node id. */
   public MemberSuspicion(Vertx vertx, String nodeAttribute) {
+    this.vertx = vertx;
     this.node = MemberChannel.nodeOf(vertx);
     this.nodeAttribute = nodeAttribute;
     this.search = (Runnable) PrivateMembers.create(SEARCH, node);
@@ -56,8 +61,10 @@ public final class MemberSuspicion {
    * Suspects the member with this node id, if Hazelcast has had no heartbeat from it for {@code
    * silence}. The master removes a member that it suspects, and is replaced once all others suspect
    * it.
+   *
+   * @return whether it was suspected
    */
-  public void suspect(String nodeId, Duration silence) {
+  public boolean suspect(String nodeId, Duration silence) {
     ClusterServiceImpl cluster = node.getClusterService();
     for (Member member : cluster.getMembers()) {
       long last = cluster.getClusterHeartbeatManager().getLastHeartbeatTime(member);
@@ -66,8 +73,28 @@ public final class MemberSuspicion {
         execute(
             EXECUTOR,
             () -> cluster.suspectMember(member, "no heartbeat within mesh.quorum.timeout", true));
+        return true;
       }
     }
+    return false;
+  }
+
+  /** Whether any member listens on a {@link MemberChannel} at an address with this prefix. */
+  public boolean hasListener(String prefix) {
+    EventServiceSegment<?> topics =
+        ((EventServiceImpl) node.getNodeEngine().getEventService())
+            .getSegment(TopicService.SERVICE_NAME, false);
+    return topics != null
+        && topics.getRegistrations().entrySet().stream()
+            .anyMatch(topic -> topic.getKey().startsWith(prefix) && !topic.getValue().isEmpty());
+  }
+
+  /**
+   * Replaces the event bus's connection to a member that has returned. TCP doubles its pauses
+   * during a partition, so the old one may stay silent for as long again.
+   */
+  public void reconnect(String nodeId) {
+    BusConnections.renew(vertx, nodeId);
   }
 
   /** Looks for a cluster to merge with, unless the configuration sets its own search interval. */

@@ -52,8 +52,10 @@ public final class Platform {
   /** The classes that use private parts of Hazelcast, which procs and plain clients do not load. */
   static final List<String> HAZELCAST_USERS =
       List.of(
+          "BusConnections",
           "ClusterLocks",
           "EventBusMaps",
+          "EventBypass",
           "HazelcastMembers",
           "MapFormat",
           "MemberChannel",

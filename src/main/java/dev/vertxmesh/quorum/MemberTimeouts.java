@@ -1,7 +1,11 @@
 package dev.vertxmesh.quorum;
 
 import dev.vertxmesh.platform.MemberSuspicion;
+import dev.vertxmesh.protocol.Addresses;
 import java.time.Duration;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -21,6 +25,9 @@ final class MemberTimeouts {
   /** For how long a lost voter is searched for more often than Hazelcast would. */
   private static final Duration SEARCH_PERIOD = Duration.ofMinutes(5);
 
+  /** By this time, Linux has given up a connection that gets no answer. */
+  private static final Duration TCP_RETRY_PERIOD = Duration.ofMinutes(20);
+
   private final MemberSuspicion hazelcast;
   private final Duration timeout;
   private final boolean suspects;
@@ -28,18 +35,29 @@ final class MemberTimeouts {
   private Duration awakeSince = FailureDetector.NEVER;
   private Duration searchedAt = FailureDetector.NEVER;
   private Duration sweptAt = FailureDetector.NEVER;
+  private Duration neighbourLostAt = FailureDetector.NEVER;
+  private List<String> members = List.of();
+
+  /** When the former members were lost, by node. */
+  private final Map<String, Duration> lostAt = new HashMap<>();
+
   private boolean warned;
 
   MemberTimeouts(MemberSuspicion hazelcast, Duration timeout) {
     this.hazelcast = hazelcast;
     this.timeout = timeout;
     this.suspects = hazelcast.configuredTimeout().isEmpty();
+    if (suspects) {
+      LOG.info(
+          "for a fast failover, Hazelcast drops a JVM of this application after {} s of silence instead of 60 s. Its locks are then released, and its writes to maps may be lost. To turn that off, set hazelcast.max.no.heartbeat.seconds=60",
+          timeout.toSeconds());
+    }
     hazelcast
         .configuredTimeout()
         .filter(configured -> configured.compareTo(Voter.fencedAfter(timeout)) > 0)
         .ifPresent(
             configured ->
-                LOG.warn(
+                LOG.info(
                     "a failover after a power loss waits {} s for Hazelcast. {}",
                     configured.toSeconds(),
                     remedy()));
@@ -60,16 +78,47 @@ final class MemberTimeouts {
       peers.otherMembers().stream()
           .filter(node -> !peers.peer(node).abstains && !peers.isReachable(node))
           .forEach(node -> suspect(node, peers));
+      suspectNeighbours(peers);
     }
+    reconnectReturned(peers);
     if (peers.hasPassed(sweptAt.plus(ANSWER_TIME))) {
       sweptAt = peers.now();
       hazelcast.closeUnansweredConnections();
     }
     if (peers.hasPassed(FailureDetector.latest(searchedAt, awakeSince).plus(SEARCH_INTERVAL))
-        && (!state.lease().holds() || missesVoter(peers))) {
+        && (!state.lease().holds()
+            || missesVoter(peers)
+            || !peers.hasPassed(neighbourLostAt.plus(SEARCH_PERIOD)))) {
       searchedAt = peers.now();
       hazelcast.searchForOtherClusters();
     }
+  }
+
+  /** Suspects the voters of other applications too, because all members must agree on a removal. */
+  private void suspectNeighbours(FailureDetector peers) {
+    for (String node : peers.otherMembers()) {
+      if (peers.peer(node).abstains
+          && hazelcast.hasListener(Addresses.applicationQuorum(node))
+          && hazelcast.suspect(node, timeout)) {
+        neighbourLostAt = peers.now();
+      }
+    }
+  }
+
+  private void reconnectReturned(FailureDetector peers) {
+    if (members.equals(peers.otherMembers())) {
+      return;
+    }
+    members.stream()
+        .filter(node -> !peers.isMember(node))
+        .forEach(node -> lostAt.put(node, peers.now()));
+    members = peers.otherMembers();
+    for (String node : members) {
+      if (lostAt.remove(node) != null) {
+        hazelcast.reconnect(node);
+      }
+    }
+    lostAt.values().removeIf(time -> peers.hasPassed(time.plus(TCP_RETRY_PERIOD)));
   }
 
   private void suspect(String node, FailureDetector peers) {
