@@ -325,6 +325,11 @@ public final class NodeQuorum implements Quorum, Shareable {
   }
 
   @Override
+  public boolean hasVote() {
+    return rule().hasVote();
+  }
+
+  @Override
   public Future<Boolean> confirm() {
     return rule().confirm();
   }

@@ -22,6 +22,11 @@ public interface Quorum {
   /** Whether this node has quorum. */
   boolean holds();
 
+  /** Whether this node has quorum, and its own vote counts, so that another node may be lost. */
+  default boolean hasVote() {
+    return holds();
+  }
+
   /**
    * Whether a majority confirms this node after the call, which proves that it was not partitioned
    * when it made its earlier writes.
