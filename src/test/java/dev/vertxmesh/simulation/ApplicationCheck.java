@@ -49,7 +49,7 @@ final class ApplicationCheck {
   private final Map<ApplicationJvm, Long> tenures = new LinkedHashMap<>();
 
   /** When a JVM last began a tenure while no other had one. */
-  private long quorumRegainedAt;
+  long quorumRegainedAt;
 
   private boolean graceful;
   private int starts;
@@ -115,7 +115,7 @@ final class ApplicationCheck {
   /** Applies checks 1 and 2 to an instance that starts, and one of its predecessors. */
   void compare(OfferedActor earlier, OfferedActor later) {
     if (earlier.mayWork()) {
-      if (!mayBeApart(earlier, later)) {
+      if (!mayBeApart(earlier, later) && !application.arbiter.hides(earlier.owner, later.owner)) {
         world.fail(
             Invariant.SINGLE_INSTANCE, "two verticles admit work", earlier + " and " + later);
       }

@@ -186,7 +186,8 @@ final class ApplicationFaults {
 
   void recover() {
     awaitEnd();
-    if (!application.hasNodeList && application.hasHadVoters()) {
+    if ((!application.hasNodeList && application.hasHadVoters())
+        || application.electorate.size() > 1) {
       check.await(
           Invariant.CONVERGENCE, "forgetting does not restore quorum", this::forgetDeadHosts);
     }

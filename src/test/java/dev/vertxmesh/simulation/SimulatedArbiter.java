@@ -2,12 +2,16 @@ package dev.vertxmesh.simulation;
 
 import dev.vertxmesh.arbiter.Arbiter;
 import dev.vertxmesh.arbiter.Arbiter.Versioned;
+import dev.vertxmesh.settings.MeshSettings;
 import io.vertx.core.Future;
 import io.vertx.core.Promise;
+import io.vertx.core.json.JsonObject;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
@@ -38,6 +42,15 @@ final class SimulatedArbiter {
 
   private record Outage(Fault fault, Predicate<String> pods, double rate) {}
 
+  private record Restore(long time, Versioned backup, Map<ApplicationJvm, Integer> versionsRead) {
+    boolean lists(ApplicationJvm jvm) {
+      return new JsonObject(backup.text())
+          .getJsonArray("members").stream()
+              .anyMatch(
+                  member -> ((JsonObject) member).getString("node").equals(jvm.member.localNode()));
+    }
+  }
+
   /** Whether it reports the containers that have terminated, as Kubernetes does. */
   boolean provesDeath;
 
@@ -56,6 +69,8 @@ final class SimulatedArbiter {
   private final Set<ApplicationJvm> overwritten = new HashSet<>();
 
   private final List<ApplicationJvm> clients = new ArrayList<>();
+  private final List<Restore> restores = new ArrayList<>();
+  private final Map<ApplicationJvm, Integer> versionsRead = new HashMap<>();
   private Optional<Versioned> current = Optional.empty();
 
   SimulatedArbiter(World world) {
@@ -97,6 +112,25 @@ final class SimulatedArbiter {
             + backups.size()
             + " of the arbiter's record");
     replace(Optional.of(backup));
+    restores.add(new Restore(timeline.now(), backup, Map.copyOf(versionsRead)));
+  }
+
+  /**
+   * Whether a recent restore has dropped {@code holder}, and looks like a handover to {@code
+   * reader}: it has read no later state, and need not wait for any member of the backup.
+   */
+  boolean hides(ApplicationJvm holder, ApplicationJvm reader) {
+    return restores.stream()
+        .anyMatch(
+            restore ->
+                timeline.now() - restore.time()
+                        <= world.settings.get(MeshSettings.QUORUM_TIMEOUT).toMillis()
+                    && restore.versionsRead().getOrDefault(reader, 0)
+                        <= Integer.parseInt(restore.backup().version())
+                    && restore.versionsRead().containsKey(holder)
+                    && clients.stream()
+                        .filter(restore::lists)
+                        .allMatch(jvm -> provesDeath && !jvm.jvm.isAlive()));
   }
 
   private void replace(Optional<Versioned> state) {
@@ -128,7 +162,11 @@ final class SimulatedArbiter {
 
     @Override
     public Future<Optional<Versioned>> read() {
-      return call(false, () -> current);
+      return call(false, () -> current)
+          .onSuccess(
+              found ->
+                  versionsRead.put(
+                      client, found.map(Versioned::version).map(Integer::valueOf).orElse(0)));
     }
 
     @Override
