@@ -277,7 +277,8 @@ public final class ApplicationHost {
         ++sequence,
         find(name).map(OfferedMesh::age).orElse(Duration.ZERO),
         termsFor(name),
-        Optional.of(application).filter(given -> !given.isEmpty()));
+        Optional.of(application).filter(given -> !given.isEmpty()),
+        ports.quorum().durableEntries().map(any -> true));
   }
 
   /**
@@ -346,6 +347,10 @@ public final class ApplicationHost {
    */
   public Future<?> leave(Duration deadline) {
     leaving = true;
+    return ports.quorum().prepareHandover().transform(joined -> handOver(deadline));
+  }
+
+  private Future<?> handOver(Duration deadline) {
     List<Future<?>> steps = new ArrayList<>();
     meshes.values().forEach(mesh -> steps.add(mesh.close()));
     Map<OfferedMesh, Future<Void>> moves = moveOut("its JVM is leaving", deadline);

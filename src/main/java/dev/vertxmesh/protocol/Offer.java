@@ -13,6 +13,7 @@ import java.util.Optional;
  * @param sequence orders the offers of one JVM
  * @param age for how long the JVM has offered the mesh
  * @param application the name of the JVM's application
+ * @param arbiter true if the JVM has an arbiter
  */
 public record Offer(
     String host,
@@ -21,7 +22,8 @@ public record Offer(
     long sequence,
     @JsonProperty("age-ms") Duration age,
     Terms terms,
-    Optional<String> application) {
+    Optional<String> application,
+    Optional<Boolean> arbiter) {
 
   /**
    * The part of an offer whose changes the controller must know.
@@ -45,6 +47,7 @@ public record Offer(
   }
 
   public Offer {
+    arbiter = Checks.orElse(arbiter, Optional.empty());
     NameRules.require("host", host);
     NameRules.require("proc", proc);
     node = Checks.line("node", node);

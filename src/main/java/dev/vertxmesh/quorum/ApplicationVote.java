@@ -28,7 +28,7 @@ import org.slf4j.LoggerFactory;
  * replaces a disk, and passes its deadline on to the fence of this JVM. It must be created on the
  * loop of the quorum.
  */
-final class ApplicationVote implements VotingQuorum.Observer {
+final class ApplicationVote implements ApplicationRule, VotingQuorum.Observer {
 
   private static final Logger LOG = LoggerFactory.getLogger(ApplicationVote.class);
   private static final Duration WARNING_INTERVAL = Duration.ofMinutes(1);
@@ -73,7 +73,7 @@ final class ApplicationVote implements VotingQuorum.Observer {
         application.isEmpty()
             ? Optional.empty()
             : Optional.of(new NamedHeartbeats(application, heartbeats));
-    this.unnamed = named.map(own -> new UnnamedPeers(ports.transport(), loop, this::onUnnamedPeer));
+    this.unnamed = named.map(own -> new UnnamedPeers(ports.transport(), loop));
     this.voting =
         new VotingQuorum(
             this.self,
@@ -85,17 +85,19 @@ final class ApplicationVote implements VotingQuorum.Observer {
     postponeWarning();
   }
 
-  VotingQuorum voting() {
+  @Override
+  public VotingQuorum quorum() {
     return voting;
   }
 
   /** The name of the application, unless the voter list has a JVM without it. Thread-safe. */
-  String application() {
+  @Override
+  public String application() {
     return application;
   }
 
-  /** Notes the meshes that this JVM offers. Thread-safe. */
-  void onOffered(Set<String> meshes) {
+  @Override
+  public void onOffered(Set<String> meshes) {
     offered = List.copyOf(meshes);
   }
 
@@ -103,8 +105,9 @@ final class ApplicationVote implements VotingQuorum.Observer {
     voting.update(state -> named.orElseThrow().include(node));
   }
 
-  /** Starts voting, without waiting for quorum. */
-  Future<Void> start() {
+  @Override
+  public Future<Void> start(Runnable onChange) {
+    voting.watch(onChange);
     voting.useReplica(true);
     voting.observe(this);
     nodes.ifPresent(list -> voting.update(state -> state.nodes().expect()));
@@ -118,8 +121,8 @@ final class ApplicationVote implements VotingQuorum.Observer {
     }
   }
 
-  /** Gives up the vote for good. Safe from any thread, and more than once. */
-  Future<Void> leave() {
+  @Override
+  public Future<Void> leave() {
     return onLoop(
         () -> {
           if (left.isEmpty()) {
@@ -131,7 +134,8 @@ final class ApplicationVote implements VotingQuorum.Observer {
         });
   }
 
-  <T> Future<T> onLoop(Supplier<Future<T>> task) {
+  @Override
+  public <T> Future<T> onLoop(Supplier<Future<T>> task) {
     return call(loop, scheduler.currentExecutor(), task);
   }
 
@@ -152,7 +156,7 @@ final class ApplicationVote implements VotingQuorum.Observer {
     state.roster().unreachableVoters().stream()
         .filter(processes::hasExited)
         .forEach(voter -> state.departures().onExited(voter.node()));
-    unnamed.ifPresent(search -> search.onTick(state, offered));
+    unnamed.ifPresent(search -> search.onTick(state, offered, this::onUnnamedPeer));
     state.departures().onForeignClusters(foreignClusters());
     warn(state);
   }

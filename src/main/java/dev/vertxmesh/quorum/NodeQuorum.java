@@ -1,5 +1,7 @@
 package dev.vertxmesh.quorum;
 
+import dev.vertxmesh.arbiter.Arbiter;
+import dev.vertxmesh.arbitration.ArbiterQuorum;
 import dev.vertxmesh.compat.QuorumUpgrade;
 import dev.vertxmesh.compat.Releases;
 import dev.vertxmesh.platform.Contexts;
@@ -9,6 +11,7 @@ import dev.vertxmesh.protocol.EventBusClient;
 import dev.vertxmesh.protocol.QuorumLease;
 import dev.vertxmesh.protocol.Transport;
 import dev.vertxmesh.quorum.Roster.Liveness;
+import dev.vertxmesh.registry.DurableEntries;
 import dev.vertxmesh.registry.Majority;
 import dev.vertxmesh.registry.Majority.Verdict;
 import dev.vertxmesh.registry.Members;
@@ -48,7 +51,8 @@ import java.util.function.Supplier;
 /**
  * The quorum of a Vert.x instance. A host uses {@link VotingQuorum}. The older rule, {@link
  * Majority}, applies on other nodes, and while the cluster has a host that supports only that rule.
- * Application hosts have a separate {@link VotingQuorum}, and never follow the older rule.
+ * Application hosts have a separate {@link VotingQuorum} or an arbiter, and never follow the older
+ * rule.
  */
 public final class NodeQuorum implements Quorum, Shareable {
 
@@ -58,7 +62,7 @@ public final class NodeQuorum implements Quorum, Shareable {
   private final Map<Runnable, Executor> listeners =
       Collections.synchronizedMap(new LinkedHashMap<>());
   private volatile Optional<Vote> vote = Optional.empty();
-  private volatile Optional<ApplicationVote> application = Optional.empty();
+  private volatile Optional<ApplicationRule> application = Optional.empty();
   private volatile boolean hasReplica;
 
   /**
@@ -164,10 +168,7 @@ public final class NodeQuorum implements Quorum, Shareable {
         thread::execute,
         thread.currentExecutor(),
         () -> {
-          Voter self =
-              Voter.diskless(
-                      host, membership.localNode(), membership.localHost(), timeout, Instant.now())
-                  .withLock(LocalProcesses.identify(ProcessHandle.current()));
+          Voter self = applicationVoter(membership, host, settings);
           MemberChannel channel = new MemberChannel(vertx);
           MemberTimeouts timeouts =
               new MemberTimeouts(new MemberSuspicion(vertx, Membership.NODE_ATTRIBUTE), timeout);
@@ -195,6 +196,69 @@ public final class NodeQuorum implements Quorum, Shareable {
     return join(new ApplicationVote(self, ports, heartbeats, settings, nodes, fence, state -> {}));
   }
 
+  /**
+   * As {@link #joinAsApplication}, for a JVM with an arbiter, which needs no Hazelcast. The caller
+   * closes the session after {@link #leave}.
+   *
+   * @param restorable false if the record is lost only together with all who use it
+   */
+  public static Future<Void> joinWithArbiter(
+      Vertx vertx,
+      String host,
+      Settings settings,
+      Optional<Supplier<Future<Set<String>>>> nodes,
+      QuorumFence fence,
+      Arbiter.Session session,
+      boolean restorable) {
+    NodeQuorum quorum = of(vertx);
+    QuorumThread thread = new QuorumThread(quorum.scheduler);
+    Ports ports = portsOf(vertx, thread);
+    return ApplicationVote.call(
+        thread::execute,
+        thread.currentExecutor(),
+        () -> {
+          Voter self = applicationVoter(Registry.of(vertx).membership(), host, settings);
+          Arbitration.Links links =
+              Registry.of(vertx).isShared()
+                  ? Arbitration.Links.ofMember(vertx, thread, self, settings, quorum::leave)
+                  : Arbitration.Links.NONE;
+          Arbitration.Setup setup =
+              new Arbitration.Setup(
+                  self, ports, links, settings, nodes.map(list -> onWorker(vertx, list)), fence);
+          return quorum.join(new Arbitration(setup, session, restorable));
+        });
+  }
+
+  /** Lets this node follow an arbiter, on its ports and the caller's context. */
+  public Future<Void> joinWithArbiter(
+      Voter self,
+      Settings settings,
+      Optional<Supplier<Future<Set<String>>>> nodes,
+      QuorumFence fence,
+      Arbiter.Session session,
+      boolean restorable) {
+    Arbitration.Links links = Arbitration.Links.over(ports.transport(), self, settings);
+    return join(
+        new Arbitration(
+            new Arbitration.Setup(self, ports, links, settings, nodes, fence),
+            session,
+            restorable));
+  }
+
+  /** The quorum that the arbiter gives; empty without one. */
+  public Optional<ArbiterQuorum> arbitration() {
+    return application
+        .filter(Arbitration.class::isInstance)
+        .map(rule -> ((Arbitration) rule).arbiter());
+  }
+
+  private static Voter applicationVoter(Membership membership, String host, Settings settings) {
+    Duration timeout = settings.get(MeshSettings.QUORUM_TIMEOUT);
+    return Voter.diskless(
+            host, membership.localNode(), membership.localHost(), timeout, Instant.now())
+        .withLock(LocalProcesses.identify(ProcessHandle.current()));
+  }
+
   private static <T> Supplier<Future<T>> onWorker(Vertx vertx, Supplier<Future<T>> supplier) {
     Context context = Contexts.detached(vertx);
     return () ->
@@ -203,14 +267,15 @@ public final class NodeQuorum implements Quorum, Shareable {
             .compose(result -> Objects.requireNonNull(result, "it has returned null"));
   }
 
-  private Future<Void> join(ApplicationVote joining) {
+  private Future<Void> join(ApplicationRule joining) {
     if (application.isPresent()) {
       return Future.failedFuture(
           new IllegalStateException("this JVM has had a vote already; restart it to vote again"));
     }
     application = Optional.of(joining);
-    joining.voting().watch(this::notifyListeners);
-    return joining.start().onFailure(failure -> application = Optional.empty());
+    return joining
+        .start(this::notifyListeners)
+        .onFailure(failure -> application = Optional.empty());
   }
 
   private Optional<Vote> vote() {
@@ -242,6 +307,10 @@ public final class NodeQuorum implements Quorum, Shareable {
 
   private Future<Boolean> forgetNow(String name) {
     Optional<VotingQuorum> voting = voting();
+    if (voting.isEmpty() && application.isPresent()) {
+      // An arbiter removes an unreachable JVM unaided.
+      return Future.succeededFuture(false);
+    }
     if (voting.isEmpty()) {
       return majority.forget(name).onComplete(done -> notifyListeners());
     }
@@ -272,7 +341,7 @@ public final class NodeQuorum implements Quorum, Shareable {
 
   @Override
   public String application() {
-    return application.map(ApplicationVote::application).orElse("");
+    return application.map(ApplicationRule::application).orElse("");
   }
 
   @Override
@@ -303,7 +372,11 @@ public final class NodeQuorum implements Quorum, Shareable {
   }
 
   Optional<VotingQuorum> voting() {
-    return rule() instanceof VotingQuorum voting ? Optional.of(voting) : Optional.empty();
+    Quorum rule = rule();
+    if (rule instanceof JointQuorum joint) {
+      return Optional.of(joint.voting());
+    }
+    return rule instanceof VotingQuorum voting ? Optional.of(voting) : Optional.empty();
   }
 
   @Override
@@ -313,7 +386,7 @@ public final class NodeQuorum implements Quorum, Shareable {
 
   private Quorum rule() {
     if (application.isPresent()) {
-      return application.get().voting();
+      return application.get().quorum();
     }
     Optional<Vote> own = vote();
     return own.isEmpty() || majority.verdict().hasOlderHosts() ? majority : own.get().voting;
@@ -410,6 +483,16 @@ public final class NodeQuorum implements Quorum, Shareable {
   @Override
   public Optional<TokenCeiling> tokenCeiling() {
     return rule().tokenCeiling();
+  }
+
+  @Override
+  public Optional<DurableEntries> durableEntries() {
+    return rule().durableEntries();
+  }
+
+  @Override
+  public Future<Void> prepareHandover() {
+    return rule().prepareHandover();
   }
 
   @Override

@@ -13,6 +13,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.Executor;
 import java.util.function.Consumer;
+import java.util.function.Predicate;
 
 /**
  * Finds the JVMs of a named application that do not have its name yet, or no longer. Such a JVM
@@ -28,7 +29,7 @@ final class UnnamedPeers {
 
   private final Transport transport;
   private final Executor loop;
-  private final Consumer<String> onFound;
+
   private final Map<String, Inquiry> inquiries = new HashMap<>();
 
   /** The questions to one member. */
@@ -38,25 +39,32 @@ final class UnnamedPeers {
     private boolean decided;
   }
 
-  UnnamedPeers(Transport transport, Executor loop, Consumer<String> onFound) {
+  UnnamedPeers(Transport transport, Executor loop) {
     this.transport = transport;
     this.loop = loop;
-    this.onFound = onFound;
   }
 
   /** Asks the members that are not known to vote with this JVM, or to have a name. */
-  void onTick(QuorumState state, List<String> meshes) {
+  void onTick(QuorumState state, List<String> meshes, Consumer<String> onFound) {
     FailureDetector peers = state.peers();
-    inquiries.keySet().retainAll(peers.otherMembers());
-    for (String node : peers.otherMembers()) {
+    ask(
+        peers.otherMembers().stream().filter(node -> !peers.answers(node)).toList(),
+        meshes,
+        offer -> onOffer(offer, state.nodes(), onFound));
+  }
+
+  /** Asks each node for its next few offers, until one of them {@code decides}. */
+  void ask(List<String> nodes, List<String> meshes, Predicate<Offer> decides) {
+    inquiries.keySet().retainAll(nodes);
+    for (String node : nodes) {
       Inquiry inquiry = inquiries.computeIfAbsent(node, first -> new Inquiry());
-      if (!peers.answers(node) && !inquiry.decided && inquiry.pending.isComplete()) {
+      if (!inquiry.decided && inquiry.pending.isComplete()) {
         List<Future<?>> answers = new ArrayList<>();
         while (answers.size() < Math.min(BATCH, meshes.size())) {
           inquiry.nextMesh = (inquiry.nextMesh + 1) % meshes.size();
           answers.add(
               ask(node, meshes.get(inquiry.nextMesh))
-                  .onSuccess(offer -> onOffer(inquiry, offer, state.nodes())));
+                  .onSuccess(offer -> inquiry.decided |= decides.test(offer)));
         }
         inquiry.pending = Future.join(answers);
       }
@@ -76,12 +84,14 @@ final class UnnamedPeers {
                 TIMEOUT));
   }
 
-  private void onOffer(Inquiry inquiry, Offer offer, NodeList nodes) {
+  private static boolean onOffer(Offer offer, NodeList nodes, Consumer<String> onFound) {
     if (offer.application().isPresent()) {
-      inquiry.decided = true;
-    } else if (!offer.terms().type().isEmpty() || nodes.contains(offer.host())) {
-      inquiry.decided = true;
+      return true;
+    }
+    boolean isPeer = !offer.terms().type().isEmpty() || nodes.contains(offer.host());
+    if (isPeer) {
       onFound.accept(offer.node());
     }
+    return isPeer;
   }
 }

@@ -173,6 +173,16 @@ public interface Quorum {
     return false;
   }
 
+  /** What outlives all JVMs of an application; empty without an arbiter. */
+  default Optional<DurableEntries> durableEntries() {
+    return Optional.empty();
+  }
+
+  /** Admits the JVMs that wait to join, because this one is leaving. Succeeds within seconds. */
+  default Future<Void> prepareHandover() {
+    return Future.succeededFuture();
+  }
+
   /** Refreshes the quorum state from the current membership. */
   Future<?> review();
 

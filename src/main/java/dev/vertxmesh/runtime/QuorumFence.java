@@ -39,6 +39,11 @@ public final class QuorumFence {
       return number;
     }
 
+    /** When it expires, unless it is extended. */
+    public Duration deadline() {
+      return Duration.ofNanos(deadlineNanos);
+    }
+
     public boolean isValid() {
       return clock.now().toNanos() < deadlineNanos || extend(Long.MIN_VALUE);
     }

@@ -172,8 +172,16 @@ final class ApplicationJvm implements SimulatedControllers.Environment {
                 open ->
                     jvm.thread.call(
                         () ->
-                            quorum.joinAsApplication(
-                                voter, settings, application.nodeList(), fence)))
+                            session.isPresent()
+                                ? quorum.joinWithArbiter(
+                                    voter,
+                                    settings,
+                                    application.nodeList(),
+                                    fence,
+                                    session.get(),
+                                    true)
+                                : quorum.joinAsApplication(
+                                    voter, settings, application.nodeList(), fence)))
             .compose(joined -> store.start())
             .compose(stored -> controllers.start())
             .compose(ready -> host.start());

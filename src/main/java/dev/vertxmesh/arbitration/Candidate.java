@@ -1,0 +1,291 @@
+package dev.vertxmesh.arbitration;
+
+import static dev.vertxmesh.arbitration.Timing.NEVER;
+import static dev.vertxmesh.arbitration.Timing.hasPassed;
+
+import dev.vertxmesh.arbitration.ArbiterRecord.Stamp;
+import dev.vertxmesh.arbitration.Member.Group;
+import dev.vertxmesh.arbitration.Member.Role;
+import java.time.Duration;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeSet;
+
+/**
+ * The rules by which one JVM edits the members of the record, without I/O.
+ *
+ * <ol>
+ *   <li>A member is removed only once its verticles have stopped: by itself, on proof of its
+ *       termination, or after its entry has expired.
+ *   <li>A JVM joins if it reaches all members, and becomes active once it has read their store.
+ *   <li>If no member is active, any JVM continues with the store that it has, in a new era.
+ *   <li>The store of another era may override the present one, and not know its verticles. A JVM
+ *       that brings such a store therefore begins a new era too, before which all verticles stop.
+ * </ol>
+ */
+final class Candidate {
+
+  private final String node;
+  private final String name;
+  private final Timing timing;
+  private final RecordHistory history;
+  private final Peers peers;
+  private final Contest contest;
+
+  /** The identities of the JVMs that are proved to have terminated. */
+  private final Set<String> terminated = new HashSet<>();
+
+  /** The era of this JVM's latest tenure. */
+  private Optional<String> storeEra = Optional.empty();
+
+  private String caughtUpRoster = "";
+  private Duration probationSince;
+  private Duration expelledAt = NEVER;
+  private Duration lapsedAt = NEVER;
+  private Duration heldAt = NEVER;
+  private boolean held;
+  private VoteStatus vote = VoteStatus.NONE;
+  private long renewalsBeforeVote;
+  private boolean outvoted;
+  private boolean leaving;
+  private boolean resigned;
+
+  Candidate(
+      String node, String name, Timing timing, RecordHistory history, Peers peers, Duration now) {
+    this.node = node;
+    this.name = name;
+    this.timing = timing;
+    this.history = history;
+    this.peers = peers;
+    this.contest = new Contest(node, timing, peers);
+    this.probationSince = now;
+  }
+
+  // Inputs
+
+  void onCaughtUp(String roster) {
+    caughtUpRoster = roster;
+  }
+
+  void onTerminated(Set<String> identities) {
+    terminated.addAll(identities);
+  }
+
+  /** Returns whether the status has changed. */
+  boolean onVote(VoteStatus status, boolean lacksMajority) {
+    outvoted = lacksMajority;
+    if (status.equals(vote)) {
+      return false;
+    }
+    vote = status;
+    renewalsBeforeVote = history.renewals();
+    return true;
+  }
+
+  void beginLeaving() {
+    leaving = true;
+  }
+
+  /** Declares that all verticles have stopped for good. */
+  void resign() {
+    leaving = true;
+    resigned = true;
+  }
+
+  /** Decides whether the record gives this JVM a tenure now. */
+  void reviewTenure(Duration now) {
+    ArbiterRecord record = history.record();
+    boolean holds =
+        !resigned
+            && history.isRenewed(now)
+            && record.hasEraBegun()
+            // While votes are needed, they exclude the members that the record may lack.
+            && (!history.isDoubted() || (record.needsVotes() && vote.cluster().isPresent()));
+    heldAt = holds || held ? now : heldAt;
+    held = holds;
+    storeEra = holds ? Optional.of(record.era()) : storeEra;
+    lapsedAt = history.own().isPresent() && !history.isRenewed(now) ? now : lapsedAt;
+  }
+
+  boolean holds() {
+    return held;
+  }
+
+  // The next record
+
+  /** Applies the rules to the latest record. */
+  Draft edit(String identity, Duration now) {
+    Draft draft = history.draft();
+    if (resigned || history.own().filter(Member::isExpelled).isPresent()) {
+      withdraw(draft, now);
+      return draft;
+    }
+    draft.members.removeIf(member -> isGone(member, now));
+    Group group = outvoted ? new Group(0, node) : contest.group(draft.base, now);
+    if (!leaving && !outvoted && !history.isDoubted()) {
+      List<String> losers = contest.losers(draft.base, group, now);
+      draft.members.replaceAll(one -> losers.contains(one.node()) ? one.expelled() : one);
+    }
+    takeRole(draft, now).ifPresent(role -> draft.put(entry(draft, role, identity, group, now)));
+    if (draft.base.needsVotes() && isVoteFinished(draft)) {
+      draft.finishVoting(vote.clusters());
+    } else if (!draft.base.needsVotes() && hasVoter(draft)) {
+      draft.beginVoting();
+    }
+    return draft;
+  }
+
+  private void withdraw(Draft draft, Duration now) {
+    expelledAt = now;
+    probationSince = now;
+    if (resigned || hasStopped(now)) {
+      history.resign();
+      draft.members.removeIf(member -> member.node().equals(node));
+    }
+  }
+
+  /** Whether another member may be removed. After an outage, all get the time to renew. */
+  boolean isGone(Member member, Duration now) {
+    return !member.node().equals(node)
+        && (hasTerminated(member.identity())
+            || (history.hasExpired(member, now) && hasPassed(timing.margin(), lapsedAt, now)));
+  }
+
+  /** Chooses the role of this JVM, and begins a new era if that needs one. */
+  private Optional<Role> takeRole(Draft draft, Duration now) {
+    Optional<Member> own = history.own();
+    if (draft.members.stream().allMatch(member -> member.role() == Role.JOINING)) {
+      // An expelled JVM leaves the vacancy to those who have expelled it.
+      boolean isNext = draft.members.isEmpty() && hasPassed(timing.recent(), expelledAt, now);
+      if (own.isEmpty() && (leaving || !isNext)) {
+        return Optional.empty();
+      }
+      draft.era = nextId();
+      return Optional.of(Role.ACTIVE);
+    }
+    if (own.isEmpty()) {
+      if (!mayJoin(draft, now)) {
+        return Optional.empty();
+      }
+      if (!storeEra.orElse(draft.era).equals(draft.era)) {
+        draft.era = nextId();
+      }
+    }
+    boolean hasStore = own.filter(one -> one.isActive() || !isBehind()).isPresent();
+    // While votes are needed, the voters see to the catch-up.
+    return Optional.of(hasStore || draft.base.needsVotes() ? Role.ACTIVE : Role.JOINING);
+  }
+
+  private boolean mayJoin(Draft draft, Duration now) {
+    List<Ping> members =
+        draft.members.stream().flatMap(one -> peers.latest(one.node()).stream()).toList();
+    boolean isNeeded = members.stream().anyMatch(Ping::leaving);
+    boolean startsTogether = members.stream().noneMatch(Ping::established);
+    boolean isVoter = vote.cluster().isPresent() && !outvoted;
+    return !leaving
+        && !(history.isDoubted() && draft.base.stamp().trusted() && !isNeeded)
+        && (isEstablished(now) || isNeeded || startsTogether || isVoter)
+        && draft.members.stream()
+            .allMatch(member -> !member.isExpelled() && contest.reaches(member.node(), now));
+  }
+
+  private Member entry(Draft draft, Role role, String identity, Group group, Duration now) {
+    return new Member(
+        node,
+        name,
+        identity,
+        timing.timeout().toMillis(),
+        role,
+        history.own().map(Member::renewal).orElse(0L),
+        draft.edition,
+        hasStopped(now) ? draft.era : storeEra.orElseThrow(),
+        group,
+        vote);
+  }
+
+  private boolean hasStopped(Duration now) {
+    return !held && hasPassed(timing.margin(), heldAt, now);
+  }
+
+  private static boolean hasVoter(Draft draft) {
+    return draft.members.stream().anyMatch(member -> !member.vote().equals(VoteStatus.NONE));
+  }
+
+  private boolean isVoteFinished(Draft draft) {
+    return held
+        && !history.isDoubted()
+        && vote.cluster().isPresent()
+        && !vote.needed()
+        && draft.members.stream().allMatch(member -> member.vote().equals(vote));
+  }
+
+  /** A text that no other write of any JVM uses. */
+  private String nextId() {
+    return node + "/" + (history.renewals() + 1);
+  }
+
+  boolean isRenewalDue(Duration now) {
+    return history.own().filter(own -> !own.isExpelled()).isPresent()
+        && (hasPassed(timing.renewal(), history.renewedAt(), now) || !isVoteStored());
+  }
+
+  /** Completes a record that is about to be sent, with the renewals of this JVM and its peers. */
+  ArbiterRecord seal(Draft draft, Duration now, long wallClock) {
+    String roster = nextId();
+    long renewal = history.beginRenewal(now);
+    draft.members.replaceAll(
+        member ->
+            member.renewed(
+                member.node().equals(node)
+                    ? renewal
+                    : peers.latest(member.node()).map(Ping::renewal).orElse(0L)));
+    boolean wasAway = history.own().isPresent() && !resigned && !history.isRenewed(now);
+    long serial = draft.base.stamp().serial() + 1;
+    return draft.build(
+        new Stamp(serial, node, wallClock, !history.isDoubted() && !wasAway), roster);
+  }
+
+  // Queries
+
+  /** Whether the record has this JVM's vote status, and no late write can replace it. */
+  boolean isVoteStored() {
+    return history
+        .own()
+        .filter(own -> own.vote().equals(vote) && own.renewal() > renewalsBeforeVote)
+        .isPresent();
+  }
+
+  boolean isBehind() {
+    return history.own().filter(own -> own.role() == Role.JOINING).isPresent()
+        && !caughtUpRoster.equals(history.record().roster());
+  }
+
+  boolean isEstablished(Duration now) {
+    return hasPassed(timing.probation(), probationSince, now);
+  }
+
+  boolean isLeaving() {
+    return leaving;
+  }
+
+  boolean hasTerminated(String identity) {
+    return terminated.contains(identity);
+  }
+
+  /** The identities of the JVMs whose pings are overdue, and whose termination is not proved. */
+  Set<String> suspects(Duration now) {
+    Map<String, String> identities = new HashMap<>();
+    history.record().members().forEach(one -> identities.put(one.node(), one.identity()));
+    peers
+        .nodes()
+        .forEach(other -> peers.identity(other).ifPresent(id -> identities.put(other, id)));
+    terminated.retainAll(identities.values());
+    identities.keySet().removeIf(other -> other.equals(node) || !peers.isOverdue(other, now));
+    identities.values().removeIf(identity -> identity.isEmpty() || hasTerminated(identity));
+    return new TreeSet<>(identities.values());
+  }
+}

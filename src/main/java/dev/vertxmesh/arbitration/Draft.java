@@ -1,0 +1,115 @@
+package dev.vertxmesh.arbitration;
+
+import dev.vertxmesh.arbitration.ArbiterRecord.Entry;
+import dev.vertxmesh.arbitration.ArbiterRecord.Stamp;
+import dev.vertxmesh.protocol.ErrorCode;
+import dev.vertxmesh.protocol.Json;
+import dev.vertxmesh.registry.TokenCeiling;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
+import java.util.function.Function;
+
+/** The next record, while one JVM edits it. */
+final class Draft {
+
+  /** The characters of all entries, so that a Kubernetes annotation has room for the members. */
+  static final int MAX_ENTRIES_LENGTH = 150_000;
+
+  final ArbiterRecord base;
+  final List<Member> members;
+  final Map<String, Entry> entries;
+  long edition;
+  String era;
+  private long rollout;
+  private List<String> absorbed;
+  private final long knownCeiling;
+  private long ceiling;
+
+  Draft(ArbiterRecord base, long knownCeiling) {
+    this.base = base;
+    this.members = new ArrayList<>(base.members());
+    this.entries = new TreeMap<>(base.entries());
+    this.edition = base.edition();
+    this.era = base.era();
+    this.rollout = base.rollout();
+    this.absorbed = base.absorbed();
+    this.knownCeiling = knownCeiling;
+    this.ceiling = knownCeiling;
+  }
+
+  /** Replaces the entry of a member in its place, or adds it at the end. */
+  void put(Member member) {
+    members.replaceAll(old -> old.node().equals(member.node()) ? member : old);
+    if (!members.contains(member)) {
+      members.add(member);
+    }
+  }
+
+  void beginVoting() {
+    rollout++;
+    absorbed = List.of();
+  }
+
+  void finishVoting(List<String> clusters) {
+    rollout++;
+    absorbed = clusters;
+    members.replaceAll(Member::withoutVote);
+  }
+
+  /** Reserves a block of tokens, and returns its base. The blocks of one draft may overlap. */
+  long reserve(long above) {
+    long first = Math.max(knownCeiling, above);
+    ceiling = Math.max(ceiling, Math.addExact(first, TokenCeiling.BLOCK));
+    return first;
+  }
+
+  /** Changes an entry and returns its text, or throws and changes nothing. */
+  String update(String name, Function<Optional<String>, String> change) {
+    Optional<Entry> old = Optional.ofNullable(entries.get(name));
+    // The ceiling also orders the entry after those that a restore has lost.
+    long version = Math.max(old.map(Entry::version).orElse(0L) + 1, ceiling);
+    Entry next = new Entry(version, change.apply(old.map(Entry::text)));
+    if (next.text().length() > old.map(entry -> entry.text().length()).orElse(-1)) {
+      requireRoom(name, next);
+    }
+    entries.put(name, next);
+    return next.text();
+  }
+
+  private void requireRoom(String name, Entry entry) {
+    Map<String, Entry> all = new HashMap<>(entries);
+    all.put(name, entry);
+    if (Json.toText(all).length() > MAX_ENTRIES_LENGTH) {
+      throw ErrorCode.CONFLICT.because(
+          ("the arbiter's record has no room for '%s', because it has %s entries. Use fewer"
+                  + " schedules, and delete the record while all JVMs are stopped")
+              .formatted(name, entries.size()));
+    }
+  }
+
+  boolean isChanged() {
+    return !build(base.stamp(), base.roster()).equals(base);
+  }
+
+  /** Returns the record, with {@code newRoster} if its members are other ones. */
+  ArbiterRecord build(Stamp stamp, String newRoster) {
+    boolean isSame =
+        edition == base.edition()
+            && members.stream().map(Member::node).toList().equals(base.nodes());
+    return new ArbiterRecord(
+        ArbiterRecord.FORMAT,
+        edition,
+        stamp,
+        isSame ? base.roster() : newRoster,
+        era,
+        rollout,
+        absorbed,
+        ceiling,
+        members,
+        entries);
+  }
+}

@@ -1,0 +1,389 @@
+package dev.vertxmesh.arbitration;
+
+import static dev.vertxmesh.arbitration.Timing.NEVER;
+import static dev.vertxmesh.arbitration.Timing.hasPassed;
+
+import dev.vertxmesh.arbiter.Arbiter;
+import dev.vertxmesh.protocol.ErrorCode;
+import dev.vertxmesh.protocol.ReplyFailures;
+import dev.vertxmesh.runtime.QuorumFence;
+import dev.vertxmesh.runtime.Scheduler;
+import dev.vertxmesh.settings.MeshSettings;
+import dev.vertxmesh.settings.Settings;
+import io.vertx.core.Future;
+import io.vertx.core.Promise;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.function.Supplier;
+
+/**
+ * Runs the rules of a {@link Candidate} on a scheduler, an arbiter and a channel for pings. It is
+ * confined to the loop that creates it; other threads use its {@link #quorum}.
+ */
+public final class Participant {
+
+  private final String node;
+  private final Ports ports;
+  private final Scheduler scheduler;
+  private final Timing timing;
+  private final Observer observer;
+  private final RecordHistory history;
+  private final Peers peers;
+  private final Candidate candidate;
+  private final RecordWriter writer;
+  private final StandingLogger logger;
+  private final ArbiterQuorum quorum;
+  private final Promise<Void> firstContact = Promise.promise();
+  private final Promise<Void> successorsJoined = Promise.promise();
+  private final Promise<Void> removed = Promise.promise();
+  private Future<?> proofs = Future.succeededFuture();
+  private Optional<String> failure = Optional.empty();
+  private Duration pingedAt = NEVER;
+  private Duration askedForProofsAt = NEVER;
+  private Duration granted = NEVER;
+  private long timer = Scheduler.NO_TIMER;
+  private long news;
+  private long lostRenewal;
+  private boolean resigned;
+  private boolean stopped;
+
+  /**
+   * The dependencies of a participant.
+   *
+   * @param scheduler its clock must keep running while the machine is suspended
+   * @param restorable whether the record can be deleted or restored while JVMs depend on it
+   * @param nodes the nodes that share a registry with this one
+   */
+  public record Ports(
+      Scheduler scheduler,
+      Arbiter.Session session,
+      boolean restorable,
+      PingChannel channel,
+      Supplier<List<String>> nodes,
+      QuorumFence fence) {}
+
+  /** Follows the participant, on its loop. */
+  public interface Observer {
+
+    /** Called before the fence follows the standing. Returns any further limit on its clock. */
+    default Optional<Duration> onStanding(Standing standing) {
+      return Optional.empty();
+    }
+
+    default void onPulse(Neighbours neighbours) {}
+  }
+
+  /**
+   * The other nodes of the cluster that need attention.
+   *
+   * @param strangers those that are not known to use the application's arbiter
+   * @param silent the application's JVMs that have sent none for the timeout
+   * @param terminated the application's JVMs that are proved to have terminated
+   */
+  public record Neighbours(List<String> strangers, List<String> silent, List<String> terminated) {}
+
+  public Participant(String node, String name, Settings settings, Ports ports, Observer observer) {
+    this.node = node;
+    this.ports = ports;
+    this.scheduler = ports.scheduler();
+    this.timing = new Timing(settings.get(MeshSettings.QUORUM_TIMEOUT));
+    this.observer = observer;
+    this.history = new RecordHistory(node, timing, ports.restorable());
+    this.peers = new Peers(timing);
+    this.candidate = new Candidate(node, name, timing, history, peers, scheduler.now());
+    Events events = new Events();
+    this.writer = new RecordWriter(scheduler, ports.session(), timing, history, candidate, events);
+    this.logger = new StandingLogger(name, timing);
+    this.quorum =
+        new ArbiterQuorum(
+            node,
+            settings.get(MeshSettings.APPLICATION),
+            scheduler,
+            ports.fence(),
+            events,
+            standing());
+  }
+
+  public ArbiterQuorum quorum() {
+    return quorum;
+  }
+
+  /** Starts without waiting for the arbiter. */
+  public Future<Void> start() {
+    return ports
+        .channel()
+        .listen(this::onPing)
+        .andThen(
+            open -> {
+              if (open.succeeded()) {
+                pulse();
+              }
+            });
+  }
+
+  /** Reacts to a node that has joined or left the cluster, or to a merge. */
+  public void onMembership(boolean addressesForgotten) {
+    if (addressesForgotten && !stopped) {
+      ports.channel().listen(this::onPing).onFailure(logger::onChannelFailure);
+    }
+    readNodes();
+    review();
+  }
+
+  /** Sets this JVM's part in the vote. One without a majority yields to any other member. */
+  public void onVote(VoteStatus status, boolean lacksMajority) {
+    if (candidate.onVote(status, lacksMajority)) {
+      writer.runNow();
+    }
+  }
+
+  private void readNodes() {
+    peers.setNodes(ports.nodes().get().stream().filter(other -> !other.equals(node)).toList());
+  }
+
+  private void pulse() {
+    if (stopped) {
+      return;
+    }
+    timer = scheduler.after(timing.pulse(), this::pulse);
+    readNodes();
+    review();
+    Duration now = scheduler.now();
+    Duration round = peers.round().minusNanos(timing.pulse().toNanos() / 2);
+    if (hasPassed(round, pingedAt, now)) {
+      pingAll();
+    }
+    writer.runEvery(isInHaste(now) ? Duration.ZERO : round);
+    askForProofs(now);
+    observer.onPulse(neighbours(now));
+  }
+
+  /** Whether to read the record at each pulse. No ping tells a standby of a vacancy. */
+  private boolean isInHaste(Duration now) {
+    if (failure.isPresent()) {
+      return candidate.holds();
+    }
+    return quorum.isStandby()
+        || history.record().members().stream().anyMatch(member -> candidate.isGone(member, now));
+  }
+
+  private Neighbours neighbours(Duration now) {
+    Neighbours found = new Neighbours(new ArrayList<>(), new ArrayList<>(), new ArrayList<>());
+    for (String other : peers.nodes()) {
+      Optional<String> identity = peers.identity(other);
+      if (identity.isEmpty()) {
+        found.strangers().add(other);
+      } else if (candidate.hasTerminated(identity.get())) {
+        found.terminated().add(other);
+      } else if (peers.isSilentFor(timing.timeout(), other, now)) {
+        found.silent().add(other);
+      }
+    }
+    return found;
+  }
+
+  private void askForProofs(Duration now) {
+    Set<String> suspects = candidate.suspects(now);
+    if (!suspects.isEmpty()
+        && proofs.isComplete()
+        && hasPassed(
+            timing.pulse().plusNanos(timing.pulse().toNanos() / 2), askedForProofsAt, now)) {
+      askedForProofsAt = now;
+      // Without an answer, the suspects expire.
+      proofs = writer.call(() -> ports.session().terminated(suspects)).onSuccess(this::onProofs);
+    }
+  }
+
+  private void onProofs(Set<String> identities) {
+    if (!identities.isEmpty() && !stopped) {
+      candidate.onTerminated(identities);
+      writer.runNow();
+      observer.onPulse(neighbours(scheduler.now()));
+    }
+  }
+
+  private void pingAll() {
+    pingedAt = scheduler.now();
+    peers.nodes().forEach(this::ping);
+  }
+
+  private void ping(String other) {
+    Duration now = scheduler.now();
+    Ping ping =
+        new Ping(
+            node,
+            ports.session().identity().orElse(""),
+            peers.receives(other, now),
+            history.isRenewed(now) || failure.isEmpty(),
+            candidate.isEstablished(now),
+            candidate.isLeaving(),
+            news,
+            lostRenewal);
+    ports.channel().send(other, ping);
+  }
+
+  private void onPing(Ping ping) {
+    Duration now = scheduler.now();
+    Optional<Ping> before =
+        peers.latest(ping.node()).filter(any -> peers.receives(ping.node(), now));
+    if (stopped || !peers.onPing(ping, now)) {
+      return;
+    }
+    if (before.isEmpty()) {
+      ping(ping.node());
+    }
+    boolean hasNews =
+        ping.news() > history.record().stamp().serial()
+            && before.filter(old -> old.news() == ping.news()).isEmpty();
+    if (hasNews || (history.own().isEmpty() && !before.equals(Optional.of(ping)))) {
+      writer.runNow();
+    }
+  }
+
+  /** Brings the fence and the quorum up to date. */
+  public void review() {
+    if (stopped) {
+      return;
+    }
+    Duration now = scheduler.now();
+    if (!history.record().era().equals(quorum.standing().record.era())) {
+      ports.fence().revoke();
+    }
+    candidate.reviewTenure(now);
+    Standing standing = standing();
+    grant(standing.deadline, observer.onStanding(standing));
+    quorum.publish(standing);
+    if (!standing.holds()) {
+      writer.refuse(() -> ErrorCode.noQuorum("no quorum, " + standing.obstacle()));
+    }
+    if (!candidate.isLeaving()) {
+      logger.onStanding(standing, history);
+    } else if (!standing.holds() || !awaitsSuccessor(standing, now)) {
+      successorsJoined.tryComplete();
+    }
+  }
+
+  private Standing standing() {
+    return new Standing(node, timing, history, candidate, peers, failure, scheduler.now());
+  }
+
+  private void grant(Duration deadline, Optional<Duration> limit) {
+    QuorumFence fence = ports.fence();
+    // The fence's clock is read first, so that a pause between the readings shortens the tenure.
+    Duration fenceTime = fence.now();
+    Duration now = scheduler.now();
+    Duration own = fenceTime.plus(deadline.minus(now));
+    Duration until = limit.filter(time -> time.compareTo(own) < 0).orElse(own);
+    boolean holds = until.compareTo(fenceTime) > 0;
+    // The fence's clock may have stood still while the machine was suspended.
+    if (!holds || now.compareTo(granted) >= 0) {
+      fence.revoke();
+    }
+    if (holds) {
+      fence.extend(until);
+    }
+    granted = deadline;
+  }
+
+  private boolean awaitsSuccessor(Standing standing, Duration now) {
+    return peers
+        .reached(now)
+        .filter(ping -> ping.fit() && !ping.leaving() && !peers.isOverdue(ping.node(), now))
+        .anyMatch(ping -> !standing.summary.voters().contains(ping.node()));
+  }
+
+  /** Removes this JVM from the record, which declares that its verticles have stopped. */
+  public Future<Void> leave() {
+    resigned = true;
+    candidate.resign();
+    review();
+    if (history.own().isEmpty() && (history.renewals() == 0 || failure.isPresent())) {
+      removed.tryComplete();
+    } else {
+      writer.runNow();
+    }
+    return scheduler
+        .within(timing.recent(), "the answer", removed.future())
+        .onFailure(late -> logger.onLeftUnrecorded(failure.orElse(late.getMessage())))
+        .transform(done -> stop());
+  }
+
+  private Future<Void> stop() {
+    stopped = true;
+    scheduler.cancel(timer);
+    writer.stop();
+    firstContact.tryFail("this JVM has left");
+    return ports.channel().close();
+  }
+
+  /** What the writer and the quorum report. */
+  private final class Events implements RecordWriter.Listener, ArbiterQuorum.Commands {
+
+    @Override
+    public void onRecord() {
+      history.record().members().forEach(one -> peers.identify(one.node(), one.identity()));
+      review();
+    }
+
+    @Override
+    public void onNews() {
+      news = history.record().stamp().serial();
+      pingAll();
+    }
+
+    /** Asks the winners to enter the renewal, so that no member starves. */
+    @Override
+    public void onConflict() {
+      boolean isPending = history.own().filter(own -> own.renewal() >= lostRenewal).isEmpty();
+      lostRenewal = history.renewals();
+      if (!isPending) {
+        pingAll();
+      }
+    }
+
+    @Override
+    public void onCycle(Optional<Throwable> cause) {
+      failure = cause.map(ReplyFailures::describe);
+      logger.onCycle(cause, scheduler.now());
+      cause.ifPresentOrElse(firstContact::tryFail, firstContact::tryComplete);
+      if (resigned && cause.isEmpty() && history.own().isEmpty()) {
+        removed.tryComplete();
+      }
+    }
+
+    @Override
+    public Future<Void> firstContact() {
+      return firstContact.future();
+    }
+
+    @Override
+    public void submit(RecordWriter.Request request) {
+      if (candidate.holds()) {
+        writer.submit(request);
+      } else {
+        request.onFailure().accept(ErrorCode.noQuorum("no quorum, " + quorum.reason()));
+      }
+    }
+
+    @Override
+    public void onCaughtUp(String roster) {
+      candidate.onCaughtUp(roster);
+      writer.runNow();
+    }
+
+    @Override
+    public Future<Void> prepareHandover() {
+      if (!stopped) {
+        candidate.beginLeaving();
+        pingAll();
+        review();
+      }
+      return scheduler
+          .within(timing.recent(), "joining", successorsJoined.future())
+          .otherwiseEmpty();
+    }
+  }
+}

@@ -1,0 +1,183 @@
+package dev.vertxmesh.arbitration;
+
+import static dev.vertxmesh.arbitration.Timing.NEVER;
+import static dev.vertxmesh.arbitration.Timing.hasPassed;
+
+import dev.vertxmesh.arbitration.ArbiterRecord.Entry;
+import dev.vertxmesh.registry.TokenCeiling;
+import java.time.Duration;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.NavigableMap;
+import java.util.Optional;
+import java.util.TreeMap;
+
+/**
+ * What one JVM concludes from the records that it has seen, by its own clock: until when its entry
+ * is valid, which members have expired, and whether the record has gone back.
+ *
+ * <p>A record that was deleted or restored may lack members that have a tenure. A JVM with a tenure
+ * knows them all, and <em>repairs</em> the record. Any other JVM <em>doubts</em> it until those
+ * tenures have expired, or until it sees a write of a JVM that has no doubt.
+ */
+final class RecordHistory {
+
+  /** Covers the tokens that others may have reserved since this JVM last saw a lost record. */
+  private static final long UNSEEN_TOKENS = 100 * TokenCeiling.BLOCK;
+
+  private final String node;
+  private final Timing timing;
+  private final boolean restorable;
+
+  /** When each unconfirmed renewal of this JVM was sent, by its number. */
+  private final NavigableMap<Long, Duration> sent = new TreeMap<>();
+
+  /** When the latest renewal of each member was first seen. */
+  private final Map<String, Duration> seenAt = new HashMap<>();
+
+  private final Map<String, Entry> entries = new HashMap<>();
+  private ArbiterRecord record = ArbiterRecord.ABSENT;
+  private Optional<Duration> doubtedAt = Optional.empty();
+  private Duration contactAt = NEVER;
+  private Duration renewedAt = NEVER;
+  private long renewals;
+  private long ceiling;
+  private boolean needsRepair;
+
+  RecordHistory(String node, Timing timing, boolean restorable) {
+    this.node = node;
+    this.timing = timing;
+    this.restorable = restorable;
+  }
+
+  /** Takes note of the record that a call has read or written, which began at {@code askedAt}. */
+  void observe(ArbiterRecord found, Duration askedAt, Duration now, long wallClock) {
+    boolean isFirst = contactAt.equals(NEVER);
+    boolean hasTenure = isRenewed(now) && !isDoubted();
+    boolean isListed = found.member(node).isPresent();
+    boolean follows = isFirst || (found.follows(record) && (isListed || !hasTenure));
+    boolean wentBack = !follows && found.edition() <= record.edition();
+    boolean wasAway = hasPassed(timing.expiry(), own().isPresent() ? renewedAt : contactAt, now);
+    discountGap(now);
+    ceiling = Math.max(found.ceiling(), ceiling + (wentBack && !needsRepair ? UNSEEN_TOKENS : 0));
+    found.entries().forEach((name, entry) -> entries.merge(name, entry, Entry::orLater));
+    needsRepair = wentBack && hasTenure;
+    if (!follows) {
+      // Renewals may have been lost.
+      seenAt.replaceAll((member, time) -> now);
+    }
+    if (needsRepair) {
+      return;
+    }
+    if (isFirst ? !isFresh(found, wallClock) : wasAway || !(follows || (hasTenure && isListed))) {
+      doubtedAt = Optional.of(now).filter(any -> restorable);
+    } else if (isVouchedFor(found)) {
+      doubtedAt = Optional.empty();
+    } else {
+      doubtedAt = doubtedAt.filter(since -> !hasPassed(timing.expiry(), since, askedAt));
+    }
+    adopt(found, now);
+  }
+
+  /** Keeps the time in which this JVM could not see the record from counting against others. */
+  private void discountGap(Duration now) {
+    Duration gap = now.minus(contactAt).minus(timing.margin());
+    if (!gap.isNegative()) {
+      seenAt.replaceAll((member, time) -> time.plus(gap));
+    }
+    contactAt = now;
+  }
+
+  private boolean isFresh(ArbiterRecord found, long wallClock) {
+    return found.stamp().trusted()
+        && Math.abs(wallClock - found.stamp().time()) < timing.freshness().toMillis();
+  }
+
+  private boolean isVouchedFor(ArbiterRecord found) {
+    return found.stamp().trusted()
+        && found.stamp().serial() > record.stamp().serial()
+        && !found.stamp().writer().equals(node);
+  }
+
+  private void adopt(ArbiterRecord found, Duration now) {
+    seenAt.keySet().retainAll(found.nodes());
+    for (Member member : found.members()) {
+      if (record.member(member.node()).filter(old -> old.renewal() == member.renewal()).isEmpty()) {
+        seenAt.put(member.node(), now);
+      }
+    }
+    record = found;
+    // A read also confirms a write that has timed out, or that another member has made instead.
+    own().map(Member::renewal).ifPresentOrElse(this::confirm, this::resign);
+  }
+
+  private void confirm(long renewal) {
+    renewedAt = sent.getOrDefault(renewal, renewedAt);
+    sent.headMap(renewal, true).clear();
+  }
+
+  /** Gives up the tenure. */
+  void resign() {
+    renewedAt = NEVER;
+  }
+
+  /** Numbers a renewal that is about to be sent. */
+  long beginRenewal(Duration now) {
+    sent.values().removeIf(time -> hasPassed(timing.timeout(), time, now));
+    sent.put(++renewals, now);
+    return renewals;
+  }
+
+  /** The number of the latest renewal that was sent. */
+  long renewals() {
+    return renewals;
+  }
+
+  /** Begins the next record, with all that this JVM knows. */
+  Draft draft() {
+    Draft draft = new Draft(record, ceiling);
+    draft.edition += needsRepair ? 1 : 0;
+
+    entries.forEach((name, entry) -> draft.entries.merge(name, entry, Entry::orLater));
+    return draft;
+  }
+
+  ArbiterRecord record() {
+    return record;
+  }
+
+  Map<String, Entry> entries() {
+    return Map.copyOf(entries);
+  }
+
+  Optional<Member> own() {
+    return record.member(node);
+  }
+
+  /** When the latest confirmed renewal was sent. */
+  Duration renewedAt() {
+    return renewedAt;
+  }
+
+  boolean isRenewed(Duration now) {
+    return !hasPassed(timing.timeout(), renewedAt, now)
+        && own().filter(own -> !own.isExpelled()).isPresent();
+  }
+
+  boolean hasContact(Duration now) {
+    return !hasPassed(timing.recent(), contactAt, now);
+  }
+
+  boolean isDoubted() {
+    return doubtedAt.isPresent();
+  }
+
+  boolean needsRepair() {
+    return needsRepair;
+  }
+
+  /** Whether the member has stopped its verticles, provided that its entry is still the same. */
+  boolean hasExpired(Member member, Duration now) {
+    return !isDoubted() && hasPassed(member.expiry(), seenAt.get(member.node()), now);
+  }
+}

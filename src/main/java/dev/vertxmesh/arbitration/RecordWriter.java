@@ -1,0 +1,224 @@
+package dev.vertxmesh.arbitration;
+
+import dev.vertxmesh.arbiter.Arbiter;
+import dev.vertxmesh.arbiter.Arbiter.Versioned;
+import dev.vertxmesh.protocol.Json;
+import dev.vertxmesh.runtime.Scheduler;
+import io.vertx.core.AsyncResult;
+import io.vertx.core.Future;
+import io.vertx.core.Promise;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.Executor;
+import java.util.function.Consumer;
+import java.util.function.Function;
+import java.util.function.Supplier;
+
+/**
+ * Reads the record, and writes it if anything is due, one cycle at a time. A write follows its read
+ * at once, because all members compete for the same record.
+ */
+final class RecordWriter {
+
+  private static final Duration FIRST_BACKOFF = Duration.ofMillis(10);
+  private static final int MAX_DOUBLINGS = 10;
+
+  /** The longest wait for an arbiter that does not keep its own deadline. */
+  private static final Duration CALL_TIMEOUT = Duration.ofSeconds(5);
+
+  private final Scheduler scheduler;
+  private final Executor loop;
+  private final Arbiter.Session session;
+  private final Timing timing;
+  private final RecordHistory history;
+  private final Candidate candidate;
+  private final Listener listener;
+  private final List<Request> requests = new ArrayList<>();
+  private Optional<Versioned> lastText = Optional.empty();
+  private ArbiterRecord lastRecord = ArbiterRecord.ABSENT;
+  private Duration begunAt = Timing.NEVER;
+  private long retryTimer = Scheduler.NO_TIMER;
+  private int conflicts;
+  private boolean running;
+  private boolean again;
+  private boolean stopped;
+
+  interface Listener {
+
+    /** Called whenever the history has seen a record. */
+    void onRecord();
+
+    /** This JVM has changed more than its own renewal, and the others should read the record. */
+    void onNews();
+
+    /** A write has lost against that of another JVM. */
+    void onConflict();
+
+    /** A cycle has done all that was due, or has failed. */
+    void onCycle(Optional<Throwable> failure);
+  }
+
+  /**
+   * An edit that needs a tenure.
+   *
+   * @param edit returns what to do once the draft is stored, or throws and changes nothing
+   */
+  record Request(Function<Draft, Runnable> edit, Consumer<Throwable> onFailure) {}
+
+  RecordWriter(
+      Scheduler scheduler,
+      Arbiter.Session session,
+      Timing timing,
+      RecordHistory history,
+      Candidate candidate,
+      Listener listener) {
+    this.scheduler = scheduler;
+    this.loop = scheduler.currentExecutor();
+    this.session = session;
+    this.timing = timing;
+    this.history = history;
+    this.candidate = candidate;
+    this.listener = listener;
+  }
+
+  void submit(Request request) {
+    requests.add(request);
+    runNow();
+  }
+
+  /** Fails the requests that are not stored yet. */
+  void refuse(Supplier<Throwable> why) {
+    List<Request> refused = List.copyOf(requests);
+    requests.clear();
+    refused.forEach(request -> request.onFailure().accept(why.get()));
+  }
+
+  /** Begins a cycle, unless one is in progress or has begun within {@code interval}. */
+  void runEvery(Duration interval) {
+    if (!running && Timing.hasPassed(interval, begunAt, scheduler.now())) {
+      runNow();
+    }
+  }
+
+  /** Begins a cycle, after the one that is in progress. */
+  void runNow() {
+    again = running;
+    if (running || stopped) {
+      return;
+    }
+    running = true;
+    scheduler.cancel(retryTimer);
+    begunAt = scheduler.now();
+    call(session::read).compose(this::onRead).onComplete(this::finish);
+  }
+
+  /** Calls the arbiter, and completes on the loop. */
+  <T> Future<T> call(Supplier<Future<T>> operation) {
+    Promise<T> answer = Promise.promise();
+    Future.succeededFuture()
+        .compose(begun -> operation.get())
+        .onComplete(done -> loop.execute(() -> answer.handle(done)));
+    return scheduler.within(CALL_TIMEOUT, "the answer", answer.future());
+  }
+
+  /** Completes with false after a conflict. */
+  private Future<Boolean> onRead(Optional<Versioned> text) {
+    if (stopped) {
+      return Future.succeededFuture(true);
+    }
+    observe(
+        text,
+        text.equals(lastText)
+            ? lastRecord
+            : text.map(Versioned::text).map(ArbiterRecord::parse).orElse(ArbiterRecord.ABSENT));
+    Duration now = scheduler.now();
+    Draft draft = candidate.edit(session.identity().orElse(""), now);
+    Map<Request, Runnable> applied = apply(draft);
+    if (!draft.isChanged() && !candidate.isRenewalDue(now)) {
+      return Future.succeededFuture(true);
+    }
+    ArbiterRecord next = candidate.seal(draft, now, scheduler.epochMillis());
+    String json = Json.toText(next);
+    return call(() -> session.compareAndSet(text.map(Versioned::version), json))
+        .map(
+            version -> {
+              if (version.isPresent() && !stopped) {
+                observe(Optional.of(new Versioned(version.get(), json)), next);
+                applied.forEach(this::complete);
+                if (!next.hasMembershipOf(draft.base)) {
+                  listener.onNews();
+                  // One change often makes the next one due.
+                  again = true;
+                }
+              }
+              return version.isPresent();
+            });
+  }
+
+  private void observe(Optional<Versioned> text, ArbiterRecord record) {
+    lastText = text;
+    lastRecord = record;
+    history.observe(record, begunAt, scheduler.now(), scheduler.epochMillis());
+    listener.onRecord();
+  }
+
+  /** After a repair, requests wait until all members have written what they know. */
+  private Map<Request, Runnable> apply(Draft draft) {
+    Map<Request, Runnable> applied = new LinkedHashMap<>();
+    if (!history.needsRepair() && draft.base.isComplete()) {
+      for (Request request : List.copyOf(requests)) {
+        try {
+          applied.put(request, request.edit().apply(draft));
+        } catch (RuntimeException refusal) {
+          complete(request, () -> request.onFailure().accept(refusal));
+        }
+      }
+    }
+    return applied;
+  }
+
+  private void complete(Request request, Runnable answer) {
+    if (requests.remove(request)) {
+      answer.run();
+    }
+  }
+
+  private void finish(AsyncResult<Boolean> cycle) {
+    running = false;
+    if (stopped) {
+      return;
+    }
+    if (cycle.succeeded() && !cycle.result()) {
+      retryTimer = scheduler.after(backoff(), this::runNow);
+      listener.onConflict();
+      return;
+    }
+    conflicts = 0;
+    if (cycle.failed()) {
+      refuse(cycle::cause);
+    }
+    boolean repeats = again && cycle.succeeded();
+    listener.onCycle(Optional.ofNullable(cycle.cause()));
+    if (repeats) {
+      runNow();
+    }
+  }
+
+  /** A random delay that grows with the conflicts. A mere renewal gives way to urgent writes. */
+  private Duration backoff() {
+    boolean isUrgent = !requests.isEmpty() || candidate.isLeaving() || history.needsRepair();
+    long longest = (isUrgent ? timing.pulse() : timing.round(1)).toNanos();
+    long rivals = isUrgent ? 1 : history.record().members().size() + 1;
+    long grown = (FIRST_BACKOFF.toNanos() * rivals) << Math.min(conflicts++, MAX_DOUBLINGS);
+    return Duration.ofNanos((long) (Math.min(grown, longest) * Math.abs(scheduler.jitter())));
+  }
+
+  void stop() {
+    stopped = true;
+    scheduler.cancel(retryTimer);
+  }
+}

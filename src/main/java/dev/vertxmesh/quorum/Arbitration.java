@@ -1,0 +1,206 @@
+package dev.vertxmesh.quorum;
+
+import dev.vertxmesh.arbiter.Arbiter;
+import dev.vertxmesh.arbitration.ArbiterQuorum;
+import dev.vertxmesh.arbitration.Participant;
+import dev.vertxmesh.arbitration.Participant.Neighbours;
+import dev.vertxmesh.arbitration.PingChannel;
+import dev.vertxmesh.arbitration.Standing;
+import dev.vertxmesh.arbitration.VoteStatus;
+import dev.vertxmesh.platform.MemberChannel;
+import dev.vertxmesh.protocol.Transport;
+import dev.vertxmesh.registry.Membership.Registration;
+import dev.vertxmesh.registry.Quorum;
+import dev.vertxmesh.runtime.QuorumFence;
+import dev.vertxmesh.runtime.Scheduler;
+import dev.vertxmesh.settings.MeshSettings;
+import dev.vertxmesh.settings.Settings;
+import io.vertx.core.Future;
+import io.vertx.core.Promise;
+import io.vertx.core.Vertx;
+import java.time.Duration;
+import java.util.LinkedHashSet;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.Executor;
+import java.util.function.Consumer;
+import java.util.function.Supplier;
+
+/**
+ * The rule of an application host that has an arbiter. While a rolling update adds or removes the
+ * arbiter, it also holds a {@link RolloutVote}. It must be created on the loop of the quorum.
+ */
+final class Arbitration implements ApplicationRule, Participant.Observer {
+
+  private final Setup setup;
+  private final NodeQuorum.Ports ports;
+  private final Scheduler scheduler;
+  private final Executor loop;
+  private final Participant participant;
+  private final VoterSearch search;
+
+  private volatile Optional<RolloutVote> vote = Optional.empty();
+  private volatile Set<String> offered = Set.of();
+  private Runnable onChange = () -> {};
+  private Registration membership = () -> {};
+
+  /** Completes once the previous vote has released its addresses. */
+  private Future<Void> voteClosed = Future.succeededFuture();
+
+  private Optional<Future<Void>> left = Optional.empty();
+  private boolean hasHeld;
+
+  /** What a vote of this JVM needs. */
+  record Setup(
+      Voter self,
+      NodeQuorum.Ports ports,
+      Links links,
+      Settings settings,
+      Optional<Supplier<Future<Set<String>>>> nodes,
+      QuorumFence fence) {}
+
+  /** The connections to the other JVMs, and what keeps their cluster in step with the pings. */
+  record Links(PingChannel pings, Heartbeats heartbeats, Consumer<Neighbours> onPulse) {
+
+    static final Links NONE = new Links(new NoPeers(), new NoPeers(), neighbours -> {});
+
+    static Links over(Transport transport, Voter self, Settings settings) {
+      return new Links(
+          new PingChannels.OverTransport(
+              transport, self.node(), settings.get(MeshSettings.APPLICATION)),
+          Heartbeats.OverTransport.of(transport, self),
+          neighbours -> {});
+    }
+
+    /** {@code onShutdown} is called when the Hazelcast member shuts down. */
+    static Links ofMember(
+        Vertx vertx, QuorumThread thread, Voter self, Settings settings, Runnable onShutdown) {
+      MemberChannel channel = new MemberChannel(vertx);
+      channel.onShutdown(() -> thread.execute(onShutdown));
+      return new Links(
+          new PingChannels.OverMembers(
+              channel, thread, self.node(), settings.get(MeshSettings.APPLICATION)),
+          new MemberHeartbeats(channel, thread, self.node()),
+          neighbours -> {});
+    }
+  }
+
+  Arbitration(Setup setup, Arbiter.Session session, boolean restorable) {
+    this.setup = setup;
+    this.ports = setup.ports();
+    this.scheduler = ports.scheduler();
+    this.loop = scheduler.currentExecutor();
+
+    this.search = new VoterSearch(ports, setup.settings());
+    this.participant =
+        new Participant(
+            setup.self().node(),
+            setup.self().name(),
+            setup.settings(),
+            new Participant.Ports(
+                scheduler,
+                session,
+                restorable,
+                setup.links().pings(),
+                ports.hosts(),
+                setup.fence()),
+            this);
+  }
+
+  ArbiterQuorum arbiter() {
+    return participant.quorum();
+  }
+
+  @Override
+  public Future<Void> start(Runnable listener) {
+    onChange = listener;
+    arbiter().watch(listener);
+    membership =
+        ports
+            .members()
+            .watch(
+                change ->
+                    loop.execute(() -> participant.onMembership(change.addressesForgotten())));
+    return participant.start().onFailure(failure -> membership.close());
+  }
+
+  @Override
+  public Quorum quorum() {
+    return vote.<Quorum>flatMap(RolloutVote::quorum).orElse(arbiter());
+  }
+
+  @Override
+  public String application() {
+    return quorum().application();
+  }
+
+  @Override
+  public void onOffered(Set<String> meshes) {
+    offered = new LinkedHashSet<>(meshes);
+  }
+
+  @Override
+  public void onPulse(Neighbours neighbours) {
+    setup.links().onPulse().accept(neighbours);
+    search.run(neighbours.strangers(), offered, quorum().clusterIds());
+  }
+
+  @Override
+  public Optional<Duration> onStanding(Standing standing) {
+    if (left.isPresent()) {
+      return Optional.of(FailureDetector.NEVER);
+    }
+    Quorum before = quorum();
+    if (vote.filter(own -> own.isOver(standing)).isPresent()) {
+      voteClosed = vote.get().close();
+      vote = Optional.empty();
+      search.reset();
+    }
+    if (vote.isEmpty() && voteClosed.isComplete() && isVoteDue(standing)) {
+      vote = Optional.of(new RolloutVote(setup, arbiter(), !hasHeld));
+      vote.get().start(this::onVoteChanged);
+    }
+    VoteStatus status =
+        vote.map(own -> own.review(standing, offered, search.hasFound())).orElse(VoteStatus.NONE);
+    Optional<Duration> limit = vote.flatMap(RolloutVote::deadline);
+    participant.onVote(status, limit.filter(FailureDetector.NEVER::equals).isPresent());
+    hasHeld |= standing.holds() && limit.isEmpty();
+    if (!quorum().equals(before)) {
+      loop.execute(onChange);
+    }
+    return limit;
+  }
+
+  /** A JVM that is no member votes only where the voters run the meshes, and so do not need it. */
+  private boolean isVoteDue(Standing standing) {
+    return standing.isMember(setup.self().node())
+        ? standing.needsVotes() || search.hasFound()
+        : !hasHeld && search.hasFoundMesh();
+  }
+
+  private void onVoteChanged() {
+    participant.review();
+    onChange.run();
+  }
+
+  @Override
+  public <T> Future<T> onLoop(Supplier<Future<T>> task) {
+    return ApplicationVote.call(loop, scheduler.currentExecutor(), task);
+  }
+
+  @Override
+  public Future<Void> leave() {
+    return onLoop(
+        () -> {
+          if (left.isEmpty()) {
+            Promise<Void> done = Promise.promise();
+            left = Optional.of(done.future());
+            membership.close();
+            Future.join(participant.leave(), vote.map(RolloutVote::leave).orElse(voteClosed))
+                .<Void>mapEmpty()
+                .onComplete(done);
+          }
+          return left.get();
+        });
+  }
+}

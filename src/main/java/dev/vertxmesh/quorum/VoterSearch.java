@@ -1,0 +1,78 @@
+package dev.vertxmesh.quorum;
+
+import dev.vertxmesh.protocol.Offer;
+import dev.vertxmesh.registry.MeshRecord;
+import dev.vertxmesh.settings.MeshSettings;
+import dev.vertxmesh.settings.Settings;
+import java.time.Duration;
+import java.util.List;
+import java.util.Set;
+
+/**
+ * Looks for JVMs of this application that have no arbiter, and for their meshes. They do not know
+ * of the arbiter, so its members have to find them.
+ */
+final class VoterSearch {
+
+  private final NodeQuorum.Ports ports;
+  private final String application;
+  private final Duration interval;
+  private final Duration memory;
+  private final UnnamedPeers inquiries;
+  private Duration askedAt = FailureDetector.NEVER;
+  private Duration foundAt = FailureDetector.NEVER;
+  private boolean hasMesh;
+
+  VoterSearch(NodeQuorum.Ports ports, Settings settings) {
+    Duration timeout = settings.get(MeshSettings.QUORUM_TIMEOUT);
+    this.ports = ports;
+    this.application = settings.get(MeshSettings.APPLICATION);
+    this.interval = Voter.heartbeatInterval(timeout);
+    this.memory = timeout.dividedBy(5);
+    this.inquiries = new UnnamedPeers(ports.transport(), ports.scheduler().currentExecutor());
+  }
+
+  void run(List<String> strangers, Set<String> offered, List<String> clusterIds) {
+    hasMesh =
+        ports.meshes().get().stream()
+            .filter(
+                mesh -> offered.contains(mesh.name()) && mesh.outlivesEpochs() && !mesh.hasEnded())
+            .anyMatch(mesh -> belongsToVoters(mesh, clusterIds));
+    Duration now = ports.scheduler().now();
+    if (now.compareTo(askedAt.plus(interval)) >= 0 && !offered.isEmpty()) {
+      askedAt = now;
+      inquiries.ask(strangers, List.copyOf(offered), this::onOffer);
+    }
+  }
+
+  private boolean belongsToVoters(MeshRecord mesh, List<String> clusterIds) {
+    return mesh.isForeignTo(clusterIds)
+        && mesh.application().orElse(application).equals(application);
+  }
+
+  /** Returns whether the JVM is certainly not one of those that are sought. */
+  private boolean onOffer(Offer offer) {
+    if (offer.arbiter().orElse(false)
+        || !offer.application().orElse(application).equals(application)) {
+      return true;
+    }
+    if (offer.application().isPresent() || !offer.terms().type().isEmpty()) {
+      foundAt = ports.scheduler().now();
+    }
+    return false;
+  }
+
+  /** Whether a mesh that this JVM offers belongs to voters outside of its quorum. */
+  boolean hasFoundMesh() {
+    return hasMesh;
+  }
+
+  boolean hasFound() {
+    return hasMesh || ports.scheduler().now().compareTo(foundAt.plus(memory)) < 0;
+  }
+
+  void reset() {
+    hasMesh = false;
+    foundAt = FailureDetector.NEVER;
+  }
+}

@@ -1,0 +1,291 @@
+package dev.vertxmesh.simulation;
+
+import static java.time.Duration.ofMinutes;
+import static java.time.Duration.ofSeconds;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.vertxmesh.arbiter.Arbiter.Versioned;
+import dev.vertxmesh.model.Ranks;
+import dev.vertxmesh.protocol.Action;
+import dev.vertxmesh.protocol.Addresses;
+import dev.vertxmesh.protocol.ControllerMessages.StopMesh;
+import dev.vertxmesh.simulation.SimulatedArbiter.Fault;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.EnumSource;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** An application with an arbiter. Each start is checked for a second instance and its token. */
+@Tag("slow")
+class ArbiterScenariosTest extends Scenario {
+
+  private final Application shop = new Application(world);
+
+  enum Loss {
+    POWER,
+    FREEZE,
+    NETWORK
+  }
+
+  private void useArbiter(boolean used, String name) {
+    shop.hasArbiter = used;
+    shop.name = name;
+  }
+
+  private void start(int jvms) {
+    useArbiter(true, "shop");
+    shop.hasNodeList = false;
+    shop.clockSkew = Optional.of(ofSeconds(30));
+    shop.start(jvms);
+    shop.check.awaitConvergence();
+  }
+
+  private OfferedActor singleton() {
+    List<OfferedActor> serving = shop.check.serving(shop.billing);
+    assertThat(serving).hasSize(1);
+    return serving.get(0);
+  }
+
+  /** Waits until the singleton serves in another JVM, and returns the milliseconds that took. */
+  private long takeoverFrom(List<ApplicationJvm> lost) {
+    long begin = world.timeline.now();
+    world.await(
+        "the takeover",
+        () -> shop.check.serving(shop.billing).stream().anyMatch(one -> !lost.contains(one.owner)));
+    return world.timeline.now() - begin;
+  }
+
+  private List<ApplicationJvm> holderFirst() {
+    return Stream.concat(Stream.of(singleton().owner), shop.up().stream()).distinct().toList();
+  }
+
+  private void cutOff(List<ApplicationJvm> jvms) {
+    faults.partition(
+        jvms.stream().map(jvm -> jvm.member.machine).toList(), Network.Block.DROP, ofMinutes(1));
+  }
+
+  private void loseArbiter(ApplicationJvm jvm) {
+    world.timeline.after(ofMinutes(1), shop.arbiter.fail(Fault.SILENT, jvm.pod::equals, 1));
+  }
+
+  private void recover() {
+    world.run(ofMinutes(1));
+    shop.check.awaitConvergence();
+  }
+
+  @ParameterizedTest
+  @CsvSource({"2,1,POWER", "2,1,FREEZE", "2,1,NETWORK", "3,2,POWER", "3,1,FREEZE", "5,4,NETWORK"})
+  void anySurvivorTakesOver(int jvms, int losses, Loss loss) {
+    start(jvms);
+    List<ApplicationJvm> lost = holderFirst().subList(0, losses);
+
+    switch (loss) {
+      case POWER -> lost.forEach(shop::powerOff);
+      case FREEZE -> lost.forEach(one -> faults.freeze(one.jvm, ofMinutes(1)));
+      case NETWORK -> {
+        cutOff(lost);
+        lost.forEach(this::loseArbiter);
+      }
+    }
+
+    assertThat(takeoverFrom(lost)).isBetween(15_000L, 20_000L);
+    recover();
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {true, false})
+  void shutdownAndProvedCrashNeedNoTimeout(boolean clustered) {
+    shop.isClustered = clustered;
+    shop.arbiter.provesDeath = true;
+    start(3);
+
+    ApplicationJvm first = singleton().owner;
+    shop.shutDown(first);
+    assertThat(takeoverFrom(List.of(first))).isLessThan(1_000);
+    shop.check.awaitConvergence();
+
+    ApplicationJvm second = singleton().owner;
+    second.kill();
+    assertThat(takeoverFrom(List.of(second))).isLessThan(3_000);
+  }
+
+  @Test
+  void onlyReplicaReturnsAtOnceAfterAShutdownAndLaterAfterAKill() {
+    start(1);
+    List<ApplicationJvm> first = shop.up();
+    world.await(shop.shutDown(first.get(0)));
+    ApplicationJvm second = shop.launch();
+    assertThat(takeoverFrom(first)).isLessThan(1_000);
+
+    shop.restartAtOnce(second);
+    assertThat(takeoverFrom(List.of(second))).isBetween(15_000L, 20_000L);
+  }
+
+  @Test
+  void tokensRiseAlthoughAllJvmsRestartWithOtherClocks() {
+    start(2);
+    shop.clockSkew = Optional.of(Duration.ofHours(1));
+    for (int restart = 0; restart < 4; restart++) {
+      long before = singleton().spawn.fencingToken();
+      shop.up().forEach(shop::powerOff);
+      shop.start(2);
+      shop.check.awaitConvergence();
+      assertThat(singleton().spawn.fencingToken()).isGreaterThan(before);
+    }
+  }
+
+  @Test
+  void largerGroupStaysAndAnEqualOneYieldsToTheEarliestMember() {
+    start(3);
+    ApplicationJvm holder = singleton().owner;
+    cutOff(List.of(holder));
+    assertThat(takeoverFrom(List.of(holder))).isLessThan(21_000);
+    world.run(ofSeconds(10));
+    assertThat(holder.quorum().reason()).contains("standby");
+    recover();
+
+    world.await(
+        shop.shutDown(shop.up().stream().filter(jvm -> jvm != holder).findAny().orElseThrow()));
+    faults.partitionOneWay(holder.member.machine, true, ofMinutes(1));
+    world.run(ofSeconds(30));
+    assertThat(holder.tenure()).isZero();
+    assertThat(shop.check.serving(shop.feeds)).hasSize(12);
+    recover();
+  }
+
+  @Test
+  void crashLoopCostsTheMemberNothingAndANewJvmCanStillTakeAHandover() {
+    start(1);
+    ApplicationJvm old = singleton().owner;
+    Optional<String> roster = old.quorum().roster();
+    ApplicationJvm added = shop.launch();
+    for (int crash = 0; crash < 4; crash++) {
+      world.run(ofSeconds(8));
+      added = shop.restartAtOnce(added);
+    }
+    assertThat(old.quorum().roster()).isEqualTo(roster);
+
+    world.await(
+        old.request(
+            Addresses.controller(shop.feeds),
+            Action.STOP,
+            new StopMesh(shop.feeds, Ranks.none(), "a stop", ofSeconds(5), false),
+            Object.class));
+    world.run(ofSeconds(5));
+    shop.shutDown(old);
+    assertThat(takeoverFrom(List.of(old))).isLessThan(1_000);
+    world.run(ofSeconds(20));
+    assertThat(shop.check.serving(shop.feeds)).isEmpty();
+  }
+
+  @ParameterizedTest
+  @EnumSource(names = {"SILENT", "READ_ONLY", "WRITING_LATE"})
+  void shortOutageStopsNothingAndALongOneEndsUnaided(Fault fault) {
+    start(2);
+    OfferedActor before = singleton();
+    shop.arbiter.fail(fault, ofSeconds(5));
+    world.run(ofMinutes(1));
+    assertThat(singleton()).isSameAs(before);
+
+    shop.arbiter.fail(fault, ofMinutes(1));
+    world.run(ofMinutes(1));
+    assertThat(singletons()).doesNotContain(before);
+    assertThat(takeoverFrom(List.of())).isLessThan(25_000);
+  }
+
+  private List<OfferedActor> singletons() {
+    return shop.check.serving(shop.billing);
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {true, false})
+  void membersRepairTheRecordWithoutAnInterruption(boolean clustered) {
+    shop.isClustered = clustered;
+    start(3);
+    OfferedActor before = singleton();
+
+    shop.arbiter.delete();
+    world.run(ofSeconds(30));
+    shop.arbiter.restore(shop.arbiter.backups.get(0));
+    world.run(ofSeconds(30));
+
+    assertThat(singleton()).isSameAs(before);
+  }
+
+  @Test
+  void newJvmWaitsForAHolderThatTheDeletedRecordHasForgotten() {
+    shop.isClustered = false;
+    start(1);
+    ApplicationJvm holder = singleton().owner;
+    loseArbiter(holder);
+    shop.arbiter.delete();
+    shop.launch();
+
+    assertThat(takeoverFrom(List.of(holder))).isBetween(18_000L, 21_000L);
+  }
+
+  @Test
+  void thawedJvmDistrustsABackupInWhichItIsStillTheHolder() {
+    shop.isClustered = false;
+    start(2);
+    ApplicationJvm first = singleton().owner;
+    faults.freeze(first.jvm, ofSeconds(30));
+    world.run(ofSeconds(1));
+    Versioned backup = shop.arbiter.backups.get(shop.arbiter.backups.size() - 1);
+    world.run(ofSeconds(28));
+    ApplicationJvm second = shop.up().stream().filter(jvm -> jvm != first).findAny().orElseThrow();
+    loseArbiter(second);
+    shop.arbiter.restore(backup);
+
+    world.run(ofSeconds(10));
+    assertThat(singleton().owner).isSameAs(second);
+    recover();
+  }
+
+  @ParameterizedTest
+  @CsvSource({"1,''", "3,''", "2,shop"})
+  void rollsToAnArbiterAndBack(int jvms, String formerName) {
+    useArbiter(false, formerName);
+    shop.start(jvms);
+    shop.check.awaitConvergence();
+    for (int round = 0; round < 2; round++) {
+      useArbiter(true, "shop");
+      shop.replace(shop.up(), true);
+      shop.check.awaitConvergence();
+      assertThat(shop.up()).allMatch(jvm -> jvm.quorum().tokenCeiling().isPresent());
+
+      useArbiter(false, formerName);
+      shop.replace(shop.up(), true);
+      shop.check.awaitConvergence();
+    }
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {true, false})
+  void bothRulesHoldInTheMiddleOfARollout(boolean back) {
+    shop.hasNodeList = false;
+    for (boolean used : List.of(back, !back)) {
+      useArbiter(used, used ? "shop" : "");
+      shop.start(used ? 1 : 2);
+      shop.check.awaitConvergence();
+    }
+    ApplicationJvm member =
+        shop.up().stream().filter(ApplicationJvm::hasArbiter).findAny().orElseThrow();
+    assertThat(member.tenure()).isEqualTo(1);
+
+    for (Runnable fault :
+        List.<Runnable>of(() -> cutOff(List.of(member)), () -> loseArbiter(member))) {
+      fault.run();
+      world.run(ofSeconds(50));
+      assertThat(member.tenure()).isZero();
+      assertThat(singleton().owner).isNotSameAs(member);
+      recover();
+    }
+  }
+}
