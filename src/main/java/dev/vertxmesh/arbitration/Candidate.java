@@ -6,6 +6,7 @@ import static dev.vertxmesh.arbitration.Timing.hasPassed;
 import dev.vertxmesh.arbitration.ArbiterRecord.Stamp;
 import dev.vertxmesh.arbitration.Member.Group;
 import dev.vertxmesh.arbitration.Member.Role;
+import dev.vertxmesh.arbitration.VoteStatus.Weight;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -50,7 +51,7 @@ final class Candidate {
   private boolean held;
   private VoteStatus vote = VoteStatus.NONE;
   private long renewalsBeforeVote;
-  private boolean outvoted;
+  private Weight weight = Weight.NEUTRAL;
   private boolean leaving;
   private boolean resigned;
 
@@ -76,8 +77,8 @@ final class Candidate {
   }
 
   /** Returns whether the status has changed. */
-  boolean onVote(VoteStatus status, boolean lacksMajority) {
-    outvoted = lacksMajority;
+  boolean onVote(VoteStatus status, Weight current) {
+    weight = current;
     if (status.equals(vote)) {
       return false;
     }
@@ -104,7 +105,7 @@ final class Candidate {
             && history.isRenewed(now)
             && record.hasEraBegun()
             // While votes are needed, they exclude the members that the record may lack.
-            && (!history.isDoubted() || (record.needsVotes() && vote.cluster().isPresent()));
+            && (!history.isDoubted() || (record.needsVotes() && weight == Weight.MAJORITY));
     heldAt = holds || held ? now : heldAt;
     held = holds;
     storeEra = holds ? Optional.of(record.era()) : storeEra;
@@ -125,6 +126,7 @@ final class Candidate {
       return draft;
     }
     draft.members.removeIf(member -> isGone(member, now));
+    boolean outvoted = weight == Weight.MINORITY;
     Group group = outvoted ? new Group(0, node) : contest.group(draft.base, now);
     if (!leaving && !outvoted && !history.isDoubted()) {
       List<String> losers = contest.losers(draft.base, group, now);
@@ -185,7 +187,7 @@ final class Candidate {
         draft.members.stream().flatMap(one -> peers.latest(one.node()).stream()).toList();
     boolean isNeeded = members.stream().anyMatch(Ping::leaving);
     boolean startsTogether = members.stream().noneMatch(Ping::established);
-    boolean isVoter = vote.cluster().isPresent() && !outvoted;
+    boolean isVoter = weight == Weight.MAJORITY;
     return !leaving
         && !(history.isDoubted() && draft.base.stamp().trusted() && !isNeeded)
         && (isEstablished(now) || isNeeded || startsTogether || isVoter)

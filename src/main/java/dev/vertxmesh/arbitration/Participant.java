@@ -133,9 +133,9 @@ public final class Participant {
     review();
   }
 
-  /** Sets this JVM's part in the vote. One without a majority yields to any other member. */
-  public void onVote(VoteStatus status, boolean lacksMajority) {
-    if (candidate.onVote(status, lacksMajority)) {
+  /** Sets this JVM's part in the vote. */
+  public void onVote(VoteStatus status, VoteStatus.Weight weight) {
+    if (candidate.onVote(status, weight)) {
       writer.runNow();
     }
   }

@@ -11,6 +11,18 @@ import java.util.Optional;
  */
 public record VoteStatus(List<String> clusters, boolean needed) {
 
+  /** What the vote means for a JVM now. */
+  public enum Weight {
+    /** It lacks the majority that it needs, and yields to any other member. */
+    MINORITY,
+    NEUTRAL,
+    /**
+     * It has the majority of voters that have run without the arbiter, and needs no wait for a new
+     * record.
+     */
+    MAJORITY
+  }
+
   public static final VoteStatus NONE = new VoteStatus(List.of(), false);
 
   public VoteStatus {

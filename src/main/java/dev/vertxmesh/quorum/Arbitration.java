@@ -161,9 +161,9 @@ final class Arbitration implements ApplicationRule, Participant.Observer {
       vote.get().start(this::onVoteChanged);
     }
     VoteStatus status =
-        vote.map(own -> own.review(standing, offered, search.hasFound())).orElse(VoteStatus.NONE);
+        vote.map(own -> own.review(standing, offered, search)).orElse(VoteStatus.NONE);
     Optional<Duration> limit = vote.flatMap(RolloutVote::deadline);
-    participant.onVote(status, limit.filter(FailureDetector.NEVER::equals).isPresent());
+    participant.onVote(status, vote.map(RolloutVote::weight).orElse(VoteStatus.Weight.NEUTRAL));
     hasHeld |= standing.holds() && limit.isEmpty();
     if (!quorum().equals(before)) {
       loop.execute(onChange);

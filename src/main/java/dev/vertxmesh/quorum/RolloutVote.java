@@ -48,6 +48,7 @@ final class RolloutVote {
 
   private volatile boolean bound;
   private boolean answersAll;
+  private boolean hasMetOthers;
   private boolean closed;
 
   /**
@@ -93,12 +94,13 @@ final class RolloutVote {
   }
 
   /** Takes the next step, and returns what the record should say. */
-  VoteStatus review(Standing standing, Set<String> offered, boolean seesOthers) {
+  VoteStatus review(Standing standing, Set<String> offered, VoterSearch search) {
     vote.onOffered(offered);
     rollout = standing.needsVotes() ? standing.rollout() : rollout;
     List<String> voters = voting.voters();
     boolean hasOthers =
         !standing.members().containsAll(voters) || !voting.unreachableHosts().isEmpty();
+    hasMetOthers |= voters.stream().anyMatch(search::hasFound);
     // Waiting for the majority keeps a tenure from being interrupted.
     bound |= fence.tenure().isEmpty() || hasOthers || voting.holds();
     if (standing.areAllBoundByVote()) {
@@ -108,7 +110,7 @@ final class RolloutVote {
       }
     }
     boolean isNeedless =
-        joint.isComplete(bound && standing.isMember(node) && !seesOthers && !hasOthers);
+        joint.isComplete(bound && standing.isMember(node) && !search.hasFound() && !hasOthers);
     answersAll &= !isNeedless;
     return new VoteStatus(bound ? voting.clusterIds() : List.of(), !isNeedless);
   }
@@ -126,6 +128,13 @@ final class RolloutVote {
       current.ifPresent(next -> next.expired().onSuccess(expired -> onExpired()));
     }
     return Optional.of(current.map(QuorumFence.Tenure::deadline).orElse(FailureDetector.NEVER));
+  }
+
+  VoteStatus.Weight weight() {
+    if (bound && ownFence.tenure().isEmpty()) {
+      return VoteStatus.Weight.MINORITY;
+    }
+    return bound && hasMetOthers ? VoteStatus.Weight.MAJORITY : VoteStatus.Weight.NEUTRAL;
   }
 
   private void onExpired() {

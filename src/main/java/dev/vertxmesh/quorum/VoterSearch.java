@@ -5,7 +5,9 @@ import dev.vertxmesh.registry.MeshRecord;
 import dev.vertxmesh.settings.MeshSettings;
 import dev.vertxmesh.settings.Settings;
 import java.time.Duration;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 
 /**
@@ -19,8 +21,12 @@ final class VoterSearch {
   private final Duration interval;
   private final Duration memory;
   private final UnnamedPeers inquiries;
+
+  /** When each of the JVMs has last answered, by node. */
+  private final Map<String, Duration> foundAt = new HashMap<>();
+
   private Duration askedAt = FailureDetector.NEVER;
-  private Duration foundAt = FailureDetector.NEVER;
+
   private boolean hasMesh;
 
   VoterSearch(NodeQuorum.Ports ports, Settings settings) {
@@ -39,6 +45,7 @@ final class VoterSearch {
                 mesh -> offered.contains(mesh.name()) && mesh.outlivesEpochs() && !mesh.hasEnded())
             .anyMatch(mesh -> belongsToVoters(mesh, clusterIds));
     Duration now = ports.scheduler().now();
+    foundAt.values().removeIf(time -> now.compareTo(time.plus(memory)) >= 0);
     if (now.compareTo(askedAt.plus(interval)) >= 0 && !offered.isEmpty()) {
       askedAt = now;
       inquiries.ask(strangers, List.copyOf(offered), this::onOffer);
@@ -57,7 +64,7 @@ final class VoterSearch {
       return true;
     }
     if (offer.application().isPresent() || !offer.terms().type().isEmpty()) {
-      foundAt = ports.scheduler().now();
+      foundAt.put(offer.node(), ports.scheduler().now());
     }
     return false;
   }
@@ -68,11 +75,15 @@ final class VoterSearch {
   }
 
   boolean hasFound() {
-    return hasMesh || ports.scheduler().now().compareTo(foundAt.plus(memory)) < 0;
+    return hasMesh || !foundAt.isEmpty();
+  }
+
+  boolean hasFound(String node) {
+    return foundAt.containsKey(node);
   }
 
   void reset() {
     hasMesh = false;
-    foundAt = FailureDetector.NEVER;
+    foundAt.clear();
   }
 }

@@ -258,6 +258,7 @@ class ArbiterScenariosTest extends Scenario {
       useArbiter(true, "shop");
       shop.replace(shop.up(), true);
       shop.check.awaitConvergence();
+      world.run(ofSeconds(25));
       assertThat(shop.up()).allMatch(jvm -> jvm.quorum().tokenCeiling().isPresent());
 
       useArbiter(false, formerName);
