@@ -241,6 +241,7 @@ public final class ArbiterQuorum implements Quorum, TokenCeiling, DurableEntries
     return fencedFor(other).isEmpty();
   }
 
+  @Override
   public boolean hasVote() {
     return holds() && voters().contains(node);
   }

@@ -6,6 +6,7 @@ import static dev.vertxmesh.arbitration.Timing.hasPassed;
 import dev.vertxmesh.arbiter.Arbiter;
 import dev.vertxmesh.protocol.ErrorCode;
 import dev.vertxmesh.protocol.ReplyFailures;
+import dev.vertxmesh.registry.Neighbours;
 import dev.vertxmesh.runtime.QuorumFence;
 import dev.vertxmesh.runtime.Scheduler;
 import dev.vertxmesh.settings.MeshSettings;
@@ -25,6 +26,9 @@ import java.util.function.Supplier;
  */
 public final class Participant {
 
+  /** For how long a JVM that was missed may return, from a cluster of its own. */
+  private static final Duration SPLIT_MEMORY = Duration.ofMinutes(5);
+
   private final String node;
   private final Ports ports;
   private final Scheduler scheduler;
@@ -43,6 +47,7 @@ public final class Participant {
   private Optional<String> failure = Optional.empty();
   private Duration pingedAt = NEVER;
   private Duration askedForProofsAt = NEVER;
+  private Duration incompleteAt = NEVER;
   private Duration granted = NEVER;
   private long timer = Scheduler.NO_TIMER;
   private long news;
@@ -75,15 +80,6 @@ public final class Participant {
 
     default void onPulse(Neighbours neighbours) {}
   }
-
-  /**
-   * The other nodes of the cluster that need attention.
-   *
-   * @param strangers those that are not known to use the application's arbiter
-   * @param silent the application's JVMs that have sent none for the timeout
-   * @param terminated the application's JVMs that are proved to have terminated
-   */
-  public record Neighbours(List<String> strangers, List<String> silent, List<String> terminated) {}
 
   public Participant(String node, String name, Settings settings, Ports ports, Observer observer) {
     this.node = node;
@@ -171,7 +167,16 @@ public final class Participant {
   }
 
   private Neighbours neighbours(Duration now) {
-    Neighbours found = new Neighbours(new ArrayList<>(), new ArrayList<>(), new ArrayList<>());
+    if (!candidate.holds() || !quorum.unreachableHosts().isEmpty()) {
+      incompleteAt = now;
+    }
+    Neighbours found =
+        new Neighbours(
+            peers.nodes(),
+            new ArrayList<>(),
+            new ArrayList<>(),
+            new ArrayList<>(),
+            !hasPassed(SPLIT_MEMORY, incompleteAt, now));
     for (String other : peers.nodes()) {
       Optional<String> identity = peers.identity(other);
       if (identity.isEmpty()) {

@@ -3,13 +3,15 @@ package dev.vertxmesh.quorum;
 import dev.vertxmesh.arbiter.Arbiter;
 import dev.vertxmesh.arbitration.ArbiterQuorum;
 import dev.vertxmesh.arbitration.Participant;
-import dev.vertxmesh.arbitration.Participant.Neighbours;
 import dev.vertxmesh.arbitration.PingChannel;
 import dev.vertxmesh.arbitration.Standing;
 import dev.vertxmesh.arbitration.VoteStatus;
 import dev.vertxmesh.platform.MemberChannel;
+import dev.vertxmesh.platform.MemberSuspicion;
 import dev.vertxmesh.protocol.Transport;
+import dev.vertxmesh.registry.Membership;
 import dev.vertxmesh.registry.Membership.Registration;
+import dev.vertxmesh.registry.Neighbours;
 import dev.vertxmesh.registry.Quorum;
 import dev.vertxmesh.runtime.QuorumFence;
 import dev.vertxmesh.runtime.Scheduler;
@@ -76,12 +78,14 @@ final class Arbitration implements ApplicationRule, Participant.Observer {
     static Links ofMember(
         Vertx vertx, QuorumThread thread, Voter self, Settings settings, Runnable onShutdown) {
       MemberChannel channel = new MemberChannel(vertx);
+      MemberTimeouts timeouts =
+          new MemberTimeouts(new MemberSuspicion(vertx, Membership.NODE_ATTRIBUTE), self.timeout());
       channel.onShutdown(() -> thread.execute(onShutdown));
       return new Links(
           new PingChannels.OverMembers(
               channel, thread, self.node(), settings.get(MeshSettings.APPLICATION)),
           new MemberHeartbeats(channel, thread, self.node()),
-          neighbours -> {});
+          neighbours -> timeouts.apply(thread.now(), neighbours));
     }
   }
 

@@ -110,6 +110,11 @@ final class JointQuorum implements Quorum {
   }
 
   @Override
+  public boolean hasVote() {
+    return voting.hasVote() && arbiter.hasVote();
+  }
+
+  @Override
   public Future<Boolean> confirm() {
     return voting.confirm();
   }

@@ -2,6 +2,7 @@ package dev.vertxmesh.quorum;
 
 import dev.vertxmesh.platform.MemberSuspicion;
 import dev.vertxmesh.protocol.Addresses;
+import dev.vertxmesh.registry.Neighbours;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
@@ -31,16 +32,17 @@ final class MemberTimeouts {
   private final MemberSuspicion hazelcast;
   private final Duration timeout;
   private final boolean suspects;
-  private Duration tickedAt = FailureDetector.NEVER;
+  private Duration now = FailureDetector.NEVER;
   private Duration awakeSince = FailureDetector.NEVER;
   private Duration searchedAt = FailureDetector.NEVER;
   private Duration sweptAt = FailureDetector.NEVER;
-  private Duration neighbourLostAt = FailureDetector.NEVER;
+  private Duration strangerLostAt = FailureDetector.NEVER;
   private List<String> members = List.of();
 
   /** When the former members were lost, by node. */
   private final Map<String, Duration> lostAt = new HashMap<>();
 
+  private final Map<String, Duration> silentSince = new HashMap<>();
   private boolean warned;
 
   MemberTimeouts(MemberSuspicion hazelcast, Duration timeout) {
@@ -70,60 +72,72 @@ final class MemberTimeouts {
 
   void onTick(QuorumState state) {
     FailureDetector peers = state.peers();
-    if (tickedAt.compareTo(peers.recently()) < 0) {
-      awakeSince = peers.now();
+    List<String> others = peers.otherMembers();
+    apply(
+        peers.now(),
+        new Neighbours(
+            others,
+            others.stream().filter(node -> peers.peer(node).abstains).toList(),
+            others.stream()
+                .filter(node -> !peers.peer(node).abstains && !peers.isReachable(node))
+                .toList(),
+            List.of(),
+            !state.lease().holds() || missesVoter(peers)));
+  }
+
+  void apply(Duration time, Neighbours neighbours) {
+    if (now.plus(timeout.dividedBy(3)).compareTo(time) < 0) {
+      awakeSince = time;
     }
-    tickedAt = peers.now();
-    if (suspects && peers.hasPassed(awakeSince.plus(timeout))) {
-      peers.otherMembers().stream()
-          .filter(node -> !peers.peer(node).abstains && !peers.isReachable(node))
-          .forEach(node -> suspect(node, peers));
-      suspectNeighbours(peers);
+    now = time;
+    // A JVM that has terminated has no locks or writes to lose, whatever the configuration.
+    neighbours.terminated().forEach(node -> hazelcast.suspect(node, Duration.ZERO));
+    silentSince.keySet().retainAll(neighbours.silent());
+    if (suspects && hasPassed(awakeSince.plus(timeout))) {
+      neighbours.silent().forEach(this::suspect);
+      neighbours.strangers().forEach(this::suspectStranger);
     }
-    reconnectReturned(peers);
-    if (peers.hasPassed(sweptAt.plus(ANSWER_TIME))) {
-      sweptAt = peers.now();
+    reconnectReturned(neighbours.all());
+    if (hasPassed(sweptAt.plus(ANSWER_TIME))) {
+      sweptAt = now;
       hazelcast.closeUnansweredConnections();
     }
-    if (peers.hasPassed(FailureDetector.latest(searchedAt, awakeSince).plus(SEARCH_INTERVAL))
-        && (!state.lease().holds()
-            || missesVoter(peers)
-            || !peers.hasPassed(neighbourLostAt.plus(SEARCH_PERIOD)))) {
-      searchedAt = peers.now();
+    if (hasPassed(FailureDetector.latest(searchedAt, awakeSince).plus(SEARCH_INTERVAL))
+        && (neighbours.mayBeSplit() || !hasPassed(strangerLostAt.plus(SEARCH_PERIOD)))) {
+      searchedAt = now;
       hazelcast.searchForOtherClusters();
     }
   }
 
+  private boolean hasPassed(Duration time) {
+    return now.compareTo(time) >= 0;
+  }
+
   /** Suspects the voters of other applications too, because all members must agree on a removal. */
-  private void suspectNeighbours(FailureDetector peers) {
-    for (String node : peers.otherMembers()) {
-      if (peers.peer(node).abstains
-          && hazelcast.hasListener(Addresses.applicationQuorum(node))
-          && hazelcast.suspect(node, timeout)) {
-        neighbourLostAt = peers.now();
-      }
+  private void suspectStranger(String node) {
+    if (hazelcast.hasListener(Addresses.applicationQuorum(node))
+        && hazelcast.suspect(node, timeout)) {
+      strangerLostAt = now;
     }
   }
 
-  private void reconnectReturned(FailureDetector peers) {
-    if (members.equals(peers.otherMembers())) {
+  private void reconnectReturned(List<String> present) {
+    if (members.equals(present)) {
       return;
     }
-    members.stream()
-        .filter(node -> !peers.isMember(node))
-        .forEach(node -> lostAt.put(node, peers.now()));
-    members = peers.otherMembers();
+    members.stream().filter(node -> !present.contains(node)).forEach(node -> lostAt.put(node, now));
+    members = present;
     for (String node : members) {
       if (lostAt.remove(node) != null) {
         hazelcast.reconnect(node);
       }
     }
-    lostAt.values().removeIf(time -> peers.hasPassed(time.plus(TCP_RETRY_PERIOD)));
+    lostAt.values().removeIf(time -> hasPassed(time.plus(TCP_RETRY_PERIOD)));
   }
 
-  private void suspect(String node, FailureDetector peers) {
+  private void suspect(String node) {
     hazelcast.suspect(node, timeout);
-    if (!warned && peers.peer(node).isUnseenFor(timeout.multipliedBy(2), peers.now())) {
+    if (!warned && hasPassed(silentSince.computeIfAbsent(node, first -> now).plus(timeout))) {
       warned = true;
       LOG.warn(
           "node {} is unreachable, but Hazelcast has not removed it, which delays failovers. {}",
