@@ -6,6 +6,7 @@ import dev.vertxmesh.runtime.Scheduler;
 import io.vertx.core.Future;
 import java.time.Duration;
 import java.util.ArrayDeque;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Queue;
@@ -21,12 +22,10 @@ final class ControllerBalancer {
   /** How many more controllers than another JVM this one keeps. */
   private static final int SLACK = 16;
 
-  /** The time that a new JVM gets for its offers. */
-  private static final Duration SETTLE_TIME = Duration.ofSeconds(5);
-
   private static final Duration PAUSE = Duration.ofMillis(10);
 
   private final ControllerHost node;
+  private final Seniority seniority;
   private final Runnable onAbandoned;
   private final Queue<Controller> candidates = new ArrayDeque<>();
   private Future<?> handover = Future.succeededFuture();
@@ -35,25 +34,29 @@ final class ControllerBalancer {
   private boolean stopped;
 
   /** {@code onAbandoned} is called if the other JVM has not taken a controller over. */
-  ControllerBalancer(ControllerHost node, Runnable onAbandoned) {
+  ControllerBalancer(ControllerHost node, Seniority seniority, Runnable onAbandoned) {
     this.node = node;
+    this.seniority = seniority;
     this.onAbandoned = onAbandoned;
   }
 
   /** Begins a pass over the controllers of this JVM, if it has too many. */
   void review() {
-    if (!busy && destination().isPresent()) {
+    if (!busy && destination(seniority.review()).isPresent()) {
       busy = true;
       candidates.addAll(node.controllers().direct());
-      timer = node.scheduler().after(SETTLE_TIME, this::next);
+      timer = node.scheduler().after(Seniority.WARM_UP, this::next);
     }
   }
 
   private void next() {
-    Optional<String> destination = destination();
+    Optional<String> destination = destination(seniority.established());
     if (destination.isEmpty() || candidates.isEmpty()) {
       candidates.clear();
       busy = false;
+      if (seniority.hasNewVoters()) {
+        review();
+      }
       return;
     }
     Executor here = node.scheduler().currentExecutor();
@@ -75,13 +78,13 @@ final class ControllerBalancer {
     timer = node.scheduler().after(PAUSE, this::next);
   }
 
-  private Optional<String> destination() {
+  private Optional<String> destination(List<String> voters) {
     Quorum quorum = node.quorum();
     if (stopped || !quorum.holds() || !quorum.unreachableHosts().isEmpty()) {
       return Optional.empty();
     }
     Map<String, Integer> counts = new TreeMap<>();
-    quorum.voters().forEach(voter -> counts.put(voter, 0));
+    voters.forEach(voter -> counts.put(voter, 0));
     node.registry().meshes().cached().stream()
         .filter(MeshRecord::outlivesEpochs)
         .forEach(mesh -> counts.computeIfPresent(mesh.node(), (voter, count) -> count + 1));

@@ -51,6 +51,9 @@ final class Failover {
    */
   private static final int MAX_SWEEPS = 4;
 
+  /** How soon to look again while the choice of a successor may change with the age of a JVM. */
+  private static final Duration WARM_UP_RETRY = Duration.ofSeconds(1);
+
   private final ControllerHost node;
   private final MeshRegistry registry;
   private final Settings settings;
@@ -58,6 +61,7 @@ final class Failover {
   private final LocalHealthMonitor health;
   private final PeriodicTask rounds;
   private final Pacer takeovers;
+  private final Seniority seniority;
   private final ControllerBalancer balancer;
   private final List<Registration> watches = new ArrayList<>();
   private final Map<String, Future<Void>> resuming = new HashMap<>();
@@ -76,7 +80,8 @@ final class Failover {
     this.node = node;
     this.registry = node.registry();
     this.settings = settings;
-    this.balancer = new ControllerBalancer(node, this::sweep);
+    this.seniority = new Seniority(node);
+    this.balancer = new ControllerBalancer(node, seniority, this::sweep);
     this.takeovers = new Pacer(node.scheduler());
     this.health =
         new LocalHealthMonitor(
@@ -162,6 +167,9 @@ final class Failover {
 
   /** Looks for meshes without a controller, or with one on a node that has left or is fenced. */
   Future<?> sweep() {
+    if (application) {
+      seniority.review();
+    }
     sweepDue = application && sweeps >= MAX_SWEEPS;
     if (sweepDue) {
       return Future.succeededFuture();
@@ -229,7 +237,9 @@ final class Failover {
     }
     if (!lost.isEmpty()) {
       node.scheduler().cancel(retryTimer);
-      retryTimer = node.scheduler().after(health.limits().hold(), this::sweep);
+      Duration pause =
+          application && seniority.hasNewVoters() ? WARM_UP_RETRY : health.limits().hold();
+      retryTimer = node.scheduler().after(pause, this::sweep);
     } else if (application && settings.get(MeshSettings.REBALANCE)) {
       balancer.review();
     }
@@ -343,8 +353,9 @@ final class Failover {
     if (isAbandoned(mesh)) {
       return true;
     }
+    List<String> candidates = application ? seniority.established() : quorum.voters();
     return !quorum.mayStillControl(mesh.node())
-        && successor(mesh.name(), quorum.voters().stream())
+        && successor(mesh.name(), candidates.stream())
             .filter(registry.membership().localNode()::equals)
             .isPresent();
   }

@@ -42,7 +42,8 @@ final class Admission {
     List<Voter> waiting = new ArrayList<>();
     for (Voter host : newcomers) {
       boolean waits =
-          mayReplaceVoter(current, host) || (self.isDiskless() && isRisk(host, admitted));
+          mayReplaceVoter(current, host)
+              || (self.isDiskless() && (isFailingOver() || isRisk(host, admitted)));
       (waits ? waiting : admitted).add(host);
     }
     return waiting;
@@ -65,6 +66,19 @@ final class Admission {
         .filter(voter -> self.isDiskless() || voter.name().equals(host.name()))
         .map(Voter::node)
         .anyMatch(node -> !peers.isMember(node) || peers.peer(node).answeredSince(since).isEmpty());
+  }
+
+  /** Whether a lost voter has just been removed. Another change would hold up the failover. */
+  private boolean isFailingOver() {
+    Duration pause = self.timeout().dividedBy(5);
+    return peers.knownNodes().stream()
+        .filter(node -> !peers.isMember(node) && !roster.isListed(node))
+        .map(peers::peer)
+        .anyMatch(
+            peer ->
+                peer.wasListed
+                    && peer.deadAt.isEmpty()
+                    && !peers.hasPassed(peer.fencedAt.plus(pause)));
   }
 
   /** Whether the JVM is young, and is either likely to crash or could take the majority with it. */

@@ -187,7 +187,7 @@ final class ApplicationVote implements ApplicationRule, VotingQuorum.Observer {
         state.lease().holds()
             ? state.nodes().defect()
             : Optional.of("no quorum, " + voting.reason());
-    if (problem.isEmpty() || state.roster().isLeaving()) {
+    if (problem.isEmpty() || state.roster().isLeaving() || state.awaitsAdmission()) {
       postponeWarning();
     } else if (state.peers().hasPassed(nextWarning)) {
       nextWarning = scheduler.now().plus(WARNING_INTERVAL);

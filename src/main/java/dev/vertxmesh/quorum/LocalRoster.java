@@ -255,6 +255,12 @@ final class LocalRoster {
     return reachable;
   }
 
+  boolean reachesUnlistedHost() {
+    return roster.stream()
+        .flatMap(known -> reachablePeers(known).stream())
+        .anyMatch(host -> !isListed(host.node()));
+  }
+
   List<String> reachableVoters() {
     return nodes(node -> isVoter(node) && peers.isReachable(node) && !roster.get().isDead(node));
   }

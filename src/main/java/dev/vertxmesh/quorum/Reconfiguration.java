@@ -28,6 +28,7 @@ final class Reconfiguration {
   private Duration pendingAt = FailureDetector.NEVER;
 
   private boolean hasWaitingHosts;
+  private boolean admitsAll;
   private boolean hasReplica;
   private boolean diskFails;
 
@@ -54,6 +55,11 @@ final class Reconfiguration {
 
   void onDiskState(boolean failing) {
     diskFails = failing;
+  }
+
+  /** From now on, new hosts are added without delay. */
+  void admitAll() {
+    admitsAll = true;
   }
 
   /** Whether the next reply may admit a new host. */
@@ -155,9 +161,10 @@ final class Reconfiguration {
             .sorted(Comparator.comparing(this::hasFailingDisk));
     List<Voter> next = new ArrayList<>(Stream.concat(present, awaited).distinct().toList());
     List<Voter> waiting = admission.waiting(current, List.copyOf(reachable.values()));
-    // In a handover, the voters that stay may need the new hosts for a majority.
-    if (!seats.isEmpty()
-        && 2 * (reachable.size() - waiting.size()) >= next.size() - waiting.size()) {
+    boolean handsOver = admitsAll || seats.isEmpty();
+    // When a voter leaves, those that stay may need the new hosts for a majority.
+    boolean keepsMajority = 2 * (reachable.size() - waiting.size()) >= next.size() - waiting.size();
+    if (!handsOver && keepsMajority) {
       hasWaitingHosts = next.removeAll(waiting);
     }
     boolean isSame =

@@ -219,6 +219,37 @@ public final class VotingQuorum implements Quorum {
     return ticks.isRunning() && state().reconfiguration().isBehind();
   }
 
+  /**
+   * Admits the waiting JVMs if no other voter is left, and gives them time to make their offers.
+   */
+  @Override
+  public synchronized Future<Void> prepareHandover() {
+    if (!holds() || voters().size() > 1 || !state.roster().reachesUnlistedHost()) {
+      return Future.succeededFuture();
+    }
+    return ApplicationVote.call(loop, scheduler.currentExecutor(), this::admitAll);
+  }
+
+  private Future<Void> admitAll() {
+    Promise<Void> admitted = Promise.promise();
+    Registration watch =
+        watch(
+            () -> {
+              if (hasSettledWithOthers()) {
+                admitted.tryComplete();
+              }
+            });
+    update(current -> current.reconfiguration().admitAll());
+    return scheduler
+        .within(requestTimeout, "the admission", admitted.future())
+        .andThen(done -> watch.close())
+        .transform(done -> scheduler.delay(Voter.heartbeatInterval(self.timeout())));
+  }
+
+  private synchronized boolean hasSettledWithOthers() {
+    return voters().size() > 1 && state.roster().get().orElseThrow().lists().size() == 1;
+  }
+
   @Override
   public void onCaughtUp(String roster) {
     loop.execute(() -> caughtUp(roster));

@@ -198,6 +198,21 @@ class DisklessVoterScenariosTest {
   }
 
   @Test
+  void votersWithOneNameAreCountedSeparately() {
+    start("a", "b");
+    Node twin = jvms.get("b");
+    jvms.launch("b");
+    run(15);
+    twin.kill();
+    jvms.get("b").kill();
+    run(2);
+
+    assertThat(jvms.get("a").quorum.reason())
+        .contains("2 of 3")
+        .containsOnlyOnce("`mesh hosts forget b`");
+  }
+
+  @Test
   void forgettingAMajorityEndsTheTenureOfTheSurvivor() {
     start("a", "b", "c");
     jvms.get("a").delete();

@@ -147,12 +147,21 @@ class QuickRestartScenariosTest extends Scenario {
 
   @Test
   void failoverAvoidsAJvmThatHasJustStarted() {
-    ApplicationJvm restarted = restart(start(3).get(0), 15);
-    run(10);
+    Stream.of("a", "b", "c", "d", "e", "f").forEach(name -> application.version.put(name, 1));
+    ApplicationJvm holder = start(3).get(0);
+    ApplicationJvm young = application.launch();
+    run(1);
+    holder.kill();
+    run(1);
+    ApplicationJvm survivor = application.up().get(0);
+    survivor.jvm.main.call(
+        () -> survivor.quorum().forget(survivor.quorum().unreachableHosts().get(0)));
+    run(3);
 
-    assertThat(restarted.isReady()).isTrue();
-    assertThat(check.serving(FEEDS)).hasSize(4).noneMatch(actor -> actor.owner == restarted);
-    assertThat(check.serving(BILLING)).hasSize(1).noneMatch(actor -> actor.owner == restarted);
+    assertThat(young.isReady()).isTrue();
+    assertThat(application.version.keySet()).map(application::controllerOf).doesNotContain(young);
+    assertThat(check.serving(FEEDS)).hasSize(4).noneMatch(actor -> actor.owner == young);
+    assertThat(check.serving(BILLING)).hasSize(1).noneMatch(actor -> actor.owner == young);
   }
 
   @ParameterizedTest
@@ -170,18 +179,20 @@ class QuickRestartScenariosTest extends Scenario {
     check.awaitConvergence();
   }
 
-  @Test
-  void jvmThatWaitsForItsVoteGetsItForAHandover() {
+  @ParameterizedTest
+  @ValueSource(ints = {2, 20})
+  void jvmThatWaitsForItsVoteGetsItForAHandover(int delay) {
     ApplicationJvm old = start(1).get(0);
     ApplicationJvm first = application.launch();
     run(2);
-    ApplicationJvm second = restart(first, 2);
+    ApplicationJvm second = restart(first, delay);
     run(2);
     assertThat(second.quorum().reason()).contains("gets its vote").doesNotContain("forget");
 
     application.shutDown(old);
     run(3);
     assertThat(check.servedBy(second, BILLING)).isOne();
+    assertThat(check.instances(BILLING).get(0).wasMoved()).isTrue();
     check.awaitConvergence();
     assertThat(second.tenure()).isOne();
   }
