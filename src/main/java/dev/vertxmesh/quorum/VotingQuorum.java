@@ -638,7 +638,7 @@ public final class VotingQuorum implements Quorum {
     return state().lease().holds();
   }
 
-  /** Whether this host has quorum, and its vote counts in every list in force. */
+  @Override
   public synchronized boolean hasVote() {
     return holds()
         && state.roster().get().orElseThrow().lists().stream()
