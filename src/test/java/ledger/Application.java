@@ -3,6 +3,7 @@ package ledger;
 import dev.vertxmesh.ActorMesh;
 import dev.vertxmesh.Mesh;
 import dev.vertxmesh.MeshOptions;
+import dev.vertxmesh.arbiter.SqlArbiter;
 import dev.vertxmesh.node.ClusterOptions;
 import dev.vertxmesh.node.ClusteredVertx;
 import io.vertx.core.DeploymentOptions;
@@ -11,6 +12,7 @@ import io.vertx.core.Handler;
 import io.vertx.core.Promise;
 import io.vertx.core.Vertx;
 import io.vertx.core.VertxOptions;
+import io.vertx.pgclient.PgConnectOptions;
 import java.io.BufferedReader;
 import java.io.IOException;
 import java.io.InputStreamReader;
@@ -29,6 +31,9 @@ import ledger.Entry.Kind;
 
 /** Makes the three calls, puts their meshes under load, and executes the commands on its input. */
 public final class Application {
+
+  /** The port of the command {@code serve}, on the machine of this JVM. */
+  public static final int HTTP_PORT = 8080;
 
   private final Vertx vertx;
   private final Ledger ledger;
@@ -51,18 +56,33 @@ public final class Application {
                   .readFile(nodes)
                   .map(names -> names.toString().lines().collect(Collectors.toSet())));
     }
+    String arbiter = System.getProperty("ledger.arbiter", "");
+    if (!arbiter.isEmpty()) {
+      Arbitrated.configure(options, arbiter);
+    }
     mesh = Mesh.create(vertx, options);
   }
 
-  /** Joins through {@link ClusteredVertx} if it has keys, and otherwise as plain Vert.x does. */
+  /** A class of its own, so that the application also runs on release 0.6. */
+  private static final class Arbitrated {
+    static void configure(MeshOptions options, String uri) {
+      options.application("shop").arbiter(new SqlArbiter(PgConnectOptions.fromUri(uri)));
+    }
+  }
+
+  /** Runs in a cluster, unless {@code ledger.unclustered} is set. */
   public static void main(String[] arguments) throws IOException {
     Ledger ledger = new Ledger();
-    String keys = System.getProperty("ledger.keys");
-    Vertx vertx = keys == null ? PlainVertx.join() : join(Path.of(keys));
+    Vertx vertx = Boolean.getBoolean("ledger.unclustered") ? Vertx.vertx() : join();
     new Application(vertx, ledger).run(() -> new Counter(ledger));
   }
 
-  private static Vertx join(Path keys) {
+  /** Joins through {@link ClusteredVertx} if it has keys, and otherwise as plain Vert.x does. */
+  private static Vertx join() {
+    String keys = System.getProperty("ledger.keys");
+    if (keys == null) {
+      return PlainVertx.join();
+    }
     return ClusteredVertx.start(
             new ClusterOptions()
                 .configFile(Path.of("cluster-config", "lan.xml"))
@@ -70,7 +90,7 @@ public final class Application {
                 .members(PlainVertx.MEMBERS)
                 .networkInterface(PlainVertx.ADDRESS)
                 .joinDeadline(Duration.ofMinutes(2))
-                .keys(keys))
+                .keys(Path.of(keys)))
         .await();
   }
 
@@ -119,6 +139,7 @@ public final class Application {
       case "throw" -> meshes.get(words.get(1)).cast(0, "throw").await();
       case "block-one" -> blockEventLoops(1);
       case "block-all" -> blockEventLoops(VertxOptions.DEFAULT_EVENT_LOOP_POOL_SIZE);
+      case "serve" -> serve();
       case "leave" -> mesh.leave().await();
       case "close" -> vertx.close().await();
       case "leave-and-close" -> Future.all(mesh.leave(), vertx.close()).await();
@@ -128,6 +149,19 @@ public final class Application {
       default -> throw new IllegalArgumentException("unknown command: " + command);
     }
     ledger.write(Kind.DONE, command, "");
+  }
+
+  /** Deploys a server that answers at {@link #HTTP_PORT} with the name of this node. */
+  private void serve() {
+    mesh.deployVerticle(
+            () ->
+                context ->
+                    vertx
+                        .createHttpServer()
+                        .requestHandler(request -> request.response().end(ledger.node()))
+                        .listen(HTTP_PORT, System.getProperty("ledger.address")),
+            new DeploymentOptions())
+        .await();
   }
 
   /** Deploys unsupervised verticles that each block their event loop for 30 s. */

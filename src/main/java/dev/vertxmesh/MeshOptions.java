@@ -1,6 +1,7 @@
 package dev.vertxmesh;
 
 import dev.vertxmesh.application.FailoverOptions;
+import dev.vertxmesh.arbiter.Arbiter;
 import dev.vertxmesh.settings.DurationText;
 import dev.vertxmesh.settings.MeshSettings;
 import dev.vertxmesh.settings.Settings;
@@ -8,6 +9,7 @@ import io.vertx.core.Future;
 import io.vertx.core.json.JsonObject;
 import java.time.Duration;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
@@ -22,6 +24,8 @@ public final class MeshOptions {
   private final Map<String, String> settings = new TreeMap<>();
 
   private Optional<Supplier<Future<Set<String>>>> nodes = Optional.empty();
+
+  private Optional<Arbiter> arbiter = Optional.empty();
 
   /** Creates options that override nothing. */
   public MeshOptions() {}
@@ -51,6 +55,22 @@ public final class MeshOptions {
           "the name of the application is missing: pass one such as \"shop\"");
     }
     return set(MeshSettings.APPLICATION.name(), name);
+  }
+
+  /**
+   * Lets a store decide which JVMs run the singletons and spread verticles, instead of a vote. Any
+   * one surviving JVM is then enough, and Hazelcast is optional: JVMs without a common Hazelcast
+   * cluster are one active JVM and its standbys.
+   *
+   * <p>A JVM that cannot reach the arbiter for {@code mesh.quorum.timeout} stops those verticles
+   * until it can again. Nothing else stops.
+   *
+   * @param arbiter the same store in all JVMs. Except for {@link Arbiter#alone}, it needs the name
+   *     of the {@link #application}
+   */
+  public MeshOptions arbiter(Arbiter arbiter) {
+    this.arbiter = Optional.of(Objects.requireNonNull(arbiter, "arbiter"));
+    return this;
   }
 
   /**
@@ -108,7 +128,7 @@ public final class MeshOptions {
   }
 
   FailoverOptions failover(Settings resolved) {
-    return new FailoverOptions(resolved.get(MeshSettings.APPLICATION), nodes);
+    return new FailoverOptions(resolved.get(MeshSettings.APPLICATION), nodes, arbiter);
   }
 
   /** Returns these settings in the form that {@link #MeshOptions(JsonObject)} reads. */

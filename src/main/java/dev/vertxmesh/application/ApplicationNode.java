@@ -10,6 +10,7 @@ import dev.vertxmesh.proc.OfferedVerticle;
 import dev.vertxmesh.protocol.ControllerMessages.SpawnMesh;
 import dev.vertxmesh.protocol.ErrorCode;
 import dev.vertxmesh.protocol.OfferKind;
+import dev.vertxmesh.quorum.NodeQuorum;
 import dev.vertxmesh.registry.Members;
 import dev.vertxmesh.registry.MeshRecord;
 import dev.vertxmesh.registry.Registry;
@@ -118,8 +119,7 @@ public final class ApplicationNode implements Shareable {
         offer.spec(),
         () -> {
           Future<MeshRecord> found =
-              ApplicationHost.findMesh(
-                      Registry.ofCluster(vertx), offer.spec(), options.application())
+              ApplicationHost.findMesh(registry, offer.spec(), options.application())
                   .map(mesh -> mesh.orElseGet(() -> MeshRecord.awaited(offer.spec())));
           Future<Future<Void>> submitted =
               earlierOffers
@@ -213,16 +213,32 @@ public final class ApplicationNode implements Shareable {
       return Future.failedFuture(
           "this JVM has left the cluster's voters, and cannot join them again");
     }
-    if (host.filter(started -> !started.failed()).isEmpty()) {
+    // A JVM joins a quorum only once, so a failure after that is final.
+    if (host.isEmpty() || (host.get().failed() && NodeQuorum.of(vertx).arbitration().isEmpty())) {
+      if (options.arbiter().isEmpty()) {
+        requireCluster();
+      }
       FirstOptions.of(vertx).onStart(Part.VOTER, settings, options);
       host =
           Optional.of(
-              cleaner(settings)
+              (registry.isShared() ? cleaner(settings) : Future.succeededFuture())
                   .compose(
                       cleaned -> new VotingHost(context, settings, options).start(this::leave)));
     }
     FirstOptions.of(vertx).compare(Part.VOTER, settings, options);
     return host.get();
+  }
+
+  private void requireCluster() {
+    try {
+      Registry.ofCluster(vertx);
+    } catch (IllegalStateException alone) {
+      throw new IllegalStateException(
+          alone.getMessage()
+              + " A singleton or spread verticle also runs with MeshOptions.arbiter: pass a SqlArbiter"
+              + " or a KubernetesArbiter, or Arbiter.alone() for a test or a single JVM.",
+          alone);
+    }
   }
 
   /** Starts the {@link #cleaner} in the background, if other JVMs share the registry. */
@@ -303,6 +319,7 @@ public final class ApplicationNode implements Shareable {
 
   private Future<Void> close() {
     return leave()
+        .recover(stuck -> ifStarted(host, VotingHost::disconnect))
         .transform(
             left -> Contexts.<Void>on(context, () -> ifStarted(supervisor, LocalSupervisor::stop)))
         .otherwiseEmpty();

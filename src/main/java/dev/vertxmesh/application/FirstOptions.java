@@ -72,6 +72,11 @@ public final class FirstOptions implements Shareable {
         && !failover.nodes().equals(first.failover().nodes())) {
       ignored.add("MeshOptions.nodes");
     }
+    if (part == Part.VOTER
+        && failover.arbiter().isPresent()
+        && !failover.arbiter().equals(first.failover().arbiter())) {
+      ignored.add("MeshOptions.arbiter");
+    }
     if (!ignored.isEmpty() && warnings.add(part + " " + ignored)) {
       StderrLogging.logger(FirstOptions.class)
           .warn(

@@ -44,9 +44,9 @@ import java.util.stream.Stream;
 import org.slf4j.Logger;
 
 /**
- * The host that an application embeds for the verticles that fail over: a proc agent, a vote, a
- * replica of the meshes in memory, and their controllers. It opens no port, writes no file and
- * starts no process. Confined to the context of its node.
+ * The host that an application embeds for the verticles that fail over: a proc agent, a vote or an
+ * arbiter, a replica of the meshes in memory, and their controllers. It opens no port, writes no
+ * file and starts no process. Confined to the context of its node.
  */
 final class VotingHost {
 
@@ -71,6 +71,7 @@ final class VotingHost {
   /** How to stop the parts that have started, latest first. */
   private final Deque<Supplier<Future<?>>> stopActions = new ArrayDeque<>();
 
+  private Optional<ArbiterConnection> arbiter = Optional.empty();
   private HostRecord record;
   private ProcAgent agent;
   private String agentDeployment;
@@ -92,7 +93,8 @@ final class VotingHost {
     return vertx
         .executeBlocking(this::createRecord, false)
         .map(own -> record = own)
-        .compose(own -> registry.hosts().list())
+        .compose(own -> onContext(this::connect))
+        .compose(connected -> registry.hosts().list())
         .compose(
             hosts -> refusal(hosts).map(Future::<Void>failedFuture).orElseGet(this::startParts))
         .map(
@@ -106,7 +108,9 @@ final class VotingHost {
 
   /** Checks the platform and the settings, and names this host. Blocks. */
   private HostRecord createRecord() {
-    Platform.requireVertxAndHazelcast();
+    if (registry.isShared()) {
+      Platform.requireVertxAndHazelcast();
+    }
     settings.requireSound();
     String machine = HostAgentOptions.machineName();
     boolean named = options.nodes().isPresent() || !settings.get(MeshSettings.HOST_NAME).isEmpty();
@@ -149,6 +153,17 @@ final class VotingHost {
             older ->
                 "host %s runs a release before 0.6, which cannot share a cluster with applications that vote: upgrade it first"
                     .formatted(older.name()));
+  }
+
+  /** Opens the session with the arbiter, if there is one. It closes after all other parts. */
+  private Future<Void> connect() {
+    if (options.arbiter().isEmpty()) {
+      return Future.succeededFuture();
+    }
+    ArbiterConnection connection = new ArbiterConnection(vertx, options);
+    arbiter = Optional.of(connection);
+    stopActions.push(connection::close);
+    return connection.check();
   }
 
   private Future<Void> startParts() {
@@ -208,9 +223,16 @@ final class VotingHost {
    * Starts the vote and the store. The store stops last, so that the remaining voters can copy it.
    */
   private Future<?> join() {
-    return NodeQuorum.joinAsApplication(vertx, record.name(), settings, options.nodes(), fence)
+    Future<Void> joining =
+        arbiter.isPresent()
+            ? arbiter.get().join(record.name(), settings, fence)
+            : NodeQuorum.joinAsApplication(vertx, record.name(), settings, options.nodes(), fence);
+    return joining
         .compose(joined -> deploy(StoreVerticle.inMemory(vertx, settings, record.name(), quorum)))
-        .andThen(done -> stopActions.push(quorum::leave));
+        .andThen(done -> stopActions.push(quorum::leave))
+        .compose(
+            started ->
+                arbiter.map(own -> onContext(own::checkJoined)).orElseGet(Future::succeededFuture));
   }
 
   private Future<String> deploy(Deployable part) {
@@ -289,6 +311,16 @@ final class VotingHost {
         : Future.failedFuture(
             "%s did not stop, and fails over only once this JVM has exited or closed Vert.x"
                 .formatted(String.join(", ", health.stuckMeshes())));
+  }
+
+  /**
+   * Stops renewing at the arbiter, when Vert.x closes although leaving has failed. The session
+   * closes first, so the others wait for the timeout, as after a crash.
+   */
+  Future<Void> disconnect() {
+    return arbiter
+        .map(own -> own.close().eventually(quorum::leave))
+        .orElseGet(Future::succeededFuture);
   }
 
   private Future<Void> stopParts() {

@@ -2,10 +2,12 @@ package dev.vertxmesh.real.application;
 
 import static java.util.stream.Collectors.joining;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import dev.vertxmesh.real.Lan;
 import dev.vertxmesh.real.RealCluster;
 import dev.vertxmesh.security.KeyFile;
+import java.io.File;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
@@ -18,20 +20,25 @@ import java.util.Collections;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.UUID;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import ledger.Application;
+import ledger.Entry;
 import ledger.Entry.Kind;
 import org.awaitility.Awaitility;
 import org.awaitility.core.ConditionTimeoutException;
 import org.awaitility.core.ThrowingRunnable;
 
 /**
- * The JVMs of an {@link Application}, each on a new machine, with the default timeouts. Their logs
- * and the ledger are kept in {@code target/fleets}.
+ * The JVMs of an {@link Application}, each on a new machine, with the default timeouts unless a
+ * test shortens them. Their logs and the ledger are kept in {@code target/fleets}.
  */
 final class Fleet implements AutoCloseable {
+
+  private static final String CLASS_PATH = System.getProperty("java.class.path");
 
   final Audit audit;
   final Path directory;
@@ -44,7 +51,12 @@ final class Fleet implements AutoCloseable {
   private final List<Node> started = new ArrayList<>();
   private final List<Node> serving = new ArrayList<>();
   private final Set<Node> loaded = new HashSet<>();
+  private final List<String> freezes = new ArrayList<>();
   private final Set<String> listed = new HashSet<>();
+  private Optional<Database> database = Optional.empty();
+  private String classPath = CLASS_PATH;
+  private Optional<String> library = Optional.empty();
+  private Duration clockOffset = Duration.ZERO;
   private int usedMachines;
 
   /**
@@ -93,6 +105,62 @@ final class Fleet implements AutoCloseable {
     return set("nodes", directory.resolve("nodes"));
   }
 
+  /** Gives the JVMs that start from now on a PostgreSQL server as their arbiter. */
+  Fleet withArbiter() {
+    library = Optional.empty();
+    database = database.or(() -> Optional.of(new Database(lan.here())));
+    return set("arbiter", database().uri());
+  }
+
+  /**
+   * Lets the JVMs from now on vote. They run the jar that the system property {@code
+   * fleet.earlier-jar} names, if any, until the next {@link #withArbiter}.
+   */
+  Fleet withoutArbiter() {
+    library = Optional.ofNullable(System.getProperty("fleet.earlier-jar"));
+    return set("arbiter", "");
+  }
+
+  Database database() {
+    return database.orElseThrow();
+  }
+
+  /** Starts the JVMs from now on without a cluster manager, and without the jars of Hazelcast. */
+  Fleet withoutHazelcast() {
+    classPath =
+        Stream.of(classPath.split(File.pathSeparator))
+            .filter(entry -> !Path.of(entry).getFileName().toString().contains("hazelcast"))
+            .collect(joining(File.pathSeparator));
+    return set("unclustered", true);
+  }
+
+  Fleet withQuorumTimeout(Duration timeout) {
+    properties.add("-Dmesh.quorum.timeout=" + timeout.toMillis() + "ms");
+    return this;
+  }
+
+  /** Shifts the wall clock of the JVMs that start from now on. Skips the test without faketime. */
+  Fleet withClockOffset(Duration offset) {
+    assumeTrue(Files.isExecutable(Path.of("/usr/bin/faketime")), "needs faketime");
+    clockOffset = offset;
+    return this;
+  }
+
+  /** Preloads faketime's library, because its command would not pass signals on to the JVM. */
+  private Map<String, String> clockVariables() {
+    return clockOffset.isZero()
+        ? Map.of()
+        : Map.of(
+            "LD_PRELOAD",
+            "/usr/$LIB/faketime/libfaketimeMT.so.1",
+            "FAKETIME",
+            "%+d".formatted(clockOffset.toSeconds()),
+            "FAKETIME_DONT_FAKE_MONOTONIC",
+            "1",
+            "FAKETIME_FORCE_MONOTONIC_FIX",
+            "0");
+  }
+
   /** The applications that are expected to run ranks, oldest first. */
   List<Node> nodes() {
     return List.copyOf(serving);
@@ -116,7 +184,7 @@ final class Fleet implements AutoCloseable {
             machine,
             java(),
             "-cp",
-            System.getProperty("java.class.path"),
+            library.map(jar -> jar + File.pathSeparator).orElse("") + classPath,
             Application.class.getName()));
   }
 
@@ -141,7 +209,7 @@ final class Fleet implements AutoCloseable {
     command.addAll(properties);
     command.addAll(List.of("-Dledger.node=" + name, "-Dledger.address=" + machine.address()));
     command.addAll(List.of(arguments));
-    Node node = Node.start(name, machine, directory, Map.of(), command);
+    Node node = Node.start(name, machine, directory, clockVariables(), command);
     started.add(node);
     return node;
   }
@@ -150,7 +218,7 @@ final class Fleet implements AutoCloseable {
   Node mesh(String log, Lan.Machine machine, Path hostDirectory, String... arguments)
       throws IOException {
     List<String> command = new ArrayList<>(java());
-    command.addAll(List.of("-cp", System.getProperty("java.class.path"), "dev.vertxmesh.cli.Main"));
+    command.addAll(List.of("-cp", CLASS_PATH, "dev.vertxmesh.cli.Main"));
     command.addAll(List.of(arguments));
     Map<String, String> settings =
         Map.of(
@@ -191,11 +259,17 @@ final class Fleet implements AutoCloseable {
   /** Puts each application under load once it is ready, as a load balancer would. */
   void load() {
     for (Node node : serving) {
-      if (loaded.add(node)) {
+      if (!loaded.contains(node)) {
         awaitReady(node);
-        execute(node, "load");
+        load(node);
       }
     }
+  }
+
+  /** Puts an application under load, even if it is not ready. */
+  void load(Node node) {
+    loaded.add(node);
+    execute(node, "load");
   }
 
   /** Stops the asks of a node, and waits for those that are open. */
@@ -222,6 +296,16 @@ final class Fleet implements AutoCloseable {
   void kill(Node node) {
     exclude(node);
     node.kill();
+  }
+
+  void freeze(Node node) {
+    exclude(node);
+    freezes.add(node.name());
+    node.signal("STOP");
+  }
+
+  void thaw(Node node) {
+    expect(node).signal("CONT");
   }
 
   /** Removes a node that has exited from the list of nodes. */
@@ -268,6 +352,15 @@ final class Fleet implements AutoCloseable {
     return serving.get(names.indexOf(audit.placement(mark, "billing").get(0)));
   }
 
+  /** Waits until a node under load refuses asks as a standby. */
+  void awaitStandby(Node node) {
+    int mark = audit.mark();
+    await(
+        () ->
+            assertThat(audit.since(mark, node, "billing", Kind.FAILED))
+                .anyMatch(failure -> failure.text().contains("standby")));
+  }
+
   private void awaitReady(Node node) {
     await(
         () ->
@@ -305,6 +398,22 @@ final class Fleet implements AutoCloseable {
     }
   }
 
+  /**
+   * Checks that all tokens have risen, and that nothing has worked beside its successor, except the
+   * handler in which a thread was {@linkplain #freeze frozen}.
+   */
+  void assertNeverTwo() {
+    List<Entry> overlaps = audit.overlaps(Kind.WORKED);
+    assertThat(overlaps).as("tokens that fell").noneMatch(entry -> entry.kind() == Kind.STARTED);
+    for (Entry late : overlaps) {
+      assertThat(overlaps)
+          .filteredOn(
+              entry -> entry.node().equals(late.node()) && entry.thread().equals(late.thread()))
+          .as("work beside a successor")
+          .hasSizeLessThanOrEqualTo(Collections.frequency(freezes, late.node()));
+    }
+  }
+
   /** Stops the load, and checks that no ask has failed and no count is lost. */
   void assertNothingLost() {
     List.copyOf(loaded).forEach(this::unload);
@@ -314,6 +423,7 @@ final class Fleet implements AutoCloseable {
   @Override
   public void close() {
     started.forEach(Node::kill);
+    database.ifPresent(Database::close);
     lan.close();
   }
 }

@@ -7,6 +7,8 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import dev.vertxmesh.ActorMesh;
 import dev.vertxmesh.Mesh;
 import dev.vertxmesh.MeshException;
+import dev.vertxmesh.MeshOptions;
+import dev.vertxmesh.arbiter.Arbiter;
 import io.vertx.core.Promise;
 import io.vertx.core.Vertx;
 import io.vertx.core.VertxOptions;
@@ -70,6 +72,29 @@ class InfinispanIT {
       assertEquals("first", here.ask(0, "where?").await());
       assertEquals("second", there.ask(0, "where?").await());
       here.restart("for the next round").await();
+    }
+  }
+
+  @Test
+  void arbiterMakesOneNodeActiveAndTheOtherItsStandby() {
+    MeshOptions options = new MeshOptions().arbiter(Arbiter.alone());
+    Vertx third = join();
+    try {
+      Mesh active = Mesh.separate(third, options);
+      ActorMesh here = active.singleton("billing", () -> new Echo("third")).await();
+      assertEquals("third", here.ask(0, "where?").await());
+      ActorMesh there =
+          Mesh.separate(second, options).singleton("billing", () -> new Echo("second")).await();
+
+      String refusal =
+          assertThrows(MeshException.class, there.ask(0, "where?")::await).getMessage();
+      assertTrue(refusal.contains("standby"), refusal);
+
+      active.leave().await();
+      there.running().await();
+      assertEquals("second", there.ask(0, "where?").await());
+    } finally {
+      third.close().await();
     }
   }
 

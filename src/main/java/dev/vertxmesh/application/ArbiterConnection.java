@@ -1,0 +1,73 @@
+package dev.vertxmesh.application;
+
+import dev.vertxmesh.arbiter.Arbiter;
+import dev.vertxmesh.arbiter.ArbiterConfigurationException;
+import dev.vertxmesh.quorum.NodeQuorum;
+import dev.vertxmesh.runtime.Deadlines;
+import dev.vertxmesh.runtime.QuorumFence;
+import dev.vertxmesh.settings.Settings;
+import io.vertx.core.Future;
+import io.vertx.core.Vertx;
+import java.time.Duration;
+
+/**
+ * This JVM's session with its arbiter. A misconfiguration fails the start, and an outage does not.
+ */
+final class ArbiterConnection {
+
+  /** How long the start and the close of the JVM wait for an answer of the arbiter. */
+  private static final Duration ANSWER_TIMEOUT = Duration.ofSeconds(5);
+
+  private final Vertx vertx;
+  private final FailoverOptions options;
+  private final boolean shared;
+  private final Arbiter.Session session;
+
+  private Future<Void> closed;
+
+  /** Opens a session, or throws if a shared arbiter has no name for the record. */
+  ArbiterConnection(Vertx vertx, FailoverOptions options) {
+    Arbiter arbiter = options.arbiter().orElseThrow();
+    this.vertx = vertx;
+    this.options = options;
+    this.shared = arbiter.getClass() != Arbiter.alone().getClass();
+    if (shared && options.application().isEmpty()) {
+      throw new IllegalArgumentException(
+          "an arbiter keeps one record for each application, and this application has no name."
+              + " Add MeshOptions.application(\"shop\"), with the same name in all its JVMs");
+    }
+    this.session = arbiter.open(options.application());
+  }
+
+  /** Reads the record, so that most mistakes are found before anything has started. */
+  Future<Void> check() {
+    return ignoringOutage(session.read());
+  }
+
+  /** Joins the arbiter's quorum, without waiting for the arbiter. */
+  Future<Void> join(String host, Settings settings, QuorumFence fence) {
+    return NodeQuorum.joinWithArbiter(
+        vertx, host, settings, options.nodes(), fence, session, shared);
+  }
+
+  /** Fails if the quorum cannot use the record, as when it may only be read. */
+  Future<Void> checkJoined() {
+    return ignoringOutage(NodeQuorum.of(vertx).arbitration().orElseThrow().firstContact());
+  }
+
+  private Future<Void> ignoringOutage(Future<?> call) {
+    return Deadlines.within(vertx, ANSWER_TIMEOUT, "the arbiter", call)
+        .transform(
+            done ->
+                done.cause() instanceof ArbiterConfigurationException
+                    ? Future.failedFuture(done.cause())
+                    : Future.succeededFuture());
+  }
+
+  synchronized Future<Void> close() {
+    if (closed == null) {
+      closed = Deadlines.within(vertx, ANSWER_TIMEOUT, "closing the arbiter", session.close());
+    }
+    return closed;
+  }
+}

@@ -1,0 +1,204 @@
+package dev.vertxmesh.availability;
+
+import static dev.vertxmesh.node.TestCluster.await;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import dev.vertxmesh.ActorMesh;
+import dev.vertxmesh.Mesh;
+import dev.vertxmesh.MeshContext;
+import dev.vertxmesh.MeshException;
+import dev.vertxmesh.MeshOptions;
+import dev.vertxmesh.arbiter.Arbiter;
+import dev.vertxmesh.arbiter.ArbiterConfigurationException;
+import io.vertx.core.Future;
+import io.vertx.core.VerticleBase;
+import io.vertx.core.Vertx;
+import java.io.IOException;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.atomic.AtomicInteger;
+import org.awaitility.Awaitility;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+
+/** Singletons with an arbiter, on {@code Vertx.vertx()}. */
+@Tag("slow")
+class StandbyTest {
+
+  private final List<Vertx> nodes = new ArrayList<>();
+  private final List<Long> tokens = new CopyOnWriteArrayList<>();
+  private final Arbiter memory = Arbiter.alone();
+  private final FaultyArbiter faulty = new FaultyArbiter();
+
+  /** Answers with its fencing token. */
+  private final class Billing extends VerticleBase {
+    @Override
+    public Future<?> start() {
+      MeshContext mesh = MeshContext.of(context);
+      tokens.add(mesh.fencingToken());
+      return vertx
+          .eventBus()
+          .localConsumer(mesh.inbox(), ask -> ask.reply(mesh.fencingToken()))
+          .completion();
+    }
+  }
+
+  private final class FaultyArbiter implements Arbiter {
+    final AtomicInteger sessions = new AtomicInteger();
+    volatile Future<Void> reads = Future.succeededFuture();
+    volatile Future<Void> writes = Future.succeededFuture();
+
+    @Override
+    public Session open(String application) {
+      Session session = memory.open(application);
+      sessions.incrementAndGet();
+      return new Session() {
+        @Override
+        public Future<Optional<Versioned>> read() {
+          return reads.compose(allowed -> session.read());
+        }
+
+        @Override
+        public Future<Optional<String>> compareAndSet(Optional<String> version, String text) {
+          return writes.compose(allowed -> session.compareAndSet(version, text));
+        }
+
+        @Override
+        public Future<Void> close() {
+          sessions.decrementAndGet();
+          return session.close();
+        }
+      };
+    }
+  }
+
+  private Mesh node(MeshOptions options) {
+    Vertx vertx = Vertx.vertx();
+    nodes.add(vertx);
+    return Mesh.create(vertx, options);
+  }
+
+  private Mesh node(Arbiter arbiter) {
+    return node(new MeshOptions().application("shop").arbiter(arbiter));
+  }
+
+  private ActorMesh running(Mesh mesh) {
+    ActorMesh billing = await(mesh.singleton("billing", Billing::new));
+    await(billing.running());
+    return billing;
+  }
+
+  @AfterEach
+  void close() {
+    nodes.forEach(vertx -> await(vertx.close()));
+    assertThat(faulty.sessions).hasValue(0);
+  }
+
+  @Test
+  void oneJvmNeedsNoNameAndLeavesNoThread() {
+    Set<Thread> before = Thread.getAllStackTraces().keySet();
+    Mesh mesh = node(new MeshOptions().arbiter(Arbiter.alone()));
+
+    assertThat(await(await(mesh.singleton("billing", Billing::new)).ask(0, "token?"))).isIn(tokens);
+    await(await(mesh.spread("feeds", 3, Billing::new)).running());
+    assertThat(tokens).hasSize(4);
+    await(Future.future(mesh.readiness()));
+
+    close();
+    Awaitility.await()
+        .atMost(Duration.ofMinutes(1))
+        .untilAsserted(
+            () ->
+                assertThat(Thread.getAllStackTraces().keySet())
+                    .filteredOn(thread -> !before.contains(thread))
+                    .map(Thread::getName)
+                    .noneMatch(name -> name.contains("mesh")));
+  }
+
+  @Test
+  void standbyRefusesAsksUntilItTakesOver() {
+    Mesh active = node(memory);
+    running(active);
+    ActorMesh billing = await(node(memory).singleton("billing", Billing::new));
+
+    assertThatThrownBy(() -> await(billing.ask(0, "token?")))
+        .isInstanceOf(MeshException.class)
+        .hasMessageContaining("standby");
+    assertThat(tokens).hasSize(1);
+
+    await(active.leave());
+    await(billing.running());
+    assertThat(await(billing.ask(0, "token?", Long.class))).isGreaterThan(tokens.get(0));
+  }
+
+  @Test
+  void tokensRiseThroughRestartsWithdrawalsAndNewJvms() {
+    Mesh first = node(memory);
+    await(running(first).restart("for a new token"));
+    await(first.withdraw("billing"));
+    running(first);
+    close();
+    running(node(memory));
+
+    assertThat(tokens).hasSize(4).isSorted().doesNotHaveDuplicates();
+  }
+
+  @Test
+  void refusalWithoutAClusterNamesTheArbiters() {
+    assertThatThrownBy(() -> running(node(new MeshOptions())))
+        .hasMessageContainingAll(
+            "MeshOptions.arbiter", "SqlArbiter", "KubernetesArbiter", "Arbiter.alone()");
+  }
+
+  @Test
+  void sharedArbiterNeedsAName() {
+    assertThatThrownBy(() -> running(node(new MeshOptions().arbiter(faulty))))
+        .isInstanceOf(MeshException.class)
+        .hasMessageContaining("MeshOptions.application");
+  }
+
+  @Test
+  void wrongPasswordFailsTheCallAndChangesNothing() {
+    faulty.reads = Future.failedFuture(new ArbiterConfigurationException("wrong password"));
+    assertThatThrownBy(() -> running(node(faulty))).hasMessageContaining("wrong password");
+
+    assertThat(nodes.get(0).deploymentIDs()).isEmpty();
+    running(Mesh.create(nodes.get(0), new MeshOptions().arbiter(memory)));
+  }
+
+  @Test
+  void missingRightToWriteFailsEachCall() {
+    faulty.writes = Future.failedFuture(new ArbiterConfigurationException("may not write"));
+    Mesh mesh = node(faulty);
+
+    for (String name : List.of("billing", "purge")) {
+      assertThatThrownBy(() -> await(mesh.singleton(name, Billing::new)))
+          .hasMessageContaining("may not write");
+    }
+    assertThat(nodes.get(0).deploymentIDs()).isEmpty();
+  }
+
+  @Test
+  void outageAtTheStartDelaysOnlyTheSingleton() {
+    faulty.reads = Future.failedFuture(new IOException("connection refused"));
+    Mesh mesh =
+        node(
+            new MeshOptions().application("shop").arbiter(faulty).set("mesh.quorum.timeout", "5s"));
+
+    ActorMesh billing = await(mesh.singleton("billing", Billing::new));
+    assertThat(
+            await(await(mesh.supervise("orders", WithoutClusterTest.Counter::new)).ask(0, "count")))
+        .isEqualTo(1);
+    await(Future.future(mesh.liveness()));
+    assertThat(tokens).isEmpty();
+
+    faulty.reads = Future.succeededFuture();
+    await(billing.running());
+  }
+}
