@@ -320,7 +320,7 @@ public final class JobRunner {
     try {
       return Objects.requireNonNull(
           job.work().apply(run), "the job has returned null; it must return a Future");
-    } catch (Exception | LinkageError | StackOverflowError | AssertionError thrown) {
+    } catch (Throwable thrown) {
       return Future.failedFuture(thrown);
     }
   }

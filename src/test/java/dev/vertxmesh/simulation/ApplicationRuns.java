@@ -13,7 +13,7 @@ import java.util.stream.Stream;
  */
 final class ApplicationRuns {
   /** Each is added to a quarter of the runs. Append new ones. */
-  private static final List<Function<Application, Workload>> WORKLOADS = List.of();
+  private static final List<Function<Application, Workload>> WORKLOADS = List.of(JobWorkload::new);
 
   private static final boolean ALL = Boolean.getBoolean("simulation.all");
 

@@ -12,10 +12,12 @@ import dev.vertxmesh.proc.lifecycle.InboxMessage;
 import dev.vertxmesh.proc.lifecycle.Lifecycle;
 import dev.vertxmesh.protocol.ProcMessages.SpawnActors;
 import dev.vertxmesh.runtime.QuorumFence;
+import dev.vertxmesh.settings.MeshSettings;
 import io.vertx.core.Future;
 import io.vertx.core.Promise;
 import java.time.Duration;
 import java.util.Optional;
+import java.util.function.Supplier;
 
 /**
  * One instance of a verticle in an application's JVM. The shipped {@link Lifecycle} and {@link
@@ -26,6 +28,9 @@ final class OfferedActor {
   final ApplicationJvm owner;
   final SpawnActors spawn;
   final int rank;
+
+  /** What its stop() does, if it has one. */
+  Optional<Supplier<Future<?>>> stopMethod = Optional.empty();
 
   private final Optional<QuorumFence.Tenure> tenure;
   private final Lifecycle<InboxMessage> lifecycle;
@@ -102,7 +107,7 @@ final class OfferedActor {
   void fail(Cause cause) {
     if (isLive()) {
       end(Status.FAILED, cause);
-      undeploy();
+      undeploy(owner.settings.get(MeshSettings.ACTOR_STOP_TIMEOUT));
     }
   }
 
@@ -111,11 +116,17 @@ final class OfferedActor {
       stopCause = Optional.of(stop.cause());
       move(Status.STOPPING);
       owner.jvm.after(stop.deadline(), () -> end(Status.TIMEOUT, stop.cause()));
-      undeploy();
+      undeploy(stop.deadline());
     }
   }
 
-  private void undeploy() {
+  private void undeploy(Duration deadline) {
+    stopMethod.ifPresentOrElse(
+        stop -> owner.jvm.within(deadline, "stop()", stop.get()).onComplete(stopped -> release()),
+        this::release);
+  }
+
+  private void release() {
     owner.jvm.after(
         timeline.between(1, 5).plusMillis(Math.max(0, busyUntil - timeline.now())),
         () -> {

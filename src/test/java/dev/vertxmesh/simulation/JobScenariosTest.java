@@ -1,0 +1,268 @@
+package dev.vertxmesh.simulation;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.vertxmesh.model.RunReport;
+import dev.vertxmesh.model.RunReport.Outcome;
+import dev.vertxmesh.protocol.Action;
+import dev.vertxmesh.protocol.ErrorCode;
+import dev.vertxmesh.registry.FencedEntries;
+import dev.vertxmesh.schedule.Cron;
+import dev.vertxmesh.schedule.JobRunner;
+import io.vertx.core.Future;
+import io.vertx.core.Promise;
+import java.time.Duration;
+import java.time.ZoneOffset;
+import java.util.List;
+import java.util.function.BiFunction;
+import java.util.function.Function;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** Scheduled jobs on virtual time, which begins at midnight. */
+@Tag("slow")
+class JobScenariosTest extends Scenario {
+
+  private static final Duration MINUTE = Duration.ofMinutes(1);
+
+  private final Application application = new Application(world);
+  private final JobWorkload job = new JobWorkload(application);
+
+  private void start(int jvms, String cron) {
+    job.timetable = new Cron(cron, ZoneOffset.UTC);
+    application.version.clear();
+    application.workloads.add(job);
+    application.start(jvms);
+    application.check.awaitConvergence();
+    world.await("the job", () -> !application.check.serving(JobWorkload.NAME).isEmpty());
+    world.await(job.command(JobRunner::status));
+  }
+
+  private RunReport nextRun() {
+    int before = job.runs.size();
+    world.await("a run", () -> job.runs.size() > before);
+    return job.runs.get(before).claim();
+  }
+
+  private List<Long> plannedSeconds() {
+    return job.runs.stream().map(run -> run.claim().plannedTime().getEpochSecond()).toList();
+  }
+
+  private void setClocks(Duration ahead) {
+    application.up().forEach(jvm -> jvm.jvm.wallOrigin = ahead.toMillis());
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void rolloutWaitsForEachRunAndSkipsNoTime(boolean arbiter) {
+    application.hasArbiter = arbiter;
+    start(3, "*/2 * * * * *");
+    long first = nextRun().plannedTime().getEpochSecond();
+    application.replace(application.up(), true);
+    application.replace(application.up(), false);
+    long last = nextRun().plannedTime().getEpochSecond();
+
+    assertThat(plannedSeconds())
+        .containsSequence(Stream.iterate(first, time -> time <= last, time -> time + 2).toList());
+    assertThat(job.reports)
+        .map(RunReport::outcome)
+        .containsOnly(Outcome.RUNNING, Outcome.SUCCEEDED);
+  }
+
+  @ParameterizedTest
+  @CsvSource({"0, false", "1, false", "0, true"})
+  void interruptedRunIsRepeatedOnlyOnRequest(int retries, boolean arbiter) {
+    application.hasArbiter = arbiter;
+    job.retries = retries;
+    start(3, "* * * * *");
+    RunReport lost = nextRun();
+    application.powerOff(job.holder().owner);
+    RunReport next = nextRun();
+
+    assertThat(job.reports(Outcome.INTERRUPTED))
+        .map(RunReport::plannedTime)
+        .containsExactly(lost.plannedTime());
+    assertThat(next.plannedTime()).isEqualTo(lost.plannedTime().plusSeconds(retries == 0 ? 60 : 0));
+    assertThat(next.attempt()).isEqualTo(1 + retries);
+    assertThat(next.fencingToken()).isGreaterThan(lost.fencingToken());
+  }
+
+  @Test
+  void timeDuringAFailoverRunsLate() {
+    start(3, "1 0 * * *");
+    world.run(Duration.ofMillis(59_000 - world.timeline.now()));
+    application.powerOff(job.holder().owner);
+
+    assertThat(nextRun().plannedTime()).isEqualTo("1970-01-01T00:01:00Z");
+  }
+
+  @Test
+  void retriesAreLimited() {
+    job.retries = 2;
+    job.work = jvm -> Future.failedFuture("no connection");
+    start(1, "* * * * *");
+    world.run(MINUTE.multipliedBy(2).plusSeconds(10));
+
+    assertThat(plannedSeconds()).containsExactly(60L, 60L, 60L, 120L, 120L, 120L);
+  }
+
+  @Test
+  void hungRunTimesOutAndTheNextHasAHigherToken() {
+    start(1, "*/2 * * * * *");
+    job.work = jvm -> Promise.promise().future();
+    RunReport hung = nextRun();
+    RunReport next = nextRun();
+
+    assertThat(job.reports(Outcome.TIMED_OUT)).hasSize(1);
+    assertThat(job.reports(Outcome.INTERRUPTED)).isEmpty();
+    assertThat(job.reports(Outcome.SKIPPED)).hasSize(1);
+    assertThat(next.plannedTime()).isAfterOrEqualTo(hung.plannedTime().plus(job.timeout));
+    assertThat(next.fencingToken()).isGreaterThan(hung.fencingToken());
+  }
+
+  @Test
+  void handoverInterruptsARunAtTheStopDeadline() {
+    job.timeout = Duration.ofHours(1);
+    job.work = jvm -> Promise.promise().future();
+    start(3, "* * * * *");
+    nextRun();
+    world.await(application.shutDown(job.holder().owner));
+    nextRun();
+
+    assertThat(plannedSeconds()).containsExactly(60L, 120L);
+    assertThat(job.reports(Outcome.INTERRUPTED)).hasSize(1);
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void stepsOfTheClockRepeatNothing(boolean catchUp) {
+    job.catchUp = catchUp;
+    start(1, "@hourly");
+    for (int hours : new int[] {3, 1, 3, 4}) {
+      setClocks(Duration.ofHours(hours));
+      world.run(Duration.ofSeconds(10));
+    }
+
+    assertThat(plannedSeconds())
+        .map(time -> time / 3600)
+        .isEqualTo(catchUp ? List.of(1L, 2L, 3L, 4L) : List.of(3L, 4L));
+    assertThat(job.reports(Outcome.SKIPPED)).hasSize(catchUp ? 0 : 1);
+  }
+
+  @Test
+  void successorWithASlowerClockRepeatsNothing() {
+    start(3, "* * * * *");
+    job.holder().owner.jvm.wallOrigin = 50_000;
+    nextRun();
+    application.powerOff(job.holder().owner);
+    nextRun();
+
+    assertThat(plannedSeconds()).containsExactly(60L, 120L);
+  }
+
+  @Test
+  void pauseSurvivesAFailoverAndIsNotMadeUpFor() {
+    start(3, "* * * * *");
+    assertThat(world.await(job.command(runner -> runner.setPaused(true))).succeeded()).isTrue();
+    application.powerOff(job.holder().owner);
+    world.run(MINUTE.multipliedBy(2));
+    job.command(runner -> runner.setPaused(false));
+    nextRun();
+
+    assertThat(plannedSeconds()).containsExactly(180L);
+  }
+
+  @Test
+  void changedExpressionDoesNotRunItsPastTimes() {
+    start(2, "1,4 0 * * *");
+    world.run(MINUTE.multipliedBy(2));
+    job.timetable = new Cron("1,2,3 0 * * *", ZoneOffset.UTC);
+    application.replace(application.up(), true);
+    world.run(MINUTE.multipliedBy(3));
+
+    assertThat(plannedSeconds()).containsExactly(60L, 180L);
+  }
+
+  @Test
+  void claimWhoseWriteTimedOutRunsOnce() {
+    start(3, "1 0 * * *");
+    world.network.replyDelays.put(Action.STORE_ENTRY, MINUTE);
+    world.run(Duration.ofSeconds(80));
+    assertThat(job.runs).isEmpty();
+    world.network.replyDelays.clear();
+    world.run(MINUTE);
+
+    assertThat(plannedSeconds()).containsExactly(60L);
+  }
+
+  @Test
+  void survivorOfALostMajorityDoesNotRepeatWhatItHasMissed() {
+    start(3, "1,5 0 * * *");
+    ApplicationJvm survivor =
+        application.up().stream()
+            .filter(jvm -> jvm != job.holder().owner)
+            .findFirst()
+            .orElseThrow();
+    faults.partition(survivor.member.machine, Network.Block.DROP, MINUTE.plusSeconds(10));
+    nextRun();
+    application.up().stream().filter(jvm -> jvm != survivor).forEach(application::powerOff);
+    world.run(MINUTE.multipliedBy(5));
+
+    assertThat(plannedSeconds()).containsExactly(60L, 300L);
+  }
+
+  @Test
+  void writeOfAnEarlierInstanceIsRefused() {
+    start(3, "@daily");
+    BiFunction<Integer, Function<FencedEntries, Future<?>>, Throwable> failureOf =
+        (index, call) -> {
+          ApplicationJvm jvm = application.up().get(index);
+          return world
+              .await(
+                  jvm.jvm.main.call(
+                      () -> call.apply(jvm.storage().controllers().entries().orElseThrow())))
+              .cause();
+        };
+
+    assertThat(failureOf.apply(0, store -> store.open("other", 1))).isNull();
+    assertThat(failureOf.apply(1, store -> store.open("other", 2))).isNull();
+    assertThat(failureOf.apply(0, store -> store.write("other", 1, "late")))
+        .matches(ErrorCode.STALE_EPOCH::matches);
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void allJvmsDownAcrossTheFirstTimesGiveOneLateRunWithAnArbiter(boolean clustered) {
+    application.hasArbiter = true;
+    application.isClustered = clustered;
+    start(2, "1,2 0 * * *");
+    for (int restart = 0; restart < 2; restart++) {
+      application.up().forEach(application::delete);
+      world.run(MINUTE.multipliedBy(2));
+      application.start(2);
+      world.run(MINUTE);
+    }
+
+    assertThat(plannedSeconds()).containsExactly(120L);
+  }
+
+  @Test
+  void lossOfAnotherJvmDelaysNoRunWithAnArbiter() {
+    application.hasArbiter = true;
+    start(3, "*/2 * * * * *");
+    nextRun();
+    application.powerOff(
+        application.up().stream()
+            .filter(jvm -> jvm != job.holder().owner)
+            .findFirst()
+            .orElseThrow());
+    world.run(MINUTE);
+
+    assertThat(job.reports(Outcome.SKIPPED)).isEmpty();
+    assertThat(job.runs).hasSizeGreaterThan(29);
+  }
+}
