@@ -5,6 +5,7 @@ import dev.vertxmesh.protocol.Action;
 import dev.vertxmesh.protocol.Addresses;
 import dev.vertxmesh.protocol.ErrorCode;
 import dev.vertxmesh.protocol.Transport;
+import dev.vertxmesh.registry.DurableEntries;
 import dev.vertxmesh.registry.FencedEntries;
 import dev.vertxmesh.registry.FencedEntry;
 import dev.vertxmesh.registry.Quorum;
@@ -52,12 +53,14 @@ final class ReplicatedEntries implements FencedEntries {
 
   @Override
   public Future<Opened> open(String name, long token) {
+    FencedEntry fence = FencedEntry.fence(name, token);
     return onLoop(
         () ->
-            store(FencedEntry.fence(name, token), GRACE)
+            storeHere(fence)
+                .compose(stored -> replicate(fence, GRACE))
                 .map(
                     holders -> {
-                      FencedEntry latest = entries.get(name);
+                      FencedEntry latest = requireUnfenced(fence);
                       return new Opened(latest.text(), isComplete(latest, holders));
                     }));
   }
@@ -71,14 +74,26 @@ final class ReplicatedEntries implements FencedEntries {
                   .distinct()
                   .toList();
           long sequence = entries.get(name).sequence() + 1;
-          return store(new FencedEntry(name, token, token, sequence, text, nodes), Duration.ZERO)
+          FencedEntry entry = new FencedEntry(name, token, token, sequence, text, nodes);
+          return storeHere(entry)
+              .compose(
+                  stored -> {
+                    // Beside an arbiter, the replicas are a backup, and would wait for any lost
+                    // JVM.
+                    Future<Set<String>> copied = replicate(entry, Duration.ZERO);
+                    return arbiterDecidesAlone() ? Future.succeededFuture() : copied;
+                  })
+              .map(confirmed -> requireUnfenced(entry))
               .mapEmpty();
         });
   }
 
   @Override
   public Optional<FencedEntry> known(String name) {
-    return Optional.ofNullable(entries.get(name));
+    return Stream.concat(
+            Stream.ofNullable(entries.get(name)),
+            arbiter().flatMap(record -> record.known(name)).stream())
+        .reduce(FencedEntry::merge);
   }
 
   List<FencedEntry> all() {
@@ -97,18 +112,31 @@ final class ReplicatedEntries implements FencedEntries {
     return new Answer(quorum.roster(), List.of(), List.of(), Optional.empty(), merged);
   }
 
-  /** Stores the entry unless it is fenced, and returns the nodes that hold it. */
-  private Future<Set<String>> store(FencedEntry entry, Duration grace) {
-    return replicate(entry, grace)
-        .map(
-            holders -> {
-              if (entries.get(entry.name()).fence() > entry.fence()) {
-                throw ErrorCode.STALE_EPOCH.because("an instance with a higher token has started");
-              }
-              return holders;
-            });
+  private Optional<ArbitratedEntries> arbiter() {
+    return quorum.durableEntries().map(ArbitratedEntries::new);
   }
 
+  private boolean arbiterDecidesAlone() {
+    return quorum.durableEntries().filter(DurableEntries::decidesAlone).isPresent();
+  }
+
+  /** Stores the entry in this replica, and in the arbiter if there is one. */
+  private Future<FencedEntry> storeHere(FencedEntry entry) {
+    learn(entry);
+    return arbiter()
+        .map(record -> record.merge(entry).map(this::learn))
+        .orElseGet(() -> Future.succeededFuture(entry));
+  }
+
+  private FencedEntry requireUnfenced(FencedEntry sent) {
+    FencedEntry latest = entries.get(sent.name());
+    if (latest.fence() > sent.fence()) {
+      throw ErrorCode.STALE_EPOCH.because("an instance with a higher token has started");
+    }
+    return latest;
+  }
+
+  /** Stores the entry on a majority, and returns the nodes that hold it. */
   private Future<Set<String>> replicate(FencedEntry entry, Duration grace) {
     older.retainAll(quorum.replicas());
     Set<String> holders = new HashSet<>();
@@ -151,6 +179,13 @@ final class ReplicatedEntries implements FencedEntries {
    * declared dead, or if some of them keep no entries.
    */
   private boolean isComplete(FencedEntry entry, Set<String> holders) {
+    if (arbiterDecidesAlone()
+        && arbiter()
+            .flatMap(record -> record.known(entry.name()))
+            .filter(durable -> !durable.text().isEmpty())
+            .isPresent()) {
+      return true;
+    }
     List<String> nodes = entry.nodes();
     long crashed =
         nodes.stream().filter(node -> quorum.isDead(node) && !quorum.hasStopped(node)).count();
