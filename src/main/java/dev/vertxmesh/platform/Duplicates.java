@@ -20,6 +20,11 @@ public final class Duplicates {
     return context != null && ((ContextInternal) context).isDuplicate();
   }
 
+  /** Creates a duplicate of the context of a verticle. */
+  public static Context of(Context context) {
+    return ((ContextInternal) context).duplicate();
+  }
+
   /** The data that a context shares neither with its original nor with other duplicates. */
   public static Map<Object, Object> locals(Context context) {
     return ContextInternal.LOCAL_MAP.get(context, () -> new ConcurrentHashMap<>(2));

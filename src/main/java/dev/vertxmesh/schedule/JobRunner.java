@@ -62,6 +62,12 @@ public final class JobRunner {
     /** Whether it may still begin work. */
     boolean isActive();
 
+    /**
+     * Calls {@code run} at once, as a unit of work like a message: it has its own local data, and
+     * its failure causes no back-off.
+     */
+    void begin(Runnable run);
+
     /** Has it restarted, which cancels what a run waits for, and outdates the run's token. */
     void fail(Throwable cause);
 
@@ -247,7 +253,7 @@ public final class JobRunner {
               started.tryComplete();
               applied.forEach(request -> request.stored().tryComplete(state.status(name)));
               draft.reports().forEach(run -> instance.report(run, Optional.empty()));
-              draft.claimed().ifPresent(this::run);
+              draft.claimed().ifPresent(claim -> instance.begin(() -> run(claim)));
               resume();
             },
             failure -> onStoreFailure(failure, this::resume));

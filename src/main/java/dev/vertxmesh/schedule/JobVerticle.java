@@ -5,6 +5,8 @@ import dev.vertxmesh.model.Cause;
 import dev.vertxmesh.model.GuardedThrowables;
 import dev.vertxmesh.model.RunReport;
 import dev.vertxmesh.model.RunReport.Outcome;
+import dev.vertxmesh.platform.Contexts;
+import dev.vertxmesh.platform.Duplicates;
 import dev.vertxmesh.proc.intercept.Caller;
 import dev.vertxmesh.protocol.ActorAddress;
 import dev.vertxmesh.protocol.ActorFailures;
@@ -85,6 +87,11 @@ final class JobVerticle extends VerticleBase implements JobRunner.Instance {
   @Override
   public boolean isActive() {
     return actor.gate().isOpen();
+  }
+
+  @Override
+  public void begin(Runnable run) {
+    Contexts.callAs(Duplicates.of(context), run, Runnable::run);
   }
 
   @Override

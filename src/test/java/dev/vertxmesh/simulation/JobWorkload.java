@@ -1,5 +1,6 @@
 package dev.vertxmesh.simulation;
 
+import dev.vertxmesh.model.Cause;
 import dev.vertxmesh.model.Cause.DetectedBy;
 import dev.vertxmesh.model.RunReport;
 import dev.vertxmesh.model.RunReport.Outcome;
@@ -104,8 +105,14 @@ final class JobWorkload implements Workload {
     }
 
     @Override
+    public void begin(Runnable run) {
+      run.run();
+    }
+
+    @Override
     public void fail(Throwable cause) {
-      actor.owner.jvm.main.execute(() -> actor.fail(DetectedBy.SELF));
+      actor.owner.jvm.main.execute(
+          () -> actor.fail(Cause.thrown(DetectedBy.SELF, cause).byInput(true)));
     }
 
     @Override
