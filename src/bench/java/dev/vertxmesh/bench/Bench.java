@@ -51,6 +51,7 @@ public final class Bench {
           OperationsJob.J24,
           new HandoverJob(),
           new FailoverJob(),
+          new ArbiterJob(),
           new ShardingJob(),
           new SuperviseJob(),
           new LocalAskJob(),

@@ -131,6 +131,12 @@ enum Goal {
   J32_PIPELINED(Target.ratioAtLeast(1)),
   /** Asks of a rank in the same JVM per second, one at a time: over local requests. */
   J32_SERIAL(Target.ratioAtLeast(0.9)),
+  /** SIGTERM to one of two pods with an arbiter → the singleton answers in the other: seconds. */
+  J33_SIGTERM(Target.valueAtMost(1)),
+  /** The crash of its container → the singleton answers in the other: seconds. */
+  J33_CRASH(Target.valueAtMost(3)),
+  /** The loss of its node → the singleton answers in the other: seconds. */
+  J33_LOST_NODE(Target.valueAtMost(20)),
   /** SIGTERM to one of three JVMs with 300 singletons → its exit: seconds. */
   J35_EXIT(Target.valueAtMost(10)),
   /** Asks that fail during their rolling update. */

@@ -141,8 +141,17 @@ final class Peer {
 
   /** Sends SIGSTOP. As after a power loss, the JVM stops answering, and closes no socket. */
   void freeze() throws IOException, InterruptedException {
-    if (new ProcessBuilder("sh", "-c", "kill -STOP " + pid()).start().waitFor() != 0) {
-      throw new IOException("cannot freeze " + name);
+    signal("STOP");
+  }
+
+  /** Lets a frozen JVM continue. */
+  void resume() throws IOException, InterruptedException {
+    signal("CONT");
+  }
+
+  private void signal(String signal) throws IOException, InterruptedException {
+    if (new ProcessBuilder("sh", "-c", "kill -" + signal + " " + pid()).start().waitFor() != 0) {
+      throw new IOException("cannot send SIG" + signal + " to " + name);
     }
   }
 

@@ -110,6 +110,11 @@ final class PublishedTables {
               "vertx-mesh",
               "Vert.x `-ha`",
               List.of(new Row("SIGKILL, default settings", "failover", FailoverJob.KILL)));
+      case "arbiter" ->
+          comparison(
+              "vertx-mesh",
+              "fabric8",
+              ArbiterJob.metrics().map(metric -> new Row(metric, name, metric)).toList());
       case "sharding" -> throughput(name, "Pekko's ask");
       case "supervise" -> throughput(name, "plain");
       case "local-ask" -> throughput(name, "local request");

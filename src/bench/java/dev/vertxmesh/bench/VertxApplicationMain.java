@@ -76,7 +76,7 @@ public final class VertxApplicationMain {
     Runtime.getRuntime().halt(0);
   }
 
-  private static Config config(String cluster, List<String> members) {
+  static Config config(String cluster, List<String> members) {
     Config config =
         ConfigUtil.loadConfig()
             .setClusterName(cluster)

@@ -50,7 +50,8 @@ final class Reconnecting<C> {
   }
 
   private void discard(Future<C> failed) {
-    if (failed.equals(client)) {
+    // A closing Vert.x closes its clients itself, and its event loop may already have stopped.
+    if (failed.equals(client) && !thread.isClosed()) {
       client = null;
       failed.onSuccess(close::accept);
     }

@@ -97,6 +97,10 @@ final class SessionThread {
     return result.future();
   }
 
+  boolean isClosed() {
+    return closed;
+  }
+
   /** Fails the calls in progress, and closes all clients. It does not wait beyond the deadline. */
   Future<Void> close() {
     closed = true;

@@ -1,0 +1,1 @@
+../../../../../test/java/dev/vertxmesh/arbiter/ControlPlane.java
