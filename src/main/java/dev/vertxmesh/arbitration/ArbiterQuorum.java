@@ -81,7 +81,7 @@ public final class ArbiterQuorum implements Quorum, TokenCeiling, DurableEntries
     return standing;
   }
 
-  /** The outcome of the first attempt to read the record, and to write it if that was due. */
+  /** The outcome of the first attempt to read and replace the record. */
   public Future<Void> firstContact() {
     return onLoop(result -> commands.firstContact().onComplete(result));
   }

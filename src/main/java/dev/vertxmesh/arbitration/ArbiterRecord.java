@@ -35,6 +35,9 @@ record ArbiterRecord(
 
   static final int FORMAT = 1;
 
+  /** How this release begins a record, which then needs to be parsed only once. */
+  private static final String OWN_HEADER = "{\"format\":" + FORMAT + ",";
+
   /** Stands for a record that does not exist. */
   static final ArbiterRecord ABSENT =
       new ArbiterRecord(
@@ -82,7 +85,7 @@ record ArbiterRecord(
    * @throws ArbiterConfigurationException if it is unreadable, or has a newer format
    */
   static ArbiterRecord parse(String text) {
-    int format = read(Header.class, text).format();
+    int format = text.startsWith(OWN_HEADER) ? FORMAT : read(Header.class, text).format();
     if (format > FORMAT) {
       throw new ArbiterConfigurationException(
           ("the arbiter's record has format %s, which is newer than format %s of this release, and"
@@ -129,11 +132,6 @@ record ArbiterRecord(
   boolean hasEraBegun() {
     return members.stream().anyMatch(Member::isActive)
         && members.stream().allMatch(member -> member.era().equals(era));
-  }
-
-  /** Whether no member knows a higher ceiling or a later entry. */
-  boolean isComplete() {
-    return members.stream().allMatch(member -> member.edition() == edition);
   }
 
   /** Whether the two differ at most in what no other JVM is waiting for. */

@@ -95,14 +95,14 @@ final class Candidate {
   void resign() {
     leaving = true;
     resigned = true;
+    history.resign();
   }
 
   /** Decides whether the record gives this JVM a tenure now. */
   void reviewTenure(Duration now) {
     ArbiterRecord record = history.record();
     boolean holds =
-        !resigned
-            && history.isRenewed(now)
+        history.isRenewed(now)
             && record.hasEraBegun()
             // While votes are needed, they exclude the members that the record may lack.
             && (!history.isDoubted() || (record.needsVotes() && weight == Weight.MAJORITY));
@@ -126,9 +126,9 @@ final class Candidate {
       return draft;
     }
     draft.members.removeIf(member -> isGone(member, now));
-    boolean outvoted = weight == Weight.MINORITY;
-    Group group = outvoted ? new Group(0, node) : contest.group(draft.base, now);
-    if (!leaving && !outvoted && !history.isDoubted()) {
+    boolean yields = weight == Weight.MINORITY || peers.probes.isLost(node);
+    Group group = yields ? new Group(0, node) : contest.group(draft.base, now);
+    if (!leaving && !yields && !history.isDoubted()) {
       List<String> losers = contest.losers(draft.base, group, now);
       draft.members.replaceAll(one -> losers.contains(one.node()) ? one.expelled() : one);
     }
@@ -145,7 +145,7 @@ final class Candidate {
     expelledAt = now;
     probationSince = now;
     if (resigned || hasStopped(now)) {
-      history.resign();
+
       draft.members.removeIf(member -> member.node().equals(node));
     }
   }
@@ -191,8 +191,13 @@ final class Candidate {
     return !leaving
         && !(history.isDoubted() && draft.base.stamp().trusted() && !isNeeded)
         && (isEstablished(now) || isNeeded || startsTogether || isVoter)
+        && peers.probes.answers(node)
         && draft.members.stream()
-            .allMatch(member -> !member.isExpelled() && contest.reaches(member.node(), now));
+            .allMatch(
+                member ->
+                    !member.isExpelled()
+                        && peers.probes.answers(member.node())
+                        && contest.reaches(member.node(), now));
   }
 
   private Member entry(Draft draft, Role role, String identity, Group group, Duration now) {

@@ -26,10 +26,10 @@ final class Draft {
   String era;
   private long rollout;
   private List<String> absorbed;
-  private final long knownCeiling;
+  private long knownCeiling;
   private long ceiling;
 
-  Draft(ArbiterRecord base, long knownCeiling) {
+  Draft(ArbiterRecord base) {
     this.base = base;
     this.members = new ArrayList<>(base.members());
     this.entries = new TreeMap<>(base.entries());
@@ -37,8 +37,7 @@ final class Draft {
     this.era = base.era();
     this.rollout = base.rollout();
     this.absorbed = base.absorbed();
-    this.knownCeiling = knownCeiling;
-    this.ceiling = knownCeiling;
+    raiseCeiling(base.ceiling());
   }
 
   /** Replaces the entry of a member in its place, or adds it at the end. */
@@ -60,6 +59,11 @@ final class Draft {
     members.replaceAll(Member::withoutVote);
   }
 
+  void raiseCeiling(long known) {
+    knownCeiling = Math.max(knownCeiling, known);
+    ceiling = Math.max(ceiling, known);
+  }
+
   /** Reserves a block of tokens, and returns its base. The blocks of one draft may overlap. */
   long reserve(long above) {
     long first = Math.max(knownCeiling, above);
@@ -70,13 +74,14 @@ final class Draft {
   /** Changes an entry and returns its text, or throws and changes nothing. */
   String update(String name, Function<Optional<String>, String> change) {
     Optional<Entry> old = Optional.ofNullable(entries.get(name));
-    // The ceiling also orders the entry after those that a restore has lost.
-    long version = Math.max(old.map(Entry::version).orElse(0L) + 1, ceiling);
+    // A version is a token, so it never goes back either.
+    long version = ceiling + 1;
     Entry next = new Entry(version, change.apply(old.map(Entry::text)));
     if (next.text().length() > old.map(entry -> entry.text().length()).orElse(-1)) {
       requireRoom(name, next);
     }
     entries.put(name, next);
+    ceiling = version;
     return next.text();
   }
 

@@ -18,6 +18,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.Function;
 import java.util.function.Supplier;
 
 /**
@@ -60,6 +61,7 @@ public final class Participant {
    *
    * @param scheduler its clock must keep running while the machine is suspended
    * @param restorable whether the record can be deleted or restored while JVMs depend on it
+   * @param probe sends a request that a node answers once its store runs
    * @param nodes the nodes that share a registry with this one
    */
   public record Ports(
@@ -67,6 +69,7 @@ public final class Participant {
       Arbiter.Session session,
       boolean restorable,
       PingChannel channel,
+      Function<String, Future<?>> probe,
       Supplier<List<String>> nodes,
       QuorumFence fence) {}
 
@@ -154,6 +157,7 @@ public final class Participant {
     }
     writer.runEvery(isInHaste(now) ? Duration.ZERO : round);
     askForProofs(now);
+    probe(now);
     observer.onPulse(neighbours(now));
   }
 
@@ -210,6 +214,27 @@ public final class Participant {
     }
   }
 
+  private void probe(Duration now) {
+    List<String> nodes = new ArrayList<>(peers.nodes());
+    nodes.removeIf(other -> !peers.receives(other, now));
+    if (!nodes.isEmpty()) {
+      nodes.add(node);
+    }
+    for (String target : peers.probes.begin(nodes, now)) {
+      writer
+          .call(() -> ports.probe().apply(target).mapEmpty())
+          .onComplete(answer -> onProbed(target, answer.succeeded()));
+    }
+  }
+
+  private void onProbed(String target, boolean answered) {
+    boolean isNew = answered && !peers.probes.answers(target);
+    peers.probes.onResult(target, answered, scheduler.now());
+    if (isNew && history.own().isEmpty()) {
+      writer.runSoon();
+    }
+  }
+
   private void pingAll() {
     pingedAt = scheduler.now();
     peers.nodes().forEach(this::ping);
@@ -221,11 +246,12 @@ public final class Participant {
         new Ping(
             node,
             ports.session().identity().orElse(""),
-            peers.receives(other, now),
+            peers.receives(other, now) && !peers.probes.isLost(other),
             history.isRenewed(now) || failure.isEmpty(),
             candidate.isEstablished(now),
             candidate.isLeaving(),
             news,
+            history.record().ceiling(),
             lostRenewal);
     ports.channel().send(other, ping);
   }
@@ -243,8 +269,14 @@ public final class Participant {
     boolean hasNews =
         ping.news() > history.record().stamp().serial()
             && before.filter(old -> old.news() == ping.news()).isEmpty();
-    if (hasNews || (history.own().isEmpty() && !before.equals(Optional.of(ping)))) {
-      writer.runNow();
+    boolean mayAdmit =
+        before
+            .filter(old -> old.receives() == ping.receives() && old.leaving() == ping.leaving())
+            .isEmpty();
+    history.onAnnounced(ping.node(), ping.ceiling());
+    boolean holdsUpRequests = writer.hasRequests() && ping.ceiling() > history.record().ceiling();
+    if (hasNews || holdsUpRequests || (history.own().isEmpty() && mayAdmit)) {
+      writer.runSoon();
     }
   }
 
@@ -339,6 +371,11 @@ public final class Participant {
       pingAll();
     }
 
+    @Override
+    public void onCeilingRaised() {
+      pingAll();
+    }
+
     /** Asks the winners to enter the renewal, so that no member starves. */
     @Override
     public void onConflict() {
@@ -353,7 +390,10 @@ public final class Participant {
     public void onCycle(Optional<Throwable> cause) {
       failure = cause.map(ReplyFailures::describe);
       logger.onCycle(cause, scheduler.now());
-      cause.ifPresentOrElse(firstContact::tryFail, firstContact::tryComplete);
+      cause.ifPresent(firstContact::tryFail);
+      if (writer.mayReplace()) {
+        firstContact.tryComplete();
+      }
       if (resigned && cause.isEmpty() && history.own().isEmpty()) {
         removed.tryComplete();
       }

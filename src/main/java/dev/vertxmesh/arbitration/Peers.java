@@ -13,6 +13,7 @@ import java.util.stream.Stream;
 /** The other nodes of this JVM's cluster, and what their pings have shown. */
 final class Peers {
 
+  final Probes probes;
   private final Timing timing;
   private final Map<String, Peer> peers = new TreeMap<>();
 
@@ -24,6 +25,7 @@ final class Peers {
 
   Peers(Timing timing) {
     this.timing = timing;
+    this.probes = new Probes(timing);
   }
 
   void setNodes(List<String> nodes) {
@@ -80,9 +82,9 @@ final class Peers {
     return !isSilentFor(round().plus(timing.recent()).minus(timing.round(1)), node, now);
   }
 
-  /** Whether pings arrive in both directions. */
+  /** Whether pings arrive in both directions, and the event bus works too. */
   boolean reaches(String node, Duration now) {
-    return receives(node, now) && latest(node).orElseThrow().receives();
+    return receives(node, now) && latest(node).orElseThrow().receives() && !probes.isLost(node);
   }
 
   Stream<Ping> reached(Duration now) {

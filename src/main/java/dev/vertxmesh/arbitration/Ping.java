@@ -6,11 +6,12 @@ import java.util.Objects;
  * What the JVMs of an application send each other in each round. No tenure depends on it.
  *
  * @param identity as in the sender's entry
- * @param receives whether the pings of the receiver reach the sender
+ * @param receives whether the pings and answers of the receiver reach the sender
  * @param fit whether the sender reaches the arbiter
  * @param established whether the sender has run for long enough to be relied on
  * @param leaving whether the sender is about to hand its ranks over
  * @param news the serial number of the sender's latest write that the receiver should read at once
+ * @param ceiling the ceiling in the sender's latest record
  * @param renewal a renewal that has lost against another write, and that any writer may enter
  */
 public record Ping(
@@ -21,6 +22,7 @@ public record Ping(
     boolean established,
     boolean leaving,
     long news,
+    long ceiling,
     long renewal) {
 
   public Ping {

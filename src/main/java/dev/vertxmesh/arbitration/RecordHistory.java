@@ -10,6 +10,7 @@ import java.util.HashMap;
 import java.util.Map;
 import java.util.NavigableMap;
 import java.util.Optional;
+import java.util.Set;
 import java.util.TreeMap;
 
 /**
@@ -36,13 +37,19 @@ final class RecordHistory {
   private final Map<String, Duration> seenAt = new HashMap<>();
 
   private final Map<String, Entry> entries = new HashMap<>();
+
+  /** The ceiling in the latest ping of each member. */
+  private final Map<String, Long> announced = new HashMap<>();
+
   private ArbiterRecord record = ArbiterRecord.ABSENT;
   private Optional<Duration> doubtedAt = Optional.empty();
   private Duration contactAt = NEVER;
   private Duration renewedAt = NEVER;
   private long renewals;
   private long ceiling;
+  private long highestAnnounced;
   private boolean needsRepair;
+  private boolean resigned;
 
   RecordHistory(String node, Timing timing, boolean restorable) {
     this.node = node;
@@ -100,7 +107,8 @@ final class RecordHistory {
   }
 
   private void adopt(ArbiterRecord found, Duration now) {
-    seenAt.keySet().retainAll(found.nodes());
+    seenAt.keySet().retainAll(Set.copyOf(found.nodes()));
+    announced.keySet().retainAll(seenAt.keySet());
     for (Member member : found.members()) {
       if (record.member(member.node()).filter(old -> old.renewal() == member.renewal()).isEmpty()) {
         seenAt.put(member.node(), now);
@@ -108,7 +116,7 @@ final class RecordHistory {
     }
     record = found;
     // A read also confirms a write that has timed out, or that another member has made instead.
-    own().map(Member::renewal).ifPresentOrElse(this::confirm, this::resign);
+    own().map(Member::renewal).ifPresentOrElse(this::confirm, () -> renewedAt = NEVER);
   }
 
   private void confirm(long renewal) {
@@ -116,9 +124,31 @@ final class RecordHistory {
     sent.headMap(renewal, true).clear();
   }
 
-  /** Gives up the tenure. */
+  /**
+   * Notes the ceiling in a ping, which reveals a restore to a state that this JVM has not passed.
+   */
+  void onAnnounced(String sender, long theirs) {
+    announced.put(sender, theirs);
+    highestAnnounced = Math.max(highestAnnounced, theirs);
+  }
+
+  long highestAnnounced() {
+    return highestAnnounced;
+  }
+
+  /** Whether no member is known to have a higher ceiling or a later entry than the record. */
+  boolean isComplete() {
+    return !needsRepair
+        && record.members().stream()
+            .allMatch(
+                member ->
+                    member.edition() == record.edition()
+                        && announced.getOrDefault(member.node(), 0L) <= record.ceiling());
+  }
+
+  /** Gives up the tenure for good. */
   void resign() {
-    renewedAt = NEVER;
+    resigned = true;
   }
 
   /** Numbers a renewal that is about to be sent. */
@@ -135,7 +165,8 @@ final class RecordHistory {
 
   /** Begins the next record, with all that this JVM knows. */
   Draft draft() {
-    Draft draft = new Draft(record, ceiling);
+    Draft draft = new Draft(record);
+    draft.raiseCeiling(ceiling);
     draft.edition += needsRepair ? 1 : 0;
 
     entries.forEach((name, entry) -> draft.entries.merge(name, entry, Entry::orLater));
@@ -160,12 +191,9 @@ final class RecordHistory {
   }
 
   boolean isRenewed(Duration now) {
-    return !hasPassed(timing.timeout(), renewedAt, now)
+    return !resigned
+        && !hasPassed(timing.timeout(), renewedAt, now)
         && own().filter(own -> !own.isExpelled()).isPresent();
-  }
-
-  boolean hasContact(Duration now) {
-    return !hasPassed(timing.recent(), contactAt, now);
   }
 
   boolean isDoubted() {

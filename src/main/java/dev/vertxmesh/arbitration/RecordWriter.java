@@ -43,6 +43,7 @@ final class RecordWriter {
   private Duration begunAt = Timing.NEVER;
   private long retryTimer = Scheduler.NO_TIMER;
   private int conflicts;
+  private boolean mayReplace;
   private boolean running;
   private boolean again;
   private boolean stopped;
@@ -54,6 +55,8 @@ final class RecordWriter {
 
     /** This JVM has changed more than its own renewal, and the others should read the record. */
     void onNews();
+
+    void onCeilingRaised();
 
     /** A write has lost against that of another JVM. */
     void onConflict();
@@ -90,6 +93,10 @@ final class RecordWriter {
     runNow();
   }
 
+  boolean hasRequests() {
+    return !requests.isEmpty();
+  }
+
   /** Fails the requests that are not stored yet. */
   void refuse(Supplier<Throwable> why) {
     List<Request> refused = List.copyOf(requests);
@@ -99,7 +106,14 @@ final class RecordWriter {
 
   /** Begins a cycle, unless one is in progress or has begun within {@code interval}. */
   void runEvery(Duration interval) {
-    if (!running && Timing.hasPassed(interval, begunAt, scheduler.now())) {
+    if (!running && conflicts == 0 && Timing.hasPassed(interval, begunAt, scheduler.now())) {
+      runNow();
+    }
+  }
+
+  /** As {@link #runNow}, but keeps to the back-off after a conflict. */
+  void runSoon() {
+    if (running || conflicts == 0) {
       runNow();
     }
   }
@@ -116,7 +130,7 @@ final class RecordWriter {
     call(session::read).compose(this::onRead).onComplete(this::finish);
   }
 
-  /** Calls the arbiter, and completes on the loop. */
+  /** Makes a call that may complete on any thread, or never, and completes on the loop. */
   <T> Future<T> call(Supplier<Future<T>> operation) {
     Promise<T> answer = Promise.promise();
     Future.succeededFuture()
@@ -139,15 +153,21 @@ final class RecordWriter {
     Draft draft = candidate.edit(session.identity().orElse(""), now);
     Map<Request, Runnable> applied = apply(draft);
     if (!draft.isChanged() && !candidate.isRenewalDue(now)) {
-      return Future.succeededFuture(true);
+      // A standby learns of a missing permission now, and not when it has to take over.
+      return mayReplace || text.isEmpty() || candidate.isLeaving()
+          ? Future.succeededFuture(true)
+          : write(text, text.get().text()).map(true);
     }
     ArbiterRecord next = candidate.seal(draft, now, scheduler.epochMillis());
     String json = Json.toText(next);
-    return call(() -> session.compareAndSet(text.map(Versioned::version), json))
+    return write(text, json)
         .map(
             version -> {
               if (version.isPresent() && !stopped) {
                 observe(Optional.of(new Versioned(version.get(), json)), next);
+                if (!applied.isEmpty()) {
+                  listener.onCeilingRaised();
+                }
                 applied.forEach(this::complete);
                 if (!next.hasMembershipOf(draft.base)) {
                   listener.onNews();
@@ -159,6 +179,16 @@ final class RecordWriter {
             });
   }
 
+  private Future<Optional<String>> write(Optional<Versioned> old, String json) {
+    return call(() -> session.compareAndSet(old.map(Versioned::version), json))
+        .andThen(answer -> mayReplace |= answer.succeeded() && old.isPresent());
+  }
+
+  /** Whether the arbiter has accepted a request to replace the record. */
+  boolean mayReplace() {
+    return mayReplace;
+  }
+
   private void observe(Optional<Versioned> text, ArbiterRecord record) {
     lastText = text;
     lastRecord = record;
@@ -166,10 +196,11 @@ final class RecordWriter {
     listener.onRecord();
   }
 
-  /** After a repair, requests wait until all members have written what they know. */
+  /** After a restore, requests wait until all members have written what they know. */
   private Map<Request, Runnable> apply(Draft draft) {
     Map<Request, Runnable> applied = new LinkedHashMap<>();
-    if (!history.needsRepair() && draft.base.isComplete()) {
+    if (hasRequests() && history.isComplete()) {
+      draft.raiseCeiling(history.highestAnnounced());
       for (Request request : List.copyOf(requests)) {
         try {
           applied.put(request, request.edit().apply(draft));
@@ -210,7 +241,7 @@ final class RecordWriter {
 
   /** A random delay that grows with the conflicts. A mere renewal gives way to urgent writes. */
   private Duration backoff() {
-    boolean isUrgent = !requests.isEmpty() || candidate.isLeaving() || history.needsRepair();
+    boolean isUrgent = hasRequests() || candidate.isLeaving() || history.needsRepair();
     long longest = (isUrgent ? timing.pulse() : timing.round(1)).toNanos();
     long rivals = isUrgent ? 1 : history.record().members().size() + 1;
     long grown = (FIRST_BACKOFF.toNanos() * rivals) << Math.min(conflicts++, MAX_DOUBLINGS);

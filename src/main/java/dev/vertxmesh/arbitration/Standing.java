@@ -126,6 +126,9 @@ public final class Standing {
       return "this JVM is a standby: the arbiter has chosen %s, with which it shares no cluster"
           .formatted(String.join(", ", summary.unreachable()));
     }
+    if (record.member(node).filter(Member::isExpelled).isPresent()) {
+      return "JVMs that cannot reach this one continue without it";
+    }
     if (failure.isPresent()) {
       return "the arbiter is unavailable: " + failure.get();
     }
@@ -142,7 +145,7 @@ public final class Standing {
     }
     return isMember(node) || record.members().isEmpty()
         ? "the arbiter has not confirmed this JVM"
-        : "this JVM joins the others once it has run for %s s"
+        : "this JVM joins the others once it has run for %s s, and reaches them on the event bus"
             .formatted(timing.probation().toSeconds());
   }
 }

@@ -17,6 +17,7 @@ final class StandingLogger {
   private final Timing timing;
   private State state = State.WAITING;
   private Optional<Duration> nextWarning = Optional.empty();
+  private ArbiterRecord record = ArbiterRecord.ABSENT;
   private boolean repairing;
 
   private enum State {
@@ -36,6 +37,12 @@ final class StandingLogger {
       LOG.warn("the arbiter's record was deleted or restored; {} writes it again", name);
     }
     repairing = history.needsRepair();
+    if (standing.holds() && !standing.record.roster().equals(record.roster())) {
+      record.members().stream()
+          .filter(member -> !standing.isMember(member.node()))
+          .forEach(member -> LOG.info("the application continues without {}", member.name()));
+    }
+    record = standing.record;
     State before = state;
     state = stateOf(standing, history);
     if (state == before) {

@@ -8,6 +8,10 @@ import dev.vertxmesh.arbitration.Standing;
 import dev.vertxmesh.arbitration.VoteStatus;
 import dev.vertxmesh.platform.MemberChannel;
 import dev.vertxmesh.platform.MemberSuspicion;
+import dev.vertxmesh.protocol.Action;
+import dev.vertxmesh.protocol.Addresses;
+import dev.vertxmesh.protocol.ControllerMessages.MeshQuery;
+import dev.vertxmesh.protocol.Offer;
 import dev.vertxmesh.protocol.Transport;
 import dev.vertxmesh.registry.Membership;
 import dev.vertxmesh.registry.Membership.Registration;
@@ -106,9 +110,22 @@ final class Arbitration implements ApplicationRule, Participant.Observer {
                 session,
                 restorable,
                 setup.links().pings(),
+                this::probe,
                 ports.hosts(),
                 setup.fence()),
             this);
+  }
+
+  /** Asks for any offer. A JVM serves its offers only while its store runs. */
+  private Future<Offer> probe(String node) {
+    return ports
+        .transport()
+        .ask(
+            Addresses.offers(node),
+            Action.GET_OFFER,
+            new MeshQuery("any"),
+            Offer.class,
+            setup.self().timeout().dividedBy(5));
   }
 
   ArbiterQuorum arbiter() {
