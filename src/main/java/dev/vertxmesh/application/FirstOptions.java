@@ -48,6 +48,11 @@ public final class FirstOptions implements Shareable {
     started.put(part, new Options(settings.explicit(), failover));
   }
 
+  /** Forgets the options of a part that has failed to start. */
+  synchronized void onFailure(Part part) {
+    started.remove(part);
+  }
+
   /** Warns if any part runs with other options. */
   public synchronized void compare(Settings settings, FailoverOptions failover) {
     for (Part part : started.keySet()) {
@@ -61,6 +66,9 @@ public final class FirstOptions implements Shareable {
    */
   synchronized void compare(Part part, Settings settings, FailoverOptions failover) {
     Options first = started.get(part);
+    if (first == null) {
+      return;
+    }
     List<String> ignored = new ArrayList<>();
     for (Map.Entry<String, String> setting : settings.explicit().entrySet()) {
       if (!setting.getValue().equals(first.settings().get(setting.getKey()))) {

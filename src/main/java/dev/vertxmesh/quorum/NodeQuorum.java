@@ -63,6 +63,7 @@ public final class NodeQuorum implements Quorum, Shareable {
       Collections.synchronizedMap(new LinkedHashMap<>());
   private volatile Optional<Vote> vote = Optional.empty();
   private volatile Optional<ApplicationRule> application = Optional.empty();
+  private volatile Optional<QuorumThread> ownThread = Optional.empty();
   private volatile boolean hasReplica;
 
   /**
@@ -163,7 +164,7 @@ public final class NodeQuorum implements Quorum, Shareable {
     NodeQuorum quorum = of(vertx);
     Membership membership = Registry.of(vertx).membership();
     Duration timeout = settings.get(MeshSettings.QUORUM_TIMEOUT);
-    QuorumThread thread = new QuorumThread(quorum.scheduler);
+    QuorumThread thread = quorum.newThread();
     return ApplicationVote.call(
         thread::execute,
         thread.currentExecutor(),
@@ -211,7 +212,7 @@ public final class NodeQuorum implements Quorum, Shareable {
       Arbiter.Session session,
       boolean restorable) {
     NodeQuorum quorum = of(vertx);
-    QuorumThread thread = new QuorumThread(quorum.scheduler);
+    QuorumThread thread = quorum.newThread();
     Ports ports = portsOf(vertx, thread);
     return ApplicationVote.call(
         thread::execute,
@@ -252,6 +253,12 @@ public final class NodeQuorum implements Quorum, Shareable {
         .map(rule -> ((Arbitration) rule).arbiter());
   }
 
+  private QuorumThread newThread() {
+    QuorumThread thread = new QuorumThread(scheduler);
+    ownThread = Optional.of(thread);
+    return thread;
+  }
+
   private static Voter applicationVoter(Membership membership, String host, Settings settings) {
     Duration timeout = settings.get(MeshSettings.QUORUM_TIMEOUT);
     return Voter.diskless(
@@ -290,7 +297,7 @@ public final class NodeQuorum implements Quorum, Shareable {
   /** Gives up the vote. The procs of this host must have exited. */
   public Future<?> leave() {
     if (application.isPresent()) {
-      return application.get().leave();
+      return application.get().leave().andThen(left -> ownThread.ifPresent(QuorumThread::retire));
     }
     return vote().<Future<?>>map(Vote::stop).orElseGet(Future::succeededFuture);
   }

@@ -50,6 +50,11 @@ final class QuorumThread implements Scheduler {
     executor.allowCoreThreadTimeOut(true);
   }
 
+  /** Lets the thread exit as soon as it is idle, because the quorum has stopped. */
+  void retire() {
+    executor.setKeepAliveTime(10, TimeUnit.MILLISECONDS);
+  }
+
   @Override
   public synchronized Duration now() {
     long nanos = System.nanoTime();
