@@ -603,6 +603,7 @@
             <include>dev/vertxmesh/model/FailureKind.java</include>
             <include>dev/vertxmesh/model/JobStatus.java</include>
             <include>dev/vertxmesh/model/KeyMapping.java</include>
+            <include>dev/vertxmesh/model/KeyState.java</include>
             <include>dev/vertxmesh/model/MeshEvent.java</include>
             <include>dev/vertxmesh/model/MeshKind.java</include>
             <include>dev/vertxmesh/model/Ranks.java</include>

@@ -217,8 +217,7 @@ public final class ActorMesh extends MeshHandle<ActorMesh> {
         .setTracingPolicy(TracingPolicy.ALWAYS);
   }
 
-  private static <T> Future<T> withTimeout(
-      Duration timeout, Function<DeliveryOptions, Future<T>> ask) {
+  static <T> Future<T> withTimeout(Duration timeout, Function<DeliveryOptions, Future<T>> ask) {
     return timeout.toMillis() < 1
         ? Future.failedFuture(
             new IllegalArgumentException("an ask needs a timeout of at least 1 ms, not " + timeout))

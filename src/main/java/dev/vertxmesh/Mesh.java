@@ -5,6 +5,7 @@ import dev.vertxmesh.application.ApplicationNode;
 import dev.vertxmesh.application.DeployedVerticles;
 import dev.vertxmesh.application.FailoverOptions;
 import dev.vertxmesh.application.FirstOptions;
+import dev.vertxmesh.keys.KeySource;
 import dev.vertxmesh.model.MeshKind;
 import dev.vertxmesh.model.NameRules;
 import dev.vertxmesh.model.Ranks;
@@ -41,10 +42,12 @@ import io.vertx.core.Future;
 import io.vertx.core.Handler;
 import io.vertx.core.Promise;
 import io.vertx.core.Vertx;
+import io.vertx.core.json.JsonObject;
 import io.vertx.core.shareddata.LocalMap;
 import io.vertx.core.shareddata.Shareable;
 import java.time.Duration;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Function;
@@ -286,7 +289,41 @@ public final class Mesh implements Shareable {
     return client.vertx().sharedData().getLocalMap("dev.vertxmesh.schedule");
   }
 
+  /**
+   * Runs one verticle for each key, such as a device or a tenant, spread evenly over the JVMs that
+   * make this call. Each is restarted and fails over like a {@linkplain #singleton(String,
+   * Supplier) singleton}, and has the value of its key as its {@code config()}.
+   *
+   * <p>A new key starts, a removed one stops, and a changed value restarts its key. No other key is
+   * touched. A read that fails, takes more than 10 s or is invalid stops nothing.
+   *
+   * @param keys reads up to 20,000 keys, each any text of up to 256 characters, with their values.
+   *     Every JVM calls it on a worker thread, every 10 s and at {@link KeyedMesh#refresh}. The
+   *     values stay in this JVM
+   * @param verticle creates a new verticle for a key, on the event loop of that verticle; an
+   *     exception counts as a failed start
+   * @return completed once this JVM is registered, even without quorum or before the first read;
+   *     messages through the handle wait until their key runs
+   */
+  public Future<KeyedMesh> perKey(
+      String name,
+      Supplier<Future<Map<String, JsonObject>>> keys,
+      Function<String, ? extends Deployable> verticle) {
+    return client.call(
+        () -> {
+          OfferedVerticle offer = OfferCheck.perKey(client.vertx(), name, keys, verticle);
+          KeySource source = offer.keys().orElseThrow().source();
+          return offer(OfferKind.SPREAD, ActorSpec.of(name, offer.spec().type()), () -> offer)
+              .map(ranks -> new KeyedMesh(ranks, source));
+        });
+  }
+
   private Future<ActorMesh> offer(OfferKind kind, int count, ActorSpec spec) {
+    return offer(kind, spec, () -> OfferCheck.offer(kind, count, spec, nodeId()));
+  }
+
+  private Future<ActorMesh> offer(
+      OfferKind kind, ActorSpec spec, Supplier<OfferedVerticle> checked) {
     return client.call(
         () -> {
           if (DeployedVerticles.meshName(client.vertx(), spec.name).isPresent()) {
@@ -294,7 +331,7 @@ public final class Mesh implements Shareable {
                 "the name '%s' is taken by a deployed verticle of this JVM: choose another name"
                     .formatted(spec.name));
           }
-          OfferedVerticle offer = OfferCheck.offer(kind, count, spec, nodeId());
+          OfferedVerticle offer = checked.get();
           ApplicationNode node = ApplicationNode.of(client.vertx());
           Future<MeshRecord> registered =
               kind.failsOver()

@@ -47,8 +47,12 @@ final class MeshClientState implements Destination {
   /** How long a controller holds a query for ranks that do not run yet. */
   private static final Duration LONG_POLL_WAIT = Duration.ofSeconds(3);
 
+  /** The size of a mesh with keys for its senders, which never wait to learn that it has grown. */
+  private static final int KEYED_SIZE = 1 << 30;
+
   private final MeshClient client;
   private final Duration askTimeout;
+  private final boolean keyed;
 
   private volatile MeshRecord record;
   private volatile Region whole;
@@ -63,6 +67,7 @@ final class MeshClientState implements Destination {
     this.client = client;
     this.askTimeout = client.settings().get(MeshSettings.ASK_TIMEOUT);
     this.record = record;
+    this.keyed = record.isKeyed();
     this.whole = Region.of(record.extent());
     this.members = record.members();
   }
@@ -152,7 +157,7 @@ final class MeshClientState implements Destination {
     boolean successor = !hasSameEpoch(found);
     boolean keepsKeys =
         found.continues(record)
-            && found.extent().equals(record.extent())
+            && (keyed || found.extent().equals(record.extent()))
             && found.keyMapping().equals(record.keyMapping());
     update(found);
     if (successor && messenger != null) {
@@ -170,17 +175,22 @@ final class MeshClientState implements Destination {
 
   @Override
   public int size() {
-    return whole.ranks();
+    return keyed ? KEYED_SIZE : whole.ranks();
+  }
+
+  @Override
+  public boolean listsRanks() {
+    return !keyed;
   }
 
   boolean isWhole(Region region) {
-    return region.isWhole(size());
+    return region.isWhole(whole.ranks());
   }
 
   /** Groups {@code ranks} by the host or proc that runs them, in rank order. */
   @Override
   public Map<String, Ranks> agentsOf(Ranks ranks) {
-    return agentsOf(ranks, members, Math.max(1, record.perMember()));
+    return keyed ? Map.of("", ranks) : agentsOf(ranks, members, Math.max(1, record.perMember()));
   }
 
   /** As {@link #agentsOf(Ranks)}: each member runs {@code perMember} consecutive ranks. */

@@ -1,20 +1,31 @@
 package dev.vertxmesh;
 
 import dev.vertxmesh.application.ApplicationNode;
+import dev.vertxmesh.keys.KeySource;
+import dev.vertxmesh.keys.KeyedVerticles;
 import dev.vertxmesh.model.Extent;
+import dev.vertxmesh.model.Restart;
 import dev.vertxmesh.model.UpdateOrder;
+import dev.vertxmesh.platform.Contexts;
 import dev.vertxmesh.proc.OfferedVerticle;
 import dev.vertxmesh.protocol.ControllerMessages.SpawnMesh;
 import dev.vertxmesh.protocol.InternalNames;
 import dev.vertxmesh.protocol.OfferKind;
+import dev.vertxmesh.runtime.Scheduler;
+import io.vertx.core.Context;
 import io.vertx.core.Deployable;
 import io.vertx.core.DeploymentOptions;
+import io.vertx.core.Future;
+import io.vertx.core.Vertx;
 import io.vertx.core.json.JsonObject;
 import java.lang.reflect.Modifier;
 import java.time.Duration;
 import java.util.Arrays;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
+import java.util.concurrent.Executors;
+import java.util.function.Function;
 import java.util.function.Supplier;
 
 /** Checks the specification of a verticle for the application's own JVMs, and makes it an offer. */
@@ -85,6 +96,37 @@ final class OfferCheck {
             .orElse(Thread.currentThread().getContextClassLoader());
     return new OfferedVerticle(mesh, actors.config, supplier, loader)
         .with(new DeploymentOptions(actors.deployment).setInstances(1));
+  }
+
+  /**
+   * Creates the offer of a verticle for each key.
+   *
+   * @throws IllegalArgumentException with the remedy, if an argument is not usable
+   */
+  static OfferedVerticle perKey(
+      Vertx vertx,
+      String name,
+      Supplier<Future<Map<String, JsonObject>>> keys,
+      Function<String, ? extends Deployable> verticle) {
+    InternalNames.requireMesh(name);
+    refuseIf(keys == null, name, "it needs a supplier of the keys, such as this::loadDevices");
+    refuseIf(
+        verticle == null, name, "it needs a factory of verticles, such as key -> new Device(key)");
+    SpawnMesh.Builder spec =
+        ActorSpec.of(name, OfferKind.SPREAD.type())
+            .restart(Restart.always().forever())
+            .builder(name);
+    spec.extent = Extent.of(OfferKind.KEYS, 1);
+    // The calls are ordered, so a supplier that blocks holds only one worker thread.
+    Context reader = Contexts.detached(vertx);
+    Scheduler scheduler = Scheduler.of(reader.owner());
+    KeySource source =
+        new KeySource(
+            name, keys, scheduler, read -> reader.executeBlocking(Executors.callable(read)));
+    return OfferedVerticle.perKey(
+        spec.build(),
+        new KeyedVerticles(source, verticle, scheduler),
+        Thread.currentThread().getContextClassLoader());
   }
 
   /**

@@ -142,9 +142,9 @@ public final class ApplicationNode implements Shareable {
     return inTurn(
         name,
         () -> {
-          String type = accepted.getOrDefault(name, spec).type();
-          if (!type.equals(spec.type())) {
-            throw nameConflict(name, type);
+          SpawnMesh holder = accepted.getOrDefault(name, spec);
+          if (!holder.offerType().equals(spec.offerType())) {
+            throw nameConflict(name, holder);
           }
           registrations.incrementAndGet();
           return Future.succeededFuture()
@@ -189,10 +189,11 @@ public final class ApplicationNode implements Shareable {
         });
   }
 
-  private static RuntimeException nameConflict(String name, String type) {
+  private static RuntimeException nameConflict(String name, SpawnMesh holder) {
     return ErrorCode.CONFLICT.because(
         "the name '%s' is taken by a %s mesh of this JVM: choose another name"
-            .formatted(name, UserText.of(OfferKind.of(type).orElseThrow())));
+            .formatted(
+                name, holder.isKeyed() ? "perKey" : UserText.of(holder.offerKind().orElseThrow())));
   }
 
   private Future<LocalSupervisor> supervisor(Settings settings) {

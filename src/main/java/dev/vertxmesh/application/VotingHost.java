@@ -249,7 +249,9 @@ final class VotingHost {
     return onContext(
         () -> {
           offers.add(offer);
-          return host.offer(offer.spec());
+          return offer.keys().isPresent()
+              ? host.offer(offer.spec(), offer.keys().get().source())
+              : host.offer(offer.spec());
         });
   }
 

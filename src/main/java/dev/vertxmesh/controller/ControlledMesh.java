@@ -303,6 +303,10 @@ final class ControlledMesh implements MeshLifecycle, PlanRunner.Listener {
             over -> Future.failedFuture(barrier.explain(reason, publisher.log().failures())));
   }
 
+  Future<?> beforeTakeover() {
+    return members.observer().beforeTakeover();
+  }
+
   /**
    * Adopts the state that the previous controller has saved, and stores it again, because a
    * majority may not have confirmed it.

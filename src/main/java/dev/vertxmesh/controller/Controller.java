@@ -292,8 +292,8 @@ final class Controller {
     SavedMesh.State state = before.saved().state();
     HostSurvey survey = new HostSurvey(scope, state.members().hosts());
     return MeshRegistration.takeOver(scope, before.mesh())
-        .compose(
-            entry -> begin(scope, entry, state, survey).restore(before.saved(), before.lineage()))
+        .compose(entry -> begin(scope, entry, state, survey).beforeTakeover())
+        .compose(prepared -> controlled.restore(before.saved(), before.lineage()))
         .compose(ours -> consumer.open().recover(this::onNotFound))
         .compose(open -> resume(before.mesh().node()));
   }

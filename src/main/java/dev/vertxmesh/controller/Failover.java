@@ -7,6 +7,7 @@ import dev.vertxmesh.protocol.Addresses;
 import dev.vertxmesh.protocol.ControllerMessages.MeshQuery;
 import dev.vertxmesh.protocol.ControllerMessages.SpawnMesh;
 import dev.vertxmesh.protocol.ErrorCode;
+import dev.vertxmesh.protocol.Offer;
 import dev.vertxmesh.registry.ControllerRecord;
 import dev.vertxmesh.registry.Membership.MembershipChange;
 import dev.vertxmesh.registry.Membership.Registration;
@@ -32,6 +33,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.Predicate;
 import java.util.stream.Stream;
 import java.util.zip.CRC32C;
 import org.slf4j.Logger;
@@ -53,6 +55,8 @@ final class Failover {
 
   /** How soon to look again while the choice of a successor may change with the age of a JVM. */
   private static final Duration WARM_UP_RETRY = Duration.ofSeconds(1);
+
+  private static final Duration OFFER_TIMEOUT = Duration.ofSeconds(1);
 
   private final ControllerHost node;
   private final MeshRegistry registry;
@@ -283,10 +287,46 @@ final class Failover {
               if (spec.isEmpty()) {
                 return removeUnlessStored(mesh);
               }
-              return isSuccessor(mesh) && !isWaitingFor(unsynced, spec.get())
-                  ? resume(mesh)
-                  : Future.succeededFuture();
+              return unfitFor(spec.get())
+                  .compose(
+                      unfit ->
+                          isSuccessor(mesh, unfit) && !isWaitingFor(unsynced, spec.get())
+                              ? resume(mesh)
+                              : Future.succeededFuture());
             });
+  }
+
+  /**
+   * The voters that do not offer a mesh with keys, unless none does. They may run release 0.6,
+   * which cannot control it.
+   */
+  private Future<Set<String>> unfitFor(SpawnMesh spec) {
+    if (!spec.isKeyed()) {
+      return Future.succeededFuture(Set.of());
+    }
+    Set<String> unfit = new HashSet<>();
+    List<Future<Offer>> offers =
+        node.quorum().voters().stream()
+            .map(
+                voter ->
+                    node.transport(0)
+                        .ask(
+                            Addresses.offers(voter),
+                            Action.GET_OFFER,
+                            new MeshQuery(spec.mesh()),
+                            Offer.class,
+                            OFFER_TIMEOUT)
+                        .andThen(
+                            offer -> {
+                              if (offer.succeeded()
+                                  && !offer.result().terms().type().equals(spec.offerType())) {
+                                unfit.add(voter);
+                              }
+                            }))
+            .toList();
+    return Future.join(offers)
+        .transform(
+            asked -> Future.succeededFuture(unfit.size() < offers.size() ? unfit : Set.of()));
   }
 
   private static Optional<SpawnMesh> specOf(MeshRecord mesh, Optional<ControllerRecord> stored) {
@@ -341,7 +381,7 @@ final class Failover {
     return waits;
   }
 
-  private boolean isSuccessor(MeshRecord mesh) {
+  private boolean isSuccessor(MeshRecord mesh, Set<String> unfit) {
     Quorum quorum = node.quorum();
     if (!quorum.holds()) {
       if (blocked.add(mesh.name())) {
@@ -354,8 +394,10 @@ final class Failover {
       return true;
     }
     List<String> candidates = application ? seniority.established() : quorum.voters();
+    Predicate<String> fit = voter -> !unfit.contains(voter);
     return !quorum.mayStillControl(mesh.node())
-        && successor(mesh.name(), candidates.stream())
+        && successor(mesh.name(), candidates.stream().filter(fit))
+            .or(() -> successor(mesh.name(), quorum.voters().stream().filter(fit)))
             .filter(registry.membership().localNode()::equals)
             .isPresent();
   }

@@ -1,5 +1,7 @@
 package dev.vertxmesh.host;
 
+import dev.vertxmesh.keys.KeySource;
+import dev.vertxmesh.keys.KeySources;
 import dev.vertxmesh.protocol.Action;
 import dev.vertxmesh.protocol.ActionConsumer.Ack;
 import dev.vertxmesh.protocol.Addresses;
@@ -94,6 +96,10 @@ public final class ApplicationHost {
 
   private final List<Registration> watches = new ArrayList<>();
   private Future<?> listing = Future.succeededFuture();
+
+  /** Created by the first offer of a mesh with keys. */
+  private volatile Optional<KeySources> keys = Optional.empty();
+
   private Duration listingDue;
   private long sequence;
   private boolean drained;
@@ -195,6 +201,17 @@ public final class ApplicationHost {
     return Future.succeededFuture();
   }
 
+  /** As {@link #offer(SpawnMesh)}, for a mesh with a verticle for each key of {@code source}. */
+  public Future<Void> offer(SpawnMesh spec, KeySource source) {
+    if (!leaving) {
+      if (keys.isEmpty()) {
+        keys = Optional.of(new KeySources(queries));
+      }
+      keys.get().add(spec.mesh(), source);
+    }
+    return offer(spec);
+  }
+
   /**
    * Finds the mesh that an offer would join, and fails if a mesh of another kind, or another
    * running application, has the name.
@@ -224,7 +241,10 @@ public final class ApplicationHost {
    * name.
    */
   public Optional<String> problem() {
-    return meshes.values().stream().flatMap(mesh -> mesh.conflict().stream()).findFirst();
+    return meshes.values().stream()
+        .flatMap(mesh -> mesh.conflict().stream())
+        .findFirst()
+        .or(() -> keys.isPresent() ? keys.get().problem() : Optional.empty());
   }
 
   private Optional<OfferedMesh> find(String name) {
@@ -258,7 +278,7 @@ public final class ApplicationHost {
   private Offer.Terms termsFor(String name) {
     Optional<OfferedMesh> mesh = find(name).filter(one -> !one.isWithdrawn());
     return new Offer.Terms(
-        mesh.map(one -> one.spec().type()).orElse(""),
+        mesh.map(one -> one.spec().offerType()).orElse(""),
         mesh.map(one -> one.spec().extent().ranks()).orElse(1),
         ports
             .fence()
@@ -335,7 +355,9 @@ public final class ApplicationHost {
         .eventually(mesh::freeName)
         .andThen(
             done -> {
-              meshes.remove(name, mesh);
+              if (meshes.remove(name, mesh) && keys.isPresent()) {
+                keys.get().remove(name);
+              }
               ports.quorum().onOffered(meshes.keySet());
             });
   }
@@ -394,6 +416,9 @@ public final class ApplicationHost {
     keeper.stop();
     watches.forEach(Registration::close);
     meshes.values().forEach(OfferedMesh::close);
+    if (keys.isPresent()) {
+      keys.get().close();
+    }
     return queries.close();
   }
 

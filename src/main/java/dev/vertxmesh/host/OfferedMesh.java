@@ -100,7 +100,7 @@ final class OfferedMesh {
 
   private static Optional<String> conflict(SpawnMesh spec, MeshRecord holder) {
     boolean named = holder.name().equals(spec.mesh()) || holder.serviceName().isPresent();
-    if (!named || holder.hasEnded() || holder.type().equals(spec.type())) {
+    if (!named || holder.hasEnded() || isSameKind(holder, spec)) {
       return Optional.empty();
     }
     String kind =
@@ -108,7 +108,7 @@ final class OfferedMesh {
             ? "service"
             : holder
                 .offerKind()
-                .map(other -> UserText.of(other) + " mesh")
+                .map(other -> (holder.isKeyed() ? "perKey" : UserText.of(other)) + " mesh")
                 .orElse("mesh of " + holder.kind().text());
     return Optional.of(
         "the name '%s' is taken by a %s: choose another name, or stop that first"
@@ -149,6 +149,10 @@ final class OfferedMesh {
     }
   }
 
+  private static boolean isSameKind(MeshRecord mesh, SpawnMesh spec) {
+    return mesh.type().equals(spec.type()) && mesh.isKeyed() == spec.isKeyed();
+  }
+
   SpawnMesh spec() {
     return spec;
   }
@@ -163,7 +167,7 @@ final class OfferedMesh {
 
   void onListed(MeshRecord listed) {
     noteRival(Optional.of(listed));
-    boolean runs = listed.isRunning() && listed.type().equals(spec.type()) && rival.isEmpty();
+    boolean runs = listed.isRunning() && isSameKind(listed, spec) && rival.isEmpty();
     hasRun |= runs;
     checkDue |= !runs || conflict.isPresent();
     if (!term.equals(Optional.of(listed.term())) || !listed.isRunning()) {
@@ -262,7 +266,7 @@ final class OfferedMesh {
               }
               // A new offer also takes the name of a stopped mesh of another kind.
               if (stored
-                  .filter(record -> hasRun || record.order().type().equals(spec.type()))
+                  .filter(record -> hasRun || record.order().offerType().equals(spec.offerType()))
                   .isEmpty()) {
                 // Even if this spawn loses a race, any stop is now later than the offer.
                 resuming = false;

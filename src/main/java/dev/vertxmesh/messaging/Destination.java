@@ -22,6 +22,11 @@ public interface Destination {
   /** The procs that were last known to run {@code ranks}, each with its ranks; "" for none. */
   Map<String, Ranks> agentsOf(Ranks ranks);
 
+  /** Whether {@link #agentsOf} knows any rank. If not, one search locates them all. */
+  default boolean listsRanks() {
+    return true;
+  }
+
   /**
    * Asks the controller where ranks run, following a failover for up to {@code timeout}. Completes
    * in a later turn of the caller's context.

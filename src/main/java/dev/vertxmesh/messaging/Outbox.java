@@ -92,12 +92,12 @@ public final class Outbox implements Shareable {
   }
 
   /** Whether Vert.x has closed its event bus, which it does after all verticles. Thread-safe. */
-  boolean isClosed() {
+  public boolean isClosed() {
     return closed;
   }
 
   /** Listens for results, and calls {@code onClose} if the event bus closes before {@code done}. */
-  void listen(Future<?> done, Runnable onClose) {
+  public void listen(Future<?> done, Runnable onClose) {
     closeListeners.add(onClose);
     done.onComplete(result -> closeListeners.remove(onClose));
     if (!listening) {

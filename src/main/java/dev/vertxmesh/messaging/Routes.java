@@ -66,7 +66,11 @@ final class Routes implements ProcLink.Listener, RankSearch.Listener {
       if (unplaced == null) {
         routeToProcs(part);
       } else {
-        suspend(Outcome.failed(FailureKind.RANK_DOWN, "no JVM runs it").at(unplaced), "", false);
+        Ranks sought =
+            mesh.listsRanks()
+                ? unplaced
+                : procs.values().stream().reduce(Ranks.range(0, mesh.size()), Ranks::minus);
+        suspend(Outcome.failed(FailureKind.RANK_DOWN, "no JVM runs it").at(sought), "", false);
         route(part);
       }
     }

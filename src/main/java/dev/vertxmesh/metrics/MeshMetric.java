@@ -47,6 +47,28 @@ record MeshMetric(
           "Check their procs and hosts (`mesh hosts`), and the network.",
           Label.MESH);
 
+  static final MeshMetric KEYS_FAILING =
+      gauge(
+          "vertx.mesh.keys.failing",
+          "How many keys of `perKey` have failed, and do not run again yet.",
+          "`mesh describe` and `states()` show the causes.",
+          Label.MESH);
+
+  static final MeshMetric KEY_FAILING =
+      gauge(
+          "vertx.mesh.key.failing",
+          "1 for each of up to 20 such keys; absent for any other key.",
+          "Correct the row of the key, or what its verticle connects to.",
+          Label.MESH,
+          Label.KEY);
+
+  static final MeshMetric KEYS_UNREADABLE =
+      gauge(
+          "vertx.mesh.keys.unreadable",
+          "1 while some JVM cannot read the keys of `perKey`, and otherwise 0.",
+          "The keys keep running, but changes may not be applied. The log of that JVM has the cause.",
+          Label.MESH);
+
   static final MeshMetric FAILURES =
       counter(
           "vertx.mesh.failures",
@@ -242,6 +264,7 @@ record MeshMetric(
     OUTCOME,
     HOST,
     CLUSTER,
+    KEY,
     RANK;
 
     String text() {

@@ -2,6 +2,7 @@ package dev.vertxmesh.metrics;
 
 import dev.vertxmesh.metrics.MeshMetric.Label;
 import dev.vertxmesh.model.Cause.DetectedBy;
+import dev.vertxmesh.model.LogText;
 import dev.vertxmesh.model.RunReport;
 import dev.vertxmesh.model.Status;
 import dev.vertxmesh.runtime.AgentMetrics;
@@ -63,7 +64,7 @@ final class NodeMeters implements AgentMetrics {
         mesh,
         (name, earlier) -> {
           if (earlier != null) {
-            earlier.group.removeAll();
+            earlier.removeMeters();
           }
           return new MeshMeters(registry, name, resident, closed -> meshes.remove(name, closed));
         });
@@ -141,6 +142,11 @@ final class NodeMeters implements AgentMetrics {
     private final AtomicInteger givenUp;
     private final AtomicInteger unreachable;
     private final AtomicInteger subscribers;
+
+    /** Present for a mesh with keys, from its first plan on. */
+    private volatile Optional<KeyMeters> keys = Optional.empty();
+
+    private volatile boolean removed;
 
     /** The age of the lease in seconds. It also grows while the controller hangs. */
     private final AtomicReference<DoubleSupplier> leaseAge = new AtomicReference<>(() -> 0);
@@ -235,9 +241,42 @@ final class NodeMeters implements AgentMetrics {
     }
 
     @Override
-    public void close() {
+    public void keys(int failing, List<String> named, boolean unreadable) {
+      if (!removed) {
+        keys =
+            keys.or(
+                () ->
+                    Optional.of(
+                        new KeyMeters(
+                            group.level(MeshMetric.KEYS_FAILING),
+                            group.multiGauge(MeshMetric.KEY_FAILING),
+                            group.level(MeshMetric.KEYS_UNREADABLE))));
+        keys.orElseThrow().set(failing, named, unreadable);
+      }
+    }
+
+    void removeMeters() {
+      removed = true;
+      keys.ifPresent(meters -> meters.set(0, List.of(), false));
       group.removeAll();
+    }
+
+    @Override
+    public void close() {
+      removeMeters();
       onClose.accept(this);
+    }
+  }
+
+  private record KeyMeters(AtomicInteger failing, MultiGauge named, AtomicInteger unreadable) {
+
+    void set(int count, List<String> keys, boolean isUnreadable) {
+      failing.set(count);
+      named.register(
+          keys.stream()
+              .<Row<?>>map(key -> Row.of(Tags.of(Label.KEY.text(), LogText.escape(key)), 1))
+              .toList());
+      unreadable.set(isUnreadable ? 1 : 0);
     }
   }
 

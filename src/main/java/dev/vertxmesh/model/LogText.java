@@ -1,11 +1,16 @@
 package dev.vertxmesh.model;
 
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
 /** Makes untrusted text safe to print on one log line. */
 public final class LogText {
 
   private static final String SHORT_ESCAPE_CHARACTERS = "\n\r\t";
   private static final String SHORT_ESCAPE_LETTERS = "nrt";
   private static final String UNICODE_ESCAPE = "\\u%04x";
+
+  private static final int LISTED_NAMES = 3;
 
   private LogText() {}
 
@@ -48,5 +53,11 @@ public final class LogText {
         || type == Character.LINE_SEPARATOR
         || type == Character.PARAGRAPH_SEPARATOR
         || type == Character.FORMAT;
+  }
+
+  /** Lists the first of {@code count} names on one line: "a, b, c and 7 more". */
+  public static String firstOf(Stream<String> names, int count) {
+    return names.limit(LISTED_NAMES).map(LogText::escape).collect(Collectors.joining(", "))
+        + (count > LISTED_NAMES ? " and " + (count - LISTED_NAMES) + " more" : "");
   }
 }

@@ -1,6 +1,9 @@
 package dev.vertxmesh.model;
 
 import java.time.Instant;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 
@@ -18,6 +21,7 @@ import java.util.Optional;
  * @param next what follows a failure or stop; empty for other events, and from a controller of the
  *     first release. A host reports {@link Next#MOVING} for procs that it stops on its own
  *     initiative
+ * @param keysByRank the keys that the ranks had at that time; see {@link #keys}
  */
 public record MeshEvent(
     String mesh,
@@ -28,7 +32,8 @@ public record MeshEvent(
     Cause cause,
     Instant time,
     long incarnation,
-    Optional<Next> next) {
+    Optional<Next> next,
+    Map<Integer, String> keysByRank) {
 
   /** What follows a failure or stop. */
   public enum Next {
@@ -89,6 +94,21 @@ public record MeshEvent(
 
   public MeshEvent {
     next = Objects.requireNonNullElse(next, Optional.empty());
+    keysByRank = keysByRank == null ? Map.of() : Map.copyOf(keysByRank);
+  }
+
+  /** Creates an event of a mesh without keys. */
+  public MeshEvent(
+      String mesh,
+      Ranks ranks,
+      Kind kind,
+      Subject subject,
+      Status status,
+      Cause cause,
+      Instant time,
+      long incarnation,
+      Optional<Next> next) {
+    this(mesh, ranks, kind, subject, status, cause, time, incarnation, next, Map.of());
   }
 
   /** Creates an event without incarnation and {@code next}. */
@@ -119,7 +139,8 @@ public record MeshEvent(
         event.cause,
         event.time,
         event.incarnation,
-        event.next);
+        event.next,
+        event.keysByRank);
   }
 
   /** Creates a {@link Kind#FAILED} or {@link Kind#STOPPED} event, according to {@code status}. */
@@ -135,24 +156,51 @@ public record MeshEvent(
 
   /** Returns a copy for other ranks. */
   public MeshEvent withRanks(Ranks others) {
-    return new MeshEvent(mesh, others, kind, subject, status, cause, time, incarnation, next);
+    return new MeshEvent(
+        mesh, others, kind, subject, status, cause, time, incarnation, next, keysByRank);
   }
 
   /** Returns a copy for the given incarnation. */
   public MeshEvent ofIncarnation(long number) {
-    return new MeshEvent(mesh, ranks, kind, subject, status, cause, time, number, next);
+    return new MeshEvent(mesh, ranks, kind, subject, status, cause, time, number, next, keysByRank);
   }
 
   /** Returns a copy with the given {@code next}. */
   public MeshEvent followedBy(Next following) {
     return new MeshEvent(
-        mesh, ranks, kind, subject, status, cause, time, incarnation, Optional.of(following));
+        mesh,
+        ranks,
+        kind,
+        subject,
+        status,
+        cause,
+        time,
+        incarnation,
+        Optional.of(following),
+        keysByRank);
   }
 
   /** Returns a copy without stack trace and output. */
   public MeshEvent brief() {
     return new MeshEvent(
-        mesh, ranks, kind, subject, status, cause.brief(), time, incarnation, next);
+        mesh, ranks, kind, subject, status, cause.brief(), time, incarnation, next, keysByRank);
+  }
+
+  /**
+   * The keys concerned, in the order of their ranks; empty unless the mesh has one for each rank.
+   */
+  public List<String> keys() {
+    return keysByRank.isEmpty() || !ranks.stream().allMatch(keysByRank::containsKey)
+        ? List.of()
+        : ranks.stream().mapToObj(keysByRank::get).toList();
+  }
+
+  /** Returns a copy with one key for each of its ranks, in their order, or with no keys. */
+  public MeshEvent withKeys(List<String> keys) {
+    Map<Integer, String> byRank = new HashMap<>();
+    ranks.stream().limit(keys.size()).forEach(rank -> byRank.put(rank, keys.get(byRank.size())));
+    return new MeshEvent(
+        mesh, ranks, kind, subject, status, cause, time, incarnation, next, byRank);
   }
 
   public boolean isMeshWide() {
@@ -228,6 +276,13 @@ public record MeshEvent(
   private String locationPrefix() {
     if (mesh.isEmpty()) {
       return "";
+    }
+    List<String> keys = keys();
+    if (!keys.isEmpty()) {
+      return mesh
+          + (keys.size() == 1 ? ", key " : ", keys ")
+          + LogText.firstOf(keys.stream(), keys.size())
+          + ": ";
     }
     String word = ranks.size() == 1 ? ", rank " : ", ranks ";
     return mesh + (isMeshWide() ? "" : word + ranks) + ": ";

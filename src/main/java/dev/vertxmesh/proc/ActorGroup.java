@@ -245,6 +245,12 @@ final class ActorGroup implements Recipients, SpawnedActors.Listener {
   }
 
   @Override
+  public Optional<String> keyId(int rank) {
+    Spawn spawn = spawnOf(rank).spawn();
+    return spawn.hasKeys() ? Optional.of(spawn.keys().entry(rank).id()) : Optional.empty();
+  }
+
+  @Override
   public Ranks inheriting() {
     return handover.ranks();
   }

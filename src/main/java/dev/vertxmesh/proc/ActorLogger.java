@@ -111,9 +111,13 @@ final class ActorLogger {
   }
 
   private void log(Spawn spawn, int rank, String outcome, Cause cause, Throwable thrown) {
+    Throwable shown =
+        spawn.hasKeys() && GuardedThrowables.isPrintable(thrown)
+            ? MaskedException.of(thrown, spawn.keys().entry(rank).secrets())
+            : thrown;
     Entry entry =
         new Entry(
-            offerKind(spawn).isPresent(), name(spawn, Ranks.of(rank)) + outcome, cause, thrown);
+            offerKind(spawn).isPresent(), name(spawn, Ranks.of(rank)) + outcome, cause, shown);
     if (admits(spawn.request().mesh(), entry)) {
       entry.write("");
     }
@@ -147,6 +151,9 @@ final class ActorLogger {
 
   /** The name by which the author knows these ranks. */
   static String name(Spawn spawn, Ranks ranks) {
+    if (spawn.hasKeys()) {
+      return spawn.name(ranks);
+    }
     String which = spawn.request().extent().ranks() == 1 ? "" : "[" + ranks + "]";
     return offerKind(spawn)
         .map(kind -> kind.offeredName(spawn.request().mesh()) + which)

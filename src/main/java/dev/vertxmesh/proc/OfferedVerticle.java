@@ -1,5 +1,6 @@
 package dev.vertxmesh.proc;
 
+import dev.vertxmesh.keys.KeyedVerticles;
 import dev.vertxmesh.proc.intercept.ActorType;
 import dev.vertxmesh.protocol.ControllerMessages.SpawnMesh;
 import dev.vertxmesh.protocol.ProcMessages.SpawnActors;
@@ -16,8 +17,26 @@ import java.util.function.Supplier;
  *
  * @param spec its mesh, as the controller knows it
  * @param config stays in this JVM, like the supplier
+ * @param keys present if there is a verticle for each key
  */
-public record OfferedVerticle(SpawnMesh spec, JsonObject config, ActorType type) {
+public record OfferedVerticle(
+    SpawnMesh spec, JsonObject config, ActorType type, Optional<KeyedVerticles> keys) {
+
+  public OfferedVerticle(SpawnMesh spec, JsonObject config, ActorType type) {
+    this(spec, config, type, Optional.empty());
+  }
+
+  /** Offers a verticle for each key. */
+  public static OfferedVerticle perKey(SpawnMesh spec, KeyedVerticles keys, ClassLoader loader) {
+    ActorType unbound =
+        new ActorType(
+            spec.mesh(),
+            loader,
+            () -> {
+              throw new IllegalStateException("the verticle has no key");
+            });
+    return new OfferedVerticle(spec, new JsonObject(), unbound, Optional.of(keys));
+  }
 
   /** Offers the verticles of {@code supplier}, with the application's context class loader. */
   public OfferedVerticle(
@@ -36,7 +55,7 @@ public record OfferedVerticle(SpawnMesh spec, JsonObject config, ActorType type)
 
   /** Returns a copy whose verticles use the worker pool of {@code options}. */
   public OfferedVerticle with(DeploymentOptions options) {
-    return new OfferedVerticle(spec, config, type.with(options));
+    return new OfferedVerticle(spec, config, type.with(options), keys);
   }
 
   /** Applies the options of this JVM, whose version may differ from that of the controller's. */
@@ -50,7 +69,7 @@ public record OfferedVerticle(SpawnMesh spec, JsonObject config, ActorType type)
         request.ranks(),
         request.incarnation(),
         request.type(),
-        config,
+        keys.isPresent() ? request.config() : config,
         spec.threading(),
         spec.onEscape(),
         spec.isolate(),
@@ -62,7 +81,7 @@ public record OfferedVerticle(SpawnMesh spec, JsonObject config, ActorType type)
         request.tenure());
   }
 
-  ActorType type(Optional<Tenure> tenure) {
-    return type.inTenure(tenure);
+  ActorType typeFor(SpawnActors request, Optional<Tenure> tenure) {
+    return (keys.isPresent() ? type.withKeys(keys.get().bind(request)) : type).inTenure(tenure);
   }
 }

@@ -43,7 +43,9 @@ public final class OfferedVerticles {
               .formatted(request.type()));
     }
     OfferedVerticle offer = offers.get(request.mesh());
-    if (offer == null || !offer.spec().type().equals(request.type())) {
+    if (offer == null
+        || !offer.spec().type().equals(request.type())
+        || offer.spec().isKeyed() != OfferKind.isKeyed(request.type(), request.extent())) {
       throw ErrorCode.UNAVAILABLE.because("this JVM does not offer '" + request.mesh() + "'");
     }
     return offer;
@@ -60,6 +62,6 @@ public final class OfferedVerticles {
       throw ErrorCode.UNAVAILABLE.because(
           "this JVM has lost quorum since the start of '" + request.mesh() + "' was decided");
     }
-    return require(request).type(tenure);
+    return require(request).typeFor(request, tenure);
   }
 }

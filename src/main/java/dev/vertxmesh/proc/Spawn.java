@@ -1,5 +1,6 @@
 package dev.vertxmesh.proc;
 
+import dev.vertxmesh.keys.KeyedVerticles;
 import dev.vertxmesh.model.MeshEvent.Subject;
 import dev.vertxmesh.model.Ranks;
 import dev.vertxmesh.proc.intercept.ActorType;
@@ -8,6 +9,7 @@ import dev.vertxmesh.protocol.ActorAddress;
 import dev.vertxmesh.protocol.ActorAddress.ActorAddresses;
 import dev.vertxmesh.protocol.ProcMessages.SpawnActors;
 import dev.vertxmesh.protocol.service.ServiceDefinition;
+import io.vertx.core.Deployable;
 import io.vertx.core.DeploymentOptions;
 import io.vertx.core.ThreadingModel;
 import io.vertx.core.json.JsonObject;
@@ -28,6 +30,18 @@ record Spawn(SpawnActors request, ActorType type, ActorAddresses addresses) {
 
   Optional<ServiceDefinition> service() {
     return type.service();
+  }
+
+  boolean hasKeys() {
+    return type.keys().isPresent();
+  }
+
+  KeyedVerticles.Bound keys() {
+    return type.keys().orElseThrow();
+  }
+
+  Deployable create(int rank) throws Exception {
+    return hasKeys() ? keys().create(rank) : type.create();
   }
 
   boolean startsFirst() {
@@ -65,6 +79,12 @@ record Spawn(SpawnActors request, ActorType type, ActorAddresses addresses) {
     if (service().isPresent()) {
       return service().get().config().copy();
     }
+    if (hasKeys()) {
+      JsonObject value = keys().entry(rank).config();
+      return value.containsKey(ActorAddress.CONFIG_KEY)
+          ? value
+          : value.put(ActorAddress.CONFIG_KEY, addresses.address(rank));
+    }
     return new JsonObject(new LinkedHashMap<>(request.config().getMap()))
         .put(ActorAddress.CONFIG_KEY, addresses.address(rank));
   }
@@ -74,6 +94,9 @@ record Spawn(SpawnActors request, ActorType type, ActorAddresses addresses) {
   }
 
   String name(Ranks ranks) {
+    if (hasKeys()) {
+      return request.mesh() + "[" + keys().describe(ranks) + "]";
+    }
     if (ranks.size() == 1) {
       return request.mesh() + "[" + ranks + "] " + request.extent().place(ranks.first());
     }

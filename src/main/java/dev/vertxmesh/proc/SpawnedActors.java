@@ -38,6 +38,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.concurrent.CancellationException;
 import org.slf4j.Logger;
 
 /**
@@ -235,7 +236,8 @@ final class SpawnedActors implements SupervisedActor.Supervisor {
   /** Completes when all ranks run; fails with the cause if one terminates before that. */
   Future<Void> deploy() {
     rooms.onStarting(spawn.request());
-    Batch.run(agent, ranks(), this::deploy, this::onDeployed);
+    Batch.run(
+        agent, ranks(), spawn.hasKeys() ? this::deployInTurn : this::deploy, this::onDeployed);
     return allRunning.future();
   }
 
@@ -259,6 +261,17 @@ final class SpawnedActors implements SupervisedActor.Supervisor {
     return agent
         .vertx()
         .deployVerticle(new SupervisedActor(agent, spawn, rank, this), spawn.options(rank));
+  }
+
+  /** Deploys the verticle of a key in its turn, unless it is stopped before that. */
+  private Future<String> deployInTurn(int rank) {
+    return spawn
+        .keys()
+        .inTurn(
+            () ->
+                states.status(rank) == Status.INITIALIZING
+                    ? deploy(rank)
+                    : Future.failedFuture(new CancellationException()));
   }
 
   private void onDeployed(List<Batch.Outcome<String>> outcomes) {
@@ -294,14 +307,16 @@ final class SpawnedActors implements SupervisedActor.Supervisor {
 
   private void onFailedStart(int rank, Throwable failure) {
     gates.onUndeployed(Ranks.of(rank));
-    if (states.status(rank) == Status.STOPPING && closesGates(stopRequests[rank - first].cause)) {
+    if (states.status(rank) == Status.STOPPING
+        && (failure instanceof CancellationException
+            || closesGates(stopRequests[rank - first].cause))) {
       // The stop has interrupted the start, so it is the real cause.
       markTerminated(Ranks.of(rank), stopRequests[rank - first].stopped());
     } else if (startedAhead || isClosing()) {
       // The whole deployment is being undeployed, and its caller gets the failure.
       markTerminated(Ranks.of(rank), stopped(Ranks.of(rank), Stop.requested("it is undeployed")));
     } else {
-      fail(rank, thrown(DetectedBy.START, failure), failure);
+      fail(rank, thrown(rank, DetectedBy.START, failure), failure);
     }
   }
 
@@ -309,7 +324,7 @@ final class SpawnedActors implements SupervisedActor.Supervisor {
     if (failure == null) {
       onRunning(Ranks.of(rank));
     } else if (states.status(rank) == Status.INITIALIZING || startedAhead) {
-      fail(rank, thrown(DetectedBy.START, failure), failure);
+      fail(rank, thrown(rank, DetectedBy.START, failure), failure);
     }
   }
 
@@ -362,7 +377,7 @@ final class SpawnedActors implements SupervisedActor.Supervisor {
   public void onEscape(int rank, Throwable failure) {
     // Answering the unit ends its span.
     Cause cause =
-        thrown(DetectedBy.ESCAPE, failure)
+        thrown(rank, DetectedBy.ESCAPE, failure)
             .in(Traces.current())
             .byInput(Units.isProbablyInput(failure));
     boolean broken = !Isolation.confine(escapeAction(), failure);
@@ -391,18 +406,19 @@ final class SpawnedActors implements SupervisedActor.Supervisor {
   private void onListenFailure(int rank, Throwable failure) {
     LOG.warn(
         "{}: listen() failed: {}", ActorLogger.name(spawn, Ranks.of(rank)), failure.toString());
-    onAgent(() -> escapes.add(rank, thrown(DetectedBy.ESCAPE, failure)));
+    onAgent(() -> escapes.add(rank, thrown(rank, DetectedBy.ESCAPE, failure)));
   }
 
   void onReportedFailure(int rank, Throwable failure, boolean byInput) {
     if (startedAhead && shared().failStart(rank, address(rank), failure)) {
       return;
     }
-    fail(rank, thrown(DetectedBy.SELF, failure).byInput(byInput), failure);
+    fail(rank, thrown(rank, DetectedBy.SELF, failure).byInput(byInput), failure);
   }
 
-  private Cause thrown(DetectedBy learned, Throwable failure) {
-    return Cause.thrown(learned, failure).masked(secrets);
+  private Cause thrown(int rank, DetectedBy learned, Throwable failure) {
+    return Cause.thrown(learned, failure)
+        .masked(spawn.hasKeys() ? spawn.keys().entry(rank).secrets() : secrets);
   }
 
   /** Reports errors that make the JVM unreliable, whether or not they fail the actor. */
@@ -677,7 +693,7 @@ final class SpawnedActors implements SupervisedActor.Supervisor {
   }
 
   private void failStop(int rank, Throwable failure) {
-    Cause cause = thrown(DetectedBy.REQUEST, failure);
+    Cause cause = thrown(rank, DetectedBy.REQUEST, failure);
     fail(rank, cause.says("its stop failed: " + cause.message()), failure);
   }
 

@@ -149,7 +149,7 @@ final class SupervisedActor implements Deployable, Caller {
   private void adopt(Context verticleContext) {
     SupervisedVertx.adopt(verticleContext, this);
     // Their config must stay unmodified, so the address is stored in the context instead.
-    if (isService() || staysAvailable()) {
+    if (isService() || staysAvailable() || spawn.hasKeys()) {
       verticleContext.put(ActorAddress.CONTEXT_KEY, address());
     }
   }
@@ -181,7 +181,7 @@ final class SupervisedActor implements Deployable, Caller {
         .ifPresent(service -> Deployments.setInstanceCount(context, service.instances()));
     supervisor.onStart(rank, context);
     meters().ifPresent(meters -> meters.actorStarting(address()));
-    verticle = spawn.type().create();
+    verticle = spawn.create(rank);
     Future<?> started = agent.forActors().start(verticle, context);
     if (started == null) {
       return returnedNull("start");

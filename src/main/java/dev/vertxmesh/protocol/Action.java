@@ -30,6 +30,7 @@ public enum Action {
   BEFORE_UPDATE,
   // to the JVMs of applications
   GET_OFFER,
+  READ_KEYS,
   GET_JOB,
   TRIGGER_JOB,
   PAUSE_JOB,
@@ -86,6 +87,12 @@ public enum Action {
   FIND_SUCCESSORS,
   REPORT_INCIDENT,
   OFFER,
+  GET_KEYS,
+  FIND_KEYS,
+  ASK_KEY,
+  RESTART_KEY,
+  REFRESH_KEYS,
+  RESUME_KEYS,
   // to spawn services
   SPAWN_MESH,
   TAKE_OVER,
@@ -135,6 +142,9 @@ public enum Action {
 
     /** How long an ask waits for its answers, in milliseconds. */
     public static final String TIMEOUT_MS = "timeout-ms";
+
+    /** The id of the key that a cast or an ask is for, in a mesh with a verticle for each key. */
+    public static final String KEY = "mesh-key";
 
     private Headers() {}
   }

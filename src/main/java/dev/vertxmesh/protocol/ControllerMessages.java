@@ -635,6 +635,16 @@ public final class ControllerMessages {
       return OfferKind.of(type);
     }
 
+    /** Whether the mesh has a verticle for each key. */
+    public boolean isKeyed() {
+      return OfferKind.isKeyed(type, extent);
+    }
+
+    /** The type in an offer, which tells {@code perKey} from {@code spread}. */
+    public String offerType() {
+      return isKeyed() ? type + ":" + OfferKind.KEYS : type;
+    }
+
     /** The name of the service, if this is the stored record of one. */
     public Optional<String> serviceName() {
       return service

@@ -45,6 +45,7 @@ import java.time.Duration;
 import java.time.Instant;
 import java.time.format.DateTimeParseException;
 import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.function.Function;
 import java.util.function.Supplier;
@@ -133,7 +134,8 @@ final class JsonModule {
       Cause cause,
       Instant occurredAt,
       Long incarnation,
-      MeshEvent.Next next) {
+      MeshEvent.Next next,
+      List<String> keys) {
 
     static EventJson of(MeshEvent event) {
       if (!event.mesh().isEmpty()) {
@@ -148,7 +150,8 @@ final class JsonModule {
             null,
             null,
             event.incarnation() == 0 ? null : event.incarnation(),
-            event.next().orElse(null));
+            event.next().orElse(null),
+            event.keys().isEmpty() ? null : event.keys());
       }
       MeshEvent.Kind kind = event.kind();
       return new EventJson(
@@ -162,7 +165,8 @@ final class JsonModule {
           event.cause(),
           event.time(),
           null,
-          event.next().orElse(null));
+          event.next().orElse(null),
+          null);
     }
 
     MeshEvent toEvent() {
@@ -172,7 +176,8 @@ final class JsonModule {
                     Checks.require("mesh", mesh),
                     Checks.require("ranks", ranks),
                     Checks.require("event", event))
-                .ofIncarnation(Checks.orElse(incarnation, 0L));
+                .ofIncarnation(Checks.orElse(incarnation, 0L))
+                .withKeys(Checks.orElse(keys, List.of()));
         return next == null ? ofRanks : ofRanks.followedBy(next);
       }
       MeshEvent reported =

@@ -1,5 +1,6 @@
 package dev.vertxmesh.protocol;
 
+import dev.vertxmesh.model.Extent;
 import dev.vertxmesh.model.NameRules;
 import java.util.Arrays;
 import java.util.Optional;
@@ -19,7 +20,13 @@ public enum OfferKind {
   /** The maximum size of an offered mesh. Each rank is placed, listed and stored individually. */
   public static final int MAX_RANKS = 4_096;
 
-  /** The only dimension of an offered mesh. */
+  /**
+   * The dimension of a spread mesh with a verticle for each key. Such a mesh has no type of its
+   * own, because the voters of release 0.6 would refuse to store it.
+   */
+  public static final String KEYS = "keys";
+
+  /** The only dimension of any other offered mesh. */
   public static final String DIMENSION = "ranks";
 
   /** How the id of the proc that runs a JVM's supervised verticles begins. */
@@ -36,6 +43,11 @@ public enum OfferKind {
   /** The kind of a mesh with this actor type; empty for a class or a service. */
   public static Optional<OfferKind> of(String type) {
     return Arrays.stream(values()).filter(kind -> kind.type.equals(type)).findAny();
+  }
+
+  /** Whether a mesh of this type and extent has a verticle for each key. */
+  public static boolean isKeyed(String type, Extent extent) {
+    return type.equals(SPREAD.type) && extent.labels().contains(KEYS);
   }
 
   public String type() {

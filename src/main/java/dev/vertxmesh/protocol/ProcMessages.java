@@ -517,6 +517,15 @@ public final class ProcMessages {
 
     /** The same request, valid only in the given tenure of its receiver. */
     public SpawnActors inTenure(long number) {
+      return with(config, Optional.of(number));
+    }
+
+    /** The same request with another configuration. */
+    public SpawnActors withConfig(JsonObject other) {
+      return with(other, tenure);
+    }
+
+    private SpawnActors with(JsonObject nextConfig, Optional<Long> nextTenure) {
       return new SpawnActors(
           mesh,
           epoch,
@@ -526,7 +535,7 @@ public final class ProcMessages {
           ranks,
           incarnation,
           type,
-          config,
+          nextConfig,
           threading,
           onEscape,
           isolate,
@@ -535,7 +544,7 @@ public final class ProcMessages {
           stopDeadline,
           maxWorkerExecuteTime,
           singleton,
-          Optional.of(number));
+          nextTenure);
     }
 
     /**

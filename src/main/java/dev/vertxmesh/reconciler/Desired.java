@@ -1,6 +1,7 @@
 package dev.vertxmesh.reconciler;
 
 import dev.vertxmesh.model.Extent;
+import dev.vertxmesh.model.KeyTable;
 import dev.vertxmesh.model.Ranks;
 import dev.vertxmesh.reconciler.Deployment.Stage;
 import java.util.ArrayList;
@@ -17,6 +18,7 @@ import java.util.stream.Stream;
  * @param generation rises with each request
  * @param terminating whether the whole mesh is being stopped
  * @param deployments the latest deployments of a service, oldest first; only the last may be open
+ * @param keys present if the mesh has a verticle for each key
  */
 public record Desired(
     long generation,
@@ -25,7 +27,11 @@ public record Desired(
     List<StopRequest> stops,
     List<RestartRequest> restarts,
     boolean terminating,
-    List<Deployment> deployments) {
+    List<Deployment> deployments,
+    Optional<KeyTable> keys) {
+
+  /** The reason with which the verticle of a removed key stops. */
+  public static final String KEY_REMOVED = "its key was removed";
 
   /**
    * How many deployments are kept, because a sender may ask for the outcome of its deployment after
@@ -43,6 +49,18 @@ public record Desired(
     stops = List.copyOf(stops);
     restarts = List.copyOf(restarts);
     deployments = deployments == null ? List.of() : List.copyOf(deployments);
+  }
+
+  /** Creates the state of a mesh without keys. */
+  public Desired(
+      long generation,
+      Shape shape,
+      Rollout rollout,
+      List<StopRequest> stops,
+      List<RestartRequest> restarts,
+      boolean terminating,
+      List<Deployment> deployments) {
+    this(generation, shape, rollout, stops, restarts, terminating, deployments, Optional.empty());
   }
 
   /** The desired state of a new service. */
@@ -70,6 +88,16 @@ public record Desired(
   /** The deployment that waits for its before-update. No other may begin meanwhile. */
   public Optional<Deployment> awaitingBeforeUpdate() {
     return openDeployment().filter(open -> open.stage() == Stage.BEFORE_UPDATE);
+  }
+
+  /** The ranks of the shape, without those that have no key. */
+  public Ranks wanted() {
+    return keys.map(KeyTable::occupied).orElseGet(shape::ranks);
+  }
+
+  /** The ranks of the shape that have no key. */
+  public Ranks vacant() {
+    return shape.ranks().minus(wanted());
   }
 
   public Ranks stopped() {
@@ -113,19 +141,29 @@ public record Desired(
   public Desired terminate(Stop stop, boolean byOwner) {
     Desired stopped = stop(new StopRequest(shape.ranks(), stop, byOwner));
     return new Desired(
-        stopped.generation, shape, rollout, stopped.stops, List.of(), true, deployments);
+        stopped.generation, shape, rollout, stopped.stops, List.of(), true, deployments, keys);
   }
 
   /** Records that the mesh has terminated. That is no request, so the generation stays. */
   public Desired terminated(Stop stop) {
     return new Desired(
-        generation, shape, rollout, terminate(stop, true).stops, List.of(), true, deployments);
+        generation,
+        shape,
+        rollout,
+        terminate(stop, true).stops,
+        List.of(),
+        true,
+        deployments,
+        keys);
   }
 
   public Desired restart(RestartRequest request) {
     UnaryOperator<Ranks> others = ranks -> ranks.minus(request.ranks());
     List<RestartRequest> all = new ArrayList<>(restarts(others));
-    all.add(request);
+    Ranks ranks = request.ranks().minus(vacant());
+    if (!ranks.isEmpty()) {
+      all.add(new RestartRequest(ranks, request.upTo(), request.reason(), request.stopDeadline()));
+    }
     return requesting(shape, stops(others), all);
   }
 
@@ -138,12 +176,44 @@ public record Desired(
     return requesting(next, stops(kept), restarts(kept));
   }
 
+  /**
+   * Changes the keys, and drops the requests for removed ones. The shape grows with the table. A
+   * stop of the whole mesh also covers the new keys.
+   */
+  public Desired withKeys(KeyTable table) {
+    int size = Math.max(1, table.size());
+    Shape grown =
+        new Shape(
+            shape.extent().resized(shape.dimension(), size),
+            size,
+            1,
+            List.of(),
+            false,
+            shape.dimension());
+    Ranks staying = wanted().intersect(table.occupied());
+    List<StopRequest> stop =
+        isStopped()
+            ? List.of(new StopRequest(grown.ranks(), stops.get(0).stop(), stops.get(0).byOwner()))
+            : stops(staying::intersect);
+    return new Desired(
+        generation + 1,
+        grown,
+        rollout,
+        stop,
+        restarts(staying::intersect),
+        terminating,
+        deployments,
+        Optional.of(table));
+  }
+
   private Desired requesting(Shape next, List<StopRequest> stop, List<RestartRequest> restart) {
-    return new Desired(generation + 1, next, rollout, stop, restart, terminating, deployments);
+    return new Desired(
+        generation + 1, next, rollout, stop, restart, terminating, deployments, keys);
   }
 
   public Desired roll(Rollout next) {
-    return new Desired(generation + 1, shape, next, stops, restarts, terminating, deployments);
+    return new Desired(
+        generation + 1, shape, next, stops, restarts, terminating, deployments, keys);
   }
 
   /**
@@ -220,11 +290,11 @@ public record Desired(
   }
 
   private Desired with(List<Deployment> all) {
-    return new Desired(generation, shape, rollout, stops, restarts, terminating, all);
+    return new Desired(generation, shape, rollout, stops, restarts, terminating, all, keys);
   }
 
   Desired with(Rollout next) {
-    return new Desired(generation, shape, next, stops, restarts, terminating, deployments);
+    return new Desired(generation, shape, next, stops, restarts, terminating, deployments, keys);
   }
 
   Desired withoutRestarts(Ranks ranks) {
@@ -232,7 +302,7 @@ public record Desired(
       return this;
     }
     List<RestartRequest> left = restarts(others -> others.minus(ranks));
-    return new Desired(generation, shape, rollout, stops, left, terminating, deployments);
+    return new Desired(generation, shape, rollout, stops, left, terminating, deployments, keys);
   }
 
   private List<StopRequest> stops(UnaryOperator<Ranks> change) {

@@ -76,6 +76,10 @@ final class Draft {
     return policy.kind() == Policy.Kind.ACTORS;
   }
 
+  boolean hasKeys() {
+    return desired.keys().isPresent();
+  }
+
   /** Chooses the wording for a mesh or for a service. */
   String wording(String ofMesh, String ofService) {
     return policy.vocabulary().choose(ofMesh, ofService);

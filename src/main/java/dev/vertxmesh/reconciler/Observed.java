@@ -117,11 +117,24 @@ public record Observed(
    * @param requirements what a host needs to run each version, by version number; a version that
    *     runs on every host has no entry
    * @param turn whether a directly placed rank may now leave a JVM that other meshes crowd
+   * @param lacking the ranks whose keys a JVM has not read, by its node
+   * @param rebalancing false while uneven shares are only the result of removed keys
    */
   public record Hosts(
-      List<Host> all, boolean fresh, Map<Integer, Requirement> requirements, boolean turn) {
+      List<Host> all,
+      boolean fresh,
+      Map<Integer, Requirement> requirements,
+      boolean turn,
+      Map<String, Ranks> lacking,
+      boolean rebalancing) {
 
     public static final Hosts UNKNOWN = new Hosts(List.of(), false);
+
+    /** Hosts for a mesh without keys. */
+    public Hosts(
+        List<Host> all, boolean fresh, Map<Integer, Requirement> requirements, boolean turn) {
+      this(all, fresh, requirements, turn, Map.of(), true);
+    }
 
     /** Hosts for procs. */
     public Hosts(List<Host> all, boolean fresh, Map<Integer, Requirement> requirements) {

@@ -33,10 +33,17 @@ final class Probation {
     boolean repeated =
         hasFailedLately(failed)
             || (failed.is(Reason.FAILURE) && failed.history().consecutive() > 0);
-    if (repeated && !cause.isByInput() && !isProven(jvm)) {
+    // Keys differ, so only one that ran well in another JVM is evidence against this one.
+    boolean evidence = draft.hasKeys() ? !repeated && hasJustArrived(failed) : repeated;
+    if (evidence && !cause.isByInput() && !isProven(jvm)) {
       draft.exclusions.removeIf(earlier -> earlier.node().equals(jvm.node()));
       draft.exclude(jvm, cause.message(), AVOIDANCE, false);
     }
+  }
+
+  private boolean hasJustArrived(Slot slot) {
+    return slot.isMoving()
+        || (slot.change().isEmpty() && slot.notBefore() > 0 && draft.now < slot.notBefore() + SOON);
   }
 
   /** Whether the JVM was blamed, and has not proved itself since. */
@@ -65,11 +72,12 @@ final class Probation {
    */
   boolean waivesBackoff(Slot failed, Member jvm) {
     return draft.policy.restart().scope() == Restart.Scope.ONE
+        && (!draft.hasKeys() || isAvoided(failed.current().member()))
         && !failed.current().member().isSameAgent(jvm)
         && !isAvoided(jvm);
   }
 
-  private boolean isProven(Member jvm) {
+  boolean isProven(Member jvm) {
     return !ranksOn(jvm, this::isProof).isEmpty();
   }
 

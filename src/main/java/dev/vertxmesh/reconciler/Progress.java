@@ -25,6 +25,9 @@ final class Progress {
    */
   private static final long HOST_EXCLUSION_MILLIS = Duration.ofMinutes(10).toMillis();
 
+  /** How long a key that runs waits for the others of its batch, one of which may hang. */
+  private static final long KEY_BATCH_MILLIS = 2_000;
+
   private final Draft draft;
 
   /**
@@ -60,7 +63,10 @@ final class Progress {
             isUp(slot)
                 && !waitsForActors(slot)
                 && (slot.change().orElseThrow().reason().adds()
-                    || !starting.contains(slot.candidate().orElseThrow().incarnation())),
+                    || !starting.contains(slot.candidate().orElseThrow().incarnation())
+                    || (draft.hasKeys()
+                        && draft.isDue(
+                            slot.change().orElseThrow().stageSince() + KEY_BATCH_MILLIS))),
         (ranks, slot) -> isHeld(ranks, slot) ? slot : activate(ranks, slot));
     Ranks migrating = draft.ranks(slot -> slot.is(Stage.MIGRATING) || slot.is(Stage.REVERTING));
     draft.await(

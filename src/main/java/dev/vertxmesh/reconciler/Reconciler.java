@@ -81,11 +81,14 @@ public final class Reconciler {
     if (shape.extent().ranks() > draft.extent.ranks()) {
       draft.resize(shape.extent());
     }
-    if (shape.size() < draft.announced.size()) {
+    if (draft.hasKeys()) {
+      // Senders find a rank by its key, whatever the size.
+      draft.announced = shape;
+    } else if (shape.size() < draft.announced.size()) {
       announce(shape);
     }
     draft.update(
-        shape.ranks(),
+        draft.desired.wanted(),
         slot -> slot.outcome() == Outcome.REMOVED,
         (ranks, slot) -> starts.add(slot));
   }
@@ -102,11 +105,13 @@ public final class Reconciler {
   private void stopUnwanted() {
     Stop surplus =
         Stop.graceful(
-            draft.wording("the mesh", "the service") + " was scaled down",
+            draft.hasKeys()
+                ? Desired.KEY_REMOVED
+                : draft.wording("the mesh", "the service") + " was scaled down",
             draft.policy.stopDeadline());
-    stop(draft.all().minus(draft.desired.shape().ranks()), surplus, Outcome.REMOVED);
+    stop(draft.all().minus(draft.desired.wanted()), surplus, Outcome.REMOVED);
     for (StopRequest request : draft.desired.stops()) {
-      stop(request.ranks(), request.stop(), Outcome.STOPPED);
+      stop(request.ranks().minus(draft.desired.vacant()), request.stop(), Outcome.STOPPED);
     }
   }
 
@@ -131,8 +136,8 @@ public final class Reconciler {
       Predicate<Slot> idle =
           slot ->
               slot.current().incarnation() <= request.upTo()
-                  && slot.isIdle()
-                  && (slot.change().isEmpty() || slot.is(Reason.FAILURE));
+                  && ((slot.isIdle() && (slot.change().isEmpty() || slot.is(Reason.FAILURE)))
+                      || isStartingKey(slot));
       Ranks due = withinBudget(request.ranks().intersect(draft.ranks(idle)), restartBudget());
       begin(
           due,
@@ -140,6 +145,11 @@ public final class Reconciler {
           draft.wording("on request: ", "") + request.reason(),
           request.stopDeadline());
     }
+  }
+
+  /** The start of a key is interrupted, because it may hang on the value that was corrected. */
+  private boolean isStartingKey(Slot slot) {
+    return draft.hasKeys() && slot.current().isStarting();
   }
 
   /** Begins a change in which each of the ranks keeps its version. */
@@ -368,7 +378,9 @@ public final class Reconciler {
 
   /** Moves one proc or one batch of actors at a time, and only while nothing else happens. */
   private void rebalance() {
-    if (draft.policy.direct() && draft.policy.rebalances()) {
+    if (draft.policy.direct()
+        && draft.policy.rebalances()
+        && draft.observed.hosts().rebalancing()) {
       begin(spreader.misplaced(), Reason.REBALANCE, "rebalancing", 0);
     } else if (draft.hasProcs()
         && draft.policy.rebalances()

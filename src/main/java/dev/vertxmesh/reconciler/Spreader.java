@@ -6,6 +6,7 @@ import dev.vertxmesh.reconciler.Change.Reason;
 import dev.vertxmesh.reconciler.Observed.Drain;
 import dev.vertxmesh.reconciler.Observed.Host;
 import dev.vertxmesh.reconciler.Plan.Obstacle;
+import java.util.ArrayList;
 import java.util.Collections;
 import java.util.Comparator;
 import java.util.HashMap;
@@ -48,11 +49,13 @@ final class Spreader {
 
   private final Draft draft;
   private final Probation probation;
+  private final KeyPlacement keys;
   private final Map<Member, Ranks> destinations = new LinkedHashMap<>();
 
   Spreader(Draft draft) {
     this.draft = draft;
     this.probation = new Probation(draft);
+    this.keys = new KeyPlacement(draft, probation);
   }
 
   /** The ranks that a JVM keeps, and how many it is about to gain or lose. */
@@ -98,13 +101,34 @@ final class Spreader {
    * destination. A rank restarts in place if it can.
    */
   List<Ranks> divide(Ranks due) {
+    Ranks particular =
+        draft.hasKeys() ? due.intersect(keys.particular(candidates(false))) : Ranks.none();
+    List<Ranks> groups = new ArrayList<>(divideEvenly(due.minus(particular)));
+    if (!particular.isEmpty()) {
+      List<Host> others =
+          accepting().stream()
+              .filter(host -> isPastRefusals(host, refusal -> refusal.since() + RETRY_INTERVAL))
+              .toList();
+      Map<Member, Ranks> placed = keys.place(particular, candidates(false), others);
+      placed.forEach((jvm, ranks) -> destinations.merge(jvm, ranks, Ranks::union));
+      groups.addAll(placed.values());
+      groups.add(placed.values().stream().reduce(particular, Ranks::minus));
+    }
+    return groups;
+  }
+
+  private List<Ranks> divideEvenly(Ranks due) {
     List<Share> shares = shares(candidates(false));
     Ranks left = shares.stream().map(share -> share.kept).reduce(due, Ranks::minus);
     if (shares.isEmpty()) {
       return List.of(due);
     }
     shares.forEach(share -> destinations.put(share.host.member(), due.intersect(share.kept)));
-    Ranks handedOver = left.intersect(draft.ranks(slot -> slot.is(Reason.MIGRATE)));
+    // New keys are spread evenly at once, because an edit is followed by no rebalancing.
+    Ranks handedOver =
+        left.intersect(
+            draft.ranks(
+                slot -> slot.is(Reason.MIGRATE) || (draft.hasKeys() && slot.is(Reason.SCALE))));
     distribute(left.minus(handedOver), established(shares));
     distribute(handedOver, shares);
     return List.copyOf(destinations.values());
@@ -145,10 +169,15 @@ final class Spreader {
     Optional<Member> found =
         planned ? candidates(true).stream().map(Host::member).findFirst() : destinationOf(ranks);
     if (found.isEmpty()) {
-      boolean alone = draft.observed.hosts().fresh() && accepting().isEmpty();
+      boolean alone =
+          draft.observed.hosts().fresh()
+              && accepting().stream()
+                  .allMatch(host -> keys.lackedByAny(List.of(host)).containsAll(ranks));
       draft.await(
           ranks,
-          "no JVM that offers it is available"
+          (draft.hasKeys()
+                  ? "no JVM that has read its key is available"
+                  : "no JVM that offers it is available")
               + draft.exclusions.stream()
                   .map(refusal -> ": " + refusal.reason())
                   .findFirst()
@@ -197,12 +226,15 @@ final class Spreader {
 
   /** The next ranks whose move makes the shares more even. */
   Ranks misplaced() {
-    if (!draft.observed.drains().isEmpty()
-        || !draft.ranks(slot -> slot.change().isPresent() && !slot.is(Reason.FAILURE)).isEmpty()) {
+    if (!draft.observed.drains().isEmpty() || !draft.ranks(this::holdsUpRebalancing).isEmpty()) {
       return Ranks.none();
     }
     List<Share> shares = established(shares(candidates(true)));
-    Ranks failing = draft.ranks(slot -> slot.is(Reason.FAILURE));
+    // A key that fails says nothing about the others, nor about its JVM.
+    Ranks failing =
+        draft.ranks(
+            slot ->
+                slot.is(Reason.FAILURE) && !(draft.hasKeys() && slot.history().consecutive() > 0));
     // Ranks that still need a JVM may even out the shares by themselves.
     if (shares.isEmpty()
         || !shares.stream().map(share -> share.kept).reduce(failing, Ranks::minus).isEmpty()) {
@@ -221,7 +253,10 @@ final class Spreader {
     if (failing.isEmpty() && shares.stream().allMatch(share -> share.change == 0)) {
       relieve(Collections.max(shares, preference), Collections.min(shares, preference), shares);
     }
-    Ranks steady = draft.ranks(Slot::isSteady);
+    Ranks steady =
+        draft
+            .ranks(Slot::isSteady)
+            .minus(keys.lackedByAny(shares.stream().map(share -> share.host).toList()));
     return shares.stream()
         .map(share -> first(-share.change, share.kept.intersect(steady)))
         .reduce(Ranks.none(), Ranks::union);
@@ -249,8 +284,16 @@ final class Spreader {
         && draft.isDue(host.readySince().orElseThrow() + SETTLE_TIME);
   }
 
+  /** A new or changed key that is starting already counts for its JVM, and may hang there. */
+  private boolean holdsUpRebalancing(Slot slot) {
+    return slot.change().isPresent()
+        && !slot.is(Reason.FAILURE)
+        && !(draft.hasKeys() && !slot.isMoving() && slot.candidate().isPresent());
+  }
+
   private int batch() {
-    return (draft.announced.size() + BATCHES - 1) / BATCHES;
+    int size = draft.hasKeys() ? draft.desired.wanted().size() : draft.announced.size();
+    return (size + BATCHES - 1) / BATCHES;
   }
 
   private Ranks steady(Predicate<Member> where) {

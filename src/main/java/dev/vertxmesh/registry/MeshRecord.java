@@ -25,7 +25,8 @@ import java.util.Optional;
  * @param node where its controller runs
  * @param owner the node or the address of its owner, for display; "" if it is resident
  * @param on the mesh on which it runs; "" for none
- * @param members host names or proc ids in rank order
+ * @param members host names or proc ids in rank order; if it {@linkplain #isKeyed has keys}, in no
+ *     order
  * @param perMember how many ranks each member has; 0 while the mesh is scaled to zero
  * @param type the class of its actors; for the procs of a service, its runtime; otherwise ""
  * @param status the text of its {@link Phase}
@@ -212,6 +213,11 @@ public record MeshRecord(
     return OfferKind.of(type);
   }
 
+  /** Whether the mesh has a verticle for each key. */
+  public boolean isKeyed() {
+    return OfferKind.isKeyed(type, extent);
+  }
+
   /** Whether applications offer this mesh, and spawn it again if the cluster loses it. */
   public boolean outlivesEpochs() {
     return offerKind().filter(OfferKind::failsOver).isPresent();
@@ -220,7 +226,10 @@ public record MeshRecord(
   /** Whether a handle of {@code earlier} also refers to this mesh. */
   public boolean continues(MeshRecord earlier) {
     return epoch == earlier.epoch
-        || (outlivesEpochs() && type.equals(earlier.type) && epoch > earlier.epoch);
+        || (outlivesEpochs()
+            && type.equals(earlier.type)
+            && isKeyed() == earlier.isKeyed()
+            && epoch > earlier.epoch);
   }
 
   /** A placeholder for an offered mesh that has not been spawned yet. It is never stored. */

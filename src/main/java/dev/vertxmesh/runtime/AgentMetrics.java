@@ -98,6 +98,13 @@ public interface AgentMetrics extends Shareable {
     default void ownerGivenUp() {}
 
     /**
+     * Records the problems of a mesh with a verticle for each key.
+     *
+     * @param named a few of the {@code failing} keys
+     */
+    default void keys(int failing, List<String> named, boolean unreadable) {}
+
+    /**
      * Records the start of a polling round.
      *
      * @param late whether it is late by a whole interval

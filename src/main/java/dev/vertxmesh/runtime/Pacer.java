@@ -22,12 +22,21 @@ public final class Pacer {
   private static final Duration PATIENCE = Duration.ofSeconds(3);
 
   private final Scheduler scheduler;
+  private final int batch;
+  private final Duration patience;
 
   private final Queue<Runnable> waiting = new ConcurrentLinkedQueue<>();
   private final Set<Promise<?>> running = ConcurrentHashMap.newKeySet();
   private long timer = Scheduler.NO_TIMER;
 
   public Pacer(Scheduler scheduler) {
+    this(scheduler, BATCH, PATIENCE);
+  }
+
+  /** Runs {@code batch} tasks at a time, and more if none completes within {@code patience}. */
+  public Pacer(Scheduler scheduler, int batch, Duration patience) {
+    this.batch = batch;
+    this.patience = patience;
     this.scheduler = scheduler;
   }
 
@@ -67,13 +76,13 @@ public final class Pacer {
   }
 
   private void advance() {
-    while (running.size() < BATCH && !waiting.isEmpty()) {
+    while (running.size() < batch && !waiting.isEmpty()) {
       scheduler.cancel(timer);
       timer = Scheduler.NO_TIMER;
       waiting.remove().run();
     }
     if (!waiting.isEmpty() && timer == Scheduler.NO_TIMER) {
-      timer = scheduler.after(PATIENCE, this::beginBatch);
+      timer = scheduler.after(patience, this::beginBatch);
     }
   }
 }

@@ -68,6 +68,7 @@ class MeshMetricsTest {
     meters.host("alpha", 64, 2, () -> true, MeshMetricsTest::oneWorker);
 
     meters.job("purge", () -> 0);
+    meters.mesh("devices", true).keys(1, List.of("pump"), false);
 
     Exposition page =
         new Exposition(
@@ -88,6 +89,19 @@ class MeshMetricsTest {
                 case TIMER -> "histogram";
               });
     }
+  }
+
+  @Test
+  @DisplayName("a key has a series only while it fails")
+  void failingKeys() {
+    AgentMetrics.ControllerMetrics devices = meters.mesh("devices", true);
+
+    devices.keys(2, List.of("pump", "valve"), false);
+    devices.keys(1, List.of("valve"), false);
+    assertThat(await(metrics.scrape(vertx))).contains("key=\"valve\"").doesNotContain("pump");
+
+    devices.close();
+    assertThat(await(metrics.scrape(vertx))).doesNotContain("devices");
   }
 
   private static String ofReplica() {
@@ -286,7 +300,17 @@ class MeshMetricsTest {
   void labels() {
     meters.mesh("scores", true);
     Set<String> allowed =
-        Set.of("mesh", "resident", "status", "cause", "host", "rank", "cluster", "le");
+        Set.of(
+            "mesh",
+            "resident",
+            "status",
+            "cause",
+            "host",
+            "rank",
+            "cluster",
+            "outcome",
+            "key",
+            "le");
     assertThat(Label.values()).extracting(Label::text).allMatch(allowed::contains);
     assertThat(scrape().series())
         .filteredOn(series -> series.contains("{"))

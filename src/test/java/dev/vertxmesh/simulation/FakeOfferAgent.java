@@ -1,5 +1,7 @@
 package dev.vertxmesh.simulation;
 
+import dev.vertxmesh.keys.KeyEntry;
+import dev.vertxmesh.keys.KeySource;
 import dev.vertxmesh.model.Cause;
 import dev.vertxmesh.model.Cause.DetectedBy;
 import dev.vertxmesh.model.RankReport;
@@ -23,6 +25,7 @@ import dev.vertxmesh.settings.MeshSettings;
 import dev.vertxmesh.settings.Settings;
 import dev.vertxmesh.simulation.Violation.Invariant;
 import io.vertx.core.Future;
+import java.util.HashMap;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.Map;
@@ -37,6 +40,7 @@ import java.util.stream.Stream;
 final class FakeOfferAgent {
 
   final Set<String> offered = new HashSet<>();
+  final Map<String, KeySource> keys = new HashMap<>();
   final Endpoint endpoint;
 
   private final ApplicationJvm owner;
@@ -156,6 +160,7 @@ final class FakeOfferAgent {
       return Future.succeededFuture();
     }
     requireTenure(spawn);
+    keysOf(spawn);
     Future<?> free =
         find(spawn.mesh())
             .<Future<?>>map(
@@ -192,7 +197,12 @@ final class FakeOfferAgent {
                 .orElseThrow(() -> ErrorCode.UNAVAILABLE.because(id + " has lost quorum")));
   }
 
+  private Map<Integer, KeyEntry> keysOf(SpawnActors spawn) {
+    return keys.containsKey(spawn.mesh()) ? keys.get(spawn.mesh()).entriesFor(spawn) : Map.of();
+  }
+
   private Ack start(SpawnActors spawn) {
+    Map<Integer, KeyEntry> entries = keysOf(spawn);
     Optional<QuorumFence.Tenure> tenure = requireTenure(spawn);
     Group group =
         find(spawn.mesh())
@@ -209,6 +219,7 @@ final class FakeOfferAgent {
     tenure.filter(own -> own.number() != watchedTenure).ifPresent(this::stopAtExpiry);
     for (int rank : spawn.ranks().stream().toArray()) {
       OfferedActor actor = new OfferedActor(owner, spawn, rank, tenure, () -> group.onChange(rank));
+      actor.key = Optional.ofNullable(entries.get(rank));
       group.actors.put(rank, actor);
       onStart.accept(actor);
     }

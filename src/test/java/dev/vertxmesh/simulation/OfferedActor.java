@@ -1,5 +1,6 @@
 package dev.vertxmesh.simulation;
 
+import dev.vertxmesh.keys.KeyEntry;
 import dev.vertxmesh.model.Cause;
 import dev.vertxmesh.model.Cause.DetectedBy;
 import dev.vertxmesh.model.MeshEvent;
@@ -28,6 +29,9 @@ final class OfferedActor {
   final ApplicationJvm owner;
   final SpawnActors spawn;
   final int rank;
+
+  /** Its key and value, in a mesh with a verticle for each key. */
+  Optional<KeyEntry> key = Optional.empty();
 
   /** What its stop() does, if it has one. */
   Optional<Supplier<Future<?>>> stopMethod = Optional.empty();
@@ -84,7 +88,11 @@ final class OfferedActor {
   }
 
   boolean wasMoved() {
-    return stopCause.filter(cause -> cause.message().contains("migrating")).isPresent();
+    return wasStoppedBecause("migrating");
+  }
+
+  boolean wasStoppedBecause(String reason) {
+    return stopCause.filter(cause -> cause.message().contains(reason)).isPresent();
   }
 
   Future<Void> released() {

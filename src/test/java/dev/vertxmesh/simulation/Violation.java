@@ -26,6 +26,7 @@ final class Violation extends AssertionError {
     ANY_SURVIVOR("15. With an arbiter, any survivor takes over unaided"),
     BYSTANDERS("16. Healthy JVMs keep their quorum while others crash one at a time"),
     ASKS("17. An ask finds a rank that serves within reach of its sender"),
+    KEYS("18. The keys come to match their table, and an edit touches no other key"),
     JOBS("19. A job runs, never twice for a planned time, and never twice at once"),
     NO_EXCEPTION("No exception escapes");
 

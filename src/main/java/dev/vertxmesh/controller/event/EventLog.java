@@ -28,6 +28,9 @@ public final class EventLog {
   /** Beyond this many distinct events of ranks that are down, further events are abbreviated. */
   private static final int MAX_DETAILED_EVENTS = 300;
 
+  /** An event of more keys is saved without them, because the log is saved with every plan. */
+  private static final int MAX_SAVED_KEYS = 8;
+
   /** The kinds of event that are kept in the history of a rank. */
   private static final Set<Kind> RETAINED_KINDS =
       EnumSet.of(
@@ -107,7 +110,7 @@ public final class EventLog {
   }
 
   /** Forgets the terminations of ranks that scaling has removed or added again. */
-  void forget(Ranks ranks) {
+  public void forget(Ranks ranks) {
     history.forget(ranks);
   }
 
@@ -208,7 +211,13 @@ public final class EventLog {
   public SavedLog save(int maxPast, Duration now) {
     List<MeshEvent> latest =
         page(Long.MAX_VALUE, maxPast, now).events().stream().map(MeshEvent::brief).toList();
-    return new SavedLog(history.events(), latest, sequence);
+    return new SavedLog(withFewKeys(history.events()), withFewKeys(latest), sequence);
+  }
+
+  private static List<MeshEvent> withFewKeys(List<MeshEvent> events) {
+    return events.stream()
+        .map(event -> event.ranks().size() > MAX_SAVED_KEYS ? event.withKeys(List.of()) : event)
+        .toList();
   }
 
   /** Restores the saved log, and skips {@code unsaved} sequence numbers that may have been used. */

@@ -5,6 +5,7 @@ import dev.vertxmesh.controller.stored.SavedLog;
 import dev.vertxmesh.controller.stored.SavedMesh.Subscriber;
 import dev.vertxmesh.model.Cause;
 import dev.vertxmesh.model.Cause.DetectedBy;
+import dev.vertxmesh.model.LogText;
 import dev.vertxmesh.model.MeshEvent;
 import dev.vertxmesh.model.MeshEvent.Subject;
 import dev.vertxmesh.model.Notice;
@@ -30,6 +31,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.function.Consumer;
+import java.util.function.IntFunction;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.slf4j.Logger;
@@ -42,6 +44,9 @@ public final class EventPublisher {
   private static final Logger LOG = LoggerFactory.getLogger(EventPublisher.class);
   private static final int RESTART_LINES_PER_MINUTE = 60;
 
+  /** An event of more keys is divided, so that no notice exceeds the limit of a message. */
+  private static final int MAX_KEYS_PER_EVENT = 2_500;
+
   private final ControllerContext scope;
   private final LocalHealthMonitor health;
   private final Subscribers subscribers;
@@ -50,6 +55,7 @@ public final class EventPublisher {
   private final String topic;
   private final Consumer<EncodedMessage> topicPublisher;
   private final String localHubAddress;
+  private Optional<IntFunction<String>> keys = Optional.empty();
   private boolean quiet = true;
   private long restartMinute;
   private int restartLines;
@@ -91,13 +97,36 @@ public final class EventPublisher {
     return log;
   }
 
+  /** Makes events and log lines name the key of each rank. */
+  public void nameRanks(IntFunction<String> keyOfRank) {
+    keys = Optional.of(keyOfRank);
+  }
+
+  /** Names ranks for the log, by their keys if they have any. */
+  public String named(Ranks ranks) {
+    return keys.map(
+            key ->
+                (ranks.size() == 1 ? "key " : "keys ")
+                    + LogText.firstOf(ranks.stream().mapToObj(key), ranks.size()))
+        .orElseGet(ranks::named);
+  }
+
+  private MeshEvent withKeys(MeshEvent event) {
+    return keys.map(key -> event.withKeys(event.ranks().stream().mapToObj(key).toList()))
+        .orElse(event);
+  }
+
   public Subscribers subscribers() {
     return subscribers;
   }
 
   public void restore(List<Subscriber> known, SavedLog events, long unsaved) {
     known.forEach(subscribers::add);
-    log.restore(events, unsaved, scope.now());
+    log.restore(
+        new SavedLog(
+            events.ends().stream().map(this::withKeys).toList(), events.past(), events.sequence()),
+        unsaved,
+        scope.now());
     scope.meters().subscribers(subscribers.count());
   }
 
@@ -153,12 +182,17 @@ public final class EventPublisher {
   // Notices
 
   Notice publish(MeshEvent event) {
+    if (keys.isPresent() && event.ranks().size() > MAX_KEYS_PER_EVENT) {
+      Ranks first = Ranks.of(event.ranks().stream().limit(MAX_KEYS_PER_EVENT).toArray());
+      publish(event.withRanks(first));
+      return publish(event.withRanks(event.ranks().minus(first)));
+    }
     if (event.kind() == MeshEvent.Kind.STALLED) {
       stalled = stalled.union(event.ranks());
     } else if (event.isEnd() || event.kind() == MeshEvent.Kind.ANSWERS_AGAIN) {
       stalled = stalled.minus(event.ranks());
     }
-    Notice notice = log.record(event, scope.now());
+    Notice notice = log.record(withKeys(event), scope.now());
     quiet = false;
     send(notice);
     return notice;
@@ -191,7 +225,7 @@ public final class EventPublisher {
         event.isFailure() ? levelOf(event) : stopping ? Level.DEBUG : Level.INFO,
         "%s: %s → %s: %s: %s"
             .formatted(
-                end.ranks().named(),
+                named(end.ranks()),
                 before.text(),
                 event.status().text(),
                 event.subject(),

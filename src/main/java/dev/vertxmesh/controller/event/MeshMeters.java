@@ -51,7 +51,10 @@ public final class MeshMeters {
     int givenUp = 0;
     for (Assignment one : mesh.assignments().slots()) {
       Slot slot = one.slot();
-      int size = one.ranks().size();
+      int size =
+          mesh.desired().keys().isPresent() && slot.outcome() == Outcome.REMOVED
+              ? 0
+              : one.ranks().size();
       counts.merge(slot.status(), size, Integer::sum);
       desired += slot.isIntentionallyDown() && !slot.current().isAlive() ? 0 : size;
       givenUp += slot.outcome() == Outcome.GIVEN_UP ? size : 0;

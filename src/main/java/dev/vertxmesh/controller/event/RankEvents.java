@@ -227,7 +227,7 @@ public final class RankEvents {
           case RESTARTING, RESTARTED -> publisher.unlessFrequent(Level.INFO);
           default -> Level.INFO;
         };
-    publisher.logLater(level, ranks.named() + ": " + what + ": " + cause.message());
+    publisher.logLater(level, publisher.named(ranks) + ": " + what + ": " + cause.message());
     Notice notice = publisher.announce(kind, status, ranks, incarnation, cause);
     if (!mesh.desired().isStoppedByOwner(ranks)) {
       owner.send(notice);
@@ -287,7 +287,7 @@ public final class RankEvents {
         meters.count(series -> series.escaped(ranks.size()));
         owner.send(notice);
       }
-      publisher.logLater(publisher.levelOf(event), ranks.named() + ": " + event);
+      publisher.logLater(publisher.levelOf(event), publisher.named(ranks) + ": " + event);
     }
   }
 
@@ -301,7 +301,7 @@ public final class RankEvents {
     boolean own = event.mesh().equals(scope.mesh()) && incident.epoch() == scope.epoch();
     if (own && mesh.isUp() && mesh.phase() != Phase.ENDED) {
       owner.send(publisher.publish(event));
-      publisher.logLater(Level.WARN, event.ranks().named() + ": " + event.event());
+      publisher.logLater(Level.WARN, publisher.named(event.ranks()) + ": " + event.event());
     }
     return Future.succeededFuture(Ack.YES);
   }
@@ -321,7 +321,7 @@ public final class RankEvents {
    */
   public void onUnreachable(String agent, Ranks polled, Ranks served, Throwable failure) {
     String message = "cannot reach " + agent + ": " + ReplyFailures.describe(failure);
-    publisher.logLater(Level.WARN, polled.named() + ": " + message);
+    publisher.logLater(Level.WARN, publisher.named(polled) + ": " + message);
     Ranks lost = served.intersect(liveRanks()).minus(unreachable);
     if (!lost.isEmpty() && mesh.phase() != Phase.ENDED) {
       unreachable = unreachable.union(lost);
@@ -336,7 +336,7 @@ public final class RankEvents {
       String message = agent + " answers again";
       unreachable = unreachable.minus(found);
       meters.measure();
-      publisher.logLater(Level.INFO, found.named() + ": " + message);
+      publisher.logLater(Level.INFO, publisher.named(found) + ": " + message);
       publisher.announce(Kind.BACK_IN_REACH, Status.RUNNING, found, message);
     }
   }

@@ -5,6 +5,7 @@ import dev.vertxmesh.controller.port.MeshView;
 import dev.vertxmesh.controller.port.PlanLoop.Intent;
 import dev.vertxmesh.controller.stored.SavedMesh;
 import dev.vertxmesh.controller.stored.Versions;
+import dev.vertxmesh.model.KeyTable;
 import dev.vertxmesh.model.Phase;
 import dev.vertxmesh.model.Ranks;
 import dev.vertxmesh.model.Restart;
@@ -122,6 +123,9 @@ public final class CurrentMesh implements MeshView {
   /** The state of a new mesh. */
   public static SavedMesh.State first(SpawnMesh spec, Shape shape, SavedMesh.Members members) {
     Desired desired = spec.serviceName().isPresent() ? ofService(spec, shape) : Desired.of(shape);
+    if (spec.isKeyed()) {
+      desired = desired.withKeys(KeyTable.UNREAD);
+    }
     SavedMesh.Plan plan =
         new SavedMesh.Plan(Versions.of(spec), desired, Assignments.of(desired.shape()), BLOCK, 0);
     return new SavedMesh.State(0, plan, members, List.of(), false);
@@ -180,6 +184,7 @@ public final class CurrentMesh implements MeshView {
             || (desired.restarts().isEmpty()
                 && !desired.rollout().isRunning()
                 && desired.shape().size() > 0
+                && (desired.keys().isEmpty() || desired.isStopped())
                 && !isEditing()));
   }
 

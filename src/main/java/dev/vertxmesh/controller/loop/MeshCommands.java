@@ -432,7 +432,9 @@ public record MeshCommands(
     if (scope().isOffered()) {
       throw refusal(
           ErrorCode.BAD_REQUEST,
-          "gets its size from the application: pass the count to Mesh.spread in all its JVMs");
+          scope().spec().isKeyed()
+              ? "has a verticle for each key: change the application's keys"
+              : "gets its size from the application: pass the count to Mesh.spread in all its JVMs");
     }
     requireStartable("start more");
     Shape currentShape = mesh.desired().shape();

@@ -61,7 +61,7 @@ public final class StartupBarrier {
 
   public void onChange() {
     scope.scheduler().cancel(idleTimer);
-    Ranks ended = ranks(Status::isTerminating).intersect(mesh.desired().shape().ranks());
+    Ranks ended = ranks(Status::isTerminating).intersect(mesh.desired().wanted());
     if (passed.future().isComplete()) {
       return;
     }

@@ -1,5 +1,6 @@
 package dev.vertxmesh.controller.loop;
 
+import dev.vertxmesh.controller.event.EventPublisher;
 import dev.vertxmesh.controller.member.MemberSteps;
 import dev.vertxmesh.controller.member.MeshParts;
 import dev.vertxmesh.controller.port.ControllerContext;
@@ -52,6 +53,7 @@ public final class StepSender {
   private final MeshLifecycle lifecycle;
   private final MemberSteps members;
   private final Poller poller;
+  private final EventPublisher publisher;
   private final StartupBarrier barrier;
   private final ControllerContext scope;
 
@@ -84,6 +86,7 @@ public final class StepSender {
     this.lifecycle = parts.lifecycle();
     this.members = members;
     this.poller = poller;
+    this.publisher = parts.publisher();
     this.barrier = barrier;
     this.scope = mesh.scope();
   }
@@ -285,7 +288,7 @@ public final class StepSender {
               .offerKind()
               .map(kind -> kind.offeredName(scope.mesh()))
               .orElseGet(scope::title),
-          slow.named(),
+          publisher.named(slow),
           DurationText.formatForDisplay(warningTime()),
           SlowStarts.describeLimit(scope.settings()));
     }

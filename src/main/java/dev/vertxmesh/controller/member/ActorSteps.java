@@ -4,6 +4,7 @@ import dev.vertxmesh.compat.OlderWording;
 import dev.vertxmesh.controller.follow.ProcWatcher;
 import dev.vertxmesh.controller.port.MeshView;
 import dev.vertxmesh.controller.port.Reports;
+import dev.vertxmesh.keys.KeySource;
 import dev.vertxmesh.model.Ranks;
 import dev.vertxmesh.model.Status;
 import dev.vertxmesh.protocol.Action;
@@ -67,7 +68,9 @@ final class ActorSteps extends AgentSteps {
                 actor.incarnation(),
                 stopDeadline);
     if (scope.isDirect()) {
-      return send(Action.SPAWN_ACTORS, request.inTenure(proc.incarnation()), placed);
+      SpawnActors named =
+          mesh.desired().keys().map(table -> KeySource.withKeys(request, table)).orElse(request);
+      return send(Action.SPAWN_ACTORS, named.inTenure(proc.incarnation()), placed);
     }
     if (stopDeadline.isPresent()) {
       return send(Action.REPLACE_ACTORS, request, placed);

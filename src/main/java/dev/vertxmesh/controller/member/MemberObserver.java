@@ -60,6 +60,11 @@ public interface MemberObserver {
     return Future.succeededFuture();
   }
 
+  /** Learns what a successor needs for its first plan. Never fails. */
+  default Future<?> beforeTakeover() {
+    return Future.succeededFuture();
+  }
+
   /** Adds the handlers that only this kind of mesh has. */
   void serve(Endpoint endpoint);
 

@@ -1,5 +1,6 @@
 package dev.vertxmesh.controller.member;
 
+import dev.vertxmesh.controller.keys.KeyedRanks;
 import dev.vertxmesh.controller.port.ControllerContext;
 import dev.vertxmesh.controller.port.MeshLifecycle;
 import dev.vertxmesh.controller.port.MeshView;
@@ -61,6 +62,7 @@ final class OfferObserver implements MemberObserver {
   private final ReportReader reader;
   private final Offers offers;
   private final SharedPlacement placement;
+  private final Optional<KeyedRanks> keys;
 
   /** Set while a new size is being stored, and after a failed attempt until the next round. */
   private boolean resizing;
@@ -78,10 +80,23 @@ final class OfferObserver implements MemberObserver {
     this.reader = reader;
     this.offers = new Offers(mesh, loop::run);
     this.placement = new SharedPlacement(scope, loop);
+    this.keys =
+        scope.spec().isKeyed()
+            ? Optional.of(
+                new KeyedRanks(mesh, loop, parts.publisher(), () -> offers.hosts(false).all()))
+            : Optional.empty();
+  }
+
+  @Override
+  public Future<?> beforeTakeover() {
+    return keys.isPresent() ? keys.get().beforeTakeover() : Future.succeededFuture();
   }
 
   @Override
   public void serve(Endpoint endpoint) {
+    if (keys.isPresent()) {
+      keys.get().serve(endpoint);
+    }
     endpoint
         .on(Action.OFFER, Offer.class, this::onOffer)
         .on(Action.LEAVE_HOST, LeaveHost.class, this::onLeaveHost)
@@ -101,7 +116,8 @@ final class OfferObserver implements MemberObserver {
 
   @Override
   public Hosts hosts() {
-    return offers.hosts(placement.hasTurn());
+    Hosts offered = offers.hosts(placement.hasTurn());
+    return keys.isPresent() ? keys.get().restrict(offered) : offered;
   }
 
   @Override
@@ -133,6 +149,9 @@ final class OfferObserver implements MemberObserver {
   @Override
   public void close() {
     placement.close();
+    if (keys.isPresent()) {
+      keys.get().close();
+    }
   }
 
   @Override
@@ -142,6 +161,9 @@ final class OfferObserver implements MemberObserver {
       resumeSurveys();
     }
     offers.askNewVoters();
+    if (keys.isPresent()) {
+      keys.get().onPlan(plan);
+    }
     if (mesh.phase() == Phase.RUNNING && !mesh.isEditing() && mesh.noQuorum().isEmpty()) {
       offers.agreedCount().ifPresent(this::resize);
     }
@@ -150,7 +172,10 @@ final class OfferObserver implements MemberObserver {
   private void resize(int count) {
     if (count == 0) {
       lifecycle.stop("no JVM offers it any more", mesh.stopDeadline());
-    } else if (count != mesh.desired().shape().size() && !mesh.desired().isStopped() && !resizing) {
+    } else if (keys.isEmpty()
+        && count != mesh.desired().shape().size()
+        && !mesh.desired().isStopped()
+        && !resizing) {
       resizing = true;
       Shape shape = OfferedShape.of(Extent.of(OfferKind.DIMENSION, count));
       loop.edit(intent -> intent.with(intent.desired().scale(shape)))
@@ -181,11 +206,12 @@ final class OfferObserver implements MemberObserver {
                 ranksOn(host)
                     .union(mesh.ranks(Slot::isMoving).intersect(leaving))
                     .minus(stranded())
+                    .minus(startingKeys())
                     .isEmpty(),
             timeout)
         .map(
             over -> {
-              Ranks left = ranksOn(host);
+              Ranks left = ranksOn(host).minus(startingKeys());
               if (!left.isEmpty()) {
                 throw ErrorCode.CONFLICT.because(
                     "mesh %s, %s: %s"
@@ -210,6 +236,11 @@ final class OfferObserver implements MemberObserver {
         .filter(one -> one.instance().member().host().equals(host))
         .map(Placed::ranks)
         .reduce(Ranks.none(), Ranks::union);
+  }
+
+  /** A key that has not started may never do so. It fails over once its JVM has stopped it. */
+  private Ranks startingKeys() {
+    return mesh.ranks(slot -> keys.isPresent() && !slot.isMoving() && slot.current().isStarting());
   }
 
   private Ranks stranded() {

@@ -26,8 +26,11 @@ import java.util.Map;
  */
 record OfferedShape(MeshView mesh, List<Target> targets) implements MemberShape {
 
+  /** A JVM is listed once for each of its keys up to this number, which is enough for placement. */
+  private static final int MAX_LISTED_KEYS = 16;
+
   static Shape of(Extent extent) {
-    return new Shape(extent, extent.ranks(), 1, List.of(), false, OfferKind.DIMENSION);
+    return new Shape(extent, extent.ranks(), 1, List.of(), false, extent.labels().get(0));
   }
 
   static Shape onOneProc(Extent extent) {
@@ -55,6 +58,15 @@ record OfferedShape(MeshView mesh, List<Target> targets) implements MemberShape 
     if (!targets.isEmpty()) {
       return List.of(targets.get(0).member().name());
     }
+    if (mesh.desired().keys().isPresent()) {
+      List<String> shares = new ArrayList<>();
+      byProc()
+          .forEach(
+              (proc, ranks) ->
+                  shares.addAll(
+                      Collections.nCopies(Math.min(ranks.size(), MAX_LISTED_KEYS), proc)));
+      return shares.isEmpty() ? List.of("") : shares;
+    }
     List<String> procs = new ArrayList<>(Collections.nCopies(shape.size(), ""));
     byProc()
         .forEach(
@@ -77,6 +89,8 @@ record OfferedShape(MeshView mesh, List<Target> targets) implements MemberShape 
       byProc.merge(agentOf(one.ranks().first(), one.slot()), one.ranks(), Ranks::union);
     }
     byProc.remove("");
+    byProc.replaceAll((proc, ranks) -> ranks.minus(mesh.desired().vacant()));
+    byProc.values().removeIf(Ranks::isEmpty);
     return byProc;
   }
 }

@@ -109,7 +109,7 @@ final class Offers {
   private Stream<Known> offered(List<String> voters) {
     return known.values().stream()
         .filter(one -> voters.contains(one.offer().node()))
-        .filter(one -> one.offer().terms().type().equals(scope.spec().type()));
+        .filter(one -> one.offer().terms().type().equals(scope.spec().offerType()));
   }
 
   private Host host(Known one) {

@@ -3,7 +3,10 @@ package dev.vertxmesh.controller.member;
 import dev.vertxmesh.controller.event.EventLog;
 import dev.vertxmesh.controller.port.ControllerContext;
 import dev.vertxmesh.controller.port.MeshView;
+import dev.vertxmesh.model.Cause;
+import dev.vertxmesh.model.Cause.DetectedBy;
 import dev.vertxmesh.model.MeshEvent;
+import dev.vertxmesh.model.MeshEvent.Subject;
 import dev.vertxmesh.model.MeshKind;
 import dev.vertxmesh.model.Ranks;
 import dev.vertxmesh.model.Status;
@@ -13,9 +16,11 @@ import dev.vertxmesh.protocol.ControllerMessages.FoundRanks;
 import dev.vertxmesh.protocol.ControllerMessages.FoundRanks.Running;
 import dev.vertxmesh.protocol.ErrorCode;
 import dev.vertxmesh.reconciler.Assignments.Assignment;
+import dev.vertxmesh.reconciler.Desired;
 import dev.vertxmesh.reconciler.Instance;
 import io.vertx.core.Future;
 import io.vertx.core.Promise;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -55,7 +60,8 @@ public final class RankFinder {
   }
 
   public Future<FoundRanks> find(FindRanks query) {
-    mesh.requireOwn(query.mesh(), query.ranks());
+    // The sender to a mesh with keys does not know its size.
+    mesh.requireOwn(query.mesh(), scope.spec().isKeyed() ? Ranks.none() : query.ranks());
     Search search = new Search(query);
     Optional<FoundRanks> known = resultOf(search);
     if (known.isPresent() || query.patience().isZero()) {
@@ -153,7 +159,18 @@ public final class RankFinder {
   }
 
   private FoundRanks answer(List<Running> running, List<MeshEvent> ended, Ranks coming) {
-    return new FoundRanks(running, ended, coming, mesh.noQuorum(), Optional.of(scope.epoch()));
+    List<MeshEvent> all = new ArrayList<>(ended);
+    Ranks vacant = mesh.desired().vacant();
+    if (!vacant.isEmpty()) {
+      Subject subject = new Subject(Subject.Kind.ACTOR, "the verticle");
+      Cause cause = Cause.of(DetectedBy.REQUEST, Desired.KEY_REMOVED);
+      all.add(
+          new MeshEvent(
+              scope.mesh(),
+              vacant,
+              MeshEvent.ended(subject, Status.STOPPED, cause, Instant.now())));
+    }
+    return new FoundRanks(running, all, coming, mesh.noQuorum(), Optional.of(scope.epoch()));
   }
 
   /** Redirects the waiting senders to another host. */

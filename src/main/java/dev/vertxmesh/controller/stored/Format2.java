@@ -40,7 +40,10 @@ record Format2(State state, List<Subscriber> subscribers, SavedLog events) {
       List<StopRequest> stops,
       List<RestartRequest> restarts,
       boolean terminating,
-      List<Deployment> deployments) {}
+      List<Deployment> deployments,
+      Optional<KeyTable> keys) {}
+
+  record KeyTable(String ids, Ranks occupied, boolean read) {}
 
   record Shape(
       Extent extent,

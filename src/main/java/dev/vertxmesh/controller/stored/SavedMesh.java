@@ -30,6 +30,9 @@ public record SavedMesh(State state, List<Subscriber> subscribers, SavedLog even
 
   private static final int FORMAT = 2;
 
+  /** Format 2 with a table of keys. Release 0.6 would drop that table, and refuses this number. */
+  private static final int KEYED_FORMAT = 3;
+
   /** The state of a mesh without its events; {@code revision} rises with each write. */
   public record State(
       long revision, Plan plan, Members members, List<Baseline> baselines, boolean exhausted) {}
@@ -83,13 +86,13 @@ public record SavedMesh(State state, List<Subscriber> subscribers, SavedLog even
   public static SavedMesh of(ControllerRecord record) {
     JsonObject json = record.state();
     int format = json.getInteger("format", 1);
-    if (format > FORMAT) {
+    if (format > KEYED_FORMAT) {
       throw ErrorCode.UNAVAILABLE.because(
           "mesh '%s' is stored in format %s, and this host reads up to %s: upgrade it"
-              .formatted(record.mesh(), format, FORMAT));
+              .formatted(record.mesh(), format, KEYED_FORMAT));
     }
     SavedMesh saved = RecordMapper.copy(Json.readLenient(Format2.class, json), SavedMesh.class);
-    if (format == FORMAT) {
+    if (format >= FORMAT) {
       return saved;
     }
     ReleasedState.Content old = ReleasedState.read(json);
@@ -128,7 +131,7 @@ public record SavedMesh(State state, List<Subscriber> subscribers, SavedLog even
                     plan.assignments,
                     state.members.procEpoch,
                     state.exhausted));
-    JsonObject format = JsonObject.of("format", FORMAT);
+    JsonObject format = JsonObject.of("format", spec.isKeyed() ? KEYED_FORMAT : FORMAT);
     JsonObject forStore = ControllerRecord.listing(plan.jars()).mergeIn(lineage);
     JsonObject json =
         Json.deferred(

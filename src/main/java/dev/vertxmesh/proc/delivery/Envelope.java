@@ -6,10 +6,12 @@ import dev.vertxmesh.platform.Codecs;
 import dev.vertxmesh.platform.DirectMessage;
 import dev.vertxmesh.platform.LocalMessage;
 import dev.vertxmesh.proc.lifecycle.InboxMessage;
+import dev.vertxmesh.protocol.Action.Headers;
 import dev.vertxmesh.protocol.Outcome;
 import io.vertx.core.MultiMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 
 /**
@@ -79,6 +81,16 @@ public final class Envelope extends InboxMessage implements DirectMessage.Reques
     MultiMap copy = MultiMap.caseInsensitiveMultiMap();
     headers.forEach(header -> copy.add(header.getKey(), header.getValue()));
     return copy;
+  }
+
+  /** The id of the key that its sender has named. */
+  Optional<String> keyId() {
+    for (Map.Entry<String, String> header : headers) {
+      if (header.getKey().equals(Headers.KEY)) {
+        return Optional.of(header.getValue());
+      }
+    }
+    return Optional.empty();
   }
 
   Delivery ask() {

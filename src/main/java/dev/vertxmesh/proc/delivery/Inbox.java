@@ -70,6 +70,7 @@ final class Inbox implements LocalInbox {
   private final String mesh;
   private final Ranks rank;
   private final String address;
+  private final Optional<String> keyId;
   private final int capacity;
   private final Lifecycle<Envelope> lifecycle;
   private final OpenAsks asks = new OpenAsks();
@@ -85,6 +86,7 @@ final class Inbox implements LocalInbox {
     this.mesh = mesh;
     this.rank = Ranks.range(rank, rank + 1);
     this.address = recipients.address(rank);
+    this.keyId = recipients.keyId(rank);
     this.capacity = recipients.inbox();
     this.lifecycle = recipients.lifecycle(rank);
     shared.budget().addInboxes(1);
@@ -140,7 +142,30 @@ final class Inbox implements LocalInbox {
    * Sends a predecessor's message, regardless of the limits. Completes with false if it is lost.
    */
   synchronized Future<Boolean> inherit(Envelope inherited) {
+    if (isForAnotherKey(inherited)) {
+      if (!inherited.isCast()) {
+        inherited.ask().add(wrongKey(inherited));
+      }
+      return Future.succeededFuture(!inherited.isCast());
+    }
     return post(new Envelope(this, inherited), consumers());
+  }
+
+  /** A message may be older than the key of this rank, or its sender's table may be. */
+  private boolean isForAnotherKey(Envelope envelope) {
+    return keyId.isPresent() && !keyId.equals(envelope.keyId());
+  }
+
+  private Outcome wrongKey(Envelope envelope) {
+    Outcome refusal =
+        envelope.keyId().isPresent()
+            ? Outcome.failed(FailureKind.RANK_DOWN, "its key was removed")
+            : Outcome.failed(
+                FailureKind.REFUSED,
+                "'"
+                    + mesh
+                    + "' takes messages only by key: use its KeyedMesh, or the action ask-key");
+    return refusal.at(rank).notDelivered();
   }
 
   /** Why an inbox is full. */
@@ -175,6 +200,10 @@ final class Inbox implements LocalInbox {
       envelope = new Envelope(this, delivery);
     } catch (IllegalArgumentException undecodable) {
       delivery.add(notReceived(FailureKind.CODEC, undecodable.getMessage()));
+      return;
+    }
+    if (isForAnotherKey(envelope)) {
+      delivery.add(wrongKey(envelope));
       return;
     }
     Future<Boolean> posted = post(envelope, consumers);

@@ -3,6 +3,7 @@ package dev.vertxmesh.proc.delivery;
 import dev.vertxmesh.model.Ranks;
 import dev.vertxmesh.proc.lifecycle.Lifecycle;
 import dev.vertxmesh.protocol.AgentMessages.StateReport;
+import java.util.Optional;
 
 /** The actors of one mesh on this proc, as the router sees them. */
 public interface Recipients {
@@ -18,6 +19,9 @@ public interface Recipients {
 
   /** The inbox address of a local rank. */
   String address(int rank);
+
+  /** The id of the key of a local rank; empty in a mesh without keys. */
+  Optional<String> keyId(int rank);
 
   Lifecycle<Envelope> lifecycle(int rank);
 

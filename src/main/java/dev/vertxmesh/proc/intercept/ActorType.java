@@ -1,5 +1,6 @@
 package dev.vertxmesh.proc.intercept;
 
+import dev.vertxmesh.keys.KeyedVerticles;
 import dev.vertxmesh.platform.Contexts;
 import dev.vertxmesh.protocol.service.ServiceDefinition;
 import dev.vertxmesh.runtime.QuorumFence.Tenure;
@@ -25,6 +26,7 @@ import java.util.concurrent.Callable;
  * @param tenure present if the actor may work only while its JVM has quorum
  * @param options the worker pool of its deployment
  * @param deployment present if the actors have no Vert.x deployments of their own
+ * @param keys present if each actor has a key, from which it is created instead
  */
 public record ActorType(
     String name,
@@ -33,7 +35,8 @@ public record ActorType(
     Optional<ServiceDefinition> service,
     Optional<Tenure> tenure,
     DeploymentOptions options,
-    Optional<SharedDeployment> deployment) {
+    Optional<SharedDeployment> deployment,
+    Optional<KeyedVerticles.Bound> keys) {
 
   public ActorType(String name, ClassLoader loader, Callable<? extends Deployable> creator) {
     this(
@@ -43,6 +46,7 @@ public record ActorType(
         Optional.empty(),
         Optional.empty(),
         new DeploymentOptions(),
+        Optional.empty(),
         Optional.empty());
   }
 
@@ -55,7 +59,8 @@ public record ActorType(
         Optional.empty(),
         Optional.empty(),
         new DeploymentOptions(),
-        Optional.of(deployment));
+        Optional.of(deployment),
+        Optional.empty());
   }
 
   /** Asks the factories for the prefix of {@code name} in their order; empty if there is none. */
@@ -125,15 +130,20 @@ public record ActorType(
 
   public ActorType asService(ServiceDefinition definition) {
     return new ActorType(
-        name, loader, creator, Optional.of(definition), tenure, options, deployment);
+        name, loader, creator, Optional.of(definition), tenure, options, deployment, keys);
   }
 
   public ActorType inTenure(Optional<Tenure> current) {
-    return new ActorType(name, loader, creator, service, current, options, deployment);
+    return new ActorType(name, loader, creator, service, current, options, deployment, keys);
   }
 
   public ActorType with(DeploymentOptions pool) {
-    return new ActorType(name, loader, creator, service, tenure, pool, deployment);
+    return new ActorType(name, loader, creator, service, tenure, pool, deployment, keys);
+  }
+
+  public ActorType withKeys(KeyedVerticles.Bound bound) {
+    return new ActorType(
+        name, loader, creator, service, tenure, options, deployment, Optional.of(bound));
   }
 
   /** Creates a verticle, and rethrows any exception from its constructor. */

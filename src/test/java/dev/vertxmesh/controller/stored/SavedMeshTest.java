@@ -8,6 +8,7 @@ import dev.vertxmesh.controller.stored.SavedMesh.Subscriber;
 import dev.vertxmesh.model.Cause;
 import dev.vertxmesh.model.Cause.DetectedBy;
 import dev.vertxmesh.model.Extent;
+import dev.vertxmesh.model.KeyTable;
 import dev.vertxmesh.model.MeshEvent;
 import dev.vertxmesh.model.MeshEvent.Subject;
 import dev.vertxmesh.model.Ranks;
@@ -77,6 +78,9 @@ class SavedMeshTest {
   private static final RestartHistory AFTER_BAD_INPUT =
       new RestartHistory(
           List.of(1L), 2, 3, "bad", Optional.of(new RestartHistory.InputFailures(4, 5, 6)));
+  private static final Desired WITH_KEYS =
+      Desired.of(new Shape(Extent.of("keys", 1), 1, 1, List.of(), false, "keys"))
+          .withKeys(KeyTable.UNREAD.with(List.of(KeyTable.idOf("pump")), Ranks.none()));
   private static final String OLD_JAR = "shop-1.jar@0000000000000001";
   private static final String JAR = "shop-2.jar@0000000000000002";
   private static final String NEXT_JAR = "shop-3.jar@0000000000000003";
@@ -101,9 +105,9 @@ class SavedMeshTest {
   @DisplayName("a later format is refused, and the message says what to do")
   void laterFormat() {
     ControllerRecord record = sample().toRecord(TERM);
-    record.state().put("format", 3).put("state", "unreadable here");
+    record.state().put("format", 4).put("state", "unreadable here");
     assertThatThrownBy(() -> SavedMesh.of(record))
-        .hasMessage("mesh 'crew' is stored in format 3, and this host reads up to 2: upgrade it")
+        .hasMessage("mesh 'crew' is stored in format 4, and this host reads up to 3: upgrade it")
         .extracting(ErrorCode::of)
         .isEqualTo(Optional.of(ErrorCode.UNAVAILABLE));
   }
@@ -137,9 +141,21 @@ class SavedMeshTest {
     collect(List.of(Rollout.State.RUNNING, Rollout.State.COMPLETE), used);
     // The golden record predates these fields: inputFailures() has their stored names.
     collect(AFTER_BAD_INPUT, used);
+    // Format 3 adds the keys: keyTable() has their stored names.
+    collect(WITH_KEYS, used);
 
     assertThat(expected).hasSizeGreaterThan(150);
     assertThat(used).containsAll(expected);
+  }
+
+  @Test
+  void keyTable() {
+    JsonObject stored = Json.toJson(RecordMapper.copy(WITH_KEYS, Format2.Desired.class));
+
+    assertThat(stored.getJsonObject("keys"))
+        .isEqualTo(JsonObject.of("ids", "Czf5jwIYyQv5qoF3", "occupied", "0", "read", true));
+    assertThat(RecordMapper.copy(Json.read(Format2.Desired.class, stored), Desired.class))
+        .isEqualTo(WITH_KEYS);
   }
 
   @Test

@@ -1,0 +1,182 @@
+package dev.vertxmesh;
+
+import dev.vertxmesh.MeshClient.Request;
+import dev.vertxmesh.application.ApplicationNode;
+import dev.vertxmesh.keys.KeyRouter;
+import dev.vertxmesh.keys.KeySource;
+import dev.vertxmesh.model.FailureKind;
+import dev.vertxmesh.model.Ranks;
+import dev.vertxmesh.protocol.Action;
+import dev.vertxmesh.protocol.Addresses;
+import dev.vertxmesh.protocol.ErrorCode;
+import dev.vertxmesh.protocol.KeyMessages.AskKey;
+import dev.vertxmesh.protocol.KeyMessages.FindKeys;
+import dev.vertxmesh.protocol.KeyMessages.FoundKeys;
+import dev.vertxmesh.protocol.KeyMessages.KeyAnswer;
+import dev.vertxmesh.protocol.Outcome;
+import dev.vertxmesh.protocol.ProcMessages.AskReply;
+import dev.vertxmesh.protocol.ReplyFailures;
+import io.vertx.core.Future;
+import io.vertx.core.buffer.Buffer;
+import io.vertx.core.eventbus.DeliveryOptions;
+import io.vertx.core.json.JsonArray;
+import java.time.Duration;
+import java.util.Collections;
+import java.util.Optional;
+
+/** Sends the messages and the requests of a {@link KeyedMesh}. Thread-safe. */
+final class KeyClient implements KeyRouter.Ranked {
+
+  private static final Duration FIND_TIMEOUT = Duration.ofSeconds(3);
+  private static final long RETRY_MILLIS = 100;
+  private static final long MAX_RETRY_MILLIS = 1_000;
+
+  private final MeshClientState mesh;
+  private final MeshClient client;
+  private final KeyRouter router;
+
+  KeyClient(MeshClientState mesh, KeySource source) {
+    this.mesh = mesh;
+    this.client = mesh.client();
+    this.router = new KeyRouter(client.vertx(), this, source);
+  }
+
+  @Override
+  public String name() {
+    return mesh.name();
+  }
+
+  @Override
+  public long epoch() {
+    return mesh.epoch();
+  }
+
+  // Messages
+
+  Future<Answer> send(Action action, String key, Object body, DeliveryOptions options) {
+    if (key == null) {
+      return refuseNullKey();
+    }
+    Future<Outcome> outcome =
+        client.outbox().isClosed()
+            ? Future.succeededFuture(KeyRouter.CLOSED)
+            : router.send(action, key, body, options);
+    return outcome.map(known -> Answer.of(known, client.outbox().payloads()));
+  }
+
+  @Override
+  public Future<Outcome> send(Action action, int rank, Object body, DeliveryOptions options) {
+    return mesh.messenger()
+        .send(action, () -> Ranks.range(rank, rank + 1), body, options)
+        .map(outcomes -> outcomes.get(0));
+  }
+
+  <T> Future<T> refuseNullKey() {
+    return Future.failedFuture(new IllegalArgumentException("'" + name() + "': the key is null"));
+  }
+
+  @Override
+  public void onClose(Future<?> until, Runnable task) {
+    client.outbox().listen(until, task);
+  }
+
+  /** Sends the ask of a JSON client. */
+  Future<KeyAnswer> answer(AskKey request) {
+    Object body = new JsonArray(Collections.singletonList(request.body().orElse(null))).getValue(0);
+    return ActorMesh.withTimeout(
+            request.timeout().orElse(mesh.askTimeout()),
+            options -> send(Action.ASK, request.key(), body, options))
+        .map(
+            answer ->
+                new KeyAnswer(
+                    Optional.ofNullable(
+                        answer.body() instanceof Buffer bytes
+                            ? bytes.getBytes()
+                            : AskReply.Reply.of(0, answer.body()).value()),
+                    answer.kind().map(failed -> answer.problem()),
+                    answer.kind(),
+                    answer.kind().map(failed -> answer.code()),
+                    answer.mayHaveBeenProcessed()));
+  }
+
+  // Requests
+
+  @Override
+  public Future<FoundKeys> find(FindKeys query) {
+    return attempt(
+        new Request<>("'" + name() + "'", Action.FIND_KEYS, query, FoundKeys.class, FIND_TIMEOUT));
+  }
+
+  /** Asks the controller, and repeats that while it fails over or has no quorum. */
+  <T> Future<T> request(Action action, Object message, Class<T> reply, Duration timeout) {
+    Request<T> request =
+        new Request<>("'" + name() + "', " + action.text(), action, message, reply, timeout);
+    return client.call(() -> repeat(request, System.nanoTime() + timeout.toNanos(), RETRY_MILLIS));
+  }
+
+  private <T> Future<T> repeat(Request<T> request, long deadline, long pause) {
+    return attempt(request)
+        .recover(
+            failure ->
+                isTemporary(failure) && System.nanoTime() - deadline < 0
+                    ? client
+                        .vertx()
+                        .timer(pause)
+                        .compose(
+                            due ->
+                                repeat(
+                                    request,
+                                    deadline,
+                                    Math.min(pause + RETRY_MILLIS, MAX_RETRY_MILLIS)))
+                    : Future.failedFuture(explain(failure)));
+  }
+
+  private <T> Future<T> attempt(Request<T> request) {
+    Optional<String> standby = mesh.standby();
+    return standby.isPresent()
+        ? Future.failedFuture(
+            new MeshException(FailureKind.NO_QUORUM, request.what() + ": " + standby.get()))
+        : client.ask(
+            Addresses.controller(name()), Future.succeededFuture(mesh.record().node()), request);
+  }
+
+  @Override
+  public boolean isTemporary(Throwable failure) {
+    return mesh.standby().isEmpty() && mayRunLater(failure);
+  }
+
+  /** Whether a controller may yet answer a request that has failed in this way. */
+  boolean mayRunLater(Throwable failure) {
+    boolean deleted =
+        mesh.record().hasEnded() && ApplicationNode.offered(client.vertx(), name()).isEmpty();
+    return !deleted
+        && ErrorCode.of(failure.getCause())
+            .filter(code -> code != ErrorCode.UNAVAILABLE && code != ErrorCode.STALE_EPOCH)
+            .isEmpty();
+  }
+
+  @Override
+  public Outcome outcomeOf(Throwable failure) {
+    MeshException known = explain(failure);
+    return Outcome.failed(
+        known.kind() == FailureKind.REFUSED ? FailureKind.RANK_DOWN : known.kind(),
+        known.getMessage());
+  }
+
+  private MeshException explain(Throwable failure) {
+    if (ReplyFailures.hasNoConsumer(failure.getCause())) {
+      return ApplicationNode.noQuorum(client.vertx())
+          .map(why -> new MeshException(FailureKind.NO_QUORUM, "'" + name() + "': " + why))
+          .orElseGet(
+              () ->
+                  new MeshException(
+                      FailureKind.UNREACHABLE,
+                      "no JVM runs '"
+                          + name()
+                          + "': it was withdrawn, or has not failed over yet"));
+    }
+    return failure instanceof MeshException known
+        ? known
+        : new MeshException("'" + name() + "': " + failure.getMessage(), failure);
+  }
+}

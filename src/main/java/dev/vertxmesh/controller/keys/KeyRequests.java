@@ -1,0 +1,291 @@
+package dev.vertxmesh.controller.keys;
+
+import dev.vertxmesh.controller.event.EventLog;
+import dev.vertxmesh.controller.port.ControllerContext;
+import dev.vertxmesh.controller.port.MeshView;
+import dev.vertxmesh.controller.port.PlanLoop;
+import dev.vertxmesh.keys.KeyRouter;
+import dev.vertxmesh.model.Cause;
+import dev.vertxmesh.model.KeyState;
+import dev.vertxmesh.model.KeyTable;
+import dev.vertxmesh.model.LogText;
+import dev.vertxmesh.model.Phase;
+import dev.vertxmesh.model.Ranks;
+import dev.vertxmesh.model.Status;
+import dev.vertxmesh.protocol.Action;
+import dev.vertxmesh.protocol.ActionConsumer.Ack;
+import dev.vertxmesh.protocol.Addresses;
+import dev.vertxmesh.protocol.ControllerMessages.MeshQuery;
+import dev.vertxmesh.protocol.Endpoint;
+import dev.vertxmesh.protocol.ErrorCode;
+import dev.vertxmesh.protocol.KeyMessages.AskKey;
+import dev.vertxmesh.protocol.KeyMessages.FindKeys;
+import dev.vertxmesh.protocol.KeyMessages.FoundKeys;
+import dev.vertxmesh.protocol.KeyMessages.KeyAnswer;
+import dev.vertxmesh.protocol.KeyMessages.KeyQuery;
+import dev.vertxmesh.protocol.KeyMessages.KeyStates;
+import dev.vertxmesh.protocol.KeyMessages.RestartKey;
+import dev.vertxmesh.reconciler.Assignments.Assignment;
+import dev.vertxmesh.reconciler.Change.Reason;
+import dev.vertxmesh.reconciler.Desired;
+import dev.vertxmesh.reconciler.Member;
+import dev.vertxmesh.reconciler.Slot;
+import dev.vertxmesh.settings.MeshSettings;
+import io.vertx.core.Future;
+import java.time.Duration;
+import java.util.Arrays;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.function.BiConsumer;
+import java.util.function.Supplier;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
+
+/** Serves the queries and commands that name keys. */
+final class KeyRequests {
+
+  /** How long a query waits for the first read. */
+  private static final Duration FIRST_READ_WAIT = Duration.ofSeconds(1);
+
+  /** A command no longer waits for starts if none of them finishes within this time. */
+  private static final Duration START_PATIENCE = Duration.ofSeconds(10);
+
+  private static final Duration COMMAND_TIMEOUT = Duration.ofSeconds(100);
+  private static final Duration ASK_MARGIN = Duration.ofSeconds(2);
+
+  private final MeshView mesh;
+  private final PlanLoop loop;
+  private final EventLog log;
+  private final KeyCatalog catalog;
+  private final KeyRounds rounds;
+  private final Supplier<List<Member>> jvms;
+  private final Supplier<Optional<String>> readFailure;
+  private final ControllerContext scope;
+
+  /** The incarnations whose starts hang, and hold up no further command. */
+  private Set<Long> hanging = Set.of();
+
+  KeyRequests(
+      MeshView mesh,
+      PlanLoop loop,
+      EventLog log,
+      KeyCatalog catalog,
+      KeyRounds rounds,
+      Supplier<List<Member>> jvms,
+      Supplier<Optional<String>> readFailure) {
+    this.mesh = mesh;
+    this.loop = loop;
+    this.log = log;
+    this.catalog = catalog;
+    this.rounds = rounds;
+    this.jvms = jvms;
+    this.readFailure = readFailure;
+    this.scope = mesh.scope();
+  }
+
+  void serve(Endpoint endpoint) {
+    endpoint
+        .on(
+            Action.GET_KEYS,
+            KeyQuery.class,
+            query -> firstRead(query.mesh()).map(read -> states(query)))
+        .on(
+            Action.FIND_KEYS,
+            FindKeys.class,
+            query -> firstRead(query.mesh()).map(read -> find(query)))
+        .on(
+            Action.RESTART_KEY,
+            RestartKey.class,
+            request -> firstRead(request.mesh()).compose(read -> restart(request.key())))
+        .on(Action.REFRESH_KEYS, MeshQuery.class, this::onRefresh)
+        .on(Action.RESUME_KEYS, MeshQuery.class, this::onResume)
+        .on(Action.ASK_KEY, AskKey.class, this::onAsk);
+  }
+
+  private Future<?> firstRead(String name) {
+    mesh.requireOwn(name, Ranks.none());
+    return catalog.table().read()
+        ? Future.succeededFuture()
+        : loop.await(any -> catalog.table().read(), FIRST_READ_WAIT);
+  }
+
+  private void requireRead() {
+    if (!catalog.table().read()) {
+      throw ErrorCode.UNAVAILABLE.because(
+          "its keys have not been read yet" + readFailure.get().map(why -> ": " + why).orElse(""));
+    }
+  }
+
+  private Ranks rankOf(String key) {
+    requireRead();
+    return Ranks.of(
+        catalog
+            .rankOf(key)
+            .orElseThrow(() -> ErrorCode.NOT_FOUND.because(KeyRouter.unknown(scope.mesh(), key))));
+  }
+
+  // Queries
+
+  private FoundKeys find(FindKeys query) {
+    requireRead();
+    String version =
+        scope.epoch() + "." + scope.term().takeovers() + "." + mesh.desired().generation();
+    return new FoundKeys(
+        scope.epoch(),
+        version,
+        Optional.of(catalog.table()).filter(table -> !version.equals(query.version())));
+  }
+
+  private KeyStates states(KeyQuery query) {
+    KeyTable table = catalog.table();
+    Ranks running = mesh.ranks(slot -> slot.current().isServing()).intersect(table.occupied());
+    Ranks asked = query.key().map(this::rankOf).orElse(table.occupied());
+    int[] listed =
+        IntStream.concat(asked.minus(running).stream(), asked.intersect(running).stream())
+            .limit(query.limit().orElse(Integer.MAX_VALUE))
+            .toArray();
+    Ranks ranks = Ranks.of(listed);
+    Map<Integer, Cause> causes = causes(ranks.minus(running));
+    Map<Integer, KeyState> states = new HashMap<>();
+    for (Assignment one : mesh.assignments().slots()) {
+      Slot slot = one.slot();
+      // The rank of a new key still has the instance of the key that had it before.
+      boolean unplaced = slot.is(Reason.SCALE) && slot.candidate().isEmpty();
+      Status status = unplaced ? Status.INITIALIZING : slot.status();
+      String jvm = unplaced ? "" : slot.current().member().host();
+      one.ranks().intersect(ranks).stream()
+          .forEach(
+              rank ->
+                  states.put(
+                      rank,
+                      new KeyState(
+                          catalog.nameOf(rank),
+                          rank,
+                          status,
+                          jvm,
+                          Optional.ofNullable(causes.get(rank)))));
+    }
+    return new KeyStates(
+        scope.mesh(),
+        table.occupied().size(),
+        running.size(),
+        Arrays.stream(listed).mapToObj(states::get).toList(),
+        readFailure.get(),
+        table.read(),
+        mesh.desired().isStopped());
+  }
+
+  /** The causes have no stack traces, because all keys may fail at once. Events have them. */
+  private Map<Integer, Cause> causes(Ranks down) {
+    Map<Integer, Cause> causes = new HashMap<>();
+    BiConsumer<Ranks, Cause> put =
+        (ranks, cause) -> ranks.intersect(down).stream().forEach(rank -> causes.put(rank, cause));
+    mesh.waiting()
+        .forEach(
+            waiting ->
+                put.accept(waiting.ranks(), Cause.of(Cause.DetectedBy.POLL, waiting.reason())));
+    log.terminations(down).forEach(end -> put.accept(end.ranks(), end.brief().cause()));
+    return causes;
+  }
+
+  /** A JVM that offers the mesh sends the ask, so that it waits through restarts and moves. */
+  private Future<KeyAnswer> onAsk(AskKey request) {
+    mesh.requireOwn(request.mesh(), Ranks.none());
+    rankOf(request.key());
+    String here = scope.registry().membership().localNode();
+    String node =
+        jvms.get().stream().map(Member::node).max(Comparator.comparing(here::equals)).orElse(here);
+    Duration timeout =
+        request.timeout().orElseGet(() -> scope.settings().get(MeshSettings.ASK_TIMEOUT));
+    return scope
+        .client()
+        .ask(
+            Addresses.offers(node),
+            Action.ASK_KEY,
+            request,
+            KeyAnswer.class,
+            timeout.plus(ASK_MARGIN));
+  }
+
+  // Commands
+
+  private Future<Ack> onRefresh(MeshQuery request) {
+    mesh.requireOwn(request.mesh(), Ranks.none());
+    return rounds
+        .next()
+        .compose(stored -> awaitApplied(unapplied(), scope.now().plus(COMMAND_TIMEOUT)));
+  }
+
+  private Future<Ack> onResume(MeshQuery request) {
+    mesh.requireOwn(request.mesh(), Ranks.none());
+    return restart(() -> mesh.desired().stopped(), "it is resumed");
+  }
+
+  private Future<Ack> restart(String key) {
+    rankOf(key);
+    if (mesh.desired().isStopped()) {
+      throw ErrorCode.CONFLICT.because("'" + scope.mesh() + "' is stopped: resume it first");
+    }
+    return restart(() -> catalog.rankOf(key).map(Ranks::of).orElse(Ranks.none()), "restart by key");
+  }
+
+  /** The ranks are selected again for the edit, which may wait behind a change of the keys. */
+  private Future<Ack> restart(Supplier<Ranks> ranks, String reason) {
+    if (mesh.phase() != Phase.RUNNING) {
+      throw ErrorCode.UNAVAILABLE.because("it is starting, stopping or moving to another JVM");
+    }
+    Ranks awaited = ranks.get();
+    return loop.edit(
+            intent ->
+                intent.with(
+                    intent
+                        .desired()
+                        .restart(
+                            new Desired.RestartRequest(
+                                ranks.get(), mesh.assignments().incarnation(), reason, 0))))
+        .compose(stored -> awaitApplied(awaited, scope.now().plus(COMMAND_TIMEOUT)));
+  }
+
+  /** The removed keys that may still run, and the new or changed ones before their first start. */
+  private Ranks unapplied() {
+    return mesh.ranks(slot -> slot.is(Reason.SCALE) || slot.is(Reason.REQUEST))
+        .union(mesh.desired().restarting())
+        .minus(
+            mesh.ranks(
+                slot ->
+                    slot.current().isStarting() && hanging.contains(slot.current().incarnation())))
+        .union(rounds.busy().intersect(mesh.desired().vacant()));
+  }
+
+  private Future<Ack> awaitApplied(Ranks ranks, Duration deadline) {
+    return loop.await(any -> !unapplied().intersects(ranks), START_PATIENCE)
+        .compose(
+            applied -> {
+              Ranks left = unapplied().intersect(ranks);
+              if (left.isEmpty()) {
+                return Future.succeededFuture(Ack.YES);
+              }
+              if (mesh.phase() != Phase.RUNNING || scope.now().compareTo(deadline) >= 0) {
+                throw ErrorCode.FAILED.because(
+                    "the change is stored, but has not reached these keys in time: "
+                        + LogText.firstOf(left.stream().mapToObj(catalog::nameOf), left.size()));
+              }
+              if (left.equals(ranks)) {
+                hanging =
+                    mesh.assignments().slots().stream()
+                        .filter(one -> one.slot().current().isStarting())
+                        .filter(
+                            one ->
+                                one.ranks().intersects(left)
+                                    || hanging.contains(one.slot().current().incarnation()))
+                        .map(one -> one.slot().current().incarnation())
+                        .collect(Collectors.toSet());
+              }
+              return awaitApplied(left, deadline);
+            });
+  }
+}

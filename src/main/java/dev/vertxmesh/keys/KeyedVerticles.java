@@ -1,0 +1,73 @@
+package dev.vertxmesh.keys;
+
+import dev.vertxmesh.model.LogText;
+import dev.vertxmesh.model.Ranks;
+import dev.vertxmesh.protocol.ProcMessages.SpawnActors;
+import dev.vertxmesh.runtime.Pacer;
+import dev.vertxmesh.runtime.Scheduler;
+import io.vertx.core.Deployable;
+import io.vertx.core.Future;
+import java.time.Duration;
+import java.util.Map;
+import java.util.Objects;
+import java.util.function.Function;
+import java.util.function.Supplier;
+
+/** The verticles that this JVM offers for the keys of one name. */
+public final class KeyedVerticles {
+
+  /** How many of them start at a time. */
+  private static final int MAX_STARTING = 64;
+
+  /** If none of those finishes within this time, the next ones start beside them. */
+  private static final Duration PATIENCE = Duration.ofSeconds(1);
+
+  private final KeySource source;
+  private final Function<String, ? extends Deployable> factory;
+  private final Pacer starts;
+
+  public KeyedVerticles(
+      KeySource source, Function<String, ? extends Deployable> factory, Scheduler scheduler) {
+    this.source = source;
+    this.factory = factory;
+    this.starts = new Pacer(scheduler, MAX_STARTING, PATIENCE);
+  }
+
+  public KeySource source() {
+    return source;
+  }
+
+  /** Binds the ranks of a start to their keys, or refuses it. */
+  public Bound bind(SpawnActors request) {
+    return new Bound(source.entriesFor(request));
+  }
+
+  /** The keys of the ranks that start together. */
+  public final class Bound {
+
+    private final Map<Integer, KeyEntry> entries;
+
+    private Bound(Map<Integer, KeyEntry> entries) {
+      this.entries = entries;
+    }
+
+    public KeyEntry entry(int rank) {
+      return entries.get(rank);
+    }
+
+    public Deployable create(int rank) {
+      return Objects.requireNonNull(
+          factory.apply(entry(rank).key()), "the factory has returned null");
+    }
+
+    /** Runs the start of one verticle in its turn. */
+    public <T> Future<T> inTurn(Supplier<Future<T>> start) {
+      return starts.run(start);
+    }
+
+    /** The first of these keys, for a log line. */
+    public String describe(Ranks ranks) {
+      return LogText.firstOf(ranks.stream().mapToObj(rank -> entry(rank).key()), ranks.size());
+    }
+  }
+}

@@ -1,0 +1,5 @@
+/**
+ * Internal: a verticle for each key: what each JVM reads, the table that gives each key a rank, and
+ * the routing of messages by key. Values never leave the JVM that has read them.
+ */
+package dev.vertxmesh.keys;

@@ -1,0 +1,113 @@
+package dev.vertxmesh.protocol;
+
+import com.fasterxml.jackson.annotation.JsonProperty;
+import dev.vertxmesh.model.Checks;
+import dev.vertxmesh.model.FailureKind;
+import dev.vertxmesh.model.KeyState;
+import dev.vertxmesh.model.KeyTable;
+import dev.vertxmesh.model.NameRules;
+import dev.vertxmesh.model.Ranks;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+
+/** The messages of a mesh that has a verticle for each key. None of them carries a value. */
+public final class KeyMessages {
+
+  private KeyMessages() {}
+
+  /** Client → controller: the states of all keys, of one, or of the first {@code limit}. */
+  public record KeyQuery(String mesh, Optional<String> key, Optional<Integer> limit) {
+
+    public KeyQuery {
+      NameRules.require("mesh", mesh);
+      limit.ifPresent(given -> Checks.atLeast(0, "limit", given));
+    }
+  }
+
+  /**
+   * The reply to a {@link KeyQuery}.
+   *
+   * @param keys those that do not run come first
+   * @param readFailure why the latest read has failed in some JVM
+   * @param read whether the keys have been read at all
+   * @param stopped whether a command has stopped the whole mesh
+   */
+  public record KeyStates(
+      String mesh,
+      int total,
+      int running,
+      List<KeyState> keys,
+      Optional<String> readFailure,
+      boolean read,
+      boolean stopped) {}
+
+  /** Client → controller: restarts one key. */
+  public record RestartKey(String mesh, String key) {
+
+    public RestartKey {
+      NameRules.require("mesh", mesh);
+      Checks.require("key", key);
+    }
+  }
+
+  /** Client → controller → a JVM of the application: asks one key. */
+  public record AskKey(
+      String mesh,
+      String key,
+      Optional<Object> body,
+      @JsonProperty("timeout-ms") Optional<Duration> timeout) {
+
+    public AskKey {
+      NameRules.require("mesh", mesh);
+      Checks.require("key", key);
+      if (timeout.filter(Duration::isZero).isPresent()) {
+        throw new IllegalArgumentException("field 'timeout-ms' is 0; the minimum is 1");
+      }
+    }
+  }
+
+  /** The reply to an {@link AskKey}: a body, or else the problem with its details. */
+  public record KeyAnswer(
+      Optional<Object> body,
+      Optional<String> problem,
+      Optional<FailureKind> kind,
+      Optional<Integer> code,
+      boolean mayHaveBeenProcessed) {}
+
+  /** Sender → controller: asks for the ranks of the keys, and names the table that it has. */
+  public record FindKeys(String mesh, String version) {}
+
+  /** The reply to {@link FindKeys}; {@code table} is absent if the sender has this version. */
+  public record FoundKeys(long epoch, String version, Optional<KeyTable> table) {}
+
+  /**
+   * Controller → a JVM of the application: asks for its keys.
+   *
+   * @param fresh whether the JVM reads them again first
+   * @param known the digests of the sets that the controller has
+   */
+  public record ReadKeys(String mesh, boolean fresh, List<String> known) {}
+
+  /**
+   * The reply to {@link ReadKeys}.
+   *
+   * @param sequence orders the replies of one JVM
+   * @param keys the result of its latest successful read
+   * @param failure why its latest read has failed
+   * @param outdated the instances that it has started with another value than it has now
+   */
+  public record KeyReading(
+      long sequence,
+      Optional<KeyChanges> keys,
+      Optional<String> failure,
+      List<OutdatedRanks> outdated) {}
+
+  /** The set with that {@code digest}, as its difference from the set {@code base}, by id. */
+  public record KeyChanges(
+      String digest, String base, Map<String, String> added, List<String> removed) {}
+
+  /** Instances whose values have changed. */
+  public record OutdatedRanks(long epoch, long incarnation, Ranks ranks) {}
+}
