@@ -398,6 +398,17 @@ public final class Mesh implements Shareable {
   }
 
   /**
+   * Returns a readiness check that fails only for what is wrong with this JVM, and is used like
+   * {@link #readiness}. It fails until this JVM has voted and started its first share of the
+   * verticles, while it is leaving or not {@linkplain #liveness live}, and after it has failed
+   * verticles that run in another JVM. It therefore halts the rollout of a bad version, but a lost
+   * quorum takes no traffic away. A standby passes.
+   */
+  public <T> Handler<Promise<T>> localReadiness() {
+    return check(ApplicationNode::localReadinessProblems);
+  }
+
+  /**
    * Returns a liveness check, which is used like {@link #readiness}. It fails if this JVM should be
    * restarted: a verticle that must not run twice does not stop, one has run out of memory, or
    * Hazelcast has shut down.

@@ -9,6 +9,7 @@ import dev.vertxmesh.testing.TestMesh;
 import io.vertx.core.Future;
 import io.vertx.core.Promise;
 import io.vertx.core.VerticleBase;
+import io.vertx.core.Vertx;
 import io.vertx.core.json.JsonObject;
 import java.time.Duration;
 import java.util.List;
@@ -17,6 +18,7 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Supplier;
 import java.util.stream.IntStream;
+import org.awaitility.Awaitility;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -256,17 +258,49 @@ class OwnVerticlesTest {
         "only the verticles that its application offers");
   }
 
+  private static void awaitLocalReadiness(Mesh own) {
+    Awaitility.await()
+        .atMost(Duration.ofMinutes(1))
+        .ignoreExceptions()
+        .untilAsserted(() -> await(Future.future(own.localReadiness())));
+  }
+
+  @Test
+  void supervisedVerticleFailsTheLocalReadinessOnlyUntilItsFirstStart() {
+    Vertx plain = Vertx.vertx();
+    try {
+      Mesh own = Mesh.create(plain);
+      await(Future.future(own.localReadiness()));
+      databaseDown.set(true);
+      await(own.supervise("reports", Counting::new));
+      refused(Future.future(own.localReadiness()), "reports");
+
+      databaseDown.set(false);
+      awaitLocalReadiness(own);
+
+      databaseDown.set(true);
+      await(own.supervise("later", Counting::new));
+      refused(Future.future(own.readiness()), "later");
+      await(Future.future(own.localReadiness()));
+    } finally {
+      await(plain.close());
+    }
+  }
+
   @Test
   void leavingStopsTheSingletonsAndKeepsTheSupervisedVerticles() {
     try (TestMesh own = new TestMesh()) {
       ActorMesh orders = await(own.mesh().supervise("orders", Counting::new));
       count(await(own.mesh().singleton("billing", Counting::new)));
 
+      awaitLocalReadiness(own.mesh());
+
       await(Future.all(own.mesh().leave(), own.mesh().leave()));
 
       assertThat(ledger).containsExactly("start", "start", "stop");
       assertThat(count(orders)).isEqualTo(1);
       refused(Future.future(own.mesh().readiness()), "leaving");
+      refused(Future.future(own.mesh().localReadiness()), "leaving");
       refused(own.mesh().singleton("late", Counting::new), "has left");
     }
     assertThat(ledger).containsExactly("start", "start", "stop", "stop");

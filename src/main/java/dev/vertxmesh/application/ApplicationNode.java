@@ -53,6 +53,9 @@ public final class ApplicationNode implements Shareable {
   /** Completes once the offers so far have reached the host, which needs them in their order. */
   private Future<?> earlierOffers = Future.succeededFuture();
 
+  /** Whether the local readiness check has passed since the first offer. */
+  private volatile boolean wasReady;
+
   private Optional<Future<?>> cleaner = Optional.empty();
   private Optional<Future<LocalSupervisor>> supervisor = Optional.empty();
   private volatile Optional<Future<VotingHost>> host = Optional.empty();
@@ -272,6 +275,43 @@ public final class ApplicationNode implements Shareable {
   /** The reasons not to send traffic to this JVM. */
   public Future<List<String>> readinessProblems() {
     return problems(true);
+  }
+
+  /** The reasons not to send traffic to this JVM that do not apply to the other JVMs too. */
+  public Future<List<String>> localReadinessProblems() {
+    return problems(false)
+        .compose(
+            fatal ->
+                fatal.isEmpty()
+                    ? Contexts.<List<String>>on(context, this::localProblems)
+                    : Future.succeededFuture(fatal));
+  }
+
+  private Future<List<String>> localProblems() {
+    boolean awaitsHost = host.filter(part -> !part.isComplete()).isPresent();
+    if (awaitsHost || (!wasReady && registrations.get() > 0)) {
+      return Future.succeededFuture(List.of("its verticles are starting"));
+    }
+    Future<List<String>> ranks =
+        host.map(Future::result)
+            .map(part -> part.localProblem().map(problem -> problem.stream().toList()))
+            .orElse(Future.succeededFuture(List.of()));
+    // Later failures of a supervised verticle may be those of a database, which hit all JVMs.
+    Future<List<String>> supervised =
+        supervisor
+            .map(Future::result)
+            .filter(any -> !wasReady)
+            .map(part -> part.problems(true))
+            .orElse(Future.succeededFuture(List.of()));
+    boolean hasOffers = !accepted.isEmpty();
+    return ranks
+        .compose(found -> found.isEmpty() ? supervised : ranks)
+        .onSuccess(
+            found -> {
+              if (found.isEmpty() && hasOffers) {
+                wasReady = true;
+              }
+            });
   }
 
   private Future<List<String>> problems(boolean readiness) {

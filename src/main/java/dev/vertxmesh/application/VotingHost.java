@@ -51,6 +51,7 @@ import org.slf4j.Logger;
 final class VotingHost {
 
   private static final Logger LOG = StderrLogging.logger(VotingHost.class);
+  private static final String LEAVING = "this JVM is leaving the cluster";
   private static final int MAX_MACHINE_LENGTH = 63;
 
   /** The {@link HostRecord#PROTOCOL} from which ordinary hosts ignore offered meshes. */
@@ -275,8 +276,7 @@ final class VotingHost {
   }
 
   Future<List<String>> problems(boolean readiness) {
-    Optional<String> notReady =
-        leaving ? Optional.of("this JVM is leaving the cluster") : noQuorum().or(host::problem);
+    Optional<String> notReady = leaving ? Optional.of(LEAVING) : noQuorum().or(host::problem);
     return agent
         .health()
         .map(
@@ -285,6 +285,11 @@ final class VotingHost {
                         health.reasonsToRestart().stream(),
                         notReady.filter(any -> readiness).stream())
                     .toList());
+  }
+
+  /** What is wrong with this JVM alone, apart from its liveness. */
+  Future<Optional<String>> localProblem() {
+    return leaving ? Future.succeededFuture(Optional.of(LEAVING)) : host.localProblem();
   }
 
   /**

@@ -87,6 +87,7 @@ public final class ApplicationHost {
   private final RegistrationKeeper keeper;
   private final PeriodicTask reviews;
   private final Pacer pacer;
+  private final LocalReadiness readiness;
   private final Duration recheckInterval;
   private final Duration orderedStopTime;
   private final Duration startedAt;
@@ -136,6 +137,7 @@ public final class ApplicationHost {
     this.recheckInterval = settings.get(MeshSettings.REGISTRY_RECONCILE_INTERVAL);
     this.orderedStopTime = settings.get(MeshSettings.ACTOR_STOP_TIMEOUT);
     this.pacer = new Pacer(scheduler);
+    this.readiness = new LocalReadiness(ports, meshes.keySet(), this::problem);
     this.startedAt = scheduler.now();
     this.listingDue = startedAt.plus(recheckInterval);
   }
@@ -247,6 +249,11 @@ public final class ApplicationHost {
         .or(() -> keys.isPresent() ? keys.get().problem() : Optional.empty());
   }
 
+  /** Why this JVM has not started its first share of the ranks, or which of them it fails. */
+  public Future<Optional<String>> localProblem() {
+    return readiness.problem();
+  }
+
   private Optional<OfferedMesh> find(String name) {
     return Optional.ofNullable(meshes.get(name));
   }
@@ -259,6 +266,7 @@ public final class ApplicationHost {
   /** Repeats what has failed, and sometimes reads the registry, whose events may have been lost. */
   private void review() {
     meshes.values().forEach(OfferedMesh::review);
+    readiness.review();
     Duration now = ports.scheduler().now();
     if (!leaving && listing.isComplete() && now.compareTo(listingDue) >= 0) {
       listingDue = now.plus(recheckInterval);

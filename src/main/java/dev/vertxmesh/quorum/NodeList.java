@@ -37,6 +37,7 @@ final class NodeList {
   /** How many requests without quorum have found no change. */
   private int repetitions;
 
+  private boolean inMinority;
   private boolean expected;
   private Set<String> names = Set.of();
   private Optional<String> failure = Optional.empty();
@@ -132,6 +133,15 @@ final class NodeList {
     failure = Optional.of(message);
   }
 
+  /**
+   * Decides whether this host, which has no quorum, must wait for most of its own list. Another
+   * application may have founded this cluster, or forgotten voters, by a list that lacks them.
+   */
+  void reviewMinority() {
+    boolean hasNeighbours = unlisted().findAny().isPresent();
+    inMinority = (inMinority || hasNeighbours) && 2 * missing().size() >= names.size();
+  }
+
   // Conclusions
 
   boolean isExpected() {
@@ -216,6 +226,13 @@ final class NodeList {
    */
   boolean mayPredate(Voter voter) {
     return !named.contains(voter.node()) && voter.startedAt().isAfter(self.startedAt());
+  }
+
+  /** Whether the votes do not count. Before the first answer, this host may be in a minority. */
+  boolean forbidsQuorum() {
+    return inMinority
+        || mayBeForgotten()
+        || (expected && sharesVoters() && completedAt.equals(FailureDetector.NEVER));
   }
 
   /** Whether other hosts may be forgetting this one, or may have done so while it was frozen. */

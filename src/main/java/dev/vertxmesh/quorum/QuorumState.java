@@ -205,7 +205,10 @@ final class QuorumState {
 
   /** Counts the votes, and changes the roster if that is due. */
   void advance() {
-    lease.setSuspended(nodes.mayBeForgotten());
+    if (peers.hasPassed(lease.deadline())) {
+      nodes.reviewMinority();
+    }
+    lease.setSuspended(nodes.forbidsQuorum());
     roster.get().ifPresentOrElse(this::advance, formation::formCluster);
   }
 

@@ -671,7 +671,7 @@ public final class VotingQuorum implements Quorum {
     List<String> missing = names(state.roster().unreachableVoters());
     if (self.isDiskless()
         && (state.roster().get().filter(known -> !known.isVacant()).isEmpty()
-            || state.nodes().mayBeForgotten())) {
+            || state.nodes().forbidsQuorum())) {
       return state
           .nodes()
           .obstacle()

@@ -252,6 +252,15 @@ final class ApplicationJvm implements SimulatedControllers.Environment {
     return started.succeeded() && tenure() > 0;
   }
 
+  /** Why its local readiness check fails; "" if it passes. */
+  String localProblem() {
+    StringBuilder found = new StringBuilder();
+    world.await(
+        jvm.main.call(
+            () -> host.localProblem().andThen(done -> done.result().ifPresent(found::append))));
+    return found.toString();
+  }
+
   /** The number of its tenure; 0 without quorum. */
   long tenure() {
     return fence.tenure().map(QuorumFence.Tenure::number).orElse(0L);

@@ -41,11 +41,16 @@ class TwoApplicationsScenariosTest extends Scenario {
   }
 
   private void cutOff(ApplicationJvm... jvms) {
+    cutOff(Duration.ofSeconds(170), jvms);
+  }
+
+  /** Begins a partition of three minutes, and lets that much of it pass. */
+  private void cutOff(Duration time, ApplicationJvm... jvms) {
     faults.partition(
         Stream.of(jvms).map(jvm -> jvm.member.machine).toList(),
         Network.Block.DROP,
         Duration.ofMinutes(3));
-    world.run(Duration.ofSeconds(170));
+    world.run(time);
   }
 
   private Optional<String> listedApplication() {
@@ -57,12 +62,7 @@ class TwoApplicationsScenariosTest extends Scenario {
   void neighbourGivesAMinorityNoQuorum(String shopName, String blogName) {
     startBoth(shopName, blogName);
     List<OfferedActor> singleton = shop.check.serving(shop.billing);
-    ApplicationJvm idle =
-        shop.up().stream()
-            .skip(1)
-            .filter(jvm -> jvm != singleton.get(0).owner)
-            .findFirst()
-            .orElseThrow();
+    ApplicationJvm idle = idleJvm();
 
     cutOff(blog.up().get(0), idle);
 
@@ -70,6 +70,29 @@ class TwoApplicationsScenariosTest extends Scenario {
     assertThat(shop.check.serving(shop.billing)).isEqualTo(singleton);
     assertThat(blog.check.serving(blog.billing)).hasSize(shopName.equals(blogName) ? 0 : 1);
     awaitBoth();
+  }
+
+  @Test
+  void clusterThatANeighbourFoundsGivesAMinorityNoQuorum() {
+    startBoth("", "");
+    List<OfferedActor> singleton = shop.check.serving(shop.billing);
+    ApplicationJvm idle = idleJvm();
+    cutOff(Duration.ofSeconds(30), blog.up().get(0), idle);
+    blog.restartAtOnce(blog.up().get(0));
+    ApplicationJvm restarted = shop.restartAtOnce(idle);
+    world.run(Duration.ofMinutes(2));
+
+    assertThat(blog.check.serving(blog.billing)).hasSize(1);
+    assertThat(restarted.tenure()).isZero();
+    assertThat(shop.check.serving(shop.billing)).isEqualTo(singleton);
+  }
+
+  private ApplicationJvm idleJvm() {
+    return shop.up().stream()
+        .skip(1)
+        .filter(jvm -> shop.check.servedBy(jvm, shop.billing) == 0)
+        .findFirst()
+        .orElseThrow();
   }
 
   @Test

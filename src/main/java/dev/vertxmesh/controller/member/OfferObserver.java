@@ -20,6 +20,7 @@ import dev.vertxmesh.protocol.ErrorCode;
 import dev.vertxmesh.protocol.LifecycleMessages.FindSuccessors;
 import dev.vertxmesh.protocol.Offer;
 import dev.vertxmesh.protocol.OfferKind;
+import dev.vertxmesh.protocol.Share;
 import dev.vertxmesh.reconciler.Assignments.Placed;
 import dev.vertxmesh.reconciler.Member;
 import dev.vertxmesh.reconciler.Observed.Drain;
@@ -63,6 +64,7 @@ final class OfferObserver implements MemberObserver {
   private final Offers offers;
   private final SharedPlacement placement;
   private final Optional<KeyedRanks> keys;
+  private final Shares shares;
 
   /** Set while a new size is being stored, and after a failed attempt until the next round. */
   private boolean resizing;
@@ -80,6 +82,7 @@ final class OfferObserver implements MemberObserver {
     this.reader = reader;
     this.offers = new Offers(mesh, loop::run);
     this.placement = new SharedPlacement(scope, loop);
+    this.shares = new Shares(mesh, () -> hosts().all());
     this.keys =
         scope.spec().isKeyed()
             ? Optional.of(
@@ -99,6 +102,10 @@ final class OfferObserver implements MemberObserver {
     }
     endpoint
         .on(Action.OFFER, Offer.class, this::onOffer)
+        .on(
+            Action.GET_SHARE,
+            Share.Query.class,
+            query -> Future.succeededFuture(shares.of(query.node())))
         .on(Action.LEAVE_HOST, LeaveHost.class, this::onLeaveHost)
         .on(
             Action.FIND_SUCCESSORS,
@@ -157,6 +164,7 @@ final class OfferObserver implements MemberObserver {
   @Override
   public void onPlan(Plan plan) {
     placement.onPlan(plan);
+    shares.onPlan();
     if (plan.durable() || !plan.waiting().isEmpty() || mesh.noQuorum().isPresent()) {
       resumeSurveys();
     }

@@ -1,0 +1,192 @@
+package dev.vertxmesh.controller.member;
+
+import dev.vertxmesh.controller.port.MeshView;
+import dev.vertxmesh.model.Phase;
+import dev.vertxmesh.model.Ranks;
+import dev.vertxmesh.protocol.Share;
+import dev.vertxmesh.reconciler.Assignments.Assignment;
+import dev.vertxmesh.reconciler.Assignments.Exclusion;
+import dev.vertxmesh.reconciler.Change.Reason;
+import dev.vertxmesh.reconciler.Observed.Host;
+import dev.vertxmesh.reconciler.Slot;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.NavigableMap;
+import java.util.Optional;
+import java.util.TreeMap;
+import java.util.function.Predicate;
+import java.util.function.Supplier;
+
+/**
+ * Judges, for the local readiness of each JVM, whether it runs its share of an offered mesh. It
+ * distinguishes a JVM that cannot run the verticle from a rank that fails wherever it starts.
+ */
+final class Shares {
+
+  /** How long a rank that has moved must run before it counts. */
+  private static final long TRIAL = 1_000;
+
+  /** The same for a rank that has failed before. */
+  private static final long TRIAL_AFTER_FAILURE = 5_000;
+
+  /** The same for a key, which often fails only when a connection has timed out. */
+  private static final long TRIAL_OF_KEY = 30_000;
+
+  private final MeshView mesh;
+  private final Supplier<List<Host>> hosts;
+
+  /** The ranks that have failed in a JVM, and may run well in others, by node. */
+  private final Map<String, Ranks> failed = new HashMap<>();
+
+  /** The ranks that run again after a failure, by the end of their trial. */
+  private final NavigableMap<Long, Ranks> trials = new TreeMap<>();
+
+  private Ranks down = Ranks.none();
+
+  /** The ranks whose failures say nothing about a JVM, until they run well again. */
+  private Ranks broken = Ranks.none();
+
+  Shares(MeshView mesh, Supplier<List<Host>> hosts) {
+    this.mesh = mesh;
+    this.hosts = hosts;
+  }
+
+  void onPlan() {
+    noteRecoveries();
+    failed.keySet().removeIf(node -> exclusion(node).isEmpty());
+    mesh.assignments().slots().stream()
+        .map(Assignment::slot)
+        .filter(slot -> slot.is(Reason.FAILURE))
+        .map(Shares::nodeOf)
+        .distinct()
+        .forEach(
+            node ->
+                failed.merge(node, ranksOn(node, slot -> slot.is(Reason.FAILURE)), Ranks::union));
+    if (!failed.isEmpty() || !broken.isEmpty()) {
+      broken = broken.intersect(unproven()).union(failingAnywhere());
+      failed.replaceAll((node, ranks) -> ranks.minus(broken));
+    }
+  }
+
+  private void noteRecoveries() {
+    Ranks before = down;
+    down = mesh.ranks(slot -> slot.is(Reason.FAILURE) && slot.history().consecutive() > 0);
+    trials.headMap(mesh.now(), true).clear();
+    if (!down.containsAll(before)) {
+      long end = mesh.now() + (isKeyed() ? TRIAL_OF_KEY : TRIAL_AFTER_FAILURE);
+      // Rounding bounds the number of entries.
+      trials.merge(end - end % TRIAL, before.minus(down), Ranks::union);
+    }
+  }
+
+  /** The ranks that have failed, and have not run for long enough since. */
+  private Ranks unproven() {
+    return trials.tailMap(mesh.now(), false).values().stream().reduce(down, Ranks::union);
+  }
+
+  /** The ranks that fail in every JVM, or again and again in one that runs other ranks. */
+  private Ranks failingAnywhere() {
+    if (hosts.get().stream().allMatch(host -> blame(host.member().node()).isPresent())) {
+      return unproven();
+    }
+    return failed.keySet().stream()
+        .filter(this::isProven)
+        .map(
+            node ->
+                ranksOn(
+                    node,
+                    slot ->
+                        slot.is(Reason.FAILURE)
+                            && slot.history().consecutive() > 2
+                            && !slot.current().isAlive()))
+        .reduce(Ranks.none(), Ranks::union);
+  }
+
+  Share of(String node) {
+    if (mesh.phase() != Phase.RUNNING || mesh.isExhausted()) {
+      return mesh.phase() == Phase.STARTING ? Share.PENDING : Share.STARTED;
+    }
+    Optional<String> cause = blame(node);
+    if (cause.isEmpty()) {
+      return hosts.get().stream()
+              .anyMatch(host -> host.member().node().equals(node) && hasStarted(host))
+          ? Share.STARTED
+          : Share.PENDING;
+    }
+    // After a failover of the controller, it is unknown which ranks have failed.
+    Optional<Ranks> ranks = Optional.ofNullable(failed.get(node));
+    boolean hasNothingToProve = isKeyed() || ranksOn(node, Slot::staysOnMember).isEmpty();
+    return new Share(
+        ranks.filter(Ranks::isEmpty).isPresent() && hasNothingToProve,
+        ranks.filter(runningWell(slot -> true)::intersects).isPresent(),
+        cause.get());
+  }
+
+  private boolean hasStarted(Host host) {
+    String node = host.member().node();
+    int own = ranksOn(node, Slot::staysOnMember).size();
+    boolean isComplete =
+        host.accepting()
+            && !isOwedRanks(host, own)
+            && !mesh.assignments().anyMatch(slot -> mayArrive(slot, node));
+    if (own == 0) {
+      return isComplete;
+    }
+    if (isKeyed()) {
+      // Keys start a few at a time, and one of them may hang.
+      return isProven(node)
+          || (mesh.now() - host.readySince().orElseThrow() > 2 * TRIAL_OF_KEY
+              && ranksOn(node, slot -> slot.history().consecutive() > 0).isEmpty());
+    }
+    // A failing rank suspends the rebalancing.
+    return isProven(node) && (isComplete || !failed.isEmpty());
+  }
+
+  /** Whether the rank is starting in this JVM, or has none yet. */
+  private static boolean mayArrive(Slot slot, String node) {
+    return slot.change().isPresent()
+        && !slot.is(Reason.FAILURE)
+        && (slot.candidate().isEmpty() || nodeOf(slot).equals(node));
+  }
+
+  private boolean isOwedRanks(Host host, int own) {
+    return mesh.policy().rebalances()
+        && !host.drained()
+        && hosts.get().stream()
+            .anyMatch(other -> ranksOn(other.member().node(), Slot::isSteady).size() > own + 1);
+  }
+
+  /** Why the reconciler avoids this JVM. */
+  private Optional<String> blame(String node) {
+    return exclusion(node).filter(any -> !isProven(node)).map(Exclusion::reason);
+  }
+
+  private Optional<Exclusion> exclusion(String node) {
+    return mesh.assignments().exclusions().stream()
+        .filter(one -> !one.refused() && one.node().equals(node) && one.until() > mesh.now())
+        .findFirst();
+  }
+
+  private boolean isProven(String node) {
+    return !runningWell(slot -> nodeOf(slot).equals(node)).isEmpty();
+  }
+
+  private Ranks runningWell(Predicate<Slot> where) {
+    long arrivedBy = mesh.now() - TRIAL;
+    return mesh.ranks(slot -> slot.isSteady() && slot.notBefore() <= arrivedBy && where.test(slot))
+        .minus(unproven());
+  }
+
+  private boolean isKeyed() {
+    return mesh.scope().spec().isKeyed();
+  }
+
+  private Ranks ranksOn(String node, Predicate<Slot> test) {
+    return mesh.ranks(slot -> nodeOf(slot).equals(node) && test.test(slot));
+  }
+
+  private static String nodeOf(Slot slot) {
+    return slot.current().member().node();
+  }
+}
