@@ -24,6 +24,7 @@ import dev.vertxmesh.model.MeshKind;
 import dev.vertxmesh.model.Ranks;
 import dev.vertxmesh.model.Region;
 import dev.vertxmesh.model.Restart;
+import dev.vertxmesh.model.RunReport;
 import dev.vertxmesh.model.Status;
 import dev.vertxmesh.model.UpdateOrder;
 import dev.vertxmesh.protocol.HostMessages.Drill;
@@ -284,6 +285,7 @@ final class JsonModule {
     registerEnum(module, UpdateOrder.class, null);
     registerEnum(module, ServiceRuntime.class, null);
     registerEnum(module, KeyMapping.class, null);
+    registerEnum(module, RunReport.Outcome.class, () -> RunReport.Outcome.FAILED);
     registerEnum(module, MeshKind.class, null);
     registerEnum(module, LogStream.class, null);
     registerEnum(module, Drill.Fault.class, null);

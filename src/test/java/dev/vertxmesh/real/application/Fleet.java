@@ -188,7 +188,7 @@ final class Fleet implements AutoCloseable {
             Application.class.getName()));
   }
 
-  private static List<String> java() {
+  static List<String> java() {
     return List.of(
         Node.JAVA,
         "-Xmx256m",
