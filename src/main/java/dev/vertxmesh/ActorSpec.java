@@ -27,6 +27,9 @@ public final class ActorSpec extends MeshSpec<ActorSpec> {
   Optional<Supplier<? extends Deployable>> supplier = Optional.empty();
   DeploymentOptions deployment = new DeploymentOptions();
 
+  /** Whether this is the singleton of a scheduled job. */
+  boolean isJob;
+
   private ActorSpec(String name, String type) {
     super(MeshKind.ACTORS, name);
     this.type = type;

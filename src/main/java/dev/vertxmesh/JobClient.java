@@ -56,8 +56,10 @@ record JobClient(
     Vertx vertx = client.vertx();
     DeclaredJob declared =
         jobs.computeIfAbsent(job.name(), name -> new DeclaredJob(vertx, client.settings(), job));
+    ActorSpec spec = ActorSpec.of(job.name(), declared::newVerticle).onEscape(EscapeAction.FAIL);
+    spec.isJob = true;
     return singletons
-        .apply(ActorSpec.of(job.name(), declared::newVerticle).onEscape(EscapeAction.FAIL))
+        .apply(spec)
         .onFailure(
             refused -> {
               if (!declared.isOpen()) {

@@ -335,7 +335,7 @@ public final class Mesh implements Shareable {
           ApplicationNode node = ApplicationNode.of(client.vertx());
           Future<MeshRecord> registered =
               kind.failsOver()
-                  ? node.offer(offer, client.settings(), failover)
+                  ? node.offer(offer, spec.isJob, client.settings(), failover)
                   : node.supervise(
                       offer,
                       client.settings(),
@@ -357,19 +357,19 @@ public final class Mesh implements Shareable {
   public Future<Void> withdraw(String name) {
     return client.call(
         () ->
-            ApplicationNode.of(client.vertx())
-                .withdraw(NameRules.require("name", name))
-                .compose(
-                    moved ->
-                        jobs().containsKey(name)
-                            ? jobClient().remove(name)
-                            : Future.succeededFuture())
+            withdrawOffer(NameRules.require("name", name))
                 .recover(
                     cause ->
                         Future.failedFuture(
                             new MeshException(
                                 "'" + name + "' was not withdrawn: " + cause.getMessage(),
                                 cause))));
+  }
+
+  private Future<Void> withdrawOffer(String name) {
+    Future<Void> closed =
+        jobs().containsKey(name) ? jobClient().remove(name) : Future.succeededFuture();
+    return ApplicationNode.of(client.vertx()).withdraw(name).compose(moved -> closed);
   }
 
   /**

@@ -27,6 +27,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Function;
@@ -44,6 +45,9 @@ public final class ApplicationNode implements Shareable {
 
   /** The accepted offers, by the name that the application has given. */
   private final Map<String, SpawnMesh> accepted = new ConcurrentHashMap<>();
+
+  /** The accepted names whose singleton runs a job. */
+  private final Set<String> jobs = ConcurrentHashMap.newKeySet();
 
   /** The latest unfinished call for each name. Calls for one name run in turn. */
   private final Map<String, Future<?>> calls = new ConcurrentHashMap<>();
@@ -112,14 +116,16 @@ public final class ApplicationNode implements Shareable {
       OfferedVerticle offer, Settings settings, Handler<MeshEvent> owner) {
     return accept(
         offer.spec(),
+        false,
         () -> supervisor(settings).compose(started -> started.supervise(offer, owner)));
   }
 
   /** Offers this JVM for a mesh that fails over, and returns its record or a placeholder. */
   public Future<MeshRecord> offer(
-      OfferedVerticle offer, Settings settings, FailoverOptions options) {
+      OfferedVerticle offer, boolean isJob, Settings settings, FailoverOptions options) {
     return accept(
         offer.spec(),
+        isJob,
         () -> {
           Future<MeshRecord> found =
               ApplicationHost.findMesh(registry, offer.spec(), options.application())
@@ -136,7 +142,8 @@ public final class ApplicationNode implements Shareable {
         });
   }
 
-  private Future<MeshRecord> accept(SpawnMesh spec, Supplier<Future<MeshRecord>> register) {
+  private Future<MeshRecord> accept(
+      SpawnMesh spec, boolean isJob, Supplier<Future<MeshRecord>> register) {
     if (Members.isAttached(registry.membership().localNode())) {
       return Future.failedFuture(
           "a host has launched this JVM, and already supervises its verticles. Deploy the verticle with vertx.deployVerticle, or run the application with `mesh deploy --standalone`");
@@ -146,7 +153,8 @@ public final class ApplicationNode implements Shareable {
         name,
         () -> {
           SpawnMesh holder = accepted.getOrDefault(name, spec);
-          if (!holder.offerType().equals(spec.offerType())) {
+          if (!holder.offerType().equals(spec.offerType())
+              || (accepted.containsKey(name) && jobs.contains(name) != isJob)) {
             throw nameConflict(name, holder);
           }
           registrations.incrementAndGet();
@@ -156,6 +164,9 @@ public final class ApplicationNode implements Shareable {
                   done -> {
                     if (done.succeeded()) {
                       accepted.put(name, spec);
+                      if (isJob) {
+                        jobs.add(name);
+                      }
                     }
                     registrations.decrementAndGet();
                   });
@@ -168,6 +179,7 @@ public final class ApplicationNode implements Shareable {
         name,
         () -> {
           SpawnMesh spec = accepted.remove(name);
+          jobs.remove(name);
           if (spec == null) {
             throw ErrorCode.NOT_FOUND.because(
                 "this JVM has not passed that name to supervise, singleton or spread, or has withdrawn it already");
@@ -192,11 +204,11 @@ public final class ApplicationNode implements Shareable {
         });
   }
 
-  private static RuntimeException nameConflict(String name, SpawnMesh holder) {
+  private RuntimeException nameConflict(String name, SpawnMesh holder) {
+    String kind = holder.isKeyed() ? "perKey" : UserText.of(holder.offerKind().orElseThrow());
     return ErrorCode.CONFLICT.because(
-        "the name '%s' is taken by a %s mesh of this JVM: choose another name"
-            .formatted(
-                name, holder.isKeyed() ? "perKey" : UserText.of(holder.offerKind().orElseThrow())));
+        "the name '%s' is taken by a %s of this JVM: choose another name"
+            .formatted(name, jobs.contains(name) ? "job" : kind + " mesh"));
   }
 
   private Future<LocalSupervisor> supervisor(Settings settings) {

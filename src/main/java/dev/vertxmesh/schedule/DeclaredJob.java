@@ -123,6 +123,8 @@ public final class DeclaredJob implements Shareable {
     return Contexts.on(
         context,
         () -> {
+          // A call that is still registering must not open the address afterwards.
+          listening = Optional.of(Future.succeededFuture());
           keeper.stop();
           return endpoint.close().otherwiseEmpty();
         });

@@ -3,6 +3,7 @@ package dev.vertxmesh.schedule;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import dev.vertxmesh.ActorMesh;
 import dev.vertxmesh.JobRun;
 import dev.vertxmesh.Mesh;
 import dev.vertxmesh.MeshOptions;
@@ -15,8 +16,10 @@ import dev.vertxmesh.model.RunReport;
 import dev.vertxmesh.model.RunReport.Outcome;
 import io.micrometer.core.instrument.MeterRegistry;
 import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
+import io.vertx.core.Deployable;
 import io.vertx.core.Future;
 import io.vertx.core.Promise;
+import io.vertx.core.VerticleBase;
 import io.vertx.core.Vertx;
 import io.vertx.core.eventbus.DeliveryOptions;
 import io.vertx.core.json.JsonObject;
@@ -32,6 +35,7 @@ import java.util.concurrent.TimeoutException;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Function;
+import java.util.function.Supplier;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
@@ -251,6 +255,33 @@ class ScheduleTest {
         .isSorted()
         .doesNotHaveDuplicates()
         .allMatch(time -> time % 70 == 0);
+  }
+
+  @Test
+  void jobAndSingletonCannotShareAName() {
+    Supplier<Deployable> verticle = () -> new VerticleBase() {};
+    Future<ActorMesh> billing = mesh.singleton("billing", verticle);
+    ScheduledJob job = daily(this::note);
+    billing.await();
+
+    assertThatThrownBy(() -> mesh.singleton("purge", verticle).await())
+        .hasMessageContaining("taken by a job");
+    assertThatThrownBy(() -> mesh.schedule("billing", "@daily", this::note).await())
+        .hasMessageContaining("taken by a singleton");
+    assertThat(job.trigger().await().outcome()).isEqualTo(Outcome.SUCCEEDED);
+  }
+
+  @Test
+  void withdrawnJobIsDeclaredAgainWithItsClaims() throws InterruptedException {
+    daily(this::note);
+    now.set(THREE);
+    runs.take();
+    mesh.withdraw("purge").await();
+    ScheduledJob job = daily(this::note);
+
+    assertThat(job.status().await().lastRun()).map(RunReport::plannedTime).contains(THREE);
+    assertThat(request("trigger-job").getString("outcome")).isEqualTo("succeeded");
+    assertThat(runs).singleElement().matches(JobRun::triggered);
   }
 
   @Test
