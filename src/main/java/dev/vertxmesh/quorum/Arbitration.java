@@ -195,8 +195,20 @@ final class Arbitration implements ApplicationRule, Participant.Observer {
   /** A JVM that is no member votes only where the voters run the meshes, and so do not need it. */
   private boolean isVoteDue(Standing standing) {
     return standing.isMember(setup.self().node())
-        ? standing.needsVotes() || search.hasFound()
+        ? standing.needsVotes() || search.hasFound() || mayMissVoters(standing)
         : !hasHeld && search.hasFoundMesh();
+  }
+
+  /**
+   * Whether the settings keep voters from starting apart, and no vote has yet shown that all JVMs
+   * have the arbiter. This JVM may then be the first of a rollout, and cut off.
+   */
+  private boolean mayMissVoters(Standing standing) {
+    return !hasHeld
+        && standing.rollout() == 0
+        && !setup.links().equals(Links.NONE)
+        && (setup.nodes().isPresent()
+            || setup.settings().get(MeshSettings.QUORUM_INITIAL_HOSTS) > 1);
   }
 
   private void onVoteChanged() {

@@ -41,6 +41,10 @@ final class RolloutVote {
   private final ApplicationVote vote;
   private final VotingQuorum voting;
   private final JointQuorum joint;
+
+  /** Until when a new JVM waits for the voters that it has found, instead of founding a cluster. */
+  private final Duration patience;
+
   private Optional<QuorumFence.Tenure> tenure = Optional.empty();
 
   /** The {@link Standing#rollout} to which this vote belongs, once the record has shown it. */
@@ -48,6 +52,7 @@ final class RolloutVote {
 
   private volatile boolean bound;
   private boolean answersAll;
+  private boolean awaitsOthers;
   private boolean hasMetOthers;
   private boolean closed;
 
@@ -60,6 +65,8 @@ final class RolloutVote {
     this.fence = setup.fence();
     this.ownFence = new QuorumFence(fence::now);
     this.answersAll = isNew;
+    this.awaitsOthers = isNew;
+    this.patience = fence.now().plus(setup.self().timeout().dividedBy(3));
     this.vote =
         new ApplicationVote(
             setup.self(),
@@ -100,6 +107,8 @@ final class RolloutVote {
     List<String> voters = voting.voters();
     boolean hasOthers =
         !standing.members().containsAll(voters) || !voting.unreachableHosts().isEmpty();
+    awaitsOthers &=
+        search.hasFound() && voting.clusterIds().isEmpty() && fence.now().compareTo(patience) < 0;
     hasMetOthers |= voters.stream().anyMatch(search::hasFound);
     // Waiting for the majority keeps a tenure from being interrupted.
     bound |= fence.tenure().isEmpty() || hasOthers || voting.holds();
@@ -185,7 +194,7 @@ final class RolloutVote {
                       ErrorCode.UNAVAILABLE.because("this JVM does not vote yet")));
     }
 
-    /** A member that does not vote yet counts as silent, so that all found one cluster. */
+    /** A JVM that is expected to vote counts as silent, so that all found one cluster. */
     @Override
     public Future<Heartbeat> ask(String other, Heartbeat request, Duration timeout) {
       if (!admits(other)) {
@@ -195,8 +204,8 @@ final class RolloutVote {
           .ask(other, request, timeout)
           .recover(
               failure ->
-                  arbiter.standing().isMember(other)
-                      ? Future.failedFuture("the member does not answer")
+                  awaitsOthers || arbiter.standing().isMember(other)
+                      ? Future.failedFuture("the JVM does not answer")
                       : Future.failedFuture(failure));
     }
 

@@ -102,7 +102,7 @@ final class Application {
   }
 
   Optional<Supplier<Future<Set<String>>>> nodeList() {
-    return hasNodeList
+    return hasNodeList && isClustered
         ? Optional.of(() -> Future.succeededFuture(Set.copyOf(nodes)))
         : Optional.empty();
   }

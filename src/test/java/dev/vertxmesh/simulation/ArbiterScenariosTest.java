@@ -267,6 +267,20 @@ class ArbiterScenariosTest extends Scenario {
     }
   }
 
+  @Test
+  void listOfNodesHoldsBackTheFirstJvmOfARolloutWhileItIsCutOff() {
+    shop.start(2);
+    shop.check.awaitConvergence();
+    useArbiter(true, "shop");
+    faults.partition(world.machine(shop.nextName()), Network.Block.DROP, ofMinutes(1));
+    ApplicationJvm added = shop.launch();
+    world.run(ofSeconds(50));
+
+    assertThat(added.tenure()).isZero();
+    recover();
+    assertThat(added.tenure()).isPositive();
+  }
+
   @ParameterizedTest
   @ValueSource(booleans = {true, false})
   void bothRulesHoldInTheMiddleOfARollout(boolean back) {
