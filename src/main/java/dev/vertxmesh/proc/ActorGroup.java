@@ -139,6 +139,7 @@ final class ActorGroup implements Recipients, SpawnedActors.Listener {
       states.replaceAll(RankReport::moving);
     }
     return new StateReport(mesh, agent.proc(), Optional.of(epoch), true, states)
+        .withHost(agent.host())
         .withUnreleased(blockingRanks().intersect(ranks));
   }
 

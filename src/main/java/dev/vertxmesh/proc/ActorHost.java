@@ -102,7 +102,7 @@ final class ActorHost implements ActorGroup.Listener {
   StateReport report(String mesh, Ranks known) {
     return find(mesh)
         .map(group -> group.report(group.ranks().minus(known)))
-        .orElseGet(() -> StateReport.unknown(mesh, agent.proc()));
+        .orElseGet(() -> StateReport.unknown(mesh, agent.proc()).withHost(agent.host()));
   }
 
   /** Whether any actor has failed in this JVM, which makes its exit code 1. */

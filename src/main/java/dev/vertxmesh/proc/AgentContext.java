@@ -16,6 +16,7 @@ import java.util.function.Consumer;
  *
  * @param forActors the Vertx that actors get
  * @param context owns the state of the agent
+ * @param host the host that has launched this proc, if any
  * @param loops watches the event loops that carry actors
  * @param fatalError completed with a description of the error that has made this JVM unreliable
  * @param killProc exits this JVM at once, with a reason; present on a proc with fast failover
@@ -26,6 +27,7 @@ record AgentContext(
     Context context,
     Settings settings,
     String proc,
+    Optional<String> host,
     EventBusClient client,
     EventLoopMonitor loops,
     ActorLogger log,

@@ -255,6 +255,7 @@ public final class ProcAgent extends AgentVerticle {
             context,
             settings,
             proc(),
+            options.bootstrap().map(ProcBootstrap::host),
             client,
             loops,
             new ActorLogger(context),

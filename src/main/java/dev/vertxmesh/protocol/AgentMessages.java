@@ -96,6 +96,7 @@ public final class AgentMessages {
    *     {@code states}; absent if there are none
    * @param unreleased from a proc, those stop-first ranks in {@code states} that have terminated,
    *     but are not undeployed yet; absent if there are none
+   * @param host from a proc, the host that has launched it; absent up to release 0.6
    */
   public record StateReport(
       String mesh,
@@ -104,7 +105,8 @@ public final class AgentMessages {
       boolean known,
       List<RankReport> states,
       Optional<List<RankReport>> others,
-      Optional<Ranks> unreleased) {
+      Optional<Ranks> unreleased,
+      Optional<String> host) {
 
     public StateReport {
       NameRules.require("mesh", mesh);
@@ -120,7 +122,7 @@ public final class AgentMessages {
         boolean known,
         List<RankReport> states,
         Optional<List<RankReport>> others) {
-      this(mesh, agent, epoch, known, states, others, Optional.empty());
+      this(mesh, agent, epoch, known, states, others, Optional.empty(), Optional.empty());
     }
 
     /** A report with one instance for each rank. */
@@ -155,13 +157,18 @@ public final class AgentMessages {
           known,
           without(states, ranks),
           others.map(all -> without(all, ranks)),
-          unreleased);
+          unreleased,
+          host);
     }
 
     public StateReport withUnreleased(Ranks ranks) {
       return ranks.isEmpty()
           ? this
-          : new StateReport(mesh, agent, epoch, known, states, others, Optional.of(ranks));
+          : new StateReport(mesh, agent, epoch, known, states, others, Optional.of(ranks), host);
+    }
+
+    public StateReport withHost(Optional<String> name) {
+      return new StateReport(mesh, agent, epoch, known, states, others, unreleased, name);
     }
 
     private static List<RankReport> without(List<RankReport> reports, Ranks ranks) {

@@ -214,6 +214,7 @@ final class FakeActorGroup {
             .filter(rank -> wanted.test(rank) && current.get(rank).blocksSuccessor())
             .toArray();
     return new StateReport(mesh, proc.id, Optional.of(epoch), true, RankReport.together(states))
+        .withHost(Optional.of(proc.instance.machine().name))
         .withUnreleased(Ranks.of(blocking));
   }
 

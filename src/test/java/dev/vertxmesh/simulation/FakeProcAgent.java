@@ -214,7 +214,10 @@ final class FakeProcAgent {
     }
     return find(mesh)
         .map(group -> group.report(rank -> !known.contains(rank)))
-        .orElseGet(() -> StateReport.unknown(mesh, proc.id));
+        .orElseGet(
+            () ->
+                StateReport.unknown(mesh, proc.id)
+                    .withHost(Optional.of(proc.instance.machine().name)));
   }
 
   private Future<ProcState> describe(DescribeProc question) {

@@ -173,9 +173,10 @@ class OutdatedDiskScenariosTest extends Scenario {
   }
 
   @ParameterizedTest
-  @ValueSource(strings = {"standalone", "clustered"})
-  void replicaWithTheSameIncarnationOnTheOutdatedHostIsDrained(String runtime) {
+  @CsvSource({"standalone, 0", "clustered, 0", "clustered, 2", "clustered, 3"})
+  void replicaWithTheSameIncarnationOnTheOutdatedHostIsDrained(String runtime, int delay) {
     world.start("a");
+    world.run(ofSeconds(delay));
     deploy("a", V1, 1, JsonObject.of("runtime", runtime));
     Snapshot alone = disk.snapshot();
     world.start("b", "c");
