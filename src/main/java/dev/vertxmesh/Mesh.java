@@ -496,7 +496,7 @@ public final class Mesh implements Shareable {
   /**
    * Runs one verticle in the cluster, in one of the JVMs that make this call. It is restarted
    * whenever it fails, and moves to another of them when its JVM leaves or is lost. That needs
-   * quorum: a majority of the application's JVMs.
+   * quorum: a majority of the application's JVMs, or an {@linkplain MeshOptions#arbiter arbiter}.
    *
    * <p>Two instances never both receive messages or timers. A callback that is under way can still
    * write, so protect external writes with {@link MeshContext#fencingToken}.

@@ -238,8 +238,8 @@ public final class ApplicationNode implements Shareable {
       host =
           Optional.of(
               (registry.isShared() ? cleaner(settings) : Future.succeededFuture())
-                  .compose(
-                      cleaned -> new VotingHost(context, settings, options).start(this::leave)));
+                  .compose(cleaned -> new VotingHost(context, settings, options).start(this::leave))
+                  .onFailure(failure -> FirstOptions.of(vertx).onFailure(Part.VOTER)));
     }
     FirstOptions.of(vertx).compare(Part.VOTER, settings, options);
     return host.get();

@@ -26,7 +26,7 @@ class ArbiterFaultsIT {
   private static final String TABLE = "vertx_mesh_arbiter";
 
   private static Fleet fleet(String name, int machines) throws IOException {
-    return new Fleet(name, machines, 5).withKeys().withQuorumTimeout(Duration.ofSeconds(8));
+    return new Fleet(name, machines, 5).withQuorumTimeout(Duration.ofSeconds(8));
   }
 
   @Test
@@ -106,7 +106,7 @@ class ArbiterFaultsIT {
   @Test
   void shortOutageStopsNothingAndALongOneOnlyTheRanks() throws IOException {
     try (Fleet fleet = new Fleet("arbiter-away", 2, 4)) {
-      fleet.withKeys().withArbiter().start("a", "b");
+      fleet.withArbiter().start("a", "b");
       fleet.nodes().forEach(node -> fleet.execute(node, "serve"));
       fleet.awaitSettled();
 
