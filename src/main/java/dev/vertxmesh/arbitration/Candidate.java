@@ -176,6 +176,8 @@ final class Candidate {
       if (!storeEra.orElse(draft.era).equals(draft.era)) {
         draft.era = nextId();
       }
+    } else if (history.isRevived(draft.era)) {
+      draft.era = nextId();
     }
     boolean hasStore = own.filter(one -> one.isActive() || !isBehind()).isPresent();
     // While votes are needed, the voters see to the catch-up.

@@ -43,6 +43,7 @@ final class RecordHistory {
 
   private ArbiterRecord record = ArbiterRecord.ABSENT;
   private Optional<Duration> doubtedAt = Optional.empty();
+  private Optional<String> restoredEra = Optional.empty();
   private Duration contactAt = NEVER;
   private Duration renewedAt = NEVER;
   private long renewals;
@@ -82,6 +83,9 @@ final class RecordHistory {
       doubtedAt = Optional.empty();
     } else {
       doubtedAt = doubtedAt.filter(since -> !hasPassed(timing.expiry(), since, askedAt));
+    }
+    if (wentBack && !found.era().equals(record.era())) {
+      restoredEra = Optional.of(found.era());
     }
     adopt(found, now);
   }
@@ -198,6 +202,11 @@ final class RecordHistory {
 
   boolean isDoubted() {
     return doubtedAt.isPresent();
+  }
+
+  /** Whether a restore has brought back this era after it was over. */
+  boolean isRevived(String era) {
+    return restoredEra.equals(Optional.of(era));
   }
 
   boolean needsRepair() {

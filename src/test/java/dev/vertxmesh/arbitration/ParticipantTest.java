@@ -211,6 +211,25 @@ class ParticipantTest {
     assertThat(all).extracting(Jvm::tenure).containsExactly(2L, 2L);
   }
 
+  @Test
+  void eraThatARestoreBringsBackDoesNotContinue() {
+    bench.clustered = false;
+    List<Jvm> all = bench.start(2);
+    Optional<Versioned> backup = bench.stored;
+    String era = bench.record().era();
+    all.get(0).latency = Duration.ofSeconds(10);
+    bench.run(30);
+    all.get(0).latency = Duration.ofMillis(5);
+    bench.run(20);
+
+    all.get(1).latency = Duration.ofSeconds(10);
+    bench.stored = backup;
+    bench.run(25);
+
+    assertThat(all).extracting(Jvm::tenure).containsExactly(2L, 0L);
+    assertThat(bench.record().era()).isNotEqualTo(era);
+  }
+
   @ParameterizedTest
   @CsvSource({"10,1", "600,0"})
   void vacantRecordIsTakenAtOnceUnlessItIsOldEnoughToBeABackup(int seconds, long tenure) {
