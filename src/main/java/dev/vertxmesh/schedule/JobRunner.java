@@ -204,7 +204,14 @@ public final class JobRunner {
         .open(name, fence)
         .map(
             found -> {
-              stored = Optional.of(read(found.text()));
+              JobState state = read(found.text());
+              // After a reopening, this may be the claim that was refused, and has not run.
+              boolean own =
+                  state
+                      .last()
+                      .filter(run -> run.fencingToken() == instance.fencingToken())
+                      .isPresent();
+              stored = stored.filter(confirmed -> own).or(() -> Optional.of(state));
               return found;
             })
         .onComplete(

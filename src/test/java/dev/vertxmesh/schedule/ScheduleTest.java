@@ -173,7 +173,7 @@ class ScheduleTest {
                   ledger.add(
                       new CompletableFuture<String>()
                           .completeOnTimeout("returned", 2, TimeUnit.SECONDS)
-                          .get()));
+                          .join()));
         });
     now.set(THREE);
 

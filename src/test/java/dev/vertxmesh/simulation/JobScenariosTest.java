@@ -5,8 +5,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.vertxmesh.model.RunReport;
 import dev.vertxmesh.model.RunReport.Outcome;
 import dev.vertxmesh.protocol.Action;
+import dev.vertxmesh.protocol.Addresses;
 import dev.vertxmesh.protocol.ErrorCode;
 import dev.vertxmesh.registry.FencedEntries;
+import dev.vertxmesh.registry.FencedEntry;
 import dev.vertxmesh.schedule.Cron;
 import dev.vertxmesh.schedule.JobRunner;
 import io.vertx.core.Future;
@@ -213,6 +215,56 @@ class JobScenariosTest extends Scenario {
     world.run(MINUTE.multipliedBy(5));
 
     assertThat(plannedSeconds()).containsExactly(60L, 300L);
+  }
+
+  @Test
+  void jobRunsAndMovesAmongAMajorityThatKeepsNoEntries() {
+    application.start(3);
+    List<String> older =
+        application.up().stream()
+            .map(jvm -> Addresses.applicationStore(jvm.member.localNode()))
+            .toList();
+    world.network.onReceived =
+        request ->
+            (request.action() == Action.STORE_ENTRY && older.contains(request.address()))
+                ? Future.failedFuture(
+                    ErrorCode.BAD_REQUEST.because(
+                        "the message asks for 'store-entry'; known here: store-mesh, sync-meshes"))
+                : request.handle();
+    start(2, "*/2 * * * * *");
+    nextRun();
+    world.await(application.shutDown(job.holder().owner));
+    nextRun();
+
+    assertThat(job.reports)
+        .map(RunReport::outcome)
+        .containsOnly(Outcome.RUNNING, Outcome.SUCCEEDED);
+  }
+
+  @Test
+  void fenceFromAnotherClusterOnlyDelaysTheJob() {
+    start(1, "* * * * *");
+    FencedEntries store = job.holder().owner.storage().controllers().entries().orElseThrow();
+    world.await(job.command(runner -> store.open(JobWorkload.NAME, Long.MAX_VALUE / 2)));
+
+    assertThat(nextRun().startedAt().orElseThrow()).isAfterOrEqualTo("1970-01-01T00:01:30Z");
+    nextRun();
+    assertThat(plannedSeconds()).containsExactly(60L, 120L);
+  }
+
+  @Test
+  void stateOfALaterReleaseIsLeftUnchanged() {
+    start(1, "* * * * *");
+    FencedEntries store = job.holder().owner.storage().controllers().entries().orElseThrow();
+    String later = "{\"format\":2}";
+    world.await(
+        job.command(
+            runner -> store.write(JobWorkload.NAME, job.holder().spawn.fencingToken(), later)));
+    application.restart(JobWorkload.NAME);
+    world.run(MINUTE.multipliedBy(2));
+
+    assertThat(job.runs).isEmpty();
+    assertThat(store.known(JobWorkload.NAME)).map(FencedEntry::text).contains(later);
   }
 
   @Test
