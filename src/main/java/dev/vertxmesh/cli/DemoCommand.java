@@ -29,25 +29,26 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 
 /**
- * {@code mesh demo}: demonstrates a supervised mesh, and fails if a step does not have the expected
- * result.
+ * {@code mesh demo}: demonstrates an application and a mesh of procs, and fails if a step does not
+ * have the expected result.
  */
 @Command(
     name = "demo",
     description = {
-      "Runs a demonstration: four procs with eight verticles that estimate pi.",
-      "It then kills a proc, and shows how soon that is reported and how soon the proc is back."
+      "Runs a demonstration of failures, and of the recovery from them.",
+      "An application in two JVMs gets a bad request, and loses the JVM of its singleton.",
+      "Then eight verticles estimate pi in four procs, of which one is killed."
     },
     footer = "  ${COMMAND-FULL-NAME} --once")
 final class DemoCommand extends MeshCommand.NodeCommand {
   private static final String JVM_OPTIONS = "demo";
-  private static final String SMALL_JVM = "-XX:TieredStopAtLevel=1 -Xmx256m";
+  static final List<String> SMALL_JVM = List.of("-XX:TieredStopAtLevel=1", "-Xmx256m");
   private static final int ACTORS_PER_PROC = 2;
   private static final Duration EVENT_LIMIT = Duration.ofSeconds(10);
   private static final Duration RESTART_LIMIT = Duration.ofSeconds(60);
   private static final int EXIT_SECONDS = 5;
 
-  @Option(names = "--once", description = "Exits after the kill, with a summary.")
+  @Option(names = "--once", description = "Exits after the kills, with a summary.")
   private boolean once;
 
   private final CompletableFuture<Long> failureNanos = new CompletableFuture<>();
@@ -57,12 +58,21 @@ final class DemoCommand extends MeshCommand.NodeCommand {
     long start = System.nanoTime();
     long ready;
     String key = MeshSettings.HOST_JVM_OPTIONS.key(JVM_OPTIONS);
-    Settings settings = settings().with(SettingsLayer.commandLine(Map.of(key, SMALL_JVM)));
+    Settings settings =
+        settings().with(SettingsLayer.commandLine(Map.of(key, String.join(" ", SMALL_JVM))));
     try (OwnHost host = new OwnHost(this, settings)) {
-      console.line("host " + host.name() + " is up: " + millisSince(start) + " ms");
+      long hostStart = millisSince(start);
+      try (ApplicationDemo application =
+          new ApplicationDemo(this, host.vertx(), host.directory().resolve("application"))) {
+        application.run();
+      }
+      console.line(
+          "\n" + console.paint(Colour.BOLD, "A host that launches and supervises four JVMs"));
+      console.line("host " + host.name() + " is up: " + hostStart + " ms");
+      long spawned = System.nanoTime();
       List<ProcRecord> procs = new ArrayList<>();
       ActorMesh actors = spawn(host, procs);
-      ready = millisSince(start);
+      ready = hostStart + millisSince(spawned);
       estimate(actors, 1);
       kill(procs.get(1), actors);
       estimate(actors, 1);
@@ -183,11 +193,11 @@ final class DemoCommand extends MeshCommand.NodeCommand {
         .join();
   }
 
-  private static long millisSince(long nanos) {
+  static long millisSince(long nanos) {
     return TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - nanos);
   }
 
-  private static void require(boolean condition, String problem) {
+  static void require(boolean condition, String problem) {
     if (!condition) {
       throw new CliException(ExitCode.FAILED, "demo: " + problem + ".");
     }

@@ -9,6 +9,7 @@ import dev.vertxmesh.process.UserDirectory;
 import dev.vertxmesh.settings.MeshSettings;
 import dev.vertxmesh.settings.Settings;
 import dev.vertxmesh.settings.SettingsLayer;
+import io.vertx.core.Vertx;
 import io.vertx.core.json.JsonObject;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -58,6 +59,15 @@ final class OwnHost implements AutoCloseable {
 
   String name() {
     return node.name();
+  }
+
+  Vertx vertx() {
+    return node.vertx();
+  }
+
+  /** The directory that is deleted when the host closes. */
+  Path directory() {
+    return directory;
   }
 
   Mesh mesh() {
