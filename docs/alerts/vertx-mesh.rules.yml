@@ -21,6 +21,49 @@ groups:
         annotations:
           summary: "{{ $value }} ranks of {{ $labels.mesh }} are not restarted any more"
           action: "Read the first and the last cause in `mesh events {{ $labels.mesh }}`, fix it, and run `mesh restart`."
+      # Unlike the next alert, this one also covers a singleton that keeps starting, or waits for a JVM.
+      - alert: MeshRunsNowhere
+        expr: >-
+          max by (cluster, mesh) (vertx_mesh_ranks_desired{resident="true"}) > 0
+          and max by (cluster, mesh) (vertx_mesh_ranks{status="running"}) == 0
+        for: 2m
+        labels:
+          severity: critical
+        annotations:
+          summary: "{{ $labels.mesh }} runs nowhere"
+          action: "Read in the application's log why it does not start. If a new version is the cause, roll it back."
+      # A key that keeps failing may run for a moment after each restart.
+      - alert: MeshKeyFailing
+        expr: max by (cluster, mesh, key) (max_over_time(vertx_mesh_key_failing[2m])) > 0
+        for: 5m
+        labels:
+          severity: warning
+        annotations:
+          summary: "The key {{ $labels.key }} of {{ $labels.mesh }} keeps failing"
+          action: "The application's log and `states()` have the cause. Correct the key's value, or remove the key."
+      - alert: MeshKeysUnreadable
+        expr: max by (cluster, mesh) (vertx_mesh_keys_unreadable) > 0
+        for: 5m
+        labels:
+          severity: warning
+        annotations:
+          summary: "The keys of {{ $labels.mesh }} cannot be read, so their changes are not applied"
+          action: "The application's log has the cause. The known keys keep running."
+      # The minimum ignores a JVM that is cut off, and so does not learn of the runs.
+      - alert: MeshRunMissed
+        expr: min by (cluster, mesh) (vertx_mesh_job_overdue_seconds) > 300
+        labels:
+          severity: critical
+        annotations:
+          summary: "A run of {{ $labels.mesh }} is overdue by {{ $value | humanizeDuration }}"
+          action: "The job runs nowhere, or its previous run has not finished: read the application's log."
+      - alert: MeshRunUnsuccessful
+        expr: round(sum by (cluster, mesh, outcome) (increase(vertx_mesh_job_runs_total{outcome!="succeeded"}[15m]))) > 0
+        labels:
+          severity: warning
+        annotations:
+          summary: "{{ $value }} runs of {{ $labels.mesh }} have the outcome {{ $labels.outcome }}"
+          action: "The application's log has each planned time and its cause. `trigger()` on the handle starts a further run."
       # What is gone has no series any more. These two look back for six hours, and end when the mesh is there again.
       - alert: MeshHasNoRankLeft
         expr: >-

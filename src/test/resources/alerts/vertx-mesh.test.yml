@@ -195,3 +195,46 @@ tests:
       - {expr: *firing, eval_time: 30m, exp_samples: [{labels: '{alertname="MeshHostLeftovers", instance="1", host="alpha"}', value: 1}]}
       - {expr: *firing, eval_time: 80m, exp_samples: [{labels: '{alertname="MeshProcMemoryGrows", mesh="pool", host="alpha"}', value: 1}]}
       - {expr: *firing, eval_time: 95m, exp_samples: []}
+
+  - name: A singleton keeps starting, until its version is rolled back.
+    interval: 1m
+    input_series:
+      - {series: 'vertx_mesh_ranks_desired{mesh="billing", resident="true"}', values: 1x22}
+      - {series: 'vertx_mesh_ranks{mesh="billing", status="running"}', values: 1x2 0x9 1x9}
+      - {series: 'vertx_mesh_ranks{mesh="billing", status="initializing"}', values: 0x2 1x9 0x9}
+    promql_expr_test:
+      - {expr: *firing, eval_time: 4m, exp_samples: []}
+      - {expr: *firing, eval_time: 6m, exp_samples: [{labels: '{alertname="MeshRunsNowhere", mesh="billing"}', value: 1}, {labels: '{alertname="MeshBelowStrength", mesh="billing"}', value: 1}]}
+      - {expr: *firing, eval_time: 14m, exp_samples: []}
+
+  - name: One key fails once, and another again and again.
+    interval: 1m
+    input_series:
+      - {series: 'vertx_mesh_key_failing{mesh="devices", key="once"}', values: 1 stale}
+      - {series: 'vertx_mesh_key_failing{mesh="devices", key="often"}', values: 1 1 stale 1 1 stale 1 1 stale}
+    promql_expr_test:
+      - {expr: *firing, eval_time: 4m, exp_samples: []}
+      - {expr: *firing, eval_time: 6m, exp_samples: [{labels: '{alertname="MeshKeyFailing", mesh="devices"}', value: 1}]}
+      - {expr: *firing, eval_time: 12m, exp_samples: []}
+
+  - name: The table of keys is unreadable for ten minutes.
+    interval: 1m
+    input_series:
+      - {series: 'vertx_mesh_keys_unreadable{mesh="devices"}', values: 1x9 0x9}
+    promql_expr_test:
+      - {expr: *firing, eval_time: 4m, exp_samples: []}
+      - {expr: *firing, eval_time: 6m, exp_samples: [{labels: '{alertname="MeshKeysUnreadable", mesh="devices"}', value: 1}]}
+      - {expr: *firing, eval_time: 12m, exp_samples: []}
+
+  - name: A job is overdue, and then skips the missed times. One JVM stays cut off.
+    interval: 1m
+    input_series:
+      - {series: 'vertx_mesh_job_overdue_seconds{mesh="purge", instance="1"}', values: 0+60x9 0x30}
+      - {series: 'vertx_mesh_job_overdue_seconds{mesh="purge", instance="2"}', values: 0+60x40}
+      - {series: 'vertx_mesh_job_runs_total{mesh="purge", outcome="skipped"}', values: 0x9 1x30}
+      - {series: 'vertx_mesh_job_runs_total{mesh="purge", outcome="succeeded"}', values: 0x9 1+1x30}
+    promql_expr_test:
+      - {expr: *firing, eval_time: 4m, exp_samples: []}
+      - {expr: *firing, eval_time: 7m, exp_samples: [{labels: '{alertname="MeshRunMissed", mesh="purge"}', value: 1}]}
+      - {expr: *firing, eval_time: 12m, exp_samples: [{labels: '{alertname="MeshRunUnsuccessful", mesh="purge"}', value: 1}]}
+      - {expr: *firing, eval_time: 30m, exp_samples: []}
