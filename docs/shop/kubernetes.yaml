@@ -3,8 +3,8 @@ kind: Deployment
 metadata:
   name: shop
 spec:
-  # Three JVMs keep their quorum when any one of them is lost.
-  replicas: 3
+  # With an arbiter, either pod carries on without the other.
+  replicas: 2
   # A new pod is ready before an old one leaves, so a singleton moves straight to the new version.
   strategy:
     rollingUpdate: {maxSurge: 1, maxUnavailable: 0}
@@ -30,12 +30,10 @@ spec:
         - name: shop
           image: shop:1
           env:
-            # The name of this JVM must be the one in the list of pods.
-            - name: MESH_HOST_NAME
+            # Kubernetes is the arbiter, and the data is in memory. For PostgreSQL as both, add DATABASE_URL
+            # while no pod runs: pods with different arbiters would each run the singleton.
+            - name: POD_NAME
               valueFrom: {fieldRef: {fieldPath: metadata.name}}
-            # It selects the pods of every version of the application, and no others.
-            - name: POD_SELECTOR
-              value: app=shop
             - name: CLUSTER_CONFIG
               value: /opt/shop/cluster.xml
             - name: CLUSTER_KEYS
@@ -77,7 +75,7 @@ spec:
         - name: tmp
           emptyDir: {}
 ---
-# A pod is ready only with quorum, so the pods must find each other before they are ready.
+# The pods must find each other before they are ready.
 apiVersion: v1
 kind: Service
 metadata:
@@ -104,12 +102,12 @@ metadata:
   name: shop
 spec:
   maxUnavailable: 1
-  # Without quorum no pod is ready, and the budget would block every eviction.
+  # Pods that never become ready must not block the drain of a node.
   unhealthyPodEvictionPolicy: AlwaysAllow
   selector:
     matchLabels: {app: shop}
 ---
-# The rest lets Pods.java list the pods of this namespace.
+# The rest lets KubernetesArbiter keep its Lease, and see that a container has terminated.
 apiVersion: v1
 kind: ServiceAccount
 metadata:
@@ -120,7 +118,8 @@ kind: Role
 metadata:
   name: shop
 rules:
-  - {apiGroups: [""], resources: [pods], verbs: [list]}
+  - {apiGroups: [coordination.k8s.io], resources: [leases], verbs: [get, create, update]}
+  - {apiGroups: [""], resources: [pods], verbs: [get]}
 ---
 apiVersion: rbac.authorization.k8s.io/v1
 kind: RoleBinding

@@ -4,21 +4,41 @@ import dev.vertxmesh.Mesh;
 import io.vertx.core.Future;
 import io.vertx.core.VerticleBase;
 import io.vertx.core.Vertx;
+import io.vertx.core.json.JsonObject;
+import java.time.Instant;
 import java.util.Collection;
+import java.util.Map;
 
 /** The application of the README. */
 final class Shop {
 
-  private Shop() {}
+  /** Stands in for a database pool: each running verticle has an entry in it. */
+  private final Collection<String> pool;
 
-  /** {@code pool} stands in for a database pool: each running verticle has an entry in it. */
-  static void start(Vertx vertx, Collection<String> pool) {
-    // tag::three-calls[]
+  Shop(Collection<String> pool) {
+    this.pool = pool;
+  }
+
+  void start(Vertx vertx) {
+    // tag::readme-calls[]
     Mesh mesh = Mesh.create(vertx);
-    mesh.supervise("orders", () -> new Orders(pool)); // one in this JVM
-    mesh.singleton("billing", () -> new Billing(pool)); // one in the cluster
-    mesh.spread("feeds", 12, () -> new Feed(pool)); // twelve over all JVMs
-    // end::three-calls[]
+    Future.all(
+            mesh.deployVerticle(() -> new Web(pool)), // was vertx.deployVerticle
+            mesh.supervise("orders", () -> new Orders(pool)), // one in this JVM
+            mesh.singleton("billing", () -> new Billing(pool)), // one in the cluster
+            mesh.spread("feeds", 12, () -> new Feed(pool)), // twelve over all JVMs
+            mesh.perKey("devices", this::loadDevices, key -> new Device(key, pool)),
+            mesh.schedule("purge", "0 3 * * *", run -> purge(run.plannedTime())))
+        .onFailure(Throwable::printStackTrace);
+    // end::readme-calls[]
+  }
+
+  private Future<Map<String, JsonObject>> loadDevices() {
+    return Future.succeededFuture(Map.of("scanner", new JsonObject()));
+  }
+
+  private Future<?> purge(Instant before) {
+    return Future.succeededFuture(pool.add("purged before " + before));
   }
 
   static void printEvents(Vertx vertx) {
@@ -50,6 +70,18 @@ final class Shop {
     public Future<?> stop() {
       pool.remove(name);
       return Future.succeededFuture();
+    }
+  }
+
+  private static final class Web extends Part {
+    Web(Collection<String> pool) {
+      super("web", pool);
+    }
+  }
+
+  private static final class Device extends Part {
+    Device(String key, Collection<String> pool) {
+      super(key, pool);
     }
   }
 

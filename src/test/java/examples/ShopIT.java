@@ -27,13 +27,15 @@ class ShopIT {
     try (TestCluster cluster = TestCluster.of(2)) {
       Vertx staying = cluster.node(1);
       Shop.printEvents(staying);
-      Shop.start(cluster.node(0), first);
-      Shop.start(staying, second);
+      new Shop(first).start(cluster.node(0));
+      new Shop(second).start(staying);
       eventually(
           () -> {
             assertThat(instances("orders")).containsExactly(1, 1);
             assertThat(instances("billing")).containsExactlyInAnyOrder(0, 1);
             assertThat(instances("feed")).containsExactly(6, 6);
+            assertThat(instances("web")).containsExactly(1, 1);
+            assertThat(instances("scanner")).containsExactlyInAnyOrder(0, 1);
           });
 
       cluster.close(cluster.node(0));
@@ -42,6 +44,7 @@ class ShopIT {
             assertThat(instances("orders")).containsExactly(0, 1);
             assertThat(instances("billing")).containsExactly(0, 1);
             assertThat(instances("feed")).containsExactly(0, 12);
+            assertThat(instances("scanner")).containsExactly(0, 1);
           });
 
       awaitBilling(staying);

@@ -24,7 +24,7 @@ final class Customers extends VerticleBase {
 
   private void count(Message<String> order) {
     database
-        .add("orders of " + order.body(), 1)
+        .add("orders of " + order.body(), 1, mesh.fencingToken())
         .map(orders -> JsonObject.of("orders", orders, "rank", mesh.rank()))
         .onComplete(order::reply, cause -> order.fail(500, cause.getMessage()));
   }

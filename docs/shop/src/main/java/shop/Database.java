@@ -1,22 +1,19 @@
 package shop;
 
 import io.vertx.core.Future;
-import io.vertx.core.Vertx;
+import io.vertx.core.json.JsonObject;
+import java.util.Map;
 
-/**
- * Takes the place of a connection pool, so that the sample needs no server. Its clustered counters
- * survive the loss of one JVM, but not that of several, or a network partition.
- */
-final class Database {
+/** What the shop stores: counters, and the prices of its products. */
+interface Database {
 
-  private final Vertx vertx;
+  /** Adds to a counter on behalf of the verticle with that fencing token, and returns the sum. */
+  Future<Long> add(String counter, long amount, long token);
 
-  Database(Vertx vertx) {
-    this.vertx = vertx;
-  }
+  Future<Long> get(String counter);
 
-  /** Adds to the number under a key, and returns the sum. */
-  Future<Long> add(String key, long amount) {
-    return vertx.sharedData().getCounter(key).compose(counter -> counter.addAndGet(amount));
-  }
+  Future<Void> setPrice(String product, long price);
+
+  /** Returns the configuration of each product, by its name. */
+  Future<Map<String, JsonObject>> products();
 }

@@ -1,18 +1,28 @@
 package shop;
 
 import dev.vertxmesh.ActorMesh;
+import dev.vertxmesh.ActorSpec;
+import dev.vertxmesh.KeyedMesh;
 import dev.vertxmesh.Mesh;
 import dev.vertxmesh.MeshOptions;
+import dev.vertxmesh.arbiter.KubernetesArbiter;
+import dev.vertxmesh.arbiter.SqlArbiter;
 import dev.vertxmesh.node.ClusterOptions;
 import dev.vertxmesh.node.ClusteredVertx;
+import dev.vertxmesh.settings.EscapeAction;
+import io.vertx.core.Future;
 import io.vertx.core.Vertx;
+import io.vertx.pgclient.PgConnectOptions;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Optional;
+import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /** Starts one JVM of the shop. All of them run this same code. */
 public final class Main {
+
+  private static final Logger LOG = LoggerFactory.getLogger(Main.class);
 
   private Main() {}
 
@@ -21,7 +31,7 @@ public final class Main {
       start();
     } catch (Exception failure) {
       // The threads of Vert.x would keep the JVM running.
-      LoggerFactory.getLogger(Main.class).error("The shop cannot start", failure);
+      LOG.error("The shop cannot start", failure);
       System.exit(1);
     }
   }
@@ -32,26 +42,44 @@ public final class Main {
     // Without these variables, the cluster is limited to this machine.
     ClusterOptions cluster =
         new ClusterOptions().clusterName("shop").joinDeadline(Duration.ofSeconds(100));
+    variable("CLUSTER_NAME").ifPresent(cluster::clusterName);
     variable("CLUSTER_CONFIG").map(Path::of).ifPresent(cluster::configFile);
     variable("CLUSTER_KEYS").map(Path::of).ifPresent(cluster::keys);
     Vertx vertx = ClusteredVertx.start(cluster).await();
     Runtime.getRuntime().addShutdownHook(new Thread(() -> vertx.close().await()));
 
-    // tag::shop-nodes[]
-    MeshOptions options = new MeshOptions();
-    variable("POD_SELECTOR").ifPresent(labels -> options.nodes(new Pods(vertx, labels)::names));
-    // end::shop-nodes[]
+    Optional<PgConnectOptions> postgres = variable("DATABASE_URL").map(PgConnectOptions::fromUri);
+    Database database =
+        postgres.isPresent()
+            ? PostgresDatabase.open(vertx, postgres.get()).await()
+            : new MemoryDatabase(vertx);
 
-    // tag::shop-calls[]
+    // tag::shop-arbiter[]
+    MeshOptions options = new MeshOptions().application("shop");
+    if (postgres.isPresent()) {
+      options.arbiter(new SqlArbiter(postgres.get()));
+    } else if (variable("KUBERNETES_SERVICE_HOST").isPresent()) {
+      options.arbiter(new KubernetesArbiter());
+    }
     Mesh mesh = Mesh.create(vertx, options);
-    Database database = new Database(vertx);
-    ActorMesh billing = mesh.singleton("billing", () -> new Billing(database)).await();
+    // end::shop-arbiter[]
+
+    // With ISOLATE, a bad payment does not fail the others that billing has begun.
+    ActorSpec billingSpec = ActorSpec.of("billing", () -> new Billing(database));
+    ActorMesh billing = mesh.singleton(billingSpec.onEscape(EscapeAction.ISOLATE)).await();
     ActorMesh customers = mesh.spread("customers", 12, () -> new Customers(database)).await();
-    mesh.supervise("web", () -> new Web(port, mesh, billing, customers)).await();
-    // end::shop-calls[]
+    KeyedMesh products =
+        mesh.perKey("products", database::products, name -> new Product(name, database)).await();
+    mesh.schedule("report", "*/10 * * * * *", run -> report(database)).await();
+    mesh.supervise("printer", Printer::new).await();
+    mesh.deployVerticle(() -> new Web(port, database, billing, customers, products)).await();
   }
 
-  static Optional<String> variable(String name) {
+  private static Future<?> report(Database database) {
+    return database.get("revenue").onSuccess(revenue -> LOG.info("The revenue is {}", revenue));
+  }
+
+  private static Optional<String> variable(String name) {
     return Optional.ofNullable(System.getenv(name));
   }
 }

@@ -1,9 +1,11 @@
 package shop;
 
 import dev.vertxmesh.ActorMesh;
+import dev.vertxmesh.KeyedMesh;
 import dev.vertxmesh.Mesh;
 import io.vertx.core.Future;
 import io.vertx.core.VerticleBase;
+import io.vertx.core.eventbus.DeliveryOptions;
 import io.vertx.core.json.JsonObject;
 import io.vertx.ext.web.Router;
 import io.vertx.ext.web.RoutingContext;
@@ -12,16 +14,20 @@ import io.vertx.ext.web.healthchecks.HealthCheckHandler;
 /** Serves the HTTP API and the health checks. One instance runs in each JVM. */
 final class Web extends VerticleBase {
 
+  private static final DeliveryOptions THIS_JVM = new DeliveryOptions().setLocalOnly(true);
+
   private final int port;
-  private final Mesh mesh;
+  private final Database database;
   private final ActorMesh billing;
   private final ActorMesh customers;
+  private final KeyedMesh products;
 
-  Web(int port, Mesh mesh, ActorMesh billing, ActorMesh customers) {
+  Web(int port, Database database, ActorMesh billing, ActorMesh customers, KeyedMesh products) {
     this.port = port;
-    this.mesh = mesh;
+    this.database = database;
     this.billing = billing;
     this.customers = customers;
+    this.products = products;
   }
 
   @Override
@@ -29,8 +35,12 @@ final class Web extends VerticleBase {
     Router router = Router.router(vertx);
     router.post("/payments/:amount").handler(this::pay);
     router.post("/orders/:customer").handler(this::order);
+    router.put("/products/:product/:price").handler(this::setPrice);
+    router.post("/sales/:product").handler(this::sell);
+    Mesh mesh = Mesh.create(vertx);
     // tag::shop-health[]
-    HealthCheckHandler ready = HealthCheckHandler.create(vertx).register("mesh", mesh.readiness());
+    HealthCheckHandler ready =
+        HealthCheckHandler.create(vertx).register("mesh", mesh.localReadiness());
     HealthCheckHandler live = HealthCheckHandler.create(vertx).register("mesh", mesh.liveness());
     router.get("/health/ready").handler(ready);
     router.get("/health/live").handler(live);
@@ -38,9 +48,11 @@ final class Web extends VerticleBase {
     return vertx.createHttpServer().requestHandler(router).listen(port);
   }
 
-  // tag::shop-asks[]
   private void pay(RoutingContext request) {
-    respond(request, billing.ask(0, request.pathParam("amount"), JsonObject.class));
+    String amount = request.pathParam("amount");
+    Future<JsonObject> booked = billing.ask(0, amount, JsonObject.class);
+    booked.onSuccess(revenue -> vertx.eventBus().send(Printer.ADDRESS, amount, THIS_JVM));
+    respond(request, booked);
   }
 
   private void order(RoutingContext request) {
@@ -48,7 +60,22 @@ final class Web extends VerticleBase {
     respond(request, customers.askKey(customer, customer, JsonObject.class));
   }
 
-  // end::shop-asks[]
+  private void setPrice(RoutingContext request) {
+    String product = request.pathParam("product");
+    String price = request.pathParam("price");
+    // A key that is too long would make perKey refuse the whole table.
+    if (product.length() > 256 || !price.matches("\\d{1,9}")) {
+      request.fail(400);
+      return;
+    }
+    Future<Void> stored = database.setPrice(product, Long.parseLong(price));
+    respond(
+        request, stored.compose(done -> products.refresh()).map(JsonObject.of("product", product)));
+  }
+
+  private void sell(RoutingContext request) {
+    respond(request, products.ask(request.pathParam("product"), 1, JsonObject.class));
+  }
 
   private static void respond(RoutingContext request, Future<JsonObject> answer) {
     answer

@@ -42,6 +42,8 @@ class ReadmeTest {
   private static final Pattern CLASS = Pattern.compile("\\b(?:[a-z]+\\.)+[A-Z]\\w+");
   private static final Pattern PAGE = Pattern.compile("docs/[\\w/-]+\\.md");
   private static final Pattern TYPE = Pattern.compile("`([A-Z][a-z]\\w+)[`.]");
+  private static final Pattern HOST_TERM = Pattern.compile("(?i)\\b(?:host|proc|epoch)s?\\b");
+  private static final Pattern FIGURE = Pattern.compile("\\| \\d[^|]*");
   private static final Pattern SHORT_NAME = Pattern.compile("mesh:[a-z]+");
 
   private static int allLines() {
@@ -103,6 +105,22 @@ class ReadmeTest {
   void gettingStarted() {
     assertThat(read(Path.of("docs/services/getting-started.md")))
         .doesNotContainPattern("(?i)\\b(rank|extent|lease|proc|actor)s?\\b");
+  }
+
+  @Test
+  @DisplayName("the part for applications needs none of the words host, proc and epoch")
+  void applicationPart() {
+    assertThat(pageFiles())
+        .filteredOn(page -> page.startsWith(Path.of("docs", "application")))
+        .isNotEmpty()
+        .allSatisfy(page -> assertThat(found(HOST_TERM, read(page))).as("%s", page).isEmpty());
+  }
+
+  @Test
+  @DisplayName("each figure of the README is one of the performance page")
+  void figures() {
+    assertThat(read(Path.of("docs/reference/performance.md")))
+        .contains(found(FIGURE, read(Path.of("README.md"))));
   }
 
   @Test

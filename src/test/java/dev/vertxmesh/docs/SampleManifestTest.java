@@ -46,7 +46,6 @@ class SampleManifestTest {
                 objects.get("Service shop").at("/spec/selector"),
                 objects.get("Service shop-cluster").at("/spec/selector")))
         .containsOnly(pod.requiredAt("/metadata/labels"));
-    assertThat(value("POD_SELECTOR")).isEqualTo("app=" + text(pod, "/metadata/labels/app"));
   }
 
   @Test
@@ -54,7 +53,7 @@ class SampleManifestTest {
     String main = read("src/main/java/shop/Main.java");
     assertThat(variables.keySet())
         .filteredOn(name -> !main.contains("variable(\"" + name + "\")"))
-        .containsExactly("MESH_HOST_NAME");
+        .containsExactly("POD_NAME");
     assertThat(main).contains("orElse(" + text(container, "/ports/0/containerPort") + ")");
     assertThat(read("src/main/java/shop/Web.java"))
         .contains(
@@ -79,14 +78,15 @@ class SampleManifestTest {
   }
 
   @Test
-  void aPodMayOnlyListPodsAndFindsItsOwnNameThere() {
+  void aPodHasOnlyWhatTheArbiterNeeds() {
     String account = text(pod, "/spec/serviceAccountName");
     JsonNode binding = objects.get("RoleBinding shop");
     assertThat(objects).containsKey("ServiceAccount " + account);
     assertThat(text(binding, "/subjects/0/name")).isEqualTo(account);
     assertThat(objects.get("Role " + text(binding, "/roleRef/name")).path("rules"))
-        .hasToString("[{\"apiGroups\":[\"\"],\"resources\":[\"pods\"],\"verbs\":[\"list\"]}]");
-    assertThat(text(variables.get("MESH_HOST_NAME"), "/valueFrom/fieldRef/fieldPath"))
+        .extracting(rule -> rule.path("resources") + " " + rule.path("verbs"))
+        .containsExactly("[\"leases\"] [\"get\",\"create\",\"update\"]", "[\"pods\"] [\"get\"]");
+    assertThat(text(variables.get("POD_NAME"), "/valueFrom/fieldRef/fieldPath"))
         .isEqualTo("metadata.name");
   }
 

@@ -4,7 +4,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.vertxmesh.real.Lan;
 import dev.vertxmesh.real.RealCluster;
-import dev.vertxmesh.security.KeyFile;
 import io.vertx.core.Vertx;
 import io.vertx.core.buffer.Buffer;
 import io.vertx.core.http.HttpMethod;
@@ -12,7 +11,6 @@ import io.vertx.core.json.JsonObject;
 import io.vertx.ext.web.client.HttpResponse;
 import io.vertx.ext.web.client.WebClient;
 import java.io.IOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.HashMap;
@@ -31,7 +29,7 @@ import org.junit.jupiter.api.condition.EnabledIf;
 @EnabledIf("dev.vertxmesh.real.Lan#isPermitted")
 class SampleIT {
 
-  private static final String JAR = "target/it-sample/shop/target/shop.jar";
+  static final String JAR = "target/it-sample/shop/target/shop.jar";
 
   private final Map<Node, Integer> ports = new HashMap<>();
   private Path directory;
@@ -42,7 +40,7 @@ class SampleIT {
   @BeforeEach
   void createNetwork() throws IOException {
     directory = Fleet.newDirectory("sample");
-    lan = Lan.of(3);
+    lan = Lan.of(1);
     vertx = Vertx.vertx();
     client = WebClient.create(vertx);
   }
@@ -56,9 +54,9 @@ class SampleIT {
 
   @Test
   void onOneMachineItDoesWhatTheTutorialSays() {
-    Node first = start("first", 0, Map.of("PORT", "8001"));
+    Node first = start("first", 8001);
     awaitReady(first);
-    Node second = start("second", 0, Map.of("PORT", "8002"));
+    Node second = start("second", 8002);
     awaitReady(second);
 
     assertThat(post(second, "/payments/30"))
@@ -67,52 +65,26 @@ class SampleIT {
     assertThat(post(second, "/payments/many").getString("error")).contains("NumberFormatException");
     assertThat(post(second, "/payments/5").getLong("revenue")).isEqualTo(35);
 
+    assertThat(post(first, "/sales/tea").getString("error")).contains("tea");
+    for (int price : List.of(1, 2)) {
+      assertThat(send(second, HttpMethod.PUT, "/products/tea/" + price).statusCode())
+          .isEqualTo(200);
+      assertThat(post(first, "/sales/tea")).isEqualTo(JsonObject.of("sold", price, "price", price));
+    }
+
     first.signal("TERM");
     assertThat(post(second, "/orders/ada")).isEqualTo(JsonObject.of("orders", 2, "rank", 10));
     first.awaitExit();
     assertThat(post(second, "/payments/5"))
         .isEqualTo(JsonObject.of("revenue", 40, "pid", second.process().pid()));
     assertThat(first.output()).doesNotContain("Exception in thread");
-    eventually(() -> assertThat(second.output()).contains("The revenue is 40"));
+    eventually(() -> assertThat(second.output()).contains("The revenue is 40", "Receipt for 30"));
 
     // On one machine, the younger of two JVMs sees that the older one is dead.
-    Node third = start("third", 0, Map.of("PORT", "8001"));
+    Node third = start("third", 8001);
     awaitReady(third);
     second.kill();
     awaitBilling(third);
-  }
-
-  @Test
-  void theLastPodRecoversOnceKubernetesConfirmsThatTheOthersAreGone() throws IOException {
-    MockKubernetes kubernetes = new MockKubernetes(vertx, lan.here(), directory.resolve("account"));
-    kubernetes.put("postgres-0", "postgres", "Running");
-    kubernetes.put("shop-unscheduled", "shop", "Pending");
-    Map<String, String> environment = new HashMap<>(kubernetes.environment());
-    environment.put("POD_SELECTOR", "app=shop");
-    environment.put("CLUSTER_CONFIG", clusterFile().toString());
-    environment.put("CLUSTER_KEYS", KeyFile.generate(directory.resolve("keys.p12")).toString());
-    Node[] pods = new Node[3];
-    for (int index = 0; index < pods.length; index++) {
-      String name = "shop-" + index;
-      kubernetes.put(name, "shop", "Running");
-      environment.put("MESH_HOST_NAME", name);
-      pods[index] = start(name, index, environment);
-    }
-    List.of(pods).forEach(this::awaitReady);
-    Node survivor = pods[2];
-    assertThat(post(survivor, "/payments/30").getLong("revenue")).isEqualTo(30);
-
-    kubernetes.revokeToken();
-    pods[0].kill();
-    pods[1].kill();
-    kubernetes.delete("shop-0");
-    kubernetes.put("shop-1", "shop", "Failed");
-    eventually(() -> assertThat(health(survivor, "ready")).startsWith("503").contains("quorum"));
-    assertThat(health(survivor, "live")).startsWith("200");
-
-    kubernetes.issueToken();
-    awaitReady(survivor);
-    awaitBilling(survivor);
   }
 
   private void awaitBilling(Node node) {
@@ -120,26 +92,15 @@ class SampleIT {
         () -> assertThat(post(node, "/payments/5").getLong("pid")).isEqualTo(node.process().pid()));
   }
 
-  /** A list of members takes the place of the DNS of Kubernetes. */
-  private Path clusterFile() throws IOException {
-    String text = Files.readString(Path.of("cluster-config", "lan.xml"));
-    for (int index = 0; index < 3; index++) {
-      text = text.replace("192.168.1.1" + index, lan.machine(index).address() + ":5701");
-    }
-    return Files.writeString(
-        directory.resolve("cluster.xml"),
-        text.replace("192.168.1.*", lan.here().replaceAll("\\d+$", "*")));
-  }
-
-  private Node start(String name, int machine, Map<String, String> variables) {
+  private Node start(String name, int port) {
     Node node =
         Node.start(
             name,
-            lan.machine(machine),
+            lan.machine(0),
             directory,
-            variables,
+            Map.of("PORT", String.valueOf(port)),
             List.of(Node.JAVA, "-Xmx256m", "-jar", JAR));
-    ports.put(node, Integer.parseInt(variables.getOrDefault("PORT", "8888")));
+    ports.put(node, port);
     return node;
   }
 
@@ -161,7 +122,7 @@ class SampleIT {
         client.request(method, ports.get(node), node.machine().address(), path).send());
   }
 
-  private static void eventually(ThrowingRunnable check) {
+  static void eventually(ThrowingRunnable check) {
     Awaitility.await()
         .atMost(RealCluster.GENEROUS)
         .pollInterval(Duration.ofMillis(250))
