@@ -192,7 +192,12 @@ public final class ApplicationHost {
     }
     OfferedMesh mesh =
         new OfferedMesh(
-            ports, pacer, spec, application, () -> offerFor(name), () -> termsFor(name));
+            ports,
+            pacer,
+            spec,
+            application,
+            () -> offerFor(name).forController(),
+            () -> termsFor(name));
     Optional<OfferedMesh> earlier = Optional.ofNullable(meshes.put(name, mesh));
     earlier.ifPresent(OfferedMesh::close);
     ports.quorum().onOffered(meshes.keySet());

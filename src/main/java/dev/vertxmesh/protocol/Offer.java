@@ -55,4 +55,9 @@ public record Offer(
     terms = Checks.require("terms", terms);
     application = Checks.orElse(application, Optional.empty());
   }
+
+  /** Leaves out the fields that only voters need, and for which a controller of 0.6 refuses it. */
+  public Offer forController() {
+    return new Offer(host, node, proc, sequence, age, terms, Optional.empty(), Optional.empty());
+  }
 }
