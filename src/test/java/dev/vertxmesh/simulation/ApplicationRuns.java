@@ -70,14 +70,14 @@ final class ApplicationRuns {
       return;
     }
     application.namesEachRun = dice.chance(0.7) && !application.hasNodeList;
-    application.clockSkew =
-        Optional.of(Duration.ofSeconds(ALL ? dice.pick(List.of(0, 2, 3_600)) : 0));
+    application.clockSkew = Optional.of(Duration.ofSeconds(dice.pick(List.of(0, 2, 3_600))));
     Dice forWorkloads = new Dice(dice.random.nextLong());
+    Dice variants = new Dice(forWorkloads.random.nextLong());
     WORKLOADS.stream()
         .filter(any -> forWorkloads.chance(0.25))
         .forEach(workload -> application.workloads.add(workload.apply(application)));
     AskCheck asks = new AskCheck(application);
-    if (!ALL) {
+    if (!ALL && (kind == Kind.NEIGHBOURS || kind == Kind.ARBITER_ROLLOUT)) {
       runAlone(0.4, faults::changeOrFault);
       application.workloads.forEach(Workload::awaitConvergence);
       return;
@@ -85,13 +85,19 @@ final class ApplicationRuns {
     asks.start();
     switch (kind) {
       case CRASH_LOOP -> {
+        if (variants.chance(0.25)) {
+          world.history.step("with an arbiter");
+          application.name = "shop";
+          application.hasArbiter = true;
+          application.arbiter.provesDeath = variants.chance(0.5);
+        }
         CrashLoops loops = new CrashLoops(application, dice);
         either(0.5, loops::crashNewcomer, loops::crashInTurn);
       }
       case NEIGHBOURS -> runBesideNeighbour(false);
       case NAMED_NEIGHBOURS -> runBesideNeighbour(true);
       case ARBITER -> new ArbiterFaults(application, dice).run();
-      case ARBITER_ROLLOUT -> new ArbiterFaults(application, dice).rollOut();
+      case ARBITER_ROLLOUT -> new ArbiterFaults(application, dice).rollOut(variants.chance(0.8));
       default ->
           runAlone(0.2, () -> either(0.4, faults::faultOfThePlatform, faults::changeOrFault));
     }
@@ -118,7 +124,7 @@ final class ApplicationRuns {
     if (isNamed) {
       application.name = "shop";
       other.name = dice.pick(List.of("", "other"));
-      application.hasArbiter = dice.chance(0.3) && Boolean.getBoolean("simulation.arbiter");
+      application.hasArbiter = dice.chance(0.3);
       world.history.step(
           "'shop' %s an arbiter runs beside '%s'"
               .formatted(application.hasArbiter ? "with" : "without", other.name));

@@ -54,9 +54,9 @@ final class ArbiterFaults {
     }
   }
 
-  /** Replaces the JVMs by ones with an arbiter, and perhaps back, gracefully or among faults. */
-  void rollOut() {
-    String formerName = dice.pick(List.of("", "shop"));
+  /** Rolls out a name, with or without an arbiter, and perhaps back; gracefully or among faults. */
+  void rollOut(boolean withArbiter) {
+    String formerName = dice.pick(List.of("", withArbiter ? "shop" : ""));
     application.name = formerName;
     application.start(dice.random.nextInt(1, 4));
     check.awaitConvergence();
@@ -64,7 +64,7 @@ final class ArbiterFaults {
     if (!hasFaults) {
       check.expectGraceful();
     }
-    roll("shop", true, hasFaults);
+    roll("shop", withArbiter, hasFaults);
     if (dice.chance(0.5)) {
       roll(formerName, false, hasFaults);
     }

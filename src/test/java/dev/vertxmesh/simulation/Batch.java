@@ -59,7 +59,7 @@ final class Batch {
                 .toArray());
     System.out.println(
         "What the checks have judged in " + batch.seeds + " seeds:\n" + batch.coverage);
-    System.out.println(batch.report());
+
     return batch;
   }
 
@@ -86,6 +86,7 @@ final class Batch {
     String story =
         "-Dsimulation.seed=%s\n%s\n=> %s"
             .formatted(seed, world.history.summary(DETAILS), violation.getMessage());
+    System.out.println(story);
     return new Failure(seed, violation.invariant, violation.summary, world.timeline.now(), story);
   }
 

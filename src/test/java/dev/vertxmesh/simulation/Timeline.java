@@ -3,8 +3,10 @@ package dev.vertxmesh.simulation;
 import dev.vertxmesh.simulation.Violation.Invariant;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.ArrayDeque;
 import java.util.Optional;
 import java.util.PriorityQueue;
+import java.util.Queue;
 import java.util.function.BooleanSupplier;
 
 /** The one queue of a simulation, with its virtual clock in milliseconds and its randomness. */
@@ -14,7 +16,9 @@ final class Timeline extends Dice {
 
   private static final long NEAR_MILLIS = 10;
 
-  /** Timers are many, so they have a queue apart from the messages. */
+  /** Most tasks are due at once, and most timers are cancelled, so each kind has its own queue. */
+  private final Queue<Task> immediate = new ArrayDeque<>();
+
   private final PriorityQueue<Task> distant = new PriorityQueue<>();
 
   private final PriorityQueue<Task> near = new PriorityQueue<>();
@@ -68,7 +72,7 @@ final class Timeline extends Dice {
 
   Task schedule(Context context, long delayMillis, Runnable work) {
     Task task = new Task(++ids, now + delayMillis, context, work);
-    (delayMillis < NEAR_MILLIS ? near : distant).add(task);
+    (delayMillis == 0 ? immediate : delayMillis < NEAR_MILLIS ? near : distant).add(task);
     return task;
   }
 
@@ -95,10 +99,7 @@ final class Timeline extends Dice {
   boolean runUntil(BooleanSupplier done, Duration limit) {
     long end = now + limit.toMillis();
     while (violation.isEmpty() && !done.getAsBoolean()) {
-      PriorityQueue<Task> tasks =
-          near.isEmpty() || (!distant.isEmpty() && distant.peek().compareTo(near.peek()) < 0)
-              ? distant
-              : near;
+      Queue<Task> tasks = earlier(immediate, earlier(near, distant));
       if (tasks.isEmpty() || tasks.peek().due > end) {
         now = end;
         return false;
@@ -109,6 +110,12 @@ final class Timeline extends Dice {
       throw violation.get();
     }
     return true;
+  }
+
+  private static Queue<Task> earlier(Queue<Task> one, Queue<Task> other) {
+    return one.isEmpty() || (!other.isEmpty() && other.peek().compareTo(one.peek()) < 0)
+        ? other
+        : one;
   }
 
   private void step(Task task) {
