@@ -44,6 +44,10 @@ final class ApplicationVote implements ApplicationRule, VotingQuorum.Observer {
   private final Optional<NamedHeartbeats> named;
   private final Optional<UnnamedPeers> unnamed;
   private final VotingQuorum voting;
+
+  /** Until when the JVMs that run its meshes may find this one, before it founds a cluster. */
+  private Duration foundsAt;
+
   private volatile String application;
   private volatile List<String> offered = List.of();
   private Registration membership = () -> {};
@@ -68,6 +72,7 @@ final class ApplicationVote implements ApplicationRule, VotingQuorum.Observer {
     this.nodes = nodes;
     this.fence = fence;
     this.ticks = ticks;
+    this.foundsAt = scheduler.now().plus(self.timeout().dividedBy(3));
     this.processes = new LocalProcesses(self.machine());
     this.named =
         application.isEmpty()
@@ -99,6 +104,11 @@ final class ApplicationVote implements ApplicationRule, VotingQuorum.Observer {
   @Override
   public void onOffered(Set<String> meshes) {
     offered = List.copyOf(meshes);
+  }
+
+  /** Waits for no other cluster, because this JVM already shares the meshes through an arbiter. */
+  void foundWithoutDelay() {
+    foundsAt = FailureDetector.NEVER;
   }
 
   private void onUnnamedPeer(String node) {
@@ -158,7 +168,25 @@ final class ApplicationVote implements ApplicationRule, VotingQuorum.Observer {
         .forEach(voter -> state.departures().onExited(voter.node()));
     unnamed.ifPresent(search -> search.onTick(state, offered, this::onUnnamedPeer));
     state.departures().onForeignClusters(foreignClusters());
+    state
+        .roster()
+        .setExpected(
+            !state.peers().hasPassed(foundsAt)
+                && ports.meshes().get().stream().anyMatch(this::mayRunOnAPeer));
     warn(state);
+  }
+
+  /**
+   * Whether a member controls a mesh that this JVM may be about to share. It does not answer
+   * heartbeats at once if an update adds or removes a name, or removes an arbiter.
+   */
+  private boolean mayRunOnAPeer(MeshRecord mesh) {
+    String owner = mesh.application().orElse(self.application());
+    return mesh.outlivesEpochs()
+        && !mesh.hasEnded()
+        && (named.isEmpty() || owner.equals(self.application()))
+        && (offered.isEmpty() || offered.contains(mesh.name()))
+        && ports.hosts().get().contains(mesh.node());
   }
 
   /** The other clusters of this application that have meshes in the registry. */

@@ -33,7 +33,9 @@ final class ClusterFormation {
 
   /** Founds a cluster if no member has a roster, and this host has started first. */
   void formCluster() {
-    founders().ifPresent(founders -> roster.adopt(Roster.foundedBy(self, founders)));
+    if (!roster.isExpected()) {
+      founders().ifPresent(founders -> roster.adopt(Roster.foundedBy(self, founders)));
+    }
   }
 
   /**

@@ -72,14 +72,15 @@ final class JointQuorum implements Quorum {
     return !isMember(node) && voting.isDead(node);
   }
 
+  /** The vote is asked first, because its wait for an unknown node begins with the question. */
   @Override
   public Optional<Duration> fencedFor(String node) {
-    return isMember(node) ? Optional.empty() : voting.fencedFor(node);
+    return voting.fencedFor(node).filter(any -> !isMember(node));
   }
 
   @Override
   public boolean mayStillControl(String node) {
-    return isMember(node) || voting.mayStillControl(node);
+    return voting.mayStillControl(node) || isMember(node);
   }
 
   @Override

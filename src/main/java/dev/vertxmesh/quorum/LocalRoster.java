@@ -42,6 +42,7 @@ final class LocalRoster {
   private Set<String> voters = Set.of();
 
   private boolean leaving;
+  private boolean expected;
   private Runnable onMajorityLost = () -> {};
 
   /** {@code exitGrace} is how long procs may outlive a host that has crashed. */
@@ -168,6 +169,11 @@ final class LocalRoster {
     roster.ifPresent(this::adopt);
   }
 
+  /** Sets whether this host waits for the roster of others, instead of founding a cluster. */
+  void setExpected(boolean waits) {
+    expected = waits;
+  }
+
   void leave() {
     leaving = true;
     declare(self.node(), Liveness.STOPPED);
@@ -185,6 +191,10 @@ final class LocalRoster {
 
   String digest() {
     return digest;
+  }
+
+  boolean isExpected() {
+    return expected;
   }
 
   boolean isLeaving() {

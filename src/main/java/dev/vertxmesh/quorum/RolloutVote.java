@@ -42,9 +42,6 @@ final class RolloutVote {
   private final VotingQuorum voting;
   private final JointQuorum joint;
 
-  /** Until when a new JVM waits for the voters that it has found, instead of founding a cluster. */
-  private final Duration patience;
-
   private Optional<QuorumFence.Tenure> tenure = Optional.empty();
 
   /** The {@link Standing#rollout} to which this vote belongs, once the record has shown it. */
@@ -52,7 +49,6 @@ final class RolloutVote {
 
   private volatile boolean bound;
   private boolean answersAll;
-  private boolean awaitsOthers;
   private boolean hasMetOthers;
   private boolean closed;
 
@@ -65,8 +61,6 @@ final class RolloutVote {
     this.fence = setup.fence();
     this.ownFence = new QuorumFence(fence::now);
     this.answersAll = isNew;
-    this.awaitsOthers = isNew;
-    this.patience = fence.now().plus(setup.self().timeout().dividedBy(3));
     this.vote =
         new ApplicationVote(
             setup.self(),
@@ -76,6 +70,9 @@ final class RolloutVote {
             setup.nodes().filter(any -> isNew),
             ownFence,
             state -> {});
+    if (!isNew) {
+      vote.foundWithoutDelay();
+    }
     this.voting = vote.quorum();
     this.joint = new JointQuorum(vote, arbiter);
   }
@@ -107,8 +104,6 @@ final class RolloutVote {
     List<String> voters = voting.voters();
     boolean hasOthers =
         !standing.members().containsAll(voters) || !voting.unreachableHosts().isEmpty();
-    awaitsOthers &=
-        search.hasFound() && voting.clusterIds().isEmpty() && fence.now().compareTo(patience) < 0;
     hasMetOthers |= voters.stream().anyMatch(search::hasFound);
     // Waiting for the majority keeps a tenure from being interrupted.
     bound |= fence.tenure().isEmpty() || hasOthers || voting.holds();
@@ -204,7 +199,7 @@ final class RolloutVote {
           .ask(other, request, timeout)
           .recover(
               failure ->
-                  awaitsOthers || arbiter.standing().isMember(other)
+                  arbiter.standing().isMember(other)
                       ? Future.failedFuture("the JVM does not answer")
                       : Future.failedFuture(failure));
     }

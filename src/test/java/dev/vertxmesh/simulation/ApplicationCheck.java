@@ -255,7 +255,20 @@ final class ApplicationCheck {
     return starts == before && meshes().allMatch(this::matchesOffers);
   }
 
+  /** Ranks may still leave a JVM that has four more than another, counting all names. */
+  private boolean isAnyCrowded() {
+    LongSummaryStatistics loads =
+        application.active().stream()
+            .mapToLong(jvm -> actors.keySet().stream().mapToLong(mesh -> servedBy(jvm, mesh)).sum())
+            .summaryStatistics();
+    return loads.getMax() - loads.getMin() >= 4;
+  }
+
   void requireRest() {
+    for (int rounds = 0; rounds < 3 && isAnyCrowded(); rounds++) {
+      world.run(REST);
+      awaitConvergence();
+    }
     if (!staysAtRest()) {
       throw new Violation(Invariant.AT_REST, "ranks move at rest", describe());
     }

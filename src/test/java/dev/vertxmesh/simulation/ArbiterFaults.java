@@ -140,10 +140,13 @@ final class ArbiterFaults {
   }
 
   private void surviveShortOutage() {
+    check.requireRest();
     world.run(dice.between(0, 5_000));
     arbiter.fail(dice.pick(List.of(Fault.values())), Duration.ofSeconds(5));
-    check.requireRest();
-    check.requireRest();
+    if (!check.staysAtRest() || !check.staysAtRest()) {
+      throw new Violation(
+          Invariant.AT_REST, "a short outage of the arbiter stops verticles", application.up());
+    }
   }
 
   /** The survivors, or a replacement, must run everything while the fault lasts. */
