@@ -5,6 +5,7 @@ import static dev.vertxmesh.simulation.Application.FEEDS;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import dev.vertxmesh.protocol.Action;
 import dev.vertxmesh.settings.MeshSettings;
 import java.time.Duration;
 import java.util.Map;
@@ -78,6 +79,27 @@ class ApplicationCheckTest extends Scenario {
     start(2);
     application.drain(application.up().get(0));
     assertThatThrownBy(check::requireRest).hasMessageStartingWith("ranks move at rest");
+  }
+
+  @Test
+  void findsAnAskThatIsNotAnsweredDuringFaults() {
+    start(2);
+    faults.delayReplies(Action.FIND_RANKS, Duration.ofMinutes(1));
+    new AskCheck(application).start();
+    assertFinds("an ask times out");
+  }
+
+  @Test
+  void findsAFalseProofOfDeathAmongJvmsWithoutACluster() {
+    application.name = SHOP;
+    application.hasArbiter = true;
+    application.isClustered = false;
+    application.arbiter.provesDeath = true;
+    start(2);
+    ApplicationJvm holder = application.active().get(0);
+    faults.freeze(holder.jvm, Duration.ofMinutes(1));
+    application.arbiter.onExit(holder);
+    assertFinds("two verticles admit work");
   }
 
   @Test

@@ -15,8 +15,6 @@ final class ApplicationRuns {
   /** Each is added to a quarter of the runs. Append new ones. */
   private static final List<Function<Application, Workload>> WORKLOADS = List.of(JobWorkload::new);
 
-  private static final boolean ALL = Boolean.getBoolean("simulation.all");
-
   enum Kind {
     /** One application on one clock. Its steps share their dice with the network. */
     PLAIN,
@@ -77,11 +75,6 @@ final class ApplicationRuns {
         .filter(any -> forWorkloads.chance(0.25))
         .forEach(workload -> application.workloads.add(workload.apply(application)));
     AskCheck asks = new AskCheck(application);
-    if (!ALL && (kind == Kind.NEIGHBOURS || kind == Kind.ARBITER_ROLLOUT)) {
-      runAlone(0.4, faults::changeOrFault);
-      application.workloads.forEach(Workload::awaitConvergence);
-      return;
-    }
     asks.start();
     switch (kind) {
       case CRASH_LOOP -> {

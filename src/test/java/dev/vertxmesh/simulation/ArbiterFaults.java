@@ -208,8 +208,9 @@ final class ArbiterFaults {
   }
 
   private Runnable cutFromOthers(List<Machine> side) {
-    world.history.step("cut " + side + " off from the others");
-    world.faults.separate(side, Network.Block.DROP);
+    Network.Block block = world.timeline.pick(List.of(Network.Block.values()));
+    world.history.step("cut " + side + " off from the others (" + block + ")");
+    world.faults.separate(side, block);
     return world.network::heal;
   }
 }
