@@ -138,7 +138,13 @@ final class NodeList {
    * application may have founded this cluster, or forgotten voters, by a list that lacks them.
    */
   void reviewMinority() {
-    boolean hasNeighbours = unlisted().findAny().isPresent();
+    // A roster arrives before its sender has answered, so the voters in it count too.
+    boolean hasNeighbours =
+        unlisted().findAny().isPresent()
+            || (names.contains(self.name())
+                && sharesVoters()
+                && roster.listed(node -> !named.contains(node)).stream()
+                    .anyMatch(voter -> !names.contains(voter.name())));
     inMinority = (inMinority || hasNeighbours) && 2 * missing().size() >= names.size();
   }
 
