@@ -48,6 +48,9 @@ final class ApplicationCheck {
   private final Map<OfferedActor, Long> createdAt = new HashMap<>();
   private final Map<ApplicationJvm, Long> tenures = new LinkedHashMap<>();
 
+  /** The instances whose tokens come from the arbiter, which is not so during its rollout. */
+  private final Set<OfferedActor> belowCeiling = new HashSet<>();
+
   /** When a JVM last began a tenure while no other had one. */
   long quorumRegainedAt;
 
@@ -92,6 +95,7 @@ final class ApplicationCheck {
   void onStart(OfferedActor actor) {
     String mesh = actor.spawn.mesh();
     createdAt.put(actor, world.timeline.now());
+    actor.owner.quorum().tokenCeiling().ifPresent(any -> belowCeiling.add(actor));
     boolean isOwn = !isOfAWorkload(mesh);
     starts += isOwn ? 1 : 0;
 
@@ -139,7 +143,7 @@ final class ApplicationCheck {
   boolean mayHaveLowerToken(OfferedActor earlier, OfferedActor later) {
     Duration tolerance = application.clockSkew.orElse(Duration.ZERO).plusSeconds(1);
     boolean mayBeLost =
-        haveArbiter(earlier, later)
+        belowCeiling.containsAll(List.of(earlier, later))
             ? earlier.owner != later.owner && application.arbiter.mayHaveLostWritesOf(earlier.owner)
             : mayBeApart(earlier, later) || createdAt.get(earlier) < quorumRegainedAt;
     return mayBeLost && createdAt.get(later) - createdAt.get(earlier) <= tolerance.toMillis();
@@ -250,8 +254,12 @@ final class ApplicationCheck {
 
   /** Returns whether a polling round passes in which no verticle starts or stops. */
   boolean staysAtRest() {
+    return staysAtRest(REST);
+  }
+
+  boolean staysAtRest(Duration time) {
     int before = starts;
-    world.run(REST);
+    world.run(time);
     return starts == before && meshes().allMatch(this::matchesOffers);
   }
 

@@ -143,7 +143,7 @@ final class ArbiterFaults {
     check.requireRest();
     world.run(dice.between(0, 5_000));
     arbiter.fail(dice.pick(List.of(Fault.values())), Duration.ofSeconds(5));
-    if (!check.staysAtRest() || !check.staysAtRest()) {
+    if (!check.staysAtRest(Duration.ofSeconds(22))) {
       throw new Violation(
           Invariant.AT_REST, "a short outage of the arbiter stops verticles", application.up());
     }
