@@ -54,6 +54,7 @@ final class ApplicationVote implements ApplicationRule, VotingQuorum.Observer {
   private Optional<Future<Void>> left = Optional.empty();
   private Duration granted = FailureDetector.NEVER;
   private Duration nextWarning;
+  private boolean foundsWithoutList;
 
   /** {@code ticks} is called before each round of heartbeats. */
   ApplicationVote(
@@ -106,8 +107,12 @@ final class ApplicationVote implements ApplicationRule, VotingQuorum.Observer {
     offered = List.copyOf(meshes);
   }
 
-  /** Waits for no other cluster, because this JVM already shares the meshes through an arbiter. */
+  /**
+   * Waits for no other cluster or listed node, because this JVM already shares the meshes through
+   * an arbiter.
+   */
   void foundWithoutDelay() {
+    foundsWithoutList = true;
     foundsAt = FailureDetector.NEVER;
   }
 
@@ -120,7 +125,7 @@ final class ApplicationVote implements ApplicationRule, VotingQuorum.Observer {
     voting.watch(onChange);
     voting.useReplica(true);
     voting.observe(this);
-    nodes.ifPresent(list -> voting.update(state -> state.nodes().expect()));
+    voting.update(this::expectList);
     membership = ports.members().watch(change -> loop.execute(() -> onMembership(change)));
     return voting.open().onFailure(failure -> membership.close());
   }
@@ -244,8 +249,15 @@ final class ApplicationVote implements ApplicationRule, VotingQuorum.Observer {
     application = state.nodes().sharesVoters() ? "" : self.application();
     named.ifPresent(heartbeats -> heartbeats.review(state));
     processes.watch(state.roster().listed());
+    expectList(state);
     if (nodes.isPresent() && state.nodes().beginRequest(state.lease().holds())) {
       loop.execute(this::readNodes);
+    }
+  }
+
+  private void expectList(QuorumState state) {
+    if (nodes.isPresent() && (!foundsWithoutList || state.roster().get().isPresent())) {
+      state.nodes().expect();
     }
   }
 

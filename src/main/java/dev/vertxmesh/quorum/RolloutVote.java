@@ -67,7 +67,7 @@ final class RolloutVote {
             setup.ports(),
             new Filter(setup.links().heartbeats()),
             isNew ? setup.settings() : withoutInitialHosts(setup.settings()),
-            setup.nodes().filter(any -> isNew),
+            setup.nodes(),
             ownFence,
             state -> {});
     if (!isNew) {

@@ -268,6 +268,21 @@ class ArbiterScenariosTest extends Scenario {
   }
 
   @Test
+  void listOfNodesRestoresAMajorityThatIsLostOnTheWayBack() {
+    useArbiter(true, "shop");
+    shop.start(1);
+    world.run(ofSeconds(30));
+    useArbiter(false, "");
+    shop.start(2);
+    world.run(ofSeconds(30));
+
+    shop.up().stream().filter(jvm -> !jvm.hasArbiter()).forEach(shop::powerOff);
+    world.run(ofMinutes(2));
+
+    assertThat(singleton().owner.quorum().tokenCeiling()).isPresent();
+  }
+
+  @Test
   void listOfNodesHoldsBackTheFirstJvmOfARolloutWhileItIsCutOff() {
     shop.start(2);
     shop.check.awaitConvergence();
