@@ -24,6 +24,7 @@ import dev.vertxmesh.protocol.Term;
 import dev.vertxmesh.reconciler.Slot;
 import dev.vertxmesh.registry.ControllerStore.Fenced;
 import dev.vertxmesh.registry.Lineage;
+import dev.vertxmesh.registry.Membership.Registration;
 import dev.vertxmesh.registry.MeshRecord;
 import dev.vertxmesh.registry.Quorum;
 import dev.vertxmesh.runtime.OrphanCleaner;
@@ -37,6 +38,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.Executor;
+import java.util.function.Consumer;
 import java.util.function.Supplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -77,6 +79,8 @@ final class Controller {
 
   private Optional<RegistrationKeeper> keeper = Optional.empty();
   private boolean steppedDown;
+  private boolean closing;
+  private Registration laterMeshes = () -> {};
   private Optional<Long> givenEpoch = Optional.empty();
   private Executor context;
 
@@ -280,8 +284,29 @@ final class Controller {
           keeper = Optional.of(registration.keep(consumer, this::onEntryTaken));
           controlled
               .ended()
-              .onComplete(over -> node.controllers().retain(this, meshConfig.settings()));
+              .onComplete(over -> node.controllers().retain(this, meshConfig.settings()))
+              .onComplete(over -> watchForLaterMesh());
         });
+  }
+
+  /**
+   * An offered mesh is spawned again by itself, and after a partition without retiring this
+   * controller, which would then refuse some of its asks.
+   */
+  private void watchForLaterMesh() {
+    MeshRecord own = registration.record();
+    if (closing || !own.outlivesEpochs()) {
+      return;
+    }
+    Consumer<MeshRecord> review =
+        listed -> {
+          if (listed.name().equals(own.name()) && listed.epoch() > own.epoch()) {
+            laterMeshes.close();
+            giveUpAddress();
+          }
+        };
+    laterMeshes = node.registry().meshes().watch(review, removed -> {});
+    node.registry().meshes().cached().forEach(review);
   }
 
   // Failover
@@ -479,6 +504,8 @@ final class Controller {
   }
 
   private Future<Void> close(List<Future<?>> lastWrites) {
+    closing = true;
+    laterMeshes.close();
     controlled.close();
     // A mesh that terminates during the shutdown is not retained.
     node.controllers().release(this);
