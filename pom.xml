@@ -480,7 +480,13 @@
             <configuration>
               <compileSourceRoots>
                 <compileSourceRoot>${project.basedir}/src/bench/java</compileSourceRoot>
+                <compileSourceRoot>${project.basedir}/src/test/java</compileSourceRoot>
               </compileSourceRoots>
+              <!-- The benchmarks share one fixture with the tests. -->
+              <testIncludes>
+                <testInclude>dev/vertxmesh/bench/**/*.java</testInclude>
+                <testInclude>dev/vertxmesh/arbiter/ControlPlane.java</testInclude>
+              </testIncludes>
               <outputDirectory>${bench.classes}</outputDirectory>
               <!-- Among those of the tests they would have all tests compiled anew by each build. -->
               <generatedTestSourcesDirectory>${project.build.directory}/generated-test-sources/benchmarks</generatedTestSourcesDirectory>

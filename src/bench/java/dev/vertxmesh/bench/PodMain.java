@@ -6,6 +6,7 @@ import dev.vertxmesh.MeshContext;
 import dev.vertxmesh.MeshOptions;
 import dev.vertxmesh.arbiter.ControlPlane;
 import dev.vertxmesh.arbiter.KubernetesArbiter;
+import dev.vertxmesh.quorum.NodeQuorum;
 import io.fabric8.kubernetes.client.Config;
 import io.fabric8.kubernetes.client.KubernetesClientBuilder;
 import io.fabric8.kubernetes.client.extended.leaderelection.LeaderCallbacks;
@@ -17,6 +18,7 @@ import io.vertx.core.VerticleBase;
 import io.vertx.core.Vertx;
 import io.vertx.core.VertxOptions;
 import io.vertx.core.json.JsonArray;
+import io.vertx.core.json.JsonObject;
 import io.vertx.spi.cluster.hazelcast.HazelcastClusterManager;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -45,6 +47,7 @@ public final class PodMain {
 
   private final String application;
   private final Path ledger;
+  private Vertx clustered;
 
   private PodMain(String application, Path ledger) {
     this.application = application;
@@ -62,8 +65,14 @@ public final class PodMain {
       case FABRIC8 -> pod.runElection(Vertx.vertx());
     }
     orders.isUp(address);
-    orders.obey((name, args) -> Future.failedFuture("unknown command " + name));
+    orders.obey((name, args) -> pod.execute(name));
     Runtime.getRuntime().halt(0);
+  }
+
+  private Future<JsonObject> execute(String name) {
+    return name.equals(Application.MEMBERS)
+        ? Future.succeededFuture(JsonObject.of("count", NodeQuorum.of(clustered).voters().size()))
+        : Future.failedFuture("unknown command " + name);
   }
 
   /** Runs the singleton in a cluster, and returns the address of this member. */
@@ -72,8 +81,8 @@ public final class PodMain {
         new HazelcastClusterManager(VertxApplicationMain.config(application, members));
     VertxOptions options = new VertxOptions();
     options.getEventBusOptions().setHost(LOOPBACK);
-    runSingleton(
-        Vertx.builder().with(options).withClusterManager(manager).buildClustered().await());
+    clustered = Vertx.builder().with(options).withClusterManager(manager).buildClustered().await();
+    runSingleton(clustered);
     return LOOPBACK
         + ":"
         + manager.getHazelcastInstance().getCluster().getLocalMember().getAddress().getPort();

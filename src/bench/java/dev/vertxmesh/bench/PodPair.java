@@ -74,6 +74,9 @@ final class PodPair implements AutoCloseable {
     while (pods.size() < 2) {
       startPod();
     }
+    if (program == Program.CLUSTERED) {
+      pods.forEach(PodPair::awaitBothMembers);
+    }
     Gauge.rest(SETTLING);
     long pid = awaitWork(System.nanoTime(), 0).pid();
     Pod holder = pods.stream().filter(pod -> pod.jvm().pid() == pid).findFirst().orElseThrow();
@@ -104,11 +107,21 @@ final class PodPair implements AutoCloseable {
         new ArrayList<>(
             List.of(PodMain.class.getName(), program.name(), application, ledger.toString()));
     pods.forEach(other -> command.addAll(other.jvm().awaitUp()));
-    Peer jvm = Peer.start(pod, command, run.directory(), List.of(), environment);
+    Peer jvm =
+        Peer.start(
+            pod, command, run.directory(), List.of("-Dlauncher.log.level=INFO"), environment);
     JsonObject status = ControlPlane.running(CONTAINER, Instant.now());
     pods.add(new Pod(jvm, status));
     kubernetes.report(pod, status);
     jvm.awaitUp();
+  }
+
+  private static void awaitBothMembers(Pod pod) {
+    await("two members in " + pod.jvm().name())
+        .atMost(Application.LIMIT)
+        .until(
+            () ->
+                pod.jvm().order(Application.MEMBERS, Application.NOTHING).getInteger("count") == 2);
   }
 
   private void crash(Pod pod) {

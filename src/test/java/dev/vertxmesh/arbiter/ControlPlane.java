@@ -37,7 +37,7 @@ import javax.net.ssl.TrustManagerFactory;
  * A real Kubernetes API server with its etcd, on loopback. The caller plays the kubelet. Everything
  * is in the namespace {@value #NAMESPACE}, and every method blocks.
  *
- * <p>The benchmarks have a link to this file, so it uses no other class of the tests.
+ * <p>The benchmarks also compile this file, so it uses no other class of the tests.
  */
 public final class ControlPlane implements AutoCloseable {
 

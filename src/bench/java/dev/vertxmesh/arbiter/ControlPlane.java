@@ -1,1 +1,0 @@
-../../../../../test/java/dev/vertxmesh/arbiter/ControlPlane.java
