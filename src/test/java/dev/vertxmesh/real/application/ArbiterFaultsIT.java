@@ -159,23 +159,32 @@ class ArbiterFaultsIT {
 
   @Test
   void votersAreRolledToAnArbiterAndBack() throws IOException {
-    try (Fleet fleet = new Fleet("arbiter-roll", 3, 4)) {
-      fleet.withKeys().withoutArbiter().start("a", "b");
+    rollToAnArbiterAndBack("a", "b");
+  }
+
+  @Test
+  void oneVoterIsRolledToAnArbiterAndBack() throws IOException {
+    rollToAnArbiterAndBack("a");
+  }
+
+  private static void rollToAnArbiterAndBack(String... names) throws IOException {
+    try (Fleet fleet = new Fleet("arbiter-roll", names.length + 1, 4)) {
+      fleet.withoutArbiter().start(names);
       fleet.awaitSettled();
-      Lan.Machine spare = roll(fleet.withArbiter(), fleet.nextMachine(), "c", "d");
-      roll(fleet.withoutArbiter(), spare, "e", "f");
+      Lan.Machine spare = roll(fleet.withArbiter(), fleet.nextMachine());
+      roll(fleet.withoutArbiter(), spare);
       fleet.assertNothingLost();
     }
   }
 
-  /** Replaces the oldest JVM by each new one, and returns the machine that is then spare. */
-  private static Lan.Machine roll(Fleet fleet, Lan.Machine firstSpare, String... names) {
+  /** Replaces each JVM in turn, and returns the machine that is then spare. */
+  private static Lan.Machine roll(Fleet fleet, Lan.Machine firstSpare) {
     Lan.Machine spare = firstSpare;
-    for (String name : names) {
-      Node old = fleet.nodes().get(0);
-      fleet.launch(name, spare);
+    for (Node old : fleet.nodes()) {
+      fleet.launch(old.name() + "-next", spare);
       fleet.load();
       fleet.terminate(List.of(old));
+      assertThat(old.output()).doesNotContain("; known here: ");
       fleet.awaitSettled();
       spare = old.machine();
     }
