@@ -37,6 +37,7 @@ final class Application implements AutoCloseable {
     SINGLETON(VertxApplicationMain.class),
     MANY_SINGLETONS(VertxApplicationMain.class),
     SPREAD(VertxApplicationMain.class),
+    PER_KEY(VertxApplicationMain.class),
     /** Calls {@code supervise}, {@code singleton} and {@code spread}. */
     THREE_CALLS(VertxApplicationMain.class),
     /** Deploys the verticles of {@link #THREE_CALLS} without vertx-mesh. */
@@ -44,6 +45,7 @@ final class Application implements AutoCloseable {
     /** The first JVM deploys a verticle with the high availability of Vert.x. */
     VERTX_HA(VertxApplicationMain.class),
     PEKKO_SINGLETON(PekkoApplicationMain.class),
+    PEKKO_REMEMBERED(PekkoApplicationMain.class),
     PEKKO_SHARDING(PekkoApplicationMain.class);
 
     private final Class<?> main;

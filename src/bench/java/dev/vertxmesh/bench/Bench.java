@@ -57,6 +57,7 @@ public final class Bench {
           new LocalAskJob(),
           new OverheadJob(),
           new AdoptionJob(),
+          new PerKeyJob(),
           new NamesJob(),
           new TomcatJob(),
           new LimitsJob(),

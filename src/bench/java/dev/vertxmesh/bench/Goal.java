@@ -137,6 +137,12 @@ enum Goal {
   J33_CRASH(Target.valueAtMost(3)),
   /** The loss of its node → the singleton answers in the other: seconds. */
   J33_LOST_NODE(Target.valueAtMost(20)),
+  /** Until all keys run, at first and after a SIGTERM: over Pekko's remembered entities. */
+  J34_TIME(Target.ratioAtMost(0.5)),
+  /** Those times for ten times the keys: over those of the fewer. */
+  J34_GROWTH(Target.ratioAtMost(12)),
+  /** The CPU time of one of three JVMs with 10,000 keys when idle: percent of a core. */
+  J34_CPU(Target.valueAtMost(3)),
   /** SIGTERM to one of three JVMs with 300 singletons → its exit: seconds. */
   J35_EXIT(Target.valueAtMost(10)),
   /** Asks that fail during their rolling update. */

@@ -54,17 +54,20 @@ final class NamesJob implements Job {
   }
 
   private void measureIdleCpu(Run run, List<Peer> jvms) {
-    Duration window = Duration.ofSeconds(run.size(1, 30));
-    List<Consumption> before = jvms.stream().map(NamesJob::consumption).toList();
-    Gauge.rest(window);
-    DoubleSummaryStatistics percent =
-        IntStream.range(0, JVMS)
-            .mapToObj(index -> consumption(jvms.get(index)).since(before.get(index)))
-            .mapToDouble(
-                used -> 100.0 * used.cpu().minus(used.compiling()).toNanos() / window.toNanos())
-            .summaryStatistics();
+    DoubleSummaryStatistics percent = idleCpu(jvms, Duration.ofSeconds(run.size(1, 30)));
     report(run, Goal.J35_CPU, CPU, percent.getMax(), "% of a core", JVMS);
     run.figure("the same, mean of the JVMs", percent.getAverage(), "% of a core", JVMS);
+  }
+
+  /** The percentages of a core that the JVMs use from now on, without their JIT compilers. */
+  static DoubleSummaryStatistics idleCpu(List<Peer> jvms, Duration window) {
+    List<Consumption> before = jvms.stream().map(NamesJob::consumption).toList();
+    Gauge.rest(window);
+    return IntStream.range(0, jvms.size())
+        .mapToObj(index -> consumption(jvms.get(index)).since(before.get(index)))
+        .mapToDouble(
+            used -> 100.0 * used.cpu().minus(used.compiling()).toNanos() / window.toNanos())
+        .summaryStatistics();
   }
 
   private static Consumption consumption(Peer jvm) {

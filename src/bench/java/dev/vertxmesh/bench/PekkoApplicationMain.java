@@ -17,6 +17,7 @@ import org.apache.pekko.actor.AddressFromURIString;
 import org.apache.pekko.actor.typed.ActorRef;
 import org.apache.pekko.actor.typed.ActorSystem;
 import org.apache.pekko.actor.typed.Behavior;
+import org.apache.pekko.actor.typed.PostStop;
 import org.apache.pekko.actor.typed.Props;
 import org.apache.pekko.actor.typed.RecipientRef;
 import org.apache.pekko.actor.typed.javadsl.AskPattern;
@@ -43,6 +44,16 @@ public final class PekkoApplicationMain {
       EntityTypeKey.create(PekkoMessage.class, "feeds");
   private static final Duration TIMEOUT = Duration.ofSeconds(30);
 
+  /** The entities are remembered in memory, as our keys are, and no start is dropped. */
+  private static final String REMEMBERED =
+      """
+
+      pekko.cluster.sharding.remember-entities = on
+      pekko.cluster.sharding.distributed-data.durable.keys = []
+      pekko.remote.artery.advanced.outbound-message-queue-size = 30000
+      """;
+
+  private final ManyKeys manyKeys = new ManyKeys();
   private final ActorSystem<Void> system;
   private ActorRef<PekkoMessage> singleton;
   private ClusterSharding sharding;
@@ -58,7 +69,8 @@ public final class PekkoApplicationMain {
               .init(SingletonActor.of(echo(), "billing").withStopMessage(new Stop()));
     } else {
       sharding = ClusterSharding.get(system);
-      sharding.init(Entity.of(FEEDS, entity -> echo()));
+      sharding.init(
+          Entity.of(FEEDS, entity -> program == Program.PEKKO_REMEMBERED ? device() : echo()));
     }
   }
 
@@ -70,7 +82,12 @@ public final class PekkoApplicationMain {
         ActorSystem.create(
             Behaviors.empty(),
             "bench",
-            PekkoMain.config("pekko.cluster.sharding.number-of-shards = " + ShardKeys.SHARDS));
+            PekkoMain.config(
+                "pekko.cluster.sharding.number-of-shards = "
+                    + ShardKeys.SHARDS
+                    + (Program.valueOf(arguments[0]) == Program.PEKKO_REMEMBERED
+                        ? REMEMBERED
+                        : "")));
     Cluster cluster = Cluster.get(system);
     String own = cluster.selfMember().address().toString();
     cluster
@@ -80,6 +97,22 @@ public final class PekkoApplicationMain {
     orders.isUp(List.of(own));
     orders.obey(jvm::execute);
     Runtime.getRuntime().halt(0);
+  }
+
+  private Behavior<PekkoMessage> device() {
+    return Behaviors.setup(
+        context -> {
+          manyKeys.onStart();
+          return Behaviors.receive(PekkoMessage.class)
+              .onAnyMessage(any -> Behaviors.same())
+              .onSignal(
+                  PostStop.class,
+                  stopped -> {
+                    manyKeys.onStop();
+                    return Behaviors.same();
+                  })
+              .build();
+        });
   }
 
   private static Behavior<PekkoMessage> echo() {
@@ -109,6 +142,14 @@ public final class PekkoApplicationMain {
       case Application.LOCAL_KEYS ->
           ShardKeys.countLocal(key -> askForPid(sharding.entityRefFor(FEEDS, key), TIMEOUT));
       case Application.ASK_KEYS -> load(args, true);
+      case ManyKeys.DEFINE -> manyKeys.define(args);
+      case ManyKeys.START -> {
+        manyKeys
+            .names()
+            .forEach(key -> sharding.entityRefFor(FEEDS, key).tell(new Echo(0, "", null, null)));
+        yield Future.succeededFuture(Application.NOTHING);
+      }
+      case ManyKeys.LEDGER -> manyKeys.ledger();
       case TELL_KEYS -> load(args, false);
       case GapProbe.START -> {
         probe = new GapProbe(() -> askForPid(singleton, GapProbe.TIMEOUT));

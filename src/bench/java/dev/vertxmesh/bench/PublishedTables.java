@@ -41,6 +41,16 @@ final class PublishedTables {
           new Row("CPU when idle, without the JIT compiler", "overhead", OverheadJob.CPU),
           new Row("Restart of a verticle, until it answers", "supervise", SuperviseJob.RESTART));
 
+  private static final List<Row> PER_KEY =
+      Stream.of(
+              PerKeyJob.FEW + PerKeyJob.START,
+              PerKeyJob.FEW + PerKeyJob.AGAIN,
+              PerKeyJob.MANY + PerKeyJob.START,
+              PerKeyJob.MANY + PerKeyJob.AGAIN,
+              PerKeyJob.MANY + PerKeyJob.CPU)
+          .map(metric -> new Row(metric, "per-key", metric))
+          .toList();
+
   private static final List<Row> NAMES =
       List.of(
           new Row("Largest share of a JVM", "names", NamesJob.SHARE),
@@ -120,6 +130,7 @@ final class PublishedTables {
       case "local-ask" -> throughput(name, "local request");
       case "adoption" -> comparison("`mesh.deployVerticle`", "`vertx.deployVerticle`", ADOPTION);
       case "overhead" -> comparison("vertx-mesh", "plain Vert.x", OVERHEAD);
+      case "per-key" -> comparison("vertx-mesh", "Pekko", PER_KEY);
       case "names" -> values(NAMES);
       case "failures" -> values(FAILURES);
       case "procs" -> values(PROCS);

@@ -3,6 +3,7 @@ package dev.vertxmesh.bench;
 import com.hazelcast.config.Config;
 import com.hazelcast.config.JoinConfig;
 import dev.vertxmesh.ActorMesh;
+import dev.vertxmesh.KeyedMesh;
 import dev.vertxmesh.Mesh;
 import dev.vertxmesh.MeshContext;
 import dev.vertxmesh.bench.Application.Program;
@@ -47,6 +48,8 @@ public final class VertxApplicationMain {
   private final Context context;
   private final LocalVerticles local;
   private final ManySingletons singletons;
+  private final ManyKeys manyKeys = new ManyKeys();
+  private KeyedMesh devices;
   private ActorMesh actors;
   private GapProbe probe;
 
@@ -100,6 +103,10 @@ public final class VertxApplicationMain {
           Mesh.create(vertx)
               .spread("feeds", ShardKeys.SHARDS, Actor::new)
               .map(mesh -> actors = mesh);
+      case PER_KEY ->
+          Mesh.create(vertx)
+              .perKey("devices", manyKeys::read, key -> new Device())
+              .map(mesh -> devices = mesh);
       case THREE_CALLS -> {
         Mesh mesh = Mesh.create(vertx);
         yield Future.all(
@@ -113,7 +120,8 @@ public final class VertxApplicationMain {
           first
               ? vertx.deployVerticle(Plain.class.getName(), new DeploymentOptions().setHa(true))
               : Future.succeededFuture();
-      case PEKKO_SINGLETON, PEKKO_SHARDING -> Future.failedFuture(program + " needs Pekko");
+      case PEKKO_SINGLETON, PEKKO_REMEMBERED, PEKKO_SHARDING ->
+          Future.failedFuture(program + " needs Pekko");
     };
   }
 
@@ -139,6 +147,9 @@ public final class VertxApplicationMain {
       case ManySingletons.SHARE -> singletons.share();
       case ManySingletons.LOAD -> singletons.load();
       case ManySingletons.UNLOAD -> singletons.unload();
+      case ManyKeys.DEFINE -> manyKeys.define(args);
+      case ManyKeys.START -> devices.refresh().map(Application.NOTHING);
+      case ManyKeys.LEDGER -> manyKeys.ledger();
       case COLLECT -> {
         System.gc();
         yield Future.succeededFuture(Application.NOTHING);
@@ -165,13 +176,26 @@ public final class VertxApplicationMain {
     message.reply(message.body() == null ? ProcessHandle.current().pid() : message.body());
   }
 
-  private static final class Actor extends VerticleBase {
+  private static class Actor extends VerticleBase {
     @Override
     public Future<?> start() {
       return vertx
           .eventBus()
           .localConsumer(MeshContext.of(context).inbox(), VertxApplicationMain::reply)
           .completion();
+    }
+  }
+
+  private final class Device extends Actor {
+    @Override
+    public Future<?> start() {
+      return super.start().onSuccess(started -> manyKeys.onStart());
+    }
+
+    @Override
+    public Future<?> stop() {
+      manyKeys.onStop();
+      return Future.succeededFuture();
     }
   }
 

@@ -302,10 +302,11 @@ final class OfferedMesh {
     if (ranks.isEmpty()) {
       hasRun = true;
       LOG.warn(
-          "{} stays stopped, as requested ({}). To resume it, run `mesh restart {}`, or call restart() on its handle",
+          "{} stays stopped, as requested ({}). To resume it, run `mesh restart {}`, or call {} on its handle",
           spec.mesh(),
           desired.stops().get(0).stop().reason(),
-          spec.mesh());
+          spec.mesh(),
+          spec.isKeyed() ? "resume()" : "restart()");
       return Future.succeededFuture();
     }
     RestartRanks restart = new RestartRanks(spec.mesh(), ranks, "it is offered again", null);

@@ -7,9 +7,12 @@ import dev.vertxmesh.runtime.Pacer;
 import dev.vertxmesh.runtime.Scheduler;
 import io.vertx.core.Deployable;
 import io.vertx.core.Future;
+import io.vertx.core.Promise;
 import java.time.Duration;
+import java.util.HashMap;
 import java.util.Map;
 import java.util.Objects;
+import java.util.concurrent.CancellationException;
 import java.util.function.Function;
 import java.util.function.Supplier;
 
@@ -42,10 +45,15 @@ public final class KeyedVerticles {
     return new Bound(source.entriesFor(request));
   }
 
-  /** The keys of the ranks that start together. */
+  /**
+   * The keys of the ranks that start together. Starts are confined to the event loop of the agent.
+   */
   public final class Bound {
 
     private final Map<Integer, KeyEntry> entries;
+
+    /** The starts that wait for their turn, by rank. */
+    private final Map<Integer, Promise<String>> queued = new HashMap<>();
 
     private Bound(Map<Integer, KeyEntry> entries) {
       this.entries = entries;
@@ -61,8 +69,23 @@ public final class KeyedVerticles {
     }
 
     /** Runs the start of one verticle in its turn. */
-    public <T> Future<T> inTurn(Supplier<Future<T>> start) {
-      return starts.run(start);
+    public Future<String> inTurn(int rank, Supplier<Future<String>> start) {
+      Promise<String> deployed = Promise.promise();
+      queued.put(rank, deployed);
+      starts.run(
+          () ->
+              queued.remove(rank) == null
+                  ? Future.succeededFuture()
+                  : Future.succeededFuture().compose(turn -> start.get()).onComplete(deployed));
+      return deployed.future();
+    }
+
+    /** Fails the starts of these ranks that have not had their turn. */
+    public void cancel(Ranks ranks) {
+      ranks.stream()
+          .mapToObj(queued::remove)
+          .filter(Objects::nonNull)
+          .forEach(start -> start.fail(new CancellationException()));
     }
 
     /** The first of these keys, for a log line. */

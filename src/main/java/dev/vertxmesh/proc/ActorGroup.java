@@ -134,7 +134,9 @@ final class ActorGroup implements Recipients, SpawnedActors.Listener {
   @Override
   public StateReport report(Ranks ranks) {
     List<RankReport> states = new ArrayList<>();
-    spawns.forEach(spawn -> states.addAll(spawn.report(ranks)));
+    spawns.stream()
+        .filter(spawn -> spawn.current().intersects(ranks))
+        .forEach(spawn -> states.addAll(spawn.report(ranks)));
     if (listener.isMigrating()) {
       states.replaceAll(RankReport::moving);
     }
@@ -216,7 +218,12 @@ final class ActorGroup implements Recipients, SpawnedActors.Listener {
   }
 
   private Ranks collect(Function<SpawnedActors, Ranks> part) {
-    return spawns.stream().map(part).reduce(Ranks.none(), Ranks::union);
+    if (spawns.size() == 1) {
+      return part.apply(spawns.get(0));
+    }
+    Ranks.Builder all = Ranks.builder();
+    spawns.stream().map(part).filter(ranks -> !ranks.isEmpty()).forEach(all::addAll);
+    return all.build();
   }
 
   @Override
@@ -409,7 +416,10 @@ final class ActorGroup implements Recipients, SpawnedActors.Listener {
     requireNewer(command);
     Ranks alive =
         collect(
-            spawn -> spawn.live(command.ranks().intersect(spawn.current())).minus(spawn.broken()));
+            spawn ->
+                spawn.current().intersects(command.ranks())
+                    ? spawn.live(command.ranks().intersect(spawn.current())).minus(spawn.broken())
+                    : Ranks.none());
     if (!alive.isEmpty()) {
       throw ErrorCode.CONFLICT.because(
           "an earlier incarnation of ranks %s of %s still runs; stop it first"

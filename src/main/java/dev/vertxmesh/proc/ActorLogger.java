@@ -14,6 +14,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.Supplier;
 import org.slf4j.Logger;
 import org.slf4j.event.Level;
 
@@ -35,7 +36,12 @@ final class ActorLogger {
 
   private record Location(String type, List<String> stack) {}
 
-  private record Entry(boolean inApplication, String headline, Cause cause, Throwable thrown) {
+  private record Entry(
+      boolean inApplication,
+      String headline,
+      Cause cause,
+      Throwable thrown,
+      Supplier<Throwable> masked) {
 
     Location location() {
       ExceptionInfo root = cause.thrown().orElseThrow().root();
@@ -48,7 +54,9 @@ final class ActorLogger {
       Level level = inApplication ? Level.ERROR : Level.WARN;
       if (GuardedThrowables.isPrintable(thrown)) {
         // The log of a proc is read by its last lines, which a whole stack trace would fill.
-        LOG.atLevel(level).setCause(inApplication ? thrown : new ShortTrace(thrown)).log(text);
+        LOG.atLevel(level)
+            .setCause(inApplication ? masked.get() : new ShortTrace(thrown))
+            .log(text);
       } else {
         LOG.atLevel(level).log("{}, at {}", text, location().stack());
       }
@@ -111,13 +119,18 @@ final class ActorLogger {
   }
 
   private void log(Spawn spawn, int rank, String outcome, Cause cause, Throwable thrown) {
-    Throwable shown =
-        spawn.hasKeys() && GuardedThrowables.isPrintable(thrown)
-            ? MaskedException.of(thrown, spawn.keys().entry(rank).secrets())
-            : thrown;
+    Supplier<Throwable> masked =
+        () ->
+            spawn.hasKeys()
+                ? MaskedException.of(thrown, spawn.keys().entry(rank).secrets())
+                : thrown;
     Entry entry =
         new Entry(
-            offerKind(spawn).isPresent(), name(spawn, Ranks.of(rank)) + outcome, cause, shown);
+            offerKind(spawn).isPresent(),
+            name(spawn, Ranks.of(rank)) + outcome,
+            cause,
+            thrown,
+            masked);
     if (admits(spawn.request().mesh(), entry)) {
       entry.write("");
     }

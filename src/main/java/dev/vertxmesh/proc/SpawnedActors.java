@@ -265,24 +265,27 @@ final class SpawnedActors implements SupervisedActor.Supervisor {
 
   /** Deploys the verticle of a key in its turn, unless it is stopped before that. */
   private Future<String> deployInTurn(int rank) {
-    return spawn
-        .keys()
-        .inTurn(
-            () ->
-                states.status(rank) == Status.INITIALIZING
-                    ? deploy(rank)
-                    : Future.failedFuture(new CancellationException()));
+    return states.status(rank) == Status.INITIALIZING
+        ? spawn.keys().inTurn(rank, () -> deploy(rank))
+        : Future.failedFuture(new CancellationException());
   }
 
   private void onDeployed(List<Batch.Outcome<String>> outcomes) {
     Ranks.Builder running = Ranks.builder();
     Ranks.Builder unwanted = Ranks.builder();
+    List<Batch.Outcome<Void>> cancelled = new ArrayList<>();
     for (Batch.Outcome<String> outcome : outcomes) {
       int rank = outcome.rank();
       if (states.status(rank).isTerminated()) {
         // The actor was killed before it started, so it was assigned to its event loop after it had
         // terminated.
         loops.release(Ranks.of(rank));
+      }
+      if (outcome.failure() instanceof CancellationException
+          && spawn.hasKeys()
+          && states.status(rank) == Status.STOPPING) {
+        cancelled.add(new Batch.Outcome<>(rank, null, null));
+        continue;
       }
       if (outcome.failure() != null) {
         onFailedStart(rank, outcome.failure());
@@ -301,15 +304,16 @@ final class SpawnedActors implements SupervisedActor.Supervisor {
         ready.onComplete(done -> onAgent(() -> onReady(rank, done.cause())));
       }
     }
+    if (!cancelled.isEmpty()) {
+      onUndeployed(cancelled);
+    }
     onRunning(running.build());
     undeploy(unwanted.build().minus(drain.ranks()));
   }
 
   private void onFailedStart(int rank, Throwable failure) {
     gates.onUndeployed(Ranks.of(rank));
-    if (states.status(rank) == Status.STOPPING
-        && (failure instanceof CancellationException
-            || closesGates(stopRequests[rank - first].cause))) {
+    if (states.status(rank) == Status.STOPPING && closesGates(stopRequests[rank - first].cause)) {
       // The stop has interrupted the start, so it is the real cause.
       markTerminated(Ranks.of(rank), stopRequests[rank - first].stopped());
     } else if (startedAhead || isClosing()) {
@@ -595,6 +599,9 @@ final class SpawnedActors implements SupervisedActor.Supervisor {
   }
 
   private void undeploy(Ranks ranks) {
+    if (spawn.hasKeys()) {
+      spawn.keys().cancel(ranks);
+    }
     endpoints.beforeUndeploy(ranks);
     disconnect(ranks.intersect(gates.unreleased()));
     Ranks.Builder deployed = Ranks.builder();

@@ -58,6 +58,7 @@ public final class ActionConsumer implements Endpoint {
           Action.FOLLOW_PROCS,
           Action.FOLLOW_SERVICE,
           Action.REVIEW_REPLICAS,
+          Action.READ_KEYS,
           Action.STOP_PROCS,
           Action.KILL_PROCS,
           Action.SPAWN_ACTORS,

@@ -38,10 +38,14 @@ final class Observations {
   private static final Set<DetectedBy> EXTERNAL_CAUSES =
       EnumSet.of(DetectedBy.MEMBER_LEFT, DetectedBy.LEASE, DetectedBy.POLL, DetectedBy.REQUEST);
 
+  /** The least back-off of a key for each one that fails, which allows 200 attempts a second. */
+  private static final long BACKOFF_PER_FAILING_KEY = 5;
+
   private final Draft draft;
   private final Progress progress;
   private final KeptReplicas kept;
   private final Probation probation;
+  private final int failingKeys;
 
   /** The failure that restarts all ranks, in a mesh whose ranks work in lock-step. */
   private Optional<MeshEvent> commonFailure = Optional.empty();
@@ -54,6 +58,7 @@ final class Observations {
     this.progress = progress;
     this.kept = new KeptReplicas(draft);
     this.probation = new Probation(draft);
+    this.failingKeys = draft.hasKeys() ? draft.ranks(Slot::isRecovering).size() : 0;
   }
 
   void apply() {
@@ -476,10 +481,12 @@ final class Observations {
   private Optional<Slot> restart(Ranks ranks, Slot slot, MeshEvent end) {
     Restart policy = draft.policy.restart();
     Cause cause = end.cause();
+    // Keys are never given up, and their different messages would give each a slot of its own.
+    String message = draft.hasKeys() ? "" : cause.message();
     Verdict verdict =
         cause.isByInput()
-            ? slot.history().onInputFailure(policy, cause.message(), draft.now)
-            : slot.history().onFailure(policy, cause.message(), draft.now, draft.observed.jitter());
+            ? slot.history().onInputFailure(policy, message, draft.now)
+            : slot.history().onFailure(policy, message, draft.now, draft.observed.jitter());
     if (!verdict.allowed()) {
       draft.announce(Kind.GAVE_UP, ranks, verdict.reason());
       return Optional.empty();
@@ -505,6 +512,12 @@ final class Observations {
    * Spreads the restarts of actors, which may compete for a resource, and describes their delay.
    */
   private String stagger(Ranks ranks, long delay) {
+    if (draft.hasKeys()) {
+      // Their JVMs pace the starts, and keys that stay together are cheaper to plan.
+      long extra = Math.max(0, failingKeys * BACKOFF_PER_FAILING_KEY - delay);
+      staggered.merge(extra, ranks, Ranks::union);
+      return formatMillis(delay + extra);
+    }
     if (!draft.hasActors() || draft.policy.restart().scope() == Restart.Scope.ALL) {
       return formatMillis(delay);
     }

@@ -95,6 +95,11 @@ public record Slot(
     return outcome == Outcome.FAILED || outcome == Outcome.GIVEN_UP;
   }
 
+  /** Whether the rank has failed by its own fault, and does not run again yet. */
+  public boolean isRecovering() {
+    return is(Reason.FAILURE) && history.consecutive() > 0;
+  }
+
   public boolean is(Reason reason) {
     return change.isPresent() && change.get().reason() == reason;
   }

@@ -9,14 +9,23 @@ import dev.vertxmesh.reconciler.Change.Reason;
 import dev.vertxmesh.reconciler.Observed.Target;
 import dev.vertxmesh.reconciler.Plan.Obstacle;
 import dev.vertxmesh.reconciler.Slot.Outcome;
+import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 
 /**
  * Begins changes, and starts their new instances: beside the old ones if they may overlap, and
  * otherwise once no earlier instance can be running.
  */
 final class Starts {
+
+  /** For each key of a batch, how many milliseconds its starts wait for its last stop. */
+  private static final long BATCH_WAIT_PER_KEY = 2;
+
+  private static final long MAX_BATCH_WAIT = 2_000;
 
   private final Draft draft;
   private final Placer placer;
@@ -134,7 +143,10 @@ final class Starts {
           draft.durable = true;
           return slot.with(slot.current().stopped(Stop.replaced(reason, deadline(draft, change))));
         });
-    Ranks due = draft.ranks(slot -> isWaiting(slot) && !slot.current().isAlive());
+    Ranks due =
+        draft
+            .ranks(slot -> isWaiting(slot) && !slot.current().isAlive())
+            .minus(awaitingTheirBatch());
     if (due.isEmpty() || isLockStepped()) {
       return;
     }
@@ -153,6 +165,32 @@ final class Starts {
     for (Ranks part : draft.policy.direct() ? spreader.divide(due) : List.of(due)) {
       draft.updateEach(part, Starts::isWaiting, this::start);
     }
+  }
+
+  /**
+   * The keys that have stopped before others of their batch. They stop in any order, and each
+   * scattered group would cost a save, several requests and a slot of its own.
+   */
+  private Ranks awaitingTheirBatch() {
+    if (!draft.hasKeys()) {
+      return Ranks.none();
+    }
+    Map<Long, Integer> sizes = new HashMap<>();
+    Set<Long> stopping = new HashSet<>();
+    for (Assignments.Assignment one : draft.slots()) {
+      if (isWaiting(one.slot())) {
+        long batch = one.slot().change().orElseThrow().since();
+        sizes.merge(batch, one.ranks().size(), Integer::sum);
+        if (one.slot().current().isAlive()) {
+          stopping.add(batch);
+        }
+      }
+    }
+    stopping.removeIf(
+        batch ->
+            draft.isDue(batch + Math.min(sizes.get(batch) * BATCH_WAIT_PER_KEY, MAX_BATCH_WAIT)));
+    return draft.ranks(
+        slot -> isWaiting(slot) && stopping.contains(slot.change().orElseThrow().since()));
   }
 
   /** The ranks that must not start because of {@code leftover}. */

@@ -32,7 +32,9 @@ import java.time.Duration;
 import java.util.Collections;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Queue;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.CopyOnWriteArrayList;
@@ -65,6 +67,7 @@ class PerKeyTest {
   private final Queue<String> ledger = new ConcurrentLinkedQueue<>();
   private volatile Supplier<Future<Map<String, JsonObject>>> reader;
   private volatile Future<?> mayStart;
+  private final CompletableFuture<Void> mayThrow = new CompletableFuture<>();
   private Vertx vertx;
   private Mesh mesh;
   private KeyedMesh devices;
@@ -91,6 +94,10 @@ class PerKeyTest {
           .localConsumer(
               own.inbox(),
               message -> {
+                if ("boom".equals(message.body())) {
+                  mayThrow.join();
+                  throw new IllegalStateException("boom");
+                }
                 if (message.replyAddress() == null) {
                   ledger.add(key + " got " + message.body());
                 }
@@ -254,6 +261,58 @@ class PerKeyTest {
   }
 
   @Test
+  void queuedMessagesDoNotPassToTheNextKeyOfTheRank() {
+    int rank = devices.states().await().get("a").rank();
+    Stream.of("boom", "queued").forEach(body -> devices.cast("a", body).await());
+    mayStart = Future.failedFuture("it is offline");
+    mayThrow.complete(null);
+    await().until(() -> ledger.contains("start a"));
+
+    table.remove("a");
+    devices.refresh().await();
+    mayStart = Future.succeededFuture();
+    put("heir");
+    devices.refresh().await();
+
+    assertThat(devices.states().await().get("heir").rank()).isEqualTo(rank);
+    assertThat(ask("heir").getString("key")).isEqualTo("heir");
+    assertThat(ledger).doesNotContain("heir got queued");
+  }
+
+  @Test
+  @Tag("full")
+  void keysWhoseStartsHangOrWaitCanBeCorrectedAndRemoved() {
+    mayStart = Promise.promise().future();
+    IntStream.range(0, 2_000).forEach(number -> put("k" + number));
+    devices.refresh();
+    String hanging = await().until(ledger::peek, Objects::nonNull).substring("start ".length());
+    table.keySet().removeIf(key -> key.startsWith("k"));
+    table.put(hanging, JsonObject.of("port", 1));
+
+    Future<Void> refreshed = devices.refresh();
+    await().until(() -> devices.states().await().size() == 4);
+    mayStart = Future.succeededFuture();
+    refreshed.await();
+
+    assertThat(ask(hanging).getJsonObject("value").getInteger("port")).isOne();
+    assertThat(ledger).hasSizeLessThan(1_000);
+    Future.future(mesh.liveness()).await();
+  }
+
+  @Test
+  @Tag("full")
+  void thousandsOfFailingKeysLeaveTheOthersAlone() {
+    IntStream.range(0, 2_000)
+        .forEach(number -> table.put("k" + number, JsonObject.of("password", PASSWORD)));
+
+    devices.refresh().await();
+
+    assertThat(ask("a").getString("key")).isEqualTo("a");
+    assertThat(log.list).hasSizeLessThan(50);
+    assertThat(ledger).isEmpty();
+  }
+
+  @Test
   void messagesToANewKeyKeepTheirOrderThroughARestart() {
     put("d");
     devices.refresh().await();
@@ -348,6 +407,7 @@ class PerKeyTest {
             (key, cause) ->
                 assertThat(states.get(key).cause().orElseThrow().message()).contains(cause));
     assertThat(ledger).hasSize(994);
+    Future.future(mesh.localReadiness()).await();
     Future.future(mesh.readiness()).await();
     assertThat(
             List.of(
@@ -376,6 +436,26 @@ class PerKeyTest {
 
     assertThat(Duration.ofNanos(System.nanoTime() - begin)).isGreaterThan(Duration.ofSeconds(2));
     refreshed.await();
+  }
+
+  @Test
+  @Tag("full")
+  void mostAndLongestKeysRun() {
+    table.clear();
+    IntStream.range(0, 20_000).forEach(number -> put("語".repeat(251) + (10_000 + number)));
+
+    devices.refresh().await();
+
+    assertThat(devices.states().await().keySet()).isEqualTo(table.keySet());
+    Future.all(
+            table.keySet().stream()
+                .map(
+                    key ->
+                        devices
+                            .ask(key, 1, JsonObject.class)
+                            .expecting(answer -> answer.getString("key").equals(key)))
+                .toList())
+        .await();
   }
 
   @Test

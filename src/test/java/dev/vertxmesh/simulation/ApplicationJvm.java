@@ -4,6 +4,7 @@ import dev.vertxmesh.arbiter.Arbiter;
 import dev.vertxmesh.controller.SimulatedControllers;
 import dev.vertxmesh.controller.stored.SavedMesh;
 import dev.vertxmesh.host.ApplicationHost;
+import dev.vertxmesh.keys.KeySource;
 import dev.vertxmesh.model.Extent;
 import dev.vertxmesh.model.MeshKind;
 import dev.vertxmesh.protocol.Action;
@@ -207,6 +208,14 @@ final class ApplicationJvm implements SimulatedControllers.Environment {
         () ->
             ApplicationHost.findMesh(registry, spec, settings.get(MeshSettings.APPLICATION))
                 .compose(found -> host.offer(spec)));
+  }
+
+  Future<Void> perKey(String mesh, KeySource source) {
+    SpawnMesh.Builder spec = spec(mesh, OfferKind.SPREAD, 1);
+    spec.extent = Extent.of(OfferKind.KEYS, 1);
+    agent.offered.add(mesh);
+    agent.keys.put(mesh, source);
+    return jvm.main.call(() -> host.offer(spec.build(), source));
   }
 
   Future<Void> withdraw(String mesh) {

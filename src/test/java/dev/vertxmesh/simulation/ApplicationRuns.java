@@ -13,7 +13,8 @@ import java.util.stream.Stream;
  */
 final class ApplicationRuns {
   /** Each is added to a quarter of the runs. Append new ones. */
-  private static final List<Function<Application, Workload>> WORKLOADS = List.of(JobWorkload::new);
+  private static final List<Function<Application, Workload>> WORKLOADS =
+      List.of(JobWorkload::new, Devices::new);
 
   enum Kind {
     /** One application on one clock. Its steps share their dice with the network. */

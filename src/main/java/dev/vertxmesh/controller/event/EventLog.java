@@ -211,7 +211,13 @@ public final class EventLog {
   public SavedLog save(int maxPast, Duration now) {
     List<MeshEvent> latest =
         page(Long.MAX_VALUE, maxPast, now).events().stream().map(MeshEvent::brief).toList();
-    return new SavedLog(withFewKeys(history.events()), withFewKeys(latest), sequence);
+    List<MeshEvent> ends = history.events();
+    // Keys are never given up, so a successor learns the other causes from their next attempts.
+    boolean abridged = ends.size() > MAX_DETAILED_EVENTS && !ends.get(0).keysByRank().isEmpty();
+    return new SavedLog(
+        withFewKeys(ends.subList(abridged ? ends.size() - MAX_DETAILED_EVENTS : 0, ends.size())),
+        withFewKeys(latest),
+        sequence);
   }
 
   private static List<MeshEvent> withFewKeys(List<MeshEvent> events) {

@@ -44,9 +44,6 @@ public final class EventPublisher {
   private static final Logger LOG = LoggerFactory.getLogger(EventPublisher.class);
   private static final int RESTART_LINES_PER_MINUTE = 60;
 
-  /** An event of more keys is divided, so that no notice exceeds the limit of a message. */
-  private static final int MAX_KEYS_PER_EVENT = 2_500;
-
   private final ControllerContext scope;
   private final LocalHealthMonitor health;
   private final Subscribers subscribers;
@@ -182,11 +179,6 @@ public final class EventPublisher {
   // Notices
 
   Notice publish(MeshEvent event) {
-    if (keys.isPresent() && event.ranks().size() > MAX_KEYS_PER_EVENT) {
-      Ranks first = Ranks.of(event.ranks().stream().limit(MAX_KEYS_PER_EVENT).toArray());
-      publish(event.withRanks(first));
-      return publish(event.withRanks(event.ranks().minus(first)));
-    }
     if (event.kind() == MeshEvent.Kind.STALLED) {
       stalled = stalled.union(event.ranks());
     } else if (event.isEnd() || event.kind() == MeshEvent.Kind.ANSWERS_AGAIN) {

@@ -10,7 +10,6 @@ import dev.vertxmesh.model.Phase;
 import dev.vertxmesh.model.Ranks;
 import dev.vertxmesh.model.Status;
 import dev.vertxmesh.protocol.Endpoint;
-import dev.vertxmesh.reconciler.Change.Reason;
 import dev.vertxmesh.reconciler.Desired;
 import dev.vertxmesh.reconciler.Member;
 import dev.vertxmesh.reconciler.Observed.Host;
@@ -140,6 +139,10 @@ public final class KeyedRanks implements KeyRounds.Listener {
         .filter(host -> host.accepting() && !host.drained())
         .map(Host::member)
         .filter(jvm -> !mesh.isLost(jvm) && catalog.keysOf(jvm).isPresent())
+        .filter(
+            jvm ->
+                mesh.assignments().exclusions().stream()
+                    .noneMatch(one -> !one.refused() && one.node().equals(jvm.node())))
         .collect(Collectors.toSet());
   }
 
@@ -164,11 +167,13 @@ public final class KeyedRanks implements KeyRounds.Listener {
 
   private void reviewBalance(Plan plan) {
     Set<Member> jvms = sharing();
-    if (shareOwed || plan.assignments().exclusions().stream().anyMatch(one -> !one.refused())) {
+    if (shareOwed
+        && !mesh.isEditing()
+        && jvms.stream().allMatch(jvm -> catalog.lackedBy(jvm).isEmpty())) {
+      shareOwed = false;
       balanced = Set.of();
-      shareOwed &=
-          mesh.isEditing() || jvms.stream().anyMatch(jvm -> !catalog.lackedBy(jvm).isEmpty());
-    } else if (!balanced.equals(jvms)) {
+    }
+    if (!balanced.equals(jvms)) {
       IntSummaryStatistics shares =
           jvms.stream()
               .mapToInt(
@@ -181,15 +186,21 @@ public final class KeyedRanks implements KeyRounds.Listener {
       boolean even =
           shares.getMax() - shares.getMin() <= 1
               && !plan.needsHosts()
-              && shares.getSum() == mesh.ranks(slot -> slot.outcome() == Slot.Outcome.NONE).size();
+              && !plan.assignments().anyMatch(KeyedRanks::isBetweenJvms);
       balanced = even ? jvms : Set.of();
     }
+  }
+
+  /** Whether a key moves or fails over, so that the shares are about to change. */
+  private static boolean isBetweenJvms(Slot slot) {
+    return slot.isMoving()
+        || (slot.isPending() && !slot.current().isAlive() && slot.history().consecutive() == 0);
   }
 
   // Events and metrics
 
   private void measure() {
-    Ranks failing = mesh.ranks(slot -> slot.is(Reason.FAILURE) && slot.history().consecutive() > 0);
+    Ranks failing = mesh.ranks(Slot::isRecovering);
     scope
         .meters()
         .keys(

@@ -3,12 +3,14 @@ package dev.vertxmesh.controller.loop;
 import dev.vertxmesh.controller.port.PlanLoop;
 import dev.vertxmesh.controller.port.PlanLoop.Intent;
 import dev.vertxmesh.controller.stored.Versions;
+import dev.vertxmesh.model.Phase;
 import dev.vertxmesh.model.Ranks;
 import dev.vertxmesh.reconciler.Member;
 import dev.vertxmesh.reconciler.Observed.Drain;
 import dev.vertxmesh.reconciler.Observed.Report;
 import dev.vertxmesh.reconciler.Observed.Takeover;
 import dev.vertxmesh.reconciler.Stop;
+import dev.vertxmesh.runtime.Scheduler;
 import io.vertx.core.Future;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -23,6 +25,9 @@ import java.util.function.UnaryOperator;
  */
 public final class PlanInput implements PlanLoop {
 
+  private static final int FEW_SLOTS = 32;
+  private static final int MAX_PAUSE_MILLIS = 200;
+
   private final CurrentMesh mesh;
   private final Succession succession;
   private final Waiters waiters;
@@ -30,6 +35,7 @@ public final class PlanInput implements PlanLoop {
   private Optional<Runnable> planner = Optional.empty();
   private boolean running;
   private boolean again;
+  private long deferred = Scheduler.NO_TIMER;
 
   public PlanInput(CurrentMesh mesh, Succession succession) {
     this.mesh = mesh;
@@ -45,6 +51,10 @@ public final class PlanInput implements PlanLoop {
 
   @Override
   public void run() {
+    if (deferred != Scheduler.NO_TIMER) {
+      mesh.scope().scheduler().cancel(deferred);
+      deferred = Scheduler.NO_TIMER;
+    }
     again = true;
     if (running || planner.isEmpty()) {
       return;
@@ -66,13 +76,33 @@ public final class PlanInput implements PlanLoop {
       mesh.terminations++;
     }
     reports.addAll(observed);
-    run();
+    Duration pause = pause();
+    if (pause.isZero()) {
+      run();
+    } else if (deferred == Scheduler.NO_TIMER) {
+      deferred = mesh.scope().after(pause, this::run);
+    }
+  }
+
+  /**
+   * How long reports and timers wait to share a plan. Thousands of keys may fail one by one, and
+   * the cost of a plan grows with the number of different slots.
+   */
+  Duration pause() {
+    int slots = mesh.assignments.slots().size();
+    return Duration.ofMillis(
+        mesh.desired.keys().isPresent() && slots > FEW_SLOTS && mesh.phase() == Phase.RUNNING
+            ? Math.min(slots, MAX_PAUSE_MILLIS)
+            : 0);
   }
 
   @Override
   public void verify(Predicate<Member> member, List<Report> observed) {
     markVerified(member);
     observe(observed);
+    if (deferred != Scheduler.NO_TIMER) {
+      run();
+    }
   }
 
   void markVerified(Predicate<Member> member) {

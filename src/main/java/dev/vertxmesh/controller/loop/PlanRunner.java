@@ -197,7 +197,7 @@ public final class PlanRunner {
           time == Plan.NEVER
               ? Scheduler.NO_TIMER
               : scope.after(
-                  Duration.ofMillis(Math.max(1, time - mesh.now())),
+                  Duration.ofMillis(Math.max(1 + loop.pause().toMillis(), time - mesh.now())),
                   () -> {
                     timerDue = Plan.NEVER;
                     loop.run();

@@ -59,6 +59,7 @@ public final class StepSender {
 
   private final Map<Instance, Step> steps = new LinkedHashMap<>();
   private final Map<Long, Batch> batches = new LinkedHashMap<>();
+  private Duration quietUntil;
   private boolean closed;
 
   /** The start or the stop of one instance. */
@@ -89,6 +90,7 @@ public final class StepSender {
     this.publisher = parts.publisher();
     this.barrier = barrier;
     this.scope = mesh.scope();
+    this.quietUntil = scope.now();
   }
 
   /** Takes the steps of the latest plan. New ones are only sent once the plan is stored. */
@@ -280,7 +282,9 @@ public final class StepSender {
     Ranks slow =
         starting(incarnation).stream().map(Placed::ranks).reduce(Ranks.none(), Ranks::union);
     boolean retried = !slow.isEmpty() && isRetried(slow);
-    if (retried) {
+    if (retried && scope.now().compareTo(quietUntil) >= 0) {
+      // Hundreds of keys may hang, each since another time.
+      quietUntil = scope.now().plus(scope.spec().isKeyed() ? SLOW_START : Duration.ZERO);
       LOG.warn(
           "{}, {}: still starting after {}; {}",
           scope

@@ -1,6 +1,7 @@
 package dev.vertxmesh.controller.member;
 
 import dev.vertxmesh.controller.port.MeshView;
+import dev.vertxmesh.controller.port.RankCensus;
 import dev.vertxmesh.controller.stored.SavedMesh;
 import dev.vertxmesh.model.Extent;
 import dev.vertxmesh.model.Ranks;
@@ -25,9 +26,6 @@ import java.util.Map;
  * @param targets the only proc of a supervised verticle; otherwise empty
  */
 record OfferedShape(MeshView mesh, List<Target> targets) implements MemberShape {
-
-  /** A JVM is listed once for each of its keys up to this number, which is enough for placement. */
-  private static final int MAX_LISTED_KEYS = 16;
 
   static Shape of(Extent extent) {
     return new Shape(extent, extent.ranks(), 1, List.of(), false, extent.labels().get(0));
@@ -64,7 +62,7 @@ record OfferedShape(MeshView mesh, List<Target> targets) implements MemberShape 
           .forEach(
               (proc, ranks) ->
                   shares.addAll(
-                      Collections.nCopies(Math.min(ranks.size(), MAX_LISTED_KEYS), proc)));
+                      Collections.nCopies(Math.min(ranks.size(), RankCensus.COUNTED_KEYS), proc)));
       return shares.isEmpty() ? List.of("") : shares;
     }
     List<String> procs = new ArrayList<>(Collections.nCopies(shape.size(), ""));

@@ -117,7 +117,8 @@ final class Offers {
     long tenure = offer.terms().tenure();
     return new Host(
         new Member(offer.proc(), offer.host(), offer.node(), 0, tenure),
-        census.othersOn(offer.proc(), scope.mesh()),
+        census.othersOn(offer.proc(), scope.mesh())
+            + (scope.spec().isKeyed() ? census.otherKeysOn(offer.proc(), scope.mesh()) : 0),
         0,
         tenure > 0,
         offer.terms().drained(),

@@ -80,7 +80,11 @@ final class SharedPlacement {
                                     && !slot.current().member().node().equals(one.node())))
             .map(Exclusion::node)
             .collect(Collectors.toSet());
-    census.onPlanned(scope.mesh(), shares, avoided, assignments.anyMatch(Slot::isMoving));
+    census.onPlanned(
+        scope.mesh(),
+        scope.spec().isKeyed() ? RankCensus.ofKeys(shares) : shares,
+        avoided,
+        assignments.anyMatch(Slot::isMoving));
   }
 
   void close() {

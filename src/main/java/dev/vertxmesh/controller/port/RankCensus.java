@@ -18,6 +18,11 @@ public final class RankCensus {
   /** A mesh with a larger share than this on some JVM can crowd that JVM by itself. */
   private static final int SMALL_SHARE = 2;
 
+  /** How many keys of one mesh count for a JVM. */
+  public static final int COUNTED_KEYS = SMALL_SHARE;
+
+  private static final String KEYS = "/keys";
+
   /** How long after its last move such a mesh is assumed to be still spreading. */
   private static final Duration SPREADING_TIME = Duration.ofSeconds(5);
 
@@ -57,10 +62,25 @@ public final class RankCensus {
     if (mesh.outlivesEpochs() && !mesh.hasEnded()) {
       Map<String, Integer> shares = new HashMap<>();
       mesh.members().forEach(proc -> shares.merge(proc, 1, Integer::sum));
-      update(mesh.name(), () -> listed.put(mesh.name(), shares));
+      update(mesh.name(), () -> listed.put(mesh.name(), mesh.isKeyed() ? ofKeys(shares) : shares));
     } else {
       onUnlisted(mesh.name());
     }
+  }
+
+  /**
+   * The shares of a mesh with keys, as they are counted: apart from other ranks, so that an edit of
+   * the keys moves no singleton, and only the first few, because the rest are spread evenly.
+   */
+  public static Map<String, Integer> ofKeys(Map<String, Integer> shares) {
+    Map<String, Integer> counted = new HashMap<>();
+    shares.forEach((proc, share) -> counted.put(proc + KEYS, Math.min(share, COUNTED_KEYS)));
+    return counted;
+  }
+
+  /** The counted keys that meshes other than {@code mesh} have on the proc. */
+  public int otherKeysOn(String proc, String mesh) {
+    return othersOn(proc + KEYS, mesh);
   }
 
   public synchronized void onUnlisted(String mesh) {
