@@ -272,11 +272,15 @@ final class ApplicationCheck {
     return loads.getMax() - loads.getMin() >= 4;
   }
 
-  void requireRest() {
+  /** Lets ranks leave a crowded JVM, as far as the offers allow that. */
+  void awaitBalance() {
     for (int rounds = 0; rounds < 3 && isAnyCrowded(); rounds++) {
       world.run(REST);
       awaitConvergence();
     }
+  }
+
+  void requireRest() {
     if (!staysAtRest()) {
       throw new Violation(Invariant.AT_REST, "ranks move at rest", describe());
     }

@@ -201,6 +201,7 @@ final class ApplicationFaults {
       rebalance();
       check.awaitConvergence();
     }
+    check.awaitBalance();
     check.requireRest();
   }
 

@@ -140,6 +140,7 @@ final class ArbiterFaults {
   }
 
   private void surviveShortOutage() {
+    check.awaitBalance();
     check.requireRest();
     world.run(dice.between(0, 5_000));
     arbiter.fail(dice.pick(List.of(Fault.values())), Duration.ofSeconds(5));

@@ -69,6 +69,7 @@ final class CrashLoops {
   private void start(int jvms) {
     application.start(jvms);
     check.awaitConvergence();
+    check.awaitBalance();
     application.up().forEach(jvm -> healthyTenures.put(jvm, jvm.tenure()));
     watch();
   }

@@ -33,6 +33,7 @@ final class GracefulChanges {
       application.pause(dice);
     }
     check.awaitConvergence();
+    check.awaitBalance();
     check.requireRest();
     if (dice.chance(0.2)) {
       stopAndRevive();
