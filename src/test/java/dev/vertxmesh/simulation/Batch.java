@@ -7,6 +7,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.Collectors;
 import java.util.stream.LongStream;
 import org.slf4j.LoggerFactory;
@@ -32,15 +33,26 @@ final class Batch {
   /** Runs the seeds on all processors, without a log. */
   static Batch of(long... seeds) {
     Coverage coverage = new Coverage();
+    AtomicInteger next = new AtomicInteger();
     List<Failure> failures =
         SimulationLog.muted(
             () ->
                 LongStream.of(seeds)
                     .parallel()
+                    .map(any -> take(seeds, next.getAndIncrement()))
                     .mapToObj(seed -> run(seed, new RandomRun(seed, false), coverage))
                     .flatMap(Optional::stream)
+                    .sorted(Comparator.comparingLong(Failure::seed))
                     .toList());
     return new Batch(seeds.length, failures, coverage);
+  }
+
+  /** Seeds begin in their order, so that the output of an interrupted search shows its extent. */
+  private static long take(long[] seeds, int index) {
+    if (index > 0 && index % 500 == 0) {
+      System.out.println("At seed " + seeds[index]);
+    }
+    return seeds[index];
   }
 
   /**
