@@ -38,6 +38,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
@@ -476,6 +477,40 @@ class PerKeyTest {
         .contains("\"keys\":[\"c\"]");
     assertThatThrownBy(() -> request("ask-key", JsonObject.of("key", "x")))
         .hasMessageContaining("has no key 'x'");
+  }
+
+  @Test
+  void standbyTakesOverWithItsLastRead() {
+    MeshOptions options = new MeshOptions().arbiter(Arbiter.alone());
+    List<Vertx> jvms = List.of(Vertx.vertx(), Vertx.vertx());
+    try {
+      KeyedMesh active =
+          Mesh.create(jvms.get(0), options)
+              .perKey("pumps", () -> reader.get(), Device::new)
+              .await();
+      long token = active.ask("a", 1, JsonObject.class).await().getLong("token");
+      AtomicInteger reads = new AtomicInteger();
+      KeyedMesh standby =
+          Mesh.create(jvms.get(1), options)
+              .perKey(
+                  "pumps",
+                  () -> reads.getAndIncrement() == 0 ? reader.get() : Future.failedFuture("down"),
+                  Device::new)
+              .await();
+      assertThatThrownBy(() -> standby.ask("a", 1, JsonObject.class).await())
+          .hasMessageContaining("standby");
+
+      jvms.get(0).close().await();
+      standby.running().await();
+
+      assertThat(standby.ask("a", 1, JsonObject.class).await().getLong("token"))
+          .isGreaterThan(token);
+      assertThat(ledger)
+          .filteredOn(line -> line.endsWith(" a"))
+          .containsExactly("start a", "stop a", "start a");
+    } finally {
+      jvms.forEach(jvm -> jvm.close().await());
+    }
   }
 
   @Test
