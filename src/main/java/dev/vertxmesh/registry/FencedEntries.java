@@ -15,8 +15,9 @@ public interface FencedEntries {
    * The latest text of an entry, which is empty if it has none.
    *
    * @param complete false if a later text may have been lost with the JVMs that held it
+   * @param handedOver whether its writer is another JVM that still answers, or has left gracefully
    */
-  record Opened(String text, boolean complete) {}
+  record Opened(String text, boolean complete, boolean handedOver) {}
 
   /** Refuses the writes with lower tokens from now on, and then reads the entry. */
   Future<Opened> open(String name, long token);

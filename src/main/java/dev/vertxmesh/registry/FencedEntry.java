@@ -19,7 +19,10 @@ public record FencedEntry(
     String name, long fence, long token, long sequence, String text, List<String> nodes) {
 
   private static final Comparator<FencedEntry> ORDER =
-      Comparator.comparingLong(FencedEntry::token).thenComparingLong(FencedEntry::sequence);
+      Comparator.comparingLong(FencedEntry::token)
+          .thenComparingLong(FencedEntry::sequence)
+          // The copy in an arbiter has no nodes.
+          .thenComparingInt(entry -> entry.nodes.size());
 
   public FencedEntry {
     NameRules.require("name", name);

@@ -2,6 +2,7 @@ package dev.vertxmesh.schedule;
 
 import dev.vertxmesh.model.RunReport;
 import dev.vertxmesh.model.RunReport.Outcome;
+import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
@@ -12,6 +13,9 @@ import java.util.Optional;
  * it decides counts before its state is stored.
  */
 final class JobDraft {
+
+  /** How late a handover may make a run before its time counts as missed. */
+  private static final Duration HANDOVER_TIME = Duration.ofSeconds(10);
 
   private final Job job;
   private final long token;
@@ -91,7 +95,7 @@ final class JobDraft {
   }
 
   /** Claims the run that is to start now, if any. Triggered and planned runs take turns. */
-  void claim(boolean triggered, boolean mayRetry) {
+  void claim(boolean triggered, boolean mayRetry, boolean afterHandover) {
     boolean planned = failed.isPresent() ? mayRetry && !paused : isDue();
     if (triggered && !(planned && last.filter(RunReport::triggered).isPresent())) {
       start(now, 1, true);
@@ -99,7 +103,8 @@ final class JobDraft {
       start(failed.get().plannedTime(), failed.get().attempt() + 1, false);
       failed = Optional.empty();
     } else if (planned) {
-      Instant time = job.catchUp() ? next : job.timetable().latest(next, now);
+      boolean onlyDelayed = afterHandover && next.plus(HANDOVER_TIME).isAfter(now);
+      Instant time = (job.catchUp() || onlyDelayed) ? next : job.timetable().latest(next, now);
       if (time.isAfter(next)) {
         skip(next, "the run for " + time + " replaces all that were missed before it");
       }

@@ -104,6 +104,9 @@ public final class JobRunner {
   private boolean stopping;
   private boolean warned;
 
+  /** Whether it is still working off the times that a handover has delayed. */
+  private boolean afterHandover;
+
   /** Creates a runner for the latest declaration that {@code job} supplies. */
   public JobRunner(Supplier<Job> job, Instance instance, FencedEntries store, Scheduler scheduler) {
     this.name = job.get().name();
@@ -161,7 +164,7 @@ public final class JobRunner {
     JobDraft draft = draft();
     pauses.forEach(request -> draft.setPaused(request.paused()));
     if (running.isEmpty() && !stopping && instance.isActive()) {
-      draft.claim(!triggers.isEmpty(), scheduler.now().compareTo(retryAt) >= 0);
+      draft.claim(!triggers.isEmpty(), scheduler.now().compareTo(retryAt) >= 0, afterHandover);
     }
     if (opened.isPresent()
         || finished.isPresent()
@@ -170,6 +173,7 @@ public final class JobRunner {
         || !draft.state().equals(stored.get())) {
       write(draft);
     } else if (!stopping) {
+      afterHandover &= running.isPresent();
       timer = scheduler.after(idleTime(stored.get()), this::step);
     } else if (running.isEmpty()) {
       close();
@@ -217,6 +221,7 @@ public final class JobRunner {
         .onComplete(
             found -> {
               opened = Optional.of(found);
+              afterHandover = found.handedOver();
               storing = false;
               step();
             },
@@ -256,6 +261,7 @@ public final class JobRunner {
               finished = included.isPresent() ? Optional.empty() : finished;
               failingSince = Optional.empty();
               warned = false;
+              afterHandover &= draft.reports().isEmpty();
               pauses.removeAll(applied);
               started.tryComplete();
               applied.forEach(request -> request.stored().tryComplete(state.status(name)));

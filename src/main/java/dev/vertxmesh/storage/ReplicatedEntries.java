@@ -61,7 +61,10 @@ final class ReplicatedEntries implements FencedEntries {
                 .map(
                     holders -> {
                       FencedEntry latest = requireUnfenced(fence);
-                      return new Opened(latest.text(), isComplete(latest, holders));
+                      return new Opened(
+                          latest.text(),
+                          isComplete(latest, holders),
+                          isHandedOver(latest, holders));
                     }));
   }
 
@@ -192,6 +195,13 @@ final class ReplicatedEntries implements FencedEntries {
     return nodes.stream().noneMatch(quorum::isForgotten)
         && crashed * 2 <= nodes.size()
         && (older.isEmpty() || nodes.stream().limit(1).allMatch(holders::contains));
+  }
+
+  private boolean isHandedOver(FencedEntry entry, Set<String> holders) {
+    return entry.nodes().stream()
+        .limit(1)
+        .filter(writer -> !writer.equals(hosts.localNode()))
+        .anyMatch(writer -> holders.contains(writer) || quorum.hasStopped(writer));
   }
 
   private <T> Future<T> onLoop(Supplier<Future<T>> task) {

@@ -64,6 +64,9 @@ class JobScenariosTest extends Scenario {
     application.hasArbiter = arbiter;
     start(3, "*/2 * * * * *");
     long first = nextRun().plannedTime().getEpochSecond();
+    application.up().forEach(jvm -> jvm.startTime = Duration.ofSeconds(5));
+    world.await(application.shutDown(job.holder().owner));
+    application.up().forEach(jvm -> jvm.startTime = Duration.ZERO);
     application.replace(application.up(), true);
     application.replace(application.up(), false);
     long last = nextRun().plannedTime().getEpochSecond();

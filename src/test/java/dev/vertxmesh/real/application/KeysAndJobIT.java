@@ -25,6 +25,8 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.EnabledIf;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** {@code perKey} and {@code schedule} together on real JVMs, judged by the ledger. */
 @Tag("full")
@@ -50,16 +52,21 @@ class KeysAndJobIT {
 
   @Test
   void editsAndFaultsWithVoters() throws IOException {
-    editThroughARolloutAPartitionAndAKill();
+    editThroughAPartitionAndAKill();
   }
 
   @Test
   void editsAndFaultsWithAnArbiter() throws IOException {
     fleet.withArbiter();
-    editThroughARolloutAPartitionAndAKill();
+    editThroughAPartitionAndAKill();
   }
 
-  private void editThroughARolloutAPartitionAndAKill() throws IOException {
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void editsAndARolloutDisturbNothingElse(boolean arbiter) throws IOException {
+    if (arbiter) {
+      fleet.withArbiter();
+    }
     start("a", "b", "c");
     fleet.await(
         () ->
@@ -82,7 +89,7 @@ class KeysAndJobIT {
       assertThat(fleet.audit.since(step, Kind.FAILED))
           .noneMatch(ask -> UNEDITED.contains(ask.subject()) && !ask.node().equals(old.name()));
     }
-    Node isolated = awaitSettled();
+    awaitSettled();
     List<Instant> times = plannedTimes(rollout, Kind.DONE);
     assertThat(times)
         .as("the runs of the rollout")
@@ -90,6 +97,12 @@ class KeysAndJobIT {
             Stream.iterate(times.get(0), time -> time.plusSeconds(2)).limit(times.size()).toList());
     assertThat(plannedTimes(rollout, Kind.STOPPED)).containsAll(times.subList(0, times.size() - 1));
 
+    assertNothingRanTwice();
+  }
+
+  private void editThroughAPartitionAndAKill() throws IOException {
+    start("a", "b", "c");
+    Node isolated = awaitSettled();
     isolated.machine().unplug();
     fleet.exclude(isolated);
     edit();
