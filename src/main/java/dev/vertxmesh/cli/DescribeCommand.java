@@ -1,6 +1,7 @@
 package dev.vertxmesh.cli;
 
 import dev.vertxmesh.model.LogText;
+import dev.vertxmesh.model.Ranks;
 import dev.vertxmesh.service.ServiceText;
 import io.vertx.core.json.JsonArray;
 import io.vertx.core.json.JsonObject;
@@ -10,6 +11,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import picocli.CommandLine.Command;
+import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
 /** {@code mesh describe}: prints the details of a mesh or service, omitting empty sections. */
@@ -23,16 +25,34 @@ final class DescribeCommand extends ClientCommand {
   private static final Set<String> SUMMARIZED_FIELDS =
       Set.of("sentence", "state", "status", "health", "restarts");
 
+  /** The fields that mean nothing to somebody who knows the ranks by their keys. */
+  private static final Set<String> RANK_FIELDS =
+      Set.of("extent", "restarting", "out-of-reach", "stalled");
+
   @Parameters(
       paramLabel = "<mesh>",
       completionCandidates = MeshNames.class,
       description = "The name of a service or a mesh.")
   private String name;
 
+  @Option(
+      names = "--key",
+      paramLabel = "<text>",
+      description =
+          "For a verticle per key: lists all keys that contain this text, instead of the first 50.")
+  private String key;
+
   @Override
   ExitCode run() {
     ClusterSession session = session();
     JsonObject mesh = session.get("asking " + name, ClusterSession.path("meshes", name));
+    if (key != null && mesh.containsKey("keys")) {
+      String path =
+          ClusterSession.path("meshes", name, "keys") + "?filter=" + ClusterSession.path(key);
+      mesh.put("keys", session.get("listing the keys of " + name, path));
+    } else if (key != null) {
+      console.remark(name + " has no keys, so --key is ignored");
+    }
     List<JsonObject> settings = Json.rows(session.get("reading settings", "config"), "settings");
     settings.removeIf(setting -> setting.getString("source").equals("default"));
     if (json) {
@@ -58,22 +78,71 @@ final class DescribeCommand extends ClientCommand {
         value = value.replaceFirst(Integer.MAX_VALUE + "/\\S+", "forever");
       }
       boolean omitted =
-          SUMMARIZED_FIELDS.contains(property.getKey()) || value.isEmpty() || value.equals("0");
+          SUMMARIZED_FIELDS.contains(property.getKey())
+              || value.isEmpty()
+              || value.equals("0")
+              || (mesh.containsKey("keys") && RANK_FIELDS.contains(property.getKey()));
       if (!omitted && !value.startsWith("{") && !value.startsWith("[")) {
         console.property(property.getKey(), value);
       }
     }
     ServiceSummary.printTraffic(console, name, mesh);
-    printDesired(mesh);
-    console.section("Ranks", Json.rows(mesh, "ranks"), "ranks count status");
-    console.section("Placement", places, "agent ranks host pid lease-left version");
+    Optional.ofNullable(mesh.getJsonObject("job")).ifPresent(this::printJob);
+    boolean keyed = mesh.containsKey("keys");
+    if (keyed) {
+      printKeys(mesh.getJsonObject("keys"));
+      events.forEach(event -> event.put("keys", keysOf(event)));
+    } else {
+      printDesired(mesh);
+      console.section("Ranks", Json.rows(mesh, "ranks"), "ranks count status");
+      console.section("Placement", places, "agent ranks host pid lease-left version");
+    }
     List<JsonObject> waiting = Json.rows(mesh, "waiting");
     waiting.forEach(row -> row.put("began-last", row.getLong("idle-ms") / 1000 + "s ago"));
     console.section("Queue depth", waiting, "rank messages began-last");
-    console.section("Events", events, "time ranks event subject learned cause");
+    console.section(
+        "Events",
+        events,
+        keyed ? "time keys event learned cause" : "time ranks event subject learned cause");
     events.forEach(this::printEvidence);
     console.section("Non-default settings of the host", settings, "name value source");
     return ExitCode.OK;
+  }
+
+  private void printJob(JsonObject job) {
+    console.property("schedule", job.getString("schedule"));
+    console.property(
+        "next run", job.getString("next-run", job.getBoolean("paused") ? "paused" : "unknown"));
+    JsonObject run = job.getJsonObject("last-run");
+    if (run != null) {
+      JsonObject row = JsonObject.of("started-at", "-", "finished-at", "-").mergeIn(run);
+      console.section(
+          "Last run", List.of(row), "planned-time attempt outcome started-at finished-at message");
+    }
+  }
+
+  private void printKeys(JsonObject keys) {
+    Optional.ofNullable(keys.getString("read-failure"))
+        .ifPresent(why -> console.property("read-failure", why));
+    List<JsonObject> rows = Json.rows(keys, "keys");
+    console.section("Keys", rows, "key status jvm rank cause");
+    int total = keys.getInteger("total");
+    if (rows.size() < total) {
+      console.line(
+          "%s of %s keys%s"
+              .formatted(
+                  rows.size(), total, key == null ? "; find others with --key <text>" : " match"));
+    }
+  }
+
+  private static String keysOf(JsonObject event) {
+    JsonArray keys = event.getJsonArray("keys");
+    String ranks = event.getString("ranks");
+    if (keys == null) {
+      return ranks.equals("all") ? ranks : "-";
+    }
+    return keys.getString(0)
+        + (keys.size() > 1 ? " and " + (Ranks.parse(ranks).size() - 1) + " more" : "");
   }
 
   private void printDesired(JsonObject mesh) {

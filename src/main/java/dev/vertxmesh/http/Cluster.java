@@ -10,6 +10,7 @@ import dev.vertxmesh.MeshHandle;
 import dev.vertxmesh.compat.CompatibleClient;
 import dev.vertxmesh.compat.OlderTrafficHosts;
 import dev.vertxmesh.compat.Releases;
+import dev.vertxmesh.model.JobStatus;
 import dev.vertxmesh.model.MeshEvent;
 import dev.vertxmesh.model.MeshKind;
 import dev.vertxmesh.model.Ranks;
@@ -34,6 +35,8 @@ import dev.vertxmesh.protocol.HostMessages.ListExits;
 import dev.vertxmesh.protocol.HostMessages.ReloadHost;
 import dev.vertxmesh.protocol.HostMessages.Reloading;
 import dev.vertxmesh.protocol.HostMessages.ReplicaExit;
+import dev.vertxmesh.protocol.KeyMessages.KeyQuery;
+import dev.vertxmesh.protocol.KeyMessages.KeyStates;
 import dev.vertxmesh.protocol.MeshState;
 import dev.vertxmesh.protocol.ProcMessages.DescribeProc;
 import dev.vertxmesh.protocol.ProcMessages.ProcState;
@@ -84,6 +87,7 @@ class Cluster {
   private static final Duration EVENTS_TIMEOUT = Duration.ofSeconds(10);
   private static final Duration RELOAD_TIMEOUT = Duration.ofMinutes(5);
   private static final Duration PROC_TIMEOUT = Duration.ofSeconds(1);
+  private static final Duration DETAIL_TIMEOUT = Duration.ofSeconds(3);
   private static final Duration EXITS_TIMEOUT = Duration.ofSeconds(5);
   private static final Duration SHORT_TIMEOUT = Duration.ofMillis(500);
 
@@ -194,6 +198,21 @@ class Cluster {
 
   Future<MeshState> state(String name) {
     return mesh.find(name).compose(MeshHandle::state);
+  }
+
+  Future<KeyStates> keys(KeyQuery query) {
+    return client.ask(
+        Addresses.controller(query.mesh()),
+        Action.GET_KEYS,
+        query,
+        KeyStates.class,
+        DETAIL_TIMEOUT);
+  }
+
+  /** Fails unless the mesh is the singleton of a scheduled job. */
+  Future<JobStatus> job(String name) {
+    return client.ask(
+        Addresses.job(name), Action.GET_JOB, new MeshQuery(name), JobStatus.class, DETAIL_TIMEOUT);
   }
 
   /** Returns the time until the keepalive of an owned mesh expires, if the map answers promptly. */

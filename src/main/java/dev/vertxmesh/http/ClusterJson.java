@@ -155,7 +155,7 @@ final class ClusterJson {
         .put("events", new JsonArray());
   }
 
-  private static JsonObject run(StatusRun run) {
+  static JsonObject run(StatusRun run) {
     Ranks ranks = run.ranks();
     return JsonObject.of(
         RANKS, ranks.toString(), "count", ranks.size(), "status", run.status().text());
@@ -205,6 +205,10 @@ final class ClusterJson {
             .put("sentence", service.map(text -> text.of(event)).orElseGet(event::toString));
     if (event.incarnation() > 0) {
       json.put("incarnation", event.incarnation());
+    }
+    List<String> keys = event.keys();
+    if (!keys.isEmpty()) {
+      json.put("keys", new JsonArray(keys.stream().limit(KeysAndRuns.SHOWN).toList()));
     }
     event.next().ifPresent(next -> json.put("next", UserText.of(next)));
     cause.exit().map(Exit::code).ifPresent(code -> json.put("exit-code", code));

@@ -40,7 +40,10 @@ final class MeshDetails {
 
   /** Describes a mesh, without its events and leases. */
   Future<JsonObject> describe(MeshRecord mesh, MeshState state) {
-    return cluster.procStates(mesh, state).compose(procs -> describe(mesh, state, procs));
+    return cluster
+        .procStates(mesh, state)
+        .compose(procs -> describe(mesh, state, procs))
+        .compose(json -> new KeysAndRuns(cluster).addTo(json, mesh, state));
   }
 
   private Future<JsonObject> describe(MeshRecord mesh, MeshState state, List<ProcState> procs) {

@@ -58,6 +58,22 @@ record MeshSummary(String state, String sentence) {
     if (isScaledToZero(mesh)) {
       return new MeshSummary(UserText.of(Condition.STOPPED), "scaled to 0 " + members);
     }
+    return of(mesh, countsOf(mesh), mesh.extent().ranks(), members);
+  }
+
+  /** Summarizes a mesh with that many keys. Its other ranks are vacant, and count as stopped. */
+  static MeshSummary ofKeys(MeshState mesh, int keys) {
+    if (keys == 0) {
+      return new MeshSummary(UserText.of(Condition.STOPPED), "no keys");
+    }
+    Map<Condition, Integer> counts = countsOf(mesh);
+    int vacant = mesh.extent().ranks() - keys;
+    counts.computeIfPresent(
+        Condition.STOPPED, (stopped, count) -> count > vacant ? count - vacant : null);
+    return of(mesh, counts, keys, "keys");
+  }
+
+  private static Map<Condition, Integer> countsOf(MeshState mesh) {
     Ranks restarting = mesh.restarting().minus(firstStarts(mesh));
     Ranks alive = mesh.left().minus(restarting);
     Ranks unreachable = mesh.outOfReach().intersect(alive);
@@ -70,10 +86,14 @@ record MeshSummary(String state, String sentence) {
     for (StatusRun run : mesh.statuses()) {
       count(counts, conditionOf(run), run.ranks().minus(marked));
     }
+    return counts;
+  }
+
+  private static MeshSummary of(
+      MeshState mesh, Map<Condition, Integer> counts, int all, String members) {
     return new MeshSummary(
         UserText.of(counts.keySet().stream().findFirst().orElse(Condition.MISSING)),
-        sentence(counts, mesh.extent().ranks(), members)
-            + mesh.roll().map(roll -> "; " + roll.message()).orElse(""));
+        sentence(counts, all, members) + mesh.roll().map(roll -> "; " + roll.message()).orElse(""));
   }
 
   /**

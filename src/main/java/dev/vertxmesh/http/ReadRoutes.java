@@ -69,6 +69,7 @@ record ReadRoutes(
     get(router, "/config", request -> Future.succeededFuture(config));
     query(router, "/meshes/:mesh/before-update", this::beforeUpdate);
     query(router, "/meshes/:mesh/traffic", this::traffic);
+    query(router, "/meshes/:mesh/keys", this::keys);
     query(router, "/meshes/:mesh/logs", this::logs);
     router
         .get(ApiServer.BASE + "/meshes/:mesh/events")
@@ -246,6 +247,13 @@ record ReadRoutes(
     return traffic.report(mesh.serviceName().get(), minutes).map(Json::toJson);
   }
 
+  private Future<JsonObject> keys(RoutingContext request) {
+    Parameters query = Parameters.ofQuery(request, "filter", "limit");
+    int limit = query.number("limit", 0, MAX_RANK).orElse(MAX_RANK);
+    return mesh(request)
+        .compose(mesh -> new KeysAndRuns(cluster).list(mesh, limit, query.text("filter")));
+  }
+
   private Future<JsonObject> rank(RoutingContext request) {
     int rank = Parameters.ofPath(request, "rank", 0, MAX_RANK);
     return mesh(request).compose(mesh -> rank(mesh, rank));
@@ -262,7 +270,8 @@ record ReadRoutes(
         .map(
             found ->
                 ClusterJson.rank(
-                    mesh, found.resultAt(0), found.resultAt(1), found.resultAt(2), rank));
+                    mesh, found.resultAt(0), found.resultAt(1), found.resultAt(2), rank))
+        .compose(json -> new KeysAndRuns(cluster).addKey(json, mesh, rank));
   }
 
   /** Returns one page if the request has a limit or a cursor, and otherwise all events. */

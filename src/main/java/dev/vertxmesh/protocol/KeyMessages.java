@@ -17,8 +17,21 @@ public final class KeyMessages {
 
   private KeyMessages() {}
 
-  /** Client → controller: the states of all keys, of one, or of the first {@code limit}. */
-  public record KeyQuery(String mesh, Optional<String> key, Optional<Integer> limit) {
+  /**
+   * Client → controller: the states of all keys, of one, or of the first {@code limit}.
+   *
+   * @param filter selects the keys that contain this text, in any case
+   * @param ranks selects the keys that have these ranks
+   */
+  public record KeyQuery(
+      String mesh,
+      Optional<String> key,
+      Optional<Integer> limit,
+      Optional<String> filter,
+      Optional<Ranks> ranks) {
+    public KeyQuery(String mesh, Optional<String> key, Optional<Integer> limit) {
+      this(mesh, key, limit, Optional.empty(), Optional.empty());
+    }
 
     public KeyQuery {
       NameRules.require("mesh", mesh);

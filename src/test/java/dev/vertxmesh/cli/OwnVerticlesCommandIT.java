@@ -2,14 +2,17 @@ package dev.vertxmesh.cli;
 
 import static dev.vertxmesh.proc.ProcBench.get;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
 import dev.vertxmesh.ActorMesh;
 import dev.vertxmesh.ActorSpec;
+import dev.vertxmesh.KeyedMesh;
 import dev.vertxmesh.Mesh;
 import dev.vertxmesh.MeshContext;
 import dev.vertxmesh.MeshOptions;
 import dev.vertxmesh.ProcMesh;
+import dev.vertxmesh.ScheduledJob;
 import dev.vertxmesh.http.ApiServer;
 import dev.vertxmesh.metrics.MeshMetrics;
 import dev.vertxmesh.model.Status;
@@ -17,26 +20,36 @@ import dev.vertxmesh.node.ClusterOptions;
 import dev.vertxmesh.node.ClusteredVertx;
 import dev.vertxmesh.proc.ProcAgent;
 import dev.vertxmesh.quorum.NodeQuorum;
+import dev.vertxmesh.registry.MeshRecord;
 import io.micrometer.core.instrument.MeterRegistry;
 import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
 import io.vertx.core.DeploymentOptions;
 import io.vertx.core.Future;
 import io.vertx.core.VerticleBase;
 import io.vertx.core.Vertx;
+import io.vertx.core.buffer.Buffer;
 import io.vertx.core.eventbus.DeliveryOptions;
 import io.vertx.core.eventbus.EventBus;
+import io.vertx.core.json.JsonArray;
 import io.vertx.core.json.JsonObject;
 import java.io.IOException;
+import java.io.InputStream;
 import java.io.PrintWriter;
 import java.io.StringWriter;
+import java.net.URI;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
+import java.util.Map;
 import java.util.UUID;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.regex.Pattern;
+import java.util.stream.IntStream;
+import org.awaitility.core.ThrowingRunnable;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -83,7 +96,20 @@ class OwnVerticlesCommandIT {
     nodes.forEach(node -> get(ClusteredVertx.leave(node, Duration.ofSeconds(30))));
   }
 
+  private void startAdmin() throws IOException {
+    Files.writeString(folder.resolve("token"), TOKEN);
+    JsonObject settings =
+        JsonObject.of("mesh.admin.port", 0, "mesh.admin.writes", true, "mesh.admin.token", TOKEN);
+    get(nodes.get(0).deployVerticle(admin, new DeploymentOptions().setConfig(settings)));
+  }
+
   private Mesh start(String host) {
+    Mesh mesh = join(host, new MeshOptions());
+    get(mesh.spread("feeds", 4, () -> new Located("feeds", host)));
+    return mesh;
+  }
+
+  private Mesh join(String host, MeshOptions options) {
     List<String> members =
         nodes.isEmpty() ? List.of() : ClusteredVertx.memberAddresses(nodes.get(0));
     Vertx vertx =
@@ -96,9 +122,7 @@ class OwnVerticlesCommandIT {
                     .networkInterface("127.0.0.1")));
     nodes.add(vertx);
     MeshMetrics.install(vertx, metrics);
-    Mesh mesh = Mesh.create(vertx, new MeshOptions().set("mesh.host.name", host));
-    get(mesh.spread("feeds", 4, () -> new Located("feeds", host)));
-    return mesh;
+    return Mesh.create(vertx, options.set("mesh.host.name", host));
   }
 
   private String mesh(boolean succeeds, String command) {
@@ -130,10 +154,7 @@ class OwnVerticlesCommandIT {
   void cliListsAndControlsTheVerticlesOfAnApplication() throws IOException {
     start("alpha");
     ActorMesh orders = get(start("beta").supervise("orders", () -> new Located("orders", "beta")));
-    Files.writeString(folder.resolve("token"), TOKEN);
-    JsonObject settings =
-        JsonObject.of("mesh.admin.port", 0, "mesh.admin.writes", true, "mesh.admin.token", TOKEN);
-    get(nodes.get(0).deployVerticle(admin, new DeploymentOptions().setConfig(settings)));
+    startAdmin();
     awaitFeedsOnBeta(2);
 
     assertThat(mesh(true, "hosts")).contains("alpha", "beta");
@@ -161,6 +182,84 @@ class OwnVerticlesCommandIT {
     mesh(true, "stop feeds");
     mesh(true, "stop orders");
     assertThat(running).isEmpty();
+  }
+
+  private static void eventually(ThrowingRunnable check) {
+    await().atMost(Duration.ofMinutes(1)).ignoreExceptions().untilAsserted(check);
+  }
+
+  private JsonObject read(String path) throws IOException {
+    try (InputStream body =
+        URI.create(admin.url().orElseThrow()).resolve("/api/v1/" + path).toURL().openStream()) {
+      return new JsonObject(Buffer.buffer(body.readAllBytes()));
+    }
+  }
+
+  @Test
+  void describeShowsKeysAndRunsByName() throws IOException {
+    String odd = "a&b/\u001b[31m\n";
+    Map<String, JsonObject> table = new ConcurrentHashMap<>(Map.of(odd, new JsonObject()));
+    IntStream.range(0, 60)
+        .forEach(id -> table.put("Device-" + id, JsonObject.of("password", "hunter2")));
+    Mesh alpha = join("alpha", new MeshOptions());
+    KeyedMesh devices =
+        get(
+            alpha.perKey(
+                "devices",
+                () -> Future.succeededFuture(Map.copyOf(table)),
+                key ->
+                    key.equals(odd)
+                        ? context -> Future.failedFuture("no route to " + key)
+                        : new Located(key, "alpha")));
+    ScheduledJob purge =
+        get(alpha.schedule("purge", "0 3 29 2 *", run -> Future.failedFuture("disk full")));
+    startAdmin();
+    eventually(() -> assertThat(running).hasSize(60));
+    eventually(() -> get(Future.future(alpha.localReadiness())));
+    table.remove("Device-0");
+    get(devices.refresh());
+    get(purge.trigger().otherwiseEmpty());
+
+    eventually(
+        () ->
+            assertThat(mesh(true, "describe devices"))
+                .contains("59 of 60 keys running, 1 restarting\n", "50 of 60 keys; find others")
+                .containsPattern("CAUSE\n" + Pattern.quote("a&b/\\u001b[31m\\n") + " .* no route")
+                .doesNotContain("hunter2", "\u001b"));
+    assertThat(mesh(true, "describe devices --key device-59"))
+        .contains("Device-59", "1 of 60 keys match");
+    assertThat(mesh(true, "describe devices --key a&b/")).contains("1 of 60 keys match");
+    assertThat(mesh(true, "describe devices --json")).doesNotContain("hunter2");
+    assertThat(mesh(true, "describe purge"))
+        .contains("0 3 29 2 *", "-02-29T03:00:00Z", "Last run:", "disk full");
+    JsonArray keys = read("meshes/devices/keys").getJsonArray("keys");
+    assertThat(keys).hasSize(60);
+    assertThat(
+            read("meshes/devices/ranks/" + keys.getJsonObject(0).getInteger("rank"))
+                .getString("key"))
+        .isEqualTo(odd);
+  }
+
+  @Test
+  void applicationGetsANameAndThenANeighbourWithItsOwnVoters() throws IOException {
+    Mesh unnamed = join("alpha", new MeshOptions());
+    get(get(unnamed.singleton("billing", () -> new Located("billing", "alpha"))).running());
+    Mesh shop = join("beta", new MeshOptions().application("the shop's"));
+    get(shop.singleton("billing", () -> new Located("billing", "beta")));
+    eventually(() -> get(Future.future(shop.localReadiness())));
+    assertThat(running).containsExactly("billing@alpha");
+
+    get(unnamed.leave());
+    assertThat(running).containsExactly("billing@beta");
+    eventually(() -> assertThat(get(shop.list()).get(0).application()).contains("the shop's"));
+
+    Mesh blog = join("gamma", new MeshOptions().application("blog"));
+    assertThatThrownBy(() -> get(blog.singleton("billing", () -> new Located("billing", "gamma"))))
+        .hasMessageContaining("is taken by the application 'the shop's'");
+    get(get(blog.singleton("mail", () -> new Located("mail", "gamma"))).running());
+    assertThat(get(blog.list())).map(MeshRecord::clusterId).hasSize(2).doesNotHaveDuplicates();
+    startAdmin();
+    assertThat(read("cluster").fieldNames()).doesNotContain("other-clusters");
   }
 
   @Test

@@ -37,6 +37,7 @@ import java.util.Arrays;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
@@ -143,9 +144,19 @@ final class KeyRequests {
   private KeyStates states(KeyQuery query) {
     KeyTable table = catalog.table();
     Ranks running = mesh.ranks(slot -> slot.current().isServing()).intersect(table.occupied());
-    Ranks asked = query.key().map(this::rankOf).orElse(table.occupied());
+    Ranks asked =
+        query
+            .key()
+            .map(this::rankOf)
+            .orElse(table.occupied())
+            .intersect(query.ranks().orElse(table.occupied()));
+    String filter = query.filter().orElse("").toLowerCase(Locale.ROOT);
     int[] listed =
         IntStream.concat(asked.minus(running).stream(), asked.intersect(running).stream())
+            .filter(
+                rank ->
+                    filter.isEmpty()
+                        || catalog.nameOf(rank).toLowerCase(Locale.ROOT).contains(filter))
             .limit(query.limit().orElse(Integer.MAX_VALUE))
             .toArray();
     Ranks ranks = Ranks.of(listed);

@@ -13,7 +13,7 @@ import org.junit.jupiter.api.Test;
 @Tag("timed")
 class HealedPartitionIT {
 
-  /** TCP retransmits about 27 s after the start of a partition, and next after 54 s. */
+  /** Long enough for Hazelcast to remove the member, and for TCP to back off. */
   private static final int PARTITION_SECONDS = 29;
 
   @Test

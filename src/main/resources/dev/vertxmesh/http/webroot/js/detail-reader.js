@@ -4,6 +4,7 @@ import { isAbout } from "./model/events.js";
 
 const LINES = 200;
 const MOST_LINES = 2_000;
+const KEYS = 50;
 const QUERY = { stream: "out", previous: false, follow: false };
 
 export class Detail {
@@ -11,9 +12,11 @@ export class Detail {
   #following;
   #followedProc;
   #logEnded = false;
+  #searching = false;
+  #searchDue = false;
   #onChange;
 
-  /** What is known: `{query, proc?, crashes?, rank?, event?, problem?, log?, logProblem?, threads?, threadsProblem?}`. */
+  /** What is known: `{query, proc?, crashes?, rank?, event?, problem?, log?, logProblem?, threads?, threadsProblem?, keyFilter?, keys?, keysProblem?}`. */
   found = { query: QUERY };
 
   constructor(onChange) {
@@ -61,6 +64,21 @@ export class Detail {
       this.#readRank(this.found.log === undefined);
     } else if (route.kind === "service" && (type === "loaded" || body.event === "failed")) {
       this.#readCrashes();
+    }
+  }
+
+  /** Searches the keys of the open mesh, with one request at a time. Without a filter, the mesh itself has the first keys. */
+  async findKeys(keyFilter) {
+    this.#add({ keyFilter });
+    this.#searchDue = true;
+    while (this.#searchDue && !this.#searching && this.found.keyFilter) {
+      this.#searchDue = false;
+      this.#searching = true;
+      await this.#read(this.#route, "keysProblem", async () => {
+        const { keys } = await api.keys(this.#route.mesh, this.found.keyFilter, KEYS);
+        return { keys, keysProblem: undefined };
+      });
+      this.#searching = false;
     }
   }
 

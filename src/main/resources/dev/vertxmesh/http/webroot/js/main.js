@@ -57,6 +57,7 @@ const actions = {
   moveCursor: (cursor) => change({ cursor }),
   readLog: (proc, query) => reader.readLog(proc, query),
   readThreads: (proc) => reader.readThreads(proc),
+  findKeys: (filter) => reader.findKeys(filter),
   nextOf,
   switchTheme: () => {
     change({ theme: shown.theme === "dark" ? "light" : "dark" });
@@ -152,6 +153,8 @@ function onMessage(message) {
   }
   if (message.type === "loaded" || message.type === "failure") {
     reader.refresh(shown.route, message);
+  } else if (message.type === "mesh" && message.body.mesh === shown.route.mesh) {
+    reader.findKeys(reader.found.keyFilter);
   }
 }
 

@@ -1,5 +1,6 @@
 /** Events: which is which, whom one concerns, and how many there were when. Pure. */
-import { formatRanks, hasRank, parseRanks, union } from "./ranks.js";
+import { number, visible } from "./format.js";
+import { countRanks, formatRanks, hasRank, parseRanks, union } from "./ranks.js";
 
 const FAULTS = new Set(["failed", "gave-up", "controller-lost", "cluster-lost"]);
 const WARNINGS = new Set(["restarting", "out-of-reach", "stalled", "threw", "observer-degraded"]);
@@ -63,6 +64,10 @@ export function isAbout(event, mesh, rank) {
 
 /** "ranks 2-3", "rank 7", "all ranks"; `member` is what a rank is called. */
 export function whom(event, member = "rank") {
+  if (event.keys) {
+    const others = countRanks(parseRanks(event.ranks)) - 1;
+    return `key ${visible(event.keys[0])}${others ? ` and ${number(others)} more` : ""}`;
+  }
   if (event.ranks === "all") {
     return `all ${member}s`;
   }

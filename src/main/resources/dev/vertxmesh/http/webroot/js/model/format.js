@@ -87,3 +87,8 @@ export function clock(instant, now = Date.now()) {
 export function simpleName(className) {
   return className.slice(className.lastIndexOf(".") + 1);
 }
+
+/** Text of the application, with escapes for the characters that would be invisible, or would reverse what follows. */
+export function visible(text) {
+  return text.replace(/[\p{Cc}\p{Cf}\p{Zl}\p{Zp}]/gu, (found) => `\\u${found.codePointAt(0).toString(16).padStart(4, "0")}`);
+}

@@ -12,6 +12,7 @@ const path = (...parts) => `api/v1/${parts.map(encodeURIComponent).join("/")}`;
 export const cluster = () => get(path("cluster"));
 export const events = (mesh, before) => get(`${path("meshes", mesh, "events")}?${new URLSearchParams({ before })}`);
 export const rank = (mesh, number) => get(path("meshes", mesh, "ranks", String(number)));
+export const keys = (mesh, filter, limit) => get(`${path("meshes", mesh, "keys")}?${new URLSearchParams({ filter, limit })}`);
 export const traffic = (service, minutes) => get(`${path("meshes", service, "traffic")}?${new URLSearchParams({ minutes })}`);
 export const exits = (service) => get(path("services", service, "exits"), SLOW_TIMEOUT_MILLISECONDS);
 export const threads = (proc) => get(path("procs", proc, "threads"), SLOW_TIMEOUT_MILLISECONDS);

@@ -1,6 +1,6 @@
 /** The detail pane: one rank, proc, host or mesh, with all that is known of it. */
 import { severity, severityGlyph, whom } from "../model/events.js";
-import { ago, clock, curve, duration, mebibytes, number, plural } from "../model/format.js";
+import { ago, clock, curve, duration, mebibytes, number, plural, visible } from "../model/format.js";
 import { counts } from "../model/looks.js";
 import { formatRanks, hasRank } from "../model/ranks.js";
 import { formatRoute } from "../model/route.js";
@@ -8,6 +8,7 @@ import { serviceNames } from "../model/services.js";
 import { versionsOf } from "../model/state.js";
 import { status } from "../model/statuses.js";
 import { evidence } from "./evidence.js";
+import { keyTable, keysAndRuns } from "./keys-and-runs.js";
 import { html, nothing } from "./lit.js";
 import { log, threads } from "./log.js";
 import { traffic } from "./meshes.js";
@@ -41,7 +42,7 @@ function rankView(page) {
       ${event && name !== "running" ? html`<time>${clock(event.time, now)}, ${ago(event.time, now)}</time>` : nothing}</p>
     ${problem ? html`<p class="problem" role="alert">${problem}</p>` : nothing}
     ${facts([
-      ["place", rank?.point?.replace(/^\{|\}$/g, "")],
+      rank?.key ? ["key", html`<span class="key">${visible(rank.key)}</span>`] : ["place", rank?.point?.replace(/^\{|\}$/g, "")],
       ["proc", rank?.proc && link("proc", rank.proc)],
       ["host", rank?.host && link("host", rank.host)],
     ])}
@@ -103,13 +104,15 @@ function used({ usage }) {
   return usage ? html`<td>${usage["cpu-percent"].at(-1)} %<td>${mebibytes(usage["memory-bytes"].at(-1))}` : html`<td>–<td>–`;
 }
 
-function meshView({ state, route, theme, now }) {
+function meshView(page) {
+  const { state, route, theme, now } = page;
   const mesh = state.meshes.get(route.mesh);
   const events = state.events.filter((event) => event.mesh === route.mesh).slice(0, MOST_EVENTS);
   return html`
     <h2>${route.mesh}</h2>
     <p class="badge"><span class="kind">${mesh?.kind ?? "mesh"}</span>${mesh ? mesh.status : html`<b>not found in the cluster</b>`}</p>
     ${mesh?.message ? html`<p class="quiet">${mesh.message}</p>` : nothing}
+    ${mesh ? html`${keysAndRuns(mesh, now)}${keyTable(mesh, page)}` : nothing}
     ${mesh ? facts([
       ["ranks", counts(mesh.looks).map(({ name, label }) => html`<span class="ranks"><status-swatch status=${name} theme=${theme}></status-swatch> ${label} <span class="runs">${formatRanks(mesh.looks.get(name))}</span></span>`)],
       ["shape", mesh.extent],

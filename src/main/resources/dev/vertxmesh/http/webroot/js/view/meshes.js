@@ -1,11 +1,12 @@
 /** Meshes that are no part of a service: a card for each, with its grid and a legend that counts. */
 import { formatPoint } from "../model/extent.js";
-import { duration, number, plural, rate, simpleName } from "../model/format.js";
+import { duration, number, plural, rate, simpleName, visible } from "../model/format.js";
 import { counts } from "../model/looks.js";
 import { hasRank } from "../model/ranks.js";
 import { formatRoute } from "../model/route.js";
 import { plainMeshes } from "../model/services.js";
 import { WIDE_FROM } from "../model/state.js";
+import { keysAndRuns, needsAttention } from "./keys-and-runs.js";
 import { html, nothing, repeat } from "./lit.js";
 import { rollout } from "./rollout.js";
 
@@ -60,7 +61,7 @@ function card(mesh, { state, route, theme, now, actions }) {
   const classes = [
     "card",
     mesh.size >= WIDE_FROM ? "wide" : "",
-    mesh.looks.has("failed") || mesh.looks.has("timeout") || mesh.traffic?.problem ? "failure" : mesh.troubled.length || mesh.desired?.waiting.length ? "trouble" : "",
+    mesh.looks.has("failed") || mesh.looks.has("timeout") || mesh.traffic?.problem ? "failure" : mesh.troubled.length || needsAttention(mesh) || mesh.desired?.waiting.length ? "trouble" : "",
     mesh.status === "ended" ? "ended" : "",
     route.mesh === mesh.name ? "selected" : "",
   ];
@@ -70,11 +71,11 @@ function card(mesh, { state, route, theme, now, actions }) {
         <h3><a href=${formatRoute({ kind: "mesh", mesh: mesh.name })}>${mesh.name}</a></h3>
         <span class="kind">${mesh.kind}</span>
         ${mesh.status === "running" ? nothing : html`<span class="state">${mesh.status}</span>`}
-        <span class="extent">${number(mesh.size)}<small>${mesh.extent || "1 rank"}</small></span>
+        <span class="extent">${number(mesh.keys?.total ?? mesh.size)}<small>${mesh.keys ? "keys" : mesh.extent || "1 rank"}</small></span>
       </header>
       <p class="about">${about(mesh, now)}</p>
       ${mesh.message && mesh.health !== "running" ? html`<p class="message">${mesh.message}</p>` : nothing}
-      ${traffic(mesh)}${rollout(mesh, "ranks")}
+      ${keysAndRuns(mesh, now)}${traffic(mesh)}${mesh.keys ? nothing : rollout(mesh, "ranks")}
       <rank-grid .mesh=${mesh} .theme=${theme} .open=${open} .describe=${(rank) => describe(state, mesh.name, rank)}
         aria-label=${label(mesh)} data-mesh=${mesh.name}></rank-grid>
       ${legend(mesh, theme, actions)}
@@ -111,7 +112,7 @@ function label(mesh) {
 function describe(state, name, rank) {
   const mesh = state.meshes.get(name);
   const look = counts(mesh.looks).find((each) => hasRank(mesh.looks.get(each.name), rank));
-  const point = formatPoint(mesh.shape, rank);
+  const point = mesh.keys ? visible(mesh.keys.keys.find((row) => row.rank === rank)?.key ?? "") : formatPoint(mesh.shape, rank);
   const place = mesh.places.find(({ ranks }) => hasRank(ranks, rank))?.agent;
   return [`${name}[${rank}]  ${look ? `${look.glyph} ${look.label}` : ""}`, point, place].filter(Boolean).join("\n");
 }
