@@ -125,12 +125,14 @@ class StandbyTest {
   void standbyRefusesAsksUntilItTakesOver() {
     Mesh active = node(memory);
     running(active);
-    ActorMesh billing = await(node(memory).singleton("billing", Billing::new));
+    Mesh standby = node(memory);
+    ActorMesh billing = await(standby.singleton("billing", Billing::new));
 
     assertThatThrownBy(() -> await(billing.ask(0, "token?")))
         .isInstanceOf(MeshException.class)
         .hasMessageContaining("standby");
     assertThat(tokens).hasSize(1);
+    await(Future.future(standby.localReadiness()));
 
     await(active.leave());
     await(billing.running());
