@@ -384,7 +384,10 @@ final class Failover {
   private boolean isSuccessor(MeshRecord mesh, Set<String> unfit) {
     Quorum quorum = node.quorum();
     if (!quorum.holds()) {
-      if (blocked.add(mesh.name())) {
+      // A JVM that still waits for its vote leaves the failover to the others.
+      boolean isConcerned =
+          !application || quorum.voters().contains(registry.membership().localNode());
+      if (isConcerned && blocked.add(mesh.name())) {
         LOG.warn("cannot fail over mesh {}: no quorum, {}", mesh.name(), quorum.reason());
       }
       return false;
