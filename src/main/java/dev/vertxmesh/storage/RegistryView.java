@@ -280,6 +280,12 @@ final class RegistryView {
    * before the registry is updated.
    */
   private void stopAgain(MeshRecord listing) {
+    if (ports.isApplication() && live(listing.name()).isPresent()) {
+      // Its successor has the same address, and would stay stopped if the request reached it.
+      // The replaced controller gives up once it finds the successor's entry or record.
+      restore(listing.name());
+      return;
+    }
     String reason = "it was stopped while some hosts were unreachable";
     StopMesh stop = new StopMesh(listing.name(), Ranks.none(), reason, STOP_DEADLINE, false);
     String controller = Addresses.controller(listing.name());
