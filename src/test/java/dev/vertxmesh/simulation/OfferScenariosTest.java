@@ -14,8 +14,10 @@ import dev.vertxmesh.protocol.ControllerMessages.FindRanks;
 import dev.vertxmesh.protocol.ControllerMessages.FoundRanks;
 import dev.vertxmesh.protocol.ControllerMessages.RollMesh;
 import dev.vertxmesh.protocol.ControllerMessages.ScaleMesh;
+import dev.vertxmesh.protocol.Json;
 import dev.vertxmesh.registry.MeshRecord;
 import io.vertx.core.Future;
+import io.vertx.core.json.JsonObject;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
@@ -385,6 +387,28 @@ class OfferScenariosTest extends Scenario {
     assertThat(check.serving(BILLING)).hasSize(1);
     check.awaitConvergence();
     check.requireRest();
+  }
+
+  /** An application's own Hazelcast merges the registry without regard to epochs. */
+  @Test
+  void entryOfAReplacedMeshDoesNotStopItsSuccessor() {
+    start(2);
+    OfferedActor running = singleton();
+    Table<MeshRecord> registry = running.owner.member.side.meshes;
+    MeshRecord current = registry.get(BILLING).orElseThrow();
+    MeshRecord replaced =
+        Json.readLenient(
+            MeshRecord.class,
+            new JsonObject(Json.toText(current)).put("epoch", current.epoch() - 1));
+
+    registry.remove(current);
+    running.owner.jvm.execute(() -> running.owner.storage().meshes().put(replaced));
+    world.await(
+        "the earlier entry", () -> registry.get(BILLING).orElse(current).epoch() < current.epoch());
+    world.run(Duration.ofMinutes(1));
+
+    assertThat(check.serving(BILLING)).containsExactly(running);
+    assertThat(registry.get(BILLING)).map(MeshRecord::epoch).contains(current.epoch());
   }
 
   @Test
