@@ -37,6 +37,12 @@ final class ApplicationCheck {
   /** A third of the default timeout of an ask. */
   private static final long ASK_LIMIT_MILLIS = 10_000;
 
+  /** The imbalance from which ranks of any name move. */
+  private static final int CROWDED = 4;
+
+  /** How often the singleton has left a crowded JVM. */
+  int singletonsRebalanced;
+
   /** The meshes whose stop was confirmed, and that must not start again. */
   final Set<String> stopped = new HashSet<>();
 
@@ -104,6 +110,12 @@ final class ApplicationCheck {
         .forEach(earlier -> compare(earlier, actor));
     if (stopped.contains(mesh)) {
       world.fail(Invariant.STAYS_STOPPED, "a stopped mesh starts", actor);
+    }
+    if (mesh.equals(application.billing)
+        && !instances(mesh).isEmpty()
+        && instances(mesh).get(instances(mesh).size() - 1).owner.isUp()
+        && imbalance() >= CROWDED - 1) {
+      singletonsRebalanced++;
     }
     if (graceful && isOwn) {
       checkBudget(actor);
@@ -263,18 +275,18 @@ final class ApplicationCheck {
     return starts == before && meshes().allMatch(this::matchesOffers);
   }
 
-  /** Ranks may still leave a JVM that has four more than another, counting all names. */
-  private boolean isAnyCrowded() {
+  /** How many more ranks one JVM serves than another, counting all names. */
+  private long imbalance() {
     LongSummaryStatistics loads =
         application.active().stream()
             .mapToLong(jvm -> actors.keySet().stream().mapToLong(mesh -> servedBy(jvm, mesh)).sum())
             .summaryStatistics();
-    return loads.getMax() - loads.getMin() >= 4;
+    return loads.getMax() - loads.getMin();
   }
 
   /** Lets ranks leave a crowded JVM, as far as the offers allow that. */
   void awaitBalance() {
-    for (int rounds = 0; rounds < 3 && isAnyCrowded(); rounds++) {
+    for (int rounds = 0; rounds < 3 && imbalance() >= CROWDED; rounds++) {
       world.run(REST);
       awaitConvergence();
     }

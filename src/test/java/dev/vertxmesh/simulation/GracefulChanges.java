@@ -53,11 +53,13 @@ final class GracefulChanges {
 
   private void replaceAll() {
     application.changeVersion(dice);
+    int rebalanced = check.singletonsRebalanced;
     int before = check.instances(application.billing).size();
     application.replace(
         dice.shuffled(application.up()), application.up().size() == 1 || dice.chance(0.5));
     int moves = check.instances(application.billing).size() - before;
-    if (moves > 2) {
+    // A rebalancing may move it to a JVM that has yet to be replaced.
+    if (moves > 2 + 2 * (check.singletonsRebalanced - rebalanced)) {
       throw new Violation(Invariant.GRACEFUL, "a singleton moves more than twice", moves);
     }
   }

@@ -72,7 +72,8 @@ public final class PlanInput implements PlanLoop {
 
   @Override
   public void observe(List<Report> observed) {
-    if (observed.stream().anyMatch(report -> report.status().isTerminated())) {
+    if (observed.stream()
+        .anyMatch(report -> report.status().isTerminated() && !isRepeated(report))) {
       mesh.terminations++;
     }
     reports.addAll(observed);
@@ -82,6 +83,20 @@ public final class PlanInput implements PlanLoop {
     } else if (deferred == Scheduler.NO_TIMER) {
       deferred = mesh.scope().after(pause, this::run);
     }
+  }
+
+  /**
+   * Whether a JVM repeats an old termination while a lost instance waits to get its rank back. That
+   * needs a poll which no termination overtakes, and the repeat could do so in every round.
+   */
+  private boolean isRepeated(Report end) {
+    return mesh.policy().direct()
+        && mesh.assignments.leftovers().stream().anyMatch(one -> one.instance().stop().isEmpty())
+        && mesh.assignments.instances().stream()
+            .noneMatch(
+                one ->
+                    one.instance().incarnation() <= end.incarnation()
+                        && one.ranks().intersects(end.ranks()));
   }
 
   /**
