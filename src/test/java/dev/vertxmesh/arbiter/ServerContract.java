@@ -91,8 +91,11 @@ abstract class ServerContract extends ArbiterContract {
       link.loseAnswers();
       assertOutage(session.compareAndSet(Optional.of(version), "[2]"))
           .hasMessageContaining("no answer within 1000 ms");
-      awaitRecord(session);
-      await().atMost(PATIENT).until(() -> !link.hasHungConnection());
+      // A session may have a second connection, and notices that it hangs only when it uses it.
+      await()
+          .atMost(PATIENT)
+          .ignoreExceptions()
+          .until(() -> session.read().await().isPresent() && !link.hasHungConnection());
     }
   }
 
