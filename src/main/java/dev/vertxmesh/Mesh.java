@@ -55,16 +55,27 @@ import java.util.function.Supplier;
 import java.util.stream.Collectors;
 
 /**
- * Spawns and finds supervised meshes, from any node of the cluster.
+ * Supervises the verticles of an application. Each of its JVMs makes the same calls:
  *
  * <pre>{@code
  * Mesh mesh = Mesh.create(vertx);
- * mesh.supervise("orders", () -> new Orders(pool));     // one in this JVM
- * mesh.singleton("billing", () -> new Billing(pool));   // one in the cluster
- * mesh.spread("feeds", 12, () -> new Feed(pool));       // twelve over all JVMs
+ * Future.all(
+ *         mesh.deployVerticle(Web::new),                       // was vertx.deployVerticle
+ *         mesh.supervise("orders", () -> new Orders(pool)),    // one in this JVM
+ *         mesh.singleton("billing", () -> new Billing(pool)),  // one in the cluster
+ *         mesh.spread("feeds", 12, () -> new Feed(pool)),      // twelve over all JVMs
+ *         mesh.perKey("devices", this::loadDevices, key -> new Device(key, pool)),
+ *         mesh.schedule("purge", "0 3 * * *", run -> purge(run.plannedTime())))
+ *     .onFailure(Throwable::printStackTrace);
  * }</pre>
  *
- * <p>Those verticles run in the application's own JVMs. With hosts, it can also launch JVMs:
+ * <p>{@link #deployVerticle(Supplier) deployVerticle} and {@link #supervise(String, Supplier)
+ * supervise} work on any {@code Vertx}. {@link #singleton(String, Supplier) singleton}, {@link
+ * #spread(String, int, Supplier) spread}, {@link #perKey perKey} and {@link #schedule schedule}
+ * fail over between JVMs, and need a Hazelcast cluster or an {@linkplain MeshOptions#arbiter
+ * arbiter}. Serve {@link #localReadiness} and {@link #liveness} as health checks.
+ *
+ * <p>In a cluster with hosts, this class can also launch JVMs, and spawn verticles in them:
  *
  * <pre>{@code
  * mesh.hosts(2)
