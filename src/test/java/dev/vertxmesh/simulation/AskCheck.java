@@ -74,6 +74,12 @@ final class AskCheck {
         && world.cluster.isSound(sender.member.side);
   }
 
+  /** A neighbour that shares the voters deletes a mesh whose JVMs are all cut off from it. */
+  private boolean mayBeDeletedByNeighbour(Ask ask, FoundRanks found) {
+    return application.electorate.size() > 1
+        && found.epoch().equals(Optional.of(ask.target().spawn.epoch()));
+  }
+
   private void send(Ask ask) {
     if (world.timeline.now() - ask.since() > LIMIT_MILLIS) {
       world.fail(Invariant.ASKS, "an ask times out", ask);
@@ -96,6 +102,7 @@ final class AskCheck {
               } else if (found.coming().isEmpty()
                   && !found.ended().isEmpty()
                   && isAnswerable(ask)
+                  && !mayBeDeletedByNeighbour(ask, found)
                   && application.countsEverOffered(query.mesh()).getMin() > ask.target().rank) {
                 world.fail(Invariant.ASKS, "an ask is refused", ask + ": " + found);
               }
