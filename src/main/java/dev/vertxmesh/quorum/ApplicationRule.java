@@ -23,6 +23,11 @@ interface ApplicationRule {
   /** Runs {@code task} on the loop of the quorum, and completes on the caller's context. */
   <T> Future<T> onLoop(Supplier<Future<T>> task);
 
+  /** See {@link Quorum#prepareHandover}. */
+  default Future<Void> prepareHandover() {
+    return quorum().prepareHandover();
+  }
+
   /** Gives up the quorum for good. It may be called more than once. */
   Future<Void> leave();
 }

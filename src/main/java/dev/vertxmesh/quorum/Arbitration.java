@@ -38,6 +38,8 @@ import java.util.function.Supplier;
  */
 final class Arbitration implements ApplicationRule, Participant.Observer {
 
+  private static final Duration SUCCESSOR_POLL = Duration.ofMillis(100);
+
   private final Setup setup;
   private final NodeQuorum.Ports ports;
   private final Scheduler scheduler;
@@ -219,6 +221,29 @@ final class Arbitration implements ApplicationRule, Participant.Observer {
   @Override
   public <T> Future<T> onLoop(Supplier<Future<T>> task) {
     return ApplicationVote.call(loop, scheduler.currentExecutor(), task);
+  }
+
+  @Override
+  public Future<Void> prepareHandover() {
+    return onLoop(() -> awaitSuccessor(scheduler.now()));
+  }
+
+  /**
+   * Lets the last JVM with the arbiter wait for one without, which is ready before it shares the
+   * vote.
+   */
+  private Future<Void> awaitSuccessor(Duration since) {
+    Duration deadline = since.plus(setup.self().timeout().dividedBy(2));
+    return quorum()
+        .prepareHandover()
+        .compose(
+            prepared ->
+                quorum().holds()
+                        && quorum().voters().size() < 2
+                        && search.mayFindAfter(since)
+                        && scheduler.now().compareTo(deadline) < 0
+                    ? scheduler.delay(SUCCESSOR_POLL).compose(due -> awaitSuccessor(since))
+                    : Future.succeededFuture());
   }
 
   @Override

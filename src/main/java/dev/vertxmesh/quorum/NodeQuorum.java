@@ -499,7 +499,9 @@ public final class NodeQuorum implements Quorum, Shareable {
 
   @Override
   public Future<Void> prepareHandover() {
-    return rule().prepareHandover();
+    return application
+        .map(ApplicationRule::prepareHandover)
+        .orElseGet(() -> rule().prepareHandover());
   }
 
   @Override

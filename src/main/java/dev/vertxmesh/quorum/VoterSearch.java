@@ -28,6 +28,7 @@ final class VoterSearch {
   private Duration askedAt = FailureDetector.NEVER;
 
   private boolean hasMesh;
+  private boolean hasStrangers;
 
   VoterSearch(NodeQuorum.Ports ports, Settings settings) {
     Duration timeout = settings.get(MeshSettings.QUORUM_TIMEOUT);
@@ -39,6 +40,7 @@ final class VoterSearch {
   }
 
   void run(List<String> strangers, Set<String> offered, List<String> clusterIds) {
+    hasStrangers = !strangers.isEmpty();
     hasMesh =
         ports.meshes().get().stream()
             .filter(
@@ -80,6 +82,13 @@ final class VoterSearch {
 
   boolean hasFound(String node) {
     return foundAt.containsKey(node);
+  }
+
+  /** Whether a JVM was found, or an inquiry that was not answered by {@code time} may find one. */
+  boolean mayFindAfter(Duration time) {
+    return !foundAt.isEmpty()
+        || (hasStrangers
+            && ports.scheduler().now().compareTo(time.plus(interval.multipliedBy(2))) < 0);
   }
 
   void reset() {
