@@ -126,7 +126,10 @@ final class Candidate {
       return draft;
     }
     draft.members.removeIf(member -> isGone(member, now));
-    boolean yields = weight == Weight.MINORITY || peers.probes.isLost(node);
+    // A JVM that is leaving expels nobody, so it must not outrank the members that it misses.
+    boolean leavesApart =
+        leaving && !draft.members.stream().allMatch(member -> contest.reaches(member.node(), now));
+    boolean yields = leavesApart || weight == Weight.MINORITY || peers.probes.isLost(node);
     Group group = yields ? new Group(0, node) : contest.group(draft.base, now);
     if (!leaving && !yields && !history.isDoubted()) {
       List<String> losers = contest.losers(draft.base, group, now);
