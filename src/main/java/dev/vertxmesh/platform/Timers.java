@@ -83,7 +83,12 @@ public final class Timers {
 
     @Override
     public boolean cancel() {
-      return context().owner().cancelTimer((long) ID.get(timer));
+      try {
+        return context().owner().cancelTimer((long) ID.get(timer));
+      } catch (NullPointerException notScheduledYet) {
+        // Another thread is still creating the timer. Vert.x has already kept it from firing.
+        return true;
+      }
     }
 
     @Override

@@ -47,6 +47,7 @@ class DeadInstanceTest {
   private final AtomicInteger locks = new AtomicInteger();
   private final AtomicInteger blockedWorkers = new AtomicInteger();
   private volatile Consumer<Vertx> work;
+  private volatile boolean closing;
 
   private final class Bank extends VerticleBase {
     @Override
@@ -75,6 +76,7 @@ class DeadInstanceTest {
 
   @AfterEach
   void close() {
+    closing = true;
     injected.close().await();
     postgres.killConnections();
     postgres.sql("UPDATE account SET balance = 0");
@@ -227,9 +229,14 @@ class DeadInstanceTest {
     return rounds;
   }
 
-  private static void loop(AtomicInteger rounds, Supplier<Future<?>> step) {
-    rounds.incrementAndGet();
-    step.get().onComplete(ignored -> loop(rounds, step));
+  /**
+   * On plain Vert.x, a loop outlives its verticle, and would overflow the stack on a closed pool.
+   */
+  private void loop(AtomicInteger rounds, Supplier<Future<?>> step) {
+    if (!closing) {
+      rounds.incrementAndGet();
+      step.get().onComplete(ignored -> loop(rounds, step));
+    }
   }
 
   private static int sum(List<AtomicInteger> counts) {

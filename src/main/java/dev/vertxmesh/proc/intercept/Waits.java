@@ -10,6 +10,7 @@ import dev.vertxmesh.proc.lifecycle.Lifecycle;
 import dev.vertxmesh.protocol.Addresses;
 import io.vertx.core.Closeable;
 import io.vertx.core.Context;
+import java.util.ArrayList;
 import java.util.Collection;
 import java.util.HashSet;
 import java.util.List;
@@ -42,6 +43,9 @@ final class Waits {
    * The pending results of {@code Vertx.timer}; null until the first, to keep idle actors small.
    */
   private Set<FutureTimer> timers;
+
+  /** The waits that found their context closed before {@link #onClosed} had run on its thread. */
+  private List<Wait> late = List.of();
 
   Waits(Lifecycle<?> lifecycle, BooleanSupplier gateIsOpen) {
     this.lifecycle = lifecycle;
@@ -91,7 +95,7 @@ final class Waits {
   /** Fails what Vert.x discards when it runs the close hooks of the actor or of a child. */
   void onClosed(Collection<Closeable> hooks, boolean child) {
     if (!child) {
-      undeployed = true;
+      markUndeployed().forEach(Waits::refuse);
       pendingTimers().forEach(Waits::cancel);
     }
     for (Closeable hook : hooks) {
@@ -100,11 +104,27 @@ final class Waits {
     }
   }
 
+  private synchronized List<Wait> markUndeployed() {
+    undeployed = true;
+    List<Wait> waits = late;
+    late = List.of();
+    return waits;
+  }
+
   /** Handles a {@code setTimer} or a request on a closed context, which Vert.x would let run. */
   void onWaitAfterClose(Wait wait) {
-    if (isOver() && isOfApplication(wait)) {
+    if (isOfApplication(wait)
+        && (isOver() || (!lifecycle.admitsWork() && !keepUntilUndeployed(wait)))) {
       refuse(wait);
     }
+  }
+
+  private synchronized boolean keepUntilUndeployed(Wait wait) {
+    if (undeployed) {
+      return false;
+    }
+    late = late.isEmpty() ? new ArrayList<>() : late;
+    return late.add(wait);
   }
 
   /** Vert.x and this library need their own timeouts and requests to clean up after an actor. */
