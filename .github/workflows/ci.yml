@@ -24,7 +24,7 @@ jobs:
         # The nightly run and manual runs have all parts of the full build.
         part: >-
           ${{ fromJSON((github.event_name == 'schedule' || github.event_name == 'workflow_dispatch')
-          && '["verify", "seeds", "unit", "applications", "hosts", "services", "vertx-5.0", "vertx-5.1", "timed"]'
+          && '["verify", "seeds", "unit", "applications", "arbiters", "hosts", "services", "vertx-5.0", "vertx-5.1", "timed"]'
           || '["verify"]') }}
     env:
       PART: ${{ matrix.part }}
