@@ -6,7 +6,7 @@
 
   <groupId>dev.vertxmesh</groupId>
   <artifactId>vertx-mesh</artifactId>
-  <version>0.6.0</version>
+  <version>0.7.0</version>
   <name>vertx-mesh</name>
   <description>Supervised meshes for clustered Vert.x: hosts, JVMs and verticles, each mesh of them watched by a controller.</description>
   <url>https://vertxmesh.dev</url>
@@ -841,6 +841,12 @@
                 <copy file="${project.basedir}/src/dist/relocation.xml" tofile="${relocated.releases}/dev/vertxmesh/vertx-mesh/0.5.0/vertx-mesh-0.5.0.pom" overwrite="true">
                   <filterset>
                     <filter token="earlier" value="0.5.0"/>
+                    <filter token="version" value="${project.version}"/>
+                  </filterset>
+                </copy>
+                <copy file="${project.basedir}/src/dist/relocation.xml" tofile="${relocated.releases}/dev/vertxmesh/vertx-mesh/0.6.0/vertx-mesh-0.6.0.pom" overwrite="true">
+                  <filterset>
+                    <filter token="earlier" value="0.6.0"/>
                     <filter token="version" value="${project.version}"/>
                   </filterset>
                 </copy>
