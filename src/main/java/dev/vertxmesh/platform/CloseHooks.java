@@ -7,7 +7,8 @@ import io.vertx.core.Vertx;
 import io.vertx.core.impl.VertxImpl;
 import io.vertx.core.internal.CloseFuture;
 import io.vertx.core.internal.ContextInternal;
-import io.vertx.core.net.NetClient;
+import io.vertx.core.internal.VertxInternal;
+import io.vertx.core.internal.net.NetClientInternal;
 import java.lang.invoke.VarHandle;
 import java.lang.reflect.Field;
 import java.util.Collection;
@@ -107,7 +108,9 @@ public final class CloseHooks {
     CloseFuture owner = ((ContextInternal) context).closeFuture();
     synchronized (owner) {
       Map<Closeable, CloseFuture> present = (Map<Closeable, CloseFuture>) HOOKS.get(owner);
-      HOOKS.set(owner, new ObservedHooks(present == null ? Map.of() : present, listener));
+      HOOKS.set(
+          owner,
+          new ObservedHooks(context.owner(), present == null ? Map.of() : present, listener));
     }
   }
 
@@ -127,26 +130,44 @@ public final class CloseHooks {
    * came first, and so break the resource for all others.
    */
   private static boolean isClientOfSharedResource(Closeable hook) {
-    return (hook instanceof NetClient || hook.getClass().getName().endsWith("ResourceHook"))
+    return (hook instanceof NetClientInternal || hook.getClass().getName().endsWith("ResourceHook"))
         && StackWalker.getInstance()
             .walk(
                 frames -> frames.anyMatch(frame -> frame.getClassName().equals(SHARED_RESOURCES)));
+  }
+
+  /**
+   * Makes {@code vertx} the owner of a client until that is closed. It needs one, because its users
+   * refer to it only weakly.
+   */
+  private static void moveToVertx(Vertx vertx, Closeable hook) {
+    CloseFuture root = ((VertxInternal) vertx).closeFuture();
+    root.add(hook);
+    // Before Vert.x 5.2, a client is its own hook.
+    if (hook instanceof NetClientInternal client) {
+      client.closeFuture().onComplete(closed -> root.remove(hook));
+    } else {
+      PrivateMembers.write(PrivateMembers.field(hook.getClass(), "owner"), hook, root);
+    }
   }
 
   private static final class ObservedHooks extends HashMap<Closeable, CloseFuture> {
 
     private static final long serialVersionUID = 1L;
 
+    private final transient Vertx vertx;
     private final transient Consumer<Closeable> listener;
 
-    ObservedHooks(Map<Closeable, CloseFuture> present, Consumer<Closeable> listener) {
+    ObservedHooks(Vertx vertx, Map<Closeable, CloseFuture> present, Consumer<Closeable> listener) {
       super(present);
+      this.vertx = vertx;
       this.listener = listener;
     }
 
     @Override
     public CloseFuture put(Closeable hook, CloseFuture owner) {
       if (isClientOfSharedResource(hook)) {
+        moveToVertx(vertx, hook);
         return null;
       }
       listener.accept(hook);

@@ -299,6 +299,8 @@ class DeployVerticleTest {
       CloseHooks.closed(started.get(0).context()).await();
 
       assertThat(session(pools.get(1))).isEqualTo(session);
+      // The pool refers only weakly to the client with which it reconnects.
+      System.gc();
       postgres.killConnections();
       await().ignoreExceptions().until(() -> session(pools.get(1)) != session);
       vertx.undeploy(id).await();
