@@ -48,7 +48,7 @@ public final class ScheduledJob {
 
   /**
    * Returns the last and the next run. If the job's singleton does not answer within two seconds,
-   * this is the latest state that has reached this JVM.
+   * this is the latest state that has reached this JVM, and is marked as {@code stale}.
    */
   public Future<JobStatus> status() {
     return declared.status();

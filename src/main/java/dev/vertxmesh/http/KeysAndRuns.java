@@ -53,11 +53,15 @@ record KeysAndRuns(Cluster cluster) {
   }
 
   private static JsonObject withJob(JsonObject json, JobStatus job) {
+    String stale = job.stale() ? "; the job does not answer" : "";
     String last = job.lastRun().map(run -> "; " + run).orElse("");
     return json.put("job", Json.toJson(job))
         .put(
             "sentence",
-            json.getString("sentence") + (job.paused() ? "; the job is paused" : "") + last);
+            json.getString("sentence")
+                + stale
+                + (job.paused() ? "; the job is paused" : "")
+                + last);
   }
 
   /** Lists the keys that contain {@code filter}. Other meshes have none. */

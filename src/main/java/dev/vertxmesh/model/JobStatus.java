@@ -12,10 +12,12 @@ import java.util.Optional;
  * @param nextRun the first planned time that has not started, which is in the past if the job is
  *     late; empty while it is paused
  * @param lastRun the latest run that has started, and may still be running
+ * @param stale whether the job has not answered, so that this is only what one JVM last knew
  */
 public record JobStatus(
     String job,
     String schedule,
     boolean paused,
     Optional<Instant> nextRun,
-    Optional<RunReport> lastRun) {}
+    Optional<RunReport> lastRun,
+    boolean stale) {}

@@ -168,7 +168,7 @@ public final class DeclaredJob implements Shareable {
         .filter(text -> !text.isEmpty())
         .flatMap(JobState::read)
         .orElseGet(() -> JobState.initial(job.timetable(), declaredAt))
-        .status(name);
+        .staleStatus(name);
   }
 
   private double overdueSeconds() {

@@ -47,6 +47,16 @@ record JobState(
   }
 
   JobStatus status(String job) {
-    return new JobStatus(job, schedule, paused, Optional.of(next).filter(any -> !paused), last);
+    return status(job, false);
+  }
+
+  /** The status from a copy of the state, which the job has not confirmed. */
+  JobStatus staleStatus(String job) {
+    return status(job, true);
+  }
+
+  private JobStatus status(String job, boolean stale) {
+    return new JobStatus(
+        job, schedule, paused, Optional.of(next).filter(any -> !paused), last, stale);
   }
 }

@@ -91,6 +91,7 @@ class ScheduleTest {
     BlockingQueue<RunReport> reports = new LinkedBlockingQueue<>();
     job.onRun(reports::add).await();
     assertThat(job.status().await().nextRun()).contains(THREE);
+    assertThat(job.status().await().stale()).isFalse();
 
     now.set(THREE);
     assertThat(runs.take().plannedTime()).isEqualTo(THREE);
@@ -110,6 +111,7 @@ class ScheduleTest {
     mesh.findActors("purge").compose(singleton -> singleton.stop("a test")).await();
     now.set(next.plusSeconds(90));
     assertThat(job.status().await().nextRun()).contains(next);
+    assertThat(request("get-job").getBoolean("stale")).isTrue();
     assertThat(meters.get("vertx.mesh.job.overdue").gauge().value()).isEqualTo(90);
     mesh.withdraw("purge").await();
     assertThat(meters.find("vertx.mesh.job.overdue").gauge()).isNull();
