@@ -69,6 +69,16 @@ class PublicApiTest {
           "http.ApiServer",
           "registry.HighestTermMergePolicy");
 
+  /** Methods that are public only for our other packages, and would pull those into the API. */
+  private static final Set<String> INTERNAL =
+      Set.of(
+          "MeshRecord.awaited",
+          "ProcAgent.forDeployments",
+          "ProcAgent.forget",
+          "ProcAgent.of",
+          "ProcAgent.startAhead",
+          "ProcAgent.stopMesh");
+
   @Test
   @DisplayName(
       "every released signature still exists (-Dgolden.update=true records new ones before a"
@@ -150,6 +160,7 @@ class PublicApiTest {
             type.getDeclaredFields(), type.getDeclaredConstructors(), type.getDeclaredMethods())
         .flatMap(Arrays::stream)
         .filter(member -> Modifier.isPublic(member.getModifiers()) && !member.isSynthetic())
+        .filter(member -> !INTERNAL.contains(type.getSimpleName() + "." + member.getName()))
         .toList();
   }
 
