@@ -166,16 +166,16 @@ final class PublishedTables {
 
   private String values(List<Row> rows) {
     return table(
-        "| what | median | command |",
-        "| --- | ---: | --- |",
-        rows.stream().map(row -> line(row.what(), value(row), command(row))));
+        line(commands(rows), "median"),
+        "| --- | ---: |",
+        rows.stream().map(row -> line(row.what(), value(row))));
   }
 
   private String comparison(String ours, String other, List<Row> rows) {
     return table(
-        line("what", ours, other, "command"),
-        "| --- | ---: | ---: | --- |",
-        rows.stream().map(row -> line(row.what(), value(row), floor(row), command(row))));
+        line(commands(rows), ours, other),
+        "| --- | ---: | ---: |",
+        rows.stream().map(row -> line(row.what(), value(row), floor(row))));
   }
 
   private String value(Row row) {
@@ -192,8 +192,11 @@ final class PublishedTables {
         : content.apply(runs.of(row.job(), row.metric()));
   }
 
-  private static String command(Row row) {
-    return "`mesh bench " + row.job() + "`";
+  private static String commands(List<Row> rows) {
+    return rows.stream()
+        .map(row -> "`mesh bench " + row.job() + "`")
+        .distinct()
+        .collect(joining(", "));
   }
 
   /** A row for each contender that {@link Throughput} has reported, below one for its floor. */

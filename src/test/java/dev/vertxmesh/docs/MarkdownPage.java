@@ -42,11 +42,18 @@ public final class MarkdownPage {
     return new MarkdownPage(path, read(path));
   }
 
-  /** Returns the README, the changelog and every page under {@code docs}. */
+  /**
+   * Returns the README, the changelog, the guides for contributors and every page under {@code
+   * docs}.
+   */
   public static List<MarkdownPage> all() {
     try (Stream<Path> docs = Files.walk(Path.of("docs"))) {
       return Stream.concat(
-              Stream.of("README.md", "CHANGELOG.md", ".github/CONTRIBUTING.md"),
+              Stream.of(
+                  "README.md",
+                  "CHANGELOG.md",
+                  ".github/CONTRIBUTING.md",
+                  "src/test/java/dev/vertxmesh/simulation/README.md"),
               docs.map(Path::toString).sorted())
           .filter(file -> file.endsWith(".md"))
           .map(MarkdownPage::of)

@@ -29,7 +29,7 @@ class SettingsReferenceTest {
 
       Settings configure a host or another node of the cluster. The options of a service, such as its replicas and its heap, are [given at its deployment](../services/deploying-services.md#options) instead.
 
-      A host on one machine needs no setting. Write those that you change into a `.properties` file, and start the host with `mesh up --config FILE`. `mesh config` shows the value of each setting and where it came from. [Sources and syntax](#sources-and-syntax) describes the other ways to set them.
+      A host on one machine needs no setting. Write those that you change into a `.properties` file, and start the host with `mesh up --config FILE`. `mesh config` shows the value of each setting and where it came from.
 
       ## The ten settings that are changed most
 
@@ -48,7 +48,7 @@ class SettingsReferenceTest {
       mesh.cluster.interface: Give this machine's address in the cluster's network, or a pattern such as `10.0.0.*`. Without it, the cluster configuration decides. Any address other than loopback requires keys.
       mesh.cluster.keys: For several machines, name the [key file](../hosts/security.md#keys) that all nodes share. Without it, `~/.config/mesh/keys.p12` is used. A cluster on loopback needs no keys.
       mesh.quorum.initial-hosts: Raise it for several machines; see [hosts with empty state directories](../hosts/high-availability.md#hosts-with-empty-state-directories).
-      mesh.host.jar-limit: Set it, for example to `500MB`, to allow `mesh deploy` in a cluster of several machines, or raise it for a larger jar. Without it, the limit is 500MB on a loopback cluster, and other clusters accept no jars. A host keeps the ten most recently used jars on its disk.
+      mesh.host.jar-limit: Set it, for example to `500MB`, to allow `mesh deploy` in a cluster of several machines, or raise it for a larger jar. Without it, the limit is 500MB on a loopback cluster, and other clusters accept no jars.
       mesh.spawn.allow: Name your own packages, such as `com.example.`, to run verticles in a cluster of several machines. Without it, a loopback cluster allows every verticle, and other clusters allow none. A short prefix allows nearly everything. Once it is set, it also applies to the main class of a standalone service.
       mesh.host.webhook: Set it to be [notified](../hosts/observability.md#notifications) of deployments, rollbacks, crash loops and lost hosts. Give all hosts the same URL.
       mesh.admin.interface: Set it so that other machines can reach the metrics and the health checks. For the dashboard and the rest of the API, they also need [TLS and the token](../hosts/security.md#http-api).
@@ -59,7 +59,7 @@ class SettingsReferenceTest {
 
       ## Sources and syntax
 
-      A setting can come from five sources. If several of them set it, the later one in this list wins:
+      Of these sources, a later one wins:
 
       1. a `.properties` file, in UTF-8 or UTF-16;
       2. an environment variable: the name in upper case with underscores, such as `MESH_ORPHAN_TIMEOUT` for `mesh.orphan-timeout`. An empty variable sets nothing;
