@@ -64,7 +64,7 @@
     <picocli.version>4.7.7</picocli.version>
     <slf4j.version>2.0.20</slf4j.version>
     <bench.classes>${project.build.directory}/bench-classes</bench.classes>
-    <relocation.pom>${project.build.directory}/relocation.pom</relocation.pom>
+    <relocation.pom>${relocated.releases}/dev/vertxmesh/vertx-mesh/0.1.0-SNAPSHOT/vertx-mesh-0.1.0-SNAPSHOT.pom</relocation.pom>
     <relocated.releases>${project.build.directory}/relocated-releases</relocated.releases>
     <!-- The phase of the sources and Javadoc jars: "mvn package" and the launcher do not wait for them. -->
     <attachments.phase>pre-integration-test</attachments.phase>
@@ -832,24 +832,22 @@
             </goals>
             <configuration>
               <target>
-                <copy file="${project.basedir}/src/dist/relocation.xml" tofile="${relocation.pom}" overwrite="true">
-                  <filterset>
-                    <filter token="earlier" value="0.1.0-SNAPSHOT"/>
-                    <filter token="version" value="${project.version}"/>
-                  </filterset>
-                </copy>
-                <copy file="${project.basedir}/src/dist/relocation.xml" tofile="${relocated.releases}/dev/vertxmesh/vertx-mesh/0.5.0/vertx-mesh-0.5.0.pom" overwrite="true">
-                  <filterset>
-                    <filter token="earlier" value="0.5.0"/>
-                    <filter token="version" value="${project.version}"/>
-                  </filterset>
-                </copy>
-                <copy file="${project.basedir}/src/dist/relocation.xml" tofile="${relocated.releases}/dev/vertxmesh/vertx-mesh/0.6.0/vertx-mesh-0.6.0.pom" overwrite="true">
-                  <filterset>
-                    <filter token="earlier" value="0.6.0"/>
-                    <filter token="version" value="${project.version}"/>
-                  </filterset>
-                </copy>
+                <macrodef name="relocate">
+                  <attribute name="from"/>
+                  <sequential>
+                    <copy todir="${relocated.releases}/dev/vertxmesh/vertx-mesh/@{from}" overwrite="true">
+                      <fileset dir="${project.basedir}/src/dist" includes="relocation.*"/>
+                      <globmapper from="relocation.*" to="vertx-mesh-@{from}.*"/>
+                      <filterset>
+                        <filter token="earlier" value="@{from}"/>
+                        <filter token="version" value="${project.version}"/>
+                      </filterset>
+                    </copy>
+                  </sequential>
+                </macrodef>
+                <relocate from="0.1.0-SNAPSHOT"/>
+                <relocate from="0.5.0"/>
+                <relocate from="0.6.0"/>
               </target>
             </configuration>
           </execution>
