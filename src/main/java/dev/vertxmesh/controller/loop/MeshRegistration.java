@@ -223,8 +223,17 @@ public final class MeshRegistration {
     }
     return meshes
         .get(scope.mesh())
-        .map(found -> found.filter(record -> record.epoch() > scope.epoch()).isEmpty())
+        .map(found -> found.filter(this::isReplacement).isEmpty())
         .otherwise(true);
+  }
+
+  /**
+   * Whether a later mesh has the name. The entry of an application may have outlived all JVMs that
+   * stored its mesh. If its node is gone, the failover therefore decides which mesh continues.
+   */
+  private boolean isReplacement(MeshRecord found) {
+    return found.epoch() > scope.epoch()
+        && (!scope.isDirect() || scope.registry().membership().isPresent(found.node()));
   }
 
   /**
