@@ -437,6 +437,10 @@ public final class MeshStore implements ControllerStore {
         .catchUp()
         .transform(
             read -> {
+              if (read.succeeded() && ports.isApplication() && isClusterStable()) {
+                // A read by a busy JVM fetches again all the writes that are queued for it.
+                catchUps.backOff();
+              }
               if (read.succeeded() && !caughtUp) {
                 caughtUp = true;
                 repairs.runNow();

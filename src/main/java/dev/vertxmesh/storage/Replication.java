@@ -25,6 +25,7 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Function;
+import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -45,6 +46,11 @@ final class Replication {
    * lost what it held in memory.
    */
   private static final Duration READ_GRACE = Duration.ofSeconds(3);
+
+  /**
+   * A busy JVM needs seconds for hundreds of meshes, and each repeated read adds to its backlog.
+   */
+  private static final Duration BULK_RESEND = Duration.ofSeconds(6);
 
   private final Replica replica;
   private final ReplicatedEntries entries;
@@ -224,20 +230,20 @@ final class Replication {
     List<String> replicas = hosts.quorum().replicas();
     selective.retainAll(replicas);
     selective.add(hosts.localNode());
-    Map<String, Revision> known =
-        concernedBy(fence.filter(any -> selective.containsAll(replicas)))
-            .collect(Collectors.toMap(StoredMesh::name, StoredMesh::revision));
-    Read read = new Read(known, fence, durability);
+    Optional<StoredMesh> only = fence.filter(any -> selective.containsAll(replicas));
+    // A repeated request must not fetch again what the first answers have brought.
+    Supplier<Read> read = () -> new Read(revisionsOf(concernedBy(only)), fence, durability);
     Map<String, Answer> answers = new HashMap<>();
     Function<String, Future<Answer>> ask =
         node ->
             node.equals(hosts.localNode())
-                ? onRead(read)
-                : ask(node, Action.SYNC_MESHES, read, READ_TIMEOUT)
+                ? onRead(read.get())
+                : ask(node, Action.SYNC_MESHES, read.get(), READ_TIMEOUT)
                     .onSuccess(answer -> answer.meshes().forEach(replica::learn))
                     .onSuccess(answer -> answer.entries().forEach(entries::learn))
                     .onSuccess(answer -> answers.put(node, answer));
-    return Round.run(hosts, new Round.Request(failure, READ_TIMEOUT, READ_GRACE, ask))
+    Duration resendAfter = application && fence.isEmpty() ? BULK_RESEND : Round.RESEND_AFTER;
+    return Round.run(hosts, new Round.Request(failure, READ_TIMEOUT, READ_GRACE, resendAfter, ask))
         .onSuccess(
             roster -> {
               if (!replica.damaged().isEmpty() && coverAllConfirmedWrites(answers.keySet())) {
@@ -247,6 +253,10 @@ final class Replication {
               damaged.addAll(replica.damaged());
               answers.values().forEach(answer -> damaged.addAll(answer.damaged()));
             });
+  }
+
+  private static Map<String, Revision> revisionsOf(Stream<StoredMesh> meshes) {
+    return meshes.collect(Collectors.toMap(StoredMesh::name, StoredMesh::revision));
   }
 
   /**

@@ -32,7 +32,7 @@ final class Round {
 
   private static final Duration INITIAL_BACKOFF = Duration.ofMillis(10);
   private static final Duration MAX_BACKOFF = Duration.ofMillis(500);
-  private static final Duration RESEND_AFTER = Duration.ofSeconds(2);
+  static final Duration RESEND_AFTER = Duration.ofSeconds(2);
 
   private final Hosts hosts;
   private final Quorum quorum;
@@ -62,10 +62,20 @@ final class Round {
    *
    * @param failure the prefix of the error message
    * @param grace how long to wait for all hosts before a majority suffices
+   * @param resendAfter how long to wait for an answer before the request counts as lost
    * @param ask sends the request to the given node
    */
   record Request(
-      String failure, Duration timeout, Duration grace, Function<String, Future<Answer>> ask) {}
+      String failure,
+      Duration timeout,
+      Duration grace,
+      Duration resendAfter,
+      Function<String, Future<Answer>> ask) {
+    Request(
+        String failure, Duration timeout, Duration grace, Function<String, Future<Answer>> ask) {
+      this(failure, timeout, grace, RESEND_AFTER, ask);
+    }
+  }
 
   /**
    * The reply of a replica.
@@ -134,7 +144,7 @@ final class Round {
 
   private boolean needsRequest(String node) {
     return pending.containsKey(node)
-        ? !node.equals(hosts.localNode()) && hasPassed(pending.get(node), RESEND_AFTER)
+        ? !node.equals(hosts.localNode()) && hasPassed(pending.get(node), request.resendAfter())
         : !hasAcknowledged(node) && refusal(node).isEmpty();
   }
 

@@ -19,6 +19,7 @@ final class Sweeps {
   private static final Duration SHORT_PAUSE = Duration.ofSeconds(1);
 
   private static final Duration SPACING_PER_MEMBER = Duration.ofMillis(10);
+  private static final int REST_PER_RUN = 10;
 
   private final Scheduler scheduler;
   private final Duration interval;
@@ -27,6 +28,7 @@ final class Sweeps {
   private Duration pause = FIRST_PAUSE;
   private Duration spacing = Duration.ZERO;
   private Duration notBefore;
+  private Duration begunAt;
   private long timer = Scheduler.NO_TIMER;
   private boolean started;
   private boolean stopped;
@@ -68,6 +70,14 @@ final class Sweeps {
         count > Members.SMALL_CLUSTER ? SPACING_PER_MEMBER.multipliedBy(count) : Duration.ZERO;
   }
 
+  /** Delays the next run in proportion to the time of this one, unless a change calls for it. */
+  void backOff() {
+    Duration rest = scheduler.now().minus(begunAt).multipliedBy(REST_PER_RUN);
+    if (!again && rest.compareTo(pause) > 0) {
+      pause = Collections.min(List.of(rest, interval));
+    }
+  }
+
   /** Limits the delay before the next run. */
   void runSoon() {
     pause = Collections.min(List.of(pause, SHORT_PAUSE));
@@ -84,6 +94,7 @@ final class Sweeps {
       timer = scheduler.after(notBefore.minus(now), this::run);
       return;
     }
+    begunAt = now;
     notBefore = now.plus(spacing);
     Promise<Void> run = Promise.promise();
     running = run.future();

@@ -4,7 +4,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.vertxmesh.registry.Membership.Registration;
 import dev.vertxmesh.registry.Quorum;
-import dev.vertxmesh.runtime.Scheduler;
 import dev.vertxmesh.storage.Round.Answer;
 import io.vertx.core.Future;
 import io.vertx.core.Promise;
@@ -12,7 +11,6 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
-import java.util.concurrent.Executor;
 import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Test;
 
@@ -133,56 +131,6 @@ class RoundTest {
     @Override
     public Registration watch(Runnable listener) {
       return () -> {};
-    }
-  }
-
-  /** The one timer of a round, which the test fires. */
-  private static final class ManualTimer implements Scheduler {
-
-    private Duration now = Duration.ZERO;
-    private Duration due = Duration.ZERO;
-    private Runnable next = () -> {};
-
-    void fire() {
-      now = due;
-      next.run();
-    }
-
-    @Override
-    public Duration now() {
-      return now;
-    }
-
-    @Override
-    public long after(Duration delay, Runnable task) {
-      due = now.plus(delay);
-      next = task;
-      return 0;
-    }
-
-    @Override
-    public void cancel(long timer) {
-      next = () -> {};
-    }
-
-    @Override
-    public void execute(Runnable task) {
-      task.run();
-    }
-
-    @Override
-    public Executor currentExecutor() {
-      return Runnable::run;
-    }
-
-    @Override
-    public Runnable every(Duration interval, Runnable task) {
-      throw new UnsupportedOperationException();
-    }
-
-    @Override
-    public double jitter() {
-      return 0;
     }
   }
 }
