@@ -5,6 +5,7 @@ import dev.vertxmesh.settings.UserText;
 import java.time.Duration;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.regex.Pattern;
 
 /**
  * A restart policy: which ranks are restarted, and how often. A rank that was asked to stop is
@@ -30,6 +31,8 @@ public record Restart(
   private static final int DEFAULT_LIMIT = 5;
   private static final Duration WINDOW = Duration.ofMinutes(1);
   private static final String BACKOFF_PREFIX = "backoff=";
+  private static final Pattern SPACES = Pattern.compile(" +");
+  private static final Pattern COUNT = Pattern.compile("[0-9]{1,10}");
 
   public enum When {
     /** Nothing is restarted. */
@@ -165,7 +168,7 @@ public record Restart(
   }
 
   public static Restart parse(String text) {
-    String[] words = text.trim().split(" +", -1);
+    String[] words = SPACES.split(text.trim(), -1);
     Restart parsed =
         switch (words[0]) {
           case "never" -> never();
@@ -181,7 +184,7 @@ public record Restart(
         parsed = parsed.forever();
       } else if (words[index].startsWith(BACKOFF_PREFIX)) {
         parsed = parsed.with(Backoff.parse(words[index].substring(BACKOFF_PREFIX.length())));
-      } else if (limit.length == 2 && limit[0].matches("[0-9]{1,10}")) {
+      } else if (limit.length == 2 && COUNT.matcher(limit[0]).matches()) {
         parsed =
             parsed.atMost(
                 (int) Math.min(Integer.MAX_VALUE, Long.parseLong(limit[0])),

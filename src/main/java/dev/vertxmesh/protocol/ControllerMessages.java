@@ -757,16 +757,17 @@ public final class ControllerMessages {
     /** Refuses fields that were given, and would be ignored. */
     private static void requireApplicable(
         boolean applicable, String appliesTo, Map<String, Boolean> given) {
+      if (applicable || !given.containsValue(true)) {
+        return;
+      }
       String givenFields =
           given.entrySet().stream()
               .filter(Map.Entry::getValue)
               .map(field -> "'" + field.getKey() + "'")
               .sorted()
               .collect(Collectors.joining(", "));
-      if (!applicable && !givenFields.isEmpty()) {
-        throw new IllegalArgumentException(
-            givenFields + " would have no effect: only for " + appliesTo);
-      }
+      throw new IllegalArgumentException(
+          givenFields + " would have no effect: only for " + appliesTo);
     }
 
     private SpawnMesh edit(Consumer<Builder> change) {
