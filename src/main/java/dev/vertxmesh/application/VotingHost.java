@@ -298,6 +298,7 @@ final class VotingHost {
    */
   Future<Void> leave() {
     leaving = true;
+    offers.onLeaving();
     Future<Void> left =
         onContext(() -> host.leave(settings.get(MeshSettings.CLEANUP_TIMEOUT)))
             .transform(migrated -> vertx.undeploy(agentDeployment))

@@ -15,6 +15,7 @@ public final class OfferedVerticles {
 
   private final Map<String, OfferedVerticle> offers = new ConcurrentHashMap<>();
   private final Optional<QuorumFence> fence;
+  private volatile boolean leaving;
 
   /** With a {@code fence}, the verticles work only while this JVM has quorum. */
   public OfferedVerticles(Optional<QuorumFence> fence) {
@@ -33,6 +34,11 @@ public final class OfferedVerticles {
   /** Drops an offer, so that no further instance starts. Thread-safe. */
   public void remove(String mesh) {
     offers.remove(mesh);
+  }
+
+  /** Refuses the starts of controllers that do not know yet that this JVM leaves. Thread-safe. */
+  public void onLeaving() {
+    leaving = true;
   }
 
   /** Returns the offer for a request, or refuses the request. */
@@ -56,6 +62,10 @@ public final class OfferedVerticles {
    * elsewhere by now.
    */
   ActorType typeFor(SpawnActors request) {
+    if (leaving) {
+      throw ErrorCode.UNAVAILABLE.because(
+          "this JVM is leaving, and does not start '" + request.mesh() + "'");
+    }
     Optional<Tenure> tenure = fence.flatMap(QuorumFence::tenure);
     if (fence.isPresent()
         && (tenure.isEmpty() || !tenure.map(Tenure::number).equals(request.tenure()))) {

@@ -121,6 +121,19 @@ class FencingTest {
   }
 
   @Test
+  void leavingJvmAcknowledgesARepeatedStartButRefusesANewOne() {
+    SpawnActors first = offer(Freezing::new, 1);
+    bench.running(first);
+
+    offers.onLeaving();
+
+    bench.spawned(first);
+    SpawnActors next = offer(Freezing::new, 2);
+    assertThatThrownBy(() -> bench.spawned(next)).hasMessageContaining("this JVM is leaving");
+    assertThat(bench.state(0).status()).isEqualTo(Status.RUNNING);
+  }
+
+  @Test
   void stuckRankThreadRequiresAJvmRestart() {
     Promise<Void> blocked = Promise.promise();
     bench.running(

@@ -190,6 +190,9 @@ final class FakeOfferAgent {
   }
 
   private Optional<QuorumFence.Tenure> requireTenure(SpawnActors spawn) {
+    if (fence.isPresent() && !owner.isUp()) {
+      throw ErrorCode.UNAVAILABLE.because(id + " is leaving");
+    }
     return fence.map(
         own ->
             own.tenure()
