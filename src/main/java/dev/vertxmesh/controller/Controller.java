@@ -375,6 +375,7 @@ final class Controller {
             Phase.RUNNING.text(),
             where,
             destination.isPresent() ? "rebalancing" : "this node is shutting down");
+    keeper.ifPresent(RegistrationKeeper::stop);
     return consumer
         .close()
         .transform(

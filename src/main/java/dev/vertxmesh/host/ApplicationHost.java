@@ -296,7 +296,7 @@ public final class ApplicationHost {
         ports
             .fence()
             .tenure()
-            .filter(any -> mesh.filter(OfferedMesh::isClosed).isEmpty())
+            .filter(any -> !leaving && mesh.filter(OfferedMesh::isClosed).isEmpty())
             .map(QuorumFence.Tenure::number)
             .orElse(0L),
         drained);

@@ -293,6 +293,8 @@ public final class ActionConsumer implements Endpoint {
                   // The last write before a handover may reach a third replica after the
                   // successor's claim.
                   case STORE_MESH -> refusal == ErrorCode.STALE_EPOCH;
+                  // A controller that is handed over refers the waiting senders to its successor.
+                  case FIND_RANKS -> refusal == ErrorCode.STALE_EPOCH;
                   // The ranks of the last host have nowhere to move.
                   case LEAVE_HOST -> refusal == ErrorCode.CONFLICT;
                   default -> false;

@@ -5,9 +5,14 @@ import static dev.vertxmesh.simulation.Application.FEEDS;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.vertxmesh.model.Cause.DetectedBy;
+import dev.vertxmesh.model.MeshEvent;
 import dev.vertxmesh.model.Restart;
+import dev.vertxmesh.protocol.Action;
 import dev.vertxmesh.protocol.Addresses;
+import dev.vertxmesh.protocol.AgentMessages.LeaveHost;
+import dev.vertxmesh.protocol.Json;
 import io.vertx.core.Future;
+import io.vertx.core.Promise;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -105,6 +110,74 @@ class NamesScenariosTest extends Scenario {
 
     check.awaitConvergence();
     assertThat(controllersOn(closing) + controllersOn(other)).isEqualTo(20);
+  }
+
+  @Test
+  void moveThatTheHandoverOfItsControllerInterruptsIsNoFailure() {
+    application.version.remove(FEEDS);
+    start(1);
+    ApplicationJvm controller = application.up().get(0);
+    start(2);
+    world.await(application.drain(controller));
+    OfferedActor moving = check.serving(BILLING).get(0);
+    world.network.loseNext(Action.SPAWN_ACTORS);
+    application.drain(moving.owner);
+    world.await(moving.released());
+    world.run(Duration.ofMillis(200));
+    assertThat(check.instances(BILLING)).noneMatch(OfferedActor::isLive);
+
+    world.await(application.shutDown(controller));
+    world.run(Duration.ofSeconds(1));
+
+    assertThat(check.serving(BILLING)).hasSize(1);
+    assertThat(world.network.events(BILLING)).isNotEmpty().noneMatch(MeshEvent::isEnd);
+  }
+
+  @Test
+  void namesAreNotRebalancedWhileAJvmLeaves() {
+    declare(16, 1);
+    start(2);
+    assertEvenAndAtRest();
+    ApplicationJvm staying = application.up().get(1);
+    List<OfferedActor> others =
+        instances().filter(one -> one.isServing() && one.owner == staying).toList();
+    // One name keeps the JVM from exiting after it has withdrawn all the others.
+    world.network.onReceived =
+        request ->
+            request.body() instanceof LeaveHost leave && leave.mesh().equals("name-00")
+                ? request.handle().eventually(() -> staying.jvm.delay(Duration.ofSeconds(25)))
+                : request.handle();
+
+    Future<Void> left = application.shutDown(application.up().get(0));
+    world.run(Duration.ofSeconds(1));
+    application.launch();
+    world.await(left);
+
+    assertThat(others).isNotEmpty().allMatch(OfferedActor::isServing);
+    assertEvenAndAtRest();
+  }
+
+  @Test
+  void newJvmThatRepeatsItsFirstReadDoesNotFetchAllNamesAgain() {
+    declare(20, 1);
+    start(2);
+    assertEvenAndAtRest();
+    List<String> fullReads = new ArrayList<>();
+    world.network.onReceived =
+        request -> {
+          if (request.action() == Action.SYNC_MESHES
+              && Json.toJson(request.body()).getJsonObject("revisions").isEmpty()) {
+            fullReads.add(request.address());
+            if (fullReads.size() == 1) {
+              return Promise.promise().future();
+            }
+          }
+          return request.handle();
+        };
+
+    start(1);
+
+    assertThat(fullReads).hasSize(2).doesNotHaveDuplicates();
   }
 
   private long controllersOn(ApplicationJvm jvm) {

@@ -59,7 +59,10 @@ final class Offers {
 
   void askAll() {
     known.keySet().removeIf(node -> !scope.registry().membership().isPresent(node));
-    quorum.voters().forEach(this::ask);
+    // The first round of a successor coincides with its first survey.
+    if (surveyed) {
+      quorum.voters().forEach(this::ask);
+    }
   }
 
   private void ask(String node) {
@@ -101,9 +104,22 @@ final class Offers {
     return before == null || !before.offer().terms().equals(offer.terms());
   }
 
-  /** The voters that offer the mesh. */
+  /**
+   * The voters that offer the mesh. A {@code turn} to rebalance is skipped while one of them
+   * leaves, because the moves of other meshes would delay its exit.
+   */
   Hosts hosts(boolean turn) {
-    return new Hosts(offered(quorum.voters()).map(this::host).toList(), surveyed, Map.of(), turn);
+    List<String> voters = quorum.voters();
+    return new Hosts(
+        offered(voters).map(this::host).toList(),
+        surveyed,
+        Map.of(),
+        turn && voters.stream().noneMatch(this::mayBeLeaving));
+  }
+
+  /** A leaving JVM first accepts no ranks, and then answers no queries. */
+  private boolean mayBeLeaving(String node) {
+    return !known.containsKey(node) || known.get(node).offer().terms().tenure() == 0;
   }
 
   private Stream<Known> offered(List<String> voters) {

@@ -63,18 +63,28 @@ public record ReportReader(MeshView mesh, PlanLoop loop, RankEvents events) {
       loop.observe(reports);
       return;
     }
-    String what = mesh.scope().kind() == Policy.Kind.ACTORS ? "actors" : "proc";
-    String message = "it was restarted, and has no record of the " + what;
     for (Placed placed : poll.get().assignments().instances()) {
       if (placed.instance().member().isSameAgent(member)
           && (placed.instance().status() != Status.NOT_EXIST || mayBeForgotten(placed, report))) {
-        missing(placed, report)
-            .ifPresent(
-                gone ->
-                    reports.add(Reports.vanished(gone, mesh.scope().subjectOf(member), message)));
+        missing(placed, report).ifPresent(gone -> reports.add(explainAbsence(gone, member)));
       }
     }
     loop.verify(member::isSameAgent, reports);
+  }
+
+  /**
+   * Reports an instance that its agent does not know. An application's JVM never restarts under the
+   * same id, so a start that it lacks after a takeover was only planned, and has not failed.
+   */
+  private Report explainAbsence(Placed gone, Member agent) {
+    if (mesh.scope().isDirect()
+        && gone.instance().isStarting()
+        && mesh.unverified().containsAll(gone.ranks())) {
+      return Reports.stopped(gone, mesh.subjectOf(gone), "its controller moved before it started");
+    }
+    String what = mesh.scope().kind() == Policy.Kind.ACTORS ? "actors" : "proc";
+    return Reports.vanished(
+        gone, mesh.scope().subjectOf(agent), "it was restarted, and has no record of the " + what);
   }
 
   /**
