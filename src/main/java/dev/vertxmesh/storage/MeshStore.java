@@ -133,8 +133,7 @@ public final class MeshStore implements ControllerStore {
     this.entries = new ReplicatedEntries(ports.loop(), ports.transport(), hosts);
     this.replication =
         new Replication(replica, entries, ports.transport(), ports.isApplication(), hosts);
-    this.registry =
-        new RegistryView(ports, replica, mesh -> replication.write(mesh, Durability.DISK));
+    this.registry = new RegistryView(ports, replica, replication);
     this.endpoint = replication.endpoint();
     this.repairs = new Sweeps(scheduler, interval, this::repair);
     this.catchUps = new Sweeps(scheduler, interval, this::catchUp);

@@ -5,6 +5,7 @@ import dev.vertxmesh.protocol.Action;
 import dev.vertxmesh.protocol.Addresses;
 import dev.vertxmesh.protocol.ControllerMessages.StopMesh;
 import dev.vertxmesh.registry.ControllerRecord;
+import dev.vertxmesh.registry.ControllerStore.Durability;
 import dev.vertxmesh.registry.Membership.Registration;
 import dev.vertxmesh.registry.MeshRecord;
 import dev.vertxmesh.registry.Quorum;
@@ -17,7 +18,6 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.function.Function;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
 import org.slf4j.Logger;
@@ -44,14 +44,13 @@ final class RegistryView {
   private final Records<ControllerRecord> controllers;
   private final Quorum quorum;
   private final Replica replica;
-  private final Function<StoredMesh, Future<?>> replicate;
+  private final Replication replication;
 
   /** The meshes with a registry write in flight, each with the write queued behind it, if any. */
   private final Map<String, Optional<Runnable>> writing = new HashMap<>();
 
-  /** {@code replicate} writes a revision to the disks of a majority. */
-  RegistryView(MeshStore.Ports ports, Replica replica, Function<StoredMesh, Future<?>> replicate) {
-    this.replicate = replicate;
+  RegistryView(MeshStore.Ports ports, Replica replica, Replication replication) {
+    this.replication = replication;
     this.ports = ports;
     this.listings = ports.listings();
     this.controllers = ports.controllers();
@@ -228,7 +227,26 @@ final class RegistryView {
             found
                 .filter(one -> one.epoch() == record.epoch())
                 .filter(one -> one.term().takeovers() >= record.takeovers())
+                .filter(one -> !comesFromReplicas(record))
                 .ifPresent(one -> replica.learn(StoredMesh.of(one, record))));
+  }
+
+  /**
+   * Whether the known controller of this mesh is on a reachable host, and writes to the replicas.
+   * The registry must not overrule them: a merge can bring a higher revision from hosts that have
+   * since lost their memory, and that revision lacks the instances which run now.
+   */
+  private boolean comesFromReplicas(ControllerRecord record) {
+    return !record.isPersistent()
+        && !replication.hasOlderHosts()
+        && live(record.mesh())
+            .filter(known -> known.epoch() == record.epoch())
+            .flatMap(StoredMesh::listing)
+            .map(MeshRecord::node)
+            .filter(
+                node ->
+                    node.equals(ports.members().localNode()) || quorum.replicas().contains(node))
+            .isPresent();
   }
 
   /**
@@ -262,7 +280,7 @@ final class RegistryView {
   private Future<?> replicateSuccessor(MeshRecord listing) {
     StoredMesh known = replica.get(listing.name()).orElseThrow();
     return known.epoch() > listing.epoch() && quorum.roster().isPresent()
-        ? replicate.apply(known)
+        ? replication.write(known, Durability.DISK)
         : Future.succeededFuture();
   }
 

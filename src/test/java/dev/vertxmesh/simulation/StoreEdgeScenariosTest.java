@@ -8,12 +8,14 @@ import dev.vertxmesh.simulation.Network.Block;
 import dev.vertxmesh.simulation.SimulatedDisk.Fault;
 import dev.vertxmesh.simulation.Version.Defect;
 import io.vertx.core.json.JsonObject;
+import java.util.List;
 import java.util.Optional;
 import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** A mesh is stored before it starts, and a rollback before it is reported. */
 @Tag("slow")
@@ -60,6 +62,43 @@ class StoreEdgeScenariosTest extends Scenario {
     assertThat(world.instances.live(POOL)).allMatch(proc -> proc.machine().name.equals("a"));
     assertThat(world.await(world.host("b").spawn(Spec.pool(2).build())).cause()).isNull();
     assertThat(world.instances.live(POOL)).noneMatch(proc -> proc.machine().name.equals("a"));
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void recordsOfACrashedMajorityDoNotUndoLaterStartsAtAMerge(boolean termIsReused) {
+    world.start("a", "b", "c");
+    Machine application = world.startApplication();
+    world.spawn("b", Spec.pool(1).fastFailover());
+    world.spawn("b", Spec.actors(SHOP));
+    faults.separate(List.of(world.machine("b")), Block.DROP);
+
+    world.run(ofSeconds(40));
+    // Restarts raise the revisions of the majority's records.
+    for (int restarts = 0; restarts < 4; restarts++) {
+      faults.kill(running(POOL).get(0).proc);
+      world.run(ofSeconds(15));
+    }
+    faults.crash(world.host("a"));
+    faults.crash(world.host("c"));
+    List<Machine> hosts = List.of(world.machine("a"), world.machine("b"), world.machine("c"));
+    faults.partition(application, Block.DROP, ofMinutes(3));
+    faults.connect(hosts);
+    world.start("a", "c");
+    world.run(ofSeconds(60));
+    if (termIsReused) {
+      shutDown(world.host("b"));
+      world.start("b");
+      world.run(ofSeconds(10));
+    }
+    List<Instance> beforeMerge = running(SHOP);
+
+    world.run(faults.remaining().plusSeconds(40));
+
+    poolConvergesOn(1, V1);
+    assertThat(running(SHOP)).isEqualTo(beforeMerge);
+    faults.kill(running(POOL).get(0).proc);
+    poolConvergesOn(1, V1);
   }
 
   /** Returns the outcome of an update that fails while the only disk does. */
