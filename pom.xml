@@ -45,6 +45,9 @@
     <cron-utils.version>9.2.1</cron-utils.version>
     <fabric8.version>7.9.0</fabric8.version>
     <asm.version>9.10.1</asm.version>
+    <hikari.version>6.3.0</hikari.version>
+    <postgresql.version>42.7.13</postgresql.version>
+    <mariadb.version>3.5.3</mariadb.version>
     <mutiny.version>3.3.0</mutiny.version>
     <assertj.version>3.27.6</assertj.version>
     <awaitility.version>4.3.0</awaitility.version>
@@ -302,6 +305,24 @@
     <dependency>
       <groupId>io.vertx</groupId>
       <artifactId>vertx-mysql-client</artifactId>
+      <scope>test</scope>
+    </dependency>
+    <dependency>
+      <groupId>com.zaxxer</groupId>
+      <artifactId>HikariCP</artifactId>
+      <version>${hikari.version}</version>
+      <scope>test</scope>
+    </dependency>
+    <dependency>
+      <groupId>org.postgresql</groupId>
+      <artifactId>postgresql</artifactId>
+      <version>${postgresql.version}</version>
+      <scope>test</scope>
+    </dependency>
+    <dependency>
+      <groupId>org.mariadb.jdbc</groupId>
+      <artifactId>mariadb-java-client</artifactId>
+      <version>${mariadb.version}</version>
       <scope>test</scope>
     </dependency>
     <dependency>
