@@ -107,8 +107,9 @@ final class ArbiterFaults {
   }
 
   private void step() {
-    switch (dice.random.nextInt(10)) {
+    switch (dice.random.nextInt(12)) {
       case 0, 1 -> disturbArbiter();
+      case 10, 11 -> useReplica();
       case 2 -> damageRecord();
       case 3 -> faults.faultOfThePlatform();
       case 4, 5 -> world.timeline.after(faults.duration(), lose(faults.anyJvms()));
@@ -128,6 +129,48 @@ final class ArbiterFaults {
     world.history.step(
         "the arbiter is %s to %s at a rate of %s for %s".formatted(fault, pods, rate, time));
     world.timeline.after(time, arbiter.fail(fault, pods::contains, rate));
+  }
+
+  /** Lets a replica lag, and some JVMs read it. Usually it then replaces the primary. */
+  private void useReplica() {
+    if (arbiter.hasReplica()) {
+      return;
+    }
+    List<String> readers =
+        application.up().stream().filter(any -> dice.chance(0.4)).map(jvm -> jvm.pod).toList();
+    Duration lag = dice.between(0, dice.pick(List.of(3_000, 15_000, 600_000)));
+    arbiter.isPooled = dice.chance(0.4);
+    world.history.step(
+        "%s read a replica of the arbiter that lags by %s, %s a pool"
+            .formatted(readers, lag, arbiter.isPooled ? "through" : "without"));
+    arbiter.addReplica(lag, readers::contains);
+    List<ApplicationJvm> lost = faults.anyJvms();
+    if (dice.chance(0.3)) {
+      // Their next renewal ends a silence, and may be the last write of the primary.
+      List<Runnable> ends = lost.stream().map(this::cutFromArbiter).toList();
+      world.run(dice.between(5_000, 12_000));
+      ends.forEach(Runnable::run);
+      world.run(dice.between(0, 1_000));
+    } else {
+      if (dice.chance(0.4)) {
+        faults.changeOrFault();
+      }
+      world.run(dice.between(0, dice.pick(List.of(3_000, 30_000))));
+    }
+    if (dice.chance(0.2)) {
+      arbiter.removeReplica();
+      return;
+    }
+    if (dice.chance(0.6)) {
+      lost.forEach(jvm -> world.timeline.after(faults.duration(), cutFromArbiter(jvm)));
+    }
+    // Behind a pool, a failover of less than five seconds can go unnoticed.
+    Duration downtime = dice.between(0, 8_000).plusSeconds(arbiter.isPooled ? 5 : 0);
+    arbiter.failOver(downtime);
+    if (dice.chance(0.2)) {
+      application.launch();
+    }
+    world.run(downtime.plusMillis(1));
   }
 
   private void damageRecord() {

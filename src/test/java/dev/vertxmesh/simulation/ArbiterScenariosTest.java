@@ -13,6 +13,7 @@ import dev.vertxmesh.simulation.SimulatedArbiter.Fault;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Predicate;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -245,6 +246,67 @@ class ArbiterScenariosTest extends Scenario {
 
     world.run(ofSeconds(10));
     assertThat(singleton().owner).isSameAs(second);
+    recover();
+  }
+
+  @ParameterizedTest
+  @CsvSource({"false,false", "false,true", "true,false", "true,true"})
+  void silenceOnAReplicaDoesNotCount(boolean clustered, boolean pooled) {
+    shop.isClustered = clustered;
+    shop.arbiter.isPooled = pooled;
+    start(2);
+    ApplicationJvm holder = singleton().owner;
+    shop.arbiter.addReplica(ofMinutes(5), pod -> !pod.equals(holder.pod));
+    world.run(ofSeconds(40));
+
+    loseArbiter(holder);
+    shop.arbiter.failOver(ofSeconds(5));
+
+    assertThat(takeoverFrom(List.of(holder))).isBetween(23_000L, 27_000L);
+    recover();
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {true, false})
+  void silenceBeforeAFailoverDoesNotCount(boolean clustered) {
+    shop.isClustered = clustered;
+    start(2);
+    ApplicationJvm holder = singleton().owner;
+    Runnable end = shop.arbiter.fail(Fault.REFUSING, holder.pod::equals, 1);
+    world.run(ofSeconds(11));
+    shop.arbiter.addReplica(ofMinutes(5), any -> false);
+    end.run();
+    int written = shop.arbiter.backups.size();
+    while (shop.arbiter.backups.stream().skip(written).noneMatch(isWrittenBy(holder))) {
+      world.run(Duration.ofMillis(1));
+    }
+
+    loseArbiter(holder);
+    shop.arbiter.failOver(ofSeconds(1));
+
+    assertThat(takeoverFrom(List.of(holder))).isBetween(19_000L, 23_000L);
+    recover();
+  }
+
+  private static Predicate<Versioned> isWrittenBy(ApplicationJvm jvm) {
+    return state -> state.text().contains("\"writer\":\"" + jvm + "\"");
+  }
+
+  @Test
+  void vacancyOnAReplicaIsNotTrustedAfterItsPromotion() {
+    shop.isClustered = false;
+    start(1);
+    world.await(shop.shutDown(singleton().owner));
+    shop.arbiter.addReplica(ofMinutes(5), "pod2"::equals);
+    shop.start(1);
+    ApplicationJvm holder = shop.up().get(0);
+    shop.launch();
+    world.run(ofSeconds(5));
+
+    loseArbiter(holder);
+    shop.arbiter.failOver(ofSeconds(1));
+
+    assertThat(takeoverFrom(List.of(holder))).isBetween(19_000L, 23_000L);
     recover();
   }
 

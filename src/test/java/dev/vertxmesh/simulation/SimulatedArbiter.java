@@ -13,18 +13,23 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.OptionalInt;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 
 /**
  * The record of one application in a database or an API server. A request that has left its JVM
- * takes effect even after its deadline, or after that JVM's exit.
+ * takes effect even after its deadline, or after that JVM's exit. The database may have a replica
+ * that lags, and that loses confirmed writes when it is promoted.
  */
 final class SimulatedArbiter {
   private static final Duration DEADLINE = Duration.ofSeconds(4);
+  private static final Pattern CEILING = Pattern.compile("\"ceiling\":(\\d+)");
 
   /** What happens to the calls of a node. */
   enum Fault {
@@ -42,7 +47,21 @@ final class SimulatedArbiter {
 
   private record Outage(Fault fault, Predicate<String> pods, double rate) {}
 
-  private record Restore(long time, Versioned backup, Map<ApplicationJvm, Integer> versionsRead) {
+  /** A read-only server that applies the writes of the primary late. */
+  private static final class Replica {
+    Optional<Versioned> state;
+    Duration lag;
+    Predicate<String> readers;
+  }
+
+  /** A JVM can miss a restore. It cannot miss a failover, unless it starts afterwards. */
+  private record Restore(
+      long time, Versioned backup, Map<ApplicationJvm, Integer> versionsRead, boolean isFailover) {
+    boolean isUnnoticedBy(ApplicationJvm reader) {
+      return !versionsRead.containsKey(reader)
+          || (!isFailover && versionsRead.get(reader) <= Integer.parseInt(backup.version()));
+    }
+
     boolean lists(ApplicationJvm jvm) {
       return new JsonObject(backup.text())
           .getJsonArray("members").stream()
@@ -53,6 +72,9 @@ final class SimulatedArbiter {
 
   /** Whether it reports the containers that have terminated, as Kubernetes does. */
   boolean provesDeath;
+
+  /** Whether a pool replaces a lost connection, so that no call fails merely for that reason. */
+  boolean isPooled;
 
   /** The longest time that a request or an answer normally takes. */
   int latencyMillis = 10;
@@ -65,13 +87,27 @@ final class SimulatedArbiter {
   private final List<Outage> outages = new ArrayList<>();
   private final Set<String> terminated = new TreeSet<>();
 
-  /** The JVMs that have not written since the record was last deleted or restored. */
+  /** The JVMs that have not written since the record has lost tokens or claims. */
   private final Set<ApplicationJvm> overwritten = new HashSet<>();
+
+  /** Those of them whom only the latest loss affects, as long as it can still be made good. */
+  private final Set<ApplicationJvm> recoverable = new HashSet<>();
+
+  /** The JVMs that have seen all that the record has lost last. */
+  private final Set<ApplicationJvm> witnesses = new HashSet<>();
+
+  private final Map<ApplicationJvm, Long> ceilingsSeen = new HashMap<>();
 
   private final List<ApplicationJvm> clients = new ArrayList<>();
   private final List<Restore> restores = new ArrayList<>();
   private final Map<ApplicationJvm, Integer> versionsRead = new HashMap<>();
   private Optional<Versioned> current = Optional.empty();
+  private Optional<Replica> replica = Optional.empty();
+
+  /** The number of the primary server. Its replica has the next one. */
+  private int primary;
+
+  private boolean isDown;
 
   SimulatedArbiter(World world) {
     this.world = world;
@@ -96,12 +132,48 @@ final class SimulatedArbiter {
   }
 
   boolean isSound() {
-    return outages.isEmpty();
+    return outages.isEmpty() && replica.isEmpty();
+  }
+
+  boolean hasReplica() {
+    return replica.isPresent();
+  }
+
+  /** Adds a replica, to which the connections of some nodes fall back. */
+  void addReplica(Duration lag, Predicate<String> readers) {
+    Replica added = new Replica();
+    added.state = current;
+    added.lag = lag;
+    added.readers = readers;
+    replica = Optional.of(added);
+  }
+
+  void removeReplica() {
+    world.history.step("all JVMs return to the arbiter's primary");
+    replica = Optional.empty();
+  }
+
+  /** Kills the primary, and promotes its replica after {@code downtime}. */
+  void failOver(Duration downtime) {
+    world.history.step("the arbiter's primary fails, and is replaced after " + downtime);
+    isDown = true;
+    timeline.after(downtime, this::promote);
+  }
+
+  private void promote() {
+    Optional<Versioned> state = replica.orElseThrow().state;
+    world.history.step(
+        "the arbiter's replica is promoted with version %s of %s"
+            .formatted(state.map(Versioned::version).orElse("0"), backups.size()));
+    replica = Optional.empty();
+    isDown = false;
+    primary++;
+    replace(state, true);
   }
 
   void delete() {
     world.history.step("delete the arbiter's record");
-    replace(Optional.empty());
+    replace(Optional.empty(), false);
   }
 
   void restore(Versioned backup) {
@@ -111,8 +183,7 @@ final class SimulatedArbiter {
             + " of "
             + backups.size()
             + " of the arbiter's record");
-    replace(Optional.of(backup));
-    restores.add(new Restore(timeline.now(), backup, Map.copyOf(versionsRead)));
+    replace(Optional.of(backup), false);
   }
 
   /**
@@ -125,20 +196,49 @@ final class SimulatedArbiter {
             restore ->
                 timeline.now() - restore.time()
                         <= world.settings.get(MeshSettings.QUORUM_TIMEOUT).toMillis()
-                    && restore.versionsRead().getOrDefault(reader, 0)
-                        <= Integer.parseInt(restore.backup().version())
+                    && restore.isUnnoticedBy(reader)
                     && restore.versionsRead().containsKey(holder)
                     && clients.stream()
                         .filter(restore::lists)
                         .allMatch(jvm -> provesDeath && !jvm.jvm.isAlive()));
   }
 
-  private void replace(Optional<Versioned> state) {
-    current = state;
-    overwritten.addAll(clients);
+  private void replace(Optional<Versioned> state, boolean isFailover) {
+    long lost = ceilingOf(current);
+    if (lost != ceilingOf(state)) {
+      recoverable.clear();
+      clients.stream().filter(overwritten::add).forEach(recoverable::add);
+      witnesses.clear();
+      clients.stream()
+          .filter(jvm -> ceilingsSeen.getOrDefault(jvm, 0L) == lost)
+          .forEach(witnesses::add);
+    }
+    state.ifPresent(
+        backup ->
+            restores.add(
+                new Restore(timeline.now(), backup, Map.copyOf(versionsRead), isFailover)));
+    store(state);
   }
 
-  /** Whether the record may lack something that {@code jvm} has written or read. */
+  private void store(Optional<Versioned> state) {
+    current = state;
+    replica.ifPresent(own -> timeline.after(own.lag, () -> own.state = isDown ? own.state : state));
+  }
+
+  /** Each token and each claim raises the ceiling. */
+  private static long ceilingOf(Optional<Versioned> state) {
+    return state
+        .map(Versioned::text)
+        .map(CEILING::matcher)
+        .filter(Matcher::find)
+        .map(found -> Long.parseLong(found.group(1)))
+        .orElse(0L);
+  }
+
+  /**
+   * Whether the record may lack a token or a claim of {@code jvm}, because no JVM that knew it has
+   * written in time.
+   */
   boolean mayHaveLostWritesOf(ApplicationJvm jvm) {
     return overwritten.contains(jvm);
   }
@@ -154,6 +254,7 @@ final class SimulatedArbiter {
   private final class Session implements Arbiter.Session {
     private final ApplicationJvm client;
     private final long identifiedAt = timeline.now() + timeline.random.nextInt(3_000);
+    private OptionalInt connection = OptionalInt.empty();
     private boolean closed;
 
     Session(ApplicationJvm client) {
@@ -162,11 +263,17 @@ final class SimulatedArbiter {
 
     @Override
     public Future<Optional<Versioned>> read() {
-      return call(false, () -> current)
+      return call(false, () -> server() == primary ? current : replica.orElseThrow().state)
           .onSuccess(
-              found ->
-                  versionsRead.put(
-                      client, found.map(Versioned::version).map(Integer::valueOf).orElse(0)));
+              found -> {
+                versionsRead.put(
+                    client, found.map(Versioned::version).map(Integer::valueOf).orElse(0));
+                ceilingsSeen.put(client, ceilingOf(found));
+              });
+    }
+
+    private int server() {
+      return primary + (replica.filter(own -> own.readers.test(client.pod)).isPresent() ? 1 : 0);
     }
 
     @Override
@@ -182,7 +289,12 @@ final class SimulatedArbiter {
     private String write(String text) {
       Versioned next = new Versioned(Integer.toString(backups.size() + 1), text);
       backups.add(next);
-      current = Optional.of(next);
+      if (witnesses.contains(client)) {
+        overwritten.removeAll(recoverable);
+      } else if (ceilingOf(Optional.of(next)) != ceilingOf(current)) {
+        recoverable.clear();
+      }
+      store(Optional.of(next));
       overwritten.remove(client);
       if (world.history.isTraced()) {
         world.history.trace(client + " writes " + next);
@@ -220,15 +332,25 @@ final class SimulatedArbiter {
       Promise<T> result = Promise.promise();
       timeline.schedule(
           thread, DEADLINE.toMillis(), () -> result.tryFail("the arbiter does not answer"));
-      if (suffers(Fault.REFUSING) || (writes && suffers(Fault.READ_ONLY))) {
-        timeline.schedule(
-            thread, latency().toMillis(), () -> result.tryFail("the arbiter refuses"));
+      int server = server();
+      boolean isDropped = !isPooled && connection.orElse(server) != server;
+      connection = OptionalInt.of(server);
+      Runnable refuse =
+          () ->
+              timeline.schedule(
+                  thread, latency().toMillis(), () -> result.tryFail("the arbiter refuses"));
+      if (isDropped || suffers(Fault.REFUSING) || (writes && suffers(Fault.READ_ONLY))) {
+        refuse.run();
       } else if (!suffers(Fault.SILENT)) {
         timeline.after(
             writes && suffers(Fault.WRITING_LATE)
                 ? DEADLINE.plus(timeline.between(0, 40_000))
                 : latency(),
             () -> {
+              if (server != server() || (server == primary ? isDown : writes)) {
+                refuse.run();
+                return;
+              }
               T value = operation.get();
               if (!writes || !suffers(Fault.LOSING_ANSWERS)) {
                 timeline.schedule(thread, latency().toMillis(), () -> result.tryComplete(value));
