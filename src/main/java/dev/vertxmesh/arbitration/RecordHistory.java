@@ -20,6 +20,10 @@ import java.util.TreeMap;
  * <p>A record that was deleted or restored may lack members that have a tenure. A JVM with a tenure
  * knows them all, and <em>repairs</em> the record. Any other JVM <em>doubts</em> it until those
  * tenures have expired, or until it sees a write of a JVM that has no doubt.
+ *
+ * <p>A read may come from a replica, and a renewal may be lost with its primary. Waiting therefore
+ * counts only from this JVM's own successful write, and anew after each <em>interruption</em>: a
+ * failed call, a record that has gone back, or a pause that may hide a failover.
  */
 final class RecordHistory {
 
@@ -44,11 +48,17 @@ final class RecordHistory {
   private ArbiterRecord record = ArbiterRecord.ABSENT;
   private Optional<Duration> doubtedAt = Optional.empty();
   private Optional<String> restoredEra = Optional.empty();
+
+  /** When the first write since the latest interruption was confirmed. */
+  private Optional<Duration> writingSince = Optional.empty();
+
+  private Duration wroteAt = NEVER;
   private Duration contactAt = NEVER;
   private Duration renewedAt = NEVER;
   private long renewals;
   private long ceiling;
   private long highestAnnounced;
+  private boolean interrupted;
   private boolean needsRepair;
   private boolean resigned;
 
@@ -65,24 +75,23 @@ final class RecordHistory {
     boolean isListed = found.member(node).isPresent();
     boolean follows = isFirst || (found.follows(record) && (isListed || !hasTenure));
     boolean wentBack = !follows && found.edition() <= record.edition();
-    boolean wasAway = hasPassed(timing.expiry(), own().isPresent() ? renewedAt : contactAt, now);
-    discountGap(now);
+    if (!follows || (!isFirst && hasPassed(timing.recent(), contactAt, now))) {
+      onInterruption();
+    }
+    contactAt = now;
+    boolean wasAway = own().isPresent() ? hasPassed(timing.expiry(), renewedAt, now) : interrupted;
     ceiling = Math.max(found.ceiling(), ceiling + (wentBack && !needsRepair ? UNSEEN_TOKENS : 0));
     found.entries().forEach((name, entry) -> entries.merge(name, entry, Entry::orLater));
     needsRepair = wentBack && hasTenure;
-    if (!follows) {
-      // Renewals may have been lost.
-      seenAt.replaceAll((member, time) -> now);
-    }
     if (needsRepair) {
       return;
     }
-    if (isFirst ? !isFresh(found, wallClock) : wasAway || !(follows || (hasTenure && isListed))) {
+    if (wasAway || (isFirst ? !isFresh(found, wallClock) : !follows && !(hasTenure && isListed))) {
       doubtedAt = Optional.of(now).filter(any -> restorable);
     } else if (isVouchedFor(found)) {
       doubtedAt = Optional.empty();
     } else {
-      doubtedAt = doubtedAt.filter(since -> !hasPassed(timing.expiry(), since, askedAt));
+      doubtedAt = doubtedAt.filter(since -> !hasWaited(timing.expiry(), since, askedAt));
     }
     if (wentBack && !found.era().equals(record.era())) {
       restoredEra = Optional.of(found.era());
@@ -90,13 +99,31 @@ final class RecordHistory {
     adopt(found, now);
   }
 
-  /** Keeps the time in which this JVM could not see the record from counting against others. */
-  private void discountGap(Duration now) {
-    Duration gap = now.minus(contactAt).minus(timing.margin());
-    if (!gap.isNegative()) {
-      seenAt.replaceAll((member, time) -> time.plus(gap));
-    }
-    contactAt = now;
+  /** Notes that the next answer may come from another server. */
+  void onInterruption() {
+    interrupted = true;
+    writingSince = Optional.empty();
+  }
+
+  /** Notes a successful write, which shows that the latest record is that of the primary. */
+  void onWritten(Duration now) {
+    interrupted = false;
+    writingSince = writingSince.or(() -> Optional.of(now));
+    wroteAt = now;
+  }
+
+  /**
+   * Whether this JVM must write, even if nothing has changed: to begin waiting, or because a member
+   * is silent, and a pool may have moved the reads to a replica.
+   */
+  boolean isWriteDue(Duration now) {
+    return writingSince.isEmpty()
+        || (hasPassed(timing.recent(), wroteAt, now)
+            && seenAt.values().stream().anyMatch(time -> hasPassed(timing.recent(), time, now)));
+  }
+
+  private boolean hasWaited(Duration time, Duration since, Duration now) {
+    return hasPassed(time, since, now) && hasPassed(time, writingSince.orElse(now), now);
   }
 
   private boolean isFresh(ArbiterRecord found, long wallClock) {
@@ -215,6 +242,6 @@ final class RecordHistory {
 
   /** Whether the member has stopped its verticles, provided that its entry is still the same. */
   boolean hasExpired(Member member, Duration now) {
-    return !isDoubted() && hasPassed(member.expiry(), seenAt.get(member.node()), now);
+    return !isDoubted() && hasWaited(member.expiry(), seenAt.get(member.node()), now);
   }
 }

@@ -153,10 +153,9 @@ final class RecordWriter {
     Draft draft = candidate.edit(session.identity().orElse(""), now);
     Map<Request, Runnable> applied = apply(draft);
     if (!draft.isChanged() && !candidate.isRenewalDue(now)) {
-      // A standby learns of a missing permission now, and not when it has to take over.
-      return mayReplace || text.isEmpty() || candidate.isLeaving()
-          ? Future.succeededFuture(true)
-          : write(text, text.get().text()).map(true);
+      return history.isWriteDue(now) && text.isPresent() && !candidate.isLeaving()
+          ? rewrite(text.get())
+          : Future.succeededFuture(true);
     }
     ArbiterRecord next = candidate.seal(draft, now, scheduler.epochMillis());
     String json = Json.toText(next);
@@ -165,6 +164,7 @@ final class RecordWriter {
             version -> {
               if (version.isPresent() && !stopped) {
                 observe(Optional.of(new Versioned(version.get(), json)), next);
+                history.onWritten(scheduler.now());
                 if (!applied.isEmpty()) {
                   listener.onCeilingRaised();
                 }
@@ -176,6 +176,19 @@ final class RecordWriter {
                 }
               }
               return version.isPresent();
+            });
+  }
+
+  /**
+   * Writes the record unchanged. A standby thus also learns of a missing permission at its start,
+   * and not when it has to take over. After a conflict, the next cycle is early enough.
+   */
+  private Future<Boolean> rewrite(Versioned text) {
+    return write(Optional.of(text), text.text())
+        .map(
+            version -> {
+              version.ifPresent(written -> history.onWritten(scheduler.now()));
+              return true;
             });
   }
 
@@ -230,6 +243,7 @@ final class RecordWriter {
     }
     conflicts = 0;
     if (cycle.failed()) {
+      history.onInterruption();
       refuse(cycle::cause);
     }
     boolean repeats = again && cycle.succeeded();
