@@ -207,6 +207,40 @@ public final class ActorMesh extends MeshHandle<ActorMesh> {
     return sendToOne(Action.CAST, () -> rankOf(key), body, options, Void.class);
   }
 
+  /**
+   * Returns an object whose methods {@linkplain #ask(int, Object, Class) ask} the only rank of this
+   * view, which {@linkplain MeshContext#serve serves} the same interface. It is thread-safe, and
+   * stays valid across restarts and moves.
+   *
+   * <pre>{@code
+   * Billing billing = singleton.proxy(Billing.class);
+   * billing.book(payment).onSuccess(this::print);
+   * }</pre>
+   *
+   * @throws IllegalArgumentException if a method is overloaded or returns no {@link Future}, or if
+   *     this view has several ranks
+   */
+  public <T> T proxy(Class<T> type) {
+    T proxy =
+        TypedProxy.create(type, mesh(), (body, options) -> ask(0, body, Object.class, options));
+    if (ranks() != 1) {
+      throw new IllegalArgumentException(
+          "'%s' has %s ranks: choose one with proxy(%s.class, key), or with at(dimension, index)"
+              .formatted(name(), ranks(), type.getSimpleName()));
+    }
+    return proxy;
+  }
+
+  /**
+   * As {@link #proxy(Class)}, for the rank that is {@linkplain #rankOf responsible} for {@code key}
+   * at the time of each call. It is cheap enough to be created for one call.
+   */
+  public <T> T proxy(Class<T> type, String key) {
+    TypedProxy.requireKey(name(), key);
+    return TypedProxy.create(
+        type, mesh(), (body, options) -> askKey(key, body, Object.class, options));
+  }
+
   private Duration defaultTimeout() {
     return mesh().askTimeout();
   }

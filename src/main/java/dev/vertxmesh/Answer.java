@@ -5,6 +5,9 @@ import dev.vertxmesh.model.MeshEvent;
 import dev.vertxmesh.protocol.Outcome;
 import dev.vertxmesh.protocol.Payload;
 import dev.vertxmesh.protocol.Payloads;
+import io.vertx.core.Future;
+import java.lang.invoke.MethodType;
+import java.util.List;
 import java.util.Optional;
 
 /**
@@ -88,11 +91,14 @@ public record Answer(
 
   /**
    * The body as {@code type}. Any number can be read as a {@code Double}, and a whole number as a
-   * {@code Long} or an {@code Integer} if it fits.
+   * {@code Long} or an {@code Integer} if it fits. A primitive type stands for its wrapper.
    *
    * @throws MeshException as {@link #orThrow}, or if the body is of another type, naming both
    */
   public <T> T as(Class<T> type) {
+    if (type.isPrimitive()) {
+      return asPrimitive(type);
+    }
     Object value = orThrow();
     if (value instanceof Number number && !type.isInstance(value)) {
       value = convert(number, type);
@@ -104,6 +110,15 @@ public record Answer(
         FailureKind.CODEC,
         "the answer is a %s, not a %s: %s"
             .formatted(value.getClass().getSimpleName(), type.getSimpleName(), value));
+  }
+
+  private <T> T asPrimitive(Class<T> type) {
+    Object value = as(MethodType.methodType(type).wrap().returnType());
+    if (value == null && type != void.class) {
+      throw new MeshException(FailureKind.CODEC, "the answer is null, not a " + type);
+    }
+    // Class.cast refuses every value for a primitive type, so resultAt does the cast.
+    return Future.all(List.of(Future.succeededFuture(value))).resultAt(0);
   }
 
   private static Object convert(Number number, Class<?> type) {

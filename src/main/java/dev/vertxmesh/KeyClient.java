@@ -85,7 +85,10 @@ final class KeyClient implements KeyRouter.Ranked {
     Object body = new JsonArray(Collections.singletonList(request.body().orElse(null))).getValue(0);
     return ActorMesh.withTimeout(
             request.timeout().orElse(mesh.askTimeout()),
-            options -> send(Action.ASK, request.key(), body, options))
+            options -> {
+              request.method().ifPresent(name -> options.addHeader(Action.Headers.ACTION, name));
+              return send(Action.ASK, request.key(), body, options);
+            })
         .map(
             answer ->
                 new KeyAnswer(

@@ -78,6 +78,19 @@ public final class KeyedMesh {
   }
 
   /**
+   * Returns an object whose methods {@linkplain #ask(String, Object, Class) ask} the verticle of a
+   * key, which {@linkplain MeshContext#serve serves} the same interface. It is cheap enough to be
+   * created for one call, and the key need not exist before that call.
+   *
+   * @throws IllegalArgumentException if a method is overloaded or returns no {@link Future}
+   */
+  public <T> T proxy(Class<T> type, String key) {
+    TypedProxy.requireKey(name(), key);
+    return TypedProxy.create(
+        type, ranks.mesh(), (body, options) -> ask(key, body, Object.class, options));
+  }
+
+  /**
    * Sends {@code body} to the inbox of a key without expecting a reply.
    *
    * @return completed once the inbox has accepted it; failed at once if there is no such key

@@ -5,6 +5,7 @@ import dev.vertxmesh.proc.HealthCheck;
 import dev.vertxmesh.proc.ResizeHandlers;
 import dev.vertxmesh.protocol.ActorAddress;
 import dev.vertxmesh.protocol.ActorFailures;
+import dev.vertxmesh.protocol.TypedInterface;
 import io.micrometer.core.instrument.MeterRegistry;
 import io.micrometer.core.instrument.Metrics;
 import io.vertx.core.Context;
@@ -136,6 +137,40 @@ public final class MeshContext {
   /** The local event-bus address at which this actor receives casts and asks. */
   public String inbox() {
     return inbox;
+  }
+
+  /**
+   * Answers the calls of a {@linkplain ActorMesh#proxy(Class) proxy} with the methods of {@code
+   * target}, which run on the verticle's context. Call it once, in {@code start()}, instead of
+   * consuming the {@link #inbox}.
+   *
+   * <pre>{@code
+   * public Future<?> start() {
+   *   return MeshContext.of(context).serve(Billing.class, this);
+   * }
+   * }</pre>
+   *
+   * <p>A failed future refuses its call, with the code of a {@code ReplyException} or else 500. An
+   * exception is handled as {@link ActorSpec#onEscape} says.
+   *
+   * @return failed with an IllegalArgumentException if a method is overloaded or returns no {@link
+   *     Future}
+   */
+  public <T> Future<Void> serve(Class<T> type, T target) {
+    try {
+      TypedConsumer consumer =
+          new TypedConsumer(
+              TypedInterface.of(type), type.cast(Objects.requireNonNull(target, "target")));
+      if (context.get(inbox) instanceof Class<?> served) {
+        throw new IllegalArgumentException(
+            "this verticle already serves %s: serve one interface that extends it and %s"
+                .formatted(served.getSimpleName(), type.getSimpleName()));
+      }
+      context.put(inbox, type);
+      return context.owner().eventBus().localConsumer(inbox, consumer).completion();
+    } catch (IllegalArgumentException refused) {
+      return Future.failedFuture(refused);
+    }
   }
 
   /**

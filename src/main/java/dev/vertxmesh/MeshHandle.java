@@ -234,6 +234,11 @@ public abstract sealed class MeshHandle<M extends MeshHandle<M>>
                     deadline));
   }
 
+  /** As {@link #restart(String)}, with the reason "restarted by the application". */
+  public Future<MeshState> restart() {
+    return restart("restarted by the application");
+  }
+
   /** As {@link #restart(Ranks, String, Duration)}, for all ranks of this view. */
   public Future<MeshState> restart(String reason) {
     return restart(Ranks.range(0, ranks()), reason, defaultDeadline());

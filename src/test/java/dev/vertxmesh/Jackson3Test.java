@@ -2,6 +2,7 @@ package dev.vertxmesh;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.vertxmesh.availability.Samples;
 import dev.vertxmesh.process.Jdks;
 import io.vertx.core.Deployable;
 import io.vertx.core.Vertx;
@@ -26,13 +27,15 @@ class Jackson3Test {
 
   @TempDir Path folder;
 
-  /** Encodes a date, which only Jackson 3 can do without a module, and sends it to a verticle. */
+  /** Makes typed calls, and sends a date, which only Jackson 3 can encode without a module. */
   public static final class Application {
 
     public static void main(String[] arguments) {
       Vertx vertx = Vertx.vertx();
       try {
         Mesh mesh = Mesh.create(vertx);
+        ActorMesh samples = mesh.supervise("samples", Samples.Verticle::new).await();
+        Samples.assertEqualValues(samples.proxy(Samples.class));
         JsonObject order = new JsonObject(JsonObject.of("due", LocalDate.of(2030, 1, 2)).encode());
         System.out.println(mesh.supervise("echo", () -> echo(vertx)).await().ask(0, order).await());
       } catch (EncodeException onJackson2) {

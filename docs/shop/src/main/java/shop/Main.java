@@ -65,11 +65,14 @@ public final class Main {
     // end::shop-arbiter[]
 
     // With ISOLATE, a bad payment does not fail the others that billing has begun.
-    ActorSpec billingSpec = ActorSpec.of("billing", () -> new Billing(database));
-    ActorMesh billing = mesh.singleton(billingSpec.onEscape(EscapeAction.ISOLATE)).await();
-    ActorMesh customers = mesh.spread("customers", 12, () -> new Customers(database)).await();
+    ActorSpec billingSpec = ActorSpec.of("billing", () -> new BillingVerticle(database));
+    Billing billing =
+        mesh.singleton(billingSpec.onEscape(EscapeAction.ISOLATE)).await().proxy(Billing.class);
+    ActorMesh customers =
+        mesh.spread("customers", 12, () -> new CustomersVerticle(database)).await();
     KeyedMesh products =
-        mesh.perKey("products", database::products, name -> new Product(name, database)).await();
+        mesh.perKey("products", database::products, name -> new ProductVerticle(name, database))
+            .await();
     mesh.schedule("report", "*/10 * * * * *", run -> report(database)).await();
     mesh.supervise("printer", Printer::new).await();
     mesh.deployVerticle(() -> new Web(port, database, billing, customers, products)).await();

@@ -18,11 +18,11 @@ final class Web extends VerticleBase {
 
   private final int port;
   private final Database database;
-  private final ActorMesh billing;
+  private final Billing billing;
   private final ActorMesh customers;
   private final KeyedMesh products;
 
-  Web(int port, Database database, ActorMesh billing, ActorMesh customers, KeyedMesh products) {
+  Web(int port, Database database, Billing billing, ActorMesh customers, KeyedMesh products) {
     this.port = port;
     this.database = database;
     this.billing = billing;
@@ -50,14 +50,14 @@ final class Web extends VerticleBase {
 
   private void pay(RoutingContext request) {
     String amount = request.pathParam("amount");
-    Future<JsonObject> booked = billing.ask(0, amount, JsonObject.class);
+    Future<Billing.Receipt> booked = billing.book(amount);
     booked.onSuccess(revenue -> vertx.eventBus().send(Printer.ADDRESS, amount, THIS_JVM));
     respond(request, booked);
   }
 
   private void order(RoutingContext request) {
     String customer = request.pathParam("customer");
-    respond(request, customers.askKey(customer, customer, JsonObject.class));
+    respond(request, customers.proxy(Customers.class, customer).order(customer));
   }
 
   private void setPrice(RoutingContext request) {
@@ -74,11 +74,12 @@ final class Web extends VerticleBase {
   }
 
   private void sell(RoutingContext request) {
-    respond(request, products.ask(request.pathParam("product"), 1, JsonObject.class));
+    respond(request, products.proxy(Product.class, request.pathParam("product")).sell(1));
   }
 
-  private static void respond(RoutingContext request, Future<JsonObject> answer) {
+  private static void respond(RoutingContext request, Future<?> answer) {
     answer
+        .map(JsonObject::mapFrom)
         .onFailure(cause -> request.response().setStatusCode(500))
         .otherwise(cause -> JsonObject.of("error", cause.getMessage()))
         .onSuccess(request::json);

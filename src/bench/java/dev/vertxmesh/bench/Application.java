@@ -28,6 +28,9 @@ final class Application implements AutoCloseable {
   /** Runs a {@link ClosedLoop} of asks over all keys. */
   static final String ASK_KEYS = "ask-keys";
 
+  static final String CALL_TYPED = "call-typed";
+  static final String ASK_AS_TYPED = "ask-as-typed";
+
   static final JsonObject NOTHING = new JsonObject();
   static final Duration LIMIT = Duration.ofMinutes(3);
 

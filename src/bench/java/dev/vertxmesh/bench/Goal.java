@@ -109,6 +109,8 @@ enum Goal {
   J28_PIPELINED(Target.ratioAtLeast(3)),
   /** Asks by key per second, one at a time: over Pekko's cluster sharding. */
   J28_SERIAL(Target.ratioAtLeast(3)),
+  /** Typed calls per second: over asks of the same JSON. */
+  J28_TYPED(Target.ratioAtLeast(0.9)),
   /** Plain requests per second to a supervised verticle: over an unsupervised one. */
   J29_RATE(Target.ratioAtLeast(0.97)),
   /** An exception → the verticle answers again: milliseconds above two plain redeployments. */

@@ -9,7 +9,8 @@ import java.util.Optional;
 /**
  * One of two JVMs asks 1,024 keys in turn, of which it serves half itself. Floor: asks to the
  * entities of Pekko's cluster sharding, with as many shards as we have ranks. Short rounds
- * alternate, and the CPU time is that of both JVMs.
+ * alternate, and the CPU time is that of both JVMs. The floor of a typed call is an ask that builds
+ * the same JSON by hand.
  */
 final class ShardingJob implements Job {
 
@@ -45,9 +46,18 @@ final class ShardingJob implements Job {
       Throughput askKey = contender(ours, Application.ASK_KEYS, args);
       Throughput ask = contender(pekko, Application.ASK_KEYS, args);
       Throughput tell = contender(pekko, PekkoApplicationMain.TELL_KEYS, args);
-      Throughput.alternate(run.size(0, load.warmUps()), run.size(1, 7), List.of(askKey, ask, tell));
+      Throughput json = contender(ours, Application.ASK_AS_TYPED, args);
+      Throughput typed = contender(ours, Application.CALL_TYPED, args);
+      Throughput.alternate(
+          run.size(0, load.warmUps()), run.size(1, 7), List.of(askKey, ask, tell, json, typed));
       tell.report(run, id(), load.name() + ": Pekko's tell and reply", ask, Optional.empty());
       askKey.report(run, id(), load.name() + ": askKey", ask, Optional.of(load.goal()));
+      typed.report(
+          run,
+          id(),
+          load.name() + ": typed call, over its JSON",
+          json,
+          Optional.of(Goal.J28_TYPED));
     }
     double local = localShare(ours);
     run.figure(Figure.of(id(), "keys in the sender's JVM", local, "%", 1).over(localShare(pekko)));

@@ -48,6 +48,7 @@ public final class VertxApplicationMain {
   private final Context context;
   private final LocalVerticles local;
   private final ManySingletons singletons;
+  private final TypedCalls typedCalls = new TypedCalls();
   private final ManyKeys manyKeys = new ManyKeys();
   private KeyedMesh devices;
   private ActorMesh actors;
@@ -102,7 +103,8 @@ public final class VertxApplicationMain {
       case SPREAD ->
           Mesh.create(vertx)
               .spread("feeds", ShardKeys.SHARDS, Actor::new)
-              .map(mesh -> actors = mesh);
+              .map(mesh -> actors = mesh)
+              .compose(spread -> typedCalls.start(Mesh.create(vertx)));
       case PER_KEY ->
           Mesh.create(vertx)
               .perKey("devices", manyKeys::read, key -> new Device())
@@ -137,6 +139,8 @@ public final class VertxApplicationMain {
         JsonObject body = AskRole.body();
         yield new ClosedLoop(args).run(() -> actors.askKey(keys.next(), body, JsonObject.class));
       }
+      case Application.CALL_TYPED -> typedCalls.call(args);
+      case Application.ASK_AS_TYPED -> typedCalls.ask(args);
       case GapProbe.START -> {
         probe = new GapProbe(() -> Contexts.on(context, () -> askSingleton(GapProbe.TIMEOUT)));
         yield probe.start(args);

@@ -18,6 +18,7 @@ import io.vertx.core.Vertx;
 import io.vertx.core.eventbus.DeliveryOptions;
 import io.vertx.core.tracing.TracingPolicy;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -173,21 +174,24 @@ public final class ActorMessenger {
   /** A copy of the caller's headers, with the trace if there is a tracer. */
   private List<Map.Entry<String, String>> headers(
       Action action, DeliveryOptions options, Future<?> done) {
-    boolean traced = MessageSpans.isEnabled(context);
-    if (options.getHeaders() == null && !traced) {
-      return List.of();
+    if (!MessageSpans.isEnabled(context)) {
+      return options.getHeaders() == null ? List.of() : copyOf(options.getHeaders());
     }
     MultiMap headers = MultiMap.caseInsensitiveMultiMap();
     Optional.ofNullable(options.getHeaders()).ifPresent(headers::addAll);
-    if (traced) {
-      TracingPolicy policy =
-          Objects.requireNonNullElse(options.getTracingPolicy(), TracingPolicy.PROPAGATE);
-      Consumer<Throwable> span =
-          MessageSpans.send(
-              vertx.getOrCreateContext(), action.text() + " " + mesh.name(), policy, headers);
-      done.onComplete(result -> span.accept(result.cause()));
-    }
+    TracingPolicy policy =
+        Objects.requireNonNullElse(options.getTracingPolicy(), TracingPolicy.PROPAGATE);
+    Consumer<Throwable> span =
+        MessageSpans.send(
+            vertx.getOrCreateContext(), action.text() + " " + mesh.name(), policy, headers);
+    done.onComplete(result -> span.accept(result.cause()));
     return headers.entries();
+  }
+
+  private static List<Map.Entry<String, String>> copyOf(MultiMap headers) {
+    List<Map.Entry<String, String>> copy = new ArrayList<>(1);
+    headers.forEach((name, value) -> copy.add(Map.entry(name, value)));
+    return copy;
   }
 
   /** Completes once earlier calls have been sent, or after a short timeout. Thread-safe. */

@@ -122,6 +122,11 @@ public enum Action {
     /** Which {@link Action} a message asks for. */
     public static final String ACTION = "action";
 
+    /**
+     * The method of a typed call, where {@value #ACTION} is taken by {@code ask} or {@code cast}.
+     */
+    public static final String METHOD = "method";
+
     /** The node that sent a command, as claimed by the sender. Used for the audit log. */
     public static final String FROM = "from";
 

@@ -65,12 +65,21 @@ public final class KeyMessages {
     }
   }
 
-  /** Client → controller → a JVM of the application: asks one key. */
+  /**
+   * Client → controller → a JVM of the application: asks one key.
+   *
+   * @param method makes it a typed call
+   */
   public record AskKey(
       String mesh,
       String key,
       Optional<Object> body,
-      @JsonProperty("timeout-ms") Optional<Duration> timeout) {
+      @JsonProperty("timeout-ms") Optional<Duration> timeout,
+      Optional<String> method) {
+
+    public AskKey(String mesh, String key, Optional<Object> body, Optional<Duration> timeout) {
+      this(mesh, key, body, timeout, Optional.empty());
+    }
 
     public AskKey {
       NameRules.require("mesh", mesh);

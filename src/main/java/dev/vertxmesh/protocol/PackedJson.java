@@ -54,6 +54,13 @@ final class PackedJson {
         : Optional.empty();
   }
 
+  /** What encoding and decoding would give; empty if that needs Jackson. */
+  static Optional<JsonArray> copy(JsonArray array) {
+    return copyValue(array, 0) instanceof List<?> copy
+        ? Optional.of(new JsonArray(copy))
+        : Optional.empty();
+  }
+
   private static boolean copyInto(Map<String, Object> copy, Map<?, ?> map, int depth) {
     for (Map.Entry<?, ?> entry : map.entrySet()) {
       Object value = copyValue(entry.getValue(), depth);

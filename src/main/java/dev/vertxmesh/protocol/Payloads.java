@@ -82,6 +82,9 @@ public final class Payloads {
     } else if (body instanceof JsonObject object) {
       Optional<JsonObject> copy = PackedJson.copy(object);
       return copy.isPresent() ? copy.get() : encode(body, null);
+    } else if (body instanceof JsonArray array) {
+      Optional<JsonArray> copy = PackedJson.copy(array);
+      return copy.isPresent() ? copy.get() : encode(body, null);
     } else if (body == null
         || body instanceof String
         || body instanceof Integer

@@ -8,14 +8,18 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.vertxmesh.ActorMesh;
 import dev.vertxmesh.ActorSpec;
 import dev.vertxmesh.Answer;
+import dev.vertxmesh.availability.Samples;
 import dev.vertxmesh.model.Extent;
 import dev.vertxmesh.model.MeshEvent;
 import dev.vertxmesh.model.MeshEvent.Kind;
 import dev.vertxmesh.model.Ranks;
 import dev.vertxmesh.model.Status;
 import dev.vertxmesh.model.ValueMesh;
+import dev.vertxmesh.protocol.Addresses;
 import dev.vertxmesh.real.RealActors.Obedient;
 import io.vertx.core.Future;
+import io.vertx.core.eventbus.DeliveryOptions;
+import io.vertx.core.json.JsonArray;
 import io.vertx.core.json.JsonObject;
 import java.time.Duration;
 import java.util.List;
@@ -38,6 +42,26 @@ class MessagesIT {
     return answers.values().stream()
         .map(answer -> ((JsonObject) answer.orThrow()).getInteger(field))
         .toList();
+  }
+
+  @Test
+  @DisplayName("an actor in a proc answers the typed calls of a proxy and of a JSON client")
+  void typedCalls() {
+    ActorMesh actors = await(PROCS.spawn(ActorSpec.of("typed", Samples.Verticle.class)));
+
+    Samples.assertEqualValues(actors.at("hosts", 1).proxy(Samples.class));
+
+    DeliveryOptions call =
+        new DeliveryOptions()
+            .addHeader("action", "ask")
+            .addHeader("mesh", "typed")
+            .addHeader("ranks", "0")
+            .addHeader("method", "sum");
+    String proc = Addresses.proc(await(actors.state()).agents().get(0).agent());
+    JsonObject reply =
+        await(SharedCluster.VERTX.eventBus().<JsonObject>request(proc, JsonArray.of(1, 2, 3), call))
+            .body();
+    assertThat(reply.getJsonArray("replies").getJsonObject(0).getLong("value")).isEqualTo(6);
   }
 
   @Test

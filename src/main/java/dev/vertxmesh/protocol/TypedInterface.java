@@ -1,0 +1,175 @@
+package dev.vertxmesh.protocol;
+
+import com.fasterxml.jackson.databind.JavaType;
+import dev.vertxmesh.platform.ApplicationTypes;
+import io.vertx.core.Future;
+import io.vertx.core.json.JsonArray;
+import java.lang.reflect.Method;
+import java.lang.reflect.Modifier;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeSet;
+
+/**
+ * The messages of an application's interface. The header {@code action} names a method, the body is
+ * the JSON array of its arguments, and the reply is its result as JSON. Thread-safe.
+ */
+public final class TypedInterface {
+
+  private static final ClassValue<TypedInterface> CHECKED =
+      new ClassValue<>() {
+        @Override
+        protected TypedInterface computeValue(Class<?> type) {
+          return new TypedInterface(type);
+        }
+      };
+
+  private final Class<?> type;
+  private final Map<String, Operation> operations = new HashMap<>();
+
+  /** One method. Its conversions throw an IllegalArgumentException that names it. */
+  public static final class Operation {
+
+    private final Method method;
+    private final String name;
+    private final List<TypedValues.Converter> parameters = new ArrayList<>();
+    private final TypedValues.Converter result;
+
+    private Operation(Class<?> type, Method method, TypedValues values) {
+      this.method = method;
+      this.name = type.getSimpleName() + "." + method.getName();
+      if (method.getReturnType() != Future.class) {
+        throw new IllegalArgumentException(
+            "%s returns %s: each method of a typed call must return an io.vertx.core.Future"
+                .formatted(name, method.getReturnType().getTypeName()));
+      }
+      ApplicationTypes.open(method);
+      Arrays.stream(method.getGenericParameterTypes())
+          .map(parameter -> values.converter(values.resolve(type, method, parameter)))
+          .forEach(parameters::add);
+      JavaType future = values.resolve(type, method, method.getGenericReturnType());
+      this.result = values.converter(future.containedTypeOrUnknown(0));
+    }
+
+    public Method method() {
+      return method;
+    }
+
+    /** Encodes the arguments, which are null if there are none. */
+    public JsonArray encodeArguments(Object[] arguments) {
+      List<Object> body = new ArrayList<>(parameters.size());
+      for (int index = 0; index < parameters.size(); index++) {
+        try {
+          body.add(parameters.get(index).encode(arguments[index]));
+        } catch (IllegalArgumentException refused) {
+          throw failure("argument " + (index + 1), "encoded", refused);
+        }
+      }
+      return new JsonArray(body);
+    }
+
+    public Object[] decodeArguments(Object body) {
+      if (!((body == null ? new JsonArray() : body) instanceof JsonArray array)
+          || array.size() != parameters.size()) {
+        throw new IllegalArgumentException(
+            "the body for %s must be a JSON array of length %s, with its arguments"
+                .formatted(name, parameters.size()));
+      }
+      Object[] arguments = new Object[parameters.size()];
+      for (int index = 0; index < arguments.length; index++) {
+        try {
+          arguments[index] = parameters.get(index).decode(array.getValue(index));
+        } catch (IllegalArgumentException refused) {
+          throw failure("argument " + (index + 1), "decoded", refused);
+        }
+      }
+      return arguments;
+    }
+
+    public Object encodeResult(Object value) {
+      try {
+        return result.encode(value);
+      } catch (IllegalArgumentException refused) {
+        throw failure("the result", "encoded", refused);
+      }
+    }
+
+    public Object decodeResult(Object reply) {
+      try {
+        return result.decode(reply);
+      } catch (IllegalArgumentException refused) {
+        throw failure("the result", "decoded", refused);
+      }
+    }
+
+    private IllegalArgumentException failure(String what, String verb, Exception cause) {
+      return new IllegalArgumentException(
+          "%s of %s cannot be %s: %s".formatted(what, name, verb, cause.getMessage()), cause);
+    }
+
+    @Override
+    public String toString() {
+      return name;
+    }
+  }
+
+  private TypedInterface(Class<?> type) {
+    if (!type.isInterface()) {
+      throw new IllegalArgumentException(
+          type.getName() + " is not an interface: a typed call needs one");
+    }
+    this.type = type;
+    TypedValues values = new TypedValues();
+    for (Method method : type.getMethods()) {
+      if (!Modifier.isStatic(method.getModifiers())
+          && !method.isSynthetic()
+          && !isOfObject(method)) {
+        add(new Operation(type, method, values));
+      }
+    }
+  }
+
+  /**
+   * Checks an interface, once.
+   *
+   * @throws IllegalArgumentException if it cannot be called, naming the method or the type
+   */
+  public static TypedInterface of(Class<?> type) {
+    return CHECKED.get(type);
+  }
+
+  private void add(Operation operation) {
+    Operation other = operations.put(operation.method.getName(), operation);
+    if (other != null
+        && !Arrays.equals(other.method.getParameterTypes(), operation.method.getParameterTypes())) {
+      throw new IllegalArgumentException(
+          operation + " is overloaded: a typed call finds its method by name, so rename one");
+    }
+  }
+
+  private static boolean isOfObject(Method method) {
+    return Arrays.stream(Object.class.getMethods())
+        .anyMatch(
+            own ->
+                own.getName().equals(method.getName())
+                    && Arrays.equals(own.getParameterTypes(), method.getParameterTypes()));
+  }
+
+  /** The method of that name; null if there is none. */
+  public Operation find(String method) {
+    return operations.get(method);
+  }
+
+  /** Says why {@link #find} has no such method. */
+  public String describeUnknown(String method) {
+    String problem =
+        method == null
+            ? "the header '%s' must name a method of %s"
+                .formatted(Action.Headers.ACTION, type.getSimpleName())
+            : "%s has no method '%s' in this JVM".formatted(type.getSimpleName(), method);
+    return problem + "; it has: " + String.join(", ", new TreeSet<>(operations.keySet()));
+  }
+}
