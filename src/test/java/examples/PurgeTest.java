@@ -2,12 +2,14 @@ package examples;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.vertxmesh.JobRun;
 import dev.vertxmesh.Mesh;
 import dev.vertxmesh.MeshOptions;
 import dev.vertxmesh.ScheduleOptions;
 import dev.vertxmesh.ScheduledJob;
 import dev.vertxmesh.arbiter.Arbiter;
 import io.vertx.core.Future;
+import io.vertx.core.Promise;
 import io.vertx.core.Vertx;
 import java.time.Instant;
 import java.util.concurrent.BlockingQueue;
@@ -26,6 +28,8 @@ class PurgeTest {
   private final Vertx vertx = Vertx.vertx();
   private final BlockingQueue<Instant> purged = new LinkedBlockingQueue<>();
 
+  private final Promise<Void> cancellation = Promise.promise();
+
   @AfterEach
   void close() {
     vertx.close().await();
@@ -40,6 +44,30 @@ class PurgeTest {
 
   private Future<?> purge(Instant before) {
     return Future.succeededFuture(purged.add(before));
+  }
+
+  // tag::schedule-chain[]
+  Future<?> purgeInBatches(JobRun run) {
+    if (run.cancelled().isComplete()) {
+      return Future.failedFuture("cancelled");
+    }
+    return deleteBatch()
+        .compose(
+            deleted -> deleted == 0 ? Future.succeededFuture() : purgeInBatches(run).mapEmpty());
+  }
+
+  // end::schedule-chain[]
+
+  private Future<Integer> deleteBatch() {
+    return purge(Instant.EPOCH).map(1).onSuccess(deleted -> cancellation.tryComplete());
+  }
+
+  @Test
+  void chainStopsOnceItIsCancelled() {
+    JobRun run = new JobRun("purge", Instant.EPOCH, 1, 1, false, cancellation.future());
+
+    assertThat(purgeInBatches(run).failed()).isTrue();
+    assertThat(purged).hasSize(1);
   }
 
   @Test

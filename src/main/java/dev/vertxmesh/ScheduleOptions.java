@@ -39,9 +39,9 @@ public final class ScheduleOptions {
   }
 
   /**
-   * Sets how long a run may take. The default is one hour. After that, the job's singleton
-   * restarts: the run's timers and event-bus requests are cancelled, and the next run has a higher
-   * token.
+   * Sets how long a run may take. The default is one hour. After that, {@link JobRun#cancelled}
+   * completes, and the job's singleton restarts: the run's timers and event-bus requests are
+   * cancelled, and the next run has a higher token.
    */
   public ScheduleOptions timeout(Duration limit) {
     timeout = limit;
@@ -105,10 +105,15 @@ public final class ScheduleOptions {
         retryDelay,
         catchUp,
         clock,
-        run ->
+        (run, cancelled) ->
             work.apply(
                 new JobRun(
-                    name, run.plannedTime(), run.fencingToken(), run.attempt(), run.triggered())));
+                    name,
+                    run.plannedTime(),
+                    run.fencingToken(),
+                    run.attempt(),
+                    run.triggered(),
+                    cancelled)));
   }
 
   private ZoneId zoneId() {

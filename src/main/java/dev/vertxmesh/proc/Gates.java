@@ -2,6 +2,7 @@ package dev.vertxmesh.proc;
 
 import dev.vertxmesh.logging.StderrLogging;
 import dev.vertxmesh.model.Ranks;
+import dev.vertxmesh.platform.Contexts;
 import dev.vertxmesh.proc.intercept.Gate;
 import dev.vertxmesh.proc.lifecycle.Lifecycle;
 import dev.vertxmesh.settings.MeshSettings;
@@ -67,11 +68,19 @@ final class Gates {
 
   /** Closes the gates of ranks that have terminated. */
   void close(Ranks ranks) {
-    ranks.stream().forEach(rank -> of(rank).close());
+    ranks.stream().forEach(this::close);
     Ranks deployed = ranks.minus(released(ranks));
     if (!deployed.isEmpty()) {
       undeploying = undeploying.union(deployed);
       after(agent.settings().get(MeshSettings.ACTOR_STOP_TIMEOUT), () -> expire(deployed));
+    }
+  }
+
+  private void close(int rank) {
+    of(rank).close();
+    Future<?> cancelled = of(rank).cancelled();
+    if (!cancelled.isComplete()) {
+      holdUntil(Ranks.of(rank), Contexts.on(agent.context(), () -> cancelled));
     }
   }
 

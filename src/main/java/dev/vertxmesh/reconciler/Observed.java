@@ -119,6 +119,7 @@ public record Observed(
    * @param turn whether a directly placed rank may now leave a JVM that other meshes crowd
    * @param lacking the ranks whose keys a JVM has not read, by its node
    * @param rebalancing false while uneven shares are only the result of removed keys
+   * @param stopDeadline how long a rank may take to stop for rebalancing; 0 for the mesh's deadline
    */
   public record Hosts(
       List<Host> all,
@@ -126,14 +127,15 @@ public record Observed(
       Map<Integer, Requirement> requirements,
       boolean turn,
       Map<String, Ranks> lacking,
-      boolean rebalancing) {
+      boolean rebalancing,
+      long stopDeadline) {
 
     public static final Hosts UNKNOWN = new Hosts(List.of(), false);
 
     /** Hosts for a mesh without keys. */
     public Hosts(
         List<Host> all, boolean fresh, Map<Integer, Requirement> requirements, boolean turn) {
-      this(all, fresh, requirements, turn, Map.of(), true);
+      this(all, fresh, requirements, turn, Map.of(), true, 0);
     }
 
     /** Hosts for procs. */
@@ -144,6 +146,10 @@ public record Observed(
     /** Hosts for versions without requirements. */
     public Hosts(List<Host> all, boolean fresh) {
       this(all, fresh, Map.of());
+    }
+
+    public Hosts withStopDeadline(long millis) {
+      return new Hosts(all, fresh, requirements, turn, lacking, rebalancing, millis);
     }
 
     /** Returns the requirement of the version that the host is not known to meet, if any. */

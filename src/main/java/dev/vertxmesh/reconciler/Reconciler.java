@@ -381,7 +381,11 @@ public final class Reconciler {
     if (draft.policy.direct()
         && draft.policy.rebalances()
         && draft.observed.hosts().rebalancing()) {
-      begin(spreader.misplaced(), Reason.REBALANCE, "rebalancing", 0);
+      begin(
+          spreader.misplaced(),
+          Reason.REBALANCE,
+          "rebalancing",
+          draft.observed.hosts().stopDeadline());
     } else if (draft.hasProcs()
         && draft.policy.rebalances()
         && draft.policy.relocates()

@@ -16,7 +16,8 @@ import java.util.Map;
 import java.util.TreeSet;
 
 /**
- * A cron expression as in crontab(5), with an optional first field for the seconds.
+ * A cron expression as in crontab(5), with an optional first field for the seconds. A day field may
+ * be {@code ?}, which means {@code *}, and a comment may follow.
  *
  * <p>Changes of the clocks are handled as in cron(8). A job with a fixed hour and minute runs at
  * the change if its time is left out, and only the first time if it is repeated. Any other job
@@ -61,7 +62,8 @@ public final class Cron implements Timetable {
           "the cron expression must have 1 to %s characters, as in \"0 3 * * *\""
               .formatted(MAX_LENGTH));
     }
-    String given = expression.replaceAll("(?U)\\s+", " ").strip();
+    String given = expression.replaceAll("(?U)\\s+", " ").replaceFirst(" #.*", "").strip();
+    refuseOtherDialects(given.toLowerCase(Locale.ROOT));
     List<String> fields = sixFields(given.toLowerCase(Locale.ROOT));
     text = given + " (" + zone + ")";
     rules = zone.getRules();
@@ -77,6 +79,17 @@ public final class Cron implements Timetable {
     next(Instant.parse("2100-01-01T00:00:00Z"));
   }
 
+  private static void refuseOtherDialects(String expression) {
+    if (expression.startsWith("cron_tz=") || expression.startsWith("tz=")) {
+      throw new IllegalArgumentException(
+          "the cron expression cannot name a time zone: remove its first word, and pass the zone to ScheduleOptions.zone");
+    }
+    if (expression.startsWith("@every")) {
+      throw new IllegalArgumentException(
+          "@every is not supported: pass a Duration, such as Duration.ofMinutes(5), instead of the cron expression");
+    }
+  }
+
   private static List<String> sixFields(String expression) {
     List<String> fields =
         new ArrayList<>(List.of(NICKNAMES.getOrDefault(expression, expression).split(" ", -1)));
@@ -89,6 +102,9 @@ public final class Cron implements Timetable {
               .formatted(
                   LogText.escape(expression),
                   String.join(", ", new TreeSet<>(NICKNAMES.keySet()))));
+    }
+    for (int day : new int[] {3, 5}) {
+      fields.set(day, fields.get(day).equals("?") ? "*" : fields.get(day));
     }
     return fields;
   }

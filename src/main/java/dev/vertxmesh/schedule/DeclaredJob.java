@@ -16,6 +16,7 @@ import dev.vertxmesh.registry.FencedEntries;
 import dev.vertxmesh.registry.FencedEntry;
 import dev.vertxmesh.registry.Registry;
 import dev.vertxmesh.runtime.AgentMetrics.JobMetrics;
+import dev.vertxmesh.runtime.Deadlines;
 import dev.vertxmesh.runtime.RegistrationKeeper;
 import dev.vertxmesh.settings.MeshSettings;
 import dev.vertxmesh.settings.Settings;
@@ -50,6 +51,7 @@ public final class DeclaredJob implements Shareable {
   private final Vertx vertx;
   private final String name;
   private final Instant declaredAt;
+  private final Duration stopTimeout;
   private final EventBusClient bus;
   private final JobMetrics metrics;
   private final ActionConsumer endpoint;
@@ -64,6 +66,7 @@ public final class DeclaredJob implements Shareable {
     this.job = job;
     this.name = job.name();
     this.declaredAt = job.now();
+    this.stopTimeout = settings.get(MeshSettings.ACTOR_STOP_TIMEOUT);
     this.bus = new EventBusClient(vertx);
     this.endpoint =
         ActionConsumer.at(vertx, Addresses.job(name))
@@ -182,6 +185,11 @@ public final class DeclaredJob implements Shareable {
   /** Empty until this JVM has joined its application. */
   Optional<FencedEntries> store() {
     return Registry.of(vertx).controllers().entries();
+  }
+
+  /** Waits for a cancelled run, with a timer that outlives the instance of the singleton. */
+  Future<Void> withinStopTimeout(Future<Void> run) {
+    return Contexts.on(context, () -> Deadlines.within(vertx, stopTimeout, "the run", run));
   }
 
   void publish(RunReport run) {

@@ -5,14 +5,14 @@ import io.vertx.core.Future;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.InstantSource;
-import java.util.function.Function;
+import java.util.function.BiFunction;
 
 /**
  * A job as one JVM has declared it.
  *
  * @param retries how often a planned run that has not succeeded is repeated
  * @param catchUp whether each missed time gets a run of its own
- * @param work performs one run
+ * @param work performs one run, and gets a future that completes if the run is cancelled
  */
 public record Job(
     String name,
@@ -22,7 +22,7 @@ public record Job(
     Duration retryDelay,
     boolean catchUp,
     InstantSource clock,
-    Function<RunReport, Future<?>> work) {
+    BiFunction<RunReport, Future<Void>, Future<?>> work) {
 
   Instant now() {
     return Instant.ofEpochMilli(clock.millis());

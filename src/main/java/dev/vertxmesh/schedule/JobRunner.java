@@ -19,6 +19,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.concurrent.CancellationException;
 import java.util.concurrent.Executor;
 import java.util.concurrent.TimeoutException;
 import java.util.function.Supplier;
@@ -43,7 +44,7 @@ public final class JobRunner {
   /** How long a graceful stop waits for a write. */
   private static final Duration LAST_WRITE_TIME = Duration.ofSeconds(5);
 
-  /** How long a terminated instance waits for its run, and then for the last write. */
+  /** How long a terminated instance waits for the last write. */
   private static final Duration STOP_GRACE = Duration.ofMillis(500);
 
   /**
@@ -76,6 +77,15 @@ public final class JobRunner {
 
   private record PauseRequest(boolean paused, Promise<JobStatus> stored) {}
 
+  /**
+   * One call of the job.
+   *
+   * @param result decides the outcome of the run
+   * @param returned completes with the job's own future, even after the run was cancelled
+   */
+  private record Call(
+      Executor context, Promise<Void> result, Promise<Void> cancelled, Promise<Void> returned) {}
+
   private final String name;
   private final Supplier<Job> job;
   private final Instance instance;
@@ -93,13 +103,16 @@ public final class JobRunner {
 
   private Optional<JobState> stored = Optional.empty();
 
-  /** Completing it finishes the current run. */
-  private Optional<Promise<Void>> running = Optional.empty();
+  private volatile Optional<Call> latestCall = Optional.empty();
+
+  /** Whether a write may have stored a claim whose job was not called. */
+  private boolean claimIsUnused;
 
   private long fence;
   private long timer = Scheduler.NO_TIMER;
   private long stopTimer = Scheduler.NO_TIMER;
   private Duration retryAt;
+  private boolean running;
   private boolean storing;
   private boolean stopping;
   private boolean warned;
@@ -130,6 +143,18 @@ public final class JobRunner {
     limitStop();
     step();
     return stopped.future();
+  }
+
+  /**
+   * Cancels the run of an instance that has terminated. Thread-safe.
+   *
+   * @return completed once the future of the job has completed, which may be never
+   */
+  public Future<Void> cancel() {
+    Optional<Call> open = latestCall.filter(call -> !call.returned().future().isComplete());
+    open.ifPresent(
+        call -> call.context().execute(() -> call.result().tryFail(new RunInterruptedException())));
+    return open.map(call -> call.returned().future()).orElseGet(Future::succeededFuture);
   }
 
   public Future<JobStatus> status() {
@@ -163,7 +188,7 @@ public final class JobRunner {
     }
     JobDraft draft = draft();
     pauses.forEach(request -> draft.setPaused(request.paused()));
-    if (running.isEmpty() && !stopping && instance.isActive()) {
+    if (!running && !stopping && instance.isActive()) {
       draft.claim(!triggers.isEmpty(), scheduler.now().compareTo(retryAt) >= 0, afterHandover);
     }
     if (opened.isPresent()
@@ -173,9 +198,9 @@ public final class JobRunner {
         || !draft.state().equals(stored.get())) {
       write(draft);
     } else if (!stopping) {
-      afterHandover &= running.isPresent();
+      afterHandover &= running;
       timer = scheduler.after(idleTime(stored.get()), this::step);
-    } else if (running.isEmpty()) {
+    } else if (!running) {
       close();
     }
   }
@@ -190,7 +215,7 @@ public final class JobRunner {
   }
 
   private Duration idleTime(JobState state) {
-    if (state.paused() || running.isPresent() || !instance.isActive()) {
+    if (state.paused() || running || !instance.isActive()) {
       return CLOCK_INTERVAL;
     }
     long millis =
@@ -252,15 +277,26 @@ public final class JobRunner {
     List<PauseRequest> applied = List.copyOf(pauses);
     JobState state = draft.state();
     storing = true;
+    claimIsUnused |= draft.claimed().isPresent();
     store
         .write(name, fence, Json.toText(state))
         .onComplete(
             written -> {
+              if (stopped.future().isComplete()) {
+                return;
+              }
+              // The JVM may have been frozen, or the instance stopped, while the claim was stored.
+              if (draft.claimed().isPresent() && !instance.isActive()) {
+                failingSince = Optional.of(scheduler.now());
+                resume();
+                return;
+              }
               stored = Optional.of(state);
               opened = Optional.empty();
               finished = included.isPresent() ? Optional.empty() : finished;
               failingSince = Optional.empty();
               warned = false;
+              claimIsUnused = false;
               afterHandover &= draft.reports().isEmpty();
               pauses.removeAll(applied);
               started.tryComplete();
@@ -270,6 +306,18 @@ public final class JobRunner {
               resume();
             },
             failure -> onStoreFailure(failure, this::resume));
+  }
+
+  /**
+   * Overwrites a claim whose job this instance will never call. Even if the write fails, this JVM's
+   * replica has it, and passes it on to a successor.
+   */
+  private void withdrawClaim() {
+    JobDraft draft = draft();
+    draft.reports().forEach(run -> instance.report(run, Optional.empty()));
+    store
+        .write(name, fence, Json.toText(draft.state()))
+        .onFailure(failure -> LOG.debug("only this JVM knows that {} has not run", name, failure));
   }
 
   private void resume() {
@@ -299,6 +347,7 @@ public final class JobRunner {
   private void reopen() {
     if (instance.isActive() && !stopping) {
       fence = store.known(name).orElseThrow().fence() + 1;
+      claimIsUnused = false;
       open();
     }
   }
@@ -310,7 +359,9 @@ public final class JobRunner {
     List<Promise<RunReport>> waiting = run.triggered() ? List.copyOf(triggers) : List.of();
     triggers.removeAll(waiting);
     Promise<Void> result = Promise.promise();
-    running = Optional.of(result);
+    Call call = new Call(scheduler.currentExecutor(), result, Promise.promise(), Promise.promise());
+    running = true;
+    latestCall = Optional.of(call);
     long timeout =
         scheduler.after(
             current.timeout(), () -> result.tryFail(new RunTimeoutException(current.timeout())));
@@ -319,28 +370,49 @@ public final class JobRunner {
         .onComplete(
             done -> {
               scheduler.cancel(timeout);
+              if (!call.returned().future().isComplete()) {
+                notifyCancelled(call);
+              }
               onFinished(run, Optional.ofNullable(done.cause()), waiting);
             });
-    // The JVM may have been frozen, or the instance stopped, while the claim was stored.
-    if (!instance.isActive() || stopped.future().isComplete()) {
-      interrupt();
+    // Another thread may have terminated the instance before it could see this call.
+    if (!instance.isActive()) {
+      call.returned().complete();
+      result.fail(new RunInterruptedException());
       return;
     }
     scheduler.cancel(stopTimer);
     instance.report(run, Optional.empty());
-    Executor context = scheduler.currentExecutor();
-    call(current, run)
+    call(current, run, call.cancelled().future())
         .onComplete(
-            value -> context.execute(result::tryComplete),
-            failure -> context.execute(() -> result.tryFail(failure)));
+            done -> {
+              call.context()
+                  .execute(
+                      () -> {
+                        call.returned().complete();
+                        if (done.succeeded()) {
+                          result.tryComplete();
+                        } else {
+                          result.tryFail(done.cause());
+                        }
+                      });
+            });
   }
 
-  private static Future<?> call(Job job, RunReport run) {
+  private static Future<?> call(Job job, RunReport run, Future<Void> cancelled) {
     try {
       return Objects.requireNonNull(
-          job.work().apply(run), "the job has returned null; it must return a Future");
+          job.work().apply(run, cancelled), "the job has returned null; it must return a Future");
     } catch (Throwable thrown) {
       return Future.failedFuture(thrown);
+    }
+  }
+
+  private void notifyCancelled(Call call) {
+    try {
+      call.cancelled().complete();
+    } catch (Throwable thrown) {
+      LOG.error("{}: a handler of cancelled() has thrown", name, thrown);
     }
   }
 
@@ -351,14 +423,14 @@ public final class JobRunner {
         cause
             .map(
                 thrown ->
-                    outcome == Outcome.TIMED_OUT
+                    outcome == Outcome.TIMED_OUT || thrown instanceof RunInterruptedException
                         ? thrown.getMessage()
                         : ExceptionInfo.of(thrown).toString())
             .orElse("");
     RunReport report =
         run.finished(
             outcome, Optional.of(job.get().now()), LogText.truncate(message, MAX_MESSAGE_LENGTH));
-    running = Optional.empty();
+    running = false;
     finished = Optional.of(report);
     stopping |= outcome == Outcome.TIMED_OUT;
     if (!run.triggered()) {
@@ -369,7 +441,7 @@ public final class JobRunner {
     limitStop();
     step();
     if (outcome == Outcome.TIMED_OUT) {
-      // A future cannot be cancelled, so the next run must be that of another instance.
+      // The job may ignore the cancellation, so the next run must be that of another instance.
       instance.fail(new TimeoutException(report.toString()));
     }
   }
@@ -393,28 +465,31 @@ public final class JobRunner {
     }
   }
 
-  // Stopping
+  private static final class RunInterruptedException extends CancellationException {
 
-  /** Bounds a stop, except while it waits for a healthy run: that has the singleton's deadline. */
-  private void limitStop() {
-    scheduler.cancel(stopTimer);
-    if (!stopping || stopped.future().isComplete()) {
-      return;
-    }
-    if (running.isEmpty()) {
-      stopTimer = scheduler.after(instance.isActive() ? LAST_WRITE_TIME : STOP_GRACE, this::close);
-    } else if (!instance.isActive()) {
-      stopTimer = scheduler.after(STOP_GRACE, this::interrupt);
+    private static final long serialVersionUID = 1L;
+
+    RunInterruptedException() {
+      super("its singleton has terminated");
     }
   }
 
-  private void interrupt() {
-    running.ifPresent(result -> result.tryFail("its singleton has terminated"));
+  // Stopping
+
+  /** Bounds a stop, except while it waits for a run: that has the singleton's deadline. */
+  private void limitStop() {
+    scheduler.cancel(stopTimer);
+    if (stopping && !running && !stopped.future().isComplete()) {
+      stopTimer = scheduler.after(instance.isActive() ? LAST_WRITE_TIME : STOP_GRACE, this::close);
+    }
   }
 
   private void close() {
     scheduler.cancel(timer);
     scheduler.cancel(stopTimer);
+    if (claimIsUnused) {
+      withdrawClaim();
+    }
     String reason = "the job is moving or stopping: try again";
     started.tryFail(reason);
     triggers.forEach(caller -> caller.tryFail(reason));

@@ -20,6 +20,7 @@ import io.vertx.core.json.JsonObject;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.CancellationException;
+import java.util.concurrent.TimeoutException;
 import org.slf4j.Logger;
 import org.slf4j.event.Level;
 
@@ -40,6 +41,7 @@ final class JobVerticle extends VerticleBase implements JobRunner.Instance {
   private String inbox;
   private JobRunner runner;
   private Duration quietUntil;
+  private volatile RunReport latestRun;
 
   JobVerticle(DeclaredJob declared) {
     this.declared = declared;
@@ -52,6 +54,7 @@ final class JobVerticle extends VerticleBase implements JobRunner.Instance {
     actor = Caller.of(context).orElseThrow();
     inbox = ActorAddress.of(context).orElseThrow();
     runner = new JobRunner(declared::job, this, declared.store().orElseThrow(), scheduler);
+    actor.gate().onClose(this::cancelRun);
     vertx.eventBus().localConsumer(inbox, this::onCommand);
     return scheduler.within(START_WAIT, "the store", runner.start()).otherwiseEmpty();
   }
@@ -59,6 +62,29 @@ final class JobVerticle extends VerticleBase implements JobRunner.Instance {
   @Override
   public Future<?> stop() {
     return runner.stop();
+  }
+
+  /** Completes once the next run may start. Called on any thread. */
+  private Future<?> cancelRun() {
+    Future<Void> returned = runner.cancel();
+    return returned.isComplete()
+        ? returned
+        : declared
+            .withinStopTimeout(returned)
+            .andThen(
+                done -> {
+                  if (done.failed()) {
+                    onAbandoned();
+                  }
+                });
+  }
+
+  private void onAbandoned() {
+    String text =
+        "the cancelled run for %s has not finished within the stop timeout, and may still work beside the next one. Stop its work when run.cancelled() completes"
+            .formatted(latestRun.plannedTime());
+    LOG.warn("{}: {}", latestRun.job(), text);
+    actor.report(Cause.thrown(Cause.DetectedBy.SELF, new TimeoutException(text)).says(text));
   }
 
   private void onCommand(Message<Object> command) {
@@ -101,6 +127,9 @@ final class JobVerticle extends VerticleBase implements JobRunner.Instance {
 
   @Override
   public void report(RunReport run, Optional<Throwable> cause) {
+    if (run.outcome() == Outcome.RUNNING) {
+      latestRun = run;
+    }
     declared.publish(run);
     Level level =
         switch (run.outcome()) {

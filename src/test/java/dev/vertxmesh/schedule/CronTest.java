@@ -133,6 +133,10 @@ class CronTest {
       @hourly           | */60 * * * *
       0 0 * * fri-Sun   | 0 0 * * 0,5,6
       5/20 * * * *      | 5,25,45 * * * *
+      0 0 23 * * ?      | 0 23 * * *
+      0 0 9 ? * MON     | 0 9 * * 1
+      0 3 1 * ? # purge | 0 3 1 * *
+      @daily #a b c d   | 0 0 * * *
       0 0 30 2 mon      | 0 0 * 2 1
       """)
   void meansTheSame(String one, String other) {
@@ -166,6 +170,10 @@ class CronTest {
       0 0 * * 1#2         | the day of week field
       0 0 * *             | five fields
       0 0 0 * * * 2030    | five fields
+      ? 3 * * *           | the minute field
+      CRON_TZ=UTC 0 3 * * * | ScheduleOptions.zone
+      TZ=UTC @daily       | ScheduleOptions.zone
+      @every 5m           | pass a Duration
       @reboot             | @daily
       ' '                 | cron expression
       """)

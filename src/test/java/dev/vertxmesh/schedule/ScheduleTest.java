@@ -18,17 +18,19 @@ import io.micrometer.core.instrument.MeterRegistry;
 import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
 import io.vertx.core.Deployable;
 import io.vertx.core.Future;
-import io.vertx.core.Promise;
 import io.vertx.core.VerticleBase;
 import io.vertx.core.Vertx;
 import io.vertx.core.eventbus.DeliveryOptions;
 import io.vertx.core.json.JsonObject;
+import io.vertx.kotlin.coroutines.VertxCoroutineKt;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.BlockingQueue;
+import java.util.concurrent.CancellationException;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
@@ -36,6 +38,13 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Function;
 import java.util.function.Supplier;
+import kotlin.Unit;
+import kotlinx.coroutines.BuildersKt;
+import kotlinx.coroutines.CoroutineStart;
+import kotlinx.coroutines.Deferred;
+import kotlinx.coroutines.DelayKt;
+import kotlinx.coroutines.GlobalScope;
+import kotlinx.coroutines.future.FutureKt;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
@@ -152,14 +161,15 @@ class ScheduleTest {
     daily(
         run -> {
           ledger.add("attempt " + run.attempt());
+          run.cancelled().onSuccess(cancelled -> ledger.add("notified"));
           return note(run)
               .compose(noted -> vertx.timer(1, TimeUnit.HOURS))
               .onFailure(failure -> ledger.add("cancelled"));
         });
     now.set(THREE);
 
-    assertThat(List.of(ledger.take(), ledger.take(), ledger.take()))
-        .containsExactly("attempt 1", "cancelled", "attempt 2");
+    assertThat(List.of(ledger.take(), ledger.take(), ledger.take(), ledger.take()))
+        .containsExactly("attempt 1", "notified", "cancelled", "attempt 2");
     assertThat(runs.take().fencingToken()).isLessThan(runs.take().fencingToken());
   }
 
@@ -184,9 +194,115 @@ class ScheduleTest {
   }
 
   @Test
+  void nextRunWaitsForTheChainOfOneThatWasCancelled() throws InterruptedException {
+    options.timeout(Duration.ofMillis(200)).retries(1, Duration.ZERO);
+    BlockingQueue<String> ledger = new LinkedBlockingQueue<>();
+    daily(
+        run -> {
+          ledger.add("attempt " + run.attempt());
+          return run.attempt() > 1
+              ? Future.succeededFuture()
+              : run.cancelled()
+                  .compose(cancelled -> foreignWork(1_500))
+                  .onSuccess(done -> ledger.add("returned"));
+        });
+
+    now.set(THREE);
+
+    assertThat(List.of(ledger.take(), ledger.take(), ledger.take()))
+        .containsExactly("attempt 1", "returned", "attempt 2");
+  }
+
+  /** Like a query, it does not stop with the job's singleton. */
+  private static Future<Boolean> foreignWork(long millis) {
+    return Future.fromCompletionStage(
+        new CompletableFuture<Boolean>().completeOnTimeout(true, millis, TimeUnit.MILLISECONDS));
+  }
+
+  @Test
+  void runThatIgnoresItsCancellationIsReportedAndAbandoned() throws InterruptedException {
+    options.timeout(Duration.ofMillis(100)).retries(1, Duration.ZERO);
+    ScheduledJob job =
+        impatient()
+            .schedule(
+                "purge",
+                "0 3 * * *",
+                options,
+                run -> note(run).compose(noted -> foreignWork(60_000)))
+            .await();
+    job.running().await();
+    List<String> events = new CopyOnWriteArrayList<>();
+    job.subscribe(event -> events.add(event.toString())).await();
+
+    now.set(THREE);
+
+    assertThat(List.of(runs.take(), runs.take())).map(JobRun::attempt).containsExactly(1, 2);
+    Awaitility.await()
+        .untilAsserted(() -> assertThat(events).anyMatch(text -> text.contains("may still work")));
+  }
+
+  private Mesh impatient() {
+    return Mesh.create(vertx, application.set("mesh.actor.stop-timeout", "1s"));
+  }
+
+  @Test
+  void stopDeadlineCancelsTheRunAndItsSuccessorWaits() throws InterruptedException {
+    options.retries(1, Duration.ZERO);
+    BlockingQueue<String> ledger = new LinkedBlockingQueue<>();
+    Mesh mesh = impatient();
+    mesh.schedule(
+            "purge",
+            "0 3 * * *",
+            options,
+            run -> {
+              ledger.add("attempt " + run.attempt());
+              run.cancelled().onSuccess(cancelled -> ledger.add("notified"));
+              return run.attempt() > 1
+                  ? Future.succeededFuture()
+                  : vertx
+                      .timer(1, TimeUnit.HOURS)
+                      .transform(stopped -> foreignWork(500))
+                      .onSuccess(done -> ledger.add("returned"));
+            })
+        .compose(ScheduledJob::running)
+        .await();
+    now.set(THREE);
+    ledger.take();
+
+    mesh.findActors("purge").await().restart("a test");
+
+    assertThat(List.of(ledger.take(), ledger.take(), ledger.take()))
+        .containsExactly("notified", "returned", "attempt 2");
+  }
+
+  @Test
+  void cancelledCoroutineReleasesWhatItHolds() throws InterruptedException {
+    options.timeout(Duration.ofMillis(200)).retries(1, Duration.ZERO);
+    BlockingQueue<String> ledger = new LinkedBlockingQueue<>();
+    daily(
+        run -> {
+          ledger.add("attempt " + run.attempt());
+          Deferred<Unit> work =
+              BuildersKt.async(
+                  GlobalScope.INSTANCE,
+                  VertxCoroutineKt.dispatcher(vertx),
+                  CoroutineStart.DEFAULT,
+                  (scope, continuation) -> DelayKt.delay(3_600_000L, continuation));
+          run.cancelled().onSuccess(cancelled -> work.cancel((CancellationException) null));
+          return Future.fromCompletionStage(FutureKt.asCompletableFuture(work))
+              .andThen(done -> ledger.add("released"));
+        });
+
+    now.set(THREE);
+
+    assertThat(List.of(ledger.take(), ledger.take(), ledger.take()))
+        .containsExactly("attempt 1", "released", "attempt 2");
+  }
+
+  @Test
   void triggerReportsATimeout() {
     options.timeout(Duration.ofMillis(100));
-    ScheduledJob job = daily(run -> Promise.promise().future());
+    ScheduledJob job = daily(JobRun::cancelled);
 
     assertThatThrownBy(() -> job.trigger().await()).hasMessageContaining("has timed out");
   }

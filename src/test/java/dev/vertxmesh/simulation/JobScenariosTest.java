@@ -15,6 +15,7 @@ import io.vertx.core.Future;
 import io.vertx.core.Promise;
 import java.time.Duration;
 import java.time.ZoneOffset;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.function.BiFunction;
 import java.util.function.Function;
@@ -103,6 +104,58 @@ class JobScenariosTest extends Scenario {
     application.powerOff(job.holder().owner);
 
     assertThat(nextRun().plannedTime()).isEqualTo("1970-01-01T00:01:00Z");
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "1, true, REFUSING",
+    "1, true, LOSING_ANSWERS",
+    "3, true, REFUSING",
+    "3, true, LOSING_ANSWERS",
+    "2, false, SILENT",
+    "2, false, WRITING_LATE"
+  })
+  void timeDuringAnOutageOfTheArbiterIsCalledOnce(
+      int jvms, boolean clustered, SimulatedArbiter.Fault fault) {
+    application.hasArbiter = true;
+    application.isClustered = clustered;
+    start(jvms, "*/3 * * * *");
+    List<Long> times = new ArrayList<>();
+    for (int seconds : new int[] {5, 22, 60}) {
+      for (int lead : new int[] {6_000, 0, -1_000}) {
+        long planned = 180L * (times.size() + 1);
+        times.add(planned);
+        world.run(Duration.ofMillis(planned * 1_000 - lead - world.timeline.now()));
+        application.arbiter.fail(fault, Duration.ofSeconds(seconds));
+      }
+    }
+    world.run(MINUTE.multipliedBy(2));
+
+    job.checkNoTimeIsMissing();
+    assertThat(plannedSeconds()).isEqualTo(times);
+  }
+
+  @Test
+  void rebalancingWaitsForTheRun() {
+    job.timeout = Duration.ofHours(1);
+    job.work = jvm -> jvm.delay(Duration.ofSeconds(100));
+    start(1, "*/2 * * * *");
+    ApplicationJvm first = job.holder().owner;
+    // These crowd the first JVM, and cannot move themselves.
+    for (String other : List.of("a", "b", "c", "d")) {
+      first.agent.offered.add(other);
+      world.await(first.offer(other, 1));
+    }
+    nextRun();
+
+    application.start(1);
+    world.run(MINUTE.multipliedBy(4));
+
+    assertThat(job.holder().owner).isNotSameAs(first);
+    assertThat(plannedSeconds()).containsExactly(120L, 240L, 360L);
+    assertThat(job.reports)
+        .map(RunReport::outcome)
+        .containsOnly(Outcome.RUNNING, Outcome.SUCCEEDED);
   }
 
   @Test

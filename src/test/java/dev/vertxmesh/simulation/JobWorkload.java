@@ -2,20 +2,30 @@ package dev.vertxmesh.simulation;
 
 import dev.vertxmesh.model.Cause;
 import dev.vertxmesh.model.Cause.DetectedBy;
+import dev.vertxmesh.model.JobStatus;
 import dev.vertxmesh.model.RunReport;
 import dev.vertxmesh.model.RunReport.Outcome;
+import dev.vertxmesh.protocol.Action;
+import dev.vertxmesh.protocol.Addresses;
+import dev.vertxmesh.protocol.ControllerMessages.MeshQuery;
+import dev.vertxmesh.protocol.ErrorCode;
 import dev.vertxmesh.registry.FencedEntries;
+import dev.vertxmesh.registry.FencedEntry;
 import dev.vertxmesh.schedule.Job;
 import dev.vertxmesh.schedule.JobRunner;
 import dev.vertxmesh.schedule.Timetable;
 import dev.vertxmesh.simulation.Violation.Invariant;
 import io.vertx.core.Future;
+import io.vertx.core.json.JsonObject;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.function.Function;
 
 /**
@@ -38,10 +48,22 @@ final class JobWorkload implements Workload {
 
   Function<Jvm, Future<?>> work = jvm -> jvm.delay(Duration.ofMillis(1_500));
 
+  /** The times at which a JVM's clock stood when the job began without a stored state. */
+  private final List<Instant> beginnings = new ArrayList<>();
+
+  /** For each instance, the planned times that its unconfirmed or uncalled claims have settled. */
+  private final Map<OfferedActor, Span> unconfirmed = new HashMap<>();
+
+  /** The times of such claims whose JVM the successor could not ask. */
+  private final List<Span> lost = new ArrayList<>();
+
+  private final Set<Timetable> timetables = new HashSet<>();
   private final Application application;
   private final World world;
   private final Map<ApplicationJvm, Function<OfferedActor, Job>> declarations = new HashMap<>();
   private final Map<OfferedActor, JobRunner> runners = new HashMap<>();
+
+  private final Map<OfferedActor, Context> contexts = new HashMap<>();
 
   JobWorkload(Application application) {
     this.application = application;
@@ -56,10 +78,34 @@ final class JobWorkload implements Workload {
   @Override
   public Future<?> call(ApplicationJvm jvm) {
     declarations.put(jvm, declaration(timetable));
+    timetables.add(timetable);
     jvm.agent.offered.add(NAME);
+    return offer(jvm).compose(offered -> serveStatus(jvm));
+  }
+
+  private static Future<Void> offer(ApplicationJvm jvm) {
     return jvm.offer(NAME, 1)
-        .recover(
-            failure -> jvm.jvm.delay(Duration.ofSeconds(1)).compose(due -> call(jvm).mapEmpty()));
+        .recover(failure -> jvm.jvm.delay(Duration.ofSeconds(1)).compose(due -> offer(jvm)));
+  }
+
+  private Future<?> serveStatus(ApplicationJvm jvm) {
+    return jvm.transport(0)
+        .endpoint(Addresses.job(NAME), Long.MAX_VALUE)
+        .on(
+            Action.GET_JOB,
+            MeshQuery.class,
+            query ->
+                application.check.serving(NAME).isEmpty()
+                    ? Future.<JobStatus>failedFuture(ErrorCode.UNAVAILABLE.because("it is down"))
+                    : Future.<JobStatus>future(
+                        status ->
+                            runners
+                                .get(holder())
+                                .status()
+                                .onSuccess(
+                                    found -> jvm.jvm.main.execute(() -> status.complete(found)))))
+        .open()
+        .otherwiseEmpty();
   }
 
   private Function<OfferedActor, Job> declaration(Timetable times) {
@@ -72,23 +118,39 @@ final class JobWorkload implements Workload {
             Duration.ofSeconds(1),
             catchUp,
             actor.owner.jvm::instant,
-            claim -> run(actor, claim));
+            (claim, cancelled) -> run(actor, claim));
   }
 
   @Override
   public void onChange(OfferedActor actor) {
+    if (runners.containsKey(actor) && !(actor.isLive() && actor.mayWork())) {
+      terminate(actor);
+    }
     if (!owns(actor.spawn.mesh()) || !actor.isServing() || runners.containsKey(actor)) {
       return;
     }
     Job job = declarations.get(actor.owner).apply(actor);
-    FencedEntries store = actor.owner.storage().controllers().entries().orElseThrow();
+    FencedEntries store =
+        new WatchedStore(actor, actor.owner.storage().controllers().entries().orElseThrow());
     JobRunner runner =
         new JobRunner(() -> job, new Verticle(actor, reports), store, actor.owner.jvm);
     runners.put(actor, runner);
     Context context = actor.owner.newDeployment();
     context.execute(runner::start);
-    actor.stopMethod = Optional.of(() -> context.call(runner::stop));
+    contexts.put(actor, context);
+    actor.stopMethod =
+        Optional.of(() -> context.call(runner::stop).transform(stopped -> runner.cancel()));
     actor.released().onSuccess(released -> context.close());
+  }
+
+  /** Does what the gate of a real instance does when it closes. */
+  private void terminate(OfferedActor actor) {
+    Optional.ofNullable(contexts.remove(actor))
+        .ifPresent(
+            context -> {
+              runners.get(actor).cancel();
+              context.jvm.cancelTimers(context);
+            });
   }
 
   private record Verticle(OfferedActor actor, List<RunReport> reports)
@@ -120,6 +182,108 @@ final class JobWorkload implements Workload {
       actor.owner.world.history.detail(() -> actor + ": " + run);
       reports.add(run);
     }
+  }
+
+  private record Span(Instant after, Instant upTo) {
+    boolean contains(Instant time) {
+      return time.isAfter(after) && !time.isAfter(upTo);
+    }
+  }
+
+  /** Notes which planned times were lost with a JVM, between their claim and their call. */
+  private final class WatchedStore implements FencedEntries {
+
+    private final OfferedActor actor;
+    private final FencedEntries store;
+    private Instant confirmed = Instant.MIN;
+
+    WatchedStore(OfferedActor actor, FencedEntries store) {
+      this.actor = actor;
+      this.store = store;
+    }
+
+    @Override
+    public Future<Opened> open(String name, long token) {
+      return store.open(name, token).onSuccess(this::onOpened);
+    }
+
+    private void onOpened(Opened found) {
+      if (found.text().isEmpty()) {
+        beginnings.add(actor.owner.jvm.instant());
+        return;
+      }
+      confirmed = settled(found.text());
+      unconfirmed.forEach(
+          (earlier, span) -> {
+            if (earlier.owner != actor.owner && !(found.handedOver() && !earlier.isLive())) {
+              lost.add(span);
+            }
+          });
+    }
+
+    @Override
+    public Future<Void> write(String name, long token, String text) {
+      Instant settled = settled(text);
+      if (settled.isAfter(confirmed)) {
+        unconfirmed.put(actor, new Span(confirmed, settled));
+      }
+      return store
+          .write(name, token, text)
+          .onSuccess(
+              stored -> {
+                if (actor.isLive() && actor.mayWork()) {
+                  confirmed = settled;
+                  unconfirmed.remove(actor);
+                }
+              });
+    }
+
+    @Override
+    public Optional<FencedEntry> known(String name) {
+      return store.known(name);
+    }
+
+    private static Instant settled(String state) {
+      return new JsonObject(state).getInstant("settled");
+    }
+  }
+
+  /**
+   * Checks that each planned time between two runs was reported as skipped. Only the times that all
+   * declared timetables share are checked.
+   */
+  void checkNoTimeIsMissing() {
+    List<Instant> called =
+        runs.stream()
+            .map(Run::claim)
+            .filter(claim -> !claim.triggered())
+            .map(RunReport::plannedTime)
+            .sorted()
+            .toList();
+    for (int index = 1; index < called.size(); index++) {
+      Span gap = new Span(called.get(index - 1), called.get(index));
+      for (Instant time = timetable.next(gap.after());
+          time.isBefore(gap.upTo());
+          time = timetable.next(time)) {
+        if (isAlwaysPlanned(time) && !isAccountedFor(time, gap)) {
+          world.fail(Invariant.JOBS, "a planned time is neither called nor skipped", "" + time);
+          return;
+        }
+      }
+    }
+  }
+
+  private boolean isAlwaysPlanned(Instant time) {
+    return timetables.stream().allMatch(times -> times.next(time.minusMillis(1)).equals(time));
+  }
+
+  /** A report of a skip names the first of the times up to the next run. */
+  private boolean isAccountedFor(Instant time, Span gap) {
+    return reports(Outcome.SKIPPED).stream()
+            .map(RunReport::plannedTime)
+            .anyMatch(first -> !first.isBefore(gap.after()) && !first.isAfter(time))
+        || lost.stream().anyMatch(span -> span.contains(time))
+        || beginnings.stream().anyMatch(begun -> !begun.isBefore(time));
   }
 
   private Future<?> run(OfferedActor actor, RunReport claim) {
@@ -195,5 +359,6 @@ final class JobWorkload implements Workload {
         Invariant.JOBS,
         "the job does not run",
         () -> reports(Outcome.SUCCEEDED).size() > before + 1);
+    checkNoTimeIsMissing();
   }
 }

@@ -279,7 +279,9 @@ public final class RankEvents {
 
   /** Publishes an agent's warning about ranks that keep running. */
   public void warn(MeshEvent event, Ranks reported) {
-    Ranks ranks = reported.intersect(liveRanks());
+    // An instance may report on its own work after it has terminated.
+    boolean ownReport = event.kind() == Kind.THREW && event.cause().learned() == DetectedBy.SELF;
+    Ranks ranks = reported.intersect(ownReport ? mesh.desired().wanted() : liveRanks());
     if (mesh.isUp() && mesh.phase() != Phase.ENDED && !ranks.isEmpty()) {
       MeshEvent warning = new MeshEvent(scope.mesh(), ranks, event);
       Notice notice = publisher.publish(warning);

@@ -130,7 +130,8 @@ public final class KeyedRanks implements KeyRounds.Listener {
         offered.requirements(),
         offered.turn(),
         lacking,
-        !balanced.equals(sharing()));
+        !balanced.equals(sharing()),
+        offered.stopDeadline());
   }
 
   /** The JVMs that should have equal shares. */

@@ -123,7 +123,7 @@ final class OfferObserver implements MemberObserver {
 
   @Override
   public Hosts hosts() {
-    Hosts offered = offers.hosts(placement.hasTurn());
+    Hosts offered = offers.hosts(placement.hasTurn()).withStopDeadline(placement.stopDeadline());
     return keys.isPresent() ? keys.get().restrict(offered) : offered;
   }
 

@@ -3,6 +3,13 @@ package dev.vertxmesh.controller.member;
 import dev.vertxmesh.controller.port.ControllerContext;
 import dev.vertxmesh.controller.port.PlanLoop;
 import dev.vertxmesh.controller.port.RankCensus;
+import dev.vertxmesh.model.JobStatus;
+import dev.vertxmesh.model.RunReport.Outcome;
+import dev.vertxmesh.protocol.Action;
+import dev.vertxmesh.protocol.Addresses;
+import dev.vertxmesh.protocol.ControllerMessages.MeshQuery;
+import dev.vertxmesh.protocol.OfferKind;
+import dev.vertxmesh.protocol.ReplyFailures;
 import dev.vertxmesh.reconciler.Assignments;
 import dev.vertxmesh.reconciler.Assignments.Assignment;
 import dev.vertxmesh.reconciler.Assignments.Exclusion;
@@ -18,7 +25,7 @@ import java.util.stream.Collectors;
 /**
  * Coordinates the placement of one mesh with the others on the same JVMs. It reports each plan to
  * the {@link RankCensus}, and gives a rank on a crowded JVM its turn to move. Turns come at random
- * times, or all meshes would move to a new JVM at once.
+ * times, or all meshes would move to a new JVM at once. A job gets its turn only between two runs.
  */
 final class SharedPlacement {
   /** An imbalance that passes within this time moves nothing. */
@@ -27,11 +34,18 @@ final class SharedPlacement {
   /** The mean time between two turns in the cluster, if all meshes wait for one. */
   private static final long SPACING_MS = 50;
 
+  private static final Duration JOB_QUERY_TIMEOUT = Duration.ofSeconds(3);
+
+  /** A run may begin just before the stop arrives. Its own timeout then bounds that stop. */
+  private static final Duration JOB_STOP_DEADLINE = Duration.ofDays(1);
+
   private final ControllerContext scope;
   private final PlanLoop loop;
   private final RankCensus census;
   private long timer = Scheduler.NO_TIMER;
   private boolean turn;
+  private boolean asking;
+  private boolean isJob;
 
   SharedPlacement(ControllerContext scope, PlanLoop loop) {
     this.scope = scope;
@@ -43,13 +57,18 @@ final class SharedPlacement {
     return turn;
   }
 
+  /** How long a rank may take to stop in its turn, in milliseconds; 0 for the mesh's deadline. */
+  long stopDeadline() {
+    return isJob ? JOB_STOP_DEADLINE.toMillis() : 0;
+  }
+
   void onPlan(Plan plan) {
     turn = false;
     report(plan.assignments());
     if (!plan.needsHosts()) {
       scope.scheduler().cancel(timer);
       timer = Scheduler.NO_TIMER;
-    } else if (timer == Scheduler.NO_TIMER) {
+    } else if (timer == Scheduler.NO_TIMER && !asking) {
       double position = Math.abs(scope.scheduler().jitter()) * census.meshes();
       timer = scope.after(MIN_WAIT.plusMillis((long) (position * SPACING_MS)), this::takeTurn);
     }
@@ -57,7 +76,36 @@ final class SharedPlacement {
 
   private void takeTurn() {
     timer = Scheduler.NO_TIMER;
-    turn = !census.isBusy();
+    if (census.isBusy() || !scope.spec().type().equals(OfferKind.SINGLETON.type())) {
+      offerTurn(true);
+      return;
+    }
+    asking = true;
+    scope
+        .client()
+        .ask(
+            Addresses.job(scope.mesh()),
+            Action.GET_JOB,
+            new MeshQuery(scope.mesh()),
+            JobStatus.class,
+            JOB_QUERY_TIMEOUT)
+        .onComplete(
+            (job, failure) -> {
+              if (asking) {
+                asking = false;
+                isJob |= failure == null;
+                offerTurn(
+                    failure == null ? isIdle(job) : !isJob && ReplyFailures.hasNoConsumer(failure));
+              }
+            });
+  }
+
+  private static boolean isIdle(JobStatus job) {
+    return !job.stale() && job.lastRun().filter(run -> run.outcome() == Outcome.RUNNING).isEmpty();
+  }
+
+  private void offerTurn(boolean mayMove) {
+    turn = mayMove && !census.isBusy();
     loop.run();
   }
 
@@ -88,6 +136,7 @@ final class SharedPlacement {
   }
 
   void close() {
+    asking = false;
     scope.scheduler().cancel(timer);
     census.onControllerClosed(scope.mesh());
   }

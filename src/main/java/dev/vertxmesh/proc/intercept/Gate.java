@@ -18,6 +18,7 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.Supplier;
 
 /**
  * Applies the {@link Lifecycle} of one instance to Vert.x: once the gate is closed, no message,
@@ -38,6 +39,11 @@ public final class Gate {
 
   /** The calls of start() and stop() that Vert.x is waiting for. */
   private Set<Promise<Object>> awaited = Set.of();
+
+  /** Cancels work that the termination does not stop; null if there is none. */
+  private Supplier<Future<?>> canceller;
+
+  private volatile Future<?> cancelled = Future.succeededFuture();
 
   /** Creates an open gate, which closes by itself when the {@code tenure} expires. */
   public Gate(boolean singleton, Optional<Tenure> tenure) {
@@ -111,9 +117,26 @@ public final class Gate {
     return waits;
   }
 
+  /**
+   * Has {@code cancel} called when the gate closes, on any thread and before the timers fail. No
+   * successor starts until its future completes, so that needs a deadline.
+   */
+  public synchronized void onClose(Supplier<Future<?>> cancel) {
+    canceller = cancel;
+  }
+
+  /** The result of the {@linkplain #onClose cancellation}, once the gate is closed. */
+  public Future<?> cancelled() {
+    return cancelled;
+  }
+
   /** Terminates the instance. When this returns, on any thread, it begins no further work. */
   public synchronized void close() {
     if (lifecycle.terminate()) {
+      if (canceller != null) {
+        cancelled = canceller.get();
+        canceller = null;
+      }
       waits.onTerminated(contexts());
     }
   }
