@@ -89,7 +89,7 @@ final class VotingHost {
     this.options = options;
   }
 
-  /** Starts all parts, or none. {@code onExit} is called when the JVM is terminated. */
+  /** Starts all parts, or none. {@code onExit} is called when the JVM or Hazelcast shuts down. */
   Future<VotingHost> start(Runnable onExit) {
     return vertx
         .executeBlocking(this::createRecord, false)
@@ -101,10 +101,19 @@ final class VotingHost {
         .map(
             started -> {
               hook = new ShutdownHook(onExit, leaveLimit(), () -> Duration.ZERO);
-              registry.postponeShutdown(hook::await);
+              registry.postponeShutdown(() -> leaveBeforeHazelcast(onExit));
               return this;
             })
         .recover(failure -> stopParts().transform(stopped -> Future.failedFuture(failure)));
+  }
+
+  /** Holds up the shutdown of Hazelcast for the handover, unless that would block an event loop. */
+  private void leaveBeforeHazelcast(Runnable onExit) {
+    if (Context.isOnEventLoopThread()) {
+      onExit.run();
+    } else {
+      hook.await();
+    }
   }
 
   /** Checks the platform and the settings, and names this host. Blocks. */
@@ -322,13 +331,15 @@ final class VotingHost {
   }
 
   /**
-   * Stops renewing at the arbiter, when Vert.x closes although leaving has failed. The session
-   * closes first, so the others wait for the timeout, as after a crash.
+   * Leaves the quorum when Vert.x closes although a rank is stuck. An arbiter's session closes
+   * first, so the others wait for the timeout, as after a crash. A voter resigns, because they may
+   * have no majority otherwise.
    */
   Future<Void> disconnect() {
     return arbiter
-        .map(own -> own.close().eventually(quorum::leave))
-        .orElseGet(Future::succeededFuture);
+        .map(ArbiterConnection::close)
+        .orElseGet(Future::succeededFuture)
+        .eventually(quorum::leave);
   }
 
   private Future<Void> stopParts() {

@@ -14,7 +14,6 @@ import io.vertx.core.internal.VertxInternal;
 import io.vertx.spi.cluster.hazelcast.impl.ConversionUtils;
 import io.vertx.spi.cluster.hazelcast.impl.HazelcastObjectProviderImpl;
 import io.vertx.spi.cluster.hazelcast.spi.HazelcastObjectProvider;
-import java.lang.reflect.Field;
 import java.lang.reflect.Method;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executors;
@@ -30,28 +29,7 @@ public final class HazelcastMembers {
       PrivateMembers.optionalMethod(MergingValue.class, "getDeserializedValue")
           .orElseGet(() -> PrivateMembers.method(MergingValue.class, "getValue"));
 
-  private static final Field SHUTDOWN_HOOK = PrivateMembers.field(Node.class, "shutdownHookThread");
-
   private HazelcastMembers() {}
-
-  /**
-   * Makes Hazelcast's own shutdown hook, if it is enabled, wait until {@code first} has returned.
-   * Hooks otherwise run concurrently, and Hazelcast's disconnects the member at once.
-   */
-  public static void postponeShutdownHook(HazelcastInstance member, Runnable first) {
-    if (PrivateMembers.read(SHUTDOWN_HOOK, nodeOf(member)) instanceof Thread hook
-        && Runtime.getRuntime().removeShutdownHook(hook)) {
-      Runnable disconnect = hook;
-      Runtime.getRuntime()
-          .addShutdownHook(
-              new Thread(
-                  () -> {
-                    first.run();
-                    disconnect.run();
-                  },
-                  hook.getName()));
-    }
-  }
 
   /**
    * Returns the join mechanism of {@code member}, which all members must share; "" if it has none.

@@ -64,13 +64,13 @@ public final class MemberChannel {
     var unused = events.deregisterListenerAsync(SERVICE, address, registration.getId());
   }
 
-  /** Calls {@code listener} when this member begins to shut down. */
+  /** Calls {@code listener} once this member has shut down. */
   public void onShutdown(Runnable listener) {
     node.hazelcastInstance
         .getLifecycleService()
         .addLifecycleListener(
             event -> {
-              if (event.getState() == LifecycleState.SHUTTING_DOWN) {
+              if (event.getState() == LifecycleState.SHUTDOWN) {
                 listener.run();
               }
             });

@@ -80,13 +80,10 @@ final class Arbitration implements ApplicationRule, Participant.Observer {
           neighbours -> {});
     }
 
-    /** {@code onShutdown} is called when the Hazelcast member shuts down. */
-    static Links ofMember(
-        Vertx vertx, QuorumThread thread, Voter self, Settings settings, Runnable onShutdown) {
+    static Links ofMember(Vertx vertx, QuorumThread thread, Voter self, Settings settings) {
       MemberChannel channel = new MemberChannel(vertx);
       MemberTimeouts timeouts =
           new MemberTimeouts(new MemberSuspicion(vertx, Membership.NODE_ATTRIBUTE), self.timeout());
-      channel.onShutdown(() -> thread.execute(onShutdown));
       return new Links(
           new PingChannels.OverMembers(
               channel, thread, self.node(), settings.get(MeshSettings.APPLICATION)),

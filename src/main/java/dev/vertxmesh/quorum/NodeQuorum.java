@@ -221,7 +221,7 @@ public final class NodeQuorum implements Quorum, Shareable {
           Voter self = applicationVoter(Registry.of(vertx).membership(), host, settings);
           Arbitration.Links links =
               Registry.of(vertx).isShared()
-                  ? Arbitration.Links.ofMember(vertx, thread, self, settings, quorum::leave)
+                  ? Arbitration.Links.ofMember(vertx, thread, self, settings)
                   : Arbitration.Links.NONE;
           Arbitration.Setup setup =
               new Arbitration.Setup(
@@ -294,7 +294,7 @@ public final class NodeQuorum implements Quorum, Shareable {
     return vote().map(Vote::keep).orElse(() -> {});
   }
 
-  /** Gives up the vote. The procs of this host must have exited. */
+  /** Gives up the vote. The procs of this host must have exited, and its verticles stopped. */
   public Future<?> leave() {
     if (application.isPresent()) {
       return application.get().leave().andThen(left -> ownThread.ifPresent(QuorumThread::retire));

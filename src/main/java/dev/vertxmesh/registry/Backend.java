@@ -39,7 +39,7 @@ interface Backend {
     return true;
   }
 
-  /** Keeps working during the shutdown of the JVM, until {@code first} returns. */
+  /** Runs {@code first} on the thread that shuts it down, and keeps working until that returns. */
   default void postponeShutdown(Runnable first) {}
 
   /** Whether it still works. Once it has shut down, it never restarts. */

@@ -1,9 +1,9 @@
 package dev.vertxmesh.registry;
 
 import com.hazelcast.core.HazelcastInstance;
+import com.hazelcast.core.LifecycleEvent.LifecycleState;
 import com.hazelcast.map.IMap;
 import dev.vertxmesh.platform.ClusterManagers;
-import dev.vertxmesh.platform.HazelcastMembers;
 import io.vertx.core.Future;
 import io.vertx.core.Vertx;
 import java.util.List;
@@ -63,7 +63,14 @@ final class MemberBackend implements Backend {
 
   @Override
   public void postponeShutdown(Runnable first) {
-    HazelcastMembers.postponeShutdownHook(instance, first);
+    instance
+        .getLifecycleService()
+        .addLifecycleListener(
+            event -> {
+              if (event.getState() == LifecycleState.SHUTTING_DOWN) {
+                first.run();
+              }
+            });
   }
 
   private long raiseEpoch(long least) {

@@ -229,7 +229,8 @@ public final class Registry implements MeshRegistry, Shareable {
   }
 
   /**
-   * Keeps this member in the cluster during the shutdown of its JVM, until {@code first} returns.
+   * Runs {@code first} when this member is shut down, by its JVM or by the application, and keeps
+   * it in the cluster until that returns.
    */
   public void postponeShutdown(Runnable first) {
     backend.postponeShutdown(first);

@@ -28,14 +28,15 @@ public final class ShutdownHook {
   }
 
   /**
-   * Does what the hook does, for another hook that must wait for it. {@code stop} is called again.
+   * Does what the hook does, for another shutdown that must wait for it. {@code stop} is called
+   * again.
    */
   public void await() {
     task.run();
   }
 
   private void run(Runnable stop, Duration limit, Supplier<Duration> extension) {
-    if (isExitOnEventLoop()) {
+    if (stopped.getCount() == 0 || isExitOnEventLoop()) {
       return;
     }
     stop.run();
