@@ -3,9 +3,11 @@ package examples;
 import dev.vertxmesh.Mesh;
 import dev.vertxmesh.MeshOptions;
 import dev.vertxmesh.arbiter.Arbiter;
+import dev.vertxmesh.arbiter.JdbcArbiter;
 import dev.vertxmesh.arbiter.SqlArbiter;
 import io.vertx.core.Vertx;
 import io.vertx.sqlclient.SqlConnectOptions;
+import javax.sql.DataSource;
 
 /** Lets the application's database decide which JVM runs its singletons. */
 public final class WithArbiter {
@@ -18,6 +20,30 @@ public final class WithArbiter {
     Arbiter arbiter = new SqlArbiter(SqlConnectOptions.fromUri(databaseUrl));
     Mesh mesh = Mesh.create(vertx, new MeshOptions().application("shop").arbiter(arbiter));
     // end::arbiter[]
+    return mesh;
+  }
+
+  /** Follows a password that the platform rotates in a file. */
+  public static Arbiter withRotatingPassword(Vertx vertx, String databaseUrl) {
+    // tag::rotating[]
+    Arbiter arbiter =
+        new SqlArbiter(
+            () ->
+                vertx
+                    .fileSystem()
+                    .readFile("/run/secrets/database-password")
+                    .map(file -> file.toString().strip())
+                    .map(password -> SqlConnectOptions.fromUri(databaseUrl).setPassword(password)));
+    // end::rotating[]
+    return arbiter;
+  }
+
+  /** Uses the pool of an application on JDBC. */
+  public static Mesh create(Vertx vertx, DataSource dataSource) {
+    // tag::jdbc[]
+    Arbiter arbiter = new JdbcArbiter(dataSource);
+    Mesh mesh = Mesh.create(vertx, new MeshOptions().application("shop").arbiter(arbiter));
+    // end::jdbc[]
     return mesh;
   }
 }

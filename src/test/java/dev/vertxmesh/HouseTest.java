@@ -68,7 +68,9 @@ class HouseTest {
   /** Classes that read the messages of the JVM, of a library or of an application. */
   private static final List<String> READ_FOREIGN_TEXT =
       List.of(
-          "arbiter/SqlDialect",
+          "arbiter/LoginFailures",
+          "arbiter/SqlError",
+          "arbiter/TlsCheck",
           "attach/MapSerializer",
           "cli/Rollout",
           "cli/YamlNode",

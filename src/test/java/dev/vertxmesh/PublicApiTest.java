@@ -3,6 +3,7 @@ package dev.vertxmesh;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.vertxmesh.arbiter.ArbiterConfigurationException;
+import dev.vertxmesh.arbiter.JdbcArbiter;
 import dev.vertxmesh.arbiter.KubernetesArbiter;
 import dev.vertxmesh.arbiter.SqlArbiter;
 import dev.vertxmesh.metrics.MeshMetrics;
@@ -53,6 +54,7 @@ class PublicApiTest {
           ClusterOptions.class,
           ClusteredVertx.class,
           HostVerticle.class,
+          JdbcArbiter.class,
           KubernetesArbiter.class,
           MeshMetrics.class,
           ProcAgent.class,

@@ -38,6 +38,10 @@ public interface Arbiter {
    * block. Each future completes within a few seconds, on any thread. It fails with an {@link
    * ArbiterConfigurationException} if a person has to act, and with any other exception during an
    * outage. The session stays usable after either.
+   *
+   * <p>If the store can answer from a replica, or lose a confirmed write in a failover, <b>a call
+   * must fail before the session uses another connection or server</b>. From that failure, the
+   * caller knows that it may have missed writes.
    */
   interface Session {
 

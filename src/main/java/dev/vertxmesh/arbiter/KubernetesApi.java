@@ -9,6 +9,7 @@ import io.vertx.core.buffer.Buffer;
 import io.vertx.core.http.HttpClient;
 import io.vertx.core.http.HttpClientOptions;
 import io.vertx.core.http.HttpClientRequest;
+import io.vertx.core.http.HttpClientResponse;
 import io.vertx.core.http.HttpMethod;
 import io.vertx.core.http.RequestOptions;
 import io.vertx.core.json.DecodeException;
@@ -16,6 +17,7 @@ import io.vertx.core.json.JsonObject;
 import io.vertx.core.net.HostAndPort;
 import io.vertx.core.net.PemTrustOptions;
 import java.net.URLEncoder;
+import java.time.Duration;
 import java.util.Map;
 import java.util.Optional;
 
@@ -58,6 +60,9 @@ final class KubernetesApi {
       }
     }
   }
+
+  /** Limits {@code Retry-After}, so that one wrong answer does not stop singletons for hours. */
+  private static final long LONGEST_PAUSE_SECONDS = 60;
 
   private final Vertx vertx;
   private final HostAndPort server;
@@ -139,7 +144,19 @@ final class KubernetesApi {
     request.connection().exceptionHandler(reported -> {});
     return request
         .send(body)
-        .compose(response -> response.body().map(all -> new Response(response.statusCode(), all)));
+        .compose(response -> response.body().map(all -> unlessThrottled(response, all)));
+  }
+
+  private static Response unlessThrottled(HttpClientResponse head, Buffer body) {
+    Response response = new Response(head.statusCode(), body);
+    String retryAfter = head.headers().get("Retry-After");
+    if (response.status() != 429 && (response.status() < 500 || retryAfter == null)) {
+      return response;
+    }
+    long seconds =
+        retryAfter != null && retryAfter.matches("[0-9]{1,18}") ? Long.parseLong(retryAfter) : 1;
+    throw new TryLater(
+        response.error(), Duration.ofSeconds(Math.min(seconds, LONGEST_PAUSE_SECONDS)));
   }
 
   void close() {

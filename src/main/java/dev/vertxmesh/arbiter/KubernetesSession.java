@@ -32,8 +32,8 @@ final class KubernetesSession implements Arbiter.Session {
       Duration deadline) {
     Function<Vertx, Future<KubernetesApi>> open = vertx -> KubernetesApi.open(vertx, environment);
     thread = new SessionThread(deadline, false);
-    leaseApi = new Reconnecting<>(thread, STORE, open, KubernetesApi::close);
-    podApi = new Reconnecting<>(thread, STORE, open, KubernetesApi::close);
+    leaseApi = new Reconnecting<>(thread, () -> STORE, open, KubernetesApi::close);
+    podApi = new Reconnecting<>(thread, () -> STORE, open, KubernetesApi::close);
     lease = new KubernetesLease(application);
     container =
         new OwnContainer(

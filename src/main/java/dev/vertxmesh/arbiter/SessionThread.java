@@ -7,12 +7,17 @@ import io.vertx.core.Future;
 import io.vertx.core.Promise;
 import io.vertx.core.Vertx;
 import io.vertx.core.VertxOptions;
+import io.vertx.core.file.FileSystemOptions;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.time.Duration;
+import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeoutException;
 import java.util.function.Function;
+import java.util.stream.Stream;
 
 /**
  * The event loop of one session. It belongs to a Vert.x of its own, so it runs while the
@@ -27,13 +32,13 @@ final class SessionThread {
   private final Duration deadline;
   private final CompletableFuture<Context> context;
   private final Set<Promise<?>> pending = ConcurrentHashMap.newKeySet();
+  private CompletableFuture<Void> undeployments = CompletableFuture.completedFuture(null);
   private volatile boolean closed;
 
   /**
    * Starts the thread in the background.
    *
-   * @param classPathFiles whether files may be on the class path, for which Vert.x needs a writable
-   *     temporary directory
+   * @param classPathFiles whether files may be on the class path
    */
   SessionThread(Duration deadline, boolean classPathFiles) {
     this.deadline = deadline;
@@ -45,17 +50,27 @@ final class SessionThread {
             .setUseDaemonThread(true)
             // Loading a driver can take seconds, and delays nothing of the application.
             .setMaxEventLoopExecuteTime(Duration.ofMinutes(1).toNanos());
-    options.getFileSystemOptions().setClassPathResolvingEnabled(classPathFiles);
     // Creating a Vert.x blocks, and logs a warning on a thread of another one.
     context =
         CompletableFuture.supplyAsync(
-            () -> start(options), task -> new Thread(task, "mesh-arbiter-start").start());
+            () -> start(options, classPathFiles),
+            task -> new Thread(task, "mesh-arbiter-start").start());
   }
 
-  private static Context start(VertxOptions options) {
+  private static Context start(VertxOptions options, boolean classPathFiles) {
+    FileSystemOptions files = options.getFileSystemOptions();
+    files.setClassPathResolvingEnabled(classPathFiles && canCreate(files.getFileCacheDir()));
     Context started = Vertx.vertx(options).getOrCreateContext();
     started.runOnContext(first -> Thread.currentThread().setName("mesh-arbiter"));
     return started;
+  }
+
+  /** Vert.x copies files from the class path to a directory, and needs that to start. */
+  private static boolean canCreate(String directory) {
+    return Stream.iterate(Path.of(directory).toAbsolutePath(), Objects::nonNull, Path::getParent)
+        .filter(Files::exists)
+        .limit(1)
+        .anyMatch(Files::isWritable);
   }
 
   /** Runs an operation on this thread. The result has no context, so it outlives the thread. */
@@ -83,10 +98,10 @@ final class SessionThread {
     }
   }
 
-  /** Fails the result at the deadline, on this thread. Call it on this thread. */
-  <T> Future<T> withDeadline(Vertx vertx, Future<T> answer) {
+  /** Fails the result after that many deadlines, on this thread. Call it on this thread. */
+  <T> Future<T> withinDeadlines(int count, Vertx vertx, Future<T> answer) {
     Promise<T> result = Promise.promise();
-    long millis = deadline.toMillis();
+    long millis = count * deadline.toMillis();
     long timer =
         vertx.setTimer(
             millis,
@@ -97,16 +112,29 @@ final class SessionThread {
     return result.future();
   }
 
+  /** Undeploys a verticle. A closing Vert.x would log an error if it found that in progress. */
+  synchronized void undeploy(Vertx vertx, String deployment) {
+    if (!closed) {
+      Future<Void> undeployed = vertx.undeploy(deployment).otherwiseEmpty();
+      undeployments = undeployments.thenCompose(earlier -> undeployed.toCompletionStage());
+    }
+  }
+
   boolean isClosed() {
     return closed;
   }
 
   /** Fails the calls in progress, and closes all clients. It does not wait beyond the deadline. */
   Future<Void> close() {
-    closed = true;
+    CompletableFuture<Void> undeployed;
+    synchronized (this) {
+      closed = true;
+      undeployed = undeployments;
+    }
     pending.forEach(call -> call.tryFail(CLOSED));
     return Future.fromCompletionStage(
-        context
+        undeployed
+            .thenCompose(done -> context)
             .thenCompose(own -> own.owner().close().toCompletionStage())
             .completeOnTimeout(null, deadline.toMillis(), MILLISECONDS));
   }

@@ -1,23 +1,33 @@
 package dev.vertxmesh.arbiter;
 
+import io.vertx.core.Future;
 import io.vertx.sqlclient.SqlConnectOptions;
 import java.time.Duration;
 import java.util.Objects;
+import java.util.Optional;
+import java.util.function.Supplier;
 
 /**
  * An arbiter that keeps one row for each application in the table {@code vertx_mesh_arbiter} of
  * PostgreSQL, MySQL or MariaDB. The application must depend on {@code io.vertx:vertx-pg-client} or
  * {@code io.vertx:vertx-mysql-client}.
  *
- * <p>The arbiter creates the table if it is missing; if it may not, its error has the statement. On
- * an existing table, it needs {@code SELECT}, {@code INSERT} and {@code UPDATE}. Each JVM uses one
- * connection and an event loop of its own. No lock, transaction or prepared statement outlasts a
- * request, so the connection may go through a transaction pooler.
+ * <p>The arbiter finds the table in any schema, whatever the {@code search_path}. It creates the
+ * table if no schema has one; if it may not, its error has the statement. On an existing table, it
+ * needs {@code SELECT}, {@code INSERT} and {@code UPDATE}. Each JVM uses one connection and an
+ * event loop of its own. No lock, transaction or prepared statement outlasts a request, so the
+ * connection may go through a transaction pooler.
+ *
+ * @see JdbcArbiter
  */
 public final class SqlArbiter implements Arbiter {
 
-  private final SqlConnectOptions options;
+  private final Supplier<? extends Future<? extends SqlConnectOptions>> supplier;
+  private final Optional<String> schema;
   private final Duration deadline;
+
+  /** The options of the latest login, if they are known. */
+  private volatile Optional<SqlConnectOptions> latest;
 
   /**
    * Creates the arbiter, without connecting.
@@ -29,9 +39,48 @@ public final class SqlArbiter implements Arbiter {
     this(options, SessionThread.DEADLINE);
   }
 
+  /**
+   * Creates an arbiter that asks for its options before each login, as a pool of Vert.x can. So it
+   * follows a password that rotates, or a primary server that moves.
+   *
+   * @param options is called on the arbiter's own event loop, and must not block. Its failure
+   *     counts as an outage, unless it is an {@link ArbiterConfigurationException}
+   */
+  public SqlArbiter(Supplier<? extends Future<? extends SqlConnectOptions>> options) {
+    this(options, SessionThread.DEADLINE);
+  }
+
   SqlArbiter(SqlConnectOptions options, Duration deadline) {
-    this.options = copy(Objects.requireNonNull(options, "options"));
+    SqlConnectOptions fixed = copy(Objects.requireNonNull(options, "options"));
+    this.supplier = () -> Future.succeededFuture(fixed);
+    this.schema = Optional.empty();
     this.deadline = deadline;
+    this.latest = Optional.of(fixed);
+  }
+
+  SqlArbiter(Supplier<? extends Future<? extends SqlConnectOptions>> options, Duration deadline) {
+    this.supplier = Objects.requireNonNull(options, "options");
+    this.schema = Optional.empty();
+    this.deadline = deadline;
+    this.latest = Optional.empty();
+  }
+
+  private SqlArbiter(SqlArbiter other, Optional<String> schema) {
+    this.supplier = other.supplier;
+    this.schema = schema;
+    this.deadline = other.deadline;
+    this.latest = other.latest;
+  }
+
+  /**
+   * Returns an arbiter that uses the table in the given schema, which in MySQL is a database, and
+   * creates it there. This is needed only if a PostgreSQL database is to have several such tables.
+   * <b>All JVMs of an application must name the same schema.</b>
+   *
+   * @param name the exact name, without quotes
+   */
+  public SqlArbiter schema(String name) {
+    return new SqlArbiter(this, SqlSession.schema(name));
   }
 
   /** The application may change its options later. The session reconnects by itself. */
@@ -50,13 +99,46 @@ public final class SqlArbiter implements Arbiter {
   @Override
   public Session open(String application) {
     Objects.requireNonNull(application, "application");
-    return new SqlSession(options, toString(), application, deadline);
+    boolean mayNameFiles = latest.map(options -> options.getSslOptions() != null).orElse(true);
+    return new SqlSession(
+        new SessionThread(deadline, mayNameFiles),
+        () -> new VertxLink(this::nextOptions, deadline),
+        this::toString,
+        application,
+        schema);
+  }
+
+  private Future<SqlConnectOptions> nextOptions() {
+    return Future.succeededFuture()
+        .compose(
+            begun ->
+                Objects.requireNonNullElse(supplier.get(), Future.succeededFuture())
+                    .map(SqlConnectOptions.class::cast))
+        .transform(
+            given -> {
+              if (given.cause() instanceof ArbiterConfigurationException wrong) {
+                throw wrong;
+              }
+              if (given.failed()) {
+                return Future.failedFuture("the supplier of options has failed: " + given.cause());
+              }
+              if (given.result() == null) {
+                throw new ArbiterConfigurationException("the supplier of options has given null");
+              }
+              SqlConnectOptions options = copy(given.result());
+              latest = Optional.of(options);
+              return Future.succeededFuture(options);
+            });
   }
 
   /** Names the database and its server, without credentials. */
   @Override
   public String toString() {
-    return "the database '%s' at %s:%s"
-        .formatted(options.getDatabase(), options.getHost(), options.getPort());
+    return latest
+        .map(
+            options ->
+                "the database '%s' at %s:%s"
+                    .formatted(options.getDatabase(), options.getHost(), options.getPort()))
+        .orElse("the database");
   }
 }

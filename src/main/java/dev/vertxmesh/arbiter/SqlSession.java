@@ -4,26 +4,58 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import dev.vertxmesh.arbiter.Arbiter.Versioned;
 import io.vertx.core.Future;
-import io.vertx.sqlclient.SqlConnectOptions;
-import java.time.Duration;
+import io.vertx.core.Vertx;
+import java.util.Objects;
 import java.util.Optional;
+import java.util.function.Supplier;
 
-/** A session of {@link SqlArbiter}. */
+/** A session of {@link SqlArbiter} or {@link JdbcArbiter}. */
 final class SqlSession implements Arbiter.Session {
+
+  /** For how many deadlines a login is awaited: 32 s, a little longer than the usual pools wait. */
+  private static final int SLOWEST_LOGIN = 8;
 
   private final String application;
   private final SessionThread thread;
+  private final TableLocation location;
   private final Reconnecting<SqlTable> table;
 
-  SqlSession(SqlConnectOptions options, String store, String application, Duration deadline) {
+  SqlSession(
+      SessionThread thread,
+      Supplier<SqlLink> links,
+      Supplier<String> store,
+      String application,
+      Optional<String> schema) {
     this.application = application;
-    thread = new SessionThread(deadline, options.getSslOptions() != null);
+    this.thread = thread;
+    location = new TableLocation(application, schema);
     table =
         new Reconnecting<>(
             thread,
             store,
-            vertx -> checkName().map(valid -> new SqlTable(vertx, options, deadline)),
-            SqlTable::close);
+            vertx -> checkName().compose(valid -> connect(vertx, links.get())),
+            unused -> unused.link().discard(thread));
+  }
+
+  /** Returns the argument of an arbiter's method {@code schema}, or throws if it is no name. */
+  static Optional<String> schema(String name) {
+    if (Objects.requireNonNull(name, "name").isEmpty() || name.indexOf('\0') >= 0) {
+      throw new IllegalArgumentException(
+          "the name of a schema must not be empty, and must have no NUL character");
+    }
+    return Optional.of(name);
+  }
+
+  private Future<SqlTable> connect(Vertx vertx, SqlLink link) {
+    return vertx
+        .deployVerticle(link)
+        .compose(
+            deployed ->
+                thread
+                    .withinDeadlines(SLOWEST_LOGIN, vertx, link.logIn())
+                    .onFailure(failure -> link.discard(thread)))
+        .map(login -> new SqlTable(link, login, location))
+        .recover(failure -> Future.failedFuture(LoginFailures.explain(failure)));
   }
 
   /** MySQL might truncate a longer name, and PostgreSQL cannot store a NUL. */

@@ -1,77 +1,68 @@
 package dev.vertxmesh.arbiter;
 
-import static dev.vertxmesh.arbiter.SqlDialect.TABLE;
-
 import dev.vertxmesh.arbiter.Arbiter.Versioned;
-import dev.vertxmesh.arbiter.SqlDialect.Problem;
+import dev.vertxmesh.arbiter.SqlError.Problem;
+import dev.vertxmesh.arbiter.SqlLink.Login;
+import dev.vertxmesh.arbiter.SqlLink.Result;
 import io.vertx.core.Future;
-import io.vertx.core.Vertx;
-import io.vertx.core.net.NetClientOptions;
-import io.vertx.sqlclient.Pool;
-import io.vertx.sqlclient.PoolOptions;
-import io.vertx.sqlclient.Row;
-import io.vertx.sqlclient.RowSet;
-import io.vertx.sqlclient.SqlConnectOptions;
-import io.vertx.sqlclient.spi.Driver;
 import java.time.Duration;
+import java.util.List;
 import java.util.Optional;
 import java.util.UUID;
-import java.util.concurrent.TimeUnit;
+import java.util.function.UnaryOperator;
 
 /** The table of the records, through one connection. Only the session's thread uses it. */
 final class SqlTable {
 
-  private static final String INSERT = "INSERT INTO " + TABLE + " (application, version, record) ";
+  private static final String COLUMNS = "application, version, record";
 
+  private final SqlLink link;
+  private final Login login;
   private final SqlDialect dialect;
-  private final String user;
-  private final Pool pool;
+  private final TableLocation location;
+  private Optional<String> server = Optional.empty();
   private boolean privilegesChecked;
 
-  SqlTable(Vertx vertx, SqlConnectOptions options, Duration deadline) {
-    dialect = SqlDialect.of(options);
-    user = options.getUser();
-    if (options.getHost() == null || options.getPort() == 0 || user == null) {
-      throw new ArbiterConfigurationException("set the host, port and user in the connect options");
-    }
-    pool = pool(vertx, dialect.driver(options).orElseThrow(), options, (int) deadline.toMillis());
+  SqlTable(SqlLink link, Login login, TableLocation location) {
+    this.link = link;
+    this.login = login;
+    this.dialect = login.dialect();
+    this.location = location;
   }
 
-  private static <C extends SqlConnectOptions> Pool pool(
-      Vertx vertx, Driver<C> driver, SqlConnectOptions options, int deadlineMillis) {
-    // A closing pool waits for its requests, so only the idle timeout closes a hung connection.
-    NetClientOptions transport =
-        new NetClientOptions()
-            .setConnectTimeout(deadlineMillis)
-            .setReadIdleTimeout(3 * deadlineMillis)
-            .setIdleTimeoutUnit(TimeUnit.MILLISECONDS);
-    Future<C> database = Future.succeededFuture(driver.downcast(options));
-    return driver.createPool(
-        vertx, () -> database, new PoolOptions().setMaxSize(1), transport, null);
-  }
-
+  /** The outer join yields a row that names the server, even if there is no record. */
   Future<Optional<Versioned>> read(String application) {
-    String select =
-        "SELECT %s, %s FROM %s WHERE application = %s"
-            .formatted(
-                dialect.encoded("version"),
-                dialect.encoded("record"),
-                TABLE,
-                dialect.literal(application));
-    return execute(select).map(this::onlyRecord).recover(this::explain);
+    return execute(
+            table ->
+                "SELECT %s, %s, %s FROM (SELECT 1 AS one) one LEFT JOIN %s ON application = %s"
+                    .formatted(
+                        dialect.server(),
+                        dialect.encoded("version"),
+                        dialect.encoded("record"),
+                        table,
+                        dialect.literal(application)))
+        .map(this::onlyRecord)
+        .recover(this::explain);
   }
 
-  private Optional<Versioned> onlyRecord(RowSet<Row> rows) {
-    if (rows.size() > 1) {
+  private Optional<Versioned> onlyRecord(Result result) {
+    if (result.rows().size() > 1) {
       throw new ArbiterConfigurationException(
-          "the table has no primary key. Replace it with: " + dialect.createTable());
+          "the table has no primary key. Replace it with: " + createTable());
     }
-    return rows.stream()
-        .findFirst()
-        .map(
-            row ->
-                new Versioned(
-                    SqlDialect.decode(row.getValue(0)), SqlDialect.decode(row.getValue(1))));
+    List<String> row = result.rows().get(0);
+    requireSameServer(row.get(0));
+    return Optional.ofNullable(row.get(1))
+        .map(version -> new Versioned(SqlDialect.decode(version), SqlDialect.decode(row.get(2))));
+  }
+
+  /** A pooler keeps its clients connected through a failover, which may have lost writes. */
+  private void requireSameServer(String answering) {
+    boolean changed = server.filter(known -> !known.equals(answering)).isPresent();
+    server = Optional.of(answering);
+    if (changed) {
+      throw new TryLater("the server has been restarted, promoted or replaced", Duration.ZERO);
+    }
   }
 
   Future<Optional<String>> compareAndSet(
@@ -81,14 +72,16 @@ final class SqlTable {
     String key = dialect.literal(application);
     String version = dialect.literal(next);
     String record = dialect.literal(text);
-    String write =
-        expectedVersion.isEmpty()
-            ? INSERT + "VALUES (%s, %s, %s)".formatted(key, version, record)
-            : "UPDATE %s SET version = %s, record = %s WHERE application = %s AND version = %s"
-                .formatted(TABLE, version, record, key, dialect.literal(expectedVersion.get()));
+    UnaryOperator<String> write =
+        table ->
+            expectedVersion.isEmpty()
+                ? "INSERT INTO %s (%s) VALUES (%s, %s, %s)"
+                    .formatted(table, COLUMNS, key, version, record)
+                : "UPDATE %s SET version = %s, record = %s WHERE application = %s AND version = %s"
+                    .formatted(table, version, record, key, dialect.literal(expectedVersion.get()));
     return checkPrivileges()
-        .compose(checked -> unlessConflict(execute(write)))
-        .map(result -> result.filter(rows -> rows.rowCount() > 0).map(written -> next))
+        .compose(checked -> SqlError.unlessConflict(execute(write)))
+        .map(result -> result.filter(rows -> rows.changed() > 0).map(written -> next))
         .recover(this::explain);
   }
 
@@ -97,62 +90,51 @@ final class SqlTable {
     if (privilegesChecked) {
       return Future.succeededFuture();
     }
-    return execute(INSERT + "SELECT application, version, record FROM " + TABLE + " WHERE 1 = 0")
-        .compose(done -> execute("UPDATE " + TABLE + " SET version = '', record = '' WHERE 1 = 0"))
+    return execute(
+            table ->
+                "INSERT INTO %1$s (%2$s) SELECT %2$s FROM %1$s WHERE 1 = 0"
+                    .formatted(table, COLUMNS))
+        .compose(
+            done ->
+                execute(table -> "UPDATE " + table + " SET version = '', record = '' WHERE 1 = 0"))
         .andThen(outcome -> privilegesChecked = outcome.succeeded())
         .mapEmpty();
   }
 
-  /** Creates the table only if it is missing, as even {@code IF NOT EXISTS} needs the privilege. */
-  private Future<RowSet<Row>> execute(String statement) {
-    return send(statement)
+  /** Runs the statement for the table's name, which is looked for again if the table is missing. */
+  private Future<Result> execute(UnaryOperator<String> statement) {
+    return location
+        .find(link, dialect)
+        .map(statement)
+        .compose(link::send)
         .recover(
             failure ->
-                dialect.problem(failure) == Problem.NO_TABLE
-                    ? unlessConflict(send(dialect.createTable())).compose(exists -> send(statement))
+                SqlError.problem(failure) == Problem.NO_TABLE
+                    ? location.replace(link, dialect).map(statement).compose(link::send)
                     : Future.failedFuture(failure));
   }
 
-  /** The first result is that of the request's settings, and the second that of the statement. */
-  private Future<RowSet<Row>> send(String statement) {
-    return pool.query(dialect.request(statement)).execute().map(RowSet::next);
-  }
-
-  private <T> Future<Optional<T>> unlessConflict(Future<T> result) {
-    return result
-        .map(Optional::of)
-        .recover(
-            failure ->
-                dialect.problem(failure) == Problem.CONFLICT
-                    ? Future.succeededFuture(Optional.empty())
-                    : Future.failedFuture(failure));
+  private String createTable() {
+    return dialect.createTable(location.name(dialect));
   }
 
   private <T> Future<T> explain(Throwable failure) {
-    // The drivers reject contradictory options only when they connect.
-    if (failure instanceof IllegalArgumentException) {
-      return misconfigured(failure, "Check the connect options");
-    }
-    return switch (dialect.problem(failure)) {
-      case LOGIN ->
-          misconfigured(failure, "Check the user, password and database in the connect options");
-      case PRIVILEGE ->
-          misconfigured(
-              failure,
-              "Let an administrator run what is missing of: %s; GRANT SELECT, INSERT, UPDATE ON %s TO %s;"
-                  .formatted(dialect.createTable(), TABLE, user));
-      case WRONG_TABLE ->
-          misconfigured(failure, "Replace the table with: " + dialect.createTable());
-      case NO_TABLE, CONFLICT, OUTAGE -> Future.failedFuture(failure);
-    };
-  }
-
-  private static <T> Future<T> misconfigured(Throwable failure, String advice) {
     return Future.failedFuture(
-        new ArbiterConfigurationException(failure.getMessage() + ". " + advice));
+        switch (SqlError.problem(failure)) {
+          case BUSY -> new TryLater(failure.getMessage(), Duration.ZERO);
+          case PRIVILEGE -> misconfigured(failure, location.privilegeAdvice(login));
+          case WRONG_TABLE -> misconfigured(failure, "Replace the table with: " + createTable());
+          // A pooler logs in to the server only for the first statement.
+          case LOGIN, STARTUP_PARAMETER -> LoginFailures.explain(failure);
+          case NO_TABLE, CONFLICT, OUTAGE -> failure;
+        });
   }
 
-  void close() {
-    pool.close();
+  private static Throwable misconfigured(Throwable failure, String advice) {
+    return new ArbiterConfigurationException(failure.getMessage() + ". " + advice);
+  }
+
+  SqlLink link() {
+    return link;
   }
 }

@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.vertx.core.json.JsonArray;
 import io.vertx.core.json.JsonObject;
+import io.vertx.core.net.PemKeyCertOptions;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.UncheckedIOException;
@@ -149,6 +150,13 @@ public final class ControlPlane implements AutoCloseable {
         --kubeconfig=kubeconfig --leader-elect=false --secure-port=0
         --controllers=deployment,replicaset,disruption,endpointslice
         """);
+  }
+
+  /** The server's certificate, which the pods trust, and its key. */
+  PemKeyCertOptions serverKey() {
+    return new PemKeyCertOptions()
+        .setCertPath(directory.resolve("ca.crt").toString())
+        .setKeyPath(directory.resolve("key").toString());
   }
 
   public int port() {

@@ -14,6 +14,9 @@ import ch.qos.logback.classic.spi.ILoggingEvent;
 import ch.qos.logback.core.read.ListAppender;
 import dev.vertxmesh.FreePorts;
 import dev.vertxmesh.arbiter.Arbiter.Session;
+import io.vertx.core.Vertx;
+import io.vertx.core.http.HttpServer;
+import io.vertx.core.http.HttpServerOptions;
 import io.vertx.core.json.JsonObject;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -28,6 +31,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.UUID;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
@@ -106,6 +110,43 @@ class KubernetesArbiterTest extends ServerContract {
         .atMost(PATIENT)
         .until(() -> session.read().map(read -> session.identity()).await(), Optional::isPresent)
         .orElseThrow();
+  }
+
+  @Test
+  void aThrottledSessionWaitsAsAskedAndKeepsItsConnection() {
+    List<Long> requests = new CopyOnWriteArrayList<>();
+    AtomicInteger connections = new AtomicInteger();
+    Vertx vertx = Vertx.vertx();
+    try {
+      HttpServer overloaded =
+          vertx
+              .createHttpServer(
+                  new HttpServerOptions().setSsl(true).setKeyCertOptions(kubernetes.serverKey()))
+              .connectionHandler(connection -> connections.incrementAndGet())
+              .requestHandler(
+                  request -> {
+                    requests.add(System.nanoTime());
+                    request.response().setStatusCode(429).putHeader("Retry-After", "2").end();
+                  })
+              .listen(0, "127.0.0.1")
+              .await();
+      Session session = open(arbiter(overloaded.actualPort(), PATIENT));
+
+      await()
+          .atMost(PATIENT)
+          .until(
+              () -> {
+                assertOutage(session.read()).hasMessageContaining("429");
+                return requests.size() > 1;
+              });
+
+      assertThat(requests).hasSize(2);
+      assertThat(Duration.ofNanos(requests.get(1) - requests.get(0)))
+          .isGreaterThanOrEqualTo(Duration.ofSeconds(2));
+      assertThat(connections).hasValue(1);
+    } finally {
+      vertx.close().await();
+    }
   }
 
   @Test

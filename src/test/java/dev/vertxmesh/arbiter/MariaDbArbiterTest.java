@@ -1,73 +1,18 @@
 package dev.vertxmesh.arbiter;
 
-import static org.assertj.core.api.Assertions.assertThat;
-
-import dev.vertxmesh.arbiter.Arbiter.Versioned;
 import io.vertx.sqlclient.SqlConnectOptions;
-import java.io.IOException;
-import java.nio.file.Path;
-import org.junit.jupiter.api.AfterAll;
-import org.junit.jupiter.api.BeforeAll;
+import java.time.Duration;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.io.TempDir;
 
-class MariaDbArbiterTest extends SqlContract {
-
-  private static MariaDb server;
-
-  @BeforeAll
-  static void startServer(@TempDir Path directory) throws IOException {
-    server = new MariaDb(directory);
-  }
-
-  @AfterAll
-  static void stopServer() {
-    if (server != null) {
-      server.close();
-    }
-  }
+class MariaDbArbiterTest extends MariaDbContract {
 
   @Override
-  SqlConnectOptions options() {
-    return server.options();
-  }
-
-  @Override
-  String scheme() {
-    return "mariadb";
-  }
-
-  @Override
-  String otherDriver() {
-    return "vertx-pg-client";
-  }
-
-  @Override
-  void sql(String statements) {
-    server.sql(statements);
-  }
-
-  /** Without any privilege in the database, a user cannot connect to it. */
-  @Override
-  void createUser(String name) {
-    sql(
-        "CREATE USER %1$s IDENTIFIED BY '%2$s'; GRANT SHOW VIEW ON shop.* TO %1$s"
-            .formatted(name, PASSWORD));
-  }
-
-  @Override
-  void setReadOnly(boolean readOnly) {
-    sql("SET GLOBAL read_only = " + readOnly);
+  Arbiter arbiter(SqlConnectOptions options, Duration deadline) {
+    return new SqlArbiter(options, deadline);
   }
 
   @Test
-  void writesCommitOnAServerWithoutAutocommit() {
-    sql("SET GLOBAL autocommit = 0");
-    try {
-      String version = create(open(), "{}");
-      assertThat(open().read().await()).contains(new Versioned(version, "{}"));
-    } finally {
-      sql("SET GLOBAL autocommit = 1");
-    }
+  void genericOptionsNeedExactlyOneDriver() throws Exception {
+    assertGenericOptionsNeedExactlyOneDriver("vertx-pg-client");
   }
 }

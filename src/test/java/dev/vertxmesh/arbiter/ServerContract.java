@@ -31,6 +31,9 @@ abstract class ServerContract extends ArbiterContract {
   /** Makes a backup, and returns what restores it. */
   abstract Runnable backUp();
 
+  /** Lets the application's pools close each connection that is or becomes idle. */
+  void emptyPools() {}
+
   @Override
   final Arbiter arbiter() {
     return arbiter(serverPort(), PATIENT);
@@ -100,7 +103,7 @@ abstract class ServerContract extends ArbiterContract {
   }
 
   /** On a busy machine, even a healthy connection may miss the short deadline. */
-  private static void awaitRecord(Session session) {
+  static void awaitRecord(Session session) {
     await().atMost(PATIENT).ignoreExceptions().until(() -> session.read().await().isPresent());
   }
 
@@ -122,7 +125,9 @@ abstract class ServerContract extends ArbiterContract {
       session.close().await();
 
       assertThat(hung.failed()).isTrue();
-      await().atMost(PATIENT).until(() -> link.connections() == 0 && !loops.get(0).isAlive());
+      emptyPools();
+      await().atMost(PATIENT).until(() -> link.connections() == 0);
+      await().atMost(PATIENT).until(() -> !loops.get(0).isAlive());
     }
   }
 }

@@ -20,7 +20,7 @@ import java.util.Set;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
-/** What {@link SqlArbiter} must do on every database. */
+/** What {@link SqlArbiter} and {@link JdbcArbiter} must do on every database. */
 abstract class SqlContract extends ServerContract {
 
   static final String PASSWORD = "open-sesame";
@@ -30,8 +30,8 @@ abstract class SqlContract extends ServerContract {
 
   abstract String scheme();
 
-  /** A part of the name of the other database's driver jar. */
-  abstract String otherDriver();
+  /** The arbiter under test, which logs in as the options say. */
+  abstract Arbiter arbiter(SqlConnectOptions options, Duration deadline);
 
   abstract void sql(String statements);
 
@@ -48,11 +48,11 @@ abstract class SqlContract extends ServerContract {
 
   @Override
   final Arbiter arbiter(int port, Duration deadline) {
-    return new SqlArbiter(options().setPort(port), deadline);
+    return arbiter(options().setPort(port), deadline);
   }
 
   final Session connect(SqlConnectOptions options) {
-    return open(new SqlArbiter(options, PATIENT));
+    return open(arbiter(options, PATIENT));
   }
 
   @Override
@@ -67,7 +67,7 @@ abstract class SqlContract extends ServerContract {
         sql("DELETE FROM vertx_mesh_arbiter; INSERT INTO vertx_mesh_arbiter SELECT * FROM saved");
   }
 
-  private void dropTable() {
+  final void dropTable() {
     sql("DROP TABLE IF EXISTS vertx_mesh_arbiter");
   }
 
@@ -105,7 +105,7 @@ abstract class SqlContract extends ServerContract {
   @Test
   void wrongCredentialsAreNamedWithoutRetries() {
     assertMisconfigured(connect(options().setPassword(PASSWORD).setReconnectAttempts(1_000)).read())
-        .hasMessageContainingAll("password", "127.0.0.1:" + serverPort())
+        .hasMessageContainingAll("password", arbiter().toString())
         .hasMessageNotContaining(PASSWORD);
     assertMisconfigured(connect(options().setDatabase("typo")).read()).hasMessageContaining("typo");
   }
@@ -142,25 +142,64 @@ abstract class SqlContract extends ServerContract {
   }
 
   @Test
-  void theServerEndsAWriteThatWaitsForALock() {
-    Session session = open();
-    String version = create(session, "[1]");
+  void theServerEndsAWriteThatWaitsForALockAndTheConnectionStays() {
     Vertx vertx = Vertx.vertx();
-    try {
+    try (FaultyLink link = new FaultyLink("127.0.0.1", serverPort())) {
+      Session session = open(arbiter(link.port(), PATIENT));
+      String version = create(session, "[1]");
+      link.setDown(true);
       Pool pool = Pool.pool(vertx, options(), new PoolOptions());
       SqlConnection person = pool.getConnection().await();
       person.query("BEGIN; SELECT version FROM vertx_mesh_arbiter FOR UPDATE").execute().await();
       assertOutage(session.compareAndSet(Optional.of(version), "[2]"))
           .hasMessageFindingMatch("[Ll]ock (wait )?timeout");
       person.query("ROLLBACK").execute().eventually(person::close).eventually(pool::close).await();
+      assertThat(replace(session, version, "[2]")).isPresent();
     } finally {
       vertx.close().await();
     }
-    assertThat(replace(session, version, "[2]")).isPresent();
   }
 
   @Test
-  void optionsMayComeFromAUriAndChangeLater() {
+  void aConnectionThatAnswersLateStaysIfThereIsNoOther() {
+    create(open(), "{}");
+    try (FaultyLink link = new FaultyLink("127.0.0.1", serverPort())) {
+      Session session = open(arbiter(link.port(), Duration.ofSeconds(1)));
+      awaitRecord(session);
+      link.setDown(true);
+      link.holdAnswers();
+      assertOutage(session.read()).hasMessageContaining("no answer");
+      link.deliverAnswers();
+      awaitRecord(session);
+    }
+  }
+
+  @Test
+  void aLoginMayTakeLongerThanACall() {
+    create(open(), "{}");
+    try (FaultyLink link = new FaultyLink("127.0.0.1", serverPort())) {
+      link.delayLogins(Duration.ofMillis(1_250));
+      Session session = open(arbiter(link.port(), Duration.ofSeconds(1)));
+      assertOutage(session.read()).hasMessageContaining("no answer");
+      awaitRecord(session);
+    }
+  }
+
+  @Test
+  void aConnectionThatIsLostBetweenCallsFailsTheNextCall() {
+    try (FaultyLink link = new FaultyLink("127.0.0.1", serverPort())) {
+      Session session = open(arbiter(link.port(), PATIENT));
+      String version = create(session, "[1]");
+      link.closeConnections();
+      // A call on another connection gives the client the time to notice.
+      open().read().await();
+      assertOutage(session.compareAndSet(Optional.of(version), "[2]"));
+      assertThat(session.read().await()).contains(new Versioned(version, "[1]"));
+    }
+  }
+
+  @Test
+  void sharesTheRecordWithASqlArbiterWhoseOptionsComeFromAUriAndChangeLater() {
     SqlConnectOptions owner = options();
     SqlConnectOptions parsed =
         SqlConnectOptions.fromUri(
@@ -173,36 +212,41 @@ abstract class SqlContract extends ServerContract {
                     owner.getDatabase()));
     Arbiter arbiter = new SqlArbiter(parsed, PATIENT);
     parsed.setDatabase("another");
+    assertThat(arbiter.toString()).endsWith("127.0.0.1:" + serverPort());
     String version = create(open(arbiter), "{}");
     assertThat(open().read().await()).contains(new Versioned(version, "{}"));
   }
 
-  @Test
-  void genericOptionsNeedExactlyOneDriver() throws Exception {
+  /** Checks {@link SqlArbiter}, with a part of the name of the other database's driver jar. */
+  final void assertGenericOptionsNeedExactlyOneDriver(String otherDriver) throws Exception {
     assertMisconfigured(connect(new SqlConnectOptions(options())).read())
         .hasMessageContaining("both PostgreSQL and MySQL");
     assertThat(writeWithout("vertx-(pg|mysql)-client"))
         .contains("ArbiterConfigurationException", "Add the dependency io.vertx:vertx-pg-client");
-    assertThat(writeWithout(otherDriver()))
-        .isEqualTo(open().read().await().orElseThrow().version());
+    assertThat(writeWithout(otherDriver)).isEqualTo(open().read().await().orElseThrow().version());
   }
 
   /** Runs {@link GenericWriter} in a JVM that lacks some jars, and returns its last line. */
   private String writeWithout(String jars) throws Exception {
+    JsonObject generic = options().toJson();
+    generic.fieldNames().retainAll(Set.of("host", "port", "user", "password", "database"));
+    return runWithout(jars, GenericWriter.class, generic.encode());
+  }
+
+  /** Runs a program with an argument and the application's name, and returns its last line. */
+  final String runWithout(String jars, Class<?> program, String argument) throws Exception {
     List<String> classPath =
         Stream.of(System.getProperty("java.class.path").split(File.pathSeparator, -1))
             .filter(entry -> !entry.matches(".*/[^/]*(hazelcast|logback|" + jars + ")[^/]*"))
             .toList();
-    JsonObject generic = options().toJson();
-    generic.fieldNames().retainAll(Set.of("host", "port", "user", "password", "database"));
     Process jvm =
         new ProcessBuilder(
                 Path.of(System.getProperty("java.home"), "bin", "java").toString(),
                 "-XX:TieredStopAtLevel=1",
                 "-cp",
                 String.join(File.pathSeparator, classPath),
-                GenericWriter.class.getName(),
-                generic.encode(),
+                program.getName(),
+                argument,
                 application)
             .redirectErrorStream(true)
             .start();

@@ -10,17 +10,21 @@ import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 import java.util.UUID;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.stream.Stream;
+import org.awaitility.Awaitility;
 
 /** A PostgreSQL server from Debian's package, with its own directory and loopback port. */
 public final class Postgres implements AutoCloseable {
 
   private static final File VERSIONS = new File("/usr/lib/postgresql");
+  private static final String PGBOUNCER = "/usr/sbin/pgbouncer";
   private static final String HOST = "127.0.0.1";
 
   /** The name of the database, of its user, and of the package's system account. */
@@ -32,13 +36,16 @@ public final class Postgres implements AutoCloseable {
   private final Path programs;
   private final Path directory;
   private final int port = FreePorts.one();
-  private final String password = UUID.randomUUID().toString();
+  private final String password;
+  private final List<Pooler> poolers = new CopyOnWriteArrayList<>();
   private final Thread atExit = new Thread(this::destroy);
 
-  private Postgres(Path programs) throws IOException {
+  private Postgres(Path programs, String password) throws IOException {
     this.programs = programs;
+    this.password = password;
     // The system account may be unable to enter the temporary directory of the build.
     this.directory = Files.createTempDirectory(Path.of("/tmp"), "vertx-mesh-postgres");
+    handOver(directory);
     Runtime.getRuntime().addShutdownHook(atExit);
   }
 
@@ -52,7 +59,10 @@ public final class Postgres implements AutoCloseable {
             .max(Comparator.naturalOrder());
     assumeTrue(programs.isPresent(), "needs a PostgreSQL server in " + VERSIONS);
     try {
-      Postgres server = new Postgres(programs.orElseThrow());
+      Postgres server = new Postgres(programs.orElseThrow(), UUID.randomUUID().toString());
+      server.write("password", server.password);
+      server.run(
+          "initdb", "-U", NAME, "--pwfile=password", "--auth=password", "-EUTF8", "--no-sync");
       server.launch();
       return server;
     } catch (IOException failure) {
@@ -60,16 +70,103 @@ public final class Postgres implements AutoCloseable {
     }
   }
 
-  private void launch() throws IOException {
-    Path passwordFile = Files.writeString(directory.resolve("password"), password);
-    if (ROOT) {
-      for (Path path : List.of(directory, passwordFile)) {
-        Files.setOwner(
-            path, path.getFileSystem().getUserPrincipalLookupService().lookupPrincipalByName(NAME));
-      }
-    }
-    run("initdb", "-U", NAME, "--pwfile=password", "--auth=password", "-EUTF8", "--no-sync");
+  /** Starts an asynchronous streaming replica of this server. */
+  public Postgres startReplica() throws IOException {
+    Postgres replica = new Postgres(programs, password);
+    replica.run(
+        "pg_basebackup", "-h", HOST, "-p" + port, "-U", NAME, "-Ddata", "-RN", "--checkpoint=fast");
+    replica.launch();
+    return replica;
+  }
+
+  private void launch() {
     run("pg_ctl", "start", "--wait", "--log=log", "-o", "-F -k '' -h " + HOST);
+  }
+
+  private Path write(String name, String content) throws IOException {
+    return handOver(Files.writeString(directory.resolve(name), content));
+  }
+
+  private static Path handOver(Path path) throws IOException {
+    return ROOT
+        ? Files.setOwner(
+            path, path.getFileSystem().getUserPrincipalLookupService().lookupPrincipalByName(NAME))
+        : path;
+  }
+
+  /** Stops the server at once, without a checkpoint and without waiting for a replica. */
+  public void crash() {
+    run("pg_ctl", "stop", "--wait", "--mode=immediate");
+  }
+
+  /** Crashes the server, and starts it again. */
+  public void restart() {
+    crash();
+    launch();
+  }
+
+  /** Makes this replica receive no more writes. */
+  public void stopReplication() {
+    sql("ALTER SYSTEM SET primary_conninfo = ''");
+    sql("SELECT pg_reload_conf()");
+  }
+
+  /** Makes this replica a primary, with the writes that it has received. */
+  public void promote() {
+    run("pg_ctl", "promote", "--wait");
+  }
+
+  /** Restarts the server with TLS, and returns its self-signed certificate. */
+  public Path enableTls() {
+    String request =
+        "req -x509 -newkey rsa:2048 -nodes -keyout data/server.key -out data/server.crt"
+            + " -subj /CN=database -addext subjectAltName=IP:"
+            + HOST;
+    run("/usr/bin/openssl", request.split(" ", -1));
+    sql("ALTER SYSTEM SET ssl = on");
+    restart();
+    return directory.resolve("data/server.crt");
+  }
+
+  /**
+   * Starts a PgBouncer in front of this server. Skips the test if there is none.
+   *
+   * @param settings the lines of {@code pgbouncer.ini} that differ from the defaults
+   */
+  public Pooler startPooler(String... settings) throws IOException {
+    assumeTrue(Files.isExecutable(Path.of(PGBOUNCER)), "needs " + PGBOUNCER);
+    int listening = FreePorts.one();
+    write("users", "\"%s\" \"%s\"".formatted(NAME, password));
+    write(
+        "pgbouncer.ini",
+        """
+        [databases]
+        %s = host=%s port=%s
+        [pgbouncer]
+        listen_addr = %2$s
+        listen_port = %4$s
+        unix_socket_dir =
+        auth_file = users
+        %5$s
+        """
+            .formatted(NAME, HOST, port, listening, String.join("\n", settings)));
+    Path log = directory.resolve("pgbouncer-" + listening + ".log");
+    Pooler pooler =
+        new Pooler(
+            builder(PGBOUNCER, "pgbouncer.ini").redirectOutput(log.toFile()).start(), listening);
+    poolers.add(pooler);
+    Awaitility.await()
+        .atMost(Duration.ofMinutes(1))
+        .until(() -> Files.readString(log).contains("process up"));
+    return pooler;
+  }
+
+  /** A running PgBouncer. */
+  public record Pooler(Process process, int port) implements AutoCloseable {
+    @Override
+    public void close() {
+      process.destroyForcibly().onExit().join();
+    }
   }
 
   /** New options for a client of this server. */
@@ -102,7 +199,7 @@ public final class Postgres implements AutoCloseable {
     return sql("SELECT " + column + " FROM pg_stat_activity WHERE " + clients).lines().toList();
   }
 
-  private String run(String program, String... arguments) {
+  private ProcessBuilder builder(String program, String... arguments) {
     List<String> command = new ArrayList<>();
     if (ROOT) {
       command.addAll(List.of("setpriv", "--reuid", NAME, "--regid", NAME, "--clear-groups"));
@@ -115,11 +212,16 @@ public final class Postgres implements AutoCloseable {
     builder.environment().put("PGDATA", "data");
     builder.environment().put("PGPORT", String.valueOf(port));
     builder.environment().put("PGPASSWORD", password);
+    return builder;
+  }
+
+  private String run(String program, String... arguments) {
+    ProcessBuilder builder = builder(program, arguments);
     try {
       Process process = builder.start();
       String output = new String(process.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
       if (process.onExit().join().exitValue() != 0) {
-        throw new IllegalStateException(command + " failed: " + output);
+        throw new IllegalStateException(builder.command() + " failed: " + output);
       }
       return output;
     } catch (IOException failure) {
@@ -136,8 +238,9 @@ public final class Postgres implements AutoCloseable {
   }
 
   private void destroy() {
+    poolers.forEach(Pooler::close);
     if (Files.exists(directory.resolve("data/postmaster.pid"))) {
-      run("pg_ctl", "stop", "--wait", "--mode=immediate");
+      crash();
     }
     try (Stream<Path> files = Files.walk(directory)) {
       for (Path file : files.sorted(Comparator.reverseOrder()).toList()) {

@@ -1,0 +1,98 @@
+package dev.vertxmesh.arbiter;
+
+import io.vertx.core.Future;
+import io.vertx.core.VertxException;
+import java.util.Optional;
+
+/** An error that a database server has reported, through any driver. */
+final class SqlError extends VertxException {
+
+  private static final long serialVersionUID = 1;
+
+  /** What an error means for the arbiter. */
+  enum Problem {
+    NO_TABLE,
+    /** Another client was first, and the statement has changed nothing. */
+    CONFLICT,
+    /** The statement has waited too long, and the connection is sound. */
+    BUSY,
+    LOGIN,
+    /** A pooler refuses a parameter that the driver sends with its login. */
+    STARTUP_PARAMETER,
+    PRIVILEGE,
+    WRONG_TABLE,
+    OUTAGE
+  }
+
+  private final Problem problem;
+
+  /** Only MySQL and MariaDB have a {@code code}; it is 0 for PostgreSQL. */
+  SqlError(Throwable cause, String state, int code) {
+    super(cause.getMessage(), cause, true);
+    problem = code == 0 ? ofPostgres(String.valueOf(state), "" + getMessage()) : ofMysql(code);
+  }
+
+  static Problem problem(Throwable failure) {
+    return failure instanceof SqlError error ? error.problem : Problem.OUTAGE;
+  }
+
+  /** Turns a conflict into an empty result. */
+  static <T> Future<Optional<T>> unlessConflict(Future<T> result) {
+    return result
+        .map(Optional::of)
+        .recover(
+            failure ->
+                problem(failure) == Problem.CONFLICT
+                    ? Future.succeededFuture(Optional.empty())
+                    : Future.failedFuture(failure));
+  }
+
+  /** Whether a new connection may do better, as to a new primary or with a new user. */
+  boolean blamesConnection() {
+    return problem == Problem.OUTAGE || problem == Problem.LOGIN || problem == Problem.PRIVILEGE;
+  }
+
+  private static Problem ofPostgres(String state, String message) {
+    return switch (state) {
+      case "42P01" -> Problem.NO_TABLE;
+      // A duplicate key, table or type; a serialization failure.
+      case "23505", "42P07", "42710", "40001" -> Problem.CONFLICT;
+      // The timeout of a lock or a statement; a deadlock.
+      case "55P03", "57014", "40P01" -> Problem.BUSY;
+      // A rejected user or password; an unknown database.
+      case "28000", "28P01", "3D000" -> Problem.LOGIN;
+      case "08P01" -> ofPgBouncer(message);
+      // A missing privilege; no usable schema.
+      case "42501", "3F000" -> Problem.PRIVILEGE;
+      // A missing column, or one of another type.
+      case "42703", "42804", "42883" -> Problem.WRONG_TABLE;
+      default -> Problem.OUTAGE;
+    };
+  }
+
+  /** PgBouncer has one code for all its errors. */
+  private static Problem ofPgBouncer(String message) {
+    if (message.contains("unsupported startup parameter")) {
+      return Problem.STARTUP_PARAMETER;
+    }
+    return message.matches("(?s).*(authentication failed|no such (user|database)|SSL required).*")
+        ? Problem.LOGIN
+        : Problem.OUTAGE;
+  }
+
+  private static Problem ofMysql(int code) {
+    return switch (code) {
+      case 1146 -> Problem.NO_TABLE;
+      // A duplicate table or key; a deadlock.
+      case 1050, 1062, 1213 -> Problem.CONFLICT;
+      // The timeout of a lock or a statement; an interrupted statement.
+      case 1205, 1317, 1969, 3024 -> Problem.BUSY;
+      // A rejected database, user, password or client; an expired or locked account; no TLS.
+      case 1044, 1045, 1046, 1049, 1130, 1698, 1820, 1862, 3118, 3159, 4151 -> Problem.LOGIN;
+      case 1142, 1143 -> Problem.PRIVILEGE;
+      // A missing or short column.
+      case 1054, 1406 -> Problem.WRONG_TABLE;
+      default -> Problem.OUTAGE;
+    };
+  }
+}

@@ -1,0 +1,170 @@
+package dev.vertxmesh.arbiter;
+
+import static dev.vertxmesh.arbiter.SqlDialect.POSTGRESQL;
+
+import io.vertx.core.Future;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Decides which table has an application's record. In PostgreSQL, an unqualified name depends on
+ * the user and its {@code search_path}, so two JVMs could each create a table, and both be active.
+ * The decision outlasts a connection. Only the session's thread uses it.
+ */
+final class TableLocation {
+
+  static final String TABLE = "vertx_mesh_arbiter";
+
+  private static final Logger LOG = LoggerFactory.getLogger(Arbiter.class);
+
+  /** Every user may read the catalog, also about the schemas of others. */
+  private static final String ALL_TABLES =
+      " FROM pg_catalog.pg_class c JOIN pg_catalog.pg_namespace n ON n.oid = c.relnamespace"
+          + " WHERE c.relname = '%s' AND c.relkind IN ('r', 'p', 'v', 'f')".formatted(TABLE)
+          + " AND c.relpersistence <> 't'";
+
+  private static final String LIST =
+      "SELECT %s, (has_schema_privilege(n.oid, 'USAGE') AND has_table_privilege(c.oid, 'SELECT'))::text"
+              .formatted(POSTGRESQL.encoded("n.nspname::text"))
+          + ALL_TABLES
+          + " ORDER BY n.nspname";
+
+  /** The lock makes users with different schemas take turns. */
+  private static final String CREATE_FIRST =
+      "DO $$ BEGIN PERFORM pg_advisory_xact_lock(%s); IF NOT EXISTS (SELECT%s) THEN %s; END IF; END $$"
+          .formatted(TABLE.hashCode(), ALL_TABLES, POSTGRESQL.createTable(TABLE));
+
+  private final String application;
+  private final Optional<String> configured;
+  private Optional<String> schema;
+
+  private record Candidate(String schema, boolean readable) {}
+
+  TableLocation(String application, Optional<String> configured) {
+    this.application = application;
+    this.configured = configured;
+    this.schema = configured;
+  }
+
+  /** The table's name in a statement. It is qualified once its schema is known. */
+  String name(SqlDialect dialect) {
+    return schema.map(known -> qualified(dialect, known)).orElse(TABLE);
+  }
+
+  private static String qualified(SqlDialect dialect, String schema) {
+    return dialect.identifier(schema) + "." + TABLE;
+  }
+
+  /** Completes with the table's name. In MySQL, the connection names the database. */
+  Future<String> find(SqlLink link, SqlDialect dialect) {
+    if (schema.isPresent() || dialect != POSTGRESQL) {
+      return Future.succeededFuture(name(dialect));
+    }
+    return list(link)
+        .compose(
+            tables ->
+                tables.isEmpty()
+                    ? SqlError.unlessConflict(link.send(CREATE_FIRST)).compose(done -> list(link))
+                    : Future.succeededFuture(tables))
+        .compose(tables -> choose(link, tables))
+        .map(
+            chosen -> {
+              schema = Optional.of(chosen);
+              return name(dialect);
+            });
+  }
+
+  /**
+   * Finds or creates the table after it has proved missing. It is not created earlier, because even
+   * {@code IF NOT EXISTS} needs the privilege.
+   */
+  Future<String> replace(SqlLink link, SqlDialect dialect) {
+    schema = configured;
+    return schema.isEmpty() && dialect == POSTGRESQL
+        ? find(link, dialect)
+        : SqlError.unlessConflict(link.send(dialect.createTable(name(dialect))))
+            .map(exists -> name(dialect));
+  }
+
+  private static Future<List<Candidate>> list(SqlLink link) {
+    return link.send(LIST)
+        .map(
+            found ->
+                found.rows().stream()
+                    .map(
+                        row ->
+                            new Candidate(
+                                SqlDialect.decode(row.get(0)), Boolean.parseBoolean(row.get(1))))
+                    .toList());
+  }
+
+  /** Release 0.7 created a table in each user's schema, so the application's row decides. */
+  private Future<String> choose(SqlLink link, List<Candidate> tables) {
+    if (tables.isEmpty()) {
+      return Future.failedFuture("the table " + TABLE + " was dropped while it was created");
+    }
+    if (tables.size() == 1) {
+      return Future.succeededFuture(tables.get(0).schema());
+    }
+    List<String> holders = new ArrayList<>();
+    Future<?> reads = Future.succeededFuture();
+    for (Candidate table : tables.stream().filter(Candidate::readable).toList()) {
+      String select =
+          "SELECT 1 FROM %s WHERE application = %s"
+              .formatted(qualified(POSTGRESQL, table.schema()), POSTGRESQL.literal(application));
+      reads =
+          reads
+              .compose(next -> link.send(select))
+              .map(found -> !found.rows().isEmpty() && holders.add(table.schema()));
+    }
+    return reads.map(done -> onlyHolder(tables, holders));
+  }
+
+  private String onlyHolder(List<Candidate> tables, List<String> holders) {
+    if (holders.size() != 1) {
+      throw new ArbiterConfigurationException(
+          ("the schemas %s each have a table %s, and the record of '%s' is in %s. Drop all tables"
+                  + " but one, or name the same one in all JVMs with the arbiter's method schema(..)")
+              .formatted(
+                  tables.stream().map(Candidate::schema).toList(),
+                  TABLE,
+                  application,
+                  holders.isEmpty() ? "none that this user may read" : holders));
+    }
+    List<String> hidden =
+        tables.stream().filter(table -> !table.readable()).map(Candidate::schema).toList();
+    if (!hidden.isEmpty()) {
+      LOG.warn(
+          "The arbiter uses the table in the schema {}, and may not read those in {}. If a JVM of"
+              + " '{}' uses one of them, its singletons run twice. Name the same schema in all JVMs"
+              + " with the arbiter's method schema(..)",
+          holders.get(0),
+          hidden,
+          application);
+    }
+    return holders.get(0);
+  }
+
+  /** Says what lets a user work with the table, and ends with the statements for that. */
+  String privilegeAdvice(SqlLink.Login login) {
+    SqlDialect dialect = login.dialect();
+    String user = dialect.identifier(login.user());
+    String statements =
+        dialect.createTable(name(dialect))
+            + schema
+                .filter(known -> dialect == POSTGRESQL)
+                .map(
+                    known -> "; GRANT USAGE ON SCHEMA " + dialect.identifier(known) + " TO " + user)
+                .orElse("")
+            + "; GRANT SELECT, INSERT, UPDATE ON %s TO %s;".formatted(name(dialect), user);
+    return (schema.equals(configured)
+            ? ""
+            : "If the table belongs to another application, give this one its own with the"
+                + " arbiter's method schema(..). ")
+        + "Let an administrator run what is missing of: "
+        + statements;
+  }
+}

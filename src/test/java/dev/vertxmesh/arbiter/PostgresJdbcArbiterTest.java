@@ -1,0 +1,118 @@
+package dev.vertxmesh.arbiter;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+
+import com.zaxxer.hikari.HikariDataSource;
+import dev.vertxmesh.arbiter.Arbiter.Session;
+import dev.vertxmesh.availability.Postgres;
+import io.vertx.sqlclient.SqlConnectOptions;
+import java.nio.file.Path;
+import java.sql.Connection;
+import java.sql.SQLException;
+import java.time.Duration;
+import java.util.Optional;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.RegisterExtension;
+import org.postgresql.ds.PGSimpleDataSource;
+
+class PostgresJdbcArbiterTest extends PostgresContract {
+
+  @RegisterExtension final Pools pools = new Pools("postgresql");
+
+  @Override
+  Arbiter arbiter(SqlConnectOptions options, Duration deadline) {
+    return pools.arbiter(options, deadline);
+  }
+
+  @Override
+  Arbiter arbiter(SqlConnectOptions options, String schema) {
+    return pools.arbiter(options, PATIENT).schema(schema);
+  }
+
+  @Override
+  void emptyPools() {
+    pools.evictConnections();
+  }
+
+  @Test
+  void anExhaustedPoolDelaysOnlyTheFirstCall() throws SQLException {
+    HikariDataSource pool = pools.create(options());
+    pool.setMaximumPoolSize(1);
+    Session session = open(pools.arbiter(pool, Duration.ofSeconds(1)));
+    create(open(), "{}");
+    try (Connection taken = pool.getConnection()) {
+      assertOutage(session.read()).hasMessageContaining("no answer");
+      assertThat(taken.isValid(0)).isTrue();
+    }
+    awaitRecord(session);
+    assertThat(pool.getHikariPoolMXBean().getActiveConnections()).isOne();
+
+    session.close().await();
+    await().atMost(PATIENT).until(() -> pool.getHikariPoolMXBean().getActiveConnections() == 0);
+  }
+
+  @Test
+  void followsAPasswordThatIsRotatedInThePool() {
+    sql("CREATE USER red SUPERUSER PASSWORD 'first'");
+    String version = create(open(), "[1]");
+    HikariDataSource pool = pools.create(options().setUser("red").setPassword("first"));
+    Session session = open(pools.arbiter(pool, PATIENT));
+    session.read().await();
+
+    sql("ALTER USER red PASSWORD 'second'");
+    pool.getHikariConfigMXBean().setPassword("second");
+    server.killConnections();
+
+    assertOutage(session.read());
+    assertThat(replace(session, version, "[2]")).isPresent();
+  }
+
+  @Tag("full")
+  @Test
+  void mistakesWithTlsAreNamedWithTheRemedy() {
+    try (Postgres secure = Postgres.start()) {
+      assertMisconfigured(connect(secure, "sslmode=require").read())
+          .hasMessageContaining("Enable TLS on the server");
+      Path certificate = secure.enableTls();
+      String verifying = "sslmode=verify-full&sslrootcert=" + certificate;
+      assertMisconfigured(connect(secure, verifying + ".typo").read())
+          .hasMessageContainingAll("server.crt.typo", "Check the files");
+      assertMisconfigured(
+              connect(secure, "ssl=true&sslfactory=org.postgresql.ssl.DefaultJavaSSLFactory")
+                  .read())
+          .hasMessageContaining("Check the trusted certificates");
+      assertThat(connect(secure, verifying).read().await()).isEmpty();
+    }
+  }
+
+  private Session connect(Postgres database, String parameters) {
+    HikariDataSource pool = pools.create(database.options());
+    pool.setJdbcUrl(pool.getJdbcUrl() + "?" + parameters);
+    return open(pools.arbiter(pool, PATIENT));
+  }
+
+  @Test
+  void needsNoPoolAndNoSqlClientOfVertx() throws Exception {
+    HikariDataSource pool = pools.create(options());
+    String url =
+        "%s?user=%s&password=%s"
+            .formatted(pool.getJdbcUrl(), pool.getUsername(), pool.getPassword());
+    assertThat(runWithout("vertx-(pg|mysql|sql)-client", JdbcWriter.class, url))
+        .isEqualTo(open().read().await().orElseThrow().version());
+  }
+
+  /** Creates a record, and prints its version. Its session stays open. */
+  static final class JdbcWriter {
+
+    private JdbcWriter() {}
+
+    public static void main(String[] arguments) {
+      PGSimpleDataSource source = new PGSimpleDataSource();
+      source.setUrl(arguments[0]);
+      Session session = new JdbcArbiter(source, Optional.empty(), PATIENT).open(arguments[1]);
+      System.out.println(session.compareAndSet(Optional.empty(), "{}").await().orElseThrow());
+    }
+  }
+}
