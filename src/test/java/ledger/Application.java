@@ -44,9 +44,14 @@ public final class Application {
 
   /** Takes its options from the system properties that begin with {@code ledger.}. */
   public Application(Vertx vertx, Ledger ledger) {
+    this(vertx, ledger, new MeshOptions());
+  }
+
+  /** Adds the options from the system properties to the given ones. */
+  public Application(Vertx vertx, Ledger ledger, MeshOptions options) {
     this.vertx = vertx;
     this.ledger = ledger;
-    MeshOptions options = new MeshOptions().set("mesh.host.name", ledger.node());
+    options.set("mesh.host.name", ledger.node());
     String nodes = System.getProperty("ledger.nodes");
     if (nodes != null) {
       options.nodes(
@@ -58,15 +63,28 @@ public final class Application {
     }
     String arbiter = System.getProperty("ledger.arbiter", "");
     if (!arbiter.isEmpty()) {
-      Arbitrated.configure(options, arbiter);
+      Arbitrated.configure(vertx, options, arbiter);
     }
     mesh = Mesh.create(vertx, options);
   }
 
   /** A class of its own, so that the application also runs on release 0.6. */
   private static final class Arbitrated {
-    static void configure(MeshOptions options, String uri) {
-      options.application("shop").arbiter(new SqlArbiter(PgConnectOptions.fromUri(uri)));
+
+    /** Takes the URI of a database, or the path of a file with the current URI. */
+    static void configure(Vertx vertx, MeshOptions options, String database) {
+      options.application("shop");
+      if (database.startsWith("/")) {
+        options.arbiter(
+            new SqlArbiter(
+                () ->
+                    vertx
+                        .fileSystem()
+                        .readFile(database)
+                        .map(uri -> PgConnectOptions.fromUri(uri.toString()))));
+      } else {
+        options.arbiter(new SqlArbiter(PgConnectOptions.fromUri(database)));
+      }
     }
   }
 
