@@ -6,7 +6,6 @@ import dev.vertxmesh.protocol.Addresses;
 import dev.vertxmesh.protocol.ControllerMessages.FindRanks;
 import dev.vertxmesh.protocol.ControllerMessages.FoundRanks;
 import dev.vertxmesh.registry.MeshRecord;
-import dev.vertxmesh.registry.Quorum;
 import dev.vertxmesh.simulation.Violation.Invariant;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -49,7 +48,10 @@ final class ApplicationCheck {
   private final World world;
   private final Application application;
   private final Map<String, List<OfferedActor>> actors = new TreeMap<>();
-  private final Set<String> clusters = new HashSet<>();
+
+  /** The cluster to which each instance's JVM belonged when it started. */
+  private final Map<OfferedActor, Optional<String>> clusters = new HashMap<>();
+
   private final Set<ApplicationJvm> hadQuorum = new HashSet<>();
   private final Map<OfferedActor, Long> createdAt = new HashMap<>();
   private final Map<ApplicationJvm, Long> tenures = new LinkedHashMap<>();
@@ -81,10 +83,7 @@ final class ApplicationCheck {
     return serving(mesh).stream().filter(actor -> actor.owner == jvm).count();
   }
 
-  void onQuorum(Quorum quorum) {
-    if (quorum.holds()) {
-      quorum.clusterIds().stream().findFirst().ifPresent(clusters::add);
-    }
+  void onQuorum() {
     tenures
         .entrySet()
         .removeIf(
@@ -101,6 +100,7 @@ final class ApplicationCheck {
   void onStart(OfferedActor actor) {
     String mesh = actor.spawn.mesh();
     createdAt.put(actor, world.timeline.now());
+    clusters.put(actor, actor.owner.quorum().clusterIds().stream().findFirst());
     actor.owner.quorum().tokenCeiling().ifPresent(any -> belowCeiling.add(actor));
     boolean isOwn = !isOfAWorkload(mesh);
     starts += isOwn ? 1 : 0;
@@ -130,7 +130,7 @@ final class ApplicationCheck {
 
   /** Applies checks 1 and 2 to an instance that starts, and one of its predecessors. */
   void compare(OfferedActor earlier, OfferedActor later) {
-    if (earlier.mayWork()) {
+    if (earlier.mayWork() || earlier.mayFinish()) {
       if (!mayBeApart(earlier, later) && !application.arbiter.hides(earlier.owner, later.owner)) {
         world.fail(
             Invariant.SINGLE_INSTANCE, "two verticles admit work", earlier + " and " + later);
@@ -142,9 +142,23 @@ final class ApplicationCheck {
     }
   }
 
-  /** Whether the two may belong to clusters that have formed separately. */
+  /** Whether the two have started in clusters that have formed separately. */
   boolean mayBeApart(OfferedActor earlier, OfferedActor later) {
-    return !application.hasNodeList && clusters.size() > 1 && !haveArbiter(earlier, later);
+    return !application.hasNodeList
+        && !haveArbiter(earlier, later)
+        && !clusters.get(earlier).equals(clusters.get(later))
+        && !later.owner.quorum().clusterIds().containsAll(clusters.get(earlier).stream().toList());
+  }
+
+  /** Whether the JVMs of a cluster that has formed separately still have quorum. */
+  boolean hasSecondCluster() {
+    return !application.hasNodeList
+        && application.up().stream()
+                .filter(jvm -> jvm.tenure() > 0)
+                .map(jvm -> jvm.quorum().clusterIds().stream().findFirst())
+                .distinct()
+                .count()
+            > 1;
   }
 
   private static boolean haveArbiter(OfferedActor one, OfferedActor other) {

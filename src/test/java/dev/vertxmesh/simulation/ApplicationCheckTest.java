@@ -42,6 +42,15 @@ class ApplicationCheckTest extends Scenario {
   }
 
   @Test
+  void findsAResignationBeforeTheVerticlesHaveStopped() {
+    start(3);
+    OfferedActor singleton = check.serving(BILLING).get(0);
+    singleton.occupy(Duration.ofSeconds(10));
+    singleton.owner.jvm.main.call(singleton.owner.quorum()::leave);
+    assertFinds("two verticles admit work");
+  }
+
+  @Test
   void findsARankWhereItIsNotOffered() {
     start(1);
     application.launch().agent.offered.remove(FEEDS);

@@ -211,6 +211,12 @@ final class ApplicationFaults {
         .forEach(jvm -> world.await(application.rebalance(jvm)));
   }
 
+  private boolean isDown(String cluster) {
+    return application.electorate.stream()
+        .flatMap(one -> one.up().stream())
+        .noneMatch(jvm -> jvm.quorum().holds() && jvm.quorum().clusterIds().contains(cluster));
+  }
+
   /**
    * Applies the remedies that the log names, as an operator would, and returns whether none is
    * needed any more.
@@ -228,6 +234,7 @@ final class ApplicationFaults {
               ? jvm.member.side.meshes.list().stream()
                   .filter(mesh -> mesh.isForeignTo(quorum.clusterIds()))
                   .flatMap(mesh -> mesh.clusterId().stream())
+                  .filter(this::isDown)
                   .toList()
               : quorum.unreachableHosts();
       dead.forEach(

@@ -155,7 +155,7 @@ final class ApplicationJvm implements SimulatedControllers.Environment {
     } else {
       Cluster.keepApart(member);
     }
-    jvm.thread.execute(() -> quorum.watch(() -> application.check.onQuorum(quorum)));
+    jvm.thread.execute(() -> quorum.watch(application.check::onQuorum));
     this.started = jvm.main.call(this::start);
   }
 

@@ -69,7 +69,7 @@ final class AskCheck {
         && sender.quorum().holds()
         && sender.quorum().roster().equals(owner.quorum().roster())
         && sender.member.side == owner.member.side
-        && !application.check.mayBeApart(ask.target(), ask.target())
+        && !application.check.hasSecondCluster()
         && application.arbiter.isSound()
         && world.cluster.isSound(sender.member.side);
   }

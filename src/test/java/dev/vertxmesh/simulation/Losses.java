@@ -51,8 +51,14 @@ final class Losses {
     exitedAt.put(host.machine.name, world.timeline.now());
     // The hosts of the majority may have lost their quorum before they exit.
     boolean wasInMajority = host.quorum().holds() || mostHostsExitedSince(since);
+    // Hazelcast may not have noticed the partition yet.
+    boolean leavesOnlyMinority =
+        mostHostsExitedSince(since)
+            && world.hostsUp().stream()
+                .filter(other -> other != host)
+                .noneMatch(other -> world.network.passesMessages(host.machine, other.machine));
     // A registry that outlives all hosts lacks what it could not store while it was not whole.
-    if (isLast || (world.cluster.isSplit() && wasInMajority)) {
+    if (isLast || leavesOnlyMinority || (world.cluster.isSplit() && wasInMajority)) {
       partitions.add(since);
       commands(false).forEach(command -> command.doubtSince(since));
     }

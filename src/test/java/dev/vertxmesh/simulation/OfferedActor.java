@@ -45,6 +45,7 @@ final class OfferedActor {
   private Status status = Status.INITIALIZING;
   private Optional<Cause> stopCause = Optional.empty();
   private long busyUntil;
+  private long fencedAt = Long.MAX_VALUE;
 
   OfferedActor(
       ApplicationJvm owner,
@@ -61,6 +62,25 @@ final class OfferedActor {
     this.states = new ActorStates(rank, 1, spawn.incarnation());
     this.timeline = owner.world.timeline;
     owner.jvm.after(timeline.between(1, 5).plus(owner.startTime), this::onDeployed);
+    tenure.ifPresent(
+        own -> {
+          own.expired().onSuccess(expired -> onFenced());
+          awaitDeadline(own);
+        });
+  }
+
+  /** Notes when the tenure ends, which a frozen JVM notices only later. */
+  private void awaitDeadline(QuorumFence.Tenure own) {
+    Duration left = own.deadline().minus(owner.jvm.now());
+    if (left.compareTo(Duration.ZERO) <= 0) {
+      onFenced();
+    } else if (owner.jvm.isAlive() && !lifecycle.isReleased()) {
+      timeline.after(left.plusNanos(999_999), () -> awaitDeadline(own));
+    }
+  }
+
+  private void onFenced() {
+    fencedAt = Math.min(fencedAt, timeline.now());
   }
 
   private void onDeployed() {
@@ -77,6 +97,14 @@ final class OfferedActor {
     return owner.jvm.isAlive()
         && !lifecycle.isReleased()
         && tenure.map(QuorumFence.Tenure::isValid).orElse(true);
+  }
+
+  /** Whether it has not stopped, and the time that it gets for that after its fence is not over. */
+  boolean mayFinish() {
+    Duration margin = owner.settings.get(MeshSettings.QUORUM_TIMEOUT).dividedBy(5);
+    return owner.jvm.isAlive()
+        && !lifecycle.isReleased()
+        && timeline.now() - fencedAt < margin.toMillis();
   }
 
   boolean isServing() {
