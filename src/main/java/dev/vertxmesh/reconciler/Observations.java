@@ -62,6 +62,7 @@ final class Observations {
   }
 
   void apply() {
+    probation.review();
     draft.observed.reports().forEach(this::apply);
     draft.observed.check().faults().forEach(this::apply);
     commonFailure.ifPresent(
@@ -335,6 +336,9 @@ final class Observations {
     Slot ended = slot.with(current.with(report.status()));
     if (isPostponed(slot, report) && slot.change().isPresent()) {
       return retry(postpone(ended, current, end));
+    }
+    if (draft.policy.direct() && report.evidence() == Evidence.UNCONFIRMED) {
+      probation.onHungStart(ended, end.cause());
     }
     Slot next = decide(ranks, ended, current, end);
     boolean returns = next.change().isPresent() || next.current().isServing();

@@ -3,7 +3,9 @@ package dev.vertxmesh.reconciler;
 import dev.vertxmesh.model.Cause;
 import dev.vertxmesh.model.Ranks;
 import dev.vertxmesh.model.Restart;
+import dev.vertxmesh.reconciler.Assignments.Exclusion;
 import dev.vertxmesh.reconciler.Change.Reason;
+import dev.vertxmesh.reconciler.Observed.Host;
 import java.util.function.Predicate;
 
 /**
@@ -21,6 +23,9 @@ final class Probation {
   /** How long such a JVM is avoided. */
   private static final long AVOIDANCE = 120_000;
 
+  /** The same after a start has hung, because each further trial would cost a rank minutes. */
+  private static final long LONG_AVOIDANCE = 86_400_000;
+
   private final Draft draft;
 
   Probation(Draft draft) {
@@ -35,9 +40,39 @@ final class Probation {
             || (failed.is(Reason.FAILURE) && failed.history().consecutive() > 0);
     // Keys differ, so only one that ran well in another JVM is evidence against this one.
     boolean evidence = draft.hasKeys() ? !repeated && hasJustArrived(failed) : repeated;
-    if (evidence && !cause.isByInput() && !isProven(jvm)) {
+    if (evidence && !cause.isByInput()) {
+      blame(jvm, cause, hasHung(jvm) ? LONG_AVOIDANCE : AVOIDANCE);
+    }
+  }
+
+  /** Blames the JVM for a start that has timed out, unless the key may be at fault. */
+  void onHungStart(Slot hung, Cause cause) {
+    if (!draft.hasKeys() || hung.isMoving()) {
+      blame(hung.current().member(), cause, LONG_AVOIDANCE);
+    }
+  }
+
+  private void blame(Member jvm, Cause cause, long time) {
+    if (!isProven(jvm)) {
       draft.exclusions.removeIf(earlier -> earlier.node().equals(jvm.node()));
-      draft.exclude(jvm, cause.message(), AVOIDANCE, false);
+      draft.exclude(jvm, cause.message(), time, false);
+    }
+  }
+
+  private boolean hasHung(Member jvm) {
+    return draft.exclusions.stream().anyMatch(one -> isLong(one) && one.node().equals(jvm.node()));
+  }
+
+  private static boolean isLong(Exclusion exclusion) {
+    return !exclusion.refused() && exclusion.until() - exclusion.since() > AVOIDANCE;
+  }
+
+  /** Trusts a JVM in which a start has hung again, once a rank runs well there. */
+  void review() {
+    for (Host host : draft.observed.hosts().all()) {
+      if (hasHung(host.member()) && isProven(host.member())) {
+        draft.exclusions.removeIf(one -> isLong(one) && one.node().equals(host.member().node()));
+      }
     }
   }
 

@@ -127,6 +127,28 @@ class FailingVerticleScenariosTest extends Scenario {
   }
 
   @Test
+  void jvmInWhichAStartHangsGetsNoMoreRanksUntilOneRuns() {
+    start(1);
+    ApplicationJvm healthy = singleton().owner;
+    ApplicationJvm hanging = application.launch();
+    hanging.startTime = Duration.ofDays(1);
+    world.run(Duration.ofMinutes(6));
+    List<OfferedActor> returned = check.serving(FEEDS);
+    assertThat(returned).hasSize(12);
+
+    world.run(Duration.ofMinutes(10));
+    assertThat(check.serving(FEEDS)).isEqualTo(returned);
+    assertThat(hanging.localProblem()).contains("has not started its share of feeds");
+
+    hanging.startTime = Duration.ZERO;
+    world.await(application.shutDown(healthy));
+    world.run(Duration.ofSeconds(40));
+    application.start(1);
+    check.awaitConvergence();
+    assertThat(hanging.localProblem()).isEmpty();
+  }
+
+  @Test
   void hangingStartIsRetriedAfterFiveMinutes() {
     ApplicationJvm jvm = application.launch();
     jvm.startTime = Duration.ofDays(1);

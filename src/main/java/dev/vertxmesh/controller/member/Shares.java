@@ -33,6 +33,9 @@ final class Shares {
   /** The same for a key, which often fails only when a connection has timed out. */
   private static final long TRIAL_OF_KEY = 30_000;
 
+  /** How long a JVM counts as failing. One that is avoided for longer still serves its clients. */
+  private static final long BLAME = 120_000;
+
   private final MeshView mesh;
   private final Supplier<List<Host>> hosts;
 
@@ -164,7 +167,8 @@ final class Shares {
 
   private Optional<Exclusion> exclusion(String node) {
     return mesh.assignments().exclusions().stream()
-        .filter(one -> !one.refused() && one.node().equals(node) && one.until() > mesh.now())
+        .filter(one -> !one.refused() && one.node().equals(node))
+        .filter(one -> Math.min(one.until(), one.since() + BLAME) > mesh.now())
         .findFirst();
   }
 
