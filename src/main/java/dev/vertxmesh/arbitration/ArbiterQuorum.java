@@ -17,6 +17,8 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executor;
 import java.util.function.Consumer;
 import java.util.function.Function;
@@ -36,6 +38,7 @@ public final class ArbiterQuorum implements Quorum, TokenCeiling, DurableEntries
   private final Commands commands;
   private final Map<Runnable, Executor> listeners =
       Collections.synchronizedMap(new LinkedHashMap<>());
+  private final Set<String> failing = ConcurrentHashMap.newKeySet();
   private volatile Standing standing;
   private Optional<QuorumFence.Tenure> tenure = Optional.empty();
 
@@ -152,6 +155,19 @@ public final class ArbiterQuorum implements Quorum, TokenCeiling, DurableEntries
   @Override
   public boolean isStandby() {
     return standing.standby;
+  }
+
+  @Override
+  public void onFailing(String mesh, boolean isFailing) {
+    if (isFailing) {
+      failing.add(mesh);
+    } else {
+      failing.remove(mesh);
+    }
+  }
+
+  boolean isFailing() {
+    return !failing.isEmpty();
   }
 
   @Override

@@ -26,6 +26,8 @@ import java.util.TreeSet;
  *   <li>If no member is active, any JVM continues with the store that it has, in a new era.
  *   <li>The store of another era may override the present one, and not know its verticles. A JVM
  *       that brings such a store therefore begins a new era too, before which all verticles stop.
+ *   <li>The only member yields to a standby while it keeps failing a verticle. It does not take the
+ *       application back for that reason, so a verticle that fails everywhere tries each JVM once.
  * </ol>
  */
 final class Candidate {
@@ -48,7 +50,10 @@ final class Candidate {
   private Duration expelledAt = NEVER;
   private Duration lapsedAt = NEVER;
   private Duration heldAt = NEVER;
+  private Duration yieldedAt = NEVER;
   private boolean held;
+  private boolean occupied;
+  private boolean failing;
   private VoteStatus vote = VoteStatus.NONE;
   private long renewalsBeforeVote;
   private Weight weight = Weight.NEUTRAL;
@@ -85,6 +90,12 @@ final class Candidate {
     vote = status;
     renewalsBeforeVote = history.renewals();
     return true;
+  }
+
+  /** Notes whether any verticle has yet to stop, and whether one keeps failing. */
+  void onVerticles(boolean anyRemains, boolean anyFails) {
+    occupied = anyRemains;
+    failing = anyFails;
   }
 
   void beginLeaving() {
@@ -129,7 +140,11 @@ final class Candidate {
     // A JVM that is leaving expels nobody, so it must not outrank the members that it misses.
     boolean leavesApart =
         leaving && !draft.members.stream().allMatch(member -> contest.reaches(member.node(), now));
-    boolean yields = leavesApart || weight == Weight.MINORITY || peers.probes.isLost(node);
+    boolean yields =
+        yieldsToStandby(draft, now)
+            || leavesApart
+            || weight == Weight.MINORITY
+            || peers.probes.isLost(node);
     Group group = yields ? new Group(0, node) : contest.group(draft.base, now);
     if (!leaving && !yields && !history.isDoubted()) {
       List<String> losers = contest.losers(draft.base, group, now);
@@ -144,11 +159,29 @@ final class Candidate {
     return draft;
   }
 
+  private boolean yieldsToStandby(Draft draft, Duration now) {
+    if (history.own().isPresent()) {
+      boolean yields = held && failing && draft.members.size() == 1;
+      yieldedAt = yields ? now : NEVER;
+    } else if (hasYielded(now) && draft.members.stream().anyMatch(one -> one.group().size() == 0)) {
+      yieldedAt = now;
+      // The vacancy is for the standby that has not failed yet.
+      expelledAt = draft.members.stream().anyMatch(Member::isExpelled) ? now : expelledAt;
+    }
+    return hasYielded(now);
+  }
+
+  /** Whether this JVM has failed a verticle, and no other has run all of them for long since. */
+  boolean hasYielded(Duration now) {
+    return !hasPassed(timing.restraint(), yieldedAt, now);
+  }
+
+  /** Removes this JVM once its verticles have stopped, or once the others may do so anyway. */
   private void withdraw(Draft draft, Duration now) {
     expelledAt = now;
     probationSince = now;
-    if (resigned || hasStopped(now)) {
-
+    boolean hasExpired = hasPassed(timing.expiry(), history.renewedAt(), now);
+    if (resigned || (hasStopped(now) && (!occupied || hasExpired))) {
       draft.members.removeIf(member -> member.node().equals(node));
     }
   }

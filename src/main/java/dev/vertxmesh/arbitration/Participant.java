@@ -289,6 +289,7 @@ public final class Participant {
     if (!history.record().era().equals(quorum.standing().record.era())) {
       ports.fence().revoke();
     }
+    candidate.onVerticles(ports.fence().isOccupied(), quorum.isFailing());
     candidate.reviewTenure(now);
     Standing standing = standing();
     grant(standing.deadline, observer.onStanding(standing));

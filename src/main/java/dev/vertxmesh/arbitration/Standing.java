@@ -21,6 +21,7 @@ public final class Standing {
   private final boolean voteStored;
   private final boolean doubted;
   private final boolean renewed;
+  private final boolean yielded;
   private final Timing timing;
   private final Optional<String> failure;
 
@@ -50,6 +51,7 @@ public final class Standing {
     this.voteStored = candidate.isVoteStored();
     this.doubted = history.isDoubted();
     this.renewed = history.isRenewed(now);
+    this.yielded = candidate.hasYielded(now);
     List<String> voters = new ArrayList<>();
     List<String> unreachable = new ArrayList<>();
     for (Member member : record.members()) {
@@ -127,7 +129,9 @@ public final class Standing {
           .formatted(String.join(", ", summary.unreachable()));
     }
     if (record.member(node).filter(Member::isExpelled).isPresent()) {
-      return "JVMs that cannot reach this one continue without it";
+      return yielded
+          ? "a verticle keeps failing in this JVM, so a standby takes over"
+          : "JVMs that cannot reach this one continue without it";
     }
     if (failure.isPresent()) {
       return "the arbiter is unavailable: " + failure.get();

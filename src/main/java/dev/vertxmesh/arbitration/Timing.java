@@ -54,6 +54,11 @@ record Timing(Duration timeout) {
     return Duration.ofNanos(timeout.toNanos() * 8);
   }
 
+  /** For how long a JVM that has failed a verticle lets others run it in peace: 10 minutes. */
+  Duration restraint() {
+    return Duration.ofNanos(timeout.toNanos() * 40);
+  }
+
   private Duration part(int divisor) {
     return Duration.ofNanos(timeout.toNanos() / divisor);
   }

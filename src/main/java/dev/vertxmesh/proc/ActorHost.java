@@ -324,10 +324,12 @@ final class ActorHost implements ActorGroup.Listener {
             agent.settings().get(MeshSettings.ACTOR_STOP_TIMEOUT));
     long checks =
         agent.vertx().setPeriodic(Fence.CHECK_INTERVAL.toMillis(), due -> tenure.isValid());
+    Runnable vacate = tenure.occupy();
     Handler<Void> onExpired =
         turn -> {
           agent.vertx().cancelTimer(checks);
           List.copyOf(groups.values()).forEach(group -> group.stopAll(stop));
+          ended().compose(ended -> released()).onSuccess(released -> vacate.run());
         };
     tenure.expired().onSuccess(expired -> agent.context().runOnContext(onExpired));
   }
@@ -451,10 +453,20 @@ final class ActorHost implements ActorGroup.Listener {
   Future<Void> stopAll(Stop stop) {
     Future<?> discarded = discardInboxes();
     List.copyOf(groups.values()).forEach(group -> group.stopAll(stop));
+    return Future.join(discarded, ended()).compose(ended -> reported());
+  }
+
+  private Future<Void> ended() {
     Promise<Void> end = Promise.promise();
     awaitingEnd.add(end);
     checkEnd();
-    return Future.join(discarded, end.future()).compose(ended -> reported());
+    return end.future();
+  }
+
+  /** Unlike {@link #ended}, waits for a singleton that is stuck. */
+  private Future<?> released() {
+    Ranks all = Ranks.range(0, Integer.MAX_VALUE);
+    return Future.join(groups.values().stream().map(group -> group.released(all)).toList());
   }
 
   /** Discards the inboxes retained for successors. Completes once the losses are reported. */

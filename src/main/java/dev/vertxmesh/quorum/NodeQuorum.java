@@ -510,6 +510,11 @@ public final class NodeQuorum implements Quorum, Shareable {
   }
 
   @Override
+  public void onFailing(String mesh, boolean isFailing) {
+    arbitration().ifPresent(own -> own.onFailing(mesh, isFailing));
+  }
+
+  @Override
   public Future<?> review() {
     return rule().review();
   }

@@ -173,6 +173,9 @@ public interface Quorum {
     return false;
   }
 
+  /** Reports whether a mesh is down because its verticle keeps failing. A standby may do better. */
+  default void onFailing(String mesh, boolean isFailing) {}
+
   /** What outlives all JVMs of an application; empty without an arbiter. */
   default Optional<DurableEntries> durableEntries() {
     return Optional.empty();

@@ -5,6 +5,7 @@ import io.vertx.core.Future;
 import io.vertx.core.Promise;
 import java.time.Duration;
 import java.util.Optional;
+import java.util.concurrent.atomic.AtomicInteger;
 
 /**
  * The quorum deadline of a JVM that cannot be killed, which its actors check before each message
@@ -13,6 +14,7 @@ import java.util.Optional;
 public final class QuorumFence {
 
   private final Ticker clock;
+  private final AtomicInteger occupied = new AtomicInteger();
   private volatile Optional<Tenure> latest = Optional.empty();
 
   /** Creates a fence without a tenure. {@code clock} must be cheap. */
@@ -53,6 +55,12 @@ public final class QuorumFence {
       return expired.future();
     }
 
+    /** Notes that it has actors. The result must be run once, when all of them have stopped. */
+    public Runnable occupy() {
+      occupied.incrementAndGet();
+      return occupied::decrementAndGet;
+    }
+
     /** Moves the deadline forward and returns true, or expires this tenure if it has passed. */
     private synchronized boolean extend(long untilNanos) {
       if (clock.now().toNanos() < deadlineNanos) {
@@ -77,6 +85,11 @@ public final class QuorumFence {
   /** The current tenure; empty without quorum. */
   public Optional<Tenure> tenure() {
     return latest.filter(Tenure::isValid);
+  }
+
+  /** Whether an actor of any tenure may not have stopped yet. */
+  public boolean isOccupied() {
+    return occupied.get() > 0;
   }
 
   /** Extends the current tenure, or begins the next one. */

@@ -22,6 +22,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.Supplier;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
@@ -46,6 +47,13 @@ class StandbyTest {
           .eventBus()
           .localConsumer(mesh.inbox(), ask -> ask.reply(mesh.fencingToken()))
           .completion();
+    }
+  }
+
+  private static final class Unlicensed extends VerticleBase {
+    @Override
+    public Future<?> start() {
+      return Future.failedFuture("no licence in this JVM");
     }
   }
 
@@ -184,6 +192,28 @@ class StandbyTest {
           .hasMessageContaining("may not write");
     }
     assertThat(nodes.get(0).deploymentIDs()).isEmpty();
+  }
+
+  @Test
+  void standbyTakesOverAVerticleThatFailsOnlyInTheActiveJvmOnceTheOthersHaveStopped() {
+    MeshOptions options =
+        new MeshOptions().application("shop").arbiter(memory).set("mesh.quorum.timeout", "6s");
+    Mesh active = node(options);
+    List<Integer> startsBeforeTheStop = new CopyOnWriteArrayList<>();
+    Supplier<VerticleBase> slow =
+        () ->
+            new VerticleBase() {
+              @Override
+              public Future<?> stop() {
+                return vertx.timer(2_500).onSuccess(due -> startsBeforeTheStop.add(tokens.size()));
+              }
+            };
+    await(await(active.singleton("slow", slow)).running());
+    await(active.singleton("billing", Unlicensed::new));
+
+    running(node(options));
+
+    assertThat(startsBeforeTheStop).containsExactly(0);
   }
 
   @Test

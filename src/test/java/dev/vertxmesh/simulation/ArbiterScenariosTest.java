@@ -5,6 +5,7 @@ import static java.time.Duration.ofSeconds;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.vertxmesh.arbiter.Arbiter.Versioned;
+import dev.vertxmesh.model.Cause.DetectedBy;
 import dev.vertxmesh.model.Ranks;
 import dev.vertxmesh.protocol.Action;
 import dev.vertxmesh.protocol.Addresses;
@@ -308,6 +309,43 @@ class ArbiterScenariosTest extends Scenario {
 
     assertThat(takeoverFrom(List.of(holder))).isBetween(19_000L, 23_000L);
     recover();
+  }
+
+  private void failStartsOf(OfferedActor actor) {
+    actor.owner.failsStarts = true;
+    actor.owner.jvm.execute(() -> actor.fail(DetectedBy.ESCAPE));
+  }
+
+  @ParameterizedTest
+  @ValueSource(ints = {0, 8})
+  void standbyTakesOverFromAJvmThatKeepsFailingOnceItsOtherVerticlesHaveStopped(int stopSeconds) {
+    shop.isClustered = false;
+    start(2);
+    ApplicationJvm failing = singleton().owner;
+    OfferedActor slow = shop.check.serving(shop.feeds).get(0);
+    slow.stopMethod = Optional.of(() -> failing.jvm.delay(ofSeconds(stopSeconds)));
+    failStartsOf(singleton());
+
+    assertThat(takeoverFrom(List.of(failing))).isLessThan(25_000);
+    assertThat(slow.released().isComplete()).isTrue();
+    OfferedActor successor = singleton();
+    recover();
+    assertThat(singleton()).isSameAs(successor);
+  }
+
+  @ParameterizedTest
+  @ValueSource(ints = {1, 3})
+  void verticleThatFailsEverywhereTriesEachJvmOnce(int jvms) {
+    shop.isClustered = false;
+    start(jvms);
+    shop.up().forEach(jvm -> jvm.failsStarts = true);
+    failStartsOf(singleton());
+    world.run(ofMinutes(15));
+
+    assertThat(shop.check.instances(shop.billing).stream().map(one -> one.owner).distinct())
+        .hasSize(jvms);
+    assertThat(shop.active()).singleElement().matches(jvm -> jvm.tenure() == 1);
+    assertThat(shop.check.instances(shop.billing)).allMatch(one -> one.spawn.tenure().get() == 1);
   }
 
   @ParameterizedTest

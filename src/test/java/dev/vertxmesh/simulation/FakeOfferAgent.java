@@ -231,12 +231,15 @@ final class FakeOfferAgent {
 
   private void stopAtExpiry(QuorumFence.Tenure tenure) {
     watchedTenure = tenure.number();
+    Runnable vacate = tenure.occupy();
     tenure
         .expired()
         .onSuccess(
             expired ->
                 owner.jvm.main.execute(
-                    () -> stopAll(Cause.of(DetectedBy.LEASE, "its JVM has lost quorum"))));
+                    () ->
+                        stopAll(Cause.of(DetectedBy.LEASE, "its JVM has lost quorum"))
+                            .onComplete(stopped -> vacate.run())));
   }
 
   Future<?> stopMesh(String mesh) {

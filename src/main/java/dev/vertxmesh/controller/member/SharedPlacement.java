@@ -65,6 +65,7 @@ final class SharedPlacement {
   void onPlan(Plan plan) {
     turn = false;
     report(plan.assignments());
+    scope.node().quorum().onFailing(scope.mesh(), keepsFailing(plan.assignments()));
     if (!plan.needsHosts()) {
       scope.scheduler().cancel(timer);
       timer = Scheduler.NO_TIMER;
@@ -135,7 +136,16 @@ final class SharedPlacement {
         assignments.anyMatch(Slot::isMoving));
   }
 
+  /** Whether a JVM is blamed, and no rank runs. Keys differ, so theirs say nothing about a JVM. */
+  private boolean keepsFailing(Assignments assignments) {
+    return !scope.spec().isKeyed()
+        && assignments.exclusions().stream().anyMatch(one -> !one.refused())
+        && assignments.anyMatch(slot -> slot.isRecovering() || slot.hasFailed())
+        && !assignments.anyMatch(Slot::isSteady);
+  }
+
   void close() {
+    scope.node().quorum().onFailing(scope.mesh(), false);
     asking = false;
     scope.scheduler().cancel(timer);
     census.onControllerClosed(scope.mesh());
