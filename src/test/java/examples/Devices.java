@@ -46,5 +46,16 @@ final class Devices {
       return vertx.eventBus().localConsumer(inbox, ask -> ask.reply(status)).completion();
     }
   }
+
   // end::per-key[]
+
+  // tag::per-key-settings[]
+  record Settings(String id, String address, String password) {
+    static Settings of(JsonObject config) {
+      JsonObject value = config.copy();
+      value.remove("mesh");
+      return value.mapTo(Settings.class);
+    }
+  }
+  // end::per-key-settings[]
 }

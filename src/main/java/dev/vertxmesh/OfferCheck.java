@@ -122,7 +122,11 @@ final class OfferCheck {
     Scheduler scheduler = Scheduler.of(reader.owner());
     KeySource source =
         new KeySource(
-            name, keys, scheduler, read -> reader.executeBlocking(Executors.callable(read)));
+            name,
+            keys,
+            KeySource.INTERVAL,
+            scheduler,
+            read -> reader.executeBlocking(Executors.callable(read)));
     return OfferedVerticle.perKey(
         spec.build(),
         new KeyedVerticles(source, verticle, scheduler),

@@ -4,6 +4,7 @@ import dev.vertxmesh.model.KeyTable;
 import dev.vertxmesh.model.Secrets;
 import io.vertx.core.json.JsonArray;
 import io.vertx.core.json.JsonObject;
+import java.util.Optional;
 
 /** One key with its value, as this JVM has read it. Immutable. */
 public final class KeyEntry {
@@ -21,16 +22,8 @@ public final class KeyEntry {
   private KeyEntry(String key, String id, JsonObject value, long since) {
     this.key = key;
     this.id = id;
-    this.value = copy(value);
+    this.value = KeyValues.copy(value);
     this.since = since;
-  }
-
-  private static JsonObject copy(JsonObject value) {
-    try {
-      return value.copy();
-    } catch (IllegalStateException holdsBeans) {
-      return new JsonObject(value.encode());
-    }
   }
 
   public String key() {
@@ -55,13 +48,15 @@ public final class KeyEntry {
   }
 
   boolean hasValueOf(KeyEntry other) {
-    return hasValue(other.value);
+    return this == other || hasValue(other.value);
   }
 
-  /** Arrays of bytes and beans are equal only as JSON text. */
   private boolean hasValue(JsonObject other) {
-    return value.equals(other)
-        || new JsonObject(value.encode()).equals(new JsonObject(other.encode()));
+    return KeyValues.areSame(value, other);
+  }
+
+  Optional<String> incomparableField() {
+    return KeyValues.incomparableField(value);
   }
 
   /** The parts of the value that the message of an exception must not show. */

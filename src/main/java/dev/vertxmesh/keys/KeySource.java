@@ -14,6 +14,7 @@ import dev.vertxmesh.protocol.KeyMessages.OutdatedRanks;
 import dev.vertxmesh.protocol.KeyMessages.ReadKeys;
 import dev.vertxmesh.protocol.ProcMessages.SpawnActors;
 import dev.vertxmesh.runtime.Scheduler;
+import io.vertx.core.AsyncResult;
 import io.vertx.core.Future;
 import io.vertx.core.Promise;
 import io.vertx.core.json.DecodeException;
@@ -26,7 +27,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
-import java.util.TreeMap;
 import java.util.concurrent.Executor;
 import java.util.function.Function;
 import java.util.function.LongSupplier;
@@ -41,29 +41,35 @@ import org.slf4j.Logger;
  */
 public final class KeySource {
 
-  /** How often the keys are read. */
+  /** How often the keys are read by default. */
   public static final Duration INTERVAL = Duration.ofSeconds(10);
 
-  /** How long a read may take. */
+  /** How long a read may take, and how long it may wait for the one before. */
   public static final Duration TIMEOUT = Duration.ofSeconds(10);
 
   private static final Logger LOG = StderrLogging.logger(KeySource.class);
 
-  /** A JVM without a controller, such as a standby, reads by itself after this time. */
-  private static final Duration OWN_INTERVAL = INTERVAL.plusSeconds(2);
+  /**
+   * A JVM without a controller, such as a standby, reads by itself this long after the interval.
+   */
+  private static final Duration OWN_DELAY = Duration.ofSeconds(2);
 
   private static final String IDS = "keys";
   private static final int MAX_FAILURE_LENGTH = 500;
 
   private final String name;
+  private final Duration interval;
   private final Scheduler scheduler;
   private final Executor reader;
 
   /** What the latest instance of each rank in this JVM was given. Guarded by this. */
   private final Map<Integer, Given> given = new HashMap<>();
 
-  /** The unfinished reads, by their numbers. */
-  private final TreeMap<Long, Promise<Void>> reads = new TreeMap<>();
+  /** The outcome of the read whose future is pending. After its timeout, that is known already. */
+  private Optional<Promise<Void>> open = Optional.empty();
+
+  /** Completes with the outcome of the read that begins once the open one has finished. */
+  private Optional<Promise<Void>> queued = Optional.empty();
 
   /** Empty once this source is closed. */
   private Optional<Supplier<Future<Map<String, JsonObject>>>> supplier;
@@ -74,6 +80,8 @@ public final class KeySource {
       early -> Future.failedFuture(ErrorCode.UNAVAILABLE.because("this JVM is starting"));
   private KeySet previous = KeySet.EMPTY;
   private Future<?> firstRead = Future.succeededFuture();
+  private long queueTimer = Scheduler.NO_TIMER;
+  private boolean warnedOfValue;
   private long begun;
   private long timer = Scheduler.NO_TIMER;
 
@@ -90,8 +98,10 @@ public final class KeySource {
   public KeySource(
       String name,
       Supplier<Future<Map<String, JsonObject>>> supplier,
+      Duration interval,
       Scheduler scheduler,
       Executor reader) {
+    this.interval = interval;
     this.name = name;
     this.supplier = Optional.of(supplier);
     this.scheduler = scheduler;
@@ -115,7 +125,8 @@ public final class KeySource {
     supplier = Optional.empty();
     latest = KeyRead.NONE;
     given.clear();
-    finishUpTo(begun);
+    open.ifPresent(Promise::tryComplete);
+    dequeue().ifPresent(Promise::complete);
   }
 
   /** The latest successful read. Thread-safe. */
@@ -136,45 +147,75 @@ public final class KeySource {
 
   // Reading
 
-  /** Succeeds once this read or a later one has an outcome. */
+  /**
+   * Succeeds once a read that begins after this call has an outcome, or could not begin in time. At
+   * most one is open, so a locked table takes only one of the application's connections.
+   */
   private Future<Void> read() {
     scheduler.cancel(timer);
-    timer = scheduler.after(OWN_INTERVAL, this::read);
+    timer = scheduler.after(interval.plus(OWN_DELAY), this::read);
+    if (open.isEmpty()) {
+      return begin();
+    }
+    if (queued.isEmpty()) {
+      queued = Optional.of(Promise.promise());
+      queueTimer = scheduler.after(TIMEOUT, this::onQueueTimeout);
+    }
+    return queued.get().future();
+  }
+
+  private void onQueueTimeout() {
+    onFailed(
+        "an earlier read has not finished within %s s, and no other begins until it has"
+            .formatted(TIMEOUT.toSeconds()));
+    dequeue().ifPresent(Promise::complete);
+  }
+
+  private Optional<Promise<Void>> dequeue() {
+    Optional<Promise<Void>> waiting = queued;
+    queued = Optional.empty();
+    scheduler.cancel(queueTimer);
+    return waiting;
+  }
+
+  private Future<Void> begin() {
     long number = ++begun;
-    Promise<Void> finished = Promise.promise();
-    reads.put(number, finished);
+    Promise<Void> outcome = Promise.promise();
+    open = Optional.of(outcome);
+    SupplierCall call = new SupplierCall();
     long deadline =
         scheduler.after(
             TIMEOUT,
-            () -> onFailed(number, "the read took longer than " + TIMEOUT.toSeconds() + " s"));
+            () -> {
+              call.interrupt();
+              onFailed("the read took longer than " + TIMEOUT.toSeconds() + " s");
+              outcome.tryComplete();
+            });
     Executor context = scheduler.currentExecutor();
     Supplier<Future<Map<String, JsonObject>>> rows = supplier.orElseThrow();
+    // The result is copied on the thread that delivers it, before the application can change it.
     reader.execute(
-        () -> {
-          if (!finished.future().isComplete()) {
-            call(rows, number)
-                .onComplete(
-                    read -> context.execute(() -> onRead(read)),
-                    cause -> context.execute(() -> onFailed(number, describe(cause))));
-          }
-        });
-    return finished.future().andThen(done -> scheduler.cancel(deadline));
+        () ->
+            call.run(rows)
+                .map(result -> latest.next(number, result))
+                .onComplete(read -> context.execute(() -> onFinished(outcome, read))));
+    return outcome.future().andThen(done -> scheduler.cancel(deadline));
   }
 
-  /** Copies the result on the thread that delivers it, before the application can change it. */
-  private Future<KeyRead> call(Supplier<Future<Map<String, JsonObject>>> rows, long number) {
-    return Future.succeededFuture()
-        .compose(
-            now ->
-                Objects.requireNonNull(
-                    rows.get(), "the supplier has returned null; it must return a Future"))
-        .map(result -> latest.next(number, result));
+  private void onFinished(Promise<Void> outcome, AsyncResult<KeyRead> read) {
+    if (!outcome.future().isComplete()) {
+      if (read.succeeded()) {
+        onRead(read.result());
+      } else {
+        onFailed(describe(read.cause()));
+      }
+      outcome.complete();
+    }
+    open = Optional.empty();
+    dequeue().ifPresent(waiting -> begin().onComplete(waiting));
   }
 
   private void onRead(KeyRead read) {
-    if (!reads.containsKey(read.number())) {
-      return;
-    }
     if (failure.isPresent()) {
       LOG.info("{}: its keys can be read again", name);
     }
@@ -182,25 +223,32 @@ public final class KeySource {
     if (!read.keys().digest().equals(latest.keys().digest())) {
       previous = latest.keys();
     }
+    warnOfIncomparableValue(read);
     latest = read;
-    finishUpTo(read.number());
   }
 
-  private void onFailed(long number, String why) {
-    if (!reads.containsKey(number)) {
-      return;
+  private void warnOfIncomparableValue(KeyRead read) {
+    for (KeyEntry entry : read.entries().values()) {
+      if (!warnedOfValue && entry != latest.entries().get(entry.key())) {
+        entry.incomparableField().ifPresent(field -> warnOfField(entry.key(), field));
+      }
     }
+  }
+
+  private void warnOfField(String key, String field) {
+    warnedOfValue = true;
+    LOG.warn(
+        "{}: the field '{}' of key '{}' has only the name of a Java class, so its changes restart nothing. Cast that column to text in the query",
+        name,
+        LogText.escape(field),
+        LogText.escape(key));
+  }
+
+  private void onFailed(String why) {
     if (failure.isEmpty()) {
       LOG.warn("{}: cannot read its keys, and keeps those that it has: {}", name, why);
     }
     failure = Optional.of(why);
-    finishUpTo(number);
-  }
-
-  private void finishUpTo(long number) {
-    while (!reads.isEmpty() && reads.firstKey() <= number) {
-      reads.pollFirstEntry().getValue().complete();
-    }
   }
 
   /** A driver may quote its URL, and a parser the value that it could not read. */
@@ -233,7 +281,8 @@ public final class KeySource {
         sequence,
         Optional.of(latest).filter(KeyRead::exists).map(read -> read.keys().changesFrom(base)),
         failure,
-        outdated());
+        outdated(),
+        Optional.of(interval).filter(own -> !own.equals(INTERVAL)));
   }
 
   private synchronized List<OutdatedRanks> outdated() {

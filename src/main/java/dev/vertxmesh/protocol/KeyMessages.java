@@ -119,12 +119,14 @@ public final class KeyMessages {
    * @param keys the result of its latest successful read
    * @param failure why its latest read has failed
    * @param outdated the instances that it has started with another value than it has now
+   * @param interval how often it wants the keys to be read, unless that is the default
    */
   public record KeyReading(
       long sequence,
       Optional<KeyChanges> keys,
       Optional<String> failure,
-      List<OutdatedRanks> outdated) {}
+      List<OutdatedRanks> outdated,
+      @JsonProperty("interval-ms") Optional<Duration> interval) {}
 
   /** The set with that {@code digest}, as its difference from the set {@code base}, by id. */
   public record KeyChanges(

@@ -27,6 +27,8 @@ import io.vertx.core.VerticleBase;
 import io.vertx.core.Vertx;
 import io.vertx.core.eventbus.DeliveryOptions;
 import io.vertx.core.json.JsonObject;
+import io.vertx.pgclient.data.Inet;
+import io.vertx.sqlclient.data.Numeric;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.Collections;
@@ -38,6 +40,8 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
@@ -219,6 +223,59 @@ class PerKeyTest {
     assertThat(devices.states().await()).containsOnlyKeys("b", "c", "d");
     assertThat(logged())
         .contains("[a] has stopped (asked to stop: its key was removed)", "[d] has started");
+  }
+
+  private static JsonObject row(String balance, String password) {
+    return JsonObject.of(
+        "address",
+        new Inet().toString(),
+        "balance",
+        Numeric.parse(balance),
+        "limit",
+        Numeric.NaN,
+        "ratio",
+        Double.NaN,
+        "secret",
+        password);
+  }
+
+  @Test
+  void onlyAChangedValueRestartsItsKey() {
+    table.put("a", row("1.00000000000000001", "john.Smith@1"));
+    devices.refresh().await();
+    assertThat(logged()).contains("the field 'address' of key 'a'");
+    ledger.clear();
+
+    table.put("a", row("1.000000000000000010", "john.Smith@1"));
+    devices.refresh().await();
+    assertThat(ledger).isEmpty();
+
+    table.put("a", row("1.00000000000000002", "john.Smith@1"));
+    devices.refresh().await();
+    table.put("a", row("1.00000000000000002", "john.Smith@2"));
+    devices.refresh().await();
+    assertThat(ledger).containsExactly("stop a", "start a", "stop a", "start a");
+  }
+
+  @Test
+  @Tag("full")
+  void supplierThatBlocksIsInterrupted() {
+    AtomicBoolean blocks = new AtomicBoolean(true);
+    reader =
+        () -> {
+          try {
+            new CountDownLatch(blocks.getAndSet(false) ? 1 : 0).await();
+            return Future.succeededFuture(table);
+          } catch (InterruptedException interrupted) {
+            return Future.failedFuture(interrupted);
+          }
+        };
+    assertThatThrownBy(() -> devices.refresh().await()).hasMessageContaining("longer than 10 s");
+
+    put("d");
+    devices.refresh().await();
+
+    assertThat(ledger).containsExactly("start d");
   }
 
   @Test

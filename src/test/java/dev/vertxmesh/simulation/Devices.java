@@ -72,6 +72,7 @@ final class Devices implements Workload {
             new KeySource(
                 mesh,
                 () -> readers.getOrDefault(jvm, () -> read(jvm)).get(),
+                KeySource.INTERVAL,
                 jvm.jvm,
                 Runnable::run))
         : Future.succeededFuture();

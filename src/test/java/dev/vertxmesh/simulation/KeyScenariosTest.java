@@ -10,11 +10,13 @@ import dev.vertxmesh.protocol.ControllerMessages.MeshQuery;
 import dev.vertxmesh.protocol.KeyMessages.KeyQuery;
 import dev.vertxmesh.protocol.KeyMessages.KeyStates;
 import io.vertx.core.Future;
+import io.vertx.core.Promise;
 import io.vertx.core.json.JsonObject;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Consumer;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.BeforeEach;
@@ -268,6 +270,56 @@ class KeyScenariosTest extends Scenario {
     assertThat(keysOn(newer))
         .contains("only-here")
         .allMatch(key -> before.get(key).key.orElseThrow().config().equals(own.get(key)));
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"fails", "hangs", "the controller is lost"})
+  void keyOfOneJvmStaysUntilThatHasReadItsAbsence(String fault) {
+    start(3);
+    ApplicationJvm special = withoutController();
+    Map<String, JsonObject> own = devices.rows();
+    own.put("only-here", new JsonObject());
+    devices.readers.put(special, () -> Future.succeededFuture(own));
+    refresh();
+    OfferedActor instance = devices.serving().get("only-here");
+    Promise<Map<String, JsonObject>> hanging = Promise.promise();
+    AtomicInteger reads = new AtomicInteger();
+    devices.readers.put(
+        special,
+        () -> {
+          reads.incrementAndGet();
+          return fault.equals("hangs") ? hanging.future() : Future.failedFuture("no route");
+        });
+
+    if (fault.endsWith("lost")) {
+      application.powerOff(application.controllerOf(devices.mesh));
+    }
+    world.run(MINUTE.multipliedBy(2));
+
+    assertThat(devices.serving()).containsEntry("only-here", instance);
+    assertThat(reads.get() == 1).isEqualTo(fault.equals("hangs"));
+
+    devices.remove("only-here");
+    devices.readers.clear();
+    hanging.complete(own);
+    rest();
+
+    assertThat(instance.isLive()).isFalse();
+  }
+
+  @Test
+  void refreshDoesNotWaitForAStuckKeyOfAnEarlierEdit() {
+    start(3);
+    devices.serving().get("d3").occupy(Duration.ofHours(1));
+    devices.remove("d3");
+    world.run(Duration.ofSeconds(25));
+    long before = world.timeline.now();
+
+    devices.put("next");
+    refresh();
+
+    assertThat(world.timeline.now() - before).isLessThan(2_000);
+    assertThat(devices.serving()).containsKey("next");
   }
 
   @Test

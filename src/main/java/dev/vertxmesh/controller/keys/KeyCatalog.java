@@ -30,7 +30,7 @@ import java.util.stream.IntStream;
  */
 final class KeyCatalog {
 
-  /** The time for a request and its reply, beyond that of the read. */
+  /** The time for a request and its reply, beyond that of the read and of the one before. */
   private static final Duration MARGIN = Duration.ofSeconds(2);
 
   private final MeshView mesh;
@@ -39,6 +39,8 @@ final class KeyCatalog {
 
   /** The ranks of {@link #indexed} that each set lacks, by its digest. */
   private final Map<String, Ranks> lacking = new HashMap<>();
+
+  private final Map<String, Duration> intervals = new HashMap<>();
 
   private KeyTable indexed = KeyTable.UNREAD;
   private Map<String, Integer> ranks = Map.of();
@@ -60,13 +62,14 @@ final class KeyCatalog {
     return mesh.scope()
         .client()
         .ask(
-            Addresses.offers(node),
+            addressOf(node),
             Action.READ_KEYS,
             request,
             KeyReading.class,
-            KeySource.TIMEOUT.plus(MARGIN))
+            KeySource.TIMEOUT.multipliedBy(2).plus(MARGIN))
         .map(
             reading -> {
+              intervals.put(node, reading.interval().orElse(KeySource.INTERVAL));
               Known before = byNode.get(node);
               if (before == null || before.sequence() < reading.sequence()) {
                 reading
@@ -78,6 +81,16 @@ final class KeyCatalog {
               }
               return reading;
             });
+  }
+
+  /** Where a JVM serves its keys. */
+  String addressOf(String node) {
+    return Addresses.offers(node);
+  }
+
+  /** The shortest interval of the reads that a JVM has asked for. */
+  Duration interval() {
+    return intervals.values().stream().min(Duration::compareTo).orElse(KeySource.INTERVAL);
   }
 
   private KeySet resolve(KeyChanges changes, Map<String, KeySet> bases) {
@@ -141,7 +154,9 @@ final class KeyCatalog {
 
   /** Forgets all other JVMs, and the keys that neither a JVM nor the table has. */
   void retain(Collection<Member> jvms) {
-    byNode.keySet().retainAll(jvms.stream().map(Member::node).toList());
+    List<String> nodes = jvms.stream().map(Member::node).toList();
+    byNode.keySet().retainAll(nodes);
+    intervals.keySet().retainAll(nodes);
     lacking.keySet().retainAll(sets().keySet());
     if (names.size() > 2 * table().size()) {
       Set<String> needed = new HashSet<>();

@@ -14,7 +14,6 @@ import dev.vertxmesh.model.Ranks;
 import dev.vertxmesh.model.Status;
 import dev.vertxmesh.protocol.Action;
 import dev.vertxmesh.protocol.ActionConsumer.Ack;
-import dev.vertxmesh.protocol.Addresses;
 import dev.vertxmesh.protocol.ControllerMessages.MeshQuery;
 import dev.vertxmesh.protocol.Endpoint;
 import dev.vertxmesh.protocol.ErrorCode;
@@ -215,7 +214,7 @@ final class KeyRequests {
     return scope
         .client()
         .ask(
-            Addresses.offers(node),
+            catalog.addressOf(node),
             Action.ASK_KEY,
             request,
             KeyAnswer.class,
@@ -226,9 +225,24 @@ final class KeyRequests {
 
   private Future<Ack> onRefresh(MeshQuery request) {
     mesh.requireOwn(request.mesh(), Ranks.none());
+    KeyTable before = catalog.table();
+    Ranks earlier = unapplied();
     return rounds
         .next()
-        .compose(stored -> awaitApplied(unapplied(), scope.now().plus(COMMAND_TIMEOUT)));
+        .compose(
+            stored -> {
+              KeyTable after = catalog.table();
+              Ranks others =
+                  Ranks.of(
+                      earlier.stream()
+                          .filter(rank -> idAt(before, rank).equals(idAt(after, rank)))
+                          .toArray());
+              return awaitApplied(unapplied(), others, scope.now().plus(COMMAND_TIMEOUT));
+            });
+  }
+
+  private static String idAt(KeyTable table, int rank) {
+    return rank < table.size() ? table.idAt(rank) : "";
   }
 
   private Future<Ack> onResume(MeshQuery request) {
@@ -258,7 +272,7 @@ final class KeyRequests {
                         .restart(
                             new Desired.RestartRequest(
                                 ranks.get(), mesh.assignments().incarnation(), reason, 0))))
-        .compose(stored -> awaitApplied(awaited, scope.now().plus(COMMAND_TIMEOUT)));
+        .compose(stored -> awaitApplied(awaited, Ranks.none(), scope.now().plus(COMMAND_TIMEOUT)));
   }
 
   /** The removed keys that may still run, and the new or changed ones before their first start. */
@@ -272,11 +286,24 @@ final class KeyRequests {
         .union(rounds.busy().intersect(mesh.desired().vacant()));
   }
 
-  private Future<Ack> awaitApplied(Ranks ranks, Duration deadline) {
-    return loop.await(any -> !unapplied().intersects(ranks), START_PATIENCE)
+  /** The ranks whose instances have terminated, and are stuck in their undeployment. */
+  private Ranks held() {
+    return rounds.busy().intersect(mesh.ranks(slot -> !slot.current().isAlive()));
+  }
+
+  /**
+   * Waits for {@code ranks}, but not for stuck ones among {@code others}, which are older edits.
+   */
+  private Future<Ack> awaitApplied(Ranks ranks, Ranks others, Duration deadline) {
+    Supplier<Ranks> pending =
+        () ->
+            unapplied()
+                .intersect(ranks)
+                .minus(others.isEmpty() ? others : others.intersect(held()));
+    return loop.await(any -> pending.get().isEmpty(), START_PATIENCE)
         .compose(
             applied -> {
-              Ranks left = unapplied().intersect(ranks);
+              Ranks left = pending.get();
               if (left.isEmpty()) {
                 return Future.succeededFuture(Ack.YES);
               }
@@ -296,7 +323,7 @@ final class KeyRequests {
                         .map(one -> one.slot().current().incarnation())
                         .collect(Collectors.toSet());
               }
-              return awaitApplied(left, deadline);
+              return awaitApplied(left, others, deadline);
             });
   }
 }

@@ -10,6 +10,7 @@ import dev.vertxmesh.protocol.ErrorCode;
 import dev.vertxmesh.protocol.KeyMessages.KeyReading;
 import dev.vertxmesh.protocol.KeyMessages.OutdatedRanks;
 import dev.vertxmesh.protocol.ReplyFailures;
+import dev.vertxmesh.reconciler.Assignments.Placed;
 import dev.vertxmesh.reconciler.Desired;
 import dev.vertxmesh.reconciler.Member;
 import io.vertx.core.Future;
@@ -20,11 +21,13 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.stream.Stream;
 
 /**
  * Has all JVMs read the keys, and stores the result as one edit of the desired state. The set is
- * the union of the successful reads, so JVMs that disagree never take turns. Rounds are numbered,
- * and none is applied after a later one.
+ * the union of the successful reads, so JVMs that disagree never take turns. A key is removed only
+ * once each JVM that had it has read its absence, or has left. Rounds are numbered, and none is
+ * applied after a later one.
  */
 final class KeyRounds {
 
@@ -59,6 +62,9 @@ final class KeyRounds {
 
   /** The digests of the sets whose union is the stored table. */
   private Set<String> stored = Set.of();
+
+  /** Whether the stored table may also have keys of JVMs that could not read. */
+  private boolean keepsOthers;
 
   KeyRounds(MeshView mesh, PlanLoop loop, KeyCatalog catalog, Listener listener) {
     this.mesh = mesh;
@@ -156,14 +162,25 @@ final class KeyRounds {
     if (sets.isEmpty()) {
       return Future.succeededFuture();
     }
+    boolean isStored = sets.keySet().equals(stored) && !keepsOthers;
+    Ranks kept = isStored ? Ranks.none() : undecided(readings.keySet(), successful);
     KeyTable next =
-        sets.keySet().equals(stored)
+        isStored
             ? before
             : before.with(
-                sets.values().stream().flatMap(keys -> keys.byId().keySet().stream()).toList(),
+                Stream.concat(
+                        sets.values().stream().flatMap(keys -> keys.byId().keySet().stream()),
+                        kept.stream().mapToObj(before::idAt))
+                    .toList(),
                 busy());
+    keepsOthers |= !kept.isEmpty();
+    Runnable onStored =
+        () -> {
+          stored = Set.copyOf(sets.keySet());
+          keepsOthers = !kept.isEmpty();
+        };
     if (next.equals(before) && outdated(readings, mesh.desired()).isEmpty()) {
-      stored = Set.copyOf(sets.keySet());
+      onStored.run();
       loop.run();
       return Future.succeededFuture();
     }
@@ -178,10 +195,37 @@ final class KeyRounds {
             intent -> intent.with(restartOutdated(intent.desired().withKeys(next), readings)))
         .map(
             edited -> {
-              stored = Set.copyOf(sets.keySet());
+              onStored.run();
               listener.onRemovedWhileDown(down);
               return null;
             });
+  }
+
+  /**
+   * The ranks whose keys a JVM may still have, because it has not read in this round. A new
+   * controller may know such a JVM only by its instances.
+   */
+  private Ranks undecided(Set<Member> asked, List<Member> successful) {
+    Ranks occupied = catalog.table().occupied();
+    Ranks.Builder undecided = Ranks.builder();
+    for (Member jvm : asked) {
+      if (!successful.contains(jvm) && !mesh.isLost(jvm)) {
+        undecided.addAll(occupied.minus(catalog.lackedBy(jvm)));
+      }
+    }
+    for (Placed placed : mesh.assignments().instances()) {
+      Member jvm = placed.instance().member();
+      if (catalog.keysOf(jvm).isEmpty() && !mesh.isLost(jvm)) {
+        undecided.addAll(placed.ranks().intersect(occupied));
+      } else if (asked.stream().noneMatch(jvm::isSameAgent) && !mesh.isLost(jvm)) {
+        undecided.addAll(placed.ranks().intersect(occupied).minus(catalog.lackedBy(jvm)));
+      }
+    }
+    return undecided.build();
+  }
+
+  private static String nameOf(Member jvm) {
+    return jvm.host().isEmpty() ? "this JVM" : "JVM " + jvm.host();
   }
 
   /** The ranks that may have an instance, even on a lost JVM. */
@@ -229,7 +273,7 @@ final class KeyRounds {
                     .get(jvm)
                     .result()
                     .failure()
-                    .map(why -> "JVM " + jvm.host() + " cannot read the keys: " + why)
+                    .map(why -> nameOf(jvm) + " cannot read the keys: " + why)
                     .stream())
         .findFirst();
   }
@@ -244,10 +288,7 @@ final class KeyRounds {
         (jvm, reading) -> {
           if (reading.failed()) {
             throw ErrorCode.UNAVAILABLE.because(
-                "JVM "
-                    + jvm.host()
-                    + " has not answered: "
-                    + ReplyFailures.describe(reading.cause()));
+                nameOf(jvm) + " has not answered: " + ReplyFailures.describe(reading.cause()));
           }
         });
     return readings.isEmpty()

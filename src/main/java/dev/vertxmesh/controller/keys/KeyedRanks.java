@@ -59,6 +59,7 @@ public final class KeyedRanks implements KeyRounds.Listener {
   private boolean shareOwed;
 
   private Optional<String> readFailure = Optional.empty();
+  private Duration interval = KeySource.INTERVAL;
   private boolean started;
 
   /** Creates the part for a mesh; {@code offers} supplies the JVMs that offer it. */
@@ -71,8 +72,7 @@ public final class KeyedRanks implements KeyRounds.Listener {
     this.scope = mesh.scope();
     this.catalog = new KeyCatalog(mesh);
     this.rounds = new KeyRounds(mesh, loop, catalog, this);
-    this.periodic =
-        new PeriodicTask(scope.scheduler(), () -> KeySource.INTERVAL, (due, now) -> onInterval());
+    this.periodic = new PeriodicTask(scope.scheduler(), () -> interval, (due, now) -> onInterval());
     publisher.nameRanks(catalog::nameOf);
   }
 
@@ -220,6 +220,11 @@ public final class KeyedRanks implements KeyRounds.Listener {
           failure.orElse("the keys can be read again"));
     }
     readFailure = failure;
+    if (!interval.equals(catalog.interval())) {
+      interval = catalog.interval();
+      periodic.stop();
+      periodic.start();
+    }
     measure();
   }
 
