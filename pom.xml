@@ -643,6 +643,8 @@
             <include>dev/vertxmesh/model/ValueMesh.java</include>
             <include>dev/vertxmesh/model/package-info.java</include>
             <include>dev/vertxmesh/testing/*.java</include>
+            <include>dev/vertxmesh/http/MeshRouter.java</include>
+            <include>dev/vertxmesh/http/MeshRouterOptions.java</include>
             <include>dev/vertxmesh/metrics/MeshMetrics.java</include>
             <include>dev/vertxmesh/node/ClientNode.java</include>
             <include>dev/vertxmesh/node/ClusterOptions.java</include>

@@ -779,6 +779,11 @@ public final class Mesh implements Shareable {
     return new LogReader(client, NameRules.require("proc id", procId));
   }
 
+  /** The Vert.x instance for which this instance was created. */
+  public Vertx vertx() {
+    return client.vertx();
+  }
+
   /** The name of the cluster; empty without Hazelcast. */
   public String clusterName() {
     return client.registry().membership().clusterName();

@@ -6,6 +6,7 @@ import dev.vertxmesh.arbiter.ArbiterConfigurationException;
 import dev.vertxmesh.arbiter.JdbcArbiter;
 import dev.vertxmesh.arbiter.KubernetesArbiter;
 import dev.vertxmesh.arbiter.SqlArbiter;
+import dev.vertxmesh.http.MeshRouter;
 import dev.vertxmesh.metrics.MeshMetrics;
 import dev.vertxmesh.node.ClientNode;
 import dev.vertxmesh.node.ClusterOptions;
@@ -57,6 +58,7 @@ class PublicApiTest {
           JdbcArbiter.class,
           KubernetesArbiter.class,
           MeshMetrics.class,
+          MeshRouter.class,
           ProcAgent.class,
           SqlArbiter.class,
           TestMesh.class);

@@ -3,15 +3,19 @@ package shop;
 import dev.vertxmesh.ActorMesh;
 import dev.vertxmesh.KeyedMesh;
 import dev.vertxmesh.Mesh;
+import dev.vertxmesh.http.MeshRouter;
+import dev.vertxmesh.http.MeshRouterOptions;
 import io.vertx.core.Future;
 import io.vertx.core.VerticleBase;
 import io.vertx.core.eventbus.DeliveryOptions;
 import io.vertx.core.json.JsonObject;
 import io.vertx.ext.web.Router;
 import io.vertx.ext.web.RoutingContext;
+import io.vertx.ext.web.handler.AuthenticationHandler;
+import io.vertx.ext.web.handler.BasicAuthHandler;
 import io.vertx.ext.web.healthchecks.HealthCheckHandler;
 
-/** Serves the HTTP API and the health checks. One instance runs in each JVM. */
+/** Serves the HTTP API, the dashboard and the health checks. One instance runs in each JVM. */
 final class Web extends VerticleBase {
 
   private static final DeliveryOptions THIS_JVM = new DeliveryOptions().setLocalOnly(true);
@@ -38,6 +42,11 @@ final class Web extends VerticleBase {
     router.put("/products/:product/:price").handler(this::setPrice);
     router.post("/sales/:product").handler(this::sell);
     Mesh mesh = Mesh.create(vertx);
+    // tag::shop-page[]
+    AuthenticationHandler guard = BasicAuthHandler.create(new Operators());
+    MeshRouterOptions options = new MeshRouterOptions().actions(true);
+    router.route("/mesh/*").subRouter(MeshRouter.create(mesh, guard, options));
+    // end::shop-page[]
     // tag::shop-health[]
     HealthCheckHandler ready =
         HealthCheckHandler.create(vertx).register("mesh", mesh.localReadiness());

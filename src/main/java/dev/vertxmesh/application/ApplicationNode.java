@@ -9,11 +9,16 @@ import dev.vertxmesh.platform.Deployments;
 import dev.vertxmesh.proc.OfferedVerticle;
 import dev.vertxmesh.protocol.ControllerMessages.SpawnMesh;
 import dev.vertxmesh.protocol.ErrorCode;
+import dev.vertxmesh.protocol.JvmMessages.Declared;
+import dev.vertxmesh.protocol.JvmMessages.DescribeJvm;
+import dev.vertxmesh.protocol.JvmMessages.JvmReport;
+import dev.vertxmesh.protocol.JvmMessages.Role;
 import dev.vertxmesh.protocol.OfferKind;
 import dev.vertxmesh.quorum.NodeQuorum;
 import dev.vertxmesh.registry.Members;
 import dev.vertxmesh.registry.MeshRecord;
 import dev.vertxmesh.registry.Registry;
+import dev.vertxmesh.runtime.Journal;
 import dev.vertxmesh.runtime.RegistryCleaner;
 import dev.vertxmesh.settings.Settings;
 import dev.vertxmesh.settings.UserText;
@@ -70,6 +75,7 @@ public final class ApplicationNode implements Shareable {
     this.vertx = context.owner();
     this.registry = Registry.of(vertx);
     CloseHooks.beforeClose(vertx, this::close);
+    Journal.of(vertx).reportWith(this::describe);
   }
 
   public static ApplicationNode of(Vertx vertx) {
@@ -235,6 +241,7 @@ public final class ApplicationNode implements Shareable {
         requireCluster();
       }
       FirstOptions.of(vertx).onStart(Part.VOTER, settings, options);
+      JvmReporter.of(vertx).onApplication(options.application());
       host =
           Optional.of(
               (registry.isShared() ? cleaner(settings) : Future.succeededFuture())
@@ -278,6 +285,26 @@ public final class ApplicationNode implements Shareable {
   }
 
   // Health
+
+  /** Describes this JVM for the application's page. */
+  public Future<JvmReport> describe(DescribeJvm query) {
+    List<Declared> declared = new ArrayList<>();
+    accepted.forEach(
+        (name, spec) -> declared.add(JvmReporter.declared(name, spec, jobs.contains(name))));
+    String reason = standby(vertx).or(() -> noQuorum(vertx)).orElse("");
+    return JvmReporter.of(vertx).describe(query, new JvmReporter.State(declared, role(), reason));
+  }
+
+  private Role role() {
+    if (host.map(Future::result).isEmpty()) {
+      return Role.LOCAL;
+    } else if (leaving.isPresent()) {
+      return Role.LEAVING;
+    } else if (standby(vertx).isPresent()) {
+      return Role.STANDBY;
+    }
+    return noQuorum(vertx).isPresent() ? Role.NO_QUORUM : Role.ACTIVE;
+  }
 
   /** The reasons to restart this JVM. */
   public Future<List<String>> livenessProblems() {

@@ -36,7 +36,10 @@ final class ArbiterConnection {
           "an arbiter keeps one record for each application, and this application has no name."
               + " Add MeshOptions.application(\"shop\"), with the same name in all its JVMs");
     }
-    this.session = arbiter.open(options.application());
+    ObservedSession observed =
+        new ObservedSession(arbiter.open(options.application()), System::nanoTime);
+    JvmReporter.of(vertx).onArbiter(observed);
+    this.session = observed;
   }
 
   /** Reads the record, so that most mistakes are found before anything has started. */

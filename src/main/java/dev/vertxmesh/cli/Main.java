@@ -51,7 +51,7 @@ public final class Main {
               "Services",
               "deploy services describe logs events top scale restart rollback roll stop run"),
           new Group("Hosts", "up hosts reload drain rebalance keys doctor config explain"),
-          new Group("Meshes of verticles", "demo spawn meshes procs ask cast kill drill"),
+          new Group("Meshes of verticles", "demo spawn meshes procs ask cast job kill drill"),
           new Group("Other", "completion version"));
 
   static final List<String> COMMANDS =
@@ -88,6 +88,7 @@ public final class Main {
       case "spawn" -> SpawnCommand.class;
       case "ask" -> MessageCommands.AskCommand.class;
       case "cast" -> MessageCommands.CastCommand.class;
+      case "job" -> JobCommand.class;
       case "stop" -> StopCommands.StopCommand.class;
       case "kill" -> StopCommands.KillCommand.class;
       case "restart" -> StopCommands.RestartCommand.class;

@@ -1,5 +1,6 @@
 package dev.vertxmesh.cli;
 
+import dev.vertxmesh.model.LogText;
 import dev.vertxmesh.model.Ranks;
 import dev.vertxmesh.model.Status;
 import dev.vertxmesh.service.Services;
@@ -153,9 +154,12 @@ final class StopCommands {
       },
       footer = {
         "  ${COMMAND-FULL-NAME} shop --reason \"new certificate\"",
-        "  ${COMMAND-FULL-NAME} scores/3"
+        "  ${COMMAND-FULL-NAME} scores/3",
+        "  ${COMMAND-FULL-NAME} devices --key pump-7"
       })
   static final class RestartCommand extends TerminatingCommand {
+
+    private static final Duration KEY_LIMIT = Duration.ofMinutes(2);
 
     @Parameters(
         paramLabel = "<mesh>[/<ranks>]",
@@ -163,8 +167,25 @@ final class StopCommands {
         description = "A service or a mesh, or some replicas or ranks.")
     private String target;
 
+    @Option(names = "--key", description = "Restarts only the verticle of this key of perKey.")
+    private String key;
+
+    private ExitCode restartKey() {
+      if (target.contains("/") || isGiven("--reason") || isGiven("--deadline")) {
+        throw CliException.usage("--key takes no ranks, --reason or --deadline.");
+      }
+      String named = "key '%s' of %s".formatted(LogText.escape(key), target);
+      String path = ClusterSession.path("meshes", target, "restart-key");
+      JsonObject result =
+          session().post("restarting " + named, KEY_LIMIT, path, JsonObject.of("key", key));
+      return answer(result, "Restarted " + named + ".");
+    }
+
     @Override
     ExitCode run() {
+      if (key != null) {
+        return restartKey();
+      }
       Target selection = Target.parse(target);
       ClusterSession session = session();
       selection = selection.among(session.list("meshes"));

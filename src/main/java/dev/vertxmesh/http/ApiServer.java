@@ -5,7 +5,6 @@ import dev.vertxmesh.MeshOptions;
 import dev.vertxmesh.http.HttpProblem.Kind;
 import dev.vertxmesh.platform.Contexts;
 import dev.vertxmesh.protocol.Json;
-import dev.vertxmesh.registry.Registry;
 import dev.vertxmesh.security.KeyFile;
 import dev.vertxmesh.settings.AdminSettings;
 import dev.vertxmesh.settings.Settings;
@@ -24,8 +23,6 @@ import io.vertx.core.net.SocketAddress;
 import io.vertx.core.streams.ReadStream;
 import io.vertx.ext.web.Router;
 import io.vertx.ext.web.RoutingContext;
-import java.io.IOException;
-import java.io.InputStream;
 import java.net.BindException;
 import java.net.InetAddress;
 import java.nio.file.Files;
@@ -34,7 +31,6 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
@@ -54,17 +50,8 @@ public class ApiServer extends VerticleBase {
 
   private static final Duration SHUTDOWN_GRACE = Duration.ofSeconds(1);
   private static final Logger LOG = LoggerFactory.getLogger(ApiServer.class);
-  private static final Map<String, String> CONTENT_TYPES =
-      Map.of(
-          "html", "text/html; charset=utf-8",
-          "css", "text/css; charset=utf-8",
-          "js", "text/javascript; charset=utf-8",
-          "json", "application/json; charset=utf-8",
-          "svg", "image/svg+xml");
   private static final String NON_API_PATHS = "(?s)/(?!api/).*";
   private static final String NOT_FOR_MONITORING = "(?s)/(?!health/|metrics).*";
-  private static final String CONTENT_SECURITY_POLICY =
-      "default-src 'self'; img-src 'self' data:; frame-ancestors 'none'; base-uri 'none'";
   private static final List<Integer> ERROR_STATUSES =
       List.of(400, 401, 403, 404, 406, 413, 414, 415, 416, 500, 503, 504);
   private static final int METHOD_NOT_ALLOWED = 405;
@@ -77,9 +64,6 @@ public class ApiServer extends VerticleBase {
 
   private static final int MAX_LINE_BYTES = 8 * 1024;
   private static final int MAX_CONNECTIONS = 512;
-  private static final int MAX_STREAMS = 128;
-  private static final int MAX_STREAMS_PER_CLIENT = 64;
-  private static final int MAX_CHANGES = 64;
 
   private final Optional<Settings> givenSettings;
   private final Optional<String> servedHost;
@@ -93,7 +77,7 @@ public class ApiServer extends VerticleBase {
   private EventStream events;
   private Optional<Runnable> stopRelay = Optional.empty();
   private ClientConnections connections;
-  final SseResponse.Streams streams = new SseResponse.Streams(MAX_STREAMS, MAX_STREAMS_PER_CLIENT);
+  final SseResponse.Streams streams = SseResponse.Streams.ofServer();
   private volatile Optional<KeyFile> keys = Optional.empty();
   private final List<HttpServer> servers = new ArrayList<>();
   private Optional<LocalServer> local = Optional.empty();
@@ -141,9 +125,10 @@ public class ApiServer extends VerticleBase {
     this.jars = jars;
   }
 
-  private static Future<String> refuseJar(
+  static Future<String> refuseJar(
       String file, long size, Instant modified, Supplier<ReadStream<Buffer>> content) {
-    throw Kind.FORBIDDEN.because("this node is not a host, and stores no jars: send it to a host");
+    return Future.failedFuture(
+        Kind.FORBIDDEN.because("this node is not a host, and stores no jars: send it to a host"));
   }
 
   /**
@@ -182,7 +167,6 @@ public class ApiServer extends VerticleBase {
 
   /** Creates the server's access to the cluster; tests override this method. */
   Cluster connect() {
-    Registry.ofCluster(vertx);
     MeshOptions options = new MeshOptions();
     settings.explicit().forEach(options::set);
     return new Cluster(vertx, Mesh.separate(vertx, options));
@@ -227,15 +211,11 @@ public class ApiServer extends VerticleBase {
         });
     JsonResponses responses =
         new JsonResponses(settings.get(AdminSettings.CONCURRENCY), "questions", timeout);
-    // The operations have deadlines of their own; these are a safeguard.
-    JsonResponses changes =
-        new JsonResponses(MAX_CHANGES, "changes", Parameters.MAX_DURATION.plusMinutes(1));
     stopRelay = servedHost.map(any -> cluster.relayTraffic());
     TrafficRecorder traffic = new TrafficRecorder(cluster);
     reads =
-        new ReadRoutes(
-            cluster, new MeshDetails(vertx, cluster), traffic, host, settings, responses, streams);
-    writes = new WriteRoutes(cluster, access, changes, jars);
+        new ReadRoutes(cluster, new MeshDetails(vertx, cluster), traffic, host, responses, streams);
+    writes = new WriteRoutes(cluster, access::requireWriter, JsonResponses.ofChanges(), jars);
     events = new EventStream(vertx, cluster, host, streams);
   }
 
@@ -355,23 +335,35 @@ public class ApiServer extends VerticleBase {
     if (!base.isEmpty()) {
       router.route(base + "/*").handler(request -> stripPathPrefix(request, base));
     }
-    router.route().handler(ApiServer::addHeaders);
+    router.route().handler(StaticFiles::addHeaders);
+    router.route("/api/*").handler(StaticFiles::forbidCaching);
     if (!trusted) {
       router.route().handler(this::requireKnownHost);
       router.routeWithRegex(NOT_FOR_MONITORING).handler(access::requireReader);
     }
-    reads.mount(router, trusted || settings.get(AdminSettings.WRITES));
+    reads.mount(router, trusted || settings.get(AdminSettings.WRITES), false);
+    reads.mountConfig(router, settings);
     writes.mount(router, trusted);
     events.mount(router);
     extraRoutes.forEach(each -> each.accept(router));
-    router
-        .get("/webjars/*")
-        .handler(request -> sendResource(request, "/META-INF/resources", "max-age=86400"));
-    // The dashboard's URLs are not versioned, so a caching browser would mix two versions.
-    router
-        .getWithRegex(NON_API_PATHS)
-        .handler(request -> sendResource(request, "webroot", "no-cache"));
+    router.getWithRegex(NON_API_PATHS).handler(this::sendFile);
     return router;
+  }
+
+  private void sendFile(RoutingContext request) {
+    String name = request.normalizedPath().substring(1);
+    if (!name.isEmpty()) {
+      StaticFiles.send(request, name);
+      return;
+    }
+    (servedHost.isPresent() ? Future.succeededFuture(false) : cluster.isApplicationAlone())
+        .timeout(Cluster.PAGE_TIMEOUT.toMillis(), TimeUnit.MILLISECONDS)
+        .otherwise(false)
+        .onSuccess(
+            isApplication ->
+                StaticFiles.send(
+                    request,
+                    isApplication ? StaticFiles.APPLICATION_PAGE : StaticFiles.HOSTS_PAGE));
   }
 
   /** Answers a HEAD request like a GET, but without the body. */
@@ -413,16 +405,6 @@ public class ApiServer extends VerticleBase {
         .collect(Collectors.joining(", "));
   }
 
-  private static void addHeaders(RoutingContext request) {
-    request.response().putHeader("Content-Security-Policy", CONTENT_SECURITY_POLICY);
-    request.response().putHeader("X-Content-Type-Options", "nosniff");
-    request.response().putHeader("Referrer-Policy", "no-referrer");
-    if (request.normalizedPath().startsWith("/api/")) {
-      request.response().putHeader("Cache-Control", "no-store");
-    }
-    request.next();
-  }
-
   /** Checks the Host header to prevent DNS rebinding. */
   private void requireKnownHost(RoutingContext request) {
     HostAndPort authority = request.request().authority();
@@ -447,40 +429,6 @@ public class ApiServer extends VerticleBase {
               .formatted(AdminSettings.URL));
     }
     request.next();
-  }
-
-  /**
-   * Serves {@code openapi.json} or a dashboard file from the class path. The file resolver of
-   * Vert.x would prefer a file in the working directory.
-   */
-  private void sendResource(RoutingContext request, String root, String caching) {
-    String path = request.normalizedPath();
-    String name = path.endsWith("/") ? path + "index.html" : path;
-    String type = CONTENT_TYPES.get(name.substring(name.lastIndexOf('.') + 1));
-    if (type == null || name.contains("..")) {
-      request.next();
-      return;
-    }
-    vertx
-        .executeBlocking(() -> resource(root + name), false)
-        .onFailure(request::fail)
-        .onSuccess(
-            found ->
-                found.ifPresentOrElse(
-                    file ->
-                        request
-                            .response()
-                            .putHeader("Content-Type", type)
-                            .putHeader("Cache-Control", caching)
-                            .end(file)
-                            .onFailure(gone -> LOG.debug("{} was not sent", name, gone)),
-                    request::next));
-  }
-
-  private static Optional<Buffer> resource(String name) throws IOException {
-    try (InputStream stream = ApiServer.class.getResourceAsStream(name)) {
-      return stream == null ? Optional.empty() : Optional.of(Buffer.buffer(stream.readAllBytes()));
-    }
   }
 
   @Override

@@ -7,6 +7,7 @@ import dev.vertxmesh.LogReader.LogFollowing;
 import dev.vertxmesh.LogStream;
 import dev.vertxmesh.Mesh;
 import dev.vertxmesh.MeshHandle;
+import dev.vertxmesh.application.ApplicationNode;
 import dev.vertxmesh.compat.CompatibleClient;
 import dev.vertxmesh.compat.OlderTrafficHosts;
 import dev.vertxmesh.compat.Releases;
@@ -14,7 +15,9 @@ import dev.vertxmesh.model.JobStatus;
 import dev.vertxmesh.model.MeshEvent;
 import dev.vertxmesh.model.MeshKind;
 import dev.vertxmesh.model.Ranks;
+import dev.vertxmesh.model.RunReport;
 import dev.vertxmesh.model.Status;
+import dev.vertxmesh.platform.Contexts;
 import dev.vertxmesh.protocol.Action;
 import dev.vertxmesh.protocol.Addresses;
 import dev.vertxmesh.protocol.ControllerMessages.EventPage;
@@ -35,11 +38,15 @@ import dev.vertxmesh.protocol.HostMessages.ListExits;
 import dev.vertxmesh.protocol.HostMessages.ReloadHost;
 import dev.vertxmesh.protocol.HostMessages.Reloading;
 import dev.vertxmesh.protocol.HostMessages.ReplicaExit;
+import dev.vertxmesh.protocol.JvmMessages.DescribeJvm;
+import dev.vertxmesh.protocol.JvmMessages.JvmReport;
 import dev.vertxmesh.protocol.KeyMessages.KeyQuery;
 import dev.vertxmesh.protocol.KeyMessages.KeyStates;
+import dev.vertxmesh.protocol.KeyMessages.RestartKey;
 import dev.vertxmesh.protocol.MeshState;
 import dev.vertxmesh.protocol.ProcMessages.DescribeProc;
 import dev.vertxmesh.protocol.ProcMessages.ProcState;
+import dev.vertxmesh.protocol.ReplyFailures;
 import dev.vertxmesh.protocol.ServiceMessages;
 import dev.vertxmesh.protocol.ServiceMessages.DeployService;
 import dev.vertxmesh.protocol.ServiceMessages.Deployed;
@@ -70,6 +77,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
 import java.util.function.Function;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
@@ -83,12 +91,16 @@ class Cluster {
   /** The maximum number of events per page. */
   static final int MAX_EVENTS = 1000;
 
+  /** How long an application's page waits for one answer, before it shows that as unknown. */
+  static final Duration PAGE_TIMEOUT = Duration.ofSeconds(1);
+
   private static final Logger LOG = LoggerFactory.getLogger(Cluster.class);
   private static final Duration EVENTS_TIMEOUT = Duration.ofSeconds(10);
   private static final Duration RELOAD_TIMEOUT = Duration.ofMinutes(5);
   private static final Duration PROC_TIMEOUT = Duration.ofSeconds(1);
   private static final Duration DETAIL_TIMEOUT = Duration.ofSeconds(3);
   private static final Duration EXITS_TIMEOUT = Duration.ofSeconds(5);
+  private static final Duration COMMAND_TIMEOUT = Duration.ofMinutes(2);
   private static final Duration SHORT_TIMEOUT = Duration.ofMillis(500);
 
   private final Vertx vertx;
@@ -108,6 +120,53 @@ class Cluster {
 
   String name() {
     return mesh.clusterName();
+  }
+
+  String node() {
+    return mesh.nodeId();
+  }
+
+  /** Whether other JVMs share the registry. */
+  boolean isShared() {
+    return Registry.of(vertx).isShared();
+  }
+
+  /** Whether there is an application, and no host of procs. */
+  final Future<Boolean> isApplicationAlone() {
+    return Future.all(hosts(), meshes())
+        .map(
+            found ->
+                found.<List<HostRecord>>resultAt(0).stream().allMatch(HostRecord::isApplication)
+                    && (found.<List<MeshRecord>>resultAt(1).stream()
+                            .anyMatch(one -> one.offerKind().isPresent())
+                        || !found.<List<?>>resultAt(0).isEmpty()));
+  }
+
+  Future<JvmReport> describeOwnJvm(String filter) {
+    return Contexts.future(
+        vertx.getOrCreateContext(),
+        report -> ApplicationNode.of(vertx).describe(new DescribeJvm(filter)).onComplete(report));
+  }
+
+  Future<JvmReport> describeJvm(ProcRecord agent, String filter) {
+    return client.ask(
+        agent.address(),
+        Action.DESCRIBE_JVM,
+        new DescribeJvm(filter),
+        JvmReport.class,
+        PAGE_TIMEOUT);
+  }
+
+  /** Says why a part has given no answer. */
+  static String unanswered(String part, Throwable failure) {
+    if (Releases.isTooNew(failure)) {
+      return part + " runs an earlier release, which does not report its state";
+    }
+    return failure instanceof TimeoutException
+            || ReplyFailures.isTimeout(failure)
+            || ReplyFailures.hasNoConsumer(failure)
+        ? part + " does not answer"
+        : part + " does not answer: " + ReplyFailures.describe(failure);
   }
 
   Future<String> ownHost() {
@@ -174,6 +233,14 @@ class Cluster {
     return Registry.of(vertx).meshes().cached();
   }
 
+  List<HostRecord> cachedHosts() {
+    return Registry.of(vertx).hosts().cached();
+  }
+
+  List<ProcRecord> cachedProcs() {
+    return Registry.of(vertx).procs().cached();
+  }
+
   /**
    * Finds a mesh by name, in the cache if the registry fails. The name of a service finds the mesh
    * of its replicas.
@@ -198,6 +265,52 @@ class Cluster {
 
   Future<MeshState> state(String name) {
     return mesh.find(name).compose(MeshHandle::state);
+  }
+
+  /** As {@link #state}, but does not wait for a controller that is failing over. */
+  Future<MeshState> stateOfController(String name) {
+    return client.ask(
+        Addresses.controller(name),
+        Action.GET_STATE,
+        new MeshQuery(name),
+        MeshState.class,
+        PAGE_TIMEOUT);
+  }
+
+  /** As {@link #events}, but does not wait for a controller that is failing over. */
+  Future<EventPage> latestEvents(String name, int limit) {
+    return client.ask(
+        Addresses.controller(name),
+        Action.GET_EVENTS,
+        new EventsQuery(name, Optional.empty(), limit),
+        EventPage.class,
+        PAGE_TIMEOUT);
+  }
+
+  Future<Void> restartKey(String name, String key) {
+    return client.tell(
+        Addresses.controller(name), Action.RESTART_KEY, new RestartKey(name, key), COMMAND_TIMEOUT);
+  }
+
+  /** Completes once the run has finished, whatever its outcome. */
+  Future<RunReport> trigger(String job) {
+    return commandJob(job, Action.TRIGGER_JOB, RunReport.class, Parameters.MAX_DURATION);
+  }
+
+  Future<JobStatus> setPaused(String job, boolean paused) {
+    Action action = paused ? Action.PAUSE_JOB : Action.RESUME_JOB;
+    return commandJob(job, action, JobStatus.class, COMMAND_TIMEOUT);
+  }
+
+  private <T> Future<T> commandJob(String job, Action action, Class<T> reply, Duration timeout) {
+    return client
+        .ask(Addresses.job(job), action, new MeshQuery(job), reply, timeout)
+        .recover(
+            failure ->
+                Future.failedFuture(
+                    ReplyFailures.hasNoConsumer(failure)
+                        ? ErrorCode.NOT_FOUND.because("no JVM has a job called '" + job + "'")
+                        : failure));
   }
 
   Future<KeyStates> keys(KeyQuery query) {
@@ -269,7 +382,7 @@ class Cluster {
   }
 
   private Stream<ProcRecord> knownProcs() {
-    return Registry.of(vertx).procs().cached().stream();
+    return cachedProcs().stream();
   }
 
   private Future<List<ProcState>> describeProcs(Stream<String> procs, boolean evidence) {

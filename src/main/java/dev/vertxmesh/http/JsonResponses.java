@@ -23,6 +23,7 @@ final class JsonResponses {
 
   private static final Logger LOG = LoggerFactory.getLogger(JsonResponses.class);
   private static final int OK = 200;
+  private static final int MAX_CHANGES = 64;
   private static final String JSON = "application/json; charset=utf-8";
 
   private final int max;
@@ -40,6 +41,13 @@ final class JsonResponses {
     this.timeout = timeout;
   }
 
+  /**
+   * For the routes that change something. They have deadlines of their own; this is a safeguard.
+   */
+  static JsonResponses ofChanges() {
+    return new JsonResponses(MAX_CHANGES, "changes", Parameters.MAX_DURATION.plusMinutes(1));
+  }
+
   static HttpProblem limitReached(int max, String what) {
     return Kind.SERVICE_UNAVAILABLE.because(
         "there are %s %s already, which is the maximum: try again in a moment"
@@ -53,7 +61,8 @@ final class JsonResponses {
   Handler<RoutingContext> json(int status, Function<RoutingContext, Future<JsonObject>> operation) {
     return request -> {
       if (inFlight >= max) {
-        throw limitReached(max, what);
+        refuse(request, limitReached(max, what));
+        return;
       }
       inFlight++;
       Future<JsonObject> answer;
@@ -72,7 +81,7 @@ final class JsonResponses {
             if (done.succeeded()) {
               send(request, status, done.result());
             } else {
-              request.fail(HttpProblem.of(done.cause()));
+              refuse(request, HttpProblem.of(done.cause()));
             }
           });
     };
@@ -86,7 +95,11 @@ final class JsonResponses {
   }
 
   static void refuse(RoutingContext request) {
-    HttpProblem problem = problem(request);
+    refuse(request, problem(request));
+  }
+
+  /** Answers by itself, because the failure handlers of an application would answer with 500. */
+  static void refuse(RoutingContext request, HttpProblem problem) {
     log(request, problem);
     if (request.response().ended() || request.response().closed()) {
       return;

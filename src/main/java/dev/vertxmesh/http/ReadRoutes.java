@@ -33,7 +33,8 @@ import java.util.function.Function;
 import java.util.function.Supplier;
 
 /**
- * The read-only routes: the cluster, hosts, procs, meshes, ranks, settings, logs and threads.
+ * The read-only routes: the cluster, hosts, procs, meshes, ranks, settings, logs, threads, and an
+ * application.
  *
  * @param host the name of the host that answers, "" for none
  */
@@ -42,7 +43,6 @@ record ReadRoutes(
     MeshDetails details,
     TrafficRecorder traffic,
     String host,
-    Settings settings,
     JsonResponses responses,
     SseResponse.Streams streams) {
   static final int MAX_RANK = 999_999_999;
@@ -52,7 +52,13 @@ record ReadRoutes(
   private static final int DEFAULT_LINES = 100;
   private static final int DEFAULT_EVENTS = 100;
 
-  void mount(Router router, boolean writes) {
+  /**
+   * Adds the routes.
+   *
+   * @param writes whether any client may make changes
+   * @param actions whether a browser may
+   */
+  void mount(Router router, boolean writes, boolean actions) {
     get(router, "/cluster", request -> summary(writes));
     list(router, "hosts", this::hosts);
     list(router, "procs", this::procs);
@@ -64,9 +70,7 @@ record ReadRoutes(
     get(router, "/meshes/:mesh/endpoints", request -> mesh(request).compose(details::endpoints));
     get(router, "/meshes/:mesh/ranks/:rank", this::rank);
     get(router, "/services/:service/exits", this::exits);
-    JsonArray shown = ClusterJson.list(settings.shown(), ClusterJson::setting);
-    JsonObject config = new JsonObject().put("settings", shown);
-    get(router, "/config", request -> Future.succeededFuture(config));
+    query(router, "/application", request -> application(request, actions));
     query(router, "/meshes/:mesh/before-update", this::beforeUpdate);
     query(router, "/meshes/:mesh/traffic", this::traffic);
     query(router, "/meshes/:mesh/keys", this::keys);
@@ -79,6 +83,17 @@ record ReadRoutes(
         .get(ApiServer.BASE + "/logs/:proc")
         .handler(this::followLog)
         .handler(responses.json(this::log));
+  }
+
+  void mountConfig(Router router, Settings settings) {
+    JsonArray shown = ClusterJson.list(settings.shown(), ClusterJson::setting);
+    JsonObject config = new JsonObject().put("settings", shown);
+    get(router, "/config", request -> Future.succeededFuture(config));
+  }
+
+  private Future<JsonObject> application(RoutingContext request, boolean actions) {
+    String filter = Parameters.ofQuery(request, "filter").text("filter").orElse("");
+    return new ApplicationView(cluster).describe(filter).map(json -> json.put("actions", actions));
   }
 
   private Future<JsonObject> beforeUpdate(RoutingContext request) {

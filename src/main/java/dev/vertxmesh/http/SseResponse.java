@@ -36,6 +36,9 @@ final class SseResponse {
 
   /** The open streams of a server, with a total limit and a limit per client address. */
   static final class Streams {
+    private static final int MAX = 128;
+    private static final int MAX_PER_CLIENT = 64;
+
     private final int max;
     private final int maxPerClient;
     final Set<SseResponse> open = new LinkedHashSet<>();
@@ -43,6 +46,10 @@ final class SseResponse {
     Streams(int max, int maxPerClient) {
       this.max = max;
       this.maxPerClient = maxPerClient;
+    }
+
+    static Streams ofServer() {
+      return new Streams(MAX, MAX_PER_CLIENT);
     }
 
     private void add(SseResponse added) {
@@ -160,7 +167,7 @@ final class SseResponse {
       send(event("problem", HttpProblem.of(failure).json().encode()));
       end();
     } else {
-      request.fail(HttpProblem.of(failure));
+      JsonResponses.refuse(request, HttpProblem.of(failure));
     }
   }
 }

@@ -17,6 +17,7 @@ import dev.vertxmesh.registry.MeshRecord;
 import dev.vertxmesh.registry.ProcRecord;
 import dev.vertxmesh.settings.UserText;
 import io.vertx.core.Future;
+import io.vertx.core.Handler;
 import io.vertx.core.http.HttpHeaders;
 import io.vertx.core.http.HttpServerRequest;
 import io.vertx.core.json.JsonArray;
@@ -32,13 +33,23 @@ import java.util.function.BiFunction;
 import java.util.function.Function;
 import java.util.stream.Stream;
 
-/** The routes that change the cluster or send messages to actors. Over TCP they need a token. */
+/**
+ * The routes that change the cluster or send messages to actors.
+ *
+ * @param access admits the requests of clients that are not trusted
+ */
 record WriteRoutes(
-    Cluster cluster, AccessCheck access, JsonResponses responses, ApiServer.JarStore jars) {
+    Cluster cluster,
+    Handler<RoutingContext> access,
+    JsonResponses responses,
+    ApiServer.JarStore jars) {
 
   static final int MAX_BODY_BYTES = 1024 * 1024;
 
-  private static final String AUDIT_ACTION = "order";
+  /** Names the user of a request in the audit log, if it is not the holder of the token. */
+  static final String AUDIT_SENDER = "dev.vertxmesh.sender";
+
+  private static final String AUDIT_ACTION = "dev.vertxmesh.action";
 
   /** The default deadline. */
   private static final Duration DEADLINE = Duration.ofSeconds(10);
@@ -67,12 +78,7 @@ record WriteRoutes(
         "/meshes/:mesh/kill",
         OK,
         rankCommandHandler("kill", "killed", this::kill));
-    post(
-        router,
-        trusted,
-        "/meshes/:mesh/restart",
-        OK,
-        rankCommandHandler("restart", "restarted", this::restart));
+    mountActions(router, trusted);
     post(router, trusted, "/meshes/:mesh/roll", OK, this::roll);
     post(router, trusted, "/meshes/:mesh/scale", OK, this::scale);
     post(router, trusted, "/meshes/:mesh/ask", OK, this::ask);
@@ -85,11 +91,61 @@ record WriteRoutes(
     post(router, trusted, "/rebalance", OK, this::rebalance);
     String jar = ApiServer.BASE + "/jars/:file";
     if (!trusted) {
-      router.post(jar).handler(access::requireWriter);
+      router.post(jar).handler(access);
     }
     router
         .post(jar)
         .handler(responses.json(CREATED, request -> audited(request, receiveJar(request))));
+  }
+
+  /** Adds the routes that an application's page has too. None deploys code or sends a message. */
+  void mountActions(Router router, boolean trusted) {
+    post(
+        router,
+        trusted,
+        "/meshes/:mesh/restart",
+        OK,
+        rankCommandHandler("restart", "restarted", this::restart));
+    post(router, trusted, "/meshes/:mesh/restart-key", OK, this::restartKey);
+    post(router, trusted, "/jobs/:job/trigger", OK, jobHandler("trigger", cluster::trigger));
+    post(
+        router,
+        trusted,
+        "/jobs/:job/pause",
+        OK,
+        jobHandler("pause", job -> cluster.setPaused(job, true)));
+    post(
+        router,
+        trusted,
+        "/jobs/:job/resume",
+        OK,
+        jobHandler("resumption", job -> cluster.setPaused(job, false)));
+  }
+
+  private static Function<RoutingContext, Future<JsonObject>> jobHandler(
+      String verb, Function<String, Future<?>> command) {
+    return request -> {
+      Parameters.ofBody(request);
+      request.put(AUDIT_ACTION, verb + " of job " + request.pathParam("job"));
+      return command.apply(request.pathParam("job")).map(Json::toJson);
+    };
+  }
+
+  private Future<JsonObject> restartKey(RoutingContext request) {
+    String name = request.pathParam("mesh");
+    String key =
+        Parameters.ofBody(request, "key").text("key").orElseThrow(() -> Parameters.missing("key"));
+    request.put(AUDIT_ACTION, "restart of key '%s' of %s".formatted(key, name));
+    return cluster
+        .mesh(name)
+        .compose(
+            mesh ->
+                mesh.isKeyed()
+                    ? cluster.restartKey(mesh.name(), key)
+                    : Future.failedFuture(
+                        Kind.BAD_REQUEST.because(
+                            "'%s' has no keys, because it is not from perKey".formatted(name))))
+        .map(JsonObject.of("mesh", name, "key", key));
   }
 
   private Future<JsonObject> receiveJar(RoutingContext request) {
@@ -127,7 +183,7 @@ record WriteRoutes(
       int status,
       Function<RoutingContext, Future<JsonObject>> change) {
     if (!trusted) {
-      router.post(ApiServer.BASE + path).handler(access::requireWriter);
+      router.post(ApiServer.BASE + path).handler(access);
     }
     router.post(ApiServer.BASE + path).handler(WriteRoutes::ignoreContentType);
     router
@@ -154,10 +210,12 @@ record WriteRoutes(
   private static Future<JsonObject> audited(RoutingContext request, Future<JsonObject> outcome) {
     var client = request.request().remoteAddress();
     boolean isLocal = client == null || client.isDomainSocket();
-    return Audit.log(
-        request.get(AUDIT_ACTION, request.normalizedPath()),
-        isLocal ? "user " + UserDirectory.user() + " of this host" : client + " with the token",
-        outcome);
+    String sender = request.get(AUDIT_SENDER);
+    if (sender == null) {
+      sender =
+          isLocal ? "user " + UserDirectory.user() + " of this host" : client + " with the token";
+    }
+    return Audit.log(request.get(AUDIT_ACTION, request.normalizedPath()), sender, outcome);
   }
 
   private Future<JsonObject> spawn(RoutingContext request) {

@@ -1,6 +1,8 @@
 /**
- * Internal: the HTTP API and the dashboard, served by hosts; {@code openapi.json} is the contract.
- * {@link dev.vertxmesh.http.ApiServer} puts the routes together. Memory is bounded whatever clients
- * do.
+ * The HTTP API and the dashboard; {@code openapi.json} is the contract. Memory is bounded whatever
+ * clients do.
+ *
+ * <p>Internal, except for {@link dev.vertxmesh.http.MeshRouter} and its options. That class puts
+ * the routes together for an application, and {@code ApiServer} does for a host.
  */
 package dev.vertxmesh.http;

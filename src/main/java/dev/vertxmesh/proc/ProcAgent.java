@@ -40,6 +40,7 @@ import dev.vertxmesh.protocol.EventBusClient;
 import dev.vertxmesh.protocol.HostMessages.HangReport;
 import dev.vertxmesh.protocol.InternalMessages;
 import dev.vertxmesh.protocol.Json;
+import dev.vertxmesh.protocol.JvmMessages.DescribeJvm;
 import dev.vertxmesh.protocol.ProcMessages.DescribeProc;
 import dev.vertxmesh.protocol.ProcMessages.Examination;
 import dev.vertxmesh.protocol.ProcMessages.ExamineProc;
@@ -50,6 +51,7 @@ import dev.vertxmesh.protocol.ProcMessages.ResizeActors;
 import dev.vertxmesh.protocol.ProcMessages.SpawnActors;
 import dev.vertxmesh.runtime.Deadlines;
 import dev.vertxmesh.runtime.HeldLeases.Lease;
+import dev.vertxmesh.runtime.Journal;
 import dev.vertxmesh.runtime.LeaseMonitor;
 import dev.vertxmesh.runtime.OrphanCleaner;
 import dev.vertxmesh.runtime.PeriodicTask.Ticker;
@@ -321,6 +323,7 @@ public final class ProcAgent extends AgentVerticle {
             .on(Action.STOP_ALL, StopAll.class, stop -> acknowledge(() -> onStopAll(stop)))
             .on(Action.DUMP_THREADS, DumpThreads.class, this::onDumpThreads)
             .on(Action.DESCRIBE_PROC, DescribeProc.class, this::describe)
+            .on(Action.DESCRIBE_JVM, DescribeJvm.class, query -> Journal.of(vertx).describe(query))
             .on(Action.EXAMINE_PROC, ExamineProc.class, this::examine)
             .on(Action.SCRAPE_REPLICA, ApplicationMetrics.Query.class, this::scrape)
             .on(Action.GET_STATES, GetStates.class, this::onGetStates)

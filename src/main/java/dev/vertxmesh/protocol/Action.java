@@ -52,6 +52,7 @@ public enum Action {
   OPEN_LINK,
   DELIVER,
   DESCRIBE_PROC,
+  DESCRIBE_JVM,
   EXAMINE_PROC,
   SCRAPE_REPLICA,
   // to both

@@ -286,6 +286,7 @@ final class JsonModule {
     registerEnum(module, ServiceRuntime.class, null);
     registerEnum(module, KeyMapping.class, null);
     registerEnum(module, RunReport.Outcome.class, () -> RunReport.Outcome.FAILED);
+    registerEnum(module, JvmMessages.Role.class, null);
     registerEnum(module, MeshKind.class, null);
     registerEnum(module, LogStream.class, null);
     registerEnum(module, Drill.Fault.class, null);

@@ -32,6 +32,9 @@ public enum OfferKind {
   /** How the id of the proc that runs a JVM's supervised verticles begins. */
   public static final String SUPERVISOR_PREFIX = "supervisor.";
 
+  /** How the id of the proc that runs a JVM's deployed verticles begins. */
+  public static final String DEPLOYMENTS_PREFIX = SUPERVISOR_PREFIX + "deployments.";
+
   private static final int NODE_PREFIX_LENGTH = 8;
 
   private final String type;

@@ -17,6 +17,7 @@ import dev.vertxmesh.registry.FencedEntry;
 import dev.vertxmesh.registry.Registry;
 import dev.vertxmesh.runtime.AgentMetrics.JobMetrics;
 import dev.vertxmesh.runtime.Deadlines;
+import dev.vertxmesh.runtime.Journal;
 import dev.vertxmesh.runtime.RegistrationKeeper;
 import dev.vertxmesh.settings.MeshSettings;
 import dev.vertxmesh.settings.Settings;
@@ -194,6 +195,7 @@ public final class DeclaredJob implements Shareable {
 
   void publish(RunReport run) {
     metrics.count(run.outcome());
+    Journal.of(vertx).onRun(run);
     context.runOnContext(
         turn -> bus.publish(Addresses.runs(name), Action.NOTICE, new EncodedMessage(run)));
   }

@@ -130,7 +130,7 @@ class WithoutClusterTest {
   }
 
   @ParameterizedTest
-  @ValueSource(strings = {"mesh:host", "mesh:proc", "mesh:home", "mesh:admin"})
+  @ValueSource(strings = {"mesh:host", "mesh:proc", "mesh:home"})
   void verticlesOfAClusterAreRefused(String verticle) {
     assertThatThrownBy(() -> await(vertx.deployVerticle(verticle)))
         .hasMessageContainingAll("not clustered", "-cluster");

@@ -164,6 +164,30 @@ final class ClientCommandsTest {
   }
 
   @Test
+  @DisplayName("a job is paused, resumed and triggered, and a failed run fails the command")
+  void job() {
+    api.answer("jobs/purge/pause", "{}").answer("jobs/purge/resume", "{}");
+    api.answer("jobs/purge/trigger", "{\"outcome\": \"failed\", \"message\": \"locked\"}");
+
+    assertThat(api.run("job", "pause", "purge")).isZero();
+    assertThat(api.stdout()).contains("Paused purge.");
+    assertThat(api.run("job", "resume", "purge")).isZero();
+    assertThat(api.run("job", "trigger", "purge")).isEqualTo(ExitCode.FAILED.number());
+    assertThat(api.stderr()).contains("(failed): locked");
+    assertThat(api.run("job", "stop", "purge")).isEqualTo(ExitCode.USAGE.number());
+  }
+
+  @Test
+  @DisplayName("a key is restarted by its name, and never together with ranks")
+  void restartKey() {
+    api.answer("meshes/devices/restart-key", "{}");
+
+    assertThat(api.run("restart", "devices", "--key", "a/b")).isZero();
+    assertThat(api.stdout()).contains("Restarted key 'a/b' of devices.");
+    assertThat(api.run("restart", "devices/1", "--key", "a")).isEqualTo(ExitCode.USAGE.number());
+  }
+
+  @Test
   @DisplayName("following a log stops on a broken pipe")
   void brokenPipe() {
     api.answer("logs/workers.1.1", lines("ready"));

@@ -1,8 +1,9 @@
-/** Readings of the HTTP API. Each fails with an Error that says what was asked and what came instead. */
+/** Calls of the HTTP API. Each fails with an Error that says what was asked and what came instead. */
 
 const TIMEOUT_MILLISECONDS = 4_000;
 const SLOW_TIMEOUT_MILLISECONDS = 15_000;
 const TRIES = 5;
+const ACTION_TRIES = 8;
 const BUSY_PAUSE_MILLISECONDS = 500;
 const AT_ONCE = 3;
 
@@ -18,6 +19,10 @@ export const exits = (service) => get(path("services", service, "exits"), SLOW_T
 export const threads = (proc) => get(path("procs", proc, "threads"), SLOW_TIMEOUT_MILLISECONDS);
 export const log = (proc, query) => get(`${path("logs", proc)}?${new URLSearchParams(query)}`, SLOW_TIMEOUT_MILLISECONDS);
 export const logStreamUrl = (proc, query) => `${path("logs", proc)}?${new URLSearchParams({ ...query, follow: "true" })}`;
+export const application = (filter) => get(`${path("application")}?${new URLSearchParams({ filter })}`);
+export const commandJob = (job, verb) => post(path("jobs", job, verb), {});
+export const restart = (mesh) => post(path("meshes", mesh, "restart"), { reason: "restarted from the dashboard" });
+export const restartKey = (mesh, key) => post(path("meshes", mesh, "restart-key"), { key });
 export const EVENTS_URL = path("events");
 
 /** All of the cluster, as the message "loaded" wants it. */
@@ -69,8 +74,27 @@ async function get(url, timeout = TIMEOUT_MILLISECONDS) {
   }
 }
 
+/** Repeats an action that a JVM has refused without doing anything: behind a load balancer, another may take it. */
+async function post(url, body) {
+  for (let attempt = 1; ; attempt++) {
+    const response = await fetch(url, {
+      method: "POST",
+      headers: { accept: "application/json", "content-type": "application/json" },
+      body: JSON.stringify(body),
+      signal: AbortSignal.timeout(SLOW_TIMEOUT_MILLISECONDS),
+    });
+    if (response.ok) {
+      return response.json();
+    }
+    const refusal = await problem(url, response);
+    if ((refusal.status !== 404 && refusal.outcome !== "no-quorum") || attempt === ACTION_TRIES) {
+      throw refusal;
+    }
+  }
+}
+
 async function problem(url, response) {
   const body = await response.json().catch(() => ({}));
   const message = body.error?.message ?? `${url} answered ${response.status} ${response.statusText}`;
-  return Object.assign(new Error(message), { status: response.status });
+  return Object.assign(new Error(message), { status: response.status, outcome: body.error?.outcome });
 }

@@ -5,7 +5,7 @@ import { plainMeshes, tally } from "../model/services.js";
 import { status } from "../model/statuses.js";
 import { html, nothing } from "./lit.js";
 
-const PHASES = {
+export const PHASES = {
   connecting: { glyph: "◌", text: "connecting" },
   live: { glyph: "●", text: "live" },
   reconnecting: { glyph: "◐", text: "reconnecting" },
@@ -38,7 +38,7 @@ export function header({ state, touch, theme, actions }) {
   `;
 }
 
-function touchBanner(touch) {
+export function touchBanner(touch) {
   if (touch.phase === "lost") {
     const since = clock(touch.since);
     return html`<div class="banner lost" id="touch-banner" role="alert">

@@ -28,6 +28,7 @@ export function keysAndRuns({ keys, job }, now) {
   return html`
     ${keys["read-failure"] ? html`<p class="message">The keys cannot be read: ${keys["read-failure"]}</p>` : nothing}
     ${down.length ? html`<p class="message key">Not running: ${down.map(({ key }) => visible(key)).join(", ")}${others > 0 ? ` and ${number(others)} more` : ""}</p>` : nothing}
+    ${down[0]?.cause ? html`<p class="about" title=${down[0].cause}>${down[0].cause}</p>` : nothing}
   `;
 }
 

@@ -20,6 +20,7 @@ export function meshes({ state, services, route, theme, filter, actions, now }) 
     <section class="meshes" aria-labelledby="meshes-title">
       <div class="bar">
         <h2 id="meshes-title">Meshes <small>${shown.length === all.length ? all.length : `${shown.length} of ${all.length}`}</small></h2>
+        ${all.some(({ actor }) => actor?.startsWith("mesh:")) ? html`<a href="application.html">Show applications by JVM</a>` : nothing}
         ${services.length ? nothing : filterInput({ filter, actions })}
       </div>
       <div class="cards" @open-rank=${(event) => actions.open({ kind: "rank", ...event.detail })}>

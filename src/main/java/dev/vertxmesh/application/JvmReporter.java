@@ -1,0 +1,91 @@
+package dev.vertxmesh.application;
+
+import dev.vertxmesh.arbitration.ArbiterQuorum;
+import dev.vertxmesh.host.state.HostAgentOptions;
+import dev.vertxmesh.protocol.ControllerMessages.SpawnMesh;
+import dev.vertxmesh.protocol.JvmMessages.Declared;
+import dev.vertxmesh.protocol.JvmMessages.DescribeJvm;
+import dev.vertxmesh.protocol.JvmMessages.JvmReport;
+import dev.vertxmesh.protocol.JvmMessages.Role;
+import dev.vertxmesh.protocol.OfferKind;
+import dev.vertxmesh.quorum.NodeQuorum;
+import dev.vertxmesh.registry.Registry;
+import dev.vertxmesh.runtime.Journal;
+import io.vertx.core.Future;
+import io.vertx.core.Vertx;
+import io.vertx.core.shareddata.Shareable;
+import java.util.List;
+import java.util.Optional;
+
+/** Describes this JVM for the application's page, from what it knows already. Thread-safe. */
+final class JvmReporter implements Shareable {
+
+  private final Vertx vertx;
+  private volatile String application = "";
+  private volatile Optional<ObservedSession> arbiter = Optional.empty();
+  private volatile Optional<String> machine = Optional.empty();
+
+  /**
+   * The state of the node.
+   *
+   * @param reason why it has no quorum; "" if it has
+   */
+  record State(List<Declared> calls, Role role, String reason) {}
+
+  private JvmReporter(Vertx vertx) {
+    this.vertx = vertx;
+  }
+
+  static JvmReporter of(Vertx vertx) {
+    return vertx
+        .sharedData()
+        .<String, JvmReporter>getLocalMap(JvmReporter.class.getName())
+        .computeIfAbsent("", absent -> new JvmReporter(vertx));
+  }
+
+  static Declared declared(String name, SpawnMesh spec, boolean isJob) {
+    String call =
+        switch (spec.offerKind().orElseThrow()) {
+          case SUPERVISED -> "supervise";
+          case SINGLETON -> isJob ? "schedule" : "singleton";
+          case SPREAD -> "spread";
+        };
+    return new Declared(name, spec.isKeyed() ? "perKey" : call, spec.mesh());
+  }
+
+  void onApplication(String name) {
+    application = name;
+  }
+
+  void onArbiter(ObservedSession session) {
+    arbiter = Optional.of(session);
+  }
+
+  Future<JvmReport> describe(DescribeJvm query, State state) {
+    return machine
+        .map(Future::succeededFuture)
+        .orElseGet(() -> vertx.executeBlocking(HostAgentOptions::machineName, false))
+        .map(name -> report(name, query, state));
+  }
+
+  private JvmReport report(String machineName, DescribeJvm query, State state) {
+    machine = Optional.of(machineName);
+    boolean votes = state.role() != Role.LOCAL && state.role() != Role.LEAVING;
+    return new JvmReport(
+        machineName + "." + OfferKind.shortId(Registry.of(vertx).membership().localNode()),
+        application,
+        state.role(),
+        state.reason(),
+        votes ? unreachable(NodeQuorum.of(vertx)) : List.of(),
+        arbiter.filter(any -> votes).map(ObservedSession::status),
+        state.calls(),
+        Journal.of(vertx).history(query.filter()));
+  }
+
+  private static List<String> unreachable(NodeQuorum quorum) {
+    return quorum
+        .arbitration()
+        .map(ArbiterQuorum::unreachableHosts)
+        .orElseGet(quorum::unreachableHosts);
+  }
+}

@@ -1,0 +1,277 @@
+package dev.vertxmesh.http;
+
+import dev.vertxmesh.http.Jvms.Jvm;
+import dev.vertxmesh.model.Cause;
+import dev.vertxmesh.model.JobStatus;
+import dev.vertxmesh.model.KeyState;
+import dev.vertxmesh.model.MeshEvent;
+import dev.vertxmesh.model.Ranks;
+import dev.vertxmesh.model.RunReport;
+import dev.vertxmesh.model.Status;
+import dev.vertxmesh.protocol.ControllerMessages.EventPage;
+import dev.vertxmesh.protocol.Json;
+import dev.vertxmesh.protocol.JvmMessages.Declared;
+import dev.vertxmesh.protocol.JvmMessages.History;
+import dev.vertxmesh.protocol.JvmMessages.JvmReport;
+import dev.vertxmesh.protocol.JvmMessages.Role;
+import dev.vertxmesh.protocol.JvmMessages.Thrown;
+import dev.vertxmesh.protocol.KeyMessages.KeyQuery;
+import dev.vertxmesh.protocol.KeyMessages.KeyStates;
+import dev.vertxmesh.protocol.MeshState;
+import dev.vertxmesh.runtime.Journal;
+import dev.vertxmesh.settings.UserText;
+import io.vertx.core.Future;
+import io.vertx.core.json.JsonArray;
+import io.vertx.core.json.JsonObject;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
+import java.util.concurrent.TimeUnit;
+
+/**
+ * Describes one name of an application: where it runs, what is wrong, and its history. What cannot
+ * be read is named in the field {@code unknown}, and is never counted as running.
+ *
+ * @param owner the JVM of a verticle that does not fail over
+ */
+record CallView(Cluster cluster, Jvms jvms, Declared call, Optional<Jvm> owner) {
+
+  private static final int MAX_EVENTS = 12;
+  private static final int MAX_PROBLEMS = 10;
+
+  /** Never fails. */
+  Future<JsonObject> describe(String filter) {
+    JsonObject json = JsonObject.of("name", call.name(), "call", call.call(), "mesh", call.mesh());
+    owner.ifPresent(jvm -> json.put("jvm", jvm.name()));
+    json.put("exceptions", exceptions());
+    if (owner.isEmpty() && jvms.own().hasRole(Role.STANDBY)) {
+      return Future.succeededFuture(json.put("unknown", "a standby cannot see it"));
+    }
+    Future<MeshState> state = cluster.stateOfController(call.mesh());
+    Future<EventPage> events = cluster.latestEvents(call.mesh(), MAX_EVENTS);
+    Future<Optional<KeyStates>> keys = keys(filter);
+    Future<Optional<JobStatus>> job = job();
+    return Future.join(state, events, keys, job)
+        .transform(
+            done -> {
+              if (events.succeeded()) {
+                json.put("events", ClusterJson.list(events.result().events(), CallView::event));
+              }
+              if (state.succeeded() && keys.succeeded()) {
+                addState(json, state.result(), keys.result());
+              }
+              if (isJob()) {
+                addJob(json, job.succeeded() ? job.result() : Optional.empty());
+              }
+              if (done.failed()) {
+                json.put("unknown", explain(state.failed() ? state.cause() : done.cause()));
+              }
+              return Future.succeededFuture(json);
+            });
+  }
+
+  private String explain(Throwable failure) {
+    return owner.isEmpty() && jvms.own().hasRole(Role.NO_QUORUM)
+        ? jvms.own().report().orElseThrow().reason()
+        : Cluster.unanswered("its controller", failure);
+  }
+
+  private boolean isJob() {
+    return call.call().equals("schedule");
+  }
+
+  private Future<Optional<JobStatus>> job() {
+    return isJob() ? promptly(cluster.job(call.mesh())) : Future.succeededFuture(Optional.empty());
+  }
+
+  /** A filter that is no part of the name selects keys. */
+  private Future<Optional<KeyStates>> keys(String filter) {
+    if (!call.call().equals("perKey")) {
+      return Future.succeededFuture(Optional.empty());
+    }
+    Optional<String> part =
+        Optional.of(filter.toLowerCase(Locale.ROOT))
+            .filter(text -> !call.name().toLowerCase(Locale.ROOT).contains(text));
+    return promptly(
+        cluster.keys(
+            new KeyQuery(
+                call.mesh(),
+                Optional.empty(),
+                Optional.of(KeysAndRuns.SHOWN),
+                part,
+                Optional.empty())));
+  }
+
+  private static <T> Future<Optional<T>> promptly(Future<T> answer) {
+    return answer.timeout(Cluster.PAGE_TIMEOUT.toMillis(), TimeUnit.MILLISECONDS).map(Optional::of);
+  }
+
+  // Where it runs
+
+  private void addState(JsonObject json, MeshState state, Optional<KeyStates> keys) {
+    Ranks running = state.running().minus(state.outOfReach()).minus(state.stalled());
+    Map<String, Integer> places = new TreeMap<>();
+    Ranks doubtful = Ranks.none();
+    for (MeshState.Place place : state.agents()) {
+      Ranks here = place.ranks().intersect(running);
+      Optional<Jvm> jvm = jvms.ofProc(place.agent()).or(() -> owner).filter(this::isReliable);
+      if (jvm.isEmpty()) {
+        doubtful = doubtful.union(here);
+      } else if (!here.isEmpty()) {
+        places.merge(jvm.get().name(), here.size(), Integer::sum);
+      }
+    }
+    json.put("size", keys.map(KeyStates::total).orElseGet(() -> state.extent().ranks()))
+        .put("running", places.values().stream().mapToInt(Integer::intValue).sum())
+        .put(
+            "places",
+            ClusterJson.list(
+                List.copyOf(places.entrySet()),
+                place -> JsonObject.of("jvm", place.getKey(), "running", place.getValue())))
+        .put("problems", problems(state, keys));
+    if (!doubtful.isEmpty()) {
+      json.put("unknown", "its JVM does not answer, or has no quorum");
+    }
+    keys.ifPresent(known -> addKeys(json, known));
+  }
+
+  /** Whether the ranks that a controller has last seen running in a JVM still run. */
+  private boolean isReliable(Jvm jvm) {
+    return jvm.report().isPresent()
+        && (owner.isPresent() || jvm.hasRole(Role.ACTIVE) || jvm.hasRole(Role.LEAVING));
+  }
+
+  private static JsonArray problems(MeshState state, Optional<KeyStates> keys) {
+    List<JsonObject> found = new ArrayList<>();
+    if (keys.isEmpty()) {
+      state.statuses().stream()
+          .filter(run -> run.status() != Status.RUNNING)
+          .forEach(run -> found.add(problem(state, run)));
+    }
+    if (!state.outOfReach().isEmpty()) {
+      found.add(problem(state.outOfReach(), "unreachable", "its JVM does not answer"));
+    }
+    if (!state.stalled().isEmpty()) {
+      found.add(problem(state.stalled(), "stalled", "its event loop is blocked"));
+    }
+    state.desired().stream()
+        .flatMap(desired -> desired.waiting().stream())
+        .filter(any -> found.isEmpty() && keys.isEmpty())
+        .map(waiting -> problem(waiting.ranks(), "waiting", waiting.reason()))
+        .toList()
+        .forEach(found::add);
+    return new JsonArray(found.stream().limit(MAX_PROBLEMS).toList());
+  }
+
+  /** Explains ranks that do not run by their latest failure, or else by what they wait for. */
+  private static JsonObject problem(MeshState state, MeshState.StatusRun run) {
+    Optional<String> failure =
+        state.failures().stream()
+            .filter(event -> event.isMeshWide() || overlap(event.ranks(), run.ranks()))
+            .reduce((earlier, later) -> later)
+            .map(event -> event.cause().message());
+    Optional<String> waiting =
+        state.desired().stream()
+            .flatMap(desired -> desired.waiting().stream())
+            .filter(one -> overlap(one.ranks(), run.ranks()))
+            .map(MeshState.Waiting::reason)
+            .findFirst();
+    Optional<String> cause =
+        run.status() == Status.FAILED ? failure.or(() -> waiting) : waiting.or(() -> failure);
+    return problem(run.ranks(), run.status().text(), cause.orElse(""));
+  }
+
+  private static boolean overlap(Ranks first, Ranks second) {
+    return !first.intersect(second).isEmpty();
+  }
+
+  private static JsonObject problem(Ranks ranks, String status, String cause) {
+    return JsonObject.of("ranks", ranks.toString(), "status", status, "cause", cause);
+  }
+
+  private static void addKeys(JsonObject json, KeyStates keys) {
+    json.put("keys", ClusterJson.list(keys.keys(), CallView::key));
+    keys.readFailure().ifPresent(failure -> json.put("read-failure", failure));
+    if (!keys.read() && keys.readFailure().isEmpty()) {
+      json.put("unknown", "its keys have not been read yet");
+    }
+  }
+
+  private static JsonObject key(KeyState state) {
+    JsonObject row =
+        JsonObject.of("key", state.key(), "status", state.status().text(), "jvm", state.jvm());
+    return state.cause().map(cause -> withCause(row, cause)).orElse(row);
+  }
+
+  // History
+
+  private static JsonObject withCause(JsonObject row, Cause cause) {
+    cause.thrown().ifPresent(thrown -> row.put("thrown", Json.toJson(thrown)));
+    return row.put("cause", cause.message());
+  }
+
+  private static JsonObject event(MeshEvent event) {
+    return withCause(
+        new JsonObject()
+            .put("time", event.time().toString())
+            .put("event", UserText.of(event.kind()))
+            .put("ranks", event.ranks().toString())
+            .put("keys", new JsonArray(event.keys().stream().limit(MAX_PROBLEMS).toList())),
+        event.cause());
+  }
+
+  private static History history(Jvm jvm) {
+    return jvm.report().map(JvmReport::history).orElseGet(() -> new History(List.of(), List.of()));
+  }
+
+  private JsonArray exceptions() {
+    Map<Thrown, Jvm> found =
+        new TreeMap<>(
+            Comparator.comparing(Thrown::time).reversed().thenComparing(Thrown::toString));
+    for (Jvm jvm : jvms.all()) {
+      history(jvm).exceptions().stream()
+          .filter(thrown -> thrown.mesh().equals(call.mesh()))
+          .forEach(thrown -> found.put(thrown, jvm));
+    }
+    return ClusterJson.list(
+        found.keySet().stream().limit(Journal.MAX_EXCEPTIONS).toList(),
+        thrown ->
+            withCause(
+                new JsonObject()
+                    .put("time", thrown.time().toString())
+                    .put("jvm", found.get(thrown).name())
+                    .put("ranks", Integer.toString(thrown.rank()))
+                    .put("keys", new JsonArray(thrown.key().stream().toList()))
+                    .put("count", thrown.count()),
+                thrown.cause()));
+  }
+
+  /** Adds the runs that the JVMs remember, newest first, and the last one that was stored. */
+  private void addJob(JsonObject json, Optional<JobStatus> status) {
+    Map<RunReport, JsonObject> runs =
+        new TreeMap<>(
+            Comparator.comparing(CallView::timeOf)
+                .thenComparing(RunReport::plannedTime)
+                .thenComparing(RunReport::attempt)
+                .reversed());
+    status.flatMap(JobStatus::lastRun).ifPresent(run -> runs.put(run, Json.toJson(run)));
+    for (Jvm jvm : jvms.all()) {
+      history(jvm).runs().stream()
+          .filter(run -> run.job().equals(call.name()))
+          .forEach(run -> runs.put(run, Json.toJson(run).put("jvm", jvm.name())));
+    }
+    json.put("runs", new JsonArray(runs.values().stream().limit(Journal.MAX_RUNS).toList()));
+    status.ifPresent(known -> json.put("job", Json.toJson(known)));
+  }
+
+  /** A stored run may have lost the fractions of its milliseconds. */
+  private static long timeOf(RunReport run) {
+    Instant time = run.startedAt().orElse(run.plannedTime());
+    return time.toEpochMilli();
+  }
+}

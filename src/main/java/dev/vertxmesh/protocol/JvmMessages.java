@@ -1,0 +1,69 @@
+package dev.vertxmesh.protocol;
+
+import dev.vertxmesh.model.Cause;
+import dev.vertxmesh.model.RunReport;
+import java.time.Instant;
+import java.util.List;
+import java.util.Optional;
+
+/** What one JVM of an application reports about itself, for the application's page. */
+public final class JvmMessages {
+
+  private JvmMessages() {}
+
+  /**
+   * API → any proc agent of a JVM: asks for its {@link JvmReport}.
+   *
+   * @param filter selects the names whose history is wanted: those that contain it, in any case
+   */
+  public record DescribeJvm(String filter) {}
+
+  /** The part that a JVM has in failover. */
+  public enum Role {
+    /** It has no verticle that fails over. */
+    LOCAL,
+    ACTIVE,
+    STANDBY,
+    NO_QUORUM,
+    LEAVING
+  }
+
+  /**
+   * The reply to {@link DescribeJvm}.
+   *
+   * @param name the name of the JVM, unless its host record has another
+   * @param reason why it is not active; otherwise ""
+   * @param unreachable the voters that it does not reach; for a standby, the active JVMs
+   * @param arbiter absent if it has none
+   */
+  public record JvmReport(
+      String name,
+      String application,
+      Role role,
+      String reason,
+      List<String> unreachable,
+      Optional<ArbiterStatus> arbiter,
+      List<Declared> calls,
+      History history) {}
+
+  /** Whether the arbiter answers the calls of one JVM, or else the problem. */
+  public record ArbiterStatus(boolean answers, String problem) {}
+
+  /**
+   * A name that the application has declared.
+   *
+   * @param call the method of {@code Mesh} that it has called
+   */
+  public record Declared(String name, String call, String mesh) {}
+
+  /** What has happened in one JVM, oldest first. */
+  public record History(List<Thrown> exceptions, List<RunReport> runs) {}
+
+  /**
+   * The exceptions from one place in the code, after which a verticle has continued.
+   *
+   * @param time that of the latest one, whose rank, key and cause these are
+   */
+  public record Thrown(
+      String mesh, int rank, Optional<String> key, Instant time, long count, Cause cause) {}
+}

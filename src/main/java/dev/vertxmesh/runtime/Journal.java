@@ -1,0 +1,131 @@
+package dev.vertxmesh.runtime;
+
+import dev.vertxmesh.model.Cause;
+import dev.vertxmesh.model.RunReport;
+import dev.vertxmesh.protocol.ErrorCode;
+import dev.vertxmesh.protocol.JvmMessages.DescribeJvm;
+import dev.vertxmesh.protocol.JvmMessages.History;
+import dev.vertxmesh.protocol.JvmMessages.JvmReport;
+import dev.vertxmesh.protocol.JvmMessages.Thrown;
+import io.vertx.core.Future;
+import io.vertx.core.Vertx;
+import io.vertx.core.shareddata.Shareable;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Optional;
+import java.util.function.Function;
+
+/**
+ * The latest exceptions and runs of an application's verticles in one Vert.x instance, which no
+ * controller keeps. It holds them in memory, and has no timer. Thread-safe.
+ */
+public final class Journal implements Shareable {
+
+  public static final int MAX_RUNS = 20;
+  public static final int MAX_EXCEPTIONS = 10;
+
+  /** Beyond this many names, the one that has been quiet for longest is forgotten. */
+  private static final int MAX_NAMES = 2_000;
+
+  // What one report holds in total, so that it fits into a message. Each name has at least one.
+  private static final int RUNS_PER_REPORT = 1_000;
+  private static final int EXCEPTIONS_PER_REPORT = 100;
+
+  private static final List<String> EVENT_LOOP_PACKAGES =
+      List.of("io.netty.", "io.vertx.core.", "dev.vertxmesh.proc.", "java.base/");
+
+  private final Map<String, List<Thrown>> exceptions = new LinkedHashMap<>();
+  private final Map<String, List<RunReport>> runs = new LinkedHashMap<>();
+  private volatile Function<DescribeJvm, Future<JvmReport>> reporter =
+      query -> Future.failedFuture(ErrorCode.NOT_FOUND.because("this JVM is no application"));
+
+  public static Journal of(Vertx vertx) {
+    return vertx
+        .sharedData()
+        .<String, Journal>getLocalMap(Journal.class.getName())
+        .computeIfAbsent("", absent -> new Journal());
+  }
+
+  /** Records an exception. It replaces an earlier one from the same place, and counts it. */
+  public synchronized void onException(String mesh, int rank, Optional<String> key, Cause cause) {
+    List<Thrown> known = touch(exceptions, mesh);
+    Optional<Thrown> earlier =
+        known.stream().filter(other -> isSamePlace(other.cause(), cause)).findFirst();
+    earlier.ifPresent(known::remove);
+    long count = earlier.map(Thrown::count).orElse(0L) + 1;
+    append(known, new Thrown(mesh, rank, key, Instant.now(), count, cause), MAX_EXCEPTIONS);
+  }
+
+  private static boolean isSamePlace(Cause first, Cause second) {
+    Cause.ExceptionInfo one = first.thrown().orElseThrow();
+    Cause.ExceptionInfo other = second.thrown().orElseThrow();
+    return one.type().equals(other.type()) && ownFrames(one).equals(ownFrames(other));
+  }
+
+  /** The frames of Netty differ between the first request of a connection and later ones. */
+  private static List<String> ownFrames(Cause.ExceptionInfo thrown) {
+    return thrown.stack().stream()
+        .filter(frame -> EVENT_LOOP_PACKAGES.stream().noneMatch(frame::startsWith))
+        .toList();
+  }
+
+  /** Records a run that has finished. One that is running is known from the status of its job. */
+  public synchronized void onRun(RunReport run) {
+    if (run.outcome() != RunReport.Outcome.RUNNING) {
+      append(touch(runs, run.job()), run, MAX_RUNS);
+    }
+  }
+
+  private static <T> List<T> touch(Map<String, List<T>> byName, String name) {
+    List<T> known = Optional.ofNullable(byName.remove(name)).orElseGet(ArrayList::new);
+    byName.put(name, known);
+    if (byName.size() > MAX_NAMES) {
+      byName.remove(byName.keySet().iterator().next());
+    }
+    return known;
+  }
+
+  private static <T> void append(List<T> known, T latest, int max) {
+    known.add(latest);
+    if (known.size() > max) {
+      known.remove(0);
+    }
+  }
+
+  /**
+   * The history of the names that contain {@code filter}. The more there are, the shorter it is.
+   */
+  public synchronized History history(String filter) {
+    return new History(
+        latest(exceptions, filter, EXCEPTIONS_PER_REPORT), latest(runs, filter, RUNS_PER_REPORT));
+  }
+
+  private static <T> List<T> latest(Map<String, List<T>> byName, String filter, int total) {
+    String wanted = filter.toLowerCase(Locale.ROOT);
+    long matching = byName.keySet().stream().filter(name -> matches(name, wanted)).count();
+    List<T> found = new ArrayList<>();
+    byName.forEach(
+        (name, known) -> {
+          int share = matches(name, wanted) ? (int) Math.max(1, total / matching) : 1;
+          found.addAll(known.subList(Math.max(0, known.size() - share), known.size()));
+        });
+    return found;
+  }
+
+  private static boolean matches(String name, String wanted) {
+    return name.toLowerCase(Locale.ROOT).contains(wanted);
+  }
+
+  /** Names the part that answers {@link #describe}, which the proc agents cannot know. */
+  public void reportWith(Function<DescribeJvm, Future<JvmReport>> application) {
+    reporter = application;
+  }
+
+  public Future<JvmReport> describe(DescribeJvm query) {
+    return reporter.apply(query);
+  }
+}

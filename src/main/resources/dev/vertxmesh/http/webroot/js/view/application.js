@@ -1,0 +1,200 @@
+/** The view of an application: what is wrong, its JVMs, and a card for each name. */
+import { runMillis, stackText, statusText } from "../model/application.js";
+import { clock, duration, latency, number, plural, visible } from "../model/format.js";
+import { PHASES, touchBanner } from "./header.js";
+import { html, nothing, repeat } from "./lit.js";
+
+const SIGNS = { well: "✓", trouble: "!", failure: "✕", unknown: "?" };
+const ROLES = { "no-quorum": "no quorum", chosen: "active", local: "running" };
+const MOST_FINDINGS = 8;
+const MINUTE = 60_000;
+
+export function applicationPage(shown) {
+  const { application, touch, theme, actions, failure } = shown;
+  const phase = PHASES[touch.phase];
+  return html`
+    <header class="top">
+      <img class="logo" src="icon.svg" alt="" width="32" height="32">
+      <div class="where">
+        <h1>${application?.name || "Application"}</h1>
+        <p>${application ? html`seen from JVM <b>${application.jvm}</b>` : "vertx-mesh"}${failure ? ` · ${failure}` : ""}</p>
+      </div>
+      <span class="pill ${touch.phase}" id="touch" role="status">${phase.glyph} ${phase.text}</span>
+      <div class="tools">
+        <button type="button" @click=${actions.switchTheme} aria-label="Light or dark">${theme === "dark" ? "☀" : "☾"}</button>
+      </div>
+    </header>
+    ${touchBanner(touch)}
+    ${application ? html`<main class="application stale-when-lost">${overview(shown)}${jvms(application)}${cards(shown)}</main>` : nothing}
+  `;
+}
+
+function overview({ application, touch }) {
+  const lost = touch.phase === "lost";
+  // One sentence says that a standby cannot see what fails over.
+  const findings = application.findings.filter(({ level }) => !application.active || level !== "unknown");
+  const level = lost ? "unknown" : application.level;
+  return html`
+    <section class="overview ${level}" aria-label="The application at a glance">
+      <p class="headline" id="headline" role="status">
+        <span class="sign" aria-hidden="true">${SIGNS[level]}</span>${lost ? "Unknown: no JVM answers" : headline(application)}
+      </p>
+      ${findings.length
+        ? html`<ul class="findings" id="findings">
+            ${findings.slice(0, MOST_FINDINGS).map(({ level, subject, text }) => html`<li class=${level} title=${text}>${sign(level)}<b>${subject}</b> ${text}</li>`)}
+            ${findings.length > MOST_FINDINGS ? html`<li class="quiet">and ${findings.length - MOST_FINDINGS} more</li>` : nothing}
+          </ul>`
+        : nothing}
+    </section>
+  `;
+}
+
+function headline({ active, findings, cards, jvms }) {
+  if (active) {
+    return `This JVM is a standby. ${active.length ? `${active.join(", ")} ${active.length > 1 ? "are" : "is"} active` : "Another JVM is active"}`;
+  }
+  const subjects = (...levels) => new Set(findings.filter(({ level }) => levels.includes(level)).map(({ subject }) => subject)).size;
+  const parts = [[subjects("failure"), "failing"], [subjects("unknown"), "unknown"], [subjects("trouble"), "to look at"]].filter(([count]) => count);
+  if (parts.length) {
+    return parts.map(([count, word]) => `${number(count)} ${word}`).join(", ");
+  }
+  return cards.length ? `Everything runs, in ${plural(jvms.length, "JVM")}` : "No verticle or job has been declared";
+}
+
+const sign = (level) => html`<span class="sign" aria-hidden="true">${SIGNS[level]}</span>`;
+
+function jvms(application) {
+  const hidden = !application.clustered && application.jvms.length === 1;
+  return html`
+    <section aria-labelledby="jvms-title">
+      <h2 id="jvms-title">JVMs <small>${application.jvms.length}${hidden ? " · without a cluster, a JVM does not see the others" : ""}</small></h2>
+      <div class="cards">${repeat(application.jvms, ({ jvm }) => jvm, jvmCard)}</div>
+    </section>
+  `;
+}
+
+function jvmCard({ jvm, pid, role, reason, arbiter, runs, level }) {
+  return html`
+    <article class="card ${level}" data-jvm=${jvm}>
+      <header>
+        <h3 title=${jvm}>${jvm}</h3>
+        <span class="state role">${ROLES[role] ?? role}</span>
+        <span class="extent"><small>${pid ? `pid ${pid}` : ""}</small></span>
+      </header>
+      ${role === "chosen" ? html`<p class="quiet">The arbiter has chosen it. What it runs is unknown here: open its own page.</p>` : nothing}
+      ${reason ? html`<p class="quiet">${reason}</p>` : nothing}
+      ${arbiter
+        ? html`<p class="arbiter ${arbiter.answers ? "well" : "failure"}">${sign(arbiter.answers ? "well" : "failure")}${arbiter.answers ? "the arbiter answers" : `the arbiter does not answer: ${arbiter.problem}`}</p>`
+        : nothing}
+      <p class="chips">${runs.map(({ name, running }) => html`<span>${name}${running > 1 ? html` <small>×${number(running)}</small>` : nothing}</span>`)}</p>
+    </article>
+  `;
+}
+
+function cards(shown) {
+  const { application, filter, actions } = shown;
+  const found = application.cards.filter(({ name, keys }) => name.toLowerCase().includes(filter.toLowerCase()) || keys?.length);
+  return html`
+    <section aria-labelledby="calls-title">
+      <div class="bar">
+        <h2 id="calls-title">Verticles and jobs <small>${found.length}</small></h2>
+        <input id="filter" type="search" placeholder="Find a name or a key" aria-label="Find a name or a key" autocomplete="off" maxlength="256"
+          @input=${(event) => actions.filter(event.target.value)}>
+      </div>
+      <div class="cards">${repeat(found, ({ name, call }) => `${name} ${call}`, (each) => card(each, shown))}</div>
+    </section>
+  `;
+}
+
+function card(each, shown) {
+  const { name, call, level, running, size, places, findings } = each;
+  const notice = shown.notices.get(name);
+  return html`
+    <article class="card ${level}" data-name=${name} data-level=${level}>
+      <header>
+        <h3 title=${name}>${name}</h3>
+        <code class="kind">${call}</code>
+        <span class="extent ${level}">${sign(level)}${size === undefined ? "unknown" : `${number(running)} of ${number(size)}`}<small>${size === undefined ? "" : "running"}</small></span>
+      </header>
+      <p class="chips places">${places.map((place) => html`<span>${place.jvm}${place.running > 1 ? html` <small>×${number(place.running)}</small>` : nothing}</span>`)}</p>
+      <ul class="findings">${findings.map((finding) => html`<li class=${finding.level} title=${finding.text}>${finding.text}</li>`)}</ul>
+      ${job(each, shown)}${keys(each, shown)}${exceptions(each, shown)}${events(each, shown)}
+      ${shown.application.actions ? buttons(each, shown, notice?.busy) : nothing}
+      ${notice?.text ? html`<p class="notice ${notice.failed ? "failure" : ""}" role="status">${notice.text}</p>` : nothing}
+    </article>
+  `;
+}
+
+function buttons({ name, call, job, parts }, { actions }, busy) {
+  const button = (text, action) => html`<button type="button" ?disabled=${busy} @click=${action}>${text}</button>`;
+  if (call === "schedule") {
+    const verb = job?.paused ? "resume" : "pause";
+    return html`<p class="actions">${button("Trigger", () => actions.job(name, "trigger"))}${button(job?.paused ? "Resume" : "Pause", () => actions.job(name, verb))}</p>`;
+  }
+  return call === "perKey"
+    ? nothing
+    : html`<p class="actions">${parts.map(({ mesh, jvm }) => button(parts.length > 1 ? `Restart in ${jvm}` : "Restart", () => actions.restart(name, mesh)))}</p>`;
+}
+
+function job({ job, runs }, { application: { now } }) {
+  if (!runs) {
+    return nothing;
+  }
+  const next = job?.["next-run"] ? ` · next ${clock(job["next-run"], now)}` : "";
+  const longest = Math.max(1, ...runs.map((run) => runMillis(run) ?? 0));
+  const took = (millis) => (millis === undefined ? "" : millis < 1 ? "<1 ms" : millis < MINUTE ? latency(millis) : duration(millis));
+  return html`
+    ${job ? html`<p class="about"><code>${job.schedule}</code>${next}</p>` : nothing}
+    <details class="runs" open>
+      <summary>${plural(runs.length, "recent run")}</summary>
+      <div class="rows"><table>
+        ${runs.map((run) => html`<tr class=${run.message ? "failure" : ""} title=${[run.jvm && `in ${run.jvm}`, run.message].filter(Boolean).join(": ")}>
+          <td><time>${clock(run["started-at"] ?? run["planned-time"], now)}</time></td>
+          <td class="wide">${run.outcome.replace("-", " ")}${run.triggered ? " (triggered)" : ""}${run.message ? `: ${run.message}` : ""}</td>
+          <td class="took">${took(runMillis(run))}</td>
+          <td><svg width="40" height="8" aria-hidden="true"><rect height="8" width=${(40 * (runMillis(run) ?? 0)) / longest}></rect></svg></td>
+        </tr>`)}
+      </table></div>
+    </details>
+  `;
+}
+
+function keys({ name, keys, size }, { application, actions }) {
+  if (!keys?.length) {
+    return nothing;
+  }
+  return html`<details class="keys" open>
+    <summary>${keys.length < size ? `${keys.length} of ` : ""}${plural(size ?? keys.length, "key")}</summary>
+    <div class="rows"><table>
+      ${repeat(keys, ({ key, mesh }) => `${mesh} ${key}`, ({ key, mesh, status, jvm }) => html`<tr class=${status === "running" ? "" : "failure"}>
+        <td class="wide key">${visible(key) || '""'}</td><td>${statusText(status)}</td><td class="quiet">${jvm}</td>
+        ${application.actions ? html`<td><button type="button" aria-label=${`Restart key ${key}`} @click=${() => actions.restartKey(name, mesh, key)}>Restart</button></td>` : nothing}
+      </tr>`)}
+    </table></div>
+  </details>`;
+}
+
+function exceptions({ exceptions, parts: [{ size }] }, { application: { now } }) {
+  return history("exceptions", "recent exception", exceptions, true, (row) => entry(row, `${row.count > 1 ? `${number(row.count)} times, last ` : ""}in ${row.jvm}`, size, now));
+}
+
+function events({ events, parts: [{ size }] }, { application: { now } }) {
+  const [latest] = events;
+  const word = ({ event }) => event.replace("-", " ");
+  const summary = latest && `, last: ${word(latest)} at ${clock(latest.time, now)}`;
+  return history("history", "event", events, false, (row) => entry(row, `${word(row)}${row.jvm ? ` in ${row.jvm}` : ""}`, size, now), summary);
+}
+
+function history(kind, noun, rows, open, row, summary = "") {
+  return rows.length
+    ? html`<details class=${kind} ?open=${open}><summary>${plural(rows.length, noun)}${summary}</summary><div class="rows">${rows.map(row)}</div></details>`
+    : nothing;
+}
+
+function entry({ time, ranks, keys, cause, thrown }, what, size, now) {
+  const who = keys.length ? `key ${keys.map(visible).join(", ")}: ` : ranks && size > 1 ? `rank ${ranks}: ` : "";
+  return html`<div class="entry">
+    <p class="quiet"><time>${clock(time, now)}</time> · ${who}${what}</p>
+    ${thrown ? html`<pre tabindex="0">${stackText(thrown)}</pre>` : html`<p>${cause}</p>`}
+  </div>`;
+}

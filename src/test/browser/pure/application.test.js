@@ -1,0 +1,35 @@
+import assert from "node:assert/strict";
+import { test } from "node:test";
+import { combine, remember, stackText } from "../../../main/resources/dev/vertxmesh/http/webroot/js/model/application.js";
+
+const TIME = "2030-01-01T12:00:00Z";
+const billing = { name: "billing", call: "singleton", mesh: "billing", exceptions: [] };
+const running = { ...billing, size: 1, running: 1, places: [{ jvm: "a", running: 1 }] };
+const answer = (jvm, jvms, ...calls) => ({ time: TIME, jvm, jvms, calls });
+const active = (...calls) => answer("a", [{ jvm: "a", pid: 1, role: "active" }], ...calls);
+const standby = answer("b", [{ jvm: "a", role: "chosen" }, { jvm: "b", pid: 1, role: "standby" }], { ...billing, unknown: "a standby cannot see it" });
+
+test("a standby's answer adds to the active JVM's, until that is two seconds old", () => {
+  const answers = remember([], active(running), 0);
+
+  const both = combine(remember(answers, standby, 1_999));
+  assert.deepEqual([both.level, both.jvms.map(({ role }) => role)], ["well", ["active", "standby"]]);
+
+  const alone = combine(remember(answers, standby, 2_000));
+  assert.deepEqual([alone.level, alone.active, alone.cards[0].running], ["unknown", ["a"], undefined]);
+});
+
+test("an exception keeps a verticle from being green for five minutes", () => {
+  const level = (time) => combine([{ body: active({ ...running, exceptions: [{ time, keys: [], count: 3, cause: "broken" }] }) }]).level;
+  assert.deepEqual([level("2030-01-01T11:55:00Z"), level("2030-01-01T11:54:59Z")], ["trouble", "well"]);
+});
+
+test("keys that a search hides still count", () => {
+  const [card] = combine([{ body: active({ ...running, call: "perKey", size: 3, keys: [] }) }]).cards;
+  assert.deepEqual(card.findings.map(({ text }) => text), ["2 further keys not running"]);
+});
+
+test("a stack ends with the application's last frame", () => {
+  const thrown = { type: "E", message: "m", stack: ["io.vertx.A.a()", "shop.B.b()", "io.netty.C.c()"], causes: [] };
+  assert.equal(stackText(thrown), "E: m\n  at io.vertx.A.a()\n  at shop.B.b()\n  ... 1 more");
+});
