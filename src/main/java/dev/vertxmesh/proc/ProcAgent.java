@@ -657,7 +657,9 @@ public final class ProcAgent extends AgentVerticle {
   @Override
   protected Future<?> stop() {
     registration.ifPresent(RegistrationKeeper::stop);
-    Cause cause = exitCause.orElse(Cause.of(DetectedBy.REQUEST, "its proc agent is stopping"));
+    String reason =
+        options.offers().isPresent() ? "its JVM is leaving" : "its proc agent is stopping";
+    Cause cause = exitCause.orElse(Cause.of(DetectedBy.REQUEST, reason));
     exitCause = Optional.of(cause);
     stopping = true;
     actors.close(cause.message());

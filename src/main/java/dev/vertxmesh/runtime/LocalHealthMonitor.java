@@ -108,11 +108,12 @@ public final class LocalHealthMonitor {
       case NOTHING -> {}
       case DEGRADED ->
           log.warn(
-              "{}: observer healthy → degraded: {}; silence does not count as a failure for {} ms",
+              "{}: failure detection is suspended: {}; it resumes {} ms after that has passed",
               observer,
               health.reason(),
               health.limits().hold().toMillis());
-      case RECOVERED -> log.info("{}: observer degraded → healthy: {}", observer, health.reason());
+      case RECOVERED ->
+          log.info("{}: failure detection has resumed: {}", observer, health.reason());
     }
   }
 }

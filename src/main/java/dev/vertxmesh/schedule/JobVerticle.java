@@ -32,15 +32,10 @@ final class JobVerticle extends VerticleBase implements JobRunner.Instance {
   /** How long the start, and with it the JVM that hands the job over, waits for the store. */
   private static final Duration START_WAIT = Duration.ofSeconds(3);
 
-  /** Further successful runs within this time are logged at DEBUG. */
-  private static final Duration QUIET_TIME = Duration.ofMinutes(1);
-
   private final DeclaredJob declared;
-  private Scheduler scheduler;
   private Caller actor;
   private String inbox;
   private JobRunner runner;
-  private Duration quietUntil;
   private volatile RunReport latestRun;
 
   JobVerticle(DeclaredJob declared) {
@@ -49,8 +44,7 @@ final class JobVerticle extends VerticleBase implements JobRunner.Instance {
 
   @Override
   public Future<?> start() {
-    scheduler = Scheduler.of(context.owner());
-    quietUntil = scheduler.now();
+    Scheduler scheduler = Scheduler.of(context.owner());
     actor = Caller.of(context).orElseThrow();
     inbox = ActorAddress.of(context).orElseThrow();
     runner = new JobRunner(declared::job, this, declared.store().orElseThrow(), scheduler);
@@ -134,8 +128,7 @@ final class JobVerticle extends VerticleBase implements JobRunner.Instance {
     Level level =
         switch (run.outcome()) {
           // A timeout is logged and published as the failure of this verticle.
-          case RUNNING, TIMED_OUT -> Level.DEBUG;
-          case SUCCEEDED -> successLevel();
+          case RUNNING, SUCCEEDED, TIMED_OUT -> Level.DEBUG;
           case INTERRUPTED, SKIPPED -> Level.WARN;
           case FAILED -> Level.ERROR;
         };
@@ -151,13 +144,5 @@ final class JobVerticle extends VerticleBase implements JobRunner.Instance {
       Throwable thrown = cause.orElseGet(() -> new CancellationException(run.message()));
       actor.report(Cause.thrown(Cause.DetectedBy.SELF, thrown).says(run.toString()));
     }
-  }
-
-  private Level successLevel() {
-    if (scheduler.now().compareTo(quietUntil) < 0) {
-      return Level.DEBUG;
-    }
-    quietUntil = scheduler.now().plus(QUIET_TIME);
-    return Level.INFO;
   }
 }

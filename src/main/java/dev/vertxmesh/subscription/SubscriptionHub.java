@@ -74,6 +74,7 @@ public final class SubscriptionHub implements Shareable {
             "subscriptions",
             HEALTH_LIMITS,
             (change, reason) -> {});
+    health.mute();
     usable.complete();
     LocalHub.install(vertx, notice -> Contexts.dispatch(context, () -> onNotice(notice)));
     context.runOnContext(

@@ -112,6 +112,21 @@ class ApplicationLogTest {
   }
 
   @Test
+  void hasNoLineForASuccessfulRunAndAPlainOneForTheLastJvm() {
+    mesh.schedule("purge", "0 0 29 2 *", run -> Future.succeededFuture()).await().trigger().await();
+    mesh.withdraw("purge").await();
+
+    await()
+        .untilAsserted(
+            () ->
+                assertThat(lines("purge"))
+                    .containsExactly(
+                        "[INFO] purge has started",
+                        "[INFO] purge has stopped (asked to stop: its last JVM is shutting down,"
+                            + " or has withdrawn it)"));
+  }
+
+  @Test
   void countsARepeatedExceptionAndStillShowsADifferentOne() {
     ActorMesh actor =
         mesh.supervise(ActorSpec.of("flooded", Billing::new).onEscape(EscapeAction.REPORT)).await();

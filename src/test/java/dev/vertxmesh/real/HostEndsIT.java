@@ -56,11 +56,11 @@ class HostEndsIT {
     }
   }
 
-  /** Whether the controller has recovered from each stall. Its log names the former state first. */
+  /** Whether the controller has recovered from each stall. */
   private static boolean isHealthy(TestJvm jvm, String mesh) {
     String log = jvm.text();
-    int stalled = log.lastIndexOf("controller of " + mesh + ": observer healthy");
-    int recovered = log.lastIndexOf("controller of " + mesh + ": observer degraded");
+    int stalled = log.lastIndexOf("controller of " + mesh + ": failure detection is suspended");
+    int recovered = log.lastIndexOf("controller of " + mesh + ": failure detection has resumed");
     return recovered >= stalled;
   }
 

@@ -179,7 +179,7 @@ final class OfferObserver implements MemberObserver {
 
   private void resize(int count) {
     if (count == 0) {
-      lifecycle.stop("no JVM offers it any more", mesh.stopDeadline());
+      lifecycle.stop("its last JVM is shutting down, or has withdrawn it", mesh.stopDeadline());
     } else if (keys.isEmpty()
         && count != mesh.desired().shape().size()
         && !mesh.desired().isStopped()
