@@ -15,6 +15,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.tngtech.archunit.base.DescribedPredicate;
 import com.tngtech.archunit.core.domain.Dependency;
+import com.tngtech.archunit.core.domain.JavaAccess;
 import com.tngtech.archunit.core.domain.JavaCall;
 import com.tngtech.archunit.core.domain.JavaClass;
 import com.tngtech.archunit.core.domain.JavaClasses;
@@ -331,6 +332,20 @@ class HouseTest {
   private static String packageOf(JavaClass type) {
     return type.getPackageName().replaceFirst("^dev\\.(vertxmesh\\.)?", "");
   }
+
+  /** The classes that are named for a role are chosen where a node is assembled. */
+  @ArchTest
+  static final ArchRule QUORUM_AND_STORAGE_DO_NOT_ASK_FOR_THE_ROLE =
+      noClasses()
+          .that()
+          .resideInAnyPackage(ROOT + ".quorum", ROOT + ".storage")
+          .and()
+          .haveNameNotMatching(".*\\.(Application\\w+|VoterSearch|Host(Role|RegistryView))")
+          .should()
+          .accessTargetWhere(
+              JavaAccess.Predicates.target(
+                  nameMatching("offerKind|outlivesEpochs|direct|is(Offered|Diskless|Application)")))
+          .as("only the classes of a role ask whether a mesh is offered, or a node has a disk");
 
   @ArchTest
   static final ArchRule ONLY_PLATFORM_USES_PRIVATE_PARTS =

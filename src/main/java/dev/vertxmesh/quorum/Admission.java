@@ -15,6 +15,7 @@ final class Admission {
   /** Twice the longest pause between two restarts of a container on Kubernetes. */
   private static final Duration CRASH_MEMORY = Duration.ofMinutes(10);
 
+  private final SeatRules rules;
   private final Voter self;
   private final FailureDetector peers;
   private final LocalRoster roster;
@@ -25,8 +26,9 @@ final class Admission {
   /** A JVM that has answered by this time is hardly younger than this one. */
   private final Duration startedBy;
 
-  Admission(Voter self, FailureDetector peers, LocalRoster roster) {
+  Admission(Voter self, SeatRules rules, FailureDetector peers, LocalRoster roster) {
     this.self = self;
+    this.rules = rules;
     this.peers = peers;
     this.roster = roster;
     this.warmUp = self.timeout().multipliedBy(4).dividedBy(5);
@@ -43,7 +45,7 @@ final class Admission {
     for (Voter host : newcomers) {
       boolean waits =
           mayReplaceVoter(current, host)
-              || (self.isDiskless() && (isFailingOver() || isRisk(host, admitted)));
+              || rules.delaysAdmission(() -> isFailingOver() || isRisk(host, admitted));
       (waits ? waiting : admitted).add(host);
     }
     return waiting;
@@ -56,14 +58,11 @@ final class Admission {
         && roster.listed().stream().noneMatch(voter -> voter.seat().equals(host.seat()));
   }
 
-  /**
-   * Whether a listed voter may be a dead predecessor of the host. Among the JVMs of an application,
-   * that is any silent one, because a replacement may have another name and address.
-   */
+  /** Whether a listed voter may be a dead predecessor of the host. */
   private boolean mayReplaceVoter(Roster current, Voter host) {
     Duration since = FailureDetector.latest(peers.peer(host.node()).joinedAt, peers.recently());
     return roster.listed(node -> !peers.isSelf(node) && !current.isDead(node)).stream()
-        .filter(voter -> self.isDiskless() || voter.name().equals(host.name()))
+        .filter(voter -> rules.mayReplace(host, voter))
         .map(Voter::node)
         .anyMatch(node -> !peers.isMember(node) || peers.peer(node).answeredSince(since).isEmpty());
   }

@@ -87,7 +87,7 @@ final class ApplicationVote implements ApplicationRule, VotingQuorum.Observer {
             named.isPresent() ? named.get() : heartbeats,
             ports.hosts(),
             new VoterStore.None(),
-            settings);
+            new ApplicationRole(this.self, settings));
     postponeWarning();
   }
 

@@ -76,7 +76,7 @@ final class Arbitration implements ApplicationRule, Participant.Observer {
       return new Links(
           new PingChannels.OverTransport(
               transport, self.node(), settings.get(MeshSettings.APPLICATION)),
-          Heartbeats.OverTransport.of(transport, self),
+          Heartbeats.OverTransport.of(transport, self, SeatRules.IN_MEMORY),
           neighbours -> {});
     }
 

@@ -9,26 +9,35 @@ import java.util.Optional;
 final class ClusterFormation {
 
   private final Voter self;
+  private final SeatRules rules;
   private final int initialHosts;
   private final FailureDetector peers;
   private final LocalRoster roster;
   private final HostLease lease;
   private final NodeList nodes;
+  private Runnable onSeparated = () -> {};
 
   /** Founding a cluster requires {@code initialHosts} hosts that have no roster. */
   ClusterFormation(
       Voter self,
+      SeatRules rules,
       int initialHosts,
       FailureDetector peers,
       LocalRoster roster,
       HostLease lease,
       NodeList nodes) {
     this.self = self;
+    this.rules = rules;
     this.initialHosts = initialHosts;
     this.peers = peers;
     this.roster = roster;
     this.lease = lease;
     this.nodes = nodes;
+  }
+
+  /** Sets what happens when this host changes its cluster, or that has continued without it. */
+  void onSeparated(Runnable action) {
+    onSeparated = action;
   }
 
   /** Founds a cluster if no member has a roster, and this host has started first. */
@@ -38,12 +47,9 @@ final class ClusterFormation {
     }
   }
 
-  /**
-   * Whether this host may change the voter list. A list whose voters are all gone needs no votes,
-   * so among hosts without disks only a founder may continue it.
-   */
+  /** Whether this host may change the voter list. */
   boolean mayChange(Roster current) {
-    return !self.isDiskless() || !current.isVacant() || founders().isPresent();
+    return rules.mayChange(current, () -> founders().isPresent());
   }
 
   /** All hosts, if they know the same as this one, and this one has started first. */
@@ -64,8 +70,8 @@ final class ClusterFormation {
 
   /** Handles the roster of another host, which may belong to another cluster. */
   void learn(Roster theirs, boolean theyHaveQuorum) {
-    if (self.isDiskless() && !roster.isLeaving() && expels(theirs)) {
-      lease.expire();
+    if (!roster.isLeaving() && expels(theirs)) {
+      onSeparated.run();
     }
     if (roster.merge(theirs)) {
       return;
@@ -75,9 +81,7 @@ final class ClusterFormation {
       // A host that is cut off from its majority cannot know who the other voters are by now.
       roster.replace(theirs, ours.filter(old -> lease.holds() || isAlone(old)).isPresent());
       lease.onClusterChanged();
-      if (self.isDiskless()) {
-        lease.expire();
-      }
+      onSeparated.run();
     }
   }
 

@@ -19,6 +19,7 @@ final class FailureDetector {
   private static final Duration PEER_RETENTION = Duration.ofDays(1);
 
   private final Voter self;
+  private final SeatRules rules;
   private final Duration timeout;
 
   /** For how long an answer counts as recent. */
@@ -34,13 +35,14 @@ final class FailureDetector {
   /** Whether this seat may have given votes that {@link #peers} does not record. */
   private boolean hasUnknownVotes;
 
-  FailureDetector(Voter self, Duration now) {
+  FailureDetector(Voter self, SeatRules rules, Duration now) {
     this.self = self;
+    this.rules = rules;
     this.timeout = self.timeout();
     this.recent = timeout.dividedBy(3);
     this.fencedAfter = Voter.fencedAfter(timeout);
     this.now = now;
-    this.hasUnknownVotes = !self.isDiskless();
+    this.hasUnknownVotes = rules.mayHaveVotedBefore();
   }
 
   /** Sets the time, and the hosts that share a registry with this one. */
@@ -125,9 +127,9 @@ final class FailureDetector {
     return isSelf(node) || members.contains(node);
   }
 
-  /** Whether the host on {@code node} has gone. An application may outlive its host. */
+  /** Whether the host on {@code node} has gone. */
   boolean hasDeparted(String node) {
-    return !isMember(node) || (self.isDiskless() && peer(node).abstains);
+    return !isMember(node) || rules.hasDeparted(() -> peer(node));
   }
 
   /** The other members that are hosts of the same kind, or may be. */

@@ -43,11 +43,8 @@ interface Heartbeats {
       this.endpoint = newEndpoint();
     }
 
-    static Heartbeats of(Transport transport, Voter self) {
-      return new OverTransport(
-          transport,
-          self.node(),
-          self.isDiskless() ? Addresses::applicationQuorum : Addresses::quorum);
+    static Heartbeats of(Transport transport, Voter self, SeatRules rules) {
+      return new OverTransport(transport, self.node(), rules::heartbeatAddress);
     }
 
     private Endpoint newEndpoint() {

@@ -12,6 +12,7 @@ import java.util.Optional;
 final class HostLease {
 
   private final Voter self;
+  private final SeatRules rules;
   private final Duration timeout;
   private final FailureDetector peers;
   private final LocalRoster roster;
@@ -23,8 +24,14 @@ final class HostLease {
   private int initialHosts;
 
   HostLease(
-      Voter self, int initialHosts, FailureDetector peers, LocalRoster roster, Fencing fencing) {
+      Voter self,
+      SeatRules rules,
+      int initialHosts,
+      FailureDetector peers,
+      LocalRoster roster,
+      Fencing fencing) {
     this.self = self;
+    this.rules = rules;
     this.timeout = self.timeout();
     this.initialHosts = initialHosts;
     this.peers = peers;
@@ -70,11 +77,8 @@ final class HostLease {
 
   /** The number of distinct hosts that agree on this host's roster, including this host. */
   long agreeingHosts() {
-    return peers.hostsOf(peers.agreeingAfter(FailureDetector.NEVER, roster.digest())).stream()
-        .filter(host -> !host.isDiskless() || peers.isMember(host.node()))
-        .map(host -> host.isDiskless() ? host.node() : host.name())
-        .distinct()
-        .count();
+    List<Peer> agreeing = peers.agreeingAfter(FailureDetector.NEVER, roster.digest());
+    return rules.distinguish(peers.hostsOf(agreeing).stream(), peers::isMember).distinct().count();
   }
 
   /** Send time of the latest heartbeats acknowledged by a majority. */

@@ -24,6 +24,7 @@ final class LocalRoster {
   private static final int MAX_FORMER = 8;
 
   private final Voter self;
+  private final SeatRules rules;
   private final FailureDetector peers;
   private final Duration exitGrace;
   private final List<String> toAbsorb = new ArrayList<>();
@@ -46,8 +47,9 @@ final class LocalRoster {
   private Runnable onMajorityLost = () -> {};
 
   /** {@code exitGrace} is how long procs may outlive a host that has crashed. */
-  LocalRoster(Voter self, FailureDetector peers, Duration exitGrace) {
+  LocalRoster(Voter self, SeatRules rules, FailureDetector peers, Duration exitGrace) {
     this.self = self;
+    this.rules = rules;
     this.peers = peers;
     this.exitGrace = exitGrace;
   }
@@ -212,8 +214,7 @@ final class LocalRoster {
   boolean propagatesChanges() {
     return !peers.isLarge()
         || leaving
-        || (self.isDiskless()
-            && roster.filter(known -> known.settled().contains(self.node())).isEmpty())
+        || rules.speaksAsNewcomer(self.node(), roster)
         || (roster.isPresent() && peers.isSelf(roster.get().newest().author()));
   }
 

@@ -193,7 +193,8 @@ public final class NodeQuorum implements Quorum, Shareable {
       Settings settings,
       Optional<Supplier<Future<Set<String>>>> nodes,
       QuorumFence fence) {
-    Heartbeats heartbeats = Heartbeats.OverTransport.of(ports.transport(), self);
+    Heartbeats heartbeats =
+        Heartbeats.OverTransport.of(ports.transport(), self, SeatRules.IN_MEMORY);
     return join(new ApplicationVote(self, ports, heartbeats, settings, nodes, fence, state -> {}));
   }
 
@@ -328,13 +329,7 @@ public final class NodeQuorum implements Quorum, Shareable {
             isHost ->
                 isHost
                     ? Future.succeededFuture(true)
-                    : voting.get().forgetCluster(name, ownKindOfMeshes()));
-  }
-
-  private List<MeshRecord> ownKindOfMeshes() {
-    return ports.meshes().get().stream()
-        .filter(mesh -> mesh.offerKind().isPresent() == application.isPresent())
-        .toList();
+                    : voting.get().forgetCluster(name, ports.meshes().get()));
   }
 
   /**
@@ -573,10 +568,10 @@ public final class NodeQuorum implements Quorum, Shareable {
           new VotingQuorum(
               self,
               scheduler,
-              Heartbeats.OverTransport.of(ports.transport(), self),
+              Heartbeats.OverTransport.of(ports.transport(), self, SeatRules.ON_DISK),
               ports.hosts(),
               store,
-              settings);
+              new HostRole(self, store, settings));
     }
 
     Future<Void> start() {

@@ -35,6 +35,7 @@ import java.util.Optional;
 final class QuorumState {
 
   private final Voter self;
+  private final SeatRules rules;
   private final FailureDetector peers;
   private final LocalRoster roster;
   private final Fencing fencing;
@@ -44,6 +45,7 @@ final class QuorumState {
   private final ClusterFormation formation;
   private final NodeList nodes;
   private final Departures departures;
+  private Runnable onAdvanced = () -> {};
 
   /**
    * Creates a host without quorum.
@@ -52,21 +54,36 @@ final class QuorumState {
    * @param initialHosts how many hosts must agree on the roster before the first quorum
    * @param exitGrace how long procs may outlive a host that has crashed
    */
-  QuorumState(Voter self, int founders, int initialHosts, Duration exitGrace, Duration now) {
+  QuorumState(
+      Voter self,
+      SeatRules rules,
+      int founders,
+      int initialHosts,
+      Duration exitGrace,
+      Duration now) {
     this.self = self;
-    this.peers = new FailureDetector(self, now);
-    this.roster = new LocalRoster(self, peers, exitGrace);
+    this.rules = rules;
+    this.peers = new FailureDetector(self, rules, now);
+    this.roster = new LocalRoster(self, rules, peers, exitGrace);
     this.fencing = new Fencing(peers, roster);
-    this.lease = new HostLease(self, initialHosts, peers, roster, fencing);
+    this.lease = new HostLease(self, rules, initialHosts, peers, roster, fencing);
     this.lastVotes = new LastVotes(self, peers, roster);
-    this.reconfiguration = new Reconfiguration(self, peers, roster, lastVotes);
+    this.reconfiguration = new Reconfiguration(self, rules, peers, roster, lastVotes);
     this.nodes = new NodeList(self, peers, roster);
     this.departures = new Departures(self, peers, roster, lease, nodes);
-    this.formation = new ClusterFormation(self, founders, peers, roster, lease, nodes);
-    if (self.isDiskless()) {
-      // The surviving records may not know which ranks run here, so those must stop.
-      roster.onMajorityLost(lease::expire);
-    }
+    this.formation = new ClusterFormation(self, rules, founders, peers, roster, lease, nodes);
+  }
+
+  /** Creates the state of an application's JVM, which has no disk and runs no procs. */
+  static QuorumState inMemory(Voter self, int initialHosts, Duration now) {
+    QuorumState state =
+        new QuorumState(
+            self, SeatRules.IN_MEMORY, Math.max(initialHosts, 1), initialHosts, Duration.ZERO, now);
+    // The surviving records may not know which ranks run here, so those must stop.
+    state.roster.onMajorityLost(state.lease::expire);
+    state.formation.onSeparated(state.lease::expire);
+    state.onAdvanced = state.departures::advance;
+    return state;
   }
 
   FailureDetector peers() {
@@ -120,12 +137,7 @@ final class QuorumState {
 
   void onRequest(Heartbeat request) {
     learn(request);
-    if (self.isDiskless()) {
-      // Our own heartbeat may have failed with NO_HANDLERS because the peer was still starting.
-      Peer peer = peers.peer(request.from().node());
-      peer.requestedAt = peers.now();
-      peer.abstains = false;
-    }
+    rules.onRequest(peers.peer(request.from().node()), peers.now());
   }
 
   private void learn(Heartbeat heartbeat) {
@@ -217,9 +229,7 @@ final class QuorumState {
     if (formation.mayChange(current)) {
       reconfiguration.advance(current, confirmed);
     }
-    if (self.isDiskless()) {
-      departures.advance();
-    }
+    onAdvanced.run();
   }
 
   // Queries

@@ -35,13 +35,14 @@ final class Reconfiguration {
   /** The digest of the roster under which this host's replica of the meshes last caught up. */
   private String caughtUpDigest = "";
 
-  Reconfiguration(Voter self, FailureDetector peers, LocalRoster roster, LastVotes lastVotes) {
+  Reconfiguration(
+      Voter self, SeatRules rules, FailureDetector peers, LocalRoster roster, LastVotes lastVotes) {
     this.self = self;
     this.timeout = self.timeout();
     this.peers = peers;
     this.roster = roster;
     this.lastVotes = lastVotes;
-    this.admission = new Admission(self, peers, roster);
+    this.admission = new Admission(self, rules, peers, roster);
   }
 
   /** Sets whether changes of the voter list wait for {@link #onCaughtUp}. */

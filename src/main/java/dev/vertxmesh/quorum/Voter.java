@@ -42,10 +42,6 @@ public record Voter(
     return new Voter(DISKLESS_SEAT + node, name, node, machine, "", timeout.toMillis(), startedAt);
   }
 
-  boolean isDiskless() {
-    return seat.startsWith(DISKLESS_SEAT);
-  }
-
   /** Adds the name of an application to the seat, which release 0.6 passes on unchanged. */
   Voter of(String application) {
     return application.isEmpty()

@@ -11,8 +11,6 @@ import dev.vertxmesh.registry.MeshRecord;
 import dev.vertxmesh.registry.Quorum;
 import dev.vertxmesh.runtime.PeriodicTask;
 import dev.vertxmesh.runtime.Scheduler;
-import dev.vertxmesh.settings.MeshSettings;
-import dev.vertxmesh.settings.Settings;
 import io.vertx.core.Future;
 import io.vertx.core.Promise;
 import java.time.Duration;
@@ -28,10 +26,8 @@ import java.util.Set;
 import java.util.concurrent.Executor;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
-import java.util.stream.Collectors;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
-import org.slf4j.event.Level;
 
 /**
  * The quorum of a voting host: exchanges heartbeats, and stores each roster before it acts on it.
@@ -40,7 +36,6 @@ import org.slf4j.event.Level;
 public final class VotingQuorum implements Quorum {
 
   private static final Logger LOG = LoggerFactory.getLogger(VotingQuorum.class);
-  private static final Duration KILL_TIME = Duration.ofSeconds(1);
 
   private final Voter self;
   private final Scheduler scheduler;
@@ -49,7 +44,7 @@ public final class VotingQuorum implements Quorum {
   private final Supplier<List<String>> hosts;
   private final VoterStore store;
   private final Duration requestTimeout;
-  private final int initialHosts;
+  private final VoterRole role;
   private final QuorumState state;
   private final PeriodicTask ticks;
   private final Map<Runnable, Executor> listeners = new LinkedHashMap<>();
@@ -65,7 +60,6 @@ public final class VotingQuorum implements Quorum {
   private Runnable onExtended = () -> {};
   private Observer observer = new Observer() {};
   private Answers published = new Answers(false, "", List.of(), List.of());
-  private String loggedNames = "";
   private String storedDigest = "";
   private Duration storedAt = FailureDetector.NEVER;
   private Duration askedAllAt = FailureDetector.NEVER;
@@ -101,7 +95,7 @@ public final class VotingQuorum implements Quorum {
       Heartbeats heartbeats,
       Supplier<List<String>> hosts,
       VoterStore store,
-      Settings settings) {
+      VoterRole role) {
     this.self = self;
     this.scheduler = scheduler;
     this.heartbeats = heartbeats;
@@ -109,17 +103,8 @@ public final class VotingQuorum implements Quorum {
     this.hosts = hosts;
     this.store = store;
     this.requestTimeout = self.timeout().dividedBy(3);
-    this.initialHosts = settings.get(MeshSettings.QUORUM_INITIAL_HOSTS);
-    this.state =
-        new QuorumState(
-            self,
-            Math.max(initialHosts, store.isDamaged() ? 2 : 1),
-            initialHosts,
-            self.isDiskless()
-                ? Duration.ZERO
-                : settings.get(MeshSettings.LIFELINE_CLOSE_GRACE).plus(KILL_TIME),
-            scheduler.now());
-    InitialHosts.advice(settings).filter(any -> !self.isDiskless()).ifPresent(LOG::warn);
+    this.role = role;
+    this.state = role.newState(scheduler.now());
     Duration interval = Voter.heartbeatInterval(self.timeout());
     this.ticks = new PeriodicTask(scheduler, () -> interval, (due, now) -> onTimer());
   }
@@ -154,7 +139,7 @@ public final class VotingQuorum implements Quorum {
 
   private synchronized Future<Void> warn(Throwable late) {
     if (!state().lease().holds()) {
-      LOG.warn("host {} starts without quorum: {}", self.name(), reason(state));
+      LOG.warn("host {} starts without quorum: {}", self.name(), role.reason(state));
     }
     return Future.succeededFuture();
   }
@@ -174,29 +159,7 @@ public final class VotingQuorum implements Quorum {
     stopped = true;
     ticks.stop();
     answerConfirmations();
-    if (self.isDiskless()) {
-      return resign().transform(sent -> heartbeats.close());
-    }
-    if (!isRemoved) {
-      LOG.warn("host {} remains in the voter list: {}", self.name(), reason());
-    }
-    return heartbeats.close();
-  }
-
-  /**
-   * Excuses this host from the lists in which it remains, because its vote cannot return. That is
-   * safe: it votes no more, and its last roster has every list that it has voted for.
-   */
-  private Future<?> resign() {
-    if (!state().roster().isListed(self.node())) {
-      return Future.succeededFuture();
-    }
-    state.roster().declare(self.node(), Liveness.FORGOTTEN);
-    Duration wait = Voter.heartbeatInterval(self.timeout());
-    return Future.join(
-        state.peers().otherMembers().stream()
-            .map(node -> heartbeats.ask(node, state.request(node), wait))
-            .toList());
+    return role.onStopped(state(), isRemoved, heartbeats).transform(done -> heartbeats.close());
   }
 
   /** Reacts to a host that has joined or left, or to a merge. */
@@ -302,6 +265,7 @@ public final class VotingQuorum implements Quorum {
   public synchronized Future<Boolean> forgetCluster(String id, List<MeshRecord> meshes) {
     List<MeshRecord> clusterMeshes =
         meshes.stream()
+            .filter(role::decidesOn)
             .filter(
                 mesh -> mesh.clusterId().equals(Optional.of(id)) && mesh.isForeignTo(clusterIds()))
             .toList();
@@ -340,7 +304,7 @@ public final class VotingQuorum implements Quorum {
   // Heartbeats
 
   private synchronized void onTimer() {
-    if (!self.isDiskless() || !state().maySkipRound(askedAllAt)) {
+    if (!role.skipsRound(this::state, askedAllAt)) {
       tick();
     }
   }
@@ -443,8 +407,9 @@ public final class VotingQuorum implements Quorum {
           "host %s is not a cluster member on host %s"
               .formatted(request.from().name(), self.name()));
     }
-    if (stopped && self.isDiskless()) {
-      return Future.succeededFuture(state.abstention());
+    Optional<Heartbeat> lastWord = stopped ? role.replyOnceStopped(state) : Optional.empty();
+    if (lastWord.isPresent()) {
+      return Future.succeededFuture(lastWord.get());
     }
     state.onRequest(request);
     if (!isStored()) {
@@ -505,10 +470,10 @@ public final class VotingQuorum implements Quorum {
       state.fencing().noteOutage();
     }
     if (answers.holds() && !published.holds()) {
-      LOG.info("{} has quorum", subject());
+      LOG.info("{} has quorum", role.subject());
       scheduler.execute(confirmed::tryComplete);
     } else if (!answers.holds() && published.holds() && left.isEmpty()) {
-      LOG.warn("{} has lost quorum: {}", subject(), reason(state));
+      LOG.warn("{} has lost quorum: {}", role.subject(), role.reason(state));
     }
     if (!answers.equals(published)) {
       published = answers;
@@ -562,36 +527,15 @@ public final class VotingQuorum implements Quorum {
     roster.listed().forEach(voter -> lastNodes.put(voter.name(), voter.node()));
     if (storedDigest.equals(state().roster().digest()) && isNew) {
       storedAt = scheduler.now();
-      log(roster);
+      if (roster.lists().size() == 1) {
+        role.logSettled(roster, left.isPresent());
+      }
       List<Runnable> waiting = List.copyOf(awaitingDisk);
       awaitingDisk.clear();
       waiting.forEach(Runnable::run);
       announce();
     }
     advance();
-  }
-
-  /** Logs a settled list. The log of an application gets it only if its names have changed. */
-  private void log(Roster roster) {
-    if (roster.lists().size() > 1) {
-      return;
-    }
-    String names = String.join(", ", names(roster.listed()));
-    LOG.atLevel(self.isDiskless() ? Level.DEBUG : Level.INFO)
-        .log(
-            "host {} has version {} of the voter list: {}",
-            self.name(),
-            roster.settled().version(),
-            names);
-    if (self.isDiskless() && left.isEmpty() && !names.equals(loggedNames)) {
-      loggedNames = names;
-      LOG.info("the JVMs of the voter list: {}", names);
-    }
-  }
-
-  /** How the log refers to this host. */
-  private String subject() {
-    return (self.isDiskless() ? "JVM " : "host ") + self.name();
   }
 
   // Queries
@@ -620,7 +564,7 @@ public final class VotingQuorum implements Quorum {
 
   @Override
   public List<String> unreachableHosts() {
-    return names(unreachable());
+    return VoterRole.names(unreachable());
   }
 
   @Override
@@ -660,84 +604,7 @@ public final class VotingQuorum implements Quorum {
 
   @Override
   public synchronized String reason() {
-    return reason(state());
-  }
-
-  /**
-   * Explains a missing quorum from the given state. The membership is not read again, because the
-   * quorum may be back by then, which would leave the reason empty.
-   */
-  private String reason(QuorumState state) {
-    List<String> missing = names(state.roster().unreachableVoters());
-    if (self.isDiskless()
-        && (state.roster().get().filter(known -> !known.isVacant()).isEmpty()
-            || state.nodes().forbidsQuorum())) {
-      return state
-          .nodes()
-          .obstacle()
-          .orElse(
-              initialHosts > 1
-                  ? "waiting for %s JVMs (%s)"
-                      .formatted(initialHosts, MeshSettings.QUORUM_INITIAL_HOSTS)
-                  : "the other JVMs have not answered yet");
-    }
-    if (state.roster().get().isEmpty()) {
-      return "this host has no voter list, and waits for other hosts (%s)"
-          .formatted(
-              store.isDamaged()
-                  ? VoterFile.NAME + " is damaged"
-                  : MeshSettings.QUORUM_INITIAL_HOSTS);
-    }
-    if (state.lease().awaitsInitialHosts()) {
-      return ("%s of the %s hosts that %s requires at each start agree on the voter list%s; start the"
-              + " others, or restart this host with a lower value")
-          .formatted(
-              state.lease().agreeingHosts(),
-              initialHosts,
-              MeshSettings.QUORUM_INITIAL_HOSTS,
-              missing.isEmpty() ? "" : " (unreachable: " + String.join(", ", missing) + ")");
-    }
-    if (self.isDiskless() && state.awaitsAdmission()) {
-      return "this JVM is new, and gets its vote "
-          + (missing.isEmpty()
-              ? "within seconds"
-              : "once the others have stopped waiting for " + String.join(", ", missing));
-    }
-    if (missing.isEmpty()) {
-      return state.lease().holds() ? "" : "the other hosts have not confirmed this one yet";
-    }
-    int listed = names(state.roster().get().get().listed()).size();
-    String remedy =
-        missing.stream()
-            .distinct()
-            .map(name -> "`mesh hosts forget " + name + "`")
-            .collect(Collectors.joining(" and ", "; for a host that is certainly down, run ", ""));
-    return "%s of %s hosts are unreachable (%s)%s"
-        .formatted(
-            missing.size(),
-            listed,
-            String.join(", ", missing),
-            state.lease().holds() ? "" : remedyOfList(state.nodes()) + remedy);
-  }
-
-  private String remedyOfList(NodeList nodes) {
-    if (nodes.isExpected()) {
-      return "; "
-          + nodes
-              .obstacle()
-              .orElse(
-                  "they stop counting toward quorum soon after the list of nodes no longer names them");
-    }
-    return self.isDiskless()
-        ? "; to recover from this automatically, supply the list of nodes with MeshOptions.nodes"
-        : "";
-  }
-
-  /** One name for each vote. Two runs share a vote only if they share a disk. */
-  private static List<String> names(List<Voter> voters) {
-    Map<String, String> bySeat = new LinkedHashMap<>();
-    voters.forEach(voter -> bySeat.put(voter.seat(), voter.name()));
-    return List.copyOf(bySeat.values());
+    return role.reason(state());
   }
 
   @Override
@@ -786,7 +653,7 @@ public final class VotingQuorum implements Quorum {
 
   @Override
   public synchronized boolean fencesItself(String node) {
-    return self.isDiskless() || state.fencing().wasListed(Members.memberOf(node));
+    return role.fencesItself(state, Members.memberOf(node));
   }
 
   @Override

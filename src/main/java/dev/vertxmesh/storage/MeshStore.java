@@ -50,6 +50,7 @@ public final class MeshStore implements ControllerStore {
   private static final long MAX_UNSEEN_TERMS = 10;
 
   private final Ports ports;
+  private final ReadPolicy reads;
   private final Quorum quorum;
   private final Replica replica;
   private final ReplicatedEntries entries;
@@ -107,10 +108,6 @@ public final class MeshStore implements ControllerStore {
           NoDisk.INSTANCE,
           NoDisk.INSTANCE);
     }
-
-    boolean isApplication() {
-      return disk instanceof NoDisk;
-    }
   }
 
   /**
@@ -118,22 +115,38 @@ public final class MeshStore implements ControllerStore {
    * with the stores of other hosts.
    */
   public static MeshStore inMemory(Ports ports, Settings settings, String host) {
-    return new MeshStore(ports, settings, host, Path.of(""));
+    return new MeshStore(
+        ports,
+        settings,
+        host,
+        Path.of(""),
+        ReadPolicy.OF_APPLICATIONS,
+        ApplicationRegistryView::new);
   }
 
   /** Creates the store of {@code host}, with this state directory. */
   public MeshStore(Ports ports, Settings settings, String host, Path directory) {
+    this(ports, settings, host, directory, ReadPolicy.OF_HOSTS, HostRegistryView::new);
+  }
+
+  private MeshStore(
+      Ports ports,
+      Settings settings,
+      String host,
+      Path directory,
+      ReadPolicy reads,
+      RegistryView.Factory view) {
     Scheduler scheduler = ports.scheduler();
     Duration interval = settings.get(MeshSettings.REGISTRY_RECONCILE_INTERVAL);
     Round.Hosts hosts =
         new Round.Hosts(scheduler, ports.quorum(), ports.members().localNode(), () -> stopping);
     this.ports = ports;
+    this.reads = reads;
     this.quorum = ports.quorum();
     this.replica = new Replica(scheduler, ports.disk(), host, directory, ports.jars());
     this.entries = new ReplicatedEntries(ports.loop(), ports.transport(), hosts);
-    this.replication =
-        new Replication(replica, entries, ports.transport(), ports.isApplication(), hosts);
-    this.registry = new RegistryView(ports, replica, replication);
+    this.replication = new Replication(replica, entries, ports.transport(), reads, hosts);
+    this.registry = view.create(ports, replica, replication);
     this.endpoint = replication.endpoint();
     this.repairs = new Sweeps(scheduler, interval, this::repair);
     this.catchUps = new Sweeps(scheduler, interval, this::catchUp);
@@ -335,12 +348,12 @@ public final class MeshStore implements ControllerStore {
   }
 
   /**
-   * Whether an application may claim the mesh without reading all its meshes first. If this replica
-   * has missed a term, the majority refuses the claim; if it has missed a revision, their answers
-   * have it.
+   * Whether this store may claim the mesh without reading all its meshes first. If this replica has
+   * missed a term, the majority refuses the claim; if it has missed a revision, their answers have
+   * it.
    */
   private boolean seemsCurrent(MeshRecord lost) {
-    return ports.isApplication()
+    return reads.selective()
         && quorum.holds()
         && quorum.unsyncedNodes().isEmpty()
         && isClusterStable()
@@ -421,10 +434,7 @@ public final class MeshStore implements ControllerStore {
   private void onClusterChanged() {
     quorum.onDiskState(replica.isFailing());
     catchUps.runNow();
-    if (ports.isApplication()) {
-      // A host of an earlier release may have removed the listing that a failover now needs.
-      repairs.runNow();
-    }
+    registry.onClusterChanged(repairs);
   }
 
   /**
@@ -436,7 +446,7 @@ public final class MeshStore implements ControllerStore {
         .catchUp()
         .transform(
             read -> {
-              if (read.succeeded() && ports.isApplication() && isClusterStable()) {
+              if (read.succeeded() && reads.selective() && isClusterStable()) {
                 // A read by a busy JVM fetches again all the writes that are queued for it.
                 catchUps.backOff();
               }

@@ -19,35 +19,25 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.function.Predicate;
-import java.util.function.Supplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/**
- * Keeps the registry's maps up to date with this host's replica of the meshes. Records also flow
- * the other way, because controllers of earlier releases, and those outside of hosts, write to the
- * registry alone.
- *
- * <p>Application hosts only list their meshes. They keep the controllers' records out of the
- * registry, from which a host of an earlier release would take them over.
- */
-final class RegistryView {
+/** Keeps the registry's maps up to date with this host's replica of the meshes. */
+abstract class RegistryView {
 
   private static final Logger LOG = LoggerFactory.getLogger(RegistryView.class);
   private static final Duration STOP_DEADLINE = Duration.ofSeconds(10);
 
-  /** A responsive registry answers within this time. */
-  private static final Duration REGISTRY_TIMEOUT = Duration.ofSeconds(1);
+  final MeshStore.Ports ports;
+  final Records<MeshRecord> listings;
+  final Records<ControllerRecord> controllers;
+  final Quorum quorum;
+  final Replica replica;
+  final Replication replication;
 
-  private final MeshStore.Ports ports;
-  private final Records<MeshRecord> listings;
-  private final Records<ControllerRecord> controllers;
-  private final Quorum quorum;
-  private final Replica replica;
-  private final Replication replication;
-
-  /** The meshes with a registry write in flight, each with the write queued behind it, if any. */
-  private final Map<String, Optional<Runnable>> writing = new HashMap<>();
+  interface Factory {
+    RegistryView create(MeshStore.Ports ports, Replica replica, Replication replication);
+  }
 
   RegistryView(MeshStore.Ports ports, Replica replica, Replication replication) {
     this.replication = replication;
@@ -61,60 +51,30 @@ final class RegistryView {
   // To the registry
 
   /** Publishes a confirmed record; false if a later controller has written to the registry. */
-  Future<Boolean> publish(ControllerRecord record) {
-    return write(record.mesh(), () -> controllers.put(record));
-  }
+  abstract Future<Boolean> publish(ControllerRecord record);
 
-  Future<Boolean> retract(ControllerRecord record) {
-    return write(record.mesh(), () -> controllers.remove(record));
-  }
-
-  /**
-   * Writes to the registry with a timeout, one write per mesh at a time. A stalled registry must
-   * not block a controller, or more than one worker thread per mesh.
-   */
-  private Future<Boolean> write(String mesh, Supplier<Future<Boolean>> write) {
-    if (ports.isApplication()) {
-      return Future.succeededFuture(true);
-    }
-    if (writing.containsKey(mesh)) {
-      writing.put(mesh, Optional.of(() -> write(mesh, write)));
-      return Future.succeededFuture(true);
-    }
-    writing.put(mesh, Optional.empty());
-    Future<Boolean> written =
-        write.get().andThen(done -> writing.remove(mesh).ifPresent(Runnable::run));
-    return ports.scheduler().within(REGISTRY_TIMEOUT, "the registry", written).otherwise(true);
-  }
+  abstract Future<Boolean> retract(ControllerRecord record);
 
   /**
    * Compares the whole registry with the replica, because a merge or an overloaded host may drop
    * events. Restores hosts first, then procs, then the actors on them.
    */
-  Future<?> repair(Predicate<StoredMesh> restorable) {
-    if (ports.isApplication()) {
-      return listings.list().compose(all -> repair(restorable, List.of(), all));
-    }
-    return controllers
-        .list()
-        .compose(all -> Future.join(all.stream().map(this::onController).toList()).map(all))
-        .compose(records -> listings.list().compose(all -> repair(restorable, records, all)));
-  }
+  abstract Future<?> repair(Predicate<StoredMesh> restorable);
 
-  private Future<?> repair(
-      Predicate<StoredMesh> restorable, List<ControllerRecord> records, List<MeshRecord> listed) {
+  /** Restores the meshes that are not among the {@code listed} ones, or that lack a record. */
+  final Future<?> repair(
+      Predicate<StoredMesh> restorable,
+      Predicate<StoredMesh> lacksRecord,
+      List<MeshRecord> listed) {
     listed.forEach(this::onListing);
-    Map<String, ControllerRecord> recordOf = new HashMap<>();
     Map<String, MeshRecord> listingOf = new HashMap<>();
-    records.forEach(record -> recordOf.put(record.mesh(), record));
     listed.forEach(listing -> listingOf.put(listing.name(), listing));
     List<String> outdated =
         replica.all().stream()
             .filter(mesh -> !mesh.isTombstone() && restorable.test(mesh))
             .filter(
                 mesh ->
-                    (!ports.isApplication()
-                            && isOutdated(Optional.ofNullable(recordOf.get(mesh.name())), mesh))
+                    lacksRecord.test(mesh)
                         || isUnlisted(Optional.ofNullable(listingOf.get(mesh.name())), mesh))
             .sorted(Comparator.comparing(mesh -> mesh.listing().orElseThrow().kind()))
             .map(StoredMesh::name)
@@ -127,7 +87,7 @@ final class RegistryView {
     return done;
   }
 
-  private static boolean isOutdated(Optional<ControllerRecord> inRegistry, StoredMesh mesh) {
+  static boolean isOutdated(Optional<ControllerRecord> inRegistry, StoredMesh mesh) {
     return mesh.revision().isAfter(inRegistry.map(Revision::of).orElse(Revision.NONE));
   }
 
@@ -167,20 +127,16 @@ final class RegistryView {
             });
   }
 
-  private Optional<StoredMesh> live(String name) {
+  final Optional<StoredMesh> live(String name) {
     return replica.get(name).filter(mesh -> !mesh.isTombstone());
   }
 
   // From the registry
 
-  List<Registration> watch() {
-    if (ports.isApplication()) {
-      return List.of(listings.watch(this::onListing, removed -> {}));
-    }
-    return List.of(
-        controllers.watch(this::onController, this::onRemoved),
-        listings.watch(this::onListing, removed -> {}));
-  }
+  abstract List<Registration> watch();
+
+  /** Called when the quorum may have changed. */
+  void onClusterChanged(Sweeps repairs) {}
 
   /** The record in the registry, unless the replica has a later revision. */
   Future<Optional<ControllerRecord>> latest(String name) {
@@ -206,65 +162,12 @@ final class RegistryView {
                     : Future.succeededFuture());
   }
 
-  private Future<?> onController(ControllerRecord record) {
-    if (ports.isApplication()) {
-      return Future.succeededFuture();
-    }
-    if (replica.isDeleted(record.mesh(), record.epoch())) {
-      return controllers.remove(record);
-    }
-    // Store no mesh before there is a voter list: after a restart, mesh files without one would be
-    // mistaken for a restored backup.
-    if (record.isPersistent() && !quorum.holds() && quorum.voters().isEmpty()) {
-      return Future.succeededFuture();
-    }
-    Future<Optional<MeshRecord>> listing =
-        Revision.of(record).isAfter(replica.revision(record.mesh()))
-            ? listings.get(record.mesh())
-            : Future.succeededFuture(replica.get(record.mesh()).flatMap(StoredMesh::listing));
-    return listing.onSuccess(
-        found ->
-            found
-                .filter(one -> one.epoch() == record.epoch())
-                .filter(one -> one.term().takeovers() >= record.takeovers())
-                .filter(one -> !comesFromReplicas(record))
-                .ifPresent(one -> replica.learn(StoredMesh.of(one, record))));
-  }
+  abstract Future<?> onController(ControllerRecord record);
 
-  /**
-   * Whether the known controller of this mesh is on a reachable host, and writes to the replicas.
-   * The registry must not overrule them: a merge can bring a higher revision from hosts that have
-   * since lost their memory, and that revision lacks the instances which run now.
-   */
-  private boolean comesFromReplicas(ControllerRecord record) {
-    return !record.isPersistent()
-        && !replication.hasOlderHosts()
-        && live(record.mesh())
-            .filter(known -> known.epoch() == record.epoch())
-            .flatMap(StoredMesh::listing)
-            .map(MeshRecord::node)
-            .filter(
-                node ->
-                    node.equals(ports.members().localNode()) || quorum.replicas().contains(node))
-            .isPresent();
-  }
+  /** Whether the mesh belongs in stores of this kind. */
+  abstract boolean isOwnKind(MeshRecord listing);
 
-  /**
-   * Handles the removal of a record from the registry. Without quorum no tombstone is kept, because
-   * the mesh may continue on the other side of a partition.
-   */
-  private void onRemoved(ControllerRecord record) {
-    if (replica.isSuperseded(record) || record.isPersistent()) {
-      return;
-    }
-    if (quorum.holds()) {
-      replica.learn(StoredMesh.tombstone(record));
-    } else {
-      replica.forget(record.mesh());
-    }
-  }
-
-  private void onListing(MeshRecord listing) {
+  final void onListing(MeshRecord listing) {
     if (isRevived(listing)) {
       // The event may be older than the deletion.
       replicateSuccessor(listing)
@@ -286,7 +189,7 @@ final class RegistryView {
 
   private boolean isRevived(MeshRecord listing) {
     return listing.takeovers().isPresent()
-        && listing.offerKind().isPresent() == ports.isApplication()
+        && isOwnKind(listing)
         && listing.isRunning()
         && replica.isDeleted(listing.name(), listing.epoch());
   }
@@ -297,13 +200,7 @@ final class RegistryView {
    * retire that controller. The mesh may also have just stopped, because its tombstone can arrive
    * before the registry is updated.
    */
-  private void stopAgain(MeshRecord listing) {
-    if (ports.isApplication() && live(listing.name()).isPresent()) {
-      // Its successor has the same address, and would stay stopped if the request reached it.
-      // The replaced controller gives up once it finds the successor's entry or record.
-      restore(listing.name());
-      return;
-    }
+  void stopAgain(MeshRecord listing) {
     String reason = "it was stopped while some hosts were unreachable";
     StopMesh stop = new StopMesh(listing.name(), Ranks.none(), reason, STOP_DEADLINE, false);
     String controller = Addresses.controller(listing.name());

@@ -2,7 +2,6 @@ package dev.vertxmesh.storage;
 
 import dev.vertxmesh.compat.OlderReplicas;
 import dev.vertxmesh.protocol.Action;
-import dev.vertxmesh.protocol.Addresses;
 import dev.vertxmesh.protocol.Endpoint;
 import dev.vertxmesh.protocol.Transport;
 import dev.vertxmesh.registry.ControllerRecord;
@@ -26,7 +25,6 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.function.Function;
 import java.util.function.Supplier;
-import java.util.function.UnaryOperator;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
@@ -47,16 +45,10 @@ final class Replication {
    */
   private static final Duration READ_GRACE = Duration.ofSeconds(3);
 
-  /**
-   * A busy JVM needs seconds for hundreds of meshes, and each repeated read adds to its backlog.
-   */
-  private static final Duration BULK_RESEND = Duration.ofSeconds(6);
-
   private final Replica replica;
   private final ReplicatedEntries entries;
   private final Transport transport;
-  private final UnaryOperator<String> addressOf;
-  private final boolean application;
+  private final ReadPolicy policy;
   private final Round.Hosts hosts;
   private final OlderReplicas older = new OlderReplicas();
 
@@ -119,20 +111,19 @@ final class Replication {
       Replica replica,
       ReplicatedEntries entries,
       Transport transport,
-      boolean application,
+      ReadPolicy policy,
       Round.Hosts hosts) {
     this.replica = replica;
     this.entries = entries;
     this.transport = transport;
-    this.application = application;
-    this.addressOf = application ? Addresses::applicationStore : Addresses::store;
+    this.policy = policy;
     this.hosts = hosts;
   }
 
   /** Creates the endpoint that serves the other hosts. */
   Endpoint endpoint() {
     return transport
-        .endpoint(addressOf.apply(hosts.localNode()), Long.MAX_VALUE)
+        .endpoint(policy.addressOf().apply(hosts.localNode()), Long.MAX_VALUE)
         .on(Action.STORE_MESH, Write.class, this::onWrite)
         .on(Action.STORE_ENTRY, FencedEntry.class, entries::onStore)
         .on(Action.SYNC_MESHES, Read.class, this::onRead);
@@ -154,7 +145,7 @@ final class Replication {
                     hosts.quorum().roster(),
                     newerThan(read),
                     replica.damaged(),
-                    Optional.of(application),
+                    Optional.of(policy.selective()),
                     read.fence().isEmpty() ? entries.all() : List.of()));
   }
 
@@ -169,12 +160,8 @@ final class Replication {
         .toList();
   }
 
-  /**
-   * In an application, a claim concerns one mesh. A host with a disk reads all of them, because it
-   * regards its damaged files as restored after any read.
-   */
   private Stream<StoredMesh> concernedBy(Optional<StoredMesh> fence) {
-    return application && fence.isPresent()
+    return policy.selective() && fence.isPresent()
         ? replica.get(fence.get().name()).stream()
         : replica.all().stream();
   }
@@ -242,7 +229,7 @@ final class Replication {
                     .onSuccess(answer -> answer.meshes().forEach(replica::learn))
                     .onSuccess(answer -> answer.entries().forEach(entries::learn))
                     .onSuccess(answer -> answers.put(node, answer));
-    Duration resendAfter = application && fence.isEmpty() ? BULK_RESEND : Round.RESEND_AFTER;
+    Duration resendAfter = fence.isEmpty() ? policy.bulkResend() : Round.RESEND_AFTER;
     return Round.run(hosts, new Round.Request(failure, READ_TIMEOUT, READ_GRACE, resendAfter, ask))
         .onSuccess(
             roster -> {
@@ -281,7 +268,7 @@ final class Replication {
 
   private Future<Answer> ask(String node, Action action, Record request, Duration timeout) {
     return transport
-        .ask(addressOf.apply(node), action, request, Answer.class, timeout)
+        .ask(policy.addressOf().apply(node), action, request, Answer.class, timeout)
         .onSuccess(
             answer -> {
               older.onAnswer(node, answer.roster());

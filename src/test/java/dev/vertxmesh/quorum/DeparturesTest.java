@@ -26,7 +26,7 @@ class DeparturesTest {
 
   private QuorumState host(String name) {
     return hosts
-        .computeIfAbsent(name, absent -> new QuorumState(voter(name), 1, 1, Duration.ZERO, now))
+        .computeIfAbsent(name, absent -> QuorumState.inMemory(voter(name), 1, now))
         .at(now, members);
   }
 
