@@ -2,6 +2,7 @@ package dev.vertxmesh;
 
 import dev.vertxmesh.MeshClient.Request;
 import dev.vertxmesh.application.ApplicationNode;
+import dev.vertxmesh.application.StoredRanks;
 import dev.vertxmesh.messaging.ActorMessenger;
 import dev.vertxmesh.messaging.Destination;
 import dev.vertxmesh.model.Extent;
@@ -15,8 +16,10 @@ import dev.vertxmesh.protocol.Action;
 import dev.vertxmesh.protocol.Addresses;
 import dev.vertxmesh.protocol.ControllerMessages.FindRanks;
 import dev.vertxmesh.protocol.ControllerMessages.FoundRanks;
+import dev.vertxmesh.protocol.ControllerMessages.FoundRanks.Running;
 import dev.vertxmesh.protocol.ErrorCode;
 import dev.vertxmesh.protocol.ReplyFailures;
+import dev.vertxmesh.quorum.NodeQuorum;
 import dev.vertxmesh.registry.MeshRecord;
 import dev.vertxmesh.settings.MeshSettings;
 import dev.vertxmesh.subscription.Subscription;
@@ -51,6 +54,7 @@ final class MeshClientState implements Destination {
   private static final int KEYED_SIZE = 1 << 30;
 
   private final MeshClient client;
+  private final StoredRanks storedRanks = new StoredRanks();
   private final Duration askTimeout;
   private final boolean keyed;
 
@@ -253,20 +257,18 @@ final class MeshClientState implements Destination {
     String errorPrefix = "mesh '" + name() + "'";
     Request<FoundRanks> request =
         new Request<>(errorPrefix, Action.FIND_RANKS, query, FoundRanks.class, timeout);
-    (record.outlivesEpochs()
-            ? findOffered(request, query.ranks())
-            : client.askController(record, request))
+    (record.outlivesEpochs() ? findOffered(request, query) : client.askController(record, request))
         .onSuccess(found -> found.running().forEach(this::onRunning))
         .onComplete(found -> caller.runOnContext(turn -> answer.handle(found)));
     return answer.future();
   }
 
   /**
-   * Locates the ranks of an offered mesh. While it has no controller, they count as about to start,
-   * so that their messages wait. The record of a new epoch is read first, because it may map keys
-   * differently.
+   * Locates the ranks of an offered mesh. While it has no controller, those that this JVM's replica
+   * cannot locate count as about to start, so that their messages wait. The record of a new epoch
+   * is read first, because it may map keys differently.
    */
-  private Future<FoundRanks> findOffered(Request<FoundRanks> request, Ranks ranks) {
+  private Future<FoundRanks> findOffered(Request<FoundRanks> request, FindRanks query) {
     return client
         .ask(Addresses.controller(name()), Future.succeededFuture(record.node()), request)
         .compose(
@@ -278,15 +280,27 @@ final class MeshClientState implements Destination {
             failure ->
                 record.hasEnded()
                     ? Future.failedFuture(failure)
-                    : pauseQuery()
-                        .map(
-                            due ->
-                                new FoundRanks(
-                                    List.of(),
-                                    List.of(),
-                                    ranks,
-                                    ApplicationNode.noQuorum(client.vertx()),
-                                    Optional.empty())));
+                    : findWithoutController(query, failure));
+  }
+
+  private Future<FoundRanks> findWithoutController(FindRanks query, Throwable failure) {
+    NodeQuorum quorum = NodeQuorum.of(client.vertx());
+    Future<List<Running>> stored =
+        StoredRanks.isFailover(failure.getCause(), quorum)
+            ? storedRanks
+                .locate(client.registry().controllers(), quorum, epoch(), query)
+                .otherwise(List.of())
+            : Future.succeededFuture(List.of());
+    return pauseQuery()
+        .compose(due -> stored)
+        .map(
+            running ->
+                new FoundRanks(
+                    running,
+                    List.of(),
+                    running.stream().map(Running::ranks).reduce(query.ranks(), Ranks::minus),
+                    ApplicationNode.noQuorum(client.vertx()),
+                    Optional.empty()));
   }
 
   /** Each rank of each mesh may have its own query, so the pause grows with their number. */

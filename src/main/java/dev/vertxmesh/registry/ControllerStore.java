@@ -30,6 +30,11 @@ public interface ControllerStore {
   /** The record as this node knows it. It may be outdated or missing, as after a restart. */
   Future<Optional<ControllerRecord>> get(String mesh);
 
+  /** The record in this node's own replica, if it has one. Waits for no other node. */
+  default Future<Optional<ControllerRecord>> replicated(String mesh) {
+    return Future.succeededFuture(Optional.empty());
+  }
+
   /**
    * The record as a majority knows it, for callers that act on whether a name exists. A mesh that
    * is found is also in {@link Registry#meshes()} afterwards. Waits briefly for quorum, and fails

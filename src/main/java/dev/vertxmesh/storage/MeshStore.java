@@ -303,6 +303,11 @@ public final class MeshStore implements ControllerStore {
   }
 
   @Override
+  public Future<Optional<ControllerRecord>> replicated(String mesh) {
+    return onLoop(() -> Future.succeededFuture(replica.get(mesh).flatMap(StoredMesh::controller)));
+  }
+
+  @Override
   public Future<Optional<ControllerRecord>> find(String mesh) {
     return onLoop(
         () ->

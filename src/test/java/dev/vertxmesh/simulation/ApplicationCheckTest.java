@@ -94,7 +94,9 @@ class ApplicationCheckTest extends Scenario {
   void findsAnAskThatIsNotAnsweredDuringFaults() {
     start(2);
     faults.delayReplies(Action.FIND_RANKS, Duration.ofMinutes(1));
-    new AskCheck(application).start();
+    AskCheck asks = new AskCheck(application);
+    asks.usesReplica = false;
+    asks.start();
     assertFinds("an ask times out");
   }
 

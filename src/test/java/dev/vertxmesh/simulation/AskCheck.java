@@ -1,11 +1,13 @@
 package dev.vertxmesh.simulation;
 
+import dev.vertxmesh.application.StoredRanks;
 import dev.vertxmesh.model.Ranks;
 import dev.vertxmesh.protocol.Action;
 import dev.vertxmesh.protocol.Addresses;
 import dev.vertxmesh.protocol.ControllerMessages.FindRanks;
 import dev.vertxmesh.protocol.ControllerMessages.FoundRanks;
 import dev.vertxmesh.simulation.Violation.Invariant;
+import io.vertx.core.Future;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -20,6 +22,9 @@ final class AskCheck {
 
   /** The default timeout of an ask. */
   private static final long LIMIT_MILLIS = 30_000;
+
+  /** False plants a fault: the senders depend on the controller. */
+  boolean usesReplica = true;
 
   private final World world;
   private final Application application;
@@ -80,6 +85,23 @@ final class AskCheck {
         && found.epoch().equals(Optional.of(ask.target().spawn.epoch()));
   }
 
+  /** A sender turns to its replica once its query has failed, which may take six seconds. */
+  private Future<FoundRanks> findInReplica(Ask ask, FindRanks query) {
+    ApplicationJvm sender = ask.sender();
+    return sender
+        .jvm
+        .delay(Duration.ofSeconds(6).minus(INTERVAL))
+        .compose(
+            due ->
+                new StoredRanks()
+                    .locate(
+                        sender.storage().controllers(),
+                        sender.quorum(),
+                        ask.target().spawn.epoch(),
+                        query))
+        .map(running -> new FoundRanks(running, List.of(), query.ranks()));
+  }
+
   private void send(Ask ask) {
     if (world.timeline.now() - ask.since() > LIMIT_MILLIS) {
       world.fail(Invariant.ASKS, "an ask times out", ask);
@@ -95,6 +117,11 @@ final class AskCheck {
             query,
             FoundRanks.class,
             INTERVAL)
+        .recover(
+            failure ->
+                usesReplica && StoredRanks.isFailover(failure, ask.sender().quorum())
+                    ? findInReplica(ask, query)
+                    : Future.failedFuture(failure))
         .onSuccess(
             found -> {
               if (application.check.isAnswered(query, found)) {

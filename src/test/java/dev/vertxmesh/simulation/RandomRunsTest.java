@@ -17,6 +17,8 @@ class RandomRunsTest {
   /** Every seed that has ever violated an invariant. Add the seed with the fix. */
   private static final long[] FAILED_BEFORE = {
     -994714026,
+    -994712942,
+    -1000170,
     -9499,
     -9177,
     -8090,

@@ -1,0 +1,77 @@
+package dev.vertxmesh.application;
+
+import dev.vertxmesh.controller.stored.SavedMesh;
+import dev.vertxmesh.protocol.ControllerMessages.FindRanks;
+import dev.vertxmesh.protocol.ControllerMessages.FoundRanks.Running;
+import dev.vertxmesh.protocol.ReplyFailures;
+import dev.vertxmesh.protocol.Term;
+import dev.vertxmesh.reconciler.Assignments.Assignment;
+import dev.vertxmesh.reconciler.Instance;
+import dev.vertxmesh.registry.ControllerRecord;
+import dev.vertxmesh.registry.ControllerStore;
+import dev.vertxmesh.registry.Quorum;
+import io.vertx.core.Future;
+import java.util.ArrayList;
+import java.util.List;
+
+/**
+ * Locates the ranks of one mesh in this JVM's replica while its controller does not answer, so that
+ * an ask need not wait for a failover. The answer may be outdated, like any route: a proc returns
+ * the messages for a rank that has left it. Thread-safe.
+ */
+public final class StoredRanks {
+
+  /** The record that was decoded last, because many queries may time out together. */
+  private volatile Decoded last = new Decoded(new Term(0, 0), -1, List.of());
+
+  private record Decoded(Term term, long generation, List<Assignment> slots) {}
+
+  /**
+   * Whether a query has failed because its controller is lost. A handover also fails queries, but
+   * takes only a moment, in which the replica is likely to be outdated.
+   */
+  public static boolean isFailover(Throwable failure, Quorum quorum) {
+    return ReplyFailures.isTimeout(failure) || !quorum.unreachableHosts().isEmpty();
+  }
+
+  /** The ranks of the query that were last stored as serving, in JVMs that are reachable. */
+  public Future<List<Running>> locate(
+      ControllerStore store, Quorum quorum, long epoch, FindRanks query) {
+    return store
+        .replicated(query.mesh())
+        .map(
+            found ->
+                found
+                    .filter(record -> record.epoch() == epoch && quorum.holds())
+                    .map(record -> serving(slotsOf(record), quorum.voters(), query))
+                    .orElse(List.of()));
+  }
+
+  private List<Assignment> slotsOf(ControllerRecord record) {
+    Decoded known = last;
+    if (!known.term().equals(record.term()) || known.generation() != record.generation()) {
+      List<Assignment> slots = SavedMesh.of(record).state().plan().assignments().slots();
+      known = new Decoded(record.term(), record.generation(), slots);
+      last = known;
+    }
+    return known.slots();
+  }
+
+  private static List<Running> serving(
+      List<Assignment> slots, List<String> reachable, FindRanks query) {
+    List<Running> running = new ArrayList<>();
+    for (Assignment one : slots) {
+      Instance current = one.slot().current();
+      String agent = current.member().name();
+      if (one.ranks().intersects(query.ranks())
+          && current.isServing()
+          && current.incarnation() > query.after()
+          && !agent.equals(query.gone())
+          && reachable.contains(current.member().node())) {
+        running.add(
+            new Running(agent, one.ranks().intersect(query.ranks()), current.incarnation()));
+      }
+    }
+    return running;
+  }
+}
