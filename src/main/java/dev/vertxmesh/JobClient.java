@@ -1,5 +1,12 @@
 package dev.vertxmesh;
 
+import org.slf4j.Logger;
+import dev.vertxmesh.logging.StderrLogging;
+import dev.vertxmesh.registry.FencedEntries;
+import dev.vertxmesh.registry.MeshRecord;
+import java.util.Set;
+import java.util.HashSet;
+import java.util.stream.Stream;
 import dev.vertxmesh.schedule.Cron;
 import dev.vertxmesh.schedule.DeclaredJob;
 import dev.vertxmesh.schedule.Job;
@@ -22,7 +29,11 @@ import java.util.function.Supplier;
 record JobClient(
     MeshClient client,
     LocalMap<String, DeclaredJob> jobs,
-    Function<ActorSpec, Future<ActorMesh>> singletons) {
+    Function<ActorSpec, Future<ActorMesh>> singletons,
+    boolean hasArbiter) {
+
+  /** How many jobs an arbiter's record has room for, even with the longest names. */
+  static final int MAX_JOBS = 1_000;
 
   Future<ScheduledJob> cron(
       String name,
@@ -54,12 +65,13 @@ record JobClient(
 
   private Future<ScheduledJob> offer(Job job) {
     Vertx vertx = client.vertx();
+    boolean isNew = !jobs.containsKey(job.name());
     DeclaredJob declared =
         jobs.computeIfAbsent(job.name(), name -> new DeclaredJob(vertx, client.settings(), job));
     ActorSpec spec = ActorSpec.of(job.name(), declared::newVerticle).onEscape(EscapeAction.FAIL);
     spec.isJob = true;
-    return singletons
-        .apply(spec)
+    return (isNew ? requireRoom(job.name()) : Future.succeededFuture())
+        .compose(admitted -> singletons.apply(spec))
         .onFailure(
             refused -> {
               if (!declared.isOpen()) {
@@ -73,6 +85,35 @@ record JobClient(
                         job,
                         (command, timeout) -> singleton.ask(0, command, JsonObject.class, timeout))
                     .map(new ScheduledJob(vertx, declared, singleton)));
+  }
+
+  /** Counts the jobs of this JVM, including the new one, and those that other JVMs offer. */
+  private Future<?> requireRoom(String name) {
+    Set<String> recorded = store().map(FencedEntries::recorded).orElse(Set.of());
+    Set<String> own = Set.copyOf(jobs.keySet());
+    if ((!hasArbiter && recorded.isEmpty())
+        || Stream.concat(own.stream(), recorded.stream()).distinct().count() <= MAX_JOBS) {
+      return Future.succeededFuture();
+    }
+    return client
+        .registry()
+        .meshes()
+        .list()
+        .map(
+            meshes -> {
+              Set<String> names = new HashSet<>(own);
+              meshes.stream().map(MeshRecord::name).filter(recorded::contains).forEach(names::add);
+              if (names.size() > MAX_JOBS) {
+                throw new MeshException(
+                    "job '%s': an application with an arbiter has room for %s jobs. Withdraw one, or use perKey for work per tenant"
+                        .formatted(name, MAX_JOBS));
+              }
+              return null;
+            });
+  }
+
+  private Optional<FencedEntries> store() {
+    return client.registry().controllers().entries();
   }
 
   Future<Void> remove(String name) {

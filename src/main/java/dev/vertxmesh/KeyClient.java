@@ -1,5 +1,14 @@
 package dev.vertxmesh;
 
+import dev.vertxmesh.keys.RefreshRelay;
+import io.vertx.core.Context;
+import dev.vertxmesh.platform.Contexts;
+import dev.vertxmesh.registry.DurableEntries;
+import dev.vertxmesh.quorum.NodeQuorum;
+import java.util.UUID;
+import dev.vertxmesh.runtime.Scheduler;
+import dev.vertxmesh.protocol.ActionConsumer.Ack;
+import dev.vertxmesh.protocol.ControllerMessages.MeshQuery;
 import dev.vertxmesh.MeshClient.Request;
 import dev.vertxmesh.application.ApplicationNode;
 import dev.vertxmesh.keys.KeyRouter;
@@ -25,20 +34,39 @@ import java.util.Collections;
 import java.util.Optional;
 
 /** Sends the messages and the requests of a {@link KeyedMesh}. Thread-safe. */
-final class KeyClient implements KeyRouter.Ranked {
+final class KeyClient implements KeyRouter.Ranked, RefreshRelay.Keys {
 
   private static final Duration FIND_TIMEOUT = Duration.ofSeconds(3);
+  private static final Duration REFRESH_TIMEOUT = Duration.ofMinutes(2);
   private static final long RETRY_MILLIS = 100;
   private static final long MAX_RETRY_MILLIS = 1_000;
 
   private final MeshClientState mesh;
   private final MeshClient client;
   private final KeyRouter router;
+  private final Context context;
+  private final Optional<RefreshRelay> relay;
 
   KeyClient(MeshClientState mesh, KeySource source) {
     this.mesh = mesh;
     this.client = mesh.client();
     this.router = new KeyRouter(client.vertx(), this, source);
+    this.context = Contexts.eventBus(client.vertx());
+    Optional<DurableEntries> record =
+        mesh.record().outlivesEpochs()
+            ? NodeQuorum.of(client.vertx()).durableEntries()
+            : Optional.empty();
+    this.relay =
+        record.map(
+            entries ->
+                new RefreshRelay(
+                    name(), UUID.randomUUID().toString(), entries, Scheduler.of(context.owner()), this));
+    relay.ifPresent(own -> context.runOnContext(turn -> serve(own, source)));
+  }
+
+  private static void serve(RefreshRelay relay, KeySource source) {
+    Runnable stop = relay.serve();
+    source.closed().onComplete(closed -> stop.run());
   }
 
   @Override
@@ -103,6 +131,35 @@ final class KeyClient implements KeyRouter.Ranked {
   }
 
   // Requests
+
+  @Override
+  public boolean isStandby() {
+    return mesh.standby().isPresent();
+  }
+
+  @Override
+  public boolean hasQuorum() {
+    return ApplicationNode.noQuorum(client.vertx()).isEmpty();
+  }
+
+  @Override
+  public Future<Void> refresh() {
+    return request(Action.REFRESH_KEYS, new MeshQuery(name()), Ack.class, REFRESH_TIMEOUT)
+        .mapEmpty();
+  }
+
+  /** As {@link #refresh}, and also on a standby, or on a JVM that turns out to be one. */
+  Future<Void> refreshAnywhere() {
+    return refresh()
+        .recover(
+            failure ->
+                relay.isPresent() && isStandby()
+                    ? client.call(
+                        () ->
+                            Contexts.<Void>on(context, relay.get()::request)
+                                .recover(relayed -> Future.failedFuture(explain(relayed))))
+                    : Future.failedFuture(failure));
+  }
 
   @Override
   public Future<FoundKeys> find(FindKeys query) {

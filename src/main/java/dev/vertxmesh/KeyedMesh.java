@@ -105,16 +105,14 @@ public final class KeyedMesh {
   }
 
   /**
-   * Has every JVM read the keys now.
+   * Has every JVM read the keys now. A standby has the active JVM do that, through the arbiter.
    *
    * @return completed once the removed keys have stopped, and the new and changed ones have had
    *     their first attempt to start. A start that hangs is waited for at most 20 s. It fails, with
    *     the cause, if the read fails or is invalid in any JVM, which stops nothing
    */
   public Future<Void> refresh() {
-    return client
-        .request(Action.REFRESH_KEYS, new MeshQuery(name()), Ack.class, COMMAND_TIMEOUT)
-        .mapEmpty();
+    return client.refreshAnywhere();
   }
 
   /**

@@ -293,7 +293,7 @@ public final class Mesh implements Shareable {
   }
 
   private JobClient jobClient() {
-    return new JobClient(client, jobs(), this::singleton);
+    return new JobClient(client, jobs(), this::singleton, failover.arbiter().isPresent());
   }
 
   private LocalMap<String, DeclaredJob> jobs() {

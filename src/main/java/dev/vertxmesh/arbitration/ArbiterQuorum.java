@@ -101,11 +101,15 @@ public final class ArbiterQuorum implements Quorum, TokenCeiling, DurableEntries
   }
 
   private <T> Future<T> write(Function<Draft, T> edit) {
+    return write(edit, true);
+  }
+
+  private <T> Future<T> write(Function<Draft, T> edit, boolean needsTenure) {
     return onLoop(
         result ->
             commands.submit(
                 new RecordWriter.Request(
-                    edit.andThen(value -> () -> result.complete(value)), result::fail)));
+                    edit.andThen(value -> () -> result.complete(value)), result::fail, needsTenure)));
   }
 
   @Override
@@ -119,13 +123,18 @@ public final class ArbiterQuorum implements Quorum, TokenCeiling, DurableEntries
   }
 
   @Override
-  public Future<String> update(String name, Function<Optional<String>, String> change) {
-    return write(draft -> draft.update(name, change));
+  public <T> Future<T> edit(Function<Map<String, String>, T> change) {
+    return write(draft -> draft.edit(change));
   }
 
   @Override
-  public Optional<String> known(String name) {
-    return Optional.ofNullable(standing.entries.get(name)).map(ArbiterRecord.Entry::text);
+  public Future<Void> post(String name, String text) {
+    return write(draft -> draft.edit(texts -> texts.put(name, text)), false).mapEmpty();
+  }
+
+  @Override
+  public Map<String, String> known() {
+    return standing.entries;
   }
 
   @Override

@@ -62,6 +62,12 @@ record ArbiterRecord(
       Objects.requireNonNull(text, "text");
     }
 
+    static Map<String, String> texts(Map<String, Entry> entries) {
+      Map<String, String> texts = new TreeMap<>();
+      entries.forEach((name, entry) -> texts.put(name, entry.text));
+      return texts;
+    }
+
     Entry orLater(Entry other) {
       return other.version > version ? other : this;
     }

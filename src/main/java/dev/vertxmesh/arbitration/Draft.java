@@ -1,5 +1,6 @@
 package dev.vertxmesh.arbitration;
 
+import dev.vertxmesh.registry.DurableEntries;
 import dev.vertxmesh.arbitration.ArbiterRecord.Entry;
 import dev.vertxmesh.arbitration.ArbiterRecord.Stamp;
 import dev.vertxmesh.protocol.ErrorCode;
@@ -15,9 +16,6 @@ import java.util.function.Function;
 
 /** The next record, while one JVM edits it. */
 final class Draft {
-
-  /** The characters of all entries, so that a Kubernetes annotation has room for the members. */
-  static final int MAX_ENTRIES_LENGTH = 150_000;
 
   final ArbiterRecord base;
   final List<Member> members;
@@ -71,29 +69,27 @@ final class Draft {
     return first;
   }
 
-  /** Changes an entry and returns its text, or throws and changes nothing. */
-  String update(String name, Function<Optional<String>, String> change) {
-    Optional<Entry> old = Optional.ofNullable(entries.get(name));
-    // A version is a token, so it never goes back either.
-    long version = ceiling + 1;
-    Entry next = new Entry(version, change.apply(old.map(Entry::text)));
-    if (next.text().length() > old.map(entry -> entry.text().length()).orElse(-1)) {
-      requireRoom(name, next);
-    }
-    entries.put(name, next);
-    ceiling = version;
-    return next.text();
-  }
-
-  private void requireRoom(String name, Entry entry) {
-    Map<String, Entry> all = new HashMap<>(entries);
-    all.put(name, entry);
-    if (Json.toText(all).length() > MAX_ENTRIES_LENGTH) {
+  /** Changes entries and returns the result of {@code change}, or throws and changes nothing. */
+  <T> T edit(Function<Map<String, String>, T> change) {
+    Map<String, String> before = Entry.texts(entries);
+    Map<String, String> after = new TreeMap<>(before);
+    T result = change.apply(after);
+    int length = DurableEntries.length(after);
+    if (length > DurableEntries.MAX_LENGTH && length > DurableEntries.length(before)) {
       throw ErrorCode.CONFLICT.because(
-          ("the arbiter's record has no room for '%s', because it has %s entries. Use fewer"
-                  + " schedules, and delete the record while all JVMs are stopped")
-              .formatted(name, entries.size()));
+          "the arbiter's record has no room for more than %s kB: use fewer jobs, or shorter names"
+              .formatted(DurableEntries.MAX_LENGTH / 1000));
     }
+    // A version is a token, so it never goes back either.
+    ceiling++;
+    entries.keySet().retainAll(after.keySet());
+    after.forEach(
+        (name, text) -> {
+          if (!text.equals(before.get(name))) {
+            entries.put(name, new Entry(ceiling, text));
+          }
+        });
+    return result;
   }
 
   boolean isChanged() {

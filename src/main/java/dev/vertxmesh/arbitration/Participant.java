@@ -407,7 +407,7 @@ public final class Participant {
 
     @Override
     public void submit(RecordWriter.Request request) {
-      if (candidate.holds()) {
+      if (candidate.holds() || !request.needsTenure()) {
         writer.submit(request);
       } else {
         request.onFailure().accept(ErrorCode.noQuorum("no quorum, " + quorum.reason()));

@@ -81,6 +81,10 @@ final class RecordHistory {
     contactAt = now;
     boolean wasAway = own().isPresent() ? hasPassed(timing.expiry(), renewedAt, now) : interrupted;
     ceiling = Math.max(found.ceiling(), ceiling + (wentBack && !needsRepair ? UNSEEN_TOKENS : 0));
+    if (follows) {
+      // What an ordinary write has removed stays removed.
+      record.entries().forEach(entries::remove);
+    }
     found.entries().forEach((name, entry) -> entries.merge(name, entry, Entry::orLater));
     needsRepair = wentBack && hasTenure;
     if (needsRepair) {
@@ -208,8 +212,9 @@ final class RecordHistory {
     return record;
   }
 
-  Map<String, Entry> entries() {
-    return Map.copyOf(entries);
+  /** The texts of the latest entries that this JVM has seen. */
+  Map<String, String> entries() {
+    return Map.copyOf(Entry.texts(entries));
   }
 
   Optional<Member> own() {

@@ -1,5 +1,6 @@
 package dev.vertxmesh.arbitration;
 
+import java.util.function.Predicate;
 import dev.vertxmesh.arbiter.Arbiter;
 import dev.vertxmesh.arbiter.Arbiter.Versioned;
 import dev.vertxmesh.protocol.Json;
@@ -66,11 +67,11 @@ final class RecordWriter {
   }
 
   /**
-   * An edit that needs a tenure.
+   * An edit of the record.
    *
    * @param edit returns what to do once the draft is stored, or throws and changes nothing
    */
-  record Request(Function<Draft, Runnable> edit, Consumer<Throwable> onFailure) {}
+  record Request(Function<Draft, Runnable> edit, Consumer<Throwable> onFailure, boolean needsTenure) {}
 
   RecordWriter(
       Scheduler scheduler,
@@ -97,10 +98,14 @@ final class RecordWriter {
     return !requests.isEmpty();
   }
 
-  /** Fails the requests that are not stored yet. */
+  /** Fails the requests that need a tenure, and are not stored yet. */
   void refuse(Supplier<Throwable> why) {
-    List<Request> refused = List.copyOf(requests);
-    requests.clear();
+    refuse(Request::needsTenure, why);
+  }
+
+  private void refuse(Predicate<Request> which, Supplier<Throwable> why) {
+    List<Request> refused = requests.stream().filter(which).toList();
+    requests.removeIf(which);
     refused.forEach(request -> request.onFailure().accept(why.get()));
   }
 
@@ -244,7 +249,7 @@ final class RecordWriter {
     conflicts = 0;
     if (cycle.failed()) {
       history.onInterruption();
-      refuse(cycle::cause);
+      refuse(any -> true, cycle::cause);
     }
     boolean repeats = again && cycle.succeeded();
     listener.onCycle(Optional.ofNullable(cycle.cause()));

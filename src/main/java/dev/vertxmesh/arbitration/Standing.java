@@ -10,7 +10,7 @@ import java.util.Optional;
 public final class Standing {
 
   final ArbiterRecord record;
-  final Map<String, ArbiterRecord.Entry> entries;
+  final Map<String, String> entries;
 
   /** The end of the tenure. */
   final Duration deadline;

@@ -1,5 +1,6 @@
 package dev.vertxmesh.host;
 
+import java.util.HashSet;
 import dev.vertxmesh.keys.KeySource;
 import dev.vertxmesh.keys.KeySources;
 import dev.vertxmesh.protocol.Action;
@@ -286,6 +287,9 @@ public final class ApplicationHost {
       Optional.ofNullable(unlisted.remove(listed.name())).ifPresent(mesh -> mesh.onListed(listed));
     }
     unlisted.values().forEach(OfferedMesh::recheck);
+    Set<String> offered = new HashSet<>(meshes.keySet());
+    all.forEach(listed -> offered.add(listed.name()));
+    ports.registry().controllers().entries().ifPresent(entries -> entries.retain(offered));
   }
 
   private Offer.Terms termsFor(String name) {

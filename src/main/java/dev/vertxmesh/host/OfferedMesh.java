@@ -1,5 +1,6 @@
 package dev.vertxmesh.host;
 
+import dev.vertxmesh.registry.FencedEntry;
 import dev.vertxmesh.model.Ranks;
 import dev.vertxmesh.protocol.Action;
 import dev.vertxmesh.protocol.Addresses;
@@ -409,19 +410,29 @@ final class OfferedMesh {
 
   /**
    * Retires the controller of a deleted mesh, which would answer for the next mesh of this name
-   * until that is spawned. Never fails, because the controller also retires by itself.
+   * until that is spawned, and deletes the state of its job. Never fails, because the controller
+   * also retires by itself, and the state expires.
    */
   Future<?> freeName() {
     if (!ports.quorum().holds() || conflict.isPresent()) {
       return Future.succeededFuture();
     }
+    // Read before the mesh is known to be deleted, this cannot be the entry of a later one.
+    Optional<FencedEntry> job =
+        ports.registry().controllers().entries().flatMap(entries -> entries.known(spec.mesh()));
     return tell(Action.OFFER, offer.get(), DELETION_TIMEOUT)
         .compose(deleted -> ports.registry().controllers().find(spec.mesh()))
         .compose(
             stored ->
                 stored.isEmpty()
                     ? tell(Action.RETIRE, new MeshQuery(spec.mesh()), DELETION_TIMEOUT)
+                        .eventually(() -> removeEntry(job))
                     : Future.succeededFuture())
         .otherwiseEmpty();
+  }
+
+  private Future<Void> removeEntry(Optional<FencedEntry> last) {
+    return last.flatMap(entry -> ports.registry().controllers().entries().map(all -> all.remove(entry)))
+        .orElseGet(Future::succeededFuture);
   }
 }

@@ -82,6 +82,7 @@ public final class KeySource {
   private Future<?> firstRead = Future.succeededFuture();
   private long queueTimer = Scheduler.NO_TIMER;
   private boolean warnedOfValue;
+  private final Promise<Void> closed = Promise.promise();
   private long begun;
   private long timer = Scheduler.NO_TIMER;
 
@@ -125,8 +126,14 @@ public final class KeySource {
     supplier = Optional.empty();
     latest = KeyRead.NONE;
     given.clear();
+    closed.tryComplete();
     open.ifPresent(Promise::tryComplete);
     dequeue().ifPresent(Promise::complete);
+  }
+
+  /** Completes once this source is withdrawn or replaced. Thread-safe. */
+  public Future<Void> closed() {
+    return closed.future();
   }
 
   /** The latest successful read. Thread-safe. */

@@ -1,23 +1,44 @@
 package dev.vertxmesh.registry;
 
 import io.vertx.core.Future;
-import java.util.Optional;
+import java.util.Map;
 import java.util.function.Function;
 
 /** Small texts by name in an arbiter's record, which outlive all JVMs. Safe from any thread. */
 public interface DurableEntries {
 
-  /**
-   * Changes an entry within this JVM's tenure, and completes on the caller's context with the
-   * stored text. After a failure, the change may or may not have been stored.
-   *
-   * @param change is called on another thread, and again after each conflict; it may throw
-   */
-  Future<String> update(String name, Function<Optional<String>, String> change);
+  /** The {@link #length} of all entries, so that a Kubernetes annotation has room for the members. */
+  int MAX_LENGTH = 200_000;
 
-  /** The entry as this JVM has last read it. */
-  Optional<String> known(String name);
+  /**
+   * Changes entries within this JVM's tenure, and completes on the caller's context with the result
+   * of {@code change}. After a failure, the change may or may not have been stored.
+   *
+   * @param change edits a copy of all entries. It is called on another thread, and again after each
+   *     conflict; it may throw
+   */
+  <T> Future<T> edit(Function<Map<String, String>, T> change);
+
+  /** Sets an entry without a tenure, as a standby's request to the active JVMs. */
+  Future<Void> post(String name, String text);
+
+  /** The entries as this JVM has last read them. */
+  Map<String, String> known();
 
   /** False while the application may have JVMs without the arbiter, which ignore the entries. */
   boolean decidesAlone();
+
+  /** How many characters these entries take in the record, at most. */
+  static int length(Map<String, String> entries) {
+    // The longest version, and the punctuation
+    int length = entries.size() * 45;
+    for (Map.Entry<String, String> entry : entries.entrySet()) {
+      String text = entry.getValue();
+      length += entry.getKey().length() + text.length();
+      for (int index = 0; index < text.length(); index++) {
+        length += text.charAt(index) == '"' || text.charAt(index) == '\\' ? 1 : 0;
+      }
+    }
+    return length;
+  }
 }

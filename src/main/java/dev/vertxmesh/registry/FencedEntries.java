@@ -1,11 +1,13 @@
 package dev.vertxmesh.registry;
 
+import java.util.Set;
 import dev.vertxmesh.protocol.ErrorCode;
 import io.vertx.core.Future;
 import java.util.Optional;
 
 /**
- * The {@link FencedEntry entries} of an application. They outlive their meshes. Thread-safe;
+ * The {@link FencedEntry entries} of an application. They outlive their meshes by a week.
+ * Thread-safe;
  * futures complete on the caller's context, and fail with {@link ErrorCode#STALE_EPOCH} if the
  * entry was opened with a higher token.
  */
@@ -27,4 +29,16 @@ public interface FencedEntries {
 
   /** The entry as this JVM knows it, even without quorum. */
   Optional<FencedEntry> known(String name);
+
+  /** Deletes an entry whose mesh was deleted, unless a later mesh has opened it. */
+  Future<Void> remove(FencedEntry last);
+
+  /**
+   * Is told regularly which names the application offers. Deletes the other entries once they have
+   * expired, or if the arbiter's record is full.
+   */
+  void retain(Set<String> offered);
+
+  /** The names that take room in the arbiter's record, if there is one. */
+  Set<String> recorded();
 }

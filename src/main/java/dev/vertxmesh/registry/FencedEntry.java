@@ -35,6 +35,11 @@ public record FencedEntry(
     return new FencedEntry(name, token, 0, 0, "", List.of());
   }
 
+  /** An entry without a text that supersedes this one, and yields to any later mesh. */
+  public FencedEntry tombstone() {
+    return new FencedEntry(name, fence + 1, fence + 1, 0, "", List.of());
+  }
+
   /** Combines the later text with the higher fence. */
   public FencedEntry merge(FencedEntry other) {
     FencedEntry later = ORDER.compare(this, other) >= 0 ? this : other;

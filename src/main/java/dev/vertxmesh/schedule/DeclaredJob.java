@@ -1,5 +1,6 @@
 package dev.vertxmesh.schedule;
 
+import dev.vertxmesh.registry.JobState;
 import dev.vertxmesh.metrics.ApplicationMeters;
 import dev.vertxmesh.model.JobStatus;
 import dev.vertxmesh.model.RunReport;
@@ -169,10 +170,9 @@ public final class DeclaredJob implements Shareable {
     return store()
         .flatMap(entries -> entries.known(name))
         .map(FencedEntry::text)
-        .filter(text -> !text.isEmpty())
         .flatMap(JobState::read)
-        .orElseGet(() -> JobState.initial(job.timetable(), declaredAt))
-        .staleStatus(name);
+        .orElseGet(() -> job.initialState(declaredAt))
+        .staleStatus(name, job.timetable().text());
   }
 
   private double overdueSeconds() {

@@ -1,5 +1,6 @@
 package dev.vertxmesh.schedule;
 
+import dev.vertxmesh.registry.JobState;
 import dev.vertxmesh.model.RunReport;
 import io.vertx.core.Future;
 import java.time.Duration;
@@ -26,5 +27,10 @@ public record Job(
 
   Instant now() {
     return Instant.ofEpochMilli(clock.millis());
+  }
+
+  /** The state of a job that was first declared at {@code time}. */
+  JobState initialState(Instant time) {
+    return JobState.initial(timetable.text(), time, timetable.next(time));
   }
 }

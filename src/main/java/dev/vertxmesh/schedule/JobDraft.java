@@ -1,5 +1,6 @@
 package dev.vertxmesh.schedule;
 
+import dev.vertxmesh.registry.JobState;
 import dev.vertxmesh.model.RunReport;
 import dev.vertxmesh.model.RunReport.Outcome;
 import java.time.Duration;
@@ -21,6 +22,7 @@ final class JobDraft {
   private final long token;
   private final Instant now;
   private final List<RunReport> reports = new ArrayList<>();
+  private final Optional<Instant> written;
   private Instant settled;
   private Instant next;
   private boolean paused;
@@ -32,6 +34,7 @@ final class JobDraft {
     this.job = job;
     this.token = token;
     this.now = now;
+    this.written = stored.written();
     this.settled = stored.settled();
     this.next = stored.next();
     this.paused = stored.paused();
@@ -154,7 +157,7 @@ final class JobDraft {
 
   JobState state() {
     return new JobState(
-        JobState.FORMAT, job.timetable().text(), settled, next, paused, last, failed);
+        JobState.FORMAT, job.timetable().text(), settled, next, paused, last, failed, written);
   }
 
   /** The runs that were found to be interrupted or skipped. */

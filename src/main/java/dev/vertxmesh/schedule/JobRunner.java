@@ -1,5 +1,6 @@
 package dev.vertxmesh.schedule;
 
+import dev.vertxmesh.registry.JobState;
 import dev.vertxmesh.logging.StderrLogging;
 import dev.vertxmesh.model.Cause.ExceptionInfo;
 import dev.vertxmesh.model.JobStatus;
@@ -195,6 +196,7 @@ public final class JobRunner {
         || finished.isPresent()
         || failingSince.isPresent()
         || !pauses.isEmpty()
+        || isRenewalDue(stored.get())
         || !draft.state().equals(stored.get())) {
       write(draft);
     } else if (!stopping) {
@@ -203,6 +205,18 @@ public final class JobRunner {
     } else if (!running) {
       close();
     }
+  }
+
+  private boolean isRenewalDue(JobState state) {
+    return instance.isActive()
+        && state
+            .written()
+            .filter(time -> Duration.between(time, wallClock()).abs().compareTo(JobState.RENEWAL) < 0)
+            .isEmpty();
+  }
+
+  private Instant wallClock() {
+    return Instant.ofEpochMilli(scheduler.epochMillis());
   }
 
   private JobDraft draft() {
@@ -256,7 +270,7 @@ public final class JobRunner {
   private JobState read(String text) {
     Instant now = job.get().now();
     if (text.isEmpty()) {
-      return JobState.initial(job.get().timetable(), now);
+      return job.get().initialState(now);
     }
     JobState state =
         JobState.read(text)
@@ -275,7 +289,7 @@ public final class JobRunner {
   private void write(JobDraft draft) {
     Optional<RunReport> included = finished;
     List<PauseRequest> applied = List.copyOf(pauses);
-    JobState state = draft.state();
+    JobState state = draft.state().writtenAt(wallClock());
     storing = true;
     claimIsUnused |= draft.claimed().isPresent();
     store

@@ -1,36 +1,129 @@
 package dev.vertxmesh.storage;
 
+import dev.vertxmesh.model.NameRules;
 import dev.vertxmesh.protocol.Json;
 import dev.vertxmesh.registry.DurableEntries;
 import dev.vertxmesh.registry.FencedEntry;
-import io.vertx.core.Future;
 import io.vertx.core.json.JsonObject;
+import java.util.HashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
-/** The copies of the fenced entries in an arbiter's record. */
-record ArbitratedEntries(DurableEntries texts) {
+/**
+ * The copies of the fenced entries among the texts of an arbiter's record. Each is JSON under its
+ * own name, as release 0.7 reads it, as far as that release had room. The others are {@linkplain
+ * PackedEntry packed} into a few pages, which that release leaves alone.
+ *
+ * @param texts those of the record; {@link #merge} and {@link #remove} change them
+ */
+record ArbitratedEntries(Map<String, String> texts) {
 
   private static final int FORMAT = 1;
 
+  /** Release 0.7 adds nothing to entries that are longer. */
+  private static final int PLAIN_ROOM = 150_000;
+
+  /** No job can have such a name. The number is the format of the pages. */
+  private static final String PAGE = "~jobs-1/";
+
+  private static final int PAGES = 32;
+
   /** Merges an entry into the record, and returns the result. A fenced entry changes nothing. */
-  Future<FencedEntry> merge(FencedEntry entry) {
-    return texts
-        .update(
-            entry.name(), stored -> encode(stored.map(text -> merged(text, entry)).orElse(entry)))
-        .map(text -> decode(text).orElseThrow());
+  FencedEntry merge(FencedEntry entry) {
+    String name = entry.name();
+    if (texts.containsKey(name) && decode(texts.get(name)).isEmpty()) {
+      throw new IllegalStateException("a later release has stored it: upgrade this JVM");
+    }
+    FencedEntry merged =
+        get(name)
+            .map(stored -> stored.fence() > entry.fence() ? stored : stored.merge(entry))
+            .orElse(entry);
+    remove(name);
+    texts.put(name, encode(merged));
+    makeRoom(name);
+    return merged;
   }
 
-  Optional<FencedEntry> known(String name) {
-    return texts.known(name).flatMap(ArbitratedEntries::decode);
+  /** Packs entries until the record is short enough, beginning with {@code first}. */
+  private void makeRoom(String first) {
+    List<String> plain = Stream.concat(Stream.of(first), plainNames()).distinct().toList();
+    for (String name : plain) {
+      if (DurableEntries.length(texts) <= PLAIN_ROOM) {
+        return;
+      }
+      decode(texts.get(name))
+          .flatMap(readable -> get(name))
+          .flatMap(PackedEntry::pack)
+          .ifPresent(
+              line -> {
+                texts.remove(name);
+                Map<String, String> page = page(pageOf(name));
+                page.put(name, line);
+                store(pageOf(name), page);
+              });
+    }
   }
 
-  private static FencedEntry merged(String text, FencedEntry entry) {
-    FencedEntry stored =
-        decode(text)
-            .orElseThrow(
-                () -> new IllegalStateException("a later release has stored it: upgrade this JVM"));
-    return stored.fence() > entry.fence() ? stored : stored.merge(entry);
+  void remove(String name) {
+    texts.remove(name);
+    Map<String, String> page = page(pageOf(name));
+    if (page.remove(name) != null) {
+      store(pageOf(name), page);
+    }
+  }
+
+  /** Release 0.7 may have added a plain copy of a packed entry. */
+  Optional<FencedEntry> get(String name) {
+    return Stream.concat(
+            Stream.ofNullable(texts.get(name)).flatMap(text -> decode(text).stream()),
+            Stream.ofNullable(page(pageOf(name)).get(name))
+                .map(line -> PackedEntry.unpack(name, line)))
+        .reduce(FencedEntry::merge);
+  }
+
+  Set<String> names() {
+    Set<String> names = plainNames().collect(Collectors.toCollection(HashSet::new));
+    texts.keySet().stream()
+        .filter(key -> key.startsWith(PAGE))
+        .forEach(key -> names.addAll(page(key).keySet()));
+    return names;
+  }
+
+  private Stream<String> plainNames() {
+    return texts.keySet().stream().filter(NameRules::isLegal);
+  }
+
+  private static String pageOf(String name) {
+    return PAGE + Math.floorMod(name.hashCode(), PAGES);
+  }
+
+  /** The lines of a page, by name. */
+  private Map<String, String> page(String key) {
+    Map<String, String> lines = new TreeMap<>();
+    if (texts.containsKey(key)) {
+      for (String line : texts.get(key).split(";", -1)) {
+        int blank = line.indexOf(' ');
+        lines.put(line.substring(0, blank), line.substring(blank + 1));
+      }
+    }
+    return lines;
+  }
+
+  private void store(String key, Map<String, String> lines) {
+    if (lines.isEmpty()) {
+      texts.remove(key);
+    } else {
+      texts.put(
+          key,
+          lines.entrySet().stream()
+              .map(line -> line.getKey() + " " + line.getValue())
+              .collect(Collectors.joining(";")));
+    }
   }
 
   /** Leaves out the nodes, which only voters need. */

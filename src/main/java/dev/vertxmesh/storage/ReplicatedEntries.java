@@ -1,5 +1,11 @@
 package dev.vertxmesh.storage;
 
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+import dev.vertxmesh.registry.JobState;
+import dev.vertxmesh.registry.Membership.Registration;
+import java.time.Instant;
+import java.util.stream.Collectors;
 import dev.vertxmesh.compat.Releases;
 import dev.vertxmesh.protocol.Action;
 import dev.vertxmesh.protocol.Addresses;
@@ -35,6 +41,16 @@ final class ReplicatedEntries implements FencedEntries {
   /** How long an opening waits for all replicas before a majority suffices. */
   private static final Duration GRACE = Duration.ofMillis(500);
 
+  private static final Logger LOG = LoggerFactory.getLogger(ReplicatedEntries.class);
+
+  /** How long an entry outlives its last write, once no JVM offers its name. */
+  private static final Duration EXPIRY = Duration.ofDays(7).plus(JobState.RENEWAL);
+
+  private static final Duration EXPIRY_INTERVAL = Duration.ofMinutes(10);
+
+  /** How many unused entries a full record loses at a time, before they have expired. */
+  private static final int EVICTIONS = 500;
+
   private final Executor loop;
   private final Transport transport;
   private final Round.Hosts hosts;
@@ -44,11 +60,18 @@ final class ReplicatedEntries implements FencedEntries {
   /** The JVMs of release 0.6. They keep no entries, and must not keep a job from running. */
   private final Set<String> older = new HashSet<>();
 
+  /** The entries that had expired at the last check. Their meshes may have been about to start. */
+  private Set<FencedEntry> expired = Set.of();
+
+  private Duration expiryDue;
+  private boolean isFull;
+
   ReplicatedEntries(Executor loop, Transport transport, Round.Hosts hosts) {
     this.loop = loop;
     this.transport = transport;
     this.hosts = hosts;
     this.quorum = hosts.quorum();
+    this.expiryDue = hosts.scheduler().now().plus(EXPIRY_INTERVAL);
   }
 
   @Override
@@ -76,7 +99,7 @@ final class ReplicatedEntries implements FencedEntries {
               Stream.concat(Stream.of(hosts.localNode()), quorum.voters().stream())
                   .distinct()
                   .toList();
-          long sequence = entries.get(name).sequence() + 1;
+          long sequence = learn(FencedEntry.fence(name, 0)).sequence() + 1;
           FencedEntry entry = new FencedEntry(name, token, token, sequence, text, nodes);
           return storeHere(entry)
               .compose(
@@ -95,12 +118,113 @@ final class ReplicatedEntries implements FencedEntries {
   public Optional<FencedEntry> known(String name) {
     return Stream.concat(
             Stream.ofNullable(entries.get(name)),
-            arbiter().flatMap(record -> record.known(name)).stream())
+            arbiter().flatMap(record -> record.get(name)).stream())
         .reduce(FencedEntry::merge);
   }
 
+  @Override
+  public Set<String> recorded() {
+    return arbiter().map(ArbitratedEntries::names).orElse(Set.of());
+  }
+
+  @Override
+  public Future<Void> remove(FencedEntry last) {
+    return onLoop(
+        () -> {
+          FencedEntry tombstone = last.tombstone();
+          learn(tombstone);
+          Future<Set<String>> copied = replicate(tombstone, Duration.ZERO);
+          return (quorum.durableEntries().isPresent() ? unrecord(List.of(last)) : copied).mapEmpty();
+        });
+  }
+
+  // Unused entries
+
+  @Override
+  public void retain(Set<String> offered) {
+    loop.execute(
+        () -> {
+          if (isFull) {
+            isFull = false;
+            evict(offered);
+          }
+          if (hosts.scheduler().now().compareTo(expiryDue) >= 0) {
+            expiryDue = hosts.scheduler().now().plus(EXPIRY_INTERVAL);
+            expire(offered);
+          }
+        });
+  }
+
+  private void expire(Set<String> offered) {
+    Instant limit = Instant.ofEpochMilli(hosts.scheduler().epochMillis()).minus(EXPIRY);
+    List<FencedEntry> old = unused(offered).filter(entry -> lastUse(entry).isBefore(limit)).toList();
+    forget(old.stream().filter(expired::contains).toList());
+    expired = Set.copyOf(old);
+  }
+
+  private void evict(Set<String> offered) {
+    Set<String> recorded = recorded();
+    forget(
+        unused(offered)
+            .filter(entry -> recorded.contains(entry.name()))
+            .map(entry -> Map.entry(entry, lastUse(entry)))
+            .sorted(Map.Entry.comparingByValue())
+            .limit(EVICTIONS)
+            .map(Map.Entry::getKey)
+            .toList());
+  }
+
+  private Stream<FencedEntry> unused(Set<String> offered) {
+    return Stream.concat(entries.keySet().stream(), recorded().stream())
+        .distinct()
+        .sorted()
+        .filter(name -> !offered.contains(name))
+        .flatMap(name -> known(name).stream());
+  }
+
+  /** Release 0.7 stores no time, but a job that it runs never falls far behind its next one. */
+  private static Instant lastUse(FencedEntry entry) {
+    return entry.text().isEmpty()
+        ? Instant.MIN
+        : JobState.read(entry.text())
+            .flatMap(
+                state ->
+                    state.written().or(() -> Optional.of(state.next()).filter(any -> !state.paused())))
+            .orElse(Instant.MAX);
+  }
+
+  private void forget(List<FencedEntry> unused) {
+    unused.forEach(entry -> entries.remove(entry.name()));
+    Set<String> recorded = recorded();
+    unrecord(unused.stream().filter(entry -> recorded.contains(entry.name())).toList())
+        .onFailure(failure -> LOG.debug("unused entries stay in the arbiter's record", failure));
+  }
+
+  /** Removes entries from the arbiter's record, unless they were opened again. */
+  private Future<?> unrecord(List<FencedEntry> unused) {
+    if (unused.isEmpty()) {
+      return Future.succeededFuture();
+    }
+    return quorum
+        .durableEntries()
+        .orElseThrow()
+        .edit(
+            texts -> {
+              ArbitratedEntries record = new ArbitratedEntries(texts);
+              for (FencedEntry entry : unused) {
+                if (record.get(entry.name()).filter(now -> now.fence() <= entry.fence()).isPresent()) {
+                  record.remove(entry.name());
+                }
+              }
+              return null;
+            });
+  }
+
+  // Replication
+
+  /** Leaves out those that have expired, or the replicas would keep restoring them to each other. */
   List<FencedEntry> all() {
-    return List.copyOf(entries.values());
+    return entries.values().stream().filter(entry -> !expired.contains(entry)).toList();
   }
 
   FencedEntry learn(FencedEntry entry) {
@@ -116,7 +240,7 @@ final class ReplicatedEntries implements FencedEntries {
   }
 
   private Optional<ArbitratedEntries> arbiter() {
-    return quorum.durableEntries().map(ArbitratedEntries::new);
+    return quorum.durableEntries().map(DurableEntries::known).map(ArbitratedEntries::new);
   }
 
   private boolean arbiterDecidesAlone() {
@@ -126,13 +250,14 @@ final class ReplicatedEntries implements FencedEntries {
   /** Stores the entry in this replica, and in the arbiter if there is one. */
   private Future<FencedEntry> storeHere(FencedEntry entry) {
     learn(entry);
-    return arbiter()
-        .map(record -> record.merge(entry).map(this::learn))
+    return quorum.durableEntries()
+        .map(record -> record.edit(texts -> new ArbitratedEntries(texts).merge(entry)).map(this::learn)
+            .onFailure(failure -> isFull |= ErrorCode.CONFLICT.matches(failure)))
         .orElseGet(() -> Future.succeededFuture(entry));
   }
 
   private FencedEntry requireUnfenced(FencedEntry sent) {
-    FencedEntry latest = entries.get(sent.name());
+    FencedEntry latest = learn(sent);
     if (latest.fence() > sent.fence()) {
       throw ErrorCode.STALE_EPOCH.because("an instance with a higher token has started");
     }
@@ -184,7 +309,7 @@ final class ReplicatedEntries implements FencedEntries {
   private boolean isComplete(FencedEntry entry, Set<String> holders) {
     if (arbiterDecidesAlone()
         && arbiter()
-            .flatMap(record -> record.known(entry.name()))
+            .flatMap(record -> record.get(entry.name()))
             .filter(durable -> !durable.text().isEmpty())
             .isPresent()) {
       return true;

@@ -1,5 +1,6 @@
 package dev.vertxmesh.arbitration;
 
+import dev.vertxmesh.registry.DurableEntries;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.vertxmesh.arbiter.Arbiter.Versioned;
@@ -29,7 +30,7 @@ class ParticipantTest {
   }
 
   private static Future<String> append(Jvm jvm, String text) {
-    return jvm.quorum.update("job", old -> old.orElse("") + text);
+    return jvm.quorum.edit(texts -> texts.merge("job", text, String::concat));
   }
 
   @Test
@@ -73,7 +74,7 @@ class ParticipantTest {
     bench.run(60);
 
     assertThat(jvm.tenure()).isEqualTo(1);
-    assertThat(jvm.quorum.known("job")).contains("a");
+    assertThat(jvm.quorum.known()).containsEntry("job", "a");
   }
 
   @ParameterizedTest
@@ -152,13 +153,28 @@ class ParticipantTest {
   void refusedEditsChangeNothing() {
     bench.clustered = false;
     List<Jvm> all = bench.start(2);
-    Future<String> huge = append(all.get(0), "x".repeat(Draft.MAX_ENTRIES_LENGTH));
+    Future<String> huge = append(all.get(0), "x".repeat(DurableEntries.MAX_LENGTH));
     Future<String> small = append(all.get(0), "a");
 
     assertThat(await(append(all.get(1), "b")).cause()).hasMessageContaining("standby");
-    assertThat(huge.cause()).hasMessageContaining("no room for 'job'");
+    assertThat(huge.cause()).hasMessageContaining("no room");
     assertThat(small.result()).isEqualTo("a");
-    assertThat(all.get(1).quorum.known("job")).contains("a");
+    assertThat(all.get(1).quorum.known()).containsEntry("job", "a");
+  }
+
+  @Test
+  void standbyPostsAnEntryAndDoesNotBringItBack() {
+    bench.clustered = false;
+    List<Jvm> all = bench.start(2);
+    await(all.get(1).quorum.post("request", "1"));
+    bench.run(3);
+    assertThat(all.get(0).quorum.known()).containsEntry("request", "1");
+
+    await(all.get(0).quorum.edit(texts -> texts.remove("request")));
+    bench.run(3);
+
+    assertThat(all).allMatch(jvm -> jvm.quorum.known().isEmpty());
+    assertThat(all.get(0).tenure()).isOne();
   }
 
   @Test

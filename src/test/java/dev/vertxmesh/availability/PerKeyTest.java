@@ -556,6 +556,9 @@ class PerKeyTest {
               .await();
       assertThatThrownBy(() -> standby.ask("a", 1, JsonObject.class).await())
           .hasMessageContaining("standby");
+      put("new");
+      standby.refresh().await();
+      assertThat(ledger).contains("start new");
 
       jvms.get(0).close().await();
       standby.running().await();

@@ -1,5 +1,7 @@
 package dev.vertxmesh.schedule;
 
+import java.util.stream.IntStream;
+import dev.vertxmesh.registry.Registry;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -390,16 +392,42 @@ class ScheduleTest {
   }
 
   @Test
-  void withdrawnJobIsDeclaredAgainWithItsClaims() throws InterruptedException {
+  void withdrawnJobBeginsAtItsNextTimeWhenItReturns() throws InterruptedException {
+    options.catchUp();
     daily(this::note);
     now.set(THREE);
     runs.take();
     mesh.withdraw("purge").await();
+    now.set(MIDNIGHT.plus(Duration.ofDays(200)));
+
     ScheduledJob job = daily(this::note);
 
-    assertThat(job.status().await().lastRun()).map(RunReport::plannedTime).contains(THREE);
+    assertThat(job.status().await().nextRun()).contains(THREE.plus(Duration.ofDays(200)));
     assertThat(request("trigger-job").getString("outcome")).isEqualTo("succeeded");
     assertThat(runs).singleElement().matches(JobRun::triggered);
+  }
+
+  @Test
+  @Tag("full")
+  @Timeout(600)
+  void thousandsOfNamesComeAndGo() {
+    for (int round = 0; round < 5; round++) {
+      String prefix = "x".repeat(90) + round + "-";
+      List<String> names = IntStream.range(0, 1_000).mapToObj(index -> prefix + index).toList();
+      List<Future<ScheduledJob>> jobs =
+          names.stream().map(name -> mesh.schedule(name, "0 3 * * *", options, this::note)).toList();
+      assertThatThrownBy(() -> mesh.schedule("more", "@daily", this::note).await())
+          .hasMessageContaining("room for 1000 jobs");
+      Future.all(jobs.stream().map(job -> job.compose(ScheduledJob::running)).toList()).await();
+
+      now.set(THREE.plus(Duration.ofDays(round)));
+
+      Awaitility.await().atMost(Duration.ofMinutes(1)).until(() -> runs.size() == names.size());
+      assertThat(runs.stream().map(JobRun::name).sorted().toList()).isEqualTo(names.stream().sorted().toList());
+      runs.clear();
+      Future.all(names.stream().map(mesh::withdraw).toList()).await();
+      assertThat(Registry.of(vertx).controllers().entries().orElseThrow().recorded()).isEmpty();
+    }
   }
 
   @Test

@@ -1,5 +1,8 @@
 package dev.vertxmesh.simulation;
 
+import java.time.Instant;
+import dev.vertxmesh.protocol.Json;
+import dev.vertxmesh.registry.JobState;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.vertxmesh.model.RunReport;
@@ -156,6 +159,55 @@ class JobScenariosTest extends Scenario {
     assertThat(job.reports)
         .map(RunReport::outcome)
         .containsOnly(Outcome.RUNNING, Outcome.SUCCEEDED);
+  }
+
+  private FencedEntries store(ApplicationJvm jvm) {
+    return jvm.storage().controllers().entries().orElseThrow();
+  }
+
+  /** Stores the state of a job that no JVM declares. */
+  private Future<?> storeUndeclared(ApplicationJvm jvm, String name) {
+    String text =
+        Json.toText(
+            JobState.initial("", Instant.EPOCH, Instant.EPOCH).writtenAt(jvm.jvm.instant()));
+    return jvm.jvm.main.call(
+        () -> store(jvm).open(name, 1).compose(opened -> store(jvm).write(name, 1, text)));
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void onlyAnEntryThatNoJvmHasDeclaredForAWeekExpires(boolean arbiter) {
+    application.hasArbiter = arbiter;
+    start(2, "@yearly");
+    world.await(job.command(runner -> runner.setPaused(true)));
+    assertThat(world.await(storeUndeclared(job.holder().owner, "removed")).cause()).isNull();
+    setClocks(Duration.ofDays(6));
+    world.run(MINUTE.multipliedBy(24));
+    assertThat(application.up()).allMatch(jvm -> store(jvm).known("removed").isPresent());
+
+    setClocks(Duration.ofDays(9));
+    world.run(MINUTE.multipliedBy(24));
+
+    assertThat(application.up()).allMatch(jvm -> store(jvm).known("removed").isEmpty());
+    assertThat(store(job.holder().owner).known(JobWorkload.NAME).orElseThrow().text())
+        .contains("\"paused\":true", "\"written\":\"1970-01-10");
+  }
+
+  @Test
+  @Tag("full")
+  void fullRecordDropsEntriesThatNoJvmDeclares() {
+    application.hasArbiter = true;
+    start(1, "@yearly");
+    ApplicationJvm jvm = job.holder().owner;
+    int names = 0;
+    while (world.await(storeUndeclared(jvm, "x".repeat(90) + names)).succeeded()) {
+      names++;
+    }
+    world.run(MINUTE.multipliedBy(2));
+
+    assertThat(names).isGreaterThan(1_000);
+    assertThat(world.await(storeUndeclared(jvm, "x".repeat(90) + names)).cause()).isNull();
+    assertThat(store(jvm).recorded()).contains(JobWorkload.NAME).doesNotContain("x".repeat(90) + 0);
   }
 
   @Test

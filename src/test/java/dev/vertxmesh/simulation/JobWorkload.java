@@ -243,6 +243,21 @@ final class JobWorkload implements Workload {
       return store.known(name);
     }
 
+    @Override
+    public Future<Void> remove(FencedEntry last) {
+      return store.remove(last);
+    }
+
+    @Override
+    public void retain(Set<String> offered) {
+      store.retain(offered);
+    }
+
+    @Override
+    public Set<String> recorded() {
+      return store.recorded();
+    }
+
     private static Instant settled(String state) {
       return new JsonObject(state).getInstant("settled");
     }
