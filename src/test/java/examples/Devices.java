@@ -1,13 +1,17 @@
 package examples;
 
+import dev.vertxmesh.KeyOptions;
 import dev.vertxmesh.KeyedMesh;
 import dev.vertxmesh.Mesh;
 import dev.vertxmesh.MeshContext;
+import io.vertx.core.DeploymentOptions;
 import io.vertx.core.Future;
+import io.vertx.core.ThreadingModel;
 import io.vertx.core.VerticleBase;
 import io.vertx.core.json.JsonObject;
 import io.vertx.sqlclient.Pool;
 import io.vertx.sqlclient.SqlResult;
+import java.time.Duration;
 import java.util.Map;
 import java.util.stream.Collectors;
 
@@ -48,6 +52,14 @@ final class Devices {
   }
 
   // end::per-key[]
+
+  Future<?> startWithOptions(Mesh mesh) {
+    // tag::per-key-options[]
+    DeploymentOptions worker = new DeploymentOptions().setThreadingModel(ThreadingModel.WORKER);
+    KeyOptions options = new KeyOptions().deployment(worker).interval(Duration.ofMinutes(1));
+    return mesh.perKey("devices", this::loadDevices, options, Device::new);
+    // end::per-key-options[]
+  }
 
   // tag::per-key-settings[]
   record Settings(String id, String address, String password) {

@@ -136,7 +136,8 @@ public final class JobsOnPostgres {
 
   private Future<?> localKeys() {
     KeyOptions options = new KeyOptions().local().interval(Duration.ofSeconds(1));
-    return perKey(mesh.perKey("ports", () -> Future.succeededFuture(localTable), options, Device::new));
+    return perKey(
+        mesh.perKey("ports", () -> Future.succeededFuture(localTable), options, Device::new));
   }
 
   private Future<Map<String, JsonObject>> loadDevices() {

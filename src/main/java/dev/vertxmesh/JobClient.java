@@ -1,12 +1,7 @@
 package dev.vertxmesh;
 
-import org.slf4j.Logger;
-import dev.vertxmesh.logging.StderrLogging;
 import dev.vertxmesh.registry.FencedEntries;
 import dev.vertxmesh.registry.MeshRecord;
-import java.util.Set;
-import java.util.HashSet;
-import java.util.stream.Stream;
 import dev.vertxmesh.schedule.Cron;
 import dev.vertxmesh.schedule.DeclaredJob;
 import dev.vertxmesh.schedule.Job;
@@ -17,9 +12,12 @@ import io.vertx.core.Vertx;
 import io.vertx.core.json.JsonObject;
 import io.vertx.core.shareddata.LocalMap;
 import java.time.Duration;
+import java.util.HashSet;
 import java.util.Optional;
+import java.util.Set;
 import java.util.function.Function;
 import java.util.function.Supplier;
+import java.util.stream.Stream;
 
 /**
  * Declares jobs, each as a singleton.

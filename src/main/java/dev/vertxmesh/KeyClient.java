@@ -1,30 +1,30 @@
 package dev.vertxmesh;
 
-import dev.vertxmesh.keys.RefreshRelay;
-import io.vertx.core.Context;
-import dev.vertxmesh.platform.Contexts;
-import dev.vertxmesh.registry.DurableEntries;
-import dev.vertxmesh.quorum.NodeQuorum;
-import java.util.UUID;
-import dev.vertxmesh.runtime.Scheduler;
-import dev.vertxmesh.protocol.ActionConsumer.Ack;
-import dev.vertxmesh.protocol.ControllerMessages.MeshQuery;
 import dev.vertxmesh.MeshClient.Request;
 import dev.vertxmesh.application.ApplicationNode;
 import dev.vertxmesh.keys.KeyRouter;
 import dev.vertxmesh.keys.KeySource;
+import dev.vertxmesh.keys.RefreshRelay;
 import dev.vertxmesh.model.FailureKind;
 import dev.vertxmesh.model.Ranks;
+import dev.vertxmesh.platform.Contexts;
 import dev.vertxmesh.protocol.Action;
+import dev.vertxmesh.protocol.ActionConsumer.Ack;
 import dev.vertxmesh.protocol.Addresses;
+import dev.vertxmesh.protocol.ControllerMessages.MeshQuery;
 import dev.vertxmesh.protocol.ErrorCode;
 import dev.vertxmesh.protocol.KeyMessages.AskKey;
 import dev.vertxmesh.protocol.KeyMessages.FindKeys;
 import dev.vertxmesh.protocol.KeyMessages.FoundKeys;
 import dev.vertxmesh.protocol.KeyMessages.KeyAnswer;
+import dev.vertxmesh.protocol.OfferKind;
 import dev.vertxmesh.protocol.Outcome;
 import dev.vertxmesh.protocol.ProcMessages.AskReply;
 import dev.vertxmesh.protocol.ReplyFailures;
+import dev.vertxmesh.quorum.NodeQuorum;
+import dev.vertxmesh.registry.DurableEntries;
+import dev.vertxmesh.runtime.Scheduler;
+import io.vertx.core.Context;
 import io.vertx.core.Future;
 import io.vertx.core.buffer.Buffer;
 import io.vertx.core.eventbus.DeliveryOptions;
@@ -32,6 +32,7 @@ import io.vertx.core.json.JsonArray;
 import java.time.Duration;
 import java.util.Collections;
 import java.util.Optional;
+import java.util.UUID;
 
 /** Sends the messages and the requests of a {@link KeyedMesh}. Thread-safe. */
 final class KeyClient implements KeyRouter.Ranked, RefreshRelay.Keys {
@@ -60,7 +61,11 @@ final class KeyClient implements KeyRouter.Ranked, RefreshRelay.Keys {
         record.map(
             entries ->
                 new RefreshRelay(
-                    name(), UUID.randomUUID().toString(), entries, Scheduler.of(context.owner()), this));
+                    name(),
+                    UUID.randomUUID().toString(),
+                    entries,
+                    Scheduler.of(context.owner()),
+                    this));
     relay.ifPresent(own -> context.runOnContext(turn -> serve(own, source)));
   }
 
@@ -207,8 +212,10 @@ final class KeyClient implements KeyRouter.Ranked, RefreshRelay.Keys {
 
   /** Whether a controller may yet answer a request that has failed in this way. */
   boolean mayRunLater(Throwable failure) {
+    OfferKind kind = mesh.record().offerKind().orElseThrow();
     boolean deleted =
-        mesh.record().hasEnded() && ApplicationNode.offered(client.vertx(), name()).isEmpty();
+        (mesh.record().hasEnded() || !kind.failsOver())
+            && ApplicationNode.offered(client.vertx(), kind.offeredName(name())).isEmpty();
     return !deleted
         && ErrorCode.of(failure.getCause())
             .filter(code -> code != ErrorCode.UNAVAILABLE && code != ErrorCode.STALE_EPOCH)

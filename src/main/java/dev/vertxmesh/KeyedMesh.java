@@ -52,7 +52,7 @@ public final class KeyedMesh {
 
   /** The name that was given to {@link Mesh#perKey}. */
   public String name() {
-    return ranks.name();
+    return ranks.mesh().record().offerKind().orElseThrow().offeredName(client.name());
   }
 
   /**
@@ -124,7 +124,8 @@ public final class KeyedMesh {
     return key == null
         ? client.refuseNullKey()
         : client
-            .request(Action.RESTART_KEY, new RestartKey(name(), key), Ack.class, COMMAND_TIMEOUT)
+            .request(
+                Action.RESTART_KEY, new RestartKey(client.name(), key), Ack.class, COMMAND_TIMEOUT)
             .mapEmpty();
   }
 
@@ -175,7 +176,7 @@ public final class KeyedMesh {
   private Future<KeyStates> query(Optional<Integer> limit) {
     return client.request(
         Action.GET_KEYS,
-        new KeyQuery(name(), Optional.empty(), limit),
+        new KeyQuery(client.name(), Optional.empty(), limit),
         KeyStates.class,
         QUERY_TIMEOUT);
   }
@@ -202,7 +203,7 @@ public final class KeyedMesh {
   /** Undoes {@link #stop}, and completes as {@link #refresh} does. Running keys are not touched. */
   public Future<Void> resume() {
     return client
-        .request(Action.RESUME_KEYS, new MeshQuery(name()), Ack.class, COMMAND_TIMEOUT)
+        .request(Action.RESUME_KEYS, new MeshQuery(client.name()), Ack.class, COMMAND_TIMEOUT)
         .mapEmpty();
   }
 

@@ -320,11 +320,25 @@ public final class Mesh implements Shareable {
       String name,
       Supplier<Future<Map<String, JsonObject>>> keys,
       Function<String, ? extends Deployable> verticle) {
+    return perKey(name, keys, new KeyOptions(), verticle);
+  }
+
+  /**
+   * As {@link #perKey(String, Supplier, Function)}, with options. With {@link KeyOptions#local},
+   * each JVM runs the keys that it has read, and needs neither a cluster nor an arbiter.
+   */
+  public Future<KeyedMesh> perKey(
+      String name,
+      Supplier<Future<Map<String, JsonObject>>> keys,
+      KeyOptions options,
+      Function<String, ? extends Deployable> verticle) {
     return client.call(
         () -> {
-          OfferedVerticle offer = OfferCheck.perKey(client.vertx(), name, keys, verticle);
+          OfferedVerticle offer =
+              OfferCheck.perKey(client.vertx(), name, keys, options, verticle, nodeId());
           KeySource source = offer.keys().orElseThrow().source();
-          return offer(OfferKind.SPREAD, ActorSpec.of(name, offer.spec().type()), () -> offer)
+          OfferKind kind = offer.spec().offerKind().orElseThrow();
+          return offer(kind, ActorSpec.of(name, kind.type()), () -> offer)
               .map(ranks -> new KeyedMesh(ranks, source));
         });
   }

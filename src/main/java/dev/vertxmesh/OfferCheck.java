@@ -21,6 +21,7 @@ import io.vertx.core.json.JsonObject;
 import java.lang.reflect.Modifier;
 import java.time.Duration;
 import java.util.Arrays;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -91,10 +92,7 @@ final class OfferCheck {
         first == create(name, supplier),
         name,
         "its supplier returns the same instance each time, but a restart needs a new one: call the constructor in the supplier");
-    ClassLoader loader =
-        Optional.ofNullable(actors.deployment.getClassLoader())
-            .orElse(Thread.currentThread().getContextClassLoader());
-    return new OfferedVerticle(mesh, actors.config, supplier, loader)
+    return new OfferedVerticle(mesh, actors.config, supplier, loaderOf(actors))
         .with(new DeploymentOptions(actors.deployment).setInstances(1));
   }
 
@@ -107,30 +105,59 @@ final class OfferCheck {
       Vertx vertx,
       String name,
       Supplier<Future<Map<String, JsonObject>>> keys,
-      Function<String, ? extends Deployable> verticle) {
+      KeyOptions options,
+      Function<String, ? extends Deployable> verticle,
+      String node) {
     InternalNames.requireMesh(name);
     refuseIf(keys == null, name, "it needs a supplier of the keys, such as this::loadDevices");
     refuseIf(
         verticle == null, name, "it needs a factory of verticles, such as key -> new Device(key)");
+    refuseIf(options == null, name, "the options are null: leave them out");
+    OfferKind kind = options.local ? OfferKind.SUPERVISED : OfferKind.SPREAD;
+    ActorSpec actors =
+        options.applyTo(ActorSpec.of(name, kind.type()).restart(Restart.always().forever()));
     SpawnMesh.Builder spec =
-        ActorSpec.of(name, OfferKind.SPREAD.type())
-            .restart(Restart.always().forever())
-            .builder(name);
+        actors.builder(options.local ? OfferKind.supervisedName(name, node) : name);
     spec.extent = Extent.of(OfferKind.KEYS, 1);
-    // The calls are ordered, so a supplier that blocks holds only one worker thread.
+    spec.config = new JsonObject();
+    if (options.local) {
+      spec.members = List.of(ApplicationNode.supervisorId(node));
+      spec.lease = Optional.of(Duration.ZERO);
+    }
     Context reader = Contexts.detached(vertx);
     Scheduler scheduler = Scheduler.of(reader.owner());
     KeySource source =
         new KeySource(
             name,
-            keys,
-            KeySource.INTERVAL,
+            actors.config.isEmpty() ? keys : () -> withDefaults(keys.get(), actors.config),
+            options.interval,
             scheduler,
             read -> reader.executeBlocking(Executors.callable(read)));
     return OfferedVerticle.perKey(
-        spec.build(),
-        new KeyedVerticles(source, verticle, scheduler),
-        Thread.currentThread().getContextClassLoader());
+            spec.build(), new KeyedVerticles(source, verticle, scheduler), loaderOf(actors))
+        .with(actors.deployment);
+  }
+
+  /** Leaves whatever is invalid as it is, for the check of the read. */
+  private static Future<Map<String, JsonObject>> withDefaults(
+      Future<Map<String, JsonObject>> read, JsonObject defaults) {
+    return read == null
+        ? null
+        : read.map(
+            rows -> {
+              if (rows == null) {
+                return null;
+              }
+              Map<String, JsonObject> merged = new LinkedHashMap<>(rows);
+              merged.replaceAll(
+                  (key, value) -> value == null ? null : defaults.copy().mergeIn(value));
+              return merged;
+            });
+  }
+
+  private static ClassLoader loaderOf(ActorSpec actors) {
+    return Optional.ofNullable(actors.deployment.getClassLoader())
+        .orElse(Thread.currentThread().getContextClassLoader());
   }
 
   /**

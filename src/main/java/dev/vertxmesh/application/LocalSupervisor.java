@@ -1,10 +1,15 @@
 package dev.vertxmesh.application;
 
 import dev.vertxmesh.controller.OwnedController;
+import dev.vertxmesh.keys.KeySource;
+import dev.vertxmesh.keys.KeySources;
 import dev.vertxmesh.model.MeshEvent;
+import dev.vertxmesh.platform.Contexts;
 import dev.vertxmesh.proc.OfferedVerticle;
 import dev.vertxmesh.proc.OfferedVerticles;
 import dev.vertxmesh.proc.ProcAgent;
+import dev.vertxmesh.protocol.ActionConsumer;
+import dev.vertxmesh.protocol.Addresses;
 import dev.vertxmesh.protocol.ControllerMessages.SpawnMesh;
 import dev.vertxmesh.registry.MeshRecord;
 import dev.vertxmesh.registry.Registry;
@@ -22,6 +27,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.stream.Stream;
 
 /**
  * Runs the supervised verticles of this JVM, each with a controller of its own. They have their own
@@ -38,9 +44,17 @@ final class LocalSupervisor {
   /** The meshes in the order in which they were first offered. */
   private final Set<String> order = Collections.synchronizedSet(new LinkedHashSet<>());
 
+  private final ActionConsumer keysEndpoint;
+
+  /** Created by the first offer of a mesh with keys. */
+  private volatile Optional<KeySources> keys = Optional.empty();
+
   LocalSupervisor(Vertx vertx, String proc, Settings settings) {
     this.vertx = vertx;
     this.settings = settings;
+    this.keysEndpoint =
+        ActionConsumer.at(vertx, Addresses.localKeys(proc))
+            .maxBodySize(settings.get(MeshSettings.MESSAGE_LIMIT));
     this.agent = ProcAgent.of(proc, settings, offers);
   }
 
@@ -52,6 +66,25 @@ final class LocalSupervisor {
   Future<MeshRecord> supervise(OfferedVerticle offer, Handler<MeshEvent> owner) {
     offers.add(offer);
     order.add(offer.spec().mesh());
+    return offer
+        .keys()
+        .map(verticles -> serve(offer.spec().mesh(), verticles.source()))
+        .orElseGet(Future::succeededFuture)
+        .compose(served -> findOrSpawn(offer, owner));
+  }
+
+  private Future<Void> serve(String mesh, KeySource source) {
+    return Contexts.on(
+        Contexts.eventBus(vertx),
+        () -> {
+          boolean isFirst = keys.isEmpty();
+          keys = keys.or(() -> Optional.of(new KeySources(keysEndpoint)));
+          keys.get().add(mesh, source);
+          return isFirst ? keysEndpoint.open() : Future.succeededFuture();
+        });
+  }
+
+  private Future<MeshRecord> findOrSpawn(OfferedVerticle offer, Handler<MeshEvent> owner) {
     if (!controllers.containsKey(offer.spec().mesh())) {
       return spawn(offer.spec(), owner);
     }
@@ -63,7 +96,14 @@ final class LocalSupervisor {
                 found
                     .filter(mesh -> !mesh.hasEnded())
                     .map(Future::succeededFuture)
-                    .orElseGet(() -> spawn(offer.spec(), owner)));
+                    .orElseGet(() -> respawn(offer.spec(), owner)));
+  }
+
+  /** The controller of stopped keys is still there, so that they can be resumed. */
+  private Future<MeshRecord> respawn(SpawnMesh spec, Handler<MeshEvent> owner) {
+    return spec.isKeyed()
+        ? controllers.get(spec.mesh()).stop().compose(stopped -> spawn(spec, owner))
+        : spawn(spec, owner);
   }
 
   private Future<MeshRecord> spawn(SpawnMesh spec, Handler<MeshEvent> owner) {
@@ -75,10 +115,13 @@ final class LocalSupervisor {
     return agent
         .health()
         .map(
-            health ->
-                readiness && !health.failures().isEmpty()
-                    ? health.failures()
-                    : health.reasonsToRestart());
+            health -> {
+              List<String> unready =
+                  Stream.concat(
+                          health.failures().stream(), keys.flatMap(KeySources::problem).stream())
+                      .toList();
+              return readiness && !unready.isEmpty() ? unready : health.reasonsToRestart();
+            });
   }
 
   /** Stops a verticle, and forgets its supplier and its controller. */
@@ -90,6 +133,7 @@ final class LocalSupervisor {
               controllers.remove(mesh);
               order.remove(mesh);
               offers.remove(mesh);
+              keys.ifPresent(sources -> sources.remove(mesh));
             })
         .mapEmpty();
   }

@@ -109,7 +109,9 @@ public final class ArbiterQuorum implements Quorum, TokenCeiling, DurableEntries
         result ->
             commands.submit(
                 new RecordWriter.Request(
-                    edit.andThen(value -> () -> result.complete(value)), result::fail, needsTenure)));
+                    edit.andThen(value -> () -> result.complete(value)),
+                    result::fail,
+                    needsTenure)));
   }
 
   @Override

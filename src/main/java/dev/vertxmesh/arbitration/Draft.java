@@ -1,16 +1,13 @@
 package dev.vertxmesh.arbitration;
 
-import dev.vertxmesh.registry.DurableEntries;
 import dev.vertxmesh.arbitration.ArbiterRecord.Entry;
 import dev.vertxmesh.arbitration.ArbiterRecord.Stamp;
 import dev.vertxmesh.protocol.ErrorCode;
-import dev.vertxmesh.protocol.Json;
+import dev.vertxmesh.registry.DurableEntries;
 import dev.vertxmesh.registry.TokenCeiling;
 import java.util.ArrayList;
-import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import java.util.TreeMap;
 import java.util.function.Function;
 

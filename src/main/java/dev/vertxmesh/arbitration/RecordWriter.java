@@ -1,6 +1,5 @@
 package dev.vertxmesh.arbitration;
 
-import java.util.function.Predicate;
 import dev.vertxmesh.arbiter.Arbiter;
 import dev.vertxmesh.arbiter.Arbiter.Versioned;
 import dev.vertxmesh.protocol.Json;
@@ -17,6 +16,7 @@ import java.util.Optional;
 import java.util.concurrent.Executor;
 import java.util.function.Consumer;
 import java.util.function.Function;
+import java.util.function.Predicate;
 import java.util.function.Supplier;
 
 /**
@@ -71,7 +71,8 @@ final class RecordWriter {
    *
    * @param edit returns what to do once the draft is stored, or throws and changes nothing
    */
-  record Request(Function<Draft, Runnable> edit, Consumer<Throwable> onFailure, boolean needsTenure) {}
+  record Request(
+      Function<Draft, Runnable> edit, Consumer<Throwable> onFailure, boolean needsTenure) {}
 
   RecordWriter(
       Scheduler scheduler,

@@ -288,7 +288,7 @@ final class ControlledMesh implements MeshLifecycle, PlanRunner.Listener {
   private Future<Void> startOffered() {
     mesh.holdBack(Optional.empty());
     loop.run();
-    return scope.isDirect()
+    return mesh.policy().direct()
         ? Future.succeededFuture()
         : loop.await(
                 any -> mesh.ranks(slot -> slot.is(Reason.SPAWN)).isEmpty(),
@@ -477,10 +477,10 @@ final class ControlledMesh implements MeshLifecycle, PlanRunner.Listener {
   private void onIdle() {
     String message = scope.vocabulary().choose("every rank has terminated", "no replica is left");
     boolean revivable =
-        scope.resident()
+        (scope.resident() || scope.spec().isKeyed())
             && mesh.phase() == Phase.RUNNING
             && members.procs().filter(ProcWatcher::isOrphaned).isEmpty()
-            && (scope.isDirect()
+            && (mesh.policy().direct()
                 || mesh.assignments().anyMatch(slot -> slot.outcome() == Outcome.GIVEN_UP));
     if (!revivable) {
       finishTermination(message);

@@ -58,7 +58,7 @@ record MeshStatus(
     boolean failed =
         log.stop().isEmpty()
             && reason.isPresent()
-            && !(scope.isDirect() && mesh.desired().isStopped());
+            && !(mesh.policy().direct() && mesh.desired().isStopped());
     boolean running = reason.isEmpty() && !alive.isEmpty();
     return new MeshState(
         scope.mesh(),

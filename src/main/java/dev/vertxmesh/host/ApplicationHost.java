@@ -1,6 +1,5 @@
 package dev.vertxmesh.host;
 
-import java.util.HashSet;
 import dev.vertxmesh.keys.KeySource;
 import dev.vertxmesh.keys.KeySources;
 import dev.vertxmesh.protocol.Action;
@@ -39,6 +38,7 @@ import dev.vertxmesh.settings.Settings;
 import io.vertx.core.Future;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;

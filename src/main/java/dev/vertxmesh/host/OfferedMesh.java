@@ -1,6 +1,5 @@
 package dev.vertxmesh.host;
 
-import dev.vertxmesh.registry.FencedEntry;
 import dev.vertxmesh.model.Ranks;
 import dev.vertxmesh.protocol.Action;
 import dev.vertxmesh.protocol.Addresses;
@@ -14,6 +13,7 @@ import dev.vertxmesh.protocol.ErrorCode;
 import dev.vertxmesh.protocol.Offer;
 import dev.vertxmesh.protocol.Term;
 import dev.vertxmesh.reconciler.Desired;
+import dev.vertxmesh.registry.FencedEntry;
 import dev.vertxmesh.registry.Membership.Registration;
 import dev.vertxmesh.registry.MeshRecord;
 import dev.vertxmesh.runtime.Pacer;
@@ -432,7 +432,8 @@ final class OfferedMesh {
   }
 
   private Future<Void> removeEntry(Optional<FencedEntry> last) {
-    return last.flatMap(entry -> ports.registry().controllers().entries().map(all -> all.remove(entry)))
+    return last.flatMap(
+            entry -> ports.registry().controllers().entries().map(all -> all.remove(entry)))
         .orElseGet(Future::succeededFuture);
   }
 }

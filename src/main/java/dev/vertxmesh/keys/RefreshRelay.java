@@ -148,6 +148,8 @@ public final class RefreshRelay {
   }
 
   private static String describe(Throwable failure) {
-    return FAILED + LogText.escape(LogText.truncate(String.valueOf(failure.getMessage()), MAX_FAILURE_LENGTH));
+    return FAILED
+        + LogText.escape(
+            LogText.truncate(String.valueOf(failure.getMessage()), MAX_FAILURE_LENGTH));
   }
 }

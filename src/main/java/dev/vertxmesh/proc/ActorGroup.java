@@ -150,7 +150,9 @@ final class ActorGroup implements Recipients, SpawnedActors.Listener {
    * and bad input must not take a JVM out of its load balancer.
    */
   Stream<String> unready() {
-    return System.nanoTime() - excusedUntil < 0
+    // A key that fails says nothing about its JVM.
+    boolean hasKeys = spawns.stream().anyMatch(one -> one.spawn().hasKeys());
+    return hasKeys || System.nanoTime() - excusedUntil < 0
         ? Stream.empty()
         : report(ranks()).states().stream().flatMap(report -> whyUnready(report).stream());
   }
@@ -186,8 +188,12 @@ final class ActorGroup implements Recipients, SpawnedActors.Listener {
         .allMatch(spawn -> spawn.isAllReleased() || spawn.gates().isStuck() || spawn.isClosing());
   }
 
-  boolean isStuck() {
-    return spawns.stream().anyMatch(spawn -> spawn.gates().isStuck());
+  Stream<String> stuckNames() {
+    return spawns.stream()
+        .map(SpawnedActors::gates)
+        .filter(Gates::isStuck)
+        .map(Gates::stuckName)
+        .distinct();
   }
 
   private boolean isAllReleased() {

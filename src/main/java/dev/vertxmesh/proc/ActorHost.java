@@ -117,7 +117,7 @@ final class ActorHost implements ActorGroup.Listener {
 
   /** The meshes with an instance that still runs after its stop deadline, and is not abandoned. */
   List<String> stuckMeshes() {
-    return groups.values().stream().filter(ActorGroup::isStuck).map(ActorGroup::mesh).toList();
+    return groups.values().stream().flatMap(ActorGroup::stuckNames).toList();
   }
 
   Optional<String> fatalError() {

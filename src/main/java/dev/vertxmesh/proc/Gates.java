@@ -66,6 +66,14 @@ final class Gates {
     return stuck && !undeploying.isEmpty();
   }
 
+  /** Names the mesh, or the keys, that {@link #isStuck} refers to. */
+  String stuckName() {
+    return spawn.hasKeys()
+        ? spawn.name(
+            Ranks.of(undeploying.stream().filter(rank -> of(rank).lifecycle().isStuck()).toArray()))
+        : spawn.request().mesh();
+  }
+
   /** Closes the gates of ranks that have terminated. */
   void close(Ranks ranks) {
     ranks.stream().forEach(this::close);
@@ -133,7 +141,8 @@ final class Gates {
     if (!of(rank).lifecycle().isStuck()) {
       return;
     }
-    String problem = "singleton " + spawn.request().mesh() + " still runs after its stop deadline";
+    String problem =
+        (spawn.hasKeys() ? "" : "singleton ") + stuckName() + " still runs after its stop deadline";
     if (agent.killProc().isPresent()) {
       agent.killProc().get().accept(problem);
     } else {

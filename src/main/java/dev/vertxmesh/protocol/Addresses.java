@@ -83,6 +83,11 @@ public final class Addresses {
     return ROOT + "offers." + node;
   }
 
+  /** Where the JVM of a supervisor's proc answers for the keys that it runs by itself. */
+  public static String localKeys(String supervisor) {
+    return proc("keys." + supervisor);
+  }
+
   public static String hub(String node) {
     return ROOT + "hub." + node;
   }

@@ -21,8 +21,8 @@ public enum OfferKind {
   public static final int MAX_RANKS = 4_096;
 
   /**
-   * The dimension of a spread mesh with a verticle for each key. Such a mesh has no type of its
-   * own, because the voters of release 0.6 would refuse to store it.
+   * The dimension of a spread or supervised mesh with a verticle for each key. Such a mesh has no
+   * type of its own, because the voters of release 0.6 would refuse to store it.
    */
   public static final String KEYS = "keys";
 
@@ -50,7 +50,8 @@ public enum OfferKind {
 
   /** Whether a mesh of this type and extent has a verticle for each key. */
   public static boolean isKeyed(String type, Extent extent) {
-    return type.equals(SPREAD.type) && extent.labels().contains(KEYS);
+    return (type.equals(SPREAD.type) || type.equals(SUPERVISED.type))
+        && extent.labels().contains(KEYS);
   }
 
   public String type() {

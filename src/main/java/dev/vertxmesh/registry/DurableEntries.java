@@ -7,7 +7,9 @@ import java.util.function.Function;
 /** Small texts by name in an arbiter's record, which outlive all JVMs. Safe from any thread. */
 public interface DurableEntries {
 
-  /** The {@link #length} of all entries, so that a Kubernetes annotation has room for the members. */
+  /**
+   * The {@link #length} of all entries, so that a Kubernetes annotation has room for the members.
+   */
   int MAX_LENGTH = 200_000;
 
   /**

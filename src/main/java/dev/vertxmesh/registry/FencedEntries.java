@@ -1,15 +1,14 @@
 package dev.vertxmesh.registry;
 
-import java.util.Set;
 import dev.vertxmesh.protocol.ErrorCode;
 import io.vertx.core.Future;
 import java.util.Optional;
+import java.util.Set;
 
 /**
  * The {@link FencedEntry entries} of an application. They outlive their meshes by a week.
- * Thread-safe;
- * futures complete on the caller's context, and fail with {@link ErrorCode#STALE_EPOCH} if the
- * entry was opened with a higher token.
+ * Thread-safe; futures complete on the caller's context, and fail with {@link
+ * ErrorCode#STALE_EPOCH} if the entry was opened with a higher token.
  */
 public interface FencedEntries {
 

@@ -1,6 +1,5 @@
 package dev.vertxmesh.schedule;
 
-import dev.vertxmesh.registry.JobState;
 import dev.vertxmesh.metrics.ApplicationMeters;
 import dev.vertxmesh.model.JobStatus;
 import dev.vertxmesh.model.RunReport;
@@ -15,6 +14,7 @@ import dev.vertxmesh.protocol.EventBusClient;
 import dev.vertxmesh.protocol.Json;
 import dev.vertxmesh.registry.FencedEntries;
 import dev.vertxmesh.registry.FencedEntry;
+import dev.vertxmesh.registry.JobState;
 import dev.vertxmesh.registry.Registry;
 import dev.vertxmesh.runtime.AgentMetrics.JobMetrics;
 import dev.vertxmesh.runtime.Deadlines;

@@ -1,7 +1,7 @@
 package dev.vertxmesh.schedule;
 
-import dev.vertxmesh.registry.JobState;
 import dev.vertxmesh.model.RunReport;
+import dev.vertxmesh.registry.JobState;
 import io.vertx.core.Future;
 import java.time.Duration;
 import java.time.Instant;

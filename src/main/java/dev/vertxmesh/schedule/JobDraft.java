@@ -1,8 +1,8 @@
 package dev.vertxmesh.schedule;
 
-import dev.vertxmesh.registry.JobState;
 import dev.vertxmesh.model.RunReport;
 import dev.vertxmesh.model.RunReport.Outcome;
+import dev.vertxmesh.registry.JobState;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;

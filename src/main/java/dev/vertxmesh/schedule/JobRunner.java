@@ -1,6 +1,5 @@
 package dev.vertxmesh.schedule;
 
-import dev.vertxmesh.registry.JobState;
 import dev.vertxmesh.logging.StderrLogging;
 import dev.vertxmesh.model.Cause.ExceptionInfo;
 import dev.vertxmesh.model.JobStatus;
@@ -10,6 +9,7 @@ import dev.vertxmesh.model.RunReport.Outcome;
 import dev.vertxmesh.protocol.ErrorCode;
 import dev.vertxmesh.protocol.Json;
 import dev.vertxmesh.registry.FencedEntries;
+import dev.vertxmesh.registry.JobState;
 import dev.vertxmesh.runtime.Scheduler;
 import dev.vertxmesh.settings.DurationText;
 import io.vertx.core.Future;
@@ -211,7 +211,8 @@ public final class JobRunner {
     return instance.isActive()
         && state
             .written()
-            .filter(time -> Duration.between(time, wallClock()).abs().compareTo(JobState.RENEWAL) < 0)
+            .filter(
+                time -> Duration.between(time, wallClock()).abs().compareTo(JobState.RENEWAL) < 0)
             .isEmpty();
   }
 

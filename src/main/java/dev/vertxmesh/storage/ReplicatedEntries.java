@@ -1,11 +1,5 @@
 package dev.vertxmesh.storage;
 
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
-import dev.vertxmesh.registry.JobState;
-import dev.vertxmesh.registry.Membership.Registration;
-import java.time.Instant;
-import java.util.stream.Collectors;
 import dev.vertxmesh.compat.Releases;
 import dev.vertxmesh.protocol.Action;
 import dev.vertxmesh.protocol.Addresses;
@@ -14,10 +8,12 @@ import dev.vertxmesh.protocol.Transport;
 import dev.vertxmesh.registry.DurableEntries;
 import dev.vertxmesh.registry.FencedEntries;
 import dev.vertxmesh.registry.FencedEntry;
+import dev.vertxmesh.registry.JobState;
 import dev.vertxmesh.registry.Quorum;
 import dev.vertxmesh.storage.Round.Answer;
 import io.vertx.core.Future;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
@@ -28,6 +24,8 @@ import java.util.concurrent.Executor;
 import java.util.function.Function;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * This JVM's replica of the fenced entries. Opening and writing are the same round: a majority
@@ -134,7 +132,8 @@ final class ReplicatedEntries implements FencedEntries {
           FencedEntry tombstone = last.tombstone();
           learn(tombstone);
           Future<Set<String>> copied = replicate(tombstone, Duration.ZERO);
-          return (quorum.durableEntries().isPresent() ? unrecord(List.of(last)) : copied).mapEmpty();
+          return (quorum.durableEntries().isPresent() ? unrecord(List.of(last)) : copied)
+              .mapEmpty();
         });
   }
 
@@ -157,7 +156,8 @@ final class ReplicatedEntries implements FencedEntries {
 
   private void expire(Set<String> offered) {
     Instant limit = Instant.ofEpochMilli(hosts.scheduler().epochMillis()).minus(EXPIRY);
-    List<FencedEntry> old = unused(offered).filter(entry -> lastUse(entry).isBefore(limit)).toList();
+    List<FencedEntry> old =
+        unused(offered).filter(entry -> lastUse(entry).isBefore(limit)).toList();
     forget(old.stream().filter(expired::contains).toList());
     expired = Set.copyOf(old);
   }
@@ -189,7 +189,9 @@ final class ReplicatedEntries implements FencedEntries {
         : JobState.read(entry.text())
             .flatMap(
                 state ->
-                    state.written().or(() -> Optional.of(state.next()).filter(any -> !state.paused())))
+                    state
+                        .written()
+                        .or(() -> Optional.of(state.next()).filter(any -> !state.paused())))
             .orElse(Instant.MAX);
   }
 
@@ -212,7 +214,10 @@ final class ReplicatedEntries implements FencedEntries {
             texts -> {
               ArbitratedEntries record = new ArbitratedEntries(texts);
               for (FencedEntry entry : unused) {
-                if (record.get(entry.name()).filter(now -> now.fence() <= entry.fence()).isPresent()) {
+                if (record
+                    .get(entry.name())
+                    .filter(now -> now.fence() <= entry.fence())
+                    .isPresent()) {
                   record.remove(entry.name());
                 }
               }
@@ -222,7 +227,9 @@ final class ReplicatedEntries implements FencedEntries {
 
   // Replication
 
-  /** Leaves out those that have expired, or the replicas would keep restoring them to each other. */
+  /**
+   * Leaves out those that have expired, or the replicas would keep restoring them to each other.
+   */
   List<FencedEntry> all() {
     return entries.values().stream().filter(entry -> !expired.contains(entry)).toList();
   }
@@ -250,9 +257,14 @@ final class ReplicatedEntries implements FencedEntries {
   /** Stores the entry in this replica, and in the arbiter if there is one. */
   private Future<FencedEntry> storeHere(FencedEntry entry) {
     learn(entry);
-    return quorum.durableEntries()
-        .map(record -> record.edit(texts -> new ArbitratedEntries(texts).merge(entry)).map(this::learn)
-            .onFailure(failure -> isFull |= ErrorCode.CONFLICT.matches(failure)))
+    return quorum
+        .durableEntries()
+        .map(
+            record ->
+                record
+                    .edit(texts -> new ArbitratedEntries(texts).merge(entry))
+                    .map(this::learn)
+                    .onFailure(failure -> isFull |= ErrorCode.CONFLICT.matches(failure)))
         .orElseGet(() -> Future.succeededFuture(entry));
   }
 

@@ -1,12 +1,12 @@
 package dev.vertxmesh.arbitration;
 
-import dev.vertxmesh.registry.DurableEntries;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.vertxmesh.arbiter.Arbiter.Versioned;
 import dev.vertxmesh.arbiter.ArbiterConfigurationException;
 import dev.vertxmesh.arbitration.Bench.Jvm;
 import dev.vertxmesh.protocol.Json;
+import dev.vertxmesh.registry.DurableEntries;
 import dev.vertxmesh.registry.TokenCeiling;
 import dev.vertxmesh.registry.TokenCeiling.Block;
 import io.vertx.core.Future;

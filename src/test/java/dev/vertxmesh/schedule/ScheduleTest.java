@@ -1,7 +1,5 @@
 package dev.vertxmesh.schedule;
 
-import java.util.stream.IntStream;
-import dev.vertxmesh.registry.Registry;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -16,6 +14,7 @@ import dev.vertxmesh.metrics.MeshMetrics;
 import dev.vertxmesh.model.MeshEvent;
 import dev.vertxmesh.model.RunReport;
 import dev.vertxmesh.model.RunReport.Outcome;
+import dev.vertxmesh.registry.Registry;
 import io.micrometer.core.instrument.MeterRegistry;
 import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
 import io.vertx.core.Deployable;
@@ -40,6 +39,7 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Function;
 import java.util.function.Supplier;
+import java.util.stream.IntStream;
 import kotlin.Unit;
 import kotlinx.coroutines.BuildersKt;
 import kotlinx.coroutines.CoroutineStart;
@@ -415,7 +415,9 @@ class ScheduleTest {
       String prefix = "x".repeat(90) + round + "-";
       List<String> names = IntStream.range(0, 1_000).mapToObj(index -> prefix + index).toList();
       List<Future<ScheduledJob>> jobs =
-          names.stream().map(name -> mesh.schedule(name, "0 3 * * *", options, this::note)).toList();
+          names.stream()
+              .map(name -> mesh.schedule(name, "0 3 * * *", options, this::note))
+              .toList();
       assertThatThrownBy(() -> mesh.schedule("more", "@daily", this::note).await())
           .hasMessageContaining("room for 1000 jobs");
       Future.all(jobs.stream().map(job -> job.compose(ScheduledJob::running)).toList()).await();
@@ -423,7 +425,8 @@ class ScheduleTest {
       now.set(THREE.plus(Duration.ofDays(round)));
 
       Awaitility.await().atMost(Duration.ofMinutes(1)).until(() -> runs.size() == names.size());
-      assertThat(runs.stream().map(JobRun::name).sorted().toList()).isEqualTo(names.stream().sorted().toList());
+      assertThat(runs.stream().map(JobRun::name).sorted().toList())
+          .isEqualTo(names.stream().sorted().toList());
       runs.clear();
       Future.all(names.stream().map(mesh::withdraw).toList()).await();
       assertThat(Registry.of(vertx).controllers().entries().orElseThrow().recorded()).isEmpty();

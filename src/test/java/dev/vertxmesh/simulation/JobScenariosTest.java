@@ -1,8 +1,5 @@
 package dev.vertxmesh.simulation;
 
-import java.time.Instant;
-import dev.vertxmesh.protocol.Json;
-import dev.vertxmesh.registry.JobState;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.vertxmesh.model.RunReport;
@@ -10,13 +7,16 @@ import dev.vertxmesh.model.RunReport.Outcome;
 import dev.vertxmesh.protocol.Action;
 import dev.vertxmesh.protocol.Addresses;
 import dev.vertxmesh.protocol.ErrorCode;
+import dev.vertxmesh.protocol.Json;
 import dev.vertxmesh.registry.FencedEntries;
 import dev.vertxmesh.registry.FencedEntry;
+import dev.vertxmesh.registry.JobState;
 import dev.vertxmesh.schedule.Cron;
 import dev.vertxmesh.schedule.JobRunner;
 import io.vertx.core.Future;
 import io.vertx.core.Promise;
 import java.time.Duration;
+import java.time.Instant;
 import java.time.ZoneOffset;
 import java.util.ArrayList;
 import java.util.List;

@@ -85,7 +85,9 @@ final class KeyCatalog {
 
   /** Where a JVM serves its keys. */
   String addressOf(String node) {
-    return Addresses.offers(node);
+    return mesh.scope().isDirect()
+        ? Addresses.offers(node)
+        : Addresses.localKeys(mesh.scope().spec().members().get(0));
   }
 
   /** The shortest interval of the reads that a JVM has asked for. */

@@ -127,7 +127,7 @@ public record MeshCommands(
     Duration deadline = Optional.ofNullable(request.deadline()).orElseGet(mesh::stopDeadline);
     Stop stop = new Stop(request.reason(), deadline.toMillis(), kill, false);
     // A mesh that JVMs offer keeps its record, because they would otherwise spawn it again.
-    boolean keepsRecord = scope().isDirect() && mesh.phase() == Phase.RUNNING;
+    boolean keepsRecord = mesh.policy().direct() && mesh.phase() == Phase.RUNNING;
     if (ranks.equals(mesh.assignments().ranks()) && !keepsRecord) {
       return succession.stop(stop, request.byOwner());
     }

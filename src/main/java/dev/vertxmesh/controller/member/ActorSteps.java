@@ -67,10 +67,13 @@ final class ActorSteps extends AgentSteps {
                 placed.ranks(),
                 actor.incarnation(),
                 stopDeadline);
-    if (scope.isDirect()) {
+    if (mesh.policy().direct()) {
       SpawnActors named =
           mesh.desired().keys().map(table -> KeySource.withKeys(request, table)).orElse(request);
-      return send(Action.SPAWN_ACTORS, named.inTenure(proc.incarnation()), placed);
+      return send(
+          Action.SPAWN_ACTORS,
+          scope.isDirect() ? named.inTenure(proc.incarnation()) : named,
+          placed);
     }
     if (stopDeadline.isPresent()) {
       return send(Action.REPLACE_ACTORS, request, placed);
@@ -118,9 +121,11 @@ final class ActorSteps extends AgentSteps {
    */
   @Override
   public Evidence refusal(Member proc, Throwable failure) {
+    if (mesh.policy().direct() && ErrorCode.UNAVAILABLE.matches(failure)) {
+      return Evidence.UNAVAILABLE;
+    }
     boolean leaves =
         ReplyFailures.hasNoConsumer(failure)
-            || (scope.isDirect() && ErrorCode.UNAVAILABLE.matches(failure))
             || OlderWording.outcome(failure).equals(Optional.of(RequestOutcome.PROC_CLOSED));
     return leaves
             && (!proc.host().isEmpty()

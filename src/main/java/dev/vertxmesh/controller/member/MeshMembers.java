@@ -39,7 +39,7 @@ public record MeshMembers(
           new OfferedShape(mesh, saved.targets()),
           mesh.scope().isDirect()
               ? new OfferObserver(parts, reader)
-              : new SupervisedObserver(mesh, loop, reader, saved.targets()),
+              : supervising(parts, new SupervisedObserver(mesh, loop, reader, saved.targets())),
           new ActorSteps(mesh, Optional.empty(), proc -> {}),
           gate,
           health,
@@ -80,5 +80,11 @@ public record MeshMembers(
             new ActorShape(mesh, procs), observer, steps, gate, health, Optional.of(procs));
       }
     };
+  }
+
+  private static MemberObserver supervising(MeshParts parts, SupervisedObserver observer) {
+    return parts.mesh().scope().spec().isKeyed()
+        ? new LocalKeysObserver(parts, observer)
+        : observer;
   }
 }

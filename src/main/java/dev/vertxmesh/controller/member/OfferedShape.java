@@ -7,7 +7,6 @@ import dev.vertxmesh.model.Extent;
 import dev.vertxmesh.model.Ranks;
 import dev.vertxmesh.protocol.Addresses;
 import dev.vertxmesh.protocol.MeshState.Place;
-import dev.vertxmesh.protocol.OfferKind;
 import dev.vertxmesh.reconciler.Assignments.Assignment;
 import dev.vertxmesh.reconciler.Observed.Target;
 import dev.vertxmesh.reconciler.Shape;
@@ -32,7 +31,8 @@ record OfferedShape(MeshView mesh, List<Target> targets) implements MemberShape 
   }
 
   static Shape onOneProc(Extent extent) {
-    return new Shape(extent, extent.ranks(), extent.ranks(), List.of(), false, OfferKind.DIMENSION);
+    return new Shape(
+        extent, extent.ranks(), extent.ranks(), List.of(), false, extent.labels().get(0));
   }
 
   @Override

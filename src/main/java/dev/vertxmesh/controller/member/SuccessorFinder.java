@@ -46,7 +46,7 @@ record SuccessorFinder(MeshView mesh, PlanLoop loop, Supplier<List<Target>> targ
   }
 
   private Ranks belongingOn(String proc) {
-    if (mesh.scope().isDirect()) {
+    if (mesh.policy().direct()) {
       return mesh.ranks(
           slot ->
               slot.current().member().name().equals(proc)

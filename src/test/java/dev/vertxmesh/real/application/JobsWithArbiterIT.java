@@ -105,7 +105,8 @@ class JobsWithArbiterIT {
 
     CompletableFuture<Void> lock =
         CompletableFuture.runAsync(() -> sql("BEGIN; LOCK devices; SELECT pg_sleep(60); COMMIT"));
-    fleet.await(() -> assertThat(sql("SELECT count(*) FROM pg_locks WHERE NOT granted")).isNotEqualTo("0"));
+    fleet.await(
+        () -> assertThat(sql("SELECT count(*) FROM pg_locks WHERE NOT granted")).isNotEqualTo("0"));
     assertThat(command(standby, "refresh")).contains("cannot read the keys");
     awaitTime(in(20));
     assertThat(command(active, "query")).isEmpty();
@@ -130,7 +131,8 @@ class JobsWithArbiterIT {
     Instant planned = in(60);
     fleet.nodes().forEach(node -> assertThat(command(node, "many 1000 " + planned)).isEmpty());
 
-    assertThat(command(fleet.nodes().get(1), "daily more " + planned)).contains("room for 1000 jobs");
+    assertThat(command(fleet.nodes().get(1), "daily more " + planned))
+        .contains("room for 1000 jobs");
     awaitTime(planned);
     fleet.await(() -> assertThat(started()).hasSize(1_000).doesNotHaveDuplicates());
 
