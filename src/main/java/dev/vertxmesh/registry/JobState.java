@@ -4,7 +4,6 @@ import dev.vertxmesh.model.JobStatus;
 import dev.vertxmesh.model.RunReport;
 import dev.vertxmesh.protocol.Json;
 import io.vertx.core.json.JsonObject;
-import java.time.Duration;
 import java.time.Instant;
 import java.util.Optional;
 
@@ -17,7 +16,8 @@ import java.util.Optional;
  * @param next the first planned time after that
  * @param last the latest run. While it is running, this is its claim
  * @param failed a planned run that is to be repeated
- * @param written when it was stored, by the system's clock; empty if release 0.7 has stored it
+ * @param written when it was stored, by the system's clock; empty if release 0.7 has stored it. A
+ *     job stores its state each day, which shows that it is still declared
  */
 public record JobState(
     int format,
@@ -30,9 +30,6 @@ public record JobState(
     Optional<Instant> written) {
 
   public static final int FORMAT = 1;
-
-  /** A job stores its state at least this often, which shows that it is still declared. */
-  public static final Duration RENEWAL = Duration.ofDays(1);
 
   /** The state of a new job, whose planned times begin after {@code now}. */
   public static JobState initial(String schedule, Instant now, Instant next) {

@@ -16,6 +16,7 @@ import io.vertx.core.Future;
 import io.vertx.core.Promise;
 import java.time.Duration;
 import java.time.Instant;
+import java.time.temporal.ChronoUnit;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
@@ -207,12 +208,13 @@ public final class JobRunner {
     }
   }
 
+  /** Whether the state was not stored today. */
   private boolean isRenewalDue(JobState state) {
+    Instant today = wallClock().truncatedTo(ChronoUnit.DAYS);
     return instance.isActive()
         && state
             .written()
-            .filter(
-                time -> Duration.between(time, wallClock()).abs().compareTo(JobState.RENEWAL) < 0)
+            .filter(time -> time.truncatedTo(ChronoUnit.DAYS).equals(today))
             .isEmpty();
   }
 

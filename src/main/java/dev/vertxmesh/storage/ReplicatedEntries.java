@@ -41,8 +41,8 @@ final class ReplicatedEntries implements FencedEntries {
 
   private static final Logger LOG = LoggerFactory.getLogger(ReplicatedEntries.class);
 
-  /** How long an entry outlives its last write, once no JVM offers its name. */
-  private static final Duration EXPIRY = Duration.ofDays(7).plus(JobState.RENEWAL);
+  /** A week after the day on which a job has last stored its state. */
+  private static final Duration EXPIRY = Duration.ofDays(8);
 
   private static final Duration EXPIRY_INTERVAL = Duration.ofMinutes(10);
 
