@@ -41,7 +41,11 @@ public final class HeapSize {
   }
 
   public static long ofHeaders(List<Map.Entry<String, String>> headers) {
-    return headers.isEmpty() ? 0 : headers.stream().mapToLong(one -> ofEntry(one, 0)).sum();
+    long bytes = 0;
+    for (Map.Entry<String, String> header : headers) {
+      bytes += ofEntry(header, 0);
+    }
+    return bytes;
   }
 
   private static long ofMap(Map<?, ?> map, int depth) {
