@@ -9,12 +9,14 @@ import dev.vertxmesh.protocol.ErrorCode;
 import dev.vertxmesh.protocol.EventBusClient;
 import dev.vertxmesh.protocol.HostMessages.Exits;
 import dev.vertxmesh.protocol.HostMessages.HostStopped;
+import dev.vertxmesh.protocol.JvmMessages.DescribeJvm;
 import dev.vertxmesh.protocol.ProcMessages.DescribeProc;
 import dev.vertxmesh.protocol.ProcMessages.ProcState;
 import io.vertx.core.Future;
 import io.vertx.core.Vertx;
 import java.time.Duration;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 
@@ -31,6 +33,9 @@ public final class CompatibleClient extends EventBusClient {
   /** The addresses of procs that log a warning each time that they are asked for evidence. */
   private final Set<String> withoutEvidence = ConcurrentHashMap.newKeySet();
 
+  /** The refusals of procs that log a warning each time that they are asked about their JVM. */
+  private final Map<String, Throwable> withoutReport = new ConcurrentHashMap<>();
+
   public CompatibleClient(Vertx vertx) {
     this(vertx, 0);
   }
@@ -45,6 +50,10 @@ public final class CompatibleClient extends EventBusClient {
       String address, Action action, Object message, Class<R> reply, Duration timeout) {
     if (message instanceof DescribeProc query && withoutEvidence.contains(address)) {
       return super.ask(address, action, new DescribeProc(query.metrics()), reply, timeout);
+    }
+    Throwable refusal = message instanceof DescribeJvm ? withoutReport.get(address) : null;
+    if (refusal != null) {
+      return Future.failedFuture(refusal);
     }
     return super.ask(address, action, message, reply, timeout)
         .recover(
@@ -62,6 +71,13 @@ public final class CompatibleClient extends EventBusClient {
       }
       withoutEvidence.add(address);
       return ask(address, action, new DescribeProc(query.metrics()), ProcState.class, timeout);
+    }
+    if (message instanceof DescribeJvm) {
+      if (withoutReport.size() >= MAX_REMEMBERED) {
+        withoutReport.clear();
+      }
+      withoutReport.put(address, refusal);
+      return Future.failedFuture(refusal);
     }
     if (message instanceof StopAll stop && stop.serviceTimeouts().isPresent()) {
       StopAll plain = new StopAll(stop.reason(), stop.deadline());

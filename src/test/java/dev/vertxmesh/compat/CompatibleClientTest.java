@@ -21,6 +21,8 @@ import dev.vertxmesh.protocol.ErrorCode;
 import dev.vertxmesh.protocol.HostMessages.Exits;
 import dev.vertxmesh.protocol.HostMessages.SpawnProcs;
 import dev.vertxmesh.protocol.Json;
+import dev.vertxmesh.protocol.JvmMessages.DescribeJvm;
+import dev.vertxmesh.protocol.JvmMessages.JvmReport;
 import dev.vertxmesh.protocol.MeshState;
 import dev.vertxmesh.protocol.ProcMessages.DescribeProc;
 import dev.vertxmesh.protocol.ProcMessages.ProcState;
@@ -176,6 +178,26 @@ class CompatibleClientTest {
     await(client.ask("old", Action.DESCRIBE_PROC, question, ProcState.class, PATIENCE));
 
     assertThat(wanted).containsExactly(true, false, false);
+  }
+
+  @Test
+  @DisplayName("an earlier agent is asked about its JVM only once")
+  void describeJvm(Vertx vertx) throws Exception {
+    vertx
+        .eventBus()
+        .consumer(
+            "old",
+            message -> {
+              asked.incrementAndGet();
+              message.fail(400, "the message asks for 'describe-jvm'; known here: ask");
+            });
+
+    for (int poll = 0; poll < 2; poll++) {
+      Future<JvmReport> report =
+          client.ask("old", Action.DESCRIBE_JVM, new DescribeJvm(""), JvmReport.class, PATIENCE);
+      assertThat(await(report.map(false).otherwise(Releases::isTooNew))).isTrue();
+    }
+    assertThat(asked).hasValue(1);
   }
 
   @Test

@@ -8,12 +8,16 @@ import ch.qos.logback.classic.Logger;
 import ch.qos.logback.classic.spi.ILoggingEvent;
 import ch.qos.logback.core.AppenderBase;
 import dev.vertxmesh.ActorMesh;
+import dev.vertxmesh.KeyOptions;
+import dev.vertxmesh.KeyedMesh;
 import dev.vertxmesh.Mesh;
+import dev.vertxmesh.MeshContext;
 import dev.vertxmesh.MeshOptions;
 import dev.vertxmesh.ScheduledJob;
 import dev.vertxmesh.Wiretap;
 import dev.vertxmesh.arbiter.Arbiter;
 import dev.vertxmesh.protocol.Action;
+import dev.vertxmesh.settings.EscapeAction;
 import io.vertx.core.Deployable;
 import io.vertx.core.DeploymentOptions;
 import io.vertx.core.Future;
@@ -272,6 +276,41 @@ class MeshRouterTest {
         .atMost(Duration.ofSeconds(10))
         .during(Duration.ofMillis(1500))
         .until(() -> questions.get() == 3);
+  }
+
+  @Test
+  void localKeyShowsItsExceptionWithoutItsValueAndIsRestarted() {
+    mount(ACTIONS);
+    Map<String, JsonObject> keys = Map.of("tty0", JsonObject.of("password", "hunter2-secret"));
+    KeyOptions options = new KeyOptions().local().onEscape(EscapeAction.ISOLATE);
+    KeyedMesh ports =
+        mesh.perKey("ports", () -> Future.succeededFuture(keys), options, key -> leaking()).await();
+    ports.ask("tty0", "read", String.class).otherwiseEmpty().await();
+
+    await().until(() -> !call("ports").getJsonArray("exceptions").isEmpty());
+    JsonObject shown = call("ports");
+    assertThat(shown.getString("call")).isEqualTo("perKey");
+    assertThat(shown.getInteger("running")).isEqualTo(1);
+    assertThat(shown.getJsonArray("exceptions").encode()).contains("tty0", "was refused");
+    assertThat(shown.encode()).doesNotContain("hunter2");
+    String restart = "/meshes/" + shown.getString("mesh") + "/restart-key";
+    assertThat(post(restart, "{\"key\": \"tty0\"}").statusCode()).isEqualTo(200);
+    assertThat(starts).hasValue(2);
+  }
+
+  private Deployable leaking() {
+    return context -> {
+      starts.incrementAndGet();
+      return vertx
+          .eventBus()
+          .localConsumer(
+              MeshContext.of(context).inbox(),
+              ask -> {
+                throw new IllegalStateException(
+                    context.config().getString("password") + " was refused");
+              })
+          .completion();
+    };
   }
 
   @Test
