@@ -2,6 +2,11 @@ package dev.vertxmesh.simulation;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import ch.qos.logback.classic.Level;
+import ch.qos.logback.classic.Logger;
+import ch.qos.logback.classic.spi.ILoggingEvent;
+import ch.qos.logback.core.read.ListAppender;
+import dev.vertxmesh.controller.event.EventPublisher;
 import dev.vertxmesh.model.KeyState;
 import dev.vertxmesh.protocol.Action;
 import dev.vertxmesh.protocol.ActionConsumer.Ack;
@@ -16,6 +21,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Consumer;
 import java.util.stream.IntStream;
@@ -24,6 +30,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
+import org.slf4j.LoggerFactory;
 
 /** A verticle for each key, through edits, bad reads, bad keys and lost JVMs. */
 @Tag("slow")
@@ -237,6 +244,33 @@ class KeyScenariosTest extends Scenario {
     assertThat(shares()).containsExactly(3L, 3L);
     assertThat(states().readFailure()).get().asString().contains("the database is down");
     assertThat(states().keys()).map(KeyState::key).hasSameElementsAs(devices.table.keySet());
+  }
+
+  @Test
+  void logOfAFailoverShowsNoIdOfAKey() {
+    start(3);
+    ListAppender<ILoggingEvent> log = new ListAppender<>();
+    log.list = new CopyOnWriteArrayList<>();
+    log.start();
+    Logger logger = (Logger) LoggerFactory.getLogger(EventPublisher.class);
+    Level before = logger.getLevel();
+    logger.setLevel(Level.INFO);
+    logger.addAppender(log);
+    try {
+      // No JVM can name these keys to the next controller.
+      List.copyOf(devices.table.keySet()).forEach(devices::remove);
+      devices.put("other");
+      application.powerOff(application.controllerOf(devices.mesh));
+      rest();
+    } finally {
+      logger.detachAppender(log);
+      logger.setLevel(before);
+    }
+
+    assertThat(log.list)
+        .map(ILoggingEvent::getFormattedMessage)
+        .anyMatch(line -> line.contains("key"))
+        .noneMatch(line -> line.contains(" #"));
   }
 
   @Test

@@ -32,6 +32,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.function.Consumer;
 import java.util.function.IntFunction;
+import java.util.function.IntPredicate;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.slf4j.Logger;
@@ -53,6 +54,7 @@ public final class EventPublisher {
   private final Consumer<EncodedMessage> topicPublisher;
   private final String localHubAddress;
   private Optional<IntFunction<String>> keys = Optional.empty();
+  private IntPredicate isNamed = rank -> true;
   private boolean quiet = true;
   private long restartMinute;
   private int restartLines;
@@ -94,13 +96,21 @@ public final class EventPublisher {
     return log;
   }
 
-  /** Makes events and log lines name the key of each rank. */
-  public void nameRanks(IntFunction<String> keyOfRank) {
+  /**
+   * Makes events and log lines name the key of each rank.
+   *
+   * @param hasName false while only the id of the key is known, as right after a failover
+   */
+  public void nameRanks(IntFunction<String> keyOfRank, IntPredicate hasName) {
+    isNamed = hasName;
     keys = Optional.of(keyOfRank);
   }
 
   /** Names ranks for the log, by their keys if they have any. */
   public String named(Ranks ranks) {
+    if (!ranks.stream().allMatch(isNamed)) {
+      return ranks.size() == 1 ? "a key" : ranks.size() + " keys";
+    }
     return keys.map(
             key ->
                 (ranks.size() == 1 ? "key " : "keys ")

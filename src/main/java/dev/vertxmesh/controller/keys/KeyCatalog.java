@@ -148,6 +148,11 @@ final class KeyCatalog {
     }
   }
 
+  /** Whether a JVM has named the key of a rank to this controller. */
+  boolean isNamed(int rank) {
+    return rank < table().size() && names.containsKey(table().idAt(rank));
+  }
+
   /** The key of a rank, or its id if no JVM has named it to this controller. */
   String nameOf(int rank) {
     String id = rank < table().size() ? table().idAt(rank) : "";

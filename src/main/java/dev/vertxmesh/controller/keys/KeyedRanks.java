@@ -73,7 +73,7 @@ public final class KeyedRanks implements KeyRounds.Listener {
     this.catalog = new KeyCatalog(mesh);
     this.rounds = new KeyRounds(mesh, loop, catalog, this);
     this.periodic = new PeriodicTask(scope.scheduler(), () -> interval, (due, now) -> onInterval());
-    publisher.nameRanks(catalog::nameOf);
+    publisher.nameRanks(catalog::nameOf, catalog::isNamed);
   }
 
   public void serve(Endpoint endpoint) {
