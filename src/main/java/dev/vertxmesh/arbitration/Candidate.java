@@ -32,6 +32,9 @@ import java.util.TreeSet;
  */
 final class Candidate {
 
+  /** Up to this many members write their own renewals, which confirms them soonest. */
+  private static final int FEW_MEMBERS = 3;
+
   private final String node;
   private final String name;
   private final Timing timing;
@@ -275,7 +278,24 @@ final class Candidate {
 
   boolean isRenewalDue(Duration now) {
     return history.own().filter(own -> !own.isExpelled()).isPresent()
-        && (hasPassed(timing.renewal(), history.renewedAt(), now) || !isVoteStored());
+        && (hasPassed(renewalAge(now), history.renewedAt(), now) || !isVoteStored());
+  }
+
+  /**
+   * Whether pings carry the renewals, and the earliest member writes them all, once a second. Any
+   * other member writes only if the record still lacks a renewal that it has sent 1.5 s ago.
+   */
+  boolean sharesRenewals() {
+    return held && history.record().members().size() > FEW_MEMBERS;
+  }
+
+  private Duration renewalAge(Duration now) {
+    if (!sharesRenewals()) {
+      return timing.renewal();
+    }
+    return contest.senior(history.record(), now).equals(node)
+        ? timing.round(1).minus(timing.pulse().dividedBy(2))
+        : peers.round().plus(timing.renewal());
   }
 
   /** Completes a record that is about to be sent, with the renewals of this JVM and its peers. */

@@ -35,9 +35,12 @@ final class Contest {
                 ping ->
                     ping.fit() && (ping.established() || record.member(ping.node()).isPresent()))
             .count();
-    return new Group(
-        (int) others + 1,
-        record.nodes().stream().filter(other -> reaches(other, now)).findFirst().orElse(node));
+    return new Group((int) others + 1, senior(record, now));
+  }
+
+  /** The earliest member that this JVM reaches, or else this JVM. */
+  String senior(ArbiterRecord record, Duration now) {
+    return record.nodes().stream().filter(other -> reaches(other, now)).findFirst().orElse(node);
   }
 
   boolean reaches(String other, Duration now) {

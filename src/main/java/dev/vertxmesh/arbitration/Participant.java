@@ -52,7 +52,7 @@ public final class Participant {
   private Duration granted = NEVER;
   private long timer = Scheduler.NO_TIMER;
   private long news;
-  private long lostRenewal;
+  private long offeredRenewal;
   private boolean resigned;
   private boolean stopped;
 
@@ -153,6 +153,7 @@ public final class Participant {
     Duration now = scheduler.now();
     Duration round = peers.round().minusNanos(timing.pulse().toNanos() / 2);
     if (hasPassed(round, pingedAt, now)) {
+      offerRenewal(now);
       pingAll();
     }
     writer.runEvery(isInHaste(now) ? Duration.ZERO : round);
@@ -161,12 +162,19 @@ public final class Participant {
     observer.onPulse(neighbours(now));
   }
 
-  /** Whether to read the record at each pulse. No ping tells a standby of a vacancy. */
+  /** A JVM that no longer sees its renewals confirmed offers none, so that its entry expires. */
+  private void offerRenewal(Duration now) {
+    if (candidate.sharesRenewals() && failure.isEmpty() && !candidate.isRenewalDue(now)) {
+      offeredRenewal = history.beginRenewal(now);
+    }
+  }
+
+  /** Whether to read the record at each pulse. */
   private boolean isInHaste(Duration now) {
     if (failure.isPresent()) {
       return candidate.holds();
     }
-    return quorum.isStandby()
+    return (candidate.sharesRenewals() && candidate.isRenewalDue(now))
         || history.record().members().stream().anyMatch(member -> candidate.isGone(member, now));
   }
 
@@ -252,7 +260,7 @@ public final class Participant {
             candidate.isLeaving(),
             news,
             history.record().ceiling(),
-            lostRenewal);
+            offeredRenewal);
     ports.channel().send(other, ping);
   }
 
@@ -380,8 +388,8 @@ public final class Participant {
     /** Asks the winners to enter the renewal, so that no member starves. */
     @Override
     public void onConflict() {
-      boolean isPending = history.own().filter(own -> own.renewal() >= lostRenewal).isEmpty();
-      lostRenewal = history.renewals();
+      boolean isPending = history.own().filter(own -> own.renewal() >= offeredRenewal).isEmpty();
+      offeredRenewal = history.renewals();
       if (!isPending) {
         pingAll();
       }

@@ -12,7 +12,7 @@ import java.util.Objects;
  * @param leaving whether the sender is about to hand its ranks over
  * @param news the serial number of the sender's latest write that the receiver should read at once
  * @param ceiling the ceiling in the sender's latest record
- * @param renewal a renewal that has lost against another write, and that any writer may enter
+ * @param renewal the sender's latest renewal that any writer may enter
  */
 public record Ping(
     String node,

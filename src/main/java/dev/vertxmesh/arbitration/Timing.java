@@ -9,12 +9,12 @@ record Timing(Duration timeout) {
   /** A time before every reading of a clock, to which durations can still be added. */
   static final Duration NEVER = Duration.ofSeconds(Long.MIN_VALUE / 4);
 
-  /** How often deadlines are checked, and a standby reads the record: 333 ms. */
+  /** How often deadlines are checked: 333 ms. */
   Duration pulse() {
     return part(45);
   }
 
-  /** How often a member reads the record and pings the others: 1 s, or 3 s among many JVMs. */
+  /** How often a JVM reads the record and pings the others: 1 s, or 3 s among many JVMs. */
   Duration round(int jvms) {
     return part(jvms > Members.SMALL_CLUSTER ? 5 : 15);
   }

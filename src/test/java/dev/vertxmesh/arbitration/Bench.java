@@ -27,6 +27,7 @@ final class Bench implements Scheduler {
   final List<Jvm> jvms = new ArrayList<>();
   Optional<Versioned> stored = Optional.empty();
   int calls;
+  int writes;
   boolean refusesUpdates;
   boolean losesAnswers;
   boolean restorable = true;
@@ -134,6 +135,7 @@ final class Bench implements Scheduler {
 
     @Override
     public Future<Optional<String>> compareAndSet(Optional<String> expected, String text) {
+      writes++;
       return remotely(
           () -> {
             if (refusesUpdates && expected.isPresent()) {

@@ -109,7 +109,8 @@ class ArbiterScenariosTest extends Scenario {
 
     ApplicationJvm first = singleton().owner;
     shop.shutDown(first);
-    assertThat(takeoverFrom(List.of(first))).isLessThan(1_000);
+    // A standby reads the record once a second.
+    assertThat(takeoverFrom(List.of(first))).isLessThan(clustered ? 1_000 : 1_500);
     shop.check.awaitConvergence();
 
     ApplicationJvm second = singleton().owner;
