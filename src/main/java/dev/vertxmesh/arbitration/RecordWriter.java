@@ -28,6 +28,11 @@ final class RecordWriter {
   private static final Duration FIRST_BACKOFF = Duration.ofMillis(10);
   private static final int MAX_DOUBLINGS = 10;
 
+  /**
+   * The requests of one write. A write that takes long loses against each renewal of the others.
+   */
+  private static final int MAX_REQUESTS = 64;
+
   /** The longest wait for an arbiter that does not keep its own deadline. */
   private static final Duration CALL_TIMEOUT = Duration.ofSeconds(5);
 
@@ -220,7 +225,9 @@ final class RecordWriter {
     Map<Request, Runnable> applied = new LinkedHashMap<>();
     if (hasRequests() && history.isComplete()) {
       draft.raiseCeiling(history.highestAnnounced());
-      for (Request request : List.copyOf(requests)) {
+      int limit = Math.max(1, MAX_REQUESTS >> Math.min(conflicts, MAX_DOUBLINGS));
+      again |= requests.size() > limit;
+      for (Request request : requests.stream().limit(limit).toList()) {
         try {
           applied.put(request, request.edit().apply(draft));
         } catch (RuntimeException refusal) {

@@ -421,7 +421,8 @@ final class OfferedMesh {
     Optional<FencedEntry> job =
         ports.registry().controllers().entries().flatMap(entries -> entries.known(spec.mesh()));
     return tell(Action.OFFER, offer.get(), DELETION_TIMEOUT)
-        .compose(deleted -> ports.registry().controllers().find(spec.mesh()))
+        // The controller may have retired already.
+        .transform(deleted -> ports.registry().controllers().find(spec.mesh()))
         .compose(
             stored ->
                 stored.isEmpty()

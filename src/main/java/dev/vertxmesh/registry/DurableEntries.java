@@ -36,11 +36,16 @@ public interface DurableEntries {
     int length = entries.size() * 45;
     for (Map.Entry<String, String> entry : entries.entrySet()) {
       String text = entry.getValue();
-      length += entry.getKey().length() + text.length();
-      for (int index = 0; index < text.length(); index++) {
-        length += text.charAt(index) == '"' || text.charAt(index) == '\\' ? 1 : 0;
-      }
+      length += entry.getKey().length() + text.length() + count('"', text) + count('\\', text);
     }
     return length;
+  }
+
+  private static int count(char escaped, String text) {
+    int count = 0;
+    for (int at = text.indexOf(escaped); at >= 0; at = text.indexOf(escaped, at + 1)) {
+      count++;
+    }
+    return count;
   }
 }

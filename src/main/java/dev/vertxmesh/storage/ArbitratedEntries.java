@@ -45,28 +45,39 @@ record ArbitratedEntries(Map<String, String> texts) {
             .orElse(entry);
     remove(name);
     texts.put(name, encode(merged));
-    makeRoom(name);
+    if (isCrowded()) {
+      pack(name);
+      makeRoom();
+    }
     return merged;
   }
 
-  /** Packs entries until the record is short enough, beginning with {@code first}. */
-  private void makeRoom(String first) {
-    List<String> plain = Stream.concat(Stream.of(first), plainNames()).distinct().toList();
-    for (String name : plain) {
-      if (DurableEntries.length(texts) <= PLAIN_ROOM) {
-        return;
+  private boolean isCrowded() {
+    return DurableEntries.length(texts) > PLAIN_ROOM;
+  }
+
+  private void makeRoom() {
+    for (String name : List.copyOf(texts.keySet())) {
+      if (NameRules.isLegal(name)) {
+        if (!isCrowded()) {
+          return;
+        }
+        pack(name);
       }
-      decode(texts.get(name))
-          .flatMap(readable -> get(name))
-          .flatMap(PackedEntry::pack)
-          .ifPresent(
-              line -> {
-                texts.remove(name);
-                Map<String, String> page = page(pageOf(name));
-                page.put(name, line);
-                store(pageOf(name), page);
-              });
     }
+  }
+
+  private void pack(String name) {
+    decode(texts.get(name))
+        .flatMap(readable -> get(name))
+        .flatMap(PackedEntry::pack)
+        .ifPresent(
+            line -> {
+              texts.remove(name);
+              Map<String, String> page = page(pageOf(name));
+              page.put(name, line);
+              store(pageOf(name), page);
+            });
   }
 
   void remove(String name) {

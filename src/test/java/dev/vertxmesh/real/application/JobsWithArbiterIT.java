@@ -126,10 +126,13 @@ class JobsWithArbiterIT {
   /** Prints the figures of the manual. */
   @Test
   void thousandJobsRunAndOneMoreIsRefused() {
-    Stream.of("a", "b", "c").forEach(name -> start(name, "daily report-0 " + in(3_600)));
+    Stream.of("a", "b", "c").forEach(name -> launch(name).send("daily report-0 " + in(3_600)));
     fleet.nodes().forEach(this::awaitReady);
-    Instant planned = in(60);
-    fleet.nodes().forEach(node -> assertThat(command(node, "many 1000 " + planned)).isEmpty());
+    Instant planned = in(110);
+    String many = "many 1000 " + planned;
+    fleet.nodes().forEach(node -> node.send(many));
+    fleet.nodes().forEach(node -> fleet.awaitEntry(0, node, many, Kind.DONE));
+    assertThat(fleet.audit.since(0, many, Kind.DONE)).map(Entry::text).containsOnly("");
 
     assertThat(command(fleet.nodes().get(1), "daily more " + planned))
         .contains("room for 1000 jobs");
@@ -153,17 +156,20 @@ class JobsWithArbiterIT {
     return node.process().info().totalCpuDuration().orElseThrow();
   }
 
+  private Node launch(String name) {
+    return fleet.expect(
+        fleet.run(
+            name,
+            fleet.nextMachine(),
+            Fleet.java(),
+            "-XX:TieredStopAtLevel=1",
+            "-cp",
+            System.getProperty("java.class.path"),
+            JobsOnPostgres.class.getName()));
+  }
+
   private Node start(String name, String... commands) {
-    Node node =
-        fleet.expect(
-            fleet.run(
-                name,
-                fleet.nextMachine(),
-                Fleet.java(),
-                "-XX:TieredStopAtLevel=1",
-                "-cp",
-                System.getProperty("java.class.path"),
-                JobsOnPostgres.class.getName()));
+    Node node = launch(name);
     assertThat(command(node, "query")).isEmpty();
     Stream.of(commands).forEach(command -> assertThat(command(node, command)).isEmpty());
     return node;
