@@ -163,8 +163,7 @@ public final class Mesh implements Shareable {
    */
   public Future<String> deployVerticle(
       Supplier<? extends Deployable> verticle, DeploymentOptions options) {
-    return deployVerticle(
-        verticle, options, given -> client.vertx().deployVerticle(verticle, given));
+    return deployLocally(verticle, options);
   }
 
   /** As {@link #deployVerticle(Supplier, DeploymentOptions)}, with the default options. */
@@ -178,7 +177,7 @@ public final class Mesh implements Shareable {
    */
   public Future<String> deployVerticle(
       Class<? extends Deployable> type, DeploymentOptions options) {
-    return deployVerticle(type, options, given -> client.vertx().deployVerticle(type, given));
+    return deployLocally(type, options);
   }
 
   /** As {@link #deployVerticle(Class, DeploymentOptions)}, with the default options. */
@@ -191,7 +190,7 @@ public final class Mesh implements Shareable {
    * verticle factory resolves.
    */
   public Future<String> deployVerticle(String name, DeploymentOptions options) {
-    return deployVerticle(name, options, given -> client.vertx().deployVerticle(name, given));
+    return deployLocally(name, options);
   }
 
   /** As {@link #deployVerticle(String, DeploymentOptions)}, with the default options. */
@@ -199,13 +198,10 @@ public final class Mesh implements Shareable {
     return deployVerticle(name, new DeploymentOptions());
   }
 
-  private Future<String> deployVerticle(
-      Object verticle,
-      DeploymentOptions options,
-      Function<DeploymentOptions, Future<String>> call) {
+  private Future<String> deployLocally(Object verticle, DeploymentOptions options) {
     try {
       OfferCheck.requireDeployable(verticle, options);
-      return DeployedVerticles.deploy(client.vertx(), client.settings(), call, options);
+      return DeployedVerticles.deploy(client.vertx(), client.settings(), verticle, options);
     } catch (RuntimeException refused) {
       return Future.failedFuture(refused);
     }

@@ -1,5 +1,6 @@
 package dev.vertxmesh;
 
+import static com.tngtech.archunit.base.DescribedPredicate.describe;
 import static com.tngtech.archunit.base.DescribedPredicate.not;
 import static com.tngtech.archunit.core.domain.JavaClass.Predicates.assignableTo;
 import static com.tngtech.archunit.core.domain.JavaClass.Predicates.belongToAnyOf;
@@ -23,8 +24,10 @@ import com.tngtech.archunit.core.importer.ImportOption;
 import com.tngtech.archunit.junit.AnalyzeClasses;
 import com.tngtech.archunit.junit.ArchTest;
 import com.tngtech.archunit.lang.ArchRule;
+import dev.vertxmesh.platform.Capability;
 import dev.vertxmesh.reconciler.Reconciler;
 import java.io.IOException;
+import java.lang.reflect.Field;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -56,6 +59,9 @@ class HouseTest {
     JAVA_AGENT + ".netty", JAVA_AGENT + ".vertx", ROOT + ".serving.netty"
   };
   private static final Path SOURCES = Path.of("src/main/java");
+
+  /** The private members that platform looks up. Lower it whenever one goes. */
+  private static final int LOOK_UPS = 59;
 
   private static final int LARGEST_CYCLE = 10;
 
@@ -356,21 +362,57 @@ class HouseTest {
           .dependOnClassesThat(INTERNALS)
           .as("only platform uses the private parts of Vert.x and Hazelcast");
 
-  /**
-   * The Java agent runs on the application's own libraries, which platform cannot link against.
-   * Proxies opens only methods of its own package.
-   */
+  /** The Java agent runs on the application's own libraries, which platform cannot link against. */
   @ArchTest
   static final ArchRule ONLY_PLATFORM_AND_THE_JAVA_AGENT_OPEN_PRIVATE_MEMBERS =
       noClasses()
           .that()
           .resideOutsideOfPackages(ROOT + ".platform", JAVA_AGENT + "..")
-          .and()
-          .doNotHaveFullyQualifiedName(ROOT + ".proc.intercept.Proxies")
           .should()
           .callMethodWhere(
               JavaCall.Predicates.target(nameMatching("(set|trySet)Accessible|privateLookupIn")))
           .as("only platform and the Java agent open private members by reflection");
+
+  @ArchTest
+  static void platformHasFewReflectiveLookUps(JavaClasses classes) {
+    assertThat(classes.get(ROOT + ".platform.PrivateMembers").getMethodCallsToSelf())
+        .filteredOn(call -> !call.getOriginOwner().equals(call.getTargetOwner()))
+        .filteredOn(call -> call.getName().matches("field|finalField|method|constructor"))
+        .hasSize(LOOK_UPS);
+  }
+
+  @ArchTest
+  static void onlyCapabilitiesUseWhatVertxDoesNotExport(JavaClasses classes) {
+    List<String> optional =
+        Stream.of(Capability.values()).flatMap(one -> one.classes().stream()).toList();
+    noClasses()
+        .that()
+        .resideOutsideOfPackage(JAVA_AGENT + "..")
+        .and()
+        .haveNameNotMatching(ROOT + "\\.platform\\.(" + String.join("|", optional) + ")(\\$.*)?")
+        .should()
+        .dependOnClassesThat()
+        .haveNameMatching("io\\.vertx\\.(core|ext)\\.(.*\\.)?impl\\..*")
+        .check(classes);
+  }
+
+  /** A VarHandle cannot write a final field. Only a voter on Hazelcast uses EventBypass. */
+  @ArchTest
+  static final ArchRule NO_FINAL_FIELD_IS_WRITTEN =
+      noClasses()
+          .that()
+          .doNotHaveFullyQualifiedName(ROOT + ".platform.EventBypass")
+          .and()
+          .resideOutsideOfPackage(JAVA_AGENT + "..")
+          .should()
+          .callMethodWhere(
+              describe(
+                  "can write a final field",
+                  call ->
+                      call.getTargetOwner().getName().endsWith(".misc.Unsafe")
+                          || call.getName().equals("unreflectSetter")
+                          || (call.getTargetOwner().isEquivalentTo(Field.class)
+                              && call.getName().matches("set(?!Accessible).*"))));
 
   @ArchTest
   static final ArchRule NO_SLEEP =

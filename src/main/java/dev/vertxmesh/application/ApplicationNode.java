@@ -25,6 +25,7 @@ import dev.vertxmesh.settings.UserText;
 import io.vertx.core.Context;
 import io.vertx.core.Future;
 import io.vertx.core.Handler;
+import io.vertx.core.VerticleBase;
 import io.vertx.core.Vertx;
 import io.vertx.core.shareddata.LocalMap;
 import io.vertx.core.shareddata.Shareable;
@@ -64,6 +65,11 @@ public final class ApplicationNode implements Shareable {
 
   /** Whether the local readiness check has passed since the first offer. */
   private volatile boolean wasReady;
+
+  private volatile boolean closing;
+
+  /** The deployment of {@link Offers}, while there is one. */
+  private Optional<Future<?>> listed = Optional.empty();
 
   private Optional<Future<?>> cleaner = Optional.empty();
   private Optional<Future<LocalSupervisor>> supervisor = Optional.empty();
@@ -166,6 +172,7 @@ public final class ApplicationNode implements Shareable {
           registrations.incrementAndGet();
           return Future.succeededFuture()
               .compose(begun -> register.get())
+              .compose(mesh -> Contexts.on(context, this::list).map(mesh))
               .andThen(
                   done -> {
                     if (done.succeeded()) {
@@ -177,6 +184,31 @@ public final class ApplicationNode implements Shareable {
                     registrations.decrementAndGet();
                   });
         });
+  }
+
+  private Future<?> list() {
+    if (listed.isEmpty()) {
+      listed = Optional.of(vertx.deployVerticle(new Offers()).otherwiseEmpty());
+    }
+    return listed.get();
+  }
+
+  /**
+   * Stands for the offers among the deployments of Vert.x, where the parts of this node are not
+   * listed. A framework that undeploys all verticles thus withdraws the offers, and keeps the vote.
+   */
+  private final class Offers extends VerticleBase {
+    @Override
+    public Future<?> stop() {
+      return Contexts.on(ApplicationNode.this.context, ApplicationNode.this::withdrawAll);
+    }
+  }
+
+  private Future<?> withdrawAll() {
+    listed = Optional.empty();
+    return closing
+        ? Future.succeededFuture()
+        : Future.join(List.copyOf(accepted.keySet()).stream().map(this::withdraw).toList());
   }
 
   /** Takes back the offer with the name that the application has given. */
@@ -278,8 +310,7 @@ public final class ApplicationNode implements Shareable {
   private Future<?> cleaner(Settings settings) {
     if (cleaner.isEmpty()) {
       cleaner =
-          Optional.of(
-              vertx.deployVerticle(new RegistryCleaner(vertx, settings), Deployments.unlisted()));
+          Optional.of(Deployments.deployUnlisted(vertx, new RegistryCleaner(vertx, settings)));
     }
     return cleaner.get();
   }
@@ -398,6 +429,7 @@ public final class ApplicationNode implements Shareable {
   }
 
   private Future<Void> close() {
+    closing = true;
     return leave()
         .recover(stuck -> ifStarted(host, VotingHost::disconnect))
         .transform(

@@ -8,19 +8,18 @@ import dev.vertxmesh.model.MeshKind;
 import dev.vertxmesh.model.Restart;
 import dev.vertxmesh.model.UpdateOrder;
 import dev.vertxmesh.platform.Contexts;
-import dev.vertxmesh.platform.Deployments;
 import dev.vertxmesh.platform.EventLoopShares;
 import dev.vertxmesh.proc.OfferedVerticle;
 import dev.vertxmesh.proc.ProcAgent;
 import dev.vertxmesh.proc.intercept.ActorType;
 import dev.vertxmesh.proc.intercept.SharedDeployment;
+import dev.vertxmesh.proc.intercept.Verticles;
 import dev.vertxmesh.protocol.ControllerMessages.SpawnMesh;
 import dev.vertxmesh.protocol.OfferKind;
 import dev.vertxmesh.settings.EscapeAction;
 import dev.vertxmesh.settings.Settings;
 import io.vertx.core.Context;
 import io.vertx.core.Deployable;
-import io.vertx.core.DeploymentOptions;
 import io.vertx.core.Future;
 import io.vertx.core.Promise;
 import io.vertx.core.Vertx;
@@ -28,7 +27,6 @@ import io.vertx.core.json.JsonObject;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
-import java.util.function.Function;
 import java.util.function.Supplier;
 import org.slf4j.Logger;
 
@@ -55,7 +53,7 @@ final class DeployedMesh implements SharedDeployment.Owner {
   /**
    * Replaced at the stop, because a context may outlive the deployment, and leads to this object.
    */
-  private volatile Function<DeploymentOptions, Future<String>> call;
+  private volatile Optional<Verticles> source;
 
   // Set once Vert.x has created the verticles.
   private volatile SharedDeployment deployment;
@@ -82,27 +80,28 @@ final class DeployedMesh implements SharedDeployment.Owner {
     Future<?> deployAgent();
   }
 
-  DeployedMesh(
-      Context context,
-      Settings settings,
-      ProcAgent agent,
-      Node node,
-      Function<DeploymentOptions, Future<String>> call) {
+  DeployedMesh(Context context, Settings settings, ProcAgent agent, Node node, Verticles source) {
     this.vertx = context.owner();
     this.context = context;
     this.settings = settings;
     this.agent = agent;
     this.node = node;
-    this.call = call;
+    this.source = Optional.of(source);
     this.epoch = node.nextEpoch();
   }
 
-  Future<String> deploy(DeploymentOptions options, EventLoopShares loops) {
-    return call.apply(Deployments.substituting(options, verticles -> slots(verticles, loops)))
-        .map(
-            id -> {
-              control(id);
-              return id;
+  Future<String> deploy(EventLoopShares loops) {
+    return source
+        .orElseThrow()
+        .deploy(verticles -> slots(verticles, loops))
+        .andThen(
+            (id, failure) -> {
+              // Vert.x's own failover may defer a deployment, which is then not supervised.
+              if (deployment != null && failure == null) {
+                control(id);
+              } else if (deployment != null) {
+                deployment.onRefused();
+              }
             });
   }
 
@@ -125,7 +124,9 @@ final class DeployedMesh implements SharedDeployment.Owner {
 
   @Override
   public Future<Deployable> createVerticle() {
-    return Deployments.createVerticle(call);
+    return source
+        .map(verticles -> verticles.create(1).map(one -> one.get(0)))
+        .orElseGet(() -> Future.failedFuture("it is undeployed"));
   }
 
   // The controller
@@ -133,6 +134,11 @@ final class DeployedMesh implements SharedDeployment.Owner {
   @Override
   public Future<?> controlled() {
     return controlled.future();
+  }
+
+  @Override
+  public void onBroken() {
+    Preloader.hurry();
   }
 
   /** Completes when no controller is starting. */
@@ -215,7 +221,7 @@ final class DeployedMesh implements SharedDeployment.Owner {
               stopController()
                   .andThen(
                       done -> {
-                        call = options -> Future.failedFuture("it is undeployed");
+                        source = Optional.empty();
                         agent.forget(spec.mesh());
                         node.releaseName(spec.mesh());
                       }));

@@ -7,6 +7,8 @@ import dev.vertxmesh.platform.EventLoopShares;
 import dev.vertxmesh.proc.ProcAgent;
 import dev.vertxmesh.proc.ProcHealth;
 import dev.vertxmesh.proc.intercept.Caller;
+import dev.vertxmesh.proc.intercept.ChildVerticle;
+import dev.vertxmesh.proc.intercept.Verticles;
 import dev.vertxmesh.protocol.OfferKind;
 import dev.vertxmesh.registry.Members;
 import dev.vertxmesh.registry.Registry;
@@ -21,7 +23,6 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.function.Function;
 
 /**
  * The deployments that {@code Mesh.deployVerticle} has made in one Vert.x instance, and their proc
@@ -47,9 +48,7 @@ public final class DeployedVerticles implements Shareable {
     this.node = Registry.of(context.owner()).membership().localNode();
     this.agent =
         ProcAgent.forDeployments(
-            OfferKind.SUPERVISOR_PREFIX + "deployments." + OfferKind.shortId(node),
-            settings,
-            context);
+            OfferKind.DEPLOYMENTS_PREFIX + OfferKind.shortId(node), settings, context);
     this.loops = new EventLoopShares(vertx);
     FirstOptions.of(vertx).onStart(Part.DEPLOYMENTS, settings, FailoverOptions.NONE);
     ApplicationNode.startCleaner(context.owner(), settings);
@@ -60,22 +59,21 @@ public final class DeployedVerticles implements Shareable {
    * Deploys verticles under supervision. In a JVM that a host has launched, and in an actor that
    * may move, they belong to the calling actor instead.
    *
-   * @param call one of the methods {@code deployVerticle} of Vert.x, with its first argument
+   * @param source a supplier, a class or a name
    */
   public static Future<String> deploy(
-      Vertx vertx,
-      Settings settings,
-      Function<DeploymentOptions, Future<String>> call,
-      DeploymentOptions options) {
+      Vertx vertx, Settings settings, Object source, DeploymentOptions options) {
+    Verticles verticles = new Verticles(Contexts.eventBus(vertx).owner(), source, options);
     if (Caller.current().filter(actor -> !actor.staysInThisJvm()).isPresent()
         || Members.isAttached(Registry.of(vertx).membership().localNode())) {
-      return call.apply(options);
+      return ChildVerticle.deployAll(verticles);
     }
     DeployedVerticles all =
         instances(vertx).computeIfAbsent("", first -> new DeployedVerticles(vertx, settings));
     FirstOptions.of(vertx).compare(Part.DEPLOYMENTS, settings, FailoverOptions.NONE);
-    return new DeployedMesh(all.context, settings, all.agent, all.new MeshNode(), call)
-        .deploy(options, all.loops);
+    return ChildVerticle.track(
+        new DeployedMesh(all.context, settings, all.agent, all.new MeshNode(), verticles)
+            .deploy(all.loops));
   }
 
   private static LocalMap<String, DeployedVerticles> instances(Vertx vertx) {
@@ -168,9 +166,7 @@ public final class DeployedVerticles implements Shareable {
         if (agentDeployed.filter(deployed -> !deployed.failed()).isEmpty()) {
           agentDeployed =
               Optional.of(
-                  Contexts.on(
-                      context,
-                      () -> context.owner().deployVerticle(agent, Deployments.unlisted())));
+                  Contexts.on(context, () -> Deployments.deployUnlisted(context.owner(), agent)));
         }
         return agentDeployed.get();
       }

@@ -3,6 +3,7 @@ package dev.vertxmesh.controller;
 import dev.vertxmesh.agent.AgentVerticle;
 import dev.vertxmesh.controller.port.ControllerContext;
 import dev.vertxmesh.model.MeshKind;
+import dev.vertxmesh.platform.Deployments;
 import dev.vertxmesh.protocol.ControllerMessages.SpawnMesh;
 import io.vertx.core.Future;
 import java.util.Optional;
@@ -35,7 +36,7 @@ public final class MeshController extends AgentVerticle {
       ControllerContext.MeshConfig order = ControllerContext.MeshConfig.from(kind, config());
       controller = new Controller(new VertxNode(vertx), order);
     }
-    return controller.start(() -> vertx.undeploy(deploymentID()));
+    return controller.start(() -> Deployments.undeploy(context));
   }
 
   @Override

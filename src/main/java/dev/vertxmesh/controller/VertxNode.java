@@ -14,7 +14,6 @@ import dev.vertxmesh.runtime.LocalHub;
 import dev.vertxmesh.runtime.OrphanCleaner;
 import dev.vertxmesh.runtime.Scheduler;
 import dev.vertxmesh.settings.Settings;
-import io.vertx.core.DeploymentOptions;
 import io.vertx.core.Future;
 import io.vertx.core.Vertx;
 import java.util.Optional;
@@ -75,8 +74,8 @@ record VertxNode(Vertx vertx, Scheduler scheduler, MeshRegistry registry)
     return Contexts.on(
         Contexts.eventBus(vertx),
         () ->
-            vertx.deployVerticle(
-                () -> new MeshController(controller),
-                controller.followsDeployment() ? Deployments.unlisted() : new DeploymentOptions()));
+            controller.followsDeployment()
+                ? Deployments.deployUnlisted(vertx, new MeshController(controller))
+                : vertx.deployVerticle(new MeshController(controller)));
   }
 }

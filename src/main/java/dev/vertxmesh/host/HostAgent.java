@@ -15,6 +15,7 @@ import dev.vertxmesh.host.state.ProcPlan;
 import dev.vertxmesh.host.state.Procs;
 import dev.vertxmesh.host.state.Replica;
 import dev.vertxmesh.host.state.UploadedJars;
+import dev.vertxmesh.platform.Capability;
 import dev.vertxmesh.platform.Contexts;
 import dev.vertxmesh.platform.EventBusTls;
 import dev.vertxmesh.process.LaunchPlan;
@@ -494,6 +495,7 @@ public final class HostAgent extends AgentVerticle {
     private void requireReachableProcs(SpawnProcs request) {
       if (!request.isStandalone()
           && settings.get(MeshSettings.CLUSTER_KEYS).isEmpty()
+          && Capability.BUS_TLS.isAvailable()
           && EventBusTls.isEnabled(vertx)) {
         throw ErrorCode.BAD_REQUEST.because(
             "host %s cannot start procs: they do not inherit the EventBusOptions.setSsl of its application. Secure the cluster with keys instead (%s, or ClusterOptions.keys), or use external procs"

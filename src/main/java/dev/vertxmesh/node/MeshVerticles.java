@@ -32,9 +32,9 @@ public final class MeshVerticles implements VerticleFactory {
       ClassLoader classLoader,
       Promise<Callable<? extends Deployable>> promise) {
     Callable<? extends Deployable> verticle =
-        verticles().get(VerticleFactory.removePrefix(verticleName));
+        Known.VERTICLES.get(VerticleFactory.removePrefix(verticleName));
     if (verticle == null) {
-      String known = "mesh:" + String.join(", mesh:", verticles().keySet());
+      String known = "mesh:" + String.join(", mesh:", Known.VERTICLES.keySet());
       promise.fail(
           new IllegalArgumentException(
               "no verticle is called '" + verticleName + "'; there are " + known));
@@ -43,16 +43,17 @@ public final class MeshVerticles implements VerticleFactory {
     }
   }
 
-  /** Built on demand, because every Vertx creates this factory, and few use it. */
-  private static Map<String, Callable<? extends Deployable>> verticles() {
-    return new TreeMap<>(
-        Map.of(
-            "admin", ApiServer::new,
-            "host", HostVerticle::new,
-            "home", MeshSpawnService::new,
-            "proc", ProcAgent::new,
-            "hosts", () -> new MeshController(MeshKind.HOSTS),
-            "procs", () -> new MeshController(MeshKind.PROCS),
-            "actors", () -> new MeshController(MeshKind.ACTORS)));
+  /** Loaded on demand, because every Vertx creates this factory, even one that is too old. */
+  private static final class Known {
+    static final Map<String, Callable<? extends Deployable>> VERTICLES =
+        new TreeMap<>(
+            Map.of(
+                "admin", ApiServer::new,
+                "host", HostVerticle::new,
+                "home", MeshSpawnService::new,
+                "proc", ProcAgent::new,
+                "hosts", () -> new MeshController(MeshKind.HOSTS),
+                "procs", () -> new MeshController(MeshKind.PROCS),
+                "actors", () -> new MeshController(MeshKind.ACTORS)));
   }
 }

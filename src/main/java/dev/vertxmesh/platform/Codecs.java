@@ -14,9 +14,8 @@ public final class Codecs {
   public static final byte BUFFER = CodecManager.BUFFER_MESSAGE_CODEC.systemCodecID();
   public static final byte JSON_OBJECT = CodecManager.JSON_OBJECT_MESSAGE_CODEC.systemCodecID();
 
-  private static final VarHandle MANAGER =
-      PrivateMembers.handle(EventBusImpl.class, "codecManager");
-  private static final VarHandle SENT_BODY = PrivateMembers.handle(MessageImpl.class, "sentBody");
+  private static final VarHandle MANAGER = PrivateMembers.field(EventBusImpl.class, "codecManager");
+  private static final VarHandle SENT_BODY = PrivateMembers.field(MessageImpl.class, "sentBody");
 
   private final CodecManager manager;
 
@@ -24,34 +23,34 @@ public final class Codecs {
   public interface Wrapper {
     Object body();
 
+    /** What the consumer's message has as its body. */
+    default Object delivered() {
+      return body();
+    }
+
     /** Notes whether an interceptor has the message, and may never pass it on. */
     default void setIntercepted(boolean intercepted) {}
   }
 
-  /** The body of a local reply, and the codec that its sender chose. */
+  /** The body of a local reply, and the codec that its sender chose; null if that is unknown. */
   public record Reply(MessageCodec<?, ?> codec, Object body) {
 
     public static Reply of(Message<?> reply) {
-      MessageCodec<?, ?> codec = ((MessageImpl<?, ?>) reply).codec();
-      Object sent = sentBody(reply);
-      Object copy = reply.body();
-      // An application's codec may transform into another type, which it cannot encode.
-      boolean usable =
-          codec.systemCodecID() >= 0 || sent == null || sent.getClass().isInstance(copy);
-      return new Reply(codec, usable ? copy : sent);
+      return Capability.CODECS.isAvailable() ? replyOf(reply) : new Reply(null, reply.body());
     }
+  }
+
+  private static Reply replyOf(Message<?> reply) {
+    MessageCodec<?, ?> codec = ((MessageImpl<?, ?>) reply).codec();
+    Object sent = sentBody(reply);
+    Object copy = reply.body();
+    // An application's codec may transform into another type, which it cannot encode.
+    boolean usable = codec.systemCodecID() >= 0 || sent == null || sent.getClass().isInstance(copy);
+    return new Reply(codec, usable ? copy : sent);
   }
 
   public Codecs(EventBus bus) {
     manager = (CodecManager) MANAGER.get((EventBusImpl) bus);
-  }
-
-  public void registerIfAbsent(MessageCodec<?, ?> codec) {
-    synchronized (manager) {
-      if (named(codec.name()) == null) {
-        manager.registerCodec(codec);
-      }
-    }
   }
 
   /** Returns null if no codec has that name. */

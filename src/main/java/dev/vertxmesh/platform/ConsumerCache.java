@@ -3,7 +3,7 @@ package dev.vertxmesh.platform;
 import io.vertx.core.Vertx;
 import io.vertx.core.eventbus.impl.clustered.ClusteredEventBus;
 import io.vertx.core.eventbus.impl.clustered.DefaultNodeSelector;
-import java.lang.reflect.Field;
+import java.lang.invoke.VarHandle;
 import java.util.Map;
 
 /**
@@ -13,17 +13,18 @@ import java.util.Map;
  */
 public final class ConsumerCache {
 
-  private static final Field SELECTOR =
+  private static final VarHandle SELECTOR =
       PrivateMembers.field(ClusteredEventBus.class, "nodeSelector");
-  private static final Field ENTRIES = PrivateMembers.field(DefaultNodeSelector.class, "entries");
+  private static final VarHandle ENTRIES =
+      PrivateMembers.field(DefaultNodeSelector.class, "entries");
 
   private ConsumerCache() {}
 
   /** Makes the next message to each address look up its consumers again. Thread-safe. */
   public static void clear(Vertx vertx) {
     if (vertx.eventBus() instanceof ClusteredEventBus bus
-        && PrivateMembers.read(SELECTOR, bus) instanceof DefaultNodeSelector selector) {
-      ((Map<?, ?>) PrivateMembers.read(ENTRIES, selector)).clear();
+        && (Object) SELECTOR.get(bus) instanceof DefaultNodeSelector selector) {
+      ((Map<?, ?>) ENTRIES.get(selector)).clear();
     }
   }
 }

@@ -1,7 +1,7 @@
 package dev.vertxmesh.platform;
 
 import io.netty.channel.EventLoop;
-import io.netty.channel.EventLoopGroup;
+import io.netty.util.concurrent.ScheduledFuture;
 import io.vertx.core.Closeable;
 import io.vertx.core.Context;
 import io.vertx.core.Deployable;
@@ -9,11 +9,16 @@ import io.vertx.core.DeploymentOptions;
 import io.vertx.core.Future;
 import io.vertx.core.Handler;
 import io.vertx.core.Promise;
+import io.vertx.core.Timer;
 import io.vertx.core.Vertx;
 import io.vertx.core.internal.ContextInternal;
 import io.vertx.core.internal.VertxInternal;
+import java.time.Duration;
 import java.util.Iterator;
 import java.util.concurrent.Callable;
+import java.util.concurrent.Executor;
+import java.util.concurrent.TimeUnit;
+import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
 
 /**
@@ -86,24 +91,74 @@ public final class Contexts {
     return run(vertx, () -> vertx.deployVerticle(verticle, options));
   }
 
-  /** Returns a context for a verticle that may block, off the agents' event loop if possible. */
-  public static Context avoidEventBus(Context verticleContext) {
-    ContextInternal given = (ContextInternal) verticleContext;
-    EventLoopGroup group = given.owner().nettyEventLoopGroup();
-    EventLoop first = firstEventLoop(given.owner());
-    if (isOnlyLoop(given.owner())
-        || !given.isEventLoopContext()
-        || given.nettyEventLoop() != first) {
-      return given;
-    }
-    EventLoop other = group.next();
-    while (other == first) {
-      other = group.next();
-    }
-    ContextInternal substitute = given.toBuilder().withEventLoop(other).build();
+  /** A substitute for the context of a verticle that may block, off the agents' event loop. */
+  public static Context avoidEventBus(Context given) {
+    ContextInternal substitute =
+        ((ContextInternal) given).toBuilder().withEventLoop(loopBesideEventBus(given)).build();
     // Vert.x interrupts only the blocking task of the context that it has created itself.
-    given.closeFuture().future().onComplete(undeployed -> substitute.close());
+    ((ContextInternal) given).closeFuture().future().onComplete(done -> substitute.close());
     return substitute;
+  }
+
+  /** An event loop for a verticle that may block: not that of the agents, if there is another. */
+  public static EventLoop loopBesideEventBus(Context given) {
+    EventLoop first = firstEventLoop(given.owner());
+    EventLoop loop = eventLoopOf(given);
+    while (loop == first && given.isEventLoopContext() && !isOnlyLoop(given.owner())) {
+      loop = ((VertxInternal) given.owner()).nettyEventLoopGroup().next();
+    }
+    return loop;
+  }
+
+  /** The executor for the handlers of {@code context}. All contexts of an event loop share it. */
+  public static Executor executorOf(Context context) {
+    ContextInternal internal = (ContextInternal) context;
+    return context.isEventLoopContext() ? internal.nettyEventLoop() : internal.executor();
+  }
+
+  /** As {@link #on}, for a method of a verticle. */
+  public static Future<Void> call(Context context, Callable<Future<?>> method) {
+    return on(
+        context,
+        () -> {
+          try {
+            return method.call().<Void>mapEmpty();
+          } catch (Exception failure) {
+            return Future.<Void>failedFuture(failure);
+          }
+        });
+  }
+
+  /** As {@code Vertx.setTimer}, for a timer that outlives the verticle of {@code context}. */
+  public static void after(Context context, Duration delay, Runnable task) {
+    ((ContextInternal) context).setTimer(delay.toMillis(), due -> task.run());
+  }
+
+  /** As {@code Vertx.timer}, for a timer that is cancelled instead unless it {@code mayFire}. */
+  public static Timer timer(Context context, long delay, TimeUnit unit, BooleanSupplier mayFire) {
+    ScheduledFuture<?> justBefore = eventLoopOf(context).schedule(() -> {}, delay, unit);
+    Timer timer = ((ContextInternal) context).timer(delay, unit);
+    timer.onFailure(cancelled -> justBefore.cancel(false));
+    justBefore.addListener(
+        due -> {
+          if (!mayFire.getAsBoolean()) {
+            timer.cancel();
+          }
+        });
+    return timer;
+  }
+
+  /** Whether a close hook is that of a {@code setTimer} or a {@code setPeriodic}. */
+  public static boolean isTimer(Closeable hook) {
+    return hook instanceof Runnable && hook instanceof Handler<?>;
+  }
+
+  public static void cancelTimer(Closeable hook) {
+    try {
+      hook.close(Promise.promise());
+    } catch (NullPointerException notScheduledYet) {
+      // Another thread is still creating the timer. Vert.x has already kept it from firing.
+    }
   }
 
   /** Whether a node has only one event loop: code that blocks it also blocks its agents. */

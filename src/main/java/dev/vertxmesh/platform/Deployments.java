@@ -1,113 +1,49 @@
 package dev.vertxmesh.platform;
 
+import io.netty.channel.EventLoop;
+import io.vertx.core.Closeable;
 import io.vertx.core.Context;
 import io.vertx.core.Deployable;
-import io.vertx.core.DeploymentOptions;
 import io.vertx.core.Future;
 import io.vertx.core.Promise;
+import io.vertx.core.ThreadingModel;
 import io.vertx.core.Vertx;
-import io.vertx.core.impl.VertxImpl;
-import io.vertx.core.impl.deployment.DefaultDeployment;
-import io.vertx.core.impl.deployment.DefaultDeploymentManager;
-import io.vertx.core.impl.verticle.VerticleManager;
 import io.vertx.core.internal.CloseFuture;
+import io.vertx.core.internal.ContextBuilder;
 import io.vertx.core.internal.ContextInternal;
+import io.vertx.core.internal.VertxInternal;
 import io.vertx.core.internal.deployment.DeploymentContext;
-import io.vertx.core.internal.deployment.DeploymentManager;
-import java.lang.invoke.VarHandle;
-import java.lang.reflect.Field;
-import java.lang.reflect.InvocationHandler;
-import java.lang.reflect.InvocationTargetException;
-import java.lang.reflect.Method;
-import java.lang.reflect.Proxy;
-import java.util.List;
+import io.vertx.core.shareddata.Shareable;
 import java.util.Optional;
-import java.util.function.Function;
-import java.util.function.UnaryOperator;
 
-/** Hooks into the deployments of a Vert.x instance, for which Vert.x has no SPI. */
+/** Builds further contexts within the deployments of Vert.x. */
 public final class Deployments {
 
-  private static final Field MANAGER = PrivateMembers.field(VertxImpl.class, "deploymentManager");
-  private static final Field MANAGER_OF_FACTORIES =
-      PrivateMembers.field(VerticleManager.class, "deploymentManager");
-  private static final VarHandle FACTORIES =
-      PrivateMembers.handle(VertxImpl.class, "verticleManager");
-  private static final VarHandle VERTICLES =
-      PrivateMembers.handle(DefaultDeployment.class, "deployables");
-  private static final VarHandle OPTIONS =
-      PrivateMembers.handle(DefaultDeployment.class, "options");
-
-  /**
-   * Sees a deployment after Vert.x has created and checked its verticles, and before they start.
-   */
-  public interface Listener {
-
-    /** Returns the verticle to deploy in place of {@code verticle}. */
-    Deployable onVerticle(Context parent, Deployable verticle);
-
-    /** Receives the outcome of a deployment, which is one of its contexts. */
-    void onDeployment(Context parent, Future<Context> deployed);
-  }
-
-  /** Options that carry the replacement of the verticles to the deployment manager. */
-  private static final class Substituting extends DeploymentOptions {
-
-    private final UnaryOperator<List<Deployable>> substitute;
-
-    Substituting(DeploymentOptions options, UnaryOperator<List<Deployable>> substitute) {
-      super(options);
-      // Vert.x does not copy the class loader.
-      setClassLoader(options.getClassLoader());
-      this.substitute = substitute;
-    }
-  }
-
-  private static final class Unlisted extends DeploymentOptions {}
+  /** A deployment that never finishes its start, so that Vert.x does not list it. */
+  private record Unlisted(Future<Context> context) implements Shareable {}
 
   private Deployments() {}
 
   /**
-   * Returns a copy of {@code options} with which a Vert.x that has a listener creates the verticles
-   * as usual, but deploys their substitutes. Without any, the deployment fails.
+   * A new context in the deployment of {@code given}, whose resources stay open until {@link
+   * #close}.
+   *
+   * @param parent receives the children that an injected Vertx deploys on it
+   * @param onWorker wraps what a worker or a virtual thread runs for it
    */
-  public static DeploymentOptions substituting(
-      DeploymentOptions options, UnaryOperator<List<Deployable>> substitute) {
-    return new Substituting(options, substitute);
-  }
-
-  /**
-   * Returns the verticle that {@code deploy} creates with the class loader of the current context,
-   * instead of deploying it.
-   */
-  public static Future<Deployable> createVerticle(
-      Function<DeploymentOptions, Future<String>> deploy) {
-    Promise<Deployable> created = Promise.promise();
-    ClassLoader loader = ContextInternal.current().classLoader();
-    deploy
-        .apply(
-            substituting(
-                new DeploymentOptions().setClassLoader(loader),
-                verticles -> {
-                  created.complete(verticles.get(0));
-                  return List.of();
-                }))
-        .onFailure(created::tryFail);
-    return created.future();
-  }
-
-  /**
-   * Options with which a Vert.x that has a listener omits a deployment from {@link
-   * Vertx#deploymentIDs}, where the application expects only its own.
-   */
-  public static DeploymentOptions unlisted() {
-    return new Unlisted();
-  }
-
-  /** A new context in the same deployment, whose resources stay open until {@link #close}. */
-  public static Context closeableCopy(Context context) {
-    return ((ContextInternal) context)
-        .toBuilder().withCloseFuture(new CloseFuture(DefaultDeploymentManager.log)).build();
+  public static Context observedCopy(
+      Context given,
+      EventLoop loop,
+      CloseHooks.Observer observer,
+      InjectedParent parent,
+      WorkerThreads.Wrapper onWorker) {
+    CloseFuture hooks = new CloseHooks.Observed(given.owner(), observer);
+    ContextBuilder builder =
+        ((ContextInternal) given).toBuilder().withEventLoop(loop).withCloseFuture(hooks);
+    if (Capability.INJECTED_CHILDREN.isAvailable()) {
+      InjectedChildren.observe(given, builder, hooks.future(), parent);
+    }
+    return WorkerThreads.build(builder, given, onWorker);
   }
 
   /** Closes the resources and the task queues of {@code context}, as an undeployment does. */
@@ -115,89 +51,101 @@ public final class Deployments {
     return ((ContextInternal) context).close();
   }
 
-  /** The first verticle of the deployment to which {@code context}, which may be null, belongs. */
-  public static Optional<Deployable> verticleOf(Context context) {
-    return context == null || context.deploymentID() == null
-        ? Optional.empty()
-        : Optional.ofNullable(((ContextInternal) context).deployment())
-            .map(deployed -> deployed.deployment().instances().iterator().next());
+  /** Closes the resources of {@code context}, which still runs tasks afterwards. */
+  public static Future<Void> closeResources(Context context) {
+    return ((ContextInternal) context).closeFuture().close();
   }
 
-  /** Sets the listener of {@code vertx}, unless it has one. */
-  public static synchronized void listen(Vertx vertx, Listener listener) {
-    try {
-      DeploymentManager manager = (DeploymentManager) MANAGER.get(vertx);
-      if (!Proxy.isProxyClass(manager.getClass())) {
-        Object observed =
-            Proxy.newProxyInstance(
-                DeploymentManager.class.getClassLoader(),
-                new Class<?>[] {DeploymentManager.class},
-                new ObservedManager(manager, listener));
-        MANAGER.set(vertx, observed);
-        MANAGER_OF_FACTORIES.set(FACTORIES.get(vertx), observed);
-      }
-    } catch (IllegalAccessException denied) {
-      throw new IllegalStateException(
-          "cannot supervise child verticles: start this JVM with"
-              + " --enable-final-field-mutation=ALL-UNNAMED",
-          denied);
-    }
+  /** The first verticle of a deployment, unless that is undeployed. */
+  public static Optional<Deployable> verticleOf(Vertx vertx, String id) {
+    return find(vertx, id).map(found -> found.deployment().instances().iterator().next());
   }
 
-  /** Sets what {@link Context#getInstanceCount} returns in the deployment of {@code context}. */
-  public static void setInstanceCount(Context context, int instances) {
-    Object deployment = ((ContextInternal) context).deployment().deployment();
-    ((DeploymentOptions) OPTIONS.get(deployment)).setInstances(instances);
+  /** Runs {@code task} when a deployment is undeployed, or at once if it already is. */
+  public static void onUndeployed(Vertx vertx, String id, Runnable task) {
+    find(vertx, id)
+        .map(found -> found.deployment().contexts().iterator().next())
+        .ifPresentOrElse(context -> CloseHooks.onClose(context, task), task);
+  }
+
+  private static Optional<DeploymentContext> find(Vertx vertx, String id) {
+    return Optional.ofNullable(((VertxInternal) vertx).deploymentManager().deployment(id));
   }
 
   /**
-   * Intercepts the calls of the deployment manager. It uses a proxy, because the first parameter of
-   * {@code deploy} differs between versions.
+   * Starts a verticle of this library that stays out of {@link Vertx#deploymentIDs}, where the
+   * application expects only its own. It stops with Vert.x, or by {@link #undeploy}.
+   *
+   * @return its context
    */
-  private record ObservedManager(DeploymentManager manager, Listener listener)
-      implements InvocationHandler {
+  public static Future<Context> deployUnlisted(Vertx vertx, Deployable verticle) {
+    Future<Context> shared =
+        vertx
+            .sharedData()
+            .<String, Unlisted>getLocalMap(Unlisted.class.getName())
+            .computeIfAbsent("", absent -> new Unlisted(beginUnlisted(vertx)))
+            .context();
+    return Contexts.<Context>future(vertx.getOrCreateContext(), shared::onComplete)
+        .compose(anchor -> new UnlistedVerticle(anchor, verticle).start());
+  }
 
-    @Override
-    public Object invoke(Object proxy, Method method, Object[] arguments) throws Throwable {
-      // Vert.x calls this for every request and timer, so it avoids reflection.
-      if (method.getName().equals("deployment")) {
-        return manager.deployment((String) arguments[0]);
-      }
-      if (method.getName().equals("deployments")) {
-        return manager.deployments().stream().filter(ObservedManager::isListed).toList();
-      }
-      try {
-        if (method.getName().equals("deploy")
-            && arguments[1] instanceof Context parent
-            && arguments[2] instanceof DefaultDeployment deployment) {
-          List<Deployable> verticles = (List<Deployable>) VERTICLES.get(deployment);
-          if (OPTIONS.get(deployment) instanceof Substituting options) {
-            List<Deployable> created = List.copyOf(verticles);
-            verticles.clear();
-            verticles.addAll(options.substitute.apply(created));
-          } else {
-            verticles.replaceAll(verticle -> listener.onVerticle(parent, verticle));
-          }
-          if (verticles.isEmpty()) {
-            return Future.failedFuture("there is no verticle to deploy");
-          }
-          Future<?> deployed = (Future<?>) method.invoke(manager, arguments);
-          listener.onDeployment(parent, deployed.map(ObservedManager::anyContext));
-          return deployed;
-        }
-        return method.invoke(manager, arguments);
-      } catch (InvocationTargetException thrown) {
-        throw thrown.getCause();
-      }
+  private static Future<Context> beginUnlisted(Vertx vertx) {
+    Promise<Context> begun = Promise.promise();
+    Deployable anchor =
+        context -> {
+          begun.complete(context);
+          return Promise.promise().future();
+        };
+    Contexts.on(Contexts.eventBus(vertx), () -> vertx.deployVerticle(anchor))
+        .onFailure(begun::tryFail);
+    return begun.future();
+  }
+
+  /** Undeploys the verticle to which Vert.x or {@link #deployUnlisted} has given {@code own}. */
+  public static Future<?> undeploy(Context own) {
+    return ((ContextInternal) own).closeFuture() instanceof UnlistedVerticle unlisted
+        ? unlisted.stop()
+        : own.owner().undeploy(own.deploymentID());
+  }
+
+  /** The close hooks of an unlisted verticle, which run after its stop. */
+  private static final class UnlistedVerticle extends CloseFuture {
+
+    private final Context anchor;
+    private final Deployable verticle;
+    private final Context own;
+    private final Closeable withVertx = closed -> stop().onComplete(closed);
+    private Future<Void> stopped;
+
+    UnlistedVerticle(Context anchor, Deployable verticle) {
+      this.anchor = anchor;
+      this.verticle = verticle;
+      this.own =
+          ((ContextInternal) anchor)
+              .toBuilder()
+                  .withThreadingModel(ThreadingModel.EVENT_LOOP)
+                  .withEventLoop(Contexts.eventLoopOf(Contexts.eventBus(anchor.owner())))
+                  .withCloseFuture(this)
+                  .build();
     }
 
-    private static boolean isListed(DeploymentContext deployed) {
-      return !(deployed.deployment() instanceof DefaultDeployment deployment
-          && OPTIONS.get(deployment) instanceof Unlisted);
+    Future<Context> start() {
+      return Contexts.call(own, () -> verticle.deploy(own))
+          .compose(
+              started ->
+                  CloseHooks.add(anchor, withVertx) ? Future.<Void>succeededFuture() : stop(),
+              failure -> close().transform(closed -> Future.failedFuture(failure)))
+          .map(own);
     }
 
-    private static Context anyContext(Object deployed) {
-      return ((DeploymentContext) deployed).deployment().contexts().iterator().next();
+    synchronized Future<Void> stop() {
+      if (stopped == null) {
+        stopped =
+            Contexts.call(own, () -> verticle.undeploy(own))
+                .eventually(this::close)
+                .andThen(done -> CloseHooks.remove(anchor, withVertx));
+      }
+      return stopped;
     }
   }
 }

@@ -9,14 +9,12 @@ import io.vertx.core.eventbus.Message;
 import io.vertx.core.eventbus.MessageConsumer;
 import io.vertx.core.eventbus.impl.EventBusImpl;
 import io.vertx.core.eventbus.impl.HandlerHolder;
-import io.vertx.core.eventbus.impl.HandlerRegistration;
 import io.vertx.core.eventbus.impl.MessageImpl;
 import io.vertx.core.spi.metrics.EventBusMetrics;
 import io.vertx.core.spi.metrics.MetricsProvider;
-import java.lang.invoke.VarHandle;
-import java.lang.reflect.Method;
+import java.util.ArrayList;
 import java.util.Iterator;
-import java.util.Map;
+import java.util.List;
 import java.util.concurrent.atomic.AtomicLong;
 
 /**
@@ -26,24 +24,12 @@ import java.util.concurrent.atomic.AtomicLong;
 public final class DirectMessage extends MessageImpl<Codecs.Wrapper, Object>
     implements LocalMessage {
 
-  private static final VarHandle HANDLERS = PrivateMembers.handle(EventBusImpl.class, "handlerMap");
-  private static final Method RECEIVE =
-      PrivateMembers.method(HandlerRegistration.class, "receive", MessageImpl.class);
   private static final AtomicLong REPLY_ADDRESSES = new AtomicLong();
 
   private final Context context;
   private final Request request;
   private MessageConsumer<Object> replies;
   private boolean closed;
-
-  /** The sender's side of a message. */
-  public interface Request extends Codecs.Wrapper {
-
-    boolean expectsReply();
-
-    /** Takes the first reply, whose body may change once this returns. */
-    void onReply(Codecs.Reply reply);
-  }
 
   /**
    * Creates a message.
@@ -60,7 +46,18 @@ public final class DirectMessage extends MessageImpl<Codecs.Wrapper, Object>
 
   /** The local consumers of an address, or null. Each change of them yields another object. */
   public static Iterable<?> consumersOf(EventBus bus, String address) {
-    return (Iterable<?>) ((Map<?, ?>) HANDLERS.get((EventBusImpl) bus)).get(address);
+    return Registrations.<Iterable<?>>of(bus).get(address);
+  }
+
+  /** The consumers in a result of {@link #consumersOf}. */
+  public static List<MessageConsumer<?>> in(Iterable<?> holders) {
+    List<MessageConsumer<?>> consumers = new ArrayList<>();
+    for (Object holder : holders) {
+      if (((HandlerHolder<?>) holder).getHandler() instanceof MessageConsumer<?> consumer) {
+        consumers.add(consumer);
+      }
+    }
+    return consumers;
   }
 
   /** Whether the event bus would do no more for a message than {@link #deliverTo} does. */
@@ -69,14 +66,13 @@ public final class DirectMessage extends MessageImpl<Codecs.Wrapper, Object>
     each.next();
     return !each.hasNext()
         && !MessageSpans.isEnabled(context)
+        && Capability.INTERCEPTORS.isAvailable()
         && Interceptors.isEmpty(context.owner().eventBus());
   }
 
-  /** Whether any message is a request. This is cheaper than {@link #replyAddress}. */
-  public static boolean expectsReply(Message<?> message) {
-    return message instanceof DirectMessage direct
-        ? direct.request.expectsReply()
-        : message.replyAddress() != null;
+  @Override
+  public boolean expectsReply() {
+    return request.expectsReply();
   }
 
   @Override
@@ -87,7 +83,7 @@ public final class DirectMessage extends MessageImpl<Codecs.Wrapper, Object>
       metrics.messageReceived(address, false, true, 1);
     }
     HandlerHolder<?> only = (HandlerHolder<?>) consumers.iterator().next();
-    PrivateMembers.call(RECEIVE, only.getHandler(), this);
+    Registrations.receive(only.getHandler(), this);
   }
 
   @Override

@@ -1,120 +1,108 @@
 package dev.vertxmesh.platform;
 
+import io.vertx.core.Context;
 import io.vertx.core.Future;
+import io.vertx.core.Handler;
 import io.vertx.core.Promise;
+import io.vertx.core.eventbus.DeliveryContext;
 import io.vertx.core.eventbus.Message;
 import io.vertx.core.eventbus.MessageConsumer;
-import io.vertx.core.eventbus.impl.EventBusImpl;
 import io.vertx.core.eventbus.impl.HandlerRegistration;
 import io.vertx.core.eventbus.impl.MessageConsumerImpl;
 import io.vertx.core.eventbus.impl.MessageImpl;
 import io.vertx.core.internal.ContextInternal;
 import io.vertx.core.internal.EventExecutor;
-import io.vertx.core.internal.concurrent.InboundMessageQueue;
-import io.vertx.core.spi.metrics.EventBusMetrics;
+import io.vertx.core.tracing.TracingPolicy;
 import java.lang.invoke.VarHandle;
-import java.lang.reflect.Field;
+import java.lang.reflect.Constructor;
+import java.lang.reflect.InvocationHandler;
 import java.lang.reflect.Method;
 import java.lang.reflect.Proxy;
+import java.util.Arrays;
 import java.util.Optional;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.function.Consumer;
 
 /**
- * Takes over the registration of a consumer, which then outlives {@code unregister()} and the
- * undeployment. Its messages go to a {@link Sink}, ahead of inbound interceptors and tracing. The
- * cluster notices nothing. Thread-safe.
+ * Puts a consumer of ours in the place of another, whose registration then outlives {@code
+ * unregister()} and the undeployment. The messages go to a {@link Sink}, ahead of inbound
+ * interceptors and tracing. The cluster notices nothing. Thread-safe.
  */
 public final class Diversion {
 
-  private static final Field CONTEXT = PrivateMembers.field(HandlerRegistration.class, "context");
-  private static final Field QUEUE = PrivateMembers.field(MessageConsumerImpl.class, "pending");
-  private static final VarHandle TYPED_QUEUE =
-      PrivateMembers.handle(MessageConsumerImpl.class, "pending");
-  private static final VarHandle FULL = PrivateMembers.handle(MessageConsumerImpl.class, "full");
   private static final VarHandle REMOVAL =
-      PrivateMembers.handle(HandlerRegistration.class, "registered");
-  private static final VarHandle METRIC =
-      PrivateMembers.handle(HandlerRegistration.class, "metric");
-  private static final VarHandle METRICS = PrivateMembers.handle(EventBusImpl.class, "metrics");
-  private static final Method RECEIVE =
-      PrivateMembers.method(HandlerRegistration.class, "receive", MessageImpl.class);
-  private static final Method RECEIVE_NOW =
-      PrivateMembers.method(HandlerRegistration.class, "doReceive", Message.class);
+      PrivateMembers.field(HandlerRegistration.class, "registered");
+  private static final Constructor<?> CONSUMER =
+      PrivateMembers.constructor(MessageConsumerImpl.class.getName(), ContextInternal.class);
 
-  private static final ThreadLocal<Boolean> IN_SEND = ThreadLocal.withInitial(() -> false);
-  private static final EventExecutor ON_SENDER = new OnSender();
+  private static final Consumer<Promise<Void>> KEEP = Promise::complete;
 
-  private final MessageConsumer<?> consumer;
-  private final ContextInternal context;
-  private final InboundMessageQueue<Message<?>> buffer;
+  /** Where a stand-in is registered for the event bus and its metrics. Nothing is sent there. */
+  private static final String STAND_INS = "mesh.held";
+
   private final Consumer<Promise<Void>> removal;
+  private final MessageConsumer<?> standIn;
 
   /** Receives the messages of a diverted consumer. */
   public interface Sink {
-    /** Called on the consumer's thread, with a message that was sent before the diversion. */
-    void onQueued(Message<?> message);
+    /** Called on the consumer's thread, with an earlier message that Vert.x would discard. */
+    void onDiscarded(Message<?> message);
 
     /** Called on the sender's thread, because that of the consumer may be blocked or gone. */
     void onSent(Message<?> message);
   }
 
   private Diversion(MessageConsumer<?> consumer, Sink sink) {
-    this.consumer = consumer;
-    context = (ContextInternal) Consumers.contextOf(consumer);
-    buffer = (InboundMessageQueue<Message<?>>) TYPED_QUEUE.get(consumer);
     removal = (Consumer<Promise<Void>>) REMOVAL.get(consumer);
-    Consumer<Promise<Void>> keep = Promise::complete;
-    REMOVAL.set(consumer, keep);
-    PrivateMembers.write(QUEUE, consumer, new Bypass(consumer, sink));
-    FULL.setVolatile(consumer, false);
-    PrivateMembers.write(CONTEXT, consumer, executingOnSender(context));
+    REMOVAL.set(consumer, KEEP);
+    ((MessageConsumerImpl<?>) consumer).discardHandler(late -> sink.onDiscarded(rescue(late)));
+
+    Context neutral = Contexts.eventBus(Registrations.contextOf(consumer).owner());
+    Object context =
+        Proxy.newProxyInstance(
+            ContextInternal.class.getClassLoader(),
+            new Class<?>[] {ContextInternal.class},
+            new OnSender(neutral, sink::onSent));
+    Object[] arguments = {
+      context, neutral.owner().eventBus(), STAND_INS, true, Integer.MAX_VALUE, TracingPolicy.IGNORE
+    };
+    standIn =
+        (MessageConsumer<?>)
+            PrivateMembers.create(CONSUMER, Arrays.copyOf(arguments, CONSUMER.getParameterCount()));
+    standIn.handler(neverCalled -> {});
   }
 
   /** Diverts a consumer; empty if it is not registered, or was diverted before. */
-  public static Optional<Diversion> of(MessageConsumer<?> consumer, Sink sink) {
+  public static Optional<Diversion> of(MessageConsumer<?> consumer, Sink sink, Routes.Claim claim) {
     synchronized (consumer) {
-      return consumer.isRegistered() && !isDiverted(consumer)
-          ? Optional.of(new Diversion(consumer, sink))
-          : Optional.empty();
+      if (!consumer.isRegistered() || (Object) REMOVAL.get(consumer) == KEEP) {
+        return Optional.empty();
+      }
+      Diversion diversion = new Diversion(consumer, sink);
+      Routes.divert(consumer, diversion.standIn, claim);
+      return Optional.of(diversion);
     }
   }
 
-  public static boolean isDiverted(Object consumer) {
-    return consumer instanceof MessageConsumerImpl<?>
-        && TYPED_QUEUE.get(consumer) instanceof Bypass;
-  }
-
-  /** Passes to the consumer's handler what it has buffered while it was paused. */
-  public void resume() {
-    unlessClosed(() -> buffer.fetch(Long.MAX_VALUE));
-  }
-
-  /** Queues a diverted message for the consumer's own handler after all. */
-  public boolean deliverAnyway(Message<?> message) {
-    return unlessClosed(() -> context.executor().execute(() -> deliverAnywayNow(message)));
-  }
-
-  /** Passes a diverted message to the consumer's own handler, on the consumer's thread. */
-  public void deliverAnywayNow(Message<?> message) {
-    countAsPending(consumer, message);
-    buffer.write(message);
+  /** Keeps Vert.x from failing a discarded request. */
+  private static Message<?> rescue(Message<?> discarded) {
+    if (discarded.replyAddress() == null) {
+      return discarded;
+    }
+    MessageImpl<?, ?> original = (MessageImpl<?, ?>) discarded;
+    Message<?> copy = original.copyBeforeReceive();
+    original.setReplyAddress(null);
+    return copy;
   }
 
   /** Removes the registration from this node and from the cluster. */
   public Future<Void> unregister() {
-    return Future.future(removal::accept);
+    return Future.future(removal::accept).andThen(done -> standIn.unregister());
   }
 
-  /** Queues a diverted message for a consumer. Returns false if its worker context is closed. */
+  /** Queues a message for a consumer. Returns false if its worker context is closed. */
   public static boolean deliver(MessageConsumer<?> consumer, Message<?> message) {
-    return unlessClosed(() -> PrivateMembers.call(RECEIVE, consumer, message));
-  }
-
-  /** Passes a diverted message to a consumer whose context is the current one. */
-  public static void deliverNow(MessageConsumer<?> consumer, Message<?> message) {
-    countAsPending(consumer, message);
-    PrivateMembers.call(RECEIVE_NOW, consumer, message);
+    return unlessClosed(() -> Registrations.receive(consumer, message));
   }
 
   /** Runs a call that queues a task. Returns false if a closed worker context has rejected it. */
@@ -127,26 +115,39 @@ public final class Diversion {
     }
   }
 
-  private static void countAsPending(MessageConsumer<?> consumer, Message<?> message) {
-    boolean local = !Consumers.isFromAnotherNode(message);
-    metrics(consumer).ifPresent(metrics -> metrics.scheduleMessage(METRIC.get(consumer), local));
-  }
+  /** The context of a stand-in. It takes each message on the thread that has sent it. */
+  private static final class OnSender implements InvocationHandler, EventExecutor {
 
-  private static Optional<EventBusMetrics<Object>> metrics(MessageConsumer<?> consumer) {
-    return Optional.ofNullable((EventBusMetrics<Object>) METRICS.get(Routes.busOf(consumer)));
-  }
+    private final Context neutral;
+    private final Handler<Message<?>> sink;
+    private Message<?> taken;
 
-  private static Object executingOnSender(ContextInternal context) {
-    return Proxy.newProxyInstance(
-        ContextInternal.class.getClassLoader(),
-        new Class<?>[] {ContextInternal.class},
-        (proxy, method, arguments) ->
-            method.getName().equals("executor")
-                ? ON_SENDER
-                : PrivateMembers.call(method, context, arguments));
-  }
+    OnSender(Context neutral, Handler<Message<?>> sink) {
+      this.neutral = neutral;
+      this.sink = sink;
+    }
 
-  private static final class OnSender implements EventExecutor {
+    @Override
+    public Object invoke(Object self, Method method, Object[] arguments) {
+      return switch (method.getName()) {
+        case "executor" -> this;
+        case "duplicate" -> self;
+        case "inThread" -> true;
+        case "tracer" -> null;
+        case "dispatch" -> take(arguments[0]);
+        default -> PrivateMembers.call(method, neutral, arguments);
+      };
+    }
+
+    private Object take(Object event) {
+      if (event instanceof DeliveryContext<?> intercepted) {
+        intercepted.next();
+      } else if (event instanceof Message<?> message) {
+        taken = message;
+      }
+      return null;
+    }
+
     @Override
     public boolean inThread() {
       return true;
@@ -154,39 +155,14 @@ public final class Diversion {
 
     @Override
     public void execute(Runnable receipt) {
-      // A thread that sees the new context of a consumer must see its new queue too.
-      VarHandle.acquireFence();
-      IN_SEND.set(true);
-      try {
+      Message<?> message;
+      synchronized (this) {
         receipt.run();
-      } finally {
-        IN_SEND.set(false);
+        message = taken;
+        taken = null;
       }
-    }
-  }
-
-  /** A closed queue keeps no state, and disposes of each message on the thread that adds it. */
-  private static final class Bypass extends InboundMessageQueue<Object> {
-
-    private final MessageConsumer<?> consumer;
-    private final Sink sink;
-
-    Bypass(MessageConsumer<?> consumer, Sink sink) {
-      super(ON_SENDER, ON_SENDER);
-      this.consumer = consumer;
-      this.sink = sink;
-      close();
-    }
-
-    @Override
-    protected void handleDispose(Object added) {
-      Message<?> message = (Message<?>) added;
-      boolean local = !Consumers.isFromAnotherNode(message);
-      metrics(consumer).ifPresent(metrics -> metrics.messageDelivered(METRIC.get(consumer), local));
-      if (IN_SEND.get()) {
-        sink.onSent(message);
-      } else {
-        sink.onQueued(message);
+      if (message != null) {
+        sink.handle(message);
       }
     }
   }

@@ -2,16 +2,15 @@ package dev.vertxmesh.platform;
 
 import io.vertx.core.Context;
 import io.vertx.core.internal.ContextInternal;
-import io.vertx.core.net.NetSocket;
-import io.vertx.core.net.impl.ConnectionBase;
-import java.lang.reflect.Field;
+import io.vertx.core.spi.context.storage.ContextLocal;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 
 /** The duplicated contexts that Vert.x creates for each request, message and periodic tick. */
 public final class Duplicates {
 
-  private static final Field CONTEXT = PrivateMembers.field(ConnectionBase.class, "context");
+  /** Exists only in a Vertx that is created later, which {@link VertxStartHook} ensures. */
+  static final ContextLocal<Object> UNIT = ContextLocal.registerLocal(Object.class);
 
   private Duplicates() {}
 
@@ -30,10 +29,21 @@ public final class Duplicates {
     return ContextInternal.LOCAL_MAP.get(context, () -> new ConcurrentHashMap<>(2));
   }
 
-  /** Gives a new socket a duplicate of its own, as a WebSocket has, and returns that. */
-  public static Context assignTo(NetSocket socket) {
-    Context own = ((ConnectionBase) socket).context().duplicate();
-    PrivateMembers.write(CONTEXT, socket, own);
-    return own;
+  /** The unit of work of a duplicate, or null. */
+  public static Object unitOf(Context context) {
+    return hasSlot(context) ? UNIT.get(context) : locals(context).get(UNIT);
+  }
+
+  public static void setUnit(Context context, Object unit) {
+    if (hasSlot(context)) {
+      UNIT.put(context, unit);
+    } else {
+      locals(context).put(UNIT, unit);
+    }
+  }
+
+  /** A fat jar may have dropped the hook. */
+  private static boolean hasSlot(Context context) {
+    return ((ContextInternal) context).owner().contextLocals().contains(UNIT);
   }
 }

@@ -3,17 +3,17 @@ package dev.vertxmesh.platform;
 import io.vertx.core.Vertx;
 import io.vertx.core.eventbus.EventBusOptions;
 import io.vertx.core.eventbus.impl.clustered.ClusteredEventBus;
-import java.lang.reflect.Field;
+import java.lang.invoke.VarHandle;
 
 /** Reads whether a clustered event bus uses TLS. */
 public final class EventBusTls {
 
-  private static final Field OPTIONS = PrivateMembers.field(ClusteredEventBus.class, "options");
+  private static final VarHandle OPTIONS = PrivateMembers.field(ClusteredEventBus.class, "options");
 
   private EventBusTls() {}
 
   public static boolean isEnabled(Vertx vertx) {
     return vertx.eventBus() instanceof ClusteredEventBus bus
-        && ((EventBusOptions) PrivateMembers.read(OPTIONS, bus)).isSsl();
+        && ((EventBusOptions) OPTIONS.get(bus)).isSsl();
   }
 }

@@ -7,13 +7,12 @@ import com.hazelcast.spi.impl.PacketDispatcher;
 import com.hazelcast.spi.impl.eventservice.impl.EventEnvelope;
 import com.hazelcast.spi.impl.eventservice.impl.EventProcessor;
 import com.hazelcast.spi.impl.eventservice.impl.EventServiceImpl;
-import java.lang.invoke.VarHandle;
 import java.lang.reflect.Field;
 import java.util.Set;
 import java.util.UUID;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.ThreadLocalRandom;
 import java.util.function.Consumer;
+import org.slf4j.LoggerFactory;
 
 /**
  * Delivers the events of a {@link MemberChannel} on the thread that has read them. In the queues of
@@ -22,14 +21,7 @@ import java.util.function.Consumer;
 final class EventBypass implements Consumer<Packet> {
 
   private static final Field CONSUMER =
-      PrivateMembers.field(PacketDispatcher.class, "eventService");
-  private static final VarHandle TYPED_CONSUMER =
-      PrivateMembers.handle(PacketDispatcher.class, "eventService");
-
-  /** The first of the order keys that mark our events, so that no others need to be decoded. */
-  private static final int FIRST_KEY = 0x6d657300;
-
-  private static final int KEYS = 64;
+      PrivateMembers.finalField(PacketDispatcher.class, "eventService");
 
   private final NodeEngineImpl engine;
   private final Consumer<Packet> queues;
@@ -42,18 +34,18 @@ final class EventBypass implements Consumer<Packet> {
 
   /** Returns the bypass of a member, which the first call installs. */
   static synchronized EventBypass of(NodeEngineImpl engine) {
-    Consumer<Packet> current = (Consumer<Packet>) TYPED_CONSUMER.get(engine.getPacketDispatcher());
+    Object current = PrivateMembers.read(CONSUMER, engine.getPacketDispatcher());
     if (current instanceof EventBypass installed) {
       return installed;
     }
-    EventBypass bypass = new EventBypass(engine, current);
-    PrivateMembers.write(CONSUMER, engine.getPacketDispatcher(), bypass);
+    EventBypass bypass = new EventBypass(engine, engine.getEventService());
+    try {
+      CONSUMER.set(engine.getPacketDispatcher(), bypass);
+    } catch (IllegalAccessException denied) {
+      LoggerFactory.getLogger(EventBypass.class)
+          .warn("heartbeats may wait behind Hazelcast's listeners: {}", denied.getMessage());
+    }
     return bypass;
-  }
-
-  /** A key for an event. It varies, because on release 0.6 it selects one of the event threads. */
-  static int orderKey() {
-    return FIRST_KEY + ThreadLocalRandom.current().nextInt(KEYS);
   }
 
   void add(UUID registration) {
@@ -67,7 +59,7 @@ final class EventBypass implements Consumer<Packet> {
   @Override
   public void accept(Packet packet) {
     int key = packet.getPartitionId();
-    if (key < FIRST_KEY || key >= FIRST_KEY + KEYS || !deliver(packet)) {
+    if (!MemberChannel.isOrderKey(key) || !deliver(packet)) {
       queues.accept(packet);
     }
   }

@@ -5,7 +5,6 @@ import io.vertx.core.Context;
 import io.vertx.core.Timer;
 import io.vertx.core.impl.TimerImpl;
 import io.vertx.core.internal.ContextInternal;
-import java.lang.invoke.VarHandle;
 import java.util.Objects;
 import java.util.concurrent.CancellationException;
 import java.util.concurrent.TimeUnit;
@@ -14,17 +13,14 @@ import java.util.concurrent.atomic.AtomicBoolean;
 /** A result of {@code Vertx.timer} that completes only when {@link #fire} is called. */
 public final class FutureTimer implements Wait {
 
-  private static final VarHandle DUE = PrivateMembers.handle(TimerImpl.class, "delegate");
-
   private final TimerImpl timer;
-  private final ScheduledFuture<Void> due;
+  private final ScheduledFuture<?> due;
   private final AtomicBoolean pending = new AtomicBoolean(true);
 
-  /** Takes over a timer that has not completed. */
-  FutureTimer(TimerImpl timer) {
+  /** Takes over a timer that does not listen to {@code due}. */
+  FutureTimer(TimerImpl timer, ScheduledFuture<?> due) {
     this.timer = timer;
-    this.due = (ScheduledFuture<Void>) DUE.get(timer);
-    due.removeListener(timer);
+    this.due = due;
   }
 
   public static FutureTimer create(Context context, long delay, TimeUnit unit) {
@@ -33,8 +29,8 @@ public final class FutureTimer implements Wait {
       throw new IllegalArgumentException("Invalid timer delay: " + delay);
     }
     ContextInternal owner = (ContextInternal) context;
-    return new FutureTimer(
-        new TimerImpl(owner, owner.nettyEventLoop().schedule(() -> null, delay, unit)));
+    ScheduledFuture<Void> due = owner.nettyEventLoop().schedule(() -> null, delay, unit);
+    return new FutureTimer(new TimerImpl(owner, due), due);
   }
 
   /** Runs {@code task} on the event loop when the timer is due or cancelled. */
@@ -44,8 +40,13 @@ public final class FutureTimer implements Wait {
 
   /** Completes a timer that is due, as Vert.x would. */
   public void fire() {
-    if (pending.getAndSet(false)) {
-      timer.operationComplete(due);
+    if (!pending.getAndSet(false)) {
+      return;
+    }
+    if (due.isSuccess()) {
+      timer.tryComplete(null);
+    } else {
+      timer.tryFail(due.cause());
     }
   }
 

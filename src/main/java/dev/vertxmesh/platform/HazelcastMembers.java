@@ -26,8 +26,7 @@ public final class HazelcastMembers {
    * deprecate.
    */
   private static final Method MERGING_VALUE =
-      PrivateMembers.optionalMethod(MergingValue.class, "getDeserializedValue")
-          .orElseGet(() -> PrivateMembers.method(MergingValue.class, "getValue"));
+      PrivateMembers.method(MergingValue.class, "getDeserializedValue|getValue", 0);
 
   private HazelcastMembers() {}
 

@@ -4,23 +4,22 @@ import io.netty.channel.Channel;
 import io.netty.handler.codec.ByteToMessageDecoder;
 import io.netty.handler.codec.http.HttpObjectDecoder;
 import io.vertx.core.net.impl.VertxHandler;
-import java.lang.reflect.Field;
+import java.lang.invoke.VarHandle;
 import java.lang.reflect.Method;
 
 /** The private state of a server's HTTP/1 connections. Call it on a connection's event loop. */
 public final class Http1Connections {
 
-  private static final Class<?> CONNECTION =
-      PrivateMembers.type(
-          "io.vertx.core.http.impl.http1.Http1ServerConnection",
-          "io.vertx.core.http.impl.Http1xServerConnection");
-  private static final Field REQUEST = PrivateMembers.field(CONNECTION, "requestInProgress");
-  private static final Field RESPONSE = PrivateMembers.field(CONNECTION, "responseInProgress");
-  private static final Field CLOSING = PrivateMembers.field(CONNECTION, "wantClose");
-  private static final Field PARTIAL_HEAD =
+  private static final VarHandle REQUEST =
+      PrivateMembers.field(
+          "io.vertx.core.http.impl.http1.Http1ServerConnection|io.vertx.core.http.impl.Http1xServerConnection",
+          "requestInProgress");
+  private static final Class<?> CONNECTION = PrivateMembers.ownerOf(REQUEST);
+  private static final VarHandle RESPONSE = PrivateMembers.field(CONNECTION, "responseInProgress");
+  private static final VarHandle PARTIAL_HEAD =
       PrivateMembers.field(HttpObjectDecoder.class, "message");
   private static final Method UNDECODED_BYTES =
-      PrivateMembers.method(ByteToMessageDecoder.class, "actualReadableBytes");
+      PrivateMembers.method(ByteToMessageDecoder.class, "actualReadableBytes", 0);
 
   private Http1Connections() {}
 
@@ -31,7 +30,7 @@ public final class Http1Connections {
 
   /** Whether the server waits for no further part of a request. */
   public static boolean hasReadRequest(Channel channel) {
-    return isHttp1(channel) && PrivateMembers.read(REQUEST, connectionOf(channel)) == null;
+    return isHttp1(channel) && (Object) REQUEST.get(connectionOf(channel)) == null;
   }
 
   /** Whether each byte that the server has read belongs to a request that it has answered. */
@@ -39,10 +38,9 @@ public final class Http1Connections {
     Object connection = connectionOf(channel);
     HttpObjectDecoder decoder = channel.pipeline().get(HttpObjectDecoder.class);
     return hasReadRequest(channel)
-        && PrivateMembers.read(RESPONSE, connection) == null
-        && !(boolean) PrivateMembers.read(CLOSING, connection)
+        && (Object) RESPONSE.get(connection) == null
         && decoder != null
-        && PrivateMembers.read(PARTIAL_HEAD, decoder) == null
+        && (Object) PARTIAL_HEAD.get(decoder) == null
         && (int) PrivateMembers.call(UNDECODED_BYTES, decoder) == 0;
   }
 

@@ -1,19 +1,14 @@
 package dev.vertxmesh.platform;
 
 import io.vertx.core.Handler;
-import io.vertx.core.Vertx;
 import io.vertx.core.eventbus.DeliveryContext;
 import io.vertx.core.eventbus.EventBus;
 import io.vertx.core.eventbus.Message;
+import io.vertx.core.eventbus.ReplyFailure;
 import io.vertx.core.eventbus.impl.EventBusImpl;
 import io.vertx.core.eventbus.impl.HandlerHolder;
-import io.vertx.core.eventbus.impl.MessageImpl;
 import java.lang.invoke.MethodHandles;
 import java.lang.invoke.VarHandle;
-import java.lang.reflect.Field;
-import java.lang.reflect.Method;
-import java.lang.reflect.Proxy;
-import java.util.Map;
 import java.util.Optional;
 import java.util.function.Predicate;
 
@@ -25,27 +20,13 @@ import java.util.function.Predicate;
 public final class Interceptors {
 
   private static final VarHandle INBOUND =
-      PrivateMembers.handle(EventBusImpl.class, "inboundInterceptors");
+      PrivateMembers.field(EventBusImpl.class, "inboundInterceptors");
   private static final VarHandle OUTBOUND =
-      PrivateMembers.handle(EventBusImpl.class, "outboundInterceptors");
-  private static final VarHandle BUS = PrivateMembers.handle(MessageImpl.class, "bus");
-  private static final VarHandle HANDLERS = PrivateMembers.handle(EventBusImpl.class, "handlerMap");
-  private static final Field REPLIED_ADDRESS =
-      PrivateMembers.field(replyHandlerClass(), "repliedAddress");
+      PrivateMembers.field(EventBusImpl.class, "outboundInterceptors");
+
   private static final VarHandle ELEMENT = MethodHandles.arrayElementVarHandle(Object[].class);
 
-  /** Called by reflection, because a proxy has no generic type. */
-  private static final Method HANDLE = PrivateMembers.method(Handler.class, "handle", Object.class);
-
   private Interceptors() {}
-
-  private static Class<?> replyHandlerClass() {
-    try {
-      return Class.forName(EventBusImpl.class.getPackageName() + ".ReplyHandler");
-    } catch (ClassNotFoundException missing) {
-      throw new LinkageError(missing.getMessage(), missing);
-    }
-  }
 
   /** An interceptor that skips hidden messages. Removing {@code interceptor} removes it too. */
   public static <T> Handler<DeliveryContext<T>> filtered(
@@ -75,27 +56,11 @@ public final class Interceptors {
     }
   }
 
-  /** Vert.x's own event bus, even if {@code vertx} is a wrapper. */
-  public static EventBus busOf(Vertx vertx) {
-    return vertx.eventBus() instanceof EventBusImpl bus
-        ? bus
-        : vertx.getOrCreateContext().owner().eventBus();
-  }
-
-  /** The event bus that has delivered {@code message}; empty for a wrapped message. */
-  public static Optional<EventBus> busOf(Message<?> message) {
-    return message instanceof MessageImpl<?, ?>
-        ? Optional.of((EventBus) BUS.get(message))
-        : Optional.empty();
-  }
-
   /** For a reply that this node is waiting for, the address of the request. */
-  public static Optional<String> requestAddress(Message<?> message) {
-    Map<?, ?> handlers = (Map<?, ?>) HANDLERS.get((EventBusImpl) BUS.get(message));
-    return handlers.get(message.address()) instanceof Iterable<?> holders
-            && holders.iterator().next() instanceof HandlerHolder<?> holder
-            && REPLIED_ADDRESS.getDeclaringClass().isInstance(holder.getHandler())
-        ? Optional.of((String) PrivateMembers.read(REPLIED_ADDRESS, holder.getHandler()))
+  public static Optional<String> requestAddress(EventBus bus, Message<?> message) {
+    Iterable<?> holders = Registrations.<Iterable<?>>of(bus).get(message.address());
+    return holders != null && holders.iterator().next() instanceof HandlerHolder<?> holder
+        ? PendingReply.of(holder.getHandler()).map(PendingReply::address)
         : Optional.empty();
   }
 
@@ -104,30 +69,17 @@ public final class Interceptors {
 
     @Override
     public void handle(DeliveryContext<T> delivery) {
-      if (Codecs.sentBody(delivery.message()) instanceof Codecs.Wrapper wrapper) {
+      if (Capability.CODECS.isAvailable()
+          && Codecs.sentBody(delivery.message()) instanceof Codecs.Wrapper wrapper) {
         wrapper.setIntercepted(true);
       }
       if (hidden.test(delivery.message())) {
         delivery.next();
       } else if (delivery.body() instanceof Codecs.Wrapper sent) {
-        PrivateMembers.call(HANDLE, interceptor, withBody(delivery, sent.body()));
+        interceptor.handle(new WithBody<>(delivery, sent.body()));
       } else {
         interceptor.handle(delivery);
       }
-    }
-
-    /**
-     * Returns a view of the delivery with another body. It is a proxy, because the methods of
-     * {@link DeliveryContext} differ between versions.
-     */
-    private static Object withBody(DeliveryContext<?> delivery, Object body) {
-      return Proxy.newProxyInstance(
-          DeliveryContext.class.getClassLoader(),
-          new Class<?>[] {DeliveryContext.class},
-          (proxy, method, arguments) ->
-              method.getName().equals("body")
-                  ? body
-                  : PrivateMembers.call(method, delivery, arguments));
     }
 
     /** Vert.x removes an interceptor by asking each one whether it equals the given one. */
@@ -139,6 +91,36 @@ public final class Interceptors {
     @Override
     public int hashCode() {
       return interceptor.hashCode();
+    }
+  }
+
+  /** A view of a delivery with another body. */
+  private record WithBody<T>(DeliveryContext<T> delivery, Object body)
+      implements DeliveryContext<T> {
+
+    @Override
+    public Message<T> message() {
+      return delivery.message();
+    }
+
+    @Override
+    public void next() {
+      delivery.next();
+    }
+
+    @Override
+    public boolean send() {
+      return delivery.send();
+    }
+
+    @Override
+    public boolean fail(int code, String text) {
+      return delivery.fail(code, text);
+    }
+
+    @Override
+    public boolean fail(ReplyFailure failure, int code, String text) {
+      return delivery.fail(failure, code, text);
     }
   }
 }

@@ -5,6 +5,10 @@ import java.io.InputStream;
 import java.lang.reflect.Method;
 import java.lang.reflect.Modifier;
 import java.util.Arrays;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
@@ -12,13 +16,13 @@ import org.objectweb.asm.ClassReader;
 import org.objectweb.asm.Type;
 
 /**
- * Resolves a class's references to private parts of Vert.x and Hazelcast. The JVM would resolve
- * each only on its first use, which may be in the middle of a failover.
+ * Resolves a class's references to private parts of Vert.x, Netty and Hazelcast. The JVM would
+ * resolve each only on its first use, which may be in the middle of a failover.
  */
 final class Linkage {
 
   private static final Pattern PRIVATE =
-      Pattern.compile("(io\\.vertx|com\\.hazelcast)\\.(.*\\.)?(impl|internal)\\..*");
+      Pattern.compile("(io\\.vertx|io\\.netty|com\\.hazelcast)\\.(.*\\.)?(impl|internal)\\..*");
 
   // The tags of the constant pool.
   private static final int CLASS = 7;
@@ -26,21 +30,39 @@ final class Linkage {
   private static final int METHOD = 10;
   private static final int INTERFACE_METHOD = 11;
 
+  /** The outcome for each class, because an initializer throws only once. */
+  private static final Map<String, Optional<String>> PROBLEMS = new HashMap<>();
+
   private Linkage() {}
 
-  /**
-   * Checks a class and its nested classes. It is initialized, which looks up its {@link
-   * PrivateMembers}.
-   *
-   * @throws LinkageError whose message names the missing class or member
-   */
-  static void check(String className) throws ClassNotFoundException {
-    for (Class<?> checkedClass : Class.forName(className).getNestMembers()) {
-      checkReferences(checkedClass);
-      if (checkedClass.getSuperclass() != null
-          && isPrivate(checkedClass.getSuperclass().getName())) {
-        checkOverrides(checkedClass);
+  /** Returns the first class or member that one of these classes of this package cannot use. */
+  static synchronized Optional<String> problem(List<String> classes) {
+    for (String name : classes) {
+      if (!PROBLEMS.containsKey(name)) {
+        PROBLEMS.put(name, check(Linkage.class.getPackageName() + "." + name));
       }
+      if (PROBLEMS.get(name).isPresent()) {
+        return PROBLEMS.get(name);
+      }
+    }
+    return Optional.empty();
+  }
+
+  /** Checks a class and its nested classes. Its initializer looks up its {@link PrivateMembers}. */
+  private static Optional<String> check(String className) {
+    try {
+      for (Class<?> checkedClass : Class.forName(className).getNestMembers()) {
+        checkReferences(checkedClass);
+        if (checkedClass.getSuperclass() != null
+            && isPrivate(checkedClass.getSuperclass().getName())) {
+          checkOverrides(checkedClass);
+        }
+      }
+      return Optional.empty();
+    } catch (LinkageError | ClassNotFoundException missing) {
+      return Optional.of(
+          Objects.requireNonNullElse(missing.getMessage(), String.valueOf(missing.getCause()))
+              .replace('/', '.'));
     }
   }
 
@@ -84,10 +106,18 @@ final class Linkage {
       if ((Modifier.isPublic(modifiers) || Modifier.isProtected(modifiers))
           && !Modifier.isStatic(modifiers)
           && !method.isSynthetic()
-          && !inherits(checkedClass, method.getName(), Type.getMethodDescriptor(method))) {
+          && !overrides(checkedClass, method.getName())) {
         throw missing(checkedClass.getSuperclass(), method.getName());
       }
     }
+  }
+
+  /** A method with generic types overrides through its bridge. */
+  private static boolean overrides(Class<?> type, String name) {
+    return Arrays.stream(type.getDeclaredMethods())
+        .anyMatch(
+            one ->
+                one.getName().equals(name) && inherits(type, name, Type.getMethodDescriptor(one)));
   }
 
   /**
@@ -97,9 +127,14 @@ final class Linkage {
   private static Optional<Class<?>> load(Class<?> checkedClass, String internalName)
       throws ClassNotFoundException {
     String name = internalName.replace('/', '.');
-    return isPrivate(name) || name.startsWith(checkedClass.getNestHost().getName())
-        ? Optional.of(Class.forName(name, false, checkedClass.getClassLoader()))
-        : Optional.empty();
+    if (!isPrivate(name) && !name.startsWith(checkedClass.getNestHost().getName())) {
+      return Optional.empty();
+    }
+    Class<?> type = Class.forName(name, false, checkedClass.getClassLoader());
+    if (!type.getModule().isExported(type.getPackageName(), checkedClass.getModule())) {
+      throw new LinkageError(name);
+    }
+    return Optional.of(type);
   }
 
   private static boolean isPrivate(String className) {

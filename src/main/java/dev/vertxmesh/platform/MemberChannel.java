@@ -12,7 +12,9 @@ import io.vertx.core.Vertx;
 import io.vertx.spi.cluster.hazelcast.HazelcastClusterManager;
 import java.lang.reflect.Constructor;
 import java.util.Collection;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ThreadLocalRandom;
 import java.util.function.Consumer;
 
 /**
@@ -27,14 +29,22 @@ public final class MemberChannel {
       PrivateMembers.constructor(
           "com.hazelcast.topic.impl.TopicEvent", String.class, Data.class, Address.class);
 
+  /** The first of the order keys that mark our events, so that no others need to be decoded. */
+  private static final int FIRST_KEY = 0x6d657300;
+
+  private static final int KEYS = 64;
+
   private final Node node;
   private final EventService events;
-  private final EventBypass bypass;
+  private final Optional<EventBypass> bypass;
 
   public MemberChannel(Vertx vertx) {
     this.node = nodeOf(vertx);
     this.events = node.getNodeEngine().getEventService();
-    this.bypass = EventBypass.of(node.getNodeEngine());
+    this.bypass =
+        Capability.HEARTBEATS.isAvailable()
+            ? Optional.of(EventBypass.of(node.getNodeEngine()))
+            : Optional.empty();
   }
 
   static Node nodeOf(Vertx vertx) {
@@ -52,14 +62,14 @@ public final class MemberChannel {
         .registerListenerAsync(SERVICE, address, listener)
         .thenApplyAsync(
             registration -> {
-              bypass.add(registration.getId());
+              bypass.ifPresent(own -> own.add(registration.getId()));
               return () -> remove(address, registration);
             },
             Runnable::run);
   }
 
   private void remove(String address, EventRegistration registration) {
-    bypass.remove(registration.getId());
+    bypass.ifPresent(own -> own.remove(registration.getId()));
     // If this fails, the other members drop the address when this one leaves.
     var unused = events.deregisterListenerAsync(SERVICE, address, registration.getId());
   }
@@ -85,7 +95,13 @@ public final class MemberChannel {
     Object event =
         PrivateMembers.create(
             EVENT, address, node.getNodeEngine().toData(text), node.getThisAddress());
-    events.publishEvent(SERVICE, receivers, event, EventBypass.orderKey());
+    // The key varies, because on release 0.6 it selects one of the event threads.
+    events.publishEvent(
+        SERVICE, receivers, event, FIRST_KEY + ThreadLocalRandom.current().nextInt(KEYS));
     return true;
+  }
+
+  static boolean isOrderKey(int key) {
+    return key >= FIRST_KEY && key < FIRST_KEY + KEYS;
   }
 }

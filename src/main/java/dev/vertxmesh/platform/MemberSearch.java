@@ -49,9 +49,9 @@ final class MemberSearch extends TcpIpJoiner implements MembershipListener, Life
   private static final long HANDSHAKE_POLL_MILLISECONDS = 20;
 
   private static final Method DISCOVER =
-      PrivateMembers.method(DiscoveryJoiner.class, "getPossibleAddresses");
+      PrivateMembers.method(DiscoveryJoiner.class, "getPossibleAddresses", 0);
   private static final Method DISCOVER_AT_START =
-      PrivateMembers.method(DiscoveryJoiner.class, "getPossibleAddressesForInitialJoin");
+      PrivateMembers.method(DiscoveryJoiner.class, "getPossibleAddressesForInitialJoin", 0);
 
   private final String type;
   private final Optional<DiscoveryJoiner> discovery;

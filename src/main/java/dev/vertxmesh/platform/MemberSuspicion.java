@@ -94,7 +94,9 @@ public final class MemberSuspicion {
    * during a partition, so the old one may stay silent for as long again.
    */
   public void reconnect(String nodeId) {
-    BusConnections.renew(vertx, nodeId);
+    if (Capability.MERGES.isAvailable()) {
+      BusConnections.renew(vertx, nodeId);
+    }
   }
 
   /** Looks for a cluster to merge with, unless the configuration sets its own search interval. */

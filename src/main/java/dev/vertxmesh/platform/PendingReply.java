@@ -4,7 +4,7 @@ import io.vertx.core.Context;
 import io.vertx.core.eventbus.ReplyException;
 import io.vertx.core.eventbus.ReplyFailure;
 import io.vertx.core.eventbus.impl.HandlerRegistration;
-import java.lang.reflect.Field;
+import java.lang.invoke.VarHandle;
 import java.lang.reflect.Method;
 import java.util.Optional;
 
@@ -14,46 +14,57 @@ import java.util.Optional;
  */
 public final class PendingReply implements Wait {
 
-  private static final Class<?> HANDLER =
-      PrivateMembers.type("io.vertx.core.eventbus.impl.ReplyHandler");
-  private static final Field CONTEXT = PrivateMembers.field(HandlerRegistration.class, "context");
-  private static final Field ADDRESS = PrivateMembers.field(HANDLER, "repliedAddress");
-  private static final Field RESULT = PrivateMembers.field(HANDLER, "result");
-  private static final Field TIMEOUT = PrivateMembers.field(HANDLER, "timeoutID");
-  private static final Method FAIL = PrivateMembers.method(HANDLER, "doFail", ReplyException.class);
+  private static final VarHandle ADDRESS =
+      PrivateMembers.field("io.vertx.core.eventbus.impl.ReplyHandler", "repliedAddress");
+  private static final Class<?> HANDLER = PrivateMembers.ownerOf(ADDRESS);
+  private static final Method FAIL = PrivateMembers.method(HANDLER, "fail", 1);
 
   private final HandlerRegistration<?> handler;
+  private final Optional<Wait> timeout;
 
-  private PendingReply(HandlerRegistration<?> handler) {
-    this.handler = handler;
+  private PendingReply(Object handler, Optional<Wait> timeout) {
+    this.handler = (HandlerRegistration<?>) handler;
+    this.timeout = timeout;
   }
 
-  /** The reply that a close hook or the handler of a timer waits for, if any. */
-  public static Optional<Wait> of(Object handler) {
-    return HANDLER.isInstance(handler)
-        ? Optional.of(new PendingReply((HandlerRegistration<?>) handler))
+  /** The reply that a close hook waits for, if any. */
+  public static Optional<PendingReply> of(Object hook) {
+    return HANDLER.isInstance(hook)
+        ? Optional.of(new PendingReply(hook, Optional.empty()))
         : Optional.empty();
+  }
+
+  /** The reply whose timeout is {@code timer}, or else the timer itself. */
+  static Wait orTimer(Object handlerOfTimer, Wait timer) {
+    return HANDLER.isInstance(handlerOfTimer)
+        ? new PendingReply(handlerOfTimer, Optional.of(timer))
+        : timer;
   }
 
   /** The address to which the request was sent. */
   public String address() {
-    return (String) PrivateMembers.read(ADDRESS, handler);
+    return (String) ADDRESS.get(handler);
   }
 
   @Override
   public Context context() {
-    return (Context) PrivateMembers.read(CONTEXT, handler);
+    return Registrations.contextOf(handler);
   }
 
   @Override
   public Object continuation() {
-    return PrivateMembers.read(RESULT, handler);
+    return handler;
   }
 
   @Override
   public boolean cancel() {
     handler.unregister();
-    return context().owner().cancelTimer((long) PrivateMembers.read(TIMEOUT, handler));
+    return true;
+  }
+
+  @Override
+  public void abandon() {
+    timeout.ifPresent(Wait::cancel);
   }
 
   @Override

@@ -5,57 +5,37 @@ import io.vertx.core.Vertx;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.UncheckedIOException;
+import java.lang.management.ManagementFactory;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
-import java.util.Objects;
 import java.util.Optional;
+import java.util.stream.IntStream;
 
 /**
- * Refuses a Vert.x or Hazelcast that lacks a private member which this package uses. Each check
- * runs once per JVM, and reads from the class path while it does.
+ * Refuses a Vert.x or Hazelcast that lacks what the library cannot do without. All else is a {@link
+ * Capability}. Each check runs once per JVM, and reads from the class path while it does.
  */
 public final class Platform {
 
-  /** The classes that use private parts of Vert.x; by name, because they may fail to load. */
+  /** The classes that use internal packages which the module of Vert.x exports. */
   static final List<String> VERTX_USERS =
       List.of(
-          "Binding",
           "CloseHooks",
           "ClusterManagers",
-          "Codecs",
-          "ConsumerCache",
-          "Consumers",
           "Contexts",
-          "Continuations",
           "Deployments",
-          "DirectMessage",
-          "Diversion",
           "Duplicates",
-          "EventBusTls",
           "EventLoopShares",
-          "FutureTimer",
-          "Http1Connections",
-          "HttpHandlers",
-          "Interceptors",
           "MessageSpans",
-          "PendingReply",
-          "Registrations",
-          "RoutedRequest",
-          "Routes",
-          "ScheduledTasks",
           "Servers",
-          "ThreadHandlers",
-          "Timers",
           "VertxStartHook",
-          "VertxThreads");
+          "WorkerThreads");
 
   /** The classes that use private parts of Hazelcast, which procs and plain clients do not load. */
   static final List<String> HAZELCAST_USERS =
       List.of(
-          "BusConnections",
           "ClusterLocks",
           "EventBusMaps",
-          "EventBypass",
           "HazelcastMembers",
           "MapFormat",
           "MemberChannel",
@@ -71,11 +51,6 @@ public final class Platform {
   private static final String VERTX_VERSION = readVersion();
   private static final Optional<String> VERTX_PROBLEM = vertxProblem();
 
-  /** Holds the result of the Hazelcast check, so that it runs on first use. */
-  private static final class HazelcastCheck {
-    static final Optional<String> PROBLEM = problem(HAZELCAST_USERS);
-  }
-
   private Platform() {}
 
   /** Throws an IllegalStateException if the library cannot run on the Vert.x of this JVM. */
@@ -89,39 +64,53 @@ public final class Platform {
     }
   }
 
-  /** As {@link #requireVertx}, for a node that starts a Hazelcast member or is a host. */
+  /** As {@link #requireVertx}, for a node that starts a Hazelcast member, votes or is a host. */
   public static void requireVertxAndHazelcast() {
     requireVertx();
-    if (HazelcastCheck.PROBLEM.isPresent()) {
+    Optional<String> problem = lacks(HAZELCAST_USERS).or(() -> lacks(Capability.CODECS.classes()));
+    if (problem.isPresent()) {
       throw new IllegalStateException(
-          ("vertx-mesh cannot run on Vert.x %s with Hazelcast %s, which %s. Use the Hazelcast"
-                  + " that Vert.x 5.0, 5.1 or 5.2 brings.")
+          "vertx-mesh cannot run on Vert.x %s with Hazelcast %s, which %s. %s"
               .formatted(
                   VERTX_VERSION,
                   BuildInfoProvider.getBuildInfo().getVersion(),
-                  HazelcastCheck.PROBLEM.get()));
+                  problem.get(),
+                  Capability.missingOptions()
+                      .map(options -> "Start the JVM with " + options)
+                      .orElse("Use the Hazelcast that Vert.x 5.0, 5.1 or 5.2 brings.")));
     }
+  }
+
+  static String vertxVersion() {
+    return VERTX_VERSION;
+  }
+
+  /** Whether this is at least Vert.x 5 with that minor version, or one of an unknown version. */
+  static boolean isVertxAtLeast(int minor) {
+    return IntStream.range(0, minor)
+        .noneMatch(older -> VERTX_VERSION.startsWith("5." + older + "."));
+  }
+
+  /** From version 26 on, the JDK warns of a write to a final field, or denies it. */
+  static boolean mayWriteFinalFields() {
+    return Runtime.version().feature() < 26
+        || ManagementFactory.getRuntimeMXBean().getInputArguments().stream()
+            .anyMatch(option -> option.startsWith("--enable-final-field-mutation"));
+  }
+
+  static boolean isVertxTooOld() {
+    return VERTX_VERSION.matches("[1-4]\\..*");
   }
 
   private static Optional<String> vertxProblem() {
     if (VERTX_VERSION.equals(CHECKED_VERTX)) {
       return Optional.empty();
     }
-    return VERTX_VERSION.matches("[1-4]\\..*") ? Optional.of("is too old") : problem(VERTX_USERS);
+    return isVertxTooOld() ? Optional.of("is too old") : lacks(VERTX_USERS);
   }
 
-  private static Optional<String> problem(List<String> users) {
-    try {
-      for (String user : users) {
-        Linkage.check(Platform.class.getPackageName() + "." + user);
-      }
-      return Optional.empty();
-    } catch (LinkageError | ClassNotFoundException missing) {
-      return Optional.of(
-          "lacks "
-              + Objects.requireNonNullElse(missing.getMessage(), String.valueOf(missing.getCause()))
-                  .replace('/', '.'));
-    }
+  private static Optional<String> lacks(List<String> users) {
+    return Linkage.problem(users).map(member -> "lacks " + member);
   }
 
   /** Reads the Vert.x version from its resource file, which a fat jar may have dropped. */

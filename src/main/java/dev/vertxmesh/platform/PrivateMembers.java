@@ -2,58 +2,101 @@ package dev.vertxmesh.platform;
 
 import java.lang.invoke.MethodHandles;
 import java.lang.invoke.VarHandle;
+import java.lang.reflect.AccessibleObject;
 import java.lang.reflect.Constructor;
 import java.lang.reflect.Field;
 import java.lang.reflect.Method;
 import java.util.Arrays;
-import java.util.Optional;
 
-/** Reflective access to members that the compiler cannot reach. Keep each in a constant. */
+/**
+ * Looks up members that the compiler cannot reach, or throws a LinkageError that names the missing
+ * one. Keep each in a constant, so that {@link Linkage} finds the error. Where versions differ, a
+ * name lists its alternatives, as in "processor|handler".
+ */
 final class PrivateMembers {
+
+  private static final String OR = "\\|";
 
   private PrivateMembers() {}
 
-  /** Returns an accessible field, or throws a LinkageError that names it. */
-  static Field field(Class<?> owner, String name) {
+  /** Returns a handle of a field. It cannot write a final one. */
+  static VarHandle field(Class<?> owner, String names) {
+    for (String name : names.split(OR, -1)) {
+      try {
+        return MethodHandles.privateLookupIn(owner, MethodHandles.lookup())
+            .unreflectVarHandle(owner.getDeclaredField(name));
+      } catch (NoSuchFieldException other) {
+        continue;
+      } catch (IllegalAccessException closed) {
+        throw new LinkageError(owner.getName() + "." + name, closed);
+      }
+    }
+    throw new LinkageError(owner.getName() + "." + names);
+  }
+
+  static VarHandle field(String owners, String names) {
+    return field(type(owners), names);
+  }
+
+  /** Returns a final field that can be set, if the JDK allows that without a warning. */
+  static Field finalField(Class<?> owner, String name) {
+    if (!Platform.mayWriteFinalFields()) {
+      throw new LinkageError("final fields: start the JVM with --enable-final-field-mutation");
+    }
     try {
-      Field field = owner.getDeclaredField(name);
-      field.setAccessible(true);
-      return field;
+      return open(owner.getDeclaredField(name));
     } catch (NoSuchFieldException missing) {
       throw new LinkageError(owner.getName() + "." + name, missing);
     }
   }
 
-  /** As {@link #field}, for a field with a generic type, or one that is written. */
-  static VarHandle handle(Class<?> owner, String name) {
-    try {
-      return MethodHandles.privateLookupIn(owner, MethodHandles.lookup())
-          .unreflectVarHandle(field(owner, name));
-    } catch (IllegalAccessException denied) {
-      throw new LinkageError(owner.getName() + "." + name, denied);
+  static Method method(Class<?> owner, String names, int parameters) {
+    for (String name : names.split(OR, -1)) {
+      for (Method method : owner.getDeclaredMethods()) {
+        if (method.getName().equals(name) && method.getParameterCount() == parameters) {
+          return open(method);
+        }
+      }
     }
+    throw new LinkageError(owner.getName() + "." + names);
   }
 
-  /** Returns an accessible method, or throws a LinkageError that names it. */
-  static Method method(Class<?> owner, String name, Class<?>... parameters) {
-    try {
-      Method method = owner.getDeclaredMethod(name, parameters);
-      method.setAccessible(true);
-      return method;
-    } catch (NoSuchMethodException missing) {
-      throw new LinkageError(missing.getMessage(), missing);
-    }
+  static Method method(String owners, String names, int parameters) {
+    return method(type(owners), names, parameters);
   }
 
-  /** Returns an accessible constructor, or throws a LinkageError that names it. */
-  static Constructor<?> constructor(String owner, Class<?>... parameters) {
-    try {
-      Constructor<?> constructor = Class.forName(owner).getDeclaredConstructor(parameters);
-      constructor.setAccessible(true);
-      return constructor;
-    } catch (ClassNotFoundException | NoSuchMethodException missing) {
-      throw new LinkageError(missing.getMessage(), missing);
+  /** Returns the constructor whose parameters begin with the given ones. */
+  static Constructor<?> constructor(String owner, Class<?>... first) {
+    for (Constructor<?> constructor : type(owner).getDeclaredConstructors()) {
+      Class<?>[] all = constructor.getParameterTypes();
+      if (Arrays.equals(Arrays.copyOf(all, first.length), first)) {
+        return open(constructor);
+      }
     }
+    throw new LinkageError(owner + ".<init>");
+  }
+
+  private static Class<?> type(String names) {
+    for (String name : names.split(OR, -1)) {
+      try {
+        return Class.forName(name, false, PrivateMembers.class.getClassLoader());
+      } catch (ClassNotFoundException other) {
+        continue;
+      }
+    }
+    throw new LinkageError(names);
+  }
+
+  private static <M extends AccessibleObject> M open(M member) {
+    if (!member.trySetAccessible()) {
+      throw new LinkageError(member.toString());
+    }
+    return member;
+  }
+
+  /** The class that declares a field. */
+  static Class<?> ownerOf(VarHandle field) {
+    return field.coordinateTypes().get(0);
   }
 
   static Object create(Constructor<?> constructor, Object... arguments) {
@@ -64,45 +107,12 @@ final class PrivateMembers {
     }
   }
 
+  /** Returns null if the module of the field is closed. */
   static Object read(Field field, Object owner) {
     try {
-      return field.get(owner);
+      return field.trySetAccessible() ? field.get(owner) : null;
     } catch (IllegalAccessException denied) {
       throw new LinkageError(field.toString(), denied);
-    }
-  }
-
-  /** Sets a field, even a final one. */
-  static void write(Field field, Object owner, Object value) {
-    try {
-      field.set(owner, value);
-    } catch (IllegalAccessException denied) {
-      throw new LinkageError(field.toString(), denied);
-    }
-  }
-
-  /** Returns a public method that only some versions have. */
-  static Optional<Method> optionalMethod(Class<?> owner, String name) {
-    return Arrays.stream(owner.getMethods())
-        .filter(method -> method.getName().equals(name))
-        .findAny();
-  }
-
-  /** Returns a class, or throws a LinkageError that names it. */
-  static Class<?> type(String name) {
-    return type(name, name);
-  }
-
-  /** Returns the first class that exists, or throws a LinkageError that names the first. */
-  static Class<?> type(String name, String inOlderVersions) {
-    try {
-      return Class.forName(name);
-    } catch (ClassNotFoundException missing) {
-      try {
-        return Class.forName(inOlderVersions);
-      } catch (ClassNotFoundException alsoMissing) {
-        throw new LinkageError(name, alsoMissing);
-      }
     }
   }
 

@@ -1,5 +1,6 @@
 package dev.vertxmesh.platform;
 
+import io.vertx.core.Context;
 import io.vertx.core.http.HttpServerRequest;
 import io.vertx.core.internal.http.HttpServerRequestInternal;
 import io.vertx.core.internal.http.HttpServerRequestWrapper;
@@ -7,6 +8,7 @@ import io.vertx.ext.web.Route;
 import io.vertx.ext.web.Router;
 import io.vertx.ext.web.RoutingContext;
 import io.vertx.ext.web.impl.RoutingContextInternal;
+import java.lang.ref.WeakReference;
 import java.lang.reflect.Field;
 import java.lang.reflect.Modifier;
 import java.util.ArrayList;
@@ -35,9 +37,6 @@ public final class RoutedRequest extends HttpServerRequestWrapper {
    */
   private static final int SEARCH_DEPTH = 2;
 
-  private static final Field DELEGATE =
-      PrivateMembers.field(HttpServerRequestWrapper.class, "delegate");
-
   private final Listener listener;
   private RoutingContextInternal routing;
 
@@ -48,7 +47,10 @@ public final class RoutedRequest extends HttpServerRequestWrapper {
 
   /** Returns the request to pass to a handler whose routers are observed. */
   public static HttpServerRequest of(HttpServerRequest request, Listener listener) {
-    return new RoutedRequest(request, listener);
+    RoutedRequest routed = new RoutedRequest(request, listener);
+    // A router passes on its own wrapper of the request.
+    Duplicates.locals(routed.context()).put(RoutedRequest.class, new WeakReference<>(routed));
+    return routed;
   }
 
   /**
@@ -98,7 +100,9 @@ public final class RoutedRequest extends HttpServerRequestWrapper {
   }
 
   private static void pass(RoutingContext context) {
-    if (unwrap(context.request()) instanceof RoutedRequest request) {
+    Context own = ((HttpServerRequestInternal) context.request()).context();
+    if (Duplicates.locals(own).get(RoutedRequest.class) instanceof WeakReference<?> found
+        && found.get() instanceof RoutedRequest request) {
       if (!context.failed()) {
         request.routing = (RoutingContextInternal) context;
       } else if (context.failure() != null) {
@@ -106,12 +110,6 @@ public final class RoutedRequest extends HttpServerRequestWrapper {
       }
     }
     context.next();
-  }
-
-  private static Object unwrap(Object request) {
-    return request instanceof HttpServerRequestWrapper && !(request instanceof RoutedRequest)
-        ? unwrap(PrivateMembers.read(DELEGATE, request))
-        : request;
   }
 
   @Override

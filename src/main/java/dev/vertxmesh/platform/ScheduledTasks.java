@@ -3,15 +3,18 @@ package dev.vertxmesh.platform;
 import io.netty.channel.EventLoop;
 import io.netty.util.concurrent.AbstractScheduledEventExecutor;
 import io.netty.util.concurrent.DefaultPromise;
+import io.netty.util.concurrent.ScheduledFuture;
 import io.netty.util.internal.PriorityQueue;
+import io.vertx.core.Closeable;
 import io.vertx.core.Context;
 import io.vertx.core.impl.TimerImpl;
 import io.vertx.core.internal.ContextInternal;
 import java.lang.invoke.VarHandle;
-import java.lang.reflect.Method;
 import java.util.AbstractQueue;
+import java.util.ArrayDeque;
 import java.util.Iterator;
 import java.util.Optional;
+import java.util.Queue;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 
@@ -24,41 +27,49 @@ public final class ScheduledTasks extends AbstractQueue<DefaultPromise<?>>
     implements PriorityQueue<DefaultPromise<?>> {
 
   private static final VarHandle QUEUE =
-      PrivateMembers.handle(AbstractScheduledEventExecutor.class, "scheduledTaskQueue");
-  private static final Method CREATE_QUEUE =
-      PrivateMembers.method(AbstractScheduledEventExecutor.class, "scheduledTaskQueue");
+      PrivateMembers.field(AbstractScheduledEventExecutor.class, "scheduledTaskQueue");
+
   private static final VarHandle TASK =
-      PrivateMembers.handle(PrivateMembers.type("io.netty.util.concurrent.PromiseTask"), "task");
-  private static final VarHandle LISTENER = PrivateMembers.handle(DefaultPromise.class, "listener");
-
-  /** Is called on the event loop. */
-  public interface Listener {
-
-    /** Returns what takes over the timer that {@code context} is creating, if anything does. */
-    Optional<Consumer<FutureTimer>> onTimer(Context context);
-
-    /** Receives a wait of an undeployed verticle, which Vert.x is still initializing. */
-    void onWaitOfUndeployed(Wait wait);
-  }
+      PrivateMembers.field("io.netty.util.concurrent.PromiseTask", "task");
+  private static final VarHandle LISTENER = PrivateMembers.field(DefaultPromise.class, "listener");
 
   private final EventLoop loop;
   private final PriorityQueue<DefaultPromise<?>> tasks;
-  private final Listener listener;
+  private final WaitListener listener;
+  private final Queue<Runnable> newTimers = new ArrayDeque<>();
 
-  private ScheduledTasks(EventLoop loop, Listener listener) {
+  private ScheduledTasks(EventLoop loop, WaitListener listener) {
     this.loop = loop;
     this.tasks = (PriorityQueue<DefaultPromise<?>>) QUEUE.get(loop);
     this.listener = listener;
   }
 
   /** Sets the listener of the event loop of {@code context}, unless it has one. */
-  public static void observe(Context context, Listener listener) {
+  public static void observe(Context context, WaitListener listener) {
     EventLoop loop = Contexts.eventLoopOf(context);
     if (!loop.inEventLoop()) {
       loop.execute(() -> observe(context, listener));
     } else if (loop instanceof AbstractScheduledEventExecutor
-        && !(PrivateMembers.call(CREATE_QUEUE, loop) instanceof ScheduledTasks)) {
+        && !((Object) QUEUE.get(loop) instanceof ScheduledTasks)) {
+      // Netty creates its queue with the first task.
+      loop.schedule(() -> {}, 1, TimeUnit.DAYS).cancel(false);
       QUEUE.set(loop, new ScheduledTasks(loop, listener));
+    }
+  }
+
+  /** Gives the listener the timers that this thread has just created, without the usual turn. */
+  public static void flush(Context context) {
+    EventLoop loop = Contexts.eventLoopOf(context);
+    if (loop.inEventLoop()
+        && loop instanceof AbstractScheduledEventExecutor
+        && (Object) QUEUE.get(loop) instanceof ScheduledTasks observed) {
+      observed.handOverNewTimers();
+    }
+  }
+
+  private void handOverNewTimers() {
+    while (!newTimers.isEmpty()) {
+      newTimers.remove().run();
     }
   }
 
@@ -68,16 +79,27 @@ public final class ScheduledTasks extends AbstractQueue<DefaultPromise<?>>
     Object task = TASK.get(scheduled);
     if (task instanceof Runnable) {
       Timers.ofUndeployed(task).ifPresent(listener::onWaitOfUndeployed);
+      guard(scheduled, task);
     } else if (task.getClass().getNestHost() == ContextInternal.class) {
       // The state of the actor counts as it is now. A worker's timer arrives without a context.
       Context creator = ContextInternal.current();
       Optional<Consumer<FutureTimer>> owner =
           Optional.ofNullable(creator).flatMap(listener::onTimer);
       if (creator == null || owner.isPresent()) {
-        loop.execute(() -> handOver(scheduled, owner));
+        newTimers.add(() -> handOver(scheduled, owner));
+        loop.execute(this::handOverNewTimers);
       }
     }
     return added;
+  }
+
+  private void guard(DefaultPromise<?> scheduled, Object task) {
+    Context context = Timers.contextOf(task);
+    if (context != null && !Timers.isTimeoutOfReply(task)) {
+      listener
+          .guardOf(context, Timers.isPeriodic((Closeable) task))
+          .ifPresent(mayFire -> TASK.set(scheduled, (Object) Timers.guarded(task, mayFire)));
+    }
   }
 
   /** Hands a timer over once its creator has attached it to the task. */
@@ -88,7 +110,11 @@ public final class ScheduledTasks extends AbstractQueue<DefaultPromise<?>>
     if ((Object) LISTENER.getVolatile(scheduled) instanceof TimerImpl timer) {
       owner
           .or(() -> listener.onTimer(timer.context()))
-          .ifPresent(found -> found.accept(new FutureTimer(timer)));
+          .ifPresent(
+              found -> {
+                LISTENER.setVolatile(scheduled, null);
+                found.accept(new FutureTimer(timer, (ScheduledFuture<?>) scheduled));
+              });
     } else {
       var unused = loop.schedule(() -> handOver(scheduled, owner), 1, TimeUnit.MILLISECONDS);
     }

@@ -2,94 +2,81 @@ package dev.vertxmesh.platform;
 
 import io.netty.channel.Channel;
 import io.vertx.core.Closeable;
-import io.vertx.core.Context;
-import io.vertx.core.Future;
 import io.vertx.core.http.HttpServer;
 import io.vertx.core.http.HttpServerRequest;
-import io.vertx.core.http.impl.HttpServerConnection;
 import io.vertx.core.internal.http.HttpServerRequestInternal;
 import io.vertx.core.internal.http.HttpServerRequestWrapper;
 import io.vertx.core.internal.net.NetSocketInternal;
 import io.vertx.core.net.NetServer;
 import io.vertx.core.net.NetSocket;
-import io.vertx.core.net.impl.ShutdownEvent;
+import java.lang.reflect.Field;
 import java.lang.reflect.Method;
-import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Optional;
-import java.util.concurrent.TimeUnit;
 
-/** The private state of HTTP and TCP servers, and of their connections. */
+/** What the API does not show of HTTP and TCP servers. */
 public final class Servers {
 
-  private static final Method HTTP_CLOSED =
-      PrivateMembers.method(
-          PrivateMembers.type(
-              "io.vertx.core.internal.http.HttpServerInternal",
-              "io.vertx.core.http.impl.HttpServerImpl"),
-          "isClosed");
-  private static final Method TCP_CLOSED =
-      PrivateMembers.method(
-          PrivateMembers.type(
-              "io.vertx.core.internal.net.NetServerInternal",
-              "io.vertx.core.net.impl.NetServerImpl"),
-          "isClosed");
-  private static final Method TIMEOUT = PrivateMembers.method(ShutdownEvent.class, "timeout");
-
-  /** In Vert.x 5.0 the timeout is a number with a unit; later it is a Duration. */
-  private static final Optional<Method> TIME_UNIT =
-      PrivateMembers.optionalMethod(ShutdownEvent.class, "timeUnit");
+  /** Vert.x 5.0 declares {@code isClosed} only in classes that its module does not export. */
+  private static final ClassValue<Optional<Method>> IS_CLOSED =
+      new ClassValue<>() {
+        @Override
+        protected Optional<Method> computeValue(Class<?> server) {
+          try {
+            return Optional.of(
+                PrivateMembers.method(
+                    HttpServer.class.isAssignableFrom(server)
+                        ? "io.vertx.core.internal.http.HttpServerInternal|io.vertx.core.http.impl.HttpServerImpl"
+                        : "io.vertx.core.net.impl.NetServerImpl|io.vertx.core.internal.net.NetServerInternal",
+                    "isClosed",
+                    0));
+          } catch (LinkageError unknown) {
+            return Optional.empty();
+          }
+        }
+      };
 
   private Servers() {}
 
-  /** Closes the servers that listen on {@code context}, as its undeployment would do later. */
-  public static void closeAll(Context context) {
-    for (Closeable hook : CloseHooks.of(context)) {
-      if (closesServer(hook)) {
-        CloseHooks.delayClose(context, Future.future(hook::close));
+  /** Whether a close hook closes a server. Before Vert.x 5.2, a server is its own hook. */
+  public static boolean closesServer(Closeable hook) {
+    return hook instanceof HttpServer
+        || hook instanceof NetServer
+        || (Capability.RESOURCES.isAvailable() && Resources.isService(hook));
+  }
+
+  /** Whether an HttpServer or a NetServer is known to be closed. */
+  public static boolean isClosed(Object server) {
+    Optional<Method> method = IS_CLOSED.get(server.getClass());
+    return method.isPresent() && (boolean) PrivateMembers.call(method.get(), server);
+  }
+
+  /** Finds the server of class {@code type} behind a hook that closes one. */
+  static Optional<Object> find(Closeable hook, Class<?> type) {
+    boolean counted = Capability.RESOURCES.isAvailable() && Resources.isResource(hook);
+    List<Object> found = new ArrayList<>(List.of(counted ? Resources.get(hook) : hook));
+    for (int index = 0; index < found.size(); index++) {
+      Object next = found.get(index);
+      if (type.isInstance(next)) {
+        return Optional.of(next);
+      }
+      for (Field field : next.getClass().getDeclaredFields()) {
+        Class<?> held = field.getType();
+        if (NetServer.class.isAssignableFrom(held)
+            || HttpServer.class.isAssignableFrom(held)
+            || (counted && Resources.isPartOfService(held))) {
+          Optional.ofNullable(PrivateMembers.read(field, next))
+              .filter(value -> !found.contains(value))
+              .ifPresent(found::add);
+        }
       }
     }
-  }
-
-  /**
-   * Whether a close hook closes an HTTP or TCP server. Before Vert.x 5.2, a server is its own hook.
-   * Since then, the hook holds a lambda of the class that manages every bound socket, including
-   * those for UDP and QUIC.
-   */
-  public static boolean closesServer(Closeable hook) {
-    if (!hook.getClass().getName().equals("io.vertx.core.impl.ResourceHook")) {
-      return hook instanceof HttpServer || hook instanceof NetServer;
-    }
-    return PrivateMembers.optionalMethod(hook.getClass(), "get")
-        .map(get -> PrivateMembers.call(get, hook).getClass().getNestHost().getName())
-        .filter("io.vertx.core.internal.ServiceResource"::equals)
-        .isPresent();
-  }
-
-  /** Whether an HttpServer or a NetServer is closed. */
-  public static boolean isClosed(Object server) {
-    return (boolean)
-        PrivateMembers.call(server instanceof HttpServer ? HTTP_CLOSED : TCP_CLOSED, server);
-  }
-
-  public static Channel channelOf(HttpServerRequest request) {
-    return ((HttpServerConnection) request.connection()).channelHandlerContext().channel();
+    return Optional.empty();
   }
 
   public static Channel channelOf(NetSocket socket) {
     return ((NetSocketInternal) socket).channelHandlerContext().channel();
-  }
-
-  /** The grace period, if this event of a pipeline shuts its connection down; otherwise zero. */
-  public static Duration shutdownTimeout(Object event) {
-    if (!(event instanceof ShutdownEvent)) {
-      return Duration.ZERO;
-    }
-    Object timeout = PrivateMembers.call(TIMEOUT, event);
-    if (timeout instanceof Duration duration) {
-      return duration;
-    }
-    TimeUnit unit = (TimeUnit) PrivateMembers.call(TIME_UNIT.orElseThrow(), event);
-    return Duration.of((long) timeout, unit.toChronoUnit());
   }
 
   /** Returns a view of a plain request that claims to have arrived over TLS. */

@@ -4,6 +4,7 @@ import io.vertx.core.VertxOptions;
 import io.vertx.core.internal.VertxBootstrap;
 import io.vertx.core.spi.VertxServiceProvider;
 import io.vertx.core.spi.cluster.ClusterManager;
+import java.util.Objects;
 import java.util.Optional;
 
 /**
@@ -12,7 +13,12 @@ import java.util.Optional;
  */
 public abstract class VertxStartHook implements VertxServiceProvider {
 
-  protected VertxStartHook() {}
+  protected VertxStartHook() {
+    if (Platform.isVertxTooOld()) {
+      Platform.requireVertx();
+    }
+    Objects.requireNonNull(Duplicates.UNIT);
+  }
 
   @Override
   public final void init(VertxBootstrap bootstrap) {

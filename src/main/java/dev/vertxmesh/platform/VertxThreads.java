@@ -9,14 +9,12 @@ import io.vertx.core.impl.VertxThread;
 import io.vertx.core.impl.WorkerExecutor;
 import io.vertx.core.internal.ContextInternal;
 import io.vertx.core.internal.VertxInternal;
-import io.vertx.core.internal.threadchecker.BlockedThreadChecker;
-import java.lang.reflect.Field;
+import java.lang.invoke.VarHandle;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
-import java.util.concurrent.Executor;
 import java.util.stream.Stream;
 
 /**
@@ -25,12 +23,13 @@ import java.util.stream.Stream;
  */
 public final class VertxThreads {
 
-  private static final Field CONTEXT = PrivateMembers.field(VertxThread.class, "context");
-  private static final Field THREADS = PrivateMembers.field(BlockedThreadChecker.class, "threads");
-  private static final Field QUEUE = PrivateMembers.field(WorkerExecutor.class, "orderedTasks");
-  private static final Field CURRENT_THREAD =
+  private static final VarHandle CONTEXT = PrivateMembers.field(VertxThread.class, "context");
+
+  private static final VarHandle QUEUE = PrivateMembers.field(WorkerExecutor.class, "orderedTasks");
+  private static final VarHandle CURRENT_THREAD =
       PrivateMembers.field(TaskQueue.class, "currentThread");
-  private static final Field CURRENT_TASK = PrivateMembers.field(TaskQueue.class, "currentTask");
+  private static final VarHandle CURRENT_TASK =
+      PrivateMembers.field(TaskQueue.class, "currentTask");
 
   /** A running handler. Two values are equal if they are the same call. */
   public record Task(Thread thread, Object call) {}
@@ -40,7 +39,7 @@ public final class VertxThreads {
   /** The context, never a duplicate, whose task an event loop or a worker thread is running. */
   public static Optional<Context> contextOf(Thread thread) {
     return thread instanceof VertxThread
-            && PrivateMembers.read(CONTEXT, thread) instanceof ContextInternal context
+            && (Object) CONTEXT.get(thread) instanceof ContextInternal context
         ? Optional.of(context.unwrap())
         : Optional.empty();
   }
@@ -60,18 +59,19 @@ public final class VertxThreads {
 
   /** The contexts whose tasks the event loops and the worker threads are running. */
   public static Stream<Context> runningContexts(Vertx vertx) {
-    return Stream.concat(threads(vertx, false).stream(), workers(vertx).stream())
-        .flatMap(thread -> contextOf(thread).stream());
+    return Stream.concat(threads(false).stream(), workers().stream())
+        .flatMap(thread -> contextOf(thread).stream())
+        .filter(context -> context.owner() == vertx);
   }
 
   /** The threads of all worker pools. */
-  public static List<Thread> workers(Vertx vertx) {
-    return threads(vertx, true);
+  public static List<Thread> workers() {
+    return threads(true);
   }
 
   /** The event-loop threads whose current task has run for longer than {@code limit}. */
-  public static List<Thread> blockedEventLoops(Vertx vertx, Duration limit) {
-    return threads(vertx, false).stream()
+  public static List<Thread> blockedEventLoops(Duration limit) {
+    return threads(false).stream()
         .filter(thread -> taskTime(thread).orElse(Duration.ZERO).compareTo(limit) > 0)
         .toList();
   }
@@ -92,15 +92,16 @@ public final class VertxThreads {
     }
   }
 
-  private static List<Thread> threads(Vertx vertx, boolean workers) {
-    BlockedThreadChecker checker = ((VertxInternal) vertx).blockedThreadChecker();
-    synchronized (checker) {
-      Map<?, ?> threads = (Map<?, ?>) PrivateMembers.read(THREADS, checker);
-      return threads.keySet().stream()
-          .filter(thread -> thread instanceof VertxThread pooled && pooled.isWorker() == workers)
-          .map(Thread.class::cast)
-          .toList();
+  /** The threads of all Vert.x instances of this JVM. */
+  private static List<Thread> threads(boolean workers) {
+    ThreadGroup root = Thread.currentThread().getThreadGroup();
+    while (root.getParent() != null) {
+      root = root.getParent();
     }
+    Thread[] all = new Thread[2 * root.activeCount()];
+    return Arrays.stream(all, 0, root.enumerate(all))
+        .filter(thread -> thread instanceof VertxThread pooled && pooled.isWorker() == workers)
+        .toList();
   }
 
   /**
@@ -111,14 +112,8 @@ public final class VertxThreads {
     if (!(((ContextInternal) context).executor() instanceof WorkerExecutor executor)) {
       return Optional.empty();
     }
-    Object queue = PrivateMembers.read(QUEUE, executor);
-    return Optional.ofNullable((Thread) PrivateMembers.read(CURRENT_THREAD, queue))
-        .map(thread -> new Task(thread, PrivateMembers.read(CURRENT_TASK, queue)));
-  }
-
-  /** The executor for the handlers of {@code context}. All contexts of an event loop share it. */
-  public static Executor executorOf(Context context) {
-    ContextInternal internal = (ContextInternal) context;
-    return context.isEventLoopContext() ? internal.nettyEventLoop() : internal.executor();
+    Object queue = QUEUE.get(executor);
+    return Optional.ofNullable((Thread) CURRENT_THREAD.get(queue))
+        .map(thread -> new Task(thread, (Object) CURRENT_TASK.get(queue)));
   }
 }

@@ -11,9 +11,12 @@ public interface Wait {
   /** The future or the handler through which the verticle would continue. */
   Object continuation();
 
-  /** Keeps it from completing. Returns false if it has completed or was cancelled before. */
+  /** Keeps it from completing. Returns false if it is known to have completed. */
   boolean cancel();
 
   /** Fails the futures that depend on this cancelled wait. */
   void fail(String reason);
+
+  /** Leaves the futures that depend on this cancelled wait pending for ever. */
+  default void abandon() {}
 }

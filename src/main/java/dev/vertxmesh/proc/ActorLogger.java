@@ -118,6 +118,10 @@ final class ActorLogger {
     log(spawn, rank, " continues after an uncaught exception", cause, thrown);
   }
 
+  void threwAfterStop(Spawn spawn, int rank, Cause cause, Throwable thrown) {
+    log(spawn, rank, " has thrown an uncaught exception after its stop", cause, thrown);
+  }
+
   private void log(Spawn spawn, int rank, String outcome, Cause cause, Throwable thrown) {
     Supplier<Throwable> masked =
         () ->

@@ -16,7 +16,6 @@ import dev.vertxmesh.proc.intercept.Gate;
 import dev.vertxmesh.proc.intercept.Isolation;
 import dev.vertxmesh.proc.intercept.SharedDeployment;
 import dev.vertxmesh.proc.intercept.SpawnEndpoints;
-import dev.vertxmesh.proc.intercept.Units;
 import dev.vertxmesh.proc.restart.Receiver;
 import dev.vertxmesh.proc.restart.WaitingRooms;
 import dev.vertxmesh.proc.watchdog.EventLoopMonitor;
@@ -255,12 +254,10 @@ final class SpawnedActors implements SupervisedActor.Supervisor {
   private Future<String> deploy(int rank) {
     if (spawn.staysAvailable()) {
       SupervisedActor actor = new SupervisedActor(agent, spawn, rank, this);
-      return onAgent(shared().deploy(rank, address(rank), actor, gate(rank)).map(address(rank)));
+      return onAgent(shared().deploy(rank, address(rank), actor).map(address(rank)));
     }
     agent.loops().avoidBlockedLoops();
-    return agent
-        .vertx()
-        .deployVerticle(new SupervisedActor(agent, spawn, rank, this), spawn.options(rank));
+    return new SupervisedActor(agent, spawn, rank, this).deploy();
   }
 
   /** Deploys the verticle of a key in its turn, unless it is stopped before that. */
@@ -296,7 +293,7 @@ final class SpawnedActors implements SupervisedActor.Supervisor {
         unwanted.add(rank);
         continue;
       }
-      Future<?> ready = endpoints.ready(rank);
+      Future<?> ready = endpoints.ready(rank, !spawn.staysAvailable());
       if (ready.succeeded() || startedAhead) {
         running.add(rank);
       }
@@ -383,8 +380,8 @@ final class SpawnedActors implements SupervisedActor.Supervisor {
     Cause cause =
         thrown(rank, DetectedBy.ESCAPE, failure)
             .in(Traces.current())
-            .byInput(Units.isProbablyInput(failure));
-    boolean broken = !Isolation.confine(escapeAction(), failure);
+            .byInput(Isolation.isProbablyInput(failure));
+    boolean broken = !Isolation.confine(escapeAction(), spawn.staysAvailable(), failure);
     if (broken && !spawn.staysAvailable()) {
       gate(rank).close();
     }
@@ -394,6 +391,11 @@ final class SpawnedActors implements SupervisedActor.Supervisor {
       return;
     }
     String name = spawn.name(Ranks.of(rank));
+    if (!gate(rank).isOpen()) {
+      agent.log().threwAfterStop(spawn, rank, cause, failure);
+      onAgent(() -> checkFatal(name, failure));
+      return;
+    }
     agent.log().threw(spawn, rank, cause, failure);
     onAgent(
         () -> {
@@ -441,7 +443,11 @@ final class SpawnedActors implements SupervisedActor.Supervisor {
     Status before = states.status(rank);
     checkFatal(subject.name(), failure);
     if (before.isTerminated()) {
-      LOG.debug("{} failed after it had stopped: {}", subject.name(), cause.message());
+      if (cause.learned() == DetectedBy.ESCAPE) {
+        agent.log().threwAfterStop(spawn, rank, cause, failure);
+      } else {
+        LOG.debug("{} failed after it had stopped: {}", subject.name(), cause.message());
+      }
       return;
     }
     MeshEvent event = MeshEvent.ended(subject, Status.FAILED, cause, Instant.now());
@@ -741,6 +747,7 @@ final class SpawnedActors implements SupervisedActor.Supervisor {
       agent.log().threw(spawn, rank, event.cause(), failure);
       escapes.add(rank, event.cause());
     } else {
+      shared().onBroken();
       notifyChange(states.writeOff(Ranks.of(rank), event));
       agent.log().failed(spawn, rank, event.cause(), failure);
     }

@@ -1,14 +1,14 @@
 package dev.vertxmesh.proc;
 
 import dev.vertxmesh.model.Cause;
-import dev.vertxmesh.platform.Contexts;
-import dev.vertxmesh.platform.Deployments;
 import dev.vertxmesh.proc.intercept.Caller;
+import dev.vertxmesh.proc.intercept.ChildVerticle;
 import dev.vertxmesh.proc.intercept.Endpoints;
 import dev.vertxmesh.proc.intercept.Gate;
 import dev.vertxmesh.proc.intercept.Listeners;
+import dev.vertxmesh.proc.intercept.OwnedContext;
 import dev.vertxmesh.proc.intercept.SpawnEndpoints;
-import dev.vertxmesh.proc.intercept.SupervisedVertx;
+import dev.vertxmesh.proc.intercept.Verticles;
 import dev.vertxmesh.protocol.ActorAddress;
 import dev.vertxmesh.protocol.OfferKind;
 import dev.vertxmesh.protocol.service.ServiceDefinition;
@@ -23,6 +23,7 @@ import io.vertx.core.Future;
 import io.vertx.core.Handler;
 import io.vertx.core.VerticleBase;
 import java.util.Optional;
+import java.util.function.Supplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -39,6 +40,11 @@ final class SupervisedActor implements Deployable, Caller {
   private final Spawn spawn;
   private final int rank;
   private final Supervisor supervisor;
+
+  /** Vert.x keeps these, and reads the instance count from them. Only a service has them. */
+  private DeploymentOptions options;
+
+  private OwnedContext own;
   private Context context;
   private Deployable verticle;
   private volatile boolean running;
@@ -82,6 +88,13 @@ final class SupervisedActor implements Deployable, Caller {
         : Optional.empty();
   }
 
+  /** Deploys this actor in a deployment of its own. */
+  Future<String> deploy() {
+    DeploymentOptions given = spawn.options(rank);
+    options = isService() ? given : null;
+    return agent.vertx().deployVerticle(this, given);
+  }
+
   @Override
   public Gate gate() {
     return supervisor.gate(rank);
@@ -95,6 +108,11 @@ final class SupervisedActor implements Deployable, Caller {
   @Override
   public Listeners listeners() {
     return agent.forActors().listeners();
+  }
+
+  @Override
+  public Future<?> start(Deployable child, Context own) throws Exception {
+    return agent.forActors().start(child, own);
   }
 
   @Override
@@ -139,18 +157,17 @@ final class SupervisedActor implements Deployable, Caller {
   }
 
   @Override
-  public Future<?> startChild(Deployable child, Context childContext) throws Exception {
-    adopt(childContext);
-    agent.loops().watchChild(childContext, context);
-    return agent.forActors().start(child, childContext);
+  public void onChildStart(OwnedContext child) {
+    prepare(child);
+    agent.loops().watchChild(child.context(), context);
   }
 
   /** Prepares the context of the actor, or of one of its children. */
-  private void adopt(Context verticleContext) {
-    SupervisedVertx.adopt(verticleContext, this);
+  private void prepare(OwnedContext owned) {
+    owned.prepareThread();
     // Their config must stay unmodified, so the address is stored in the context instead.
     if (isService() || staysAvailable() || spawn.hasKeys()) {
-      verticleContext.put(ActorAddress.CONTEXT_KEY, address());
+      owned.context().put(ActorAddress.CONTEXT_KEY, address());
     }
   }
 
@@ -164,21 +181,23 @@ final class SupervisedActor implements Deployable, Caller {
   }
 
   @Override
-  public Future<?> deploy(Context deploymentContext) throws Exception {
-    context = staysAvailable() ? deploymentContext : Contexts.avoidEventBus(deploymentContext);
-    return SupervisedVertx.call(deploymentContext, context, this::start);
+  public Future<?> deploy(Context given) throws Exception {
+    own =
+        staysAvailable()
+            ? OwnedContext.of(given).orElseThrow()
+            : OwnedContext.inPlaceOf(given, this, false);
+    context = own.context();
+    return staysAvailable() ? start() : OwnedContext.forVertx(given, own.call(given, this::start));
   }
 
   private Future<?> start() throws Exception {
     if (!gate().isOpen()) {
       return Future.failedFuture("the actor was killed before its start");
     }
-    gate().onStart(context);
+    gate().onStart(own);
     context.exceptionHandler(this::onException);
-    adopt(context);
-    spawn
-        .service()
-        .ifPresent(service -> Deployments.setInstanceCount(context, service.instances()));
+    prepare(own);
+    spawn.service().ifPresent(service -> options.setInstances(service.instances()));
     supervisor.onStart(rank, context);
     meters().ifPresent(meters -> meters.actorStarting(address()));
     verticle = spawn.create(rank);
@@ -186,6 +205,7 @@ final class SupervisedActor implements Deployable, Caller {
     if (started == null) {
       return returnedNull("start");
     }
+    started.onSuccess(result -> own.onStarted());
     Future<?> awaited = gate().awaitStart(withOtherInstances(started));
     awaited.onComplete(result -> running = true, failure -> gate().close());
     // If the start completes after the deployment was abandoned, Vert.x will not call stop().
@@ -216,18 +236,25 @@ final class SupervisedActor implements Deployable, Caller {
     if (service.isEmpty() || service.get().instances() == 1) {
       return started;
     }
-    DeploymentOptions options = spawn.options(rank).setInstances(service.get().instances() - 1);
-    return Future.join(started, agent.vertx().deployVerticle(OtherInstance::new, options));
+    DeploymentOptions others = spawn.options(rank).setInstances(service.get().instances() - 1);
+    Supplier<Deployable> instance = () -> new OtherInstance(others);
+    return Future.join(
+        started, ChildVerticle.deployAll(new Verticles(agent.vertx(), instance, others)));
   }
 
   /** Reports the instance count of the whole service, although its deployment has one less. */
   private final class OtherInstance extends VerticleBase {
 
+    private final DeploymentOptions others;
     private Deployable instance;
+
+    OtherInstance(DeploymentOptions others) {
+      this.others = others;
+    }
 
     @Override
     public Future<?> start() throws Exception {
-      Deployments.setInstanceCount(this.context, spawn.service().orElseThrow().instances());
+      others.setInstances(spawn.service().orElseThrow().instances());
       instance = spawn.type().create();
       return agent.forActors().start(instance, this.context);
     }
@@ -240,7 +267,7 @@ final class SupervisedActor implements Deployable, Caller {
 
   @Override
   public Future<?> undeploy(Context deploymentContext) throws Exception {
-    return SupervisedVertx.call(deploymentContext, context, this::stop);
+    return staysAvailable() ? stop() : own.call(deploymentContext, this::stop);
   }
 
   private Future<?> stop() {

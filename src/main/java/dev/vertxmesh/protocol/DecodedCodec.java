@@ -24,7 +24,7 @@ final class DecodedCodec implements MessageCodec<Wrapper, Object> {
   @Override
   public Object transform(Wrapper message) {
     message.setIntercepted(false);
-    return message.body();
+    return message.delivered();
   }
 
   @Override

@@ -1,5 +1,6 @@
 package dev.vertxmesh.protocol;
 
+import dev.vertxmesh.platform.Capability;
 import dev.vertxmesh.platform.ClusterManagers;
 import dev.vertxmesh.platform.Consumers;
 import dev.vertxmesh.platform.Contexts;
@@ -12,6 +13,7 @@ import io.vertx.core.Vertx;
 import io.vertx.core.buffer.Buffer;
 import io.vertx.core.eventbus.DeliveryOptions;
 import io.vertx.core.eventbus.Message;
+import io.vertx.core.eventbus.MessageConsumer;
 import io.vertx.core.eventbus.ReplyException;
 import io.vertx.core.spi.cluster.ClusterManager;
 import io.vertx.core.spi.cluster.RegistrationInfo;
@@ -102,7 +104,10 @@ public class EventBusClient implements Transport {
   public Consumer<EncodedMessage> topic(String address, Action action) {
     // Without a local consumer, Vert.x would ask the cluster for consumers at each message.
     if (vertx.isClustered()) {
-      Consumers.discardSilently(InternalMessages.bus(vertx).localConsumer(address, ignored -> {}));
+      MessageConsumer<?> local = InternalMessages.bus(vertx).localConsumer(address, ignored -> {});
+      if (Capability.INJECTED_CONSUMERS.isAvailable()) {
+        Consumers.discardSilently(local);
+      }
     }
     return message -> publish(address, action, message);
   }

@@ -1,5 +1,6 @@
 package dev.vertxmesh.protocol;
 
+import dev.vertxmesh.platform.Capability;
 import dev.vertxmesh.platform.ClusterManagers;
 import dev.vertxmesh.platform.Interceptors;
 import io.vertx.core.Future;
@@ -7,10 +8,14 @@ import io.vertx.core.Vertx;
 import io.vertx.core.eventbus.DeliveryOptions;
 import io.vertx.core.eventbus.EventBus;
 import io.vertx.core.eventbus.Message;
+import io.vertx.core.eventbus.MessageCodec;
 import io.vertx.core.eventbus.ReplyException;
 import io.vertx.core.eventbus.ReplyFailure;
 import io.vertx.core.spi.cluster.ClusterManager;
+import java.lang.reflect.Proxy;
 import java.util.Map;
+import java.util.Optional;
+import java.util.function.Predicate;
 import java.util.function.Supplier;
 
 /**
@@ -29,26 +34,41 @@ public final class InternalMessages {
 
   /** The event bus for messages to an {@linkplain Addresses#isInternal internal address}. */
   public static EventBus bus(Vertx vertx) {
-    EventBus bus = Interceptors.busOf(vertx);
+    // The Vertx of an actor is a proxy, and so is its event bus.
+    EventBus bus =
+        Proxy.isProxyClass(vertx.eventBus().getClass())
+            ? vertx.getOrCreateContext().owner().eventBus()
+            : vertx.eventBus();
     filterInterceptors(bus);
     return bus;
   }
 
   /** Hides the mesh's messages from the interceptors that were added since the last call. */
   public static void filterInterceptors(Vertx vertx) {
-    filterInterceptors(Interceptors.busOf(vertx));
+    bus(vertx);
   }
 
   private static void filterInterceptors(EventBus bus) {
-    Interceptors.filterAll(bus, InternalMessages::isInbound, InternalMessages::isOutbound);
+    if (Capability.INTERCEPTORS.isAvailable()) {
+      Interceptors.filterAll(bus, inbound(bus), InternalMessages::isOutbound);
+    }
   }
 
-  /** Whether the mesh receives this message. That includes an actor's reply to an ask. */
-  public static boolean isInbound(Message<?> message) {
-    return Addresses.isInternal(message.address())
-        || Interceptors.requestAddress(message)
-            .filter(asked -> Addresses.isInternal(asked) || ActorAddress.isInbox(asked))
-            .isPresent();
+  /** Registers a codec of this library, unless that has happened before. */
+  static void registerCodec(Vertx vertx, MessageCodec<?, ?> codec) {
+    vertx
+        .sharedData()
+        .<String, Boolean>getLocalMap(InternalMessages.class.getName() + ".codecs")
+        .computeIfAbsent(codec.name(), absent -> bus(vertx).registerCodec(codec) != null);
+  }
+
+  /** Tests whether the mesh receives a message. That includes an actor's reply to an ask. */
+  public static Predicate<Message<?>> inbound(EventBus bus) {
+    return message ->
+        Addresses.isInternal(message.address())
+            || Interceptors.requestAddress(bus, message)
+                .filter(asked -> Addresses.isInternal(asked) || ActorAddress.isInbox(asked))
+                .isPresent();
   }
 
   /** Whether a message that this thread is sending belongs to the mesh. */
@@ -129,7 +149,7 @@ public final class InternalMessages {
   }
 
   private static <T> T answer(Message<?> request, Supplier<T> reply) {
-    Interceptors.busOf(request).ifPresent(InternalMessages::filterInterceptors);
+    Optional.ofNullable(Vertx.currentContext()).ifPresent(own -> filterInterceptors(own.owner()));
     return sendTo(request.replyAddress(), reply);
   }
 

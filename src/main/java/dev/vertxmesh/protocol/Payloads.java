@@ -1,12 +1,13 @@
 package dev.vertxmesh.protocol;
 
+import dev.vertxmesh.platform.Capability;
 import dev.vertxmesh.platform.Codecs;
 import io.vertx.core.Vertx;
 import io.vertx.core.buffer.Buffer;
-import io.vertx.core.eventbus.Message;
 import io.vertx.core.eventbus.MessageCodec;
 import io.vertx.core.json.JsonArray;
 import io.vertx.core.json.JsonObject;
+import io.vertx.core.shareddata.Shareable;
 import java.lang.invoke.MethodHandle;
 import java.lang.invoke.MethodHandles;
 import java.lang.invoke.MethodType;
@@ -36,17 +37,13 @@ public final class Payloads {
     }
   }
 
+  /** Null without the capability. Bodies are then copied instead, and stay in this JVM. */
   private final Codecs codecs;
 
   /** Uses the codecs of {@code vertx}, and registers those of {@link Batches} there. */
   public Payloads(Vertx vertx) {
-    codecs = new Codecs(vertx.eventBus());
-    BatchCodec.ALL.forEach(codecs::registerIfAbsent);
-  }
-
-  /** Makes further replies to {@code message} go to {@code address} on the node that sent it. */
-  public static void redirectReplies(Message<?> message, String address) {
-    Codecs.setReplyAddress(message, address);
+    codecs = Capability.CODECS.isAvailable() ? new Codecs(vertx.eventBus()) : null;
+    BatchCodec.ALL.forEach(codec -> InternalMessages.registerCodec(vertx, codec));
   }
 
   /**
@@ -56,6 +53,16 @@ public final class Payloads {
    * @throws IllegalArgumentException if there is no such codec, or a built-in one fails
    */
   public Payload encode(Object body, String codecName) {
+    if (codecs == null) {
+      return new Payload(
+          Payload.USER_CODEC,
+          "",
+          Buffer.buffer(0),
+          Optional.ofNullable(copy(body)),
+          Optional.of(
+              new IllegalArgumentException(
+                  "without the capability 'codecs', a message cannot leave its JVM")));
+    }
     MessageCodec<?, ?> codec = codecName == null ? codecs.defaultFor(body) : named(codecName);
     try {
       return encodeWith(codec, body);
@@ -109,7 +116,8 @@ public final class Payloads {
   /** Whether a reply is text, bytes or JSON with its built-in codec, which can always encode it. */
   public static boolean isCommon(Codecs.Reply reply) {
     Object body = reply.body();
-    return reply.codec().systemCodecID() != Payload.USER_CODEC
+    return reply.codec() != null
+        && reply.codec().systemCodecID() != Payload.USER_CODEC
         && (body instanceof JsonObject
             || body instanceof String
             || body instanceof JsonArray
@@ -120,7 +128,9 @@ public final class Payloads {
   /** Copies a reply for a sender in this Vert.x instance. Its codec needs no wire format. */
   public Object copyReply(Codecs.Reply reply) {
     Object body = reply.body();
-    if (reply.codec().systemCodecID() == Payload.USER_CODEC) {
+    if (reply.codec() == null) {
+      return body;
+    } else if (reply.codec().systemCodecID() == Payload.USER_CODEC) {
       return transform(reply.codec(), body);
     } else if (body instanceof JsonObject || body instanceof JsonArray) {
       Object snapshot = snapshot(body, null);
@@ -181,6 +191,9 @@ public final class Payloads {
    * @throws IllegalArgumentException if its codec is not registered here, or fails
    */
   public Object decode(Payload payload) {
+    if (codecs == null) {
+      return copy(payload.original().orElse(null));
+    }
     byte id = payload.codecId();
     if (id == Codecs.BUFFER) {
       return copyOf(payload.bytes());
@@ -201,7 +214,12 @@ public final class Payloads {
 
   /** The copy of {@code body} that a local consumer would get. */
   public Object copy(Object body) {
-    return transform(codecs.localFor(body, null), body);
+    if (codecs != null) {
+      return transform(codecs.localFor(body, null), body);
+    } else if (body instanceof byte[] bytes) {
+      return bytes.clone();
+    }
+    return body instanceof Shareable mutable ? mutable.copy() : body;
   }
 
   private static Object transform(MessageCodec<?, ?> codec, Object body) {

@@ -9,6 +9,7 @@ import com.hazelcast.core.HazelcastInstanceNotActiveException;
 import com.hazelcast.core.LifecycleEvent;
 import com.hazelcast.core.LifecycleListener;
 import com.hazelcast.map.listener.EntryRemovedListener;
+import dev.vertxmesh.platform.Capability;
 import dev.vertxmesh.platform.ConsumerCache;
 import dev.vertxmesh.registry.Membership.Member;
 import dev.vertxmesh.registry.Membership.MembershipChange;
@@ -57,7 +58,8 @@ record HazelcastMember(Vertx vertx, ClusterManager manager, HazelcastInstance in
         .getLifecycleService()
         .addLifecycleListener(
             event -> {
-              if (event.getState() == LifecycleEvent.LifecycleState.MERGED) {
+              if (event.getState() == LifecycleEvent.LifecycleState.MERGED
+                  && Capability.MERGES.isAvailable()) {
                 ConsumerCache.clear(vertx);
               }
             });

@@ -6,6 +6,7 @@ import static org.awaitility.Awaitility.await;
 import dev.vertxmesh.ActorMesh;
 import dev.vertxmesh.ActorSpec;
 import dev.vertxmesh.Mesh;
+import dev.vertxmesh.MeshContext;
 import dev.vertxmesh.Threading;
 import dev.vertxmesh.model.Restart;
 import io.vertx.core.Future;
@@ -57,6 +58,10 @@ class DeadInstanceTest {
       vertx
           .eventBus()
           .localConsumer("throw", message -> context.runOnContext(turn -> Integer.parseInt("bad")));
+      vertx
+          .eventBus()
+          .localConsumer(
+              "fail", message -> MeshContext.of(context).fail(new IllegalStateException("broken")));
       return Future.succeededFuture(starts.incrementAndGet());
     }
   }
@@ -110,14 +115,14 @@ class DeadInstanceTest {
       int kind = round;
       // One transaction holds the lock, two wait for it, and the others wait for a connection.
       int transactions = kind % 8 == 0 ? 1 : 2 * POOL_SIZE;
-      work =
-          vertx -> {
-            for (int count = 0; count < transactions; count++) {
-              transfer(connection -> waitLong(kind, vertx, connection));
-            }
-          };
+      work = vertx -> transfer(connection -> waitLong(kind, vertx, connection));
       int expectedLocks = locks.get() + transactions;
-      sendAndAwait("work", kind % 8 == 0 ? blockedWorkers : locks);
+      AtomicInteger effect = kind % 8 == 0 ? blockedWorkers : locks;
+      int before = effect.get();
+      for (int count = 0; count < transactions; count++) {
+        injected.eventBus().send("work", "");
+      }
+      until("the first lock in round " + round, () -> effect.get() > before);
       sendAndAwait("throw", starts);
       until("the lock in round " + round, () -> locks.get() == expectedLocks);
       succeeds(transfer(connection -> Future.succeededFuture()));
@@ -137,7 +142,7 @@ class DeadInstanceTest {
       case 5 ->
           connection.query("SELECT pg_sleep(0.01)").execute().compose(rows -> vertx.timer(HOUR_MS));
       case 6 -> Future.all(vertx.timer(HOUR_MS), injected.timer(HOUR_MS));
-      default -> retryForever(vertx);
+      default -> retry(vertx, 1);
     };
   }
 
@@ -147,8 +152,9 @@ class DeadInstanceTest {
     return null;
   }
 
-  private static Future<Void> retryForever(Vertx vertx) {
-    return vertx.timer(HOUR_MS).recover(cancelled -> retryForever(vertx));
+  private static Future<Void> retry(Vertx vertx, int times) {
+    Future<Void> due = vertx.timer(HOUR_MS);
+    return times == 0 ? due : due.recover(cancelled -> retry(vertx, times - 1));
   }
 
   @ParameterizedTest
@@ -176,8 +182,7 @@ class DeadInstanceTest {
   void loopsStopOnceADeployedVerticleIsReplaced() {
     Mesh.create(injected).deployVerticle(Bank::new).await();
     List<AtomicInteger> rounds = startLoops();
-
-    sendAndAwait("throw", starts);
+    sendAndAwait("fail", starts);
 
     assertStopped(rounds);
   }
@@ -217,7 +222,7 @@ class DeadInstanceTest {
             vertx -> pool.query("SELECT 1").execute().compose(rows -> injected.timer(5)),
             vertx -> Future.future(due -> injected.setTimer(5, due::complete)),
             vertx -> vertx.eventBus().request("echo", ""),
-            vertx -> transfer(sql -> vertx.timer(5).compose(due -> Future.failedFuture("undo"))));
+            vertx -> transfer(sql -> Future.failedFuture("undo")).eventually(() -> vertx.timer(5)));
     List<AtomicInteger> rounds = new ArrayList<>();
     for (Function<Vertx, Future<?>> step : steps) {
       AtomicInteger count = new AtomicInteger();

@@ -236,7 +236,7 @@ class DeployVerticleTest {
     mesh.find("Web").await().subscribe(events::add).await();
 
     for (int restart = 1; restart <= 3; restart++) {
-      live().get(0).throwInATask();
+      live().get(0).breakDown();
       while (stopped.size() < restart) {
         Future.all(get(keptAlive), get(keptAlive), get(connecting)).await();
       }
@@ -314,7 +314,7 @@ class DeployVerticleTest {
 
   @ParameterizedTest
   @EnumSource
-  void strayExceptionDoesNotFailTheFirstStart(Way way) {
+  void strayExceptionNeitherFailsTheFirstStartNorRestarts(Way way) {
     onStart =
         web -> {
           if (web.number == 1) {
@@ -325,7 +325,8 @@ class DeployVerticleTest {
 
     deploy(way, instances(1)).await();
 
-    await().until(() -> started.size() == (way == Way.MESH ? 2 : 1));
+    mesh.list().await();
+    await().during(Duration.ofMillis(300)).until(() -> started.size() == 1);
   }
 
   @Test

@@ -293,7 +293,9 @@ class IsolationTest {
   void brokenVerticleRestarts(Mode mode) {
     deploy(mode);
 
-    for (String fault : List.of("no unit", "reported")) {
+    // A deployed verticle needs evidence, which an exception outside of all units is not.
+    for (String fault :
+        mode == Mode.DEPLOYED ? List.of("reported") : List.of("no unit", "reported")) {
       int before = starts.get();
       own.eventBus().send("throw", fault);
       awaitReplacementOf(before);

@@ -4,11 +4,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatNoException;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import java.io.ByteArrayInputStream;
+import dev.vertxmesh.node.LauncherHook;
+import dev.vertxmesh.node.MeshVerticles;
 import java.io.IOException;
-import java.io.InputStream;
-import java.io.UncheckedIOException;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -18,12 +16,6 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
-import org.objectweb.asm.ClassReader;
-import org.objectweb.asm.ClassVisitor;
-import org.objectweb.asm.ClassWriter;
-import org.objectweb.asm.FieldVisitor;
-import org.objectweb.asm.MethodVisitor;
-import org.objectweb.asm.Opcodes;
 
 class PlatformTest {
 
@@ -43,20 +35,22 @@ class PlatformTest {
         }
       }
     }
-    assertThat(Stream.concat(Platform.VERTX_USERS.stream(), Platform.HAZELCAST_USERS.stream()))
-        .as("the lists of Platform")
-        .containsExactlyInAnyOrderElementsOf(users);
+    List<String> checked = new ArrayList<>(List.of("Capability", "PrivateMembers"));
+    checked.addAll(Platform.VERTX_USERS);
+    checked.addAll(Platform.HAZELCAST_USERS);
+    Stream.of(Capability.values()).map(Capability::classes).forEach(checked::addAll);
+    assertThat(checked).as("the lists of Platform and Capability").hasSameElementsAs(users);
   }
 
   @ParameterizedTest(name = "{0}")
   @CsvSource({
-    "a called method, io.vertx.core.eventbus.impl.HandlerHolder, isLocalOnly",
+    "a called method, io.vertx.core.internal.ContextInternal, isDuplicate",
     "a private field, io.vertx.core.eventbus.impl.EventBusImpl, handlerMap",
     "a field of Hazelcast, com.hazelcast.instance.impl.Node, hazelcastInstance",
     "an overridden method, com.hazelcast.internal.networking.InboundHandler, onRead"
   })
   void namesTheVersionAndTheMissingMember(String kind, String owner, String member) {
-    assertThatThrownBy(() -> new NextVersion(owner, member).check())
+    assertThatThrownBy(() -> check(new OtherVersion("5.9.0", owner, member)))
         .as(kind)
         .cause()
         .isInstanceOf(IllegalStateException.class)
@@ -71,67 +65,21 @@ class PlatformTest {
 
   @Test
   void acceptsANewerVersionWithAllRequiredMembers() {
-    assertThatNoException().isThrownBy(new NextVersion("", "")::check);
+    assertThatNoException().isThrownBy(() -> check(new OtherVersion("5.9.0", "none", "")));
   }
 
-  /** Loads the library on a Vert.x 5.9.0, in which one member of one class was removed. */
-  private static final class NextVersion extends ClassLoader {
+  @Test
+  void vertx4GetsTheMessageAboutVersions() throws ReflectiveOperationException {
+    OtherVersion old = new OtherVersion("4.5.21", "io.vertx.core.Deployable", "");
 
-    private final String owner;
-    private final String member;
+    // Quarkus inspects each service provider in its build.
+    assertThat(old.loadClass(MeshVerticles.class.getName()).getDeclaredMethods()).isNotEmpty();
+    assertThatThrownBy(old.loadClass(LauncherHook.class.getName()).getConstructor()::newInstance)
+        .cause()
+        .hasMessageContaining("vertx-mesh cannot run on Vert.x 4.5.21, which is too old");
+  }
 
-    NextVersion(String owner, String member) {
-      super(getPlatformClassLoader());
-      this.owner = owner;
-      this.member = member;
-    }
-
-    void check() throws ReflectiveOperationException {
-      loadClass(Platform.class.getName()).getMethod("requireVertxAndHazelcast").invoke(null);
-    }
-
-    @Override
-    public InputStream getResourceAsStream(String name) {
-      return name.endsWith("vertx-version.txt")
-          ? new ByteArrayInputStream("5.9.0".getBytes(StandardCharsets.UTF_8))
-          : PlatformTest.class.getClassLoader().getResourceAsStream(name);
-    }
-
-    @Override
-    protected Class<?> findClass(String name) throws ClassNotFoundException {
-      try (InputStream in = getResourceAsStream(name.replace('.', '/') + ".class")) {
-        if (in == null) {
-          throw new ClassNotFoundException(name);
-        }
-        byte[] bytes = name.equals(owner) ? withoutMember(in) : in.readAllBytes();
-        return defineClass(name, bytes, 0, bytes.length);
-      } catch (IOException unreadable) {
-        throw new UncheckedIOException(unreadable);
-      }
-    }
-
-    private byte[] withoutMember(InputStream original) throws IOException {
-      ClassWriter writer = new ClassWriter(0);
-      ClassVisitor filter =
-          new ClassVisitor(Opcodes.ASM9, writer) {
-            @Override
-            public FieldVisitor visitField(
-                int access, String name, String type, String signature, Object value) {
-              return name.equals(member)
-                  ? null
-                  : super.visitField(access, name, type, signature, value);
-            }
-
-            @Override
-            public MethodVisitor visitMethod(
-                int access, String name, String type, String signature, String[] thrown) {
-              return name.equals(member)
-                  ? null
-                  : super.visitMethod(access, name, type, signature, thrown);
-            }
-          };
-      new ClassReader(original).accept(filter, 0);
-      return writer.toByteArray();
-    }
+  private static void check(OtherVersion version) throws ReflectiveOperationException {
+    version.call(Platform.class, "requireVertxAndHazelcast");
   }
 }

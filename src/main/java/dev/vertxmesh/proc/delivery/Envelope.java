@@ -2,13 +2,14 @@ package dev.vertxmesh.proc.delivery;
 
 import dev.vertxmesh.model.FailureKind;
 import dev.vertxmesh.model.MeshEvent;
+import dev.vertxmesh.platform.Capability;
 import dev.vertxmesh.platform.Codecs;
-import dev.vertxmesh.platform.DirectMessage;
 import dev.vertxmesh.platform.LocalMessage;
 import dev.vertxmesh.proc.lifecycle.InboxMessage;
 import dev.vertxmesh.protocol.Action.Headers;
 import dev.vertxmesh.protocol.Outcome;
 import io.vertx.core.MultiMap;
+import io.vertx.core.eventbus.Message;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -18,7 +19,7 @@ import java.util.concurrent.TimeUnit;
  * A cast or an ask for one instance, whose consumer sees only its body. Its memory counts while it
  * is queued, and while it is unanswered. The lifecycle of the instance guards its state.
  */
-public final class Envelope extends InboxMessage implements DirectMessage.Request {
+public final class Envelope extends InboxMessage implements LocalMessage.Request {
 
   private final Inbox inbox;
   private final Object body;
@@ -68,9 +69,21 @@ public final class Envelope extends InboxMessage implements DirectMessage.Reques
     this.deadlineNanos = inherited.deadlineNanos;
   }
 
+  /** The envelope in which a message has reached an inbox, or null. */
+  public static Envelope of(Message<?> message) {
+    Object sent = Capability.CODECS.isAvailable() ? Codecs.sentBody(message) : message.body();
+    return sent instanceof Envelope envelope ? envelope : null;
+  }
+
   @Override
   public Object body() {
     return body;
+  }
+
+  /** Without the capability, a tracked consumer can find the envelope only in the body. */
+  @Override
+  public Object delivered() {
+    return Capability.CODECS.isAvailable() || !inbox.isTracked() ? body : this;
   }
 
   /** A copy of the headers; null if there are none. */

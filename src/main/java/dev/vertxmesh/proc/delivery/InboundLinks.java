@@ -2,10 +2,11 @@ package dev.vertxmesh.proc.delivery;
 
 import dev.vertxmesh.model.NameRules;
 import dev.vertxmesh.model.Ranks;
+import dev.vertxmesh.platform.Capability;
 import dev.vertxmesh.platform.Codecs;
-import dev.vertxmesh.platform.Consumers;
 import dev.vertxmesh.platform.Contexts;
 import dev.vertxmesh.platform.MessageSpans;
+import dev.vertxmesh.platform.Registrations;
 import dev.vertxmesh.proc.delivery.ActorRouter.Route;
 import dev.vertxmesh.protocol.Action;
 import dev.vertxmesh.protocol.Action.Headers;
@@ -76,7 +77,7 @@ public final class InboundLinks {
     if (!(message.body() instanceof Long id)) {
       throw notForApplications();
     }
-    if (exiting || Consumers.isFromAnotherNode(message)) {
+    if (exiting || isRemote(message)) {
       InternalMessages.reply(message, !exiting);
     } else {
       LocalProc proc = rank -> router.localInbox(mesh, rank);
@@ -97,6 +98,11 @@ public final class InboundLinks {
     }
     Link link = links.computeIfAbsent(batch.link(), id -> forgotten(batch, message));
     Contexts.dispatch(context, () -> link.accept(batch));
+  }
+
+  /** Without the capability, only senders in this JVM are served. */
+  private static boolean isRemote(Message<?> message) {
+    return Capability.CODECS.isAvailable() && Registrations.isFromAnotherNode(message);
   }
 
   private static RuntimeException notForApplications() {
@@ -152,7 +158,9 @@ public final class InboundLinks {
       this.id = id;
       this.mesh = mesh;
       this.sender = sender;
-      Payloads.redirectReplies(sender, Addresses.results());
+      if (Capability.CODECS.isAvailable()) {
+        Codecs.setReplyAddress(sender, Addresses.results());
+      }
     }
 
     void accept(Requests batch) {
@@ -223,16 +231,31 @@ public final class InboundLinks {
     }
 
     private void flush() {
-      sender.reply(takeResults(), resultOptions);
+      if (Capability.CODECS.isAvailable()) {
+        sender.reply(takeResults(), resultOptions);
+      } else {
+        context
+            .owner()
+            .eventBus()
+            .send(
+                Addresses.results(),
+                takeResults(),
+                new DeliveryOptions(resultOptions).setLocalOnly(true));
+      }
     }
 
     Future<?> close(Duration timeout) {
       closed = true;
       Duration limit =
           flushDue || System.nanoTime() - usedAt < RECENT_USE_NANOS ? timeout : IDLE_SENDER_TIMEOUT;
-      return sender.replyAndRequest(
-          takeResults(),
-          new DeliveryOptions(resultOptions).setSendTimeout(Math.max(1, limit.toMillis())));
+      DeliveryOptions options =
+          new DeliveryOptions(resultOptions).setSendTimeout(Math.max(1, limit.toMillis()));
+      return Capability.CODECS.isAvailable()
+          ? sender.replyAndRequest(takeResults(), options)
+          : context
+              .owner()
+              .eventBus()
+              .request(Addresses.results(), takeResults(), options.setLocalOnly(true));
     }
 
     private Results takeResults() {
@@ -266,7 +289,7 @@ public final class InboundLinks {
 
     @Override
     Object bodyOf(Codecs.Reply reply) {
-      return (Consumers.isFromAnotherNode(link.sender) || Payloads.isCommon(reply))
+      return (isRemote(link.sender) || Payloads.isCommon(reply))
           ? payloads.encodeReply(reply)
           : payloads.copyReply(reply);
     }

@@ -2,9 +2,11 @@ package dev.vertxmesh.proc.delivery;
 
 import dev.vertxmesh.model.FailureKind;
 import dev.vertxmesh.model.Ranks;
+import dev.vertxmesh.platform.Capability;
 import dev.vertxmesh.platform.Codecs;
 import dev.vertxmesh.platform.Consumers;
 import dev.vertxmesh.platform.DirectMessage;
+import dev.vertxmesh.platform.Registrations;
 import dev.vertxmesh.proc.lifecycle.Lifecycle;
 import dev.vertxmesh.proc.lifecycle.Lifecycle.Unprocessed;
 import dev.vertxmesh.protocol.ActorAddress;
@@ -221,7 +223,7 @@ final class Inbox implements LocalInbox {
     envelope.consumers = consumers;
     if (consumers != tracked && consumers != null) {
       tracked = consumers;
-      Consumers.in(consumers).forEach(this::track);
+      DirectMessage.in(consumers).forEach(this::track);
     }
     if (isDirect(consumers)) {
       envelope.message = new DirectMessage(shared.context(), address, envelope.headers(), envelope);
@@ -249,12 +251,23 @@ final class Inbox implements LocalInbox {
 
   /** Counts the messages of a consumer that its verticle has registered from a foreign context. */
   private void track(MessageConsumer<?> consumer) {
-    if (!shared.hasGate().test(Consumers.contextOf(consumer))) {
-      Consumers.filter(
+    if (Capability.INJECTED_CONSUMERS.isAvailable()
+        && !shared.hasGate().test(Registrations.contextOf(consumer))) {
+      Consumers.wrap(
           consumer,
-          message -> !(Codecs.sentBody(message) instanceof Envelope sent) || lifecycle.begin(sent));
+          processor ->
+              message -> {
+                Envelope sent = Envelope.of(message);
+                return sent == null || lifecycle.begin(sent)
+                    ? processor.apply(message)
+                    : Future.succeededFuture();
+              });
       lifecycle.trackInbox();
     }
+  }
+
+  boolean isTracked() {
+    return lifecycle.tracksInbox();
   }
 
   private Future<Boolean> postOnEventBus(Envelope envelope) {
@@ -288,7 +301,9 @@ final class Inbox implements LocalInbox {
   }
 
   private Iterable<?> consumers() {
-    return DirectMessage.consumersOf(shared.context().owner().eventBus(), address);
+    return Capability.CODECS.isAvailable()
+        ? DirectMessage.consumersOf(shared.context().owner().eventBus(), address)
+        : null;
   }
 
   private boolean isDirect(Iterable<?> consumers) {

@@ -1,12 +1,12 @@
 package dev.vertxmesh.proc.intercept;
 
+import dev.vertxmesh.platform.Capability;
 import dev.vertxmesh.platform.CloseHooks;
 import dev.vertxmesh.platform.Interceptors;
 import dev.vertxmesh.protocol.InternalMessages;
 import io.vertx.core.Handler;
 import io.vertx.core.eventbus.DeliveryContext;
 import io.vertx.core.eventbus.EventBus;
-import java.lang.reflect.Method;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -18,11 +18,6 @@ import java.util.Objects;
  * restart would add another copy; here they are removed with their actor.
  */
 final class ActorInterceptors {
-
-  /** Called by reflection because the arguments of a proxy have lost their generic types. */
-  static final Method ADD = Proxies.method(ActorInterceptors.class, "add", Handler.class);
-
-  static final Method REMOVE = Proxies.method(ActorInterceptors.class, "remove", Handler.class);
 
   private final EventBus bus;
   private final boolean inbound;
@@ -42,10 +37,12 @@ final class ActorInterceptors {
   }
 
   synchronized EventBus add(Handler<DeliveryContext<Object>> interceptor) {
+    Objects.requireNonNull(interceptor);
     Handler<DeliveryContext<Object>> filtered =
-        Interceptors.filtered(
-            Objects.requireNonNull(interceptor),
-            inbound ? InternalMessages::isInbound : InternalMessages::isOutbound);
+        Capability.INTERCEPTORS.isAvailable()
+            ? Interceptors.filtered(
+                interceptor, inbound ? InternalMessages.inbound(bus) : InternalMessages::isOutbound)
+            : interceptor;
     if (inbound) {
       bus.addInboundInterceptor(filtered);
     } else {

@@ -13,7 +13,6 @@ import io.vertx.core.spi.VerticleFactory;
 import java.lang.reflect.Constructor;
 import java.lang.reflect.InvocationTargetException;
 import java.lang.reflect.Modifier;
-import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.Callable;
@@ -67,21 +66,16 @@ public record ActorType(
   public static Optional<Future<ActorType>> fromFactory(
       Vertx vertx, String name, ClassLoader loader) {
     List<VerticleFactory> factories =
-        vertx.verticleFactories().stream()
-            .filter(factory -> name.startsWith(factory.prefix() + ":"))
-            .sorted(Comparator.comparingInt(VerticleFactory::order))
-            .toList();
+        name.contains(":")
+            ? Verticles.factories(vertx, name.substring(0, name.indexOf(':')))
+            : List.of();
     if (factories.isEmpty()) {
       return Optional.empty();
     }
-    Future<Callable<? extends Deployable>> found = Future.failedFuture("no factory was asked");
-    for (VerticleFactory factory : factories) {
-      found =
-          found.recover(
-              previous -> Future.future(promise -> factory.createVerticle2(name, loader, promise)));
-    }
     Promise<ActorType> onCaller = Contexts.promise(vertx);
-    found.map(creator -> new ActorType(name, loader, creator)).onComplete(onCaller);
+    Verticles.ask(factories, name, loader)
+        .map(creator -> new ActorType(name, loader, creator))
+        .onComplete(onCaller);
     return Optional.of(onCaller.future());
   }
 

@@ -1,7 +1,6 @@
 package dev.vertxmesh.proc.intercept;
 
 import dev.vertxmesh.model.Cause;
-import dev.vertxmesh.platform.Deployments;
 import io.vertx.core.Context;
 import io.vertx.core.Deployable;
 import io.vertx.core.Future;
@@ -18,7 +17,11 @@ public interface Caller {
 
   Endpoints endpoints();
 
+  /** The listening sockets of its proc. */
   Listeners listeners();
+
+  /** Starts a child with the Vertx that the actor was given. */
+  Future<?> start(Deployable child, Context context) throws Exception;
 
   /** Publishes an exception that the actor has handled, as an event of its mesh. */
   void report(Cause handled);
@@ -44,13 +47,8 @@ public interface Caller {
   /** The context of the actor itself, which closes after those of its children. */
   Context context();
 
-  /** Starts a verticle that the actor has deployed. It is called on that verticle's context. */
-  Future<?> startChild(Deployable verticle, Context context) throws Exception;
-
-  /** A verticle that another one has deployed. */
-  interface Descendant {
-    Optional<Caller> actor();
-  }
+  /** Watches a verticle that the actor has deployed. */
+  void onChildStart(OwnedContext child);
 
   /** The actor whose verticle, or one of whose descendants, is running on this thread. */
   static Optional<Caller> current() {
@@ -58,14 +56,6 @@ public interface Caller {
   }
 
   static Optional<Caller> of(Context context) {
-    Deployable verticle =
-        DeployedInstance.of(context)
-            .map(DeployedInstance::actor)
-            .or(() -> Deployments.verticleOf(context))
-            .orElse(null);
-    if (verticle instanceof Descendant child) {
-      return child.actor();
-    }
-    return verticle instanceof Caller actor ? Optional.of(actor) : Optional.empty();
+    return OwnedContext.of(context).filter(own -> !own.isClosed()).map(OwnedContext::actor);
   }
 }

@@ -1,68 +1,66 @@
 package dev.vertxmesh.proc.intercept;
 
 import dev.vertxmesh.platform.Contexts;
-import dev.vertxmesh.platform.Deployments;
 import io.vertx.core.Context;
 import io.vertx.core.Deployable;
 import io.vertx.core.Future;
-import io.vertx.core.Handler;
 import io.vertx.core.Vertx;
-import java.util.Optional;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /** A verticle that an actor has deployed, directly or not. Its exceptions go to its parent. */
-final class ChildVerticle implements Deployable, Caller.Descendant {
+public final class ChildVerticle implements Deployable {
 
   private static final Logger LOG = LoggerFactory.getLogger(ChildVerticle.class);
 
-  private final Handler<Throwable> reportToParent;
+  private final Context parent;
   private final Caller actor;
   private final Deployable verticle;
-  private Context context;
+  private OwnedContext own;
 
   private ChildVerticle(Context parent, Caller actor, Deployable verticle) {
-    // A context may outlive its verticle, so its handler must not refer to this object.
-    this.reportToParent = failure -> SupervisedVertx.report(parent, failure);
+    this.parent = Contexts.unwrap(parent);
     this.actor = actor;
     this.verticle = verticle;
   }
 
-  /** Supervises whatever is deployed from the context of an actor, and nothing else. */
-  static void superviseAll(Vertx vertx) {
-    Deployments.listen(
-        vertx,
-        new Deployments.Listener() {
-          @Override
-          public Deployable onVerticle(Context parent, Deployable verticle) {
-            return Caller.of(parent)
-                .<Deployable>map(actor -> new ChildVerticle(parent, actor, verticle))
-                .orElse(verticle);
-          }
+  /** Deploys verticles, which belong to the calling actor if there is one. */
+  public static Future<String> deployAll(Verticles verticles) {
+    Context parent = Vertx.currentContext();
+    Caller actor = Caller.of(parent).orElse(null);
+    return track(
+        verticles.deploy(
+            created ->
+                actor == null
+                    ? created
+                    : created.stream()
+                        .<Deployable>map(verticle -> new ChildVerticle(parent, actor, verticle))
+                        .toList()));
+  }
 
-          @Override
-          public void onDeployment(Context parent, Future<Context> deployed) {
-            DeployedInstance.of(parent)
-                .ifPresent(instance -> deployed.onSuccess(instance::addChild));
-            Caller.of(parent)
-                .filter(Caller::startsFirst)
-                .ifPresent(actor -> actor.endpoints().awaitAtStart(deployed));
-          }
-        });
+  /** Makes the calling actor wait for a deployment at its start, and undeploy it at its stop. */
+  public static Future<String> track(Future<String> deployed) {
+    DeployedInstance.of(Vertx.currentContext())
+        .ifPresent(instance -> deployed.onSuccess(instance::addChild));
+    Caller.current()
+        .filter(Caller::startsFirst)
+        .ifPresent(actor -> actor.endpoints().awaitAtStart(deployed));
+    return deployed;
+  }
+
+  /** Ties the context of a child to the gate of its actor, and to the handler of its parent. */
+  static void attach(OwnedContext child, Context parent) {
+    child.actor().gate().onChildStart(child);
+    if (child.context().exceptionHandler() == null) {
+      child.context().exceptionHandler(failure -> Contexts.reportException(parent, failure));
+    }
   }
 
   @Override
-  public Optional<Caller> actor() {
-    return Optional.of(actor);
-  }
-
-  @Override
-  public Future<?> deploy(Context deploymentContext) throws Exception {
-    context =
-        actor.staysAvailable() ? deploymentContext : Contexts.avoidEventBus(deploymentContext);
-    actor.gate().onChildStart(context);
-    context.exceptionHandler(reportToParent);
-    return SupervisedVertx.call(deploymentContext, context, this::start);
+  public Future<?> deploy(Context given) {
+    own = OwnedContext.inPlaceOf(given, actor, true);
+    attach(own, parent);
+    return OwnedContext.forVertx(given, own.call(given, this::start));
   }
 
   /**
@@ -70,39 +68,49 @@ final class ChildVerticle implements Deployable, Caller.Descendant {
    * might never complete, and would keep its ports and consumers.
    */
   private Future<?> start() throws Exception {
-    Future<?> started = actor.startChild(verticle, context);
+    actor.onChildStart(own);
+    Future<?> started = actor.start(verticle, own.context());
+    started.onSuccess(result -> own.onStarted());
     if (!actor.staysAvailable()) {
       return started;
     }
     return actor
         .gate()
         .awaitStart(started)
-        .onFailure(abandoned -> started.onSuccess(late -> context.runOnContext(turn -> stop())));
+        .onFailure(
+            abandoned -> started.onSuccess(late -> own.context().runOnContext(turn -> stop())));
   }
 
   @Override
-  public Future<?> undeploy(Context deploymentContext) throws Exception {
-    return SupervisedVertx.call(deploymentContext, context, this::stop);
+  public Future<?> undeploy(Context given) {
+    return own.call(given, this::stop);
   }
 
-  /**
-   * Stops the child. A failure is only logged if the actor has terminated, because Vert.x does not
-   * undeploy a parent whose child fails to stop.
-   */
   private Future<?> stop() {
     Future<?> stopped;
     try {
-      stopped = actor.gate().awaitStop(verticle.undeploy(context));
+      stopped = verticle.undeploy(own.context());
     } catch (Exception failure) {
       stopped = Future.failedFuture(failure);
     }
-    return stopped.recover(
-        failure -> {
-          if (actor.gate().lifecycle().admitsWork()) {
-            return Future.failedFuture(failure);
-          }
-          LOG.warn("{} did not stop: {}", verticle.getClass().getName(), failure.toString());
-          return Future.succeededFuture();
-        });
+    return awaitStop(actor, stopped, verticle.getClass().getName());
+  }
+
+  /**
+   * Waits for the stop of a child. A failure is only logged if the actor has terminated, because
+   * Vert.x does not undeploy a parent whose child fails to stop.
+   */
+  static Future<?> awaitStop(Caller actor, Future<?> stopped, String name) {
+    return actor
+        .gate()
+        .awaitStop(stopped)
+        .recover(
+            failure -> {
+              if (actor.gate().lifecycle().admitsWork()) {
+                return Future.failedFuture(failure);
+              }
+              LOG.warn("{} did not stop: {}", name, failure.toString());
+              return Future.succeededFuture();
+            });
   }
 }

@@ -1,8 +1,9 @@
 package dev.vertxmesh.proc.intercept;
 
-import dev.vertxmesh.platform.CloseHooks;
+import dev.vertxmesh.platform.Capability;
 import dev.vertxmesh.platform.Contexts;
 import dev.vertxmesh.platform.Deployments;
+import dev.vertxmesh.platform.InjectedChildren;
 import io.vertx.core.Context;
 import io.vertx.core.Deployable;
 import io.vertx.core.Future;
@@ -10,7 +11,6 @@ import io.vertx.core.Promise;
 import io.vertx.core.Vertx;
 import java.util.Optional;
 import java.util.Set;
-import java.util.concurrent.Callable;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Supplier;
@@ -22,15 +22,15 @@ import java.util.function.Supplier;
 final class DeployedInstance {
 
   private final Deployable actor;
-  private final Gate gate;
+  private final Caller caller;
   private final Promise<Void> startOutcome = Promise.promise();
   private final Promise<Void> closed = Promise.promise();
   private final AtomicBoolean stopping = new AtomicBoolean();
 
-  /** A context of each deployment that this instance has made. */
-  private final Set<Context> children = ConcurrentHashMap.newKeySet();
+  /** The ids of the deployments that this instance has made. */
+  private final Set<String> children = ConcurrentHashMap.newKeySet();
 
-  private volatile Context context;
+  private volatile OwnedContext own;
   private volatile Deployable verticle;
 
   /** A child with a mesh of its own, whose requests the drain of its parent does not cover. */
@@ -38,9 +38,9 @@ final class DeployedInstance {
     Future<?> drain();
   }
 
-  DeployedInstance(Deployable actor, Gate gate) {
+  <A extends Deployable & Caller> DeployedInstance(A actor) {
     this.actor = actor;
-    this.gate = gate;
+    this.caller = actor;
   }
 
   /** The instance that runs on {@code context}, which may be null. */
@@ -53,10 +53,6 @@ final class DeployedInstance {
   /** The verticle for the actor that is starting on the current context. */
   static Deployable currentVerticle() {
     return of(Vertx.currentContext()).orElseThrow().verticle;
-  }
-
-  Deployable actor() {
-    return actor;
   }
 
   boolean runs(Deployable other) {
@@ -76,13 +72,14 @@ final class DeployedInstance {
 
   /** Creates and starts the verticle, on a new context like that of its {@code slot}. */
   void start(Context slot, Supplier<Future<Deployable>> creator) {
-    context = Deployments.closeableCopy(slot);
+    own = OwnedContext.inSlot(slot, caller);
+    Context context = own.context();
     context.put(DeployedInstance.class, this);
     Contexts.on(context, creator)
         .compose(
             created -> {
               verticle = created;
-              return call(() -> actor.deploy(context));
+              return Contexts.call(context, () -> actor.deploy(context));
             })
         .onComplete(startOutcome::tryComplete, startOutcome::tryFail);
   }
@@ -92,21 +89,37 @@ final class DeployedInstance {
   }
 
   /** Notes a deployment of this instance. Vert.x knows it only as a child of all instances. */
-  void addChild(Context child) {
-    children.add(child);
-    CloseHooks.onClose(child, () -> children.remove(child));
+  void addChild(String id) {
+    children.add(id);
+    Deployments.onUndeployed(own.context().owner(), id, () -> children.remove(id));
     if (stopping.get()) {
-      undeploy(child);
+      undeploy(id);
     }
+  }
+
+  /** Stops the instance without a successor, so that its pending work continues as on Vert.x. */
+  Future<Void> undeploy() {
+    if (!stopping.get()) {
+      caller.gate().waits().leaveAlone();
+    }
+    return stop();
   }
 
   /** Undeploys the instance once, and returns the outcome of its stop(). */
   Future<Void> stop() {
     if (!stopping.getAndSet(true)) {
       startOutcome.tryFail("it was undeployed while it was starting");
-      Future.join(children.stream().map(DeployedInstance::undeploy).toList())
+      if (own == null) {
+        closed.complete();
+        return closed.future();
+      }
+      caller.gate().lifecycle().closeInbox();
+      if (Capability.INJECTED_CHILDREN.isAvailable()) {
+        InjectedChildren.failStarts(own.context());
+      }
+      Future.join(children.stream().map(this::undeploy).toList())
           .transform(undeployed -> stopVerticle())
-          .eventually(() -> Deployments.close(context))
+          .eventually(own::close)
 
           // The context may outlive the verticle, and refers to this object.
           .andThen(done -> verticle = null)
@@ -119,34 +132,22 @@ final class DeployedInstance {
   private Future<Void> stopVerticle() {
     Future<Void> stopped =
         startOutcome.future().succeeded()
-            ? call(() -> actor.undeploy(context))
+            ? Contexts.call(own.context(), () -> actor.undeploy(own.context()))
             : Future.succeededFuture();
     return stopped.andThen(
         done -> {
-          gate.close();
-          gate.stopWaiting();
+          caller.gate().close();
+          caller.gate().stopWaiting();
         });
   }
 
-  private static Future<?> undeploy(Context child) {
+  private Future<?> undeploy(String child) {
+    Vertx vertx = own.context().owner();
     Future<?> drained =
-        Deployments.verticleOf(child).orElse(null) instanceof Drainable mesh
+        Deployments.verticleOf(vertx, child).orElse(null) instanceof Drainable mesh
             ? mesh.drain()
             : Future.succeededFuture();
-    Vertx vertx = child.owner();
     return drained.transform(
-        done -> Contexts.on(Contexts.eventBus(vertx), () -> vertx.undeploy(child.deploymentID())));
-  }
-
-  private Future<Void> call(Callable<Future<?>> method) {
-    return Contexts.on(
-        context,
-        () -> {
-          try {
-            return method.call().<Void>mapEmpty();
-          } catch (Exception failure) {
-            return Future.<Void>failedFuture(failure);
-          }
-        });
+        done -> Contexts.on(Contexts.eventBus(vertx), () -> vertx.undeploy(child)));
   }
 }

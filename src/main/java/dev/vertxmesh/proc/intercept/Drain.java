@@ -2,16 +2,20 @@ package dev.vertxmesh.proc.intercept;
 
 import dev.vertxmesh.logging.StderrLogging;
 import dev.vertxmesh.model.Ranks;
-import dev.vertxmesh.platform.Registrations;
+import dev.vertxmesh.platform.Capability;
+import dev.vertxmesh.platform.Routes;
+import dev.vertxmesh.proc.intercept.LingeringShutdown.Delay;
 import dev.vertxmesh.proc.restart.Server;
 import io.vertx.core.Future;
 import io.vertx.core.Vertx;
+import io.vertx.core.eventbus.MessageConsumer;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Collections;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.TreeMap;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
@@ -131,12 +135,23 @@ public final class Drain {
     }
   }
 
-  private Future<?> withdrawConsumers(Collection<Endpoints> leaving) {
-    return Registrations.withdraw(
-            vertx.eventBus(),
-            leaving.stream().flatMap(Drain::serving).map(TrackedConsumer::consumer).toList())
-        .onFailure(
-            failure -> LOG.warn("Cannot withdraw the consumers of stopping actors", failure));
+  /** Without the capability, Vert.x discards what has just been queued for the consumers. */
+  private static Future<?> withdrawConsumers(Collection<Endpoints> leaving) {
+    List<MessageConsumer<?>> consumers =
+        leaving.stream()
+            .flatMap(Drain::serving)
+            .<MessageConsumer<?>>map(TrackedConsumer::consumer)
+            .toList();
+    Future<?> withdrawn =
+        Capability.HELD_MESSAGES.isAvailable()
+            ? Routes.withdraw(consumers)
+            : Future.join(
+                consumers.stream()
+                    .filter(TrackedConsumer::isPlain)
+                    .map(MessageConsumer::unregister)
+                    .toList());
+    return withdrawn.onFailure(
+        failure -> LOG.warn("Cannot withdraw the consumers of stopping actors", failure));
   }
 
   private void shutDown(Collection<Endpoints> leaving, Duration limit) {
@@ -174,7 +189,11 @@ public final class Drain {
     for (Server server : servers) {
       server
           .connections()
-          .forEach(open -> open.pipeline().addFirst(new LingeringShutdown(() -> linger)));
+          .forEach(
+              open ->
+                  open.pipeline()
+                      .addFirst(
+                          new LingeringShutdown(() -> Optional.of(new Delay(linger, timeout)))));
       // A server of an injected Vertx is not tracked.
       if (tracked.stream().noneMatch(one -> one.port() == server.tcp().actualPort())) {
         closed.add(server.tcp().shutdown(timeout.toMillis(), TimeUnit.MILLISECONDS));

@@ -1,6 +1,5 @@
 package dev.vertxmesh.proc.intercept;
 
-import dev.vertxmesh.platform.Consumers;
 import dev.vertxmesh.proc.restart.Receiver;
 import dev.vertxmesh.protocol.ActorAddress;
 import dev.vertxmesh.serving.Call;
@@ -29,7 +28,7 @@ public final class Endpoints {
 
   private final Consumer<Throwable> reporter;
   private final Set<TrackedConsumer> consumers = new HashSet<>();
-  private final Set<TrackedConsumer> registeredAtStart = new HashSet<>();
+
   private final List<TrackedServer> servers = new ArrayList<>();
   private final List<Future<?>> starting = new ArrayList<>();
   private final Recorder recorder;
@@ -41,7 +40,7 @@ public final class Endpoints {
   private final List<Supplier<Future<?>>> held = new ArrayList<>();
   private boolean holding;
   private int pruneAt = MIN_PRUNE_SIZE;
-  private boolean started;
+  private volatile boolean started;
   private Optional<Throwable> listenFailure = Optional.empty();
 
   /**
@@ -62,28 +61,31 @@ public final class Endpoints {
     this.reporter = reporter;
   }
 
+  /** Called while a consumer registers, with locks of Vert.x held. */
+  void onRegistering(MessageConsumer<?> consumer) {
+    receiver.onConsumer(consumer, !started);
+  }
+
   void add(TrackedConsumer consumer) {
-    // The start of a verticle that stays in this JVM must not depend on the cluster.
-    if (Caller.of(Consumers.contextOf(consumer.consumer()))
-        .filter(Caller::staysInThisJvm)
-        .isEmpty()) {
-      awaitAtStart(consumer.consumer().completion());
-    }
     synchronized (this) {
       consumers.add(consumer);
-      if (!started) {
-        registeredAtStart.add(consumer);
-      }
+
       if (consumers.size() >= pruneAt) {
         consumers.removeIf(known -> !known.consumer().isRegistered());
-        registeredAtStart.retainAll(consumers);
+
         pruneAt = Math.max(MIN_PRUNE_SIZE, 2 * consumers.size());
       }
     }
   }
 
+  /** A context may outlive its verticle, and must not lead to the handlers of its servers. */
+  synchronized void forgetClosedServers() {
+    servers.removeIf(known -> !(known.isListening() || known.isClosing()));
+  }
+
   synchronized void add(TrackedServer server) {
-    servers.removeIf(known -> known == server || !(known.isListening() || known.isClosing()));
+    forgetClosedServers();
+    servers.remove(server);
     servers.add(server);
     if (started) {
       listenFailure = Optional.empty();
@@ -104,8 +106,8 @@ public final class Endpoints {
   }
 
   /** Whether a successor runs, whose start has registered its own consumer in place of this one. */
-  synchronized boolean isReplaced(TrackedConsumer consumer) {
-    return receiver.isReplaced() && registeredAtStart.contains(consumer);
+  boolean isReplaced(TrackedConsumer consumer) {
+    return receiver.isReplaced() && receiver.isOfStart(consumer.consumer());
   }
 
   Receiver receiver() {
@@ -150,14 +152,19 @@ public final class Endpoints {
     return listenFailure.filter(failure -> servers().isEmpty());
   }
 
-  /** Completes once all startup steps have completed; fails with {@link #listenFailure}. */
-  synchronized Future<Void> ready() {
+  /**
+   * Completes once all startup steps have completed.
+   *
+   * @param needsServer whether a {@link #listenFailure} fails it, even if the actor has handled
+   *     that
+   */
+  synchronized Future<Void> ready(boolean needsServer) {
     starting.removeIf(Future::isComplete);
     if (!starting.isEmpty()) {
-      return Future.join(List.copyOf(starting)).transform(done -> ready());
+      return Future.join(List.copyOf(starting)).transform(done -> ready(needsServer));
     }
     started = true;
-    if (listenFailure().isPresent()) {
+    if (needsServer && listenFailure().isPresent()) {
       return Future.failedFuture(listenFailure.orElseThrow());
     }
     listenFailure.ifPresent(reporter);

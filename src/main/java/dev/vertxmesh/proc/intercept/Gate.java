@@ -1,9 +1,7 @@
 package dev.vertxmesh.proc.intercept;
 
+import dev.vertxmesh.platform.Capability;
 import dev.vertxmesh.platform.CloseHooks;
-import dev.vertxmesh.platform.Codecs;
-import dev.vertxmesh.platform.Servers;
-import dev.vertxmesh.platform.Timers;
 import dev.vertxmesh.platform.VertxThreads;
 import dev.vertxmesh.proc.delivery.Envelope;
 import dev.vertxmesh.proc.lifecycle.Lifecycle;
@@ -12,12 +10,12 @@ import io.vertx.core.Closeable;
 import io.vertx.core.Context;
 import io.vertx.core.Future;
 import io.vertx.core.Promise;
-import io.vertx.core.eventbus.Message;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
 
 /**
@@ -33,9 +31,9 @@ public final class Gate {
   private final Waits waits;
 
   /** The context of the actor, from its start until its release. */
-  private Context context;
+  private Part context;
 
-  private Set<Context> children = Set.of();
+  private Set<Part> children = Set.of();
 
   /** The calls of start() and stop() that Vert.x is waiting for. */
   private Set<Promise<Object>> awaited = Set.of();
@@ -44,6 +42,17 @@ public final class Gate {
   private Supplier<Future<?>> canceller;
 
   private volatile Future<?> cancelled = Future.succeededFuture();
+
+  /** The context of the actor, or of one of its children. */
+  public interface Part {
+    Context context();
+
+    /** The close hooks of its timers, replies and servers. */
+    List<Closeable> hooks();
+
+    /** Closes its servers, as its undeployment would do later. */
+    void closeServers();
+  }
 
   /** Creates an open gate, which closes by itself when the {@code tenure} expires. */
   public Gate(boolean singleton, Optional<Tenure> tenure) {
@@ -57,23 +66,23 @@ public final class Gate {
   }
 
   /** Notes the context on which the actor starts. */
-  public synchronized void onStart(Context own) {
+  public synchronized void onStart(Part own) {
     context = own;
   }
 
   /** Notes the context on which a child starts. */
-  void onChildStart(Context child) {
+  void onChildStart(Part child) {
     synchronized (this) {
       children = adding(children, child);
     }
-    CloseHooks.onClose(child, () -> onChildClosed(child));
+    CloseHooks.onClose(child.context(), () -> onChildClosed(child));
   }
 
   /**
    * Forgets a closed child. While the instance is stopping, its children are kept for {@link
    * #hasThreadInItsCode}.
    */
-  private synchronized void onChildClosed(Context child) {
+  private synchronized void onChildClosed(Part child) {
     if (lifecycle.admitsWork()) {
       children = removing(children, child);
     }
@@ -89,28 +98,25 @@ public final class Gate {
     return lifecycle.admitsWork();
   }
 
-  /** Whether the actor may process {@code message}, which then counts as begun. */
-  boolean admits(Message<?> message) {
-    return isOpen()
-        && (!(Codecs.sentBody(message) instanceof Envelope envelope) || lifecycle.begin(envelope));
+  /** Whether the actor may process a message. An {@code envelope} of null is a plain one. */
+  boolean admits(Envelope envelope) {
+    return isOpen() && (envelope == null || lifecycle.begin(envelope));
   }
 
   /**
-   * Makes a new timer check the tenure. After a freeze, timers are due before the agent can cancel
-   * them. The timers of a terminated actor's stop() are left alone.
+   * Returns what a new timer must ask when it is due. After a freeze, timers are due before the
+   * agent can cancel them. The timers of a terminated actor's stop() are left alone.
    */
-  void fenceTimer(Closeable hook) {
+  Optional<BooleanSupplier> guardOfTimer(boolean periodic) {
     boolean fenced = tenure.isPresent() && lifecycle.admitsWork();
-    if (Timers.isPeriodic(hook)) {
-      Timers.guard(
-          hook,
-          () -> {
-            Units.beginTick();
-            return !fenced || isOpen();
-          });
-    } else if (fenced) {
-      Timers.guard(hook, this::isOpen);
+    if (!periodic) {
+      return fenced ? Optional.of(this::isOpen) : Optional.empty();
     }
+    return Optional.of(
+        () -> {
+          Units.beginTick();
+          return !fenced || isOpen();
+        });
   }
 
   Waits waits() {
@@ -137,13 +143,13 @@ public final class Gate {
         cancelled = canceller.get();
         canceller = null;
       }
-      waits.onTerminated(contexts());
+      waits.onTerminated(contexts().stream().flatMap(own -> own.hooks().stream()).toList());
     }
   }
 
   /** Closes the servers with their connections, so that clients turn to other instances. */
   public void closeServers() {
-    contexts().forEach(Servers::closeAll);
+    contexts().forEach(Part::closeServers);
   }
 
   // Undeployment
@@ -196,12 +202,15 @@ public final class Gate {
 
   /** Completes when Vert.x has closed the context of the actor, whoever has undeployed it. */
   public synchronized Future<?> contextClosed() {
-    return context == null ? Future.succeededFuture() : CloseHooks.closed(context);
+    return context == null ? Future.succeededFuture() : CloseHooks.closed(context.context());
   }
 
   /** Whether an event loop or a worker is running a task of the actor or one of its children. */
   public boolean hasThreadInItsCode() {
-    List<Context> contexts = contexts();
+    if (!Capability.THREADS.isAvailable()) {
+      return false;
+    }
+    List<Context> contexts = contexts().stream().map(Part::context).toList();
     List<String> deployments = contexts.stream().map(Context::deploymentID).toList();
     // The threads of Vert.x lack the virtual ones.
     return contexts.stream().anyMatch(own -> VertxThreads.runningHandler(own).isPresent())
@@ -221,8 +230,8 @@ public final class Gate {
     children = Set.of();
   }
 
-  private synchronized List<Context> contexts() {
-    List<Context> all = new ArrayList<>(children);
+  private synchronized List<Part> contexts() {
+    List<Part> all = new ArrayList<>(children);
     if (context != null) {
       all.add(context);
     }

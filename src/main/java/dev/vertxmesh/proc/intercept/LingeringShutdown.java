@@ -1,6 +1,7 @@
 package dev.vertxmesh.proc.intercept;
 
-import dev.vertxmesh.platform.Servers;
+import dev.vertxmesh.platform.Capability;
+import dev.vertxmesh.platform.Channels;
 import dev.vertxmesh.serving.netty.GoAway;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelInboundHandlerAdapter;
@@ -10,6 +11,7 @@ import io.netty.handler.codec.http.websocketx.CloseWebSocketFrame;
 import io.netty.handler.codec.http.websocketx.WebSocketCloseStatus;
 import io.netty.handler.codec.http.websocketx.WebSocketFrameEncoder;
 import java.time.Duration;
+import java.util.Optional;
 import java.util.concurrent.ScheduledFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
@@ -21,21 +23,29 @@ import java.util.function.Supplier;
  */
 final class LingeringShutdown extends ChannelInboundHandlerAdapter {
 
-  private final Supplier<Duration> linger;
+  /**
+   * A shutdown by the mesh.
+   *
+   * @param linger how long an idle connection may still send a request
+   * @param timeout when its server closes all connections
+   */
+  record Delay(Duration linger, Duration timeout) {}
 
-  /** {@code linger} is zero unless the mesh is shutting a server down. */
-  LingeringShutdown(Supplier<Duration> linger) {
-    this.linger = linger;
+  private final Supplier<Optional<Delay>> delay;
+
+  /** {@code delay} is empty unless the mesh is shutting a server down. */
+  LingeringShutdown(Supplier<Optional<Delay>> delay) {
+    this.delay = delay;
   }
 
   @Override
   public void userEventTriggered(ChannelHandlerContext connection, Object event) {
-    Duration timeout = Servers.shutdownTimeout(event);
-    if (!timeout.isZero() && !linger.get().isZero()) {
-      Duration quiet = linger.get();
+    Optional<Delay> due = delay.get().filter(any -> !any.linger().isZero());
+    if (due.isPresent() && Capability.CHANNELS.isAvailable() && Channels.isShutdown(event)) {
+      Duration quiet = due.get().linger();
       GoAway.announce(
           connection.pipeline(),
-          timeout.minus(quiet).dividedBy(2),
+          due.get().timeout().minus(quiet).dividedBy(2),
           () -> shutDownAfter(quiet, connection, event));
     } else {
       connection.fireUserEventTriggered(event);

@@ -2,6 +2,7 @@ package dev.vertxmesh.proc.intercept;
 
 import dev.vertxmesh.logging.StderrLogging;
 import dev.vertxmesh.platform.Contexts;
+import dev.vertxmesh.proc.intercept.LingeringShutdown.Delay;
 import dev.vertxmesh.runtime.Deadlines;
 import dev.vertxmesh.serving.PortBookings;
 import io.netty.bootstrap.ServerBootstrap;
@@ -59,8 +60,12 @@ public final class Listeners {
     return HeldChannel::new;
   }
 
-  void add(TrackedServer server) {
+  void forgetClosedServers() {
     servers.removeIf(known -> !known.isListening());
+  }
+
+  void add(TrackedServer server) {
+    forgetClosedServers();
     servers.add(server);
   }
 
@@ -68,7 +73,7 @@ public final class Listeners {
    * Runs {@code removal}, which removes a server from its port. No connections are accepted
    * meanwhile, because Vert.x would reset them. The socket is closed if no other server needs it.
    */
-  void leave(int port, Duration linger, Supplier<Future<?>> removal) {
+  void leave(int port, Delay delay, Supplier<Future<?>> removal) {
     boolean needed =
         servers.stream()
             .anyMatch(other -> other.port() == port && !other.isDraining() && other.isListening());
@@ -76,7 +81,7 @@ public final class Listeners {
     Promise<Void> removed = Promise.promise();
     Future.join(
             sockets.stream()
-                .map(socket -> socket.stopAccepting(linger, needed, removed.future()))
+                .map(socket -> socket.stopAccepting(delay, needed, removed.future()))
                 .toList())
         .eventually(removal::get)
         .onComplete(done -> removed.complete());
@@ -91,7 +96,7 @@ public final class Listeners {
     private Channel channel;
     private int port;
     private int pauses;
-    private volatile Duration linger = Duration.ZERO;
+    private volatile Optional<Delay> delay = Optional.empty();
 
     Listener(Caller actor) {
       this.vertx = Vertx.currentContext().owner();
@@ -213,14 +218,14 @@ public final class Listeners {
     @Override
     public void channelRead(ChannelHandlerContext socket, Object accepted) {
       Channel connection = (Channel) accepted;
-      connection.pipeline().addFirst(new LingeringShutdown(() -> linger));
+      connection.pipeline().addFirst(new LingeringShutdown(() -> delay));
       owner.connections().incrementAndGet();
       connection.closeFuture().addListener(closed -> owner.connections().decrementAndGet());
       socket.fireChannelRead(accepted);
     }
 
-    Future<Void> stopAccepting(Duration lingerTime, boolean temporarily, Future<Void> until) {
-      linger = lingerTime;
+    Future<Void> stopAccepting(Delay shutdown, boolean temporarily, Future<Void> until) {
+      delay = Optional.of(shutdown);
       Promise<Void> stopped = Promise.promise();
       channel
           .eventLoop()

@@ -1,5 +1,7 @@
 package dev.vertxmesh.proc.intercept;
 
+import java.lang.invoke.MethodHandles;
+import java.lang.invoke.VarHandle;
 import java.lang.reflect.InvocationTargetException;
 import java.lang.reflect.Method;
 import java.lang.reflect.Proxy;
@@ -14,16 +16,13 @@ public final class Proxies {
     Object call(Method method, Object[] arguments) throws Exception;
   }
 
+  private static final VarHandle ELEMENT = MethodHandles.arrayElementVarHandle(Object[].class);
+
   private Proxies() {}
 
-  static Method method(Class<?> type, String name, Class<?>... parameters) {
-    try {
-      Method method = type.getDeclaredMethod(name, parameters);
-      method.setAccessible(true);
-      return method;
-    } catch (NoSuchMethodException missing) {
-      throw new IllegalStateException(type.getName() + " has no method " + name, missing);
-    }
+  /** Gives an argument of a proxy its generic type back, which the interface has checked. */
+  static <T> T cast(Object argument) {
+    return (T) ELEMENT.get(new Object[] {argument}, 0);
   }
 
   /**
@@ -35,6 +34,8 @@ public final class Proxies {
     for (Class<?> type = target.getClass(); type != null; type = type.getSuperclass()) {
       interfaces.addAll(List.of(type.getInterfaces()));
     }
+    interfaces.removeIf(
+        type -> !type.getModule().isExported(type.getPackageName(), Proxies.class.getModule()));
     return Proxy.newProxyInstance(
         target.getClass().getClassLoader(),
         interfaces.toArray(Class<?>[]::new),

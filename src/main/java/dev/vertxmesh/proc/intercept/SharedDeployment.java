@@ -38,6 +38,9 @@ public final class SharedDeployment {
     /** Completes once the mesh has a controller, which starts after the first instances. */
     Future<?> controlled();
 
+    /** Starts the controller without further delay, because an instance needs a successor. */
+    void onBroken();
+
     /** Drains and stops the remaining actors, and frees the name. May be called repeatedly. */
     Future<?> stop();
   }
@@ -61,6 +64,10 @@ public final class SharedDeployment {
     return owner.controlled();
   }
 
+  public void onBroken() {
+    owner.onBroken();
+  }
+
   /** Leaves the instances to Vert.x, which stops them in its own order and without a deadline. */
   public void markClosing() {
     closing = true;
@@ -71,8 +78,8 @@ public final class SharedDeployment {
   }
 
   /** Starts {@code actor} beside the other instances of its rank, under a unique {@code id}. */
-  public Future<?> deploy(int rank, String id, Deployable actor, Gate gate) {
-    return slots.get(rank).add(id, new DeployedInstance(actor, gate));
+  public <A extends Deployable & Caller> Future<?> deploy(int rank, String id, A actor) {
+    return slots.get(rank).add(id, new DeployedInstance(actor));
   }
 
   /** Stops an instance, unless it is gone already. */
@@ -84,6 +91,13 @@ public final class SharedDeployment {
   /** Stops all instances of a rank. */
   public void vacate(int rank) {
     slots.get(rank).instances.values().forEach(DeployedInstance::stop);
+  }
+
+  /** Releases the slots if Vert.x has refused the deployment before it has started any. */
+  public void onRefused() {
+    if (slots.stream().allMatch(Slot::isUnused)) {
+      slots.forEach(slot -> slot.onClose(Promise.promise()));
+    }
   }
 
   /** Fails the start of an instance, and returns false if that is over. */
@@ -119,6 +133,10 @@ public final class SharedDeployment {
       return instance.started();
     }
 
+    synchronized boolean isUnused() {
+      return context == null;
+    }
+
     /** Refuses a verticle that still runs, unless it is a lambda, which has no state or stop(). */
     private Deployable requireNew(Deployable verticle) {
       if (!verticle.getClass().isSynthetic()
@@ -143,7 +161,7 @@ public final class SharedDeployment {
       if (!CloseHooks.add(given, this::onClose)) {
         onClose(Promise.promise());
       }
-      return first.started();
+      return OwnedContext.forVertx(given, first.started());
     }
 
     @Override
@@ -153,7 +171,7 @@ public final class SharedDeployment {
         closing = true;
         remaining = List.copyOf(instances.values());
       }
-      return Future.join(remaining.stream().map(DeployedInstance::stop).toList());
+      return Future.join(remaining.stream().map(DeployedInstance::undeploy).toList());
     }
 
     private void onClose(Completable<Void> closed) {

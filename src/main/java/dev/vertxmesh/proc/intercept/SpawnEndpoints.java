@@ -113,6 +113,7 @@ public final class SpawnEndpoints {
 
   /** Keeps the addresses of restarting actors, which their undeployment would unregister. */
   public void beforeUndeploy(Ranks ranks) {
+    existing(ranks).values().forEach(actor -> actor.receiver().passOnBuffers());
     existing(ranks).values().stream()
         .filter(actor -> actor.receiver().expectsSuccessor())
         .forEach(actor -> actor.receiver().hold(actor.plainConsumers(any -> true)));
@@ -129,12 +130,12 @@ public final class SpawnEndpoints {
   }
 
   /** Completes, on any thread, when a deployed actor serves requests and its health path passes. */
-  public Future<?> ready(int rank) {
+  public Future<?> ready(int rank, boolean needsServer) {
     synchronized (deployed) {
       deployed.set(rank);
     }
     Future<Void> serving =
-        endpoints.containsKey(rank) ? of(rank).ready() : Future.succeededFuture();
+        endpoints.containsKey(rank) ? of(rank).ready(needsServer) : Future.succeededFuture();
     if (healthPath.isEmpty()) {
       return serving;
     }

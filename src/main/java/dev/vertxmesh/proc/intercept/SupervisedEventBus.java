@@ -1,6 +1,5 @@
 package dev.vertxmesh.proc.intercept;
 
-import dev.vertxmesh.platform.Consumers;
 import dev.vertxmesh.protocol.ActorAddress;
 import dev.vertxmesh.protocol.ProcMessages.SpawnActors;
 import io.vertx.core.Context;
@@ -29,13 +28,10 @@ final class SupervisedEventBus {
                       codecs.register(method, arguments);
                   case "unregisterCodec", "unregisterDefaultCodec" ->
                       codecs.unregister(arguments[0]);
-                  case "addInboundInterceptor" -> ActorInterceptors.ADD.invoke(inbound, arguments);
-                  case "addOutboundInterceptor" ->
-                      ActorInterceptors.ADD.invoke(outbound, arguments);
-                  case "removeInboundInterceptor" ->
-                      ActorInterceptors.REMOVE.invoke(inbound, arguments);
-                  case "removeOutboundInterceptor" ->
-                      ActorInterceptors.REMOVE.invoke(outbound, arguments);
+                  case "addInboundInterceptor" -> inbound.add(Proxies.cast(arguments[0]));
+                  case "addOutboundInterceptor" -> outbound.add(Proxies.cast(arguments[0]));
+                  case "removeInboundInterceptor" -> inbound.remove(Proxies.cast(arguments[0]));
+                  case "removeOutboundInterceptor" -> outbound.remove(Proxies.cast(arguments[0]));
                   default -> method.invoke(bus, arguments);
                 });
   }
@@ -44,21 +40,23 @@ final class SupervisedEventBus {
       throws ReflectiveOperationException {
     Class<?> first = method.getParameterTypes()[0];
     if (first == Context.class) {
-      return track((MessageConsumer<?>) method.invoke(bus, arguments)).proxy();
+      boolean local = ((MessageConsumerOptions) arguments[1]).isLocalOnly();
+      return new TrackedConsumer(
+              (MessageConsumer<?>) method.invoke(bus, arguments),
+              local,
+              Caller.of((Context) arguments[0]))
+          .proxy();
     }
     MessageConsumerOptions options =
         first == String.class
             ? options((String) arguments[0], method.getName().equals("localConsumer"))
             : (MessageConsumerOptions) arguments[0];
-    TrackedConsumer tracked = track(bus.consumer(options));
+    TrackedConsumer tracked =
+        new TrackedConsumer(bus.consumer(options), options.isLocalOnly(), Caller.current());
     if (arguments.length > 1) {
-      tracked.setHandler(Objects.requireNonNull(arguments[1], "handler"));
+      tracked.handler(Proxies.cast(Objects.requireNonNull(arguments[1], "handler")));
     }
     return tracked.proxy();
-  }
-
-  private static TrackedConsumer track(MessageConsumer<?> consumer) {
-    return new TrackedConsumer(consumer, Caller.of(Consumers.contextOf(consumer)));
   }
 
   /**

@@ -1,21 +1,20 @@
 package dev.vertxmesh.proc.intercept;
 
-import dev.vertxmesh.platform.CloseHooks;
+import dev.vertxmesh.platform.Capability;
 import dev.vertxmesh.platform.Contexts;
 import dev.vertxmesh.platform.FutureTimer;
-import dev.vertxmesh.platform.HttpHandlers;
-import dev.vertxmesh.platform.Servers;
 import dev.vertxmesh.proc.intercept.Proxies.Interceptor;
-import dev.vertxmesh.proc.restart.Receiver;
-import io.vertx.core.AbstractVerticle;
 import io.vertx.core.Context;
 import io.vertx.core.Deployable;
+import io.vertx.core.DeploymentOptions;
 import io.vertx.core.Future;
+import io.vertx.core.Handler;
 import io.vertx.core.Promise;
+import io.vertx.core.Verticle;
 import io.vertx.core.VerticleBase;
 import io.vertx.core.Vertx;
+import io.vertx.core.datagram.DatagramSocket;
 import io.vertx.core.eventbus.EventBus;
-import io.vertx.core.eventbus.MessageConsumer;
 import io.vertx.core.http.HttpServer;
 import io.vertx.core.http.HttpServerOptions;
 import io.vertx.core.net.NetServer;
@@ -24,10 +23,9 @@ import java.lang.reflect.Method;
 import java.time.Duration;
 import java.util.Arrays;
 import java.util.Optional;
-import java.util.concurrent.Callable;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
-import java.util.function.Consumer;
+import java.util.function.BooleanSupplier;
 
 /**
  * The Vertx that all actors of a proc are given. It records each actor's {@link Endpoints}, and
@@ -43,7 +41,6 @@ public final class SupervisedVertx {
   public SupervisedVertx(Vertx vertx, boolean mayClose) {
     EventBus eventBus = SupervisedEventBus.of(vertx.eventBus());
 
-    ChildVerticle.superviseAll(Contexts.eventBus(vertx).owner());
     this.supervised =
         (Vertx)
             Proxies.of(
@@ -53,7 +50,12 @@ public final class SupervisedVertx {
                       case "eventBus" -> eventBus;
                       case "createHttpServer", "createNetServer", "httpServerBuilder" ->
                           supervise(method.invoke(vertx, arguments), enablesTls(arguments));
+                      case "createDatagramSocket" ->
+                          datagrams(vertx, method.invoke(vertx, arguments));
+                      case "deployVerticle" -> deploy(vertx, method, arguments);
                       case "timer" -> timer(vertx, method, arguments);
+                      case "setTimer", "setPeriodic" ->
+                          method.invoke(vertx, guarded(method, arguments));
                       // The timers of a shared pool must survive the restart of its first user.
                       case "createSharedResource" ->
                           Contexts.callOutsideVerticles(
@@ -63,67 +65,27 @@ public final class SupervisedVertx {
                     });
   }
 
-  /**
-   * Runs {@code task} on {@code context}, and completes on {@code deploymentContext}, where Vert.x
-   * called the verticle. The two may be on different event loops.
-   */
-  public static Future<?> call(Context deploymentContext, Context context, Callable<Future<?>> task)
-      throws Exception {
-    if (context == deploymentContext) {
-      return task.call();
-    }
-    Promise<Object> done = Contexts.promiseOn(deploymentContext);
-    context.runOnContext(
-        turn -> {
-          try {
-            task.call().<Object>map(result -> result).onComplete(done);
-          } catch (Throwable failure) {
-            done.fail(failure);
-          }
-        });
-    return done.future();
-  }
-
-  /**
-   * Supervises the consumers and uncaught exceptions of {@code actor} on the current context, even
-   * if it uses an injected Vertx.
-   */
-  public static void adopt(Context context, Caller actor) {
-    UncaughtExceptions.install(context);
-    CloseHooks.observe(
-        context,
-        hook -> {
-          if (hook instanceof MessageConsumer<?> consumer) {
-            TrackedConsumer.adopt(consumer, actor);
-          } else if (Servers.closesServer(hook)) {
-            Receiver receiver = actor.endpoints().receiver();
-            // Vert.x holds locks now, and before version 5.2 the server has no socket yet.
-            context.runOnContext(turn -> receiver.onServer(hook));
-          } else {
-            actor.gate().fenceTimer(hook);
-          }
-          HttpHandlers.of(hook).ifPresent(TrackedServer::beginUnits);
-        });
-    WaitObserver.observe(context, actor);
-  }
-
   /** Starts {@code verticle} on {@code context}, as {@link Deployable#deploy} does. */
   public Future<?> start(Deployable verticle, Context context) throws Exception {
     if (verticle instanceof VerticleBase base) {
       base.init(supervised, context);
       return base.start();
     }
-    if (verticle instanceof AbstractVerticle traditional) {
+    if (verticle instanceof Verticle traditional) {
       Promise<Void> started = Contexts.promiseOn(context);
       traditional.init(supervised, context);
       try {
         traditional.start(started);
       } catch (Throwable failure) {
         if (!started.tryFail(failure)) {
-          report(context, failure);
+          Contexts.reportException(context, failure);
         }
       }
       return started.future();
+    }
+    if (Caller.of(context).filter(Caller::staysAvailable).isPresent()) {
+      // It may compare its context with the current one, and counts as having an injected Vertx.
+      return verticle.deploy(context);
     }
     Interceptor owner =
         (method, arguments) ->
@@ -147,22 +109,54 @@ public final class SupervisedVertx {
     return Future.failedFuture(refused);
   }
 
-  static void report(Context context, Throwable failure) {
-    Contexts.reportException(context, failure);
+  private static Object deploy(Vertx vertx, Method method, Object[] arguments)
+      throws ReflectiveOperationException {
+    if (Caller.current().isEmpty()) {
+      return method.invoke(vertx, arguments);
+    }
+    DeploymentOptions options =
+        arguments.length > 1 ? (DeploymentOptions) arguments[1] : new DeploymentOptions();
+    return ChildVerticle.deployAll(new Verticles(vertx, arguments[0], options));
   }
+
+  // Timers
 
   private static Object timer(Vertx vertx, Method method, Object[] arguments)
       throws ReflectiveOperationException {
     Context context = vertx.getOrCreateContext();
-    Optional<Consumer<FutureTimer>> owner = WaitObserver.INSTANCE.onTimer(context);
-    if (owner.isEmpty()) {
+    Optional<Waits> waits = OwnedContext.of(context).map(own -> own.actor().gate().waits());
+    if (waits.isEmpty()) {
       return method.invoke(vertx, arguments);
     }
     long delay = arguments[0] instanceof Duration time ? time.toMillis() : (long) arguments[0];
     TimeUnit unit = arguments.length > 1 ? (TimeUnit) arguments[1] : TimeUnit.MILLISECONDS;
+    if (!Capability.WAITS.isAvailable()) {
+      return waits.get().newPlainTimer(context, delay, unit);
+    }
     FutureTimer timer = FutureTimer.create(context, delay, unit);
-    owner.get().accept(timer);
+    waits.get().newTimer().accept(timer);
     return timer.continuation();
+  }
+
+  /** Guards the handler of a timer here, unless the event loop does that for any Vertx. */
+  private static Object[] guarded(Method method, Object[] arguments) {
+    Optional<Gate> gate =
+        Capability.WAITS.isAvailable()
+            ? Optional.empty()
+            : OwnedContext.of(Vertx.currentContext()).map(own -> own.actor().gate());
+    if (gate.isPresent()) {
+      Handler<Long> handler = Proxies.cast(arguments[arguments.length - 1]);
+      BooleanSupplier mayFire =
+          gate.get().guardOfTimer(method.getName().equals("setPeriodic")).orElse(() -> true);
+      Handler<Long> guarded =
+          id -> {
+            if (gate.get().waits().mayFire(false) && mayFire.getAsBoolean()) {
+              handler.handle(id);
+            }
+          };
+      arguments[arguments.length - 1] = guarded;
+    }
+    return arguments;
   }
 
   // Servers
@@ -182,6 +176,16 @@ public final class SupervisedVertx {
     return Caller.current()
         .map(actor -> new TrackedServer(created, tls, actor).proxy())
         .orElse(created);
+  }
+
+  private static Object datagrams(Vertx vertx, Object socket) {
+    return Caller.current()
+        .filter(Caller::staysAvailable)
+        .map(
+            actor ->
+                TrackedDatagrams.proxy(
+                    vertx, (DatagramSocket) socket, actor.endpoints().receiver()))
+        .orElse(socket);
   }
 
   private static boolean enablesTls(Object[] arguments) {

@@ -1,8 +1,12 @@
 package dev.vertxmesh.proc.intercept;
 
+import dev.vertxmesh.platform.Capability;
 import dev.vertxmesh.platform.Consumers;
 import dev.vertxmesh.platform.Contexts;
-import dev.vertxmesh.platform.DirectMessage;
+import dev.vertxmesh.platform.LocalMessage;
+import dev.vertxmesh.platform.Registrations;
+import dev.vertxmesh.platform.Routes;
+import dev.vertxmesh.proc.delivery.Envelope;
 import dev.vertxmesh.proc.restart.Receiver;
 import dev.vertxmesh.protocol.ActorAddress;
 import dev.vertxmesh.protocol.ActorFailures;
@@ -16,7 +20,6 @@ import io.vertx.core.eventbus.DeliveryOptions;
 import io.vertx.core.eventbus.Message;
 import io.vertx.core.eventbus.MessageConsumer;
 import io.vertx.core.eventbus.ReplyException;
-import java.lang.reflect.Method;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicBoolean;
@@ -25,24 +28,27 @@ import java.util.function.Function;
 /** An actor's event-bus consumer: records its messages and reports its handler's exceptions. */
 final class TrackedConsumer {
 
-  /** Called by reflection because the arguments of a proxy have lost their generic types. */
-  private static final Method HANDLER =
-      Proxies.method(TrackedConsumer.class, "handler", Handler.class);
+  /** Whether this thread is registering a consumer that is tracked already. */
+  private static final ThreadLocal<Boolean> REGISTERING = ThreadLocal.withInitial(() -> false);
 
-  private static final Method PROCESSOR =
-      Proxies.method(TrackedConsumer.class, "processor", Function.class);
-
-  private final MessageConsumer<?> consumer;
+  private final MessageConsumer<Object> consumer;
+  private final boolean local;
   private final Optional<Gate> gate;
   private final Optional<Endpoints> endpoints;
   private final boolean isolates;
+
+  /** The start of a verticle that stays in this JVM must not depend on the cluster. */
+  private final boolean delaysStart;
+
   private volatile boolean pointToPoint;
 
   /** Without an {@code actor}, it only reports exceptions. */
-  TrackedConsumer(MessageConsumer<?> consumer, Optional<Caller> actor) {
-    this.consumer = consumer;
+  TrackedConsumer(MessageConsumer<?> consumer, boolean local, Optional<Caller> actor) {
+    this.consumer = Proxies.cast(consumer);
+    this.local = local;
     this.gate = actor.map(Caller::gate);
     this.isolates = actor.filter(Caller::isolates).isPresent();
+    this.delaysStart = actor.filter(Caller::staysInThisJvm).isEmpty();
     // The router already waits for the asks in an inbox; only a health gate needs them counted.
     this.endpoints =
         actor
@@ -50,20 +56,21 @@ final class TrackedConsumer {
             .map(Caller::endpoints);
   }
 
-  /** Tracks a consumer that {@code actor} is registering on an event bus that is not supervised. */
+  /** Takes note of a consumer that {@code actor} is registering, and tracks an injected one. */
   static void adopt(MessageConsumer<?> consumer, Caller actor) {
     if (actor.startsFirst() && isPlain(consumer)) {
-      actor.endpoints().receiver().onConsumer(consumer);
+      actor.endpoints().onRegistering(consumer);
     }
-    Consumers.foreignProcessor(consumer)
-        .filter(any -> !Addresses.isInternal(consumer.address()))
-        .ifPresent(
-            processor -> {
-              TrackedConsumer tracked = new TrackedConsumer(consumer, Optional.of(actor));
-              tracked.install(processor);
-              // The registration is not finished yet, and holds locks of Vert.x.
-              Consumers.contextOf(consumer).runOnContext(turn -> tracked.addToEndpoints());
-            });
+    if (!REGISTERING.get()
+        && !Addresses.isInternal(consumer.address())
+        && Capability.INJECTED_CONSUMERS.isAvailable()) {
+      TrackedConsumer tracked =
+          new TrackedConsumer(consumer, Routes.isLocalOnly(consumer), Optional.of(actor));
+      if (Consumers.wrap(consumer, tracked::supervise)) {
+        // The registration is not finished yet, and holds locks of Vert.x.
+        Registrations.contextOf(consumer).runOnContext(turn -> tracked.addToEndpoints());
+      }
+    }
   }
 
   MessageConsumer<?> consumer() {
@@ -71,7 +78,7 @@ final class TrackedConsumer {
   }
 
   boolean isLocal() {
-    return Consumers.isLocalOnly(consumer);
+    return local;
   }
 
   /** Whether it has received a point-to-point message. */
@@ -85,44 +92,65 @@ final class TrackedConsumer {
             consumer,
             (method, arguments) ->
                 switch (method.getName()) {
-                  case "handler" -> setHandler(arguments[0]);
-                  case "processor" -> PROCESSOR.invoke(this, arguments);
-                  case "bodyStream" -> Consumers.bodyStream(proxy());
+                  case "handler" -> handler(Proxies.cast(arguments[0]));
+                  case "processor" -> processor(Proxies.cast(arguments[0]));
+                  case "bodyStream" ->
+                      Capability.INJECTED_CONSUMERS.isAvailable()
+                          ? Consumers.bodyStream(proxy())
+                          : consumer.bodyStream();
                   default -> method.invoke(consumer, arguments);
                 });
   }
 
-  Object setHandler(Object handler) throws ReflectiveOperationException {
-    return HANDLER.invoke(this, handler);
-  }
-
   MessageConsumer<?> handler(Handler<Message<Object>> handler) {
-    return processor(handler == null ? null : Consumers.asProcessor(handler));
-  }
-
-  MessageConsumer<?> processor(Function<Message<Object>, Future<?>> processor) {
-    if (processor == null) {
+    if (handler == null) {
       return consumer.handler(null);
     }
-    install(processor);
+    Function<Message<Object>, Future<?>> supervised =
+        supervise(
+            message -> {
+              handler.handle(message);
+              return Future.succeededFuture();
+            });
+    return register(() -> consumer.handler(message -> supervised.apply(message)));
+  }
+
+  /** Only Vert.x 5.2 has this method. */
+  private MessageConsumer<?> processor(Function<Message<Object>, Future<?>> processor) {
+    return processor == null
+        ? consumer.handler(null)
+        : register(() -> consumer.processor(supervise(processor)));
+  }
+
+  private MessageConsumer<?> register(Runnable registration) {
+    REGISTERING.set(true);
+    try {
+      registration.run();
+    } finally {
+      REGISTERING.remove();
+    }
     addToEndpoints();
     return consumer;
   }
 
-  private void install(Function<Message<Object>, Future<?>> processor) {
-    if (ActorAddress.isInbox(consumer.address())) {
+  private Function<Message<Object>, Future<?>> supervise(
+      Function<Message<Object>, Future<?>> processor) {
+    boolean inbox = ActorAddress.isInbox(consumer.address());
+    if (inbox) {
       gate.ifPresent(own -> own.lifecycle().trackInbox());
     }
-    Consumers.setProcessor(
-        consumer,
-        message -> {
-          if (gate.isPresent() && !gate.get().admits(message)) {
-            return refuse(message);
-          }
-          return endpoints.isPresent()
-              ? track(processor, message, endpoints.get())
-              : process(processor, message, escaped -> {});
-        });
+    return message -> {
+      if (endpoints.isPresent() && endpoints.get().receiver().passToHeir(consumer, message)) {
+        return Future.succeededFuture();
+      }
+      Envelope envelope = inbox ? Envelope.of(message) : null;
+      if (gate.isPresent() && !gate.get().admits(envelope)) {
+        return refuse(message);
+      }
+      return endpoints.isPresent()
+          ? track(processor, message, envelope, endpoints.get())
+          : process(processor, message, envelope, null, escaped -> {});
+    };
   }
 
   /** Leaves a message to the successor, or tells its sender that no handler has seen it. */
@@ -140,20 +168,29 @@ final class TrackedConsumer {
   }
 
   private void addToEndpoints() {
-    endpoints.ifPresent(owner -> owner.add(this));
+    endpoints.ifPresent(
+        owner -> {
+          if (delaysStart) {
+            owner.awaitAtStart(consumer.completion());
+          }
+          owner.add(this);
+        });
   }
 
   private Future<?> track(
-      Function<Message<Object>, Future<?>> processor, Message<Object> message, Endpoints owner) {
+      Function<Message<Object>, Future<?>> processor,
+      Message<Object> message,
+      Envelope envelope,
+      Endpoints owner) {
     if (!pointToPoint && message.isSend()) {
       pointToPoint = true;
     }
-    boolean remote = Consumers.isFromAnotherNode(message);
+    boolean remote = Capability.CODECS.isAvailable() && Registrations.isFromAnotherNode(message);
     Call call = owner.onMessage(consumer.address());
-    if (DirectMessage.expectsReply(message)) {
-      return process(processor, new OpenRequest(message, owner, remote, call), call::threw);
+    if (LocalMessage.expectsReply(message)) {
+      return process(processor, message, envelope, new InFlight(owner, remote, call), call::threw);
     }
-    Future<?> processed = process(processor, message, call::threw);
+    Future<?> processed = process(processor, message, envelope, null, call::threw);
     Objects.requireNonNullElse(processed, Future.succeededFuture())
         .onComplete(
             done -> {
@@ -165,59 +202,91 @@ final class TrackedConsumer {
 
   /**
    * Calls the handler. If it throws, the exception is first reported to the agent, and then sent as
-   * the reply.
+   * the reply. The envelope and the request are null if there are none.
    */
   private Future<?> process(
       Function<Message<Object>, Future<?>> processor,
-      Message<Object> message,
+      Message<Object> received,
+      Envelope envelope,
+      InFlight request,
       Handler<Throwable> onThrown) {
-    if (isolates && (message instanceof OpenRequest || DirectMessage.expectsReply(message))) {
-      Units.begin(message);
+    boolean isolated = isolates && LocalMessage.expectsReply(received);
+    boolean sealed = envelope != null && !Capability.CODECS.isAvailable();
+    View view =
+        isolated || sealed || request != null
+            ? new View(received, sealed ? envelope : null, request)
+            : null;
+    Message<Object> message = view == null ? received : view;
+    Units.Unit<?> unit = isolated ? Units.begin(message) : null;
+    if (isolated) {
+      view.unit = unit;
     }
     try {
-      return processor.apply(message);
+      Future<?> processed = processor.apply(message);
+      if (isolated) {
+        unit.onReturn();
+      }
+      return processed;
     } catch (Throwable escaped) {
       onThrown.handle(escaped);
-      Units.markAnswered();
+      if (isolated) {
+        unit.onAnswer();
+      }
       Contexts.reportException(Vertx.currentContext(), escaped);
       message.reply(new ActorFailures.Thrown(escaped));
       return Future.failedFuture(escaped);
     }
   }
 
-  /** A request that is in flight until its first reply. */
-  private static final class OpenRequest implements Message<Object> {
+  /** A request that counts until its first reply. */
+  private record InFlight(Endpoints owner, boolean remote, Call call) {}
+
+  /** A message that notes its first reply, or shows the body in its envelope. */
+  private static final class View implements Message<Object> {
 
     private final Message<Object> message;
-    private final Endpoints owner;
-    private final boolean remote;
-    private final Call call;
+    private final Envelope envelope;
+    private final InFlight request;
     private final AtomicBoolean answered = new AtomicBoolean();
+    private Units.Unit<?> unit;
 
-    OpenRequest(Message<Object> message, Endpoints owner, boolean remote, Call call) {
-      this.call = call;
+    View(Message<Object> message, Envelope envelope, InFlight request) {
       this.message = message;
-      this.owner = owner;
-      this.remote = remote;
+      this.envelope = envelope;
+      this.request = request;
     }
 
     @Override
     public void reply(Object body, DeliveryOptions options) {
       message.reply(body, options);
-      call.replied(body instanceof ReplyException);
-      onAnswer();
+      onReply(body instanceof ReplyException);
+      onDone();
     }
 
     @Override
     public <R> Future<Message<R>> replyAndRequest(Object body, DeliveryOptions options) {
-      call.replied(false);
-      return message.<R>replyAndRequest(body, options).onComplete(next -> onAnswer());
+      onReply(false);
+      return message.<R>replyAndRequest(body, options).onComplete(next -> onDone());
     }
 
-    private void onAnswer() {
-      if (answered.compareAndSet(false, true)) {
-        owner.onMessageDone(remote);
+    private void onReply(boolean failed) {
+      if (unit != null) {
+        unit.onAnswer();
       }
+      if (request != null) {
+        request.call().replied(failed);
+      }
+    }
+
+    private void onDone() {
+      if (request != null && answered.compareAndSet(false, true)) {
+        request.owner().onMessageDone(request.remote());
+      }
+    }
+
+    @Override
+    public Object body() {
+      return envelope == null ? message.body() : envelope.body();
     }
 
     @Override
@@ -228,11 +297,6 @@ final class TrackedConsumer {
     @Override
     public MultiMap headers() {
       return message.headers();
-    }
-
-    @Override
-    public Object body() {
-      return message.body();
     }
 
     @Override

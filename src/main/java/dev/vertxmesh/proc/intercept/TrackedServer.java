@@ -1,8 +1,9 @@
 package dev.vertxmesh.proc.intercept;
 
+import dev.vertxmesh.platform.Capability;
+import dev.vertxmesh.platform.Channels;
 import dev.vertxmesh.platform.Contexts;
 import dev.vertxmesh.platform.Duplicates;
-import dev.vertxmesh.platform.HttpHandlers;
 import dev.vertxmesh.platform.RoutedRequest;
 import dev.vertxmesh.platform.Servers;
 import dev.vertxmesh.proc.restart.Connection;
@@ -13,8 +14,6 @@ import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelInboundHandlerAdapter;
 import io.netty.handler.codec.http.HttpResponseStatus;
 import io.netty.util.AttributeKey;
-import io.vertx.core.Closeable;
-import io.vertx.core.Completable;
 import io.vertx.core.Context;
 import io.vertx.core.Future;
 import io.vertx.core.Handler;
@@ -42,7 +41,9 @@ final class TrackedServer {
   private final Gate gate;
   private final Listeners listeners;
   private final boolean tls;
-  private final boolean isolates;
+
+  /** Whether an exception outside of all units would fail the actor, although it isolates. */
+  private final boolean isolatesSockets;
 
   /** False for a verticle that stays available: no release check reads its requests. */
   private final boolean recordsRequests;
@@ -72,7 +73,7 @@ final class TrackedServer {
   TrackedServer(Object server, boolean tls, Caller actor) {
     this.server = server;
     this.tls = tls;
-    this.isolates = actor.isolates();
+    this.isolatesSockets = actor.isolates() && !actor.staysAvailable();
     this.recordsRequests = !actor.staysAvailable();
     this.gate = actor.gate();
     this.owner = actor.endpoints();
@@ -86,11 +87,19 @@ final class TrackedServer {
         server,
         (method, arguments) ->
             switch (method.getName()) {
-              case "listen" -> onListen((Future<?>) method.invoke(server, arguments));
+              case "listen" ->
+                  onListen(
+                      owner.receiver().listen(() -> (Future<?>) method.invoke(server, arguments)));
               case "requestHandler" ->
                   arguments == null
                       ? handler
                       : intercept((HttpServer) method.invoke(server, arguments));
+              case "webSocketHandshakeHandler" ->
+                  ((HttpServer) server)
+                      .webSocketHandshakeHandler(
+                          arguments[0] == null
+                              ? null
+                              : Units.ofHandshakes(Proxies.cast(arguments[0])));
               case "connectHandler" ->
                   arguments == null
                       ? connectHandler
@@ -105,7 +114,7 @@ final class TrackedServer {
       return http;
     }
     return http.requestHandler(
-        recordsRequests ? inPlaceOf(handler, this::handle) : preceded(Units::begin, handler));
+        recordsRequests ? Units.inPlaceOf(handler, this::handle) : Units.ofRequests(handler));
   }
 
   private NetServer intercept(NetServer tcp) {
@@ -114,47 +123,26 @@ final class TrackedServer {
       return tcp;
     }
     Handler<NetSocket> next = drainsTcp ? this::connect : connectHandler;
-    return tcp.connectHandler(
-        isolates ? socket -> Contexts.callAs(Duplicates.assignTo(socket), socket, next) : next);
+    return tcp.connectHandler(isolatesSockets ? socket -> asUnit(socket, next) : next);
   }
 
-  /** Begins the units that no proxy sees: handshakes, and the requests of an injected Vertx. */
-  static void beginUnits(HttpHandlers server) {
-    server.wrapHandshakes(handler -> preceded(Units::begin, handler));
-    server.wrapRequests(handler -> preceded(Units::begin, handler));
-  }
-
-  /** Leaves a handler of this class as it is, because that begins its unit itself. */
-  private static <T> Handler<T> preceded(Handler<T> first, Handler<T> handler) {
-    if (handler.getClass().getNestHost() == TrackedServer.class) {
-      return handler;
-    }
-    return inPlaceOf(
-        handler,
-        event -> {
-          first.handle(event);
-          handler.handle(event);
-        });
-  }
-
-  /** Vert.x closes a closeable handler with its server, so the wrapper must be closeable too. */
-  private static <T> Handler<T> inPlaceOf(Handler<T> handler, Handler<T> wrapper) {
-    return handler instanceof Closeable resource
-        ? new CloseableHandler<>(wrapper, resource)
-        : wrapper;
-  }
-
-  private record CloseableHandler<T>(Handler<T> handler, Closeable resource)
-      implements Handler<T>, Closeable {
-    @Override
-    public void handle(T event) {
-      handler.handle(event);
-    }
-
-    @Override
-    public void close(Completable<Void> closed) {
-      resource.close(closed);
-    }
+  /** Runs the handlers of a socket on a duplicated context, as Vert.x does for a WebSocket. */
+  private static void asUnit(NetSocket socket, Handler<NetSocket> connect) {
+    Context unit = Duplicates.of(Vertx.currentContext());
+    Object proxy =
+        Proxies.of(
+            socket,
+            (method, arguments) -> {
+              if (method.getName().endsWith("andler")
+                  && arguments != null
+                  && arguments[0] != null) {
+                Handler<Object> handler = Proxies.cast(arguments[0]);
+                Handler<Object> inUnit = event -> Contexts.callAs(unit, event, handler);
+                arguments[0] = inUnit;
+              }
+              return method.invoke(socket, arguments);
+            });
+    Contexts.callAs(unit, (NetSocket) proxy, connect);
   }
 
   /**
@@ -246,13 +234,26 @@ final class TrackedServer {
   }
 
   private void handle(HttpServerRequest request) {
-    Responses responses = responses(request);
+    if (Capability.CHANNELS.isAvailable()) {
+      handle(request, responses(request));
+    } else if (gate.isOpen()) {
+      Units.handle(request, () -> handler.handle(request));
+    } else {
+      refuse(request);
+    }
+  }
+
+  private static void refuse(HttpServerRequest request) {
+    request.response().setStatusCode(HttpResponseStatus.SERVICE_UNAVAILABLE.code()).end();
+  }
+
+  private void handle(HttpServerRequest request, Responses responses) {
     if (responses.isClosing()) {
       return;
     }
     if (!gate.isOpen()) {
       responses.endKeepAlive(request);
-      request.response().setStatusCode(HttpResponseStatus.SERVICE_UNAVAILABLE.code()).end();
+      refuse(request);
       return;
     }
     Call call =
@@ -260,15 +261,15 @@ final class TrackedServer {
     Handler<HttpServerRequest> application = handler;
     if (inspectedHandler != application) {
       inspectedHandler = application;
-      hasRouter = RoutedRequest.observeRoutersOf(application);
+      hasRouter = Capability.ROUTES.isAvailable() && RoutedRequest.observeRoutersOf(application);
     }
     responses.shedIfDue(request);
     if (closing) {
       responses.endKeepAlive(request);
     }
-    Units.begin(request);
     try {
-      application.handle(hasRouter ? RoutedRequest.of(request, new Routing(call)) : request);
+      HttpServerRequest routed = hasRouter ? RoutedRequest.of(request, new Routing(call)) : request;
+      Units.handle(request, () -> application.handle(routed));
     } catch (Throwable escaped) {
       call.threw(escaped);
       throw escaped;
@@ -290,7 +291,7 @@ final class TrackedServer {
   }
 
   private Responses responses(HttpServerRequest request) {
-    Channel channel = Servers.channelOf(request);
+    Channel channel = Channels.of(request);
     Responses known = channel.attr(RESPONSES).get();
     if (known != null) {
       return known;
@@ -331,7 +332,8 @@ final class TrackedServer {
    */
   void shutDown(Duration linger, Duration timeout) {
     if (!shuttingDown.getAndSet(true)) {
-      listeners.leave(port, linger, () -> beginShutdown(timeout));
+      listeners.leave(
+          port, new LingeringShutdown.Delay(linger, timeout), () -> beginShutdown(timeout));
     }
   }
 

@@ -1,7 +1,9 @@
 package dev.vertxmesh.proc.intercept;
 
+import dev.vertxmesh.platform.BareFutures;
+import dev.vertxmesh.platform.Capability;
+import dev.vertxmesh.platform.Contexts;
 import dev.vertxmesh.platform.Stacks;
-import dev.vertxmesh.platform.ThreadHandlers;
 import io.vertx.core.Context;
 import io.vertx.core.Vertx;
 import java.lang.Thread.UncaughtExceptionHandler;
@@ -27,23 +29,47 @@ final class UncaughtExceptions implements UncaughtExceptionHandler {
   }
 
   /**
-   * Gives the threads of the current context a handler of their own. Those of {@code
+   * Gives the event loop of the current context a handler of its own. The threads of {@code
    * executeBlocking} depend on the default handler of the JVM.
    */
   static void install(Context current) {
-    ThreadHandlers.install(
-        current, UncaughtExceptions::cover, UncaughtExceptions::onCallbackException);
+    Thread thread = Thread.currentThread();
+    if (current.isEventLoopContext() && cover(thread) && Capability.FUTURES.isAvailable()) {
+      BareFutures.setHandler(thread, UncaughtExceptions::onCallbackException);
+      Contexts.eventLoopOf(current)
+          .terminationFuture()
+          .addListener(done -> BareFutures.setHandler(thread, null));
+    }
     UncaughtExceptionHandler ofJvm = Thread.getDefaultUncaughtExceptionHandler();
     if (!(ofJvm instanceof UncaughtExceptions)) {
       Thread.setDefaultUncaughtExceptionHandler(new UncaughtExceptions(ofJvm));
     }
   }
 
-  private static void cover(Thread thread) {
-    if (!(thread.getUncaughtExceptionHandler() instanceof UncaughtExceptions)) {
-      thread.setUncaughtExceptionHandler(
-          new UncaughtExceptions(thread.getUncaughtExceptionHandler()));
+  /** Runs the tasks of a worker or of a virtual thread with the same handlers. */
+  static void runCovered(Runnable tasks) {
+    Thread thread = Thread.currentThread();
+    cover(thread);
+    if (!Capability.FUTURES.isAvailable()) {
+      tasks.run();
+      return;
     }
+    BareFutures.setHandler(thread, UncaughtExceptions::onCallbackException);
+    try {
+      tasks.run();
+    } finally {
+      BareFutures.setHandler(thread, null);
+    }
+  }
+
+  /** Returns false if the thread was covered before. */
+  private static boolean cover(Thread thread) {
+    UncaughtExceptionHandler present = thread.getUncaughtExceptionHandler();
+    if (present instanceof UncaughtExceptions) {
+      return false;
+    }
+    thread.setUncaughtExceptionHandler(new UncaughtExceptions(present));
+    return true;
   }
 
   /** Whether this thread is reporting an exception that a library has given up on. */
@@ -54,7 +80,7 @@ final class UncaughtExceptions implements UncaughtExceptionHandler {
   /** Reports what the callback of a future without a context has thrown. */
   private static void onCallbackException(Throwable failure) {
     if (Caller.current().isPresent() && !Stacks.isFromLibrary(failure)) {
-      SupervisedVertx.report(Vertx.currentContext(), failure);
+      Contexts.reportException(Vertx.currentContext(), failure);
     }
   }
 
@@ -65,7 +91,7 @@ final class UncaughtExceptions implements UncaughtExceptionHandler {
     NESTED.set(true);
     try {
       if (inActor && !nested) {
-        SupervisedVertx.report(Vertx.currentContext(), failure);
+        Contexts.reportException(Vertx.currentContext(), failure);
       }
       if (previous != null) {
         previous.uncaughtException(thread, failure);

@@ -1,6 +1,7 @@
 package dev.vertxmesh.proc.intercept;
 
-import dev.vertxmesh.platform.Continuations;
+import dev.vertxmesh.platform.Capability;
+import dev.vertxmesh.platform.Contexts;
 import dev.vertxmesh.platform.Duplicates;
 import dev.vertxmesh.platform.FutureTimer;
 import dev.vertxmesh.platform.PendingReply;
@@ -10,12 +11,14 @@ import dev.vertxmesh.proc.lifecycle.Lifecycle;
 import dev.vertxmesh.protocol.Addresses;
 import io.vertx.core.Closeable;
 import io.vertx.core.Context;
+import io.vertx.core.Timer;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.RejectedExecutionException;
+import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 
@@ -24,7 +27,7 @@ import java.util.function.Consumer;
  * holds. Thread-safe.
  *
  * <p>A loop may ignore the failure, and wait again. So each unit of work gets only a few further
- * failures. Its next wait never completes, and a transaction around that is rolled back directly.
+ * failures. Its next wait never completes.
  */
 final class Waits {
 
@@ -38,6 +41,7 @@ final class Waits {
   private final Lifecycle<?> lifecycle;
   private final BooleanSupplier gateIsOpen;
   private volatile boolean undeployed;
+  private volatile boolean leftAlone;
 
   /**
    * The pending results of {@code Vertx.timer}; null until the first, to keep idle actors small.
@@ -52,13 +56,35 @@ final class Waits {
     this.gateIsOpen = gateIsOpen;
   }
 
+  /** Lets all waits behave as on plain Vert.x from now on, because no successor needs anything. */
+  void leaveAlone() {
+    leftAlone = true;
+  }
+
   /** Returns what takes over a timer that is created now. The timers of stop() may still fire. */
   Consumer<FutureTimer> newTimer() {
     boolean working = lifecycle.admitsWork();
-    if (isOver() || (!working && FAILING.get())) {
+    if (!leftAlone && (isOver() || (!working && FAILING.get()))) {
       return Waits::refuse;
     }
-    return timer -> track(timer, () -> !isOver() && (!working || gateIsOpen.getAsBoolean()));
+    return timer -> track(timer, () -> mayFire(working));
+  }
+
+  /** As {@link #newTimer} without the capability: the timer fails only when it is due. */
+  Timer newPlainTimer(Context context, long delay, TimeUnit unit) {
+    boolean working = lifecycle.admitsWork();
+    return mayFire(false)
+        ? Contexts.timer(context, delay, unit, () -> mayFire(working))
+        : Contexts.timer(context, Long.MAX_VALUE, unit, () -> false);
+  }
+
+  boolean mayFire(boolean createdAtWork) {
+    return leftAlone || (!isOver() && (!createdAtWork || gateIsOpen.getAsBoolean()));
+  }
+
+  /** How many results of {@code Vertx.timer} are pending on {@code context} itself. */
+  int timersOn(Context context) {
+    return (int) pendingTimers().stream().filter(timer -> timer.context() == context).count();
   }
 
   private boolean isOver() {
@@ -87,20 +113,28 @@ final class Waits {
   }
 
   /** Cancels all timers of an instance that has terminated. Its stop() may need the replies. */
-  void onTerminated(List<Context> contexts) {
-    contexts.forEach(context -> Timers.allOf(context).forEach(Waits::cancelAndFail));
-    pendingTimers().forEach(Waits::cancel);
+  void onTerminated(List<Closeable> hooks) {
+    if (!leftAlone) {
+      hooks.stream().filter(Contexts::isTimer).forEach(Waits::cancelAndFail);
+      pendingTimers().forEach(Waits::cancel);
+    }
   }
 
   /** Fails what Vert.x discards when it runs the close hooks of the actor or of a child. */
   void onClosed(Collection<Closeable> hooks, boolean child) {
+    if (leftAlone) {
+      return;
+    }
     if (!child) {
       markUndeployed().forEach(Waits::refuse);
       pendingTimers().forEach(Waits::cancel);
     }
     for (Closeable hook : hooks) {
-      Timers.of(hook).ifPresent(Waits::cancelAndFail);
-      PendingReply.of(hook).filter(Waits::isOfApplication).ifPresent(Waits::cancel);
+      if (Contexts.isTimer(hook)) {
+        cancelAndFail(hook);
+      } else if (Capability.WAITS.isAvailable()) {
+        PendingReply.of(hook).filter(Waits::isOfApplication).ifPresent(Waits::cancel);
+      }
     }
   }
 
@@ -113,7 +147,8 @@ final class Waits {
 
   /** Handles a {@code setTimer} or a request on a closed context, which Vert.x would let run. */
   void onWaitAfterClose(Wait wait) {
-    if (isOfApplication(wait)
+    if (!leftAlone
+        && isOfApplication(wait)
         && (isOver() || (!lifecycle.admitsWork() && !keepUntilUndeployed(wait)))) {
       refuse(wait);
     }
@@ -152,11 +187,13 @@ final class Waits {
   }
 
   /** Also fails a timer that the gate or its own close hook has kept from firing just before. */
-  private static void cancelAndFail(Wait timer) {
-    timer.cancel();
-    // Our own timers are deadlines of operations that continue, and that others may wait for.
-    if (!isOfMesh(timer)) {
-      later(timer, () -> fail(timer));
+  private static void cancelAndFail(Closeable hook) {
+    Contexts.cancelTimer(hook);
+    if (Capability.WAITS.isAvailable()) {
+      // Our own timers are deadlines of operations that continue, and that others may wait for.
+      Timers.of(hook)
+          .filter(timer -> !isOfMesh(timer))
+          .ifPresent(timer -> later(timer, () -> fail(timer)));
     }
   }
 
@@ -170,7 +207,7 @@ final class Waits {
           if (countRefusal(wait.context()) <= FURTHER_FAILURES) {
             fail(wait);
           } else {
-            Continuations.closeSqlConnections(wait.continuation());
+            wait.abandon();
           }
         });
   }

@@ -81,6 +81,10 @@ public final class Lifecycle<M extends InboxMessage> {
     tracksInbox = true;
   }
 
+  public synchronized boolean tracksInbox() {
+    return tracksInbox;
+  }
+
   /** Whether the instance still takes messages from its inbox. */
   public boolean admitsMessages() {
     return phase == Phase.SERVING;

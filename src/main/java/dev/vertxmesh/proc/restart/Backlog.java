@@ -2,7 +2,6 @@ package dev.vertxmesh.proc.restart;
 
 import dev.vertxmesh.logging.StderrLogging;
 import dev.vertxmesh.platform.ClusterManagers;
-import dev.vertxmesh.platform.Consumers;
 import dev.vertxmesh.platform.Diversion;
 import dev.vertxmesh.platform.Registrations;
 import dev.vertxmesh.platform.Routes;
@@ -35,6 +34,7 @@ final class Backlog extends Held implements Diversion.Sink, Routes.Claim {
   private static final int TICKS_BEFORE_WITHDRAWAL = 3;
 
   private final MessageConsumer<?> consumer;
+  private final boolean local;
   private final Receiver owner;
   private final MessageQueue queue = new MessageQueue();
   private final AtomicBoolean warned = new AtomicBoolean();
@@ -53,6 +53,7 @@ final class Backlog extends Held implements Diversion.Sink, Routes.Claim {
 
   private Backlog(MessageConsumer<?> consumer, Receiver owner) {
     this.consumer = consumer;
+    this.local = Routes.isLocalOnly(consumer);
     this.owner = owner;
   }
 
@@ -62,9 +63,8 @@ final class Backlog extends Held implements Diversion.Sink, Routes.Claim {
   }
 
   private synchronized boolean divert() {
-    diversion = Diversion.of(consumer, this).orElse(null);
+    diversion = Diversion.of(consumer, this, this).orElse(null);
     if (diversion != null) {
-      Routes.claim(consumer, this);
       owner.room().add(this);
     }
     return diversion != null;
@@ -75,15 +75,6 @@ final class Backlog extends Held implements Diversion.Sink, Routes.Claim {
     return refusing == consumer || state == State.WAITING;
   }
 
-  /** Makes a paused consumer of a terminated instance refuse what it has buffered. */
-  void reclaimBuffer(MessageConsumer<?> paused) {
-    if (paused == consumer) {
-      diversion.resume();
-    } else {
-      Diversion.unlessClosed(paused::resume);
-    }
-  }
-
   // Arrivals
 
   void onRefused(Message<?> message) {
@@ -91,22 +82,18 @@ final class Backlog extends Held implements Diversion.Sink, Routes.Claim {
   }
 
   @Override
-  public void onQueued(Message<?> message) {
-    if (isOwnerFinishing()) {
-      diversion.deliverAnywayNow(message);
-    } else {
-      add(message, Stage.QUEUED);
-    }
+  public void onDiscarded(Message<?> message) {
+    add(message, Stage.QUEUED);
   }
 
   @Override
   public void onSent(Message<?> message) {
-    if (!(isOwnerFinishing() && owner.isCalling() && diversion.deliverAnyway(message))) {
+    if (!(isOwnerFinishing() && owner.isCalling() && Diversion.deliver(consumer, message))) {
       add(message, Stage.SENT);
     }
   }
 
-  /** An instance that stops gracefully still gets its queue, and what it sends to itself. */
+  /** An instance that stops gracefully still gets what it sends to itself. */
   private synchronized boolean isOwnerFinishing() {
     return owner.admitsWork() && consumer.isRegistered();
   }
@@ -130,11 +117,13 @@ final class Backlog extends Held implements Diversion.Sink, Routes.Claim {
     }
   }
 
-  /** A local message refers to the body that was sent, and to its own copy. */
+  /** A message refers to the body that was sent or to its bytes, and to its own copy. */
   private static long sizeOf(Message<?> message) {
-    return Consumers.isFromAnotherNode(message)
-        ? Consumers.sizeOnWire(message)
-        : 2 * HeapSize.of(message.body()) + HeapSize.ofHeaders(message.headers().entries());
+    try {
+      return 2 * HeapSize.of(message.body()) + HeapSize.ofHeaders(message.headers().entries());
+    } catch (RuntimeException undecodable) {
+      return 0;
+    }
   }
 
   private void drop(Message<?> message, String reason) {
@@ -147,10 +136,8 @@ final class Backlog extends Held implements Diversion.Sink, Routes.Claim {
   // The successor
 
   @Override
-  public Optional<BooleanSupplier> hides(MessageConsumer<?> added) {
-    if (state != State.WAITING
-        || isClaimed()
-        || Consumers.isLocalOnly(added) != Consumers.isLocalOnly(consumer)) {
+  public Optional<BooleanSupplier> hides(MessageConsumer<?> added, boolean addedIsLocal) {
+    if (state != State.WAITING || isClaimed() || addedIsLocal != local) {
       return Optional.empty();
     }
     return owner
@@ -181,15 +168,15 @@ final class Backlog extends Held implements Diversion.Sink, Routes.Claim {
 
   private void feedLater(Successor next, int fed) {
     Diversion.unlessClosed(
-        () -> Consumers.contextOf(next.consumer()).runOnContext(turn -> feed(next, fed)));
+        () -> Registrations.contextOf(next.consumer()).runOnContext(turn -> feed(next, fed)));
   }
 
   private void feed(Successor next, int fed) {
     nextMessage(next, fed)
         .ifPresent(
             message -> {
+              Diversion.deliver(next.consumer(), message);
               feedLater(next, fed + 1);
-              Diversion.deliverNow(next.consumer(), message);
             });
   }
 
@@ -256,7 +243,7 @@ final class Backlog extends Held implements Diversion.Sink, Routes.Claim {
   }
 
   private Future<?> withdraw() {
-    return Registrations.withdrawFromCluster(consumer);
+    return Routes.withdrawFromCluster(consumer);
   }
 
   @Override

@@ -38,6 +38,7 @@ public final class Connection extends ChannelInboundHandlerAdapter {
   private ChannelHandlerContext context;
   private Server server;
   private boolean moving;
+  private volatile boolean acceptedAgain;
 
   /** Whether its server has read anything. */
   private boolean used;
@@ -163,6 +164,7 @@ public final class Connection extends ChannelInboundHandlerAdapter {
     if (!channel.isActive()) {
       return;
     }
+
     context.fireChannelInactive();
     Optional.ofNullable(channel.attr(ON_LEAVE).getAndSet(null)).ifPresent(Runnable::run);
     for (ChannelHandler handler : channel.pipeline().toMap().values()) {
@@ -193,10 +195,30 @@ public final class Connection extends ChannelInboundHandlerAdapter {
       return;
     }
     server = next;
+    resume(() -> next.accept(channel));
+  }
+
+  /** Lets Vert.x choose a server for a detached connection. May be called on any thread. */
+  void acceptAgain(ChannelHandlerContext socket) {
+    acceptedAgain = true;
+    socket.fireChannelRead(channel);
+  }
+
+  @Override
+  public void channelRegistered(ChannelHandlerContext registered) {
+    if (acceptedAgain) {
+      acceptedAgain = false;
+      resume(registered::fireChannelRegistered);
+    } else {
+      registered.fireChannelRegistered();
+    }
+  }
+
+  private void resume(Runnable accept) {
     moving = false;
     used = !unread.isEmpty();
     channel.config().setAutoRead(true);
-    next.accept(channel);
+    accept.run();
     if (used) {
       unread.forEach(context::fireChannelRead);
       unread.clear();

@@ -39,6 +39,8 @@ abstract class Held {
   /** Does periodic work, on the agent's context. */
   void onTick() {}
 
+  void onServerClosed() {}
+
   /** Stops waiting, and completes when the resource is free. A second call has no effect. */
   abstract Future<?> release();
 }

@@ -1,14 +1,17 @@
 package dev.vertxmesh.proc.restart;
 
+import dev.vertxmesh.platform.Binding;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelInboundHandlerAdapter;
 import io.netty.channel.ChannelPipeline;
 import io.vertx.core.Future;
+import io.vertx.core.Promise;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
-import java.util.function.Supplier;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.Consumer;
 
 /**
  * A listening socket of supervised servers. Vert.x distributes its connections, except during a
@@ -17,20 +20,27 @@ import java.util.function.Supplier;
  */
 final class Port extends ChannelInboundHandlerAdapter {
 
+  private static final AtomicLong NUMBERS = new AtomicLong();
+
+  private final long number = NUMBERS.incrementAndGet();
   private final Channel listener;
+  private final Consumer<Runnable> withoutFirstServer;
   private final List<Server> servers = new ArrayList<>();
   private final List<Hold> holds = new ArrayList<>();
   private final List<Connection> waiting = new ArrayList<>();
   private int turn;
 
+  /** Whether only servers that are not supervised are left, to which Vert.x gives connections. */
+  private boolean leftToOthers;
+
   /** Keeps the socket open for the successor of one instance. */
   final class Hold extends Held {
     private final Receiver owner;
-    private final Supplier<Future<?>> giveUp;
+    private final Binding.Retention socket;
 
-    private Hold(Receiver owner, Supplier<Future<?>> giveUp) {
+    private Hold(Receiver owner, Binding.Retention socket) {
       this.owner = owner;
-      this.giveUp = giveUp;
+      this.socket = socket;
     }
 
     @Override
@@ -39,30 +49,65 @@ final class Port extends ChannelInboundHandlerAdapter {
     }
 
     @Override
+    void onTick() {
+      onServerClosed();
+    }
+
+    @Override
+    void onServerClosed() {
+      synchronized (Port.this) {
+        if (holds.equals(List.of(this))
+            && servers.stream().allMatch(Server::isClosed)
+            && socket.hasServer()) {
+          leftToOthers = true;
+          release();
+        }
+      }
+    }
+
+    @Override
     Future<?> release() {
       owner.room().remove(this);
       synchronized (Port.this) {
-        return holds.remove(this)
-            ? giveUp.get().andThen(done -> placeWaiting())
-            : Future.succeededFuture();
+        Promise<Object> released = Promise.promise();
+        if (!holds.remove(this)) {
+          return Future.succeededFuture();
+        }
+        withoutFirstServer(() -> socket.release().onComplete(done -> released.complete()));
+        return released.future().andThen(done -> placeWaiting());
       }
     }
   }
 
-  private Port(Channel listener) {
+  private Port(Channel listener, Consumer<Runnable> withoutFirstServer) {
     this.listener = listener;
+    this.withoutFirstServer = withoutFirstServer;
   }
 
-  static synchronized Port of(Channel listener) {
+  static synchronized Port of(Channel listener, Consumer<Runnable> withoutFirstServer) {
     ChannelPipeline pipeline = listener.pipeline();
     Port known = pipeline.get(Port.class);
     if (known != null) {
       return known;
     }
-    Port port = new Port(listener);
+    Port port = new Port(listener, withoutFirstServer);
     pipeline.addBefore(pipeline.lastContext().name(), null, port);
-    listener.closeFuture().addListener(closed -> port.placeWaiting());
+    port.onClose(port::placeWaiting);
     return port;
+  }
+
+  /** The order in which the locks of several ports are taken. */
+  long number() {
+    return number;
+  }
+
+  void onClose(Runnable task) {
+    listener.closeFuture().addListener(closed -> task.run());
+  }
+
+  /** Runs a call that joins or closes this socket. */
+  void withoutFirstServer(Runnable call) {
+    withoutFirstServer.accept(call);
   }
 
   // Servers
@@ -80,6 +125,7 @@ final class Port extends ChannelInboundHandlerAdapter {
     Receiver owner = server.owner();
     if (!hasSuccessor(owner)
         && holds.stream().noneMatch(hold -> hold.owner.room() == owner.room())) {
+      leftToOthers = false;
       Hold hold = new Hold(owner, server.retainSocket());
       holds.add(hold);
       owner.room().add(hold);
@@ -106,6 +152,9 @@ final class Port extends ChannelInboundHandlerAdapter {
   }
 
   synchronized boolean isSteering() {
+    if (leftToOthers) {
+      return false;
+    }
     servers.removeIf(Server::isClosed);
     for (Server server : servers) {
       if (!server.isRunning() || server.owner().room().isSuccessorStarting()) {
@@ -134,6 +183,8 @@ final class Port extends ChannelInboundHandlerAdapter {
     } else if (listener.isOpen() && isSteering()) {
       waiting.add(connection);
       updateAccepting();
+    } else if (listener.isOpen() && leftToOthers) {
+      connection.acceptAgain(listener.pipeline().context(this));
     } else {
       connection.close();
     }

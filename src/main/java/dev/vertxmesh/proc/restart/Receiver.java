@@ -1,24 +1,34 @@
 package dev.vertxmesh.proc.restart;
 
 import dev.vertxmesh.platform.Binding;
-import dev.vertxmesh.platform.Consumers;
+import dev.vertxmesh.platform.Capability;
 import dev.vertxmesh.platform.Diversion;
+import dev.vertxmesh.platform.Registrations;
 import dev.vertxmesh.platform.Routes;
 import dev.vertxmesh.protocol.ProcMessages.SpawnActors;
+import io.netty.channel.EventLoop;
 import io.vertx.core.Closeable;
 import io.vertx.core.Context;
 import io.vertx.core.Future;
 import io.vertx.core.Promise;
 import io.vertx.core.Vertx;
+import io.vertx.core.datagram.DatagramSocket;
 import io.vertx.core.eventbus.Message;
 import io.vertx.core.eventbus.MessageConsumer;
 import io.vertx.core.eventbus.ReplyException;
 import io.vertx.core.eventbus.ReplyFailure;
+import java.lang.ref.WeakReference;
+import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
+import java.util.WeakHashMap;
+import java.util.concurrent.Callable;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.FutureTask;
 import java.util.function.BooleanSupplier;
 import java.util.function.Function;
 
@@ -41,6 +51,15 @@ public final class Receiver {
   private final Map<MessageConsumer<?>, Backlog> backlogs = new ConcurrentHashMap<>();
 
   private final List<Server> servers = new CopyOnWriteArrayList<>();
+
+  /** The consumers that start() has registered. */
+  private final Set<MessageConsumer<?>> ofStart =
+      Collections.synchronizedSet(Collections.newSetFromMap(new WeakHashMap<>()));
+
+  /** The consumer of the successor that has taken the place of each. */
+  private final Map<MessageConsumer<?>, MessageConsumer<?>> heirs = new ConcurrentHashMap<>();
+
+  private volatile boolean passingOn;
   private volatile boolean restarting;
   private volatile boolean superseded;
 
@@ -65,18 +84,68 @@ public final class Receiver {
   // Starting
 
   /** Leaves the messages of a new consumer to the predecessor that serves until this one runs. */
-  public void onConsumer(MessageConsumer<?> consumer) {
-    if (succession == Succession.START_FIRST && !running.isComplete()) {
+  public void onConsumer(MessageConsumer<?> consumer, boolean inStart) {
+    if (inStart) {
+      ofStart.add(consumer);
+    }
+    if (succession == Succession.START_FIRST
+        && !running.isComplete()
+        && Capability.HELD_MESSAGES.isAvailable()) {
       Routes.hide(consumer, this::isCalling);
-      running.onSuccess(now -> Routes.reveal(consumer));
+      running.onSuccess(now -> takeAddressOf(consumer));
     }
   }
 
-  /** Takes note of the server that {@code hook} closes. */
-  public void onServer(Closeable hook) {
-    if (succession.includesPorts()) {
-      Binding.of(hook).ifPresent(binding -> Server.attach(binding, this).onSuccess(this::add));
+  private void takeAddressOf(MessageConsumer<?> consumer) {
+    Routes.exchange(
+            consumer,
+            old ->
+                ownerOf(old).filter(other -> succeeds(other) && other.isOfStart(old)).isPresent(),
+            own -> ownerOf(own).orElse(null) == this)
+        .forEach((old, heir) -> ownerOf(old).ifPresent(other -> other.heirs.put(old, heir)));
+  }
+
+  public boolean isOfStart(MessageConsumer<?> consumer) {
+    return ofStart.contains(consumer);
+  }
+
+  /** Makes a call that lets a server listen, which may join the socket of a predecessor. */
+  public Future<?> listen(Callable<Future<?>> call) throws Exception {
+    FutureTask<Future<?>> task = new FutureTask<>(call);
+    room.withoutFirstServers(task);
+    try {
+      return task.get();
+    } catch (ExecutionException thrown) {
+      throw (Exception) thrown.getCause();
     }
+  }
+
+  /** Completes when no predecessor has this UDP port, which then belongs to {@code socket}. */
+  public Future<?> takeDatagramPort(int port, DatagramSocket socket, EventLoop loop) {
+    Datagrams own = new Datagrams(spawn.incarnation(), new WeakReference<>(socket), loop);
+    return port == 0 ? Future.succeededFuture() : room.takeDatagramPort(port, own);
+  }
+
+  /**
+   * Takes note of the server that a hook of {@code context} closes.
+   *
+   * @param onOwner is called if Vert.x needs that context for as long as the socket is open
+   */
+  public void onServer(Context context, Closeable hook, Runnable onOwner) {
+    if (succession.includesPorts() && Capability.HELD_PORTS.isAvailable()) {
+      Binding.of(context, hook)
+          .ifPresent(
+              binding -> {
+                if (!context.isEventLoopContext() && binding.ownsSocket()) {
+                  onOwner.run();
+                }
+                Server.attach(binding, this).onSuccess(this::add);
+              });
+    }
+  }
+
+  public void onServerClosed() {
+    room.held().forEach(Held::onServerClosed);
   }
 
   private void add(Server server) {
@@ -125,6 +194,19 @@ public final class Receiver {
     consumers.forEach(this::backlogOf);
   }
 
+  /** Gives a successor what paused consumers have buffered, which Vert.x would discard. */
+  public void passOnBuffers() {
+    passingOn = true;
+    heirs.keySet().forEach(consumer -> Diversion.unlessClosed(consumer::resume));
+  }
+
+  /** Returns whether the successor has taken a message that has reached this instance. */
+  public boolean passToHeir(MessageConsumer<?> consumer, Message<?> message) {
+    return passingOn
+        && heirs.containsKey(consumer)
+        && Diversion.deliver(heirs.get(consumer), message);
+  }
+
   /** The servers whose ports a successor can take over. */
   public List<Server> servers() {
     return servers.stream().filter(server -> !server.isClosed()).toList();
@@ -142,7 +224,8 @@ public final class Receiver {
       hold(consumers);
       servers().forEach(Server::holdPort);
     }
-    backlogs.forEach((consumer, backlog) -> backlog.reclaimBuffer(consumer));
+    // A paused consumer then refuses what it has buffered.
+    backlogs.keySet().forEach(consumer -> Diversion.unlessClosed(consumer::resume));
     servers.forEach(Server::evict);
     servers.clear();
   }
@@ -159,7 +242,10 @@ public final class Receiver {
     if (known != null && known.covers(consumer)) {
       return Optional.of(known);
     }
-    Optional<Backlog> created = mayWait() ? Backlog.of(consumer, this) : Optional.empty();
+    Optional<Backlog> created =
+        mayWait() && Capability.HELD_MESSAGES.isAvailable()
+            ? Backlog.of(consumer, this)
+            : Optional.empty();
     created.ifPresent(backlog -> backlogs.put(consumer, backlog));
     return created;
   }
@@ -180,14 +266,14 @@ public final class Receiver {
   /** Gives a point-to-point message to a working consumer of its address in this JVM, if any. */
   boolean pass(MessageConsumer<?> from, Message<?> message) {
     return message.isSend()
+        && Capability.HELD_MESSAGES.isAvailable()
         && Routes.alternative(from, message, this::isWorking)
             .filter(other -> Diversion.deliver(other, message))
             .isPresent();
   }
 
   private boolean isWorking(MessageConsumer<?> consumer) {
-    return !Diversion.isDiverted(consumer)
-        && ownerOf(consumer).map(Receiver::admitsWork).orElse(true);
+    return ownerOf(consumer).map(Receiver::admitsWork).orElse(true);
   }
 
   void passOrFail(MessageConsumer<?> from, Message<?> message) {
@@ -219,7 +305,7 @@ public final class Receiver {
   }
 
   Optional<Receiver> ownerOf(MessageConsumer<?> consumer) {
-    return owners.apply(Consumers.contextOf(consumer));
+    return owners.apply(Registrations.contextOf(consumer));
   }
 
   boolean succeeds(Receiver other) {

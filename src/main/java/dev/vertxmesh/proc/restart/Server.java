@@ -13,7 +13,6 @@ import io.vertx.core.Promise;
 import io.vertx.core.net.NetServer;
 import java.time.Duration;
 import java.util.List;
-import java.util.function.Supplier;
 import org.slf4j.Logger;
 
 /** An HTTP or TCP server of one instance, whichever Vertx has created it. Thread-safe. */
@@ -35,7 +34,7 @@ public final class Server {
   private Server(Binding binding, Receiver owner, Channel listener) {
     this.binding = binding;
     this.owner = owner;
-    this.port = Port.of(listener);
+    this.port = Port.of(listener, binding.withoutFirstServer());
     this.connections = binding.connections();
     // With io_uring, a read is always pending on the event loop that a connection would leave.
     this.releasesConnections =
@@ -48,15 +47,18 @@ public final class Server {
   }
 
   private Server join() {
-    Future<?> keys = port.add(this) ? binding.loadKeys() : Future.succeededFuture();
-    keys.onFailure(
-        failure ->
-            LOG.warn(
-                "Port {} keeps its earlier TLS keys: {}", tcp().actualPort(), failure.toString()));
+    owner.room().onPort(port);
+    // A successor that fails to start must leave the keys as they are.
+    Future<?> keys =
+        port.add(this)
+            ? owner
+                .running()
+                .compose(started -> binding.loadKeys().onFailure(this::onOldKeys).mapEmpty())
+            : Future.succeededFuture();
     loop().execute(() -> connections.forEach(this::connection));
     owner
         .ready()
-        .eventually(() -> keys)
+        .eventually(() -> owner.running().isComplete() ? keys.mapEmpty() : Future.succeededFuture())
         .onSuccess(
             now -> {
               ready = true;
@@ -64,6 +66,10 @@ public final class Server {
               owner.running().onSuccess(started -> port.onServing());
             });
     return this;
+  }
+
+  private void onOldKeys(Throwable failure) {
+    LOG.warn("Port {} keeps its earlier TLS keys: {}", tcp().actualPort(), failure.toString());
   }
 
   /** The TCP server, which for HTTP lies beneath the application's server. */
@@ -81,7 +87,7 @@ public final class Server {
     port.hold(this);
   }
 
-  Supplier<Future<?>> retainSocket() {
+  Binding.Retention retainSocket() {
     return binding.retainSocket(Contexts.eventLoopOf(owner.agent()));
   }
 

@@ -3,10 +3,14 @@ package dev.vertxmesh.proc.restart;
 import dev.vertxmesh.protocol.ProcMessages.SpawnActors;
 import io.vertx.core.Future;
 import io.vertx.core.Promise;
+import java.util.Comparator;
+import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
 
 /**
  * What waits for the next instance of one rank, and how far that instance has come. The agent
@@ -16,6 +20,8 @@ final class WaitingRoom {
 
   private final Runnable onHeld;
   private final Set<Held> held = new HashSet<>();
+  private final Set<Port> ports = ConcurrentHashMap.newKeySet();
+  private final Map<Integer, Datagrams> datagramSockets = new HashMap<>();
   private Optional<SpawnActors> vacatedBy = Optional.empty();
   private volatile Optional<Start> start = Optional.empty();
   private volatile long latestRunning = -1;
@@ -75,6 +81,31 @@ final class WaitingRoom {
   }
 
   // Addresses and ports
+
+  void onPort(Port port) {
+    if (ports.add(port)) {
+      port.onClose(() -> ports.remove(port));
+    }
+  }
+
+  /** Runs a call that joins or closes one of the sockets of this rank. */
+  void withoutFirstServers(Runnable call) {
+    Runnable wrapped = call;
+    for (Port port : ports.stream().sorted(Comparator.comparingLong(Port::number)).toList()) {
+      Runnable inner = wrapped;
+      wrapped = () -> port.withoutFirstServer(inner);
+    }
+    wrapped.run();
+  }
+
+  /** Closes the socket that an earlier instance has at this UDP port. */
+  synchronized Future<?> takeDatagramPort(int port, Datagrams next) {
+    Datagrams earlier = datagramSockets.getOrDefault(port, next);
+    if (earlier.incarnation() <= next.incarnation()) {
+      datagramSockets.put(port, next);
+    }
+    return earlier.incarnation() < next.incarnation() ? earlier.close() : Future.succeededFuture();
+  }
 
   synchronized void add(Held resource) {
     held.add(resource);

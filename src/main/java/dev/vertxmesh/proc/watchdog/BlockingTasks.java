@@ -2,7 +2,6 @@ package dev.vertxmesh.proc.watchdog;
 
 import dev.vertxmesh.platform.VertxThreads;
 import io.vertx.core.Context;
-import io.vertx.core.Vertx;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.Map;
@@ -16,9 +15,9 @@ final class BlockingTasks {
   private BlockingTasks() {}
 
   /** Returns one overdue task of each context that has any. */
-  static Map<Context, Overdue> overdue(Vertx vertx) {
+  static Map<Context, Overdue> overdue() {
     Map<Context, Overdue> found = new HashMap<>();
-    for (Thread thread : VertxThreads.workers(vertx)) {
+    for (Thread thread : VertxThreads.workers()) {
       Duration limit = VertxThreads.maxExecuteTime(thread).orElseThrow();
       VertxThreads.taskTime(thread)
           .filter(time -> time.compareTo(limit) > 0)

@@ -4,7 +4,9 @@ import dev.vertxmesh.logging.StderrLogging;
 import dev.vertxmesh.model.MeshEvent;
 import dev.vertxmesh.model.MeshEvent.Subject;
 import dev.vertxmesh.model.Ranks;
+import dev.vertxmesh.platform.Capability;
 import dev.vertxmesh.platform.CloseHooks;
+import dev.vertxmesh.platform.Contexts;
 import dev.vertxmesh.platform.VertxThreads;
 import dev.vertxmesh.proc.watchdog.BlockedLoop.Actor;
 import dev.vertxmesh.proc.watchdog.BlockedLoop.Notice;
@@ -108,9 +110,7 @@ public final class EventLoopMonitor implements AutoCloseable {
     this.reporter = reporter;
     this.holds =
         new LoopWatch(
-            loop -> VertxThreads.contextOf(loop).flatMap(recorders),
-            Duration.ZERO,
-            (loop, stack) -> {});
+            loop -> Threads.contextOf(loop).flatMap(recorders), Duration.ZERO, (loop, stack) -> {});
   }
 
   private boolean isOff() {
@@ -163,7 +163,7 @@ public final class EventLoopMonitor implements AutoCloseable {
     }
   }
 
-  /** Watches a child verticle until it is undeployed. Must be called on the child's thread. */
+  /** Watches a child verticle until it is undeployed. */
   public void watchChild(Context child, Context actor) {
     if (!isOff()) {
       synchronized (this) {
@@ -180,14 +180,14 @@ public final class EventLoopMonitor implements AutoCloseable {
   }
 
   /**
-   * Watches the loop of a verticle that is starting on the current thread.
+   * Watches the loop of a verticle that is starting.
    *
    * @param workerLimit how long a handler outside the event loops may run before its actor fails;
    *     without one, such a handler only causes a warning
    */
   private void watch(Context context, Optional<Duration> workerLimit) {
     Optional<Duration> limit = context.isEventLoopContext() ? Optional.of(timeout) : workerLimit;
-    Executor key = VertxThreads.executorOf(context);
+    Executor key = Contexts.executorOf(context);
     if (verticleCounts.merge(key, 1, Integer::sum) == 1) {
       loops.put(
           key, new Loop(ticker, context, limit.orElseGet(this::warningLimit), limit.isPresent()));
@@ -195,13 +195,13 @@ public final class EventLoopMonitor implements AutoCloseable {
   }
 
   private Duration warningLimit() {
-    return VertxThreads.maxExecuteTime(Thread.currentThread())
+    return Threads.maxExecuteTime(Thread.currentThread())
         .or(() -> explicitTimeout)
         .orElse(DEFAULT_WORKER_LIMIT);
   }
 
   private void unwatch(Context context) {
-    Executor key = VertxThreads.executorOf(context);
+    Executor key = Contexts.executorOf(context);
     if (verticleCounts.merge(key, -1, Integer::sum) == 0) {
       verticleCounts.remove(key);
       loops.remove(key);
@@ -218,7 +218,7 @@ public final class EventLoopMonitor implements AutoCloseable {
                 localHealth,
                 localHealth.timer(now.minus(time), now)));
     boolean locallyStalled = !localHealth.canDetectFailures(now);
-    blockedEventLoops = VertxThreads.blockedEventLoops(vertx, Pings.interval(timeout));
+    blockedEventLoops = Threads.blockedEventLoops(Pings.interval(timeout));
     watched().forEach(loop -> check(loop, now, locallyStalled));
     if (!locallyStalled) {
       checkBlockingTasks();
@@ -284,7 +284,7 @@ public final class EventLoopMonitor implements AutoCloseable {
    */
   private void checkBlockingTasks() {
     Map<Context, Overdue> before = overdueTasks;
-    overdueTasks = BlockingTasks.overdue(vertx);
+    overdueTasks = Capability.THREADS.isAvailable() ? BlockingTasks.overdue() : Map.of();
     if (before.keySet().equals(overdueTasks.keySet())) {
       return;
     }
@@ -344,7 +344,7 @@ public final class EventLoopMonitor implements AutoCloseable {
   }
 
   private Loop loopOf(Context context) {
-    return loops.get(VertxThreads.executorOf(context));
+    return loops.get(Contexts.executorOf(context));
   }
 
   private Optional<Actor> blockerOf(Loop loop) {
@@ -429,7 +429,7 @@ public final class EventLoopMonitor implements AutoCloseable {
      * has no limit by default.
      */
     private Optional<Duration> workerLimit() {
-      Optional<Duration> poolLimit = VertxThreads.maxExecuteTime(Thread.currentThread());
+      Optional<Duration> poolLimit = Threads.maxExecuteTime(Thread.currentThread());
       return request.maxWorkerExecuteTime().or(() -> poolLimit.map(explicitTimeout::orElse));
     }
 

@@ -1,10 +1,11 @@
 package dev.vertxmesh.proc.watchdog;
 
 import dev.vertxmesh.logging.StderrLogging;
-import dev.vertxmesh.platform.VertxThreads;
+import dev.vertxmesh.platform.Contexts;
 import dev.vertxmesh.platform.VertxThreads.Task;
 import dev.vertxmesh.proc.watchdog.Pings.Verdict;
 import dev.vertxmesh.runtime.PeriodicTask.Ticker;
+import io.netty.channel.EventLoop;
 import io.vertx.core.Context;
 import java.time.Duration;
 import java.util.Optional;
@@ -46,12 +47,18 @@ final class Loop {
   Loop(Ticker ticker, Context context, Duration limit, boolean failsActor) {
     boolean onEventLoop = context.isEventLoopContext();
     this.ticker = ticker;
-    this.executor = VertxThreads.executorOf(context);
-    this.eventLoop = onEventLoop ? Optional.of(Thread.currentThread()) : Optional.empty();
+    this.executor = Contexts.executorOf(context);
+    this.eventLoop = onEventLoop ? threadOf(Contexts.eventLoopOf(context)) : Optional.empty();
     this.worker = onEventLoop ? Optional.empty() : Optional.of(context);
     this.limit = limit;
     this.failsActor = failsActor;
     this.pings = new Pings(limit);
+  }
+
+  private static Optional<Thread> threadOf(EventLoop loop) {
+    return loop.inEventLoop()
+        ? Optional.of(Thread.currentThread())
+        : Thread.getAllStackTraces().keySet().stream().filter(loop::inEventLoop).findAny();
   }
 
   String name() {
@@ -72,12 +79,12 @@ final class Loop {
 
   /** The thread that runs its current handler. A worker context may have none. */
   Optional<Thread> thread() {
-    return eventLoop.or(() -> worker.flatMap(VertxThreads::runningHandler).map(Task::thread));
+    return eventLoop.or(() -> worker.flatMap(Threads::runningHandler).map(Task::thread));
   }
 
   /** The context of its current handler, if that is known. */
   Optional<Context> context() {
-    return worker.or(() -> eventLoop.flatMap(VertxThreads::contextOf));
+    return worker.or(() -> eventLoop.flatMap(Threads::contextOf));
   }
 
   /**
@@ -90,7 +97,7 @@ final class Loop {
     if (answered == null && locallyStalled) {
       pings.restartTimeout(now);
     }
-    Optional<Task> running = worker.flatMap(VertxThreads::runningHandler);
+    Optional<Task> running = worker.flatMap(Threads::runningHandler);
     if (answered != null || !running.equals(sampled)) {
       sampled = running;
       sampledSince = now;
@@ -110,7 +117,7 @@ final class Loop {
     Optional<Thread> thread = thread();
     Duration estimatedTime = isEventLoop() ? limit : now.minus(sampledSince);
     Duration time =
-        thread.map(busy -> VertxThreads.taskTime(busy).orElse(estimatedTime)).orElse(Duration.ZERO);
+        thread.map(busy -> Threads.taskTime(busy).orElse(estimatedTime)).orElse(Duration.ZERO);
     if (time.compareTo(limit) < 0) {
       pings.behind(now.minus(time));
       return Optional.empty();

@@ -3,6 +3,7 @@ package dev.vertxmesh.proc.intercept;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.vertxmesh.platform.CloseHooks;
+import dev.vertxmesh.platform.HookMaps;
 import dev.vertxmesh.platform.Timers;
 import io.vertx.core.Closeable;
 import io.vertx.core.Context;
@@ -50,7 +51,7 @@ class WaitsTest {
     vertx
         .deployVerticle(
             (Context context) -> {
-              CloseHooks.observe(context, beforeItIsScheduled);
+              HookMaps.observe(context, new OnAdded(beforeItIsScheduled));
               return Future.succeededFuture(
                   vertx.setTimer(Duration.ofHours(1).toMillis(), due::complete));
             })
@@ -64,5 +65,19 @@ class WaitsTest {
                 .toCompletionStage())
         .succeedsWithin(Duration.ofSeconds(10))
         .isInstanceOf(CancellationException.class);
+  }
+
+  private record OnAdded(Consumer<Closeable> listener) implements CloseHooks.Observer {
+
+    @Override
+    public void onAdded(Closeable hook) {
+      listener.accept(hook);
+    }
+
+    @Override
+    public void onRemoved(Closeable hook) {}
+
+    @Override
+    public void onClosing() {}
   }
 }

@@ -1,0 +1,309 @@
+package dev.vertxmesh.platform;
+
+import io.vertx.core.Context;
+import io.vertx.core.Future;
+import io.vertx.core.Promise;
+import io.vertx.core.impl.ContextBuilderImpl;
+import io.vertx.core.impl.deployment.DefaultDeploymentManager;
+import io.vertx.core.impl.verticle.JavaVerticleFactory;
+import io.vertx.core.internal.ContextBuilder;
+import io.vertx.core.internal.ContextInternal;
+import io.vertx.core.internal.deployment.Deployment;
+import io.vertx.core.internal.deployment.DeploymentContext;
+import io.vertx.core.spi.VerticleFactory;
+import java.lang.invoke.VarHandle;
+import java.lang.reflect.Method;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.atomic.AtomicLong;
+
+/**
+ * Learns of the children that an injected Vertx deploys, by standing in for their parent in the
+ * registry of deployments. Vert.x 5.0 takes the parent from the context instead.
+ */
+public final class InjectedChildren {
+
+  private static final Class<?> MANAGER = DefaultDeploymentManager.class;
+  private static final VarHandle DEPLOYED = PrivateMembers.field(MANAGER, "deployments");
+  private static final VarHandle STARTING = PrivateMembers.field(MANAGER, "deploying");
+  private static final VarHandle PARENT =
+      PrivateMembers.field(MANAGER.getName() + "$DeploymentContextImpl", "parent");
+  private static final Method WITH_DEPLOYMENT =
+      PrivateMembers.method(ContextBuilderImpl.class, "withDeployment|withDeploymentContext", 1);
+
+  private static final AtomicLong ALIASES = new AtomicLong();
+
+  private InjectedChildren() {}
+
+  /** The factory that Vert.x uses if no other has the prefix of a name. It also takes sources. */
+  public static VerticleFactory defaultFactory() {
+    return new JavaVerticleFactory();
+  }
+
+  /**
+   * Observes the context that {@code builder} derives from {@code given}, until it is {@code
+   * closed}. Contexts with one deployment id cannot tell their children apart. So once a deployment
+   * has had such a child, each further context gets an id of its own.
+   */
+  static void observe(
+      Context given, ContextBuilder builder, Future<?> closed, InjectedParent parent) {
+    DeploymentContext present = ((ContextInternal) given).deployment();
+    if (present == null) {
+      return;
+    }
+    Observed observed;
+    if (WITH_DEPLOYMENT.getParameterTypes()[0] != String.class) {
+      observed = new Observed(present, Role.ALIAS);
+      PrivateMembers.call(WITH_DEPLOYMENT, builder, observed);
+    } else if (present instanceof Observed shared && shared.needsAlias()) {
+      observed = new Observed(shared.actual, Role.ALIAS);
+      String alias = present.id() + "." + ALIASES.incrementAndGet();
+      deployed(given).put(alias, observed);
+      closed.onComplete(done -> deployed(given).remove(alias));
+      PrivateMembers.call(WITH_DEPLOYMENT, builder, alias);
+    } else {
+      observed =
+          (Observed)
+              deployed(given)
+                  .compute(
+                      present.id(),
+                      (id, known) ->
+                          known instanceof Observed
+                              ? known
+                              : new Observed(present, known == null ? Role.STARTING : Role.LISTED));
+    }
+    observed.add(parent);
+    closed.onComplete(done -> observed.remove(parent));
+  }
+
+  /** Returns the observer of a starting deployment, for {@link #afterStart}. */
+  public static Object observerOf(Context given) {
+    return deployed(given).get(given.deploymentID());
+  }
+
+  /** Puts an observer back, because Vert.x replaces it when the start has succeeded. */
+  public static void afterStart(Context given, Object observer) {
+    if (observer instanceof Observed observed && observed.role == Role.STARTING) {
+      if (deployed(given).replace(observed.id(), observed.actual, observed)) {
+        observed.role = Role.LISTED;
+      } else {
+        CloseHooks.onClose(given, () -> observed.unlistIfFailed(deployed(given)));
+      }
+    }
+  }
+
+  /** Completes when the children that are starting on {@code context} have started or failed. */
+  public static Future<?> started(Context context) {
+    return ((ContextInternal) context).deployment() instanceof Observed observed
+        ? Future.join(starting(context, observed).stream().map(observed::outcomeOf).toList())
+        : Future.succeededFuture();
+  }
+
+  /** Fails the starts of the children of {@code context}, unless they may be those of another. */
+  public static void failStarts(Context context) {
+    if (((ContextInternal) context).deployment() instanceof Observed observed
+        && observed.owners().size() == 1) {
+      starting(context, observed).forEach(child -> child.deployment().undeploy());
+    }
+  }
+
+  private static List<DeploymentContext> starting(Context context, Observed parent) {
+    Map<String, DeploymentContext> all =
+        (Map<String, DeploymentContext>) STARTING.get(managerOf(context));
+    synchronized (all) {
+      // Vert.x never removes a deployment that has failed.
+      return all.values().stream()
+          .filter(child -> (DeploymentContext) PARENT.get(child) == parent)
+          .filter(child -> parent.isInjected(child) && !deployed(context).containsKey(child.id()))
+          .filter(child -> !closedOf(child).isComplete())
+          .toList();
+    }
+  }
+
+  private static Future<?> closedOf(DeploymentContext child) {
+    return Future.join(child.deployment().contexts().stream().map(CloseHooks::closed).toList());
+  }
+
+  private static Map<String, DeploymentContext> deployed(Context context) {
+    return (Map<String, DeploymentContext>) DEPLOYED.get(managerOf(context));
+  }
+
+  private static Object managerOf(Context context) {
+    return ((ContextInternal) context).owner().deploymentManager();
+  }
+
+  private enum Role {
+    STARTING,
+    LISTED,
+    ALIAS
+  }
+
+  private static final class Observed extends Forwarding {
+
+    private volatile Role role;
+    private List<InjectedParent> parents = List.of();
+
+    /** Null until the first child. */
+    private Map<DeploymentContext, Child> children;
+
+    Observed(DeploymentContext actual, Role role) {
+      super(actual);
+      this.role = role;
+    }
+
+    synchronized void add(InjectedParent parent) {
+      parents = new ArrayList<>(parents);
+      parents.add(parent);
+    }
+
+    /** Undeploys the children that had several possible parents, once the last has closed. */
+    void remove(InjectedParent parent) {
+      List<Child> orphans;
+      synchronized (this) {
+        parents.remove(parent);
+        orphans =
+            children == null
+                ? List.of()
+                : children.values().stream()
+                    .filter(child -> child.parents.remove(parent) && child.parents.isEmpty())
+                    .toList();
+      }
+      orphans.forEach(child -> child.actual.undeploy(child.anyContext()));
+    }
+
+    synchronized List<Object> owners() {
+      return parents.stream().map(InjectedParent::owner).distinct().toList();
+    }
+
+    synchronized boolean needsAlias() {
+      return children != null && role == Role.LISTED;
+    }
+
+    synchronized boolean isInjected(DeploymentContext child) {
+      return !parents.isEmpty()
+          && child.deployment().instances().stream().anyMatch(parents.get(0)::isInjected);
+    }
+
+    private synchronized Child childOf(DeploymentContext deployment) {
+      children = children == null ? new HashMap<>() : children;
+      return children.computeIfAbsent(deployment, Child::new);
+    }
+
+    Future<?> outcomeOf(DeploymentContext deployment) {
+      Promise<Void> started = childOf(deployment).started;
+      closedOf(deployment).onComplete(failed -> started.tryComplete());
+      return started.future();
+    }
+
+    void unlistIfFailed(Map<String, DeploymentContext> deployed) {
+      if (role == Role.STARTING) {
+        deployed.remove(id(), this);
+      }
+    }
+
+    @Override
+    public boolean addChild(DeploymentContext deployment) {
+      if (!isInjected(deployment)) {
+        return actual.addChild(deployment);
+      }
+      Child child = childOf(deployment);
+      if (!actual.addChild(child)) {
+        return false;
+      }
+      synchronized (this) {
+        if (owners().size() == 1) {
+          child.parent = parents.get(0);
+        } else {
+          child.parents.addAll(parents);
+        }
+      }
+      if (child.parent != null) {
+        child.parent.onChild(deployment.id(), deployment.deployment().contexts());
+      }
+      child.started.tryComplete();
+      return true;
+    }
+
+    @Override
+    public boolean removeChild(DeploymentContext deployment) {
+      Child child;
+      synchronized (this) {
+        child = children == null ? null : children.remove(deployment);
+      }
+      return actual.removeChild(child == null ? deployment : child);
+    }
+
+    /** Vert.x undeploys all that are no children when it closes. */
+    @Override
+    public boolean isChild() {
+      return role != Role.LISTED || actual.isChild();
+    }
+
+    @Override
+    public Future<Void> undeploy(ContextInternal caller) {
+      return role == Role.STARTING
+          ? caller.failedFuture(new IllegalStateException("Unknown deployment"))
+          : actual.undeploy(caller);
+    }
+  }
+
+  private static final class Child extends Forwarding {
+
+    private final Promise<Void> started = Promise.promise();
+
+    /** The possible parents, if there are several. */
+    private final List<InjectedParent> parents = new ArrayList<>();
+
+    private volatile InjectedParent parent;
+
+    Child(DeploymentContext actual) {
+      super(actual);
+    }
+
+    ContextInternal anyContext() {
+      return (ContextInternal) Contexts.eventBus(deployment().contexts().iterator().next().owner());
+    }
+
+    @Override
+    public Future<Void> undeploy(ContextInternal caller) {
+      Future<Void> undeployed = actual.undeploy(caller);
+      return parent == null ? undeployed : parent.onChildStop(undeployed).mapEmpty();
+    }
+  }
+
+  private abstract static class Forwarding implements DeploymentContext {
+
+    final DeploymentContext actual;
+
+    Forwarding(DeploymentContext actual) {
+      this.actual = actual;
+    }
+
+    @Override
+    public boolean addChild(DeploymentContext child) {
+      return actual.addChild(child);
+    }
+
+    @Override
+    public boolean removeChild(DeploymentContext child) {
+      return actual.removeChild(child);
+    }
+
+    @Override
+    public boolean isChild() {
+      return actual.isChild();
+    }
+
+    @Override
+    public String id() {
+      return actual.id();
+    }
+
+    @Override
+    public Deployment deployment() {
+      return actual.deployment();
+    }
+  }
+}

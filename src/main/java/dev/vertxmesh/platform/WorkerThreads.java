@@ -1,0 +1,46 @@
+package dev.vertxmesh.platform;
+
+import io.vertx.core.Context;
+import io.vertx.core.ThreadingModel;
+import io.vertx.core.internal.ContextBuilder;
+import io.vertx.core.internal.ContextInternal;
+import io.vertx.core.internal.WorkerPool;
+import java.lang.reflect.Proxy;
+import java.util.concurrent.ExecutorService;
+
+/** Builds contexts whose worker threads or virtual threads are prepared before each use. */
+public final class WorkerThreads {
+
+  /** Runs a batch of tasks on the current thread. */
+  public interface Wrapper {
+    void run(Runnable tasks);
+  }
+
+  private WorkerThreads() {}
+
+  static Context build(ContextBuilder builder, Context given, Wrapper wrapper) {
+    if (given.isWorkerContext()) {
+      return builder.withWorkerPool(wrap(given, wrapper)).build();
+    }
+    return given.threadingModel() == ThreadingModel.VIRTUAL_THREAD
+            && Capability.FUTURES.isAvailable()
+        ? BareFutures.withPool(builder.build(), wrap(given, wrapper))
+        : builder.build();
+  }
+
+  private static WorkerPool wrap(Context given, Wrapper wrapper) {
+    WorkerPool pool = ((ContextInternal) given).workerPool();
+    Object executor =
+        Proxy.newProxyInstance(
+            WorkerThreads.class.getClassLoader(),
+            new Class<?>[] {ExecutorService.class},
+            (self, method, arguments) -> {
+              if (!method.getName().equals("execute")) {
+                return PrivateMembers.call(method, pool.executor(), arguments);
+              }
+              pool.executor().execute(() -> wrapper.run((Runnable) arguments[0]));
+              return null;
+            });
+    return new WorkerPool((ExecutorService) executor, pool.metrics());
+  }
+}

@@ -1,0 +1,268 @@
+package dev.vertxmesh.proc.intercept;
+
+import dev.vertxmesh.platform.Capability;
+import dev.vertxmesh.platform.CloseHooks;
+import dev.vertxmesh.platform.Contexts;
+import dev.vertxmesh.platform.Deployments;
+import dev.vertxmesh.platform.HookMaps;
+import dev.vertxmesh.platform.HttpHandlers;
+import dev.vertxmesh.platform.InjectedChildren;
+import dev.vertxmesh.platform.InjectedParent;
+import dev.vertxmesh.platform.ScheduledTasks;
+import dev.vertxmesh.platform.Servers;
+import dev.vertxmesh.platform.Timers;
+import io.netty.channel.EventLoop;
+import io.vertx.core.Closeable;
+import io.vertx.core.Context;
+import io.vertx.core.Deployable;
+import io.vertx.core.Future;
+import io.vertx.core.Handler;
+import io.vertx.core.Promise;
+import io.vertx.core.Vertx;
+import io.vertx.core.eventbus.MessageConsumer;
+import java.util.Collections;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.Callable;
+
+/**
+ * The context of an actor or of one of its children. It learns from the close hooks what is created
+ * on it, even through an injected Vertx. Thread-safe.
+ */
+public final class OwnedContext implements Gate.Part, CloseHooks.Observer, InjectedParent {
+
+  private final Caller actor;
+  private final boolean child;
+  private Context context;
+
+  /**
+   * The hooks of timers, replies and servers, and whether each is a timer outside of all units of
+   * work. Null until the first, to keep idle actors small.
+   */
+  private Map<Closeable, Boolean> hooks;
+
+  private volatile int timersOfStart = 1;
+  private volatile boolean hadServer;
+  private volatile boolean ownsSocket;
+  private volatile boolean closed;
+
+  private OwnedContext(Caller actor, boolean child) {
+    this.actor = actor;
+    this.child = child;
+  }
+
+  /** Creates the context of an actor in a {@link SharedDeployment}, which must close it. */
+  static OwnedContext inSlot(Context slot, Caller actor) {
+    return new OwnedContext(actor, false).build(slot, Contexts.eventLoopOf(slot));
+  }
+
+  /** Creates a substitute for the context that Vert.x has given to an actor or to its child. */
+  public static OwnedContext inPlaceOf(Context given, Caller actor, boolean child) {
+    EventLoop loop =
+        actor.staysAvailable() ? Contexts.eventLoopOf(given) : Contexts.loopBesideEventBus(given);
+    OwnedContext own = new OwnedContext(actor, child).build(given, loop);
+    if (!CloseHooks.add(given, done -> own.close().onComplete(done))) {
+      own.close();
+    }
+    return own;
+  }
+
+  private OwnedContext build(Context given, EventLoop loop) {
+    context = Deployments.observedCopy(given, loop, this, this, UncaughtExceptions::runCovered);
+    CloseHooks.closed(context).onComplete(done -> onClosed());
+    return this;
+  }
+
+  /** Finds the owner of {@code context}, which may be null, also after it has closed. */
+  public static Optional<OwnedContext> of(Context context) {
+    return CloseHooks.observerOf(context) instanceof OwnedContext own
+        ? Optional.of(own)
+        : Optional.empty();
+  }
+
+  @Override
+  public Context context() {
+    return context;
+  }
+
+  Caller actor() {
+    return actor;
+  }
+
+  boolean isClosed() {
+    return closed;
+  }
+
+  // Starting
+
+  /** Covers the thread and the event loop of this context. */
+  public void prepareThread() {
+    if (context.isEventLoopContext() && !Contexts.eventLoopOf(context).inEventLoop()) {
+      context.runOnContext(turn -> prepareThread());
+      return;
+    }
+    UncaughtExceptions.install(context);
+    if (Capability.WAITS.isAvailable()) {
+      ScheduledTasks.observe(context, WaitObserver.INSTANCE);
+    }
+  }
+
+  /** Runs {@code task} on this context, and completes on {@code given}, where Vert.x waits. */
+  public Future<?> call(Context given, Callable<Future<?>> task) {
+    return Contexts.<Void>future(given, Contexts.call(context, task)::onComplete);
+  }
+
+  /** Returns {@code started} as Vert.x must get it from a verticle that it has {@code given}. */
+  public static Future<?> forVertx(Context given, Future<?> started) {
+    if (!Capability.INJECTED_CHILDREN.isAvailable()) {
+      return started;
+    }
+    Object observer = InjectedChildren.observerOf(given);
+    Promise<Object> outcome = Contexts.promiseOn(given);
+    // One turn later, this callback comes after that of Vert.x, and before any of the verticle.
+    given.runOnContext(
+        turn -> {
+          outcome.future().onComplete(done -> InjectedChildren.afterStart(given, observer));
+          started.onComplete(outcome::succeed, outcome::fail);
+        });
+    return outcome.future();
+  }
+
+  /** Notes the timers and the children that a successful start() has left. */
+  public void onStarted() {
+    if (actor.staysAvailable()) {
+      timersOfStart = timersOutsideOfUnits();
+    }
+    if (actor.startsFirst() && Capability.INJECTED_CHILDREN.isAvailable()) {
+      actor.endpoints().awaitAtStart(InjectedChildren.started(context));
+    }
+  }
+
+  /** Whether fewer timers are pending than start() has left, so that one has set no successor. */
+  boolean hasLostTimerOfStart() {
+    return timersOutsideOfUnits() < timersOfStart;
+  }
+
+  private int timersOutsideOfUnits() {
+    if (Capability.WAITS.isAvailable()) {
+      ScheduledTasks.flush(context);
+    }
+    int futures = actor.gate().waits().timersOn(context);
+    synchronized (this) {
+      return futures + (hooks == null ? 0 : Collections.frequency(hooks.values(), true));
+    }
+  }
+
+  // Hooks
+
+  @Override
+  public void onAdded(Closeable hook) {
+    if (hook instanceof MessageConsumer<?> consumer) {
+      TrackedConsumer.adopt(consumer, actor);
+    } else if (hook instanceof Handler<?>) {
+      remember(
+          hook, Contexts.isTimer(hook) && Vertx.currentContext() == context && isOneShot(hook));
+    } else if (Servers.closesServer(hook)) {
+      remember(hook, false);
+      hadServer = true;
+      if (Capability.INJECTED_SERVERS.isAvailable()) {
+        HttpHandlers.of(hook).ifPresent(Units::beginIn);
+      }
+      // Vert.x holds locks now, and before version 5.2 the server has no socket yet.
+      context.runOnContext(
+          turn -> actor.endpoints().receiver().onServer(context, hook, () -> ownsSocket = true));
+    }
+  }
+
+  private static boolean isOneShot(Closeable timer) {
+    return !(Capability.WAITS.isAvailable() && Timers.isPeriodic(timer));
+  }
+
+  private synchronized void remember(Closeable hook, boolean timerOutsideOfUnits) {
+    hooks = hooks == null ? new HashMap<>() : hooks;
+    hooks.put(hook, timerOutsideOfUnits);
+  }
+
+  @Override
+  public synchronized void onRemoved(Closeable hook) {
+    if (hooks != null) {
+      hooks.remove(hook);
+    }
+  }
+
+  @Override
+  public synchronized List<Closeable> hooks() {
+    return hooks == null ? List.of() : List.copyOf(hooks.keySet());
+  }
+
+  // Closing
+
+  @Override
+  public void onClosing() {
+    List<Closeable> pending = hooks();
+    synchronized (this) {
+      hooks = null;
+    }
+    // A deployed verticle that undeploys a child has not failed, and gets what plain Vert.x does.
+    if (!child || !actor.staysAvailable() || !actor.gate().lifecycle().admitsMessages()) {
+      actor.gate().waits().onClosed(pending, child);
+    }
+  }
+
+  private void onClosed() {
+    closed = true;
+    if (hadServer) {
+      actor.endpoints().forgetClosedServers();
+      actor.listeners().forgetClosedServers();
+    }
+  }
+
+  @Override
+  public void closeServers() {
+    for (Closeable hook : hooks()) {
+      if (Servers.closesServer(hook)) {
+        Future<Void> closing = Future.future(hook::close);
+        CloseHooks.add(context, done -> closing.onComplete(done));
+        closing.onComplete(done -> actor.endpoints().receiver().onServerClosed());
+      }
+    }
+  }
+
+  /** A socket outlives its first server, and Vert.x keeps running tasks for it on this context. */
+  Future<Void> close() {
+    return ownsSocket ? Deployments.closeResources(context) : Deployments.close(context);
+  }
+
+  // Children of an injected Vertx
+
+  @Override
+  public boolean isInjected(Deployable verticle) {
+    return !(verticle instanceof ChildVerticle || verticle instanceof DeployedInstance.Drainable);
+  }
+
+  @Override
+  public void onChild(String id, Set<Context> contexts) {
+    for (Context started : contexts) {
+      OwnedContext own = new OwnedContext(actor, true);
+      own.context = started;
+      CloseHooks.closed(started).onComplete(done -> own.onClosed());
+      HookMaps.observe(started, own);
+      ChildVerticle.attach(own, context);
+      actor.onChildStart(own);
+    }
+    DeployedInstance.of(context).ifPresent(instance -> instance.addChild(id));
+  }
+
+  @Override
+  public Future<?> onChildStop(Future<?> undeployed) {
+    return ChildVerticle.awaitStop(actor, undeployed, "a child verticle");
+  }
+
+  @Override
+  public Object owner() {
+    return actor;
+  }
+}
