@@ -1,13 +1,6 @@
 package dev.vertxmesh.application;
 
 import dev.vertxmesh.controller.OwnedController;
-import dev.vertxmesh.model.Notice;
-import dev.vertxmesh.protocol.AgentMessages.GetStates;
-import dev.vertxmesh.protocol.AgentMessages.StateReport;
-import dev.vertxmesh.protocol.Json;
-import dev.vertxmesh.protocol.ProcMessages.SpawnActors;
-import dev.vertxmesh.registry.MeshRecord;
-import dev.vertxmesh.registry.ProcRecord;
 import io.vertx.core.Future;
 import io.vertx.core.Promise;
 import java.lang.reflect.Field;
@@ -18,8 +11,8 @@ import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 
 /**
- * Loads Jackson and the classes of the first controller of this JVM, on a thread that then exits.
- * On an event loop that would stall the application's requests.
+ * Loads the classes of the first controller of this JVM, on a thread that then exits. On an event
+ * loop that would stall the application's requests.
  */
 final class Preloader {
 
@@ -37,7 +30,7 @@ final class Preloader {
     return DONE;
   }
 
-  /** Skips the delay, because a caller waits for a controller. */
+  /** Skips the delay, because a caller or a broken verticle waits for a controller. */
   static void hurry() {
     AWAITED.countDown();
   }
@@ -51,13 +44,6 @@ final class Preloader {
   private static void run(Promise<Void> done) {
     try {
       AWAITED.await(DELAY.toMillis(), TimeUnit.MILLISECONDS);
-      Json.prepare(
-          SpawnActors.class,
-          StateReport.class,
-          GetStates.class,
-          MeshRecord.class,
-          ProcRecord.class,
-          Notice.class);
       loadParts(OwnedController.class, new HashSet<>());
     } catch (InterruptedException skipped) {
       Thread.currentThread().interrupt();

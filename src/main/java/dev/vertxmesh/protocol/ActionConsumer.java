@@ -134,6 +134,9 @@ public final class ActionConsumer implements Endpoint {
 
   private <T> T read(Action action, Class<T> type, Message<Object> message) {
     Object body = bodyOf(message);
+    if (body instanceof ByReference local) {
+      return local.as(type);
+    }
     if (UNLIMITED_ACTIONS.contains(action)) {
       return Json.readLenient(type, body);
     }
@@ -261,6 +264,11 @@ public final class ActionConsumer implements Endpoint {
 
   private void reply(Message<Object> message, Object reply, boolean awaited) {
     try {
+      if (message.body() instanceof ByReference) {
+        InternalMessages.reply(
+            message, new ByReference(reply), ByReference.withCodec(vertx, new DeliveryOptions()));
+        return;
+      }
       Object body = encode(reply, message.body());
       if (awaited && confirmation.isPresent()) {
         confirmations.add(InternalMessages.replyAndRequest(message, body, confirmation.get()));

@@ -10,7 +10,6 @@ import dev.vertxmesh.protocol.ErrorCode.RequestRejectedException;
 import io.vertx.core.Future;
 import io.vertx.core.Promise;
 import io.vertx.core.Vertx;
-import io.vertx.core.buffer.Buffer;
 import io.vertx.core.eventbus.DeliveryOptions;
 import io.vertx.core.eventbus.Message;
 import io.vertx.core.eventbus.MessageConsumer;
@@ -62,7 +61,7 @@ public class EventBusClient implements Transport {
   @Override
   public <R> Future<R> ask(
       String address, Action action, Object message, Class<R> reply, Duration timeout) {
-    Buffer body = Json.toBuffer(message);
+    Object body = encode(address, action, message);
     Supplier<Future<Message<Object>>> send =
         () -> send(address, message, body, options(action, timeout));
     return (action == Action.GET_STATE ? askWithRetry(send, timeout) : send.get())
@@ -85,7 +84,7 @@ public class EventBusClient implements Transport {
 
   private static <R> R read(String address, Action action, Class<R> reply, Object body) {
     try {
-      return Json.readLenient(reply, body);
+      return body instanceof ByReference local ? local.as(reply) : Json.readLenient(reply, body);
     } catch (RequestRejectedException unreadable) {
       throw ErrorCode.FAILED.because(
           "the reply of %s to %s cannot be read: %s"
@@ -95,9 +94,16 @@ public class EventBusClient implements Transport {
 
   @Override
   public Future<Void> tell(String address, Action action, Object message, Duration timeout) {
-    Buffer body =
-        message instanceof EncodedMessage encoded ? encoded.bytes() : Json.toBuffer(message);
-    return send(address, message, body, options(action, timeout)).mapEmpty();
+    return send(address, message, encode(address, action, message), options(action, timeout))
+        .mapEmpty();
+  }
+
+  private Object encode(String address, Action action, Object message) {
+    boolean local = ByReference.suits(vertx, address, action);
+    if (message instanceof EncodedMessage encoded) {
+      return local ? new ByReference(encoded.message()) : encoded.bytes();
+    }
+    return local ? new ByReference(message) : Json.toBuffer(message);
   }
 
   @Override
@@ -137,6 +143,9 @@ public class EventBusClient implements Transport {
     ClusterManager cluster = ClusterManagers.of(vertx);
     if (message instanceof Order && cluster != null) {
       options.addHeader(Headers.FROM, cluster.getNodeId());
+    }
+    if (body instanceof ByReference) {
+      ByReference.withCodec(vertx, options);
     }
     return InternalMessages.request(vertx, address, body, options)
         .compose(

@@ -102,6 +102,14 @@ public final class InternalMessages {
             || address.startsWith(Addresses.proc(OfferKind.SUPERVISOR_PREFIX)));
   }
 
+  /** Whether only a part of this library in this JVM can consume the address. */
+  static boolean isServedHere(Vertx vertx, String address) {
+    String node = vertx.isClustered() ? null : alone(vertx).get("");
+    return node == null
+        ? isSupervisedHere(vertx, address)
+        : OfferKind.isLocalAddress(address, node);
+  }
+
   private static boolean isLocal(Vertx vertx, String address) {
     ClusterManager cluster = ClusterManagers.of(vertx);
     return cluster != null
@@ -114,15 +122,15 @@ public final class InternalMessages {
    * Keeps all requests of the mesh within a node that shares no registry. Its standbys may be on
    * the same event bus, with controllers at the same addresses.
    */
-  public static void keepLocal(Vertx vertx) {
-    alone(vertx).put("", true);
+  public static void keepLocal(Vertx vertx, String node) {
+    alone(vertx).put("", node);
   }
 
   private static boolean isAlone(Vertx vertx) {
     return !alone(vertx).isEmpty();
   }
 
-  private static Map<String, Boolean> alone(Vertx vertx) {
+  private static Map<String, String> alone(Vertx vertx) {
     return vertx.sharedData().getLocalMap(InternalMessages.class.getName());
   }
 

@@ -24,7 +24,7 @@ final class MemoryBackend implements Backend {
     // The node ids of other cluster managers need not be legal names, or differ in their prefix.
     ThreadLocalRandom random = ThreadLocalRandom.current();
     this.members = new Alone(new UUID(random.nextLong(), random.nextLong()).toString());
-    InternalMessages.keepLocal(vertx);
+    InternalMessages.keepLocal(vertx, members.node());
   }
 
   @Override
