@@ -5,6 +5,7 @@ import dev.vertxmesh.keys.KeySource;
 import dev.vertxmesh.keys.KeySources;
 import dev.vertxmesh.model.MeshEvent;
 import dev.vertxmesh.platform.Contexts;
+import dev.vertxmesh.platform.Deployments;
 import dev.vertxmesh.proc.OfferedVerticle;
 import dev.vertxmesh.proc.OfferedVerticles;
 import dev.vertxmesh.proc.ProcAgent;
@@ -59,7 +60,7 @@ final class LocalSupervisor {
   }
 
   Future<LocalSupervisor> start() {
-    return vertx.deployVerticle(agent).map(this);
+    return Deployments.deployUnlisted(vertx, agent).map(this);
   }
 
   /** Starts the verticle. If it runs already, the offer applies from its next restart. */

@@ -9,6 +9,7 @@ import dev.vertxmesh.host.state.HostRegistration;
 import dev.vertxmesh.logging.StderrLogging;
 import dev.vertxmesh.metrics.ApplicationMeters;
 import dev.vertxmesh.platform.Contexts;
+import dev.vertxmesh.platform.Deployments;
 import dev.vertxmesh.platform.Platform;
 import dev.vertxmesh.proc.OfferedVerticle;
 import dev.vertxmesh.proc.OfferedVerticles;
@@ -75,7 +76,7 @@ final class VotingHost {
   private Optional<ArbiterConnection> arbiter = Optional.empty();
   private HostRecord record;
   private ProcAgent agent;
-  private String agentDeployment;
+  private Context agentContext;
   private ApplicationHost host;
   private ShutdownHook hook;
   private volatile boolean leaving;
@@ -204,7 +205,7 @@ final class VotingHost {
         new HostRegistration(
             vertx, new HostRegistration.Directory(vertx), record, endpoint, settings);
     return deploy(agent)
-        .map(id -> agentDeployment = id)
+        .map(own -> agentContext = own)
         .compose(deployed -> registration.begin())
         .onSuccess(registered -> stopActions.push(registration::deregister))
         .compose(registered -> join())
@@ -245,9 +246,9 @@ final class VotingHost {
                 arbiter.map(own -> onContext(own::checkJoined)).orElseGet(Future::succeededFuture));
   }
 
-  private Future<String> deploy(Deployable part) {
-    return onContext(() -> vertx.deployVerticle(part))
-        .onSuccess(id -> stopActions.push(() -> vertx.undeploy(id)));
+  private Future<Context> deploy(Deployable part) {
+    return this.<Context>onContext(() -> Deployments.deployUnlisted(vertx, part))
+        .onSuccess(own -> stopActions.push(() -> Deployments.undeploy(own)));
   }
 
   /** Runs a step on this host's context, and completes there, whichever thread finishes it. */
@@ -310,7 +311,7 @@ final class VotingHost {
     offers.onLeaving();
     Future<Void> left =
         onContext(() -> host.leave(settings.get(MeshSettings.CLEANUP_TIMEOUT)))
-            .transform(migrated -> vertx.undeploy(agentDeployment))
+            .transform(migrated -> Deployments.undeploy(agentContext))
             .transform(stopped -> agent.health())
             .compose(this::resign);
     return Deadlines.within(vertx, leaveLimit(), "leaving the cluster", left)

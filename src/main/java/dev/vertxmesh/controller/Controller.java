@@ -127,9 +127,9 @@ final class Controller {
     givenEpoch = Optional.of(epoch);
   }
 
-  /** Whether this controls a call of {@code Mesh.deployVerticle}. */
-  boolean followsDeployment() {
-    return givenEpoch.isPresent();
+  /** Whether this controls verticles that an application has passed to a call. */
+  boolean isOffered() {
+    return meshConfig.spec().offerKind().isPresent();
   }
 
   Future<Void> ended() {

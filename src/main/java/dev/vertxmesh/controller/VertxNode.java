@@ -74,7 +74,7 @@ record VertxNode(Vertx vertx, Scheduler scheduler, MeshRegistry registry)
     return Contexts.on(
         Contexts.eventBus(vertx),
         () ->
-            controller.followsDeployment()
+            controller.isOffered()
                 ? Deployments.deployUnlisted(vertx, new MeshController(controller))
                 : vertx.deployVerticle(new MeshController(controller)));
   }

@@ -12,6 +12,7 @@ import dev.vertxmesh.MeshOptions;
 import dev.vertxmesh.arbiter.Arbiter;
 import dev.vertxmesh.arbiter.ArbiterConfigurationException;
 import io.vertx.core.Future;
+import io.vertx.core.Promise;
 import io.vertx.core.VerticleBase;
 import io.vertx.core.Vertx;
 import java.io.IOException;
@@ -180,6 +181,29 @@ class StandbyTest {
 
     assertThat(nodes.get(0).deploymentIDs()).isEmpty();
     running(Mesh.create(nodes.get(0), new MeshOptions().arbiter(memory)));
+  }
+
+  @Test
+  void callsWorkAgainAfterAFrameworkHasUndeployedAllVerticles() {
+    Mesh mesh = node(memory);
+    Vertx vertx = nodes.get(0);
+    for (int round = 1; round <= 3; round++) {
+      Promise<Void> ran = Promise.promise();
+      await(
+          mesh.schedule("purge", "* * * * * *", run -> Future.succeededFuture(ran.tryComplete())));
+      for (Future<ActorMesh> call :
+          List.of(mesh.singleton("billing", Billing::new), mesh.supervise("own", Billing::new))) {
+        await(call.compose(ActorMesh::running));
+        assertThat(tokens).contains(await(call.result().ask(0, "token", Long.class)));
+      }
+      await(ran.future());
+
+      await(
+          Future.join(vertx.deploymentIDs().stream().map(vertx::undeploy).toList())
+              .otherwiseEmpty());
+      assertThat(vertx.deploymentIDs()).isEmpty();
+      tokens.clear();
+    }
   }
 
   @Test
