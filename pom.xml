@@ -573,11 +573,29 @@
             <manifest>
               <addDefaultImplementationEntries>true</addDefaultImplementationEntries>
             </manifest>
-            <manifestEntries>
-              <Automatic-Module-Name>dev.vertxmesh</Automatic-Module-Name>
-            </manifestEntries>
           </archive>
         </configuration>
+      </plugin>
+      <plugin>
+        <groupId>org.moditect</groupId>
+        <artifactId>moditect-maven-plugin</artifactId>
+        <version>1.2.2.Final</version>
+        <executions>
+          <execution>
+            <id>module</id>
+            <phase>package</phase>
+            <goals>
+              <goal>add-module-info</goal>
+            </goals>
+            <configuration>
+              <overwriteExistingFiles>true</overwriteExistingFiles>
+              <failOnWarning>false</failOnWarning>
+              <module>
+                <moduleInfoFile>src/main/module/module-info.java</moduleInfoFile>
+              </module>
+            </configuration>
+          </execution>
+        </executions>
       </plugin>
       <plugin>
         <artifactId>maven-assembly-plugin</artifactId>
@@ -616,7 +634,7 @@
         <artifactId>maven-javadoc-plugin</artifactId>
         <version>3.11.2</version>
         <configuration>
-          <!-- The jar has a module name, but the sources are no module. -->
+          <!-- The jar has a module descriptor, but the sources are no module. -->
           <legacyMode>true</legacyMode>
           <quiet>true</quiet>
           <doclint>all,-missing</doclint>
@@ -914,6 +932,7 @@
         <version>3.5.4</version>
         <configuration>
           <argLine>${test.fork.options}</argLine>
+          <useModulePath>false</useModulePath>
           <trimStackTrace>false</trimStackTrace>
           <classpathDependencyExcludes>io.vertx:*:test-jar</classpathDependencyExcludes>
           <groups>${test.groups}</groups>
@@ -1068,6 +1087,7 @@
                   <includes>
                     <include>**/real/*IT.java</include>
                     <include>**/ThreeCallsIT.java</include>
+                    <include>**/availability/*Test.java</include>
                   </includes>
                   <excludes>
                     <exclude>${test.long.partitions}</exclude>
@@ -1110,6 +1130,7 @@
                   <includes>
                     <include>**/real/*IT.java</include>
                     <include>**/ThreeCallsIT.java</include>
+                    <include>**/availability/*Test.java</include>
                   </includes>
                   <excludes>
                     <exclude>${test.long.partitions}</exclude>

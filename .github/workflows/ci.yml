@@ -24,7 +24,7 @@ jobs:
         # The nightly run and manual runs have all parts of the full build.
         part: >-
           ${{ fromJSON((github.event_name == 'schedule' || github.event_name == 'workflow_dispatch')
-          && '["verify", "seeds", "unit", "applications", "arbiters", "hosts", "services", "vertx-5.0", "vertx-5.1", "timed"]'
+          && '["verify", "seeds", "unit", "applications", "arbiters", "hosts", "services", "vertx-5.0", "vertx-5.1", "newest", "timed"]'
           || '["verify"]') }}
     env:
       PART: ${{ matrix.part }}
@@ -33,6 +33,13 @@ jobs:
       - uses: actions/checkout@v5
         with:
           persist-credentials: false
+      - if: matrix.part == 'newest'
+        uses: oracle-actions/setup-java@v1
+        with:
+          website: jdk.java.net
+          release: latest
+      - if: matrix.part == 'newest'
+        run: echo "JAVA_NEWEST_HOME=$JAVA_HOME" >> "$GITHUB_ENV"
       - uses: actions/setup-java@v5
         with:
           distribution: temurin
@@ -48,6 +55,7 @@ jobs:
       - name: Run the tests as root, which network namespaces need
         run: >-
           sudo env "PATH=$PATH" "JAVA_HOME=$JAVA_HOME" "JAVA_25_HOME=$JAVA_HOME_25_X64" "CHROMIUM=$CHROMIUM"
+          "JAVA_NEWEST_HOME=$JAVA_NEWEST_HOME"
           .ci/run full "$PART"
       - uses: actions/upload-artifact@v4
         if: ${{ !cancelled() }}
