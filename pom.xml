@@ -352,6 +352,12 @@
       <scope>test</scope>
     </dependency>
     <dependency>
+      <groupId>org.ow2.asm</groupId>
+      <artifactId>asm-commons</artifactId>
+      <version>${asm.version}</version>
+      <scope>test</scope>
+    </dependency>
+    <dependency>
       <groupId>org.assertj</groupId>
       <artifactId>assertj-core</artifactId>
       <version>${assertj.version}</version>
@@ -1091,12 +1097,14 @@
                   </includes>
                   <excludes>
                     <exclude>${test.long.partitions}</exclude>
+                    <!-- Hazelcast 5.3 cannot demote a member. -->
+                    <exclude>**/FrozenMemberTest.java</exclude>
                   </excludes>
                   <reportNameSuffix>vertx-5.0</reportNameSuffix>
                   <systemPropertyVariables>
                     <test.vertx.version>${vertx-5.0.version}</test.vertx.version>
                   </systemPropertyVariables>
-                  <classpathDependencyExcludes>${vertx.replaced}</classpathDependencyExcludes>
+                  <classpathDependencyExcludes>${vertx.replaced},io.vertx:vertx-*-client</classpathDependencyExcludes>
                   <additionalClasspathDependencies>
                     <additionalClasspathDependency>
                       <groupId>io.vertx</groupId>
@@ -1118,6 +1126,21 @@
                       <artifactId>vertx-launcher-application</artifactId>
                       <version>${vertx-5.0.version}</version>
                     </additionalClasspathDependency>
+                    <additionalClasspathDependency>
+                      <groupId>io.vertx</groupId>
+                      <artifactId>vertx-pg-client</artifactId>
+                      <version>${vertx-5.0.version}</version>
+                    </additionalClasspathDependency>
+                    <additionalClasspathDependency>
+                      <groupId>io.vertx</groupId>
+                      <artifactId>vertx-redis-client</artifactId>
+                      <version>${vertx-5.0.version}</version>
+                    </additionalClasspathDependency>
+                    <additionalClasspathDependency>
+                      <groupId>io.vertx</groupId>
+                      <artifactId>vertx-web-client</artifactId>
+                      <version>${vertx-5.0.version}</version>
+                    </additionalClasspathDependency>
                   </additionalClasspathDependencies>
                 </configuration>
               </execution>
@@ -1135,6 +1158,7 @@
                   <excludes>
                     <exclude>${test.long.partitions}</exclude>
                   </excludes>
+                  <excludedGroups>clients,timed,${test.excluded.groups}</excludedGroups>
                   <reportNameSuffix>vertx-5.1</reportNameSuffix>
                   <systemPropertyVariables>
                     <test.vertx.version>${vertx-5.1.version}</test.vertx.version>

@@ -85,6 +85,7 @@ public final class CloseHooks {
 
     private final CloseFuture ofVertx;
     private final Observer observer;
+    private boolean closing;
 
     Observed(Vertx vertx, Observer observer) {
       super(LoggerFactory.getLogger(CloseHooks.class));
@@ -101,10 +102,23 @@ public final class CloseHooks {
         }
         return ofVertx.add(hook);
       }
-      if (!isClosed()) {
-        observer.onAdded(hook);
+      if (closing) {
+        return false;
       }
+      observer.onAdded(hook);
       return super.add(hook);
+    }
+
+    @Override
+    public synchronized boolean isClosed() {
+      return closing;
+    }
+
+    /** Refuses further hooks before the observer looks at them, so that it misses none. */
+    private synchronized boolean beginClosing() {
+      boolean first = !closing;
+      closing = true;
+      return first;
     }
 
     @Override
@@ -115,7 +129,7 @@ public final class CloseHooks {
 
     @Override
     public Future<Void> close() {
-      if (!isClosed()) {
+      if (beginClosing()) {
         observer.onClosing();
       }
       return super.close();

@@ -68,6 +68,11 @@ public final class Routes {
         });
   }
 
+  /** Applies {@code claim} to the address of a consumer, until that is removed. */
+  public static void claim(MessageConsumer<?> consumer, Claim claim) {
+    edit(consumer, table -> table.claimants.add(new Claimant(consumer, claim)));
+  }
+
   /** Hides a consumer for as long as its address has a visible one. */
   public static void hide(MessageConsumer<?> consumer, BooleanSupplier ownerSends) {
     edit(consumer, table -> table.hide(consumer, ownerSends));

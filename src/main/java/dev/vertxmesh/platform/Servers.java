@@ -61,6 +61,12 @@ public final class Servers {
       if (type.isInstance(next)) {
         return Optional.of(next);
       }
+      // In Vert.x 5.0, only the handler of a TCP server leads to the HTTP server above it.
+      if (next instanceof NetServer tcp
+          && tcp.connectHandler() != null
+          && HttpServer.class.isAssignableFrom(tcp.connectHandler().getClass().getNestHost())) {
+        found.add(tcp.connectHandler());
+      }
       for (Field field : next.getClass().getDeclaredFields()) {
         Class<?> held = field.getType();
         if (NetServer.class.isAssignableFrom(held)

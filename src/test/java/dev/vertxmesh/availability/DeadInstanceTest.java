@@ -35,6 +35,7 @@ import org.junit.jupiter.params.provider.EnumSource;
 
 /** An instance that has terminated releases its transactions, and its loops stop. */
 @Tag("slow")
+@Tag("clients")
 class DeadInstanceTest {
 
   private static final long HOUR_MS = 3_600_000;

@@ -277,6 +277,7 @@ class DeployVerticleTest {
     assertThat(get(connecting).await()).isNotEqualTo("1");
   }
 
+  @Tag("clients")
   @ParameterizedTest
   @ValueSource(booleans = {false, true})
   void sharedPoolSurvivesTheRestartOfItsCreator(boolean injectedVertx) {

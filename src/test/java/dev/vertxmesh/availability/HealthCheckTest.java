@@ -62,6 +62,7 @@ class HealthCheckTest {
     vertx.close().await();
   }
 
+  @Tag("clients")
   @Test
   void aKilledConnectionHealsWithoutLosingARequestWhilePlainVertxStaysBroken() {
     try (Postgres postgres = Postgres.start()) {

@@ -39,6 +39,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 /** The manual's advice on what a verticle may share, on a real PostgreSQL and Redis. */
 @Tag("slow")
 @Timeout(120)
+@Tag("clients")
 class SharedResourcesTest {
 
   private static final Path REDIS_SERVER = Path.of("/usr/bin/redis-server");

@@ -8,6 +8,7 @@ import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
 import org.objectweb.asm.ClassReader;
 import org.objectweb.asm.ClassWriter;
+import org.objectweb.asm.Opcodes;
 import org.objectweb.asm.commons.ClassRemapper;
 import org.objectweb.asm.commons.Remapper;
 
@@ -88,6 +89,10 @@ final class OtherVersion extends ClassLoader {
   }
 
   private final class Renaming extends Remapper {
+
+    Renaming() {
+      super(Opcodes.ASM9);
+    }
 
     @Override
     public String map(String type) {

@@ -171,9 +171,7 @@ public final class OwnedContext implements Gate.Part, CloseHooks.Observer, Injec
       if (Capability.INJECTED_SERVERS.isAvailable()) {
         HttpHandlers.of(hook).ifPresent(Units::beginIn);
       }
-      // Vert.x holds locks now, and before version 5.2 the server has no socket yet.
-      context.runOnContext(
-          turn -> actor.endpoints().receiver().onServer(context, hook, () -> ownsSocket = true));
+      actor.endpoints().receiver().onServer(context, hook, () -> ownsSocket = true);
     }
   }
 

@@ -208,7 +208,11 @@ public final class Connection extends ChannelInboundHandlerAdapter {
   public void channelRegistered(ChannelHandlerContext registered) {
     if (acceptedAgain) {
       acceptedAgain = false;
-      resume(registered::fireChannelRegistered);
+      resume(
+          () -> {
+            registered.fireChannelRegistered();
+            server = port.serverOf(channel).orElse(null);
+          });
     } else {
       registered.fireChannelRegistered();
     }

@@ -58,7 +58,8 @@ final class Port extends ChannelInboundHandlerAdapter {
       synchronized (Port.this) {
         if (holds.equals(List.of(this))
             && servers.stream().allMatch(Server::isClosed)
-            && socket.hasServer()) {
+            && socket.hasServer()
+            && owner.room().joining().get() == 0) {
           leftToOthers = true;
           release();
         }
@@ -116,6 +117,7 @@ final class Port extends ChannelInboundHandlerAdapter {
   synchronized boolean add(Server server) {
     servers.removeIf(Server::isClosed);
     servers.add(server);
+    leftToOthers = false;
     return holds.stream().anyMatch(hold -> server.owner().succeeds(hold.owner))
         || servers.stream().anyMatch(other -> server.owner().succeeds(other.owner()));
   }

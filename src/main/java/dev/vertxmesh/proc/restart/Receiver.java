@@ -88,12 +88,25 @@ public final class Receiver {
     if (inStart) {
       ofStart.add(consumer);
     }
-    if (succession == Succession.START_FIRST
-        && !running.isComplete()
-        && Capability.HELD_MESSAGES.isAvailable()) {
+    if (succession != Succession.START_FIRST || !Capability.HELD_MESSAGES.isAvailable()) {
+      return;
+    }
+    if (!running.isComplete()) {
       Routes.hide(consumer, this::isCalling);
       running.onSuccess(now -> takeAddressOf(consumer));
     }
+    if (inStart) {
+      // Vert.x routes messages to the consumer of a successor before it tells its context.
+      Routes.claim(consumer, this::hideIfOfSuccessor);
+    }
+  }
+
+  private Optional<BooleanSupplier> hideIfOfSuccessor(MessageConsumer<?> added, boolean local) {
+    return room.isSuccessorStarting()
+        ? ownerOf(added)
+            .filter(next -> next.succeeds(this) && !next.running.isComplete())
+            .map(next -> next::isCalling)
+        : Optional.empty();
   }
 
   private void takeAddressOf(MessageConsumer<?> consumer) {
@@ -112,7 +125,9 @@ public final class Receiver {
   /** Makes a call that lets a server listen, which may join the socket of a predecessor. */
   public Future<?> listen(Callable<Future<?>> call) throws Exception {
     FutureTask<Future<?>> task = new FutureTask<>(call);
+    room.joining().incrementAndGet();
     room.withoutFirstServers(task);
+    room.joining().decrementAndGet();
     try {
       return task.get();
     } catch (ExecutionException thrown) {
@@ -133,15 +148,24 @@ public final class Receiver {
    */
   public void onServer(Context context, Closeable hook, Runnable onOwner) {
     if (succession.includesPorts() && Capability.HELD_PORTS.isAvailable()) {
-      Binding.of(context, hook)
-          .ifPresent(
-              binding -> {
-                if (!context.isEventLoopContext() && binding.ownsSocket()) {
-                  onOwner.run();
-                }
-                Server.attach(binding, this).onSuccess(this::add);
-              });
+      room.joining().incrementAndGet();
+      // Vert.x holds locks now, and before version 5.2 the server has no socket yet.
+      context.runOnContext(
+          turn -> {
+            try {
+              Binding.of(context, hook).ifPresent(binding -> attach(binding, context, onOwner));
+            } finally {
+              room.joining().decrementAndGet();
+            }
+          });
     }
+  }
+
+  private void attach(Binding binding, Context context, Runnable onOwner) {
+    if (!context.isEventLoopContext() && binding.ownsSocket()) {
+      onOwner.run();
+    }
+    Server.attach(binding, this).onSuccess(this::add);
   }
 
   public void onServerClosed() {

@@ -11,6 +11,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.atomic.AtomicInteger;
 
 /**
  * What waits for the next instance of one rank, and how far that instance has come. The agent
@@ -22,6 +23,7 @@ final class WaitingRoom {
   private final Set<Held> held = new HashSet<>();
   private final Set<Port> ports = ConcurrentHashMap.newKeySet();
   private final Map<Integer, Datagrams> datagramSockets = new HashMap<>();
+  private final AtomicInteger joining = new AtomicInteger();
   private Optional<SpawnActors> vacatedBy = Optional.empty();
   private volatile Optional<Start> start = Optional.empty();
   private volatile long latestRunning = -1;
@@ -81,6 +83,11 @@ final class WaitingRoom {
   }
 
   // Addresses and ports
+
+  /** Counts the servers that have begun to listen, and that their port does not know yet. */
+  AtomicInteger joining() {
+    return joining;
+  }
 
   void onPort(Port port) {
     if (ports.add(port)) {

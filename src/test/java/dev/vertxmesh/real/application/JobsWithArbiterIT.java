@@ -74,12 +74,13 @@ class JobsWithArbiterIT {
   void joinsInterruptNoRun() {
     Node first = start("a", "daily first " + in(3_600));
     awaitReady(first);
-    Instant planned = in(5);
+    Instant planned = in(20);
     String[] jobs =
         IntStream.range(0, 6)
             .mapToObj(index -> "minute job" + index + " " + planned)
             .toArray(String[]::new);
     Stream.of(jobs).forEach(job -> command(first, job));
+    awaitTime(planned);
     fleet.await(() -> assertThat(started()).hasSize(6));
 
     Node second = start("b", jobs);
