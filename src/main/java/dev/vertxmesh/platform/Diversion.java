@@ -58,11 +58,12 @@ public final class Diversion {
     ((MessageConsumerImpl<?>) consumer).discardHandler(late -> sink.onDiscarded(rescue(late)));
 
     Context neutral = Contexts.eventBus(Registrations.contextOf(consumer).owner());
+    OnSender onSender = new OnSender(neutral, sink::onSent);
     Object context =
         Proxy.newProxyInstance(
             ContextInternal.class.getClassLoader(),
             new Class<?>[] {ContextInternal.class},
-            new OnSender(neutral, sink::onSent));
+            onSender);
     Object[] arguments = {
       context, neutral.owner().eventBus(), STAND_INS, true, Integer.MAX_VALUE, TracingPolicy.IGNORE
     };
@@ -70,6 +71,7 @@ public final class Diversion {
         (MessageConsumer<?>)
             PrivateMembers.create(CONSUMER, Arrays.copyOf(arguments, CONSUMER.getParameterCount()));
     standIn.handler(neverCalled -> {});
+    ((MessageConsumerImpl<?>) standIn).discardHandler(new Discarding<>(onSender));
   }
 
   /** Diverts a consumer; empty if it is not registered, or was diverted before. */
@@ -115,6 +117,14 @@ public final class Diversion {
     }
   }
 
+  /** Saves the message of a sender that has chosen a stand-in just before its removal. */
+  private record Discarding<T>(OnSender standIn) implements Handler<T> {
+    @Override
+    public void handle(T late) {
+      standIn.take(late, true);
+    }
+  }
+
   /** The context of a stand-in. It takes each message on the thread that has sent it. */
   private static final class OnSender implements InvocationHandler, EventExecutor {
 
@@ -134,16 +144,17 @@ public final class Diversion {
         case "duplicate" -> self;
         case "inThread" -> true;
         case "tracer" -> null;
-        case "dispatch" -> take(arguments[0]);
+        case "dispatch" ->
+            take(arguments[0], arguments[arguments.length - 1] instanceof Discarding);
         default -> PrivateMembers.call(method, neutral, arguments);
       };
     }
 
-    private Object take(Object event) {
+    private Object take(Object event, boolean discarded) {
       if (event instanceof DeliveryContext<?> intercepted) {
         intercepted.next();
       } else if (event instanceof Message<?> message) {
-        taken = message;
+        taken = discarded ? rescue(message) : message;
       }
       return null;
     }

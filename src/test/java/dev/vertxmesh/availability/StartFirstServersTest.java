@@ -99,7 +99,9 @@ class StartFirstServersTest {
     vertx.undeploy(id).await();
 
     assertThat(router.getRoutes()).hasSize(1);
-    assertThat(handler.closed().future().succeeded()).isTrue();
+    assertThat(handler.closed().future().succeeded())
+        .as("closed, as Vert.x does since 5.1")
+        .isEqualTo(!Vertx.class.getPackage().getImplementationVersion().startsWith("5.0."));
   }
 
   private record Routing(Router router, Promise<Void> closed)
