@@ -5,7 +5,9 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Locale;
+import java.util.Map;
 import java.util.Optional;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.slf4j.LoggerFactory;
@@ -91,12 +93,12 @@ public enum Capability {
     this.classNames = String.join(" ", classes);
   }
 
-  /** The outcomes so far, by ordinal. Reads need no lock, because an outcome never changes. */
-  private static final Boolean[] AVAILABLE = new Boolean[values().length];
+  /** The outcomes so far, which never change. */
+  private static final Map<Capability, Boolean> AVAILABLE = new ConcurrentHashMap<>();
 
   /** Checks it at the first call, and logs what is lost without it. */
   public boolean isAvailable() {
-    Boolean known = AVAILABLE[ordinal()];
+    Boolean known = AVAILABLE.get(this);
     return known == null ? check(this) : known;
   }
 
@@ -133,10 +135,10 @@ public enum Capability {
             ? Arrays.stream(values()).filter(one -> one != HEARTBEATS)
             : Stream.of(wanted);
     List<Capability> lost = new ArrayList<>();
-    for (Capability one : checked.filter(any -> AVAILABLE[any.ordinal()] == null).toList()) {
+    for (Capability one : checked.filter(any -> !AVAILABLE.containsKey(any)).toList()) {
       boolean needed = Platform.isVertxAtLeast(one.firstMinorVersion);
-      AVAILABLE[one.ordinal()] = needed && one.problem().isEmpty();
-      if (needed && !AVAILABLE[one.ordinal()]) {
+      AVAILABLE.put(one, needed && one.problem().isEmpty());
+      if (needed && !AVAILABLE.get(one)) {
         lost.add(one);
       }
     }
@@ -153,7 +155,7 @@ public enum Capability {
                   .map(opens -> "To restore them, start the JVM with " + opens)
                   .orElseGet(() -> "It cannot use " + wanted.problem().orElseThrow()));
     }
-    return AVAILABLE[wanted.ordinal()];
+    return AVAILABLE.get(wanted);
   }
 
   private Optional<String> problem() {

@@ -41,7 +41,10 @@ public final class Consumers {
                 present.handle(message);
                 return Future.succeededFuture();
               });
-      Handler<Message<Object>> handler = message -> wrapped.apply(message);
+      Handler<Message<Object>> handler =
+          message -> {
+            var unused = wrapped.apply(message);
+          };
       HANDLER.set(consumer, handler);
       return true;
     }

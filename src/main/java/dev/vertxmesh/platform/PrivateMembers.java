@@ -26,7 +26,7 @@ final class PrivateMembers {
         return MethodHandles.privateLookupIn(owner, MethodHandles.lookup())
             .unreflectVarHandle(owner.getDeclaredField(name));
       } catch (NoSuchFieldException other) {
-        continue;
+        // This version has one of the other names.
       } catch (IllegalAccessException closed) {
         throw new LinkageError(owner.getName() + "." + name, closed);
       }
@@ -81,7 +81,7 @@ final class PrivateMembers {
       try {
         return Class.forName(name, false, PrivateMembers.class.getClassLoader());
       } catch (ClassNotFoundException other) {
-        continue;
+        // This version has one of the other names.
       }
     }
     throw new LinkageError(names);

@@ -29,6 +29,7 @@ final class RandomProgram {
 
   private static final int DEPTH = 4;
   private static final long HOUR_MS = 3_600_000;
+  private static final List<Step> STEPS = List.of(Step.values());
 
   private enum Step {
     TIMER,
@@ -103,7 +104,7 @@ final class RandomProgram {
       for (int left = path.split("/", -1).length > DEPTH ? 0 : 1 + random.nextInt(2);
           left > 0;
           left--) {
-        Step step = Step.values()[random.nextInt(Step.values().length)];
+        Step step = STEPS.get(random.nextInt(STEPS.size()));
         boolean own = random.nextBoolean();
         String next = path + "/" + left + step + (own ? "" : "(injected)");
         all.add(run(step, next, own ? vertx : injected, random));
@@ -114,7 +115,7 @@ final class RandomProgram {
     private Future<?> run(Step step, String path, Vertx used, Random random) {
       Promise<Object> done = Promise.promise();
       Runnable proceed = () -> steps(path).onComplete(done::complete, done::fail);
-      long delay = 1 + random.nextInt(5);
+      long delay = random.nextLong(1, 6);
       switch (step) {
         case TIMER -> used.setTimer(delay, due -> proceed.run());
         case CANCELLED_TIMER -> {

@@ -1,5 +1,7 @@
 package dev.vertxmesh.proc.intercept;
 
+import io.vertx.core.Handler;
+import io.vertx.core.eventbus.MessageConsumer;
 import java.lang.invoke.MethodHandles;
 import java.lang.invoke.VarHandle;
 import java.lang.reflect.InvocationTargetException;
@@ -8,6 +10,7 @@ import java.lang.reflect.Proxy;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
+import java.util.function.Function;
 
 /** Creates the proxies through which actors use Vert.x. */
 public final class Proxies {
@@ -20,9 +23,18 @@ public final class Proxies {
 
   private Proxies() {}
 
-  /** Gives an argument of a proxy its generic type back, which the interface has checked. */
-  static <T> T cast(Object argument) {
-    return (T) ELEMENT.get(new Object[] {argument}, 0);
+  // These give an argument of a proxy its generic type back, which the interface has checked.
+
+  static <T> Handler<T> handler(Object argument) {
+    return (Handler<T>) ELEMENT.get(new Object[] {argument}, 0);
+  }
+
+  static <T, R> Function<T, R> function(Object argument) {
+    return (Function<T, R>) ELEMENT.get(new Object[] {argument}, 0);
+  }
+
+  static <T> MessageConsumer<T> consumer(Object argument) {
+    return (MessageConsumer<T>) ELEMENT.get(new Object[] {argument}, 0);
   }
 
   /**

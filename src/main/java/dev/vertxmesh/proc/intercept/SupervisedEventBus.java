@@ -28,10 +28,11 @@ final class SupervisedEventBus {
                       codecs.register(method, arguments);
                   case "unregisterCodec", "unregisterDefaultCodec" ->
                       codecs.unregister(arguments[0]);
-                  case "addInboundInterceptor" -> inbound.add(Proxies.cast(arguments[0]));
-                  case "addOutboundInterceptor" -> outbound.add(Proxies.cast(arguments[0]));
-                  case "removeInboundInterceptor" -> inbound.remove(Proxies.cast(arguments[0]));
-                  case "removeOutboundInterceptor" -> outbound.remove(Proxies.cast(arguments[0]));
+                  case "addInboundInterceptor" -> inbound.add(Proxies.handler(arguments[0]));
+                  case "addOutboundInterceptor" -> outbound.add(Proxies.handler(arguments[0]));
+                  case "removeInboundInterceptor" -> inbound.remove(Proxies.handler(arguments[0]));
+                  case "removeOutboundInterceptor" ->
+                      outbound.remove(Proxies.handler(arguments[0]));
                   default -> method.invoke(bus, arguments);
                 });
   }
@@ -54,7 +55,7 @@ final class SupervisedEventBus {
     TrackedConsumer tracked =
         new TrackedConsumer(bus.consumer(options), options.isLocalOnly(), Caller.current());
     if (arguments.length > 1) {
-      tracked.handler(Proxies.cast(Objects.requireNonNull(arguments[1], "handler")));
+      tracked.handler(Proxies.handler(Objects.requireNonNull(arguments[1], "handler")));
     }
     return tracked.proxy();
   }

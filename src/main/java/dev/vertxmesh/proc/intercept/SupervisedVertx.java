@@ -145,7 +145,7 @@ public final class SupervisedVertx {
             ? Optional.empty()
             : OwnedContext.of(Vertx.currentContext()).map(own -> own.actor().gate());
     if (gate.isPresent()) {
-      Handler<Long> handler = Proxies.cast(arguments[arguments.length - 1]);
+      Handler<Long> handler = Proxies.handler(arguments[arguments.length - 1]);
       BooleanSupplier mayFire =
           gate.get().guardOfTimer(method.getName().equals("setPeriodic")).orElse(() -> true);
       Handler<Long> guarded =

@@ -44,7 +44,7 @@ final class TrackedConsumer {
 
   /** Without an {@code actor}, it only reports exceptions. */
   TrackedConsumer(MessageConsumer<?> consumer, boolean local, Optional<Caller> actor) {
-    this.consumer = Proxies.cast(consumer);
+    this.consumer = Proxies.consumer(consumer);
     this.local = local;
     this.gate = actor.map(Caller::gate);
     this.isolates = actor.filter(Caller::isolates).isPresent();
@@ -92,8 +92,8 @@ final class TrackedConsumer {
             consumer,
             (method, arguments) ->
                 switch (method.getName()) {
-                  case "handler" -> handler(Proxies.cast(arguments[0]));
-                  case "processor" -> processor(Proxies.cast(arguments[0]));
+                  case "handler" -> handler(Proxies.handler(arguments[0]));
+                  case "processor" -> processor(Proxies.function(arguments[0]));
                   case "bodyStream" ->
                       Capability.INJECTED_CONSUMERS.isAvailable()
                           ? Consumers.bodyStream(proxy())
@@ -112,7 +112,12 @@ final class TrackedConsumer {
               handler.handle(message);
               return Future.succeededFuture();
             });
-    return register(() -> consumer.handler(message -> supervised.apply(message)));
+    return register(
+        () ->
+            consumer.handler(
+                message -> {
+                  var unused = supervised.apply(message);
+                }));
   }
 
   /** Only Vert.x 5.2 has this method. */

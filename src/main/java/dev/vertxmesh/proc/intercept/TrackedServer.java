@@ -99,7 +99,7 @@ final class TrackedServer {
                       .webSocketHandshakeHandler(
                           arguments[0] == null
                               ? null
-                              : Units.ofHandshakes(Proxies.cast(arguments[0])));
+                              : Units.ofHandshakes(Proxies.handler(arguments[0])));
               case "connectHandler" ->
                   arguments == null
                       ? connectHandler
@@ -136,7 +136,7 @@ final class TrackedServer {
               if (method.getName().endsWith("andler")
                   && arguments != null
                   && arguments[0] != null) {
-                Handler<Object> handler = Proxies.cast(arguments[0]);
+                Handler<Object> handler = Proxies.handler(arguments[0]);
                 Handler<Object> inUnit = event -> Contexts.callAs(unit, event, handler);
                 arguments[0] = inUnit;
               }

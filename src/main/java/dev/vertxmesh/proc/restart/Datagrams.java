@@ -18,7 +18,11 @@ record Datagrams(long incarnation, WeakReference<DatagramSocket> socket, EventLo
     Promise<Void> free = Promise.promise();
     Runnable report = free::complete;
     // The JDK frees the port at the next selection, and Netty selects before a scheduled task.
-    open.close().onComplete(closed -> loop.schedule(report, 1, TimeUnit.NANOSECONDS));
+    open.close()
+        .onComplete(
+            closed -> {
+              var unused = loop.schedule(report, 1, TimeUnit.NANOSECONDS);
+            });
     return free.future();
   }
 }

@@ -91,7 +91,10 @@ public final class Receiver {
     if (succession != Succession.START_FIRST || !Capability.HELD_MESSAGES.isAvailable()) {
       return;
     }
-    if (!running.isComplete()) {
+    if (running.isComplete()) {
+      // A predecessor may have hidden it a moment before.
+      Routes.reveal(consumer);
+    } else {
       Routes.hide(consumer, this::isCalling);
       running.onSuccess(now -> takeAddressOf(consumer));
     }
