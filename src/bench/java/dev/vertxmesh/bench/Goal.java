@@ -122,17 +122,17 @@ enum Goal {
   /** Its CPU time when idle: percent of a core above the other's. */
   J30_CPU(Target.valueAtMost(1)),
   /** Start with mesh.deployVerticle until the first answer: over vertx.deployVerticle. */
-  J31_START(Target.ratioAtMost(1.3)),
+  J31_START(Target.ratioAtMost(1.15)),
   /** Its private memory: MiB above the other's. */
-  J31_MEMORY(Target.valueAtMost(25)),
+  J31_MEMORY(Target.valueAtMost(15)),
   /** Its threads: above the other's. */
-  J31_THREADS(Target.valueAtMost(3)),
+  J31_THREADS(Target.valueAtMost(0)),
   /** Its HTTP requests per second: over the other's. */
   J31_RATE(Target.ratioAtLeast(0.97)),
   /** Asks of a rank in the same JVM per second, 256 in flight: over local requests. */
-  J32_PIPELINED(Target.ratioAtLeast(1)),
+  J32_PIPELINED(Target.ratioAtLeast(1.4)),
   /** Asks of a rank in the same JVM per second, one at a time: over local requests. */
-  J32_SERIAL(Target.ratioAtLeast(0.9)),
+  J32_SERIAL(Target.ratioAtLeast(1)),
   /** SIGTERM to one of two pods with an arbiter → the singleton answers in the other: seconds. */
   J33_SIGTERM(Target.valueAtMost(1)),
   /** The crash of its container → the singleton answers in the other: seconds. */
