@@ -98,15 +98,11 @@ public final class Platform {
             .anyMatch(option -> option.startsWith("--enable-final-field-mutation"));
   }
 
-  static boolean isVertxTooOld() {
-    return VERTX_VERSION.matches("[1-4]\\..*");
-  }
-
   private static Optional<String> vertxProblem() {
     if (VERTX_VERSION.equals(CHECKED_VERTX)) {
       return Optional.empty();
     }
-    return isVertxTooOld() ? Optional.of("is too old") : lacks(VERTX_USERS);
+    return VERTX_VERSION.matches("[1-4]\\..*") ? Optional.of("is too old") : lacks(VERTX_USERS);
   }
 
   private static Optional<String> lacks(List<String> users) {

@@ -14,7 +14,10 @@ import java.util.Optional;
 public abstract class VertxStartHook implements VertxServiceProvider {
 
   protected VertxStartHook() {
-    if (Platform.isVertxTooOld()) {
+    try {
+      Class.forName("io.vertx.core.Deployable", false, VertxStartHook.class.getClassLoader());
+    } catch (ClassNotFoundException beforeVertx5) {
+      // Such a Vert.x would fail with an AbstractMethodError when it calls this hook.
       Platform.requireVertx();
     }
     Objects.requireNonNull(Duplicates.UNIT);
