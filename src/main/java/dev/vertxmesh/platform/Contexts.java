@@ -93,8 +93,11 @@ public final class Contexts {
 
   /** A substitute for the context of a verticle that may block, off the agents' event loop. */
   public static Context avoidEventBus(Context given) {
-    ContextInternal substitute =
-        ((ContextInternal) given).toBuilder().withEventLoop(loopBesideEventBus(given)).build();
+    EventLoop loop = loopBesideEventBus(given);
+    if (loop == eventLoopOf(given)) {
+      return given;
+    }
+    ContextInternal substitute = ((ContextInternal) given).toBuilder().withEventLoop(loop).build();
     // Vert.x interrupts only the blocking task of the context that it has created itself.
     ((ContextInternal) given).closeFuture().future().onComplete(done -> substitute.close());
     return substitute;
