@@ -143,7 +143,10 @@ class OwnVerticlesTest {
     databaseDown.set(true);
     ActorMesh reports = await(mesh.supervise("reports", Counting::new));
 
-    refused(Future.future(mesh.readiness()), "the database is down");
+    refused(Future.future(mesh.readiness()), "reports");
+    // The first restart is immediate, and shows as a start.
+    Awaitility.await()
+        .untilAsserted(() -> refused(Future.future(mesh.readiness()), "the database is down"));
     await(Future.future(mesh.liveness()));
 
     databaseDown.set(false);
