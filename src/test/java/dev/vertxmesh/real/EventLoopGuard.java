@@ -90,6 +90,8 @@ public final class EventLoopGuard implements BlockHoundIntegration {
         .nonBlockingThreadPredicate(
             others -> others.or(thread -> thread.getName().startsWith(LOOP)))
         .allowBlockingCallsInside("java.util.UUID", "randomUUID")
+        // It belongs to the loading of a class, whose file it reads once more.
+        .allowBlockingCallsInside("dev.vertxmesh.platform.Linkage", "checkReferences")
         .allowBlockingCallsInside("io.vertx.core.impl.TaskQueue", "execute")
         .allowBlockingCallsInside(ThreadPoolExecutor.class.getName(), "execute")
         .disallowBlockingCallsInside(ThreadPoolExecutor.class.getName(), "reject")
