@@ -91,9 +91,10 @@ class CapabilityTest {
       }
     }
     Path source = Path.of("src/main/java", type.getName().replace('.', '/') + ".java");
+    String text = Files.readString(source, StandardCharsets.UTF_8);
+    String hidden = text.contains(".impl.") ? "impl" : "internal";
     Matcher used =
-        Pattern.compile("(io|com)\\.[a-z.]+\\.(impl|internal)\\.[a-z0-9.]*[A-Z]\\w+")
-            .matcher(Files.readString(source, StandardCharsets.UTF_8));
+        Pattern.compile("(io|com)\\.[a-z.]+\\." + hidden + "\\.[a-z0-9.]*[A-Z]\\w+").matcher(text);
     assertThat(used.find()).as("a private class in " + name).isTrue();
     return new OtherVersion(NEXT, used.group(), "");
   }

@@ -84,14 +84,18 @@ final class OtherVersion extends ClassLoader {
       return original;
     }
     ClassWriter writer = new ClassWriter(0);
-    new ClassReader(original).accept(new ClassRemapper(writer, new Renaming()), 0);
+    ClassReader reader = new ClassReader(original);
+    reader.accept(new ClassRemapper(writer, new Renaming(reader.getClassName().equals(owner))), 0);
     return writer.toByteArray();
   }
 
   private final class Renaming extends Remapper {
 
-    Renaming() {
+    private final boolean inOwner;
+
+    Renaming(boolean inOwner) {
       super(Opcodes.ASM9);
+      this.inOwner = inOwner;
     }
 
     @Override
@@ -106,7 +110,18 @@ final class OtherVersion extends ClassLoader {
 
     @Override
     public String mapMethodName(String type, String name, String descriptor) {
-      return mapFieldName(type, name, descriptor);
+      return name.equals(member) && !isField() ? mapFieldName(type, name, descriptor) : name;
+    }
+
+    /** An atomic updater names its field in a text. */
+    @Override
+    public Object mapValue(Object value) {
+      return inOwner && member.equals(value) && isField() ? member + SUFFIX : super.mapValue(value);
+    }
+
+    private boolean isField() {
+      return Arrays.stream(load(owner).getDeclaredFields())
+          .anyMatch(field -> field.getName().equals(member));
     }
 
     private static Class<?> load(String type) {
