@@ -10,6 +10,7 @@ import dev.vertxmesh.protocol.ControllerMessages.MeshQuery;
 import dev.vertxmesh.protocol.KeyMessages.KeyQuery;
 import dev.vertxmesh.protocol.KeyMessages.KeyStates;
 import dev.vertxmesh.protocol.KeyMessages.RestartKey;
+import dev.vertxmesh.protocol.OfferKind;
 import dev.vertxmesh.subscription.Subscription;
 import io.vertx.core.Future;
 import io.vertx.core.Handler;
@@ -52,7 +53,7 @@ public final class KeyedMesh {
 
   /** The name that was given to {@link Mesh#perKey}. */
   public String name() {
-    return ranks.mesh().record().offerKind().orElseThrow().offeredName(client.name());
+    return OfferKind.givenName(ranks.mesh().record().type(), client.name());
   }
 
   /**

@@ -2,7 +2,7 @@ package dev.vertxmesh;
 
 import dev.vertxmesh.compat.CompatibleClient;
 import dev.vertxmesh.controller.MeshSpawnService;
-import dev.vertxmesh.controller.MeshSpawnService.SpawnedMesh;
+import dev.vertxmesh.controller.SpawnedMesh;
 import dev.vertxmesh.logging.StderrLogging;
 import dev.vertxmesh.messaging.Outbox;
 import dev.vertxmesh.model.FailureKind;

@@ -63,6 +63,8 @@ class HouseTest {
   /** The private members that platform looks up. Lower it whenever one goes. */
   private static final int LOOK_UPS = 59;
 
+  private static final int ROLE_QUESTIONS = 50;
+
   private static final int LARGEST_CYCLE = 10;
 
   private static final DescribedPredicate<JavaClass> INTERNALS =
@@ -352,6 +354,16 @@ class HouseTest {
               JavaAccess.Predicates.target(
                   nameMatching("offerKind|outlivesEpochs|direct|is(Offered|Diskless|Application)")))
           .as("only the classes of a role ask whether a mesh is offered, or a node has a disk");
+
+  /** A further difference belongs in a collaborator, such as a Placement or a FailoverRole. */
+  @Test
+  void fewLinesAskWhetherAMeshIsOffered() throws IOException {
+    Pattern question =
+        Pattern.compile(
+            "\\b(isOffered|isDirect|direct|offerKind)\\(\\)(?! \\{|\\.orElseThrow\\(\\)(?!\\.fails))|::isDirect\\b");
+    assertThat(sources().values().stream().flatMap(String::lines).filter(question.asPredicate()))
+        .hasSizeLessThanOrEqualTo(ROLE_QUESTIONS);
+  }
 
   @ArchTest
   static final ArchRule ONLY_PLATFORM_USES_PRIVATE_PARTS =

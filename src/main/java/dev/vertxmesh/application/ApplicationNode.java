@@ -160,7 +160,7 @@ public final class ApplicationNode implements Shareable {
       return Future.failedFuture(
           "a host has launched this JVM, and already supervises its verticles. Deploy the verticle with vertx.deployVerticle, or run the application with `mesh deploy --standalone`");
     }
-    String name = spec.offerKind().orElseThrow().offeredName(spec.mesh());
+    String name = spec.givenName();
     return inTurn(
         name,
         () -> {

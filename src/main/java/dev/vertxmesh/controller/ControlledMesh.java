@@ -43,9 +43,7 @@ import dev.vertxmesh.protocol.Endpoint;
 import dev.vertxmesh.protocol.ErrorCode;
 import dev.vertxmesh.protocol.MeshState;
 import dev.vertxmesh.reconciler.Assignments;
-import dev.vertxmesh.reconciler.Change.Reason;
 import dev.vertxmesh.reconciler.Member;
-import dev.vertxmesh.reconciler.Observed.Host;
 import dev.vertxmesh.reconciler.Plan;
 import dev.vertxmesh.reconciler.Rollout;
 import dev.vertxmesh.reconciler.Shape;
@@ -97,6 +95,7 @@ final class ControlledMesh implements MeshLifecycle, PlanRunner.Listener {
   private final RankFinder finder;
   private final ResizeNotifier resizes;
   private final StartupBarrier barrier;
+  private final Startup startup;
   private final RemnantWait remnants;
   private final PlanRunner runner;
   private final MeshRequests requests;
@@ -139,6 +138,7 @@ final class ControlledMesh implements MeshLifecycle, PlanRunner.Listener {
     finder = new RankFinder(mesh, members.shape(), publisher.log());
     resizes = new ResizeNotifier(mesh, registration.record().extent());
     barrier = new StartupBarrier(mesh, members.steps());
+    startup = Startup.of(mesh, loop, members.steps(), barrier);
     remnants = new RemnantWait(mesh, loop);
     StepSender steps = new StepSender(parts, members.steps(), watch.poller(), barrier);
     runner = new PlanRunner(mesh, loop, succession, members.observer(), watch.lost(), steps, this);
@@ -246,8 +246,7 @@ final class ControlledMesh implements MeshLifecycle, PlanRunner.Listener {
     publisher.logPhase("none", Phase.STARTING.text(), "ranks to start: " + ranks);
     watch.start();
     watch.poller().start();
-    mesh.holdBack(
-        Optional.of("it is being stored").filter(any -> scope.resident() || scope.isOffered()));
+    mesh.holdBack(Optional.of("it is being stored").filter(any -> startup.holdsBack()));
     runner.start();
     remnants
         .start()
@@ -264,36 +263,22 @@ final class ControlledMesh implements MeshLifecycle, PlanRunner.Listener {
 
   private void release() {
     if (mesh.phase() == Phase.STARTING) {
-      if (!scope.isOffered()) {
-        mesh.holdBack(Optional.empty());
-      }
-      members.observer().prepare().onSuccess(ready -> barrier.prepared()).onFailure(barrier::fail);
+      startup.onStored();
+      members
+          .observer()
+          .prepare()
+          .onSuccess(ready -> startup.onPrepared())
+          .onFailure(barrier::fail);
       loop.run();
     }
   }
 
   private Future<Void> onUp() {
-    enterPhase(Phase.RUNNING, scope.isOffered() ? "it is offered" : "all ranks run");
+    enterPhase(Phase.RUNNING, startup.reason());
     owner.start();
     return register()
         .compose(listed -> loop.edit(UnaryOperator.identity()))
-        .compose(stored -> scope.isOffered() ? startOffered() : Future.succeededFuture());
-  }
-
-  /**
-   * Starts the ranks of an offered mesh. The mesh already counts as running, so a failed start is
-   * retried like any failure. Only a supervised verticle is waited for, until its first attempt is
-   * over.
-   */
-  private Future<Void> startOffered() {
-    mesh.holdBack(Optional.empty());
-    loop.run();
-    return mesh.policy().direct()
-        ? Future.succeededFuture()
-        : loop.await(
-                any -> mesh.ranks(slot -> slot.is(Reason.SPAWN)).isEmpty(),
-                members.steps().startLimit())
-            .mapEmpty();
+        .compose(stored -> startup.onRunning());
   }
 
   private Future<Void> onSpawnFailed(Throwable reason) {
@@ -525,16 +510,8 @@ final class ControlledMesh implements MeshLifecycle, PlanRunner.Listener {
     finder.close();
   }
 
-  /**
-   * The voters that accept ranks of this mesh; empty unless it runs in the JVMs of an application.
-   */
   List<String> offeringNodes() {
-    return mesh.policy().direct()
-        ? members.observer().hosts().all().stream()
-            .filter(Host::accepting)
-            .map(host -> host.member().node())
-            .toList()
-        : List.of();
+    return members.observer().offeringNodes();
   }
 
   /** Whether all ranks serve, and no JVM is about to ask for their move. */

@@ -11,7 +11,6 @@ import dev.vertxmesh.model.MeshEvent;
 import dev.vertxmesh.model.Phase;
 import dev.vertxmesh.model.Ranks;
 import dev.vertxmesh.protocol.Action;
-import dev.vertxmesh.protocol.Addresses;
 import dev.vertxmesh.protocol.ControllerMessages.MeshQuery;
 import dev.vertxmesh.protocol.ControllerMessages.SpawnMesh;
 import dev.vertxmesh.protocol.ControllerMessages.StopMesh;
@@ -19,14 +18,13 @@ import dev.vertxmesh.protocol.Endpoint;
 import dev.vertxmesh.protocol.ErrorCode;
 import dev.vertxmesh.protocol.InternalNames;
 import dev.vertxmesh.protocol.OfferKind;
-import dev.vertxmesh.protocol.ReplyFailures;
 import dev.vertxmesh.protocol.Term;
 import dev.vertxmesh.reconciler.Slot;
+import dev.vertxmesh.registry.ControllerQuorum;
 import dev.vertxmesh.registry.ControllerStore.Fenced;
 import dev.vertxmesh.registry.Lineage;
 import dev.vertxmesh.registry.Membership.Registration;
 import dev.vertxmesh.registry.MeshRecord;
-import dev.vertxmesh.registry.Quorum;
 import dev.vertxmesh.runtime.OrphanCleaner;
 import dev.vertxmesh.runtime.RegistrationKeeper;
 import dev.vertxmesh.settings.MeshSettings;
@@ -57,15 +55,6 @@ final class Controller {
 
   private static final Duration QUORUM_INTERVAL = Duration.ofMillis(100);
 
-  /**
-   * How long an application waits for the successor of a controller. That JVM may be leaving too,
-   * and then another one takes over as soon as this one has given up its vote.
-   */
-  private static final Duration APPLICATION_HANDOVER = Duration.ofSeconds(1);
-
-  /** The wait grows by this for each mesh, because the successor may be busy with the others. */
-  private static final Duration HANDOVER_PER_MESH = Duration.ofMillis(50);
-
   private final ControllerHost node;
   private final ControllerContext.MeshConfig meshConfig;
   private final Optional<Predecessor> predecessor;
@@ -88,7 +77,7 @@ final class Controller {
   private Optional<String> destination = Optional.empty();
 
   private volatile boolean takenOver;
-  private volatile MeshSpawnService.SpawnedMesh spawned;
+  private volatile SpawnedMesh spawned;
 
   /** Creates the controller of a new mesh. */
   Controller(ControllerHost node, ControllerContext.MeshConfig meshConfig) {
@@ -108,7 +97,7 @@ final class Controller {
   }
 
   /** Spawns a mesh, and completes once every rank runs. */
-  static Future<MeshSpawnService.SpawnedMesh> spawn(
+  static Future<SpawnedMesh> spawn(
       ControllerHost node, SpawnMesh spec, Settings settings, Optional<Handler<MeshEvent>> owner) {
     boolean resident = spec.owner().isEmpty() && owner.isEmpty();
     Controller controller =
@@ -125,11 +114,6 @@ final class Controller {
   /** Makes the spawn use the epoch in which its agent has already started the ranks. */
   void useEpoch(long epoch) {
     givenEpoch = Optional.of(epoch);
-  }
-
-  /** Whether this controls verticles that an application has passed to a call. */
-  boolean isOffered() {
-    return meshConfig.spec().offerKind().isPresent();
   }
 
   Future<Void> ended() {
@@ -207,7 +191,7 @@ final class Controller {
    * a partition.
    */
   private Future<Void> awaitQuorum(Duration timeout) {
-    Quorum quorum = node.quorum();
+    ControllerQuorum quorum = node.quorum();
     if (!meshConfig.resident() || quorum.holds()) {
       return Future.succeededFuture();
     }
@@ -280,7 +264,7 @@ final class Controller {
   private Future<Void> registered(Future<Void> written) {
     return written.onSuccess(
         done -> {
-          spawned = new MeshSpawnService.SpawnedMesh(controlled.state(), registration.record());
+          spawned = new SpawnedMesh(controlled.state(), registration.record());
           keeper = Optional.of(registration.keep(consumer, this::onEntryTaken));
           controlled
               .ended()
@@ -464,12 +448,14 @@ final class Controller {
       // yet.
       return close(List.of()).andThen(closed -> unlist());
     }
-    return successor()
+    ControllerHandover handover = ControllerHandover.of(mesh.scope());
+    return successor(handover)
         .compose(
             other -> {
               if (other.isPresent()) {
                 return leave("on node " + other.get())
-                    .compose(quiet -> handOver(other.get()))
+                    .compose(quiet -> handover.to(other.get()))
+                    .onSuccess(confirmed -> takenOver = true)
                     .otherwiseEmpty();
               }
               return isResumedLater() ? leave("stored") : stopMesh().transform(over -> close());
@@ -518,47 +504,13 @@ final class Controller {
   }
 
   /** The node to which the controller can fail over; empty if the mesh stops with this node. */
-  private Future<Optional<String>> successor() {
+  private Future<Optional<String>> successor(ControllerHandover handover) {
     if (!meshConfig.resident() || mesh.phase() != Phase.RUNNING) {
       return Future.succeededFuture(Optional.empty());
     }
     if (destination.isPresent()) {
       return Future.succeededFuture(destination);
     }
-    // Of an application's JVMs, those that no longer offer the mesh may be leaving too.
-    // Their heartbeats keep the voters current, and a review would cost a query for each mesh.
-    return (isDirect() ? Future.succeededFuture() : node.quorum().review())
-        .map(
-            reviewed ->
-                successorAmong(controlled.offeringNodes())
-                    .or(() -> successorAmong(node.quorum().voters())))
-        .otherwise(Optional.empty());
-  }
-
-  private Optional<String> successorAmong(List<String> nodes) {
-    String here = node.registry().membership().localNode();
-    return Failover.successor(
-        meshConfig.spec().mesh(), nodes.stream().filter(other -> !other.equals(here)));
-  }
-
-  /** Asks the successor to take over, after this controller has stopped and stored its state. */
-  private Future<Void> handOver(String successor) {
-    String name = meshConfig.spec().mesh();
-    Duration limit =
-        isDirect()
-            ? APPLICATION_HANDOVER.plus(HANDOVER_PER_MESH.multipliedBy(node.census().meshes()))
-            : meshConfig.settings().get(MeshSettings.CLEANUP_TIMEOUT);
-    return mesh.scope()
-        .client()
-        .tell(Addresses.spawn(successor), Action.TAKE_OVER, new MeshQuery(name), limit)
-        .onSuccess(confirmed -> takenOver = true)
-        .onFailure(
-            failure ->
-                LOG.atLevel(isDirect() ? Level.INFO : Level.WARN)
-                    .log(
-                        "mesh {}: node {} has not taken over its controller yet: {}",
-                        name,
-                        successor,
-                        ReplyFailures.describe(failure)));
+    return handover.successor(controlled::offeringNodes);
   }
 }

@@ -1,7 +1,7 @@
 package dev.vertxmesh.controller;
 
+import dev.vertxmesh.registry.ControllerQuorum;
 import dev.vertxmesh.registry.MeshRecord;
-import dev.vertxmesh.registry.Quorum;
 import dev.vertxmesh.runtime.Scheduler;
 import io.vertx.core.Future;
 import java.time.Duration;
@@ -44,7 +44,7 @@ final class ControllerBalancer {
   void review() {
     if (!busy && destination(seniority.review()).isPresent()) {
       busy = true;
-      candidates.addAll(node.controllers().direct());
+      candidates.addAll(node.controllers().movable());
       timer = node.scheduler().after(Seniority.WARM_UP, this::next);
     }
   }
@@ -79,7 +79,7 @@ final class ControllerBalancer {
   }
 
   private Optional<String> destination(List<String> voters) {
-    Quorum quorum = node.quorum();
+    ControllerQuorum quorum = node.quorum();
     if (stopped || !quorum.holds() || !quorum.unreachableHosts().isEmpty()) {
       return Optional.empty();
     }

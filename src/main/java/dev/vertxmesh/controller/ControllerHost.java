@@ -30,6 +30,6 @@ interface ControllerHost extends ControllerNode {
   @Override
   default Future<MeshState> spawn(
       SpawnMesh spec, Settings settings, Optional<Handler<MeshEvent>> owner) {
-    return Controller.spawn(this, spec, settings, owner).map(MeshSpawnService.SpawnedMesh::state);
+    return Controller.spawn(this, spec, settings, owner).map(SpawnedMesh::state);
   }
 }

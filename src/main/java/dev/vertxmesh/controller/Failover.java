@@ -1,6 +1,5 @@
 package dev.vertxmesh.controller;
 
-import dev.vertxmesh.controller.watch.LostNodes;
 import dev.vertxmesh.protocol.Action;
 import dev.vertxmesh.protocol.ActionConsumer.Ack;
 import dev.vertxmesh.protocol.Addresses;
@@ -8,12 +7,12 @@ import dev.vertxmesh.protocol.ControllerMessages.MeshQuery;
 import dev.vertxmesh.protocol.ControllerMessages.SpawnMesh;
 import dev.vertxmesh.protocol.ErrorCode;
 import dev.vertxmesh.protocol.Offer;
+import dev.vertxmesh.registry.ControllerQuorum;
 import dev.vertxmesh.registry.ControllerRecord;
 import dev.vertxmesh.registry.Membership.MembershipChange;
 import dev.vertxmesh.registry.Membership.Registration;
 import dev.vertxmesh.registry.MeshRecord;
 import dev.vertxmesh.registry.MeshRegistry;
-import dev.vertxmesh.registry.Quorum;
 import dev.vertxmesh.runtime.LocalHealth;
 import dev.vertxmesh.runtime.LocalHealthMonitor;
 import dev.vertxmesh.runtime.Pacer;
@@ -23,10 +22,8 @@ import dev.vertxmesh.settings.MeshSettings;
 import dev.vertxmesh.settings.Settings;
 import io.vertx.core.Future;
 import io.vertx.core.Promise;
-import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.ArrayList;
-import java.util.Comparator;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
@@ -34,8 +31,6 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Predicate;
-import java.util.stream.Stream;
-import java.util.zip.CRC32C;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -47,26 +42,15 @@ final class Failover {
 
   private static final Logger LOG = LoggerFactory.getLogger(Failover.class);
 
-  /**
-   * How many sweeps of an application, which may have hundreds of meshes, read the registry at a
-   * time. Further requests share one sweep.
-   */
-  private static final int MAX_SWEEPS = 4;
-
-  /** How soon to look again while the choice of a successor may change with the age of a JVM. */
-  private static final Duration WARM_UP_RETRY = Duration.ofSeconds(1);
-
   private static final Duration OFFER_TIMEOUT = Duration.ofSeconds(1);
 
   private final ControllerHost node;
   private final MeshRegistry registry;
   private final Settings settings;
-  private final boolean application;
+  private final FailoverRole role;
   private final LocalHealthMonitor health;
   private final PeriodicTask rounds;
   private final Pacer takeovers;
-  private final Seniority seniority;
-  private final ControllerBalancer balancer;
   private final List<Registration> watches = new ArrayList<>();
   private final Map<String, Future<Void>> resuming = new HashMap<>();
   private final Set<String> blocked = new HashSet<>();
@@ -78,14 +62,11 @@ final class Failover {
   private boolean sweepDue;
   private boolean stopped;
 
-  /** The JVM of an {@code application} recovers only offered meshes, and a host only the others. */
-  Failover(ControllerHost node, Settings settings, boolean application) {
-    this.application = application;
+  Failover(ControllerHost node, Settings settings, FailoverRole.Factory role) {
     this.node = node;
     this.registry = node.registry();
     this.settings = settings;
-    this.seniority = new Seniority(node);
-    this.balancer = new ControllerBalancer(node, seniority, this::sweep);
+    this.role = role.create(node, settings, this::sweep);
     this.takeovers = new Pacer(node.scheduler());
     this.health =
         new LocalHealthMonitor(
@@ -93,17 +74,6 @@ final class Failover {
     health.mute();
     Duration interval = settings.get(MeshSettings.REGISTRY_RECONCILE_INTERVAL);
     this.rounds = new PeriodicTask(node.scheduler(), () -> interval, (due, now) -> sweep());
-  }
-
-  /** Chooses the next node for a controller, so that controllers spread over {@code nodes}. */
-  static Optional<String> successor(String mesh, Stream<String> nodes) {
-    return nodes.max(Comparator.comparing(candidate -> hash(mesh + "@" + candidate)));
-  }
-
-  private static long hash(String text) {
-    CRC32C crc = new CRC32C();
-    crc.update(text.getBytes(StandardCharsets.UTF_8));
-    return crc.getValue();
   }
 
   Future<?> start() {
@@ -118,20 +88,14 @@ final class Failover {
     return sweep().otherwiseEmpty();
   }
 
-  /**
-   * Takes over no more controllers. An application also hands over those that it has, because its
-   * node may keep running.
-   */
+  /** Takes over no more controllers. */
   Future<?> stop() {
     stopped = true;
     node.scheduler().cancel(retryTimer);
     watches.forEach(Registration::close);
     rounds.stop();
     health.stop();
-    return application
-        ? Future.join(balancer.stop(), Future.join(List.copyOf(resuming.values())))
-            .transform(resumed -> node.controllers().undeployDirect())
-        : Future.succeededFuture();
+    return role.stop(List.copyOf(resuming.values()));
   }
 
   /** Resumes a controller that its host hands over during a graceful shutdown. */
@@ -171,10 +135,7 @@ final class Failover {
 
   /** Looks for meshes without a controller, or with one on a node that has left or is fenced. */
   Future<?> sweep() {
-    if (application) {
-      seniority.review();
-    }
-    sweepDue = application && sweeps >= MAX_SWEEPS;
+    sweepDue = !role.admitsSweep(sweeps);
     if (sweepDue) {
       return Future.succeededFuture();
     }
@@ -208,13 +169,9 @@ final class Failover {
         && (!nodes.contains(mesh.node()) || isFenced(mesh) || isAbandoned(mesh));
   }
 
-  /**
-   * Whether this kind of node recovers the mesh. Any node may remove the record of a supervised
-   * verticle.
-   */
   private boolean isResponsibleFor(MeshRecord mesh) {
-    Quorum quorum = node.quorum();
-    return mesh.offerKind().map(kind -> application || !kind.failsOver()).orElse(!application)
+    ControllerQuorum quorum = node.quorum();
+    return role.recovers(mesh)
         && !mesh.isOfAnotherApplication(quorum.application(), quorum.clusterIds());
   }
 
@@ -229,7 +186,7 @@ final class Failover {
   }
 
   private boolean isFenced(MeshRecord mesh) {
-    Quorum quorum = node.quorum();
+    ControllerQuorum quorum = node.quorum();
     return mesh.takeovers().isPresent()
         && quorum.fencesItself(mesh.node())
         && !quorum.mayStillControl(mesh.node());
@@ -241,16 +198,18 @@ final class Failover {
     }
     if (!lost.isEmpty()) {
       node.scheduler().cancel(retryTimer);
-      Duration pause =
-          application && seniority.hasNewVoters() ? WARM_UP_RETRY : health.limits().hold();
+      Duration pause = role.retryDelay(health.limits().hold());
       retryTimer = node.scheduler().after(pause, this::sweep);
-    } else if (application && settings.get(MeshSettings.REBALANCE)) {
-      balancer.review();
+    } else {
+      role.onAllControlled();
     }
     // After a freeze or a merge of this node, live nodes can appear to have left.
     return Future.join(
         lost.stream()
-            .filter(mesh -> !isForeign(mesh) && !(application && resuming.containsKey(mesh.name())))
+            .filter(
+                mesh ->
+                    !isForeign(mesh)
+                        && (role.examinesResuming() || !resuming.containsKey(mesh.name())))
             .filter(mesh -> isFenced(mesh) || health.maySeeDepartures())
             .map(this::recover)
             .toList());
@@ -361,10 +320,7 @@ final class Failover {
    * the disks.
    */
   private boolean isWaitingFor(List<String> unsynced, SpawnMesh spec) {
-    Duration wait =
-        application || spec.fastFailover().orElse(false) || spec.startsFirst()
-            ? Duration.ZERO
-            : LostNodes.waitAfter(spec.lease().orElse(settings.get(MeshSettings.ORPHAN_TIMEOUT)));
+    Duration wait = role.ranksOutliveFence(spec);
     boolean waits =
         !spec.persistent().orElse(false)
             && unsynced.stream()
@@ -382,12 +338,9 @@ final class Failover {
   }
 
   private boolean isSuccessor(MeshRecord mesh, Set<String> unfit) {
-    Quorum quorum = node.quorum();
+    ControllerQuorum quorum = node.quorum();
     if (!quorum.holds()) {
-      // A JVM that still waits for its vote leaves the failover to the others.
-      boolean isConcerned =
-          !application || quorum.voters().contains(registry.membership().localNode());
-      if (isConcerned && blocked.add(mesh.name())) {
+      if (role.isConcerned() && blocked.add(mesh.name())) {
         LOG.warn("cannot fail over mesh {}: no quorum, {}", mesh.name(), quorum.reason());
       }
       return false;
@@ -396,11 +349,13 @@ final class Failover {
     if (isAbandoned(mesh)) {
       return true;
     }
-    List<String> candidates = application ? seniority.established() : quorum.voters();
+    List<String> candidates = role.candidates();
     Predicate<String> fit = voter -> !unfit.contains(voter);
     return !quorum.mayStillControl(mesh.node())
-        && successor(mesh.name(), candidates.stream().filter(fit))
-            .or(() -> successor(mesh.name(), quorum.voters().stream().filter(fit)))
+        && ControllerHandover.successor(mesh.name(), candidates.stream().filter(fit))
+            .or(
+                () ->
+                    ControllerHandover.successor(mesh.name(), quorum.voters().stream().filter(fit)))
             .filter(registry.membership().localNode()::equals)
             .isPresent();
   }
@@ -415,29 +370,12 @@ final class Failover {
     }
     return takeovers
         .run(() -> deployIfUnchanged(mesh))
-        .recover(failure -> passOn(mesh, failure))
+        .recover(
+            failure ->
+                isAbandoned(mesh) ? role.onNotResumed(mesh, failure) : Future.failedFuture(failure))
         .onFailure(failure -> onFailed(mesh, failure))
         .onComplete(done -> resuming.remove(mesh.name()))
         .onComplete(over);
-  }
-
-  /**
-   * Asks another JVM to resume a controller that this one has abandoned and cannot deploy, as while
-   * Vert.x closes. The others would wait for its exit, and the exit for that controller.
-   */
-  private Future<Void> passOn(MeshRecord mesh, Throwable failure) {
-    Optional<String> other =
-        successor(
-            mesh.name(),
-            node.quorum().voters().stream().filter(voter -> !voter.equals(mesh.node())));
-    return application && isAbandoned(mesh) && ErrorCode.of(failure).isEmpty() && other.isPresent()
-        ? node.transport(0)
-            .tell(
-                Addresses.spawn(other.get()),
-                Action.TAKE_OVER,
-                new MeshQuery(mesh.name()),
-                settings.get(MeshSettings.NOTICE_TIMEOUT))
-        : Future.failedFuture(failure);
   }
 
   private Future<Void> deployIfUnchanged(MeshRecord mesh) {

@@ -46,7 +46,7 @@ final class LocalControllers implements Shareable {
   }
 
   /** The controllers of directly placed meshes. */
-  synchronized List<Controller> direct() {
+  synchronized List<Controller> movable() {
     return byMesh.values().stream().flatMap(Set::stream).filter(Controller::isDirect).toList();
   }
 
@@ -54,7 +54,7 @@ final class LocalControllers implements Shareable {
   Future<Void> undeployDirect() {
     Pacer handovers = new Pacer(scheduler);
     return Future.join(
-            direct().stream().map(one -> handovers.run(() -> one.undeploy().mapEmpty())).toList())
+            movable().stream().map(one -> handovers.run(() -> one.undeploy().mapEmpty())).toList())
         .<Void>mapEmpty()
         .otherwiseEmpty();
   }

@@ -14,7 +14,6 @@ import dev.vertxmesh.protocol.ServiceMessages;
 import dev.vertxmesh.registry.ControllerRecord;
 import dev.vertxmesh.registry.Membership.MembershipChange;
 import dev.vertxmesh.registry.Membership.Registration;
-import dev.vertxmesh.registry.MeshRecord;
 import dev.vertxmesh.registry.Registry;
 import dev.vertxmesh.runtime.OrphanCleaner;
 import dev.vertxmesh.settings.MeshSettings;
@@ -44,8 +43,6 @@ public final class MeshSpawnService extends VerticleBase {
   private Optional<Failover> failover = Optional.empty();
 
   private Optional<Registration> membership = Optional.empty();
-
-  public record SpawnedMesh(MeshState state, MeshRecord record) {}
 
   /** Reads its settings from {@code config()}, flat or nested. */
   public MeshSpawnService() {
@@ -120,21 +117,32 @@ public final class MeshSpawnService extends VerticleBase {
     OrphanCleaner.of(vertx, settings);
 
     membership = Optional.of(node.registry().membership().watch(this::onMembership));
+    String own = Addresses.spawn(node.registry().membership().localNode());
     if (application) {
-      return startFailover(node, settings);
+      return startFailover(
+          consumerAt(own, settings), new Failover(node, settings, ApplicationFailover::new));
     }
-    return consumerAt(Addresses.spawn(), settings)
+    return spawnsAt(Addresses.spawn(), settings)
         .open()
-        .compose(open -> host.isEmpty() ? Future.succeededFuture() : startFailover(node, settings));
+        .compose(
+            open ->
+                host.isEmpty()
+                    ? Future.succeededFuture()
+                    : startFailover(
+                        spawnsAt(own, settings),
+                        new Failover(node, settings, HostFailover.FACTORY)));
   }
 
   private ActionConsumer consumerAt(String address, Settings settings) {
     ActionConsumer orders =
         ActionConsumer.at(vertx, address).maxBodySize(settings.get(MeshSettings.MESSAGE_LIMIT));
     consumers.add(orders);
-    return application
-        ? orders
-        : orders.on(Action.SPAWN_MESH, SpawnMesh.class, spec -> spawn(spec, settings));
+    return orders;
+  }
+
+  private ActionConsumer spawnsAt(String address, Settings settings) {
+    return consumerAt(address, settings)
+        .on(Action.SPAWN_MESH, SpawnMesh.class, spec -> spawn(spec, settings));
   }
 
   private Future<MeshState> spawn(SpawnMesh spec, Settings settings) {
@@ -161,11 +169,9 @@ public final class MeshSpawnService extends VerticleBase {
   }
 
   /** Makes this host take over the controllers of lost or stopping hosts. */
-  private Future<?> startFailover(VertxNode node, Settings settings) {
-    Failover controllers = new Failover(node, settings, application);
+  private Future<?> startFailover(ActionConsumer own, Failover controllers) {
     failover = Optional.of(controllers);
-    return consumerAt(Addresses.spawn(node.registry().membership().localNode()), settings)
-        .on(Action.TAKE_OVER, MeshQuery.class, controllers::onHandover)
+    return own.on(Action.TAKE_OVER, MeshQuery.class, controllers::onHandover)
         .open()
         .compose(open -> controllers.start());
   }

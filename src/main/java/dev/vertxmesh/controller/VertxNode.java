@@ -6,8 +6,8 @@ import dev.vertxmesh.platform.Contexts;
 import dev.vertxmesh.platform.Deployments;
 import dev.vertxmesh.protocol.Transport;
 import dev.vertxmesh.quorum.NodeQuorum;
+import dev.vertxmesh.registry.ControllerQuorum;
 import dev.vertxmesh.registry.MeshRegistry;
-import dev.vertxmesh.registry.Quorum;
 import dev.vertxmesh.registry.Registry;
 import dev.vertxmesh.runtime.AgentMetrics;
 import dev.vertxmesh.runtime.LocalHub;
@@ -17,23 +17,30 @@ import dev.vertxmesh.settings.Settings;
 import io.vertx.core.Future;
 import io.vertx.core.Vertx;
 import java.util.Optional;
+import java.util.function.BiFunction;
 
 /** A Vert.x instance as the node of controllers. */
-record VertxNode(Vertx vertx, Scheduler scheduler, MeshRegistry registry)
+record VertxNode(
+    Vertx vertx,
+    Scheduler scheduler,
+    MeshRegistry registry,
+    BiFunction<Vertx, MeshController, Future<?>> deployer)
     implements ControllerHost {
 
   VertxNode(Vertx vertx) {
-    this(vertx, Scheduler.of(vertx), Registry.ofCluster(vertx));
+    this(vertx, Scheduler.of(vertx), Registry.ofCluster(vertx), Vertx::deployVerticle);
   }
 
   /** The node for singletons and spread verticles, which with an arbiter need no cluster. */
   static VertxNode ofApplication(Vertx vertx) {
-    return new VertxNode(vertx, Scheduler.of(vertx), Registry.of(vertx));
+    return new VertxNode(
+        vertx, Scheduler.of(vertx), Registry.of(vertx), Deployments::deployUnlisted);
   }
 
   /** The node for a mesh that runs in this JVM alone, and never waits for another. */
   static VertxNode local(Vertx vertx) {
-    return new VertxNode(vertx, Scheduler.of(vertx), Registry.of(vertx).local());
+    return new VertxNode(
+        vertx, Scheduler.of(vertx), Registry.of(vertx).local(), Deployments::deployUnlisted);
   }
 
   @Override
@@ -42,7 +49,7 @@ record VertxNode(Vertx vertx, Scheduler scheduler, MeshRegistry registry)
   }
 
   @Override
-  public Quorum quorum() {
+  public ControllerQuorum quorum() {
     return NodeQuorum.of(vertx);
   }
 
@@ -72,10 +79,6 @@ record VertxNode(Vertx vertx, Scheduler scheduler, MeshRegistry registry)
   @Override
   public Future<?> deploy(Controller controller) {
     return Contexts.on(
-        Contexts.eventBus(vertx),
-        () ->
-            controller.isOffered()
-                ? Deployments.deployUnlisted(vertx, new MeshController(controller))
-                : vertx.deployVerticle(new MeshController(controller)));
+        Contexts.eventBus(vertx), () -> deployer.apply(vertx, new MeshController(controller)));
   }
 }

@@ -635,6 +635,11 @@ public final class ControllerMessages {
       return OfferKind.of(type);
     }
 
+    /** The name without the suffix that a supervised mesh has for its JVM. */
+    public String givenName() {
+      return OfferKind.givenName(type, mesh);
+    }
+
     /** Whether the mesh has a verticle for each key. */
     public boolean isKeyed() {
       return OfferKind.isKeyed(type, extent);

@@ -93,6 +93,11 @@ public enum OfferKind {
     return node.substring(0, Math.min(node.length(), NODE_PREFIX_LENGTH)).replace('.', '-');
   }
 
+  /** The name that its creator has given to a mesh with this actor type. */
+  public static String givenName(String type, String mesh) {
+    return of(type).map(kind -> kind.offeredName(mesh)).orElse(mesh);
+  }
+
   /** The name that the application has given to a mesh of this kind. */
   public String offeredName(String mesh) {
     int suffix = mesh.lastIndexOf('.');

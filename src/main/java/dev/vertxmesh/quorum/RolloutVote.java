@@ -47,10 +47,41 @@ final class RolloutVote {
   /** The {@link Standing#rollout} to which this vote belongs, once the record has shown it. */
   private long rollout = Long.MAX_VALUE;
 
-  private volatile boolean bound;
-  private boolean answersAll;
+  private volatile Stage stage;
   private boolean hasMetOthers;
   private boolean closed;
+
+  /** Whether the tenure depends on the vote, and whom this JVM answers. */
+  private enum Stage {
+    /** The members vote among themselves, and the arbiter alone gives the tenure. */
+    FORMING,
+    /** It answers all, and the tenure is not bound yet. A new JVM begins here. */
+    JOINING,
+    /** The tenure needs the vote, in which only members take part. */
+    BOUND,
+    /** The tenure needs the vote, in which all take part. */
+    SHARED;
+
+    boolean isBound() {
+      return this == BOUND || this == SHARED;
+    }
+
+    boolean answersAll() {
+      return this == JOINING || this == SHARED;
+    }
+
+    Stage bind() {
+      return answersAll() ? SHARED : BOUND;
+    }
+
+    Stage openToAll() {
+      return isBound() ? SHARED : JOINING;
+    }
+
+    Stage limitToMembers() {
+      return isBound() ? BOUND : FORMING;
+    }
+  }
 
   /**
    * A JVM that {@code isNew} has decided nothing with the arbiter alone, and votes as any other.
@@ -60,7 +91,7 @@ final class RolloutVote {
     this.arbiter = arbiter;
     this.fence = setup.fence();
     this.ownFence = new QuorumFence(fence::now);
-    this.answersAll = isNew;
+    this.stage = isNew ? Stage.JOINING : Stage.FORMING;
     this.vote =
         new ApplicationVote(
             setup.self(),
@@ -94,7 +125,7 @@ final class RolloutVote {
 
   /** The quorum of both rules, once the tenure is bound. Thread-safe. */
   Optional<JointQuorum> quorum() {
-    return bound ? Optional.of(joint) : Optional.empty();
+    return stage.isBound() ? Optional.of(joint) : Optional.empty();
   }
 
   /** Takes the next step, and returns what the record should say. */
@@ -106,24 +137,29 @@ final class RolloutVote {
         !standing.members().containsAll(voters) || !voting.unreachableHosts().isEmpty();
     hasMetOthers |= voters.stream().anyMatch(search::hasFound);
     // Waiting for the majority keeps a tenure from being interrupted.
-    bound |= fence.tenure().isEmpty() || hasOthers || voting.holds();
+    if (fence.tenure().isEmpty() || hasOthers || voting.holds()) {
+      stage = stage.bind();
+    }
     if (standing.areAllBoundByVote()) {
-      answersAll = true;
+      stage = stage.openToAll();
       if (!voting.clusterIds().containsAll(arbiter.clusterIds())) {
         voting.update(state -> state.roster().absorb(arbiter.clusterIds()));
       }
     }
     boolean isNeedless =
-        joint.isComplete(bound && standing.isMember(node) && !search.hasFound() && !hasOthers);
-    answersAll &= !isNeedless;
-    return new VoteStatus(bound ? voting.clusterIds() : List.of(), !isNeedless);
+        joint.isComplete(
+            stage.isBound() && standing.isMember(node) && !search.hasFound() && !hasOthers);
+    if (isNeedless) {
+      stage = stage.limitToMembers();
+    }
+    return new VoteStatus(stage.isBound() ? voting.clusterIds() : List.of(), !isNeedless);
   }
 
   /**
    * Until when the vote allows a tenure, by the clock of the fence; empty while it is not bound.
    */
   Optional<Duration> deadline() {
-    if (!bound) {
+    if (!stage.isBound()) {
       return Optional.empty();
     }
     Optional<QuorumFence.Tenure> current = ownFence.tenure();
@@ -135,10 +171,10 @@ final class RolloutVote {
   }
 
   VoteStatus.Weight weight() {
-    if (bound && ownFence.tenure().isEmpty()) {
+    if (stage.isBound() && ownFence.tenure().isEmpty()) {
       return VoteStatus.Weight.MINORITY;
     }
-    return bound && hasMetOthers ? VoteStatus.Weight.MAJORITY : VoteStatus.Weight.NEUTRAL;
+    return stage.isBound() && hasMetOthers ? VoteStatus.Weight.MAJORITY : VoteStatus.Weight.NEUTRAL;
   }
 
   private void onExpired() {
@@ -176,7 +212,7 @@ final class RolloutVote {
     }
 
     private boolean admits(String other) {
-      return !closed && (answersAll || arbiter.standing().isMember(other));
+      return !closed && (stage.answersAll() || arbiter.standing().isMember(other));
     }
 
     @Override

@@ -44,7 +44,7 @@ final class Observations {
   private final Draft draft;
   private final Progress progress;
   private final KeptReplicas kept;
-  private final Probation probation;
+  private final Placement placement;
   private final int failingKeys;
 
   /** The failure that restarts all ranks, in a mesh whose ranks work in lock-step. */
@@ -53,16 +53,16 @@ final class Observations {
   /** The ranks whose restarts are staggered, keyed by the extra back-off of each group. */
   private final Map<Long, Ranks> staggered = new TreeMap<>();
 
-  Observations(Draft draft, Progress progress) {
+  Observations(Draft draft, Placement placement, Progress progress) {
     this.draft = draft;
     this.progress = progress;
     this.kept = new KeptReplicas(draft);
-    this.probation = new Probation(draft);
+    this.placement = placement;
     this.failingKeys = draft.hasKeys() ? draft.ranks(Slot::isRecovering).size() : 0;
   }
 
   void apply() {
-    probation.review();
+    placement.review();
     draft.observed.reports().forEach(this::apply);
     draft.observed.check().faults().forEach(this::apply);
     commonFailure.ifPresent(
@@ -317,11 +317,7 @@ final class Observations {
   }
 
   private Slot postpone(Slot slot, Instance refused, MeshEvent end) {
-    if (draft.hasProcs() || draft.policy.direct()) {
-      draft.exclude(refused.member(), end.cause().message(), draft.policy.retryDelay(), true);
-      return slot;
-    }
-    return slot.with(slot.history(), draft.now + Math.min(1_000, draft.policy.retryDelay()));
+    return placement.onRefused(slot, refused.member(), end.cause());
   }
 
   // The instance that serves
@@ -337,8 +333,8 @@ final class Observations {
     if (isPostponed(slot, report) && slot.change().isPresent()) {
       return retry(postpone(ended, current, end));
     }
-    if (draft.policy.direct() && report.evidence() == Evidence.UNCONFIRMED) {
-      probation.onHungStart(ended, end.cause());
+    if (report.evidence() == Evidence.UNCONFIRMED) {
+      placement.onHungStart(ended, end.cause());
     }
     Slot next = decide(ranks, ended, current, end);
     boolean returns = next.change().isPresent() || next.current().isServing();
@@ -442,8 +438,8 @@ final class Observations {
       // The verticle is not to blame, so neither the back-off nor the restart limit applies.
       return restarting(ranks, slot, "it fails over");
     }
-    if (draft.policy.direct() && end.isFailure()) {
-      probation.onFailure(slot, end.cause());
+    if (end.isFailure()) {
+      placement.onFailure(slot, end.cause());
     }
     if (draft.policy.covers(end)) {
       if (draft.policy.restart().scope() == Restart.Scope.ALL) {
@@ -498,7 +494,7 @@ final class Observations {
     String when;
     if (verdict.delay() == 0) {
       when = "at once";
-    } else if (probation.hasBetterJvm(slot)) {
+    } else if (placement.hasBetterMember(slot)) {
       when = "on another JVM";
     } else {
       when =

@@ -1,5 +1,6 @@
 package dev.vertxmesh.reconciler;
 
+import dev.vertxmesh.model.Cause;
 import dev.vertxmesh.model.Ranks;
 import dev.vertxmesh.model.Status;
 import dev.vertxmesh.reconciler.Assignments.Assignment;
@@ -21,7 +22,7 @@ import java.util.stream.Collectors;
  * memory, then the one with the fewest ranks of the mesh, and then the one with the lowest load.
  * The home of a rank is the host that was chosen when the rank was added.
  */
-public final class Placer {
+public final class Placer implements Placement {
 
   /** How long a host must have accepted procs before ranks migrate back to it. */
   private static final long SETTLE_TIME = 10_000;
@@ -100,7 +101,9 @@ public final class Placer {
    *
    * @param planned whether the rank still serves, and so can wait for a good host
    */
-  Optional<Member> place(int rank, Slot slot, boolean planned) {
+  @Override
+  public Optional<Member> place(Ranks ranks, Slot slot, boolean planned) {
+    int rank = ranks.first();
     Member currentHost = slot.current().member();
 
     int version = Starts.nextVersion(slot);
@@ -216,10 +219,35 @@ public final class Placer {
     return usage;
   }
 
+  @Override
+  public Slot onRefused(Slot slot, Member host, Cause cause) {
+    draft.exclude(host, cause.message(), draft.policy.retryDelay(), true);
+    return slot;
+  }
+
+  @Override
+  public Ranks displaced() {
+    return draft.policy.relocates() && !draft.observed.drains().isEmpty()
+        ? draft.ranks(slot -> draft.isDraining(slot.current().member()))
+        : Ranks.none();
+  }
+
   // Rebalancing
 
+  /** Moves one proc at a time, and only while nothing else happens. */
+  @Override
+  public Ranks misplaced() {
+    boolean mayMove =
+        draft.policy.relocates()
+            && draft.observed.drains().isEmpty()
+            && !draft.rollout().isRunning()
+            && draft.leftoverRanks(leftover -> !draft.isLost(leftover.member())).isEmpty()
+            && draft.ranks(slot -> slot.change().isPresent()).isEmpty();
+    return mayMove ? awayFromHome().map(Ranks::of).orElse(Ranks.none()) : Ranks.none();
+  }
+
   /** A rank that was displaced from its home, and whose migration improves the balance. */
-  Optional<Integer> misplaced() {
+  private Optional<Integer> awayFromHome() {
     Shape shape = draft.desired.shape();
     Usage usage = usage();
     List<Integer> misplaced = new ArrayList<>();

@@ -96,8 +96,7 @@ final class Probation {
 
   /** Whether a failed rank is about to leave its JVM without a back-off. */
   boolean hasBetterJvm(Slot failed) {
-    return draft.policy.direct()
-        && isAvoided(failed.current().member())
+    return isAvoided(failed.current().member())
         && draft.observed.hosts().all().stream()
             .anyMatch(host -> host.accepting() && waivesBackoff(failed, host.member()));
   }

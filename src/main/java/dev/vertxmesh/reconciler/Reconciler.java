@@ -23,17 +23,15 @@ public final class Reconciler {
   private static final int RESTART_SURGE = 8;
 
   private final Draft draft;
-  private final Placer placer;
-  private final Spreader spreader;
+  private final Placement placement;
   private final Starts starts;
   private final Progress progress;
   private final KeptReplicas kept;
 
   private Reconciler(Draft draft) {
     this.draft = draft;
-    this.placer = new Placer(draft);
-    this.spreader = new Spreader(draft);
-    this.starts = new Starts(draft, placer, spreader);
+    this.placement = Placement.of(draft);
+    this.starts = new Starts(draft, placement);
     this.progress = new Progress(draft);
     this.kept = new KeptReplicas(draft);
   }
@@ -48,7 +46,7 @@ public final class Reconciler {
 
   private void run() {
     stopUnwanted();
-    new Observations(draft, progress).apply();
+    new Observations(draft, placement, progress).apply();
     resize();
     stopUnwanted();
     progress.advance();
@@ -212,16 +210,8 @@ public final class Reconciler {
   }
 
   private void leaveDrainedHosts() {
-    if (draft.policy.direct()) {
-      migrate(spreader.displaced());
-    } else if (draft.hasProcs() && draft.policy.relocates() && !draft.observed.drains().isEmpty()) {
-      migrate(draft.ranks(slot -> draft.isDraining(slot.current().member())));
-    }
-  }
-
-  private void migrate(Ranks displaced) {
     draft.updateEach(
-        displaced,
+        placement.displaced(),
         Slot::isSteady,
         (ranks, slot) -> {
           String host = slot.current().member().host();
@@ -376,26 +366,13 @@ public final class Reconciler {
     return slot.current().isServing() && slot.current().version() != slot.version();
   }
 
-  /** Moves one proc or one batch of actors at a time, and only while nothing else happens. */
   private void rebalance() {
-    if (draft.policy.direct()
-        && draft.policy.rebalances()
-        && draft.observed.hosts().rebalancing()) {
+    if (draft.policy.rebalances()) {
       begin(
-          spreader.misplaced(),
+          placement.misplaced(),
           Reason.REBALANCE,
           "rebalancing",
           draft.observed.hosts().stopDeadline());
-    } else if (draft.hasProcs()
-        && draft.policy.rebalances()
-        && draft.policy.relocates()
-        && draft.observed.drains().isEmpty()
-        && !draft.rollout().isRunning()
-        && draft.leftoverRanks(leftover -> !draft.isLost(leftover.member())).isEmpty()
-        && draft.ranks(slot -> slot.change().isPresent()).isEmpty()) {
-      placer
-          .misplaced()
-          .ifPresent(rank -> begin(Ranks.of(rank), Reason.REBALANCE, "rebalancing", 0));
     }
   }
 

@@ -1,5 +1,6 @@
 package dev.vertxmesh.reconciler;
 
+import dev.vertxmesh.model.Cause;
 import dev.vertxmesh.model.Ranks;
 import dev.vertxmesh.reconciler.Assignments.Exclusion;
 import dev.vertxmesh.reconciler.Change.Reason;
@@ -27,7 +28,7 @@ import java.util.stream.Stream;
  * <p>A new JVM may be about to crash, which would cost its ranks a whole failover. Until it has
  * warmed up, it gets only the ranks that a JVM hands over, and those that no other JVM can run.
  */
-final class Spreader {
+final class Spreader implements Placement {
 
   /** A batch is one in this many ranks of the mesh, rounded up. */
   private static final int BATCHES = 8;
@@ -100,7 +101,8 @@ final class Spreader {
    * Chooses the JVMs of ranks that are down, and returns the ranks in groups with the same
    * destination. A rank restarts in place if it can.
    */
-  List<Ranks> divide(Ranks due) {
+  @Override
+  public List<Ranks> divide(Ranks due) {
     Ranks particular =
         draft.hasKeys() ? due.intersect(keys.particular(candidates(false))) : Ranks.none();
     List<Ranks> groups = new ArrayList<>(divideEvenly(due.minus(particular)));
@@ -165,7 +167,8 @@ final class Spreader {
    *
    * @param planned whether the ranks still serve; the result is then any JVM that could run them
    */
-  Optional<Member> place(Ranks ranks, boolean planned) {
+  @Override
+  public Optional<Member> place(Ranks ranks, Slot slot, boolean planned) {
     Optional<Member> found =
         planned ? candidates(true).stream().map(Host::member).findFirst() : destinationOf(ranks);
     if (found.isEmpty()) {
@@ -187,8 +190,34 @@ final class Spreader {
     return found;
   }
 
-  /** Whether failed ranks start at once on the JVM that {@link #divide} has chosen. */
-  boolean waivesBackoff(Ranks ranks, Slot failed) {
+  @Override
+  public Slot onRefused(Slot slot, Member jvm, Cause cause) {
+    draft.exclude(jvm, cause.message(), draft.policy.retryDelay(), true);
+    return slot;
+  }
+
+  @Override
+  public void review() {
+    probation.review();
+  }
+
+  @Override
+  public void onFailure(Slot failed, Cause cause) {
+    probation.onFailure(failed, cause);
+  }
+
+  @Override
+  public void onHungStart(Slot hung, Cause cause) {
+    probation.onHungStart(hung, cause);
+  }
+
+  @Override
+  public boolean hasBetterMember(Slot failed) {
+    return probation.hasBetterJvm(failed);
+  }
+
+  @Override
+  public boolean waivesBackoff(Ranks ranks, Slot failed) {
     return destinationOf(ranks).filter(jvm -> probation.waivesBackoff(failed, jvm)).isPresent();
   }
 
@@ -202,7 +231,8 @@ final class Spreader {
    * The next ranks to leave JVMs that are drained. Once half of a drain's time has passed, all its
    * remaining ranks leave together.
    */
-  Ranks displaced() {
+  @Override
+  public Ranks displaced() {
     List<Host> candidates = candidates(true);
     Ranks displaced = steady(draft::isDraining);
     if (candidates.isEmpty()) {
@@ -225,8 +255,11 @@ final class Spreader {
   }
 
   /** The next ranks whose move makes the shares more even. */
-  Ranks misplaced() {
-    if (!draft.observed.drains().isEmpty() || !draft.ranks(this::holdsUpRebalancing).isEmpty()) {
+  @Override
+  public Ranks misplaced() {
+    if (!draft.observed.hosts().rebalancing()
+        || !draft.observed.drains().isEmpty()
+        || !draft.ranks(this::holdsUpRebalancing).isEmpty()) {
       return Ranks.none();
     }
     List<Share> shares = established(shares(candidates(true)));

@@ -3,7 +3,6 @@ package dev.vertxmesh.reconciler;
 import dev.vertxmesh.model.MeshEvent.Kind;
 import dev.vertxmesh.model.Ranks;
 import dev.vertxmesh.model.Restart;
-import dev.vertxmesh.model.Vocabulary;
 import dev.vertxmesh.reconciler.Assignments.Placed;
 import dev.vertxmesh.reconciler.Change.Reason;
 import dev.vertxmesh.reconciler.Observed.Target;
@@ -11,7 +10,6 @@ import dev.vertxmesh.reconciler.Plan.Obstacle;
 import dev.vertxmesh.reconciler.Slot.Outcome;
 import java.util.HashMap;
 import java.util.HashSet;
-import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
@@ -28,14 +26,12 @@ final class Starts {
   private static final long MAX_BATCH_WAIT = 2_000;
 
   private final Draft draft;
-  private final Placer placer;
-  private final Spreader spreader;
+  private final Placement placement;
   private final KeptReplicas kept;
 
-  Starts(Draft draft, Placer placer, Spreader spreader) {
+  Starts(Draft draft, Placement placement) {
     this.draft = draft;
-    this.placer = placer;
-    this.spreader = spreader;
+    this.placement = placement;
     this.kept = new KeptReplicas(draft);
   }
 
@@ -64,7 +60,7 @@ final class Starts {
       if (!draft.isDue(slot.notBefore())) {
         return slot;
       }
-      Optional<Member> member = place(ranks, next, true);
+      Optional<Member> member = placement.place(ranks, next, true);
       if (member.isEmpty() || isOccupied(ranks, member.get())) {
         return slot;
       }
@@ -115,7 +111,7 @@ final class Starts {
         : draft.policy.startFirst() && !isRejectedBy(slot, member);
   }
 
-  private static boolean isRejectedBy(Slot slot, Member proc) {
+  static boolean isRejectedBy(Slot slot, Member proc) {
     return slot.rejection().filter(rejection -> rejection.proc() == proc.incarnation()).isPresent();
   }
 
@@ -162,7 +158,7 @@ final class Starts {
         due = due.minus(blocked);
       }
     }
-    for (Ranks part : draft.policy.direct() ? spreader.divide(due) : List.of(due)) {
+    for (Ranks part : placement.divide(due)) {
       draft.updateEach(part, Starts::isWaiting, this::start);
     }
   }
@@ -293,14 +289,14 @@ final class Starts {
     if (slot.change().isEmpty() || !canProceed(ranks)) {
       return slot;
     }
-    if (slot.notBefore() > draft.now && spreader.waivesBackoff(ranks, slot)) {
+    if (slot.notBefore() > draft.now && placement.waivesBackoff(ranks, slot)) {
       slot = slot.with(slot.history().prolonged(draft.now - slot.notBefore()), draft.now);
     }
     if (!draft.isDue(slot.notBefore())) {
       draft.await(ranks, "back-off: " + slot.change().get().message(), Obstacle.TEMPORARY);
       return slot;
     }
-    Optional<Member> member = place(ranks, slot, false);
+    Optional<Member> member = placement.place(ranks, slot, false);
     if (member.isEmpty() || isOccupied(ranks, member.get())) {
       return slot;
     }
@@ -336,33 +332,5 @@ final class Starts {
     draft.announce(Kind.GAVE_UP, ranks, ended.get().message());
     draft.desired = draft.desired.withoutRestarts(ranks);
     return slot.settled(Outcome.GIVEN_UP);
-  }
-
-  /**
-   * Chooses the member for the next instance. If there is none yet, records the reason in the
-   * draft.
-   */
-  private Optional<Member> place(Ranks ranks, Slot slot, boolean planned) {
-    if (draft.hasProcs()) {
-      return placer.place(ranks.first(), slot, planned);
-    }
-    if (draft.policy.direct()) {
-      return spreader.place(ranks, planned);
-    }
-    Optional<Target> target = draft.targetOf(ranks);
-    if (target.isPresent() && slot.is(Reason.SPAWN)) {
-      return target.map(Target::member);
-    }
-    if (target.filter(one -> one.isUsable() && !draft.isLost(one.member())).isEmpty()) {
-      draft.await(
-          ranks, draft.wording("its proc", "its JVM") + " does not run yet", Obstacle.TEMPORARY);
-      return Optional.empty();
-    }
-    if (target.get().state() == Target.State.TRIAL && isRejectedBy(slot, target.get().member())) {
-      draft.await(
-          ranks, Vocabulary.withoutLog(slot.rejection().orElseThrow().cause()), Obstacle.TEMPORARY);
-      return Optional.empty();
-    }
-    return target.map(Target::member);
   }
 }

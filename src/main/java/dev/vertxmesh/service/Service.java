@@ -5,6 +5,7 @@ import dev.vertxmesh.protocol.ControllerMessages.RollMesh;
 import dev.vertxmesh.protocol.ControllerMessages.SpawnMesh;
 import dev.vertxmesh.protocol.ErrorCode;
 import dev.vertxmesh.protocol.Json;
+import dev.vertxmesh.protocol.OfferKind;
 import dev.vertxmesh.protocol.ServiceMessages;
 import dev.vertxmesh.protocol.service.ServiceDefinition;
 import dev.vertxmesh.registry.HostRecord;
@@ -59,11 +60,7 @@ public record Service(
   private static Optional<MeshRecord> onlySupervised(String name, List<MeshRecord> meshes) {
     List<MeshRecord> found =
         meshes.stream()
-            .filter(
-                mesh ->
-                    mesh.offerKind()
-                        .filter(kind -> kind.offeredName(mesh.name()).equals(name))
-                        .isPresent())
+            .filter(mesh -> OfferKind.givenName(mesh.type(), mesh.name()).equals(name))
             .toList();
     return found.size() == 1 ? Optional.of(found.get(0)) : Optional.empty();
   }

@@ -12,9 +12,9 @@ import dev.vertxmesh.registry.Members;
 import dev.vertxmesh.registry.Membership.MembershipChange;
 import dev.vertxmesh.registry.Membership.Registration;
 import dev.vertxmesh.registry.MeshRecord;
-import dev.vertxmesh.registry.Quorum;
 import dev.vertxmesh.registry.Records;
 import dev.vertxmesh.registry.Remnant;
+import dev.vertxmesh.registry.StoreQuorum;
 import dev.vertxmesh.runtime.Scheduler;
 import dev.vertxmesh.settings.MeshSettings;
 import dev.vertxmesh.settings.Settings;
@@ -46,12 +46,14 @@ public final class MeshStore implements ControllerStore {
 
   private static final Duration QUORUM_INTERVAL = Duration.ofMillis(100);
 
-  /** How many terms the hosts in {@link Quorum#unsyncedNodes} are assumed to have used at most. */
+  /**
+   * How many terms the hosts in {@link StoreQuorum#unsyncedNodes} are assumed to have used at most.
+   */
   private static final long MAX_UNSEEN_TERMS = 10;
 
   private final Ports ports;
   private final ReadPolicy reads;
-  private final Quorum quorum;
+  private final StoreQuorum quorum;
   private final Replica replica;
   private final ReplicatedEntries entries;
   private final Replication replication;
@@ -78,7 +80,7 @@ public final class MeshStore implements ControllerStore {
       Executor loop,
       Scheduler scheduler,
       Transport transport,
-      Quorum quorum,
+      StoreQuorum quorum,
       Members members,
       Records<MeshRecord> listings,
       Records<ControllerRecord> controllers,
@@ -91,7 +93,7 @@ public final class MeshStore implements ControllerStore {
         Executor loop,
         Scheduler scheduler,
         Transport transport,
-        Quorum quorum,
+        StoreQuorum quorum,
         Members members,
         Records<MeshRecord> listings,
         Records<ControllerRecord> controllers,

@@ -8,8 +8,8 @@ import dev.vertxmesh.registry.ControllerRecord;
 import dev.vertxmesh.registry.ControllerStore.Durability;
 import dev.vertxmesh.registry.Membership.Registration;
 import dev.vertxmesh.registry.MeshRecord;
-import dev.vertxmesh.registry.Quorum;
 import dev.vertxmesh.registry.Records;
+import dev.vertxmesh.registry.StoreQuorum;
 import dev.vertxmesh.storage.StoredMesh.Revision;
 import io.vertx.core.Future;
 import java.time.Duration;
@@ -31,7 +31,7 @@ abstract class RegistryView {
   final MeshStore.Ports ports;
   final Records<MeshRecord> listings;
   final Records<ControllerRecord> controllers;
-  final Quorum quorum;
+  final StoreQuorum quorum;
   final Replica replica;
   final Replication replication;
 

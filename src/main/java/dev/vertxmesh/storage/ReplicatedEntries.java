@@ -9,7 +9,7 @@ import dev.vertxmesh.registry.DurableEntries;
 import dev.vertxmesh.registry.FencedEntries;
 import dev.vertxmesh.registry.FencedEntry;
 import dev.vertxmesh.registry.JobState;
-import dev.vertxmesh.registry.Quorum;
+import dev.vertxmesh.registry.StoreQuorum;
 import dev.vertxmesh.storage.Round.Answer;
 import io.vertx.core.Future;
 import java.time.Duration;
@@ -52,7 +52,7 @@ final class ReplicatedEntries implements FencedEntries {
   private final Executor loop;
   private final Transport transport;
   private final Round.Hosts hosts;
-  private final Quorum quorum;
+  private final StoreQuorum quorum;
   private final Map<String, FencedEntry> entries = new ConcurrentHashMap<>();
 
   /** The JVMs of release 0.6. They keep no entries, and must not keep a job from running. */

@@ -9,8 +9,8 @@ import dev.vertxmesh.registry.ControllerStore.Durability;
 import dev.vertxmesh.registry.FencedEntry;
 import dev.vertxmesh.registry.Lineage;
 import dev.vertxmesh.registry.MeshRecord;
-import dev.vertxmesh.registry.Quorum;
 import dev.vertxmesh.registry.Remnant;
+import dev.vertxmesh.registry.StoreQuorum;
 import dev.vertxmesh.storage.Round.Answer;
 import dev.vertxmesh.storage.StoredMesh.Revision;
 import io.vertx.core.Future;
@@ -259,7 +259,7 @@ final class Replication {
 
   /** Whether these hosts form a majority without this one, or are all the other hosts. */
   private boolean coverAllConfirmedWrites(Set<String> others) {
-    Quorum quorum = hosts.quorum();
+    StoreQuorum quorum = hosts.quorum();
     return quorum.isMajority(others)
         || (quorum.unreachableHosts().isEmpty()
             && quorum.replicas().stream()

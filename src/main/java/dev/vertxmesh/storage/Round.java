@@ -3,7 +3,7 @@ package dev.vertxmesh.storage;
 import dev.vertxmesh.protocol.ErrorCode;
 import dev.vertxmesh.protocol.ReplyFailures;
 import dev.vertxmesh.registry.FencedEntry;
-import dev.vertxmesh.registry.Quorum;
+import dev.vertxmesh.registry.StoreQuorum;
 import dev.vertxmesh.runtime.Scheduler;
 import io.vertx.core.AsyncResult;
 import io.vertx.core.Future;
@@ -35,7 +35,7 @@ final class Round {
   static final Duration RESEND_AFTER = Duration.ofSeconds(2);
 
   private final Hosts hosts;
-  private final Quorum quorum;
+  private final StoreQuorum quorum;
   private final Request request;
   private final Duration startedAt;
   private final Map<String, AsyncResult<Answer>> answers = new LinkedHashMap<>();
@@ -55,7 +55,8 @@ final class Round {
    * The dependencies that all rounds of one host share. Once {@code isStopping} is true, a round
    * makes one last attempt: the host has just left the voter list, which outdates earlier answers.
    */
-  record Hosts(Scheduler scheduler, Quorum quorum, String localNode, BooleanSupplier isStopping) {}
+  record Hosts(
+      Scheduler scheduler, StoreQuorum quorum, String localNode, BooleanSupplier isStopping) {}
 
   /**
    * The request of a round, and its time limits.
@@ -80,7 +81,7 @@ final class Round {
   /**
    * The reply of a replica.
    *
-   * @param roster its {@link Quorum#roster()}; absent from hosts of the third release
+   * @param roster its {@link StoreQuorum#roster()}; absent from hosts of the third release
    * @param meshes the meshes that are newer than the caller's, if it has asked for them
    * @param damaged the meshes whose file was damaged, so that the replica may have lost a confirmed
    *     revision

@@ -3,8 +3,8 @@ package dev.vertxmesh.storage;
 import dev.vertxmesh.platform.Contexts;
 import dev.vertxmesh.protocol.EventBusClient;
 import dev.vertxmesh.registry.HostRecord;
-import dev.vertxmesh.registry.Quorum;
 import dev.vertxmesh.registry.Registry;
+import dev.vertxmesh.registry.StoreQuorum;
 import dev.vertxmesh.runtime.Scheduler;
 import dev.vertxmesh.settings.Settings;
 import io.vertx.core.Context;
@@ -26,7 +26,8 @@ public final class StoreVerticle extends VerticleBase {
   private final MeshStore store;
 
   /** Creates the store of {@code host}, to be deployed on {@code node}. */
-  public StoreVerticle(Vertx node, Settings settings, String host, Quorum quorum, JarCache jars) {
+  public StoreVerticle(
+      Vertx node, Settings settings, String host, StoreQuorum quorum, JarCache jars) {
     this(
         node,
         settings,
@@ -38,7 +39,8 @@ public final class StoreVerticle extends VerticleBase {
   }
 
   /** Creates the {@linkplain MeshStore#inMemory store of an application host}. */
-  public static StoreVerticle inMemory(Vertx node, Settings settings, String host, Quorum quorum) {
+  public static StoreVerticle inMemory(
+      Vertx node, Settings settings, String host, StoreQuorum quorum) {
     return new StoreVerticle(node, settings, host, quorum, NoDisk.INSTANCE, Optional.empty());
   }
 
@@ -46,7 +48,7 @@ public final class StoreVerticle extends VerticleBase {
       Vertx node,
       Settings settings,
       String host,
-      Quorum quorum,
+      StoreQuorum quorum,
       JarCache jars,
       Optional<Path> directory) {
     this.registry = Registry.of(node);

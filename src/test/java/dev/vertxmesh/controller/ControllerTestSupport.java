@@ -322,7 +322,7 @@ public final class ControllerTestSupport implements BeforeEachCallback, AfterEac
   /** Begins to spawn. */
   public Future<MeshState> spawning(Order order) {
     return MeshSpawnService.spawn(vertx(), order.spec(), settings(), Optional.empty())
-        .map(MeshSpawnService.SpawnedMesh::state);
+        .map(SpawnedMesh::state);
   }
 
   /** Spawns. */

@@ -21,6 +21,7 @@ import dev.vertxmesh.runtime.LocalHealth;
 import dev.vertxmesh.runtime.LocalHealthMonitor;
 import dev.vertxmesh.runtime.Scheduler;
 import io.vertx.core.Future;
+import io.vertx.core.Vertx;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
@@ -74,7 +75,8 @@ class PollerTest implements Poller.Listener {
             new VertxNode(
                 mesh.vertx(),
                 Scheduler.of(mesh.vertx(), this::readClock),
-                new VertxNode(mesh.vertx()).registry()),
+                new VertxNode(mesh.vertx()).registry(),
+                Vertx::deployVerticle),
             new EventBusClient(mesh.vertx()),
             mesh.settings(),
             Order.actors("scores", "workers").spec(),

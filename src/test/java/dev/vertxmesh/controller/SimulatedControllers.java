@@ -68,7 +68,8 @@ public final class SimulatedControllers {
     this.host = host;
     this.settings = settings;
     this.node = new Node();
-    this.failover = new Failover(node, settings, application);
+    this.failover =
+        new Failover(node, settings, application ? ApplicationFailover::new : HostFailover.FACTORY);
     this.orphans =
         new OrphanCleaner(
             host.newDeployment()::execute,

@@ -33,6 +33,7 @@ import java.util.Optional;
 import java.util.function.Consumer;
 import java.util.function.IntFunction;
 import java.util.function.IntPredicate;
+import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.slf4j.Logger;
@@ -53,6 +54,8 @@ public final class EventPublisher {
   private final String topic;
   private final Consumer<EncodedMessage> topicPublisher;
   private final String localHubAddress;
+  private final Level routineLevel;
+  private final Supplier<Level> exceptionLevel;
   private Optional<IntFunction<String>> keys = Optional.empty();
   private IntPredicate isNamed = rank -> true;
   private boolean quiet = true;
@@ -77,6 +80,15 @@ public final class EventPublisher {
     this.topic = Addresses.events(scope.mesh());
     this.localHubAddress = Addresses.hub(scope.registry().membership().localNode());
     this.topicPublisher = topics(scope);
+    if (scope.isOffered()) {
+      // The agent logs the routine events and exceptions of an application's verticles where they
+      // run.
+      this.routineLevel = Level.DEBUG;
+      this.exceptionLevel = () -> Level.DEBUG;
+    } else {
+      this.routineLevel = Level.INFO;
+      this.exceptionLevel = () -> unlessFrequent(Level.WARN);
+    }
   }
 
   /**
@@ -84,8 +96,7 @@ public final class EventPublisher {
    * name.
    */
   private static Consumer<EncodedMessage> topics(ControllerContext scope) {
-    Optional<String> shared = scope.spec().offerKind().map(kind -> kind.offeredName(scope.mesh()));
-    return Stream.concat(Stream.of(scope.mesh()), shared.stream())
+    return Stream.of(scope.mesh(), scope.spec().givenName())
         .distinct()
         .map(name -> scope.client().topic(Addresses.events(name), Action.NOTICE))
         .reduce(Consumer::andThen)
@@ -242,21 +253,14 @@ public final class EventPublisher {
     later(() -> write(level, line));
   }
 
-  /**
-   * The agent logs the routine events of an application's own verticles, in the JVM where they run.
-   */
   private void write(Level level, String line) {
-    Optional<String> offered = scope.spec().offerKind().map(kind -> kind.offeredName(scope.mesh()));
-    LOG.atLevel(offered.isPresent() && level == Level.INFO ? Level.DEBUG : level)
-        .log("mesh {}, {}", offered.orElse(scope.mesh()), line);
+    LOG.atLevel(level == Level.INFO ? routineLevel : level)
+        .log("mesh {}, {}", scope.spec().givenName(), line);
   }
 
-  /** The level of a failure or warning. The log of an application has its exceptions already. */
+  /** The level of a failure or warning. */
   Level levelOf(MeshEvent problem) {
-    if (problem.cause().thrown().isEmpty()) {
-      return Level.WARN;
-    }
-    return scope.spec().offerKind().isPresent() ? Level.DEBUG : unlessFrequent(Level.WARN);
+    return problem.cause().thrown().isEmpty() ? Level.WARN : exceptionLevel.get();
   }
 
   /**

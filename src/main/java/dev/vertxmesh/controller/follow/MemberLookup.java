@@ -6,10 +6,10 @@ import dev.vertxmesh.model.MeshKind;
 import dev.vertxmesh.model.Region;
 import dev.vertxmesh.protocol.ErrorCode;
 import dev.vertxmesh.reconciler.Member;
+import dev.vertxmesh.registry.ControllerQuorum;
 import dev.vertxmesh.registry.HostRecord;
 import dev.vertxmesh.registry.MeshRecord;
 import dev.vertxmesh.registry.ProcRecord;
-import dev.vertxmesh.registry.Quorum;
 import dev.vertxmesh.settings.MeshSettings;
 import io.vertx.core.Future;
 import java.time.Duration;
@@ -86,7 +86,7 @@ public final class MemberLookup {
   }
 
   private int votingHosts() {
-    Quorum quorum = scope.memberQuorum();
+    ControllerQuorum quorum = scope.memberQuorum();
     return quorum.roster().isPresent() ? quorum.voters().size() : 0;
   }
 

@@ -6,7 +6,6 @@ import dev.vertxmesh.keys.KeySource;
 import dev.vertxmesh.model.KeyTable;
 import dev.vertxmesh.model.Ranks;
 import dev.vertxmesh.protocol.Action;
-import dev.vertxmesh.protocol.Addresses;
 import dev.vertxmesh.protocol.KeyMessages.KeyChanges;
 import dev.vertxmesh.protocol.KeyMessages.KeyReading;
 import dev.vertxmesh.protocol.KeyMessages.ReadKeys;
@@ -22,6 +21,7 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.function.UnaryOperator;
 import java.util.stream.IntStream;
 
 /**
@@ -34,6 +34,7 @@ final class KeyCatalog {
   private static final Duration MARGIN = Duration.ofSeconds(2);
 
   private final MeshView mesh;
+  private final UnaryOperator<String> sources;
   private final Map<String, Known> byNode = new TreeMap<>();
   private final Map<String, String> names = new HashMap<>();
 
@@ -47,8 +48,9 @@ final class KeyCatalog {
 
   private record Known(long sequence, KeySet keys) {}
 
-  KeyCatalog(MeshView mesh) {
+  KeyCatalog(MeshView mesh, UnaryOperator<String> sources) {
     this.mesh = mesh;
+    this.sources = sources;
   }
 
   KeyTable table() {
@@ -85,9 +87,7 @@ final class KeyCatalog {
 
   /** Where a JVM serves its keys. */
   String addressOf(String node) {
-    return mesh.scope().isDirect()
-        ? Addresses.offers(node)
-        : Addresses.localKeys(mesh.scope().spec().members().get(0));
+    return sources.apply(node);
   }
 
   /** The shortest interval of the reads that a JVM has asked for. */

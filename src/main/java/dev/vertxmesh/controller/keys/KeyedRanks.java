@@ -26,6 +26,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Supplier;
+import java.util.function.UnaryOperator;
 import java.util.stream.Collectors;
 
 /**
@@ -62,15 +63,22 @@ public final class KeyedRanks implements KeyRounds.Listener {
   private Duration interval = KeySource.INTERVAL;
   private boolean started;
 
-  /** Creates the part for a mesh; {@code offers} supplies the JVMs that offer it. */
+  /**
+   * Creates the part for a mesh; {@code offers} supplies the JVMs that offer it, and {@code
+   * sources} the address at which each serves its keys.
+   */
   public KeyedRanks(
-      MeshView mesh, PlanLoop loop, EventPublisher publisher, Supplier<List<Host>> offers) {
+      MeshView mesh,
+      PlanLoop loop,
+      EventPublisher publisher,
+      Supplier<List<Host>> offers,
+      UnaryOperator<String> sources) {
     this.mesh = mesh;
     this.loop = loop;
     this.publisher = publisher;
     this.offers = offers;
     this.scope = mesh.scope();
-    this.catalog = new KeyCatalog(mesh);
+    this.catalog = new KeyCatalog(mesh, sources);
     this.rounds = new KeyRounds(mesh, loop, catalog, this);
     this.periodic = new PeriodicTask(scope.scheduler(), () -> interval, (due, now) -> onInterval());
     publisher.nameRanks(catalog::nameOf, catalog::isNamed);

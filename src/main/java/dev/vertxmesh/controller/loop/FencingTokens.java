@@ -42,7 +42,7 @@ final class FencingTokens {
   }
 
   private Optional<TokenCeiling> ceiling() {
-    return scope.isDirect() ? scope.quorum().tokenCeiling() : Optional.empty();
+    return scope.quorum().tokenCeiling();
   }
 
   private long last() {
@@ -60,7 +60,7 @@ final class FencingTokens {
   // Without an arbiter
 
   private boolean followsClock() {
-    return scope.isDirect() && ceiling().isEmpty();
+    return ceiling().isEmpty();
   }
 
   /** Whether {@code planned} starts an instance with a token that is too far behind the clock. */

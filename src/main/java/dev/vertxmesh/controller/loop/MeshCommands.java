@@ -197,11 +197,7 @@ public record MeshCommands(
   // Rolling update
 
   public Future<?> roll(RollMesh request) {
-    if (scope().isOffered()) {
-      throw refusal(
-          ErrorCode.BAD_REQUEST,
-          "gets its verticle and configuration from the application: update the application's JVMs, or use `mesh restart`");
-    }
+    members.shape().whyNotUpdatable().ifPresent(this::refuse);
     requireStartable("start other versions");
     if (scope().spec().kind() == MeshKind.ACTORS && request.ofProcs()) {
       throw refusal(
@@ -429,13 +425,7 @@ public record MeshCommands(
 
   /** Completes with whether the mesh has reached that size by the deadline. */
   Future<Boolean> resize(ScaleMesh request) {
-    if (scope().isOffered()) {
-      throw refusal(
-          ErrorCode.BAD_REQUEST,
-          scope().spec().isKeyed()
-              ? "has a verticle for each key: change the application's keys"
-              : "gets its size from the application: pass the count to Mesh.spread in all its JVMs");
-    }
+    members.shape().whyNotScalable().ifPresent(this::refuse);
     requireStartable("start more");
     Shape currentShape = mesh.desired().shape();
     Shape resized = resized(currentShape, request.dimension(), request.size());
@@ -503,5 +493,9 @@ public record MeshCommands(
       throw refusal(ErrorCode.CONFLICT, "was scaled again meanwhile");
     }
     return reached;
+  }
+
+  private void refuse(String reason) {
+    throw refusal(ErrorCode.BAD_REQUEST, reason);
   }
 }

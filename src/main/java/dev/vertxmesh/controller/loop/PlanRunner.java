@@ -47,7 +47,7 @@ public final class PlanRunner {
   private final StepSender steps;
   private final Listener listener;
   private final ControllerContext scope;
-  private final FencingTokens tokens;
+  private final Optional<FencingTokens> tokens;
   private long timer = Scheduler.NO_TIMER;
   private long timerDue = Plan.NEVER;
   private boolean hadQuorum = true;
@@ -68,7 +68,8 @@ public final class PlanRunner {
     this.steps = steps;
     this.listener = listener;
     this.scope = mesh.scope();
-    this.tokens = new FencingTokens(mesh, loop::run);
+    this.tokens =
+        scope.isDirect() ? Optional.of(new FencingTokens(mesh, loop::run)) : Optional.empty();
   }
 
   /**
@@ -88,7 +89,7 @@ public final class PlanRunner {
     long floor = takeovers * (takeovers + 1) / 2 * CurrentMesh.BLOCK;
     mesh.takeover = new Takeover(unverified, mesh.reserved);
     mesh.assignments = mesh.assignments.after(Math.max(mesh.reserved + skipped, floor));
-    tokens.skipToClock();
+    tokens.ifPresent(FencingTokens::skipToClock);
     mesh.reserved = mesh.assignments.incarnation() + CurrentMesh.BLOCK;
     // A start that may have been carried out is not sent again: a poll shows its outcome.
     loop.observe(
@@ -105,9 +106,9 @@ public final class PlanRunner {
 
   private void reconcile() {
     if (!hadQuorum && mesh.noQuorum().isEmpty()) {
-      tokens.skipToClock();
+      tokens.ifPresent(FencingTokens::skipToClock);
     }
-    Optional<String> noToken = tokens.prepare();
+    Optional<String> noToken = tokens.flatMap(FencingTokens::prepare);
     Assignments before = mesh.assignments;
     Rollout rollout = mesh.rollout();
     Plan plan = plan(observed(noToken));
@@ -135,11 +136,11 @@ public final class PlanRunner {
   private Plan plan(Observed observed) {
     Policy rules = mesh.phase() == Phase.RUNNING ? mesh.policy() : mesh.policy().withoutRestarts();
     Plan plan = Reconciler.reconcile(rules, mesh.desired, mesh.assignments, observed, mesh.now());
-    if (!tokens.lagsBehindClock(plan.assignments())) {
+    if (tokens.filter(own -> own.lagsBehindClock(plan.assignments())).isEmpty()) {
       return plan;
     }
     // Skipping before every plan would make a mesh at rest write its record.
-    tokens.skipToClock();
+    tokens.ifPresent(FencingTokens::skipToClock);
     return Reconciler.reconcile(rules, mesh.desired, mesh.assignments, observed, mesh.now());
   }
 
@@ -208,7 +209,7 @@ public final class PlanRunner {
   /** Stops the runner, and completes the waiting callers based on the current state. */
   public void close() {
     scope.scheduler().cancel(timer);
-    tokens.close();
+    tokens.ifPresent(FencingTokens::close);
     steps.close();
     loop.waiters().close();
   }

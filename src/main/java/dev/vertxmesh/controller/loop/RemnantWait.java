@@ -7,9 +7,9 @@ import dev.vertxmesh.model.Ranks;
 import dev.vertxmesh.protocol.Action;
 import dev.vertxmesh.protocol.Addresses;
 import dev.vertxmesh.protocol.HostMessages.HostState;
+import dev.vertxmesh.registry.ControllerQuorum;
 import dev.vertxmesh.registry.ControllerRecord;
 import dev.vertxmesh.registry.ControllerStore;
-import dev.vertxmesh.registry.Quorum;
 import dev.vertxmesh.registry.Remnant;
 import dev.vertxmesh.runtime.Scheduler;
 import dev.vertxmesh.settings.DurationText;
@@ -112,7 +112,7 @@ public final class RemnantWait {
   }
 
   private Future<Boolean> hasStopped(Remnant remnant) {
-    Quorum quorum = scope.memberQuorum();
+    ControllerQuorum quorum = scope.memberQuorum();
     if (scope.now().minus(since).compareTo(remnant.left()) >= 0
         || Remnants.hasExited(quorum, remnant.node(), remnant.standalone())
         || (remnant.fenced() && quorum.fencedFor(remnant.node()).isPresent())) {

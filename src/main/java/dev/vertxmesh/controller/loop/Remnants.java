@@ -6,7 +6,7 @@ import dev.vertxmesh.protocol.ControllerMessages.SpawnMesh;
 import dev.vertxmesh.reconciler.Assignments.Placed;
 import dev.vertxmesh.reconciler.Member;
 import dev.vertxmesh.reconciler.Policy;
-import dev.vertxmesh.registry.Quorum;
+import dev.vertxmesh.registry.ControllerQuorum;
 import dev.vertxmesh.registry.Remnant;
 import dev.vertxmesh.settings.MeshSettings;
 import java.time.Duration;
@@ -32,7 +32,7 @@ final class Remnants {
     if (scope.kind() == Policy.Kind.EXTERNAL) {
       return List.of();
     }
-    Quorum quorum = scope.memberQuorum();
+    ControllerQuorum quorum = scope.memberQuorum();
     Map<Member, List<String>> procs = new LinkedHashMap<>();
     for (Placed placed : instances) {
       Member member = placed.instance().member();
@@ -58,7 +58,7 @@ final class Remnants {
   }
 
   /** Whether the exit of the host on {@code node} proves that its instances have exited. */
-  static boolean hasExited(Quorum quorum, String node, boolean standalone) {
+  static boolean hasExited(ControllerQuorum quorum, String node, boolean standalone) {
     return quorum.isDead(node) && (!standalone || quorum.isForgotten(node));
   }
 
@@ -77,7 +77,7 @@ final class Remnants {
     if (spec.startsFirst() || scope.lease().isZero()) {
       return WITHOUT_LEASE;
     }
-    Quorum quorum = scope.memberQuorum();
+    ControllerQuorum quorum = scope.memberQuorum();
     Duration wait = LostNodes.waitAfter(scope.lease());
     return quorum
         .fencedFor(node)

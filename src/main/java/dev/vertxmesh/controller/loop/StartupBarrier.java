@@ -28,7 +28,7 @@ import java.util.stream.Collectors;
 
 /**
  * Waits until a spawn is prepared and every rank runs. Fails if a rank terminates or does not start
- * in time. The ranks of an offered mesh start only after this barrier.
+ * in time.
  */
 public final class StartupBarrier {
 
@@ -59,14 +59,19 @@ public final class StartupBarrier {
     onChange();
   }
 
+  /** Lets the spawn continue without waiting for its ranks. */
+  public void pass() {
+    scope.scheduler().cancel(idleTimer);
+    passed.tryComplete();
+  }
+
   public void onChange() {
     scope.scheduler().cancel(idleTimer);
     Ranks ended = ranks(Status::isTerminating).intersect(mesh.desired().wanted());
     if (passed.future().isComplete()) {
       return;
     }
-    if (prepared
-        && (scope.isOffered() || !mesh.assignments().anyMatch(StartupBarrier::isAwaited))) {
+    if (prepared && !mesh.assignments().anyMatch(StartupBarrier::isAwaited)) {
       passed.tryComplete();
     } else if (!ended.isEmpty()) {
       fail(

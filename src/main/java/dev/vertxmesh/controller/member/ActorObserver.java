@@ -98,7 +98,7 @@ final class ActorObserver implements MemberObserver {
         .on(
             Action.FIND_SUCCESSORS,
             FindSuccessors.class,
-            new SuccessorFinder(mesh, loop, this::targets)::find)
+            SuccessorFinder.onTargets(mesh, loop, this::targets)::find)
         .on(Action.LEAVE_HOST, LeaveHost.class, follower::onLeaveHost);
   }
 

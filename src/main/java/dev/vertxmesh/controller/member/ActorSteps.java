@@ -4,7 +4,6 @@ import dev.vertxmesh.compat.OlderWording;
 import dev.vertxmesh.controller.follow.ProcWatcher;
 import dev.vertxmesh.controller.port.MeshView;
 import dev.vertxmesh.controller.port.Reports;
-import dev.vertxmesh.keys.KeySource;
 import dev.vertxmesh.model.Ranks;
 import dev.vertxmesh.model.Status;
 import dev.vertxmesh.protocol.Action;
@@ -25,7 +24,7 @@ import java.util.Optional;
 import java.util.function.Consumer;
 
 /** Sends procs the requests to start and stop actors. */
-final class ActorSteps extends AgentSteps {
+class ActorSteps extends AgentSteps {
 
   /** Empty for an offered mesh, which has no proc mesh. */
   private final Optional<ProcWatcher> procs;
@@ -67,15 +66,11 @@ final class ActorSteps extends AgentSteps {
                 placed.ranks(),
                 actor.incarnation(),
                 stopDeadline);
-    if (mesh.policy().direct()) {
-      SpawnActors named =
-          mesh.desired().keys().map(table -> KeySource.withKeys(request, table)).orElse(request);
-      return send(
-          Action.SPAWN_ACTORS,
-          scope.isDirect() ? named.inTenure(proc.incarnation()) : named,
-          placed);
-    }
-    if (stopDeadline.isPresent()) {
+    return start(request, placed);
+  }
+
+  Future<List<Report>> start(SpawnActors request, Placed placed) {
+    if (replacedInPlace(placed).isPresent()) {
       return send(Action.REPLACE_ACTORS, request, placed);
     }
     // After a start from an outdated disk, the proc may run a replica that no record names.
@@ -87,7 +82,7 @@ final class ActorSteps extends AgentSteps {
                     : Future.failedFuture(failure));
   }
 
-  private Future<List<Report>> send(Action action, SpawnActors request, Placed placed) {
+  final Future<List<Report>> send(Action action, SpawnActors request, Placed placed) {
     Status accepted = action == Action.REPLACE_ACTORS ? Status.RUNNING : Status.INITIALIZING;
     return scope
         .client()
@@ -117,13 +112,11 @@ final class ActorSteps extends AgentSteps {
 
   /**
    * Treats a proc that is shutting down or has just exited as temporarily unavailable, because its
-   * own mesh replaces it. The same holds for an application's JVM without quorum.
+   * own mesh replaces it.
    */
   @Override
   public Evidence refusal(Member proc, Throwable failure) {
-    if (mesh.policy().direct() && ErrorCode.UNAVAILABLE.matches(failure)) {
-      return Evidence.UNAVAILABLE;
-    }
+
     boolean leaves =
         ReplyFailures.hasNoConsumer(failure)
             || OlderWording.outcome(failure).equals(Optional.of(RequestOutcome.PROC_CLOSED));

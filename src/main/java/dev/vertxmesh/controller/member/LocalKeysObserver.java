@@ -1,8 +1,11 @@
 package dev.vertxmesh.controller.member;
 
 import dev.vertxmesh.controller.keys.KeyedRanks;
+import dev.vertxmesh.protocol.Action;
+import dev.vertxmesh.protocol.Addresses;
 import dev.vertxmesh.protocol.AgentMessages.StateReport;
 import dev.vertxmesh.protocol.Endpoint;
+import dev.vertxmesh.protocol.LifecycleMessages.FindSuccessors;
 import dev.vertxmesh.reconciler.Observed.Host;
 import dev.vertxmesh.reconciler.Observed.Hosts;
 import dev.vertxmesh.reconciler.Plan;
@@ -22,12 +25,18 @@ final class LocalKeysObserver implements MemberObserver {
         List.of(
             new Host(
                 supervised.targets().get(0).member(), 0, 0, true, false, true, Optional.of(0L)));
-    this.keys = new KeyedRanks(parts.mesh(), parts.loop(), parts.publisher(), () -> thisJvm);
+    String source = Addresses.localKeys(parts.mesh().scope().spec().members().get(0));
+    this.keys =
+        new KeyedRanks(
+            parts.mesh(), parts.loop(), parts.publisher(), () -> thisJvm, node -> source);
   }
 
   @Override
   public void serve(Endpoint endpoint) {
-    supervised.serve(endpoint);
+    endpoint.on(
+        Action.FIND_SUCCESSORS,
+        FindSuccessors.class,
+        SuccessorFinder.inPlace(supervised.mesh(), supervised.loop())::find);
     keys.serve(endpoint);
   }
 

@@ -31,6 +31,13 @@ public interface MemberObserver {
     return Hosts.UNKNOWN;
   }
 
+  /**
+   * The voters that accept ranks of this mesh; empty unless it moves between an application's JVMs.
+   */
+  default List<String> offeringNodes() {
+    return List.of();
+  }
+
   /** The target member of each block of ranks; empty for a mesh that starts procs. */
   default List<Target> targets() {
     return List.of();

@@ -6,6 +6,7 @@ import dev.vertxmesh.reconciler.Shape;
 import dev.vertxmesh.reconciler.Slot;
 import io.vertx.core.Future;
 import java.util.List;
+import java.util.Optional;
 
 /** Maps the ranks of a mesh to the hosts or procs that run them. */
 public interface MemberShape {
@@ -27,4 +28,14 @@ public interface MemberShape {
 
   /** Which agent has which ranks. */
   List<Place> places();
+
+  /** Why no command can scale the mesh; empty if one can. */
+  default Optional<String> whyNotScalable() {
+    return Optional.empty();
+  }
+
+  /** Why no command can give the mesh a new version; empty if one can. */
+  default Optional<String> whyNotUpdatable() {
+    return Optional.empty();
+  }
 }

@@ -9,7 +9,10 @@ import dev.vertxmesh.controller.health.ServiceHealth;
 import dev.vertxmesh.controller.port.MeshView;
 import dev.vertxmesh.controller.port.PlanLoop;
 import dev.vertxmesh.controller.stored.SavedMesh;
+import dev.vertxmesh.reconciler.Observed.Target;
+import java.util.List;
 import java.util.Optional;
+import java.util.function.BiFunction;
 
 /**
  * The parts of a controller that differ between meshes of hosts, procs and actors.
@@ -35,15 +38,7 @@ public record MeshMembers(
     HealthGate gate = new HealthGate(mesh, health, state.baselines());
     ReportReader reader = new ReportReader(mesh, loop, parts.events());
     if (mesh.scope().isOffered()) {
-      return new MeshMembers(
-          new OfferedShape(mesh, saved.targets()),
-          mesh.scope().isDirect()
-              ? new OfferObserver(parts, reader)
-              : supervising(parts, new SupervisedObserver(mesh, loop, reader, saved.targets())),
-          new ActorSteps(mesh, Optional.empty(), proc -> {}),
-          gate,
-          health,
-          Optional.empty());
+      return offered(parts, reader, saved.targets(), gate);
     }
     return switch (mesh.scope().kind()) {
       case EXTERNAL -> {
@@ -82,9 +77,24 @@ public record MeshMembers(
     };
   }
 
-  private static MemberObserver supervising(MeshParts parts, SupervisedObserver observer) {
-    return parts.mesh().scope().spec().isKeyed()
-        ? new LocalKeysObserver(parts, observer)
-        : observer;
+  private static MeshMembers offered(
+      MeshParts parts, ReportReader reader, List<Target> targets, HealthGate gate) {
+    MeshView mesh = parts.mesh();
+    BiFunction<MemberObserver, MemberSteps, MeshMembers> members =
+        (observer, steps) ->
+            new MeshMembers(
+                new OfferedShape(mesh, targets),
+                observer,
+                steps,
+                gate,
+                Optional.empty(),
+                Optional.empty());
+    if (mesh.scope().isDirect()) {
+      return members.apply(new OfferObserver(parts, reader), PlacedActorSteps.fenced(mesh));
+    }
+    SupervisedObserver supervised = new SupervisedObserver(mesh, parts.loop(), reader, targets);
+    return mesh.scope().spec().isKeyed()
+        ? members.apply(new LocalKeysObserver(parts, supervised), PlacedActorSteps.local(mesh))
+        : members.apply(supervised, new ActorSteps(mesh, Optional.empty(), proc -> {}));
   }
 }

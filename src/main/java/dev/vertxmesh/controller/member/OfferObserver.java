@@ -86,7 +86,12 @@ final class OfferObserver implements MemberObserver {
     this.keys =
         scope.spec().isKeyed()
             ? Optional.of(
-                new KeyedRanks(mesh, loop, parts.publisher(), () -> offers.hosts(false).all()))
+                new KeyedRanks(
+                    mesh,
+                    loop,
+                    parts.publisher(),
+                    () -> offers.hosts(false).all(),
+                    Addresses::offers))
             : Optional.empty();
   }
 
@@ -110,7 +115,7 @@ final class OfferObserver implements MemberObserver {
         .on(
             Action.FIND_SUCCESSORS,
             FindSuccessors.class,
-            new SuccessorFinder(mesh, loop, this::targets)::find);
+            SuccessorFinder.inPlace(mesh, loop)::find);
   }
 
   /** Records an offer. If it withdraws the last one, the reply waits until the mesh is deleted. */
@@ -125,6 +130,14 @@ final class OfferObserver implements MemberObserver {
   public Hosts hosts() {
     Hosts offered = offers.hosts(placement.hasTurn()).withStopDeadline(placement.stopDeadline());
     return keys.isPresent() ? keys.get().restrict(offered) : offered;
+  }
+
+  @Override
+  public List<String> offeringNodes() {
+    return hosts().all().stream()
+        .filter(Host::accepting)
+        .map(host -> host.member().node())
+        .toList();
   }
 
   @Override

@@ -18,6 +18,7 @@ import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 
 /**
  * Maps the ranks of an offered mesh to the proc agents of applications, rank by rank.
@@ -79,6 +80,20 @@ record OfferedShape(MeshView mesh, List<Target> targets) implements MemberShape 
         .map(entry -> new Place(entry.getKey(), Addresses.proc(entry.getKey()), entry.getValue()))
         .sorted(Comparator.comparing(place -> place.ranks().first()))
         .toList();
+  }
+
+  @Override
+  public Optional<String> whyNotScalable() {
+    return Optional.of(
+        mesh.scope().spec().isKeyed()
+            ? "has a verticle for each key: change the application's keys"
+            : "gets its size from the application: pass the count to Mesh.spread in all its JVMs");
+  }
+
+  @Override
+  public Optional<String> whyNotUpdatable() {
+    return Optional.of(
+        "gets its verticle and configuration from the application: update the application's JVMs, or use `mesh restart`");
   }
 
   private Map<String, Ranks> byProc() {

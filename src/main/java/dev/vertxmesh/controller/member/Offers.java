@@ -10,7 +10,7 @@ import dev.vertxmesh.protocol.Offer;
 import dev.vertxmesh.reconciler.Member;
 import dev.vertxmesh.reconciler.Observed.Host;
 import dev.vertxmesh.reconciler.Observed.Hosts;
-import dev.vertxmesh.registry.Quorum;
+import dev.vertxmesh.registry.ControllerQuorum;
 import io.vertx.core.Future;
 import java.time.Duration;
 import java.util.HashMap;
@@ -32,7 +32,7 @@ final class Offers {
 
   private final MeshView mesh;
   private final ControllerContext scope;
-  private final Quorum quorum;
+  private final ControllerQuorum quorum;
   private final RankCensus census;
   private final Runnable onChange;
   private final Map<String, Known> known = new TreeMap<>();

@@ -19,7 +19,7 @@ record SupervisedObserver(MeshView mesh, PlanLoop loop, ReportReader reader, Lis
     endpoint.on(
         Action.FIND_SUCCESSORS,
         FindSuccessors.class,
-        new SuccessorFinder(mesh, loop, this::targets)::find);
+        SuccessorFinder.onTargets(mesh, loop, this::targets)::find);
   }
 
   @Override

@@ -19,8 +19,8 @@ import dev.vertxmesh.protocol.Transport;
 import dev.vertxmesh.protocol.service.ServiceDefinition;
 import dev.vertxmesh.reconciler.Member;
 import dev.vertxmesh.reconciler.Policy;
+import dev.vertxmesh.registry.ControllerQuorum;
 import dev.vertxmesh.registry.MeshRegistry;
-import dev.vertxmesh.registry.Quorum;
 import dev.vertxmesh.runtime.AgentMetrics;
 import dev.vertxmesh.runtime.LocalHealth;
 import dev.vertxmesh.runtime.Scheduler;
@@ -133,7 +133,7 @@ public record ControllerContext(
    * The quorum that knows whether the members of this mesh are fenced. Do not keep it, because this
    * JVM may become a voter later.
    */
-  public Quorum memberQuorum() {
+  public ControllerQuorum memberQuorum() {
     return spec.offerKind().isPresent() ? node.quorum() : node.quorum().ofHosts();
   }
 

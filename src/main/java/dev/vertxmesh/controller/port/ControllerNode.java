@@ -4,8 +4,8 @@ import dev.vertxmesh.model.MeshEvent;
 import dev.vertxmesh.protocol.ControllerMessages.SpawnMesh;
 import dev.vertxmesh.protocol.MeshState;
 import dev.vertxmesh.protocol.Transport;
+import dev.vertxmesh.registry.ControllerQuorum;
 import dev.vertxmesh.registry.MeshRegistry;
-import dev.vertxmesh.registry.Quorum;
 import dev.vertxmesh.runtime.AgentMetrics;
 import dev.vertxmesh.runtime.LocalHub;
 import dev.vertxmesh.runtime.Scheduler;
@@ -27,7 +27,7 @@ public interface ControllerNode {
 
   MeshRegistry registry();
 
-  Quorum quorum();
+  ControllerQuorum quorum();
 
   AgentMetrics metrics();
 

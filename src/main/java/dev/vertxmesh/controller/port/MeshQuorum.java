@@ -1,6 +1,7 @@
 package dev.vertxmesh.controller.port;
 
 import dev.vertxmesh.protocol.ErrorCode;
+import dev.vertxmesh.registry.ControllerQuorum;
 import dev.vertxmesh.registry.Quorum;
 import dev.vertxmesh.registry.TokenCeiling;
 import io.vertx.core.Future;
@@ -14,10 +15,10 @@ import java.util.Optional;
  */
 public final class MeshQuorum {
 
-  private final Quorum quorum;
+  private final ControllerQuorum quorum;
   private Optional<String> clusterId;
 
-  public MeshQuorum(Quorum quorum) {
+  public MeshQuorum(ControllerQuorum quorum) {
     this.quorum = quorum;
     this.clusterId = quorum.clusterIds().stream().findFirst();
   }

@@ -18,7 +18,7 @@ import dev.vertxmesh.reconciler.Instance;
 import dev.vertxmesh.reconciler.Member;
 import dev.vertxmesh.reconciler.Observed.Evidence;
 import dev.vertxmesh.reconciler.Observed.Report;
-import dev.vertxmesh.registry.Quorum;
+import dev.vertxmesh.registry.ControllerQuorum;
 import dev.vertxmesh.runtime.Scheduler;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -141,7 +141,7 @@ public final class LostNodes {
   }
 
   private boolean isFenced(String node) {
-    Quorum quorum = scope.memberQuorum();
+    ControllerQuorum quorum = scope.memberQuorum();
     return quorum.fencesItself(node) && quorum.fencedFor(node).isPresent();
   }
 
@@ -254,7 +254,7 @@ public final class LostNodes {
   }
 
   private boolean hasTerminated(Instance instance) {
-    Quorum quorum = scope.memberQuorum();
+    ControllerQuorum quorum = scope.memberQuorum();
     Member member = instance.member();
     String node = member.node();
     boolean kept = mesh.serviceRules().isKept(instance);

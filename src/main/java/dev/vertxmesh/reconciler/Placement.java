@@ -1,0 +1,60 @@
+package dev.vertxmesh.reconciler;
+
+import dev.vertxmesh.model.Cause;
+import dev.vertxmesh.model.Ranks;
+import java.util.List;
+import java.util.Optional;
+
+/** Chooses where the ranks of a mesh run, and learns from their failures there. */
+interface Placement {
+
+  static Placement of(Draft draft) {
+    if (draft.hasProcs()) {
+      return new Placer(draft);
+    }
+    return draft.policy.direct() ? new Spreader(draft) : new TargetPlacement(draft);
+  }
+
+  /** Divides ranks that are down into groups, each of which is placed together. */
+  default List<Ranks> divide(Ranks due) {
+    return List.of(due);
+  }
+
+  /**
+   * Chooses the member for the next instance. If there is none yet, records the reason in the
+   * draft.
+   *
+   * @param planned whether the ranks still serve, and so can wait for a good member
+   */
+  Optional<Member> place(Ranks ranks, Slot slot, boolean planned);
+
+  /** The next ranks to leave members that are drained. */
+  default Ranks displaced() {
+    return Ranks.none();
+  }
+
+  /** The next ranks whose move improves the balance. */
+  default Ranks misplaced() {
+    return Ranks.none();
+  }
+
+  /** Arranges another attempt after {@code member} has refused a start. */
+  Slot onRefused(Slot slot, Member member, Cause cause);
+
+  /** Called before the observations of a plan are applied. */
+  default void review() {}
+
+  default void onFailure(Slot failed, Cause cause) {}
+
+  default void onHungStart(Slot hung, Cause cause) {}
+
+  /** Whether a failed rank is about to leave its member without a back-off. */
+  default boolean hasBetterMember(Slot failed) {
+    return false;
+  }
+
+  /** Whether failed ranks start at once on the member that {@link #divide} has chosen. */
+  default boolean waivesBackoff(Ranks ranks, Slot failed) {
+    return false;
+  }
+}
