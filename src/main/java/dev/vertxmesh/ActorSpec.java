@@ -19,8 +19,10 @@ import java.util.Optional;
 import java.util.function.Supplier;
 
 /**
- * Specifies an actor mesh: {@code ActorSpec.of("scores", ScoreVerticle.class)}. By default there is
- * one actor on each proc.
+ * Specifies verticles and their options. With a supplier, as in {@code ActorSpec.of("billing",
+ * Billing::new)}, they run in the application's own JVMs. With a class, as in {@code
+ * ActorSpec.of("scores", ScoreVerticle.class)}, they run in procs, by default one actor on each
+ * proc.
  */
 public final class ActorSpec extends MeshSpec<ActorSpec> {
 
@@ -113,8 +115,12 @@ public final class ActorSpec extends MeshSpec<ActorSpec> {
   }
 
   /**
-   * Sets the restart policy; by default nothing is restarted. An actor whose proc has failed
-   * restarts once that proc runs again, so give the proc mesh a policy too.
+   * Sets the restart policy. By default, verticles from a {@linkplain #of(String, Supplier)
+   * supplier} and singletons are restarted without a limit, and other actors from a class are not
+   * restarted.
+   *
+   * <p>An actor whose proc has failed restarts once that proc runs again, so give the proc mesh a
+   * policy too.
    */
   public ActorSpec restart(Restart policy) {
     restart = Optional.of(policy);

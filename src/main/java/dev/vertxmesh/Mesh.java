@@ -246,7 +246,8 @@ public final class Mesh implements Shareable {
   /**
    * Runs a job once in the application for each planned time, on a {@linkplain #singleton(String,
    * Supplier) singleton} of that name. Runs never overlap, and missed times collapse into one late
-   * run. A run that fails is reported, and is not repeated.
+   * run. A run that fails is reported, and is not repeated. A second call with the same name
+   * replaces the job in this JVM.
    *
    * <pre>{@code
    * mesh.schedule("purge", "0 3 * * *", run -> purge(run.plannedTime()));
@@ -369,9 +370,9 @@ public final class Mesh implements Shareable {
   }
 
   /**
-   * Undoes this JVM's call of {@link #supervise}, {@code schedule}, {@link #spread} or {@link
-   * #singleton(String, Supplier)}, and releases the supplier. The verticles move to the other JVMs
-   * that have made the call. If there is none, they stop, and the name is free again.
+   * Undoes this JVM's call of {@link #supervise}, {@code schedule}, {@code perKey}, {@link #spread}
+   * or {@link #singleton(String, Supplier)}, and releases the supplier. The verticles move to the
+   * other JVMs that have made the call. If there is none, they stop, and the name is free again.
    *
    * @return completed once they have moved or stopped; failed if this JVM has no such name
    */
@@ -396,7 +397,8 @@ public final class Mesh implements Shareable {
   /**
    * Hands this JVM's singletons and spread verticles over to the other JVMs, and gives up its vote.
    * {@code vertx.close()} and SIGTERM do so too, in any order. Call it before closing what those
-   * verticles use, such as a database pool. Handles and supervised verticles keep working.
+   * verticles use, such as a database pool. Handles and supervised verticles keep working, but this
+   * {@code Vertx} cannot run a singleton again.
    *
    * @return completed once none of them runs here; failed if one does not stop
    */
@@ -631,8 +633,9 @@ public final class Mesh implements Shareable {
   }
 
   /**
-   * Deploys an unmodified application as a persistent service, or updates it without downtime.
-   * Deploying the same specification again changes nothing.
+   * Runs a finished jar as a persistent service, in JVMs that hosts launch, or updates it without
+   * downtime. Deploying the same specification again changes nothing. For a verticle in this JVM,
+   * use {@link #deployVerticle(Supplier)} instead.
    *
    * <pre>{@code
    * mesh.deploy(ServiceSpec.of(Path.of("target/shop-fat.jar")).replicas(3));
@@ -645,7 +648,11 @@ public final class Mesh implements Shareable {
     return client.callCluster(() -> new ServiceClient(client).deploy(spec));
   }
 
-  /** Stops a service gracefully, and removes it from the cluster. */
+  /**
+   * Stops a service of {@link #deploy(ServiceSpec)} gracefully, and removes it from the cluster. To
+   * undo {@link #deployVerticle(Supplier)}, pass its id to {@link Vertx#undeploy} instead; for the
+   * calls that take a name, use {@link #withdraw}.
+   */
   public Future<Void> undeploy(String service, String reason) {
     return client
         .callCluster(() -> service(service).compose(found -> stop(found, reason)))

@@ -100,7 +100,9 @@ public final class MeshContext {
    * runs, it is called on its context every second, but never twice at once, and may take 5 s.
    * Three failures or timeouts in a row {@linkplain #fail fail} the verticle.
    *
-   * <p>Check only what a restart repairs. A pool reconnects by itself, and needs no check.
+   * <p>Check only what a restart repairs. A pool reconnects by itself, and needs no check. Do not
+   * send a query on a connection that also does the work: it would wait behind a slow one, and
+   * restart a healthy verticle.
    *
    * @return this mesh context
    */
