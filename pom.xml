@@ -1231,6 +1231,23 @@
                   <mergeUserSettings>true</mergeUserSettings>
                 </configuration>
               </execution>
+              <!-- The recipes of the manual's page "Frameworks", each with its own tests. -->
+              <execution>
+                <id>recipes</id>
+                <goals>
+                  <goal>run</goal>
+                </goals>
+                <configuration>
+                  <projectsDirectory>src/it/recipes</projectsDirectory>
+                  <goals>
+                    <goal>test</goal>
+                  </goals>
+                  <cloneProjectsTo>${project.build.directory}/it-recipes</cloneProjectsTo>
+                  <localRepositoryPath>${project.build.directory}/it-repository</localRepositoryPath>
+                  <settingsFile>src/it/settings.xml</settingsFile>
+                  <mergeUserSettings>true</mergeUserSettings>
+                </configuration>
+              </execution>
               <!-- These two depend on this jar. SampleIT and FrameworksIT run them. -->
               <execution>
                 <id>sample</id>
