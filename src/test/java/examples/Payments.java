@@ -1,14 +1,12 @@
 package examples;
 
+// tag::typed-calls[]
 import dev.vertxmesh.Mesh;
 import dev.vertxmesh.MeshContext;
 import io.vertx.core.Future;
 import io.vertx.core.VerticleBase;
 
-/** A singleton with typed calls. */
 final class Payments {
-
-  // tag::typed-calls[]
   record Payment(String customer, long cents) {}
 
   interface Billing {
@@ -30,10 +28,10 @@ final class Payments {
     }
   }
 
-  Future<Long> pay(Mesh mesh) {
+  static Future<Long> pay(Mesh mesh) {
     return mesh.singleton("billing", BillingVerticle::new)
         .map(singleton -> singleton.proxy(Billing.class))
         .compose(billing -> billing.book(new Payment("ada", 1200)));
   }
-  // end::typed-calls[]
 }
+// end::typed-calls[]

@@ -11,6 +11,7 @@ import dev.vertxmesh.arbiter.Arbiter;
 import io.vertx.core.Future;
 import io.vertx.core.Promise;
 import io.vertx.core.Vertx;
+import java.time.Duration;
 import java.time.Instant;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.LinkedBlockingQueue;
@@ -37,7 +38,11 @@ class PurgeTest {
 
   private Future<ScheduledJob> schedule(Mesh mesh) {
     // tag::schedule[]
-    ScheduleOptions options = new ScheduleOptions().zone("Europe/Berlin");
+    ScheduleOptions options =
+        new ScheduleOptions()
+            .zone("Europe/Berlin")
+            .timeout(Duration.ofMinutes(20))
+            .retries(3, Duration.ofMinutes(1));
     return mesh.schedule("purge", "0 3 * * *", options, run -> purge(run.plannedTime()));
     // end::schedule[]
   }

@@ -17,10 +17,17 @@ public class Stock extends VerticleBase {
   }
 
   // tag::health-check[]
+  private Future<Void> health = Future.succeededFuture();
+
   @Override
   public Future<?> start() {
-    MeshContext.of(context).healthCheck(() -> connection.query("SELECT 1").execute());
-    return PgConnection.connect(vertx, database).onSuccess(opened -> connection = opened);
+    MeshContext.of(context).healthCheck(() -> health);
+    return PgConnection.connect(vertx, database)
+        .onSuccess(
+            opened -> {
+              connection = opened;
+              opened.closeHandler(closed -> health = Future.failedFuture("the connection is lost"));
+            });
   }
   // end::health-check[]
 }

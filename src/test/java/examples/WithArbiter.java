@@ -4,6 +4,7 @@ import dev.vertxmesh.Mesh;
 import dev.vertxmesh.MeshOptions;
 import dev.vertxmesh.arbiter.Arbiter;
 import dev.vertxmesh.arbiter.JdbcArbiter;
+import dev.vertxmesh.arbiter.KubernetesArbiter;
 import dev.vertxmesh.arbiter.SqlArbiter;
 import io.vertx.core.Vertx;
 import io.vertx.sqlclient.SqlConnectOptions;
@@ -14,12 +15,12 @@ public final class WithArbiter {
 
   private WithArbiter() {}
 
-  /** Each JVM of the application calls it at its start. */
-  public static Mesh create(Vertx vertx, String databaseUrl) {
-    // tag::arbiter[]
-    Arbiter arbiter = new SqlArbiter(SqlConnectOptions.fromUri(databaseUrl));
+  /** Uses a Lease instead of a database. */
+  public static Mesh onKubernetes(Vertx vertx) {
+    // tag::kubernetes-arbiter[]
+    Arbiter arbiter = new KubernetesArbiter();
     Mesh mesh = Mesh.create(vertx, new MeshOptions().application("shop").arbiter(arbiter));
-    // end::arbiter[]
+    // end::kubernetes-arbiter[]
     return mesh;
   }
 

@@ -1,10 +1,10 @@
 package examples.tutorial;
 
+// tag::tutorial-billing[]
 import dev.vertxmesh.MeshContext;
 import io.vertx.core.Future;
 import io.vertx.core.VerticleBase;
 
-// tag::tutorial-billing[]
 final class Billing extends VerticleBase {
   @Override
   public Future<?> start() {

@@ -1,10 +1,10 @@
 package examples.tutorial;
 
+// tag::tutorial-web[]
 import io.vertx.core.Future;
 import io.vertx.core.VerticleBase;
 import io.vertx.core.http.HttpServerRequest;
 
-// tag::tutorial-web[]
 final class Web extends VerticleBase {
   private final int port;
 

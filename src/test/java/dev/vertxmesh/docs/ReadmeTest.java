@@ -51,11 +51,26 @@ class ReadmeTest {
   }
 
   @Test
-  @DisplayName("each Java block is a region of a compiled example, and each region is shown")
+  @DisplayName("each Java or Kotlin block is a region of an example, and each region is shown")
   void javaBlocks() {
     List<String> shown =
-        pages().stream().flatMap(page -> page.blocks("java").stream()).map(Block::text).toList();
+        pages().stream()
+            .flatMap(page -> page.blocks().stream())
+            .filter(block -> Set.of("java", "kotlin").contains(block.language()))
+            .filter(block -> !block.info().equals("build.gradle.kts"))
+            .map(Block::text)
+            .toList();
     assertThat(shown).containsExactlyInAnyOrderElementsOf(regions().values());
+  }
+
+  @Test
+  @DisplayName("the first Java block of each page for applications has its imports")
+  void imports() {
+    assertThat(pages())
+        .filteredOn(page -> page.file().startsWith(Path.of("docs", "application")))
+        .flatMap(page -> page.blocks("java").stream().limit(1).toList())
+        .isNotEmpty()
+        .allSatisfy(block -> assertThat(block.text()).startsWith("import "));
   }
 
   @Test
@@ -201,6 +216,7 @@ class ReadmeTest {
     Map<String, String> regions = new TreeMap<>();
     List<String> examples = new ArrayList<>(sources(EXAMPLES));
     examples.addAll(sources(Path.of("docs", "shop", "src")));
+    examples.addAll(sources(Path.of("src", "it", "recipes")));
     for (String source : examples) {
       Matcher region = REGION.matcher(source);
       while (region.find()) {
@@ -254,7 +270,10 @@ class ReadmeTest {
 
   private static List<String> sources(Path folder) {
     try (Stream<Path> files = Files.walk(folder)) {
-      return files.filter(file -> file.toString().endsWith(".java")).map(ReadmeTest::read).toList();
+      return files
+          .filter(file -> file.toString().matches(".*\\.(java|kt)"))
+          .map(ReadmeTest::read)
+          .toList();
     } catch (IOException unreadable) {
       throw new UncheckedIOException(unreadable);
     }
