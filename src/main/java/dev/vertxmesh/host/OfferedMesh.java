@@ -59,18 +59,49 @@ final class OfferedMesh {
   private boolean checkDue = true;
   private Optional<Term> term = Optional.empty();
 
-  /**
-   * Whether the mesh has run since it was offered. Only a new offer revives a mesh that was given
-   * up.
-   */
-  private boolean hasRun;
-
-  /** Whether a repeated offer has yet to resume the mesh, in case a command has stopped it. */
-  private boolean resuming;
-
+  private Stage stage = Stage.OPEN;
+  private Revival revival = Revival.NEW;
   private boolean reviewQueued;
-  private boolean closed;
-  private boolean withdrawn;
+
+  /** How far this JVM has taken the offer back. It never returns to an earlier stage. */
+  private enum Stage {
+    OPEN,
+    /** This JVM accepts no more ranks, but may still run some. */
+    CLOSED,
+    WITHDRAWN;
+
+    Stage onClose() {
+      return this == OPEN ? CLOSED : this;
+    }
+  }
+
+  /** What the offer does if it finds its mesh terminated. */
+  private enum Revival {
+    /** It restarts the ranks that were given up, and replaces a mesh of another kind. */
+    NEW,
+    /** The offer was repeated, so it also restarts the ranks that a command has stopped. */
+    RESUMING,
+    /** It still restarts all ranks, but the mesh has run since, so it replaces no other. */
+    RESUMING_AFTER_RUN,
+    /** It does nothing, because the mesh has run since it was offered. */
+    SPENT;
+
+    Revival onRun() {
+      return resumes() ? RESUMING_AFTER_RUN : SPENT;
+    }
+
+    Revival onResumed() {
+      return hasRun() ? SPENT : NEW;
+    }
+
+    boolean resumes() {
+      return this == RESUMING || this == RESUMING_AFTER_RUN;
+    }
+
+    boolean hasRun() {
+      return this == RESUMING_AFTER_RUN || this == SPENT;
+    }
+  }
 
   OfferedMesh(
       ApplicationHost.Ports ports,
@@ -169,7 +200,9 @@ final class OfferedMesh {
   void onListed(MeshRecord listed) {
     noteRival(Optional.of(listed));
     boolean runs = listed.isRunning() && isSameKind(listed, spec) && rival.isEmpty();
-    hasRun |= runs;
+    if (runs) {
+      revival = revival.onRun();
+    }
     checkDue |= !runs || conflict.isPresent();
     if (!term.equals(Optional.of(listed.term())) || !listed.isRunning()) {
       term = Optional.of(listed.term());
@@ -186,7 +219,7 @@ final class OfferedMesh {
 
   /** Resumes the mesh if it is stopped, and completes after the first attempt. */
   Future<?> resume() {
-    resuming = true;
+    revival = Revival.RESUMING;
     sendDue();
     return check.otherwiseEmpty();
   }
@@ -200,11 +233,11 @@ final class OfferedMesh {
   }
 
   private boolean isAnnouncementDue() {
-    return !closed && conflict.isEmpty() && !acknowledged.equals(Optional.of(terms.get()));
+    return !isClosed() && conflict.isEmpty() && !acknowledged.equals(Optional.of(terms.get()));
   }
 
   private boolean isCheckDue() {
-    return !closed && check.isComplete() && checkDue;
+    return !isClosed() && check.isComplete() && checkDue;
   }
 
   private Future<Void> sendDue() {
@@ -226,7 +259,7 @@ final class OfferedMesh {
             .meshes()
             .get(spec.mesh())
             .compose(this::ensureExists)
-            .onSuccess(exists -> resuming = false)
+            .onSuccess(exists -> revival = revival.onResumed())
             .onFailure(
                 failure -> {
                   checkDue = true;
@@ -252,9 +285,12 @@ final class OfferedMesh {
       return Future.succeededFuture();
     }
     if (listed.filter(holder -> !holder.hasEnded()).isPresent()) {
-      hasRun |= conflict.isEmpty();
+      if (conflict.isPresent()) {
+        return Future.succeededFuture();
+      }
+      revival = revival.onRun();
       // The registry may not show yet that a stop has completed.
-      return resuming && conflict.isEmpty() ? resumeIfStopped() : Future.succeededFuture();
+      return revival.resumes() ? resumeIfStopped() : Future.succeededFuture();
     }
     return ports
         .registry()
@@ -262,22 +298,28 @@ final class OfferedMesh {
         .find(spec.mesh())
         .compose(
             stored -> {
-              if (closed) {
+              if (isClosed()) {
                 return Future.succeededFuture();
               }
               // A new offer also takes the name of a stopped mesh of another kind.
               if (stored
-                  .filter(record -> hasRun || record.order().offerType().equals(spec.offerType()))
+                  .filter(
+                      record ->
+                          revival.hasRun() || record.order().offerType().equals(spec.offerType()))
                   .isEmpty()) {
                 // Even if this spawn loses a race, any stop is now later than the offer.
-                resuming = false;
-                return ports.spawner().apply(spec).onSuccess(spawned -> hasRun = true).mapEmpty();
+                revival = revival.onResumed();
+                return ports
+                    .spawner()
+                    .apply(spec)
+                    .onSuccess(spawned -> revival = revival.onRun())
+                    .mapEmpty();
               }
               Desired desired = ports.desired().apply(stored.orElseThrow());
               if (desired.terminating()) {
                 return Future.failedFuture("its predecessor is being deleted");
               }
-              return (hasRun && !resuming) || listed.isEmpty()
+              return revival == Revival.SPENT || listed.isEmpty()
                   ? Future.succeededFuture()
                   : revive(desired);
             });
@@ -299,9 +341,10 @@ final class OfferedMesh {
 
   /** Restarts the ranks of a terminated mesh. The start of a JVM does not undo a command. */
   private Future<Void> revive(Desired desired) {
-    Ranks ranks = desired.shape().ranks().minus(resuming ? Ranks.none() : desired.stopped());
+    Ranks ranks =
+        desired.shape().ranks().minus(revival.resumes() ? Ranks.none() : desired.stopped());
     if (ranks.isEmpty()) {
-      hasRun = true;
+      revival = revival.onRun();
       LOG.warn(
           "{} stays stopped, as requested ({}). To resume it, run `mesh restart {}`, or call {} on its handle",
           spec.mesh(),
@@ -311,7 +354,7 @@ final class OfferedMesh {
       return Future.succeededFuture();
     }
     RestartRanks restart = new RestartRanks(spec.mesh(), ranks, "it is offered again", null);
-    return tell(Action.RESTART, restart, TIMEOUT).onSuccess(running -> hasRun = true);
+    return tell(Action.RESTART, restart, TIMEOUT).onSuccess(running -> revival = revival.onRun());
   }
 
   /** Has the controller move the ranks of this JVM elsewhere, and fails if some remain. */
@@ -385,22 +428,22 @@ final class OfferedMesh {
    * Accepts no more ranks, spawns the mesh no more, and completes once a spawn in progress is over.
    */
   Future<?> close() {
-    closed = true;
+    stage = stage.onClose();
     return check.otherwiseEmpty();
   }
 
   boolean isClosed() {
-    return closed;
+    return stage != Stage.OPEN;
   }
 
   /** Withdraws the offer. If it was the last one, the controller stops and deletes the mesh. */
   Future<Void> withdraw() {
-    withdrawn = true;
+    stage = Stage.WITHDRAWN;
     return announce();
   }
 
   boolean isWithdrawn() {
-    return withdrawn;
+    return stage == Stage.WITHDRAWN;
   }
 
   /** Withdraws the offer, and stops the ranks that are still here, even without a controller. */
