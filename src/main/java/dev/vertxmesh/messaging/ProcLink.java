@@ -182,6 +182,10 @@ final class ProcLink {
     return opened.future();
   }
 
+  String proc() {
+    return proc;
+  }
+
   /** The proc, once it is known to be in this Vert.x instance. */
   Optional<LocalProc> local() {
     return local;

@@ -234,8 +234,40 @@ final class Routes implements ProcLink.Listener, RankSearch.Listener {
     Ranks ranks =
         end.incarnation() == 0 ? end.ranks() : notNewerThan(end.incarnation(), end.ranks());
     Outcome lost = Outcome.ended(end).at(ranks);
-    inFlight().forEach(part -> part.settle(lost));
+    boolean namesProc = end.subject().name().startsWith("proc ");
+    for (ProcLink link : links) {
+      if (!namesProc) {
+        failIfRouted(link, lost, end.incarnation());
+      } else if (end.subject().procId().equals(link.proc())) {
+        link.inFlight().toList().forEach(part -> part.settle(lost));
+      }
+    }
     suspend(lost, "", false);
+  }
+
+  /**
+   * A loss that names no proc, such as that of a host, concerns the link to which its ranks are
+   * routed. A route from the registry has no incarnation, and may already lead to the successor,
+   * which only the controller can tell.
+   */
+  private void failIfRouted(ProcLink link, Outcome lost, long incarnation) {
+    List<Part> open = link.inFlight().toList();
+    Ranks routed =
+        open.stream()
+            .map(Part::ranks)
+            .reduce(Ranks.none(), Ranks::union)
+            .intersect(lost.ranks())
+            .intersect(procs.getOrDefault(link.proc(), Ranks.none()));
+    locate(incarnation == 0 ? Ranks.none() : notNewerThan(0, routed))
+        .map(
+            found ->
+                found.running().stream()
+                    .filter(
+                        one -> one.agent().equals(link.proc()) && one.incarnation() > incarnation)
+                    .map(FoundRanks.Running::ranks)
+                    .reduce(routed, Ranks::minus))
+        .otherwise(routed)
+        .onSuccess(down -> open.forEach(part -> part.settle(lost.at(down))));
   }
 
   private void onMoved(Ranks ranks, long incarnation) {

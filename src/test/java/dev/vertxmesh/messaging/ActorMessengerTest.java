@@ -3,8 +3,10 @@ package dev.vertxmesh.messaging;
 import static dev.vertxmesh.node.TestCluster.await;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.vertxmesh.model.Cause;
 import dev.vertxmesh.model.FailureKind;
 import dev.vertxmesh.model.MeshEvent;
+import dev.vertxmesh.model.MeshEvent.Subject;
 import dev.vertxmesh.model.Ranks;
 import dev.vertxmesh.model.Status;
 import dev.vertxmesh.platform.Contexts;
@@ -27,6 +29,7 @@ import io.vertx.core.buffer.Buffer;
 import io.vertx.core.eventbus.DeliveryOptions;
 import io.vertx.core.json.JsonObject;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -41,6 +44,8 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
 
 /** Moves between real procs, with a controller that the test plays. */
 @Tag("slow")
@@ -90,14 +95,23 @@ class ActorMessengerTest extends MessagingFixture {
     }
 
     void announceMove() {
-      MeshEvent moved =
-          new MeshEvent(name, RANK, FakeController.of(MeshEvent.Kind.MOVED, "moved"))
-              .ofIncarnation(running.incarnation());
+      announce(FakeController.of(MeshEvent.Kind.MOVED, "moved"), running.incarnation());
+    }
+
+    /** Announces the loss of an instance with its proc, or with the host of that proc. */
+    void announceLoss(Subject.Kind kind, FoundRanks.Running lost) {
+      Subject subject =
+          new Subject(kind, kind == Subject.Kind.PROC ? "proc " + lost.agent() : "host a");
+      Cause cause = Cause.of(Cause.DetectedBy.MEMBER_LEFT, "it has left");
+      announce(MeshEvent.ended(subject, Status.FAILED, cause, Instant.now()), lost.incarnation());
+    }
+
+    private void announce(MeshEvent event, long incarnation) {
       await(
           Contexts.on(
               Outbox.of(sender).context(),
               () -> {
-                subscriber.handle(moved);
+                subscriber.handle(new MeshEvent(name, RANK, event).ofIncarnation(incarnation));
                 return Future.succeededFuture();
               }));
     }
@@ -223,6 +237,55 @@ class ActorMessengerTest extends MessagingFixture {
     await(ask(2));
     assertThat(slow.isComplete()).isFalse();
     assertReceivedOnceInOrder(3);
+  }
+
+  /** Sends an ask that its actor answers once the test publishes to "resume". */
+  private Future<Outcome> askHeld(int number) {
+    Future<Outcome> held = send(number, doing("hold"));
+    assertReceivedOnceInOrder(number + 1);
+    return held;
+  }
+
+  @ParameterizedTest
+  @EnumSource(names = {"PROC", "HOST"})
+  void lossOfTheSuccessorSparesTheAsksOfTheOldInstance(Subject.Kind lost) {
+    Future<Outcome> ofOld = askHeld(1);
+    rank.startElsewhere();
+    rank.announceMove();
+    Future<Outcome> ofSuccessor = askHeld(2);
+
+    rank.announceLoss(lost, rank.running);
+
+    assertThat(await(ofSuccessor).kind()).isEqualTo(Outcome.Kind.ENDED);
+    receiver.eventBus().publish("resume", null);
+    assertThat(await(ofOld).kind()).isEqualTo(Outcome.Kind.REPLIED);
+  }
+
+  @ParameterizedTest
+  @EnumSource(names = {"PROC", "HOST"})
+  void lateNewsOfALossSparesTheAsksOfTheSuccessor(Subject.Kind lost) {
+    FoundRanks.Running old = rank.running;
+    rank.startElsewhere();
+    messenger = new ActorMessenger(Outbox.of(sender), rank);
+    Future<Outcome> ofSuccessor = askHeld(1);
+
+    rank.announceLoss(lost, old);
+
+    await(ask(2));
+    receiver.eventBus().publish("resume", null);
+    assertThat(await(ofSuccessor).kind()).isEqualTo(Outcome.Kind.REPLIED);
+  }
+
+  @ParameterizedTest
+  @EnumSource(names = {"PROC", "HOST"})
+  void lossFailsTheAsksOfARouteFromTheRegistry(Subject.Kind lost) {
+    FoundRanks.Running old = rank.running;
+    Future<Outcome> ofOld = askHeld(1);
+    rank.startElsewhere();
+
+    rank.announceLoss(lost, old);
+
+    assertThat(await(ofOld).kind()).isEqualTo(Outcome.Kind.ENDED);
   }
 
   @Test

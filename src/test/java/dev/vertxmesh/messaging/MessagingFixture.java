@@ -70,6 +70,7 @@ public abstract class MessagingFixture {
       }
       switch (String.valueOf(message.headers().get("do"))) {
         case "nothing" -> {}
+        case "hold" -> vertx.eventBus().localConsumer("resume", go -> message.reply(null));
         case "throw" -> throw new IllegalStateException("told to");
         case "fail" -> message.fail(42, "no");
         case "fail-empty" -> message.fail(404, "");
