@@ -203,9 +203,9 @@ final class ControlledMesh implements MeshLifecycle, PlanRunner.Listener {
     return endpoint.on(Action.FIND_RANKS, FindRanks.class, finder::find);
   }
 
-  private Future<?> storeSubscribers() {
+  private Future<?> storeSubscribers(boolean changed) {
     watch.onSubscribed();
-    return succession.changed();
+    return changed ? succession.changed() : succession.flushed();
   }
 
   /** The endpoint of this controller, which agents and other controllers use as well. */

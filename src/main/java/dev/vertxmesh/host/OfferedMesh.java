@@ -204,11 +204,16 @@ final class OfferedMesh {
       revival = revival.onRun();
     }
     checkDue |= !runs || conflict.isPresent();
+    boolean isTakeover =
+        term.filter(old -> old.epoch() == listed.epoch() && !old.equals(listed.term())).isPresent();
     if (!term.equals(Optional.of(listed.term())) || !listed.isRunning()) {
       term = Optional.of(listed.term());
       acknowledged = Optional.empty();
     }
-    review();
+    // A successor is listed before it has an address, and asks for the offers itself.
+    if (!isTakeover || checkDue) {
+      review();
+    }
   }
 
   /** Checks again that the mesh exists. */
@@ -271,10 +276,12 @@ final class OfferedMesh {
     return check;
   }
 
-  private Future<Void> announce() {
+  private Future<Offer.Receipt> announce() {
     Offer current = offer.get();
     acknowledged = Optional.empty();
-    return tell(Action.OFFER, current, TIMEOUT)
+    return ports
+        .transport()
+        .ask(Addresses.controller(spec.mesh()), Action.OFFER, current, Offer.Receipt.class, TIMEOUT)
         .onSuccess(done -> acknowledged = Optional.of(current.terms()));
   }
 
@@ -385,7 +392,11 @@ final class OfferedMesh {
     LeaveHost request =
         new LeaveHost(spec.mesh(), offer.get().host(), reason, left, Optional.empty());
     announce()
-        .compose(known -> tell(Action.LEAVE_HOST, request, left))
+        .compose(
+            receipt ->
+                receipt.vacant().orElse(false)
+                    ? Future.<Void>succeededFuture()
+                    : tell(Action.LEAVE_HOST, request, left))
         .recover(
             failure ->
                 ErrorCode.CONFLICT.matches(failure)
@@ -439,7 +450,7 @@ final class OfferedMesh {
   /** Withdraws the offer. If it was the last one, the controller stops and deletes the mesh. */
   Future<Void> withdraw() {
     stage = Stage.WITHDRAWN;
-    return announce();
+    return announce().mapEmpty();
   }
 
   boolean isWithdrawn() {

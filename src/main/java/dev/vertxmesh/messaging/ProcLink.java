@@ -443,6 +443,9 @@ final class ProcLink {
   // Time
 
   void tick(long now) {
+    if (!isBusy()) {
+      return;
+    }
     long expired = now - Call.GRACE.toNanos();
     Outcome timeoutOutcome = timedOut();
     backlog.expire(expired, timeoutOutcome);

@@ -273,7 +273,7 @@ public final class ProcAgent extends AgentVerticle {
                 .map(launch -> this::kill));
     leases =
         new LeaseMonitor(
-            Scheduler.of(vertx, Ticker.sinceBoot()), settings, proc(), this::onLeaseExpired);
+            Scheduler.of(vertx, Ticker.sinceBootCached()), settings, proc(), this::onLeaseExpired);
     actors =
         new ActorHost(
             agent,

@@ -36,6 +36,7 @@ public final class ActionConsumer implements Endpoint {
   private static final Logger LOG = LoggerFactory.getLogger(ActionConsumer.class);
   private static final int MAX_CHARACTERS = 20_000;
   private static final int MAX_LOGGED_CHARACTERS = 1000;
+  private static final EncodedMessage ACCEPTED = new EncodedMessage(Ack.YES);
 
   /**
    * Messages that have no size limit, because they grow with the events and state that they carry.
@@ -287,7 +288,10 @@ public final class ActionConsumer implements Endpoint {
     if (reply instanceof Buffer) {
       return reply;
     }
-    return requestBody instanceof Buffer ? Json.toBuffer(reply) : Json.toBody(reply);
+    if (!(requestBody instanceof Buffer)) {
+      return Json.toBody(reply);
+    }
+    return Ack.YES.equals(reply) ? ACCEPTED.bytes() : Json.toBuffer(reply);
   }
 
   /** Whether a refusal is a part of normal operation, which its sender handles. */

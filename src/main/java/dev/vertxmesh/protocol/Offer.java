@@ -46,6 +46,18 @@ public record Offer(
     }
   }
 
+  /**
+   * The controller's reply.
+   *
+   * @param vacant true if the JVM has no rank and gets none, so that it need not ask for a move;
+   *     absent up to release 0.7
+   */
+  public record Receipt(boolean accepted, Optional<Boolean> vacant) {
+    public Receipt {
+      vacant = Checks.orElse(vacant, Optional.empty());
+    }
+  }
+
   public Offer {
     arbiter = Checks.orElse(arbiter, Optional.empty());
     NameRules.require("host", host);

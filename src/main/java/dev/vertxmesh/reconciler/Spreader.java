@@ -233,6 +233,11 @@ final class Spreader implements Placement {
    */
   @Override
   public Ranks displaced() {
+    if (draft.observed.drains().isEmpty()
+        && draft.exclusions.isEmpty()
+        && draft.observed.hosts().all().stream().noneMatch(Host::drained)) {
+      return Ranks.none();
+    }
     List<Host> candidates = candidates(true);
     Ranks displaced = steady(draft::isDraining);
     if (candidates.isEmpty()) {
@@ -334,6 +339,9 @@ final class Spreader implements Placement {
   }
 
   private static Ranks first(int count, Ranks ranks) {
+    if (count >= ranks.size()) {
+      return ranks;
+    }
     return count <= 0 ? Ranks.none() : Ranks.of(ranks.stream().limit(count).toArray());
   }
 
@@ -356,6 +364,9 @@ final class Spreader implements Placement {
    */
   private List<Host> candidates(boolean planned) {
     List<Host> all = accepting();
+    if (draft.exclusions.isEmpty()) {
+      return withoutUnlessAll(all, Host::drained);
+    }
     List<Host> willing =
         all.stream().filter(host -> isPastRefusals(host, Exclusion::until)).toList();
     return preferred(

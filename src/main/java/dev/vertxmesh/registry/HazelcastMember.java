@@ -29,26 +29,51 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /** The membership of the cluster, as a Hazelcast member sees it. */
-record HazelcastMember(Vertx vertx, ClusterManager manager, HazelcastInstance instance)
-    implements Membership.Source {
+final class HazelcastMember implements Membership.Source {
 
   private static final Logger LOG = LoggerFactory.getLogger(Membership.class);
+
+  private final Vertx vertx;
+  private final ClusterManager manager;
+  private final HazelcastInstance instance;
+  private volatile Snapshot last;
+
+  /** A view, and the immutable objects of Hazelcast from which it was made. */
+  private record Snapshot(Object local, Object members, View view) {}
+
+  HazelcastMember(Vertx vertx, ClusterManager manager, HazelcastInstance instance) {
+    this.vertx = vertx;
+    this.manager = manager;
+    this.instance = instance;
+  }
 
   @Override
   public String getNodeId() {
     return manager.getNodeId();
   }
 
+  /** Each plan of each mesh asks several times, so the view is kept until the members change. */
   @Override
   public View view() {
     Cluster cluster = instance.getCluster();
     com.hazelcast.cluster.Member local = cluster.getLocalMember();
+    Set<com.hazelcast.cluster.Member> members = cluster.getMembers();
+    Snapshot known = last;
+    if (known == null || known.local() != local || known.members() != members) {
+      known = new Snapshot(local, members, viewOf(local, members));
+      last = known;
+    }
+    return known.view();
+  }
+
+  private View viewOf(
+      com.hazelcast.cluster.Member local, Set<com.hazelcast.cluster.Member> members) {
     return new View(
         instance.getConfig().getClusterName(),
         local.getAddress().getHost(),
         address(local.getAddress()),
         !local.isLiteMember(),
-        cluster.getMembers().stream()
+        members.stream()
             .map(one -> new Member(nodeOf(one), address(one.getAddress()), !one.isLiteMember()))
             .toList());
   }
@@ -133,7 +158,7 @@ record HazelcastMember(Vertx vertx, ClusterManager manager, HazelcastInstance in
 
     static AttachedDepartures of(HazelcastMember member) {
       return member
-          .vertx()
+          .vertx
           .sharedData()
           .<String, AttachedDepartures>getLocalMap(AttachedDepartures.class.getName())
           .computeIfAbsent("", absent -> new AttachedDepartures().listening(member));
@@ -150,11 +175,11 @@ record HazelcastMember(Vertx vertx, ClusterManager manager, HazelcastInstance in
       Callable<UUID> listen =
           () ->
               member
-                  .instance()
+                  .instance
                   .<String, Object>getMap(Membership.PLACES)
                   .addEntryListener(onRemoved, false);
       member
-          .vertx()
+          .vertx
           .executeBlocking(listen, false)
           .onFailure(failure -> LOG.warn("proc exits may be reported late", failure));
       return this;

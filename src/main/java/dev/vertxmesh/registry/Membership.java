@@ -6,6 +6,8 @@ import io.vertx.core.Handler;
 import io.vertx.core.Vertx;
 import java.net.InetAddress;
 import java.net.UnknownHostException;
+import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.RejectedExecutionException;
@@ -48,7 +50,17 @@ public final class Membership implements Members {
       String cluster, String host, String address, boolean data, List<Member> members) {
     /** The members that run Vert.x. */
     public List<String> nodes() {
-      return members.stream().map(Member::node).filter(node -> !node.isEmpty()).toList();
+      return nodes(false);
+    }
+
+    private List<String> nodes(boolean dataOnly) {
+      List<String> nodes = new ArrayList<>(members.size());
+      for (Member member : members) {
+        if (!member.node().isEmpty() && (member.data() || !dataOnly)) {
+          nodes.add(member.node());
+        }
+      }
+      return Collections.unmodifiableList(nodes);
     }
   }
 
@@ -89,10 +101,7 @@ public final class Membership implements Members {
 
   /** The members that hold data; every host is one of them. */
   public List<String> dataNodes() {
-    return source.view().members().stream()
-        .filter(member -> member.data() && !member.node().isEmpty())
-        .map(Member::node)
-        .toList();
+    return source.view().nodes(true);
   }
 
   /**

@@ -114,13 +114,18 @@ public final class HeldLeases {
 
   /** The lowest epoch that is accepted for {@code mesh}; empty if it had no lease recently. */
   public Optional<Long> minAcceptedEpoch(String mesh, Duration now) {
-    past.values().removeIf(one -> now.compareTo(one.until()) > 0);
+
     return find(mesh)
         .map(Lease::epoch)
-        .or(() -> Optional.ofNullable(past.get(mesh)).map(FormerLease::epoch));
+        .or(
+            () ->
+                Optional.ofNullable(past.get(mesh))
+                    .filter(one -> now.compareTo(one.until()) <= 0)
+                    .map(FormerLease::epoch));
   }
 
   public Optional<Lease> release(String mesh, Duration now) {
+    past.values().removeIf(one -> now.compareTo(one.until()) > 0);
     Optional<Lease> ended = Optional.ofNullable(leases.remove(mesh));
     ended.ifPresent(lease -> past.put(mesh, new FormerLease(lease.epoch(), now.plus(retention))));
     return ended;

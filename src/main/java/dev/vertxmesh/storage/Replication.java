@@ -2,6 +2,7 @@ package dev.vertxmesh.storage;
 
 import dev.vertxmesh.compat.OlderReplicas;
 import dev.vertxmesh.protocol.Action;
+import dev.vertxmesh.protocol.EncodedMessage;
 import dev.vertxmesh.protocol.Endpoint;
 import dev.vertxmesh.protocol.Transport;
 import dev.vertxmesh.registry.ControllerRecord;
@@ -169,11 +170,12 @@ final class Replication {
   /** Succeeds as soon as a majority has the mesh. */
   Future<?> write(StoredMesh mesh, Durability durability) {
     Write write = Write.of(mesh, durability);
+    EncodedMessage encoded = new EncodedMessage(write);
     Function<String, Future<Answer>> ask =
         node ->
             node.equals(hosts.localNode())
                 ? onWrite(write)
-                : ask(node, Action.STORE_MESH, write, WRITE_TIMEOUT);
+                : ask(node, Action.STORE_MESH, encoded, WRITE_TIMEOUT);
     String title =
         mesh.listing()
             .flatMap(MeshRecord::serviceName)
@@ -266,7 +268,7 @@ final class Replication {
                 .allMatch(node -> others.contains(node) || node.equals(hosts.localNode())));
   }
 
-  private Future<Answer> ask(String node, Action action, Record request, Duration timeout) {
+  private Future<Answer> ask(String node, Action action, Object request, Duration timeout) {
     return transport
         .ask(policy.addressOf().apply(node), action, request, Answer.class, timeout)
         .onSuccess(

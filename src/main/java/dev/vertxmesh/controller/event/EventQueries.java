@@ -1,6 +1,7 @@
 package dev.vertxmesh.controller.event;
 
 import dev.vertxmesh.controller.port.MeshView;
+import dev.vertxmesh.controller.stored.SavedMesh.Subscriber;
 import dev.vertxmesh.model.Ranks;
 import dev.vertxmesh.protocol.Action;
 import dev.vertxmesh.protocol.ControllerMessages.EventPage;
@@ -16,6 +17,7 @@ import dev.vertxmesh.protocol.LifecycleMessages.Incident;
 import io.vertx.core.Future;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Function;
 import java.util.function.Supplier;
 
 /** Serves the requests of a mesh's owner and subscribers, and queries of its events. */
@@ -24,9 +26,10 @@ public record EventQueries(
 
   /**
    * Registers the handlers. A new subscriber gets its reply only once {@code stored} confirms that
-   * the subscription would survive a failover.
+   * the subscription would survive a failover. Its argument is false for a repeated request, whose
+   * write would only add to the load that has delayed the first reply.
    */
-  public void serve(Endpoint endpoint, Supplier<Future<?>> stored) {
+  public void serve(Endpoint endpoint, Function<Boolean, Future<?>> stored) {
     endpoint
         .on(Action.SUBSCRIBE, Subscribe.class, request -> onSubscribe(request, stored))
         .on(
@@ -57,10 +60,11 @@ public record EventQueries(
     return Future.succeededFuture(answer.get());
   }
 
-  private Future<Notices> onSubscribe(Subscribe request, Supplier<Future<?>> stored) {
+  private Future<Notices> onSubscribe(Subscribe request, Function<Boolean, Future<?>> stored) {
     mesh.requireOwn(request.mesh(), request.ranks());
+    List<Subscriber> before = List.copyOf(publisher.subscribers().all());
     Notices present = new Notices(List.of(publisher.subscribe(request)));
-    return stored.get().map(present);
+    return stored.apply(!before.equals(List.copyOf(publisher.subscribers().all()))).map(present);
   }
 
   private EventPage page(EventsQuery query) {

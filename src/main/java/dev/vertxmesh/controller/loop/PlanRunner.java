@@ -172,9 +172,17 @@ public final class PlanRunner {
     hadQuorum = hasQuorum;
     if (plan.durable() || exhausted || returned) {
       loop.hold(store());
-    } else if (!mesh.assignments.equals(before)) {
+    } else if (!mesh.assignments.equals(before) && !isInTransit()) {
       succession.changed();
     }
+  }
+
+  /**
+   * Whether all ranks are down because they move. The stop and the start are stored, and a
+   * successor polls for what has happened since.
+   */
+  private boolean isInTransit() {
+    return !mesh.assignments.anyMatch(slot -> !slot.isMoving() || slot.current().isServing());
   }
 
   /** Succeeds once the state is stored, or the mesh is no longer this controller's. */

@@ -147,6 +147,11 @@ public final class Succession {
     return known.future();
   }
 
+  /** Completes after the writes of all changes that were recorded so far. */
+  public Future<?> flushed() {
+    return timer == Scheduler.NO_TIMER ? lastWrite : known.future();
+  }
+
   /** Queues a write of the state that is current when the write begins. */
   public Future<Void> write() {
     if (!needsStoring()) {

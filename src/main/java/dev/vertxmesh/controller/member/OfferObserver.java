@@ -119,11 +119,14 @@ final class OfferObserver implements MemberObserver {
   }
 
   /** Records an offer. If it withdraws the last one, the reply waits until the mesh is deleted. */
-  private Future<Ack> onOffer(Offer offer) {
+  private Future<Offer.Receipt> onOffer(Offer offer) {
     offers.onOffer(offer);
+    boolean vacant =
+        offer.terms().tenure() == 0 && mesh.isStored() && ranksOn(offer.host()).isEmpty();
+    Offer.Receipt receipt = new Offer.Receipt(true, Optional.of(vacant));
     return offer.terms().type().isEmpty() && mesh.desired().terminating()
-        ? lifecycle.ended().map(Ack.YES)
-        : Future.succeededFuture(Ack.YES);
+        ? lifecycle.ended().map(receipt)
+        : Future.succeededFuture(receipt);
   }
 
   @Override
