@@ -27,11 +27,13 @@ public final class StoredRanks {
   private record Decoded(Term term, long generation, List<Assignment> slots) {}
 
   /**
-   * Whether a query has failed because its controller is lost. A handover also fails queries, but
-   * takes only a moment, in which the replica is likely to be outdated.
+   * Whether a query has failed because its controller is lost, or has left before a successor has
+   * started. The referral of a waiting query does not count, because its rank was not running.
    */
   public static boolean isFailover(Throwable failure, Quorum quorum) {
-    return ReplyFailures.isTimeout(failure) || !quorum.unreachableHosts().isEmpty();
+    return ReplyFailures.isTimeout(failure)
+        || ReplyFailures.hasNoConsumer(failure)
+        || !quorum.unreachableHosts().isEmpty();
   }
 
   /** The ranks of the query that were last stored as serving, in JVMs that are reachable. */

@@ -77,6 +77,7 @@ final class Controller {
   private Optional<String> destination = Optional.empty();
 
   private volatile boolean takenOver;
+  private volatile boolean asksSuccessor = true;
   private volatile SpawnedMesh spawned;
 
   /** Creates the controller of a new mesh. */
@@ -433,6 +434,11 @@ final class Controller {
         .compose(ended -> undeployment.get());
   }
 
+  /** Makes the stop ask no successor, because this node is about to give up its vote. */
+  void leaveToFailover() {
+    asksSuccessor = false;
+  }
+
   Future<?> undeploy() {
     return undeployment
         .get()
@@ -452,13 +458,15 @@ final class Controller {
     return successor(handover)
         .compose(
             other -> {
-              if (other.isPresent()) {
+              if (other.isPresent() && asksSuccessor) {
                 return leave("on node " + other.get())
                     .compose(quiet -> handover.to(other.get()))
                     .onSuccess(confirmed -> takenOver = true)
                     .otherwiseEmpty();
               }
-              return isResumedLater() ? leave("stored") : stopMesh().transform(over -> close());
+              return other.isPresent() || isResumedLater()
+                  ? leave("stored")
+                  : stopMesh().transform(over -> close());
             });
   }
 

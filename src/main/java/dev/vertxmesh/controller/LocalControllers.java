@@ -18,6 +18,9 @@ import java.util.Set;
 /** The controllers on one node, including those of terminated meshes, which answer for a while. */
 final class LocalControllers implements Shareable {
 
+  /** How many controllers a leaving node hands over one by one. */
+  private static final int FEW = 16;
+
   private final Scheduler scheduler;
   private final RankCensus census;
   private final Map<String, Set<Controller>> byMesh = new HashMap<>();
@@ -50,11 +53,19 @@ final class LocalControllers implements Shareable {
     return byMesh.values().stream().flatMap(Set::stream).filter(Controller::isDirect).toList();
   }
 
-  /** Undeploys the controllers of directly placed meshes, which hands them over. */
+  /**
+   * Undeploys the controllers of directly placed meshes, which hands them over. If there are many,
+   * they only store their states: the resignation of this node then hands them all over at once,
+   * and its exit does not wait for their successors.
+   */
   Future<Void> undeployDirect() {
     Pacer handovers = new Pacer(scheduler);
+    List<Controller> all = movable();
+    if (all.size() > FEW) {
+      all.forEach(Controller::leaveToFailover);
+    }
     return Future.join(
-            movable().stream().map(one -> handovers.run(() -> one.undeploy().mapEmpty())).toList())
+            all.stream().map(one -> handovers.run(() -> one.undeploy().mapEmpty())).toList())
         .<Void>mapEmpty()
         .otherwiseEmpty();
   }

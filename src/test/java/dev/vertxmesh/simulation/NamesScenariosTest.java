@@ -15,6 +15,7 @@ import io.vertx.core.Future;
 import io.vertx.core.Promise;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.List;
 import java.util.LongSummaryStatistics;
 import java.util.stream.IntStream;
@@ -141,10 +142,17 @@ class NamesScenariosTest extends Scenario {
     ApplicationJvm staying = application.up().get(1);
     List<OfferedActor> others =
         instances().filter(one -> one.isServing() && one.owner == staying).toList();
+    String slow =
+        instances()
+            .filter(one -> one.isServing() && one.owner != staying)
+            .findFirst()
+            .orElseThrow()
+            .spawn
+            .mesh();
     // One name keeps the JVM from exiting after it has withdrawn all the others.
     world.network.onReceived =
         request ->
-            request.body() instanceof LeaveHost leave && leave.mesh().equals("name-00")
+            request.body() instanceof LeaveHost leave && leave.mesh().equals(slow)
                 ? request.handle().eventually(() -> staying.jvm.delay(Duration.ofSeconds(25)))
                 : request.handle();
 
@@ -178,6 +186,38 @@ class NamesScenariosTest extends Scenario {
     start(1);
 
     assertThat(fullReads).hasSize(2).doesNotHaveDuplicates();
+  }
+
+  @Test
+  void jvmWithManyNamesAsksOnlyForItsOwnMovesAndHandsOverAllControllersAtOnce() {
+    declare(60, 1);
+    start(3);
+    assertEvenAndAtRest();
+    ApplicationJvm leaving =
+        application.up().stream().max(Comparator.comparingLong(this::controllersOn)).orElseThrow();
+    List<String> own =
+        instances()
+            .filter(one -> one.isServing() && one.owner == leaving)
+            .map(one -> one.spawn.mesh())
+            .toList();
+    List<String> moved = new ArrayList<>();
+    List<Action> actions = new ArrayList<>();
+    world.network.onReceived =
+        request -> {
+          actions.add(request.action());
+          if (request.body() instanceof LeaveHost leave) {
+            moved.add(leave.mesh());
+          }
+          return request.handle();
+        };
+
+    world.await(application.shutDown(leaving));
+    world.run(Duration.ofSeconds(1));
+
+    assertThat(moved).isNotEmpty().hasSameElementsAs(own);
+    assertThat(actions).doesNotContain(Action.TAKE_OVER);
+    assertThat(application.up().stream().mapToLong(this::controllersOn).sum()).isEqualTo(60);
+    assertThat(instances().filter(OfferedActor::isServing)).hasSize(60);
   }
 
   private long controllersOn(ApplicationJvm jvm) {
