@@ -52,6 +52,7 @@ public final class Bench {
           new HandoverJob(),
           new FailoverJob(),
           new ArbiterJob(),
+          new ArbiterLoadJob(),
           new ShardingJob(),
           new SuperviseJob(),
           new LocalAskJob(),

@@ -150,7 +150,13 @@ enum Goal {
   /** Asks that fail during their rolling update. */
   J35_FAILED(Target.valueAtMost(0)),
   /** The CPU time of such a JVM when idle: percent of a core. */
-  J35_CPU(Target.valueAtMost(4));
+  J35_CPU(Target.valueAtMost(4)),
+  /** The writes of all members to their arbiter at rest: per second. */
+  J36_WRITES(Target.valueAtMost(2)),
+  /** What they write in ten minutes with 1,000 jobs: MB. */
+  J36_VOLUME(Target.valueAtMost(250)),
+  /** The reads of a standby: per second. */
+  J36_STANDBY(Target.valueAtMost(1));
 
   private final Target.Kind kind;
   private final Target.Basis basis;

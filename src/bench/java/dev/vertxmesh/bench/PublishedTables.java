@@ -125,6 +125,11 @@ final class PublishedTables {
               "vertx-mesh",
               "fabric8",
               ArbiterJob.metrics().map(metric -> new Row(metric, name, metric)).toList());
+      case "arbiter-load" ->
+          values(
+              runs.of(name).stream()
+                  .map(one -> new Row(one.metric(), name, one.metric()))
+                  .toList());
       case "sharding" -> throughput(name, "Pekko's ask");
       case "supervise" -> throughput(name, "plain");
       case "local-ask" -> throughput(name, "local request");
