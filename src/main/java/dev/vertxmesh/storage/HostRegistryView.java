@@ -104,26 +104,19 @@ final class HostRegistryView extends RegistryView {
             found
                 .filter(one -> one.epoch() == record.epoch())
                 .filter(one -> one.term().takeovers() >= record.takeovers())
-                .filter(one -> !comesFromReplicas(record))
+                .filter(one -> !isCopy(one, record))
                 .ifPresent(one -> replica.learn(StoredMesh.of(one, record))));
   }
 
   /**
-   * Whether the known controller of this mesh is on a reachable host, and writes to the replicas.
-   * The registry must not overrule them: a merge can bring a higher revision from hosts that have
-   * since lost their memory, and that revision lacks the instances which run now.
+   * Whether a host of this cluster has written the record, and the replicas still have its mesh.
+   * The registry then only has a copy, which never overrules them.
    */
-  private boolean comesFromReplicas(ControllerRecord record) {
+  private boolean isCopy(MeshRecord listing, ControllerRecord record) {
     return !record.isPersistent()
         && !replication.hasOlderHosts()
-        && live(record.mesh())
-            .filter(known -> known.epoch() == record.epoch())
-            .flatMap(StoredMesh::listing)
-            .map(MeshRecord::node)
-            .filter(
-                node ->
-                    node.equals(ports.members().localNode()) || quorum.replicas().contains(node))
-            .isPresent();
+        && listing.clusterId().filter(quorum.clusterIds()::contains).isPresent()
+        && replica.revision(record.mesh()).epoch() == record.epoch();
   }
 
   /**

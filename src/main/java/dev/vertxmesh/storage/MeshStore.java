@@ -46,11 +46,6 @@ public final class MeshStore implements ControllerStore {
 
   private static final Duration QUORUM_INTERVAL = Duration.ofMillis(100);
 
-  /**
-   * How many terms the hosts in {@link StoreQuorum#unsyncedNodes} are assumed to have used at most.
-   */
-  private static final long MAX_UNSEEN_TERMS = 10;
-
   private final Ports ports;
   private final ReadPolicy reads;
   private final StoreQuorum quorum;
@@ -123,12 +118,20 @@ public final class MeshStore implements ControllerStore {
         host,
         Path.of(""),
         ReadPolicy.OF_APPLICATIONS,
+        Terms.NONE,
         ApplicationRegistryView::new);
   }
 
   /** Creates the store of {@code host}, with this state directory. */
   public MeshStore(Ports ports, Settings settings, String host, Path directory) {
-    this(ports, settings, host, directory, ReadPolicy.OF_HOSTS, HostRegistryView::new);
+    this(
+        ports,
+        settings,
+        host,
+        directory,
+        ReadPolicy.OF_HOSTS,
+        new TermFile(ports.scheduler(), ports.disk(), directory),
+        HostRegistryView::new);
   }
 
   private MeshStore(
@@ -137,6 +140,7 @@ public final class MeshStore implements ControllerStore {
       String host,
       Path directory,
       ReadPolicy reads,
+      Terms terms,
       RegistryView.Factory view) {
     Scheduler scheduler = ports.scheduler();
     Duration interval = settings.get(MeshSettings.REGISTRY_RECONCILE_INTERVAL);
@@ -145,7 +149,7 @@ public final class MeshStore implements ControllerStore {
     this.ports = ports;
     this.reads = reads;
     this.quorum = ports.quorum();
-    this.replica = new Replica(scheduler, ports.disk(), host, directory, ports.jars());
+    this.replica = new Replica(scheduler, ports.disk(), host, directory, ports.jars(), terms);
     this.entries = new ReplicatedEntries(ports.loop(), ports.transport(), hosts);
     this.replication = new Replication(replica, entries, ports.transport(), reads, hosts);
     this.registry = view.create(ports, replica, replication);
@@ -384,8 +388,8 @@ public final class MeshStore implements ControllerStore {
     if (known.revision().takeovers() > listed) {
       throw ErrorCode.STALE_EPOCH.because("mesh '" + lost.name() + "' has a later controller");
     }
-    long unseen = quorum.unsyncedNodes().isEmpty() ? 0 : MAX_UNSEEN_TERMS;
-    long takeovers = Math.max(listed, known.takeovers()) + unseen + 1;
+
+    long takeovers = Math.max(listed, known.takeovers()) + 1;
     StoredMesh claimed = known.with(Optional.of(new Claim(takeovers, ports.members().localNode())));
     Future<?> fenced = isReplicated(known) ? fence(claimed) : Future.succeededFuture();
     return fenced.map(

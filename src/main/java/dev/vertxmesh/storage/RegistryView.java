@@ -79,8 +79,7 @@ abstract class RegistryView {
             .sorted(Comparator.comparing(mesh -> mesh.listing().orElseThrow().kind()))
             .map(StoredMesh::name)
             .toList();
-    long epoch = replica.all().stream().mapToLong(StoredMesh::epoch).max().orElse(0);
-    Future<?> done = ports.reserveEpoch().apply(epoch);
+    Future<?> done = ports.reserveEpoch().apply(replica.lastEpoch());
     for (String name : outdated) {
       done = done.compose(previous -> restore(name));
     }

@@ -27,6 +27,7 @@ import java.util.concurrent.Callable;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executor;
 import java.util.stream.Collectors;
+import java.util.stream.LongStream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -51,6 +52,7 @@ final class Replica {
   private final Path directory;
   private final MeshFiles files;
   private final JarCache jars;
+  private final Terms terms;
   private final Map<String, StoredMesh> meshes = new TreeMap<>();
 
   /**
@@ -79,18 +81,21 @@ final class Replica {
   /** The meshes whose file was damaged, until the other hosts have restored them. */
   private final Set<String> damaged = new HashSet<>();
 
-  Replica(Scheduler scheduler, Disk disk, String host, Path directory, JarCache jars) {
+  Replica(Scheduler scheduler, Disk disk, String host, Path directory, JarCache jars, Terms terms) {
     this.scheduler = scheduler;
     this.disk = disk;
     this.host = host;
     this.directory = directory;
     this.files = new MeshFiles(disk, directory);
     this.jars = jars;
+    this.terms = terms;
   }
 
   Future<?> load() {
-    return onDisk("read", files::load)
-        .onSuccess(found -> found.forEach(this::remember))
+    record Found(List<Terms.Entry> terms, List<StoredMesh> meshes) {}
+    return onDisk("read", () -> new Found(terms.read(), files.load()))
+        .onSuccess(found -> found.terms().forEach(terms::learn))
+        .onSuccess(found -> found.meshes().forEach(this::remember))
         .onSuccess(found -> damaged.addAll(files.damaged()));
   }
 
@@ -109,6 +114,19 @@ final class Replica {
 
   List<StoredMesh> all() {
     return List.copyOf(meshes.values());
+  }
+
+  List<Terms.Entry> terms() {
+    return terms.all();
+  }
+
+  /** The highest epoch of any mesh, including those of which only the term is left. */
+  long lastEpoch() {
+    return LongStream.concat(
+            meshes.values().stream().mapToLong(StoredMesh::epoch),
+            terms().stream().mapToLong(entry -> entry.term().epoch()))
+        .max()
+        .orElse(0);
   }
 
   List<String> clusterIds() {
@@ -180,12 +198,26 @@ final class Replica {
   }
 
   private Future<Void> admit(StoredMesh mesh) {
+    recallTerm(mesh);
     if (get(mesh.name()).filter(known -> known.overrules(mesh)).isPresent()) {
       learn(mesh);
     }
     boolean isLatest =
         mesh.isTombstone() || !(isSuperseded(mesh.controller().orElseThrow()) || hasRival(mesh));
     return isLatest ? Future.succeededFuture() : Future.failedFuture(outdated(mesh));
+  }
+
+  /**
+   * Applies the stored term of a mesh whose records this host has lost, before it judges a request.
+   */
+  private void recallTerm(StoredMesh mesh) {
+    if (revision(mesh.name()).epoch() < mesh.epoch()
+        && terms
+            .of(mesh)
+            .filter(term -> term.compareTo(mesh.controller().orElseThrow().term()) > 0)
+            .isPresent()) {
+      remember(mesh.with(Optional.empty()));
+    }
   }
 
   /**
@@ -213,6 +245,7 @@ final class Replica {
     if (damaged.contains(mesh.name())) {
       return Future.failedFuture(damagedFile("host " + host, mesh.name()));
     }
+    recallTerm(mesh);
     boolean isTaken =
         get(mesh.name())
             .filter(known -> known.epoch() >= mesh.epoch())
@@ -223,7 +256,10 @@ final class Replica {
       return Future.failedFuture(outdated(mesh));
     }
     remember(mesh);
-    return mesh.persistent() && durability == Durability.DISK
+    if (!mesh.persistent()) {
+      return terms.save();
+    }
+    return durability == Durability.DISK
         ? save(meshes.get(mesh.name()), Set.of())
         : Future.succeededFuture();
   }
@@ -240,6 +276,12 @@ final class Replica {
     if (remember(mesh)) {
       saveOrLog(get(mesh.name()).orElse(mesh));
     }
+  }
+
+  /** Merges a term from another replica. The next {@link #saveAll} saves it. */
+  void learn(Terms.Entry term) {
+    terms.learn(term);
+    get(term.mesh()).ifPresent(this::remember);
   }
 
   /** Forgets a mesh without leaving a tombstone. */
@@ -262,7 +304,8 @@ final class Replica {
             .filter(mesh -> !mesh.isTombstone() || unsaved.contains(mesh.name()))
             .map(this::saveOrLog)
             .toList();
-    return Future.join(saves)
+    meshes.values().forEach(terms::note);
+    return Future.join(Future.join(saves), terms.save())
         .onSuccess(done -> reviewMissingJars(allVoters))
         .map(done -> saves.stream().allMatch(Future::result) && !lacksJars() && damaged.isEmpty());
   }
@@ -298,11 +341,13 @@ final class Replica {
    */
   private boolean remember(StoredMesh mesh) {
     Optional<StoredMesh> known = get(mesh.name());
-    StoredMesh merged = known.map(before -> before.merge(mesh)).orElse(mesh);
+    StoredMesh combined = known.map(before -> before.merge(mesh)).orElse(mesh);
+    StoredMesh merged = terms.of(combined).map(combined::after).orElse(combined);
     meshes.put(mesh.name(), merged);
+    terms.note(merged);
     boolean isReinstated =
-        known.filter(before -> merged.revision().isAfter(before.revision())).isPresent()
-            && merged.revision().isAfter(mesh.revision());
+        known.filter(before -> combined.revision().isAfter(before.revision())).isPresent()
+            && combined.revision().isAfter(mesh.revision());
     if (isReinstated) {
       LOG.warn(
           "mesh {} was taken over from an outdated disk; it returns to its later confirmed state",
@@ -343,6 +388,7 @@ final class Replica {
 
   private Future<Boolean> saveOrLog(StoredMesh mesh) {
     unsaved.add(mesh.name());
+    terms.save();
     return save(mesh, Set.of())
         .onSuccess(
             saved -> {

@@ -243,7 +243,7 @@ final class ReplicatedEntries implements FencedEntries {
   }
 
   private Answer answer(List<FencedEntry> merged) {
-    return new Answer(quorum.roster(), List.of(), List.of(), Optional.empty(), merged);
+    return new Answer(quorum.roster(), List.of(), List.of(), Optional.empty(), merged, List.of());
   }
 
   private Optional<ArbitratedEntries> arbiter() {

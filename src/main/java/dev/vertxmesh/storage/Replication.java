@@ -99,10 +99,16 @@ final class Replication {
    * Asks for everything that is newer than these revisions.
    *
    * @param fence a mesh with a claim, which the replica stores before it answers
+   * @param terms whether to send the stored terms, which a majority of each new voter list needs
    */
-  record Read(Map<String, Revision> revisions, Optional<StoredMesh> fence, Durability durability) {
+  record Read(
+      Map<String, Revision> revisions,
+      Optional<StoredMesh> fence,
+      Durability durability,
+      Optional<Boolean> terms) {
 
     Read {
+      terms = Objects.requireNonNullElse(terms, Optional.empty());
       fence = Objects.requireNonNullElse(fence, Optional.empty());
       durability = Objects.requireNonNullElse(durability, Durability.DISK);
     }
@@ -147,7 +153,8 @@ final class Replication {
                     newerThan(read),
                     replica.damaged(),
                     Optional.of(policy.selective()),
-                    read.fence().isEmpty() ? entries.all() : List.of()));
+                    read.fence().isEmpty() ? entries.all() : List.of(),
+                    read.terms().orElse(false) ? replica.terms() : List.of()));
   }
 
   private List<StoredMesh> newerThan(Read read) {
@@ -221,7 +228,13 @@ final class Replication {
     selective.add(hosts.localNode());
     Optional<StoredMesh> only = fence.filter(any -> selective.containsAll(replicas));
     // A repeated request must not fetch again what the first answers have brought.
-    Supplier<Read> read = () -> new Read(revisionsOf(concernedBy(only)), fence, durability);
+    Supplier<Read> read =
+        () ->
+            new Read(
+                revisionsOf(concernedBy(only)),
+                fence,
+                durability,
+                Optional.of(fence.isEmpty() && hosts.quorum().awaitsCatchUp()));
     Map<String, Answer> answers = new HashMap<>();
     Function<String, Future<Answer>> ask =
         node ->
@@ -229,6 +242,7 @@ final class Replication {
                 ? onRead(read.get())
                 : ask(node, Action.SYNC_MESHES, read.get(), READ_TIMEOUT)
                     .onSuccess(answer -> answer.meshes().forEach(replica::learn))
+                    .onSuccess(answer -> answer.terms().forEach(replica::learn))
                     .onSuccess(answer -> answer.entries().forEach(entries::learn))
                     .onSuccess(answer -> answers.put(node, answer));
     Duration resendAfter = fence.isEmpty() ? policy.bulkResend() : Round.RESEND_AFTER;

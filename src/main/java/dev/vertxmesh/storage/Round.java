@@ -88,18 +88,21 @@ final class Round {
    * @param selective whether it answers a claim with the claimed mesh alone. Up to release 0.6, it
    *     sends every mesh whose revision the request omits
    * @param entries the fenced entries that the caller has asked for; none up to release 0.6
+   * @param terms the stored terms, if the caller has asked for them; none up to release 0.7
    */
   record Answer(
       Optional<String> roster,
       List<StoredMesh> meshes,
       List<String> damaged,
       Optional<Boolean> selective,
-      List<FencedEntry> entries) {
+      List<FencedEntry> entries,
+      List<Terms.Entry> terms) {
     Answer(Optional<String> roster, List<StoredMesh> meshes, List<String> damaged) {
-      this(roster, meshes, damaged, Optional.empty(), List.of());
+      this(roster, meshes, damaged, Optional.empty(), List.of(), List.of());
     }
 
     Answer {
+      terms = Objects.requireNonNullElse(terms, List.of());
       entries = Objects.requireNonNullElse(entries, List.of());
       selective = Objects.requireNonNullElse(selective, Optional.empty());
       roster = Objects.requireNonNullElse(roster, Optional.empty());

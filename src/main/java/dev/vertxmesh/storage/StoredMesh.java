@@ -2,6 +2,7 @@ package dev.vertxmesh.storage;
 
 import dev.vertxmesh.model.NameRules;
 import dev.vertxmesh.protocol.InternalNames;
+import dev.vertxmesh.protocol.Term;
 import dev.vertxmesh.registry.ControllerRecord;
 import dev.vertxmesh.registry.Lineage;
 import dev.vertxmesh.registry.MeshRecord;
@@ -131,6 +132,19 @@ record StoredMesh(
     return new StoredMesh(name, epoch, persistent, listing, controller, other, remnants, lineage);
   }
 
+  /**
+   * Returns this state as it stands once the name has reached {@code latest}, whose records may be
+   * lost: replaced by a later mesh, or claimed by an unknown successor.
+   */
+  StoredMesh after(Term latest) {
+    if (latest.epoch() > epoch) {
+      return tombstone(name, epoch, persistent);
+    }
+    return latest.epoch() == epoch && latest.takeovers() > takeovers()
+        ? with(Optional.of(new Claim(latest.takeovers(), "")))
+        : this;
+  }
+
   StoredMesh withRemnants(List<Remnant> left) {
     return new StoredMesh(
         name, epoch, persistent, listing, controller, claim, Optional.of(left), lineage);
@@ -159,8 +173,8 @@ record StoredMesh(
   }
 
   /**
-   * Whether controllers on different nodes wrote the two states in the same term. Hosts that have
-   * lost their memory or a part of their disks can grant a term twice.
+   * Whether controllers on different nodes wrote the two states in the same term. Hosts whose disks
+   * are lost or outdated can grant a term twice.
    */
   boolean isRivalOf(StoredMesh other) {
     return !isTombstone()

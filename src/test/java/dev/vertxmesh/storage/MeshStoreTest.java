@@ -177,7 +177,8 @@ class MeshStoreTest {
     StoredMesh claimed =
         StoredMesh.of(listing(other), controller(other, false, 1))
             .with(Optional.of(new StoredMesh.Claim(1, node(0))));
-    Replication.Read read = new Replication.Read(Map.of(), Optional.of(claimed), Durability.MEMORY);
+    Replication.Read read =
+        new Replication.Read(Map.of(), Optional.of(claimed), Durability.MEMORY, Optional.empty());
 
     Round.Answer answer =
         await(
@@ -342,7 +343,8 @@ class MeshStoreTest {
 
   private void awaitReplica(int host, long generation) {
     Transport transport = new EventBusClient(cluster.node(host));
-    Replication.Read nothing = new Replication.Read(Map.of(), Optional.empty(), Durability.MEMORY);
+    Replication.Read nothing =
+        new Replication.Read(Map.of(), Optional.empty(), Durability.MEMORY, Optional.empty());
     Supplier<Future<Round.Answer>> read =
         () ->
             transport.ask(
