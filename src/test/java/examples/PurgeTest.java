@@ -1,6 +1,7 @@
 package examples;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.vertxmesh.JobRun;
 import dev.vertxmesh.Mesh;
@@ -28,8 +29,7 @@ class PurgeTest {
 
   private final Vertx vertx = Vertx.vertx();
   private final BlockingQueue<Instant> purged = new LinkedBlockingQueue<>();
-
-  private final Promise<Void> cancellation = Promise.promise();
+  private final Promise<Integer> deletion = Promise.promise();
 
   @AfterEach
   void close() {
@@ -64,14 +64,20 @@ class PurgeTest {
   // end::schedule-chain[]
 
   private Future<Integer> deleteBatch() {
-    return purge(Instant.EPOCH).map(1).onSuccess(deleted -> cancellation.tryComplete());
+    return purge(Instant.EPOCH).compose(sent -> deletion.future());
   }
 
   @Test
   void chainStopsOnceItIsCancelled() {
-    JobRun run = new JobRun("purge", Instant.EPOCH, 1, 1, false, cancellation.future());
+    ScheduleOptions options = new ScheduleOptions().timeout(Duration.ofMillis(100));
+    ScheduledJob job =
+        Mesh.create(vertx, new MeshOptions().arbiter(Arbiter.alone()))
+            .schedule("purge", "0 3 29 2 *", options, this::purgeInBatches)
+            .await();
+    assertThatThrownBy(() -> job.trigger().await()).hasMessageContaining("has timed out");
 
-    assertThat(purgeInBatches(run).failed()).isTrue();
+    deletion.complete(1);
+
     assertThat(purged).hasSize(1);
   }
 

@@ -106,14 +106,11 @@ public final class ScheduleOptions {
         catchUp,
         clock,
         (run, cancelled) ->
-            work.apply(
+            Cancellations.call(
+                work,
                 new JobRun(
-                    name,
-                    run.plannedTime(),
-                    run.fencingToken(),
-                    run.attempt(),
-                    run.triggered(),
-                    cancelled)));
+                    name, run.plannedTime(), run.fencingToken(), run.attempt(), run.triggered()),
+                cancelled));
   }
 
   private ZoneId zoneId() {

@@ -302,6 +302,21 @@ class ScheduleTest {
   }
 
   @Test
+  void runKeepsItsReleasedComponentsAndStaysCancelled() throws InterruptedException {
+    daily(this::note).trigger().await();
+    now.set(MIDNIGHT.plusSeconds(1));
+    options.timeout(Duration.ofMillis(100));
+    daily(run -> note(run).compose(noted -> run.cancelled())).trigger().otherwiseEmpty().await();
+    JobRun succeeded = runs.take();
+    JobRun timedOut = runs.take();
+
+    assertThat(succeeded.cancelled().isComplete()).isFalse();
+    assertThat(timedOut.cancelled().succeeded()).isTrue();
+    assertThat(new JobRun("purge", THREE).cancelled().isComplete()).isFalse();
+    assertThat(JobRun.class.getRecordComponents()).hasSize(5);
+  }
+
+  @Test
   void triggerReportsATimeout() {
     options.timeout(Duration.ofMillis(100));
     ScheduledJob job = daily(JobRun::cancelled);

@@ -1,0 +1,63 @@
+package dev.vertxmesh;
+
+import io.vertx.core.Future;
+import io.vertx.core.Promise;
+import java.util.Collections;
+import java.util.IdentityHashMap;
+import java.util.Map;
+import java.util.Set;
+import java.util.WeakHashMap;
+import java.util.function.Function;
+
+/**
+ * Holds the future behind {@link JobRun#cancelled}. It cannot be a component of that released
+ * record, because programs match the record with patterns, and map it to JSON. Thread-safe.
+ */
+final class Cancellations {
+
+  /** The runs that have neither finished nor been cancelled. */
+  private static final Map<JobRun, Future<Void>> OPEN = new IdentityHashMap<>();
+
+  /** The cancelled runs, for as long as their work can still ask. */
+  private static final Set<JobRun> CANCELLED = Collections.newSetFromMap(new WeakHashMap<>());
+
+  private Cancellations() {}
+
+  /** Calls the job with a run that is cancelled when {@code cancellation} succeeds. */
+  static Future<?> call(
+      Function<JobRun, ? extends Future<?>> job, JobRun run, Future<Void> cancellation) {
+    onOpened(run, cancellation);
+    cancellation.onSuccess(cancelled -> onCancelled(run));
+    Future<?> result = null;
+    try {
+      result = job.apply(run);
+      return result;
+    } finally {
+      if (result == null) {
+        onFinished(run);
+      } else {
+        result.onComplete(done -> onFinished(run));
+      }
+    }
+  }
+
+  static synchronized Future<Void> of(JobRun run) {
+    if (OPEN.containsKey(run)) {
+      return OPEN.get(run);
+    }
+    return CANCELLED.contains(run) ? Future.succeededFuture() : Promise.<Void>promise().future();
+  }
+
+  private static synchronized void onOpened(JobRun run, Future<Void> cancellation) {
+    OPEN.put(run, cancellation);
+  }
+
+  private static synchronized void onCancelled(JobRun run) {
+    OPEN.remove(run);
+    CANCELLED.add(run);
+  }
+
+  private static synchronized void onFinished(JobRun run) {
+    OPEN.remove(run);
+  }
+}
