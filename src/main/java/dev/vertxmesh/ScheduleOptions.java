@@ -8,6 +8,7 @@ import dev.vertxmesh.settings.DurationText;
 import io.vertx.core.Future;
 import java.time.DateTimeException;
 import java.time.Duration;
+import java.time.Instant;
 import java.time.InstantSource;
 import java.time.ZoneId;
 import java.util.function.Function;
@@ -105,6 +106,7 @@ public final class ScheduleOptions {
         retryDelay,
         catchUp,
         clock,
+        Instant.ofEpochMilli(clock.millis()),
         (run, cancelled) ->
             Cancellations.call(
                 work,

@@ -28,6 +28,7 @@ public final class QuorumFence {
    */
   public final class Tenure {
     private final long number;
+    private final Duration begunAt = clock.now();
     private final Promise<Void> expired = Promise.promise();
     private volatile long deadlineNanos;
 
@@ -39,6 +40,11 @@ public final class QuorumFence {
     /** Counts the tenures of this JVM, from 1. */
     public long number() {
       return number;
+    }
+
+    /** How long ago it has begun. */
+    public Duration age() {
+      return clock.now().minus(begunAt);
     }
 
     /** When it expires, unless it is extended. */

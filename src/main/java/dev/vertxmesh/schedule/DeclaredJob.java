@@ -29,7 +29,6 @@ import io.vertx.core.Vertx;
 import io.vertx.core.json.JsonObject;
 import io.vertx.core.shareddata.Shareable;
 import java.time.Duration;
-import java.time.Instant;
 import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
@@ -52,7 +51,6 @@ public final class DeclaredJob implements Shareable {
   private final Context context;
   private final Vertx vertx;
   private final String name;
-  private final Instant declaredAt;
   private final Duration stopTimeout;
   private final EventBusClient bus;
   private final JobMetrics metrics;
@@ -67,7 +65,6 @@ public final class DeclaredJob implements Shareable {
     this.vertx = context.owner();
     this.job = job;
     this.name = job.name();
-    this.declaredAt = job.now();
     this.stopTimeout = settings.get(MeshSettings.ACTOR_STOP_TIMEOUT);
     this.bus = new EventBusClient(vertx);
     this.endpoint =
@@ -171,7 +168,7 @@ public final class DeclaredJob implements Shareable {
         .flatMap(entries -> entries.known(name))
         .map(FencedEntry::text)
         .flatMap(JobState::read)
-        .orElseGet(() -> job.initialState(declaredAt))
+        .orElseGet(() -> job.initialState(job.declaredAt()))
         .staleStatus(name, job.timetable().text());
   }
 

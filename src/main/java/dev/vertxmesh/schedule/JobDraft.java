@@ -15,7 +15,7 @@ import java.util.Optional;
  */
 final class JobDraft {
 
-  /** How late a handover may make a run before its time counts as missed. */
+  /** How late a handover or the first start may make a run before its time counts as missed. */
   private static final Duration HANDOVER_TIME = Duration.ofSeconds(10);
 
   private final Job job;
@@ -142,17 +142,7 @@ final class JobDraft {
   }
 
   private void skip(Instant time, String why) {
-    reports.add(
-        new RunReport(
-            job.name(),
-            time,
-            0,
-            false,
-            token,
-            Outcome.SKIPPED,
-            Optional.empty(),
-            Optional.empty(),
-            why));
+    reports.add(job.skipped(time, token, why));
   }
 
   JobState state() {

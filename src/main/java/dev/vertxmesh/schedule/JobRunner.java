@@ -18,6 +18,7 @@ import java.time.Duration;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
@@ -65,6 +66,9 @@ public final class JobRunner {
     /** Whether it may still begin work. */
     boolean isActive();
 
+    /** For how long its JVM has had quorum without a break. */
+    Duration timeWithQuorum();
+
     /**
      * Calls {@code run} at once, as a unit of work like a message: it has its own local data, and
      * its failure causes no back-off.
@@ -75,6 +79,9 @@ public final class JobRunner {
     void fail(Throwable cause);
 
     void report(RunReport run, Optional<Throwable> cause);
+
+    /** Reports times that were skipped while its JVM was starting, which is no failure. */
+    void reportLateStart(RunReport skipped);
   }
 
   private record PauseRequest(boolean paused, Promise<JobStatus> stored) {}
@@ -119,7 +126,7 @@ public final class JobRunner {
   private boolean stopping;
   private boolean warned;
 
-  /** Whether it is still working off the times that a handover has delayed. */
+  /** Whether it is still working off the times that a handover or the first start has delayed. */
   private boolean afterHandover;
 
   /** Creates a runner for the latest declaration that {@code job} supplies. */
@@ -263,7 +270,7 @@ public final class JobRunner {
         .onComplete(
             found -> {
               opened = Optional.of(found);
-              afterHandover = found.handedOver();
+              afterHandover = found.handedOver() || found.text().isEmpty();
               storing = false;
               step();
             },
@@ -273,7 +280,7 @@ public final class JobRunner {
   private JobState read(String text) {
     Instant now = job.get().now();
     if (text.isEmpty()) {
-      return job.get().initialState(now);
+      return begin(job.get(), now);
     }
     JobState state =
         JobState.read(text)
@@ -287,6 +294,21 @@ public final class JobRunner {
           state.settled());
     }
     return state;
+  }
+
+  /**
+   * Begins a job without a state at its declaration. Times from before this JVM's quorum are
+   * skipped, because JVMs whose claims are lost or deleted may have run them.
+   */
+  private JobState begin(Job current, Instant now) {
+    JobState declared = current.initialState(Collections.min(List.of(current.declaredAt(), now)));
+    Instant quorumSince = now.minusMillis(instance.timeWithQuorum().toMillis());
+    if (declared.next().isAfter(quorumSince)) {
+      return declared;
+    }
+    String why = "the job has no stored state, and its JVM had no quorum until " + quorumSince;
+    instance.reportLateStart(current.skipped(declared.next(), instance.fencingToken(), why));
+    return current.initialState(quorumSince);
   }
 
   private void write(JobDraft draft) {

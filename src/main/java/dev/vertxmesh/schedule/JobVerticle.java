@@ -110,6 +110,11 @@ final class JobVerticle extends VerticleBase implements JobRunner.Instance {
   }
 
   @Override
+  public Duration timeWithQuorum() {
+    return actor.gate().tenure().orElseThrow().age();
+  }
+
+  @Override
   public void begin(Runnable run) {
     Contexts.callAs(Duplicates.of(context), run, Runnable::run);
   }
@@ -117,6 +122,12 @@ final class JobVerticle extends VerticleBase implements JobRunner.Instance {
   @Override
   public void fail(Throwable cause) {
     ActorFailures.of(context.owner()).report(inbox, cause);
+  }
+
+  @Override
+  public void reportLateStart(RunReport skipped) {
+    declared.publish(skipped);
+    LOG.info("{}: {}", skipped.job(), skipped);
   }
 
   @Override

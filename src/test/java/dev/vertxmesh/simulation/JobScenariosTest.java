@@ -100,6 +100,37 @@ class JobScenariosTest extends Scenario {
     assertThat(next.fencingToken()).isGreaterThan(lost.fencingToken());
   }
 
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void timeBetweenTheCallAndTheFirstStartRunsLate(boolean arbiter) {
+    application.hasArbiter = arbiter;
+    job.timetable = new Cron("2 0 * * *", ZoneOffset.UTC);
+    application.start(3);
+    world.run(Duration.ofMillis(119_000 - world.timeline.now()));
+    application.workloads.add(job);
+    for (ApplicationJvm jvm : application.up()) {
+      jvm.startTime = Duration.ofSeconds(5);
+      world.await(jvm.jvm.main.call(() -> job.call(jvm)));
+    }
+    world.run(MINUTE);
+
+    assertThat(plannedSeconds()).containsExactly(120L);
+    assertThat(job.lateStarts).isEmpty();
+  }
+
+  @Test
+  void timeOfANewJobBeforeTheQuorumIsReportedAsSkipped() {
+    application.hasArbiter = true;
+    application.arbiter.fail(SimulatedArbiter.Fault.REFUSING, Duration.ofSeconds(70));
+    start(1, "* * * * *");
+    nextRun();
+
+    assertThat(job.lateStarts)
+        .map(RunReport::plannedTime)
+        .containsExactly(Instant.ofEpochSecond(60));
+    assertThat(plannedSeconds()).containsExactly(120L);
+  }
+
   @Test
   void timeDuringAFailoverRunsLate() {
     start(3, "1 0 * * *");

@@ -11,6 +11,7 @@ import dev.vertxmesh.protocol.ControllerMessages.MeshQuery;
 import dev.vertxmesh.protocol.ErrorCode;
 import dev.vertxmesh.registry.FencedEntries;
 import dev.vertxmesh.registry.FencedEntry;
+import dev.vertxmesh.runtime.QuorumFence;
 import dev.vertxmesh.schedule.Job;
 import dev.vertxmesh.schedule.JobRunner;
 import dev.vertxmesh.schedule.Timetable;
@@ -27,6 +28,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Function;
+import java.util.stream.Stream;
 
 /**
  * A job, whose shipped runner works in each instance of a singleton, and the ledger of its runs.
@@ -39,6 +41,7 @@ final class JobWorkload implements Workload {
 
   final List<Run> runs = new ArrayList<>();
   final List<RunReport> reports = new ArrayList<>();
+  final List<RunReport> lateStarts = new ArrayList<>();
 
   // What the JVMs that start from now on declare
   Timetable timetable = new Timetable.Every(Duration.ofSeconds(5));
@@ -48,7 +51,10 @@ final class JobWorkload implements Workload {
 
   Function<Jvm, Future<?>> work = jvm -> jvm.delay(Duration.ofMillis(1_500));
 
-  /** The times at which a JVM's clock stood when the job began without a stored state. */
+  /**
+   * The time of the declaration with which the job first began, and then each time at which it
+   * began afresh.
+   */
   private final List<Instant> beginnings = new ArrayList<>();
 
   /** For each instance, the planned times that its unconfirmed or uncalled claims have settled. */
@@ -77,7 +83,7 @@ final class JobWorkload implements Workload {
 
   @Override
   public Future<?> call(ApplicationJvm jvm) {
-    declarations.put(jvm, declaration(timetable));
+    declarations.put(jvm, declaration(timetable, jvm.jvm.instant()));
     timetables.add(timetable);
     jvm.agent.offered.add(NAME);
     return offer(jvm).compose(offered -> serveStatus(jvm));
@@ -108,7 +114,7 @@ final class JobWorkload implements Workload {
         .otherwiseEmpty();
   }
 
-  private Function<OfferedActor, Job> declaration(Timetable times) {
+  private Function<OfferedActor, Job> declaration(Timetable times, Instant declaredAt) {
     return actor ->
         new Job(
             NAME,
@@ -118,6 +124,7 @@ final class JobWorkload implements Workload {
             Duration.ofSeconds(1),
             catchUp,
             actor.owner.jvm::instant,
+            declaredAt,
             (claim, cancelled) -> run(actor, claim));
   }
 
@@ -133,7 +140,7 @@ final class JobWorkload implements Workload {
     FencedEntries store =
         new WatchedStore(actor, actor.owner.storage().controllers().entries().orElseThrow());
     JobRunner runner =
-        new JobRunner(() -> job, new Verticle(actor, reports), store, actor.owner.jvm);
+        new JobRunner(() -> job, new Verticle(actor, reports, lateStarts), store, actor.owner.jvm);
     runners.put(actor, runner);
     Context context = actor.owner.newDeployment();
     context.execute(runner::start);
@@ -153,7 +160,7 @@ final class JobWorkload implements Workload {
             });
   }
 
-  private record Verticle(OfferedActor actor, List<RunReport> reports)
+  private record Verticle(OfferedActor actor, List<RunReport> reports, List<RunReport> lateStarts)
       implements JobRunner.Instance {
 
     @Override
@@ -164,6 +171,16 @@ final class JobWorkload implements Workload {
     @Override
     public boolean isActive() {
       return actor.isLive() && actor.mayWork();
+    }
+
+    @Override
+    public Duration timeWithQuorum() {
+      return actor.tenure.map(QuorumFence.Tenure::age).orElse(Duration.ZERO);
+    }
+
+    @Override
+    public void reportLateStart(RunReport skipped) {
+      lateStarts.add(skipped);
     }
 
     @Override
@@ -209,7 +226,10 @@ final class JobWorkload implements Workload {
 
     private void onOpened(Opened found) {
       if (found.text().isEmpty()) {
-        beginnings.add(actor.owner.jvm.instant());
+        beginnings.add(
+            beginnings.isEmpty()
+                ? declarations.get(actor.owner).apply(actor).declaredAt()
+                : actor.owner.jvm.instant());
         return;
       }
       confirmed = settled(found.text());
@@ -264,15 +284,17 @@ final class JobWorkload implements Workload {
   }
 
   /**
-   * Checks that each planned time between two runs was reported as skipped. Only the times that all
-   * declared timetables share are checked.
+   * Checks that each planned time from the declaration to the last run was called, or reported as
+   * skipped. Only the times that all declared timetables share are checked.
    */
   void checkNoTimeIsMissing() {
     List<Instant> called =
-        runs.stream()
-            .map(Run::claim)
-            .filter(claim -> !claim.triggered())
-            .map(RunReport::plannedTime)
+        Stream.concat(
+                beginnings.stream().limit(1),
+                runs.stream()
+                    .map(Run::claim)
+                    .filter(claim -> !claim.triggered())
+                    .map(RunReport::plannedTime))
             .sorted()
             .toList();
     for (int index = 1; index < called.size(); index++) {
@@ -294,7 +316,7 @@ final class JobWorkload implements Workload {
 
   /** A report of a skip names the first of the times up to the next run. */
   private boolean isAccountedFor(Instant time, Span gap) {
-    return reports(Outcome.SKIPPED).stream()
+    return Stream.concat(lateStarts.stream(), reports(Outcome.SKIPPED).stream())
             .map(RunReport::plannedTime)
             .anyMatch(first -> !first.isBefore(gap.after()) && !first.isAfter(time))
         || lost.stream().anyMatch(span -> span.contains(time))

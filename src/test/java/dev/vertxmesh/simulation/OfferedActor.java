@@ -36,7 +36,7 @@ final class OfferedActor {
   /** What its stop() does, if it has one. */
   Optional<Supplier<Future<?>>> stopMethod = Optional.empty();
 
-  private final Optional<QuorumFence.Tenure> tenure;
+  final Optional<QuorumFence.Tenure> tenure;
   private final Lifecycle<InboxMessage> lifecycle;
   private final ActorStates states;
   private final Timeline timeline;

@@ -61,6 +61,10 @@ public final class Gate {
     this.waits = new Waits(lifecycle, this::isOpen);
   }
 
+  public Optional<Tenure> tenure() {
+    return tenure;
+  }
+
   public Lifecycle<Envelope> lifecycle() {
     return lifecycle;
   }
