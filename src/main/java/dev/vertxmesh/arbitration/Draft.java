@@ -8,8 +8,10 @@ import dev.vertxmesh.registry.TokenCeiling;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.function.Function;
+import java.util.stream.Collectors;
 
 /** The next record, while one JVM edits it. */
 final class Draft {
@@ -23,6 +25,13 @@ final class Draft {
   private List<String> absorbed;
   private long knownCeiling;
   private long ceiling;
+
+  /**
+   * The texts of the entries; null until the first edit. Later edits measure only their changes.
+   */
+  private SortedMap<String, String> texts;
+
+  private int length;
 
   Draft(ArbiterRecord base) {
     this.base = base;
@@ -68,25 +77,34 @@ final class Draft {
 
   /** Changes entries and returns the result of {@code change}, or throws and changes nothing. */
   <T> T edit(Function<Map<String, String>, T> change) {
-    Map<String, String> before = Entry.texts(entries);
-    Map<String, String> after = new TreeMap<>(before);
+    if (texts == null) {
+      texts = new TreeMap<>(Entry.texts(entries));
+      length = DurableEntries.length(texts);
+    }
+    SortedMap<String, String> after = new TreeMap<>(texts);
     T result = change.apply(after);
-    int length = DurableEntries.length(after);
-    if (length > DurableEntries.MAX_LENGTH && length > DurableEntries.length(before)) {
+    Map<String, String> removed = difference(texts, after);
+    Map<String, String> added = difference(after, texts);
+    int growth = DurableEntries.length(added) - DurableEntries.length(removed);
+    if (growth > 0 && length + growth > DurableEntries.MAX_LENGTH) {
       throw ErrorCode.CONFLICT.because(
           "the arbiter's record has no room for more than %s kB: use fewer jobs, or shorter names"
               .formatted(DurableEntries.MAX_LENGTH / 1000));
     }
     // A version is a token, so it never goes back either.
     ceiling++;
-    entries.keySet().retainAll(after.keySet());
-    after.forEach(
-        (name, text) -> {
-          if (!text.equals(before.get(name))) {
-            entries.put(name, new Entry(ceiling, text));
-          }
-        });
+    entries.keySet().removeAll(removed.keySet());
+    added.forEach((name, text) -> entries.put(name, new Entry(ceiling, text)));
+    texts = after;
+    length += growth;
     return result;
+  }
+
+  private static Map<String, String> difference(
+      Map<String, String> all, Map<String, String> others) {
+    return all.entrySet().stream()
+        .filter(entry -> !entry.getValue().equals(others.get(entry.getKey())))
+        .collect(Collectors.toMap(Map.Entry::getKey, Map.Entry::getValue));
   }
 
   boolean isChanged() {

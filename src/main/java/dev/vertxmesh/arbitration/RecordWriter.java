@@ -33,6 +33,9 @@ final class RecordWriter {
    */
   private static final int MAX_REQUESTS = 64;
 
+  /** Conflicts halve that number down to this. With fewer, writes do little, and are no faster. */
+  private static final int MIN_REQUESTS = 16;
+
   /** The longest wait for an arbiter that does not keep its own deadline. */
   private static final Duration CALL_TIMEOUT = Duration.ofSeconds(5);
 
@@ -225,7 +228,7 @@ final class RecordWriter {
     Map<Request, Runnable> applied = new LinkedHashMap<>();
     if (hasRequests() && history.isComplete()) {
       draft.raiseCeiling(history.highestAnnounced());
-      int limit = Math.max(1, MAX_REQUESTS >> Math.min(conflicts, MAX_DOUBLINGS));
+      int limit = Math.max(MIN_REQUESTS, MAX_REQUESTS >> Math.min(conflicts, MAX_DOUBLINGS));
       again |= requests.size() > limit;
       for (Request request : requests.stream().limit(limit).toList()) {
         try {

@@ -28,6 +28,12 @@ record ArbitratedEntries(Map<String, String> texts) {
   /** Release 0.7 adds nothing to entries that are longer. */
   private static final int PLAIN_ROOM = 150_000;
 
+  /**
+   * Release 0.7 cannot run this many jobs. Beyond it all entries are packed, because each read and
+   * write carries the whole record.
+   */
+  private static final int MAX_PLAIN_JOBS = 300;
+
   /** No job can have such a name. The number is the format of the pages. */
   private static final String PAGE = "~jobs-1/";
 
@@ -43,41 +49,48 @@ record ArbitratedEntries(Map<String, String> texts) {
         get(name)
             .map(stored -> stored.fence() > entry.fence() ? stored : stored.merge(entry))
             .orElse(entry);
-    remove(name);
-    texts.put(name, encode(merged));
-    if (isCrowded()) {
-      pack(name);
-      makeRoom();
+    boolean packsAll = count() > MAX_PLAIN_JOBS;
+    if (!packsAll || !pack(merged)) {
+      remove(name);
+      texts.put(name, encode(merged));
+    }
+    for (String plain : Stream.concat(Stream.of(name), plainNames()).toList()) {
+      if (!packsAll && DurableEntries.length(texts) <= PLAIN_ROOM) {
+        break;
+      }
+      Optional.ofNullable(texts.get(plain))
+          .flatMap(ArbitratedEntries::decode)
+          .flatMap(readable -> get(plain))
+          .ifPresent(this::pack);
     }
     return merged;
   }
 
-  private boolean isCrowded() {
-    return DurableEntries.length(texts) > PLAIN_ROOM;
-  }
-
-  private void makeRoom() {
-    for (String name : List.copyOf(texts.keySet())) {
-      if (NameRules.isLegal(name)) {
-        if (!isCrowded()) {
-          return;
+  /** Counts the entries without parsing them, and stops soon after {@link #MAX_PLAIN_JOBS}. */
+  private int count() {
+    int count = texts.size();
+    for (Map.Entry<String, String> entry : texts.entrySet()) {
+      if (count <= MAX_PLAIN_JOBS && entry.getKey().startsWith(PAGE)) {
+        String page = entry.getValue();
+        for (int at = page.indexOf(';'); at >= 0; at = page.indexOf(';', at + 1)) {
+          count++;
         }
-        pack(name);
       }
     }
+    return count;
   }
 
-  private void pack(String name) {
-    decode(texts.get(name))
-        .flatMap(readable -> get(name))
-        .flatMap(PackedEntry::pack)
-        .ifPresent(
-            line -> {
-              texts.remove(name);
-              Map<String, String> page = page(pageOf(name));
-              page.put(name, line);
-              store(pageOf(name), page);
-            });
+  /** Stores an entry only in its page. Returns false if it has no packed form. */
+  private boolean pack(FencedEntry entry) {
+    String name = entry.name();
+    Optional<String> line = PackedEntry.pack(entry);
+    if (line.isPresent()) {
+      texts.remove(name);
+      Map<String, String> page = page(pageOf(name));
+      page.put(name, line.get());
+      store(pageOf(name), page);
+    }
+    return line.isPresent();
   }
 
   void remove(String name) {

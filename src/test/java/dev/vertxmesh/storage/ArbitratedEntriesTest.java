@@ -66,6 +66,17 @@ class ArbitratedEntriesTest {
   }
 
   @Test
+  void recordWithMoreJobsThanRelease07CanRunIsShort() {
+    IntStream.range(0, 250).forEach(index -> record.merge(entry("job" + index, "")));
+    assertThat(DurableEntries.length(texts)).isBetween(140_000, 150_000);
+
+    IntStream.range(250, 400).forEach(index -> record.merge(entry("job" + index, "")));
+
+    assertThat(DurableEntries.length(texts)).isLessThan(50_000);
+    assertThat(record.names()).hasSize(400);
+  }
+
+  @Test
   void thousandLongestNamesKeepTheirClaimsAndPauses() {
     List<String> names =
         IntStream.range(1_000, 2_000).mapToObj(index -> "x".repeat(96) + index).toList();
