@@ -1,7 +1,6 @@
 package dev.vertxmesh.application;
 
 import dev.vertxmesh.application.FirstOptions.Part;
-import dev.vertxmesh.host.ApplicationHost;
 import dev.vertxmesh.model.MeshEvent;
 import dev.vertxmesh.platform.CloseHooks;
 import dev.vertxmesh.platform.Contexts;

@@ -3,7 +3,6 @@ package dev.vertxmesh.application;
 import dev.vertxmesh.artifact.Build;
 import dev.vertxmesh.controller.MeshSpawnService;
 import dev.vertxmesh.controller.stored.SavedMesh;
-import dev.vertxmesh.host.ApplicationHost;
 import dev.vertxmesh.host.state.HostAgentOptions;
 import dev.vertxmesh.host.state.HostRegistration;
 import dev.vertxmesh.logging.StderrLogging;

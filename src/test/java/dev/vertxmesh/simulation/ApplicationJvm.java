@@ -1,9 +1,9 @@
 package dev.vertxmesh.simulation;
 
+import dev.vertxmesh.application.ApplicationHost;
 import dev.vertxmesh.arbiter.Arbiter;
 import dev.vertxmesh.controller.SimulatedControllers;
 import dev.vertxmesh.controller.stored.SavedMesh;
-import dev.vertxmesh.host.ApplicationHost;
 import dev.vertxmesh.keys.KeySource;
 import dev.vertxmesh.model.Extent;
 import dev.vertxmesh.model.MeshKind;

@@ -1,4 +1,4 @@
-package dev.vertxmesh.host;
+package dev.vertxmesh.application;
 
 import dev.vertxmesh.compat.Releases;
 import dev.vertxmesh.protocol.Action;
