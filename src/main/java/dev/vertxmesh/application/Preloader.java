@@ -1,12 +1,8 @@
 package dev.vertxmesh.application;
 
-import dev.vertxmesh.controller.OwnedController;
 import io.vertx.core.Future;
 import io.vertx.core.Promise;
-import java.lang.reflect.Field;
 import java.time.Duration;
-import java.util.HashSet;
-import java.util.Set;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 
@@ -44,24 +40,11 @@ final class Preloader {
   private static void run(Promise<Void> done) {
     try {
       AWAITED.await(DELAY.toMillis(), TimeUnit.MILLISECONDS);
-      loadParts(OwnedController.class, new HashSet<>());
+      PartLoader.loadController();
     } catch (InterruptedException skipped) {
       Thread.currentThread().interrupt();
     } finally {
       done.complete();
-    }
-  }
-
-  /** Loads and verifies the parts of a controller, as far as its fields lead to them. */
-  private static void loadParts(Class<?> type, Set<Class<?>> loaded) {
-    if (type.getPackageName().startsWith(OwnedController.class.getPackageName())
-        && loaded.add(type)) {
-      for (Field part : type.getDeclaredFields()) {
-        loadParts(part.getType(), loaded);
-      }
-      for (Class<?> nested : type.getDeclaredClasses()) {
-        loadParts(nested, loaded);
-      }
     }
   }
 }

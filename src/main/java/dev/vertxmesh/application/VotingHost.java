@@ -102,6 +102,11 @@ final class VotingHost {
             started -> {
               hook = new ShutdownHook(onExit, leaveLimit(), () -> Duration.ZERO);
               registry.postponeShutdown(() -> leaveBeforeHazelcast(onExit));
+              if (arbiter.isPresent() && !quorum.holds()) {
+                vertx
+                    .executeBlocking(PartLoader::loadTakeover, false)
+                    .onFailure(failure -> LOG.debug("the classes were not preloaded", failure));
+              }
               return this;
             })
         .recover(failure -> stopParts().transform(stopped -> Future.failedFuture(failure)));
