@@ -8,6 +8,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.vertxmesh.ActorMesh;
 import dev.vertxmesh.ActorSpec;
 import dev.vertxmesh.Answer;
+import dev.vertxmesh.ProcMesh;
+import dev.vertxmesh.ProcSpec;
 import dev.vertxmesh.availability.Samples;
 import dev.vertxmesh.model.Extent;
 import dev.vertxmesh.model.MeshEvent;
@@ -142,6 +144,22 @@ class MessagesIT {
     assertThat(later.get(1).succeeded()).isTrue();
     assertEndedBy(await(first.ask("who")).get(0), "rank 0 is upset");
     await(actors.stop("the test is over"));
+  }
+
+  @Test
+  @DisplayName("the pending ask of an actor whose proc is killed is answered with the cause")
+  void pendingAskFailsWithItsProc() {
+    ProcMesh procs = await(SharedCluster.HOSTS.spawn(ProcSpec.named("killed-while-asked")));
+    ActorMesh actors = await(procs.spawn(ActorSpec.of("asked-in-vain", Obedient.class)));
+    Future<ValueMesh<Answer>> pending = actors.ask(Ranks.of(0), "silent", LONG);
+    int pid = numbers("pid", await(actors.ask("who"))).get(0);
+
+    ProcessHandle.of(pid).orElseThrow().destroyForcibly();
+
+    assertThat(await(pending).get(0).cause())
+        .map(cause -> cause.subject().kind())
+        .contains(MeshEvent.Subject.Kind.PROC);
+    await(procs.stop("the test is over"));
   }
 
   private static void assertEndedBy(Answer answer, String why) {
