@@ -144,10 +144,35 @@ final class ApplicationCheck {
 
   /** Whether the two have started in clusters that have formed separately. */
   boolean mayBeApart(OfferedActor earlier, OfferedActor later) {
+    return mayBeApart(earlier, later, later.owner.quorum().clusterIds())
+        || isForgottenByNeighbour(earlier, later);
+  }
+
+  private boolean mayBeApart(OfferedActor earlier, OfferedActor later, List<String> merged) {
     return !application.hasNodeList
         && !haveArbiter(earlier, later)
         && !clusters.get(earlier).equals(clusters.get(later))
-        && !later.owner.quorum().clusterIds().containsAll(clusters.get(earlier).stream().toList());
+        && !merged.containsAll(clusters.get(earlier).stream().toList());
+  }
+
+  /**
+   * The tokens of a mesh follow the clocks of the cluster that has spawned it, even after a merge.
+   */
+  private OfferedActor firstOfItsMesh(OfferedActor actor) {
+    return instances(actor.spawn.mesh()).stream()
+        .filter(other -> other.spawn.epoch() == actor.spawn.epoch())
+        .findFirst()
+        .orElse(actor);
+  }
+
+  /**
+   * An unnamed neighbour forgets a living JVM if it is cut off, because its list lacks that JVM.
+   */
+  private boolean isForgottenByNeighbour(OfferedActor earlier, OfferedActor later) {
+    return application.hasNodeList
+        && application.electorate.size() > 1
+        && earlier.owner.jvm.isAlive()
+        && later.owner.quorum().isForgotten(earlier.owner.member.localNode());
   }
 
   /** Whether the JVMs of a cluster that has formed separately still have quorum. */
@@ -171,7 +196,9 @@ final class ApplicationCheck {
     boolean mayBeLost =
         belowCeiling.containsAll(List.of(earlier, later))
             ? earlier.owner != later.owner && application.arbiter.mayHaveLostWritesOf(earlier.owner)
-            : mayBeApart(earlier, later) || createdAt.get(earlier) < quorumRegainedAt;
+            : mayBeApart(earlier, later)
+                || mayBeApart(firstOfItsMesh(earlier), firstOfItsMesh(later), List.of())
+                || createdAt.get(earlier) < quorumRegainedAt;
     return mayBeLost && createdAt.get(later) - createdAt.get(earlier) <= tolerance.toMillis();
   }
 

@@ -28,6 +28,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Function;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
@@ -289,14 +290,16 @@ final class JobWorkload implements Workload {
    */
   void checkNoTimeIsMissing() {
     List<Instant> called =
-        Stream.concat(
-                beginnings.stream().limit(1),
-                runs.stream()
-                    .map(Run::claim)
-                    .filter(claim -> !claim.triggered())
-                    .map(RunReport::plannedTime))
+        runs.stream()
+            .map(Run::claim)
+            .filter(claim -> !claim.triggered())
+            .map(RunReport::plannedTime)
             .sorted()
-            .toList();
+            .collect(Collectors.toCollection(ArrayList::new));
+    // By a clock that is ahead, the declaration may lie within a gap that one report covers.
+    if (!called.isEmpty() && !beginnings.isEmpty() && beginnings.get(0).isBefore(called.get(0))) {
+      called.add(0, beginnings.get(0));
+    }
     for (int index = 1; index < called.size(); index++) {
       Span gap = new Span(called.get(index - 1), called.get(index));
       for (Instant time = timetable.next(gap.after());
