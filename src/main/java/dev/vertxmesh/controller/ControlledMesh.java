@@ -139,7 +139,7 @@ final class ControlledMesh implements MeshLifecycle, PlanRunner.Listener {
     resizes = new ResizeNotifier(mesh, registration.record().extent());
     barrier = new StartupBarrier(mesh, members.steps());
     startup = Startup.of(mesh, loop, members.steps(), barrier);
-    remnants = new RemnantWait(mesh, loop);
+    remnants = new RemnantWait(mesh, loop, members.observer()::onRemnant);
     StepSender steps = new StepSender(parts, members.steps(), watch.poller(), barrier);
     runner = new PlanRunner(mesh, loop, succession, members.observer(), watch.lost(), steps, this);
 
@@ -344,7 +344,7 @@ final class ControlledMesh implements MeshLifecycle, PlanRunner.Listener {
 
   @Override
   public void onClusterChanged() {
-    if (!registration.record().clusterId().equals(scope.quorum().clusterId())
+    if (!registration.record().clusterId().equals(scope.quorum().listedCluster())
         || !registration.record().application().equals(scope.quorum().application())) {
       register();
     }

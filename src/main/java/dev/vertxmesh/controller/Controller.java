@@ -299,6 +299,7 @@ final class Controller {
   private Future<Void> takeOver(Predecessor before) {
     Term term = new Term(before.mesh().epoch(), before.takeovers());
     ControllerContext scope = ControllerContext.of(node, meshConfig, term);
+    scope.quorum().pin(before.mesh().clusterId().filter(any -> before.mesh().outlivesEpochs()));
     SavedMesh.State state = before.saved().state();
     HostSurvey survey = new HostSurvey(scope, state.members().hosts());
     return MeshRegistration.takeOver(scope, before.mesh())

@@ -143,6 +143,12 @@ public final class AgentMessages {
       this(mesh, agent, Optional.empty(), known, states);
     }
 
+    /** Whether all instances have terminated, and have released their ranks. */
+    public boolean isVacant() {
+      return unreleased.orElseGet(Ranks::none).isEmpty()
+          && all().stream().allMatch(one -> one.state().status().isTerminated());
+    }
+
     /** Whether this report has the given epoch, or none. */
     public boolean isOf(long other) {
       return epoch.filter(own -> own != other).isEmpty();

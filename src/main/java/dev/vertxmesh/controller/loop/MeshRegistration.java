@@ -77,7 +77,7 @@ public final class MeshRegistration {
         startedAt,
         Optional.of(scope.term().takeovers()).filter(count -> scope.resident()),
         spec.keyMapping(),
-        scope.resident() ? scope.quorum().clusterId() : Optional.empty(),
+        scope.resident() ? scope.quorum().listedCluster() : Optional.empty(),
         scope.resident() ? scope.quorum().application() : Optional.empty());
   }
 
@@ -120,7 +120,7 @@ public final class MeshRegistration {
             before.startedAt(),
             Optional.of(scope.term().takeovers()),
             before.keyMapping(),
-            scope.quorum().clusterId(),
+            scope.quorum().listedCluster(),
             scope.quorum().application());
     return scope
         .registry()

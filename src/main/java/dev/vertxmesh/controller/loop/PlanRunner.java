@@ -152,7 +152,7 @@ public final class PlanRunner {
     return new Observed(
         reports,
         lost.nodes(),
-        mesh.startObstacle.or(mesh::noQuorum).or(() -> noToken),
+        mesh.startObstacle.or(mesh::noQuorum).or(() -> noToken).or(observer::obstacle),
         mesh.takeover,
         observer.hosts(),
         mesh.drains,

@@ -3,9 +3,9 @@ package dev.vertxmesh.controller.loop;
 import dev.vertxmesh.controller.port.ControllerContext;
 import dev.vertxmesh.controller.port.PlanLoop;
 import dev.vertxmesh.controller.stored.SavedMesh;
-import dev.vertxmesh.model.Ranks;
 import dev.vertxmesh.protocol.Action;
 import dev.vertxmesh.protocol.Addresses;
+import dev.vertxmesh.protocol.AgentMessages.StateReport;
 import dev.vertxmesh.protocol.HostMessages.HostState;
 import dev.vertxmesh.registry.ControllerQuorum;
 import dev.vertxmesh.registry.ControllerRecord;
@@ -14,6 +14,7 @@ import dev.vertxmesh.registry.Remnant;
 import dev.vertxmesh.runtime.Scheduler;
 import dev.vertxmesh.settings.DurationText;
 import io.vertx.core.Future;
+import io.vertx.core.Handler;
 import io.vertx.core.Promise;
 import io.vertx.core.json.JsonObject;
 import java.time.Duration;
@@ -37,6 +38,7 @@ public final class RemnantWait {
 
   private final CurrentMesh mesh;
   private final PlanLoop loop;
+  private final Handler<StateReport> onReport;
   private final ControllerContext scope;
   private final List<Remnant> remnants = new ArrayList<>();
   private final Promise<Void> over = Promise.promise();
@@ -44,7 +46,8 @@ public final class RemnantWait {
   private long timer = Scheduler.NO_TIMER;
   private boolean closed;
 
-  public RemnantWait(CurrentMesh mesh, PlanLoop loop) {
+  public RemnantWait(CurrentMesh mesh, PlanLoop loop, Handler<StateReport> onReport) {
+    this.onReport = onReport;
     this.mesh = mesh;
     this.loop = loop;
     this.scope = mesh.scope();
@@ -154,10 +157,8 @@ public final class RemnantWait {
   private Future<Boolean> haveActorsStopped(String proc) {
     return scope
         .probe(Addresses.proc(proc), TIMEOUT)
-        .map(
-            report ->
-                report.unreleased().orElseGet(Ranks::none).isEmpty()
-                    && report.all().stream().allMatch(one -> one.state().status().isTerminated()))
+        .onSuccess(onReport)
+        .map(StateReport::isVacant)
         .otherwise(false);
   }
 

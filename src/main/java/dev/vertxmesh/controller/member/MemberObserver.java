@@ -38,6 +38,14 @@ public interface MemberObserver {
     return List.of();
   }
 
+  /** Reads the report of an agent on which an earlier mesh of this name holds the spawn up. */
+  default void onRemnant(StateReport report) {}
+
+  /** Why no rank may start now. */
+  default Optional<String> obstacle() {
+    return Optional.empty();
+  }
+
   /** The target member of each block of ranks; empty for a mesh that starts procs. */
   default List<Target> targets() {
     return List.of();

@@ -7,14 +7,12 @@ import dev.vertxmesh.controller.port.MeshView;
 import dev.vertxmesh.controller.port.PlanLoop;
 import dev.vertxmesh.model.Extent;
 import dev.vertxmesh.model.Phase;
-import dev.vertxmesh.model.RankReport;
 import dev.vertxmesh.model.Ranks;
 import dev.vertxmesh.protocol.Action;
 import dev.vertxmesh.protocol.ActionConsumer.Ack;
 import dev.vertxmesh.protocol.Addresses;
 import dev.vertxmesh.protocol.AgentMessages.LeaveHost;
 import dev.vertxmesh.protocol.AgentMessages.StateReport;
-import dev.vertxmesh.protocol.AgentMessages.StopRanks;
 import dev.vertxmesh.protocol.Endpoint;
 import dev.vertxmesh.protocol.ErrorCode;
 import dev.vertxmesh.protocol.LifecycleMessages.FindSuccessors;
@@ -65,6 +63,7 @@ final class OfferObserver implements MemberObserver {
   private final SharedPlacement placement;
   private final Optional<KeyedRanks> keys;
   private final Shares shares;
+  private final ReplacedMesh replaced;
 
   /** Set while a new size is being stored, and after a failed attempt until the next round. */
   private boolean resizing;
@@ -81,6 +80,7 @@ final class OfferObserver implements MemberObserver {
     this.scope = mesh.scope();
     this.reader = reader;
     this.offers = new Offers(mesh, loop::run);
+    this.replaced = new ReplacedMesh(mesh, offers, this::onSurveyed);
     this.placement = new SharedPlacement(scope, loop);
     this.shares = new Shares(mesh, () -> hosts().all());
     this.keys =
@@ -143,6 +143,21 @@ final class OfferObserver implements MemberObserver {
         .toList();
   }
 
+  private void onSurveyed() {
+    lifecycle.onClusterChanged();
+    loop.run();
+  }
+
+  @Override
+  public void onRemnant(StateReport report) {
+    replaced.read(report);
+  }
+
+  @Override
+  public Optional<String> obstacle() {
+    return replaced.obstacle();
+  }
+
   @Override
   public boolean isGone(Member member) {
     return scope.node().quorum().fencedFor(member.node()).isPresent();
@@ -172,6 +187,7 @@ final class OfferObserver implements MemberObserver {
   @Override
   public void close() {
     placement.close();
+    replaced.close();
     if (keys.isPresent()) {
       keys.get().close();
     }
@@ -185,6 +201,7 @@ final class OfferObserver implements MemberObserver {
       resumeSurveys();
     }
     offers.askNewVoters();
+    replaced.review();
     if (keys.isPresent()) {
       keys.get().onPlan(plan);
     }
@@ -290,10 +307,7 @@ final class OfferObserver implements MemberObserver {
 
   @Override
   public void read(StateReport report, Optional<ReportReader.Poll> poll) {
-    report
-        .epoch()
-        .filter(epoch -> epoch < scope.epoch() && report.mesh().equals(scope.mesh()))
-        .ifPresent(epoch -> stopEarlierMesh(epoch, report));
+    replaced.read(report);
     reader.read(report, poll, () -> offering(report.agent()));
   }
 
@@ -302,34 +316,5 @@ final class OfferObserver implements MemberObserver {
         .map(Host::member)
         .filter(member -> member.name().equals(proc) && !mesh.isLost(member))
         .findFirst();
-  }
-
-  /**
-   * Stops the ranks of a mesh that this one has replaced, as happens when separately formed
-   * clusters merge.
-   */
-  private void stopEarlierMesh(long epoch, StateReport report) {
-    Ranks alive =
-        report.all().stream()
-            .filter(one -> !one.state().status().isTerminating())
-            .map(RankReport::ranks)
-            .reduce(Ranks.none(), Ranks::union);
-    if (!alive.isEmpty()) {
-      // No instance of this epoch has incarnation 0, so the request covers only earlier epochs.
-      StopRanks stop =
-          new StopRanks(
-              scope.mesh(),
-              scope.epoch(),
-              alive,
-              "epoch " + epoch + " is superseded",
-              mesh.stopDeadline(),
-              Optional.of(0L),
-              Optional.empty());
-      scope
-          .client()
-          .tell(Addresses.proc(report.agent()), Action.STOP_ACTORS, stop, MemberSteps.ATTEMPT)
-          .onFailure(
-              failure -> LOG.debug("{}: the next poll repeats the stop", scope.mesh(), failure));
-    }
   }
 }

@@ -148,13 +148,24 @@ final class Offers {
    */
   Optional<Integer> agreedCount() {
     List<String> voters = quorum.voters();
-    if (voters.isEmpty()
-        || !known.keySet().containsAll(voters)
-        || !quorum.unreachableHosts().isEmpty()) {
+    if (!areAllKnown(voters)) {
       return Optional.empty();
     }
     List<Integer> counts =
         offered(voters).map(one -> one.offer().terms().ranks()).distinct().toList();
     return counts.size() > 1 ? Optional.empty() : Optional.of(counts.isEmpty() ? 0 : counts.get(0));
+  }
+
+  /** The proc agents of all voters; empty while any of them is unknown or unreachable. */
+  Optional<List<String>> procsOfAllVoters() {
+    return Optional.of(quorum.voters())
+        .filter(this::areAllKnown)
+        .map(voters -> voters.stream().map(node -> known.get(node).offer().proc()).toList());
+  }
+
+  private boolean areAllKnown(List<String> voters) {
+    return !voters.isEmpty()
+        && known.keySet().containsAll(voters)
+        && quorum.unreachableHosts().isEmpty();
   }
 }

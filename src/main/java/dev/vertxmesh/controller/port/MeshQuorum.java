@@ -18,9 +18,24 @@ public final class MeshQuorum {
   private final ControllerQuorum quorum;
   private Optional<String> clusterId;
 
+  /** The cluster under which the mesh stays listed, although this node may be in another by now. */
+  private Optional<String> pinned = Optional.empty();
+
   public MeshQuorum(ControllerQuorum quorum) {
     this.quorum = quorum;
     this.clusterId = quorum.clusterIds().stream().findFirst();
+  }
+
+  /**
+   * Keeps the mesh listed under {@code cluster}, so that a successor also sees a change of cluster.
+   */
+  public void pin(Optional<String> cluster) {
+    pinned = cluster;
+  }
+
+  /** The cluster that the mesh's listing names. */
+  public Optional<String> listedCluster() {
+    return pinned.filter(quorum.clusterIds()::contains).or(this::clusterId);
   }
 
   /**
