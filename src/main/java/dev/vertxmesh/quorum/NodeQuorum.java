@@ -362,6 +362,9 @@ public final class NodeQuorum implements Quorum, Shareable {
 
   @Override
   public List<String> unreachableHosts() {
+    if (application.isPresent()) {
+      return rule().unreachableHosts();
+    }
     return voting()
         .map(VotingQuorum::unreachableHosts)
         .orElseGet(

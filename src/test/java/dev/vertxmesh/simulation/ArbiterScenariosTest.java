@@ -131,6 +131,23 @@ class ArbiterScenariosTest extends Scenario {
   }
 
   @Test
+  void jvmThatLeavesWhileItIsCutOffDeletesNoName() {
+    start(2);
+    long epoch = shop.check.serving(shop.feeds).get(0).spawn.epoch();
+    ApplicationJvm leaving = shop.controllerOf(shop.feeds);
+    faults.partition(leaving.member.machine, Network.Block.REJECT, ofSeconds(5));
+    world.run(ofSeconds(2));
+    assertThat(leaving.quorum().unreachableHosts()).hasSize(1);
+
+    shop.shutDown(leaving);
+    recover();
+
+    assertThat(shop.check.serving(shop.feeds))
+        .map(actor -> actor.spawn.epoch())
+        .containsOnly(epoch);
+  }
+
+  @Test
   void tokensRiseAlthoughAllJvmsRestartWithOtherClocks() {
     start(2);
     shop.clockSkew = Optional.of(Duration.ofHours(1));
