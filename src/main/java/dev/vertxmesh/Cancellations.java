@@ -4,7 +4,6 @@ import io.vertx.core.Future;
 import io.vertx.core.Promise;
 import java.util.Collections;
 import java.util.IdentityHashMap;
-import java.util.Map;
 import java.util.Set;
 import java.util.WeakHashMap;
 import java.util.function.Function;
@@ -16,7 +15,7 @@ import java.util.function.Function;
 final class Cancellations {
 
   /** The runs that have neither finished nor been cancelled. */
-  private static final Map<JobRun, Future<Void>> OPEN = new IdentityHashMap<>();
+  private static final IdentityHashMap<JobRun, Future<Void>> OPEN = new IdentityHashMap<>();
 
   /** The cancelled runs, for as long as their work can still ask. */
   private static final Set<JobRun> CANCELLED = Collections.newSetFromMap(new WeakHashMap<>());
