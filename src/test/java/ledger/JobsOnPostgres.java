@@ -10,6 +10,7 @@ import dev.vertxmesh.ScheduleOptions;
 import dev.vertxmesh.ScheduledJob;
 import dev.vertxmesh.arbiter.SqlArbiter;
 import io.vertx.core.Future;
+import io.vertx.core.Promise;
 import io.vertx.core.VerticleBase;
 import io.vertx.core.Vertx;
 import io.vertx.core.json.JsonObject;
@@ -27,6 +28,7 @@ import java.time.ZoneOffset;
 import java.time.format.DateTimeFormatter;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.SynchronousQueue;
 import java.util.function.Function;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
@@ -44,7 +46,9 @@ public final class JobsOnPostgres {
   private final Ledger ledger;
   private final Pool pool;
   private final Mesh mesh;
-  private KeyedMesh keys;
+  private final Promise<Map<String, JsonObject>> hanging = Promise.promise();
+  private volatile String reads = "work";
+  private volatile KeyedMesh keys;
 
   private JobsOnPostgres(Ledger ledger) {
     this.ledger = ledger;
@@ -75,10 +79,18 @@ public final class JobsOnPostgres {
           case "ready" -> Future.future(mesh.readiness());
           case "daily" -> daily(words[1], Instant.parse(words[2]), run -> Future.succeededFuture());
           case "minute" -> daily(words[1], Instant.parse(words[2]), run -> vertx.timer(60_000));
-          case "many" -> many(Integer.parseInt(words[1]), Instant.parse(words[2]));
-          case "chain" -> chain();
+          case "many" ->
+              thousand(
+                  words[1],
+                  name -> daily(name, Instant.parse(words[2]), run -> Future.succeededFuture()));
+          case "once" -> thousand(words[1], this::runOnce);
+          case "withdraw" -> thousand(words[1], mesh::withdraw);
+          case "chain" -> timingOut("chain", run -> recorded(run, this::queryUntilCancelled));
+          case "blocking" -> timingOut("blocking", this::blockUntilInterrupted);
+          case "own" -> ownKeys(new KeyOptions());
+          case "reads" -> setReads(words[1]);
           case "keys" -> perKey(mesh.perKey("devices", this::loadDevices, Device::new));
-          case "local" -> localKeys();
+          case "local" -> ownKeys(new KeyOptions().local());
           case "put" -> Future.succeededFuture(localTable.put(words[1], new JsonObject()));
           case "crash" -> keys.cast(words[1], "crash");
           case "refresh" -> keys.refresh();
@@ -95,17 +107,31 @@ public final class JobsOnPostgres {
     return mesh.schedule(name, DAILY.format(time), run -> recorded(run, work));
   }
 
-  private Future<?> many(int count, Instant time) {
+  private static Future<?> thousand(String prefix, Function<String, Future<?>> call) {
     return Future.all(
-        IntStream.range(0, count)
-            .mapToObj(index -> daily("report-" + index, time, run -> Future.succeededFuture()))
-            .toList());
+        IntStream.range(0, 1_000).mapToObj(index -> prefix + "-" + index).map(call).toList());
   }
 
-  private Future<?> chain() {
+  private Future<?> runOnce(String name) {
+    return daily(name, Instant.now().plusSeconds(10), run -> Future.succeededFuture());
+  }
+
+  private Future<?> timingOut(String name, Function<JobRun, Future<?>> job) {
     ScheduleOptions options = new ScheduleOptions().timeout(Duration.ofSeconds(2));
-    return mesh.schedule(
-        "chain", Duration.ofSeconds(1), options, run -> recorded(run, this::queryUntilCancelled));
+    return mesh.schedule(name, Duration.ofSeconds(1), options, job);
+  }
+
+  /** The thread itself writes the ledger. */
+  private Future<?> blockUntilInterrupted(JobRun run) {
+    return vertx.executeBlocking(() -> recorded(run, any -> block()).succeeded());
+  }
+
+  private static <T> Future<T> block() {
+    try {
+      return new SynchronousQueue<Future<T>>().take();
+    } catch (InterruptedException interrupted) {
+      return Future.failedFuture(interrupted);
+    }
   }
 
   private Future<?> queryUntilCancelled(JobRun run) {
@@ -134,10 +160,26 @@ public final class JobsOnPostgres {
     return call.map(handle -> keys = handle);
   }
 
-  private Future<?> localKeys() {
-    KeyOptions options = new KeyOptions().local().interval(Duration.ofSeconds(1));
+  private Future<?> ownKeys(KeyOptions options) {
     return perKey(
-        mesh.perKey("ports", () -> Future.succeededFuture(localTable), options, Device::new));
+        mesh.perKey("ports", this::loadOwn, options.interval(Duration.ofSeconds(1)), Device::new));
+  }
+
+  private Future<?> setReads(String behaviour) {
+    reads = behaviour;
+    if (behaviour.equals("work")) {
+      hanging.tryFail("the connection was closed");
+    }
+    return Future.succeededFuture();
+  }
+
+  private Future<Map<String, JsonObject>> loadOwn() {
+    return switch (reads) {
+      case "fail" -> Future.failedFuture("the table is away");
+      case "hang" -> hanging.future();
+      case "block" -> block();
+      default -> Future.succeededFuture(localTable);
+    };
   }
 
   private Future<Map<String, JsonObject>> loadDevices() {

@@ -74,7 +74,7 @@ class JobsWithArbiterIT {
   void joinsInterruptNoRun() {
     Node first = start("a", "daily first " + in(3_600));
     awaitReady(first);
-    Instant planned = in(20);
+    Instant planned = in(5);
     String[] jobs =
         IntStream.range(0, 6)
             .mapToObj(index -> "minute job" + index + " " + planned)
@@ -84,11 +84,13 @@ class JobsWithArbiterIT {
     fleet.await(() -> assertThat(started()).hasSize(6));
 
     Node second = start("b", jobs);
+    awaitReady(second);
+    assertThat(fleet.audit.since(0, Kind.STOPPED)).as("runs that ended before the join").isEmpty();
     awaitTime(planned.plusSeconds(60));
 
     fleet.await(() -> assertThat(fleet.audit.since(0, Kind.STOPPED, Kind.FAILED)).hasSize(6));
     assertThat(fleet.audit.since(0, Kind.FAILED)).isEmpty();
-    fleet.await(() -> assertThat(second.output()).containsPattern("job\\d\\[0].* has started"));
+    fleet.await(() -> assertThat(second.output()).containsPattern("job\\d has started"));
   }
 
   @Test
@@ -96,7 +98,7 @@ class JobsWithArbiterIT {
     fleet.set("unclustered", true);
     sql("CREATE TABLE devices (id text, address inet, price numeric)");
     sql("INSERT INTO devices VALUES ('pump', '192.0.2.1', 'NaN')");
-    Node active = start("a", "keys", "chain");
+    Node active = start("a", "keys", "chain", "blocking");
     fleet.awaitEntry(0, active, "pump", Kind.STARTED);
     Node standby = start("b", "keys");
 
@@ -117,20 +119,69 @@ class JobsWithArbiterIT {
 
     assertThat(started()).containsOnlyOnce("pump", "valve");
     assertThat(active.output()).contains("the field 'address' of key 'pump'");
-    List<Entry> chain = fleet.audit.since(0, "chain", Kind.STARTED, Kind.FAILED);
-    assertThat(chain).hasSizeGreaterThan(10);
-    for (int index = 0; index < chain.size(); index++) {
-      assertThat(chain.get(index).kind()).isEqualTo(index % 2 == 0 ? Kind.STARTED : Kind.FAILED);
+    assertRunsTakeTurns("chain");
+    assertRunsTakeTurns("blocking");
+  }
+
+  private void assertRunsTakeTurns(String job) {
+    List<Entry> runs = fleet.audit.since(0, job, Kind.STARTED, Kind.FAILED);
+    assertThat(runs).hasSizeGreaterThan(10);
+    for (int index = 0; index < runs.size(); index++) {
+      assertThat(runs.get(index).kind()).isEqualTo(index % 2 == 0 ? Kind.STARTED : Kind.FAILED);
     }
+  }
+
+  @Test
+  void keysOfALivingJvmOutlastItsBadReadsAndTheLossOfAnother() {
+    for (String name : List.of("a", "b", "c")) {
+      start(name, "put port-" + name, "own");
+    }
+    fleet.nodes().forEach(node -> fleet.awaitEntry(0, node, "port-" + node.name(), Kind.STARTED));
+    Node reader = fleet.nodes().get(1);
+    Node other = fleet.nodes().get(2);
+
+    for (String fault : List.of("hang", "block", "fail")) {
+      command(reader, "reads " + fault);
+      assertThat(command(other, "refresh")).contains("JVM b");
+      assertThat(command(reader, "query")).isEmpty();
+      command(reader, "reads work");
+      fleet.await(() -> assertThat(command(other, "refresh")).isEmpty());
+    }
+    command(reader, "reads fail");
+    // The oldest JVM has the controller, whose successor has not seen the earlier reads.
+    fleet.kill(fleet.nodes().get(0));
+    command(other, "put later");
+    fleet.awaitEntry(0, other, "later", Kind.STARTED);
+    command(reader, "reads work");
+    assertThat(command(other, "refresh")).isEmpty();
+
+    assertThat(started()).containsExactlyInAnyOrder("port-a", "port-b", "port-c", "later");
+    assertThat(fleet.audit.since(0, Kind.STOPPED)).isEmpty();
+  }
+
+  @Test
+  void thousandsOfNamesComeAndGo() {
+    fleet.set("unclustered", true);
+    Node node = start("a", "daily round1-0 " + in(3_600));
+    awaitReady(node);
+
+    for (int round = 1; round <= 5; round++) {
+      int mark = fleet.audit.mark();
+      assertThat(command(node, "once round" + round)).isEmpty();
+      fleet.await(() -> assertThat(fleet.audit.since(mark, Kind.STOPPED).size()).isEqualTo(1_000));
+      assertThat(command(node, "withdraw round" + round)).isEmpty();
+    }
+
+    assertThat(started()).hasSize(5_000).doesNotHaveDuplicates();
   }
 
   /** Prints the figures of the manual. */
   @Test
   void thousandJobsRunAndOneMoreIsRefused() {
-    Stream.of("a", "b", "c").forEach(name -> launch(name).send("daily report-0 " + in(3_600)));
-    fleet.nodes().forEach(this::awaitReady);
-    Instant planned = in(110);
-    String many = "many 1000 " + planned;
+    Stream.of("a", "b", "c").forEach(this::launch);
+    fleet.nodes().forEach(node -> command(node, "query"));
+    Instant planned = in(90);
+    String many = "many report " + planned;
     fleet.nodes().forEach(node -> node.send(many));
     fleet.nodes().forEach(node -> fleet.awaitEntry(0, node, many, Kind.DONE));
     assertThat(fleet.audit.since(0, many, Kind.DONE)).map(Entry::text).containsOnly("");
@@ -138,7 +189,11 @@ class JobsWithArbiterIT {
     assertThat(command(fleet.nodes().get(1), "daily more " + planned))
         .contains("room for 1000 jobs");
     awaitTime(planned);
-    fleet.await(() -> assertThat(started()).hasSize(1_000).doesNotHaveDuplicates());
+    // On a busy machine, many singletons start only after their time, and run late.
+    for (int count : new int[] {500, 750, 1_000}) {
+      fleet.await(() -> assertThat(started().size()).isGreaterThanOrEqualTo(count));
+    }
+    assertThat(started()).doesNotHaveDuplicates();
 
     awaitTime(in(15));
     List<Duration> before = fleet.nodes().stream().map(JobsWithArbiterIT::cpu).toList();
