@@ -359,7 +359,7 @@ public final class ApplicationHost {
    * Withdraws one offer, and completes once its ranks have moved or stopped. A mesh that no other
    * JVM offers is deleted.
    */
-  public Future<?> withdraw(String name, Duration deadline) {
+  public Future<?> withdraw(String name, Withdrawal kind, Duration deadline) {
     OfferedMesh mesh = meshes.get(name);
     if (mesh == null || leaving) {
       return Future.succeededFuture();
@@ -369,7 +369,7 @@ public final class ApplicationHost {
         .within(deadline, "the spawn", mesh.close())
         .transform(closed -> mesh.moveOut("its JVM has withdrawn it", deadline))
         .transform(moved -> mesh.stopHere())
-        .eventually(mesh::freeName)
+        .eventually(() -> mesh.freeName(kind))
         .andThen(
             done -> {
               if (meshes.remove(name, mesh) && keys.isPresent()) {

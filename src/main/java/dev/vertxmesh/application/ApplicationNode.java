@@ -207,11 +207,18 @@ public final class ApplicationNode implements Shareable {
     listed = Optional.empty();
     return closing
         ? Future.succeededFuture()
-        : Future.join(List.copyOf(accepted.keySet()).stream().map(this::withdraw).toList());
+        : Future.join(
+            List.copyOf(accepted.keySet()).stream()
+                .map(name -> withdraw(name, Withdrawal.TEMPORARY))
+                .toList());
   }
 
   /** Takes back the offer with the name that the application has given. */
   public Future<Void> withdraw(String name) {
+    return withdraw(name, Withdrawal.FINAL);
+  }
+
+  private Future<Void> withdraw(String name, Withdrawal kind) {
     return inTurn(
         name,
         () -> {
@@ -222,7 +229,7 @@ public final class ApplicationNode implements Shareable {
                 "this JVM has not passed that name to supervise, singleton or spread, or has withdrawn it already");
           }
           return spec.offerKind().orElseThrow().failsOver()
-              ? ifStarted(host, started -> started.withdraw(spec.mesh()))
+              ? ifStarted(host, started -> started.withdraw(spec.mesh(), kind))
               : ifStarted(supervisor, started -> started.withdraw(spec.mesh()));
         });
   }

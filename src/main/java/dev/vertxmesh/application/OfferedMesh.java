@@ -464,16 +464,21 @@ final class OfferedMesh {
 
   /**
    * Retires the controller of a deleted mesh, which would answer for the next mesh of this name
-   * until that is spawned, and deletes the state of its job. Never fails, because the controller
-   * also retires by itself, and the state expires.
+   * until that is spawned, and deletes the state of its job unless that is to be kept. Never fails,
+   * because the controller also retires by itself, and the state expires.
    */
-  Future<?> freeName() {
+  Future<?> freeName(Withdrawal kind) {
     if (!ports.quorum().holds() || conflict.isPresent()) {
       return Future.succeededFuture();
     }
     // Read before the mesh is known to be deleted, this cannot be the entry of a later one.
     Optional<FencedEntry> job =
-        ports.registry().controllers().entries().flatMap(entries -> entries.known(spec.mesh()));
+        ports
+            .registry()
+            .controllers()
+            .entries()
+            .flatMap(entries -> entries.known(spec.mesh()))
+            .filter(any -> kind == Withdrawal.FINAL);
     return tell(Action.OFFER, offer.get(), DELETION_TIMEOUT)
         // The controller may have retired already.
         .transform(deleted -> ports.registry().controllers().find(spec.mesh()))

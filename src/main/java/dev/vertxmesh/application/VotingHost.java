@@ -270,8 +270,8 @@ final class VotingHost {
         });
   }
 
-  Future<Void> withdraw(String mesh) {
-    return onContext(() -> host.withdraw(mesh, settings.get(MeshSettings.CLEANUP_TIMEOUT)))
+  Future<Void> withdraw(String mesh, Withdrawal kind) {
+    return onContext(() -> host.withdraw(mesh, kind, settings.get(MeshSettings.CLEANUP_TIMEOUT)))
         .andThen(done -> offers.remove(mesh))
         .mapEmpty();
   }

@@ -9,6 +9,7 @@ import dev.vertxmesh.Mesh;
 import dev.vertxmesh.MeshContext;
 import dev.vertxmesh.MeshException;
 import dev.vertxmesh.MeshOptions;
+import dev.vertxmesh.ScheduledJob;
 import dev.vertxmesh.arbiter.Arbiter;
 import dev.vertxmesh.arbiter.ArbiterConfigurationException;
 import io.vertx.core.Future;
@@ -204,6 +205,20 @@ class StandbyTest {
       assertThat(vertx.deploymentIDs()).isEmpty();
       tokens.clear();
     }
+  }
+
+  @Test
+  void jobStaysPausedAfterAFrameworkHasUndeployedAllVerticles() {
+    Mesh mesh = node(memory);
+    Vertx vertx = nodes.get(0);
+    Supplier<ScheduledJob> schedule =
+        () -> await(mesh.schedule("purge", "0 3 * * *", run -> Future.succeededFuture()));
+    await(schedule.get().pause());
+
+    await(
+        Future.join(vertx.deploymentIDs().stream().map(vertx::undeploy).toList()).otherwiseEmpty());
+
+    assertThat(await(schedule.get().status()).paused()).isTrue();
   }
 
   @Test

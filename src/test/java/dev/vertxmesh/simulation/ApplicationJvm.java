@@ -1,6 +1,7 @@
 package dev.vertxmesh.simulation;
 
 import dev.vertxmesh.application.ApplicationHost;
+import dev.vertxmesh.application.Withdrawal;
 import dev.vertxmesh.arbiter.Arbiter;
 import dev.vertxmesh.controller.SimulatedControllers;
 import dev.vertxmesh.controller.stored.SavedMesh;
@@ -220,7 +221,8 @@ final class ApplicationJvm implements SimulatedControllers.Environment {
 
   Future<Void> withdraw(String mesh) {
     offers.remove(mesh);
-    return jvm.main.call(() -> host.withdraw(mesh, settings.get(MeshSettings.CLEANUP_TIMEOUT)));
+    return jvm.main.call(
+        () -> host.withdraw(mesh, Withdrawal.FINAL, settings.get(MeshSettings.CLEANUP_TIMEOUT)));
   }
 
   /** Spawns a singleton, as a JVM does that has not found it. */
