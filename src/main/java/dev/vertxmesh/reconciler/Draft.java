@@ -174,6 +174,9 @@ final class Draft {
    * ranks of one call can be placed on the same member. Directly placed ranks have no blocks.
    */
   void updateEach(Ranks selected, Predicate<Slot> test, Rule rule) {
+    if (selected.isEmpty()) {
+      return;
+    }
     if (policy.direct()) {
       update(selected, test, rule);
       return;
