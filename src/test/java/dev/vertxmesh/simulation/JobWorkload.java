@@ -29,6 +29,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.function.Function;
 import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
 /**
@@ -322,8 +323,20 @@ final class JobWorkload implements Workload {
     return Stream.concat(lateStarts.stream(), reports(Outcome.SKIPPED).stream())
             .map(RunReport::plannedTime)
             .anyMatch(first -> !first.isBefore(gap.after()) && !first.isAfter(time))
+        || isSkippedBeforeALaterRun(time)
         || lost.stream().anyMatch(span -> span.contains(time))
         || beginnings.stream().anyMatch(begun -> !begun.isBefore(time));
+  }
+
+  /** After a lost state, the runs of a JVM whose clock was ahead may lie within a reported skip. */
+  private boolean isSkippedBeforeALaterRun(Instant time) {
+    return IntStream.range(1, reports.size())
+        .anyMatch(
+            next ->
+                reports.get(next - 1).outcome() == Outcome.SKIPPED
+                    && !reports.get(next - 1).plannedTime().isAfter(time)
+                    && reports.get(next).outcome() == Outcome.RUNNING
+                    && reports.get(next).plannedTime().isAfter(time));
   }
 
   private Future<?> run(OfferedActor actor, RunReport claim) {
