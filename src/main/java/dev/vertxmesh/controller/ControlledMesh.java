@@ -100,6 +100,7 @@ final class ControlledMesh implements MeshLifecycle, PlanRunner.Listener {
   private final PlanRunner runner;
   private final MeshRequests requests;
   private final Optional<BeforeUpdateRunner> beforeUpdate;
+  private final Promise<Void> stopping = Promise.promise();
   private final Promise<Void> ended = Promise.promise();
   private long stopTimer = Scheduler.NO_TIMER;
 
@@ -414,6 +415,7 @@ final class ControlledMesh implements MeshLifecycle, PlanRunner.Listener {
       return scope.scheduler().within(deadline, "the stop", ended()).otherwiseEmpty();
     }
     watch.poller().discardPending();
+    stopping.tryComplete();
     remnants.close();
     announceStop(stop.reason(), byOwner);
     giveUpAfter(deadline);
@@ -498,6 +500,11 @@ final class ControlledMesh implements MeshLifecycle, PlanRunner.Listener {
   @Override
   public Future<Void> ended() {
     return ended.future();
+  }
+
+  /** Completes once the mesh begins to stop, or has terminated. */
+  Future<?> stopping() {
+    return Future.any(stopping.future(), ended());
   }
 
   private void stopParts() {

@@ -269,8 +269,8 @@ final class Controller {
           keeper = Optional.of(registration.keep(consumer, this::onEntryTaken));
           controlled
               .ended()
-              .onComplete(over -> node.controllers().retain(this, meshConfig.settings()))
-              .onComplete(over -> watchForLaterMesh());
+              .onComplete(over -> node.controllers().retain(this, meshConfig.settings()));
+          controlled.stopping().onComplete(begun -> watchForLaterMesh());
         });
   }
 

@@ -18,6 +18,8 @@ class RandomRunsTest {
   private static final long[] FAILED_BEFORE = {
     -994714026,
     -994712942,
+    -83009325,
+    -83008922,
     -82009607,
     -82009075,
     -82007871,
