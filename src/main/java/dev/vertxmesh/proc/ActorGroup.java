@@ -109,6 +109,7 @@ final class ActorGroup implements Recipients, SpawnedActors.Listener {
             agent.settings().get(MeshSettings.NOTICE_TIMEOUT),
             agent.settings().get(MeshSettings.NOTICE_MISSES),
             (name, ranks) -> report(ranks));
+    reporter.beforeWaitingReport(this::reportPendingChanges);
     this.handover =
         new Handover<>(
             Scheduler.of(agent.vertx()), agent.controller(), () -> onChange(Ranks.none()));
@@ -577,7 +578,7 @@ final class ActorGroup implements Recipients, SpawnedActors.Listener {
     settled = false;
     if (changes.isEmpty()) {
       changes = Optional.of(Ranks.builder());
-      agent.context().runOnContext(turn -> reportChanges());
+      agent.context().runOnContext(turn -> reportPendingChanges());
     }
     changes.get().addAll(changed);
     if (!handover.isEmpty()) {
@@ -590,6 +591,12 @@ final class ActorGroup implements Recipients, SpawnedActors.Listener {
   public void onReleased(SpawnedActors spawn, Ranks released) {
     releases.merge(spawn.spawn().request().controller(), released, Ranks::union);
     onChange(Ranks.none());
+  }
+
+  private void reportPendingChanges() {
+    if (changes.isPresent()) {
+      reportChanges();
+    }
   }
 
   private void reportChanges() {

@@ -34,6 +34,7 @@ public final class StateReporter {
   private final BiFunction<String, Ranks, StateReport> states;
   private final Map<String, Map<String, Stream>> streams = new HashMap<>();
   private final List<Promise<Void>> idleWaiters = new ArrayList<>();
+  private Runnable collectChanges = () -> {};
   private int inFlight;
 
   /** One receiver of one mesh, and the changes that it has not received. */
@@ -87,6 +88,14 @@ public final class StateReporter {
     if (!stream.busy) {
       send(stream, Ranks.none(), encodeReport(stream.mesh, Ranks.none()));
     }
+  }
+
+  /**
+   * Sets what passes on the changes that the owner still collects, before a report that has waited
+   * is sent. That report would already show them, and the next one would repeat them.
+   */
+  public void beforeWaitingReport(Runnable action) {
+    collectChanges = action;
   }
 
   public void close(String mesh) {
@@ -146,6 +155,9 @@ public final class StateReporter {
         .tell(stream.receiver, Action.REPORT, report, timeout)
         .onComplete(
             done -> {
+              if (!stream.unreported.isEmpty()) {
+                collectChanges.run();
+              }
               inFlight--;
               stream.busy = false;
               if (done.failed()) {

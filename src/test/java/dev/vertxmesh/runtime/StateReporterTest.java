@@ -73,6 +73,21 @@ class StateReporterTest {
   }
 
   @Test
+  void waitingReportIncludesTheChangesThatItsOwnerStillCollects() throws Exception {
+    Queue<Message<Object>> unanswered = new ConcurrentLinkedQueue<>();
+    streams.beforeWaitingReport(() -> streams.changed("m", Ranks.of(2)));
+    receiver("r", unanswered::add);
+    tell(Ranks.of(0));
+    await().atMost(LIMIT).until(() -> unanswered.size() == 1);
+    tell(Ranks.of(1));
+
+    unanswered.remove().reply(null);
+
+    await().atMost(LIMIT).until(() -> heard.size() == 2);
+    assertThat(heard).containsExactly(Ranks.of(0), Ranks.of(1, 2));
+  }
+
+  @Test
   @DisplayName("A report that is identical for two receivers is built and encoded once")
   void sharesIdenticalReports() throws Exception {
     receiver("r", message -> message.reply(null));
