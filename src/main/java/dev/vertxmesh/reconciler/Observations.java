@@ -333,7 +333,8 @@ final class Observations {
     if (isPostponed(slot, report) && slot.change().isPresent()) {
       return retry(postpone(ended, current, end));
     }
-    if (report.evidence() == Evidence.UNCONFIRMED) {
+    // A request that was never acknowledged says nothing about the verticle.
+    if (report.evidence() == Evidence.UNCONFIRMED && current.status() != Status.NOT_EXIST) {
       placement.onHungStart(ended, end.cause());
     }
     Slot next = decide(ranks, ended, current, end);
