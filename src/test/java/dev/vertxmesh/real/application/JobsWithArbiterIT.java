@@ -193,7 +193,7 @@ class JobsWithArbiterIT {
     for (int count : new int[] {500, 750, 1_000}) {
       fleet.await(() -> assertThat(started().size()).isGreaterThanOrEqualTo(count));
     }
-    assertThat(started()).doesNotHaveDuplicates();
+    assertThat(started()).hasSize(1_000).doesNotHaveDuplicates();
 
     awaitTime(in(15));
     List<Duration> before = fleet.nodes().stream().map(JobsWithArbiterIT::cpu).toList();
