@@ -11,6 +11,8 @@ import dev.vertxmesh.settings.Settings;
 import io.vertx.core.Future;
 import io.vertx.core.Promise;
 import java.time.Duration;
+import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -194,16 +196,22 @@ final class ApplicationVote implements ApplicationRule, VotingQuorum.Observer {
         && ports.hosts().get().contains(mesh.node());
   }
 
-  /** The other clusters of this application that have meshes in the registry. */
-  private List<String> foreignClusters() {
+  /** The nodes of the listed controllers in the other clusters of this application, by cluster. */
+  private Map<String, List<String>> foreignClusters() {
     List<String> own = voting.clusterIds();
-    Map<String, Boolean> ours = new LinkedHashMap<>();
+    Map<String, List<String>> controllers = new LinkedHashMap<>();
+    Set<String> strangers = new HashSet<>();
     for (MeshRecord mesh : ports.meshes().get()) {
       if (mesh.offerKind().isPresent() && mesh.isForeignTo(own)) {
-        ours.merge(mesh.clusterId().orElseThrow(), mayContinue(mesh), Boolean::logicalAnd);
+        String cluster = mesh.clusterId().orElseThrow();
+        controllers.computeIfAbsent(cluster, first -> new ArrayList<>()).add(mesh.node());
+        if (!mayContinue(mesh)) {
+          strangers.add(cluster);
+        }
       }
     }
-    return ours.keySet().stream().filter(ours::get).toList();
+    controllers.keySet().removeAll(strangers);
+    return controllers;
   }
 
   /** Whether the mesh is this application's, perhaps from before it gained or lost its name. */

@@ -30,6 +30,9 @@ final class Departures {
   /** Since when the registry has had offered meshes of another cluster, by its id. */
   private final Map<String, Duration> foreignSince = new LinkedHashMap<>();
 
+  /** The nodes on which those meshes had their controllers, by the id of their cluster. */
+  private Map<String, List<String>> foreignControllers = Map.of();
+
   Departures(
       Voter self, FailureDetector peers, LocalRoster roster, HostLease lease, NodeList nodes) {
     this.self = self;
@@ -43,9 +46,10 @@ final class Departures {
     exitedAt.putIfAbsent(node, peers.now());
   }
 
-  void onForeignClusters(List<String> ids) {
-    foreignSince.keySet().retainAll(ids);
-    ids.forEach(id -> foreignSince.putIfAbsent(id, peers.now()));
+  void onForeignClusters(Map<String, List<String>> controllers) {
+    foreignControllers = controllers;
+    foreignSince.keySet().retainAll(controllers.keySet());
+    controllers.keySet().forEach(id -> foreignSince.putIfAbsent(id, peers.now()));
   }
 
   boolean awaitsReplies() {
@@ -124,6 +128,19 @@ final class Departures {
     due.removeIf(id -> !hasDissolved(id));
     if (!due.isEmpty() && lease.holds() && allAgreeSince(peers.recently())) {
       roster.absorb(due);
+      due.forEach(this::forgetControllers);
+    }
+  }
+
+  /**
+   * Spares the failover a second wait for the nodes of an absorbed cluster. With a list, that wait
+   * is needed: the list may have dropped them only now, and they must have the time to read it.
+   */
+  private void forgetControllers(String id) {
+    if (!nodes.isExpected()) {
+      foreignControllers.get(id).stream()
+          .filter(node -> !peers.isMember(node))
+          .forEach(node -> roster.declare(node, Liveness.FORGOTTEN));
     }
   }
 

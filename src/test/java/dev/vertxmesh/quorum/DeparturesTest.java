@@ -94,7 +94,7 @@ class DeparturesTest {
   }
 
   private List<String> clusterIdsAfter(int seconds, Optional<Set<String>> list) {
-    host("c").departures().onForeignClusters(List.of("old"));
+    host("c").departures().onForeignClusters(Map.of("old", List.of("x")));
     now = now.plusSeconds(seconds);
     NodeList nodes = host("c").nodes();
     list.ifPresent(
@@ -112,6 +112,20 @@ class DeparturesTest {
   void foreignClusterIsAbsorbedOnceItIsFenced() {
     assertThat(clusterIdsAfter(17, Optional.of(Set.copyOf(members)))).containsExactly("a");
     assertThat(clusterIdsAfter(1, Optional.of(Set.copyOf(members)))).containsExactly("a", "old");
+    assertThat(host("c").fencedFor("x")).as("it may not have read the list yet").isEmpty();
+  }
+
+  @Test
+  void withoutAListTheControllersOfAnAbsorbedClusterFailOverAtOnce() {
+    Voter old = voter("old");
+    host("c").roster().remember(Roster.foundedBy(old, List.of(old, voter("c"), voter("x"))));
+
+    assertThat(clusterIdsAfter(17, Optional.empty())).containsExactly("a");
+    assertThat(host("c").fencedFor("x")).isEmpty();
+
+    assertThat(clusterIdsAfter(1, Optional.empty())).containsExactly("a", "old");
+    ask("a");
+    assertThat(host("a").fencedFor("x")).as("on a voter that has never met it").isPresent();
   }
 
   @Test
