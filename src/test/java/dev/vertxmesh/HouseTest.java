@@ -25,6 +25,9 @@ import com.tngtech.archunit.junit.AnalyzeClasses;
 import com.tngtech.archunit.junit.ArchTest;
 import com.tngtech.archunit.lang.ArchRule;
 import dev.vertxmesh.platform.Capability;
+import dev.vertxmesh.quorum.FailureDetector;
+import dev.vertxmesh.quorum.QuorumState;
+import dev.vertxmesh.quorum.VotingQuorum;
 import dev.vertxmesh.reconciler.Reconciler;
 import java.io.IOException;
 import java.lang.reflect.Field;
@@ -348,12 +351,22 @@ class HouseTest {
           .that()
           .resideInAnyPackage(ROOT + ".quorum", ROOT + ".storage")
           .and()
-          .haveNameNotMatching(".*\\.(Application\\w+|VoterSearch|Host(Role|RegistryView))")
+          .haveNameNotMatching(".*\\.(Application\\w+|Host(Role|RegistryView))")
           .should()
           .accessTargetWhere(
               JavaAccess.Predicates.target(
                   nameMatching("offerKind|outlivesEpochs|direct|is(Offered|Diskless|Application)")))
           .as("only the classes of a role ask whether a mesh is offered, or a node has a disk");
+
+  @ArchTest
+  static final ArchRule ONLY_VOTES_SEE_THE_STATE_OF_THE_QUORUM =
+      noClasses()
+          .that()
+          .resideOutsideOfPackages(ROOT + ".quorum", ROOT + ".application.vote")
+          .should()
+          .dependOnClassesThat(
+              belongToAnyOf(VotingQuorum.class, QuorumState.class, FailureDetector.class))
+          .as("the state of the quorum is guarded by its lock, so all others ask NodeQuorum");
 
   /** A further difference belongs in a collaborator, such as a Placement or a FailoverRole. */
   @Test

@@ -1,6 +1,7 @@
 package dev.vertxmesh.application;
 
 import dev.vertxmesh.application.FirstOptions.Part;
+import dev.vertxmesh.application.vote.Votes;
 import dev.vertxmesh.model.MeshEvent;
 import dev.vertxmesh.platform.CloseHooks;
 import dev.vertxmesh.platform.Contexts;
@@ -274,7 +275,8 @@ public final class ApplicationNode implements Shareable {
           "this JVM has left the cluster's voters, and cannot join them again");
     }
     // A JVM joins a quorum only once, so a failure after that is final.
-    if (host.isEmpty() || (host.get().failed() && NodeQuorum.of(vertx).arbitration().isEmpty())) {
+    if (host.isEmpty()
+        || (host.get().failed() && Votes.arbitration(NodeQuorum.of(vertx)).isEmpty())) {
       if (options.arbiter().isEmpty()) {
         requireCluster();
       }

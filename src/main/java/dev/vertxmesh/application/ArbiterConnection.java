@@ -1,11 +1,10 @@
 package dev.vertxmesh.application;
 
+import dev.vertxmesh.application.vote.Votes;
 import dev.vertxmesh.arbiter.Arbiter;
 import dev.vertxmesh.arbiter.ArbiterConfigurationException;
 import dev.vertxmesh.quorum.NodeQuorum;
 import dev.vertxmesh.runtime.Deadlines;
-import dev.vertxmesh.runtime.QuorumFence;
-import dev.vertxmesh.settings.Settings;
 import io.vertx.core.Future;
 import io.vertx.core.Vertx;
 import java.time.Duration;
@@ -19,7 +18,6 @@ final class ArbiterConnection {
   private static final Duration ANSWER_TIMEOUT = Duration.ofSeconds(5);
 
   private final Vertx vertx;
-  private final FailoverOptions options;
   private final boolean shared;
   private final Arbiter.Session session;
 
@@ -29,7 +27,6 @@ final class ArbiterConnection {
   ArbiterConnection(Vertx vertx, FailoverOptions options) {
     Arbiter arbiter = options.arbiter().orElseThrow();
     this.vertx = vertx;
-    this.options = options;
     this.shared = arbiter.getClass() != Arbiter.alone().getClass();
     if (shared && options.application().isEmpty()) {
       throw new IllegalArgumentException(
@@ -48,14 +45,13 @@ final class ArbiterConnection {
   }
 
   /** Joins the arbiter's quorum, without waiting for the arbiter. */
-  Future<Void> join(String host, Settings settings, QuorumFence fence) {
-    return NodeQuorum.joinWithArbiter(
-        vertx, host, settings, options.nodes(), fence, session, shared);
+  Future<Void> join(Votes votes, String host) {
+    return votes.follow(vertx, host, session, shared);
   }
 
   /** Fails if the quorum cannot use the record, as when it may only be read. */
   Future<Void> checkJoined() {
-    return ignoringOutage(NodeQuorum.of(vertx).arbitration().orElseThrow().firstContact());
+    return ignoringOutage(Votes.arbitration(NodeQuorum.of(vertx)).orElseThrow().firstContact());
   }
 
   private Future<Void> ignoringOutage(Future<?> call) {

@@ -1,5 +1,6 @@
 package dev.vertxmesh.application;
 
+import dev.vertxmesh.application.vote.Votes;
 import dev.vertxmesh.arbitration.ArbiterQuorum;
 import dev.vertxmesh.host.state.HostAgentOptions;
 import dev.vertxmesh.protocol.ControllerMessages.SpawnMesh;
@@ -83,8 +84,7 @@ final class JvmReporter implements Shareable {
   }
 
   private static List<String> unreachable(NodeQuorum quorum) {
-    return quorum
-        .arbitration()
+    return Votes.arbitration(quorum)
         .map(ArbiterQuorum::unreachableHosts)
         .orElseGet(quorum::unreachableHosts);
   }

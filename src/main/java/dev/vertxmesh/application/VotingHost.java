@@ -1,5 +1,6 @@
 package dev.vertxmesh.application;
 
+import dev.vertxmesh.application.vote.Votes;
 import dev.vertxmesh.artifact.Build;
 import dev.vertxmesh.controller.MeshSpawnService;
 import dev.vertxmesh.controller.stored.SavedMesh;
@@ -238,10 +239,11 @@ final class VotingHost {
    * Starts the vote and the store. The store stops last, so that the remaining voters can copy it.
    */
   private Future<?> join() {
+    Votes votes = new Votes(settings, options.nodes(), fence);
     Future<Void> joining =
         arbiter.isPresent()
-            ? arbiter.get().join(record.name(), settings, fence)
-            : NodeQuorum.joinAsApplication(vertx, record.name(), settings, options.nodes(), fence);
+            ? arbiter.get().join(votes, record.name())
+            : votes.join(vertx, record.name());
     return joining
         .compose(joined -> deploy(StoreVerticle.inMemory(vertx, settings, record.name(), quorum)))
         .andThen(done -> stopActions.push(quorum::leave))

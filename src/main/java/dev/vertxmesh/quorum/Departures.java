@@ -13,7 +13,7 @@ import java.util.Map;
  * alone does not suffice: the voter may have passed its majority on to hosts that this one does not
  * know. Each rule here excludes that.
  */
-final class Departures {
+public final class Departures {
 
   private final Voter self;
   private final FailureDetector peers;
@@ -42,11 +42,11 @@ final class Departures {
     this.nodes = nodes;
   }
 
-  void onExited(String node) {
+  public void onExited(String node) {
     exitedAt.putIfAbsent(node, peers.now());
   }
 
-  void onForeignClusters(Map<String, List<String>> controllers) {
+  public void onForeignClusters(Map<String, List<String>> controllers) {
     foreignControllers = controllers;
     foreignSince.keySet().retainAll(controllers.keySet());
     controllers.keySet().forEach(id -> foreignSince.putIfAbsent(id, peers.now()));

@@ -12,9 +12,9 @@ import java.util.Set;
 import java.util.function.BiConsumer;
 
 /** Tracks the members that one host sees, and when each last answered, by that host's clock. */
-final class FailureDetector {
+public final class FailureDetector {
 
-  static final Duration NEVER = Duration.ofSeconds(Long.MIN_VALUE);
+  public static final Duration NEVER = Duration.ofSeconds(Long.MIN_VALUE);
 
   private static final Duration PEER_RETENTION = Duration.ofDays(1);
 
@@ -107,7 +107,7 @@ final class FailureDetector {
     return peers.computeIfAbsent(node, unknown -> new Peer(now, fencedAfter, hasUnknownVotes));
   }
 
-  boolean isKnown(String node) {
+  public boolean isKnown(String node) {
     return peers.containsKey(node);
   }
 
@@ -123,7 +123,7 @@ final class FailureDetector {
     return self.node().equals(node);
   }
 
-  boolean isMember(String node) {
+  public boolean isMember(String node) {
     return isSelf(node) || members.contains(node);
   }
 
@@ -132,12 +132,25 @@ final class FailureDetector {
     return !isMember(node) || rules.hasDeparted(() -> peer(node));
   }
 
+  /** Whether {@code node} has shown that it is no host of the same kind. */
+  public boolean abstains(String node) {
+    return peer(node).abstains;
+  }
+
+  /** Whether a voter that may be alive has left the cluster, and was seen within {@code time}. */
+  public boolean missesVoter(Duration time) {
+    return suspects().stream()
+        .filter(node -> !isMember(node))
+        .map(this::peer)
+        .anyMatch(peer -> peer.deadAt.isEmpty() && !peer.isUnseenFor(time, now));
+  }
+
   /** The other members that are hosts of the same kind, or may be. */
   List<Peer> candidates() {
     return otherMembers.stream().map(this::peer).filter(peer -> !peer.abstains).toList();
   }
 
-  List<String> otherMembers() {
+  public List<String> otherMembers() {
     return otherMembers;
   }
 
@@ -145,11 +158,11 @@ final class FailureDetector {
     return members.size() > Members.SMALL_CLUSTER;
   }
 
-  boolean isReachable(String node) {
+  public boolean isReachable(String node) {
     return isSelf(node) || (isMember(node) && !peer(node).isUnseenFor(timeout, now));
   }
 
-  boolean answers(String node) {
+  public boolean answers(String node) {
     return isSelf(node) || peer(node).answeredSince(recently()).isPresent();
   }
 
@@ -199,7 +212,7 @@ final class FailureDetector {
     return hosts;
   }
 
-  Duration now() {
+  public Duration now() {
     return now;
   }
 
@@ -207,11 +220,11 @@ final class FailureDetector {
     return now.minus(recent);
   }
 
-  boolean hasPassed(Duration time) {
+  public boolean hasPassed(Duration time) {
     return now.compareTo(time) >= 0;
   }
 
-  static Duration latest(Duration one, Duration other) {
+  public static Duration latest(Duration one, Duration other) {
     return one.compareTo(other) > 0 ? one : other;
   }
 }

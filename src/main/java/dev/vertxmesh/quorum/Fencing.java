@@ -10,7 +10,7 @@ import java.util.Set;
  * Determines whether an absent host is certainly dead or fenced. A host is fenced once it has been
  * without quorum for so long that the procs which depend on its quorum have exited.
  */
-final class Fencing {
+public final class Fencing {
 
   private final FailureDetector peers;
   private final LocalRoster roster;
@@ -26,7 +26,7 @@ final class Fencing {
   }
 
   /** Whether the host on {@code node} has exited; its procs may still be exiting. */
-  boolean hasExited(String node) {
+  public boolean hasExited(String node) {
     return peers.peer(node).deadAt.isPresent();
   }
 

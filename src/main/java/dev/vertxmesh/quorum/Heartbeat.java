@@ -19,7 +19,7 @@ import java.util.Optional;
  * @param diskFails whether the sender cannot store meshes
  * @param voteAgesMs by node, for how long neither the sender nor a dropped list has confirmed it
  */
-record Heartbeat(
+public record Heartbeat(
     Voter from,
     String digest,
     Optional<Roster> roster,
@@ -31,7 +31,7 @@ record Heartbeat(
     Optional<Boolean> diskFails,
     Optional<Map<String, Long>> voteAgesMs) {
 
-  Heartbeat {
+  public Heartbeat {
     Objects.requireNonNull(from, "from");
     unreachable = List.copyOf(Objects.requireNonNullElse(unreachable, List.of()));
     unsynced = List.copyOf(Objects.requireNonNullElse(unsynced, List.of()));

@@ -10,7 +10,7 @@ import java.util.function.Function;
 import java.util.function.UnaryOperator;
 
 /** Carries the heartbeats of one host. All calls and results are on the loop of its quorum. */
-interface Heartbeats {
+public interface Heartbeats {
 
   /** Starts answering; completes once every node can find this host. */
   Future<Void> open(Function<Heartbeat, Future<Heartbeat>> handler);
@@ -45,6 +45,10 @@ interface Heartbeats {
 
     static Heartbeats of(Transport transport, Voter self, SeatRules rules) {
       return new OverTransport(transport, self.node(), rules::heartbeatAddress);
+    }
+
+    public static Heartbeats ofApplication(Transport transport, Voter self) {
+      return of(transport, self, SeatRules.IN_MEMORY);
     }
 
     private Endpoint newEndpoint() {

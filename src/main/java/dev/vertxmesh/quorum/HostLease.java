@@ -9,7 +9,7 @@ import java.util.Optional;
  * host <em>sent</em> heartbeats that a majority answered with the same roster. After each start,
  * the configured number of initial hosts must also agree on the roster.
  */
-final class HostLease {
+public final class HostLease {
 
   private final Voter self;
   private final SeatRules rules;
@@ -134,7 +134,7 @@ final class HostLease {
   }
 
   /** When the quorum of this host expires, or has expired. */
-  Duration deadline() {
+  public Duration deadline() {
     return deadline;
   }
 
@@ -142,7 +142,7 @@ final class HostLease {
    * Whether this host has quorum. It loses quorum before the deadline if the hosts that share its
    * registry are no longer a majority.
    */
-  boolean holds() {
+  public boolean holds() {
     if (peers.hasPassed(deadline) || !(roster.isLeaving() || roster.isVoter(self.node()))) {
       return false;
     }

@@ -13,7 +13,7 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /** The roster that one host has adopted, and which of its voters that host can reach. */
-final class LocalRoster {
+public final class LocalRoster {
 
   /**
    * A host that has been a voter for this many timeouts before it is lost does not count as
@@ -166,13 +166,13 @@ final class LocalRoster {
    * Records that these clusters no longer exist, and that this one continues their meshes. Takes
    * effect as soon as this host has a roster.
    */
-  void absorb(List<String> clusterIds) {
+  public void absorb(List<String> clusterIds) {
     toAbsorb.addAll(clusterIds);
     roster.ifPresent(this::adopt);
   }
 
   /** Sets whether this host waits for the roster of others, instead of founding a cluster. */
-  void setExpected(boolean waits) {
+  public void setExpected(boolean waits) {
     expected = waits;
   }
 
@@ -183,7 +183,7 @@ final class LocalRoster {
 
   // Queries
 
-  Optional<Roster> get() {
+  public Optional<Roster> get() {
     return roster;
   }
 
@@ -199,7 +199,7 @@ final class LocalRoster {
     return expected;
   }
 
-  boolean isLeaving() {
+  public boolean isLeaving() {
     return leaving;
   }
 
@@ -230,7 +230,7 @@ final class LocalRoster {
     return isVoter(node) || (roster.isPresent() && roster.get().isListed(node));
   }
 
-  List<Voter> listed() {
+  public List<Voter> listed() {
     return listed;
   }
 
@@ -277,7 +277,7 @@ final class LocalRoster {
   }
 
   /** The listed hosts whose vote is missing. */
-  List<Voter> unreachableVoters() {
+  public List<Voter> unreachableVoters() {
     List<Voter> missing =
         listed(node -> !peers.isReachable(node) && !roster.get().isExemptFromVoting(node));
     if (missing.isEmpty()) {

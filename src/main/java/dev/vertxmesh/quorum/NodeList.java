@@ -14,7 +14,7 @@ import java.util.stream.Stream;
  * What a host without a disk concludes from the application's list of the nodes that exist. The
  * list may fail, hang or lag. It is trusted only while it is recent, and names this host.
  */
-final class NodeList {
+public final class NodeList {
 
   /** For how many quorum timeouts the list may lack a node that has started. */
   static final int MAX_LAG_TIMEOUTS = 8;
@@ -64,7 +64,7 @@ final class NodeList {
   // Inputs
 
   /** Notes that the application supplies a list. */
-  void expect() {
+  public void expect() {
     expected = true;
   }
 
@@ -78,7 +78,7 @@ final class NodeList {
    * Returns true if the list must be read now. An answer or a failure must follow within the quorum
    * timeout. Without quorum it is read more often, and then less and less often.
    */
-  boolean beginRequest(boolean hasQuorum) {
+  public boolean beginRequest(boolean hasQuorum) {
     Duration interval =
         hasQuorum
             ? self.timeout().dividedBy(2)
@@ -95,7 +95,7 @@ final class NodeList {
     return true;
   }
 
-  void onAnswer(Set<String> existing) {
+  public void onAnswer(Set<String> existing) {
     if (existing.isEmpty()) {
       onFailure("it is empty");
       return;
@@ -127,7 +127,7 @@ final class NodeList {
     strangers.retainAll(unnamedSince.keySet());
   }
 
-  void onFailure(String message) {
+  public void onFailure(String message) {
     pending = false;
     completedAt = latest.time();
     failure = Optional.of(message);
@@ -154,12 +154,12 @@ final class NodeList {
     return expected;
   }
 
-  boolean contains(String name) {
+  public boolean contains(String name) {
     return names.contains(name);
   }
 
   /** Whether the voter list may have the JVMs of other applications. */
-  boolean sharesVoters() {
+  public boolean sharesVoters() {
     String own = self.application();
     return own.isEmpty()
         || roster.listed().stream().anyMatch(voter -> !voter.application().equals(own));
@@ -265,7 +265,7 @@ final class NodeList {
   }
 
   /** Why the list cannot be used, if that needs the attention of a person. */
-  Optional<String> defect() {
+  public Optional<String> defect() {
     if (failure.isPresent()) {
       return Optional.of("the list of nodes (MeshOptions.nodes) cannot be used: " + failure.get());
     }

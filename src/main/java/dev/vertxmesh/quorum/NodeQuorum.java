@@ -1,12 +1,7 @@
 package dev.vertxmesh.quorum;
 
-import dev.vertxmesh.arbiter.Arbiter;
-import dev.vertxmesh.arbitration.ArbiterQuorum;
 import dev.vertxmesh.compat.QuorumUpgrade;
 import dev.vertxmesh.compat.Releases;
-import dev.vertxmesh.platform.Contexts;
-import dev.vertxmesh.platform.MemberChannel;
-import dev.vertxmesh.platform.MemberSuspicion;
 import dev.vertxmesh.protocol.EventBusClient;
 import dev.vertxmesh.protocol.QuorumLease;
 import dev.vertxmesh.protocol.Transport;
@@ -23,17 +18,14 @@ import dev.vertxmesh.registry.Quorum;
 import dev.vertxmesh.registry.Registry;
 import dev.vertxmesh.registry.TokenCeiling;
 import dev.vertxmesh.runtime.PeriodicTask.Ticker;
-import dev.vertxmesh.runtime.QuorumFence;
 import dev.vertxmesh.runtime.Scheduler;
 import dev.vertxmesh.settings.MeshSettings;
 import dev.vertxmesh.settings.Settings;
-import io.vertx.core.Context;
 import io.vertx.core.Future;
 import io.vertx.core.Vertx;
 import io.vertx.core.shareddata.Shareable;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Collections;
@@ -41,7 +33,6 @@ import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.Executor;
@@ -51,8 +42,7 @@ import java.util.function.Supplier;
 /**
  * The quorum of a Vert.x instance. A host uses {@link VotingQuorum}. The older rule, {@link
  * Majority}, applies on other nodes, and while the cluster has a host that supports only that rule.
- * Application hosts have a separate {@link VotingQuorum} or an arbiter, and never follow the older
- * rule.
+ * The JVM of an application has an {@link ApplicationRule}, and never follows the older rule.
  */
 public final class NodeQuorum implements Quorum, Shareable {
 
@@ -63,7 +53,7 @@ public final class NodeQuorum implements Quorum, Shareable {
       Collections.synchronizedMap(new LinkedHashMap<>());
   private volatile Optional<Vote> vote = Optional.empty();
   private volatile Optional<ApplicationRule> application = Optional.empty();
-  private volatile Optional<QuorumThread> ownThread = Optional.empty();
+  private volatile Runnable onLeft = () -> {};
   private volatile boolean hasReplica;
 
   /**
@@ -78,7 +68,27 @@ public final class NodeQuorum implements Quorum, Shareable {
       Members members,
       Majority majority,
       Supplier<List<String>> hosts,
-      Supplier<List<MeshRecord>> meshes) {}
+      Supplier<List<MeshRecord>> meshes) {
+
+    public static Ports of(Vertx vertx, Scheduler scheduler) {
+      Registry registry = Registry.of(vertx);
+      return new Ports(
+          scheduler,
+          new EventBusClient(vertx),
+          registry.membership(),
+          Majority.of(vertx),
+          () -> hostsOf(registry.membership()),
+          registry.meshes()::cached);
+    }
+
+    private static List<String> hostsOf(Membership membership) {
+      try {
+        return membership.dataNodes();
+      } catch (IllegalStateException leftCluster) {
+        return List.of();
+      }
+    }
+  }
 
   public NodeQuorum(Ports ports) {
     this.ports = ports;
@@ -91,26 +101,11 @@ public final class NodeQuorum implements Quorum, Shareable {
         .sharedData()
         .<String, NodeQuorum>getLocalMap(NodeQuorum.class.getName())
         .computeIfAbsent(
-            "", absent -> new NodeQuorum(portsOf(vertx, Scheduler.of(vertx, Ticker.sinceBoot()))));
+            "", absent -> new NodeQuorum(Ports.of(vertx, Scheduler.of(vertx, Ticker.sinceBoot()))));
   }
 
-  private static Ports portsOf(Vertx vertx, Scheduler scheduler) {
-    Registry registry = Registry.of(vertx);
-    return new Ports(
-        scheduler,
-        new EventBusClient(vertx),
-        registry.membership(),
-        Majority.of(vertx),
-        () -> hostsOf(registry.membership()),
-        registry.meshes()::cached);
-  }
-
-  private static List<String> hostsOf(Membership membership) {
-    try {
-      return membership.dataNodes();
-    } catch (IllegalStateException leftCluster) {
-      return List.of();
-    }
+  public Ports ports() {
+    return ports;
   }
 
   /** Announces, before {@link #join}, that this host will have a replica of the meshes. */
@@ -149,141 +144,25 @@ public final class NodeQuorum implements Quorum, Shareable {
   }
 
   /**
-   * Makes this JVM a voter among the application hosts, on a thread of its own. Completes without
-   * waiting for quorum. Changes of the voter list wait for the in-memory store, which must be
-   * started next.
+   * Lets this JVM follow the rule of an application, on the caller's context. Completes without
+   * waiting for quorum.
    *
-   * @param nodes the names of the hosts that exist; called on a worker thread
+   * @param onLeft is called once the JVM has given the quorum up
    */
-  public static Future<Void> joinAsApplication(
-      Vertx vertx,
-      String host,
-      Settings settings,
-      Optional<Supplier<Future<Set<String>>>> nodes,
-      QuorumFence fence) {
-    NodeQuorum quorum = of(vertx);
-    Membership membership = Registry.of(vertx).membership();
-    Duration timeout = settings.get(MeshSettings.QUORUM_TIMEOUT);
-    QuorumThread thread = quorum.newThread();
-    return ApplicationVote.call(
-        thread::execute,
-        thread.currentExecutor(),
-        () -> {
-          Voter self = applicationVoter(membership, host, settings);
-          MemberChannel channel = new MemberChannel(vertx);
-          MemberTimeouts timeouts =
-              new MemberTimeouts(new MemberSuspicion(vertx, Membership.NODE_ATTRIBUTE), timeout);
-          ApplicationVote joining =
-              new ApplicationVote(
-                  self,
-                  portsOf(vertx, thread),
-                  new MemberHeartbeats(channel, thread, self.node()),
-                  settings,
-                  nodes.map(list -> onWorker(vertx, list)),
-                  fence,
-                  timeouts::onTick);
-          channel.onShutdown(() -> thread.execute(joining::leave));
-          return quorum.join(joining);
-        });
-  }
-
-  /** Makes this node a voter among the application hosts, on its ports and the caller's context. */
-  public Future<Void> joinAsApplication(
-      Voter self,
-      Settings settings,
-      Optional<Supplier<Future<Set<String>>>> nodes,
-      QuorumFence fence) {
-    Heartbeats heartbeats =
-        Heartbeats.OverTransport.of(ports.transport(), self, SeatRules.IN_MEMORY);
-    return join(new ApplicationVote(self, ports, heartbeats, settings, nodes, fence, state -> {}));
-  }
-
-  /**
-   * As {@link #joinAsApplication}, for a JVM with an arbiter, which needs no Hazelcast. The caller
-   * closes the session after {@link #leave}.
-   *
-   * @param restorable false if the record is lost only together with all who use it
-   */
-  public static Future<Void> joinWithArbiter(
-      Vertx vertx,
-      String host,
-      Settings settings,
-      Optional<Supplier<Future<Set<String>>>> nodes,
-      QuorumFence fence,
-      Arbiter.Session session,
-      boolean restorable) {
-    NodeQuorum quorum = of(vertx);
-    QuorumThread thread = quorum.newThread();
-    Ports ports = portsOf(vertx, thread);
-    return ApplicationVote.call(
-        thread::execute,
-        thread.currentExecutor(),
-        () -> {
-          Voter self = applicationVoter(Registry.of(vertx).membership(), host, settings);
-          Arbitration.Links links =
-              Registry.of(vertx).isShared()
-                  ? Arbitration.Links.ofMember(vertx, thread, self, settings)
-                  : Arbitration.Links.NONE;
-          Arbitration.Setup setup =
-              new Arbitration.Setup(
-                  self, ports, links, settings, nodes.map(list -> onWorker(vertx, list)), fence);
-          return quorum.join(new Arbitration(setup, session, restorable));
-        });
-  }
-
-  /** Lets this node follow an arbiter, on its ports and the caller's context. */
-  public Future<Void> joinWithArbiter(
-      Voter self,
-      Settings settings,
-      Optional<Supplier<Future<Set<String>>>> nodes,
-      QuorumFence fence,
-      Arbiter.Session session,
-      boolean restorable) {
-    Arbitration.Links links = Arbitration.Links.over(ports.transport(), self, settings);
-    return join(
-        new Arbitration(
-            new Arbitration.Setup(self, ports, links, settings, nodes, fence),
-            session,
-            restorable));
-  }
-
-  /** The quorum that the arbiter gives; empty without one. */
-  public Optional<ArbiterQuorum> arbitration() {
-    return application
-        .filter(Arbitration.class::isInstance)
-        .map(rule -> ((Arbitration) rule).arbiter());
-  }
-
-  private QuorumThread newThread() {
-    QuorumThread thread = new QuorumThread(scheduler);
-    ownThread = Optional.of(thread);
-    return thread;
-  }
-
-  private static Voter applicationVoter(Membership membership, String host, Settings settings) {
-    Duration timeout = settings.get(MeshSettings.QUORUM_TIMEOUT);
-    return Voter.diskless(
-            host, membership.localNode(), membership.localHost(), timeout, Instant.now())
-        .withLock(LocalProcesses.identify(ProcessHandle.current()));
-  }
-
-  private static <T> Supplier<Future<T>> onWorker(Vertx vertx, Supplier<Future<T>> supplier) {
-    Context context = Contexts.detached(vertx);
-    return () ->
-        context
-            .executeBlocking(supplier::get)
-            .compose(result -> Objects.requireNonNull(result, "it has returned null"));
-  }
-
-  private Future<Void> join(ApplicationRule joining) {
+  public Future<Void> join(ApplicationRule joining, Runnable onLeft) {
     if (application.isPresent()) {
       return Future.failedFuture(
           new IllegalStateException("this JVM has had a vote already; restart it to vote again"));
     }
+    this.onLeft = onLeft;
     application = Optional.of(joining);
     return joining
         .start(this::notifyListeners)
         .onFailure(failure -> application = Optional.empty());
+  }
+
+  public Optional<ApplicationRule> applicationRule() {
+    return application;
   }
 
   private Optional<Vote> vote() {
@@ -298,7 +177,7 @@ public final class NodeQuorum implements Quorum, Shareable {
   /** Gives up the vote. The procs of this host must have exited, and its verticles stopped. */
   public Future<?> leave() {
     if (application.isPresent()) {
-      return application.get().leave().andThen(left -> ownThread.ifPresent(QuorumThread::retire));
+      return application.get().leave().andThen(left -> onLeft.run());
     }
     return vote().<Future<?>>map(Vote::stop).orElseGet(Future::succeededFuture);
   }
@@ -377,11 +256,10 @@ public final class NodeQuorum implements Quorum, Shareable {
   }
 
   Optional<VotingQuorum> voting() {
-    Quorum rule = rule();
-    if (rule instanceof JointQuorum joint) {
-      return Optional.of(joint.voting());
+    if (application.isPresent()) {
+      return application.get().voting();
     }
-    return rule instanceof VotingQuorum voting ? Optional.of(voting) : Optional.empty();
+    return rule() instanceof VotingQuorum voting ? Optional.of(voting) : Optional.empty();
   }
 
   @Override
@@ -509,7 +387,7 @@ public final class NodeQuorum implements Quorum, Shareable {
 
   @Override
   public void onFailing(String mesh, boolean isFailing) {
-    arbitration().ifPresent(own -> own.onFailing(mesh, isFailing));
+    application.ifPresent(own -> own.onFailing(mesh, isFailing));
   }
 
   @Override

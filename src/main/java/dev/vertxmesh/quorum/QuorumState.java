@@ -32,7 +32,7 @@ import java.util.Optional;
  * <p>In a large cluster, only a {@linkplain LocalRoster#propagatesChanges speaker} spreads changes.
  * That delays votes and changes, which no rule depends on.
  */
-final class QuorumState {
+public final class QuorumState {
 
   private final Voter self;
   private final SeatRules rules;
@@ -86,19 +86,19 @@ final class QuorumState {
     return state;
   }
 
-  FailureDetector peers() {
+  public FailureDetector peers() {
     return peers;
   }
 
-  LocalRoster roster() {
+  public LocalRoster roster() {
     return roster;
   }
 
-  Fencing fencing() {
+  public Fencing fencing() {
     return fencing;
   }
 
-  HostLease lease() {
+  public HostLease lease() {
     return lease;
   }
 
@@ -106,11 +106,11 @@ final class QuorumState {
     return reconfiguration;
   }
 
-  NodeList nodes() {
+  public NodeList nodes() {
     return nodes;
   }
 
-  Departures departures() {
+  public Departures departures() {
     return departures;
   }
 
@@ -268,7 +268,7 @@ final class QuorumState {
   }
 
   /** Whether this host is new, and a majority answers it but has not given it a vote yet. */
-  boolean awaitsAdmission() {
+  public boolean awaitsAdmission() {
     return !peers.peer(self.node()).wasListed
         && !roster.isLeaving()
         && roster

@@ -43,23 +43,23 @@ public record Voter(
   }
 
   /** Adds the name of an application to the seat, which release 0.6 passes on unchanged. */
-  Voter of(String application) {
+  public Voter of(String application) {
     return application.isEmpty()
         ? this
         : new Voter(seat + "@" + application, name, node, machine, lock, timeoutMs, startedAt);
   }
 
   /** The name of its application, or "". */
-  String application() {
+  public String application() {
     int separator = seat.indexOf('@');
     return separator < 0 ? "" : seat.substring(separator + 1);
   }
 
-  Voter withLock(String other) {
+  public Voter withLock(String other) {
     return new Voter(seat, name, node, machine, other, timeoutMs, startedAt);
   }
 
-  Duration timeout() {
+  public Duration timeout() {
     return Duration.ofMillis(timeoutMs);
   }
 

@@ -11,6 +11,7 @@ import dev.vertxmesh.registry.MeshRecord;
 import dev.vertxmesh.registry.Quorum;
 import dev.vertxmesh.runtime.PeriodicTask;
 import dev.vertxmesh.runtime.Scheduler;
+import dev.vertxmesh.settings.Settings;
 import io.vertx.core.Future;
 import io.vertx.core.Promise;
 import java.time.Duration;
@@ -68,7 +69,7 @@ public final class VotingQuorum implements Quorum {
   private boolean stopped;
 
   /** Follows the state, under the lock of the quorum. */
-  interface Observer {
+  public interface Observer {
 
     /** Called before each round of heartbeats. */
     default void onTick(QuorumState state) {}
@@ -109,6 +110,22 @@ public final class VotingQuorum implements Quorum {
     this.ticks = new PeriodicTask(scheduler, () -> interval, (due, now) -> onTimer());
   }
 
+  /** Creates the vote of an application's JVM, which has no disk. */
+  public static VotingQuorum ofApplication(
+      Voter self,
+      Scheduler scheduler,
+      Heartbeats heartbeats,
+      Supplier<List<String>> hosts,
+      Settings settings) {
+    return new VotingQuorum(
+        self,
+        scheduler,
+        heartbeats,
+        hosts,
+        new VoterStore.None(),
+        new ApplicationRole(self, settings));
+  }
+
   /** Starts voting. Completes once this host has quorum, or after a short timeout. */
   public Future<Void> start() {
     return open()
@@ -118,7 +135,7 @@ public final class VotingQuorum implements Quorum {
   }
 
   /** Starts voting. Completes once the first heartbeats are sent. */
-  synchronized Future<Void> open() {
+  public synchronized Future<Void> open() {
     store.restored().ifPresent(state()::restore);
     return heartbeats
         .open(this::onRequest)
@@ -190,7 +207,7 @@ public final class VotingQuorum implements Quorum {
     if (!holds() || voters().size() > 1 || !state.roster().reachesUnlistedHost()) {
       return Future.succeededFuture();
     }
-    return ApplicationVote.call(loop, scheduler.currentExecutor(), this::admitAll);
+    return Scheduler.call(loop, scheduler.currentExecutor(), this::admitAll);
   }
 
   private Future<Void> admitAll() {
@@ -238,12 +255,12 @@ public final class VotingQuorum implements Quorum {
     onExtended = listener;
   }
 
-  synchronized void observe(Observer next) {
+  public synchronized void observe(Observer next) {
     observer = next;
   }
 
   /** Applies an input to the state, and acts on it. */
-  synchronized void update(Consumer<QuorumState> input) {
+  public synchronized void update(Consumer<QuorumState> input) {
     input.accept(state());
     advance();
   }

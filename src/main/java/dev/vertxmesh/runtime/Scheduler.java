@@ -7,6 +7,7 @@ import io.vertx.core.Vertx;
 import java.time.Duration;
 import java.util.concurrent.Executor;
 import java.util.concurrent.TimeoutException;
+import java.util.function.Supplier;
 
 /**
  * The clock, the timers and the randomness of one event loop. A simulation replaces it to run the
@@ -76,6 +77,17 @@ public interface Scheduler extends Ticker {
                 result.tryFail(
                     new TimeoutException(what + " took longer than " + limit.toMillis() + " ms")));
     future.onComplete(done -> cancel(timer)).onComplete(result::tryComplete, result::tryFail);
+    return result.future();
+  }
+
+  /** Runs {@code task} on {@code loop}, and completes on {@code caller}. */
+  static <T> Future<T> call(Executor loop, Executor caller, Supplier<Future<T>> task) {
+    Promise<T> result = Promise.promise();
+    loop.execute(
+        () ->
+            Future.succeededFuture()
+                .compose(begun -> task.get())
+                .onComplete(done -> caller.execute(() -> result.handle(done))));
     return result.future();
   }
 }

@@ -20,7 +20,6 @@ import dev.vertxmesh.settings.MeshSettings;
 import dev.vertxmesh.settings.Settings;
 import dev.vertxmesh.storage.StoredMesh.Claim;
 import io.vertx.core.Future;
-import io.vertx.core.Promise;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -494,17 +493,6 @@ public final class MeshStore implements ControllerStore {
 
   /** Runs {@code task} on the context of the store, and completes on the caller's. */
   private <T> Future<T> onLoop(Supplier<Future<T>> task) {
-    return onLoop(ports.loop(), ports.scheduler(), task);
-  }
-
-  static <T> Future<T> onLoop(Executor loop, Scheduler scheduler, Supplier<Future<T>> task) {
-    Executor caller = scheduler.currentExecutor();
-    Promise<T> result = Promise.promise();
-    loop.execute(
-        () ->
-            Future.succeededFuture()
-                .compose(begun -> task.get())
-                .onComplete(done -> caller.execute(() -> result.handle(done))));
-    return result.future();
+    return Scheduler.call(ports.loop(), ports.scheduler().currentExecutor(), task);
   }
 }

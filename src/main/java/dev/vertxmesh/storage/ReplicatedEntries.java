@@ -10,6 +10,7 @@ import dev.vertxmesh.registry.FencedEntries;
 import dev.vertxmesh.registry.FencedEntry;
 import dev.vertxmesh.registry.JobState;
 import dev.vertxmesh.registry.StoreQuorum;
+import dev.vertxmesh.runtime.Scheduler;
 import dev.vertxmesh.storage.Round.Answer;
 import io.vertx.core.Future;
 import java.time.Duration;
@@ -342,6 +343,6 @@ final class ReplicatedEntries implements FencedEntries {
   }
 
   private <T> Future<T> onLoop(Supplier<Future<T>> task) {
-    return MeshStore.onLoop(loop, hosts.scheduler(), task);
+    return Scheduler.call(loop, hosts.scheduler().currentExecutor(), task);
   }
 }

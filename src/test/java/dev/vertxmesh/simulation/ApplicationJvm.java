@@ -2,6 +2,7 @@ package dev.vertxmesh.simulation;
 
 import dev.vertxmesh.application.ApplicationHost;
 import dev.vertxmesh.application.Withdrawal;
+import dev.vertxmesh.application.vote.Votes;
 import dev.vertxmesh.arbiter.Arbiter;
 import dev.vertxmesh.controller.SimulatedControllers;
 import dev.vertxmesh.controller.stored.SavedMesh;
@@ -168,6 +169,7 @@ final class ApplicationJvm implements SimulatedControllers.Environment {
             pod,
             settings.get(MeshSettings.QUORUM_TIMEOUT),
             jvm.instant());
+    Votes votes = new Votes(settings, application.nodeList(), fence);
     Future<Void> done =
         Future.all(agent.endpoint.open(), endpoint.open())
             .compose(
@@ -175,15 +177,8 @@ final class ApplicationJvm implements SimulatedControllers.Environment {
                     jvm.thread.call(
                         () ->
                             session.isPresent()
-                                ? quorum.joinWithArbiter(
-                                    voter,
-                                    settings,
-                                    application.nodeList(),
-                                    fence,
-                                    session.get(),
-                                    true)
-                                : quorum.joinAsApplication(
-                                    voter, settings, application.nodeList(), fence)))
+                                ? votes.follow(quorum, voter, session.get())
+                                : votes.join(quorum, voter)))
             .compose(joined -> store.start())
             .compose(stored -> controllers.start())
             .compose(ready -> host.start());

@@ -1,5 +1,6 @@
 package dev.vertxmesh.simulation;
 
+import dev.vertxmesh.application.vote.Votes;
 import dev.vertxmesh.protocol.Transport;
 import dev.vertxmesh.quorum.NodeQuorum;
 import dev.vertxmesh.quorum.Voter;
@@ -89,12 +90,9 @@ final class DisklessVoters {
       Voter voter = Voter.diskless(name(), id(), name(), TIMEOUT, world.timeline.instant());
       quorum.watch(this::check);
       jvm.every(CHECK_INTERVAL, this::check);
-      return quorum
-          .joinAsApplication(
-              voter,
-              world.settings,
-              hasList ? Optional.of(() -> list.get()) : Optional.empty(),
-              fence)
+      return new Votes(
+              world.settings, hasList ? Optional.of(() -> list.get()) : Optional.empty(), fence)
+          .join(quorum, voter)
           .compose(joined -> store.start());
     }
 

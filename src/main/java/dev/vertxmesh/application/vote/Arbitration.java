@@ -1,4 +1,4 @@
-package dev.vertxmesh.quorum;
+package dev.vertxmesh.application.vote;
 
 import dev.vertxmesh.arbiter.Arbiter;
 import dev.vertxmesh.arbitration.ArbiterQuorum;
@@ -13,6 +13,12 @@ import dev.vertxmesh.protocol.Addresses;
 import dev.vertxmesh.protocol.ControllerMessages.MeshQuery;
 import dev.vertxmesh.protocol.Offer;
 import dev.vertxmesh.protocol.Transport;
+import dev.vertxmesh.quorum.ApplicationRule;
+import dev.vertxmesh.quorum.FailureDetector;
+import dev.vertxmesh.quorum.Heartbeats;
+import dev.vertxmesh.quorum.NodeQuorum;
+import dev.vertxmesh.quorum.Voter;
+import dev.vertxmesh.quorum.VotingQuorum;
 import dev.vertxmesh.registry.Membership;
 import dev.vertxmesh.registry.Membership.Registration;
 import dev.vertxmesh.registry.Neighbours;
@@ -76,7 +82,7 @@ final class Arbitration implements ApplicationRule, Participant.Observer {
       return new Links(
           new PingChannels.OverTransport(
               transport, self.node(), settings.get(MeshSettings.APPLICATION)),
-          Heartbeats.OverTransport.of(transport, self, SeatRules.IN_MEMORY),
+          Heartbeats.OverTransport.ofApplication(transport, self),
           neighbours -> {});
     }
 
@@ -150,6 +156,16 @@ final class Arbitration implements ApplicationRule, Participant.Observer {
   }
 
   @Override
+  public Optional<VotingQuorum> voting() {
+    return vote.flatMap(RolloutVote::quorum).map(JointQuorum::voting);
+  }
+
+  @Override
+  public void onFailing(String mesh, boolean isFailing) {
+    arbiter().onFailing(mesh, isFailing);
+  }
+
+  @Override
   public String application() {
     return quorum().application();
   }
@@ -217,7 +233,7 @@ final class Arbitration implements ApplicationRule, Participant.Observer {
 
   @Override
   public <T> Future<T> onLoop(Supplier<Future<T>> task) {
-    return ApplicationVote.call(loop, scheduler.currentExecutor(), task);
+    return Scheduler.call(loop, scheduler.currentExecutor(), task);
   }
 
   @Override

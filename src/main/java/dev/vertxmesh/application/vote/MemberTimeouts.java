@@ -1,7 +1,10 @@
-package dev.vertxmesh.quorum;
+package dev.vertxmesh.application.vote;
 
 import dev.vertxmesh.platform.MemberSuspicion;
 import dev.vertxmesh.protocol.Addresses;
+import dev.vertxmesh.quorum.FailureDetector;
+import dev.vertxmesh.quorum.QuorumState;
+import dev.vertxmesh.quorum.Voter;
 import dev.vertxmesh.registry.Neighbours;
 import java.time.Duration;
 import java.util.HashMap;
@@ -77,12 +80,12 @@ final class MemberTimeouts {
         peers.now(),
         new Neighbours(
             others,
-            others.stream().filter(node -> peers.peer(node).abstains).toList(),
+            others.stream().filter(peers::abstains).toList(),
             others.stream()
-                .filter(node -> !peers.peer(node).abstains && !peers.isReachable(node))
+                .filter(node -> !peers.abstains(node) && !peers.isReachable(node))
                 .toList(),
             List.of(),
-            !state.lease().holds() || missesVoter(peers)));
+            !state.lease().holds() || peers.missesVoter(SEARCH_PERIOD)));
   }
 
   void apply(Duration time, Neighbours neighbours) {
@@ -144,12 +147,5 @@ final class MemberTimeouts {
           node,
           remedy());
     }
-  }
-
-  private static boolean missesVoter(FailureDetector peers) {
-    return peers.suspects().stream()
-        .filter(node -> !peers.isMember(node))
-        .map(peers::peer)
-        .anyMatch(peer -> peer.deadAt.isEmpty() && !peer.isUnseenFor(SEARCH_PERIOD, peers.now()));
   }
 }

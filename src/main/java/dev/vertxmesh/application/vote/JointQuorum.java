@@ -1,6 +1,7 @@
-package dev.vertxmesh.quorum;
+package dev.vertxmesh.application.vote;
 
 import dev.vertxmesh.arbitration.ArbiterQuorum;
+import dev.vertxmesh.quorum.VotingQuorum;
 import dev.vertxmesh.registry.DurableEntries;
 import dev.vertxmesh.registry.Members;
 import dev.vertxmesh.registry.Membership.Registration;

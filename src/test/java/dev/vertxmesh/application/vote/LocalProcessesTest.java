@@ -1,7 +1,8 @@
-package dev.vertxmesh.quorum;
+package dev.vertxmesh.application.vote;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.vertxmesh.quorum.Voter;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;

@@ -1,4 +1,4 @@
-package dev.vertxmesh.quorum;
+package dev.vertxmesh.application.vote;
 
 import dev.vertxmesh.arbitration.Ping;
 import dev.vertxmesh.arbitration.PingChannel;

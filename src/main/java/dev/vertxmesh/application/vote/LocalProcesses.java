@@ -1,5 +1,6 @@
-package dev.vertxmesh.quorum;
+package dev.vertxmesh.application.vote;
 
+import dev.vertxmesh.quorum.Voter;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;

@@ -1,10 +1,14 @@
-package dev.vertxmesh.quorum;
+package dev.vertxmesh.application.vote;
 
 import dev.vertxmesh.protocol.Action;
 import dev.vertxmesh.protocol.Addresses;
 import dev.vertxmesh.protocol.ControllerMessages.MeshQuery;
 import dev.vertxmesh.protocol.Offer;
 import dev.vertxmesh.protocol.Transport;
+import dev.vertxmesh.quorum.FailureDetector;
+import dev.vertxmesh.quorum.NodeList;
+import dev.vertxmesh.quorum.QuorumState;
+import dev.vertxmesh.runtime.Scheduler;
 import io.vertx.core.Future;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -72,7 +76,7 @@ final class UnnamedPeers {
   }
 
   private Future<Offer> ask(String node, String mesh) {
-    return ApplicationVote.call(
+    return Scheduler.call(
         loop,
         loop,
         () ->

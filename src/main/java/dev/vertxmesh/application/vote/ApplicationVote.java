@@ -1,6 +1,13 @@
-package dev.vertxmesh.quorum;
+package dev.vertxmesh.application.vote;
 
 import dev.vertxmesh.protocol.ReplyFailures;
+import dev.vertxmesh.quorum.ApplicationRule;
+import dev.vertxmesh.quorum.FailureDetector;
+import dev.vertxmesh.quorum.Heartbeats;
+import dev.vertxmesh.quorum.NodeQuorum;
+import dev.vertxmesh.quorum.QuorumState;
+import dev.vertxmesh.quorum.Voter;
+import dev.vertxmesh.quorum.VotingQuorum;
 import dev.vertxmesh.registry.Membership.MembershipChange;
 import dev.vertxmesh.registry.Membership.Registration;
 import dev.vertxmesh.registry.MeshRecord;
@@ -9,7 +16,6 @@ import dev.vertxmesh.runtime.Scheduler;
 import dev.vertxmesh.settings.MeshSettings;
 import dev.vertxmesh.settings.Settings;
 import io.vertx.core.Future;
-import io.vertx.core.Promise;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashSet;
@@ -83,19 +89,23 @@ final class ApplicationVote implements ApplicationRule, VotingQuorum.Observer {
             : Optional.of(new NamedHeartbeats(application, heartbeats));
     this.unnamed = named.map(own -> new UnnamedPeers(ports.transport(), loop));
     this.voting =
-        new VotingQuorum(
+        VotingQuorum.ofApplication(
             this.self,
             scheduler,
             named.isPresent() ? named.get() : heartbeats,
             ports.hosts(),
-            new VoterStore.None(),
-            new ApplicationRole(this.self, settings));
+            settings);
     postponeWarning();
   }
 
   @Override
   public VotingQuorum quorum() {
     return voting;
+  }
+
+  @Override
+  public Optional<VotingQuorum> voting() {
+    return Optional.of(voting);
   }
 
   /** The name of the application, unless the voter list has a JVM without it. Thread-safe. */
@@ -153,18 +163,7 @@ final class ApplicationVote implements ApplicationRule, VotingQuorum.Observer {
 
   @Override
   public <T> Future<T> onLoop(Supplier<Future<T>> task) {
-    return call(loop, scheduler.currentExecutor(), task);
-  }
-
-  /** Runs {@code task} on {@code loop}, and completes on {@code caller}. */
-  static <T> Future<T> call(Executor loop, Executor caller, Supplier<Future<T>> task) {
-    Promise<T> result = Promise.promise();
-    loop.execute(
-        () ->
-            Future.succeededFuture()
-                .compose(begun -> task.get())
-                .onComplete(done -> caller.execute(() -> result.handle(done))));
-    return result.future();
+    return Scheduler.call(loop, scheduler.currentExecutor(), task);
   }
 
   @Override
@@ -270,7 +269,8 @@ final class ApplicationVote implements ApplicationRule, VotingQuorum.Observer {
   }
 
   private void readNodes() {
-    Future<Set<String>> names = call(loop, loop, nodes.orElseThrow()).map(ApplicationVote::copyOf);
+    Future<Set<String>> names =
+        Scheduler.call(loop, loop, nodes.orElseThrow()).map(ApplicationVote::copyOf);
     scheduler
         .within(self.timeout(), "it", names)
         .onComplete(

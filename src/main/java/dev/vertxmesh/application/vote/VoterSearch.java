@@ -1,6 +1,9 @@
-package dev.vertxmesh.quorum;
+package dev.vertxmesh.application.vote;
 
 import dev.vertxmesh.protocol.Offer;
+import dev.vertxmesh.quorum.FailureDetector;
+import dev.vertxmesh.quorum.NodeQuorum;
+import dev.vertxmesh.quorum.Voter;
 import dev.vertxmesh.registry.MeshRecord;
 import dev.vertxmesh.settings.MeshSettings;
 import dev.vertxmesh.settings.Settings;

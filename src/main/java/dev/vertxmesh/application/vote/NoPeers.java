@@ -1,7 +1,9 @@
-package dev.vertxmesh.quorum;
+package dev.vertxmesh.application.vote;
 
 import dev.vertxmesh.arbitration.Ping;
 import dev.vertxmesh.arbitration.PingChannel;
+import dev.vertxmesh.quorum.Heartbeat;
+import dev.vertxmesh.quorum.Heartbeats;
 import io.vertx.core.Future;
 import io.vertx.core.eventbus.ReplyException;
 import io.vertx.core.eventbus.ReplyFailure;

@@ -1,10 +1,14 @@
-package dev.vertxmesh.quorum;
+package dev.vertxmesh.application.vote;
 
 import dev.vertxmesh.arbitration.ArbiterQuorum;
 import dev.vertxmesh.arbitration.Standing;
 import dev.vertxmesh.arbitration.VoteStatus;
 import dev.vertxmesh.protocol.ErrorCode;
 import dev.vertxmesh.protocol.ReplyFailures;
+import dev.vertxmesh.quorum.FailureDetector;
+import dev.vertxmesh.quorum.Heartbeat;
+import dev.vertxmesh.quorum.Heartbeats;
+import dev.vertxmesh.quorum.VotingQuorum;
 import dev.vertxmesh.runtime.QuorumFence;
 import dev.vertxmesh.settings.MeshSettings;
 import dev.vertxmesh.settings.Settings;

@@ -1,8 +1,10 @@
-package dev.vertxmesh.quorum;
+package dev.vertxmesh.application.vote;
 
 import dev.vertxmesh.platform.MemberChannel;
 import dev.vertxmesh.protocol.Addresses;
 import dev.vertxmesh.protocol.Json;
+import dev.vertxmesh.quorum.Heartbeat;
+import dev.vertxmesh.quorum.Heartbeats;
 import dev.vertxmesh.runtime.Scheduler;
 import io.vertx.core.Future;
 import io.vertx.core.Promise;

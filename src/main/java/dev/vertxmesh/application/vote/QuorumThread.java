@@ -1,5 +1,6 @@
-package dev.vertxmesh.quorum;
+package dev.vertxmesh.application.vote;
 
+import dev.vertxmesh.quorum.FailureDetector;
 import dev.vertxmesh.runtime.PeriodicTask;
 import dev.vertxmesh.runtime.PeriodicTask.Ticker;
 import dev.vertxmesh.runtime.Scheduler;

@@ -1,6 +1,11 @@
-package dev.vertxmesh.quorum;
+package dev.vertxmesh.application.vote;
 
 import dev.vertxmesh.protocol.ReplyFailures;
+import dev.vertxmesh.quorum.FailureDetector;
+import dev.vertxmesh.quorum.Heartbeat;
+import dev.vertxmesh.quorum.Heartbeats;
+import dev.vertxmesh.quorum.QuorumState;
+import dev.vertxmesh.quorum.Voter;
 import io.vertx.core.Future;
 import java.time.Duration;
 import java.util.HashSet;
@@ -53,7 +58,7 @@ final class NamedHeartbeats implements Heartbeats {
             .anyMatch(
                 node ->
                     peers.isMember(node)
-                        && !(peers.peer(node).abstains && state.fencing().hasExited(node)));
+                        && !(peers.abstains(node) && state.fencing().hasExited(node)));
     if (needed != sharing && switched.isComplete() && handler.isPresent()) {
       sharing = needed;
       LOG.info(

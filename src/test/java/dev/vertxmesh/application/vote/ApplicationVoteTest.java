@@ -1,9 +1,11 @@
-package dev.vertxmesh.quorum;
+package dev.vertxmesh.application.vote;
 
 import static dev.vertxmesh.node.TestCluster.await;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.vertxmesh.node.TestCluster;
+import dev.vertxmesh.quorum.NodeQuorum;
+import dev.vertxmesh.quorum.Rosters;
 import dev.vertxmesh.registry.Registry;
 import dev.vertxmesh.runtime.PeriodicTask.Ticker;
 import dev.vertxmesh.runtime.QuorumFence;
@@ -32,12 +34,8 @@ class ApplicationVoteTest {
   private static QuorumFence join(Vertx vertx, String name) {
     QuorumFence fence = new QuorumFence(Ticker.system());
     await(
-        NodeQuorum.joinAsApplication(
-            vertx,
-            name,
-            SETTINGS,
-            Optional.of(() -> Future.succeededFuture(Set.of("a", "b"))),
-            fence));
+        new Votes(SETTINGS, Optional.of(() -> Future.succeededFuture(Set.of("a", "b"))), fence)
+            .join(vertx, name));
     await(
         vertx.deployVerticle(StoreVerticle.inMemory(vertx, SETTINGS, name, NodeQuorum.of(vertx))));
     return fence;

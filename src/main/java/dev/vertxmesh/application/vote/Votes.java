@@ -1,0 +1,149 @@
+package dev.vertxmesh.application.vote;
+
+import dev.vertxmesh.arbiter.Arbiter;
+import dev.vertxmesh.arbitration.ArbiterQuorum;
+import dev.vertxmesh.platform.Contexts;
+import dev.vertxmesh.platform.MemberChannel;
+import dev.vertxmesh.platform.MemberSuspicion;
+import dev.vertxmesh.quorum.ApplicationRule;
+import dev.vertxmesh.quorum.Heartbeats;
+import dev.vertxmesh.quorum.NodeQuorum;
+import dev.vertxmesh.quorum.Voter;
+import dev.vertxmesh.registry.Membership;
+import dev.vertxmesh.registry.Registry;
+import dev.vertxmesh.runtime.QuorumFence;
+import dev.vertxmesh.runtime.Scheduler;
+import dev.vertxmesh.settings.MeshSettings;
+import dev.vertxmesh.settings.Settings;
+import io.vertx.core.Context;
+import io.vertx.core.Future;
+import io.vertx.core.Vertx;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.Set;
+import java.util.function.Function;
+import java.util.function.Supplier;
+
+/**
+ * Gives the JVM of an application its quorum, by a vote or from an arbiter. No call waits for the
+ * quorum. Changes of the members wait for the in-memory store, which must be started next.
+ */
+public final class Votes {
+
+  private final Settings settings;
+  private final Optional<Supplier<Future<Set<String>>>> nodes;
+  private final QuorumFence fence;
+
+  /** {@code nodes} supplies the names of the JVMs that exist. */
+  public Votes(
+      Settings settings, Optional<Supplier<Future<Set<String>>>> nodes, QuorumFence fence) {
+    this.settings = settings;
+    this.nodes = nodes;
+    this.fence = fence;
+  }
+
+  /** The quorum that the arbiter gives; empty without one. */
+  public static Optional<ArbiterQuorum> arbitration(NodeQuorum quorum) {
+    return quorum
+        .applicationRule()
+        .filter(Arbitration.class::isInstance)
+        .map(rule -> ((Arbitration) rule).arbiter());
+  }
+
+  /** Makes this JVM a voter, on a thread of its own. */
+  public Future<Void> join(Vertx vertx, String host) {
+    return onOwnThread(
+        vertx,
+        thread -> {
+          Voter self = voter(vertx, host);
+          MemberChannel channel = new MemberChannel(vertx);
+          MemberTimeouts timeouts =
+              new MemberTimeouts(
+                  new MemberSuspicion(vertx, Membership.NODE_ATTRIBUTE), self.timeout());
+          ApplicationVote vote =
+              new ApplicationVote(
+                  self,
+                  NodeQuorum.Ports.of(vertx, thread),
+                  new MemberHeartbeats(channel, thread, self.node()),
+                  settings,
+                  nodesOnWorker(vertx),
+                  fence,
+                  timeouts::onTick);
+          channel.onShutdown(() -> thread.execute(vote::leave));
+          return vote;
+        });
+  }
+
+  /** Makes a node a voter, on its ports and the caller's context. */
+  public Future<Void> join(NodeQuorum quorum, Voter self) {
+    NodeQuorum.Ports ports = quorum.ports();
+    Heartbeats heartbeats = Heartbeats.OverTransport.ofApplication(ports.transport(), self);
+    return quorum.join(
+        new ApplicationVote(self, ports, heartbeats, settings, nodes, fence, state -> {}),
+        () -> {});
+  }
+
+  /**
+   * Lets this JVM follow an arbiter, on a thread of its own, also without Hazelcast. The caller
+   * closes the session after {@link NodeQuorum#leave}.
+   *
+   * @param restorable false if the record is lost only together with all who use it
+   */
+  public Future<Void> follow(
+      Vertx vertx, String host, Arbiter.Session session, boolean restorable) {
+    return onOwnThread(
+        vertx,
+        thread -> {
+          Voter self = voter(vertx, host);
+          Arbitration.Links links =
+              Registry.of(vertx).isShared()
+                  ? Arbitration.Links.ofMember(vertx, thread, self, settings)
+                  : Arbitration.Links.NONE;
+          NodeQuorum.Ports ports = NodeQuorum.Ports.of(vertx, thread);
+          return new Arbitration(
+              new Arbitration.Setup(self, ports, links, settings, nodesOnWorker(vertx), fence),
+              session,
+              restorable);
+        });
+  }
+
+  /** Lets a node follow an arbiter, on its ports and the caller's context. */
+  public Future<Void> follow(NodeQuorum quorum, Voter self, Arbiter.Session session) {
+    NodeQuorum.Ports ports = quorum.ports();
+    Arbitration.Links links = Arbitration.Links.over(ports.transport(), self, settings);
+    Arbitration.Setup setup = new Arbitration.Setup(self, ports, links, settings, nodes, fence);
+    return quorum.join(new Arbitration(setup, session, true), () -> {});
+  }
+
+  private static Future<Void> onOwnThread(
+      Vertx vertx, Function<QuorumThread, ApplicationRule> rule) {
+    NodeQuorum quorum = NodeQuorum.of(vertx);
+    QuorumThread thread = new QuorumThread(quorum.ports().scheduler());
+    return Scheduler.call(
+        thread::execute,
+        thread.currentExecutor(),
+        () -> quorum.join(rule.apply(thread), thread::retire));
+  }
+
+  private Voter voter(Vertx vertx, String host) {
+    Membership membership = Registry.of(vertx).membership();
+    Duration timeout = settings.get(MeshSettings.QUORUM_TIMEOUT);
+    return Voter.diskless(
+            host, membership.localNode(), membership.localHost(), timeout, Instant.now())
+        .withLock(LocalProcesses.identify(ProcessHandle.current()));
+  }
+
+  /** The application's supplier may block. */
+  private Optional<Supplier<Future<Set<String>>>> nodesOnWorker(Vertx vertx) {
+    return nodes.map(
+        supplier -> {
+          Context context = Contexts.detached(vertx);
+          return () ->
+              context
+                  .executeBlocking(supplier::get)
+                  .compose(result -> Objects.requireNonNull(result, "it has returned null"));
+        });
+  }
+}
