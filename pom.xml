@@ -6,7 +6,7 @@
 
   <groupId>dev.vertxmesh</groupId>
   <artifactId>vertx-mesh</artifactId>
-  <version>0.7.0</version>
+  <version>0.8.0</version>
   <name>vertx-mesh</name>
   <description>Supervised meshes for clustered Vert.x: hosts, JVMs and verticles, each mesh of them watched by a controller.</description>
   <url>https://vertxmesh.dev</url>
@@ -895,6 +895,7 @@
                 <relocate from="0.1.0-SNAPSHOT"/>
                 <relocate from="0.5.0"/>
                 <relocate from="0.6.0"/>
+                <relocate from="0.7.0"/>
               </target>
             </configuration>
           </execution>
