@@ -41,6 +41,8 @@ final class Starts {
    */
   Slot add(Slot removed) {
     int version = draft.rollout().lastGood();
+    // A successor does not ask for a rank that is stored as removed, even if it starts in place.
+    draft.durable |= removed.current().member().exists();
     return Slot.of(version, removed.current(), Outcome.NONE)
         .begin(Change.of(Reason.SCALE, "", version, 0, draft.now));
   }

@@ -99,6 +99,32 @@ class KeyScenariosTest extends Scenario {
     assertThat(shares()).containsExactly(2L, 2L, 2L);
   }
 
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void keyThatHasJustReusedARankIsKnownAfterAFailover(boolean isRemovedAgain) {
+    start(3);
+    ApplicationJvm holder = withoutController();
+    keysOn(holder).forEach(devices::remove);
+    refresh();
+    // The first start after a rest is stored anyway, because it reserves fencing tokens.
+    devices.put("first");
+    refresh();
+    devices.remove("first");
+    refresh();
+
+    devices.put("new");
+    devices.refresh();
+    world.await("the start", () -> devices.serving().containsKey("new"));
+    assertThat(devices.serving().get("new").owner).isSameAs(holder);
+    application.powerOff(application.controllerOf(devices.mesh));
+    if (isRemovedAgain) {
+      devices.remove("new");
+    }
+
+    rest();
+    assertThat(devices.instancesOf("new")).hasSize(1);
+  }
+
   @Test
   void removalMovesNoOtherKeyAndNewKeysFillTheGap() {
     start(3);
