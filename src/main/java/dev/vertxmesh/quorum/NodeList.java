@@ -138,13 +138,16 @@ public final class NodeList {
    * application may have founded this cluster, or forgotten voters, by a list that lacks them.
    */
   void reviewMinority() {
-    // A roster arrives before its sender has answered, so the voters in it count too.
+    // A roster arrives before its sender has answered, so its voters and known members count too.
+    Stream<Voter> members =
+        peers.candidates().stream().flatMap(peer -> peer.reply.stream()).map(Heartbeat::from);
     boolean hasNeighbours =
         unlisted().findAny().isPresent()
             || (names.contains(self.name())
                 && sharesVoters()
-                && roster.listed(node -> !named.contains(node)).stream()
-                    .anyMatch(voter -> !names.contains(voter.name())));
+                && Stream.concat(roster.listed().stream(), members)
+                    .anyMatch(
+                        host -> !named.contains(host.node()) && !names.contains(host.name())));
     inMinority = (inMinority || hasNeighbours) && 2 * missing().size() >= names.size();
   }
 
