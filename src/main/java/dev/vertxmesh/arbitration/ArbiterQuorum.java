@@ -1,5 +1,6 @@
 package dev.vertxmesh.arbitration;
 
+import dev.vertxmesh.model.NameRules;
 import dev.vertxmesh.protocol.ErrorCode;
 import dev.vertxmesh.registry.DurableEntries;
 import dev.vertxmesh.registry.Members;
@@ -239,7 +240,8 @@ public final class ArbiterQuorum implements Quorum, TokenCeiling, DurableEntries
   /** The first id keeps voters from taking over the meshes, and this JVM from taking theirs. */
   @Override
   public List<String> clusterIds() {
-    return Stream.concat(Stream.of("arbiter:" + application), standing.record.absorbed().stream())
+    return Stream.concat(
+            Stream.of(NameRules.ARBITER_CLUSTER + application), standing.record.absorbed().stream())
         .toList();
   }
 

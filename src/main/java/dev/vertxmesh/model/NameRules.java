@@ -6,6 +6,10 @@ import java.util.regex.Pattern;
 public final class NameRules {
 
   public static final int MAX_LENGTH = 100;
+
+  /** The cluster of the JVMs that share an arbiter has this id, followed by their application. */
+  public static final String ARBITER_CLUSTER = "arbiter:";
+
   private static final Pattern LEGAL = Pattern.compile("[A-Za-z0-9][A-Za-z0-9._-]*");
 
   private NameRules() {}

@@ -182,11 +182,18 @@ public final class HostMessages {
     }
   }
 
-  /** Anyone → any host agent: declare dead a host that left unexpectedly. */
+  /**
+   * Anyone → any host agent: declare dead a host that left unexpectedly.
+   *
+   * @param host its name, or the id of a cluster whose meshes wait for a failover
+   */
   public record ForgetHost(String host, String reason) implements Order {
 
     public ForgetHost {
-      NameRules.require("host", host);
+      host =
+          host != null && host.startsWith(NameRules.ARBITER_CLUSTER)
+              ? Checks.line("host", host)
+              : NameRules.require("host", host);
       reason = Checks.line("reason", Checks.orElse(reason, "no reason given"));
     }
   }

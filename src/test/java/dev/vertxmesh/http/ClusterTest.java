@@ -77,6 +77,9 @@ class ClusterTest {
       await(cluster.forget("known-to-application", "down"));
       assertThatThrownBy(() -> await(cluster.forget("other", "down")))
           .hasMessageContaining("nothing to forget");
+      assertThatThrownBy(() -> await(cluster.forget("arbiter:web shop", "down")))
+          .as("the id that the log names for the JVMs of an arbiter reaches the hosts")
+          .hasMessageContaining("nothing to forget");
     }
   }
 
