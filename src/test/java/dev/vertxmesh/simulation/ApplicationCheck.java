@@ -62,6 +62,12 @@ final class ApplicationCheck {
   /** When a JVM last began a tenure while no other had one. */
   long quorumRegainedAt;
 
+  /** The instances that had started before that. */
+  private final Set<OfferedActor> beforeLossOfQuorum = new HashSet<>();
+
+  /** The instances of living JVMs that each JVM has at some time taken for dead. */
+  private final Map<ApplicationJvm, Set<OfferedActor>> forgotten = new HashMap<>();
+
   private boolean graceful;
   private int starts;
 
@@ -90,10 +96,12 @@ final class ApplicationCheck {
             held -> !held.getKey().jvm.isAlive() || held.getKey().tenure() != held.getValue());
     if (tenures.isEmpty()) {
       quorumRegainedAt = world.timeline.now();
+      beforeLossOfQuorum.addAll(createdAt.keySet());
     }
     application.up().stream()
         .filter(jvm -> jvm.tenure() > 0)
         .forEach(jvm -> tenures.put(jvm, jvm.tenure()));
+    application.up().forEach(this::noteForgotten);
   }
 
   /** An instance never resumes its work, so comparing at each start covers all times. */
@@ -169,10 +177,17 @@ final class ApplicationCheck {
    * An unnamed neighbour forgets a living JVM if it is cut off, because its list lacks that JVM.
    */
   private boolean isForgottenByNeighbour(OfferedActor earlier, OfferedActor later) {
-    return application.hasNodeList
-        && application.electorate.size() > 1
-        && earlier.owner.jvm.isAlive()
-        && later.owner.quorum().isForgotten(earlier.owner.member.localNode());
+    noteForgotten(later.owner);
+    return forgotten.getOrDefault(later.owner, Set.of()).contains(earlier);
+  }
+
+  private void noteForgotten(ApplicationJvm observer) {
+    if (application.hasNodeList && application.electorate.size() > 1) {
+      createdAt.keySet().stream()
+          .filter(actor -> actor.owner.jvm.isAlive())
+          .filter(actor -> observer.quorum().isForgotten(actor.owner.member.localNode()))
+          .forEach(forgotten.computeIfAbsent(observer, first -> new HashSet<>())::add);
+    }
   }
 
   /** Whether the JVMs of a cluster that has formed separately still have quorum. */
@@ -198,7 +213,7 @@ final class ApplicationCheck {
             ? earlier.owner != later.owner && application.arbiter.mayHaveLostWritesOf(earlier.owner)
             : mayBeApart(earlier, later)
                 || mayBeApart(firstOfItsMesh(earlier), firstOfItsMesh(later), List.of())
-                || createdAt.get(earlier) < quorumRegainedAt;
+                || beforeLossOfQuorum.contains(earlier);
     return mayBeLost && createdAt.get(later) - createdAt.get(earlier) <= tolerance.toMillis();
   }
 
