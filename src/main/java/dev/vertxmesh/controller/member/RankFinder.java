@@ -39,6 +39,9 @@ public final class RankFinder {
   private final ControllerContext scope;
   private final Set<Search> searches = new LinkedHashSet<>();
 
+  /** Set once another host has the mesh, and may have restarted the ranks that are down here. */
+  private Optional<Throwable> referral = Optional.empty();
+
   private static final class Search {
     private final FindRanks query;
     private final Promise<FoundRanks> found = Promise.promise();
@@ -64,6 +67,9 @@ public final class RankFinder {
     mesh.requireOwn(query.mesh(), scope.spec().isKeyed() ? Ranks.none() : query.ranks());
     Search search = new Search(query);
     Optional<FoundRanks> known = resultOf(search);
+    if (referral.isPresent() && !terminated(query.ranks()).isEmpty()) {
+      return Future.failedFuture(referral.get());
+    }
     if (known.isPresent() || query.patience().isZero()) {
       return Future.succeededFuture(known.orElseGet(() -> terminationsOf(query.ranks())));
     }
@@ -173,8 +179,9 @@ public final class RankFinder {
     return new FoundRanks(running, all, coming, mesh.noQuorum(), Optional.of(scope.epoch()));
   }
 
-  /** Redirects the waiting senders to another host. */
+  /** Redirects the senders that wait, or would be refused, to another host. */
   public void refer(Throwable elsewhere) {
+    referral = Optional.of(elsewhere);
     List.copyOf(searches).forEach(search -> search.found.tryFail(elsewhere));
   }
 
