@@ -15,6 +15,7 @@ import dev.vertxmesh.storage.Round.Answer;
 import io.vertx.core.Future;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.Collections;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
@@ -55,6 +56,9 @@ final class ReplicatedEntries implements FencedEntries {
   private final Round.Hosts hosts;
   private final StoreQuorum quorum;
   private final Map<String, FencedEntry> entries = new ConcurrentHashMap<>();
+
+  /** The names that this JVM and a separate cluster have both written, in an unknown order. */
+  private final Set<String> contested = new HashSet<>();
 
   /** The JVMs of release 0.6. They keep no entries, and must not keep a job from running. */
   private final Set<String> older = new HashSet<>();
@@ -198,6 +202,7 @@ final class ReplicatedEntries implements FencedEntries {
 
   private void forget(List<FencedEntry> unused) {
     unused.forEach(entry -> entries.remove(entry.name()));
+    contested.retainAll(entries.keySet());
     Set<String> recorded = recorded();
     unrecord(unused.stream().filter(entry -> recorded.contains(entry.name())).toList())
         .onFailure(failure -> LOG.debug("unused entries stay in the arbiter's record", failure));
@@ -236,7 +241,19 @@ final class ReplicatedEntries implements FencedEntries {
   }
 
   FencedEntry learn(FencedEntry entry) {
-    return entries.merge(entry.name(), entry, FencedEntry::merge);
+    return entries.merge(entry.name(), entry, this::merge);
+  }
+
+  private FencedEntry merge(FencedEntry known, FencedEntry other) {
+    FencedEntry merged = known.merge(other);
+    if (known.nodes().indexOf(hosts.localNode()) == 0
+        && !other.nodes().isEmpty()
+        && Collections.disjoint(known.nodes(), other.nodes())) {
+      contested.add(merged.name());
+    } else if (!merged.text().equals(known.text())) {
+      contested.remove(merged.name());
+    }
+    return merged;
   }
 
   Future<Answer> onStore(FencedEntry entry) {
@@ -317,7 +334,7 @@ final class ReplicatedEntries implements FencedEntries {
 
   /**
    * Whether no later text can have been confirmed. Majorities need not overlap if voters were
-   * declared dead, or if some of them keep no entries.
+   * declared dead, have formed separate clusters, or keep no entries.
    */
   private boolean isComplete(FencedEntry entry, Set<String> holders) {
     if (arbiterDecidesAlone()
@@ -330,7 +347,8 @@ final class ReplicatedEntries implements FencedEntries {
     List<String> nodes = entry.nodes();
     long crashed =
         nodes.stream().filter(node -> quorum.isDead(node) && !quorum.hasStopped(node)).count();
-    return nodes.stream().noneMatch(quorum::isForgotten)
+    return !contested.contains(entry.name())
+        && nodes.stream().noneMatch(quorum::isForgotten)
         && crashed * 2 <= nodes.size()
         && (older.isEmpty() || nodes.stream().limit(1).allMatch(holders::contains));
   }
