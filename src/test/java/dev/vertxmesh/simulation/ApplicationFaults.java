@@ -182,6 +182,7 @@ final class ApplicationFaults {
     world.run(world.faults.remaining());
     world.run(Duration.ofMillis(Math.max(0, faultsUntil - world.timeline.now()) + 2_000));
     world.await("the shutdowns", () -> leaving.stream().noneMatch(one -> one.jvm.isAlive()));
+    world.await("the merge", () -> !application.isClustered || !world.cluster.isSplit());
   }
 
   void recover() {

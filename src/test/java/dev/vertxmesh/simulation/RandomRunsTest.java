@@ -18,6 +18,9 @@ class RandomRunsTest {
   private static final long[] FAILED_BEFORE = {
     -994714026,
     -994712942,
+    -92008899,
+    -92002431,
+    -92001805,
     -91008905,
     -91008720,
     -91007981,
