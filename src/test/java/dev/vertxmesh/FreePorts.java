@@ -18,6 +18,11 @@ public final class FreePorts {
   private static final int RANGES = 8;
   private static final int RANGE_SIZE = 2_500;
 
+  /** A few hundred scattered ports leave no gap for a block, so they spare the end of the range. */
+  private static final int RESERVED_FOR_BLOCKS = 600;
+
+  private static final int MIN_BLOCK = 5;
+
   /** Maven numbers its forks. A JVM outside of a build chooses its range by its pid. */
   private static final int FORK =
       Integer.getInteger("test.fork", (int) ProcessHandle.current().pid());
@@ -33,9 +38,10 @@ public final class FreePorts {
 
   /** The first of {@code count} consecutive ports, none of which this JVM was given before. */
   public static synchronized int firstOf(int count) {
+    int size = count < MIN_BLOCK ? RANGE_SIZE - RESERVED_FOR_BLOCKS : RANGE_SIZE;
     int first =
         ThreadLocalRandom.current()
-            .ints(RANGE_SIZE, FIRST, FIRST + RANGE_SIZE - count)
+            .ints(RANGE_SIZE, FIRST, FIRST + size - count)
             .filter(port -> IntStream.range(port, port + count).allMatch(FreePorts::isFree))
             .findFirst()
             .orElseThrow(
