@@ -101,9 +101,16 @@ final class BudgetCheck {
 
   /** Its replacement, or that of its proc, ran when the stop was decided, and has failed. */
   private boolean hasLostItsSuccessor(Instance actor) {
+    long sent = stopsOf(actor).mapToLong(SentStop::time).min().orElse(world.timeline.now());
+    // A stop is stored first, so it may have waited for a slow disk.
+    long stored =
+        world.machines().stream()
+            .flatMap(machine -> machine.disk.waitsEndingIn(sent - DECISION_MILLIS, sent))
+            .reduce(sent, Math::min);
     long decided =
-        stopsOf(actor).mapToLong(SentStop::time).min().orElse(world.timeline.now())
-            - (world.faults.hasIsolatedAny() ? SLOW_DECISION_MILLIS : DECISION_MILLIS);
+        Math.min(
+            stored,
+            sent - (world.faults.hasIsolatedAny() ? SLOW_DECISION_MILLIS : DECISION_MILLIS));
     return successorOf(actor, decided).isPresent()
         || successorOf(actor.proc.instance, decided)
             .filter(proc -> proc.status().isFailure())

@@ -19,10 +19,12 @@ import java.util.Collections;
 import java.util.Deque;
 import java.util.List;
 import java.util.Map;
+import java.util.NavigableMap;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.concurrent.Callable;
 import java.util.function.Function;
+import java.util.stream.Stream;
 
 /**
  * The state directory of a machine. A task takes effect some time after it is submitted, and is
@@ -46,6 +48,9 @@ final class SimulatedDisk {
   private final Path directory;
   private final Map<Path, byte[]> files = new TreeMap<>();
 
+  /** When each task was submitted, by the time of its completion. */
+  private final NavigableMap<Long, Long> waits = new TreeMap<>();
+
   /** Undoes the changes that are not synced, latest first. */
   private final Deque<Runnable> unsynced = new ArrayDeque<>();
 
@@ -59,6 +64,11 @@ final class SimulatedDisk {
   SimulatedDisk(Timeline timeline, Path directory) {
     this.directory = directory;
     this.timeline = timeline;
+  }
+
+  /** Since when the tasks have waited that were completed in this period. */
+  Stream<Long> waitsEndingIn(long from, long to) {
+    return waits.subMap(from, true, to, true).values().stream();
   }
 
   Optional<VoterStore.Stored> voters() {
@@ -223,7 +233,9 @@ final class SimulatedDisk {
 
     @Override
     public <T> Future<T> submit(Callable<T> task) {
-      Future<T> result = after(lastTask, true, task);
+      long since = timeline.now();
+      Future<T> result =
+          after(lastTask, true, task).andThen(done -> waits.putIfAbsent(timeline.now(), since));
       lastTask = result;
       return result;
     }
