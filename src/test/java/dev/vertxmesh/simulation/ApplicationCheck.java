@@ -42,6 +42,9 @@ final class ApplicationCheck {
   /** How often the singleton has left a crowded JVM. */
   int singletonsRebalanced;
 
+  /** How often it has moved before its controller's JVM had read the admission of a new JVM. */
+  int singletonsMovedEarly;
+
   /** The meshes whose stop was confirmed, and that must not start again. */
   final Set<String> stopped = new HashSet<>();
 
@@ -132,6 +135,23 @@ final class ApplicationCheck {
     application.workloads.forEach(workload -> workload.onChange(actor));
   }
 
+  /** The controller chooses the destination of a move now. */
+  void onReleased(OfferedActor actor) {
+    if (graceful && actor.spawn.mesh().equals(application.billing) && actor.owner.hasArbiter()) {
+      List<Member> controllers = world.network.listeners(Addresses.controller(application.billing));
+      List<String> ready =
+          application.up().stream()
+              .filter(ApplicationJvm::isReady)
+              .map(jvm -> jvm.member.localNode())
+              .toList();
+      boolean lags =
+          application.up().stream()
+              .filter(jvm -> controllers.contains(jvm.member))
+              .anyMatch(jvm -> !jvm.quorum().voters().containsAll(ready));
+      singletonsMovedEarly += lags ? 1 : 0;
+    }
+  }
+
   private boolean isOfAWorkload(String mesh) {
     return application.workloads.stream().anyMatch(workload -> workload.owns(mesh));
   }
@@ -161,6 +181,11 @@ final class ApplicationCheck {
         && !haveArbiter(earlier, later)
         && !clusters.get(earlier).equals(clusters.get(later))
         && !merged.containsAll(clusters.get(earlier).stream().toList());
+  }
+
+  /** Whether separate clusters have spawned their meshes, even if they have merged since. */
+  boolean haveFormedApart(OfferedActor earlier, OfferedActor later) {
+    return mayBeApart(firstOfItsMesh(earlier), firstOfItsMesh(later), List.of());
   }
 
   /**
@@ -212,7 +237,7 @@ final class ApplicationCheck {
         belowCeiling.containsAll(List.of(earlier, later))
             ? earlier.owner != later.owner && application.arbiter.mayHaveLostWritesOf(earlier.owner)
             : mayBeApart(earlier, later)
-                || mayBeApart(firstOfItsMesh(earlier), firstOfItsMesh(later), List.of())
+                || haveFormedApart(earlier, later)
                 || beforeLossOfQuorum.contains(earlier);
     return mayBeLost && createdAt.get(later) - createdAt.get(earlier) <= tolerance.toMillis();
   }

@@ -54,12 +54,14 @@ final class GracefulChanges {
   private void replaceAll() {
     application.changeVersion(dice);
     int rebalanced = check.singletonsRebalanced;
+    int early = check.singletonsMovedEarly;
     int before = check.instances(application.billing).size();
     application.replace(
         dice.shuffled(application.up()), application.up().size() == 1 || dice.chance(0.5));
     int moves = check.instances(application.billing).size() - before;
     // A rebalancing may move it to a JVM that has yet to be replaced.
-    if (moves > 2 + 2 * (check.singletonsRebalanced - rebalanced)) {
+    if (moves
+        > 2 + 2 * (check.singletonsRebalanced - rebalanced) + check.singletonsMovedEarly - early) {
       throw new Violation(Invariant.GRACEFUL, "a singleton moves more than twice", moves);
     }
   }

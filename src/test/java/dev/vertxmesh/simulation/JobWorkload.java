@@ -375,7 +375,8 @@ final class JobWorkload implements Workload {
     }
     return (earlier.actor().owner.hasArbiter() && later.owner.hasArbiter())
         ? application.arbiter.mayHaveLostWritesOf(earlier.actor().owner)
-        : earlier.startedAt() < application.check.quorumRegainedAt
+        : (earlier.startedAt() < application.check.quorumRegainedAt
+                || application.check.haveFormedApart(earlier.actor(), later))
             && !application.clockSkew.orElse(Duration.ZERO).isZero();
   }
 

@@ -169,6 +169,7 @@ final class OfferedActor {
           lifecycle.onUndeployed(false);
           stopCause.ifPresent(cause -> end(Status.STOPPED, cause));
           onChange.run();
+          owner.application.check.onReleased(this);
           released.tryComplete();
         });
   }

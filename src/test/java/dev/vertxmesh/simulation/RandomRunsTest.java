@@ -18,6 +18,8 @@ class RandomRunsTest {
   private static final long[] FAILED_BEFORE = {
     -994714026,
     -994712942,
+    -94001862,
+    -94000369,
     -92008899,
     -92002431,
     -92001805,
