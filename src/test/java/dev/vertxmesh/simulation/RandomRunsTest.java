@@ -18,6 +18,7 @@ class RandomRunsTest {
   private static final long[] FAILED_BEFORE = {
     -994714026,
     -994712942,
+    -95001733,
     -94001862,
     -94000369,
     -92008899,

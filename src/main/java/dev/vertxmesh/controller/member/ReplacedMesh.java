@@ -70,7 +70,7 @@ final class ReplacedMesh {
                     scope
                         .probe(Addresses.proc(proc), MemberSteps.ATTEMPT)
                         .onSuccess(this::read)
-                        .map(report -> !hasEarlierRanks(report))
+                        .map(report -> !hasEarlierRanks(report) && !hasUnknownRanks(report))
                         .otherwise(false))
             .toList();
     Future.join(vacant)
@@ -98,6 +98,15 @@ final class ReplacedMesh {
     return report.mesh().equals(scope.mesh())
         && report.epoch().filter(epoch -> epoch < scope.epoch()).isPresent()
         && !report.isVacant();
+  }
+
+  /**
+   * Two clusters may have spawned the name in the same millisecond, and so with one epoch. A poll
+   * then finds the ranks of the other, and has them stopped like any that are not assigned.
+   */
+  private boolean hasUnknownRanks(StateReport report) {
+    return !report.isVacant()
+        && mesh.members(List.of()).noneMatch(member -> member.name().equals(report.agent()));
   }
 
   /** Stops the earlier ranks that a report shows, and waits for them. */
