@@ -261,27 +261,7 @@ final class MeshClient {
         failure ->
             ReplyFailures.hasNoConsumer(failure.getCause())
                 || (isRepeatable(request.message()) && hasLeft(failure)),
-        now ->
-            request.action() == Action.GET_STATE && now.takeovers().isPresent()
-                ? read(address, now.node(), request)
-                : ask(address, Future.succeededFuture(now.node()), request));
-  }
-
-  /**
-   * Asks once more if there is no answer after a third of the timeout. A superseded controller has
-   * the address again for a moment after a merge, and Vert.x drops what arrives as it steps down.
-   */
-  private <T> Future<T> read(String address, String node, Request<T> request) {
-    Supplier<Future<T>> attempt = () -> ask(address, Future.succeededFuture(node), request);
-    Promise<T> answer = Promise.promise();
-    attempt.get().onComplete(answer::tryComplete, answer::tryFail);
-    if (answer.future().isComplete()) {
-      return answer.future();
-    }
-    long timer =
-        vertx.setTimer(
-            request.timeout().toMillis() / 3, due -> attempt.get().onSuccess(answer::tryComplete));
-    return answer.future().andThen(done -> vertx.cancelTimer(timer));
+        now -> ask(address, Future.succeededFuture(now.node()), request));
   }
 
   private static boolean hasLeft(Throwable failure) {

@@ -8,10 +8,7 @@ import dev.vertxmesh.model.Extent;
 import dev.vertxmesh.model.MeshKind;
 import dev.vertxmesh.model.ValueMesh;
 import dev.vertxmesh.node.TestCluster;
-import dev.vertxmesh.protocol.Action;
-import dev.vertxmesh.protocol.ActionConsumer;
 import dev.vertxmesh.protocol.Addresses;
-import dev.vertxmesh.protocol.ControllerMessages.MeshQuery;
 import dev.vertxmesh.protocol.MeshState;
 import dev.vertxmesh.registry.HostRecord;
 import dev.vertxmesh.registry.MeshRecord;
@@ -20,12 +17,10 @@ import dev.vertxmesh.registry.Registry;
 import io.vertx.core.Future;
 import io.vertx.core.Promise;
 import io.vertx.core.Vertx;
-import io.vertx.core.json.JsonObject;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
-import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.DisplayName;
@@ -111,31 +106,6 @@ class MeshClientTest {
 
     assertThatThrownBy(() -> await(back)).hasMessageContaining("its node left the cluster");
     assertThat(successor.isComplete()).isFalse();
-  }
-
-  @Test
-  @DisplayName("a read that a superseded controller has dropped is sent again")
-  void lostReadIsRepeated() {
-    await(Registry.of(first).meshes().put(record("scores", first, Optional.of(1L))));
-    JsonObject state =
-        new JsonObject(
-            """
-            {"mesh": "scores", "kind": "actors", "epoch": 1, "extent": "actors=1",
-             "status": "running", "subscribers": 0, "stalls": 0}""");
-    AtomicInteger reads = new AtomicInteger();
-    await(
-        ActionConsumer.at(first, Addresses.controller("scores"))
-            .on(
-                Action.GET_STATE,
-                MeshQuery.class,
-                query ->
-                    reads.incrementAndGet() == 1
-                        ? Promise.promise().future()
-                        : Future.succeededFuture(state))
-            .open());
-
-    assertThat(await(await(mesh.findActors("scores")).state()).mesh()).isEqualTo("scores");
-    assertThat(reads).hasValue(2);
   }
 
   private static Future<Void> silentController(String name, Vertx node) {
