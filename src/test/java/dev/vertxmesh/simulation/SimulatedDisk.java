@@ -149,6 +149,12 @@ final class SimulatedDisk {
         .toList();
   }
 
+  List<String> unfinishedSpawns() {
+    return meshFiles().stream()
+        .flatMap(file -> StoredFiles.unfinishedSpawn(files.get(file)).stream())
+        .toList();
+  }
+
   /** Whether this disk has every command in that file of {@code other}, with the jars. */
   boolean covers(SimulatedDisk other, Path file) {
     byte[] original = other.files.get(file);

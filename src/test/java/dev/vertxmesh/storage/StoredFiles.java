@@ -1,8 +1,11 @@
 package dev.vertxmesh.storage;
 
+import dev.vertxmesh.model.Phase;
 import dev.vertxmesh.protocol.Json;
+import dev.vertxmesh.registry.MeshRecord;
 import io.vertx.core.buffer.Buffer;
 import io.vertx.core.json.JsonObject;
+import java.util.Optional;
 import java.util.Set;
 
 /** Reads the files of meshes for the simulation. */
@@ -17,6 +20,14 @@ public final class StoredFiles {
     return (ours.isTombstone() || theirs.isTombstone() || ours.epoch() != theirs.epoch())
         ? !ours.revision().isAfter(theirs.revision())
         : !ours.isDisplacedBy(theirs);
+  }
+
+  /** The name of the mesh, if the file was written before its spawn had completed. */
+  public static Optional<String> unfinishedSpawn(byte[] file) {
+    return read(file)
+        .listing()
+        .filter(one -> Phase.STARTING.is(one.status()))
+        .map(MeshRecord::name);
   }
 
   public static Set<String> jars(byte[] file) {
