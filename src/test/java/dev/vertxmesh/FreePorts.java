@@ -52,6 +52,11 @@ public final class FreePorts {
     return first;
   }
 
+  /** Lets a port be given again, for a test that would otherwise use up the range. */
+  public static synchronized void release(int port) {
+    GIVEN.clear(port);
+  }
+
   private static boolean isFree(int port) {
     try (ServerSocket socket = new ServerSocket(port)) {
       return socket.isBound() && !GIVEN.get(port);

@@ -68,6 +68,7 @@ class LikePlainVertxTest {
       RandomProgram program = new RandomProgram(seed, vertx, client);
       deploy.apply(program::verticle).compose(vertx::undeploy).await(60, TimeUnit.SECONDS);
       assertThat(vertx.deploymentIDs()).as("seed " + seed).isEmpty();
+      program.releasePorts();
       verticles.addAll(program.verticles());
       return program.observations();
     }

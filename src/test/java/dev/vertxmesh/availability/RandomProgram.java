@@ -49,6 +49,7 @@ final class RandomProgram {
   private final Vertx injected;
   private final HttpClient client;
   private final Map<String, String> observed = new ConcurrentSkipListMap<>();
+  private final List<Integer> ports = new CopyOnWriteArrayList<>();
 
   /** What to look at after the undeployment. */
   private final Map<String, Supplier<Future<?>>> probes = new ConcurrentSkipListMap<>();
@@ -156,6 +157,7 @@ final class RandomProgram {
         case PAUSED_CONSUMER -> consumeWithPauses(path, used, random, proceed);
         case SERVER -> {
           int port = FreePorts.one();
+          ports.add(port);
           probes.put(path, get(port));
           return used.createHttpServer()
               .requestHandler(request -> steps(path).onSuccess(all -> request.response().end(path)))
@@ -222,5 +224,10 @@ final class RandomProgram {
         client
             .request(HttpMethod.GET, port, Echo.HOST, "/")
             .compose(request -> request.send().compose(HttpClientResponse::body));
+  }
+
+  /** Call it once the verticle is undeployed. */
+  void releasePorts() {
+    ports.forEach(FreePorts::release);
   }
 }
