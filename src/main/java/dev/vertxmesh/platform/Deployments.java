@@ -14,6 +14,8 @@ import io.vertx.core.internal.ContextInternal;
 import io.vertx.core.internal.VertxInternal;
 import io.vertx.core.internal.deployment.DeploymentContext;
 import io.vertx.core.shareddata.Shareable;
+import java.lang.reflect.InvocationHandler;
+import java.lang.reflect.Proxy;
 import java.util.Optional;
 
 /** Builds further contexts within the deployments of Vert.x. */
@@ -44,6 +46,38 @@ public final class Deployments {
       InjectedChildren.observe(given, builder, hooks.future(), parent);
     }
     return WorkerThreads.build(builder, given, onWorker);
+  }
+
+  /**
+   * Returns {@code started} as Vert.x must get it from a verticle that it has {@code given}. Vert.x
+   * fails a pending start when it closes, and would throw if that start ended afterwards.
+   */
+  public static Future<?> forVertx(Context given, Future<?> started) {
+    Promise<Object> outcome = Contexts.promiseOn(given);
+    // One turn later, this callback comes after that of Vert.x, and before any of the verticle.
+    given.runOnContext(
+        turn -> {
+          outcome.future().onComplete(done -> onStarted(given, given.deploymentID()));
+          started.onComplete(outcome::succeed, outcome::fail);
+        });
+    InvocationHandler lenient =
+        (self, method, arguments) ->
+            method.getName().equals("onComplete") && arguments[0] instanceof Promise<?> ofVertx
+                ? outcome.future().onComplete(done -> ofVertx.tryComplete(), ofVertx::tryFail)
+                : PrivateMembers.call(method, outcome.future(), arguments);
+    return (Future<?>)
+        Proxy.newProxyInstance(
+            Future.class.getClassLoader(), new Class<?>[] {Future.class}, lenient);
+  }
+
+  /**
+   * Keeps observing a deployment that has started. Call it before anything else when the deployment
+   * completes, because an injected child that begins until then is not supervised.
+   */
+  public static void onStarted(Context any, String id) {
+    if (Capability.INJECTED_CHILDREN.isAvailable()) {
+      InjectedChildren.afterStart(any, id);
+    }
   }
 
   /** Closes the resources and the task queues of {@code context}, as an undeployment does. */

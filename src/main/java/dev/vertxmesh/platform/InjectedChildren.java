@@ -1,11 +1,14 @@
 package dev.vertxmesh.platform;
 
+import io.vertx.core.Closeable;
+import io.vertx.core.Completable;
 import io.vertx.core.Context;
 import io.vertx.core.Future;
 import io.vertx.core.Promise;
 import io.vertx.core.impl.ContextBuilderImpl;
 import io.vertx.core.impl.deployment.DefaultDeploymentManager;
 import io.vertx.core.impl.verticle.JavaVerticleFactory;
+import io.vertx.core.internal.CloseFuture;
 import io.vertx.core.internal.ContextBuilder;
 import io.vertx.core.internal.ContextInternal;
 import io.vertx.core.internal.deployment.Deployment;
@@ -32,6 +35,9 @@ public final class InjectedChildren {
       PrivateMembers.field(MANAGER.getName() + "$DeploymentContextImpl", "parent");
   private static final Method WITH_DEPLOYMENT =
       PrivateMembers.method(ContextBuilderImpl.class, "withDeployment|withDeploymentContext", 1);
+
+  /** Ends a second key of a starting observer, which Vert.x does not remove after the start. */
+  private static final String SPARE = ".observer";
 
   private static final AtomicLong ALIASES = new AtomicLong();
 
@@ -64,32 +70,42 @@ public final class InjectedChildren {
       closed.onComplete(done -> deployed(given).remove(alias));
       PrivateMembers.call(WITH_DEPLOYMENT, builder, alias);
     } else {
-      observed =
-          (Observed)
-              deployed(given)
-                  .compute(
-                      present.id(),
-                      (id, known) ->
-                          known instanceof Observed
-                              ? known
-                              : new Observed(present, known == null ? Role.STARTING : Role.LISTED));
+      observed = standIn(given, present);
     }
     observed.add(parent);
     closed.onComplete(done -> observed.remove(parent));
   }
 
-  /** Returns the observer of a starting deployment, for {@link #afterStart}. */
-  public static Object observerOf(Context given) {
-    return deployed(given).get(given.deploymentID());
+  /** Returns the one observer of a deployment, which takes its place where Vert.x keeps it. */
+  private static Observed standIn(Context given, DeploymentContext present) {
+    Map<String, DeploymentContext> deploying = deploying(given);
+    synchronized (deploying) {
+      if (((ContextInternal) given).deployment() instanceof Observed known) {
+        return known;
+      }
+      Observed observed = new Observed(present, Role.LISTED);
+      if (!deployed(given).replace(present.id(), present, observed)) {
+        observed.role = Role.STARTING;
+        observed.pending = new PendingStart(given, observed);
+        if (closeHooksOfVertx(given).add(observed.pending)) {
+          deploying.replace(present.id(), present, observed);
+          deploying.put(present.id() + SPARE, observed);
+        }
+      }
+      return observed;
+    }
   }
 
-  /** Puts an observer back, because Vert.x replaces it when the start has succeeded. */
-  public static void afterStart(Context given, Object observer) {
-    if (observer instanceof Observed observed && observed.role == Role.STARTING) {
-      if (deployed(given).replace(observed.id(), observed.actual, observed)) {
+  /**
+   * Puts the observer of a deployment back, because Vert.x replaces it after a successful start.
+   */
+  static void afterStart(Context any, String id) {
+    Map<String, DeploymentContext> deploying = deploying(any);
+    synchronized (deploying) {
+      if (deploying.get(id + SPARE) instanceof Observed observed
+          && deployed(any).replace(id, observed.actual, observed)) {
         observed.role = Role.LISTED;
-      } else {
-        CloseHooks.onClose(given, () -> observed.unlistIfFailed(deployed(given)));
+        observed.withdraw();
       }
     }
   }
@@ -110,11 +126,12 @@ public final class InjectedChildren {
   }
 
   private static List<DeploymentContext> starting(Context context, Observed parent) {
-    Map<String, DeploymentContext> all =
-        (Map<String, DeploymentContext>) STARTING.get(managerOf(context));
+    Map<String, DeploymentContext> all = deploying(context);
     synchronized (all) {
       // Vert.x never removes a deployment that has failed.
       return all.values().stream()
+          .map(child -> child instanceof Observed observed ? observed.actual : child)
+          .distinct()
           .filter(child -> (DeploymentContext) PARENT.get(child) == parent)
           .filter(child -> parent.isInjected(child) && !deployed(context).containsKey(child.id()))
           .filter(child -> !closedOf(child).isComplete())
@@ -130,6 +147,15 @@ public final class InjectedChildren {
     return (Map<String, DeploymentContext>) DEPLOYED.get(managerOf(context));
   }
 
+  /** The deployments that are starting, or have failed. Vert.x locks the map itself. */
+  private static Map<String, DeploymentContext> deploying(Context context) {
+    return (Map<String, DeploymentContext>) STARTING.get(managerOf(context));
+  }
+
+  private static CloseFuture closeHooksOfVertx(Context context) {
+    return ((ContextInternal) context).owner().closeFuture();
+  }
+
   private static Object managerOf(Context context) {
     return ((ContextInternal) context).owner().deploymentManager();
   }
@@ -140,9 +166,28 @@ public final class InjectedChildren {
     ALIAS
   }
 
+  /** Gives a starting deployment its place back, where a closing Vert.x expects its own class. */
+  private record PendingStart(Context given, Observed observed) implements Closeable {
+
+    @Override
+    public void close(Completable<Void> closed) {
+      Map<String, DeploymentContext> deploying = deploying(given);
+      synchronized (deploying) {
+        deploying.replace(observed.id(), observed, observed.actual);
+        deploying.remove(observed.id() + SPARE, observed);
+      }
+      closeHooksOfVertx(given).remove(this);
+      closed.succeed();
+    }
+  }
+
   private static final class Observed extends Forwarding {
 
     private volatile Role role;
+
+    /** Null unless this stands in for a deployment that is starting. */
+    private volatile PendingStart pending;
+
     private List<InjectedParent> parents = List.of();
 
     /** Null until the first child. */
@@ -171,6 +216,9 @@ public final class InjectedChildren {
                     .toList();
       }
       orphans.forEach(child -> child.actual.undeploy(child.anyContext()));
+      if (owners().isEmpty()) {
+        withdraw();
+      }
     }
 
     synchronized List<Object> owners() {
@@ -197,9 +245,11 @@ public final class InjectedChildren {
       return started.future();
     }
 
-    void unlistIfFailed(Map<String, DeploymentContext> deployed) {
-      if (role == Role.STARTING) {
-        deployed.remove(id(), this);
+    void withdraw() {
+      PendingStart start = pending;
+      pending = null;
+      if (start != null) {
+        start.close(Promise.promise());
       }
     }
 
@@ -238,14 +288,12 @@ public final class InjectedChildren {
     /** Vert.x undeploys all that are no children when it closes. */
     @Override
     public boolean isChild() {
-      return role != Role.LISTED || actual.isChild();
+      return role == Role.ALIAS || actual.isChild();
     }
 
     @Override
     public Future<Void> undeploy(ContextInternal caller) {
-      return role == Role.STARTING
-          ? caller.failedFuture(new IllegalStateException("Unknown deployment"))
-          : actual.undeploy(caller);
+      return actual.undeploy(caller);
     }
   }
 

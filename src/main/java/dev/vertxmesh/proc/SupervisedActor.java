@@ -1,6 +1,7 @@
 package dev.vertxmesh.proc;
 
 import dev.vertxmesh.model.Cause;
+import dev.vertxmesh.platform.Deployments;
 import dev.vertxmesh.proc.intercept.Caller;
 import dev.vertxmesh.proc.intercept.ChildVerticle;
 import dev.vertxmesh.proc.intercept.Endpoints;
@@ -92,7 +93,10 @@ final class SupervisedActor implements Deployable, Caller {
   Future<String> deploy() {
     DeploymentOptions given = spawn.options(rank);
     options = isService() ? given : null;
-    return agent.vertx().deployVerticle(this, given);
+    return agent
+        .vertx()
+        .deployVerticle(this, given)
+        .onSuccess(id -> Deployments.onStarted(context, id));
   }
 
   @Override
@@ -187,7 +191,7 @@ final class SupervisedActor implements Deployable, Caller {
             ? OwnedContext.of(given).orElseThrow()
             : OwnedContext.inPlaceOf(given, this, false);
     context = own.context();
-    return staysAvailable() ? start() : OwnedContext.forVertx(given, own.call(given, this::start));
+    return staysAvailable() ? start() : Deployments.forVertx(given, own.call(given, this::start));
   }
 
   private Future<?> start() throws Exception {

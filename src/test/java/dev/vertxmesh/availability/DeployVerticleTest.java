@@ -228,6 +228,61 @@ class DeployVerticleTest {
     assertThat(created).hasValue(3);
   }
 
+  @ParameterizedTest
+  @EnumSource
+  void lateCallbackRunsOnAContext(Way way) {
+    Future<String> deployed = deploy(way, instances(1));
+    deployed.await();
+
+    assertThat(deployed.map(id -> Vertx.currentContext()).await()).isNotNull();
+  }
+
+  @ParameterizedTest
+  @EnumSource
+  void pendingStartIsNotListedAndEndsQuietlyWithVertx(Way way) {
+    List<Throwable> reported = new CopyOnWriteArrayList<>();
+    vertx.exceptionHandler(reported::add);
+    Promise<Void> starting = Promise.promise();
+    onStart =
+        web -> {
+          starting.complete();
+          return Promise.promise().future();
+        };
+    Future<String> deployed = deploy(way, instances(1));
+    starting.future().await();
+
+    assertThat(vertx.deploymentIDs()).isEmpty();
+    vertx.close().await();
+
+    assertThat(deployed.failed()).isTrue();
+    assertThat(reported).isEmpty();
+  }
+
+  @ParameterizedTest
+  @EnumSource
+  void childThatStartsAfterTheUndeploymentOfItsParentIsStopped(Way way) {
+    List<Throwable> reported = new CopyOnWriteArrayList<>();
+    vertx.exceptionHandler(reported::add);
+    String id = deploy(way, instances(1)).await();
+    Promise<Void> starting = Promise.promise();
+    Promise<Void> late = Promise.promise();
+    onStart =
+        child -> {
+          starting.complete();
+          return late.future();
+        };
+    Future<String> child =
+        Contexts.on(started.get(0).context(), () -> vertx.deployVerticle(new Web()));
+    starting.future().await();
+
+    vertx.undeploy(id).await();
+    late.complete();
+
+    assertThatThrownBy(child::await).hasMessageContaining("child of parent");
+    assertThat(stopped).extracting(web -> web.number).containsExactly(1, 2);
+    assertThat(reported).isEmpty();
+  }
+
   @Test
   void restartsLoseNoRequestAndKeepTheId() {
     onStart = Web::listen;

@@ -1,6 +1,7 @@
 package dev.vertxmesh.proc.intercept;
 
 import dev.vertxmesh.platform.Contexts;
+import dev.vertxmesh.platform.Deployments;
 import io.vertx.core.Context;
 import io.vertx.core.Deployable;
 import io.vertx.core.Future;
@@ -60,7 +61,7 @@ public final class ChildVerticle implements Deployable {
   public Future<?> deploy(Context given) {
     own = OwnedContext.inPlaceOf(given, actor, true);
     attach(own, parent);
-    return OwnedContext.forVertx(given, own.call(given, this::start));
+    return Deployments.forVertx(given, own.call(given, this::start));
   }
 
   /**

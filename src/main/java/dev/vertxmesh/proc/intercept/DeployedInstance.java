@@ -102,11 +102,15 @@ final class DeployedInstance {
     if (!stopping.get()) {
       caller.gate().waits().leaveAlone();
     }
-    return stop();
+    return stop(false);
   }
 
   /** Undeploys the instance once, and returns the outcome of its stop(). */
   Future<Void> stop() {
+    return stop(true);
+  }
+
+  private Future<Void> stop(boolean deploymentStays) {
     if (!stopping.getAndSet(true)) {
       startOutcome.tryFail("it was undeployed while it was starting");
       if (own == null) {
@@ -114,7 +118,8 @@ final class DeployedInstance {
         return closed.future();
       }
       caller.gate().lifecycle().closeInbox();
-      if (Capability.INJECTED_CHILDREN.isAvailable()) {
+      // Vert.x refuses a late child only if the whole deployment is gone.
+      if (deploymentStays && Capability.INJECTED_CHILDREN.isAvailable()) {
         InjectedChildren.failStarts(own.context());
       }
       Future.join(children.stream().map(this::undeploy).toList())

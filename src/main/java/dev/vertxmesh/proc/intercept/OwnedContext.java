@@ -17,7 +17,6 @@ import io.vertx.core.Context;
 import io.vertx.core.Deployable;
 import io.vertx.core.Future;
 import io.vertx.core.Handler;
-import io.vertx.core.Promise;
 import io.vertx.core.Vertx;
 import io.vertx.core.eventbus.MessageConsumer;
 import java.util.Collections;
@@ -113,22 +112,6 @@ public final class OwnedContext implements Gate.Part, CloseHooks.Observer, Injec
   /** Runs {@code task} on this context, and completes on {@code given}, where Vert.x waits. */
   public Future<?> call(Context given, Callable<Future<?>> task) {
     return Contexts.<Void>future(given, Contexts.call(context, task)::onComplete);
-  }
-
-  /** Returns {@code started} as Vert.x must get it from a verticle that it has {@code given}. */
-  public static Future<?> forVertx(Context given, Future<?> started) {
-    if (!Capability.INJECTED_CHILDREN.isAvailable()) {
-      return started;
-    }
-    Object observer = InjectedChildren.observerOf(given);
-    Promise<Object> outcome = Contexts.promiseOn(given);
-    // One turn later, this callback comes after that of Vert.x, and before any of the verticle.
-    given.runOnContext(
-        turn -> {
-          outcome.future().onComplete(done -> InjectedChildren.afterStart(given, observer));
-          started.onComplete(outcome::succeed, outcome::fail);
-        });
-    return outcome.future();
   }
 
   /** Notes the timers and the children that a successful start() has left. */

@@ -1,6 +1,7 @@
 package dev.vertxmesh.proc.intercept;
 
 import dev.vertxmesh.platform.CloseHooks;
+import dev.vertxmesh.platform.Deployments;
 import dev.vertxmesh.platform.EventLoopShares;
 import io.vertx.core.Completable;
 import io.vertx.core.Context;
@@ -161,7 +162,7 @@ public final class SharedDeployment {
       if (!CloseHooks.add(given, this::onClose)) {
         onClose(Promise.promise());
       }
-      return OwnedContext.forVertx(given, first.started());
+      return Deployments.forVertx(given, first.started());
     }
 
     @Override

@@ -2,7 +2,9 @@ package dev.vertxmesh.proc.intercept;
 
 import dev.vertxmesh.platform.Capability;
 import dev.vertxmesh.platform.Contexts;
+import dev.vertxmesh.platform.Deployments;
 import dev.vertxmesh.platform.InjectedChildren;
+import io.vertx.core.Context;
 import io.vertx.core.Deployable;
 import io.vertx.core.DeploymentOptions;
 import io.vertx.core.Future;
@@ -19,6 +21,7 @@ import java.util.List;
 import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.Callable;
+import java.util.function.Function;
 import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
 
@@ -46,11 +49,16 @@ public record Verticles(Vertx vertx, Object source, DeploymentOptions options, C
       throw new IllegalArgumentException("Can't specify < 1 instances to deploy");
     }
     Future<List<Deployable>> created = create(options.getInstances());
-    Future<List<Deployable>> onCaller =
-        created.isComplete()
-            ? created
-            : Contexts.future(vertx.getOrCreateContext(), created::onComplete);
-    return onCaller.compose(verticles -> deploy(new Substitutes(verticles, substitute)));
+    Context caller = vertx.getOrCreateContext();
+    Function<List<Deployable>, Future<String>> deploy =
+        verticles ->
+            deploy(new Substitutes(verticles, substitute))
+                .onSuccess(id -> Deployments.onStarted(caller, id));
+    if (created.isComplete()) {
+      // Vert.x's own future calls even a late callback on the caller's context; compose would not.
+      return created.succeeded() ? deploy.apply(created.result()) : created.mapEmpty();
+    }
+    return Contexts.<List<Deployable>>future(caller, created::onComplete).compose(deploy);
   }
 
   private Future<String> deploy(Substitutes substitutes) {
