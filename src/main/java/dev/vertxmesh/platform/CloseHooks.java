@@ -7,6 +7,7 @@ import io.vertx.core.Vertx;
 import io.vertx.core.internal.CloseFuture;
 import io.vertx.core.internal.ContextInternal;
 import io.vertx.core.internal.VertxInternal;
+import io.vertx.core.internal.logging.Logger;
 import io.vertx.core.internal.logging.LoggerFactory;
 import io.vertx.core.internal.net.NetClientInternal;
 import java.util.function.Supplier;
@@ -83,12 +84,14 @@ public final class CloseHooks {
   /** The hooks of a context that this library has built. */
   static final class Observed extends CloseFuture {
 
+    private static final Logger LOG = LoggerFactory.getLogger(CloseHooks.class);
+
     private final CloseFuture ofVertx;
     private final Observer observer;
     private boolean closing;
 
     Observed(Vertx vertx, Observer observer) {
-      super(LoggerFactory.getLogger(CloseHooks.class));
+      super(LOG);
       this.ofVertx = ((VertxInternal) vertx).closeFuture();
       this.observer = observer;
     }
