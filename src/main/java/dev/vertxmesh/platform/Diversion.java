@@ -42,6 +42,7 @@ public final class Diversion {
 
   private final Consumer<Promise<Void>> removal;
   private final MessageConsumer<?> standIn;
+  private final OnSender onSender;
 
   /** Receives the messages of a diverted consumer. */
   public interface Sink {
@@ -58,7 +59,7 @@ public final class Diversion {
     ((MessageConsumerImpl<?>) consumer).discardHandler(late -> sink.onDiscarded(rescue(late)));
 
     Context neutral = Contexts.eventBus(Registrations.contextOf(consumer).owner());
-    OnSender onSender = new OnSender(neutral, sink::onSent);
+    onSender = new OnSender(neutral, sink::onSent);
     Object context =
         Proxy.newProxyInstance(
             ContextInternal.class.getClassLoader(),
@@ -99,7 +100,8 @@ public final class Diversion {
 
   /** Removes the registration from this node and from the cluster. */
   public Future<Void> unregister() {
-    return Future.future(removal::accept).andThen(done -> standIn.unregister());
+    // The queue of the stand-in is not thread-safe, so it must not close during a receipt.
+    return Future.future(removal::accept).andThen(done -> onSender.execute(standIn::unregister));
   }
 
   /** Queues a message for a consumer. Returns false if its worker context is closed. */

@@ -9,13 +9,17 @@ import io.vertx.core.eventbus.EventBus;
 import io.vertx.core.eventbus.Message;
 import io.vertx.core.eventbus.impl.HandlerHolder;
 import java.util.Optional;
+import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.Timeout.ThreadMode;
 
 class DiversionTest {
 
   private final Vertx vertx = Vertx.vertx();
   private final EventBus bus = vertx.eventBus();
+  private final AtomicInteger taken = new AtomicInteger();
 
   @AfterEach
   void close() {
@@ -27,14 +31,8 @@ class DiversionTest {
     Promise<Message<?>> underWay = Promise.promise();
     bus.consumer("detour", underWay::complete);
     Future<Message<Object>> reply = bus.request("detour", "");
-    Diversion diversion =
-        Diversion.of(
-                bus.consumer("work", never -> {}),
-                new Answering(),
-                (added, local) -> Optional.empty())
-            .orElseThrow();
-    HandlerHolder<?> chosen =
-        Registrations.<Iterable<HandlerHolder<?>>>of(bus).get("work").iterator().next();
+    Diversion diversion = divert("work");
+    HandlerHolder<?> chosen = chosenAt("work");
 
     diversion.unregister().await();
     Registrations.receive(chosen.getHandler(), underWay.future().await());
@@ -42,7 +40,39 @@ class DiversionTest {
     assertThat(reply.await().body()).isEqualTo("sent");
   }
 
-  private static final class Answering implements Diversion.Sink {
+  @Test
+  @Timeout(value = 60, threadMode = ThreadMode.SEPARATE_THREAD)
+  void removalOfTheStandInLosesNoMessageThatArrivesMeanwhile() {
+    Promise<Message<?>> underWay = Promise.promise();
+    bus.consumer("detour", underWay::complete);
+    bus.send("detour", "");
+    Message<?> message = underWay.future().await();
+    int sent = 0;
+
+    for (int round = 0; round < 1_000; round++) {
+      String address = "work-" + round;
+      Diversion diversion = divert(address);
+      HandlerHolder<?> chosen = chosenAt(address);
+      Future<Void> removed = Contexts.run(vertx, diversion::unregister);
+      for (; !removed.isComplete(); sent++) {
+        Registrations.receive(chosen.getHandler(), message);
+      }
+    }
+
+    assertThat(taken).hasPositiveValue().hasValue(sent);
+  }
+
+  private Diversion divert(String address) {
+    return Diversion.of(
+            bus.consumer(address, never -> {}), new Answering(), (added, local) -> Optional.empty())
+        .orElseThrow();
+  }
+
+  private HandlerHolder<?> chosenAt(String address) {
+    return Registrations.<Iterable<HandlerHolder<?>>>of(bus).get(address).iterator().next();
+  }
+
+  private final class Answering implements Diversion.Sink {
     @Override
     public void onDiscarded(Message<?> message) {
       message.reply("discarded");
@@ -50,6 +80,7 @@ class DiversionTest {
 
     @Override
     public void onSent(Message<?> message) {
+      taken.incrementAndGet();
       message.reply("sent");
     }
   }
