@@ -1,5 +1,6 @@
 package dev.vertxmesh.availability;
 
+import static java.util.concurrent.TimeUnit.MILLISECONDS;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
@@ -10,6 +11,7 @@ import dev.vertxmesh.Mesh;
 import dev.vertxmesh.MeshOptions;
 import dev.vertxmesh.availability.Scripted.Instance;
 import dev.vertxmesh.availability.Scripted.Way;
+import dev.vertxmesh.platform.Contexts;
 import dev.vertxmesh.security.KeyFile;
 import io.vertx.core.Context;
 import io.vertx.core.Deployable;
@@ -35,6 +37,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.locks.LockSupport;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Tag;
@@ -45,6 +48,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.EnumSource.Mode;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** A restart loses, repeats and keeps nothing: no message, key, port, child or instance. */
 @Tag("slow")
@@ -100,16 +104,16 @@ class RestartLeftoversTest {
     int published = 0;
     for (int instance = 1; instance <= 5; instance++) {
       app.latest().breakDown();
-      while (app.starts.get() == instance || published % 2_000 != 0) {
+      while (app.stops.get() < instance || published % 2_000 != 0) {
         vertx.eventBus().publish("news", published++);
         int expected = published;
         if (published % 500 == 0) {
-          await().until(() -> subscribers.get(1).size() >= expected);
+          await().until(() -> subscribers.stream().allMatch(seen -> seen.size() >= expected));
         }
       }
     }
 
-    await().until(() -> app.stops.get() == 5);
+    assertThat(app.stops).hasValue(5);
     for (Queue<Integer> seen : subscribers) {
       assertThat(seen.stream().distinct().count()).isEqualTo(published).isEqualTo(seen.size());
     }
@@ -175,8 +179,9 @@ class RestartLeftoversTest {
     }
   }
 
-  @Test
-  void plainServerOfTheSamePortAnswersDuringASlowRestart() throws IOException {
+  @ParameterizedTest
+  @ValueSource(ints = {0, 100})
+  void plainServerOfTheSamePortAnswersDuringASlowRestart(int busyMs) throws IOException {
     Promise<Void> slow = Promise.promise();
     app.supervise(
         Way.MESH, web -> web.number == 1 ? serve(web) : slow.future().compose(now -> serve(web)));
@@ -190,6 +195,11 @@ class RestartLeftoversTest {
                       .requestHandler(request -> request.response().end("plain"))
                       .listen(port, Echo.HOST))
           .await();
+      // A busy event loop is the one that the kept connection leaves.
+      var unused =
+          Contexts.eventLoopOf(app.latest().context())
+              .scheduleWithFixedDelay(
+                  () -> LockSupport.parkNanos(MILLISECONDS.toNanos(busyMs)), 0, 1, MILLISECONDS);
 
       app.restart();
 

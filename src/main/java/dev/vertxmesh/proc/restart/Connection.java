@@ -198,8 +198,21 @@ public final class Connection extends ChannelInboundHandlerAdapter {
     resume(() -> next.accept(channel));
   }
 
-  /** Lets Vert.x choose a server for a detached connection. May be called on any thread. */
+  /**
+   * Lets Vert.x choose a server for a detached connection. May be called on any thread.
+   *
+   * <p>Netty activates Vert.x's handler on the last event loop of the connection, and does not wait
+   * for that before the next one reads. So the connection first visits the loop that accepts it.
+   */
   void acceptAgain(ChannelHandlerContext socket) {
+    socket
+        .channel()
+        .eventLoop()
+        .register(channel)
+        .addListener(visiting -> channel.deregister().addListener(left -> offerTo(socket)));
+  }
+
+  private void offerTo(ChannelHandlerContext socket) {
     acceptedAgain = true;
     socket.fireChannelRead(channel);
   }
