@@ -69,10 +69,12 @@ for (const clustered of [true, false]) {
       await application.get("shop-a", "/refresh");
       await showsSoon(page.locator("#findings"), /key <img.*ConnectException/);
 
+      const succeeded = /succeeded\s+\S+ m?s/;
+      await shows(card("report").locator(".runs tr"), succeeded);
       application.failure = MARKUP;
       await card("report").getByRole("button", { name: "Trigger" }).click();
       await showsSoon(card("report"), /last run failed: .*<img/);
-      await shows(card("report").locator(".runs tr"), /succeeded\s+\S+ m?s/);
+      await shows(card("report").locator(".runs tr"), succeeded);
 
       assert.equal(await page.locator("main img").count(), 0);
       assert.doesNotMatch(await application.get("shop-a", "/ops/mesh/api/v1/application"), /hunter2/);

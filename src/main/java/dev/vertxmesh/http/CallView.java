@@ -24,8 +24,10 @@ import io.vertx.core.Future;
 import io.vertx.core.json.JsonArray;
 import io.vertx.core.json.JsonObject;
 import java.time.Instant;
+import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Comparator;
+import java.util.Deque;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
@@ -43,6 +45,11 @@ record CallView(Cluster cluster, Jvms jvms, Declared call, Optional<Jvm> owner) 
 
   private static final int MAX_EVENTS = 12;
   private static final int MAX_PROBLEMS = 10;
+  private static final Comparator<RunReport> NEWEST_FIRST =
+      Comparator.comparing(CallView::timeOf)
+          .thenComparing(RunReport::plannedTime)
+          .thenComparing(RunReport::attempt)
+          .reversed();
 
   /** Never fails. */
   Future<JsonObject> describe(String filter) {
@@ -251,22 +258,35 @@ record CallView(Cluster cluster, Jvms jvms, Declared call, Optional<Jvm> owner) 
                 thrown.cause()));
   }
 
-  /** Adds the runs that the JVMs remember, newest first, and the last one that was stored. */
+  /**
+   * Adds the latest runs, newest first. The JVM of a run reports its end once, and triggered runs
+   * may share their time, so each such report counts. The stored run and the reports of a successor
+   * count only if no JVM has finished a run of that time.
+   */
   private void addJob(JsonObject json, Optional<JobStatus> status) {
-    Map<RunReport, JsonObject> runs =
-        new TreeMap<>(
-            Comparator.comparing(CallView::timeOf)
-                .thenComparing(RunReport::plannedTime)
-                .thenComparing(RunReport::attempt)
-                .reversed());
-    status.flatMap(JobStatus::lastRun).ifPresent(run -> runs.put(run, Json.toJson(run)));
+    Map<RunReport, JsonObject> secondHand = new TreeMap<>(NEWEST_FIRST);
+    Map<RunReport, Deque<JsonObject>> runs = new TreeMap<>(NEWEST_FIRST);
+    status.flatMap(JobStatus::lastRun).ifPresent(run -> secondHand.put(run, Json.toJson(run)));
     for (Jvm jvm : jvms.all()) {
-      history(jvm).runs().stream()
-          .filter(run -> run.job().equals(call.name()))
-          .forEach(run -> runs.put(run, Json.toJson(run).put("jvm", jvm.name())));
+      for (RunReport run : runsIn(jvm)) {
+        JsonObject shown = Json.toJson(run).put("jvm", jvm.name());
+        if (run.finishedAt().isPresent()) {
+          runs.computeIfAbsent(run, first -> new ArrayDeque<>()).addFirst(shown);
+        } else {
+          secondHand.put(run, shown);
+        }
+      }
     }
-    json.put("runs", new JsonArray(runs.values().stream().limit(Journal.MAX_RUNS).toList()));
+    secondHand.forEach((run, shown) -> runs.putIfAbsent(run, new ArrayDeque<>(List.of(shown))));
+    json.put(
+        "runs",
+        new JsonArray(
+            runs.values().stream().flatMap(Deque::stream).limit(Journal.MAX_RUNS).toList()));
     status.ifPresent(known -> json.put("job", Json.toJson(known)));
+  }
+
+  private List<RunReport> runsIn(Jvm jvm) {
+    return history(jvm).runs().stream().filter(run -> run.job().equals(call.name())).toList();
   }
 
   /** A stored run may have lost the fractions of its milliseconds. */

@@ -13,6 +13,7 @@ import dev.vertxmesh.KeyedMesh;
 import dev.vertxmesh.Mesh;
 import dev.vertxmesh.MeshContext;
 import dev.vertxmesh.MeshOptions;
+import dev.vertxmesh.ScheduleOptions;
 import dev.vertxmesh.ScheduledJob;
 import dev.vertxmesh.Wiretap;
 import dev.vertxmesh.arbiter.Arbiter;
@@ -36,7 +37,10 @@ import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Clock;
 import java.time.Duration;
+import java.time.Instant;
+import java.time.ZoneOffset;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CopyOnWriteArrayList;
@@ -276,6 +280,30 @@ class MeshRouterTest {
         .atMost(Duration.ofSeconds(10))
         .during(Duration.ofMillis(1500))
         .until(() -> questions.get() == 3);
+  }
+
+  @Test
+  void triggeredRunsOfTheSameMillisecondAreShownOnceEach() {
+    mount(new MeshRouterOptions());
+    ScheduleOptions frozen =
+        new ScheduleOptions().clock(Clock.fixed(Instant.now(), ZoneOffset.UTC));
+    ScheduledJob job =
+        mesh.schedule(
+                "purge",
+                "0 0 29 2 *",
+                frozen,
+                run ->
+                    runs.incrementAndGet() < 3
+                        ? Future.succeededFuture()
+                        : Future.failedFuture("the table is locked"))
+            .await();
+    for (int run = 0; run < 3; run++) {
+      job.trigger().otherwiseEmpty().await();
+    }
+
+    assertThat(call("purge").getJsonArray("runs"))
+        .extracting(run -> ((JsonObject) run).getString("outcome"))
+        .containsExactly("failed", "succeeded", "succeeded");
   }
 
   @Test
