@@ -76,6 +76,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalInt;
+import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.function.Function;
@@ -188,14 +189,43 @@ class Cluster {
     return mesh.procList();
   }
 
+  /**
+   * The procs and their usage. One that its host has stopped is left out, because its record is
+   * removed only after the stop has been answered.
+   */
+  Future<List<JsonObject>> describeProcs() {
+    Future<List<ProcRecord>> registered = procs();
+    Future<List<HostState.Proc>> hosted = hostedProcs().map(Stream::toList);
+    return Future.all(registered, hosted)
+        .map(
+            found ->
+                ClusterJson.procs(
+                    withoutStopped(registered.result(), hosted.result()),
+                    usageOf(hosted.result().stream())));
+  }
+
+  /** Compares the pids too, because another host may run a proc with the id of a stopped one. */
+  private static List<ProcRecord> withoutStopped(
+      List<ProcRecord> registered, List<HostState.Proc> hosted) {
+    Set<Map.Entry<String, Optional<Long>>> stopped =
+        hosted.stream()
+            .filter(proc -> proc.status() == Status.STOPPED)
+            .map(proc -> Map.entry(proc.id(), proc.pid()))
+            .collect(Collectors.toSet());
+    return registered.stream()
+        .filter(proc -> !stopped.contains(Map.entry(proc.id(), Optional.of(proc.pid()))))
+        .toList();
+  }
+
   /** The resource usage by proc name, from the hosts that answer promptly. */
   Future<Map<String, Usage>> usage() {
-    return hostedProcs()
-        .map(
-            procs ->
-                procs
-                    .filter(proc -> proc.usage().isPresent())
-                    .collect(Collectors.toMap(HostState.Proc::id, proc -> proc.usage().get())));
+    return hostedProcs().map(Cluster::usageOf);
+  }
+
+  private static Map<String, Usage> usageOf(Stream<HostState.Proc> procs) {
+    return procs
+        .filter(proc -> proc.usage().isPresent())
+        .collect(Collectors.toMap(HostState.Proc::id, proc -> proc.usage().get()));
   }
 
   /** The memory by host name, from the hosts that answer promptly. */
@@ -213,7 +243,8 @@ class Cluster {
         .compose(hosts -> answers(hosts.stream().map(host -> describe(host, SHORT_TIMEOUT))));
   }
 
-  private Future<Stream<HostState.Proc>> hostedProcs() {
+  /** The procs of the hosts that answer promptly. */
+  Future<Stream<HostState.Proc>> hostedProcs() {
     return hostStates().map(hosts -> hosts.stream().flatMap(host -> host.procs().stream()));
   }
 

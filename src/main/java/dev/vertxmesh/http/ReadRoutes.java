@@ -61,10 +61,10 @@ record ReadRoutes(
   void mount(Router router, boolean writes, boolean actions) {
     get(router, "/cluster", request -> summary(writes));
     list(router, "hosts", this::hosts);
-    list(router, "procs", this::procs);
+    list(router, "procs", cluster::describeProcs);
     list(router, "meshes", this::meshes);
     row(router, "host", this::hosts);
-    row(router, "proc", this::procs);
+    row(router, "proc", cluster::describeProcs);
     get(router, "/procs/:proc/threads", this::threads);
     get(router, "/meshes/:mesh", request -> mesh(request).compose(this::describe));
     get(router, "/meshes/:mesh/endpoints", request -> mesh(request).compose(details::endpoints));
@@ -163,11 +163,6 @@ record ReadRoutes(
           .ifPresent(known -> host.put("memory", Json.toJson(known)));
     }
     return hosts;
-  }
-
-  private Future<List<JsonObject>> procs() {
-    return Future.all(cluster.procs(), cluster.usage())
-        .map(found -> ClusterJson.procs(found.resultAt(0), found.resultAt(1)));
   }
 
   private Future<List<JsonObject>> meshes() {

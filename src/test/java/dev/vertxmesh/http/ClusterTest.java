@@ -36,6 +36,7 @@ import dev.vertxmesh.verdict.Latencies;
 import io.vertx.core.Context;
 import io.vertx.core.Future;
 import io.vertx.core.Vertx;
+import io.vertx.core.json.JsonArray;
 import io.vertx.core.json.JsonObject;
 import java.time.Duration;
 import java.time.Instant;
@@ -80,6 +81,40 @@ class ClusterTest {
       assertThatThrownBy(() -> await(cluster.forget("arbiter:web shop", "down")))
           .as("the id that the log names for the JVMs of an arbiter reaches the hosts")
           .hasMessageContaining("nothing to forget");
+    }
+  }
+
+  @Test
+  void listsNoStoppedProcWhoseRecordStillExists() {
+    try (TestCluster nodes = TestCluster.of(1)) {
+      Vertx vertx = nodes.node(0);
+      Registry registry = Registry.of(vertx);
+      String node = registry.membership().localNode();
+      HostRecord host =
+          new HostRecord("alpha", node, Addresses.host("alpha"), 1, Instant.EPOCH, "", 0);
+      await(registry.hosts().claim(host));
+      JsonArray hosted = new JsonArray();
+      for (String id : List.of("running", "stopping", "stopped", "reused")) {
+        int rank = hosted.size();
+        await(
+            registry.registerProc(
+                new ProcRecord(
+                    id, MESH, rank, 1, "alpha", node, Addresses.proc(id), 1, Instant.EPOCH)));
+        JsonObject proc = JsonObject.of("id", id, "mesh", MESH, "rank", rank, "incarnation", 1);
+        hosted.add(
+            id.equals("reused")
+                ? proc.put("status", "stopped").put("pid", 2)
+                : proc.put("status", id).put("pid", 1));
+      }
+      JsonObject state = Json.toJson(host).put("stopping", false).put("procs", hosted);
+      await(
+          ActionConsumer.at(vertx, host.address())
+              .on(Action.DESCRIBE_HOST, JsonObject.class, any -> Future.succeededFuture(state))
+              .open());
+
+      assertThat(await(new Cluster(vertx, Mesh.create(vertx)).describeProcs()))
+          .extracting(proc -> proc.getString("proc"))
+          .containsExactlyInAnyOrder("running", "stopping", "reused");
     }
   }
 

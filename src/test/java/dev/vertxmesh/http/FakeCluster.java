@@ -20,6 +20,7 @@ import dev.vertxmesh.protocol.ControllerMessages.RollMesh;
 import dev.vertxmesh.protocol.ControllerMessages.SpawnMesh;
 import dev.vertxmesh.protocol.ErrorCode;
 import dev.vertxmesh.protocol.HostMessages.Drill;
+import dev.vertxmesh.protocol.HostMessages.HostState;
 import dev.vertxmesh.protocol.HostMessages.HostState.Memory;
 import dev.vertxmesh.protocol.HostMessages.HostState.Proc.Usage;
 import dev.vertxmesh.protocol.HostMessages.HostStopped;
@@ -59,6 +60,7 @@ import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /** A cluster of one host, two procs and two actors on them, without a cluster. */
 final class FakeCluster extends Cluster {
@@ -321,9 +323,19 @@ final class FakeCluster extends Cluster {
   }
 
   @Override
-  Future<Map<String, Usage>> usage() {
+  Future<Stream<HostState.Proc>> hostedProcs() {
+    Usage usage = new Usage(List.of(0, 50, 3), List.of(80L << 20, 83L << 20), 31);
     return Future.succeededFuture(
-        Map.of("workers.0.1", new Usage(List.of(0, 50, 3), List.of(80L << 20, 83L << 20), 31)));
+        Stream.of(
+            new HostState.Proc(
+                "workers.0.1",
+                "workers",
+                0,
+                1,
+                Optional.empty(),
+                Status.RUNNING,
+                Optional.empty(),
+                Optional.of(usage))));
   }
 
   @Override
