@@ -29,8 +29,10 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Queue;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Predicate;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -269,18 +271,31 @@ class ProcessLauncherTest {
   }
 
   @Test
-  @DisplayName("A start that hangs, as on a disk that does not answer, fails and says where")
-  void startHangs() throws Exception {
-    Path logs = Files.createDirectories(directory.resolve("logs"));
-    Path pipe = logs.resolve("hangs.out");
-    assertThat(new ProcessBuilder("mkfifo", pipe.toString()).start().waitFor()).isZero();
+  @DisplayName("A start that hangs on the disk fails, says where, and is killed if it ends later")
+  void startHangs() {
+    CompletableFuture<Void> diskAnswers = new CompletableFuture<>();
+    CompletableFuture<Long> started = new CompletableFuture<>();
+    Predicate<ProcessIdentity> record =
+        identity -> {
+          diskAnswers.join();
+          if (identity.pid() != 0) {
+            started.complete(identity.pid());
+          }
+          return true;
+        };
+    LaunchPlan plan = plan("hangs").running(List.of("sleep", "1000"));
     launcher.startLimit = Duration.ofMillis(100);
 
-    assertThatExceptionOfType(LaunchException.class)
-        .isThrownBy(() -> get(launcher.launch(plan("hangs").running(List.of("true")))))
-        .withMessageContainingAll("'hangs'", "within 100ms", logs.toString());
+    try {
+      assertThatExceptionOfType(LaunchException.class)
+          .isThrownBy(() -> get(launcher.launch(plan, record)))
+          .withMessageContainingAll("'hangs'", "within 100ms", plan.logDirectory().toString());
+    } finally {
+      diskAnswers.complete(null);
+    }
 
-    Files.newInputStream(Files.move(pipe, directory.resolve("pipe"))).close();
+    long pid = get(Future.fromCompletionStage(started));
+    await().atMost(LIMIT).until(() -> handle(pid).isEmpty());
   }
 
   @Test
