@@ -39,7 +39,6 @@ import java.util.UUID;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Supplier;
-import java.util.stream.Stream;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
@@ -53,6 +52,9 @@ import org.junit.jupiter.api.io.TempDir;
 /** Three stores on a real registry and real files; the test decides which of them are up. */
 @Tag("slow")
 class MeshStoreTest {
+
+  private static final String CONTROLLERS = "mesh.controllers";
+  private static final String LISTINGS = "mesh.meshes";
 
   private static TestCluster cluster;
 
@@ -200,12 +202,31 @@ class MeshStoreTest {
     awaitReplica(2, 1);
     stop(0);
     stop(1);
+    // A repair ends with the listing. Once that is back, none that has found the record is running.
+    evict(LISTINGS);
+    awaitListing();
 
     loseRegistry();
 
-    Awaitility.await().until(() -> await(registry(2).meshes().get(name)).isPresent());
+    awaitListing();
     assertThat(await(registry(2).controllerMap().get(name))).contains(resident);
     assertThat(directory).isEmptyDirectory();
+  }
+
+  /** A loss in the middle of a repair leaves this state. */
+  @Test
+  void lastHostRestoresTheRecordOfAListedMesh() {
+    ControllerRecord resident = controller(name, false, 1);
+    put(0, resident);
+    awaitReplica(2, 1);
+    stop(0);
+    stop(1);
+
+    evict(CONTROLLERS);
+
+    Awaitility.await()
+        .untilAsserted(
+            () -> assertThat(await(registry(2).controllerMap().get(name))).contains(resident));
   }
 
   @Test
@@ -337,6 +358,10 @@ class MeshStoreTest {
     return await(registry(host).controllers().put(listing(name), record, Durability.DISK));
   }
 
+  private void awaitListing() {
+    Awaitility.await().until(() -> await(registry(2).meshes().get(name)).isPresent());
+  }
+
   private void awaitOnDisk(int host, long generation) {
     Awaitility.await().until(() -> has(Samples.files(state(host)).load(), generation));
   }
@@ -374,8 +399,12 @@ class MeshStoreTest {
 
   /** Like the loss of a partition, an eviction reports no removal. */
   private void loseRegistry() {
-    Stream.of("mesh.controllers", "mesh.meshes")
-        .forEach(map -> Registry.hazelcast(cluster.node(0)).getMap(map).evict(name));
+    evict(CONTROLLERS);
+    evict(LISTINGS);
+  }
+
+  private void evict(String map) {
+    Registry.hazelcast(cluster.node(0)).getMap(map).evict(name);
   }
 
   private void start(int... hosts) {
