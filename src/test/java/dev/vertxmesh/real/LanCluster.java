@@ -109,7 +109,9 @@ final class LanCluster implements AutoCloseable {
     own.put("mesh.cluster.port", Integer.toString(PORT));
     own.put("mesh.host.name", "host-" + index);
     own.put("mesh.host.directory", directory.resolve("host-" + index).toString());
-    return TestJvm.host(directory, own, lan.machine(index).command(List.of()));
+    // Linux shares the processors among sessions, and each proc has its own. In the session of the
+    // build, a host would miss its short deadlines whenever another test launches many procs.
+    return TestJvm.host(directory, own, lan.machine(index).command(List.of("setsid")));
   }
 
   /** The machine of a host. */

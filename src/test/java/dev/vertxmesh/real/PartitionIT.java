@@ -142,17 +142,7 @@ class PartitionIT {
       List<Integer> lost = IntStream.range(hosts - cut, hosts).boxed().toList();
       lost.forEach(host -> cluster.machine(host).strand());
       awaitAnswers(settlers);
-      assertThat(lines(diary)).hasSize(hosts + 2 * cut);
-      assertThat(lost)
-          .as("the cut-off life ended before the next one began")
-          .allSatisfy(
-              rank ->
-                  assertThat(lines(diary))
-                      .filteredOn(line -> line.endsWith(" " + rank))
-                      .containsExactly(
-                          RealActors.STARTED + rank,
-                          RealActors.STOPPED + rank,
-                          RealActors.STARTED + rank));
+      assertReplacedInTurn(diary, hosts, lost, 1);
 
       lost.forEach(host -> cluster.machine(host).plug());
       cluster.awaitDataNodes(hosts);
@@ -163,8 +153,32 @@ class PartitionIT {
           .until(
               () -> cluster.host(hosts - 1).text().contains("settlers, its controller fails over"));
       awaitAnswers(settlers);
-      assertThat(lines(diary)).hasSize(hosts + 2 * cut);
-      assertThat(await(settlers.states()).values()).containsOnly(Status.RUNNING);
+      assertThat(await(settlers.states()).values()).noneMatch(Status::isFailure);
+
+      // The displaced ranks migrate back.
+      RealCluster.eventually(
+          () -> {
+            assertThat(lines(diary)).hasSizeGreaterThanOrEqualTo(hosts + 4 * cut);
+            assertThat(await(settlers.states()).values()).containsOnly(Status.RUNNING);
+          });
+      awaitAnswers(settlers);
+      assertReplacedInTurn(diary, hosts, lost, 2);
+    }
+  }
+
+  /** Only these ranks were replaced, so many times, and each instance stopped before the next. */
+  private static void assertReplacedInTurn(
+      Path diary, int ranks, List<Integer> replaced, int times) {
+    List<String> lines = lines(diary);
+    assertThat(lines).hasSize(ranks + 2 * times * replaced.size());
+    for (int rank : replaced) {
+      assertThat(lines)
+          .filteredOn(line -> line.endsWith(" " + rank))
+          .containsExactlyElementsOf(
+              IntStream.rangeClosed(0, 2 * times)
+                  .mapToObj(
+                      step -> (step % 2 == 0 ? RealActors.STARTED : RealActors.STOPPED) + rank)
+                  .toList());
     }
   }
 
