@@ -52,7 +52,7 @@
     <assertj.version>3.27.6</assertj.version>
     <awaitility.version>4.3.0</awaitility.version>
     <jqwik.version>1.9.3</jqwik.version>
-    <blockhound.version>1.0.11.RELEASE</blockhound.version>
+    <blockhound.version>1.0.16.RELEASE</blockhound.version>
     <jmh.version>1.37</jmh.version>
     <junit.version>5.13.4</junit.version>
     <junit-platform.version>1.13.4</junit-platform.version>
