@@ -33,6 +33,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executors;
+import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
 import org.slf4j.Logger;
 
@@ -233,10 +234,12 @@ public final class Listeners {
               () -> {
                 if (temporarily) {
                   pause(until);
+                  stopped.complete();
+                } else if (channel.isActive()) {
+                  deregisterAndClose(stopped);
                 } else {
-                  acceptAndClose();
+                  stopped.complete();
                 }
-                stopped.complete();
               });
       return stopped.future();
     }
@@ -248,6 +251,22 @@ public final class Listeners {
           .onComplete(
               over ->
                   channel.eventLoop().execute(() -> channel.config().setAutoRead(--pauses == 0)));
+    }
+
+    /**
+     * The JDK keeps a closed socket listening until its selector has dropped it, and the kernel
+     * resets what has connected meanwhile. So the socket leaves the selector first. A scheduled
+     * task runs after the next selection.
+     */
+    private void deregisterAndClose(Promise<Void> closed) {
+      channel
+          .deregister()
+          .addListener(
+              left ->
+                  channel
+                      .eventLoop()
+                      .schedule(this::acceptAndClose, 0, TimeUnit.NANOSECONDS)
+                      .addListener(done -> closed.complete()));
     }
 
     /**

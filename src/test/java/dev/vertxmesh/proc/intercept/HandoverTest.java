@@ -5,16 +5,19 @@ import static dev.vertxmesh.proc.ProcBench.PATIENCE;
 import static dev.vertxmesh.proc.ProcBench.get;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.assertj.core.api.Assertions.catchThrowable;
 import static org.awaitility.Awaitility.await;
 
 import dev.vertxmesh.FreePorts;
 import dev.vertxmesh.model.Ranks;
 import dev.vertxmesh.model.Status;
 import dev.vertxmesh.node.TestCluster;
+import dev.vertxmesh.platform.Channels;
 import dev.vertxmesh.platform.Contexts;
 import dev.vertxmesh.proc.ProcBench;
 import dev.vertxmesh.protocol.ProcMessages.SpawnActors;
 import dev.vertxmesh.security.KeyFile;
+import io.netty.channel.Channel;
 import io.vertx.core.Context;
 import io.vertx.core.DeploymentOptions;
 import io.vertx.core.Future;
@@ -31,6 +34,9 @@ import io.vertx.core.http.WebSocket;
 import io.vertx.core.http.WebSocketClient;
 import io.vertx.core.json.JsonObject;
 import java.io.IOException;
+import java.net.ConnectException;
+import java.net.InetAddress;
+import java.net.Socket;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -43,6 +49,7 @@ import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.function.Supplier;
 import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -53,6 +60,9 @@ class HandoverTest {
 
   private static final String LOOPBACK = "127.0.0.1";
   private static final Set<String> STOPPED = ConcurrentHashMap.newKeySet();
+
+  /** The listening socket that the latest request came through. */
+  private static volatile Channel listener;
 
   private final Queue<String> failures = new ConcurrentLinkedQueue<>();
   private final Map<String, String> lastAnswers = new ConcurrentHashMap<>();
@@ -76,6 +86,31 @@ class HandoverTest {
       } finally {
         sending = false;
       }
+    }
+  }
+
+  @Test
+  @DisplayName("a closed listener takes no further connection, which the kernel would reset")
+  void closedListenerRefusesAtOnce() {
+    port = FreePorts.one();
+    try (TestCluster cluster = TestCluster.of(1);
+        ProcBench proc = ProcBench.in(cluster, "p1")) {
+      proc.running(shop(MESH, 1));
+      HttpClient client = cluster.node(0).createHttpClient();
+      get(fetch(client).eventually(client::close));
+      Promise<Throwable> refusal = Promise.promise();
+      listener
+          .closeFuture()
+          .addListener(
+              closed ->
+                  refusal.complete(
+                      catchThrowable(
+                          () -> new Socket(InetAddress.getLoopbackAddress(), port).close())));
+
+      proc.stop(Ranks.of(0), PATIENCE);
+
+      assertThat(get(refusal.future())).isInstanceOf(ConnectException.class);
+      proc.awaitStatus(0, Status.STOPPED);
     }
   }
 
@@ -173,10 +208,12 @@ class HandoverTest {
           .createHttpServer()
           .webSocketHandler(socket -> socket.textMessageHandler(socket::writeTextMessage))
           .requestHandler(
-              request ->
-                  vertx
-                      .timer(20)
-                      .onSuccess(later -> request.response().end(config().getString("version"))))
+              request -> {
+                listener = Channels.of(request).parent();
+                vertx
+                    .timer(20)
+                    .onSuccess(later -> request.response().end(config().getString("version")));
+              })
           .listen(config().getInteger("port"), LOOPBACK)
           .compose(
               listening ->
