@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import dev.vertxmesh.FreePorts;
+import dev.vertxmesh.platform.Channels;
 import dev.vertxmesh.protocol.ApplicationMetrics;
 import io.vertx.core.DeploymentOptions;
 import io.vertx.core.Future;
@@ -16,6 +17,7 @@ import io.vertx.core.json.JsonObject;
 import java.io.BufferedReader;
 import java.io.IOException;
 import java.io.InputStreamReader;
+import java.io.UncheckedIOException;
 import java.net.InetAddress;
 import java.net.Socket;
 import java.net.SocketException;
@@ -23,6 +25,8 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Optional;
 import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Test;
@@ -37,6 +41,12 @@ public abstract class ReplicaContract {
   protected static final String HEALTH = "/health";
   protected static final String METRICS = "/metrics";
   protected static final Duration TIMEOUT = Duration.ofSeconds(90);
+
+  /** The event loop stalls when it has closed some connections that have requested this path. */
+  private static final String IDLE = "/idle";
+
+  private static final String STALL = "/stall";
+  private static final int CLOSES_BEFORE_STALL = 10;
 
   /** The files by which the test steers the {@link Application}. */
   @TempDir protected Path files;
@@ -128,6 +138,33 @@ public abstract class ReplicaContract {
   }
 
   @Test
+  void answersRequestsThatArriveWhileOtherIdleConnectionsAreClosed() throws Exception {
+    start(TIMEOUT);
+    answer(IDLE, "204 ");
+    List<Socket> clients = new ArrayList<>();
+    try {
+      while (clients.size() < 2 * CLOSES_BEFORE_STALL) {
+        Socket client = openRequest(IDLE);
+        clients.add(client);
+        assertThat(isAnswered(client)).isTrue();
+      }
+      beginStop(TIMEOUT);
+      awaitRequest(STALL);
+      for (Socket client : clients) {
+        send(client, IDLE);
+      }
+      answer(STALL, "");
+
+      assertThat(clients).filteredOn(ReplicaContract::isAnswered).hasSize(CLOSES_BEFORE_STALL);
+      assertThat(awaitStop()).isZero();
+    } finally {
+      for (Socket client : clients) {
+        client.close();
+      }
+    }
+  }
+
+  @Test
   void interruptsAndCountsARequestAtTheStopTimeout() throws Exception {
     Duration stopTimeout = Duration.ofSeconds(1);
     start(stopTimeout);
@@ -154,11 +191,28 @@ public abstract class ReplicaContract {
   private Socket openRequest(String path) throws IOException {
     Socket client = new Socket(InetAddress.getLoopbackAddress(), port);
     client.setSoTimeout((int) TIMEOUT.toMillis());
+    send(client, path);
+    awaitRequest(path);
+    return client;
+  }
+
+  private static void send(Socket client, String path) throws IOException {
     client
         .getOutputStream()
         .write(("GET " + path + " HTTP/1.1\r\nHost: test\r\n\r\n").getBytes(UTF_8));
-    awaitRequest(path);
-    return client;
+  }
+
+  /** Reads a response without a body. */
+  private static boolean isAnswered(Socket client) {
+    try {
+      return new BufferedReader(new InputStreamReader(client.getInputStream(), UTF_8))
+          .lines()
+          .takeWhile(line -> !line.isEmpty())
+          .toList()
+          .contains("HTTP/1.1 204 No Content");
+    } catch (IOException | UncheckedIOException reset) {
+      return false;
+    }
   }
 
   private void awaitRequest(String path) {
@@ -177,6 +231,8 @@ public abstract class ReplicaContract {
   /** Answers each path with the status and the body in the file of that name, once it exists. */
   public static final class Application extends VerticleBase {
 
+    private int idleCloses;
+
     public static void main(String[] arguments) {
       JsonObject config =
           JsonObject.of("port", Integer.valueOf(arguments[0]), "files", arguments[1]);
@@ -193,6 +249,9 @@ public abstract class ReplicaContract {
 
     private void handle(HttpServerRequest request) {
       String file = config().getString("files") + request.path();
+      if (request.path().equals(IDLE)) {
+        Channels.of(request).closeFuture().addListener(closed -> onIdleClose());
+      }
       vertx
           .fileSystem()
           .writeFile(file + ".requested", Buffer.buffer())
@@ -203,6 +262,17 @@ public abstract class ReplicaContract {
                       .response()
                       .setStatusCode(Integer.parseInt(answer.getString(0, 3)))
                       .end(answer.slice(4, answer.length())));
+    }
+
+    private void onIdleClose() throws IOException {
+      if (++idleCloses == CLOSES_BEFORE_STALL) {
+        String file = config().getString("files") + STALL;
+        Files.createFile(Path.of(file + ".requested"));
+        await()
+            .dontCatchUncaughtExceptions()
+            .atMost(TIMEOUT)
+            .until(() -> Files.exists(Path.of(file)));
+      }
     }
 
     private Future<Buffer> readWhenPresent(String file) {

@@ -2,6 +2,7 @@ package dev.vertxmesh.javaagent.netty;
 
 import dev.vertxmesh.javaagent.Replica;
 import dev.vertxmesh.serving.Call;
+import dev.vertxmesh.serving.netty.PendingInput;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelDuplexHandler;
 import io.netty.channel.ChannelFutureListener;
@@ -180,6 +181,9 @@ final class Connection extends ChannelDuplexHandler {
 
   private void sweep(int lingerPolls, Duration left) {
     sweepQueued = false;
+    if (quietSweeps >= lingerPolls) {
+      PendingInput.read(channel);
+    }
     quietSweeps = protocol.pollUse(active) || openRequests() > 0 ? 0 : quietSweeps + 1;
     active = false;
     try {

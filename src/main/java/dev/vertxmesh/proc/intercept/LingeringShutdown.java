@@ -3,6 +3,7 @@ package dev.vertxmesh.proc.intercept;
 import dev.vertxmesh.platform.Capability;
 import dev.vertxmesh.platform.Channels;
 import dev.vertxmesh.serving.netty.GoAway;
+import dev.vertxmesh.serving.netty.PendingInput;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelInboundHandlerAdapter;
 import io.netty.channel.ChannelOutboundHandlerAdapter;
@@ -63,6 +64,7 @@ final class LingeringShutdown extends ChannelInboundHandlerAdapter {
   }
 
   private static void shutDown(ChannelHandlerContext connection, Object shutdown) {
+    PendingInput.read(connection.channel());
     ChannelHandlerContext webSocket = connection.pipeline().context(WebSocketFrameEncoder.class);
     if (webSocket != null) {
       connection.pipeline().addAfter(webSocket.name(), null, new GoingAway());
