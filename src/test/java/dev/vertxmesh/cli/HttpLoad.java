@@ -4,17 +4,24 @@ import io.vertx.core.Future;
 import io.vertx.core.Vertx;
 import io.vertx.core.http.HttpClientAgent;
 import io.vertx.core.http.HttpMethod;
+import io.vertx.core.http.PoolOptions;
 import io.vertx.core.http.RequestOptions;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 
-/** Sends a request to a port of loopback every 20 ms, with keep-alive and without retries. */
+/**
+ * Sends a request to a port of loopback every 20 ms, with keep-alive and without retries.
+ *
+ * <p>It has one connection at a time. A larger pool would keep idle ones, which HTTP/1.1 cannot
+ * close without the risk that a request crosses the close. {@code ReplicaContract} tests those.
+ */
 final class HttpLoad implements AutoCloseable {
 
   private static final long TIMEOUT_MILLIS = 30_000;
 
   private final Vertx vertx = Vertx.vertx();
-  private final HttpClientAgent client = vertx.createHttpClient();
+  private final HttpClientAgent client =
+      vertx.createHttpClient(new PoolOptions().setHttp1MaxSize(1));
   private final Set<String> answers = ConcurrentHashMap.newKeySet();
 
   HttpLoad(int port) {
