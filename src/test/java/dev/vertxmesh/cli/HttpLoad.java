@@ -4,24 +4,23 @@ import io.vertx.core.Future;
 import io.vertx.core.Vertx;
 import io.vertx.core.http.HttpClientAgent;
 import io.vertx.core.http.HttpMethod;
-import io.vertx.core.http.PoolOptions;
 import io.vertx.core.http.RequestOptions;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 
 /**
- * Sends a request to a port of loopback every 20 ms, with keep-alive and without retries.
+ * Callers that keep requesting a port of loopback, with keep-alive and without retries.
  *
- * <p>It has one connection at a time. A larger pool would keep idle ones, which HTTP/1.1 cannot
- * close without the risk that a request crosses the close. {@code ReplicaContract} tests those.
+ * <p>Each has its own connection, and pauses for 20 ms after an answer. A shared pool would keep
+ * idle connections, which HTTP/1.1 cannot close without the risk that a request crosses the close.
+ * {@code ReplicaContract} tests those.
  */
 final class HttpLoad implements AutoCloseable {
 
+  private static final int CALLERS = 2;
   private static final long TIMEOUT_MILLIS = 30_000;
 
   private final Vertx vertx = Vertx.vertx();
-  private final HttpClientAgent client =
-      vertx.createHttpClient(new PoolOptions().setHttp1MaxSize(1));
   private final Set<String> answers = ConcurrentHashMap.newKeySet();
 
   HttpLoad(int port) {
@@ -29,7 +28,15 @@ final class HttpLoad implements AutoCloseable {
   }
 
   HttpLoad(int port, String path) {
-    vertx.setPeriodic(20, tick -> get(client, port, path).onSuccess(answers::add));
+    for (int caller = 0; caller < CALLERS; caller++) {
+      vertx.runOnContext(begun -> keepCalling(vertx.createHttpClient(), port, path));
+    }
+  }
+
+  private void keepCalling(HttpClientAgent client, int port, String path) {
+    get(client, port, path)
+        .onSuccess(answers::add)
+        .onSuccess(answer -> vertx.setTimer(20, later -> keepCalling(client, port, path)));
   }
 
   /** The answer on a new connection. */
