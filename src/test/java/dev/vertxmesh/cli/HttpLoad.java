@@ -22,6 +22,7 @@ final class HttpLoad implements AutoCloseable {
 
   private final Vertx vertx = Vertx.vertx();
   private final Set<String> answers = ConcurrentHashMap.newKeySet();
+  private volatile boolean closed;
 
   HttpLoad(int port) {
     this(port, "/");
@@ -34,6 +35,9 @@ final class HttpLoad implements AutoCloseable {
   }
 
   private void keepCalling(HttpClientAgent client, int port, String path) {
+    if (closed) {
+      return;
+    }
     get(client, port, path)
         .onSuccess(answers::add)
         .onSuccess(answer -> vertx.setTimer(20, later -> keepCalling(client, port, path)));
@@ -77,6 +81,7 @@ final class HttpLoad implements AutoCloseable {
 
   @Override
   public void close() {
+    closed = true;
     vertx.close().await();
   }
 }
