@@ -16,11 +16,15 @@ public final class PendingInput {
    * connection alone, and one of a native transport, which has no such call.
    */
   public static void read(Channel connection) {
-    if (connection.isActive()
-        && connection.eventLoop().inEventLoop()
-        && connection.config().isAutoRead()
-        && connection.unsafe() instanceof NioUnsafe socket) {
-      socket.read();
+    try {
+      if (connection.isActive()
+          && connection.eventLoop().inEventLoop()
+          && connection.config().isAutoRead()
+          && connection.unsafe() instanceof NioUnsafe socket) {
+        socket.read();
+      }
+    } catch (LinkageError changed) {
+      // The call is internal to Netty. Without it, the drain continues as on a native transport.
     }
   }
 }
