@@ -12,6 +12,7 @@ import dev.vertxmesh.ScheduledJob;
 import dev.vertxmesh.arbiter.Arbiter;
 import dev.vertxmesh.metrics.MeshMetrics;
 import dev.vertxmesh.model.MeshEvent;
+import dev.vertxmesh.model.Ranks;
 import dev.vertxmesh.model.RunReport;
 import dev.vertxmesh.model.RunReport.Outcome;
 import dev.vertxmesh.registry.Registry;
@@ -251,7 +252,6 @@ class ScheduleTest {
   void stopDeadlineCancelsTheRunAndItsSuccessorWaits() throws InterruptedException {
     options.retries(1, Duration.ZERO);
     BlockingQueue<String> ledger = new LinkedBlockingQueue<>();
-    Mesh mesh = impatient();
     mesh.schedule(
             "purge",
             "0 3 * * *",
@@ -271,7 +271,7 @@ class ScheduleTest {
     now.set(THREE);
     ledger.take();
 
-    mesh.findActors("purge").await().restart("a test");
+    mesh.findActors("purge").await().restart(Ranks.of(0), "a test", Duration.ofSeconds(2));
 
     assertThat(List.of(ledger.take(), ledger.take(), ledger.take()))
         .containsExactly("notified", "returned", "attempt 2");
