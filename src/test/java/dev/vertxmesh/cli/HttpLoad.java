@@ -9,7 +9,7 @@ import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 
 /**
- * Callers that keep requesting a port of loopback, with keep-alive and without retries.
+ * Callers that keep requesting a port, by default of loopback, with keep-alive and without retries.
  *
  * <p>Each has its own connection, and pauses for 20 ms after an answer. A shared pool would keep
  * idle connections, which HTTP/1.1 cannot close without the risk that a request crosses the close.
@@ -17,6 +17,7 @@ import java.util.concurrent.ConcurrentHashMap;
  */
 final class HttpLoad implements AutoCloseable {
 
+  private static final String LOOPBACK = "127.0.0.1";
   private static final int CALLERS = 2;
   private static final long TIMEOUT_MILLIS = 30_000;
 
@@ -29,26 +30,35 @@ final class HttpLoad implements AutoCloseable {
   }
 
   HttpLoad(int port, String path) {
+    this(LOOPBACK, port, path);
+  }
+
+  HttpLoad(String host, int port, String path) {
+    RequestOptions request = request(host, port, path);
     for (int caller = 0; caller < CALLERS; caller++) {
-      vertx.runOnContext(begun -> keepCalling(vertx.createHttpClient(), port, path));
+      vertx.runOnContext(begun -> keepCalling(vertx.createHttpClient(), request));
     }
   }
 
-  private void keepCalling(HttpClientAgent client, int port, String path) {
+  private void keepCalling(HttpClientAgent client, RequestOptions request) {
     if (closed) {
       return;
     }
-    get(client, port, path)
+    get(client, request)
         .onSuccess(answers::add)
-        .onSuccess(answer -> vertx.setTimer(20, later -> keepCalling(client, port, path)));
+        .onSuccess(answer -> vertx.setTimer(20, later -> keepCalling(client, request)));
+  }
+
+  static String once(int port, String path) {
+    return once(LOOPBACK, port, path);
   }
 
   /** The answer on a new connection. */
-  static String once(int port, String path) {
+  static String once(String host, int port, String path) {
     Vertx own = Vertx.vertx();
     HttpClientAgent fresh = own.createHttpClient();
     try {
-      return get(fresh, port, path).eventually(fresh::close).await();
+      return get(fresh, request(host, port, path)).eventually(fresh::close).await();
     } finally {
       own.close().await();
     }
@@ -59,14 +69,16 @@ final class HttpLoad implements AutoCloseable {
     return Set.copyOf(answers);
   }
 
-  private static Future<String> get(HttpClientAgent client, int port, String path) {
-    RequestOptions options =
-        new RequestOptions()
-            .setMethod(HttpMethod.GET)
-            .setHost("127.0.0.1")
-            .setPort(port)
-            .setURI(path)
-            .setTimeout(TIMEOUT_MILLIS);
+  private static RequestOptions request(String host, int port, String path) {
+    return new RequestOptions()
+        .setMethod(HttpMethod.GET)
+        .setHost(host)
+        .setPort(port)
+        .setURI(path)
+        .setTimeout(TIMEOUT_MILLIS);
+  }
+
+  private static Future<String> get(HttpClientAgent client, RequestOptions options) {
     return client
         .request(options)
         .compose(
