@@ -17,8 +17,9 @@ import java.util.Set;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
-import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
 import org.slf4j.Logger;
 
 /** A verticle that always fails costs little CPU time and log, and its neighbours nothing. */
@@ -34,7 +35,24 @@ class CrashLoopTest {
   private final Mesh mesh = Mesh.create(vertx);
   private final AtomicInteger starts = new AtomicInteger();
 
-  private record Cost(double seconds, int starts, double cpuSeconds, int logEntries) {}
+  /** When the verticle fails, and how often it may start. */
+  private enum Loop {
+    EACH_START(1, 3, 0.5),
+    EACH_START_WITH_CHOSEN_BACKOFF(5, 3, 10),
+    EACH_MESSAGE(5, 11, 10);
+
+    final int minStarts;
+    final int burst;
+    final double startsPerSecond;
+
+    Loop(int minStarts, int burst, double startsPerSecond) {
+      this.minStarts = minStarts;
+      this.burst = burst;
+      this.startsPerSecond = startsPerSecond;
+    }
+  }
+
+  private record Cost(int rounds, double seconds, int starts, double cpuSeconds, int logEntries) {}
 
   private final class FailsToStart extends VerticleBase {
     @Override
@@ -63,24 +81,27 @@ class CrashLoopTest {
     vertx.close().await();
   }
 
-  /** Sends 50 messages a second to the verticle, and to a plain consumer that must answer each. */
-  private Cost measure(ActorMesh failing) {
+  /**
+   * Sends 50 messages a second to the verticle, and to a plain consumer that must answer each. On a
+   * busy machine it continues until the verticle has started often enough.
+   */
+  private Cost measure(Loop loop) {
+    ActorMesh failing = mesh.supervise(spec(loop)).await();
     vertx.eventBus().consumer("neighbour", message -> message.reply(message.body()));
     try (LogLines log = LogLines.ofLogger(Logger.ROOT_LOGGER_NAME)) {
       long begun = System.nanoTime();
       long cpuBefore = cpuNanos();
       int startsBefore = starts.get();
-      for (int round = 0; round < ROUNDS; round++) {
+      int round = 0;
+      for (; round < ROUNDS || starts.get() - startsBefore < loop.minStarts; round++) {
         failing.ask(0, round);
         assertThat(vertx.eventBus().request("neighbour", round).await().body()).isEqualTo(round);
         vertx.timer(ROUND_MILLIS).await();
       }
       int restarts = starts.get() - startsBefore;
-      return new Cost(
-          (System.nanoTime() - begun) / 1e9,
-          restarts,
-          (cpuNanos() - cpuBefore) / 1e9,
-          log.lines().size());
+      int logEntries = log.lines().size();
+      double seconds = (System.nanoTime() - begun) / 1e9;
+      return new Cost(round, seconds, restarts, (cpuNanos() - cpuBefore) / 1e9, logEntries);
     }
   }
 
@@ -91,32 +112,36 @@ class CrashLoopTest {
         .sum();
   }
 
-  private static void assertBounded(Cost cost, double maxStarts) {
-    assertThat((double) cost.starts()).as("starts: %s", cost).isBetween(1.0, maxStarts);
-    assertThat(cost.cpuSeconds()).as("CPU time: %s", cost).isLessThan(0.75 * cost.seconds());
+  private ActorSpec spec(Loop loop) {
+    Duration backoff = Duration.ofMillis(100);
+    return switch (loop) {
+      case EACH_START -> ActorSpec.of("broken", FailsToStart::new);
+      case EACH_START_WITH_CHOSEN_BACKOFF ->
+          ActorSpec.of("broken", FailsToStart::new)
+              .restart(Restart.always().forever().backoff(backoff, backoff));
+      case EACH_MESSAGE -> ActorSpec.of("broken", FailsOnEachMessage::new);
+    };
+  }
+
+  /** These limits are rates, which a busy machine can only lower. */
+  @ParameterizedTest
+  @EnumSource
+  void startsAndLogEntriesAreLimited(Loop loop) {
+    Cost cost = measure(loop);
+
+    assertThat((double) cost.starts())
+        .as("starts: %s", cost)
+        .isBetween((double) loop.minStarts, loop.burst + loop.startsPerSecond * cost.seconds());
     assertThat((double) cost.logEntries()).as("log: %s", cost).isLessThan(20 + cost.seconds());
   }
 
-  @Test
-  void verticleThatFailsInEachStartBacksOff() {
-    Cost cost = measure(mesh.supervise("broken", FailsToStart::new).await());
-    assertBounded(cost, 3 + cost.seconds() / 2);
-  }
+  @ParameterizedTest
+  @EnumSource
+  @Tag("timed")
+  void restartsArePromptAndCheap(Loop loop) {
+    Cost cost = measure(loop);
 
-  @Test
-  void chosenBackOffSetsTheRateOfStarts() {
-    Restart policy =
-        Restart.always().forever().backoff(Duration.ofMillis(100), Duration.ofMillis(100));
-    Cost cost =
-        measure(mesh.supervise(ActorSpec.of("broken", FailsToStart::new).restart(policy)).await());
-    assertBounded(cost, 3 + 10 * cost.seconds());
-    assertThat(cost.starts()).isGreaterThan(4);
-  }
-
-  @Test
-  void verticleThatFailsOnEachMessageRestartsTenTimesASecond() {
-    Cost cost = measure(mesh.supervise("broken", FailsOnEachMessage::new).await());
-    assertBounded(cost, 11 + 10 * cost.seconds());
-    assertThat(cost.starts()).isGreaterThan(4);
+    assertThat(cost.rounds()).as("rounds until enough starts: %s", cost).isEqualTo(ROUNDS);
+    assertThat(cost.cpuSeconds()).as("CPU time: %s", cost).isLessThan(0.75 * cost.seconds());
   }
 }

@@ -22,13 +22,17 @@ import io.vertx.core.internal.ContextInternal;
 import io.vertx.kotlin.coroutines.VertxCoroutineKt;
 import io.vertx.rxjava3.FlowableHelper;
 import java.io.IOException;
+import java.lang.ref.WeakReference;
 import java.net.InetAddress;
 import java.net.ServerSocket;
 import java.util.List;
 import java.util.Map;
+import java.util.Queue;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.Consumer;
 import kotlinx.coroutines.BuildersKt;
 import kotlinx.coroutines.CoroutineStart;
 import kotlinx.coroutines.GlobalScope;
@@ -98,6 +102,8 @@ class NoGuessesTest {
   @ParameterizedTest
   @EnumSource
   void timerKeepsNoAnsweredInput(Way way) throws IOException {
+    Queue<WeakReference<Object>> inputs = new ConcurrentLinkedQueue<>();
+    Consumer<Object> received = input -> inputs.add(new WeakReference<>(input));
     app.deploy(
         way,
         web -> {
@@ -107,6 +113,7 @@ class NoGuessesTest {
               .localConsumer(
                   "upload",
                   message -> {
+                    received.accept(message.body());
                     message.reply("");
                     timer.run();
                   });
@@ -115,18 +122,25 @@ class NoGuessesTest {
               request ->
                   request
                       .body()
+                      .onSuccess(body -> List.of(request, body).forEach(received))
                       .compose(body -> request.response().end(""))
                       .onSuccess(sent -> timer.run()));
         });
     String upload = "x".repeat(100_000);
     try (EchoClient client = new EchoClient(port)) {
-      client.post(upload);
-      long before = Scripted.usedHeap();
       for (int count = 0; count < 300; count++) {
         client.post(upload);
         vertx.eventBus().request("upload", Buffer.buffer(upload)).await();
       }
-      assertThat(Scripted.usedHeap() - before).isLessThan(1 << 20);
+      assertThat(inputs).hasSize(3 * 300);
+      // The connection and the consumer may each keep their latest input.
+      await()
+          .untilAsserted(
+              () -> {
+                System.gc();
+                assertThat(inputs.stream().filter(input -> !input.refersTo(null)).count())
+                    .isLessThanOrEqualTo(3);
+              });
     }
   }
 

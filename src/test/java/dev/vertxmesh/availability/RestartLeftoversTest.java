@@ -168,7 +168,7 @@ class RestartLeftoversTest {
       await()
           .untilAsserted(
               () -> {
-                Scripted.usedHeap();
+                System.gc();
                 assertThat(
                         app.instances.stream()
                             .skip(1)

@@ -11,13 +11,9 @@ import io.vertx.core.Future;
 import io.vertx.core.VerticleBase;
 import io.vertx.core.Vertx;
 import java.io.IOException;
-import java.lang.management.ManagementFactory;
-import java.lang.management.MemoryPoolMXBean;
-import java.lang.management.MemoryUsage;
 import java.lang.ref.WeakReference;
 import java.time.Duration;
 import java.util.List;
-import java.util.Objects;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Function;
@@ -111,19 +107,6 @@ final class Scripted implements AutoCloseable {
         .dontCatchUncaughtExceptions()
         .during(Duration.ofMillis(400))
         .until(() -> starts.get() == options.getInstances());
-  }
-
-  /**
-   * The heap as the collection has left it. The current usage would add each thread's next
-   * allocation buffer.
-   */
-  static long usedHeap() {
-    System.gc();
-    return ManagementFactory.getMemoryPoolMXBeans().stream()
-        .map(MemoryPoolMXBean::getCollectionUsage)
-        .filter(Objects::nonNull)
-        .mapToLong(MemoryUsage::getUsed)
-        .sum();
   }
 
   @Override

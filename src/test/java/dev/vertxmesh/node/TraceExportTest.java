@@ -28,6 +28,7 @@ class TraceExportTest {
   private final Vertx vertx = Vertx.vertx();
   private final HttpServer collector =
       vertx.createHttpServer(new HttpServerOptions().setHttp2ClearTextEnabled(false));
+  private final Promise<Buffer> traces = Promise.promise();
 
   @AfterEach
   void close() throws TimeoutException {
@@ -38,11 +39,24 @@ class TraceExportTest {
   }
 
   @Test
-  @DisplayName(
-      "spans are exported without a configured protocol, and a hung collector barely delays the"
-          + " exit")
+  @DisplayName("spans are exported without a configured protocol, also to a collector that hangs")
   void hangingCollector() throws TimeoutException {
-    Promise<Buffer> traces = Promise.promise();
+    flushToHangingCollector();
+
+    assertThat(traces.future().await(60, TimeUnit.SECONDS).toString(StandardCharsets.ISO_8859_1))
+        .contains("the last span");
+  }
+
+  @Test
+  @Tag("timed")
+  @DisplayName("a collector that hangs barely delays the exit")
+  void exitInTime() throws TimeoutException {
+    assertThat(flushToHangingCollector())
+        .isLessThan(Settings.defaults().get(MeshSettings.PROCESS_EXIT_TIMEOUT).minusSeconds(3));
+  }
+
+  /** Returns how long the flush took. */
+  private Duration flushToHangingCollector() throws TimeoutException {
     Promise<Void> resumed = Promise.promise();
     collector
         .requestHandler(
@@ -64,10 +78,6 @@ class TraceExportTest {
     flush.run();
     Duration took = Duration.ofNanos(System.nanoTime() - begin);
     resumed.complete();
-
-    assertThat(took)
-        .isLessThan(Settings.defaults().get(MeshSettings.PROCESS_EXIT_TIMEOUT).minusSeconds(3));
-    assertThat(traces.future().await(60, TimeUnit.SECONDS).toString(StandardCharsets.ISO_8859_1))
-        .contains("the last span");
+    return took;
   }
 }

@@ -51,16 +51,26 @@ class LeaseTest {
   @Test
   @DisplayName("Without renewals, all actors stop when the lease expires")
   void lapses() {
-    bench.spawned(spawn(SHORT));
+    // The lease is granted before the spawn is answered, so load can only lengthen this time.
     long begin = System.nanoTime();
+    bench.spawned(spawn(SHORT));
     ResourceState state = ProcBench.stateIn(bench.waitFor(Status.STOPPED), 3);
-    Duration took = Duration.ofNanos(System.nanoTime() - begin);
-    assertThat(took).isBetween(Duration.ofMillis(1900), Duration.ofSeconds(10));
+    assertThat(Duration.ofNanos(System.nanoTime() - begin)).isGreaterThan(Duration.ofMillis(1900));
     assertThat(state.status()).isEqualTo(Status.STOPPED);
     Cause cause = state.event().get().cause();
     assertThat(cause.learned()).isEqualTo(DetectedBy.LEASE);
     assertThat(cause.message())
         .isEqualTo("lease expired: no message from controller mesh.controller.scores for 2000 ms");
+  }
+
+  @Test
+  @Tag("timed")
+  @DisplayName("Actors stop soon after their lease has expired")
+  void lapsesInTime() {
+    bench.spawned(spawn(SHORT));
+    long begin = System.nanoTime();
+    bench.waitFor(Status.STOPPED);
+    assertThat(Duration.ofNanos(System.nanoTime() - begin)).isLessThan(Duration.ofSeconds(10));
   }
 
   /** Its start fails when the test says so. */
@@ -122,7 +132,7 @@ class LeaseTest {
   @Test
   @DisplayName("Each renewal prolongs the lease; an older term renews nothing")
   void renewed() {
-    bench.running(spawn(SHORT));
+    bench.running(spawn(ProcBench.PATIENCE));
     long begin = System.nanoTime();
     Awaitility.await()
         .pollInterval(Duration.ofMillis(50))
@@ -150,8 +160,9 @@ class LeaseTest {
   @DisplayName("A proc whose own lease expires stops all its actors and exits")
   void ownLease() {
     bench.close();
-    bench = ProcBench.worker(SHORT);
+    bench = ProcBench.worker(ProcBench.PATIENCE);
     bench.running(ProcBench.spawn(Obedient.class, 1));
+    renew("workers", 5, SHORT);
     assertThat(ProcBench.get(bench.agent.ended())).isEqualTo(1);
     ResourceState state = bench.state(1);
     assertThat(state.status()).isEqualTo(Status.STOPPED);
@@ -160,10 +171,18 @@ class LeaseTest {
   }
 
   @Test
+  @DisplayName("A proc that is never polled exits when the lease of its launch expires")
+  void neverPolled() {
+    bench.close();
+    bench = ProcBench.worker(Duration.ofMillis(300));
+    assertThat(ProcBench.get(bench.agent.ended())).isEqualTo(1);
+  }
+
+  @Test
   @DisplayName("A proc reports its own rank, and that poll renews its lease")
   void ownRank() {
     bench.close();
-    bench = ProcBench.worker(SHORT);
+    bench = ProcBench.worker(ProcBench.PATIENCE);
     StateReport answer = renew("workers", 5, Duration.ZERO);
     assertThat(ProcBench.stateIn(answer, 1)).isEqualTo(ResourceState.of(Status.RUNNING, 3, 1));
     assertThatThrownBy(() -> renew("workers", 4, SHORT)).hasMessageContaining("epoch 4 of workers");

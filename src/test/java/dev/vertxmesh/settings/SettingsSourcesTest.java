@@ -305,7 +305,14 @@ class SettingsSourcesTest {
 
   @Test
   @Timeout(5)
+  @Tag("timed")
   @DisplayName("a file of nonsense is refused at once")
+  void nonsenseInTime() throws IOException {
+    nonsense();
+  }
+
+  @Test
+  @DisplayName("a file of nonsense is refused with a short message")
   @Tag("slow")
   void nonsense() throws IOException {
     String many = IntStream.range(0, 10_000).mapToObj(i -> "k" + i + "=1\n").collect(joining());
