@@ -11,7 +11,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** What an application asks of its arbiter while nothing changes. */
-@Tag("slow")
+@Tag("computing")
 class CostAtRestTest {
 
   private static final int SECONDS = 30;

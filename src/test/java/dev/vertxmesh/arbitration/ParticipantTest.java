@@ -34,7 +34,7 @@ class ParticipantTest {
   }
 
   @Test
-  @Tag("slow")
+  @Tag("computing")
   void noneOfFiftyMembersStarvesEvenIfItLosesEveryRace() {
     List<Jvm> all = bench.start(50);
     bench.run(5);

@@ -11,9 +11,11 @@ import java.nio.file.Path;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.DisplayName;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 @DisplayName("each alert fires and resolves when it should")
+@Tag("slow")
 class AlertsTest {
 
   private static final Path RULES = Path.of("docs/alerts/vertx-mesh.rules.yml");

@@ -17,7 +17,7 @@ import net.jqwik.api.Provide;
 import net.jqwik.api.Tag;
 
 /** What an application says reaches its users unchanged, even if it resembles our own words. */
-@Tag("slow")
+@Tag("computing")
 class ApplicationTextTest {
 
   @Provide

@@ -24,7 +24,7 @@ import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** An application with an arbiter. Each start is checked for a second instance and its token. */
-@Tag("slow")
+@Tag("computing")
 class ArbiterScenariosTest extends Scenario {
 
   private final Application shop = new Application(world);

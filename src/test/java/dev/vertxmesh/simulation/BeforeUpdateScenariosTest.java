@@ -27,7 +27,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Before-update runs once for each new version, before it, and never beside another run. */
-@Tag("slow")
+@Tag("computing")
 class BeforeUpdateScenariosTest extends Scenario {
 
   private static final String SERVICE = Deployments.SERVICE;

@@ -33,7 +33,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** The quorum of application hosts. */
-@Tag("slow")
+@Tag("computing")
 class DisklessVoterScenariosTest {
 
   private World world = new World(1, false);

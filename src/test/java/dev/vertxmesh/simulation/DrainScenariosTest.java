@@ -18,7 +18,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Drains and graceful shutdowns of hosts, and the rebalancing that follows them. */
-@Tag("slow")
+@Tag("computing")
 class DrainScenariosTest extends Scenario {
 
   @ParameterizedTest

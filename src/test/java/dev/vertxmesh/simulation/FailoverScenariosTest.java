@@ -21,7 +21,7 @@ import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Lost, frozen and partitioned hosts. */
-@Tag("slow")
+@Tag("computing")
 class FailoverScenariosTest extends Scenario {
 
   private static final Duration FAST_FAILOVER = ofSeconds(30);

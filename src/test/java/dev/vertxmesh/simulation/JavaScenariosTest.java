@@ -17,7 +17,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /** Replicas and migrations run only on hosts that have their Java. */
-@Tag("slow")
+@Tag("computing")
 class JavaScenariosTest extends ScriptedScenario {
 
   private final JsonObject options =

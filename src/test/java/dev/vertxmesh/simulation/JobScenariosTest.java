@@ -30,7 +30,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Scheduled jobs on virtual time, which begins at midnight. */
-@Tag("slow")
+@Tag("computing")
 class JobScenariosTest extends Scenario {
 
   private static final Duration MINUTE = Duration.ofMinutes(1);

@@ -24,7 +24,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** The replicas of a service while their host has no quorum, no controller, or a new JVM. */
-@Tag("slow")
+@Tag("computing")
 class KeptReplicaScenariosTest extends ScriptedScenario {
 
   private static final String STANDALONE = "standalone";

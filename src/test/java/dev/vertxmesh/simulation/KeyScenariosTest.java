@@ -33,7 +33,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 import org.slf4j.LoggerFactory;
 
 /** A verticle for each key, through edits, bad reads, bad keys and lost JVMs. */
-@Tag("slow")
+@Tag("computing")
 class KeyScenariosTest extends Scenario {
 
   private static final Duration MINUTE = Duration.ofMinutes(1);

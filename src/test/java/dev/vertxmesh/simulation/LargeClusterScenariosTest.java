@@ -19,7 +19,6 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** The shipped quorum and store on many hosts. What one host sends may only grow with its peers. */
-@Tag("slow")
 @Tag("computing")
 class LargeClusterScenariosTest extends Scenario {
 

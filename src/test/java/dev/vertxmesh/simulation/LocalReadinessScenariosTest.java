@@ -15,7 +15,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** The local readiness of a JVM fails only for what is wrong with that JVM. */
-@Tag("slow")
+@Tag("computing")
 class LocalReadinessScenariosTest extends Scenario {
 
   private final Application application = new Application(world);

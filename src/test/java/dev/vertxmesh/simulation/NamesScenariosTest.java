@@ -27,7 +27,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Many names in the same JVMs, and how a name is stopped or withdrawn. */
-@Tag("slow")
+@Tag("computing")
 class NamesScenariosTest extends Scenario {
   private final Application application = new Application(world);
   private final ApplicationCheck check = application.check;

@@ -30,7 +30,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Verticles that run in the JVMs of an application. */
-@Tag("slow")
+@Tag("computing")
 class OfferScenariosTest extends Scenario {
 
   private static final String ORDERS = "orders";

@@ -17,7 +17,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** The keepalive of an owned mesh. Its actors run on a and b, and its controller on c. */
-@Tag("slow")
+@Tag("computing")
 class OrphanScenariosTest extends ScriptedScenario {
 
   private static final Duration LEASE = ofSeconds(60);

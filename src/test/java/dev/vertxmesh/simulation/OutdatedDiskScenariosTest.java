@@ -31,7 +31,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** A takeover from an outdated disk never destroys a later confirmed state. */
-@Tag("slow")
+@Tag("computing")
 class OutdatedDiskScenariosTest extends Scenario {
 
   private final Deployments service = new Deployments(world);

@@ -14,7 +14,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** JVMs that are restarted before the others have given up their earlier runs. */
-@Tag("slow")
+@Tag("computing")
 class QuickRestartScenariosTest extends Scenario {
 
   private static final long FAILOVER_MILLIS = 20_000;

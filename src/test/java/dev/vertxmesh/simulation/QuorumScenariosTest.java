@@ -35,7 +35,7 @@ import org.junit.jupiter.params.provider.EnumSource;
  * The quorum of hosts without meshes, whose views of the membership never have to agree. A run
  * fails as soon as a host with quorum is reported as fenced.
  */
-@Tag("slow")
+@Tag("computing")
 class QuorumScenariosTest {
 
   private static final Duration TIMEOUT = ofSeconds(15);

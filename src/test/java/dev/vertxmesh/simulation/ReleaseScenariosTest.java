@@ -38,7 +38,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** The trial of a service's new version, the watch after it, and liveness. */
-@Tag("slow")
+@Tag("computing")
 class ReleaseScenariosTest extends Scenario {
 
   private static final Version FAILING = new Version(2, Defect.FAILS_REQUESTS);

@@ -16,7 +16,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Restarts and stops of ranks, and meshes whose ranks were given up. */
-@Tag("slow")
+@Tag("computing")
 class RestartScenariosTest extends Scenario {
 
   @Test

@@ -20,7 +20,7 @@ import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Rolling updates and rollbacks, alone and with other commands and faults. */
-@Tag("slow")
+@Tag("computing")
 class RollScenariosTest extends Scenario {
 
   private static final Version THROWING = new Version(2, Defect.THROWS);

@@ -17,7 +17,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** A service returns to any of its last good versions, and says if a verdict is unknown. */
-@Tag("slow")
+@Tag("computing")
 class RollbackScenariosTest extends ScriptedScenario {
 
   private static final Version BROKEN = new Version(9, Version.Defect.PROC_FAILS_AT_START);

@@ -22,7 +22,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** How often the controller of a service asks its replicas, and the traffic history from that. */
-@Tag("slow")
+@Tag("computing")
 class SamplingScenariosTest extends Scenario {
 
   /** Liveness has five rounds in this time and the history three, of which one is the same. */

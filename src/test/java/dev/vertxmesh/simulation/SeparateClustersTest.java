@@ -18,7 +18,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Hosts with empty disks form a cluster of their own, and meet the records of another. */
-@Tag("slow")
+@Tag("computing")
 class SeparateClustersTest extends Scenario {
 
   private static final Duration PARTITION = ofMinutes(6);

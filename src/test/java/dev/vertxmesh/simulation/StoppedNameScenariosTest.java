@@ -23,7 +23,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** A stop-first mesh does not start while a stopped mesh of its name may still run. */
-@Tag("slow")
+@Tag("computing")
 class StoppedNameScenariosTest extends ScriptedScenario {
 
   private static final JsonObject STOP_FIRST = JsonObject.of("update-order", "stop-first");

@@ -18,7 +18,7 @@ import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** A mesh is stored before it starts, and a rollback before it is reported. */
-@Tag("slow")
+@Tag("computing")
 class StoreEdgeScenariosTest extends Scenario {
 
   private static final Version BAD = new Version(2, Defect.FAILS_AT_START);

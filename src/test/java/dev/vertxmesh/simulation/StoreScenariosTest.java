@@ -21,7 +21,7 @@ import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** A confirmed command is never lost, and a refused one never runs. */
-@Tag("slow")
+@Tag("computing")
 class StoreScenariosTest extends Scenario {
 
   private void deployPersistent(String... hosts) {

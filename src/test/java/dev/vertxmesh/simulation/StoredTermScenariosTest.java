@@ -18,7 +18,7 @@ import org.junit.jupiter.params.provider.ValueSource;
  * The hosts b and c continue a mesh that is not persistent while a is cut off, and then lose their
  * memory. Only an application's copy of the registry still has what they did.
  */
-@Tag("slow")
+@Tag("computing")
 class StoredTermScenariosTest extends Scenario {
 
   private Machine application;

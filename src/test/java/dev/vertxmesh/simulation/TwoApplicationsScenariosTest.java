@@ -13,7 +13,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Applications that share a Hazelcast cluster, with and without names. */
-@Tag("slow")
+@Tag("computing")
 class TwoApplicationsScenariosTest extends Scenario {
 
   private final Application shop = new Application(world);

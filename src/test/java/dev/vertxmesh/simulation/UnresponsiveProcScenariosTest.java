@@ -15,7 +15,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /** An update with procs that keep running, but no longer answer on the event bus. */
-@Tag("slow")
+@Tag("computing")
 class UnresponsiveProcScenariosTest extends ScriptedScenario {
 
   private final Deployments service = new Deployments(world);

@@ -22,7 +22,6 @@ import org.junit.jupiter.api.Timeout;
  * {@code -Dverdict.updates=N} sets how many updates are simulated, and {@code
  * -Dverdict.batched=true} gives the services 4 to 8 replicas instead of 1 to 3.
  */
-@Tag("slow")
 @Tag("computing")
 @DisplayName("updates to an unchanged version")
 class FalseAlarmTest {

@@ -10,12 +10,14 @@ import dev.vertxmesh.verdict.SyntheticShop.Response;
 import java.util.List;
 import java.util.stream.LongStream;
 import org.junit.jupiter.api.DisplayName;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** 25 clients on kept connections send 100 requests a second for items, searches and checkouts. */
 @DisplayName("good and bad versions of a shop")
+@Tag("computing")
 class RolloutsTest {
 
   private static final int SEEDS = 20;

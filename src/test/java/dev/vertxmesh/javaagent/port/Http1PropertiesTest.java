@@ -12,6 +12,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Random;
 import java.util.function.IntSupplier;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.function.ThrowingConsumer;
 
@@ -19,6 +20,7 @@ import org.junit.jupiter.api.function.ThrowingConsumer;
  * What holds for {@link Http1Parser} and {@link LastResponse} on any bytes, split anywhere. Bytes
  * are written as ISO-8859-1 text. A fuzzer can call the two {@code check} methods.
  */
+@Tag("slow")
 class Http1PropertiesTest {
 
   private static final int SEEDS = 2000;
