@@ -80,10 +80,9 @@
     <test.quiet>true</test.quiet>
     <test.jit.level>1</test.jit.level>
     <test.coverage.agent/>
-    <test.checks>**/HouseTest.java,**/PublicApiTest.java,**/docs/*Test.java,**/*ReferenceTest.java,**/*DocTest.java,**/OptionSchemasTest.java</test.checks>
     <test.fork.options>${test.jvm.options} @{test.coverage.agent} -Dtest.fork=${surefire.forkNumber}</test.fork.options>
     <test.class.archive>${project.build.directory}/class-archive.jsa</test.class.archive>
-    <test.jvm.options>-Xmx2g --add-modules java.se --add-exports java.base/jdk.internal.ref=ALL-UNNAMED --add-opens java.base/java.lang=ALL-UNNAMED --add-opens java.base/sun.nio.ch=ALL-UNNAMED --add-opens java.management/sun.management=ALL-UNNAMED --add-opens jdk.management/com.sun.management.internal=ALL-UNNAMED</test.jvm.options>
+    <test.jvm.options>-Xmx2g -XX:+UseSerialGC --add-modules java.se --add-exports java.base/jdk.internal.ref=ALL-UNNAMED --add-opens java.base/java.lang=ALL-UNNAMED --add-opens java.base/sun.nio.ch=ALL-UNNAMED --add-opens java.management/sun.management=ALL-UNNAMED --add-opens jdk.management/com.sun.management.internal=ALL-UNNAMED</test.jvm.options>
   </properties>
 
   <!-- Applications import it too: here is nothing but what they run. Vert.x has the version of Hazelcast. -->
@@ -500,7 +499,7 @@
           <!-- The program behind "mesh bench". -->
           <execution>
             <id>benchmarks</id>
-            <phase>test-compile</phase>
+            <phase>pre-integration-test</phase>
             <goals>
               <goal>testCompile</goal>
             </goals>
@@ -560,7 +559,7 @@
           </execution>
           <execution>
             <id>benchmarks</id>
-            <phase>test-compile</phase>
+            <phase>pre-integration-test</phase>
             <goals>
               <goal>build-classpath</goal>
             </goals>
@@ -762,32 +761,14 @@
           </environmentVariables>
         </configuration>
         <executions>
-          <!-- Architecture, API and documentation are checked before any other test runs. -->
-          <execution>
-            <id>checks</id>
-            <phase>process-test-classes</phase>
-            <goals>
-              <goal>test</goal>
-            </goals>
-            <configuration>
-              <skip>${test.selected}</skip>
-              <includes>
-                <include>${test.checks}</include>
-              </includes>
-            </configuration>
-          </execution>
           <execution>
             <id>default-test</id>
             <configuration>
-              <excludes>
-                <exclude>${test.checks}</exclude>
-                <exclude>**/*$*</exclude>
-              </excludes>
               <excludedGroups>${test.excluded.groups},${test.slow.groups}</excludedGroups>
               <forkCount>3</forkCount>
             </configuration>
           </execution>
-          <!-- Each of these tests uses all cores, and gains from the optimizing compiler. -->
+          <!-- These tests never wait, and gain from the optimizing compiler. -->
           <execution>
             <id>computing</id>
             <phase>pre-integration-test</phase>
@@ -798,14 +779,15 @@
               <skip>${test.selected}</skip>
               <reportNameSuffix>computing</reportNameSuffix>
               <excludedGroups>!computing,${test.excluded.groups}</excludedGroups>
-              <argLine>${test.fork.options} -XX:+UseParallelGC</argLine>
+              <argLine>${test.fork.options}</argLine>
+              <forkCount>1C</forkCount>
               <systemPropertyVariables>
                 <!-- They print their seeds and measurements. -->
                 <test.quiet>false</test.quiet>
               </systemPropertyVariables>
             </configuration>
           </execution>
-          <!-- These tests wait for half of their time, so there are more forks than cores. -->
+          <!-- These tests wait for most of their time, so there are more forks than cores. -->
           <execution>
             <id>slow</id>
             <phase>pre-integration-test</phase>
@@ -815,8 +797,8 @@
             <configuration>
               <skip>${test.selected}</skip>
               <reportNameSuffix>slow</reportNameSuffix>
-              <excludedGroups>!slow,computing,${test.excluded.groups}</excludedGroups>
-              <forkCount>4</forkCount>
+              <excludedGroups>!slow,computing,timed,${test.excluded.groups}</excludedGroups>
+              <forkCount>6</forkCount>
             </configuration>
           </execution>
           <execution>
@@ -1072,10 +1054,7 @@
       <!-- Adds Vert.x's suites, and the tests that are tagged "full" or "timed". With -Dtest.groups=full, only those run. -->
       <id>full</id>
       <properties>
-        <vertx-5.0.version>5.0.10</vertx-5.0.version>
-        <vertx-5.1.version>5.1.6</vertx-5.1.version>
-        <vertx.replaced>com.hazelcast:*,io.netty:*,io.vertx:vertx-core*,io.vertx:vertx-web,io.vertx:*-common,io.vertx:vertx-hazelcast,io.vertx:vertx-micrometer-metrics,io.vertx:vertx-launcher-application</vertx.replaced>
-        <test.long.partitions>**/PartitionIT.java,**/SeparateClustersIT.java</test.long.partitions>
+        <other-vertx.clients.version>${vertx.version}</other-vertx.clients.version>
         <vertx.suites.phase>integration-test</vertx.suites.phase>
         <test.excluded.groups>endurance</test.excluded.groups>
       </properties>
@@ -1084,118 +1063,69 @@
           <plugin>
             <artifactId>maven-failsafe-plugin</artifactId>
             <executions>
-              <!-- The library's tests again, with the same jar, on each older Vert.x with its Hazelcast and Netty. -->
+              <!-- The library's tests again, with the same jar, on the Vert.x in other-vertx.version. .ci/run calls it. -->
               <execution>
-                <id>vertx-5.0</id>
-                <goals>
-                  <goal>integration-test</goal>
-                </goals>
+                <id>other-vertx</id>
                 <configuration>
                   <includes>
-                    <include>**/real/*IT.java</include>
-                    <include>**/ThreeCallsIT.java</include>
-                    <include>**/availability/*Test.java</include>
+                    <include>**/real/*IT.java,**/ThreeCallsIT.java,**/availability/*Test.java</include>
                   </includes>
                   <excludes>
-                    <exclude>${test.long.partitions}</exclude>
-                    <!-- Hazelcast 5.3 cannot demote a member. -->
-                    <exclude>**/FrozenMemberTest.java</exclude>
+                    <exclude>**/PartitionIT.java,**/SeparateClustersIT.java</exclude>
                   </excludes>
-                  <reportNameSuffix>vertx-5.0</reportNameSuffix>
                   <systemPropertyVariables>
-                    <test.vertx.version>${vertx-5.0.version}</test.vertx.version>
+                    <test.vertx.version>${other-vertx.version}</test.vertx.version>
                   </systemPropertyVariables>
-                  <classpathDependencyExcludes>${vertx.replaced},io.vertx:vertx-*-client</classpathDependencyExcludes>
+                  <classpathDependencyExcludes>com.hazelcast:*,io.netty:*,io.vertx:vertx-core*,io.vertx:vertx-web,io.vertx:*-common,io.vertx:*-client,io.vertx:vertx-hazelcast,io.vertx:vertx-micrometer-metrics,io.vertx:vertx-launcher-application</classpathDependencyExcludes>
                   <additionalClasspathDependencies>
                     <additionalClasspathDependency>
                       <groupId>io.vertx</groupId>
                       <artifactId>vertx-hazelcast</artifactId>
-                      <version>${vertx-5.0.version}</version>
+                      <version>${other-vertx.version}</version>
                     </additionalClasspathDependency>
                     <additionalClasspathDependency>
                       <groupId>io.vertx</groupId>
                       <artifactId>vertx-web</artifactId>
-                      <version>${vertx-5.0.version}</version>
+                      <version>${other-vertx.version}</version>
                     </additionalClasspathDependency>
                     <additionalClasspathDependency>
                       <groupId>io.vertx</groupId>
                       <artifactId>vertx-micrometer-metrics</artifactId>
-                      <version>${vertx-5.0.version}</version>
+                      <version>${other-vertx.version}</version>
                     </additionalClasspathDependency>
                     <additionalClasspathDependency>
                       <groupId>io.vertx</groupId>
                       <artifactId>vertx-launcher-application</artifactId>
-                      <version>${vertx-5.0.version}</version>
+                      <version>${other-vertx.version}</version>
                     </additionalClasspathDependency>
                     <additionalClasspathDependency>
                       <groupId>io.vertx</groupId>
                       <artifactId>vertx-pg-client</artifactId>
-                      <version>${vertx-5.0.version}</version>
+                      <version>${other-vertx.clients.version}</version>
                     </additionalClasspathDependency>
                     <additionalClasspathDependency>
                       <groupId>io.vertx</groupId>
                       <artifactId>vertx-redis-client</artifactId>
-                      <version>${vertx-5.0.version}</version>
+                      <version>${other-vertx.clients.version}</version>
                     </additionalClasspathDependency>
                     <additionalClasspathDependency>
                       <groupId>io.vertx</groupId>
                       <artifactId>vertx-web-client</artifactId>
-                      <version>${vertx-5.0.version}</version>
+                      <version>${other-vertx.clients.version}</version>
                     </additionalClasspathDependency>
                   </additionalClasspathDependencies>
                 </configuration>
               </execution>
-              <execution>
-                <id>vertx-5.1</id>
-                <goals>
-                  <goal>integration-test</goal>
-                </goals>
-                <configuration>
-                  <includes>
-                    <include>**/real/*IT.java</include>
-                    <include>**/ThreeCallsIT.java</include>
-                    <include>**/availability/*Test.java</include>
-                  </includes>
-                  <excludes>
-                    <exclude>${test.long.partitions}</exclude>
-                  </excludes>
-                  <excludedGroups>clients,timed,${test.excluded.groups}</excludedGroups>
-                  <reportNameSuffix>vertx-5.1</reportNameSuffix>
-                  <systemPropertyVariables>
-                    <test.vertx.version>${vertx-5.1.version}</test.vertx.version>
-                  </systemPropertyVariables>
-                  <classpathDependencyExcludes>${vertx.replaced}</classpathDependencyExcludes>
-                  <additionalClasspathDependencies>
-                    <additionalClasspathDependency>
-                      <groupId>io.vertx</groupId>
-                      <artifactId>vertx-hazelcast</artifactId>
-                      <version>${vertx-5.1.version}</version>
-                    </additionalClasspathDependency>
-                    <additionalClasspathDependency>
-                      <groupId>io.vertx</groupId>
-                      <artifactId>vertx-web</artifactId>
-                      <version>${vertx-5.1.version}</version>
-                    </additionalClasspathDependency>
-                    <additionalClasspathDependency>
-                      <groupId>io.vertx</groupId>
-                      <artifactId>vertx-micrometer-metrics</artifactId>
-                      <version>${vertx-5.1.version}</version>
-                    </additionalClasspathDependency>
-                    <additionalClasspathDependency>
-                      <groupId>io.vertx</groupId>
-                      <artifactId>vertx-launcher-application</artifactId>
-                      <version>${vertx-5.1.version}</version>
-                    </additionalClasspathDependency>
-                  </additionalClasspathDependencies>
-                </configuration>
-              </execution>
-              <!-- These tests measure durations, so no other test may change the load while they run. -->
+              <!-- These tests bound a duration or CPU time, so no other test may change the load while they run. -->
               <execution>
                 <id>timed</id>
                 <goals>
                   <goal>integration-test</goal>
                 </goals>
                 <configuration>
+                  <includes>
+                    <include>**/*IT.java,**/*Test.java</include>
+                  </includes>
                   <groups>timed</groups>
                   <excludedGroups>${test.excluded.groups}</excludedGroups>
                   <forkCount>1</forkCount>

@@ -30,6 +30,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Verticles of one JVM do not wait for the cluster, which learns of them in the background. */
 @Tag("slow")
+@Tag("demotion")
 class FrozenMemberTest {
 
   /** The other member. It exits with the JVM of the test, which closes its input. */
