@@ -88,11 +88,19 @@ public final class Application {
     }
   }
 
-  /** Runs in a cluster, unless {@code ledger.unclustered} is set. */
+  /**
+   * Runs in a cluster, unless {@code ledger.unclustered} is set. With {@code ledger.client}, it
+   * only calls the meshes that hosts run.
+   */
   public static void main(String[] arguments) throws IOException {
     Ledger ledger = new Ledger();
     Vertx vertx = Boolean.getBoolean("ledger.unclustered") ? Vertx.vertx() : join();
-    new Application(vertx, ledger).run(() -> new Counter(ledger));
+    Application application = new Application(vertx, ledger);
+    if (Boolean.getBoolean("ledger.client")) {
+      application.runAsClient();
+    } else {
+      application.run(() -> new Counter(ledger));
+    }
   }
 
   /** Joins through {@link ClusteredVertx} if it has keys, and otherwise as plain Vert.x does. */
@@ -119,6 +127,17 @@ public final class Application {
       meshes.put(name, mesh.singleton(name, counters).await());
     }
     meshes.put("feeds", mesh.spread("feeds", Integer.getInteger("ledger.ranks"), counters).await());
+    executeCommands();
+  }
+
+  private void runAsClient() throws IOException {
+    for (String name : List.of("billing", "feeds")) {
+      meshes.put(name, mesh.findActors(name).await());
+    }
+    executeCommands();
+  }
+
+  private void executeCommands() throws IOException {
     vertx.setPeriodic(
         500,
         timer -> {

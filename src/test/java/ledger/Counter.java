@@ -1,5 +1,6 @@
 package ledger;
 
+import dev.vertxmesh.Mesh;
 import dev.vertxmesh.MeshContext;
 import io.vertx.core.Future;
 import io.vertx.core.VerticleBase;
@@ -9,7 +10,7 @@ import java.util.Map;
 import ledger.Entry.Kind;
 
 /** Counts by key. It caches the counts, so two owners of one key would lose some. */
-public final class Counter extends VerticleBase {
+public class Counter extends VerticleBase {
 
   private final Ledger ledger;
   private final Map<String, Long> counts = new HashMap<>();
@@ -20,10 +21,15 @@ public final class Counter extends VerticleBase {
     this.ledger = ledger;
   }
 
+  /** The location of the jar of vertx-mesh in this JVM. Each start records it. */
+  public static String library() {
+    return Mesh.class.getProtectionDomain().getCodeSource().getLocation().toString();
+  }
+
   @Override
   public Future<?> start() {
     mesh = MeshContext.of(context);
-    write(Kind.STARTED, "");
+    write(Kind.STARTED, library());
     vertx.setPeriodic(
         mesh.meshName().equals("feeds") ? 1_000 : 50, timer -> write(Kind.WORKED, "timer"));
     vertx.eventBus().localConsumer(mesh.inbox(), this::count);

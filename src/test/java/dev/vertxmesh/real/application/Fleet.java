@@ -38,8 +38,6 @@ import org.awaitility.core.ThrowingRunnable;
  */
 final class Fleet implements AutoCloseable {
 
-  private static final String CLASS_PATH = System.getProperty("java.class.path");
-
   final Audit audit;
   final Path directory;
 
@@ -54,8 +52,7 @@ final class Fleet implements AutoCloseable {
   private final List<String> freezes = new ArrayList<>();
   private final Set<String> listed = new HashSet<>();
   private Optional<Database> database = Optional.empty();
-  private String classPath = CLASS_PATH;
-  private Optional<String> library = Optional.empty();
+  private String classPath = System.getProperty("java.class.path");
   private Duration clockOffset = Duration.ZERO;
   private int usedMachines;
 
@@ -107,18 +104,19 @@ final class Fleet implements AutoCloseable {
 
   /** Gives the JVMs that start from now on a PostgreSQL server as their arbiter. */
   Fleet withArbiter() {
-    library = Optional.empty();
     database = database.or(() -> Optional.of(new Database(lan.here())));
     return set("arbiter", database().uri());
   }
 
-  /**
-   * Lets the JVMs from now on vote. They run the jar that the system property {@code
-   * fleet.earlier-jar} names, if any, until the next {@link #withArbiter}.
-   */
+  /** Lets the JVMs that start from now on vote. */
   Fleet withoutArbiter() {
-    library = Optional.ofNullable(System.getProperty("fleet.earlier-jar"));
     return set("arbiter", "");
+  }
+
+  /** Lets the JVMs that start from now on run that release, hosts and commands included. */
+  Fleet with(Release release) {
+    classPath = release.classPath();
+    return this;
   }
 
   Database database() {
@@ -178,14 +176,7 @@ final class Fleet implements AutoCloseable {
   }
 
   Node launch(String name, Lan.Machine machine) {
-    return expect(
-        run(
-            name,
-            machine,
-            java(),
-            "-cp",
-            library.map(jar -> jar + File.pathSeparator).orElse("") + classPath,
-            Application.class.getName()));
+    return expect(run(name, machine, java(), "-cp", classPath, Application.class.getName()));
   }
 
   static List<String> java() {
@@ -218,7 +209,7 @@ final class Fleet implements AutoCloseable {
   Node mesh(String log, Lan.Machine machine, Path hostDirectory, String... arguments)
       throws IOException {
     List<String> command = new ArrayList<>(java());
-    command.addAll(List.of("-cp", CLASS_PATH, "dev.vertxmesh.cli.Main"));
+    command.addAll(List.of("-cp", classPath, "dev.vertxmesh.cli.Main"));
     command.addAll(List.of(arguments));
     Map<String, String> settings =
         Map.of(
