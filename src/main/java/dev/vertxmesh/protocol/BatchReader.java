@@ -23,6 +23,9 @@ final class BatchReader {
   static final List<Kind> KINDS =
       List.of(Kind.ACCEPTED, Kind.REPLIED, Kind.NO_CONSUMER, Kind.REFUSED, Kind.ENDED);
 
+  /** Precedes each exception, so that a later release can append something else. */
+  static final byte EXCEPTION = 1;
+
   private final Buffer in;
   private int position;
 
@@ -41,12 +44,18 @@ final class BatchReader {
 
   /**
    * Reads the results, and then the details of failures, which procs of the first five releases do
-   * not send.
+   * not send, and the exceptions of failed calls, which those up to 0.8 do not send.
    */
   private List<Result> resultList() {
     List<Result> results = list(() -> new Result(int64(), outcome()));
     if (position < in.length()) {
       results.replaceAll(result -> result.outcome().succeeded() ? result : withDetails(result));
+    }
+    while (position < in.length() && int8() == EXCEPTION) {
+      int index = int32();
+      Result result = results.get(index);
+      FailureDetails details = Json.readLenient(FailureDetails.class, bytes());
+      results.set(index, new Result(result.request(), result.outcome().withDetails(details)));
     }
     return results;
   }

@@ -7,6 +7,7 @@ import dev.vertxmesh.protocol.Batches.Result;
 import dev.vertxmesh.protocol.Batches.Results;
 import io.vertx.core.buffer.Buffer;
 import java.util.List;
+import java.util.Optional;
 import java.util.function.Consumer;
 
 /** Writes the wire format of {@link Batches}, which {@link BatchReader} reads. */
@@ -23,6 +24,7 @@ record BatchWriter(Buffer out) {
     flag(batch.closed());
     list(batch.results(), this::result);
     batch.results().forEach(result -> failure(result.outcome()));
+    exceptions(batch.results());
   }
 
   /**
@@ -35,6 +37,20 @@ record BatchWriter(Buffer out) {
       flag(outcome.reach() == Outcome.Reach.NOT_DELIVERED);
       flag(outcome.epoch().isPresent());
       outcome.epoch().ifPresent(out::appendLong);
+    }
+  }
+
+  /**
+   * Writes the exceptions of failed calls, each with the position of its result. They come last,
+   * where releases up to 0.8 do not read them.
+   */
+  private void exceptions(List<Result> results) {
+    for (int index = 0; index < results.size(); index++) {
+      Optional<FailureDetails> details = results.get(index).outcome().details();
+      if (details.isPresent()) {
+        out.appendByte(BatchReader.EXCEPTION).appendInt(index);
+        bytes(Json.toBuffer(details.get()));
+      }
     }
   }
 

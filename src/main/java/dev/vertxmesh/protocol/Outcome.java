@@ -16,6 +16,7 @@ import java.util.Optional;
  * @param problem why the message was refused
  * @param end how the ranks terminated
  * @param epoch of the mesh whose incarnation {@code end} names, if the proc has stated it
+ * @param details the exception behind a failed call, if the actor has stated it
  */
 public record Outcome(
     Kind kind,
@@ -26,7 +27,8 @@ public record Outcome(
     String problem,
     Optional<MeshEvent> end,
     Reach reach,
-    Optional<Long> epoch) {
+    Optional<Long> epoch,
+    Optional<FailureDetails> details) {
 
   public static final int NO_CODE = -1;
 
@@ -65,6 +67,7 @@ public record Outcome(
         "",
         Optional.empty(),
         Reach.MAYBE_DELIVERED,
+        Optional.empty(),
         Optional.empty());
   }
 
@@ -82,6 +85,7 @@ public record Outcome(
         problem,
         Optional.empty(),
         Reach.MAYBE_DELIVERED,
+        Optional.empty(),
         Optional.empty());
   }
 
@@ -112,19 +116,26 @@ public record Outcome(
         prefix,
         Optional.of(end),
         Reach.MAYBE_DELIVERED,
+        Optional.empty(),
         Optional.empty());
   }
 
   public Outcome at(Ranks others) {
-    return new Outcome(kind, others, body, failure, code, problem, end, reach, epoch);
+    return new Outcome(kind, others, body, failure, code, problem, end, reach, epoch, details);
   }
 
   public Outcome withFailure(FailureKind other) {
-    return new Outcome(kind, ranks, body, other, code, problem, end, reach, epoch);
+    return new Outcome(kind, ranks, body, other, code, problem, end, reach, epoch, details);
   }
 
   public Outcome inEpoch(long stated) {
-    return new Outcome(kind, ranks, body, failure, code, problem, end, reach, Optional.of(stated));
+    return new Outcome(
+        kind, ranks, body, failure, code, problem, end, reach, Optional.of(stated), details);
+  }
+
+  public Outcome withDetails(FailureDetails stated) {
+    return new Outcome(
+        kind, ranks, body, failure, code, problem, end, reach, epoch, Optional.of(stated));
   }
 
   /** Returns a copy for a message that certainly reaches no actor, and is not sent again. */
@@ -143,7 +154,7 @@ public record Outcome(
    */
   private Outcome undelivered(Reach other) {
     FailureKind why = failure == FailureKind.THREW ? FailureKind.RANK_DOWN : failure;
-    return new Outcome(kind, ranks, body, why, code, problem, end, other, epoch);
+    return new Outcome(kind, ranks, body, why, code, problem, end, other, epoch, details);
   }
 
   public boolean succeeded() {

@@ -3,6 +3,7 @@ package dev.vertxmesh.protocol;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.vertxmesh.compat.OlderWording;
+import dev.vertxmesh.model.Cause.ExceptionInfo;
 import dev.vertxmesh.model.FailureKind;
 import dev.vertxmesh.model.MeshEvent;
 import dev.vertxmesh.model.Ranks;
@@ -11,6 +12,7 @@ import dev.vertxmesh.protocol.Batches.Results;
 import dev.vertxmesh.protocol.ProcMessages.AskReply;
 import dev.vertxmesh.subscription.FakeController;
 import io.vertx.core.buffer.Buffer;
+import java.util.Optional;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Test;
@@ -67,6 +69,20 @@ class BatchesTest {
   void earlierSender() {
     assertThat(write(batch(Outcome.refused(RANK, FailureKind.REFUSED, 404, ""))).getBytes())
         .startsWith(released(404, "the actor refused the message with code 404").getBytes());
+  }
+
+  @Test
+  @DisplayName("the exception of a failed call follows all that release 0.8 reads")
+  void exceptionOfACall() {
+    Outcome refused = Outcome.refused(RANK, FailureKind.REFUSED, 500, "no");
+    FailureDetails details =
+        new FailureDetails(ExceptionInfo.of(new IllegalStateException("no")), Optional.of("{}"));
+    Results batch = batch(refused, refused.withDetails(details), refused);
+
+    assertThat(write(batch).getBytes())
+        .startsWith(write(batch(refused, refused, refused)).getBytes());
+    assertThat(new BatchReader(write(batch), 0).results()).isEqualTo(batch);
+    assertThat(new BatchReader(write(batch).appendString("later"), 0).results()).isEqualTo(batch);
   }
 
   @ParameterizedTest

@@ -1,7 +1,9 @@
 package dev.vertxmesh.proc.delivery;
 
+import dev.vertxmesh.model.FailureKind;
 import dev.vertxmesh.model.Ranks;
 import dev.vertxmesh.platform.Codecs;
+import dev.vertxmesh.protocol.FailureDetails;
 import dev.vertxmesh.protocol.HeapSize;
 import dev.vertxmesh.protocol.Outcome;
 import io.vertx.core.Future;
@@ -31,6 +33,9 @@ abstract class Delivery {
 
   /** The number of actors without an outcome yet. */
   private int open;
+
+  /** The exception for which its actor is about to fail it; null if there is none. */
+  private volatile FailureDetails details;
 
   /** An ask with that timeout, or a cast if it is 0. */
   Delivery(
@@ -97,8 +102,22 @@ abstract class Delivery {
     open = receivers;
   }
 
+  /** Notes why its actor is about to refuse it or to throw. Thread-safe. */
+  final void explain(FailureDetails cause) {
+    details = cause;
+  }
+
+  private Outcome withDetails(Outcome outcome) {
+    return details != null
+            && (outcome.failure() == FailureKind.REFUSED || outcome.failure() == FailureKind.THREW)
+        ? outcome.withDetails(details)
+        : outcome;
+  }
+
   final void add(Outcome outcome) {
-    if (gathered == null || !isComparable(outcome.body())) {
+    if (gathered == null) {
+      report(withDetails(outcome));
+    } else if (!isComparable(outcome.body())) {
       report(outcome);
     } else {
       gathered

@@ -7,6 +7,7 @@ import dev.vertxmesh.platform.Codecs;
 import dev.vertxmesh.platform.LocalMessage;
 import dev.vertxmesh.proc.lifecycle.InboxMessage;
 import dev.vertxmesh.protocol.Action.Headers;
+import dev.vertxmesh.protocol.FailureDetails;
 import dev.vertxmesh.protocol.Outcome;
 import io.vertx.core.MultiMap;
 import io.vertx.core.eventbus.Message;
@@ -48,6 +49,12 @@ public final class Envelope extends InboxMessage implements LocalMessage.Request
   /** Whether its sender has an outcome, although the instance may not have begun it. */
   boolean timedOut;
 
+  /** A wrapper of a message, which knows its envelope. */
+  public interface Holder {
+    /** Null unless the message has reached an inbox. */
+    Envelope envelope();
+  }
+
   /** Decodes the body of {@code delivery}; throws IllegalArgumentException if that fails. */
   Envelope(Inbox inbox, Delivery delivery) {
     this.inbox = inbox;
@@ -73,6 +80,17 @@ public final class Envelope extends InboxMessage implements LocalMessage.Request
   public static Envelope of(Message<?> message) {
     Object sent = Capability.CODECS.isAvailable() ? Codecs.sentBody(message) : message.body();
     return sent instanceof Envelope envelope ? envelope : null;
+  }
+
+  /**
+   * Gives the failure of an ask its exception. Call it before the failure is replied or thrown: a
+   * reply has only a code and a text, and an exception may terminate the actor without any reply.
+   */
+  public static void explain(Message<?> message, FailureDetails details) {
+    Envelope envelope = message instanceof Holder holder ? holder.envelope() : of(message);
+    if (envelope != null && !envelope.isCast()) {
+      envelope.ask.explain(details);
+    }
   }
 
   @Override

@@ -218,9 +218,7 @@ final class TrackedConsumer {
     boolean isolated = isolates && LocalMessage.expectsReply(received);
     boolean sealed = envelope != null && !Capability.CODECS.isAvailable();
     View view =
-        isolated || sealed || request != null
-            ? new View(received, sealed ? envelope : null, request)
-            : null;
+        isolated || sealed || request != null ? new View(received, envelope, request) : null;
     Message<Object> message = view == null ? received : view;
     Units.Unit<?> unit = isolated ? Units.begin(message) : null;
     if (isolated) {
@@ -247,7 +245,7 @@ final class TrackedConsumer {
   private record InFlight(Endpoints owner, boolean remote, Call call) {}
 
   /** A message that notes its first reply, or shows the body in its envelope. */
-  private static final class View implements Message<Object> {
+  private static final class View implements Message<Object>, Envelope.Holder {
 
     private final Message<Object> message;
     private final Envelope envelope;
@@ -287,6 +285,11 @@ final class TrackedConsumer {
       if (request != null && answered.compareAndSet(false, true)) {
         request.owner().onMessageDone(request.remote());
       }
+    }
+
+    @Override
+    public Envelope envelope() {
+      return envelope;
     }
 
     @Override

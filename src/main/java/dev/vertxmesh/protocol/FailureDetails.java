@@ -1,0 +1,12 @@
+package dev.vertxmesh.protocol;
+
+import dev.vertxmesh.model.Cause.ExceptionInfo;
+import java.util.Optional;
+
+/**
+ * The exception behind a failed call. It travels beside the code and the text, which are all that
+ * JSON clients and callers up to release 0.8 get.
+ *
+ * @param value the JSON text of its message and its fields, if the method declares its class
+ */
+public record FailureDetails(ExceptionInfo thrown, Optional<String> value) {}
