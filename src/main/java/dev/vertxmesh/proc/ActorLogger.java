@@ -122,6 +122,10 @@ final class ActorLogger {
     log(spawn, rank, " has thrown an uncaught exception after its stop", cause, thrown);
   }
 
+  void failedCall(Spawn spawn, int rank, String method, Cause cause, Throwable failure) {
+    log(spawn, rank, " has failed a call of " + method, cause, failure);
+  }
+
   private void log(Spawn spawn, int rank, String outcome, Cause cause, Throwable thrown) {
     Supplier<Throwable> masked =
         () ->

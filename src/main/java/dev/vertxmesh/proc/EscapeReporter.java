@@ -11,9 +11,7 @@ import dev.vertxmesh.model.Status;
 import dev.vertxmesh.proc.intercept.SharedDeployment;
 import dev.vertxmesh.protocol.Action;
 import dev.vertxmesh.protocol.AgentMessages.StateReport;
-import dev.vertxmesh.protocol.OfferKind;
 import dev.vertxmesh.protocol.ProcMessages.SpawnActors;
-import dev.vertxmesh.runtime.Journal;
 import dev.vertxmesh.settings.MeshSettings;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -75,11 +73,7 @@ final class EscapeReporter {
     Escapes group = unreported.computeIfAbsent(location, fresh -> new Escapes(cause));
     group.ranks.add(rank);
     group.count++;
-    if (OfferKind.of(spawn.request().type()).isPresent()) {
-      Optional<String> key =
-          spawn.hasKeys() ? Optional.of(spawn.keys().entry(rank).key()) : Optional.empty();
-      Journal.of(agent.vertx()).onException(spawn.request().mesh(), rank, key, cause);
-    }
+    spawn.record(agent.vertx(), rank, cause);
     if (!throttled) {
       sendReport();
     }

@@ -1,17 +1,21 @@
 package dev.vertxmesh.proc;
 
 import dev.vertxmesh.keys.KeyedVerticles;
+import dev.vertxmesh.model.Cause;
 import dev.vertxmesh.model.MeshEvent.Subject;
 import dev.vertxmesh.model.Ranks;
 import dev.vertxmesh.proc.intercept.ActorType;
 import dev.vertxmesh.proc.restart.Succession;
 import dev.vertxmesh.protocol.ActorAddress;
 import dev.vertxmesh.protocol.ActorAddress.ActorAddresses;
+import dev.vertxmesh.protocol.OfferKind;
 import dev.vertxmesh.protocol.ProcMessages.SpawnActors;
 import dev.vertxmesh.protocol.service.ServiceDefinition;
+import dev.vertxmesh.runtime.Journal;
 import io.vertx.core.Deployable;
 import io.vertx.core.DeploymentOptions;
 import io.vertx.core.ThreadingModel;
+import io.vertx.core.Vertx;
 import io.vertx.core.json.JsonObject;
 import java.util.LinkedHashMap;
 import java.util.Optional;
@@ -87,6 +91,14 @@ record Spawn(SpawnActors request, ActorType type, ActorAddresses addresses) {
     }
     return new JsonObject(new LinkedHashMap<>(request.config().getMap()))
         .put(ActorAddress.CONFIG_KEY, addresses.address(rank));
+  }
+
+  /** Records an exception for the application's page, if this is a verticle of an application. */
+  void record(Vertx vertx, int rank, Cause cause) {
+    if (OfferKind.of(request.type()).isPresent()) {
+      Optional<String> key = hasKeys() ? Optional.of(keys().entry(rank).key()) : Optional.empty();
+      Journal.of(vertx).onException(request.mesh(), rank, key, cause);
+    }
   }
 
   Subject subject(Ranks ranks) {

@@ -423,8 +423,12 @@ final class SpawnedActors implements SupervisedActor.Supervisor {
   }
 
   private Cause thrown(int rank, DetectedBy learned, Throwable failure) {
-    return Cause.thrown(learned, failure)
-        .masked(spawn.hasKeys() ? spawn.keys().entry(rank).secrets() : secrets);
+    return Cause.thrown(learned, failure).masked(secrets(rank));
+  }
+
+  @Override
+  public Secrets secrets(int rank) {
+    return spawn.hasKeys() ? spawn.keys().entry(rank).secrets() : secrets;
   }
 
   /** Reports errors that make the JVM unreliable, whether or not they fail the actor. */

@@ -1,6 +1,9 @@
 package dev.vertxmesh.proc;
 
 import dev.vertxmesh.model.Cause;
+import dev.vertxmesh.model.Cause.DetectedBy;
+import dev.vertxmesh.model.Cause.ExceptionInfo;
+import dev.vertxmesh.model.Secrets;
 import dev.vertxmesh.platform.Deployments;
 import dev.vertxmesh.proc.intercept.Caller;
 import dev.vertxmesh.proc.intercept.ChildVerticle;
@@ -12,8 +15,10 @@ import dev.vertxmesh.proc.intercept.SpawnEndpoints;
 import dev.vertxmesh.proc.intercept.Verticles;
 import dev.vertxmesh.protocol.ActorAddress;
 import dev.vertxmesh.protocol.OfferKind;
+import dev.vertxmesh.protocol.RemoteFailure;
 import dev.vertxmesh.protocol.service.ServiceDefinition;
 import dev.vertxmesh.runtime.AgentMetrics;
+import dev.vertxmesh.runtime.Traces;
 import dev.vertxmesh.serving.Recorder;
 import dev.vertxmesh.settings.EscapeAction;
 import dev.vertxmesh.settings.MeshSettings;
@@ -23,6 +28,7 @@ import io.vertx.core.DeploymentOptions;
 import io.vertx.core.Future;
 import io.vertx.core.Handler;
 import io.vertx.core.VerticleBase;
+import java.util.List;
 import java.util.Optional;
 import java.util.function.Supplier;
 import org.slf4j.Logger;
@@ -64,6 +70,8 @@ final class SupervisedActor implements Deployable, Caller {
     void onEscape(int rank, Throwable failure);
 
     void onHandled(int rank, Cause cause);
+
+    Secrets secrets(int rank);
 
     void onStop(int rank);
 
@@ -122,6 +130,27 @@ final class SupervisedActor implements Deployable, Caller {
   @Override
   public void report(Cause handled) {
     supervisor.onHandled(rank, handled);
+  }
+
+  @Override
+  public void reportFailedCall(String method, Throwable failure) {
+    ExceptionInfo thrown = RemoteFailure.describe(failure, secrets());
+    Cause cause =
+        new Cause(
+            DetectedBy.SELF,
+            thrown.toString(),
+            Optional.of(thrown),
+            Optional.empty(),
+            List.of(),
+            Optional.empty(),
+            Traces.current());
+    agent.log().failedCall(spawn, rank, method, cause, failure);
+    spawn.record(agent.vertx(), rank, cause.says(method + " has failed: " + thrown));
+  }
+
+  @Override
+  public Secrets secrets() {
+    return supervisor.secrets(rank);
   }
 
   @Override

@@ -1,6 +1,7 @@
 package dev.vertxmesh.proc.intercept;
 
 import dev.vertxmesh.model.Cause;
+import dev.vertxmesh.model.Secrets;
 import io.vertx.core.Context;
 import io.vertx.core.Deployable;
 import io.vertx.core.Future;
@@ -25,6 +26,12 @@ public interface Caller {
 
   /** Publishes an exception that the actor has handled, as an event of its mesh. */
   void report(Cause handled);
+
+  /** Logs the unexpected failure of a typed call, and records it for the page. Thread-safe. */
+  void reportFailedCall(String method, Throwable failure);
+
+  /** The values of its key or its service, which no copy of an exception may show. */
+  Secrets secrets();
 
   /** Whether an exception in a unit of work fails only that unit. */
   boolean isolates();

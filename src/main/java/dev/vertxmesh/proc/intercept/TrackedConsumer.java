@@ -1,5 +1,7 @@
 package dev.vertxmesh.proc.intercept;
 
+import dev.vertxmesh.model.Cause;
+import dev.vertxmesh.model.Cause.DetectedBy;
 import dev.vertxmesh.platform.Capability;
 import dev.vertxmesh.platform.Consumers;
 import dev.vertxmesh.platform.Contexts;
@@ -11,6 +13,7 @@ import dev.vertxmesh.proc.restart.Receiver;
 import dev.vertxmesh.protocol.ActorAddress;
 import dev.vertxmesh.protocol.ActorFailures;
 import dev.vertxmesh.protocol.Addresses;
+import dev.vertxmesh.protocol.FailureDetails;
 import dev.vertxmesh.serving.Call;
 import io.vertx.core.Future;
 import io.vertx.core.Handler;
@@ -220,7 +223,7 @@ final class TrackedConsumer {
     View view =
         isolated || sealed || request != null ? new View(received, envelope, request) : null;
     Message<Object> message = view == null ? received : view;
-    Units.Unit<?> unit = isolated ? Units.begin(message) : null;
+    Units.Unit<?> unit = isolated ? Units.begin(message, TrackedConsumer::failUnit) : null;
     if (isolated) {
       view.unit = unit;
     }
@@ -239,6 +242,15 @@ final class TrackedConsumer {
       message.reply(new ActorFailures.Thrown(escaped));
       return Future.failedFuture(escaped);
     }
+  }
+
+  /** Answers a request after an exception in a later callback of its handler. */
+  private static void failUnit(Message<?> message, Throwable failure) {
+    Caller.current()
+        .flatMap(actor -> Cause.thrown(DetectedBy.ESCAPE, failure).masked(actor.secrets()).thrown())
+        .ifPresent(
+            thrown -> Envelope.explain(message, new FailureDetails(thrown, Optional.empty())));
+    message.reply(new ActorFailures.Thrown(failure));
   }
 
   /** A request that counts until its first reply. */

@@ -4,7 +4,6 @@ import dev.vertxmesh.platform.Contexts;
 import dev.vertxmesh.platform.Duplicates;
 import dev.vertxmesh.platform.HttpHandlers;
 import dev.vertxmesh.platform.Stacks;
-import dev.vertxmesh.protocol.ActorFailures;
 import io.netty.handler.codec.http.HttpResponseStatus;
 import io.netty.handler.codec.http2.Http2Error;
 import io.vertx.core.Closeable;
@@ -12,7 +11,6 @@ import io.vertx.core.Completable;
 import io.vertx.core.Context;
 import io.vertx.core.Handler;
 import io.vertx.core.Vertx;
-import io.vertx.core.eventbus.Message;
 import io.vertx.core.http.HttpServerRequest;
 import io.vertx.core.http.HttpServerResponse;
 import io.vertx.core.http.ServerWebSocketHandshake;
@@ -106,11 +104,8 @@ public final class Units {
     unit.onReturn();
   }
 
-  static Unit<Message<?>> begin(Message<?> message) {
-    return begin(message, (own, failure) -> own.reply(new ActorFailures.Thrown(failure)));
-  }
-
-  private static <T> Unit<T> begin(T caller, BiConsumer<T, Throwable> failer) {
+  /** Begins a unit. After an exception, {@code failer} answers its caller. */
+  static <T> Unit<T> begin(T caller, BiConsumer<T, Throwable> failer) {
     Unit<T> unit = new Unit<>(caller, failer);
     set(unit);
     return unit;
