@@ -221,8 +221,7 @@ public final class ActorMesh extends MeshHandle<ActorMesh> {
    *     this view has several ranks
    */
   public <T> T proxy(Class<T> type) {
-    T proxy =
-        TypedProxy.create(type, mesh(), (body, options) -> ask(0, body, Object.class, options));
+    T proxy = TypedProxy.create(type, mesh(), (body, options) -> askOne(() -> 0, body, options));
     if (ranks() != 1) {
       throw new IllegalArgumentException(
           "'%s' has %s ranks: choose one with proxy(%s.class, key), or with at(dimension, index)"
@@ -238,7 +237,7 @@ public final class ActorMesh extends MeshHandle<ActorMesh> {
   public <T> T proxy(Class<T> type, String key) {
     TypedProxy.requireKey(name(), key);
     return TypedProxy.create(
-        type, mesh(), (body, options) -> askKey(key, body, Object.class, options));
+        type, mesh(), (body, options) -> askOne(() -> rankOf(key), body, options));
   }
 
   private Duration defaultTimeout() {
@@ -276,6 +275,13 @@ public final class ActorMesh extends MeshHandle<ActorMesh> {
         .messenger()
         .send(action, () -> baseRank(rank.getAsInt()), body, options)
         .map(outcomes -> answer(outcomes.get(0)).as(type));
+  }
+
+  private Future<Outcome> askOne(IntSupplier rank, Object body, DeliveryOptions options) {
+    return mesh()
+        .messenger()
+        .send(Action.ASK, () -> baseRank(rank.getAsInt()), body, options)
+        .map(outcomes -> outcomes.get(0));
   }
 
   private Ranks baseRank(int rank) {

@@ -85,7 +85,11 @@ public record Answer(
     if (succeeded()) {
       return body;
     }
-    throw new MeshException(
+    throw failure();
+  }
+
+  MeshException failure() {
+    return new MeshException(
         problem, cause.stream().toList(), kind.orElseThrow(), code, mayHaveBeenProcessed);
   }
 

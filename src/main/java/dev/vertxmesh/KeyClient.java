@@ -90,11 +90,14 @@ final class KeyClient implements KeyRouter.Ranked, RefreshRelay.Keys {
     if (key == null) {
       return refuseNullKey();
     }
-    Future<Outcome> outcome =
-        client.outbox().isClosed()
-            ? Future.succeededFuture(KeyRouter.CLOSED)
-            : router.send(action, key, body, options);
-    return outcome.map(known -> Answer.of(known, client.outbox().payloads()));
+    return route(action, key, body, options)
+        .map(outcome -> Answer.of(outcome, client.outbox().payloads()));
+  }
+
+  Future<Outcome> route(Action action, String key, Object body, DeliveryOptions options) {
+    return client.outbox().isClosed()
+        ? Future.succeededFuture(KeyRouter.CLOSED)
+        : router.send(action, key, body, options);
   }
 
   @Override

@@ -5,7 +5,6 @@ import dev.vertxmesh.proc.HealthCheck;
 import dev.vertxmesh.proc.ResizeHandlers;
 import dev.vertxmesh.protocol.ActorAddress;
 import dev.vertxmesh.protocol.ActorFailures;
-import dev.vertxmesh.protocol.TypedInterface;
 import io.micrometer.core.instrument.MeterRegistry;
 import io.micrometer.core.instrument.Metrics;
 import io.vertx.core.Context;
@@ -152,8 +151,9 @@ public final class MeshContext {
    * }
    * }</pre>
    *
-   * <p>A failed future refuses its call, with the code of a {@code ReplyException} or else 500. An
-   * exception is handled as {@link ActorSpec#onEscape} says.
+   * <p>A failed future refuses its call, with the code of a {@code ReplyException} or a {@link
+   * MeshException}, or else 500. It is also logged, unless it has a code or the method declares its
+   * exception. An exception that the method throws is handled as {@link ActorSpec#onEscape} says.
    *
    * @return failed with an IllegalArgumentException if a method is overloaded or returns no {@link
    *     Future}
@@ -161,8 +161,7 @@ public final class MeshContext {
   public <T> Future<Void> serve(Class<T> type, T target) {
     try {
       TypedConsumer consumer =
-          new TypedConsumer(
-              TypedInterface.of(type), type.cast(Objects.requireNonNull(target, "target")));
+          new TypedConsumer(context, type, type.cast(Objects.requireNonNull(target, "target")));
       if (context.get(inbox) instanceof Class<?> served) {
         throw new IllegalArgumentException(
             "this verticle already serves %s: serve one interface that extends it and %s"

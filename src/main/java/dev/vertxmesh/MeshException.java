@@ -17,6 +17,10 @@ import java.util.concurrent.TimeoutException;
  *
  * <p>Decide on a retry by {@link #kind()} and {@link #mayHaveBeenProcessed()}: the wording of the
  * message may change.
+ *
+ * <p>If an exception has failed a {@linkplain ActorMesh#proxy(Class) typed call}, {@link
+ * #getCause()} returns it. One that the method declares has its own type and its fields. Any other
+ * is a stand-in with its class name, message, stack trace and causes.
  */
 public final class MeshException extends RuntimeException {
 

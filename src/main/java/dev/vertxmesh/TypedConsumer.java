@@ -1,8 +1,19 @@
 package dev.vertxmesh;
 
+import dev.vertxmesh.model.FailureKind;
+import dev.vertxmesh.model.GuardedThrowables;
+import dev.vertxmesh.model.Secrets;
+import dev.vertxmesh.proc.delivery.Envelope;
+import dev.vertxmesh.proc.intercept.Caller;
 import dev.vertxmesh.protocol.Action.Headers;
+import dev.vertxmesh.protocol.DeclaredExceptions;
+import dev.vertxmesh.protocol.FailureDetails;
+import dev.vertxmesh.protocol.Outcome;
+import dev.vertxmesh.protocol.RemoteFailure;
 import dev.vertxmesh.protocol.TypedInterface;
 import dev.vertxmesh.protocol.TypedInterface.Operation;
+import io.vertx.core.Completable;
+import io.vertx.core.Context;
 import io.vertx.core.Future;
 import io.vertx.core.Handler;
 import io.vertx.core.eventbus.Message;
@@ -10,13 +21,30 @@ import io.vertx.core.eventbus.ReplyException;
 import java.lang.reflect.InvocationTargetException;
 import java.lang.reflect.UndeclaredThrowableException;
 import java.util.Objects;
+import java.util.Optional;
+import java.util.concurrent.CompletionException;
+import java.util.concurrent.ExecutionException;
 
 /** The serving side of typed calls: turns each message of an inbox into a call of a method. */
-record TypedConsumer(TypedInterface methods, Object target) implements Handler<Message<Object>> {
+final class TypedConsumer implements Handler<Message<Object>> {
 
   private static final int BAD_ARGUMENTS = 400;
   private static final int FAILED = 500;
   private static final int UNKNOWN_METHOD = 501;
+
+  private final TypedInterface methods;
+  private final DeclaredExceptions exceptions;
+  private final Object target;
+
+  /** Empty for a verticle that a test has deployed without a mesh. */
+  private final Optional<Caller> actor;
+
+  TypedConsumer(Context context, Class<?> type, Object target) {
+    this.methods = TypedInterface.of(type);
+    this.exceptions = DeclaredExceptions.of(type);
+    this.target = target;
+    this.actor = Caller.of(context);
+  }
 
   @Override
   public void handle(Message<Object> message) {
@@ -25,49 +53,117 @@ record TypedConsumer(TypedInterface methods, Object target) implements Handler<M
     Operation operation = methods.find(name);
     if (operation == null) {
       message.fail(UNKNOWN_METHOD, methods.describeUnknown(name));
-      return;
+    } else {
+      new Call(message, operation).run();
     }
-    Object[] arguments;
-    try {
-      arguments = operation.decodeArguments(message.body());
-    } catch (IllegalArgumentException refused) {
-      message.fail(BAD_ARGUMENTS, refused.getMessage());
-      return;
-    }
-    call(operation, arguments)
-        .onComplete(result -> reply(message, operation, result), cause -> fail(message, cause));
   }
 
-  /** Lets an exception of the method escape, as from any other handler of the verticle. */
-  private Future<?> call(Operation operation, Object[] arguments) {
-    try {
-      return Objects.requireNonNull(
-          (Future<?>) operation.method().invoke(target, arguments),
-          () -> operation + " has returned null instead of a Future");
-    } catch (InvocationTargetException wrapped) {
-      Throwable thrown = wrapped.getCause();
+  /** The exception that a further call or a stage has wrapped, or else {@code failure}. */
+  private static Throwable unwrap(Throwable failure) {
+    Throwable outer = withoutStage(failure);
+    return outer instanceof MeshException && outer.getCause() != null ? outer.getCause() : outer;
+  }
+
+  private static Throwable withoutStage(Throwable failure) {
+    boolean wraps = failure instanceof CompletionException || failure instanceof ExecutionException;
+    return wraps && failure.getCause() != null ? failure.getCause() : failure;
+  }
+
+  /** The code that the verticle has chosen or is passing on, if any. */
+  private static int codeOf(Throwable failure) {
+    if (failure instanceof ReplyException refusal) {
+      return refusal.failureCode();
+    }
+    return withoutStage(failure) instanceof MeshException further
+        ? further.code()
+        : Outcome.NO_CODE;
+  }
+
+  /** One call, from its arguments to its reply. */
+  private final class Call implements Completable<Object> {
+
+    private final Message<Object> message;
+    private final Operation operation;
+
+    Call(Message<Object> message, Operation operation) {
+      this.message = message;
+      this.operation = operation;
+    }
+
+    void run() {
+      Object[] arguments;
+      try {
+        arguments = operation.decodeArguments(message.body());
+      } catch (IllegalArgumentException refused) {
+        message.fail(BAD_ARGUMENTS, refused.getMessage());
+        return;
+      }
+      invoke(arguments).onComplete(this);
+    }
+
+    private Future<?> invoke(Object[] arguments) {
+      Object result;
+      try {
+        result = operation.method().invoke(target, arguments);
+      } catch (InvocationTargetException wrapped) {
+        throw escape(wrapped.getCause());
+      } catch (IllegalAccessException checkedBefore) {
+        throw new LinkageError(operation + " is not accessible", checkedBefore);
+      }
+      if (result == null) {
+        throw escape(
+            new NullPointerException(operation + " has returned null instead of a Future"));
+      }
+      return (Future<?>) result;
+    }
+
+    /** Lets an exception of the method escape, as from any other handler of the verticle. */
+    private RuntimeException escape(Throwable thrown) {
+      if (GuardedThrowables.isPrintable(thrown)) {
+        explain(unwrap(thrown));
+      }
       if (thrown instanceof Error error) {
         throw error;
       }
-      throw thrown instanceof RuntimeException unchecked
+      return thrown instanceof RuntimeException unchecked
           ? unchecked
           : new UndeclaredThrowableException(thrown, thrown.toString());
-    } catch (IllegalAccessException checkedBefore) {
-      throw new LinkageError(operation + " is not accessible", checkedBefore);
     }
-  }
 
-  private static void reply(Message<Object> message, Operation operation, Object result) {
-    try {
-      message.reply(operation.encodeResult(result));
-    } catch (IllegalArgumentException refused) {
-      message.fail(FAILED, refused.getMessage());
+    @Override
+    public void complete(Object result, Throwable failure) {
+      if (failure != null) {
+        refuse(failure);
+        return;
+      }
+      try {
+        message.reply(operation.encodeResult(result));
+      } catch (IllegalArgumentException refused) {
+        refuse(new MeshException(FailureKind.CODEC, refused.getMessage()));
+      }
     }
-  }
 
-  private static void fail(Message<Object> message, Throwable cause) {
-    message.fail(
-        cause instanceof ReplyException refusal ? refusal.failureCode() : FAILED,
-        Objects.requireNonNullElseGet(cause.getMessage(), cause::toString));
+    private void refuse(Throwable failure) {
+      String text = Objects.requireNonNullElseGet(failure.getMessage(), failure::toString);
+      Throwable cause = unwrap(failure);
+      int code = codeOf(failure);
+      boolean declared = exceptions.declares(operation.method(), cause);
+      if (code == Outcome.NO_CODE && !declared) {
+        actor.ifPresent(own -> own.reportFailedCall(operation.toString(), failure));
+      }
+      explain(cause);
+      // A ReplyException keeps even the -1 of a timeout.
+      message.fail(
+          code != Outcome.NO_CODE || failure instanceof ReplyException ? code : FAILED, text);
+    }
+
+    private void explain(Throwable cause) {
+      Secrets secrets = actor.map(Caller::secrets).orElse(Secrets.NONE);
+      Envelope.explain(
+          message,
+          new FailureDetails(
+              RemoteFailure.describe(cause, secrets),
+              exceptions.encode(operation.method(), cause)));
+    }
   }
 }

@@ -2,7 +2,9 @@ package dev.vertxmesh;
 
 import dev.vertxmesh.model.FailureKind;
 import dev.vertxmesh.protocol.Action.Headers;
+import dev.vertxmesh.protocol.DeclaredExceptions;
 import dev.vertxmesh.protocol.Outcome;
+import dev.vertxmesh.protocol.RemoteFailure;
 import dev.vertxmesh.protocol.TypedInterface;
 import dev.vertxmesh.protocol.TypedInterface.Operation;
 import io.vertx.core.Future;
@@ -11,33 +13,33 @@ import io.vertx.core.json.JsonArray;
 import java.lang.reflect.InvocationHandler;
 import java.lang.reflect.Method;
 import java.lang.reflect.Proxy;
-import java.time.Duration;
 import java.util.List;
+import java.util.Optional;
 import java.util.function.BiFunction;
 
 /** The calling side of typed calls: turns each call of a method into an ask. Thread-safe. */
 final class TypedProxy implements InvocationHandler {
 
   private final TypedInterface methods;
-  private final String mesh;
-  private final Duration timeout;
-  private final BiFunction<JsonArray, DeliveryOptions, Future<Object>> ask;
+  private final DeclaredExceptions exceptions;
+  private final MeshClientState mesh;
+  private final BiFunction<JsonArray, DeliveryOptions, Future<Outcome>> ask;
 
   private TypedProxy(
-      TypedInterface methods,
+      Class<?> type,
       MeshClientState mesh,
-      BiFunction<JsonArray, DeliveryOptions, Future<Object>> ask) {
-    this.methods = methods;
-    this.mesh = mesh.name();
-    this.timeout = mesh.askTimeout();
+      BiFunction<JsonArray, DeliveryOptions, Future<Outcome>> ask) {
+    this.methods = TypedInterface.of(type);
+    this.exceptions = DeclaredExceptions.of(type);
+    this.mesh = mesh;
     this.ask = ask;
   }
 
   static <T> T create(
       Class<T> type,
       MeshClientState mesh,
-      BiFunction<JsonArray, DeliveryOptions, Future<Object>> ask) {
-    TypedProxy handler = new TypedProxy(TypedInterface.of(type), mesh, ask);
+      BiFunction<JsonArray, DeliveryOptions, Future<Outcome>> ask) {
+    TypedProxy handler = new TypedProxy(type, mesh, ask);
     return type.cast(Proxy.newProxyInstance(type.getClassLoader(), new Class<?>[] {type}, handler));
   }
 
@@ -53,7 +55,7 @@ final class TypedProxy implements InvocationHandler {
       return switch (method.getName()) {
         case "equals" -> proxy == arguments[0];
         case "hashCode" -> System.identityHashCode(proxy);
-        default -> "proxy of '" + mesh + "'";
+        default -> "proxy of '" + mesh.name() + "'";
       };
     }
     Operation operation = methods.find(method.getName());
@@ -64,17 +66,34 @@ final class TypedProxy implements InvocationHandler {
       return Future.failedFuture(codecFailure(refused, false));
     }
     return ActorMesh.withTimeout(
-            timeout,
+            mesh.askTimeout(),
             options -> ask.apply(body, options.addHeader(Headers.ACTION, method.getName())))
-        .map(reply -> decode(operation, reply));
+        .map(outcome -> decode(operation, outcome));
   }
 
-  private static Object decode(Operation operation, Object reply) {
+  private Object decode(Operation operation, Outcome outcome) {
+    Answer answer = Answer.of(outcome, mesh.client().outbox().payloads());
+    if (!answer.succeeded()) {
+      MeshException failure = answer.failure();
+      causeOf(operation, outcome).ifPresent(failure::initCause);
+      throw failure;
+    }
     try {
-      return operation.decodeResult(reply);
+      return operation.decodeResult(answer.body());
     } catch (IllegalArgumentException refused) {
       throw codecFailure(refused, true);
     }
+  }
+
+  /**
+   * The exception of this call, or else the one that has terminated its verticle. The latter may
+   * belong to another call, so it is always a stand-in.
+   */
+  private Optional<Throwable> causeOf(Operation operation, Outcome outcome) {
+    return outcome
+        .details()
+        .map(details -> exceptions.decode(operation.method(), details))
+        .or(() -> outcome.end().flatMap(end -> end.cause().thrown()).map(RemoteFailure::new));
   }
 
   private static MeshException codecFailure(Exception cause, boolean mayHaveBeenProcessed) {
