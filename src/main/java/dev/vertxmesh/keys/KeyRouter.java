@@ -5,6 +5,7 @@ import dev.vertxmesh.model.KeyTable;
 import dev.vertxmesh.model.LogText;
 import dev.vertxmesh.model.Ranks;
 import dev.vertxmesh.platform.Contexts;
+import dev.vertxmesh.platform.MessageSpans;
 import dev.vertxmesh.protocol.Action;
 import dev.vertxmesh.protocol.ErrorCode;
 import dev.vertxmesh.protocol.HeapSize;
@@ -25,6 +26,7 @@ import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.Consumer;
 import java.util.function.Function;
 
 /**
@@ -105,6 +107,21 @@ public final class KeyRouter {
 
   /** Sends a cast or an ask, and completes on the caller's context. */
   public Future<Outcome> send(Action action, String key, Object body, DeliveryOptions options) {
+    if (!MessageSpans.isEnabled(context)) {
+      return route(action, key, body, options);
+    }
+    // A message that waits for the table is sent from a context that does not know its trace.
+    DeliveryOptions traced = new DeliveryOptions(options);
+    Consumer<Throwable> span =
+        MessageSpans.send(
+            context.owner().getOrCreateContext(),
+            action.text() + " " + mesh.name(),
+            Map.of(MessageSpans.KEY, key),
+            traced);
+    return route(action, key, body, traced).onComplete(result -> span.accept(result.cause()));
+  }
+
+  private Future<Outcome> route(Action action, String key, Object body, DeliveryOptions options) {
     KeyRead read = source.latest();
     KeyEntry entry = read.entries().get(key);
     Copy table = copy;

@@ -16,13 +16,10 @@ import io.vertx.core.MultiMap;
 import io.vertx.core.Promise;
 import io.vertx.core.Vertx;
 import io.vertx.core.eventbus.DeliveryOptions;
-import io.vertx.core.tracing.TracingPolicy;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
-import java.util.Optional;
 import java.util.Queue;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.RejectedExecutionException;
@@ -177,15 +174,12 @@ public final class ActorMessenger {
     if (!MessageSpans.isEnabled(context)) {
       return options.getHeaders() == null ? List.of() : copyOf(options.getHeaders());
     }
-    MultiMap headers = MultiMap.caseInsensitiveMultiMap();
-    Optional.ofNullable(options.getHeaders()).ifPresent(headers::addAll);
-    TracingPolicy policy =
-        Objects.requireNonNullElse(options.getTracingPolicy(), TracingPolicy.PROPAGATE);
+    DeliveryOptions traced = new DeliveryOptions(options);
     Consumer<Throwable> span =
         MessageSpans.send(
-            vertx.getOrCreateContext(), action.text() + " " + mesh.name(), policy, headers);
+            vertx.getOrCreateContext(), action.text() + " " + mesh.name(), Map.of(), traced);
     done.onComplete(result -> span.accept(result.cause()));
-    return headers.entries();
+    return traced.getHeaders().entries();
   }
 
   private static List<Map.Entry<String, String>> copyOf(MultiMap headers) {

@@ -186,7 +186,7 @@ public final class InboundLinks {
     private void accept(Request request, Route route) {
       openRanks += request.ranks().size();
       Delivery delivery = new Linked(this, received + 1, request);
-      if (!request.headers().isEmpty() && MessageSpans.isEnabled(context)) {
+      if (MessageSpans.isEnabled(context) && needsSpan(request)) {
         MultiMap headers = MultiMap.caseInsensitiveMultiMap();
         request.headers().forEach(header -> headers.add(header.getKey(), header.getValue()));
         String name = (delivery.isAsk() ? Action.ASK : Action.CAST).text() + " " + mesh;
@@ -201,6 +201,13 @@ public final class InboundLinks {
       } else {
         router.deliver(route, delivery);
       }
+    }
+
+    /** A typed call has a span of its own, which is named after its method. */
+    private static boolean needsSpan(Request request) {
+      return !request.headers().isEmpty()
+          && request.headers().stream()
+              .noneMatch(one -> one.getKey().equals(Action.Headers.METHOD));
     }
 
     void report(long request, Outcome outcome) {
