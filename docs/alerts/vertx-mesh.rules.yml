@@ -64,6 +64,17 @@ groups:
         annotations:
           summary: "{{ $value }} runs of {{ $labels.mesh }} have the outcome {{ $labels.outcome }}"
           action: "The application's log has each planned time and its cause. `trigger()` on the handle starts a further run."
+      # A declared exception or a code is an answer of the application, and does not count.
+      - alert: MeshCallsFailing
+        expr: >-
+          sum by (cluster, mesh, method) (rate(vertx_mesh_calls_seconds_count{outcome="failed"}[5m]))
+          / sum by (cluster, mesh, method) (rate(vertx_mesh_calls_seconds_count[5m])) > 0.05
+        for: 5m
+        labels:
+          severity: warning
+        annotations:
+          summary: "{{ $value | humanizePercentage }} of the calls of {{ $labels.method }} in {{ $labels.mesh }} fail"
+          action: "The log of the serving JVM has the exceptions. If one is no bug, declare it on the method."
       # What is gone has no series any more. These two look back for six hours, and end when the mesh is there again.
       - alert: MeshHasNoRankLeft
         expr: >-

@@ -238,3 +238,15 @@ tests:
       - {expr: *firing, eval_time: 7m, exp_samples: [{labels: '{alertname="MeshRunMissed", mesh="purge"}', value: 1}]}
       - {expr: *firing, eval_time: 12m, exp_samples: [{labels: '{alertname="MeshRunUnsuccessful", mesh="purge"}', value: 1}]}
       - {expr: *firing, eval_time: 30m, exp_samples: []}
+
+  - name: A tenth of the calls of one method fail for a quarter of an hour. Another method only refuses.
+    interval: 1m
+    input_series:
+      - {series: 'vertx_mesh_calls_seconds_count{mesh="billing", method="Billing.book", outcome="succeeded"}', values: 0+90x30}
+      - {series: 'vertx_mesh_calls_seconds_count{mesh="billing", method="Billing.book", outcome="failed"}', values: 0+10x14 150x15}
+      - {series: 'vertx_mesh_calls_seconds_count{mesh="stock", method="Stock.reserve", outcome="refused"}', values: 0+90x30}
+      - {series: 'vertx_mesh_calls_seconds_count{mesh="stock", method="Stock.reserve", outcome="failed"}', values: 0x30}
+    promql_expr_test:
+      - {expr: *firing, eval_time: 4m, exp_samples: []}
+      - {expr: *firing, eval_time: 8m, exp_samples: [{labels: '{alertname="MeshCallsFailing", mesh="billing"}', value: 1}]}
+      - {expr: *firing, eval_time: 22m, exp_samples: []}

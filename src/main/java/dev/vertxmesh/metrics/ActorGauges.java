@@ -39,6 +39,7 @@ final class ActorGauges implements AgentMetrics {
   private record Instance(String address, Set<Meter> meters) {}
 
   private final MeterRegistry registry;
+  private final CallTimers calls;
   private final PrometheusMeterRegistry retired =
       new PrometheusMeterRegistry(PrometheusConfig.DEFAULT);
   private final Map<Rank, Instance> instances = new ConcurrentHashMap<>();
@@ -46,6 +47,7 @@ final class ActorGauges implements AgentMetrics {
 
   ActorGauges(MeterRegistry registry) {
     this.registry = registry;
+    this.calls = new CallTimers(registry);
     registry.config().onMeterAdded(this::onAdded).onMeterRemoved(this::onRemoved);
   }
 
@@ -60,6 +62,11 @@ final class ActorGauges implements AgentMetrics {
     instance(address)
         .filter(stopped -> instances.remove(Rank.of(address), stopped))
         .ifPresent(this::retire);
+  }
+
+  @Override
+  public CallMetrics calls(Vertx vertx, String name) {
+    return calls.open(vertx, name);
   }
 
   private Optional<Instance> instance(String address) {

@@ -141,6 +141,23 @@ record MeshMetric(
           "The lease expires when this reaches `mesh.orphan-timeout`.",
           Label.MESH);
 
+  static final MeshMetric CALLS =
+      timer(
+          "vertx.mesh.calls",
+          "Time that a verticle needs for a typed call, without the wait in its inbox. The outcome is"
+              + " `succeeded`; `refused` for a future that fails with a declared exception or a code"
+              + " other than 500; or else `failed`. A method has series from its first call on.",
+          "The log of the serving JVM has the exceptions of failed calls.",
+          Label.MESH,
+          Label.METHOD,
+          Label.OUTCOME);
+
+  static final MeshMetric JOB_DURATION =
+      timer(
+          "vertx.mesh.job.duration",
+          "Time that a run of a job has taken in this JVM, whatever its outcome.",
+          "If it nears the timeout of the job, raise that or divide the work.");
+
   static final MeshMetric JOB_RUNS =
       counter(
           "vertx.mesh.job.runs",
@@ -262,6 +279,7 @@ record MeshMetric(
     STATUS,
     CAUSE,
     OUTCOME,
+    METHOD,
     HOST,
     CLUSTER,
     KEY,
@@ -290,8 +308,11 @@ record MeshMetric(
   }
 
   private static MeshMetric timer(String id, String meaning, String advice) {
-    return declare(
-        new MeshMetric(id, Type.TIMER, Unit.SECONDS, List.of(Label.MESH), meaning, advice));
+    return timer(id, meaning, advice, Label.MESH);
+  }
+
+  private static MeshMetric timer(String id, String meaning, String advice, Label... labels) {
+    return declare(new MeshMetric(id, Type.TIMER, Unit.SECONDS, List.of(labels), meaning, advice));
   }
 
   private static MeshMetric declare(MeshMetric metric) {

@@ -9,17 +9,15 @@ import dev.vertxmesh.runtime.AgentMetrics;
 import dev.vertxmesh.runtime.AgentMetrics.ProcSample;
 import dev.vertxmesh.settings.UserText;
 import io.micrometer.core.instrument.Counter;
-import io.micrometer.core.instrument.Gauge;
-import io.micrometer.core.instrument.Meter;
 import io.micrometer.core.instrument.MeterRegistry;
 import io.micrometer.core.instrument.MultiGauge;
 import io.micrometer.core.instrument.MultiGauge.Row;
 import io.micrometer.core.instrument.Tags;
 import io.micrometer.core.instrument.Timer;
 import io.vertx.core.Future;
+import io.vertx.core.Vertx;
 import java.time.Duration;
 import java.util.ArrayList;
-import java.util.Collection;
 import java.util.Collections;
 import java.util.EnumMap;
 import java.util.EnumSet;
@@ -28,16 +26,13 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.DoubleSupplier;
 import java.util.function.Supplier;
-import java.util.function.ToDoubleFunction;
 import java.util.function.ToIntFunction;
-import java.util.stream.Stream;
 
 /** Records the reports of agents and controllers in Micrometer meters. */
 final class NodeMeters implements AgentMetrics {
@@ -45,6 +40,7 @@ final class NodeMeters implements AgentMetrics {
   private final MeterRegistry registry;
   private final Counter reconciliations;
   private final Counter corrections;
+  private final CallTimers calls;
   private final Map<String, MeshMeters> meshes = new ConcurrentHashMap<>();
   private final Map<String, HostMeters> hosts = new ConcurrentHashMap<>();
 
@@ -53,6 +49,7 @@ final class NodeMeters implements AgentMetrics {
     MeterGroup group = new MeterGroup(registry, Tags.empty());
     this.reconciliations = group.counter(MeshMetric.RECONCILIATIONS);
     this.corrections = group.counter(MeshMetric.CORRECTIONS);
+    this.calls = new CallTimers(registry);
   }
 
   /**
@@ -101,7 +98,13 @@ final class NodeMeters implements AgentMetrics {
       runs.put(
           outcome, group.counter(MeshMetric.JOB_RUNS, Label.OUTCOME.text(), UserText.of(outcome)));
     }
+    Timer duration = group.timer(MeshMetric.JOB_DURATION, MeterGroup.LONG_BUCKETS);
     return new JobMetrics() {
+      @Override
+      public void ran(Duration time) {
+        duration.record(time);
+      }
+
       @Override
       public void count(RunReport.Outcome outcome) {
         Optional.ofNullable(runs.get(outcome)).ifPresent(Counter::increment);
@@ -112,6 +115,11 @@ final class NodeMeters implements AgentMetrics {
         group.removeAll();
       }
     };
+  }
+
+  @Override
+  public CallMetrics calls(Vertx vertx, String name) {
+    return calls.open(vertx, name);
   }
 
   @Override
@@ -341,78 +349,6 @@ final class NodeMeters implements AgentMetrics {
     private void clearGauges() {
       counts.register(List.of(), true);
       memory.register(List.of(), true);
-    }
-  }
-
-  /** Meters that have some tags in common, and are removed together. */
-  private static final class MeterGroup {
-
-    private static final Duration[] BUCKETS =
-        Stream.of(1, 5, 25, 100, 500, 1_000, 5_000, 30_000)
-            .map(Duration::ofMillis)
-            .toArray(Duration[]::new);
-
-    private final MeterRegistry registry;
-    private final Tags tags;
-    private final Collection<Meter> meters = new ConcurrentLinkedQueue<>();
-
-    MeterGroup(MeterRegistry registry, Tags tags) {
-      this.registry = registry;
-      this.tags = tags;
-    }
-
-    Counter counter(MeshMetric metric, String... extraTags) {
-      return track(
-          Counter.builder(metric.id())
-              .description(metric.meaning())
-              .baseUnit(metric.baseUnit())
-              .tags(tags.and(extraTags))
-              .register(registry));
-    }
-
-    /** Registers a gauge that keeps a strong reference to {@code source}. */
-    <T> void gauge(MeshMetric metric, T source, ToDoubleFunction<T> value, String... extraTags) {
-      track(
-          Gauge.builder(metric.id(), source, value)
-              .description(metric.meaning())
-              .baseUnit(metric.baseUnit())
-              .tags(tags.and(extraTags))
-              .strongReference(true)
-              .register(registry));
-    }
-
-    /** Registers a gauge that is backed by the returned integer. */
-    AtomicInteger level(MeshMetric metric, String... extraTags) {
-      AtomicInteger level = new AtomicInteger();
-      gauge(metric, level, AtomicInteger::get, extraTags);
-      return level;
-    }
-
-    Timer timer(MeshMetric metric) {
-      return track(
-          Timer.builder(metric.id())
-              .description(metric.meaning())
-              .serviceLevelObjectives(BUCKETS)
-              .tags(tags)
-              .register(registry));
-    }
-
-    MultiGauge multiGauge(MeshMetric metric) {
-      return MultiGauge.builder(metric.id())
-          .description(metric.meaning())
-          .baseUnit(metric.baseUnit())
-          .tags(tags)
-          .register(registry);
-    }
-
-    private <M extends Meter> M track(M meter) {
-      meters.add(meter);
-      return meter;
-    }
-
-    void removeAll() {
-      meters.forEach(registry::remove);
-      meters.clear();
     }
   }
 }

@@ -61,7 +61,30 @@ public interface AgentMetrics extends Shareable {
     return new JobMetrics() {};
   }
 
+  /** Registers the metrics of the typed calls that one verticle of that name serves. */
+  default CallMetrics calls(Vertx vertx, String name) {
+    return CallMetrics.NONE;
+  }
+
+  enum CallOutcome {
+    SUCCEEDED,
+    REFUSED,
+    FAILED
+  }
+
+  interface CallMetrics {
+
+    CallMetrics NONE = new CallMetrics() {};
+
+    /** Records a call of a method that the interface has. Called on any thread. */
+    default void record(String method, CallOutcome outcome, long nanos) {}
+
+    default void close() {}
+  }
+
   interface JobMetrics {
+
+    default void ran(Duration time) {}
 
     default void count(RunReport.Outcome outcome) {}
 

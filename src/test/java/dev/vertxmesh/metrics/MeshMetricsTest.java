@@ -68,6 +68,7 @@ class MeshMetricsTest {
     meters.host("alpha", 64, 2, () -> true, MeshMetricsTest::oneWorker);
 
     meters.job("purge", () -> 0);
+    meters.calls(vertx, "billing").record("Billing.book", AgentMetrics.CallOutcome.SUCCEEDED, 1);
     meters.mesh("devices", true).keys(1, List.of("pump"), false);
 
     Exposition page =
@@ -309,6 +310,7 @@ class MeshMetricsTest {
             "rank",
             "cluster",
             "outcome",
+            "method",
             "key",
             "le");
     assertThat(Label.values()).extracting(Label::text).allMatch(allowed::contains);

@@ -41,6 +41,8 @@ final class MetricsReference {
 
       An application finds the metrics of the meshes that it controls in its own registry: that of its `Vertx`, or else `Metrics.globalRegistry`, if a registry was added to it before the mesh started. For any other registry, or after deploying `mesh:host`, call `MeshMetrics.install(vertx, registry)` before starting meshes. The series of a singleton or a spread mesh are in only one JVM at a time, so scrape all.
 
+      The timers of [typed calls](../application/messaging.md#traces-and-metrics) are in each JVM that serves them, and are removed a minute after its last verticle of that name has stopped. In a proc, their label `mesh` names the mesh of the actors.
+
       ## Reference
 
       The series of a mesh start at 0, and are removed a minute after the mesh has terminated (`mesh.ended.retention`). A timer has the series `_count`, `_sum`, `_max` and `_bucket`. Hosts also serve the usual `vertx_…`, `jvm_…`, `process_…` and `system_…` series.
