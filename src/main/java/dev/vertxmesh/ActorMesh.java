@@ -221,7 +221,8 @@ public final class ActorMesh extends MeshHandle<ActorMesh> {
    *     this view has several ranks
    */
   public <T> T proxy(Class<T> type) {
-    T proxy = TypedProxy.create(type, mesh(), (body, options) -> askOne(() -> 0, body, options));
+    T proxy =
+        TypedProxy.create(type, mesh(), null, (body, options) -> askOne(() -> 0, body, options));
     if (ranks() != 1) {
       throw new IllegalArgumentException(
           "'%s' has %s ranks: choose one with proxy(%s.class, key), or with at(dimension, index)"
@@ -237,7 +238,7 @@ public final class ActorMesh extends MeshHandle<ActorMesh> {
   public <T> T proxy(Class<T> type, String key) {
     TypedProxy.requireKey(name(), key);
     return TypedProxy.create(
-        type, mesh(), (body, options) -> askOne(() -> rankOf(key), body, options));
+        type, mesh(), key, (body, options) -> askOne(() -> rankOf(key), body, options));
   }
 
   private Duration defaultTimeout() {

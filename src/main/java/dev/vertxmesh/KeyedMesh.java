@@ -88,7 +88,7 @@ public final class KeyedMesh {
   public <T> T proxy(Class<T> type, String key) {
     TypedProxy.requireKey(name(), key);
     return TypedProxy.create(
-        type, ranks.mesh(), (body, options) -> client.route(Action.ASK, key, body, options));
+        type, ranks.mesh(), key, (body, options) -> client.route(Action.ASK, key, body, options));
   }
 
   /**

@@ -1,5 +1,6 @@
 package dev.vertxmesh;
 
+import dev.vertxmesh.CallMonitor.Observation;
 import dev.vertxmesh.model.FailureKind;
 import dev.vertxmesh.model.GuardedThrowables;
 import dev.vertxmesh.model.Secrets;
@@ -12,6 +13,7 @@ import dev.vertxmesh.protocol.Outcome;
 import dev.vertxmesh.protocol.RemoteFailure;
 import dev.vertxmesh.protocol.TypedInterface;
 import dev.vertxmesh.protocol.TypedInterface.Operation;
+import dev.vertxmesh.runtime.AgentMetrics.CallOutcome;
 import io.vertx.core.Completable;
 import io.vertx.core.Context;
 import io.vertx.core.Future;
@@ -39,11 +41,14 @@ final class TypedConsumer implements Handler<Message<Object>> {
   /** Empty for a verticle that a test has deployed without a mesh. */
   private final Optional<Caller> actor;
 
+  private final Optional<CallMonitor> monitor;
+
   TypedConsumer(Context context, Class<?> type, Object target) {
     this.methods = TypedInterface.of(type);
     this.exceptions = DeclaredExceptions.of(type);
     this.target = target;
     this.actor = Caller.of(context);
+    this.monitor = actor.flatMap(own -> CallMonitor.of(context, own));
   }
 
   @Override
@@ -84,10 +89,13 @@ final class TypedConsumer implements Handler<Message<Object>> {
 
     private final Message<Object> message;
     private final Operation operation;
+    private final Observation observation;
 
     Call(Message<Object> message, Operation operation) {
       this.message = message;
       this.operation = operation;
+      this.observation =
+          monitor.isPresent() ? monitor.get().begin(operation, message) : Observation.NONE;
     }
 
     void run() {
@@ -95,6 +103,7 @@ final class TypedConsumer implements Handler<Message<Object>> {
       try {
         arguments = operation.decodeArguments(message.body());
       } catch (IllegalArgumentException refused) {
+        observation.end(CallOutcome.REFUSED, refused);
         message.fail(BAD_ARGUMENTS, refused.getMessage());
         return;
       }
@@ -119,9 +128,11 @@ final class TypedConsumer implements Handler<Message<Object>> {
 
     /** Lets an exception of the method escape, as from any other handler of the verticle. */
     private RuntimeException escape(Throwable thrown) {
-      if (GuardedThrowables.isPrintable(thrown)) {
+      boolean printable = GuardedThrowables.isPrintable(thrown);
+      if (printable) {
         explain(unwrap(thrown));
       }
+      observation.end(CallOutcome.FAILED, printable ? thrown : null);
       if (thrown instanceof Error error) {
         throw error;
       }
@@ -136,11 +147,15 @@ final class TypedConsumer implements Handler<Message<Object>> {
         refuse(failure);
         return;
       }
+      Object reply;
       try {
-        message.reply(operation.encodeResult(result));
+        reply = operation.encodeResult(result);
       } catch (IllegalArgumentException refused) {
         refuse(new MeshException(FailureKind.CODEC, refused.getMessage()));
+        return;
       }
+      observation.end(CallOutcome.SUCCEEDED, null);
+      message.reply(reply);
     }
 
     private void refuse(Throwable failure) {
@@ -152,6 +167,8 @@ final class TypedConsumer implements Handler<Message<Object>> {
         actor.ifPresent(own -> own.reportFailedCall(operation.toString(), failure));
       }
       explain(cause);
+      boolean intended = declared || (code != Outcome.NO_CODE && code != FAILED);
+      observation.end(intended ? CallOutcome.REFUSED : CallOutcome.FAILED, cause);
       // A ReplyException keeps even the -1 of a timeout.
       message.fail(
           code != Outcome.NO_CODE || failure instanceof ReplyException ? code : FAILED, text);

@@ -1,8 +1,10 @@
 package dev.vertxmesh;
 
 import dev.vertxmesh.model.FailureKind;
+import dev.vertxmesh.platform.MessageSpans;
 import dev.vertxmesh.protocol.Action.Headers;
 import dev.vertxmesh.protocol.DeclaredExceptions;
+import dev.vertxmesh.protocol.OfferKind;
 import dev.vertxmesh.protocol.Outcome;
 import dev.vertxmesh.protocol.RemoteFailure;
 import dev.vertxmesh.protocol.TypedInterface;
@@ -14,8 +16,11 @@ import java.lang.reflect.InvocationHandler;
 import java.lang.reflect.Method;
 import java.lang.reflect.Proxy;
 import java.util.List;
+import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.function.BiFunction;
+import java.util.function.Consumer;
 
 /** The calling side of typed calls: turns each call of a method into an ask. Thread-safe. */
 final class TypedProxy implements InvocationHandler {
@@ -23,23 +28,30 @@ final class TypedProxy implements InvocationHandler {
   private final TypedInterface methods;
   private final DeclaredExceptions exceptions;
   private final MeshClientState mesh;
+
+  /** Null for the proxy of one rank. */
+  private final String key;
+
   private final BiFunction<JsonArray, DeliveryOptions, Future<Outcome>> ask;
 
   private TypedProxy(
       Class<?> type,
       MeshClientState mesh,
+      String key,
       BiFunction<JsonArray, DeliveryOptions, Future<Outcome>> ask) {
     this.methods = TypedInterface.of(type);
     this.exceptions = DeclaredExceptions.of(type);
     this.mesh = mesh;
+    this.key = key;
     this.ask = ask;
   }
 
   static <T> T create(
       Class<T> type,
       MeshClientState mesh,
+      String key,
       BiFunction<JsonArray, DeliveryOptions, Future<Outcome>> ask) {
-    TypedProxy handler = new TypedProxy(type, mesh, ask);
+    TypedProxy handler = new TypedProxy(type, mesh, key, ask);
     return type.cast(Proxy.newProxyInstance(type.getClassLoader(), new Class<?>[] {type}, handler));
   }
 
@@ -66,9 +78,34 @@ final class TypedProxy implements InvocationHandler {
       return Future.failedFuture(codecFailure(refused, false));
     }
     return ActorMesh.withTimeout(
-            mesh.askTimeout(),
-            options -> ask.apply(body, options.addHeader(Headers.ACTION, method.getName())))
+        mesh.askTimeout(),
+        options ->
+            mesh.client().outbox().isTraced()
+                ? callInSpan(operation, body, options)
+                : call(operation, body, options));
+  }
+
+  private Future<Object> call(Operation operation, JsonArray body, DeliveryOptions options) {
+    return ask.apply(body, options.addHeader(Headers.ACTION, operation.method().getName()))
         .map(outcome -> decode(operation, outcome));
+  }
+
+  private Future<Object> callInSpan(Operation operation, JsonArray body, DeliveryOptions options) {
+    String name = OfferKind.givenName(mesh.record().type(), mesh.name());
+    Consumer<Throwable> span =
+        MessageSpans.send(
+            mesh.client().vertx().getOrCreateContext(),
+            operation.toString(),
+            key == null
+                ? Map.of(MessageSpans.NAME, name)
+                : Map.of(MessageSpans.NAME, name, MessageSpans.KEY, key),
+            options);
+    // By this header, the receiving JVM knows that the call needs none of the spans of an ask.
+    options.addHeader(Headers.METHOD, operation.method().getName());
+    return call(operation, body, options)
+        .onComplete(
+            result -> span.accept(null),
+            failure -> span.accept(Objects.requireNonNullElse(failure.getCause(), failure)));
   }
 
   private Object decode(Operation operation, Outcome outcome) {

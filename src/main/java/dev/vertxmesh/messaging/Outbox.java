@@ -3,6 +3,7 @@ package dev.vertxmesh.messaging;
 import dev.vertxmesh.model.FailureKind;
 import dev.vertxmesh.model.Ranks;
 import dev.vertxmesh.platform.Contexts;
+import dev.vertxmesh.platform.MessageSpans;
 import dev.vertxmesh.protocol.Addresses;
 import dev.vertxmesh.protocol.Batches.Results;
 import dev.vertxmesh.protocol.ErrorCode;
@@ -49,6 +50,11 @@ public final class Outbox implements Shareable {
 
   public Payloads payloads() {
     return payloads;
+  }
+
+  /** Whether the messages of this node have spans. */
+  public boolean isTraced() {
+    return MessageSpans.isEnabled(context) && !closed;
   }
 
   Context context() {

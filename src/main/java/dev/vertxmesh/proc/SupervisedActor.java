@@ -149,6 +149,11 @@ final class SupervisedActor implements Deployable, Caller {
   }
 
   @Override
+  public String givenName() {
+    return OfferKind.givenName(spawn.request().type(), spawn.request().mesh());
+  }
+
+  @Override
   public Secrets secrets() {
     return supervisor.secrets(rank);
   }

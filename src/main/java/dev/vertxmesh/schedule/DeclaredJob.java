@@ -190,6 +190,10 @@ public final class DeclaredJob implements Shareable {
     return Contexts.on(context, () -> Deadlines.within(vertx, stopTimeout, "the run", run));
   }
 
+  void recordDuration(Duration time) {
+    metrics.ran(time);
+  }
+
   void publish(RunReport run) {
     metrics.count(run.outcome());
     Journal.of(vertx).onRun(run);

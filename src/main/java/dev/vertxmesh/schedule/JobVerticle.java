@@ -7,6 +7,7 @@ import dev.vertxmesh.model.RunReport;
 import dev.vertxmesh.model.RunReport.Outcome;
 import dev.vertxmesh.platform.Contexts;
 import dev.vertxmesh.platform.Duplicates;
+import dev.vertxmesh.platform.MessageSpans;
 import dev.vertxmesh.proc.intercept.Caller;
 import dev.vertxmesh.protocol.ActorAddress;
 import dev.vertxmesh.protocol.ActorFailures;
@@ -18,9 +19,11 @@ import io.vertx.core.VerticleBase;
 import io.vertx.core.eventbus.Message;
 import io.vertx.core.json.JsonObject;
 import java.time.Duration;
+import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CancellationException;
 import java.util.concurrent.TimeoutException;
+import java.util.function.Consumer;
 import org.slf4j.Logger;
 import org.slf4j.event.Level;
 
@@ -32,7 +35,11 @@ final class JobVerticle extends VerticleBase implements JobRunner.Instance {
   /** How long the start, and with it the JVM that hands the job over, waits for the store. */
   private static final Duration START_WAIT = Duration.ofSeconds(3);
 
+  /** The run that this instance has begun, and how to finish its span. */
+  private record OpenRun(RunReport report, long beganNanos, Consumer<Throwable> span) {}
+
   private final DeclaredJob declared;
+  private Optional<OpenRun> open = Optional.empty();
   private Caller actor;
   private String inbox;
   private JobRunner runner;
@@ -134,6 +141,9 @@ final class JobVerticle extends VerticleBase implements JobRunner.Instance {
   public void report(RunReport run, Optional<Throwable> cause) {
     if (run.outcome() == Outcome.RUNNING) {
       latestRun = run;
+      open = Optional.of(new OpenRun(run, System.nanoTime(), beginSpan(run)));
+    } else {
+      finishIfOpen(run, cause);
     }
     declared.publish(run);
     Level level =
@@ -155,5 +165,30 @@ final class JobVerticle extends VerticleBase implements JobRunner.Instance {
       Throwable thrown = cause.orElseGet(() -> new CancellationException(run.message()));
       actor.report(Cause.thrown(Cause.DetectedBy.SELF, thrown).says(run.toString()));
     }
+  }
+
+  /** Ignores a report of skipped times, and one of a predecessor's run. */
+  private void finishIfOpen(RunReport run, Optional<Throwable> cause) {
+    if (open.isPresent() && open.get().report().startedAt().equals(run.startedAt())) {
+      declared.recordDuration(Duration.ofNanos(System.nanoTime() - open.get().beganNanos()));
+      open.get().span().accept(cause.filter(GuardedThrowables::isPrintable).orElse(null));
+      open = Optional.empty();
+    }
+  }
+
+  /** A run reports its start on a context of its own, so all its work belongs to this trace. */
+  private Consumer<Throwable> beginSpan(RunReport run) {
+    if (!MessageSpans.isEnabled(context)) {
+      return failure -> {};
+    }
+    return MessageSpans.beginTrace(
+        "run " + run.job(),
+        Map.of(
+            MessageSpans.NAME,
+            run.job(),
+            "vertx.mesh.planned_time",
+            run.plannedTime().toString(),
+            "vertx.mesh.attempt",
+            Integer.toString(run.attempt())));
   }
 }

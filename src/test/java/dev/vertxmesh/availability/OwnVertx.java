@@ -5,6 +5,7 @@ import com.hazelcast.config.JoinConfig;
 import com.hazelcast.config.NetworkConfig;
 import dev.vertxmesh.FreePorts;
 import io.vertx.core.Vertx;
+import io.vertx.core.VertxBuilder;
 import io.vertx.core.VertxOptions;
 import io.vertx.spi.cluster.hazelcast.ConfigUtil;
 import io.vertx.spi.cluster.hazelcast.HazelcastClusterManager;
@@ -33,10 +34,19 @@ public final class OwnVertx {
         .toList();
   }
 
+  /** Starts a member with the tracer or the metrics of {@code builder}. Blocks. */
+  public static Vertx join(VertxBuilder builder, String cluster, int port, int portOfFirstMember) {
+    return join(builder, config(cluster, port, portOfFirstMember));
+  }
+
   static Vertx join(Config config) {
+    return join(Vertx.builder(), config);
+  }
+
+  private static Vertx join(VertxBuilder builder, Config config) {
     VertxOptions options = new VertxOptions();
     options.getEventBusOptions().setHost(LOOPBACK);
-    return Vertx.builder()
+    return builder
         .with(options)
         .withClusterManager(new HazelcastClusterManager(config))
         .buildClustered()

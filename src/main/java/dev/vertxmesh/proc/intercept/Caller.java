@@ -30,6 +30,9 @@ public interface Caller {
   /** Logs the unexpected failure of a typed call, and records it for the page. Thread-safe. */
   void reportFailedCall(String method, Throwable failure);
 
+  /** The name that the application has given to its mesh. */
+  String givenName();
+
   /** The values of its key or its service, which no copy of an exception may show. */
   Secrets secrets();
 
