@@ -21,6 +21,7 @@ import io.vertx.pgclient.PgConnection;
 import io.vertx.sqlclient.Pool;
 import io.vertx.sqlclient.PoolOptions;
 import io.vertx.sqlclient.SqlConnection;
+import java.util.HashSet;
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.Supplier;
@@ -100,6 +101,18 @@ class ManualTest {
     mesh.leave().await();
 
     assertThat(Diagnosis.of(mesh).await()).contains("leaving");
+  }
+
+  @Test
+  void callerRecoversFromADeclaredException() {
+    Orders.Stock shelf = new Orders.Shelf(new HashSet<>(List.of("tea")));
+    Orders.Stock stock =
+        mesh.supervise("stock", () -> own -> MeshContext.of(own).serve(Orders.Stock.class, shelf))
+            .await()
+            .proxy(Orders.Stock.class);
+
+    assertThat(Orders.orderTea(stock).await()).isEqualTo("reserved tea");
+    assertThat(Orders.orderTea(stock).await()).isEqualTo("reordered tea");
   }
 
   @Test
