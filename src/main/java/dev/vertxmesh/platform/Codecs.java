@@ -13,6 +13,7 @@ public final class Codecs {
 
   public static final byte BUFFER = CodecManager.BUFFER_MESSAGE_CODEC.systemCodecID();
   public static final byte JSON_OBJECT = CodecManager.JSON_OBJECT_MESSAGE_CODEC.systemCodecID();
+  public static final byte JSON_ARRAY = CodecManager.JSON_ARRAY_MESSAGE_CODEC.systemCodecID();
 
   private static final VarHandle MANAGER = PrivateMembers.field(EventBusImpl.class, "codecManager");
   private static final VarHandle SENT_BODY = PrivateMembers.field(MessageImpl.class, "sentBody");

@@ -204,6 +204,9 @@ public final class Payloads {
       if (payload.original().isPresent()) {
         return TRANSFORM.invoke(codec, payload.original().get());
       }
+      if (id == Codecs.JSON_ARRAY) {
+        return PackedJson.parse(payload.bytes(), Integer.BYTES);
+      }
       return id == Codecs.JSON_OBJECT
           ? PackedJson.unpack(payload.bytes())
           : codec.decodeFromWire(0, payload.bytes());
