@@ -1,5 +1,6 @@
 package dev.vertxmesh.platform;
 
+import java.lang.reflect.AccessibleObject;
 import java.lang.reflect.Executable;
 
 /** Gives the library access to types that the application has passed to it. */
@@ -21,6 +22,11 @@ public final class ApplicationTypes {
                   + " add \"exports %2$s;\"")
               .formatted(type.getName(), type.getPackageName(), type.getModule().getName()));
     }
+  }
+
+  /** Makes a member accessible if its module allows that, and returns whether it does. */
+  public static boolean tryOpen(AccessibleObject member) {
+    return member.trySetAccessible();
   }
 
   private static boolean isVisible(Class<?> type, Module... callers) {

@@ -11,13 +11,19 @@ import java.util.Arrays;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.TreeSet;
+import java.util.concurrent.atomic.AtomicBoolean;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * The messages of an application's interface. The header {@code action} names a method, the body is
  * the JSON array of its arguments, and the reply is its result as JSON. Thread-safe.
  */
 public final class TypedInterface {
+
+  private static final Logger LOG = LoggerFactory.getLogger(TypedInterface.class);
 
   private static final ClassValue<TypedInterface> CHECKED =
       new ClassValue<>() {
@@ -29,6 +35,7 @@ public final class TypedInterface {
 
   private final Class<?> type;
   private final Map<String, Operation> operations = new HashMap<>();
+  private final AtomicBoolean hasWarned = new AtomicBoolean();
 
   /** One method. Its conversions throw an IllegalArgumentException that names it. */
   public static final class Operation {
@@ -37,6 +44,9 @@ public final class TypedInterface {
     private final String name;
     private final List<TypedValues.Converter> parameters = new ArrayList<>();
     private final TypedValues.Converter result;
+
+    /** Why the method must not run, because a value would be wrong or its result would be lost. */
+    private final Optional<String> refusal;
 
     private Operation(Class<?> type, Method method, TypedValues values) {
       this.method = method;
@@ -52,6 +62,33 @@ public final class TypedInterface {
           .forEach(parameters::add);
       JavaType future = values.resolve(type, method, method.getGenericReturnType());
       this.result = values.converter(future.containedTypeOrUnknown(0));
+      this.refusal =
+          TypeVariables.findUnknown(type, method)
+              .map(
+                  variable ->
+                      "its type variable %s is unknown at run time: declare a concrete type, or extend the interface with one"
+                          .formatted(variable))
+              .or(() -> result.problem().map(problem -> "its result cannot travel: " + problem))
+              .map(problem -> name + " cannot be called, because " + problem);
+    }
+
+    /** The warning about this method, if its types show that calls will fail. */
+    private Optional<String> findWarning() {
+      for (int index = 0; refusal.isEmpty() && index < parameters.size(); index++) {
+        Optional<String> problem = parameters.get(index).problem();
+        if (problem.isPresent()) {
+          return Optional.of(
+              "calls of %s will fail, because argument %s cannot travel: %s"
+                  .formatted(name, index + 1, problem.get()));
+        }
+      }
+      return refusal;
+    }
+
+    private void requireCallable() {
+      if (refusal.isPresent()) {
+        throw new IllegalArgumentException(refusal.get());
+      }
     }
 
     public Method method() {
@@ -60,6 +97,7 @@ public final class TypedInterface {
 
     /** Encodes the arguments, which are null if there are none. */
     public JsonArray encodeArguments(Object[] arguments) {
+      requireCallable();
       List<Object> body = new ArrayList<>(parameters.size());
       for (int index = 0; index < parameters.size(); index++) {
         try {
@@ -72,6 +110,7 @@ public final class TypedInterface {
     }
 
     public Object[] decodeArguments(Object body) {
+      requireCallable();
       if (!((body == null ? new JsonArray() : body) instanceof JsonArray array)
           || array.size() != parameters.size()) {
         throw new IllegalArgumentException(
@@ -91,7 +130,7 @@ public final class TypedInterface {
 
     public Object encodeResult(Object value) {
       try {
-        return result.encode(value);
+        return result.encodeBody(value);
       } catch (IllegalArgumentException refused) {
         throw failure("the result", "encoded", refused);
       }
@@ -133,12 +172,16 @@ public final class TypedInterface {
   }
 
   /**
-   * Checks an interface, once.
+   * Checks an interface, once, and warns of each method whose values cannot travel.
    *
    * @throws IllegalArgumentException if it cannot be called, naming the method or the type
    */
   public static TypedInterface of(Class<?> type) {
-    return CHECKED.get(type);
+    TypedInterface checked = CHECKED.get(type);
+    if (!checked.hasWarned.get() && checked.hasWarned.compareAndSet(false, true)) {
+      checked.operations.values().forEach(one -> one.findWarning().ifPresent(LOG::warn));
+    }
+    return checked;
   }
 
   private void add(Operation operation) {

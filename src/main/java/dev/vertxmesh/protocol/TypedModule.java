@@ -1,30 +1,30 @@
 package dev.vertxmesh.protocol;
 
-import com.fasterxml.jackson.annotation.JsonCreator;
-import com.fasterxml.jackson.core.Base64Variants;
 import com.fasterxml.jackson.core.JsonGenerator;
 import com.fasterxml.jackson.core.JsonParser;
 import com.fasterxml.jackson.core.JsonToken;
+import com.fasterxml.jackson.core.type.WritableTypeId;
+import com.fasterxml.jackson.databind.BeanDescription;
+import com.fasterxml.jackson.databind.DeserializationConfig;
 import com.fasterxml.jackson.databind.DeserializationContext;
+import com.fasterxml.jackson.databind.JavaType;
 import com.fasterxml.jackson.databind.JsonDeserializer;
 import com.fasterxml.jackson.databind.JsonSerializer;
 import com.fasterxml.jackson.databind.KeyDeserializer;
+import com.fasterxml.jackson.databind.SerializationConfig;
 import com.fasterxml.jackson.databind.SerializerProvider;
-import com.fasterxml.jackson.databind.cfg.MapperConfig;
-import com.fasterxml.jackson.databind.introspect.Annotated;
-import com.fasterxml.jackson.databind.introspect.AnnotatedConstructor;
-import com.fasterxml.jackson.databind.introspect.AnnotatedMember;
-import com.fasterxml.jackson.databind.introspect.AnnotatedMethod;
-import com.fasterxml.jackson.databind.introspect.AnnotatedParameter;
-import com.fasterxml.jackson.databind.introspect.NopAnnotationIntrospector;
+import com.fasterxml.jackson.databind.deser.BeanDeserializerModifier;
+import com.fasterxml.jackson.databind.deser.Deserializers;
+import com.fasterxml.jackson.databind.deser.SettableBeanProperty;
+import com.fasterxml.jackson.databind.deser.ValueInstantiator;
+import com.fasterxml.jackson.databind.jsontype.TypeSerializer;
 import com.fasterxml.jackson.databind.module.SimpleModule;
+import com.fasterxml.jackson.databind.ser.Serializers;
 import com.fasterxml.jackson.databind.ser.std.ToStringSerializer;
 import io.vertx.core.buffer.Buffer;
 import io.vertx.core.json.JsonArray;
 import io.vertx.core.json.JsonObject;
 import java.io.IOException;
-import java.lang.reflect.Field;
-import java.lang.reflect.Modifier;
 import java.math.BigDecimal;
 import java.time.DateTimeException;
 import java.time.Duration;
@@ -41,32 +41,47 @@ import java.time.YearMonth;
 import java.time.ZoneId;
 import java.time.ZoneOffset;
 import java.time.ZonedDateTime;
-import java.util.Arrays;
-import java.util.List;
+import java.util.LinkedHashSet;
+import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.function.Function;
+import java.util.function.UnaryOperator;
 
 /** What typed calls carry beyond Jackson's own types: those of time, of Vert.x and of Kotlin. */
 final class TypedModule extends SimpleModule {
 
+  /** The types whose JSON is their {@code toString()}, also as the key of a map. */
+  static final Map<Class<?>, Function<String, ?>> TIME_TYPES =
+      Map.ofEntries(
+          Map.entry(Instant.class, Instant::parse),
+          Map.entry(Duration.class, Duration::parse),
+          Map.entry(Period.class, Period::parse),
+          Map.entry(LocalDate.class, LocalDate::parse),
+          Map.entry(LocalTime.class, LocalTime::parse),
+          Map.entry(LocalDateTime.class, LocalDateTime::parse),
+          Map.entry(OffsetTime.class, OffsetTime::parse),
+          Map.entry(OffsetDateTime.class, OffsetDateTime::parse),
+          Map.entry(ZonedDateTime.class, ZonedDateTime::parse),
+          Map.entry(Year.class, text -> Year.of(Integer.parseInt(text))),
+          Map.entry(YearMonth.class, YearMonth::parse),
+          Map.entry(MonthDay.class, MonthDay::parse),
+          Map.entry(ZoneId.class, ZoneId::of),
+          Map.entry(ZoneOffset.class, ZoneOffset::of));
+
   private static final long serialVersionUID = 1L;
 
-  TypedModule() {
+  private final boolean prefersToJson;
+
+  /**
+   * Creates the module.
+   *
+   * @param prefersToJson whether to write a data object with {@code toJson()} even if it is a bean
+   */
+  TypedModule(boolean prefersToJson) {
     super(TypedModule.class.getName());
-    addText(Instant.class, Instant::parse);
-    addText(Duration.class, Duration::parse);
-    addText(Period.class, Period::parse);
-    addText(LocalDate.class, LocalDate::parse);
-    addText(LocalTime.class, LocalTime::parse);
-    addText(LocalDateTime.class, LocalDateTime::parse);
-    addText(OffsetTime.class, OffsetTime::parse);
-    addText(OffsetDateTime.class, OffsetDateTime::parse);
-    addText(ZonedDateTime.class, ZonedDateTime::parse);
-    addText(Year.class, text -> Year.of(Integer.parseInt(text)));
-    addText(YearMonth.class, YearMonth::parse);
-    addText(MonthDay.class, MonthDay::parse);
-    addText(ZoneId.class, ZoneId::of);
-    addText(ZoneOffset.class, ZoneOffset::of);
+    this.prefersToJson = prefersToJson;
+    TIME_TYPES.forEach(this::addText);
     // The event bus would deliver a fraction as a double.
     addSerializer(BigDecimal.class, ToStringSerializer.instance);
     addEmbedded(JsonObject.class, JsonObject.class, json -> json, json -> json);
@@ -74,29 +89,117 @@ final class TypedModule extends SimpleModule {
     addEmbedded(
         Buffer.class,
         String.class,
-        bytes -> Base64Variants.MODIFIED_FOR_URL.encode(bytes.getBytes()),
-        text -> Buffer.buffer(Base64Variants.MODIFIED_FOR_URL.decode(text)));
+        bytes -> JsonTokens.toBase64(bytes.getBytes()),
+        text -> Buffer.buffer(JsonTokens.fromBase64(text)));
+    addAbstractTypeMapping(Set.class, LinkedHashSet.class);
   }
 
   @Override
   public void setupModule(SetupContext context) {
     super.setupModule(context);
-    context.appendAnnotationIntrospector(new DataClasses());
+    context.appendAnnotationIntrospector(new ImplicitAnnotations());
+    context.addBeanDeserializerModifier(new GetterCollections());
+    context.addValueInstantiators((config, bean, creator) -> alsoFromText(config, creator));
+    context.addSerializers(
+        new Serializers.Base() {
+          @Override
+          public JsonSerializer<?> findSerializer(
+              SerializationConfig config, JavaType type, BeanDescription bean) {
+            return findWriter(bean).orElse(null);
+          }
+        });
+    context.addDeserializers(
+        new Deserializers.Base() {
+          @Override
+          public JsonDeserializer<?> findBeanDeserializer(
+              JavaType type, DeserializationConfig config, BeanDescription bean) {
+            return findReader(config, bean).orElse(null);
+          }
+        });
+    context.addBeanDeserializerModifier(
+        new BeanDeserializerModifier() {
+          @Override
+          public JsonDeserializer<?> modifyDeserializer(
+              DeserializationConfig config, BeanDescription bean, JsonDeserializer<?> reader) {
+            return DataObjectClass.of(bean)
+                .filter(DataObjectClass::isBean)
+                .<JsonDeserializer<?>>map(data -> data.orBean(reader))
+                .orElse(reader);
+          }
+        });
   }
 
-  /** The instance of Kotlin's {@code Unit}, if that is the type. */
-  static Optional<Object> kotlinUnit(Class<?> type) {
-    try {
-      return type.getName().equals("kotlin.Unit")
-          ? Optional.of(type.getField("INSTANCE").get(null))
-          : Optional.empty();
-    } catch (ReflectiveOperationException changed) {
-      throw new LinkageError("kotlin.Unit has no instance", changed);
+  /** Keeps reading a class from a string if its {@link PrimaryConstructor} takes only that. */
+  private static ValueInstantiator alsoFromText(
+      DeserializationConfig config, ValueInstantiator creator) {
+    SettableBeanProperty[] parameters = creator.getFromObjectArguments(config);
+    if (parameters == null
+        || parameters.length != 1
+        || !parameters[0].getType().hasRawClass(String.class)
+        || creator.canCreateFromString()
+        || creator.canCreateUsingDelegate()
+        || PrimaryConstructor.of(creator.getValueClass()).isEmpty()) {
+      return creator;
     }
+    return new ValueInstantiator.Delegating(creator) {
+      @Override
+      public boolean canCreateFromString() {
+        return true;
+      }
+
+      @Override
+      public Object createFromString(DeserializationContext context, String text)
+          throws IOException {
+        return createFromObjectWith(context, new Object[] {text});
+      }
+    };
   }
 
-  /** Adds a type whose JSON is its {@code toString()}, also as the key of a map. */
-  private <T> void addText(Class<T> type, Function<String, T> parse) {
+  private Optional<JsonSerializer<?>> findWriter(BeanDescription bean) {
+    return valueClass(bean)
+        .<JsonSerializer<?>>map(boxed -> new Writer(boxed::unwrap))
+        .or(
+            () ->
+                DataObjectClass.of(bean)
+                    .filter(data -> prefersToJson || !data.isBean())
+                    .map(data -> new Writer(data::write)));
+  }
+
+  private static Optional<JsonDeserializer<?>> findReader(
+      DeserializationConfig config, BeanDescription bean) {
+    Class<?> type = bean.getBeanClass();
+    return KotlinClasses.instance(type)
+        .<JsonDeserializer<?>>map(only -> new Reader<>(type, Object.class, ignored -> only))
+        .or(() -> valueClass(bean).map(boxed -> valueClassReader(config, bean, boxed)))
+        .or(
+            () ->
+                DataObjectClass.of(bean)
+                    .filter(data -> !data.isBean())
+                    .map(data -> new Reader<>(type, JsonObject.class, data::read)));
+  }
+
+  private static Optional<KotlinClasses.ValueClass> valueClass(BeanDescription bean) {
+    Class<?> type = bean.getBeanClass();
+    return KotlinClasses.valueClass(type)
+        .filter(boxed -> !ValueClasses.hasJacksonAnnotations(type));
+  }
+
+  private static JsonDeserializer<?> valueClassReader(
+      DeserializationConfig config, BeanDescription bean, KotlinClasses.ValueClass boxed) {
+    JavaType content =
+        config
+            .getTypeFactory()
+            .resolveMemberType(boxed.content().getGenericType(), bean.getType().getBindings());
+    return new JsonDeserializer<Object>() {
+      @Override
+      public Object deserialize(JsonParser parser, DeserializationContext context)
+          throws IOException {
+        return boxed.wrap(context.readValue(parser, content));
+      }
+    };
+  }
+
+  private <T> void addText(Class<T> type, Function<String, ?> parse) {
     addSerializer(type, ToStringSerializer.instance);
     addDeserializer(type, new Reader<>(type, String.class, parse));
     addKeyDeserializer(
@@ -124,13 +227,39 @@ final class TypedModule extends SimpleModule {
     addDeserializer(type, new Reader<>(type, json, decode));
   }
 
+  /** Writes another value in the place of the given one. */
+  private static final class Writer extends JsonSerializer<Object> {
+
+    private final UnaryOperator<Object> replace;
+
+    Writer(UnaryOperator<Object> replace) {
+      this.replace = replace;
+    }
+
+    @Override
+    public void serialize(Object value, JsonGenerator tokens, SerializerProvider provider)
+        throws IOException {
+      provider.defaultSerializeValue(replace.apply(value), tokens);
+    }
+
+    @Override
+    public void serializeWithType(
+        Object value, JsonGenerator tokens, SerializerProvider provider, TypeSerializer types)
+        throws IOException {
+      WritableTypeId id =
+          types.writeTypePrefix(tokens, types.typeId(value, JsonToken.VALUE_EMBEDDED_OBJECT));
+      serialize(value, tokens, provider);
+      types.writeTypeSuffix(tokens, id);
+    }
+  }
+
   private static final class Reader<T, J> extends JsonDeserializer<T> {
 
     private final Class<T> type;
     private final Class<J> json;
-    private final Function<J, T> decode;
+    private final Function<J, ?> decode;
 
-    Reader(Class<T> type, Class<J> json, Function<J, T> decode) {
+    Reader(Class<T> type, Class<J> json, Function<J, ?> decode) {
       this.type = type;
       this.json = json;
       this.decode = decode;
@@ -145,70 +274,11 @@ final class TypedModule extends SimpleModule {
             type, "%s cannot be read from %s", type.getSimpleName(), first);
       }
       try {
-        return decode.apply(json.cast(value));
+        return type.cast(decode.apply(json.cast(value)));
       } catch (DateTimeException | IllegalArgumentException invalid) {
         return context.reportInputMismatch(
             type, "not a valid %s: %s", type.getSimpleName(), invalid.getMessage());
       }
-    }
-  }
-
-  /**
-   * Treats a data class of Kotlin like a record. Its first fields are the parameters of its primary
-   * constructor, one for each method {@code componentN}.
-   */
-  private static final class DataClasses extends NopAnnotationIntrospector {
-
-    private static final long serialVersionUID = 1L;
-
-    private static List<Field> components(Class<?> type) {
-      boolean isKotlin =
-          Arrays.stream(type.getAnnotations())
-              .anyMatch(one -> one.annotationType().getName().equals("kotlin.Metadata"));
-      if (!isKotlin) {
-        return List.of();
-      }
-      long count =
-          Arrays.stream(type.getDeclaredMethods())
-              .filter(method -> method.getName().matches("component\\d+") && !method.isBridge())
-              .count();
-      return Arrays.stream(type.getDeclaredFields())
-          .filter(field -> !Modifier.isStatic(field.getModifiers()))
-          .limit(count)
-          .toList();
-    }
-
-    private static boolean isPrimary(Annotated member) {
-      return member instanceof AnnotatedConstructor constructor
-          && constructor.getParameterCount() > 0
-          && Arrays.equals(
-              constructor.getAnnotated().getParameterTypes(),
-              components(constructor.getDeclaringClass()).stream().map(Field::getType).toArray());
-    }
-
-    @Override
-    public JsonCreator.Mode findCreatorAnnotation(MapperConfig<?> config, Annotated member) {
-      return isPrimary(member) ? JsonCreator.Mode.PROPERTIES : null;
-    }
-
-    @Override
-    public String findImplicitPropertyName(AnnotatedMember member) {
-      List<Field> components = components(member.getDeclaringClass());
-      if (member instanceof AnnotatedParameter parameter) {
-        return isPrimary(parameter.getOwner())
-            ? components.get(parameter.getIndex()).getName()
-            : null;
-      }
-      // Jackson would derive "paid" from isPaid(), and "xpos" from getXPos().
-      return components.stream()
-          .map(Field::getName)
-          .filter(name -> member instanceof AnnotatedMethod && isGetter(member.getName(), name))
-          .findFirst()
-          .orElse(null);
-    }
-
-    private static boolean isGetter(String method, String property) {
-      return method.equals(property) || method.equalsIgnoreCase("get" + property);
     }
   }
 }

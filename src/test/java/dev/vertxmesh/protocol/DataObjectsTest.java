@@ -1,0 +1,113 @@
+package dev.vertxmesh.protocol;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.vertxmesh.protocol.Travel.Route;
+import io.vertx.core.DeploymentOptions;
+import io.vertx.core.Future;
+import io.vertx.core.ThreadingModel;
+import io.vertx.core.buffer.Buffer;
+import io.vertx.core.eventbus.DeliveryOptions;
+import io.vertx.core.json.JsonObject;
+import io.vertx.core.net.PemKeyCertOptions;
+import java.util.List;
+import org.junit.jupiter.api.Test;
+
+/** The data objects of Vert.x, and those that applications write for its service proxies. */
+class DataObjectsTest extends ValuesTestBase {
+
+  interface Calls {
+    Future<List<Amount>> amounts(List<Amount> value);
+
+    Future<Customer> customer(Customer value);
+
+    Future<Lossy> lossy(Lossy value);
+
+    Future<DeploymentOptions> deployment(DeploymentOptions value);
+
+    Future<DeliveryOptions> delivery(DeliveryOptions value);
+
+    Future<PemKeyCertOptions> keys(PemKeyCertOptions value);
+  }
+
+  DataObjectsTest() {
+    super(Calls.class);
+  }
+
+  static final class Amount {
+    private long cents;
+
+    Amount() {}
+
+    Amount(JsonObject json) {
+      cents = json.getLong("amount");
+    }
+
+    JsonObject toJson() {
+      return JsonObject.of("amount", cents);
+    }
+  }
+
+  @Test
+  void classWithOnlyToJsonHasThatJson() {
+    assertArrives(
+        "amounts", List.of(new Amount(JsonObject.of("amount", 1200))), "[{'amount':1200}]");
+  }
+
+  static final class Customer {
+    private String firstName;
+
+    Customer() {}
+
+    Customer(JsonObject json) {
+      firstName = json.getString("first_name");
+    }
+
+    public String getFirstName() {
+      return firstName;
+    }
+
+    JsonObject toJson() {
+      return JsonObject.of("first_name", firstName);
+    }
+  }
+
+  @Test
+  void beanKeepsTheJsonOfItsGetters() {
+    assertArrives("customer", new Customer(JsonObject.of("first_name", "a")), "{'firstName':'a'}");
+  }
+
+  static final class Lossy {
+    private long cents;
+
+    Lossy(JsonObject json) {
+      cents = json.getLong("cents", 0L);
+    }
+
+    JsonObject toJson() {
+      return JsonObject.of("amount", cents);
+    }
+  }
+
+  @Test
+  void toJsonThatLosesAFieldIsNoticed() {
+    assertRefused("lossy", new Lossy(JsonObject.of("cents", 1200)), "at /cents");
+  }
+
+  @Test
+  void dataObjectsOfVertxArrive() {
+    DeploymentOptions deployment =
+        new DeploymentOptions()
+            .setInstances(3)
+            .setThreadingModel(ThreadingModel.WORKER)
+            .setConfig(JsonObject.of("port", 80));
+    DeliveryOptions delivery = new DeliveryOptions().setSendTimeout(5).addHeader("a", "b");
+
+    assertArrives("deployment", deployment);
+    assertArrives("keys", new PemKeyCertOptions().addKeyPath("a").addCertValue(Buffer.buffer("b")));
+    for (Route route : Route.values()) {
+      assertThat(((DeliveryOptions) travel.result(operation("delivery"), route, delivery)).toJson())
+          .isEqualTo(delivery.toJson());
+    }
+  }
+}
