@@ -102,6 +102,7 @@ public final class ActorMessenger {
       Call call =
           new Call(
               sequence.incrementAndGet(),
+              caller,
               action,
               target,
               shortcut == null

@@ -5,6 +5,7 @@ import dev.vertxmesh.protocol.Action;
 import dev.vertxmesh.protocol.HeapSize;
 import dev.vertxmesh.protocol.Outcome;
 import dev.vertxmesh.protocol.Payload;
+import io.vertx.core.Context;
 import io.vertx.core.Promise;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -26,6 +27,7 @@ final class Call {
   /** Roughly the heap that a call needs besides its body. */
   private static final int OVERHEAD_BYTES = 512;
 
+  private final Context sender;
   private final Action action;
   private final Supplier<Ranks> target;
   private final Object body;
@@ -48,12 +50,14 @@ final class Call {
    */
   Call(
       long sequence,
+      Context sender,
       Action action,
       Supplier<Ranks> target,
       Object body,
       List<Map.Entry<String, String>> headers,
       long timeoutMillis,
       Promise<List<Outcome>> promise) {
+    this.sender = sender;
     this.action = action;
     this.target = target;
     this.sequence = sequence;
@@ -104,6 +108,10 @@ final class Call {
   /** The timeout that a proc is given: 0 for a cast. */
   long timeoutMillis() {
     return isCast() ? 0 : timeoutMillis;
+  }
+
+  Context sender() {
+    return sender;
   }
 
   Action action() {

@@ -52,7 +52,8 @@ class RankSearchTest {
     RankSearch search = new RankSearch(mesh, null, new Backlog(Long.MAX_VALUE), reason, "");
 
     search.add(
-        new Call(1, Action.ASK, () -> RANK, "who", List.of(), 600_000, Promise.promise()).begin());
+        new Call(1, null, Action.ASK, () -> RANK, "who", List.of(), 600_000, Promise.promise())
+            .begin());
     mesh.answer.complete(
         new FoundRanks(
             List.of(),
