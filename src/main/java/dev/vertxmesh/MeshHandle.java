@@ -184,9 +184,9 @@ public abstract sealed class MeshHandle<M extends MeshHandle<M>>
   }
 
   /**
-   * Shuts down the ranks of this view gracefully. They accept no new messages, finish those in
-   * flight for at most three quarters of the deadline, and stop. At the deadline an actor is
-   * abandoned, and a process receives SIGTERM and then SIGKILL. Stopping is idempotent.
+   * Shuts down the ranks of this view gracefully. They accept no new messages except their own,
+   * finish those in flight for at most three quarters of the deadline, and stop. At the deadline an
+   * actor is abandoned, and a process receives SIGTERM and then SIGKILL. Stopping is idempotent.
    *
    * @param deadline a short one interrupts requests; with a long one, a stuck rank delays the stop
    * @return the state of the whole mesh, once every rank has stopped or the deadline has passed.

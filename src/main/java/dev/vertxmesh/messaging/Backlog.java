@@ -46,6 +46,13 @@ final class Backlog {
     return part;
   }
 
+  /** Drops {@code part} if all its ranks have been taken from it. */
+  void removeIfEmpty(Part part) {
+    if (part.isEmpty() && parts.remove(part)) {
+      bytes -= part.call().heapBytes();
+    }
+  }
+
   List<Part> takeAll() {
     List<Part> all = new ArrayList<>(parts.size());
     while (!isEmpty()) {

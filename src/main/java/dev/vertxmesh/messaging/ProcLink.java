@@ -411,6 +411,11 @@ final class ProcLink {
     return Stream.concat(sent.values().stream(), sentAsJson.stream());
   }
 
+  /** The ranks of the requests that the proc has not confirmed, and may return. */
+  Ranks unconfirmedRanks() {
+    return sentAfter(confirmed).map(Part::ranks).reduce(Ranks.none(), Ranks::union);
+  }
+
   /**
    * Whether messages for {@code ranks} may go to {@code successor} without overtaking one that this
    * link may still return. If not, the proc is probed.

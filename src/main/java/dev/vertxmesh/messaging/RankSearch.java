@@ -33,6 +33,9 @@ final class RankSearch {
     boolean onFound(FoundRanks.Running running);
 
     void resume(List<Part> parts);
+
+    /** Takes out the messages that need no answer, before one can fail or redirect them. */
+    void deliverSelfCalls();
   }
 
   private final Destination mesh;
@@ -152,6 +155,7 @@ final class RankSearch {
     long lastSequence = latestCall;
     askedAt = now;
     return mesh.find(new FindRanks(mesh.name(), ranks, after, gone, maxWait), TIMEOUT)
+        .andThen(answer -> listener.deliverSelfCalls())
         .onComplete(
             found -> {
               boolean progress = onAnswer(found, lastSequence);

@@ -28,6 +28,7 @@ final class Routes implements ProcLink.Listener, RankSearch.Listener {
   private final Outbox outbox;
   private final Destination mesh;
   private final Shortcuts shortcuts;
+  private final SelfCalls selfCalls;
   private final Map<String, Ranks> procs = new LinkedHashMap<>();
 
   /** The ranks that the controller has located, by their incarnation. */
@@ -44,6 +45,7 @@ final class Routes implements ProcLink.Listener, RankSearch.Listener {
     this.shortcuts = shortcuts;
     this.outbox = outbox;
     this.mesh = mesh;
+    this.selfCalls = new SelfCalls(outbox.context(), mesh.name());
   }
 
   @Override
@@ -55,7 +57,9 @@ final class Routes implements ProcLink.Listener, RankSearch.Listener {
     }
     for (RankSearch search : searches) {
       if (search.ranks().intersects(part.ranks())) {
-        search.add(part.split(search.ranks()));
+        Part held = part.split(search.ranks());
+        selfCalls.onHeld(held, search.backlog());
+        search.add(held);
       }
     }
     routeToProcs(part);
@@ -113,6 +117,15 @@ final class Routes implements ProcLink.Listener, RankSearch.Listener {
 
   void flush() {
     links.forEach(ProcLink::flush);
+    deliverSelfCalls();
+  }
+
+  @Override
+  public void deliverSelfCalls() {
+    if (!selfCalls.isEmpty()) {
+      selfCalls.deliver(
+          links.stream().map(ProcLink::unconfirmedRanks).reduce(Ranks.none(), Ranks::union));
+    }
   }
 
   /** Completes once no message waits for its link to open. */

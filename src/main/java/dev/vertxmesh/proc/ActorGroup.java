@@ -21,6 +21,7 @@ import dev.vertxmesh.protocol.AgentMessages.StopRanks;
 import dev.vertxmesh.protocol.AgentMessages.WaitStatus;
 import dev.vertxmesh.protocol.ApplicationMetrics;
 import dev.vertxmesh.protocol.ErrorCode;
+import dev.vertxmesh.protocol.LocalActor.DrainingInbox;
 import dev.vertxmesh.protocol.ProcMessages.DescribeProc;
 import dev.vertxmesh.protocol.ProcMessages.ProcState.Traffic;
 import dev.vertxmesh.protocol.ProcMessages.SpawnActors;
@@ -492,6 +493,13 @@ final class ActorGroup implements Recipients, SpawnedActors.Listener {
   void killAll(Cause cause) {
     discardInboxes();
     List.copyOf(spawns).forEach(spawn -> spawn.kill(spawn.ranks(), cause));
+  }
+
+  @Override
+  public DrainingInbox onSelfCall(int rank) {
+    // A cast, or an ask that the inbox refuses, has no answer that would complete the drain.
+    onAnswer();
+    return router.drainingInbox(mesh, this, rank);
   }
 
   /** Handles the answers of one event-loop turn together. */

@@ -20,6 +20,7 @@ import dev.vertxmesh.proc.restart.Receiver;
 import dev.vertxmesh.proc.restart.WaitingRooms;
 import dev.vertxmesh.proc.watchdog.EventLoopMonitor;
 import dev.vertxmesh.protocol.ErrorCode;
+import dev.vertxmesh.protocol.LocalActor.DrainingInbox;
 import dev.vertxmesh.protocol.service.OptionTable;
 import dev.vertxmesh.protocol.service.ServiceSecrets;
 import dev.vertxmesh.runtime.Traces;
@@ -108,6 +109,9 @@ final class SpawnedActors implements SupervisedActor.Supervisor {
 
     /** Called after {@link #onChange} when ranks terminate, including replaced ones. */
     void onEnd(SpawnedActors spawn, Ranks ended, MeshEvent event);
+
+    /** Called when a draining rank sends itself a message; returns the inbox for that. */
+    DrainingInbox onSelfCall(int rank);
   }
 
   SpawnedActors(AgentContext agent, Spawn spawn, WaitingRooms rooms, Listener listener) {
@@ -551,6 +555,19 @@ final class SpawnedActors implements SupervisedActor.Supervisor {
     Ranks answered = answering.minus(withOpenAsks);
     answering = answering.minus(answered);
     undeploy(answered.minus(drain.ranks()));
+  }
+
+  /** An instance that has been replaced on this proc leaves its calls to its successor. */
+  @Override
+  public Optional<DrainingInbox> drainingInbox(int rank) {
+    boolean draining =
+        states.status(rank) == Status.STOPPING
+            && (answering.contains(rank) || drain.ranks().contains(rank));
+    if (!draining || !current.contains(rank) || !gate(rank).isOpen()) {
+      return Optional.empty();
+    }
+    answering = answering.union(Ranks.of(rank));
+    return Optional.of(listener.onSelfCall(rank));
   }
 
   /** The stopping ranks that have not finished their requests. */

@@ -78,6 +78,9 @@ final class SupervisedActor implements Deployable, Caller {
     void onStopCalled(int rank, Future<?> stopped);
 
     Gate gate(int rank);
+
+    /** As {@link Caller#drainingInbox}, on the agent's event loop. */
+    Optional<DrainingInbox> drainingInbox(int rank);
   }
 
   SupervisedActor(AgentContext agent, Spawn spawn, int rank, Supervisor supervisor) {
@@ -110,6 +113,28 @@ final class SupervisedActor implements Deployable, Caller {
   @Override
   public Gate gate() {
     return supervisor.gate(rank);
+  }
+
+  @Override
+  public String mesh() {
+    return spawn.request().mesh();
+  }
+
+  @Override
+  public int rank() {
+    return rank;
+  }
+
+  @Override
+  public boolean servesKey(String id) {
+    return spawn.hasKeys()
+        && spawn.keys().entry(rank).id().equals(id)
+        && gate().lifecycle().admitsMessages();
+  }
+
+  @Override
+  public Optional<DrainingInbox> drainingInbox() {
+    return supervisor.drainingInbox(rank);
   }
 
   @Override

@@ -49,7 +49,8 @@ class RankSearchTest {
         Outcome.ended(new MeshEvent("shop", RANK, failure).ofIncarnation(2)).asReturned();
     Outcome reason = procEpoch == null ? returned : returned.inEpoch(procEpoch);
     ScriptedMesh mesh = new ScriptedMesh();
-    RankSearch search = new RankSearch(mesh, null, new Backlog(Long.MAX_VALUE), reason, "");
+    RankSearch search =
+        new RankSearch(mesh, new NoRoutes(), new Backlog(Long.MAX_VALUE), reason, "");
 
     search.add(
         new Call(1, null, Action.ASK, () -> RANK, "who", List.of(), 600_000, Promise.promise())
@@ -64,6 +65,21 @@ class RankSearchTest {
     search.tick(System.nanoTime() + Duration.ofMinutes(1).toNanos());
 
     assertThat(mesh.queries).extracting(FindRanks::after).containsExactly(2L, excluded);
+  }
+
+  private static final class NoRoutes implements RankSearch.Listener {
+    @Override
+    public boolean onFound(FoundRanks.Running running) {
+      throw new AssertionError("no rank runs");
+    }
+
+    @Override
+    public void resume(List<Part> parts) {
+      throw new AssertionError("no rank runs");
+    }
+
+    @Override
+    public void deliverSelfCalls() {}
   }
 
   /** Records the queries to its controller, and lets the test answer the latest. */

@@ -11,6 +11,7 @@ import dev.vertxmesh.platform.Contexts;
 import dev.vertxmesh.proc.lifecycle.Lifecycle;
 import dev.vertxmesh.proc.lifecycle.Lifecycle.Unprocessed;
 import dev.vertxmesh.protocol.AgentMessages.StateReport;
+import dev.vertxmesh.protocol.LocalActor.DrainingInbox;
 import dev.vertxmesh.protocol.LocalProc.LocalInbox;
 import dev.vertxmesh.protocol.Outcome;
 import dev.vertxmesh.protocol.Payloads;
@@ -102,6 +103,16 @@ public final class ActorRouter {
     return Optional.ofNullable(meshes.apply(mesh))
         .filter(recipients -> recipients.isRunning(rank))
         .map(recipients -> inboxOf(mesh, recipients, rank, false));
+  }
+
+  /** The inbox of a draining instance, for the messages that it sends to itself. */
+  public DrainingInbox drainingInbox(String mesh, Recipients recipients, int rank) {
+    Inbox inbox = inboxOf(mesh, recipients, rank, false);
+    // It may be new, and only a retired inbox reports its last answer.
+    inbox.retire();
+    Route route = new Route(mesh, recipients.inbox(), List.of(inbox), List.of());
+    return (body, bytes, headers, timeoutMillis, sender) ->
+        deliver(route, new DirectDelivery(payloads(), body, bytes, headers, timeoutMillis, sender));
   }
 
   Route route(String mesh, Ranks ranks) {

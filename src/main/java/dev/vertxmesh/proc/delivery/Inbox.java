@@ -425,7 +425,6 @@ final class Inbox implements LocalInbox {
   /** Declines all further offers. */
   synchronized void retire() {
     retired = true;
-    tracked = null;
   }
 
   boolean hasOpenAsks() {
@@ -439,6 +438,7 @@ final class Inbox implements LocalInbox {
    */
   Unprocessed<Envelope> reclaim(Consumer<Delivery> lost) {
     retire();
+    tracked = null;
     shared.budget().addInboxes(-1);
     Unprocessed<Envelope> unprocessed;
     List<Envelope> begun;

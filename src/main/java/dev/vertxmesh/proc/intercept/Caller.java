@@ -2,6 +2,7 @@ package dev.vertxmesh.proc.intercept;
 
 import dev.vertxmesh.model.Cause;
 import dev.vertxmesh.model.Secrets;
+import dev.vertxmesh.protocol.LocalActor;
 import io.vertx.core.Context;
 import io.vertx.core.Deployable;
 import io.vertx.core.Future;
@@ -12,7 +13,7 @@ import java.util.Optional;
  * The actor on whose behalf a verticle calls Vert.x. The {@link Deployable} of an actor implements
  * it.
  */
-public interface Caller {
+public interface Caller extends LocalActor {
 
   Gate gate();
 

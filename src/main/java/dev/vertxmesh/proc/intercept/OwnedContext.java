@@ -11,6 +11,7 @@ import dev.vertxmesh.platform.InjectedParent;
 import dev.vertxmesh.platform.ScheduledTasks;
 import dev.vertxmesh.platform.Servers;
 import dev.vertxmesh.platform.Timers;
+import dev.vertxmesh.protocol.LocalActor;
 import io.netty.channel.EventLoop;
 import io.vertx.core.Closeable;
 import io.vertx.core.Context;
@@ -31,7 +32,8 @@ import java.util.concurrent.Callable;
  * The context of an actor or of one of its children. It learns from the close hooks what is created
  * on it, even through an injected Vertx. Thread-safe.
  */
-public final class OwnedContext implements Gate.Part, CloseHooks.Observer, InjectedParent {
+public final class OwnedContext
+    implements Gate.Part, CloseHooks.Observer, InjectedParent, LocalActor.Member {
 
   private final Caller actor;
   private final boolean child;
@@ -87,7 +89,8 @@ public final class OwnedContext implements Gate.Part, CloseHooks.Observer, Injec
     return context;
   }
 
-  Caller actor() {
+  @Override
+  public Caller actor() {
     return actor;
   }
 

@@ -1,0 +1,53 @@
+package dev.vertxmesh.protocol;
+
+import dev.vertxmesh.platform.CloseHooks;
+import io.vertx.core.Context;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.function.Consumer;
+
+/**
+ * One instance of a rank in this JVM, as the sender of messages to that rank. Those must not wait
+ * for its successor while it drains, because the drain may be waiting for them.
+ */
+public interface LocalActor {
+
+  /** What observes the context of an instance, or of one of its child verticles. */
+  interface Member {
+    LocalActor actor();
+  }
+
+  /** The inbox of a draining instance, which is closed to all other senders. */
+  interface DrainingInbox {
+
+    /** As {@link LocalProc.LocalInbox#offer}, but {@code sender} always gets an outcome. */
+    void put(
+        Object body,
+        long bytes,
+        List<Map.Entry<String, String>> headers,
+        long timeoutMillis,
+        Consumer<Outcome> sender);
+  }
+
+  /** The instance of {@code mesh} that {@code context} belongs to; the context may be null. */
+  static Optional<LocalActor> of(Context context, String mesh) {
+    return CloseHooks.observerOf(context) instanceof Member member
+            && member.actor().mesh().equals(mesh)
+        ? Optional.of(member.actor())
+        : Optional.empty();
+  }
+
+  String mesh();
+
+  int rank();
+
+  /** Whether it is the verticle of the key with this id, and still takes messages. Thread-safe. */
+  boolean servesKey(String id);
+
+  /**
+   * Its inbox, if it is draining. The drain then also waits for the asks that are put into it in
+   * this turn. Call it on the event loop of the event bus.
+   */
+  Optional<DrainingInbox> drainingInbox();
+}
