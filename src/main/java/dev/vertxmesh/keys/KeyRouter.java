@@ -11,6 +11,7 @@ import dev.vertxmesh.protocol.ErrorCode;
 import dev.vertxmesh.protocol.HeapSize;
 import dev.vertxmesh.protocol.KeyMessages.FindKeys;
 import dev.vertxmesh.protocol.KeyMessages.FoundKeys;
+import dev.vertxmesh.protocol.LocalActor;
 import dev.vertxmesh.protocol.Outcome;
 import io.vertx.core.Context;
 import io.vertx.core.Future;
@@ -134,6 +135,12 @@ public final class KeyRouter {
     DeliveryOptions addressed = withKey(options, id);
     if (current && rank != null && !waitingByKey.containsKey(key)) {
       return deliver(new Letter(action, key, body, addressed), rank);
+    }
+    // The verticle of the key knows its rank, even while it drains because the key was removed.
+    Optional<LocalActor> self =
+        LocalActor.of(Vertx.currentContext(), mesh.name()).filter(actor -> actor.servesKey(id));
+    if (self.isPresent()) {
+      return deliver(new Letter(action, key, body, addressed), self.get().rank());
     }
     Object snapshot =
         body instanceof Shareable mutable

@@ -276,6 +276,20 @@ class DrainingVerticleTest {
     }
   }
 
+  @Test
+  void verticleOfARemovedKeyServesItself() {
+    KeyedMesh keyed = runKeys(new KeyOptions());
+    Future<Integer> placed = place();
+    keys.clear();
+    Future<Void> refreshed = keyed.refresh();
+    Awaitility.await().until(() -> isRefused(self().record(1)));
+
+    draining.complete(null);
+
+    assertThat(placed.await()).isZero();
+    refreshed.await();
+  }
+
   private static boolean isRefused(Future<?> call) {
     return catchThrowableOfType(MeshException.class, call::await) != null;
   }
