@@ -14,6 +14,7 @@ import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 
 /**
  * Reads a collection or a map that has only a getter. Jackson adds to what the getter returns,
@@ -43,6 +44,11 @@ final class GetterCollections extends BeanDeserializerModifier {
     return builder;
   }
 
+  /** A set may have default elements, to which the same ones can be added again. */
+  private static boolean isIncomplete(Collection<?> target, Collection<?> elements) {
+    return target instanceof Set<?> ? target.size() < elements.size() : target.isEmpty();
+  }
+
   private static final class Property extends SettableBeanProperty.Delegating {
 
     private static final long serialVersionUID = 1L;
@@ -68,7 +74,7 @@ final class GetterCollections extends BeanDeserializerModifier {
         Object target = getMember().getValue(bean);
         if (target instanceof Map<?, ?>) {
           PUT_ALL.invoke(target, elements);
-        } else if (!(target instanceof List<?> list) || list.isEmpty()) {
+        } else if (isIncomplete((Collection<?>) target, (Collection<?>) elements)) {
           ADD_ALL.invoke(target, elements);
         }
       } catch (RuntimeException | ReflectiveOperationException derived) {

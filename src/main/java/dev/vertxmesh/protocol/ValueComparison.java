@@ -301,8 +301,9 @@ final class ValueComparison {
     return SAME;
   }
 
-  /** Removes the candidate without a difference, or else the first. */
+  /** Removes the candidate without a difference. If there is none, any of them may be the copy. */
   private Object takeMatch(JavaType content, Object item, Deque<Object> candidates) {
+    Set<Field> suspects = new HashSet<>();
     for (Iterator<Object> each = candidates.iterator(); each.hasNext(); ) {
       Object candidate = each.next();
       ValueComparison trial = new ValueComparison(layouts);
@@ -311,7 +312,9 @@ final class ValueComparison {
         each.remove();
         return candidate;
       }
+      suspects.addAll(trial.lost);
     }
+    lost.addAll(suspects);
     return candidates.poll();
   }
 

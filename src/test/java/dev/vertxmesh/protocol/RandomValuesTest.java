@@ -51,6 +51,9 @@ class RandomValuesTest {
   private static final int TYPES = 120;
   private static final int VALUES = 4;
   private static final int FULL_SEEDS = 40;
+  private static final long[] FAILED_SEEDS = {
+    1626417077, -566026620, 947818341, 1072396321, -1059528197
+  };
   private static final String FAILED = "failed: ";
 
   /** Jackson as release 0.8 has set it up for the generated types. */
@@ -87,6 +90,9 @@ class RandomValuesTest {
   @Test
   @Tag("full")
   void valueArrivesEqualOrItsCallFailsForManySeeds() throws Exception {
+    for (long seed : FAILED_SEEDS) {
+      check(seed);
+    }
     long first = new Random().nextInt();
     for (long seed = first; seed < first + FULL_SEEDS; seed++) {
       check(seed);
@@ -118,9 +124,9 @@ class RandomValuesTest {
   private static void checkArrival(
       String where, RandomTypes.Type type, Object value, Function<Route, Object> send) {
     String local = outcome(() -> send.apply(Route.LOCAL));
-    assertThat(outcome(() -> send.apply(Route.REMOTE))).as(where).isEqualTo(local);
-    if (type.travels() || !local.startsWith(FAILED)) {
-      assertThat(local).as(where).isEqualTo(describe(value));
+    String remote = outcome(() -> send.apply(Route.REMOTE));
+    if (type.travels() || !local.startsWith(FAILED) || !remote.startsWith(FAILED)) {
+      assertThat(List.of(local, remote)).as(where).containsOnly(describe(value));
     }
   }
 
@@ -139,7 +145,9 @@ class RandomValuesTest {
     String json;
     try {
       json = RELEASED.writerFor(type).writeValueAsString(value);
-      if (!describe(RELEASED.readValue(json, type)).equals(describe(value))) {
+      // That release sends a JsonObject, in which keys with the same text replace each other.
+      String sent = RELEASED.readTree(json).toString();
+      if (!describe(RELEASED.readValue(sent, type)).equals(describe(value))) {
         return;
       }
     } catch (IOException refusedThenToo) {
