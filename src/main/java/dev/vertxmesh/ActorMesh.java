@@ -245,7 +245,7 @@ public final class ActorMesh extends MeshHandle<ActorMesh> {
     return mesh().askTimeout();
   }
 
-  private static DeliveryOptions options(Duration timeout) {
+  static DeliveryOptions options(Duration timeout) {
     return new DeliveryOptions()
         .setSendTimeout(timeout.toMillis())
         .setTracingPolicy(TracingPolicy.ALWAYS);

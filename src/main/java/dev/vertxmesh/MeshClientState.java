@@ -27,12 +27,14 @@ import io.vertx.core.Context;
 import io.vertx.core.Future;
 import io.vertx.core.Handler;
 import io.vertx.core.Promise;
+import io.vertx.core.eventbus.DeliveryOptions;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Supplier;
 
@@ -57,6 +59,7 @@ final class MeshClientState implements Destination {
   private final StoredRanks storedRanks = new StoredRanks();
   private final Duration askTimeout;
   private final boolean keyed;
+  private final Map<String, DeliveryOptions> callOptions = new ConcurrentHashMap<>();
 
   private volatile MeshRecord record;
   private volatile Region whole;
@@ -214,6 +217,15 @@ final class MeshClientState implements Destination {
 
   Duration askTimeout() {
     return askTimeout;
+  }
+
+  /** The options of a typed call. All calls of the method share them, so none may change them. */
+  DeliveryOptions callOptions(String method) {
+    DeliveryOptions known = callOptions.get(method);
+    return known != null
+        ? known
+        : callOptions.computeIfAbsent(
+            method, name -> ActorMesh.options(askTimeout).addHeader(Action.Headers.ACTION, name));
   }
 
   ActorMessenger messenger() {

@@ -77,17 +77,14 @@ final class TypedProxy implements InvocationHandler {
     } catch (IllegalArgumentException refused) {
       return Future.failedFuture(codecFailure(refused, false));
     }
-    return ActorMesh.withTimeout(
-        mesh.askTimeout(),
-        options ->
-            mesh.client().outbox().isTraced()
-                ? callInSpan(operation, body, options)
-                : call(operation, body, options));
+    DeliveryOptions options = mesh.callOptions(method.getName());
+    return mesh.client().outbox().isTraced()
+        ? callInSpan(operation, body, new DeliveryOptions(options))
+        : call(operation, body, options);
   }
 
   private Future<Object> call(Operation operation, JsonArray body, DeliveryOptions options) {
-    return ask.apply(body, options.addHeader(Headers.ACTION, operation.method().getName()))
-        .map(outcome -> decode(operation, outcome));
+    return ask.apply(body, options).map(outcome -> decode(operation, outcome));
   }
 
   private Future<Object> callInSpan(Operation operation, JsonArray body, DeliveryOptions options) {
