@@ -37,7 +37,8 @@ public final class Registry implements MeshRegistry, Shareable {
   public static final Duration CALL_DEADLINE = Backend.CALL_DEADLINE;
 
   /** How long a node that shuts down waits until the cluster has removed its own records. */
-  private static final Duration FLUSH_TIMEOUT = Duration.ofSeconds(5);
+  /** While partitions migrate, a write may wait 5 to 6 s for the answer of its backup. */
+  private static final Duration FLUSH_TIMEOUT = Duration.ofSeconds(8);
 
   /** How often to check whether another host has taken over a controller. */
   private static final Duration TAKEOVER_POLL_INTERVAL = Duration.ofMillis(50);

@@ -138,9 +138,11 @@ class FrozenMemberTest {
       await(nodes.get(1).close());
 
       Awaitility.await()
-          .until(
-              () ->
-                  meshes(observer).isEmpty() && await(Mesh.create(observer).procList()).isEmpty());
+          .untilAsserted(
+              () -> {
+                assertThat(meshes(observer)).isEmpty();
+                assertThat(await(Mesh.create(observer).procList())).isEmpty();
+              });
     } finally {
       nodes.forEach(node -> await(node.close()));
     }
