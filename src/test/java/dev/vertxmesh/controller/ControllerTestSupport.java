@@ -166,6 +166,20 @@ public final class ControllerTestSupport implements BeforeEachCallback, AfterEac
     ((EventBusInternal) guest.eventBus()).close(Promise.promise());
   }
 
+  /**
+   * Waits until only so many controllers of a mesh have an address. After a forced failover, the
+   * cluster may still send to the dead one, and that request waits for its timeout.
+   */
+  public void awaitAddresses(String mesh, int count) {
+    await("the removal of the dead controller's address")
+        .until(
+            () ->
+                Registry.hazelcast(vertx())
+                        .getMultiMap("__vertx.subs")
+                        .valueCount(Addresses.controller(mesh))
+                    == count);
+  }
+
   /** The registry, as the controllers' node sees it. */
   public Registry registry() {
     return registry;

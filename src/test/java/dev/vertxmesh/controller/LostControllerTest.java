@@ -14,7 +14,6 @@ import dev.vertxmesh.protocol.MeshState;
 import dev.vertxmesh.protocol.ProcMessages.SpawnActors;
 import dev.vertxmesh.registry.ControllerRecord;
 import dev.vertxmesh.registry.MeshRecord;
-import dev.vertxmesh.registry.Registry;
 import io.vertx.core.Future;
 import io.vertx.core.Vertx;
 import io.vertx.core.json.JsonObject;
@@ -112,14 +111,7 @@ class LostControllerTest {
     ControllerTestSupport.await("the end").until(() -> mesh.registered("scores").equals("ended"));
     assertThat(proc.stops()).isNotEmpty();
     assertThat(spawned.succeeded()).isFalse();
-    // The test has forced the failover, so the cluster may still send to the dead node.
-    ControllerTestSupport.await("the removal of the dead controller's address")
-        .until(
-            () ->
-                Registry.hazelcast(mesh.vertx())
-                        .getMultiMap("__vertx.subs")
-                        .valueCount(Addresses.controller("scores"))
-                    == 1);
+    mesh.awaitAddresses("scores", 1);
     mesh.spawn(Order.actors("scores", "workers"));
     assertThat(mesh.registered("scores")).isEqualTo("running");
   }

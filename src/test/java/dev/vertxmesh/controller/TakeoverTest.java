@@ -100,6 +100,7 @@ class TakeoverTest {
     mesh.undeployControllers();
     MeshRecord before = record();
     mesh.kill(first);
+    mesh.awaitAddresses("scores", 0);
     String address = Addresses.controller("scores");
     Vertx successor = mesh.guestNode(config -> refusing(address, config));
     ControllerRecord left =
