@@ -12,6 +12,7 @@ import java.io.IOException;
 import java.lang.reflect.Method;
 import java.util.ArrayList;
 import java.util.Collection;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -44,9 +45,18 @@ final class GetterCollections extends BeanDeserializerModifier {
     return builder;
   }
 
-  /** A set may have default elements, to which the same ones can be added again. */
+  /**
+   * Whether the target lacks the elements, and was not filled by another property. Only plain
+   * values are looked up, because the copy of any other element need not equal it.
+   */
   private static boolean isIncomplete(Collection<?> target, Collection<?> elements) {
-    return target instanceof Set<?> ? target.size() < elements.size() : target.isEmpty();
+    if (target.size() != elements.size()) {
+      return true;
+    }
+    Set<?> present = new HashSet<>(target);
+    return elements.stream()
+        .filter(one -> one instanceof String || one instanceof Integer || one instanceof Enum<?>)
+        .anyMatch(one -> !present.contains(one));
   }
 
   private static final class Property extends SettableBeanProperty.Delegating {
