@@ -19,6 +19,7 @@ import dev.vertxmesh.protocol.ProcMessages.AskReply;
 import dev.vertxmesh.protocol.ProcMessages.ProcState.Backlog;
 import io.vertx.core.Context;
 import io.vertx.core.Future;
+import io.vertx.core.Vertx;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -89,6 +90,15 @@ public final class ActorRouter {
 
   Payloads payloads() {
     return shared.payloads();
+  }
+
+  Vertx vertx() {
+    return context.owner();
+  }
+
+  /** Whether this proc has ranks of the mesh, or still remembers those that it had. */
+  boolean knows(String mesh) {
+    return meshes.apply(mesh) != null;
   }
 
   private Inbox inboxOf(String mesh, Recipients recipients, int rank, boolean starting) {

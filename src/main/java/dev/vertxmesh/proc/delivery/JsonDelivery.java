@@ -1,14 +1,21 @@
 package dev.vertxmesh.proc.delivery;
 
+import dev.vertxmesh.model.Extent;
+import dev.vertxmesh.model.MeshKind;
 import dev.vertxmesh.model.NameRules;
 import dev.vertxmesh.model.Ranks;
+import dev.vertxmesh.model.Status;
 import dev.vertxmesh.platform.Codecs;
 import dev.vertxmesh.protocol.Action.Headers;
+import dev.vertxmesh.protocol.ErrorCode;
 import dev.vertxmesh.protocol.HeapSize;
 import dev.vertxmesh.protocol.JsonOutcomes;
 import dev.vertxmesh.protocol.Outcome;
 import dev.vertxmesh.protocol.ProcMessages.AskReply;
 import dev.vertxmesh.protocol.ProcMessages.CastReply;
+import dev.vertxmesh.registry.MeshRecord;
+import dev.vertxmesh.registry.Registry;
+import dev.vertxmesh.runtime.Deadlines;
 import io.vertx.core.Future;
 import io.vertx.core.MultiMap;
 import io.vertx.core.eventbus.Message;
@@ -16,12 +23,14 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.regex.Pattern;
 
 /** A message with the action {@code cast} or {@code ask}, which is answered with JSON. */
 public final class JsonDelivery extends Delivery {
 
   private static final Pattern MILLISECONDS = Pattern.compile("[1-9][0-9]{0,9}");
+  private static final Duration LOOKUP_TIME = Duration.ofSeconds(1);
 
   private final ActorRouter router;
   private final Message<Object> message;
@@ -61,8 +70,46 @@ public final class JsonDelivery extends Delivery {
   private Future<List<Outcome>> deliver() {
     String mesh =
         NameRules.require("header '" + Headers.MESH + "'", message.headers().get(Headers.MESH));
-    router.deliver(router.route(mesh, ranks()), this);
-    return completion().map(outcomes);
+    Ranks ranks = ranks();
+    router.deliver(router.route(mesh, ranks), this);
+    return completion()
+        .compose(done -> isAllElsewhere() ? requireExists(mesh, ranks) : Future.succeededFuture())
+        .map(outcomes);
+  }
+
+  private boolean isAllElsewhere() {
+    return !outcomes.isEmpty()
+        && outcomes.stream()
+            .allMatch(one -> one.end().filter(end -> end.status() == Status.NOT_EXIST).isPresent());
+  }
+
+  /**
+   * Fails if the ranks exist nowhere. Ranks that may have moved are answered with an event instead,
+   * on which clients send the message again. So are all ranks if the registry does not answer.
+   */
+  private Future<Void> requireExists(String mesh, Ranks ranks) {
+    Registry registry = Registry.of(router.vertx());
+    if (!registry.isShared()) {
+      return Future.succeededFuture();
+    }
+    return Deadlines.within(router.vertx(), LOOKUP_TIME, "a lookup", registry.meshes().get(mesh))
+        .compose(
+            found -> requireExists(mesh, ranks, found), unanswered -> Future.succeededFuture());
+  }
+
+  private Future<Void> requireExists(String mesh, Ranks ranks, Optional<MeshRecord> found) {
+    Optional<Extent> extent =
+        found.filter(record -> record.kind() == MeshKind.ACTORS).map(MeshRecord::extent);
+    if (extent.isEmpty() && !router.knows(mesh)) {
+      throw ErrorCode.NOT_FOUND.because(
+          "header '%s': there is no actor mesh '%s' in the cluster".formatted(Headers.MESH, mesh));
+    }
+    if (extent.isPresent() && ranks.first() >= extent.get().ranks()) {
+      throw ErrorCode.BAD_REQUEST.because(
+          "header '%s': %s is outside of mesh '%s', whose last rank is %s"
+              .formatted(Headers.RANKS, ranks, mesh, extent.get().ranks() - 1));
+    }
+    return Future.succeededFuture();
   }
 
   private Ranks ranks() {
