@@ -2,11 +2,13 @@ package dev.vertxmesh.controller;
 
 import dev.vertxmesh.agent.AgentVerticle;
 import dev.vertxmesh.controller.port.ControllerContext;
+import dev.vertxmesh.logging.StderrLogging;
 import dev.vertxmesh.model.MeshKind;
 import dev.vertxmesh.platform.Deployments;
 import dev.vertxmesh.protocol.ControllerMessages.SpawnMesh;
 import io.vertx.core.Future;
 import java.util.Optional;
+import org.slf4j.Logger;
 
 /**
  * The controller of a mesh as a verticle. Deploying it spawns the mesh, and completes once every
@@ -14,6 +16,8 @@ import java.util.Optional;
  * late subscribers for a while.
  */
 public final class MeshController extends AgentVerticle {
+
+  private static final Logger LOG = StderrLogging.logger(MeshController.class);
 
   private Optional<MeshKind> kind = Optional.empty();
   private Controller controller;
@@ -32,11 +36,33 @@ public final class MeshController extends AgentVerticle {
 
   @Override
   protected Future<?> start() {
-    if (controller == null) {
-      ControllerContext.MeshConfig order = ControllerContext.MeshConfig.from(kind, config());
-      controller = new Controller(new VertxNode(vertx), order);
+    return (controller == null ? configure() : Future.succeededFuture())
+        .compose(ready -> controller.start(() -> Deployments.undeploy(context)));
+  }
+
+  private Future<?> configure() {
+    ControllerContext.MeshConfig configured = ControllerContext.MeshConfig.from(kind, config());
+    warnOfContradictions(configured.spec());
+    VertxNode node = new VertxNode(vertx);
+    controller = new Controller(node, configured);
+    return MeshSpawnService.requireNoService(node, configured.spec());
+  }
+
+  /** The controller classes refuse these fields. Here, released programs may have them. */
+  private void warnOfContradictions(SpawnMesh spec) {
+    if (kind.isPresent() && kind.get() != spec.kind()) {
+      LOG.warn(
+          "mesh {} is a mesh of {}, although mesh:{} controls it: remove 'kind' from the configuration, or deploy mesh:{}",
+          spec.mesh(),
+          spec.kind().text(),
+          kind.get().text(),
+          spec.kind().text());
     }
-    return controller.start(() -> Deployments.undeploy(context));
+    if (spec.persistent().orElse(false)) {
+      LOG.warn(
+          "mesh {} is not stored, because it stops with its controller verticle: remove 'persistent' from the configuration, or spawn it with `mesh spawn --persistent`",
+          spec.mesh());
+    }
   }
 
   @Override

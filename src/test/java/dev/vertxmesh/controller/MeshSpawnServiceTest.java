@@ -14,6 +14,7 @@ import dev.vertxmesh.registry.MeshRecord;
 import dev.vertxmesh.registry.ProcRecord;
 import io.vertx.core.DeploymentOptions;
 import io.vertx.core.eventbus.DeliveryOptions;
+import io.vertx.core.json.JsonArray;
 import io.vertx.core.json.JsonObject;
 import java.time.Duration;
 import java.util.List;
@@ -104,6 +105,16 @@ class MeshSpawnServiceTest {
     ProcRecord lost = TestCluster.await(mesh.registry().procs().list()).get(0);
     TestCluster.await(mesh.registry().procs().remove(lost));
     assertRefused(order(), ErrorCode.NOT_FOUND, lost.id(), "mesh 'workers' has lost that proc");
+  }
+
+  @Test
+  @DisplayName("a proc mesh whose members are hosts is refused, with the way to start procs there")
+  void hostsAsProcs() {
+    JsonObject order = JsonObject.of("mesh", "pool", "kind", "procs");
+    assertRefused(
+        order.put("members", JsonArray.of("alpha")), ErrorCode.NOT_FOUND, "names hosts", "'on'");
+    assertRefused(
+        order.put("members", JsonArray.of("gamma")), ErrorCode.NOT_FOUND, "no proc gamma");
   }
 
   private JsonObject withoutType() {

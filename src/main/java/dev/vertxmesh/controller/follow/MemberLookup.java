@@ -24,7 +24,8 @@ import java.util.stream.IntStream;
 /** Finds the members that a specification names in the registry, or reports the missing ones. */
 public final class MemberLookup {
 
-  private static final String START_MORE = "start more hosts";
+  private static final String START_ONE =
+      "start one with `mesh up`, or deploy the verticle mesh:host";
   private static final int MAX_NAMED = 10;
   private static final int MAX_RETRIES = 30;
   private static final Duration RETRY_DELAY = Duration.ofMillis(100);
@@ -53,13 +54,13 @@ public final class MemberLookup {
                       .filter(host -> scope.spec().kind() == MeshKind.HOSTS || host.maxProcs() > 0)
                       .toList();
               if (all.isEmpty()) {
-                throw ErrorCode.UNAVAILABLE.because("no host in the cluster; " + START_MORE);
+                throw ErrorCode.UNAVAILABLE.because("no host in the cluster; " + START_ONE);
               }
               if (all.size() < count) {
                 String names = all.stream().map(HostRecord::name).collect(Collectors.joining(", "));
                 throw ErrorCode.UNAVAILABLE.because(
-                    "asked for %s hosts, the cluster has %s (%s); %s"
-                        .formatted(count, all.size(), names, START_MORE));
+                    "asked for %s hosts, the cluster has %s (%s); start more hosts with `mesh up`"
+                        .formatted(count, all.size(), names));
               }
               return count == 0 ? all : all.subList(0, count);
             });

@@ -17,6 +17,7 @@ import dev.vertxmesh.reconciler.Placer;
 import dev.vertxmesh.reconciler.Shape;
 import dev.vertxmesh.registry.HostRecord;
 import dev.vertxmesh.registry.MeshRecord;
+import dev.vertxmesh.registry.ProcRecord;
 import io.vertx.core.Future;
 import java.time.Duration;
 import java.util.Collections;
@@ -67,6 +68,7 @@ public final class ShapeFinder {
   private Future<Found> externalProcs() {
     return lookup
         .procs(spec.members(), "it has exited, or has another id")
+        .recover(this::explainHostsAsProcs)
         .map(
             procs ->
                 watched(
@@ -75,6 +77,20 @@ public final class ShapeFinder {
                         .map(
                             proc ->
                                 new Member(proc.id(), "", proc.node(), 0, proc.incarnation()))));
+  }
+
+  /** Names the remedy if the members of a proc mesh are hosts, and fails in any case. */
+  private Future<List<ProcRecord>> explainHostsAsProcs(Throwable missing) {
+    return lookup
+        .hosts(spec.members())
+        .transform(
+            hosts ->
+                Future.failedFuture(
+                    hosts.failed()
+                        ? missing
+                        : ErrorCode.NOT_FOUND.because(
+                            "field 'members' of a proc mesh takes running procs, and %s names hosts: to start procs on those, spawn a host mesh with these members, and name it in 'on'"
+                                .formatted(spec.members()))));
   }
 
   private Found watched(String dimension, Stream<Member> members) {

@@ -62,6 +62,11 @@ public record ControllerContext(
 
     /** Reads a verticle's configuration: the mesh, and settings beside it. */
     public static MeshConfig from(Optional<MeshKind> kind, JsonObject config) {
+      if (config.getValue("mesh") == null) {
+        throw ErrorCode.BAD_REQUEST.because(
+            "the configuration of the controller has no field 'mesh': describe the mesh in -conf or DeploymentOptions.setConfig, as in "
+                + example(kind));
+      }
       Map<String, String> settings = new HashMap<>();
       JsonObject order = new JsonObject();
       kind.ifPresent(one -> order.put("kind", one.text()));
@@ -77,6 +82,17 @@ public record ControllerContext(
       SpawnMesh spec = Json.read(SpawnMesh.class, order);
       requireNotOffered(spec);
       return new MeshConfig(spec, resolved, Optional.empty(), false);
+    }
+
+    private static JsonObject example(Optional<MeshKind> kind) {
+      if (kind.isEmpty()) {
+        return JsonObject.of("mesh", "pool", "kind", "procs", "extent", "procs=2");
+      }
+      return switch (kind.get()) {
+        case HOSTS -> JsonObject.of("mesh", "machines");
+        case PROCS -> JsonObject.of("mesh", "pool", "extent", "procs=2");
+        case ACTORS -> JsonObject.of("mesh", "scores", "on", "pool", "type", "com.example.Scorer");
+      };
     }
 
     /** Rejects a specification in JSON that needs a supplier. */
