@@ -5,16 +5,25 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.zaxxer.hikari.HikariDataSource;
 import dev.vertxmesh.arbiter.Arbiter.Session;
 import io.vertx.sqlclient.SqlConnectOptions;
+import java.io.IOException;
+import java.nio.file.Path;
 import java.sql.Connection;
 import java.sql.ResultSet;
 import java.sql.SQLException;
 import java.time.Duration;
+import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
+import org.junit.jupiter.api.io.TempDir;
 
 @Tag("full")
-class MariaDbJdbcArbiterTest extends MariaDbContract {
+class MariaDbJdbcArbiterTest extends MySqlContract {
+
+  @BeforeAll
+  static void startServer(@TempDir Path directory) throws IOException {
+    server = MySql.startMariaDb(directory);
+  }
 
   @RegisterExtension final Pools pools = new Pools("mariadb");
 

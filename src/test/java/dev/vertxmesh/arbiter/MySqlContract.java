@@ -4,27 +4,20 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.vertxmesh.arbiter.Arbiter.Versioned;
 import io.vertx.sqlclient.SqlConnectOptions;
-import java.io.IOException;
-import java.nio.file.Path;
 import org.junit.jupiter.api.AfterAll;
-import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.io.TempDir;
 
-/** What both SQL arbiters must do on MariaDB. */
-abstract class MariaDbContract extends SqlContract {
+/** What both SQL arbiters must do on MySQL and MariaDB. */
+abstract class MySqlContract extends SqlContract {
 
-  private static MariaDb server;
-
-  @BeforeAll
-  static void startServer(@TempDir Path directory) throws IOException {
-    server = new MariaDb(directory);
-  }
+  /** Each subclass starts it. */
+  static MySql server;
 
   @AfterAll
   static void stopServer() {
     if (server != null) {
       server.close();
+      server = null;
     }
   }
 
@@ -35,7 +28,7 @@ abstract class MariaDbContract extends SqlContract {
 
   @Override
   String scheme() {
-    return "mariadb";
+    return "mysql";
   }
 
   @Override
