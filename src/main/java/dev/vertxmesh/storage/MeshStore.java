@@ -413,8 +413,21 @@ public final class MeshStore implements ControllerStore {
         .recover(
             failure ->
                 ErrorCode.FAILED.matches(failure)
-                    ? replication.fence(claimed, Durability.MEMORY).mapEmpty()
+                    ? fenceInMemory(claimed, failure)
                     : Future.failedFuture(failure));
+  }
+
+  private Future<Void> fenceInMemory(StoredMesh claimed, Throwable diskFailure) {
+    return replication
+        .fence(claimed, Durability.MEMORY)
+        .onSuccess(
+            granted ->
+                LOG.warn(
+                    "mesh {} fails over without a record on the disks; repair them before a host"
+                        + " restarts: {}",
+                    claimed.name(),
+                    diskFailure.getMessage()))
+        .mapEmpty();
   }
 
   private StoredMesh require(MeshRecord listing) {

@@ -256,12 +256,10 @@ final class Replica {
       return Future.failedFuture(outdated(mesh));
     }
     remember(mesh);
-    if (!mesh.persistent()) {
-      return terms.save();
+    if (durability == Durability.MEMORY) {
+      return Future.succeededFuture();
     }
-    return durability == Durability.DISK
-        ? save(meshes.get(mesh.name()), Set.of())
-        : Future.succeededFuture();
+    return mesh.persistent() ? save(meshes.get(mesh.name()), Set.of()) : terms.save();
   }
 
   static RuntimeException damagedFile(String host, String mesh) {
@@ -305,7 +303,7 @@ final class Replica {
             .map(this::saveOrLog)
             .toList();
     meshes.values().forEach(terms::note);
-    return Future.join(Future.join(saves), terms.save())
+    return Future.join(Future.join(saves), terms.save().otherwiseEmpty())
         .onSuccess(done -> reviewMissingJars(allVoters))
         .map(done -> saves.stream().allMatch(Future::result) && !lacksJars() && damaged.isEmpty());
   }

@@ -1,6 +1,7 @@
 package dev.vertxmesh.storage;
 
 import dev.vertxmesh.model.Checks;
+import dev.vertxmesh.protocol.ErrorCode;
 import dev.vertxmesh.protocol.ErrorCode.RequestRejectedException;
 import dev.vertxmesh.protocol.Json;
 import dev.vertxmesh.protocol.Term;
@@ -134,7 +135,7 @@ final class TermFile implements Terms {
   public Future<Void> save() {
     boolean isRetry = lastWrite.failed();
     if (!changed && !isRetry) {
-      return saved;
+      return lastWrite.succeeded() ? Future.succeededFuture() : saved;
     }
     changed = false;
     if (pending.getAndSet(new Content(FORMAT, all())) == null) {
@@ -148,9 +149,14 @@ final class TermFile implements Terms {
                               file,
                               failure.toString()));
       saved =
-          scheduler.within(WRITE_TIMEOUT, "the write", lastWrite).<Void>mapEmpty().otherwiseEmpty();
+          scheduler.within(WRITE_TIMEOUT, "the write", lastWrite).recover(this::refuse).mapEmpty();
     }
     return saved;
+  }
+
+  private <T> Future<T> refuse(Throwable failure) {
+    return Future.failedFuture(
+        ErrorCode.FAILED.because("cannot write %s: %s".formatted(file, failure.getMessage())));
   }
 
   private Void write() throws IOException {

@@ -46,7 +46,7 @@ interface Terms {
     return Optional.empty();
   }
 
-  /** Completes once the disk has the terms, or has failed: ranks must restart all the same. */
+  /** Completes once the disk has the terms. Fails if it is broken, or too slow for a failover. */
   default Future<Void> save() {
     return Future.succeededFuture();
   }

@@ -29,7 +29,16 @@ final class Samples {
     return listing(name, "lost-node");
   }
 
+  /** A record whose controller follows the quorum of a cluster. */
+  static MeshRecord clustered(String name) {
+    return listing(name, "lost-node", Optional.of("cluster"));
+  }
+
   static MeshRecord listing(String name, String node) {
+    return listing(name, node, Optional.empty());
+  }
+
+  private static MeshRecord listing(String name, String node, Optional<String> cluster) {
     return new MeshRecord(
         name,
         MeshKind.PROCS,
@@ -43,7 +52,9 @@ final class Samples {
         "",
         "running",
         Instant.EPOCH,
-        Optional.of(0L));
+        Optional.of(0L),
+        Optional.empty(),
+        cluster);
   }
 
   static ControllerRecord controller(

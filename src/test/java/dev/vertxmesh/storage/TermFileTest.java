@@ -1,6 +1,7 @@
 package dev.vertxmesh.storage;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
 import dev.vertxmesh.protocol.Term;
@@ -78,11 +79,11 @@ class TermFileTest {
   }
 
   @Test
-  void failedWriteBlocksNothingAndIsRepeated() throws IOException {
+  void failedWriteIsReportedAndRepeated() throws IOException {
     Files.createDirectory(file());
     TermFile terms = open();
     terms.learn(term("pool", 7, 2));
-    terms.save().await();
+    assertThatThrownBy(terms.save()::await).hasMessageContaining("cannot write " + file());
 
     Files.delete(file());
     terms.save().await();
