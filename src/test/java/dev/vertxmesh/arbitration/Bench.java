@@ -103,6 +103,11 @@ final class Bench implements Scheduler {
       return fence.tenure().map(QuorumFence.Tenure::number).orElse(0L);
     }
 
+    /** Starts a verticle in its tenure, and returns what stops it. */
+    Runnable startVerticle() {
+      return fence.tenure().orElseThrow().occupy();
+    }
+
     void catchUp() {
       if (catchesUp && quorum.holds() && quorum.awaitsCatchUp()) {
         quorum.onCaughtUp(quorum.roster().orElseThrow());

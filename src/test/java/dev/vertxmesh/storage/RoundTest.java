@@ -2,8 +2,6 @@ package dev.vertxmesh.storage;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.vertxmesh.registry.Membership.Registration;
-import dev.vertxmesh.registry.Quorum;
 import dev.vertxmesh.storage.Round.Answer;
 import io.vertx.core.Future;
 import io.vertx.core.Promise;
@@ -21,7 +19,7 @@ class RoundTest {
 
   private final ManualTimer timer = new ManualTimer();
   private final List<Promise<Answer>> requests = new ArrayList<>();
-  private String roster = "with this host";
+  private final FixedVoters quorum = new FixedVoters(List.of("first", "second"));
   private boolean stopping;
 
   @Test
@@ -33,7 +31,7 @@ class RoundTest {
 
     timer.fire();
     assertThat(written.isComplete()).isFalse();
-    answerAll(roster);
+    answerAll(quorum.roster);
 
     assertThat(written.succeeded()).isTrue();
   }
@@ -46,7 +44,7 @@ class RoundTest {
     answerAll("changing");
 
     timer.fire();
-    answerAll(roster);
+    answerAll(quorum.roster);
 
     assertThat(written.succeeded()).isTrue();
   }
@@ -67,18 +65,18 @@ class RoundTest {
 
   private Future<?> write() {
     return Round.run(
-        new Round.Hosts(timer, new TwoOtherVoters(), LOCAL, () -> stopping),
+        new Round.Hosts(timer, quorum, LOCAL, () -> stopping),
         new Round.Request("not stored", Duration.ofSeconds(20), Duration.ZERO, this::ask));
   }
 
   private void leave() {
-    roster = "without this host";
+    quorum.roster = "without this host";
     stopping = true;
   }
 
   private Future<Answer> ask(String node) {
     return node.equals(LOCAL)
-        ? Future.succeededFuture(answer(roster))
+        ? Future.succeededFuture(answer(quorum.roster))
         : Future.future(requests::add);
   }
 
@@ -89,48 +87,5 @@ class RoundTest {
 
   private static Answer answer(String roster) {
     return new Answer(Optional.of(roster), List.of(), List.of());
-  }
-
-  private final class TwoOtherVoters implements Quorum {
-
-    @Override
-    public boolean holds() {
-      return true;
-    }
-
-    @Override
-    public String reason() {
-      return "";
-    }
-
-    @Override
-    public List<String> voters() {
-      return List.of("first", "second");
-    }
-
-    @Override
-    public Optional<String> roster() {
-      return Optional.of(roster);
-    }
-
-    @Override
-    public boolean isDead(String node) {
-      return false;
-    }
-
-    @Override
-    public Optional<Duration> fencedFor(String node) {
-      return Optional.empty();
-    }
-
-    @Override
-    public Future<?> review() {
-      return Future.succeededFuture();
-    }
-
-    @Override
-    public Registration watch(Runnable listener) {
-      return () -> {};
-    }
   }
 }
