@@ -15,8 +15,11 @@ import io.vertx.core.Future;
 import io.vertx.core.VerticleBase;
 import io.vertx.core.Vertx;
 import io.vertx.ext.auth.User;
+import io.vertx.ext.auth.authorization.AuthorizationProvider;
+import io.vertx.ext.auth.authorization.RoleBasedAuthorization;
 import io.vertx.ext.web.Router;
 import io.vertx.ext.web.client.WebClient;
+import io.vertx.ext.web.handler.BasicAuthHandler;
 import io.vertx.pgclient.PgConnection;
 import io.vertx.sqlclient.Pool;
 import io.vertx.sqlclient.PoolOptions;
@@ -116,13 +119,30 @@ class ManualTest {
   }
 
   @Test
-  void dashboardNeedsALogin() {
+  void dashboardNeedsALoginAndARole() {
     Router router = Router.router(vertx);
-    Dashboard.mount(router, mesh, credentials -> Future.succeededFuture(User.fromName("ada")));
+    Dashboard.mount(
+        router,
+        mesh,
+        BasicAuthHandler.create(given -> Future.succeededFuture(User.create(given.toJson()))),
+        new AuthorizationProvider() {
+          @Override
+          public String getId() {
+            return "staff";
+          }
+
+          @Override
+          public Future<Void> getAuthorizations(User user) {
+            String role = user.subject().equals("ada") ? "operator" : "customer";
+            user.authorizations().put(getId(), RoleBasedAuthorization.create(role));
+            return Future.succeededFuture();
+          }
+        });
     vertx.createHttpServer().requestHandler(router).listen(port, "localhost").await();
     var page = client.get(port, "localhost", "/mesh/");
 
     assertThat(page.send().await().statusCode()).isEqualTo(401);
+    assertThat(page.basicAuthentication("carl", "any").send().await().statusCode()).isEqualTo(403);
     assertThat(page.basicAuthentication("ada", "any").send().await().statusCode()).isEqualTo(200);
   }
 

@@ -5,11 +5,15 @@ import io.vertx.ext.auth.User;
 import io.vertx.ext.auth.authentication.AuthenticationProvider;
 import io.vertx.ext.auth.authentication.Credentials;
 import io.vertx.ext.auth.authentication.UsernamePasswordCredentials;
+import io.vertx.ext.auth.authorization.Authorization;
+import io.vertx.ext.auth.authorization.RoleBasedAuthorization;
 import java.nio.charset.StandardCharsets;
 import java.security.MessageDigest;
 
-/** Admits whoever knows the password in the variable ADMIN_PASSWORD, and nobody without it. */
+/** Whoever knows the password in the variable ADMIN_PASSWORD is an operator. */
 final class Operators implements AuthenticationProvider {
+
+  static final Authorization ROLE = RoleBasedAuthorization.create("operator");
 
   private final byte[] password = bytes(System.getenv().getOrDefault("ADMIN_PASSWORD", ""));
 
@@ -19,8 +23,14 @@ final class Operators implements AuthenticationProvider {
             && password.length > 0
             && given.getPassword() != null
             && MessageDigest.isEqual(password, bytes(given.getPassword()))
-        ? Future.succeededFuture(User.fromName(given.getUsername()))
+        ? Future.succeededFuture(operator(given.getUsername()))
         : Future.failedFuture("the password is wrong, or ADMIN_PASSWORD is not set");
+  }
+
+  private static User operator(String name) {
+    User user = User.fromName(name);
+    user.authorizations().put("shop", ROLE);
+    return user;
   }
 
   private static byte[] bytes(String text) {

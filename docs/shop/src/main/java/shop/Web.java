@@ -11,7 +11,7 @@ import io.vertx.core.eventbus.DeliveryOptions;
 import io.vertx.core.json.JsonObject;
 import io.vertx.ext.web.Router;
 import io.vertx.ext.web.RoutingContext;
-import io.vertx.ext.web.handler.AuthenticationHandler;
+import io.vertx.ext.web.handler.AuthorizationHandler;
 import io.vertx.ext.web.handler.BasicAuthHandler;
 import io.vertx.ext.web.healthchecks.HealthCheckHandler;
 
@@ -43,7 +43,8 @@ final class Web extends VerticleBase {
     router.post("/sales/:product").handler(this::sell);
     Mesh mesh = Mesh.create(vertx);
     // tag::shop-page[]
-    AuthenticationHandler guard = BasicAuthHandler.create(new Operators());
+    router.route("/mesh/*").handler(BasicAuthHandler.create(new Operators()));
+    AuthorizationHandler guard = AuthorizationHandler.create(Operators.ROLE);
     MeshRouterOptions options = new MeshRouterOptions().actions(true);
     router.route("/mesh/*").subRouter(MeshRouter.create(mesh, guard, options));
     // end::shop-page[]

@@ -13,7 +13,6 @@ import io.vertx.core.net.HostAndPort;
 import io.vertx.ext.auth.User;
 import io.vertx.ext.web.RoutingContext;
 import java.util.Objects;
-import java.util.Optional;
 
 /**
  * Admits an action of an application's page, whose user the guard has admitted. It must come from
@@ -40,7 +39,7 @@ record ActionCheck(Cluster cluster, boolean enabled) implements Handler<RoutingC
           "the request comes from another origin. Behind a proxy without TLS, pass on the Host"
               + " header or set X-Forwarded-Host");
     }
-    String user = Optional.ofNullable(request.user()).map(User::subject).orElse("(unnamed)");
+    String user = Guard.user(request).map(User::subject).orElse("(unnamed)");
     request.put(
         WriteRoutes.AUDIT_SENDER, "user " + user + " at " + request.request().remoteAddress());
     String name = Objects.requireNonNullElse(request.pathParam("job"), request.pathParam("mesh"));
@@ -48,7 +47,7 @@ record ActionCheck(Cluster cluster, boolean enabled) implements Handler<RoutingC
   }
 
   /** Browsers send {@code Sec-Fetch-Site} only over TLS and to localhost, but always the origin. */
-  private static boolean isCrossOrigin(HttpServerRequest request) {
+  static boolean isCrossOrigin(HttpServerRequest request) {
     String site = request.getHeader("Sec-Fetch-Site");
     if (site != null) {
       return !site.equals("same-origin");

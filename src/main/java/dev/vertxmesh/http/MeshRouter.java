@@ -18,7 +18,9 @@ import java.util.Objects;
  * The dashboard and the HTTP API, for the application's own router.
  *
  * <pre>{@code
- * router.route("/mesh/*").subRouter(MeshRouter.create(mesh, authenticationHandler));
+ * router.route("/mesh/*").handler(authenticationHandler);
+ * AuthorizationHandler guard = AuthorizationHandler.create(RoleBasedAuthorization.create("operator"));
+ * router.route("/mesh/*").subRouter(MeshRouter.create(mesh, guard));
  * }</pre>
  *
  * <p>The page shows what runs in which JVM, what is wrong and why, the runs of jobs, and recent
@@ -39,12 +41,17 @@ public final class MeshRouter {
   /**
    * Creates a router to be mounted as a sub-router.
    *
-   * @param guard runs before every route, and admits a request by calling {@code next()}. Any
-   *     {@code AuthenticationHandler} of Vert.x Web is one
+   * <p>Authenticate on the application's own route, and require a role in the guard. A guard that
+   * reads credentials, such as a {@code BasicAuthHandler}, works too: it ignores a user whom
+   * another handler has authenticated. A {@code RedirectAuthHandler} as the guard admits everybody
+   * who is logged in. So does an {@code OAuth2AuthHandler}, whose callback also needs it on the
+   * application's route.
+   *
+   * @param guard runs before every route, and admits a request by calling {@code next()}
    */
   public static Router create(Mesh mesh, Handler<RoutingContext> guard, MeshRouterOptions options) {
     Objects.requireNonNull(
-        guard, "the page needs a guard, such as an AuthenticationHandler: it shows exceptions");
+        guard, "the page needs a guard, such as an AuthorizationHandler: it shows exceptions");
     Context context = Contexts.detached(mesh.vertx());
     Vertx vertx = context.owner();
     Cluster cluster = new Cluster(vertx, mesh);
@@ -59,7 +66,7 @@ public final class MeshRouter {
     Router router = Router.router(vertx);
     // A body that arrives while an asynchronous guard decides would be lost.
     router.post().handler(BodyHandler.create(false).setBodyLimit(MAX_BODY_BYTES));
-    router.route().handler(guard);
+    new Guard(guard).mount(router);
     // The routes keep state, and several servers may share one router.
     router.route().handler(request -> context.runOnContext(turn -> request.next()));
     router.route().handler(StaticFiles::addHeaders).failureHandler(MeshRouter::refuse);

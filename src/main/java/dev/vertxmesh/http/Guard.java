@@ -1,0 +1,212 @@
+package dev.vertxmesh.http;
+
+import io.vertx.core.Handler;
+import io.vertx.core.http.HttpHeaders;
+import io.vertx.ext.auth.User;
+import io.vertx.ext.web.Router;
+import io.vertx.ext.web.RoutingContext;
+import io.vertx.ext.web.handler.AuthenticationHandler;
+import io.vertx.ext.web.handler.ChainAuthHandler;
+import io.vertx.ext.web.handler.OAuth2AuthHandler;
+import io.vertx.ext.web.handler.SessionHandler;
+import io.vertx.ext.web.sstore.LocalSessionStore;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.atomic.AtomicBoolean;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Runs the guard of an application's page. The authentication handlers of Vert.x pass any request
+ * that has a user, whoever has authenticated it. One that reads credentials therefore judges such a
+ * request in a routing context of its own, which has no user.
+ *
+ * <p>The user of the application's context is never removed, not even briefly: a session reads its
+ * user from the context of its previous request.
+ */
+final class Guard {
+
+  private static final Logger LOG = LoggerFactory.getLogger(Guard.class);
+  private static final StackWalker STACK =
+      StackWalker.getInstance(StackWalker.Option.RETAIN_CLASS_REFERENCE);
+
+  /** The key of the user whom the guard has authenticated in a context of its own. */
+  private static final String OPERATOR = "dev.vertxmesh.operator";
+
+  /** The key of whether a request had a user before the guard. */
+  private static final String HAD_USER = "dev.vertxmesh.had-user";
+
+  private final Handler<RoutingContext> handler;
+  private final AtomicBoolean hasWarned = new AtomicBoolean();
+
+  Guard(Handler<RoutingContext> handler) {
+    this.handler = handler;
+  }
+
+  /** The user of an admitted request. */
+  static Optional<User> user(RoutingContext request) {
+    return Optional.ofNullable(request.get(OPERATOR, request.user()));
+  }
+
+  /** Adds the routes of the guard. Later routes get only the requests that it admits. */
+  void mount(Router router) {
+    if (!isAuthenticationOfVertx(handler.getClass())) {
+      router.route().handler(this::judge).handler(this::review);
+    } else if (redirectsToLogin((AuthenticationHandler) handler)) {
+      router.route().handler(handler).handler(this::admitWithWarning);
+    } else {
+      router.route().handler(this::checkCredentials).handler(Guard::rememberLogin);
+    }
+    if (handler instanceof OAuth2AuthHandler login && redirectsToLogin(login)) {
+      LOG.warn(
+          "the guard of the page is an OAuth2AuthHandler, whose callback may then run before the"
+              + " SessionHandler, so that a login fails with 404. Add it to the application's own"
+              + " route, and pass an AuthorizationHandler as the guard");
+    }
+  }
+
+  private static boolean isAuthenticationOfVertx(Class<?> type) {
+    return AuthenticationHandler.class.isAssignableFrom(type)
+        && type.getName().startsWith("io.vertx.");
+  }
+
+  /** Only a chain reveals this: it refuses any handler after one that redirects. */
+  private static boolean redirectsToLogin(AuthenticationHandler handler) {
+    try {
+      ChainAuthHandler.any().add(handler).add(handler);
+      return false;
+    } catch (IllegalStateException redirects) {
+      return true;
+    }
+  }
+
+  /**
+   * Clients repeat the header {@code Authorization}, so the session need not get its user. Other
+   * credentials, such as a query parameter, may come only once.
+   */
+  private void checkCredentials(RoutingContext request) {
+    if (request.request().headers().contains(HttpHeaders.AUTHORIZATION)
+        || hasForeignUser(request)) {
+      judgeAlone(request, alone -> copySession(request, alone), alone -> refuse(request, alone));
+    } else {
+      judge(request);
+    }
+  }
+
+  private void judge(RoutingContext request) {
+    handler.handle(request.put(HAD_USER, request.user() != null));
+  }
+
+  /**
+   * Reviews what a guard of the application's own making has admitted. It may need the user, to
+   * check a role. It is asked again only if it has left the decision to an authentication handler.
+   */
+  private void review(RoutingContext request) {
+    List<Class<?>> passedBy =
+        request.get(HAD_USER, false) && hasForeignUser(request)
+            ? callingAuthenticationHandlers()
+            : List.of();
+    if (passedBy.isEmpty()) {
+      rememberLogin(request);
+    } else if (passedBy.stream().anyMatch(OAuth2AuthHandler.class::isAssignableFrom)) {
+      admitWithWarning(request);
+    } else {
+      judgeAlone(request, alone -> {}, alone -> refuseUnlessFormLogin(request, alone));
+    }
+  }
+
+  /** The authentication handlers on the stack, between {@link #judge} and {@link #review}. */
+  private static List<Class<?>> callingAuthenticationHandlers() {
+    return STACK.walk(
+        frames ->
+            frames
+                .<Class<?>>map(StackWalker.StackFrame::getDeclaringClass)
+                .dropWhile(Guard.class::equals)
+                .takeWhile(type -> type != Guard.class)
+                .filter(Guard::isAuthenticationOfVertx)
+                .toList());
+  }
+
+  /** Runs the guard in a new context, which has the data of the request, but not its user. */
+  private void judgeAlone(
+      RoutingContext request, Handler<RoutingContext> prepare, Handler<RoutingContext> onRefusal) {
+    Router router = Router.router(request.vertx());
+    router
+        .route()
+        .handler(
+            alone -> {
+              alone.data().putAll(request.data());
+              alone.pathParams().putAll(request.pathParams());
+              prepare.handle(alone);
+              handler.handle(alone);
+            })
+        .handler(alone -> request.put(OPERATOR, alone.user()).next())
+        .failureHandler(onRefusal);
+    router.handle(request.request());
+  }
+
+  /** The copy is stored nowhere, and takes the new id that Vert.x gives a session at a login. */
+  private static void copySession(RoutingContext request, RoutingContext alone) {
+    if (request.session() != null) {
+      SessionHandler.create(LocalSessionStore.create(request.vertx(), Guard.class.getName(), 0))
+          .setCookieless(true)
+          .setLazySession(true)
+          .newSession(alone)
+          .data()
+          .putAll(request.session().data());
+    }
+  }
+
+  private static void refuse(RoutingContext request, RoutingContext alone) {
+    if (alone.failure() == null) {
+      request.fail(alone.statusCode());
+    } else {
+      request.fail(alone.statusCode(), alone.failure());
+    }
+  }
+
+  /** A {@code RedirectAuthHandler} is known by its complaint that the context has no session. */
+  private void refuseUnlessFormLogin(RoutingContext request, RoutingContext alone) {
+    if (alone.statusCode() == 500
+        && alone.failure() != null
+        && String.valueOf(alone.failure().getMessage()).startsWith("No session - ")) {
+      admitWithWarning(request);
+    } else {
+      refuse(request, alone);
+    }
+  }
+
+  /** Notes in the session a user whom the guard has just authenticated. */
+  private static void rememberLogin(RoutingContext request) {
+    if (!request.get(HAD_USER, true) && request.user() != null && request.session() != null) {
+      request.session().put(loginKey(request), principal(request));
+    }
+    request.next();
+  }
+
+  private static boolean hasForeignUser(RoutingContext request) {
+    return request.user() != null
+        && (request.session() == null
+            || !principal(request).equals(request.session().get(loginKey(request))));
+  }
+
+  private static String principal(RoutingContext request) {
+    return String.valueOf(request.user().principal());
+  }
+
+  /** Pages at different paths may have different guards. */
+  private static String loginKey(RoutingContext request) {
+    return "dev.vertxmesh.login:" + request.mountPoint();
+  }
+
+  private void admitWithWarning(RoutingContext request) {
+    if (request.user() != null && !hasWarned.getAndSet(true)) {
+      LOG.warn(
+          "the page at {} admits everybody who is logged in to the application, because its guard"
+              + " takes the user from the session. Add that handler to the application's own route,"
+              + " and pass an AuthorizationHandler that requires a role as the guard",
+          request.mountPoint());
+    }
+    request.next();
+  }
+}
