@@ -15,6 +15,7 @@ import dev.vertxmesh.proc.OfferedVerticle;
 import dev.vertxmesh.proc.OfferedVerticles;
 import dev.vertxmesh.proc.ProcAgent;
 import dev.vertxmesh.proc.ProcHealth;
+import dev.vertxmesh.proc.restart.WaitingRooms;
 import dev.vertxmesh.protocol.ActionConsumer;
 import dev.vertxmesh.protocol.Addresses;
 import dev.vertxmesh.protocol.EventBusClient;
@@ -316,13 +317,21 @@ final class VotingHost {
     leaving = true;
     offers.onLeaving();
     Future<Void> left =
-        onContext(() -> host.leave(settings.get(MeshSettings.CLEANUP_TIMEOUT)))
+        onContext(() -> handOver(settings.get(MeshSettings.CLEANUP_TIMEOUT)))
             .transform(migrated -> Deployments.undeploy(agentContext))
             .transform(stopped -> agent.health())
             .compose(this::resign);
     return Deadlines.within(vertx, leaveLimit(), "leaving the cluster", left)
         .onFailure(failure -> LOG.warn("host {}: {}", record.name(), failure.getMessage()))
         .andThen(done -> hook.close());
+  }
+
+  /** The stop of the agent lets the addresses that still wait linger, which needs time too. */
+  private Future<?> handOver(Duration deadline) {
+    Future<?> ranks = host.leave(deadline);
+    Future<?> messages = ranks.compose(migrated -> agent.moved());
+    Duration wait = deadline.minus(WaitingRooms.MAX_LINGER);
+    return Future.join(ranks, Deadlines.within(vertx, wait, "forwarding messages", messages));
   }
 
   /**

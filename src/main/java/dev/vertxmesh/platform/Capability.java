@@ -31,6 +31,13 @@ public enum Capability {
       "consumers on an injected Vertx are supervised", "Consumers", "Routes", "Registrations"),
   HELD_MESSAGES(
       "a restart loses and repeats no plain message", "Diversion", "Routes", "Registrations"),
+  MOVED_MESSAGES(
+      "a planned move loses no plain message",
+      "Forwarding",
+      "Codecs",
+      "Diversion",
+      "Routes",
+      "Registrations"),
   INJECTED_SERVERS("a bad request to a server on an injected Vertx gets 500", "HttpHandlers"),
   HELD_PORTS("a restart keeps ports and connections open", "Binding", "Http1Connections"),
   RESOURCES(2, "the servers and shared pools of a verticle are recognized", "Resources"),

@@ -41,7 +41,7 @@ public final class Codecs {
     }
   }
 
-  private static Reply replyOf(Message<?> reply) {
+  static Reply replyOf(Message<?> reply) {
     MessageCodec<?, ?> codec = ((MessageImpl<?, ?>) reply).codec();
     Object sent = sentBody(reply);
     Object copy = reply.body();

@@ -451,11 +451,23 @@ final class ActorGroup implements Recipients, SpawnedActors.Listener {
     if (request.restartsInPlace()) {
       matchingSpawns(request)
           .forEach(spawn -> spawn.endpoints().expectSuccessors(spawn.live(request.ranks())));
+    } else if (request.moving().isPresent()) {
+      matchingSpawns(request)
+          .forEach(spawn -> spawn.endpoints().expectMoves(spawn.live(request.ranks())));
     }
     stop(
         matchingSpawns(request),
         request.ranks(),
         Stop.graceful(Stop.requested(request.reason()), request.deadline()));
+  }
+
+  /** Completes, on any thread, when the plain messages of moving ranks have followed them. */
+  Future<?> moved() {
+    return rooms.moved();
+  }
+
+  Future<?> abandonMoves() {
+    return rooms.abandonMoves();
   }
 
   void kill(StopRanks request) {

@@ -453,7 +453,9 @@ final class ActorHost implements ActorGroup.Listener {
   Future<Void> stopAll(Stop stop) {
     Future<?> discarded = discardInboxes();
     List.copyOf(groups.values()).forEach(group -> group.stopAll(stop));
-    return Future.join(discarded, ended()).compose(ended -> reported());
+    Future<?> forwarded =
+        Future.join(groups.values().stream().map(ActorGroup::abandonMoves).toList());
+    return Future.join(discarded, forwarded, ended()).compose(ended -> reported());
   }
 
   private Future<Void> ended() {
@@ -467,6 +469,10 @@ final class ActorHost implements ActorGroup.Listener {
   private Future<?> released() {
     Ranks all = Ranks.range(0, Integer.MAX_VALUE);
     return Future.join(groups.values().stream().map(group -> group.released(all)).toList());
+  }
+
+  Future<?> moved() {
+    return Future.join(groups.values().stream().map(ActorGroup::moved).toList());
   }
 
   /** Discards the inboxes retained for successors. Completes once the losses are reported. */

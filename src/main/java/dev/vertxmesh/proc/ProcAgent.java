@@ -438,6 +438,14 @@ public final class ProcAgent extends AgentVerticle {
         });
   }
 
+  /**
+   * Completes once the plain messages of the ranks that are moving have followed them, or have no
+   * successor to follow. From any thread. This is not a part of the API.
+   */
+  public Future<?> moved() {
+    return Contexts.on(context, actors::moved);
+  }
+
   // Messages
 
   private static Future<Ack> acknowledge(Runnable command) {

@@ -272,7 +272,8 @@ public final class AgentMessages {
    * @param incarnation the one to stop, so that a late or duplicated request spares other
    *     instances; all if absent
    * @param moving for procs: whether their actors migrate to a replacement proc. For actors it is
-   *     false if they restart on the same proc, and otherwise absent
+   *     false if they restart on the same proc, true if they move between the JVMs of an
+   *     application, and otherwise absent
    */
   public record StopRanks(
       String mesh,

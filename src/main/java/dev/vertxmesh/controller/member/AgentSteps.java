@@ -83,6 +83,9 @@ abstract class AgentSteps implements MemberSteps {
     if (scope.kind() == Policy.Kind.PROCS) {
       return Optional.of(true).filter(yes -> stop.moving());
     }
+    if (scope.isDirect() && mesh.ranks(Slot::isMoving).intersects(placed.ranks())) {
+      return Optional.of(true);
+    }
     Ranks restarting = mesh.ranks(slot -> slot.is(Reason.REQUEST) || slot.is(Reason.FAILURE));
     return Optional.of(false).filter(inPlace -> placed.ranks().minus(restarting).isEmpty());
   }

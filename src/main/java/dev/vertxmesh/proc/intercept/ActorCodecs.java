@@ -2,7 +2,9 @@ package dev.vertxmesh.proc.intercept;
 
 import dev.vertxmesh.platform.CloseHooks;
 import dev.vertxmesh.platform.Contexts;
+import dev.vertxmesh.proc.restart.Receiver;
 import io.vertx.core.Context;
+import io.vertx.core.Future;
 import io.vertx.core.Vertx;
 import io.vertx.core.eventbus.EventBus;
 import io.vertx.core.eventbus.MessageCodec;
@@ -55,16 +57,27 @@ final class ActorCodecs {
     return bus;
   }
 
-  /** Removes a codec unless another verticle still uses it. */
+  /** Removes a codec unless another verticle uses it, or messages still arrive for a moving one. */
   synchronized EventBus unregister(Object key) {
     Registration known = registrations.get(key);
     if (known != null) {
       caller().ifPresent(known.users()::remove);
     }
+    Future<?> moved =
+        caller()
+            .filter(any -> known != null)
+            .flatMap(SpawnEndpoints::receiverOf)
+            .<Future<?>>map(Receiver::moved)
+            .orElseGet(Future::succeededFuture);
+    moved.onComplete(done -> removeIfUnused(key));
+    return bus;
+  }
+
+  private synchronized void removeIfUnused(Object key) {
+    Registration known = registrations.get(key);
     if (known == null || known.users().isEmpty()) {
       remove(key);
     }
-    return bus;
   }
 
   private void remove(Object key) {

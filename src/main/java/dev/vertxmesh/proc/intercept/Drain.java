@@ -101,6 +101,7 @@ public final class Drain {
       if (actor.receiver().expectsSuccessor()) {
         actor.receiver().hold(actor.plainConsumers(TrackedConsumer::isPointToPoint));
       }
+      actor.holdIfMoving();
     }
     Future<?> withdrawn =
         withdrawConsumers(

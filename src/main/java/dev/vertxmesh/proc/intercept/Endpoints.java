@@ -105,6 +105,13 @@ public final class Endpoints {
         .toList();
   }
 
+  /** Keeps the addresses that a successor in another JVM can serve. */
+  void holdIfMoving() {
+    if (receiver.isMoving()) {
+      receiver.hold(plainConsumers(consumer -> !consumer.isLocal()));
+    }
+  }
+
   /** Whether a successor runs, whose start has registered its own consumer in place of this one. */
   boolean isReplaced(TrackedConsumer consumer) {
     return receiver.isReplaced() && receiver.isOfStart(consumer.consumer());

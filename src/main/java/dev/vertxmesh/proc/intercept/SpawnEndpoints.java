@@ -111,8 +111,14 @@ public final class SpawnEndpoints {
     existing(ranks).values().forEach(actor -> actor.receiver().expectSuccessor());
   }
 
-  /** Keeps the addresses of restarting actors, which their undeployment would unregister. */
+  /** Notes that the graceful stop which follows is part of a move to another JVM. */
+  public void expectMoves(Ranks ranks) {
+    existing(ranks).values().forEach(actor -> actor.receiver().expectMove());
+  }
+
+  /** Keeps the addresses that wait for a successor, which an undeployment would unregister. */
   public void beforeUndeploy(Ranks ranks) {
+    existing(ranks).values().forEach(Endpoints::holdIfMoving);
     existing(ranks).values().forEach(actor -> actor.receiver().passOnBuffers());
     existing(ranks).values().stream()
         .filter(actor -> actor.receiver().expectsSuccessor())

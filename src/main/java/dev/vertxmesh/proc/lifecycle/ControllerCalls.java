@@ -9,6 +9,8 @@ import dev.vertxmesh.model.MeshEvent.Subject;
 import dev.vertxmesh.model.Ranks;
 import dev.vertxmesh.model.Status;
 import dev.vertxmesh.protocol.Action;
+import dev.vertxmesh.protocol.ControllerMessages.FindRanks;
+import dev.vertxmesh.protocol.ControllerMessages.FoundRanks;
 import dev.vertxmesh.protocol.LifecycleMessages.FindSuccessors;
 import dev.vertxmesh.protocol.LifecycleMessages.Incident;
 import dev.vertxmesh.protocol.LifecycleMessages.Successors;
@@ -38,6 +40,13 @@ public record ControllerCalls(
     return transport
         .ask(spawn.controller(), Action.FIND_SUCCESSORS, query, Successors.class, timeout)
         .map(Successors::here);
+  }
+
+  /** Locates ranks of the mesh of {@code spawn}, and waits a while unless one runs or is down. */
+  public Future<FoundRanks> findRanks(SpawnActors spawn, Ranks ranks, Duration patience) {
+    FindRanks query = new FindRanks(spawn.mesh(), ranks, 0L, "", patience);
+    return transport.ask(
+        spawn.controller(), Action.FIND_RANKS, query, FoundRanks.class, patience.multipliedBy(2));
   }
 
   /** Reports how many casts the ranks of {@code end} have lost, if any. Never fails. */

@@ -1,17 +1,15 @@
 package dev.vertxmesh.proc.restart;
 
 import dev.vertxmesh.logging.StderrLogging;
-import dev.vertxmesh.platform.ClusterManagers;
 import dev.vertxmesh.platform.Diversion;
 import dev.vertxmesh.platform.Registrations;
 import dev.vertxmesh.platform.Routes;
 import dev.vertxmesh.proc.restart.MessageQueue.Stage;
 import dev.vertxmesh.protocol.HeapSize;
 import io.vertx.core.Future;
+import io.vertx.core.Promise;
 import io.vertx.core.eventbus.Message;
 import io.vertx.core.eventbus.MessageConsumer;
-import io.vertx.core.spi.cluster.ClusterManager;
-import io.vertx.core.spi.cluster.RegistrationInfo;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicBoolean;
@@ -21,7 +19,8 @@ import org.slf4j.Logger;
 /**
  * Keeps the registration of one consumer of a terminated instance, and its messages. The
  * successor's consumer stays hidden while it works them off, so that no later message overtakes
- * them, and the rest stays here if it fails too. Thread-safe.
+ * them, and the rest stays here if it fails too. If the rank moves to another JVM instead, a {@link
+ * Departure} sends them on. Thread-safe.
  */
 final class Backlog extends Held implements Diversion.Sink, Routes.Claim {
 
@@ -36,8 +35,10 @@ final class Backlog extends Held implements Diversion.Sink, Routes.Claim {
   private final MessageConsumer<?> consumer;
   private final boolean local;
   private final Receiver owner;
+  private final Optional<Departure> departure;
   private final MessageQueue queue = new MessageQueue();
   private final AtomicBoolean warned = new AtomicBoolean();
+  private final Promise<Void> gone = Promise.promise();
   private volatile Diversion diversion;
   private volatile Successor successor;
   private volatile State state = State.WAITING;
@@ -55,6 +56,10 @@ final class Backlog extends Held implements Diversion.Sink, Routes.Claim {
     this.consumer = consumer;
     this.local = Routes.isLocalOnly(consumer);
     this.owner = owner;
+    this.departure =
+        owner.isMoving() && !local
+            ? Optional.of(new Departure(owner.agent(), consumer, this::takeAll, this::passOrDrop))
+            : Optional.empty();
   }
 
   /** Begins to keep the messages of a consumer; empty if that is not registered. */
@@ -88,33 +93,52 @@ final class Backlog extends Held implements Diversion.Sink, Routes.Claim {
 
   @Override
   public void onSent(Message<?> message) {
-    if (!(isOwnerFinishing() && owner.isCalling() && Diversion.deliver(consumer, message))) {
+    if (!(isOwnerFinishing() && staysWithOwner(message) && Diversion.deliver(consumer, message))) {
       add(message, Stage.SENT);
     }
   }
 
-  /** An instance that stops gracefully still gets what it sends to itself. */
+  /**
+   * An instance that stops gracefully still gets what it sends to itself. One that moves also gets
+   * what this JVM publishes, which is not sent on.
+   */
+  private boolean staysWithOwner(Message<?> message) {
+    return owner.isCalling()
+        || (isMoving() && !message.isSend() && !Registrations.isFromAnotherNode(message));
+  }
+
   private synchronized boolean isOwnerFinishing() {
     return owner.admitsWork() && consumer.isRegistered();
   }
 
   private void add(Message<?> message, Stage stage) {
-    if (state == State.WAITING && owner.pass(consumer, message)) {
+    // Each subscriber has its own copy of a published message, so the successor may have one too.
+    if ((isMoving() && !message.isSend()) || (queues(state) && owner.pass(consumer, message))) {
       return;
     }
     long bytes = sizeOf(message);
     State found;
+    boolean queued;
     synchronized (this) {
       found = state;
-      if (found == State.WAITING && queue.offer(message, bytes, stage)) {
-        return;
-      }
+      queued = queues(found) && queue.offer(message, bytes, stage);
     }
-    if (found == State.WAITING) {
+    if (queued) {
+      departure.filter(any -> found == State.RELEASED).ifPresent(Departure::sendOn);
+    } else if (queues(found)) {
       drop(message, "too many messages wait for the restart of its verticle");
     } else if (found == State.RELEASED || !Diversion.deliver(successor.consumer(), message)) {
       owner.passOrFail(consumer, message);
     }
+  }
+
+  /** Messages that arrive after a move pass through the queue too, which bounds and orders them. */
+  private boolean queues(State current) {
+    return current == State.WAITING || (current == State.RELEASED && isMoving());
+  }
+
+  private synchronized List<Message<?>> takeAll() {
+    return isClaimed() && state == State.WAITING ? List.of() : queue.takeAll();
   }
 
   /** A message refers to the body that was sent or to its bytes, and to its own copy. */
@@ -123,6 +147,12 @@ final class Backlog extends Held implements Diversion.Sink, Routes.Claim {
       return 2 * HeapSize.of(message.body()) + HeapSize.ofHeaders(message.headers().entries());
     } catch (RuntimeException undecodable) {
       return 0;
+    }
+  }
+
+  private void passOrDrop(Message<?> message, String reason) {
+    if (!owner.pass(consumer, message)) {
+      drop(message, reason);
     }
   }
 
@@ -203,6 +233,7 @@ final class Backlog extends Held implements Diversion.Sink, Routes.Claim {
     Routes.replace(consumer, next.consumer());
     next.owner().forget(next.consumer(), this);
     owner.room().remove(this);
+    gone.complete();
     // Other nodes must know the new registration before the old one disappears.
     next.consumer()
         .completion()
@@ -214,6 +245,50 @@ final class Backlog extends Held implements Diversion.Sink, Routes.Claim {
     next.owner().forget(next.consumer(), this);
   }
 
+  // Moving
+
+  @Override
+  boolean isMoving() {
+    return departure.isPresent();
+  }
+
+  /** Whether it moves, and has no successor yet. */
+  boolean awaitsMove() {
+    return isMoving() && state == State.WAITING;
+  }
+
+  /** Completes, on any thread, when a backlog that moves has passed on its last message. */
+  Future<Void> gone() {
+    return gone.future();
+  }
+
+  /** Leaves the address as soon as the successor runs, and another node has it. */
+  void reviewMove() {
+    if (!awaitsMove() || isClaimed()) {
+      return;
+    }
+    if (owner.room().vacatedBy().isEmpty()) {
+      whenServedElsewhere(this::release);
+    } else if (hasMessages()) {
+      departure.orElseThrow().review();
+    }
+  }
+
+  private synchronized boolean hasMessages() {
+    return !queue.isEmpty();
+  }
+
+  private Future<?> depart(Departure leaving) {
+    return leaving
+        .leave()
+        .onComplete(
+            left -> {
+              diversion.unregister();
+              owner.room().remove(this);
+              gone.complete();
+            });
+  }
+
   // Limits
 
   @Override
@@ -223,21 +298,19 @@ final class Backlog extends Held implements Diversion.Sink, Routes.Claim {
       expired = queue.takeExpired();
     }
     expired.forEach(message -> drop(message, "its verticle did not restart in time"));
-    if (!isClaimed() && ++unclaimedTicks == TICKS_BEFORE_WITHDRAWAL) {
-      withdrawIfServedElsewhere();
+    if (isMoving()) {
+      reviewMove();
+    } else if (!isClaimed() && ++unclaimedTicks == TICKS_BEFORE_WITHDRAWAL) {
+      whenServedElsewhere(this::withdraw);
     }
   }
 
-  private void withdrawIfServedElsewhere() {
-    ClusterManager cluster = ClusterManagers.of(owner.agent().owner());
-    if (cluster == null) {
-      return;
-    }
-    Future.<List<RegistrationInfo>>future(all -> cluster.getRegistrations(consumer.address(), all))
+  private void whenServedElsewhere(Runnable action) {
+    Departure.otherNodes(owner.agent(), consumer.address())
         .onSuccess(
-            all -> {
-              if (all.stream().anyMatch(one -> !one.nodeId().equals(cluster.getNodeId()))) {
-                withdraw();
+            nodes -> {
+              if (!nodes.isEmpty()) {
+                action.run();
               }
             });
   }
@@ -248,20 +321,19 @@ final class Backlog extends Held implements Diversion.Sink, Routes.Claim {
 
   @Override
   Future<?> release() {
-    List<Message<?>> rest;
     synchronized (this) {
       if (state != State.WAITING) {
-        return Future.succeededFuture();
+        return isMoving() ? gone() : Future.succeededFuture();
       }
       state = State.RELEASED;
-      rest = queue.takeAll();
+    }
+    Optional.ofNullable(successor).ifPresent(this::letGo);
+    if (departure.isPresent()) {
+      return depart(departure.get());
     }
     owner.room().remove(this);
-    Optional.ofNullable(successor).ifPresent(this::letGo);
-    for (Message<?> message : rest) {
-      if (!owner.pass(consumer, message)) {
-        drop(message, "no successor of its verticle has registered it in this JVM");
-      }
+    for (Message<?> message : takeAll()) {
+      passOrDrop(message, "no successor of its verticle has registered it in this JVM");
     }
     // Vert.x would leave unanswered what other nodes send until they learn of the removal.
     withdraw().onComplete(withdrawn -> diversion.unregister());

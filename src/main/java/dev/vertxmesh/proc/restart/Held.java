@@ -36,6 +36,11 @@ abstract class Held {
   /** Whether a successor is taking it over. */
   abstract boolean isClaimed();
 
+  /** Whether it waits for a successor in any JVM, and not only in this one. */
+  boolean isMoving() {
+    return false;
+  }
+
   /** Does periodic work, on the agent's context. */
   void onTick() {}
 

@@ -55,6 +55,10 @@ final class MessageQueue {
     return true;
   }
 
+  boolean isEmpty() {
+    return size == 0;
+  }
+
   /** Takes the oldest message. If a handler refuses it, it returns to the front. */
   Optional<Message<?>> poll() {
     while (!atHandler.isEmpty()) {

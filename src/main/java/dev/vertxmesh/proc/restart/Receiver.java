@@ -2,6 +2,7 @@ package dev.vertxmesh.proc.restart;
 
 import dev.vertxmesh.platform.Binding;
 import dev.vertxmesh.platform.Capability;
+import dev.vertxmesh.platform.ClusterManagers;
 import dev.vertxmesh.platform.Diversion;
 import dev.vertxmesh.platform.Registrations;
 import dev.vertxmesh.platform.Routes;
@@ -18,6 +19,7 @@ import io.vertx.core.eventbus.MessageConsumer;
 import io.vertx.core.eventbus.ReplyException;
 import io.vertx.core.eventbus.ReplyFailure;
 import java.lang.ref.WeakReference;
+import java.time.Duration;
 import java.util.Collections;
 import java.util.List;
 import java.util.Map;
@@ -36,7 +38,7 @@ import java.util.function.Function;
 public final class Receiver {
 
   /** A start() may depend on a request that waits for it, so traffic waits only this long. */
-  private static final long MAX_WAIT_FOR_START_MS = 2_000;
+  static final Duration MAX_WAIT_FOR_START = Duration.ofSeconds(2);
 
   private final Context agent;
   private final WaitingRoom room;
@@ -61,6 +63,7 @@ public final class Receiver {
 
   private volatile boolean passingOn;
   private volatile boolean restarting;
+  private volatile boolean moving;
   private volatile boolean superseded;
 
   Receiver(
@@ -191,7 +194,7 @@ public final class Receiver {
       return running;
     }
     Promise<Void> ready = Promise.promise();
-    long timer = agent.owner().setTimer(MAX_WAIT_FOR_START_MS, due -> ready.tryComplete());
+    long timer = agent.owner().setTimer(MAX_WAIT_FOR_START.toMillis(), due -> ready.tryComplete());
     running.onComplete(done -> agent.owner().cancelTimer(timer));
     running.onComplete(ready::tryComplete, ready::tryFail);
     return ready.future();
@@ -209,6 +212,26 @@ public final class Receiver {
 
   public boolean expectsSuccessor() {
     return restarting && mayWait();
+  }
+
+  /** Notes that the graceful stop which follows is part of a move to another JVM. */
+  public void expectMove() {
+    if (succession == Succession.STOP_FIRST
+        && mayWait()
+        && ClusterManagers.of(agent.owner()) != null
+        && Capability.MOVED_MESSAGES.isAvailable()) {
+      moving = true;
+      room.vacate(spawn);
+    }
+  }
+
+  public boolean isMoving() {
+    return moving && mayWait();
+  }
+
+  /** Completes, on any thread, when the addresses that move with this instance have left. */
+  public Future<?> moved() {
+    return room.moved();
   }
 
   /** Whether a successor runs beside this instance, and can take its addresses and ports. */

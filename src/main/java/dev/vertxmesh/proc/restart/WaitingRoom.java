@@ -12,6 +12,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.stream.Stream;
 
 /**
  * What waits for the next instance of one rank, and how far that instance has come. The agent
@@ -52,6 +53,12 @@ final class WaitingRoom {
 
   void vacate(SpawnActors predecessor) {
     vacatedBy = Optional.of(predecessor);
+  }
+
+  /** Notes that a successor runs in another JVM. */
+  void onMoved() {
+    vacatedBy = Optional.empty();
+    movingBacklogs().forEach(Backlog::reviewMove);
   }
 
   private Optional<Promise<Void>> finishStart(long incarnation) {
@@ -127,6 +134,24 @@ final class WaitingRoom {
     return List.copyOf(held);
   }
 
+  private Stream<Backlog> movingBacklogs() {
+    return held().stream().filter(Held::isMoving).map(Backlog.class::cast);
+  }
+
+  boolean isMoving() {
+    return movingBacklogs().findAny().isPresent();
+  }
+
+  /** Whether addresses wait for a successor in any JVM, and none runs yet. */
+  boolean awaitsMove() {
+    return vacatedBy.isPresent() && movingBacklogs().anyMatch(Backlog::awaitsMove);
+  }
+
+  /** Completes, on any thread, when the addresses that are moving have left. */
+  Future<?> moved() {
+    return Future.join(movingBacklogs().map(Backlog::gone).toList());
+  }
+
   void onTick() {
     for (Held resource : held()) {
       if (resource.isOverdue(vacatedBy.isEmpty())) {
@@ -137,7 +162,12 @@ final class WaitingRoom {
     }
   }
 
+  /** Releases what only a successor in this JVM can take. */
   Future<?> release() {
-    return Future.join(held().stream().map(Held::release).toList());
+    return Future.join(held().stream().filter(one -> !one.isMoving()).map(Held::release).toList());
+  }
+
+  Future<?> abandonMove() {
+    return Future.join(movingBacklogs().map(Backlog::release).toList());
   }
 }

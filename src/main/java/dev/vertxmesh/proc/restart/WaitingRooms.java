@@ -6,6 +6,7 @@ import dev.vertxmesh.protocol.ProcMessages.SpawnActors;
 import dev.vertxmesh.protocol.ReplyFailures;
 import io.vertx.core.Context;
 import io.vertx.core.Future;
+import java.time.Duration;
 import java.util.HashSet;
 import java.util.IdentityHashMap;
 import java.util.Map;
@@ -15,20 +16,26 @@ import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.BooleanSupplier;
 import java.util.function.Function;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
  * Keeps the addresses and ports of a mesh's terminated actors for as long as their controller
- * expects successors on this proc. Only a rank with consumers or servers has a room. Confined to
- * the agent's context, except for {@link #receiver}.
+ * expects successors on this proc, and the addresses of moving actors until theirs run anywhere.
+ * Only a rank with consumers or servers has a room. Confined to the agent's context, except for
+ * {@link #receiver}.
  */
 public final class WaitingRooms {
+
+  /** The longest that the address of a moved actor stays after its release. */
+  public static final Duration MAX_LINGER = Duration.ofSeconds(3);
 
   private final Context agent;
   private final ControllerCalls controller;
   private final Function<Context, Optional<Receiver>> owners;
   private final Map<Integer, WaitingRoom> rooms = new ConcurrentHashMap<>();
   private final Set<Integer> waiting = new HashSet<>();
+  private final MoveWatch moves;
   private Future<?> query = Future.succeededFuture();
   private long timer = -1;
   private volatile boolean closed;
@@ -39,6 +46,7 @@ public final class WaitingRooms {
     this.agent = agent;
     this.controller = controller;
     this.owners = owners;
+    this.moves = new MoveWatch(controller, this::awaitingMove);
   }
 
   /** Creates the receiver of one instance. */
@@ -73,11 +81,23 @@ public final class WaitingRooms {
     return holdsPorts ? checkSuccessors(spawn, ranks) : Future.succeededFuture();
   }
 
-  /** Releases everything, and holds nothing until the next start. */
+  /** Completes, on any thread, when the addresses of the actors that are moving have left. */
+  public Future<?> moved() {
+    return Future.join(rooms.values().stream().map(WaitingRoom::moved).toList());
+  }
+
+  /** Stops waiting for the successors of moving actors, and completes as {@link #moved}. */
+  public Future<?> abandonMoves() {
+    return Future.join(rooms.values().stream().map(WaitingRoom::abandonMove).toList());
+  }
+
+  /** Releases what waits for a successor on this proc, and holds no more until the next start. */
   public Future<?> close() {
     closed = true;
-    waiting.clear();
-    agent.owner().cancelTimer(timer);
+    waiting.removeIf(rank -> !rooms.get(rank).isMoving());
+    if (waiting.isEmpty()) {
+      agent.owner().cancelTimer(timer);
+    }
     return Future.join(rooms.values().stream().map(WaitingRoom::release).toList());
   }
 
@@ -90,7 +110,8 @@ public final class WaitingRooms {
   private void watch(int rank) {
     if (closed) {
       rooms.get(rank).release();
-    } else if (waiting.add(rank) && waiting.size() == 1) {
+    }
+    if ((!closed || rooms.get(rank).isMoving()) && waiting.add(rank) && waiting.size() == 1) {
       timer = agent.owner().setTimer(Held.TICK.toMillis(), due -> onTick());
     }
   }
@@ -102,6 +123,7 @@ public final class WaitingRooms {
     if (!waiting.isEmpty()) {
       timer = agent.owner().setTimer(Held.TICK.toMillis(), due -> onTick());
     }
+    moves.onTick();
     if (query.isComplete()) {
       query =
           Future.join(
@@ -111,12 +133,18 @@ public final class WaitingRooms {
     }
   }
 
+  private Map<Integer, WaitingRoom> awaitingMove() {
+    return waiting.stream()
+        .filter(rank -> rooms.get(rank).awaitsMove())
+        .collect(Collectors.toMap(rank -> rank, rooms::get));
+  }
+
   private IdentityHashMap<SpawnActors, Ranks.Builder> vacancies() {
     IdentityHashMap<SpawnActors, Ranks.Builder> vacant = new IdentityHashMap<>();
     for (int rank : waiting) {
-      rooms
-          .get(rank)
-          .vacatedBy()
+      WaitingRoom room = rooms.get(rank);
+      room.vacatedBy()
+          .filter(spawn -> !room.held().stream().allMatch(Held::isMoving))
           .ifPresent(spawn -> vacant.computeIfAbsent(spawn, absent -> Ranks.builder()).add(rank));
     }
     return vacant;

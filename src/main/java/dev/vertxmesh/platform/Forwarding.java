@@ -1,0 +1,88 @@
+package dev.vertxmesh.platform;
+
+import io.vertx.core.Future;
+import io.vertx.core.Promise;
+import io.vertx.core.Vertx;
+import io.vertx.core.buffer.Buffer;
+import io.vertx.core.eventbus.Message;
+import io.vertx.core.eventbus.MessageCodec;
+import io.vertx.core.eventbus.impl.EventBusImpl;
+import io.vertx.core.eventbus.impl.clustered.ClusteredEventBus;
+import io.vertx.core.eventbus.impl.clustered.ClusteredMessage;
+import java.lang.invoke.VarHandle;
+import java.lang.reflect.Method;
+
+/**
+ * Sends a received message on to another node, as if its sender had sent it there. The reply goes
+ * straight to that sender, and no interceptor or tracer of this node sees either. Thread-safe.
+ */
+public final class Forwarding {
+
+  private static final VarHandle RECEIVED =
+      PrivateMembers.field(ClusteredMessage.class, "wireBuffer");
+  private static final Method SEND =
+      PrivateMembers.method(ClusteredEventBus.class, "sendRemote", 3);
+
+  private Forwarding() {}
+
+  /** Completes once the message is written. After a failure, {@code node} does not have it. */
+  public static Future<Void> send(Vertx vertx, Message<?> message, String node) {
+    EventBusImpl bus = (EventBusImpl) vertx.eventBus();
+    Buffer bytes;
+    try {
+      bytes = Registrations.isFromAnotherNode(message) ? received(message) : encode(vertx, message);
+    } catch (RuntimeException localCodec) {
+      return Future.failedFuture(localCodec);
+    }
+    Promise<Void> written = Promise.promise();
+    PrivateMembers.call(SEND, bus, node, new Encoded(bus, message.address(), bytes), written);
+    return written.future();
+  }
+
+  /** The bytes that have arrived, behind their length. */
+  private static Buffer received(Message<?> message) {
+    Buffer bytes = (Buffer) RECEIVED.get((ClusteredMessage<?, ?>) message);
+    return Buffer.buffer(Integer.BYTES + bytes.length())
+        .appendInt(bytes.length())
+        .appendBuffer(bytes);
+  }
+
+  /** Prefers the receiver's copy of the body, because the sender may have changed its own. */
+  @SuppressWarnings("unchecked")
+  private static Buffer encode(Vertx vertx, Message<?> local) {
+    Codecs.Reply content = Codecs.replyOf(local);
+    ClusteredMessage<Object, Object> copy =
+        new ClusteredMessage<>(
+            ClusterManagers.of(vertx).getNodeId(),
+            local.address(),
+            local.headers(),
+            content.body(),
+            (MessageCodec<Object, Object>) content.codec(),
+            true,
+            (EventBusImpl) vertx.eventBus());
+    copy.setReplyAddress(local.replyAddress());
+    return copy.encodeToWire();
+  }
+
+  private static final class Encoded extends ClusteredMessage<Object, Object> {
+
+    private final String destination;
+    private final Buffer bytes;
+
+    Encoded(EventBusImpl bus, String destination, Buffer bytes) {
+      super(bus);
+      this.destination = destination;
+      this.bytes = bytes;
+    }
+
+    @Override
+    public String address() {
+      return destination;
+    }
+
+    @Override
+    public Buffer encodeToWire() {
+      return bytes;
+    }
+  }
+}

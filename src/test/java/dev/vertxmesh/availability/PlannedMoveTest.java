@@ -1,0 +1,338 @@
+package dev.vertxmesh.availability;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+
+import dev.vertxmesh.ActorMesh;
+import dev.vertxmesh.Mesh;
+import dev.vertxmesh.model.Ranks;
+import io.vertx.core.Deployable;
+import io.vertx.core.Future;
+import io.vertx.core.Promise;
+import io.vertx.core.VerticleBase;
+import io.vertx.core.Vertx;
+import io.vertx.core.buffer.Buffer;
+import io.vertx.core.eventbus.DeliveryOptions;
+import io.vertx.core.eventbus.Message;
+import io.vertx.core.eventbus.MessageCodec;
+import io.vertx.core.eventbus.ReplyException;
+import io.vertx.core.eventbus.ReplyFailure;
+import io.vertx.core.json.JsonObject;
+import java.io.IOException;
+import java.time.Duration;
+import java.util.List;
+import java.util.Queue;
+import java.util.UUID;
+import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.Function;
+import java.util.function.Supplier;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** What becomes of plain messages while a singleton moves from one node to another. */
+@Tag("slow")
+@Timeout(120)
+class PlannedMoveTest {
+
+  /** Shorter than the longest wait for a successor, so that no test passes by that limit. */
+  private static final Duration PROMPTLY = Duration.ofSeconds(20);
+
+  private static Vertx first;
+  private static Vertx second;
+  private static Vertx client;
+
+  private final String name = "moving-" + UUID.randomUUID();
+  private final Queue<String> handled = new ConcurrentLinkedQueue<>();
+  private final Promise<Void> stopped = Promise.promise();
+  private final Promise<Void> mayStart = Promise.promise();
+
+  @BeforeAll
+  static void startCluster() {
+    List<Vertx> nodes = OwnVertx.cluster(3);
+    first = nodes.get(0);
+    second = nodes.get(1);
+    client = nodes.get(2);
+    client.eventBus().registerCodec(new Reversing());
+  }
+
+  @AfterAll
+  static void stopCluster() {
+    List.of(client, second, first).forEach(node -> node.close().await());
+  }
+
+  @ParameterizedTest(name = "on an injected Vertx: {0}")
+  @ValueSource(booleans = {false, true})
+  void callersOnAnyNodeLoseNothingThereAndBack(boolean injected) throws IOException {
+    Echo echo = new Echo();
+    echo.injected = injected;
+    echo.start = number -> client.timer(300);
+    Queue<String> sent = new ConcurrentLinkedQueue<>();
+    AtomicInteger numbers = new AtomicInteger();
+    offer(first, echo.name, echo::create);
+    offer(second, echo.name, echo::create);
+
+    try (Bystanders callers = new Bystanders()) {
+      for (Vertx node : List.of(client, first, second)) {
+        for (int parallel = 0; parallel < 2; parallel++) {
+          callers.add(
+              "event bus",
+              () -> {
+                String body = "sent " + numbers.incrementAndGet();
+                sent.add(body);
+                node.eventBus().send(echo.name, body);
+                return node.eventBus().<String>request(echo.name, "slow").await().body();
+              });
+        }
+      }
+      callers.awaitAnswersFrom(1);
+      Mesh.create(first).withdraw(echo.name).await();
+      // The successor moves again while its predecessor still has the address.
+      offer(first, echo.name, echo::create);
+      Mesh.create(second).withdraw(echo.name).await();
+      callers.awaitAnswersFrom(3);
+    }
+
+    await()
+        .untilAsserted(
+            () ->
+                assertThat(echo.received.stream().filter(body -> !body.equals("slow")).sorted())
+                    .isEqualTo(sent.stream().sorted().toList()));
+    assertThat(echo.violations).hasValue(0);
+  }
+
+  @Test
+  void heldMessagesArriveAsTheyWereSentAndInOrder() {
+    beginMove(this::consume, own -> mayStart.future().compose(open -> consume(own)));
+    DeliveryOptions options =
+        new DeliveryOptions()
+            .setCodecName(Reversing.NAME)
+            .addHeader("tag", "one")
+            .addHeader("tag", "two");
+    JsonObject order = JsonObject.of("amount", 1200);
+
+    List<String> numbers = IntStream.range(0, 2_000).mapToObj(String::valueOf).toList();
+    numbers.forEach(number -> client.eventBus().send(name, number));
+    client.eventBus().publish(name, "published");
+    Future<Message<Object>> coded = client.eventBus().request(name, "coded", options);
+    Future<Message<Object>> refused = client.eventBus().request(name, "refuse");
+    Future<Message<Object>> asked = client.eventBus().request(name, "ask back");
+    Future<Message<Object>> local = first.eventBus().request(name, order);
+    mayStart.complete();
+
+    assertThat(coded.await().body()).isEqualTo("coded");
+    assertThat(coded.await().headers().getAll("tag")).containsExactly("one", "two");
+    assertThat(failureOf(refused).failureCode()).isEqualTo(409);
+    assertThat(failureOf(refused)).hasMessage("refused");
+    assertThat(asked.await().replyAndRequest("thanks").await().body()).isEqualTo("thanks");
+    assertThat(local.await().body()).isEqualTo(order);
+    assertThat(handled).filteredOn(body -> body.matches("\\d+")).isEqualTo(numbers);
+    assertThat(handled).hasSize(numbers.size() + 4);
+  }
+
+  @Test
+  void requestThatCannotLeaveItsJvmFails() {
+    beginMove(this::consume, own -> mayStart.future().compose(open -> consume(own)));
+    DeliveryOptions options = new DeliveryOptions().setCodecName(Reversing.NAME);
+
+    Future<Message<Object>> local = first.eventBus().request(name, Reversing.LOCAL, options);
+    mayStart.complete();
+
+    assertNotDelivered(local, "it cannot follow its verticle to another JVM: for this JVM only");
+  }
+
+  @Test
+  void requestFailsIfTheSuccessorLacksTheAddress() {
+    beginMove(this::consume, own -> mayStart.future());
+
+    Future<Message<Object>> held = client.eventBus().request(name, "held");
+    mayStart.complete();
+
+    assertNotDelivered(held, "no successor of its verticle has registered it");
+  }
+
+  @Test
+  void requestOutlastsASuccessorThatFailsToStart() {
+    AtomicInteger attempts = new AtomicInteger();
+    beginMove(
+        this::consume,
+        own ->
+            attempts.incrementAndGet() == 1
+                ? mayStart.future().compose(open -> Future.failedFuture("planted"))
+                : consume(own));
+
+    Future<Message<Object>> held = client.eventBus().request(name, "held");
+    mayStart.complete();
+
+    assertThat(held.await().body()).isEqualTo("held");
+    assertThat(handled).containsExactly("held");
+  }
+
+  @Test
+  void requestFailsOnceNoSuccessorIsExpected() {
+    ActorMesh mesh = beginMove(this::consume, own -> mayStart.future());
+
+    Future<Message<Object>> held = client.eventBus().request(name, "held");
+    Future<?> killed = mesh.kill(Ranks.of(0), "a test", PROMPTLY);
+
+    assertNotDelivered(held, "no successor of its verticle has registered it");
+    mayStart.complete();
+    killed.await();
+  }
+
+  @Test
+  void consumersOfASharedAddressServeWhileTheSuccessorHangs() {
+    client.eventBus().consumer(name, this::handle).completion().await();
+    beginMove(this::consume, own -> mayStart.future());
+
+    List<String> bodies = List.of("a", "b", "c", "d");
+    Future<?> all = Future.all(bodies.stream().map(body -> request(second, body)).toList());
+
+    assertThat(all.toCompletionStage()).succeedsWithin(PROMPTLY);
+    assertThat(handled).containsExactlyInAnyOrderElementsOf(bodies);
+    mayStart.complete();
+  }
+
+  @Test
+  void startOfTheSuccessorMayDependOnItsOwnAddress() {
+    Promise<Object> started = Promise.promise();
+    beginMove(
+        this::consume,
+        own ->
+            consume(own)
+                .compose(registered -> Future.all(request(own, "a"), request(own, "b")))
+                .onComplete(started::tryComplete, started::tryFail));
+
+    assertThat(started.future().toCompletionStage()).succeedsWithin(PROMPTLY);
+    assertThat(handled).containsExactlyInAnyOrder("a", "b");
+  }
+
+  @Test
+  void nothingWaitsForALocalConsumer() {
+    beginMove(
+        own -> own.eventBus().localConsumer(name, this::handle).completion(),
+        own -> mayStart.future());
+
+    await().untilAsserted(() -> assertNotDelivered(request(first, "local"), name));
+    mayStart.complete();
+  }
+
+  @Test
+  void nothingWaitsAfterTheLastWithdrawal() {
+    offer(first, name, () -> new Moving(this::consume));
+
+    Mesh.create(first).withdraw(name).await();
+
+    assertThat(failureOf(request(first, "late"))).hasMessage("No handlers for address " + name);
+  }
+
+  private static ActorMesh offer(Vertx node, String name, Supplier<Deployable> verticle) {
+    ActorMesh mesh = Mesh.create(node).singleton(name, verticle).await();
+    mesh.running().await();
+    return mesh;
+  }
+
+  /** Takes the two start() methods, and returns once the predecessor has stopped. */
+  private ActorMesh beginMove(
+      Function<Vertx, Future<?>> predecessor, Function<Vertx, Future<?>> successor) {
+    offer(first, name, () -> new Moving(predecessor));
+    ActorMesh mesh = offer(second, name, () -> new Moving(successor));
+    Future<Void> withdrawn = Mesh.create(first).withdraw(name);
+    Future.any(stopped.future(), withdrawn).await();
+    return mesh;
+  }
+
+  private Future<?> consume(Vertx own) {
+    return own.eventBus().consumer(name, this::handle).completion();
+  }
+
+  private void handle(Message<Object> message) {
+    handled.add(message.body().toString());
+    switch (message.body().toString()) {
+      case "refuse" -> message.fail(409, "refused");
+      case "ask back" -> message.replyAndRequest("").onSuccess(next -> next.reply(next.body()));
+      default -> message.reply(message.body(), new DeliveryOptions().setHeaders(message.headers()));
+    }
+  }
+
+  private Future<Message<Object>> request(Vertx node, String body) {
+    return node.eventBus().request(name, body);
+  }
+
+  private static ReplyException failureOf(Future<?> request) {
+    Future<Throwable> failure = request.transform(done -> Future.succeededFuture(done.cause()));
+    assertThat(failure.toCompletionStage())
+        .succeedsWithin(PROMPTLY)
+        .isInstanceOf(ReplyException.class);
+    return (ReplyException) failure.result();
+  }
+
+  private void assertNotDelivered(Future<?> request, String reason) {
+    assertThat(failureOf(request).failureType()).isEqualTo(ReplyFailure.NO_HANDLERS);
+    assertThat(failureOf(request)).hasMessageEndingWith(reason);
+    assertThat(handled).isEmpty();
+  }
+
+  /** Has its codec only while it is deployed. */
+  private final class Moving extends VerticleBase {
+
+    private final Function<Vertx, Future<?>> start;
+
+    Moving(Function<Vertx, Future<?>> start) {
+      this.start = start;
+    }
+
+    @Override
+    public Future<?> start() {
+      vertx.eventBus().registerCodec(new Reversing());
+      return start.apply(vertx);
+    }
+
+    @Override
+    public Future<?> stop() {
+      vertx.eventBus().unregisterCodec(Reversing.NAME);
+      stopped.tryComplete();
+      return Future.succeededFuture();
+    }
+  }
+
+  private static final class Reversing implements MessageCodec<String, String> {
+
+    static final String NAME = "reversing";
+    static final String LOCAL = "for this JVM only";
+
+    @Override
+    public void encodeToWire(Buffer buffer, String text) {
+      if (text.equals(LOCAL)) {
+        throw new UnsupportedOperationException(text);
+      }
+      buffer.appendString(new StringBuilder(text).reverse().toString());
+    }
+
+    @Override
+    public String decodeFromWire(int position, Buffer buffer) {
+      return new StringBuilder(buffer.getString(position, buffer.length())).reverse().toString();
+    }
+
+    @Override
+    public String transform(String text) {
+      return text;
+    }
+
+    @Override
+    public String name() {
+      return NAME;
+    }
+
+    @Override
+    public byte systemCodecID() {
+      return -1;
+    }
+  }
+}
