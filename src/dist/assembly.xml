@@ -30,6 +30,15 @@
       </includes>
       <fileMode>0755</fileMode>
     </fileSet>
+    <!-- The manual's commands name these files as a checkout has them. -->
+    <fileSet>
+      <directory>${project.basedir}</directory>
+      <outputDirectory></outputDirectory>
+      <includes>
+        <include>launcher/mesh</include>
+      </includes>
+      <fileMode>0755</fileMode>
+    </fileSet>
     <fileSet>
       <directory>${project.build.directory}</directory>
       <outputDirectory></outputDirectory>
@@ -63,6 +72,8 @@
         <include>CHANGELOG.md</include>
         <include>.github/CONTRIBUTING.md</include>
         <include>LICENSE</include>
+        <include>launcher/jvm.options</include>
+        <include>launcher/logback.xml</include>
         <include>cluster-config/**</include>
         <include>docs/**</include>
       </includes>
