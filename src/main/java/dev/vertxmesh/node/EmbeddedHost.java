@@ -20,6 +20,7 @@ final class EmbeddedHost extends VerticleBase implements Shareable {
   private final Settings settings;
   private String agentDeployment;
   private Optional<Future<?>> agentStop = Optional.empty();
+  private Optional<Future<?>> shutdown = Optional.empty();
 
   EmbeddedHost(HostAgent agent, Settings settings) {
     this.agent = agent;
@@ -47,11 +48,16 @@ final class EmbeddedHost extends VerticleBase implements Shareable {
   }
 
   /**
-   * Makes the close of Vert.x wait for the agent's stop. The hook stays until Vert.x closes, so it
+   * Makes the close of Vert.x wait for the shutdown, because it would not wait for parts that are
+   * already stopping, and would log an error for each. The hook stays until Vert.x closes, so it
    * must not refer to a particular host.
    */
   private static void delayClose(Vertx vertx) {
-    Contexts.onClose(vertx, closed -> stopAgentOf(vertx).onComplete(done -> closed.succeed()));
+    Contexts.onClose(
+        vertx,
+        closed ->
+            Future.join(hostsOf(vertx).values().stream().map(EmbeddedHost::shutDown).toList())
+                .onComplete(done -> closed.succeed()));
   }
 
   /** Stops the agent once. All callers wait for the same stop, whatever their threads and order. */
@@ -63,14 +69,16 @@ final class EmbeddedHost extends VerticleBase implements Shareable {
     return agentStop.get();
   }
 
-  /** Stops the agent and then the other parts, unless Vert.x is already undeploying those. */
-  Future<?> shutDown() {
-    return stopAgent().compose(migrated -> vertx.undeploy(deploymentID())).otherwiseEmpty();
-  }
-
-  @Override
-  public Future<?> stop() {
-    hostsOf(vertx).remove(deploymentID());
-    return Future.succeededFuture();
+  /** Stops the agent and then the other parts, once. Never fails. */
+  synchronized Future<?> shutDown() {
+    if (shutdown.isEmpty()) {
+      shutdown =
+          Optional.of(
+              stopAgent()
+                  .compose(migrated -> Contexts.on(context, () -> vertx.undeploy(deploymentID())))
+                  .andThen(done -> hostsOf(vertx).remove(deploymentID()))
+                  .otherwiseEmpty());
+    }
+    return shutdown.get();
   }
 }

@@ -62,11 +62,12 @@ public final class HostVerticle extends VerticleBase {
     HostAgent agent = new HostAgent(ClusteredVertx.withKeys(vertx, settings), 0);
     Duration limit = settings.get(MeshSettings.CLEANUP_TIMEOUT).plus(LEAVE_TIME);
     host = new EmbeddedHost(agent, settings);
-    Runnable undeploy = () -> context.runOnContext(turn -> vertx.undeploy(deploymentID()));
+    // The hook does not undeploy this verticle, because a launcher does that at the same time.
+    Runnable stop = () -> context.runOnContext(turn -> stop());
     // The host is not a child of this verticle, because Vert.x undeploys children before it calls
     // stop().
     return Contexts.deploy(vertx, () -> host, new DeploymentOptions())
-        .onSuccess(deployed -> hook = new ShutdownHook(undeploy, limit, agent::stopExtension));
+        .onSuccess(deployed -> hook = new ShutdownHook(stop, limit, agent::stopExtension));
   }
 
   @Override

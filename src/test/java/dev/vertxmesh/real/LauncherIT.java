@@ -69,6 +69,7 @@ class LauncherIT {
     }
     lines.close();
     ProcessList.awaitNoneLeft();
+    assertThat(host.output()).contains("stopping → stopped").doesNotContain(" ERROR ");
   }
 
   @Test
