@@ -1,73 +1,67 @@
 package examples;
 
-import io.vertx.core.Future;
+// tag::json[]
+import io.vertx.core.Promise;
 import io.vertx.core.Vertx;
 import io.vertx.core.eventbus.DeliveryOptions;
+import io.vertx.core.eventbus.EventBus;
 import io.vertx.core.eventbus.Message;
+import io.vertx.core.json.JsonArray;
 import io.vertx.core.json.JsonObject;
 
-/**
- * The same without a class of ours: JSON on the event bus, as in {@code
- * docs/reference/event-bus.md}.
- */
 public final class PlainJson {
 
-  private PlainJson() {}
+  private static final Promise<Void> ENDED = Promise.promise();
 
-  /** Spawns one verticle on each proc of the mesh "pool". */
-  public static Future<JsonObject> spawn(Vertx vertx) {
-    // tag::json-spawn[]
-    JsonObject mesh =
-        new JsonObject()
-            .put("mesh", "plain-scores")
-            .put("kind", "actors")
-            .put("on", "pool")
-            .put("type", "examples.ScoreVerticle");
-    DeliveryOptions spawn = new DeliveryOptions().addHeader("action", "spawn-mesh");
-    Future<JsonObject> state =
-        vertx.eventBus().<JsonObject>request("mesh.spawn", mesh, spawn).map(Message::body);
-    // end::json-spawn[]
-    return state;
+  public static void main(String[] arguments) {
+    Vertx vertx = Vertx.builder().buildClustered().await();
+    try {
+      run(vertx.eventBus());
+    } finally {
+      vertx.close().await();
+    }
   }
 
-  /** Asks the ranks on the first proc. */
-  public static Future<JsonObject> ask(Vertx vertx, JsonObject state) {
-    // tag::json-ask[]
+  private static void run(EventBus bus) {
+    JsonObject procs = JsonObject.of("mesh", "crew", "kind", "procs");
+    request(bus, "mesh.spawn", procs, action("spawn-mesh"));
+    JsonObject actors =
+        JsonObject.of("mesh", "tally", "kind", "actors", "on", "crew")
+            .put("type", "dev.vertxmesh.cli.PiVerticle");
+    JsonObject state = request(bus, "mesh.spawn", actors, action("spawn-mesh"));
+
+    bus.consumer("my-events", PlainJson::onNotice).completion().await();
+    JsonObject subscriber = JsonObject.of("mesh", "tally", "address", "my-events");
+    request(bus, "mesh.controller.tally", subscriber, action("subscribe"));
+
     JsonObject agent = state.getJsonArray("agents").getJsonObject(0);
-    DeliveryOptions ask =
-        new DeliveryOptions()
-            .addHeader("action", "ask")
-            .addHeader("mesh", "plain-scores")
-            .addHeader("ranks", agent.getString("ranks"));
-    JsonObject question = new JsonObject().put("text", "hello");
-    Future<JsonObject> answers =
-        vertx
-            .eventBus()
-            .<JsonObject>request(agent.getString("address"), question, ask)
-            .map(Message::body);
-    // end::json-ask[]
-    return answers;
+    DeliveryOptions ask = action("ask").addHeader("mesh", "tally").addHeader("ranks", "0");
+    JsonObject answer = request(bus, agent.getString("address"), new JsonObject(), ask);
+    System.out.println(answer.getJsonArray("replies"));
+
+    request(bus, "mesh.controller.tally", JsonObject.of("mesh", "tally"), action("stop"));
+    ENDED.future().await();
+    request(bus, "mesh.controller.crew", JsonObject.of("mesh", "crew"), action("stop"));
   }
 
-  /** Receives the events; a reply of any kind acknowledges each message. */
-  public static Future<JsonObject> subscribe(Vertx vertx) {
-    // tag::json-subscribe[]
-    vertx
-        .eventBus()
-        .<JsonObject>consumer(
-            "my-page",
-            notice -> {
-              System.out.println(notice.body().getJsonArray("failures").encode());
-              notice.reply(new JsonObject());
-            });
-    JsonObject subscriber = new JsonObject().put("mesh", "plain-scores").put("address", "my-page");
-    DeliveryOptions subscribe = new DeliveryOptions().addHeader("action", "subscribe");
-    Future<JsonObject> present =
-        vertx
-            .eventBus()
-            .<JsonObject>request("mesh.controller.plain-scores", subscriber, subscribe)
-            .map(Message::body);
-    // end::json-subscribe[]
-    return present;
+  private static void onNotice(Message<JsonObject> notice) {
+    notice.reply(new JsonObject()); // A subscriber that does not reply is removed.
+    JsonArray events = notice.body().getJsonArray("failures"); // A heartbeat has none.
+    for (int i = 0; i < events.size(); i++) {
+      String kind = events.getJsonObject(i).getJsonObject("event").getString("kind");
+      System.out.println("event: " + kind);
+      if (kind.equals("ended")) {
+        ENDED.tryComplete();
+      }
+    }
+  }
+
+  private static DeliveryOptions action(String name) {
+    return new DeliveryOptions().addHeader("action", name).setSendTimeout(60_000);
+  }
+
+  private static JsonObject request(EventBus bus, String to, JsonObject body, DeliveryOptions as) {
+    return bus.<JsonObject>request(to, body, as).await().body();
   }
 }
+// end::json[]

@@ -27,7 +27,7 @@ final class CliReferenceTest {
       """
       # The mesh command
 
-      This page lists every command with its options. `mesh COMMAND --help` also explains the arguments, and has examples. In a checkout, `mesh` is the script `launcher/mesh`.
+      This page lists every command with its options. `mesh COMMAND --help` also explains the arguments, and has examples. In a checkout, `mesh` is the script `launcher/mesh`, which there also has [`mesh bench`](performance.md). The binary archive lacks the benchmarks.
 
       A command writes its results to stdout, and progress, warnings and errors to stderr. With `--json`, stdout contains only JSON. Colours appear only on a terminal, and not if `NO_COLOR` is set.
 

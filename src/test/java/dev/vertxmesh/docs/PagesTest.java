@@ -28,7 +28,8 @@ class PagesTest {
   private static final Pattern SYMPTOM = Pattern.compile("^\\| (.*?) \\|", Pattern.MULTILINE);
   private static final Pattern QUOTED = Pattern.compile("`([^`]+)`");
   private static final Pattern SETTING = Pattern.compile("`(mesh(?:\\.[a-z-]+)+(?:\\.<entry>)?)`");
-  private static final String LEASE_MAP = "mesh.leases";
+  private static final Set<String> MAPS =
+      Set.of("mesh.hosts", "mesh.procs", "mesh.meshes", "mesh.controllers", "mesh.leases");
   private static final String SERVICE_FILE = "mesh.yaml";
   private static final Set<String> COMMANDS = Set.of("describe", "/tmp");
 
@@ -69,7 +70,7 @@ class PagesTest {
                 MeshSettings.prefixes().stream().map(PrefixSetting::toString))
             .collect(Collectors.toSet());
     assertThat(found(SETTING, read(page)))
-        .filteredOn(name -> !name.equals(SERVICE_FILE) && !name.equals(LEASE_MAP))
+        .filteredOn(name -> !name.equals(SERVICE_FILE) && !MAPS.contains(name))
         .allSatisfy(name -> assertThat(known).as(page.toString()).contains(name));
   }
 

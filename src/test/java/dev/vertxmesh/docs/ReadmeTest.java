@@ -29,7 +29,7 @@ class ReadmeTest {
   private static final Path EXAMPLES = Path.of("src", "test", "java", "examples");
   private static final Path VERBS = Path.of("src", "main", "java", "dev", "vertxmesh", "cli");
   private static final Path INDEX = Path.of("docs", "README.md");
-  private static final Path LIBRARY = Path.of("docs/hosts/library.md");
+  private static final Path CONTROLLERS = Path.of("docs/hosts/controllers.md");
   private static final Pattern REGION =
       Pattern.compile("^ *// tag::([\\w-]+)\\[]\\n(.*?)^ *// end::\\1\\[]", allLines());
   private static final Pattern VERB = Pattern.compile("name = \"([a-z]+)\"");
@@ -195,7 +195,7 @@ class ReadmeTest {
   @Test
   @DisplayName("each verticle of the product is listed in the table, and each class named exists")
   void classes() {
-    Set<String> named = new TreeSet<>(found(CLASS, read(LIBRARY)));
+    Set<String> named = new TreeSet<>(found(CLASS, read(CONTROLLERS)));
     named.removeIf(name -> name.startsWith("dev.vertxmesh.cli."));
     assertThat(named).allSatisfy(name -> assertThat(classOf(name)).isNotNull());
     assertThat(named)
@@ -207,7 +207,7 @@ class ReadmeTest {
   @DisplayName("each documented short verticle name is known to the verticle factory")
   void shortNames() {
     String factory = read(Path.of("src/main/java/dev/vertxmesh/node/MeshVerticles.java"));
-    assertThat(found(SHORT_NAME, read(LIBRARY)))
+    assertThat(found(SHORT_NAME, read(CONTROLLERS)))
         .contains("mesh:host", "mesh:home", "mesh:proc", "mesh:hosts", "mesh:procs", "mesh:actors")
         .allSatisfy(name -> assertThat(factory).contains('"' + name.substring(5) + '"'));
   }
@@ -264,7 +264,7 @@ class ReadmeTest {
     try {
       return Class.forName(name, false, ReadmeTest.class.getClassLoader());
     } catch (ClassNotFoundException missing) {
-      throw new AssertionError(LIBRARY + " names " + name + ", which does not exist", missing);
+      throw new AssertionError(CONTROLLERS + " names " + name + ", which does not exist", missing);
     }
   }
 

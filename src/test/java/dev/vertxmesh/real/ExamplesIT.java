@@ -10,12 +10,10 @@ import dev.vertxmesh.Mesh;
 import dev.vertxmesh.ProcMesh;
 import dev.vertxmesh.model.Ranks;
 import examples.GuestProc;
-import examples.PlainJson;
 import examples.Slices;
 import examples.SpawnAndAsk;
 import examples.SubscribeAndOwn;
 import io.vertx.core.Vertx;
-import io.vertx.core.json.JsonObject;
 import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Test;
 
@@ -36,17 +34,8 @@ class ExamplesIT {
     ActorMesh owned = await(SubscribeAndOwn.own(workers));
     assertThat(owned.ranks()).isEqualTo(4);
 
-    plainJson(vertx);
     guest(vertx);
     await(workers.stop("seen"));
-  }
-
-  private static void plainJson(Vertx vertx) {
-    JsonObject state = await(PlainJson.spawn(vertx));
-    JsonObject replies = await(PlainJson.ask(vertx, state));
-    assertThat(replies.getJsonArray("replies").getJsonObject(0).getJsonObject("value"))
-        .isEqualTo(new JsonObject().put("rank", 0).put("score", 5));
-    assertThat(await(PlainJson.subscribe(vertx)).getJsonArray("notices")).hasSize(1);
   }
 
   private static void guest(Vertx vertx) {
