@@ -398,6 +398,17 @@
       <version>${jmh.version}</version>
       <scope>test</scope>
     </dependency>
+    <!-- The logins of the browser tests. -->
+    <dependency>
+      <groupId>io.vertx</groupId>
+      <artifactId>vertx-auth-jwt</artifactId>
+      <scope>test</scope>
+    </dependency>
+    <dependency>
+      <groupId>io.vertx</groupId>
+      <artifactId>vertx-auth-oauth2</artifactId>
+      <scope>test</scope>
+    </dependency>
     <!-- Vert.x's own tests. Their jars register a fake cluster manager and change how Vert.x logs,
          so only the execution "vertx-suites" has them on its class path. -->
     <dependency>

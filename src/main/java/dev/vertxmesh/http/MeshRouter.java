@@ -9,6 +9,7 @@ import io.vertx.core.Context;
 import io.vertx.core.Handler;
 import io.vertx.core.Vertx;
 import io.vertx.core.http.HttpHeaders;
+import io.vertx.core.http.HttpMethod;
 import io.vertx.ext.web.Router;
 import io.vertx.ext.web.RoutingContext;
 import io.vertx.ext.web.handler.BodyHandler;
@@ -67,9 +68,16 @@ public final class MeshRouter {
     // A body that arrives while an asynchronous guard decides would be lost.
     router.post().handler(BodyHandler.create(false).setBodyLimit(MAX_BODY_BYTES));
     new Guard(guard).mount(router);
+    // Added third, because the position of the guard decides that of an OAuth2 callback.
+    router.post("/api/*").order(-1).handler(WriteRoutes::ignoreContentType);
     // The routes keep state, and several servers may share one router.
     router.route().handler(request -> context.runOnContext(turn -> request.next()));
-    router.route().handler(StaticFiles::addHeaders).failureHandler(MeshRouter::refuse);
+    router.route().handler(StaticFiles::addHeaders).handler(SitePolicies::addCsrfToken);
+    router
+        .route()
+        .failureHandler(SitePolicies::rerouteOwnOrigin)
+        .failureHandler(MeshRouter::refuse);
+    router.head().handler(request -> request.put(SseResponse.WITHOUT_BODY, true).next());
     router.route("/api/*").handler(StaticFiles::forbidCaching);
     new ReadRoutes(
             cluster,
@@ -88,6 +96,9 @@ public final class MeshRouter {
         .mountActions(router, false);
     router.get("/*").handler(MeshRouter::sendFile);
     router.route().handler(MeshRouter::refuseUnknown);
+    router.getRoutes().stream()
+        .filter(route -> route.methods() != null && route.methods().contains(HttpMethod.GET))
+        .forEach(route -> route.method(HttpMethod.HEAD));
     return router;
   }
 

@@ -38,7 +38,8 @@ final class StaticFiles {
   static void addHeaders(RoutingContext request) {
     request.response().putHeader("Content-Security-Policy", CONTENT_SECURITY_POLICY);
     request.response().putHeader("X-Content-Type-Options", "nosniff");
-    request.response().putHeader("Referrer-Policy", "no-referrer");
+    // A CSRFHandler with an origin refuses a GET without a referrer.
+    request.response().putHeader("Referrer-Policy", "same-origin");
     request.next();
   }
 

@@ -202,7 +202,7 @@ record WriteRoutes(
    * Ignores the request's content type. By default curl sends that of a form, which would make
    * Vert.x apply its form limits.
    */
-  private static void ignoreContentType(RoutingContext request) {
+  static void ignoreContentType(RoutingContext request) {
     request.request().headers().remove(HttpHeaders.CONTENT_TYPE);
     request.next();
   }

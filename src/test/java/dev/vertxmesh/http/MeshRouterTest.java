@@ -29,6 +29,8 @@ import io.vertx.ext.auth.User;
 import io.vertx.ext.web.Router;
 import io.vertx.ext.web.RoutingContext;
 import io.vertx.ext.web.handler.BodyHandler;
+import io.vertx.ext.web.handler.CSRFHandler;
+import io.vertx.ext.web.handler.CorsHandler;
 import io.vertx.ext.web.handler.HttpException;
 import io.vertx.ext.web.handler.SimpleAuthenticationHandler;
 import java.net.URI;
@@ -251,6 +253,68 @@ class MeshRouterTest {
     }
     assertThat(get("/a/b").headers().firstValue("Location")).contains("./b/");
     assertThat(send("POST", "/api/v1/meshes/printer/restart", "{}").statusCode()).isEqualTo(200);
+    assertThat(starts).hasValue(2);
+  }
+
+  @Test
+  void headIsAnsweredLikeGetBehindTheGuard() {
+    mount(ACTIONS);
+    mesh.supervise("printer", this::counting).await();
+
+    for (String path :
+        List.of("/", "/api/v1/events", "/api/v1/application", "/js/application.js")) {
+      HttpResponse<String> head = send("HEAD", "/mesh" + path, "");
+      assertThat(head.statusCode()).as(path).isEqualTo(200);
+      assertThat(head.headers().firstValue("Content-Type")).as(path).isPresent();
+      assertThat(send("HEAD", "/mesh" + path, "", "Stranger", "yes").statusCode()).isEqualTo(401);
+    }
+    assertThat(send("HEAD", API + "/meshes/printer/restart", "").statusCode()).isEqualTo(404);
+    assertThat(get(API + "/application").body()).contains("printer");
+  }
+
+  @Test
+  void bodyIsJsonWhateverTypeCurlDeclares() {
+    mount(ACTIONS);
+    String longKey = "y".repeat(200) + "&=%zz";
+    Map<String, JsonObject> keys = Map.of("x=50%", new JsonObject(), longKey, new JsonObject());
+    mesh.perKey("devices", () -> Future.succeededFuture(keys), key -> counting())
+        .compose(KeyedMesh::running)
+        .await();
+
+    for (String key : keys.keySet()) {
+      String body = JsonObject.of("key", key).encode();
+      String form = "application/x-www-form-urlencoded";
+      assertThat(post("/meshes/devices/restart-key", body, "Content-Type", form).statusCode())
+          .isEqualTo(200);
+    }
+    assertThat(starts).hasValue(4);
+  }
+
+  @Test
+  void corsHandlerForAnotherSitePassesTheOwnOriginAloneAndCsrfStillApplies() {
+    mesh.supervise("printer", this::counting).await();
+    router.route().handler(CorsHandler.create().addOrigin("https://partner.example"));
+    router.route().handler(BodyHandler.create(false));
+    router.route().handler(CSRFHandler.create(vertx, "secret").setHeaderName("X-Csrf"));
+    mount(ACTIONS);
+    String own = "http://127.0.0.1:" + port;
+    String restart = "/meshes/printer/restart";
+
+    HttpResponse<String> script = get("/mesh/js/application.js", "Origin", own);
+    assertThat(script.statusCode()).isEqualTo(200);
+    assertThat(get(API + "/application?filter=a%26b", "Origin", own).statusCode()).isEqualTo(200);
+    assertThat(get("/mesh/", "Origin", own, "Stranger", "yes").statusCode()).isEqualTo(401);
+    assertThat(get("/mesh/", "Origin", "https://other.example").statusCode()).isEqualTo(403);
+
+    String[] token = script.headers().firstValue("Mesh-CSRF").orElseThrow().split("=", 2);
+    String cookie = "XSRF-TOKEN=" + token[1];
+    assertThat(post(restart, "{}", "Origin", own, "Cookie", cookie).statusCode()).isEqualTo(403);
+    for (String origin : List.of("https://partner.example", own)) {
+      assertThat(
+              post(restart, "{}", "Origin", origin, "Cookie", cookie, token[0], token[1])
+                  .statusCode())
+          .isEqualTo(origin.equals(own) ? 200 : 403);
+    }
     assertThat(starts).hasValue(2);
   }
 

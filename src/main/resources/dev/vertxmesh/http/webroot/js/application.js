@@ -15,7 +15,7 @@ const SHORT_PERIOD_MILLISECONDS = 200;
 const LOST_MILLISECONDS = 3_000;
 
 const root = document.getElementById("page");
-const shown = { theme: initialTheme(), filter: "", application: undefined, failure: "", notices: new Map() };
+const shown = { theme: initialTheme(), filter: "", application: undefined, failure: "", loggedOut: false, notices: new Map() };
 let answers = [];
 let heardAt = Date.now();
 let asking = false;
@@ -23,6 +23,7 @@ let timer;
 
 const actions = {
   filter: (filter) => change({ filter }),
+  logIn: () => location.reload(),
   switchTheme: () => {
     change({ theme: shown.theme === "dark" ? "light" : "dark" });
     applyTheme(shown.theme, true);
@@ -45,7 +46,8 @@ async function act(name, progress, request) {
 
 async function ask() {
   clearTimeout(timer);
-  if (asking || document.hidden) {
+  // Each request without a login would overwrite what the session holds for a login in another window.
+  if (asking || document.hidden || shown.loggedOut) {
     return;
   }
   asking = true;
@@ -55,7 +57,7 @@ async function ask() {
     heardAt = Date.now();
     change({ application: combine(answers), failure: "" });
   } catch (problem) {
-    change({ failure: problem.message });
+    change({ failure: problem.message, loggedOut: problem.login || problem.status === 403 });
   }
   asking = false;
   const period = shown.application?.partial && !shown.failure ? SHORT_PERIOD_MILLISECONDS : PERIOD_MILLISECONDS;
@@ -66,7 +68,7 @@ async function ask() {
 
 function change(changes) {
   Object.assign(shown, changes);
-  const phase = Date.now() - heardAt > LOST_MILLISECONDS ? "lost" : shown.failure ? "reconnecting" : shown.application ? "live" : "connecting";
+  const phase = shown.loggedOut || Date.now() - heardAt > LOST_MILLISECONDS ? "lost" : shown.failure ? "reconnecting" : shown.application ? "live" : "connecting";
   document.body.dataset.touch = phase;
   document.title = `${shown.application?.name || "Application"} · vertx-mesh`;
   render(applicationPage({ ...shown, touch: { phase, since: new Date(heardAt) }, actions }), root);

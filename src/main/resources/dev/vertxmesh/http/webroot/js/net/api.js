@@ -2,8 +2,11 @@
 
 const TIMEOUT_MILLISECONDS = 4_000;
 const SLOW_TIMEOUT_MILLISECONDS = 15_000;
+/** A clustered session store searches for an expired session for 5 s, before the login is asked for. */
+const SESSION_TIMEOUT_MILLISECONDS = 7_000;
 const TRIES = 5;
 const ACTION_TRIES = 8;
+const CSRF_TRIES = 3;
 const BUSY_PAUSE_MILLISECONDS = 500;
 const AT_ONCE = 3;
 
@@ -19,7 +22,7 @@ export const exits = (service) => get(path("services", service, "exits"), SLOW_T
 export const threads = (proc) => get(path("procs", proc, "threads"), SLOW_TIMEOUT_MILLISECONDS);
 export const log = (proc, query) => get(`${path("logs", proc)}?${new URLSearchParams(query)}`, SLOW_TIMEOUT_MILLISECONDS);
 export const logStreamUrl = (proc, query) => `${path("logs", proc)}?${new URLSearchParams({ ...query, follow: "true" })}`;
-export const application = (filter) => get(`${path("application")}?${new URLSearchParams({ filter })}`);
+export const application = (filter) => get(`${path("application")}?${new URLSearchParams({ filter })}`, SESSION_TIMEOUT_MILLISECONDS);
 export const commandJob = (job, verb) => post(path("jobs", job, verb), {});
 export const restart = (mesh) => post(path("meshes", mesh, "restart"), { reason: "restarted from the dashboard" });
 export const restartKey = (mesh, key) => post(path("meshes", mesh, "restart-key"), { key });
@@ -56,14 +59,32 @@ export async function few(items, ask) {
   return answers;
 }
 
+/** The headers that the application's CSRFHandler wants with an action, from the latest response. */
+let csrf = {};
+
+/** Neither follows a redirect to a login, nor lets the browser ask for a password. */
+async function send(url, timeout, { headers, ...options } = {}) {
+  const response = await fetch(url, {
+    headers: { accept: "application/json", "x-requested-with": "XMLHttpRequest", ...headers },
+    cache: "no-store",
+    redirect: "manual",
+    signal: AbortSignal.timeout(timeout),
+    ...options,
+  });
+  const tokens = response.headers.get("mesh-csrf");
+  if (tokens) {
+    csrf = Object.fromEntries(tokens.split(", ").map((pair) => pair.split(/=(.*)/)));
+  }
+  return response;
+}
+
+/** A login may also be a form that is sent in place of the answer. */
+const isAnswer = (response) => response.ok && !response.headers.get("content-type")?.includes("html");
+
 async function get(url, timeout = TIMEOUT_MILLISECONDS) {
   for (let attempt = 1; ; attempt++) {
-    const response = await fetch(url, {
-      headers: { accept: "application/json" },
-      cache: "no-store",
-      signal: AbortSignal.timeout(timeout),
-    });
-    if (response.ok) {
+    const response = await send(url, timeout);
+    if (isAnswer(response)) {
       return response.json();
     }
     if (response.status !== 503 || attempt === TRIES) {
@@ -77,17 +98,16 @@ async function get(url, timeout = TIMEOUT_MILLISECONDS) {
 /** Repeats an action that a JVM has refused without doing anything: behind a load balancer, another may take it. */
 async function post(url, body) {
   for (let attempt = 1; ; attempt++) {
-    const response = await fetch(url, {
-      method: "POST",
-      headers: { accept: "application/json", "content-type": "application/json" },
-      body: JSON.stringify(body),
-      signal: AbortSignal.timeout(SLOW_TIMEOUT_MILLISECONDS),
-    });
-    if (response.ok) {
+    const headers = { "content-type": "application/json", ...csrf };
+    const response = await send(url, SLOW_TIMEOUT_MILLISECONDS, { method: "POST", headers, body: JSON.stringify(body) });
+    if (isAnswer(response)) {
       return response.json();
     }
     const refusal = await problem(url, response);
-    if ((refusal.status !== 404 && refusal.outcome !== "no-quorum") || attempt === ACTION_TRIES) {
+    if (refusal.status === 403 && Object.keys(csrf).length && attempt < CSRF_TRIES) {
+      // Another request has replaced the token. Any GET brings the current one.
+      await send("./", SESSION_TIMEOUT_MILLISECONDS);
+    } else if ((refusal.status !== 404 && refusal.outcome !== "no-quorum") || attempt === ACTION_TRIES) {
       throw refusal;
     }
   }
@@ -95,6 +115,7 @@ async function post(url, body) {
 
 async function problem(url, response) {
   const body = await response.json().catch(() => ({}));
-  const message = body.error?.message ?? `${url} answered ${response.status} ${response.statusText}`;
-  return Object.assign(new Error(message), { status: response.status, outcome: body.error?.outcome });
+  const login = response.type === "opaqueredirect" || response.ok || response.status === 401;
+  const message = body.error?.message ?? (login ? "a new login is required" : `${url} answered ${response.status} ${response.statusText}`);
+  return Object.assign(new Error(message), { status: response.status, outcome: body.error?.outcome, login });
 }

@@ -10,7 +10,7 @@ const MOST_FINDINGS = 8;
 const MINUTE = 60_000;
 
 export function applicationPage(shown) {
-  const { application, touch, theme, actions, failure } = shown;
+  const { application, touch, theme, actions, failure, loggedOut } = shown;
   const phase = PHASES[touch.phase];
   return html`
     <header class="top">
@@ -24,9 +24,15 @@ export function applicationPage(shown) {
         <button type="button" @click=${actions.switchTheme} aria-label="Light or dark">${theme === "dark" ? "☀" : "☾"}</button>
       </div>
     </header>
-    ${touchBanner(touch)}
-    ${application ? html`<main class="application stale-when-lost">${overview(shown)}${jvms(application)}${cards(shown)}</main>` : nothing}
+    ${loggedOut ? loginBanner(actions) : touchBanner(touch)}
+    ${application && !loggedOut ? html`<main class="application stale-when-lost">${overview(shown)}${jvms(application)}${cards(shown)}</main>` : nothing}
   `;
+}
+
+function loginBanner({ logIn }) {
+  return html`<div class="banner lost" id="login-banner" role="alert">
+    <b>Your login has expired, or no longer admits you.</b> <button type="button" @click=${logIn}>Log in again</button>
+  </div>`;
 }
 
 function overview({ application, touch }) {
