@@ -80,7 +80,8 @@ final class JvmReporter implements Shareable {
         votes ? unreachable(NodeQuorum.of(vertx)) : List.of(),
         arbiter.filter(any -> votes).map(ObservedSession::status),
         state.calls(),
-        Journal.of(vertx).history(query.filter()));
+        Journal.of(vertx).history(query.filter()),
+        Optional.of(Journal.of(vertx).revisions()));
   }
 
   private static List<String> unreachable(NodeQuorum quorum) {

@@ -22,7 +22,7 @@ import java.util.concurrent.TimeUnit;
  * Describes an application in its own terms: JVMs, and the names that they have declared. It is one
  * answer, so that it is consistent behind a load balancer. Nothing is asked between requests.
  */
-record ApplicationView(Cluster cluster) {
+record ApplicationView(Cluster cluster, KnownCalls known) {
 
   /**
    * Reads the state.
@@ -80,9 +80,7 @@ record ApplicationView(Cluster cluster) {
         byMesh.put(call.mesh(), new CallView(cluster, jvms, call, owner));
       }
     }
-    List<Future<JsonObject>> calls =
-        byMesh.values().stream().map(call -> call.describe(filter)).toList();
-    return Future.all(calls).map(all -> all.<JsonObject>list());
+    return known.describe(byMesh, filter);
   }
 
   private static boolean belongsTo(Jvms jvms, MeshRecord mesh) {

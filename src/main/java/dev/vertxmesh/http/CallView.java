@@ -11,7 +11,6 @@ import dev.vertxmesh.model.Status;
 import dev.vertxmesh.protocol.ControllerMessages.EventPage;
 import dev.vertxmesh.protocol.Json;
 import dev.vertxmesh.protocol.JvmMessages.Declared;
-import dev.vertxmesh.protocol.JvmMessages.History;
 import dev.vertxmesh.protocol.JvmMessages.JvmReport;
 import dev.vertxmesh.protocol.JvmMessages.Role;
 import dev.vertxmesh.protocol.JvmMessages.Thrown;
@@ -80,6 +79,32 @@ record CallView(Cluster cluster, Jvms jvms, Declared call, Optional<Jvm> owner) 
               }
               return Future.succeededFuture(json);
             });
+  }
+
+  /** All that the JVMs report about this name; empty unless one vouches that it runs. */
+  Optional<Object> basis() {
+    if (jvms.all().stream().allMatch(jvm -> jvm.revision(call.mesh()).isEmpty())) {
+      return Optional.empty();
+    }
+    return Optional.of(jvms.all().stream().map(this::basisIn).toList());
+  }
+
+  private List<Object> basisIn(Jvm jvm) {
+    return List.of(
+        jvm.node(),
+        jvm.name(),
+        jvm.report().map(JvmReport::role),
+        jvm.revision(call.mesh()),
+        exceptionsIn(jvm),
+        runsIn(jvm));
+  }
+
+  /** Whether the description of a singleton or job is complete, and shows it running. */
+  static boolean isWell(JsonObject description) {
+    return !description.containsKey("unknown")
+        && description.getInteger("running") == 1
+        && description.getJsonArray("problems").isEmpty()
+        && !description.getJsonObject("job", new JsonObject()).getBoolean("stale", false);
   }
 
   private String explain(Throwable failure) {
@@ -232,8 +257,8 @@ record CallView(Cluster cluster, Jvms jvms, Declared call, Optional<Jvm> owner) 
         event.cause());
   }
 
-  private static History history(Jvm jvm) {
-    return jvm.report().map(JvmReport::history).orElseGet(() -> new History(List.of(), List.of()));
+  private List<Thrown> exceptionsIn(Jvm jvm) {
+    return jvm.exceptions().getOrDefault(call.mesh(), List.of());
   }
 
   private JsonArray exceptions() {
@@ -241,9 +266,7 @@ record CallView(Cluster cluster, Jvms jvms, Declared call, Optional<Jvm> owner) 
         new TreeMap<>(
             Comparator.comparing(Thrown::time).reversed().thenComparing(Thrown::toString));
     for (Jvm jvm : jvms.all()) {
-      history(jvm).exceptions().stream()
-          .filter(thrown -> thrown.mesh().equals(call.mesh()))
-          .forEach(thrown -> found.put(thrown, jvm));
+      exceptionsIn(jvm).forEach(thrown -> found.put(thrown, jvm));
     }
     return ClusterJson.list(
         found.keySet().stream().limit(Journal.MAX_EXCEPTIONS).toList(),
@@ -286,7 +309,7 @@ record CallView(Cluster cluster, Jvms jvms, Declared call, Optional<Jvm> owner) 
   }
 
   private List<RunReport> runsIn(Jvm jvm) {
-    return history(jvm).runs().stream().filter(run -> run.job().equals(call.name())).toList();
+    return jvm.runs().getOrDefault(call.name(), List.of());
   }
 
   /** A stored run may have lost the fractions of its milliseconds. */

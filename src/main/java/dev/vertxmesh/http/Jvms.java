@@ -1,8 +1,10 @@
 package dev.vertxmesh.http;
 
+import dev.vertxmesh.model.RunReport;
 import dev.vertxmesh.protocol.Json;
 import dev.vertxmesh.protocol.JvmMessages.JvmReport;
 import dev.vertxmesh.protocol.JvmMessages.Role;
+import dev.vertxmesh.protocol.JvmMessages.Thrown;
 import dev.vertxmesh.protocol.OfferKind;
 import dev.vertxmesh.registry.HostRecord;
 import dev.vertxmesh.registry.ProcRecord;
@@ -30,8 +32,37 @@ record Jvms(Jvm own, List<Jvm> all, Map<String, String> nodeOfProc) {
    * One JVM.
    *
    * @param problem why it has no report
+   * @param exceptions those of its report, by mesh
+   * @param runs those of its report, by job
    */
-  record Jvm(String node, String name, long pid, Optional<JvmReport> report, String problem) {
+  record Jvm(
+      String node,
+      String name,
+      long pid,
+      Optional<JvmReport> report,
+      String problem,
+      Map<String, List<Thrown>> exceptions,
+      Map<String, List<RunReport>> runs) {
+
+    Jvm(String node, String name, long pid, JvmReport report) {
+      this(
+          node,
+          name,
+          pid,
+          Optional.of(report),
+          "",
+          report.history().exceptions().stream().collect(Collectors.groupingBy(Thrown::mesh)),
+          report.history().runs().stream().collect(Collectors.groupingBy(RunReport::job)));
+    }
+
+    Jvm(String node, String name, long pid, String problem) {
+      this(node, name, pid, Optional.empty(), problem, Map.of(), Map.of());
+    }
+
+    /** Present only while the singleton or job runs in this JVM. */
+    Optional<Long> revision(String mesh) {
+      return report.flatMap(JvmReport::revisions).map(byMesh -> byMesh.get(mesh));
+    }
 
     boolean hasRole(Role role) {
       return report.filter(known -> known.role() == role).isPresent();
@@ -73,17 +104,13 @@ record Jvms(Jvm own, List<Jvm> all, Map<String, String> nodeOfProc) {
   private static Future<Jvm> jvm(
       String node, Map<String, String> voters, long pid, Future<JvmReport> asked) {
     return asked
-        .map(
-            report ->
-                new Jvm(
-                    node, voters.getOrDefault(node, report.name()), pid, Optional.of(report), ""))
+        .map(report -> new Jvm(node, voters.getOrDefault(node, report.name()), pid, report))
         .otherwise(
             failure ->
                 new Jvm(
                     node,
                     voters.getOrDefault(node, OfferKind.shortId(node)),
                     pid,
-                    Optional.empty(),
                     Cluster.unanswered("it", failure)));
   }
 

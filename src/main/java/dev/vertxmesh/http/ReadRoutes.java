@@ -70,7 +70,8 @@ record ReadRoutes(
     get(router, "/meshes/:mesh/endpoints", request -> mesh(request).compose(details::endpoints));
     get(router, "/meshes/:mesh/ranks/:rank", this::rank);
     get(router, "/services/:service/exits", this::exits);
-    query(router, "/application", request -> application(request, actions));
+    ApplicationView view = new ApplicationView(cluster, new KnownCalls());
+    query(router, "/application", request -> application(request, view, actions));
     query(router, "/meshes/:mesh/before-update", this::beforeUpdate);
     query(router, "/meshes/:mesh/traffic", this::traffic);
     query(router, "/meshes/:mesh/keys", this::keys);
@@ -91,9 +92,10 @@ record ReadRoutes(
     get(router, "/config", request -> Future.succeededFuture(config));
   }
 
-  private Future<JsonObject> application(RoutingContext request, boolean actions) {
+  private static Future<JsonObject> application(
+      RoutingContext request, ApplicationView view, boolean actions) {
     String filter = Parameters.ofQuery(request, "filter").text("filter").orElse("");
-    return new ApplicationView(cluster).describe(filter).map(json -> json.put("actions", actions));
+    return view.describe(filter).map(json -> json.put("actions", actions));
   }
 
   private Future<JsonObject> beforeUpdate(RoutingContext request) {

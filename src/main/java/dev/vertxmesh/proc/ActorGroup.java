@@ -25,6 +25,7 @@ import dev.vertxmesh.protocol.LocalActor.DrainingInbox;
 import dev.vertxmesh.protocol.ProcMessages.DescribeProc;
 import dev.vertxmesh.protocol.ProcMessages.ProcState.Traffic;
 import dev.vertxmesh.protocol.ProcMessages.SpawnActors;
+import dev.vertxmesh.runtime.Journal;
 import dev.vertxmesh.runtime.Scheduler;
 import dev.vertxmesh.runtime.StateReporter;
 import dev.vertxmesh.runtime.StatusWaiters;
@@ -625,6 +626,8 @@ final class ActorGroup implements Recipients, SpawnedActors.Listener {
     changes = Optional.empty();
     waiters.changed(mesh);
     prune();
+    boolean isSingleton = !spawns.isEmpty() && spawns.get(0).spawn().isSingleton();
+    Journal.of(agent.vertx()).onState(mesh, isSingleton && isAllRunning());
     if (!changed.isEmpty()) {
       reporter.changed(mesh, changed);
     }

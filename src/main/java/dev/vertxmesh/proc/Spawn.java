@@ -48,6 +48,10 @@ record Spawn(SpawnActors request, ActorType type, ActorAddresses addresses) {
     return hasKeys() ? keys().create(rank) : type.create();
   }
 
+  boolean isSingleton() {
+    return !hasKeys() && OfferKind.of(request.type()).equals(Optional.of(OfferKind.SINGLETON));
+  }
+
   boolean startsFirst() {
     return request.startsFirst();
   }

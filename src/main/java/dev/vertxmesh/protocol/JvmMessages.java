@@ -4,6 +4,7 @@ import dev.vertxmesh.model.Cause;
 import dev.vertxmesh.model.RunReport;
 import java.time.Instant;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 
 /** What one JVM of an application reports about itself, for the application's page. */
@@ -35,6 +36,8 @@ public final class JvmMessages {
    * @param reason why it is not active; otherwise ""
    * @param unreachable the voters that it does not reach; for a standby, the active JVMs
    * @param arbiter absent if it has none
+   * @param revisions a number for each singleton and job that runs in this JVM, which changes with
+   *     each new instance, run or pause. Release 0.8 does not send them
    */
   public record JvmReport(
       String name,
@@ -44,7 +47,8 @@ public final class JvmMessages {
       List<String> unreachable,
       Optional<ArbiterStatus> arbiter,
       List<Declared> calls,
-      History history) {}
+      History history,
+      Optional<Map<String, Long>> revisions) {}
 
   /** Whether the arbiter answers the calls of one JVM, or else the problem. */
   public record ArbiterStatus(boolean answers, String problem) {}

@@ -12,6 +12,7 @@ import io.vertx.core.Vertx;
 import io.vertx.core.shareddata.Shareable;
 import java.time.Instant;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
@@ -40,6 +41,8 @@ public final class Journal implements Shareable {
 
   private final Map<String, List<Thrown>> exceptions = new LinkedHashMap<>();
   private final Map<String, List<RunReport>> runs = new LinkedHashMap<>();
+  private final Map<String, Long> revisions = new HashMap<>();
+  private long lastRevision;
   private volatile Function<DescribeJvm, Future<JvmReport>> reporter =
       query -> Future.failedFuture(ErrorCode.NOT_FOUND.because("this JVM is no application"));
 
@@ -75,9 +78,29 @@ public final class Journal implements Shareable {
 
   /** Records a run that has finished. One that is running is known from the status of its job. */
   public synchronized void onRun(RunReport run) {
+    onChange(run.job());
     if (run.outcome() != RunReport.Outcome.RUNNING) {
       append(touch(runs, run.job()), run, MAX_RUNS);
     }
+  }
+
+  /** Records that the instances of a mesh have changed their state in this JVM. */
+  public synchronized void onState(String mesh, boolean isRunningSingleton) {
+    if (isRunningSingleton) {
+      revisions.put(mesh, ++lastRevision);
+    } else {
+      revisions.remove(mesh);
+    }
+  }
+
+  /** Records that the status of a job has changed. */
+  public synchronized void onChange(String job) {
+    revisions.replace(job, ++lastRevision);
+  }
+
+  /** See {@link JvmReport#revisions}. */
+  public synchronized Map<String, Long> revisions() {
+    return new HashMap<>(revisions);
   }
 
   private static <T> List<T> touch(Map<String, List<T>> byName, String name) {

@@ -3,6 +3,7 @@ package dev.vertxmesh.schedule;
 import dev.vertxmesh.logging.StderrLogging;
 import dev.vertxmesh.model.Cause;
 import dev.vertxmesh.model.GuardedThrowables;
+import dev.vertxmesh.model.JobStatus;
 import dev.vertxmesh.model.RunReport;
 import dev.vertxmesh.model.RunReport.Outcome;
 import dev.vertxmesh.platform.Contexts;
@@ -13,6 +14,7 @@ import dev.vertxmesh.protocol.ActorAddress;
 import dev.vertxmesh.protocol.ActorFailures;
 import dev.vertxmesh.protocol.ErrorCode;
 import dev.vertxmesh.protocol.Json;
+import dev.vertxmesh.runtime.Journal;
 import dev.vertxmesh.runtime.Scheduler;
 import io.vertx.core.Future;
 import io.vertx.core.VerticleBase;
@@ -93,10 +95,8 @@ final class JobVerticle extends VerticleBase implements JobRunner.Instance {
         switch (String.valueOf(command.body())) {
           case "get-job" -> runner.status();
           case "trigger-job" -> runner.trigger();
-          case "pause-job" ->
-              runner.setPaused(true).onSuccess(status -> LOG.info("{} is paused", status.job()));
-          case "resume-job" ->
-              runner.setPaused(false).onSuccess(status -> LOG.info("{} is resumed", status.job()));
+          case "pause-job" -> setPaused(true);
+          case "resume-job" -> setPaused(false);
           default ->
               Future.failedFuture(
                   "a job takes only get-job, trigger-job, pause-job and resume-job");
@@ -104,6 +104,16 @@ final class JobVerticle extends VerticleBase implements JobRunner.Instance {
     result.onComplete(
         answer -> command.reply(new JsonObject(Json.toText(answer))),
         failure -> command.fail(ErrorCode.FAILED.code(), failure.getMessage()));
+  }
+
+  private Future<JobStatus> setPaused(boolean paused) {
+    return runner
+        .setPaused(paused)
+        .onSuccess(
+            status -> {
+              Journal.of(context.owner()).onChange(status.job());
+              LOG.info("{} is {}", status.job(), paused ? "paused" : "resumed");
+            });
   }
 
   @Override

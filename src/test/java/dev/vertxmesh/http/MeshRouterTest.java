@@ -23,6 +23,7 @@ import io.vertx.core.Deployable;
 import io.vertx.core.DeploymentOptions;
 import io.vertx.core.Future;
 import io.vertx.core.Handler;
+import io.vertx.core.Promise;
 import io.vertx.core.Vertx;
 import io.vertx.core.json.JsonObject;
 import io.vertx.ext.auth.User;
@@ -48,6 +49,7 @@ import java.util.Map;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -324,6 +326,20 @@ class MeshRouterTest {
     for (int run = 0; run < 22; run++) {
       job.trigger().await();
     }
+    AtomicInteger questions = countQuestions();
+    mount(new MeshRouterOptions());
+
+    assertThat(call("purge").getJsonArray("runs"))
+        .hasSize(20)
+        .allMatch(run -> ((JsonObject) run).containsKey("finished-at"));
+    await()
+        .atMost(Duration.ofSeconds(10))
+        .during(Duration.ofMillis(1500))
+        .until(() -> questions.get() == 3);
+  }
+
+  /** Counts how often the page asks a controller. */
+  private AtomicInteger countQuestions() {
     AtomicInteger questions = new AtomicInteger();
     vertx
         .eventBus()
@@ -335,15 +351,46 @@ class MeshRouterTest {
                   }
                   delivery.next();
                 }));
-    mount(new MeshRouterOptions());
+    return questions;
+  }
 
-    assertThat(call("purge").getJsonArray("runs"))
-        .hasSize(20)
-        .allMatch(run -> ((JsonObject) run).containsKey("finished-at"));
-    await()
-        .atMost(Duration.ofSeconds(10))
-        .during(Duration.ofMillis(1500))
-        .until(() -> questions.get() == 3);
+  @Test
+  void amongManyJobsFewAreAskedAndEachChangeShowsInTheNextAnswer() {
+    mount(ACTIONS);
+    Promise<Void> work = Promise.promise();
+    List<ScheduledJob> jobs =
+        IntStream.range(0, 40)
+            .mapToObj(number -> mesh.schedule("job-" + number, "0 0 29 2 *", run -> work.future()))
+            .toList()
+            .stream()
+            .map(job -> job.await())
+            .toList();
+    jobs.forEach(job -> job.running().await());
+    ActorMesh billing = mesh.singleton("billing", this::counting).await();
+    billing.running().await();
+    AtomicInteger questions = countQuestions();
+    call("billing");
+    questions.set(0);
+    call("billing");
+    assertThat(questions).hasValue(10);
+
+    // Each changed name has just been read, so it is not the next to be refreshed.
+    jobs.get(7).pause().await();
+    assertThat(call("job-7").getJsonObject("job").getBoolean("paused")).isTrue();
+    jobs.get(7).resume().await();
+    assertThat(call("job-7").getJsonObject("job").getBoolean("paused")).isFalse();
+
+    Future<?> run = jobs.get(7).trigger();
+    await().until(() -> jobs.get(7).status().await().lastRun().isPresent());
+    assertThat(call("job-7").getJsonArray("runs").encode()).contains("running");
+    work.fail("the table is locked");
+    run.otherwiseEmpty().await();
+    assertThat(call("job-7").getJsonArray("runs").encode()).contains("the table is locked");
+
+    assertThat(post("/meshes/billing/restart", "").statusCode()).isEqualTo(200);
+    assertThat(call("billing").getJsonArray("events")).isNotEmpty();
+    billing.stop("a test", Duration.ofSeconds(10)).await();
+    assertThat(call("billing").getInteger("running")).isZero();
   }
 
   @Test

@@ -11,6 +11,8 @@ import { render } from "./view/lit.js";
 const PERIOD_MILLISECONDS = 500;
 /** While several JVMs take turns, and each knows only a part. */
 const SHORT_PERIOD_MILLISECONDS = 200;
+/** With more names than this, an answer is costly for the JVM and the browser, and each period is twice as long. */
+const MANY_NAMES = 100;
 /** Without an answer for this long, what is shown counts as unknown. */
 const LOST_MILLISECONDS = 3_000;
 
@@ -61,9 +63,10 @@ async function ask() {
   }
   asking = false;
   const period = shown.application?.partial && !shown.failure ? SHORT_PERIOD_MILLISECONDS : PERIOD_MILLISECONDS;
+  const factor = shown.application?.cards.length > MANY_NAMES ? 2 : 1;
   const took = performance.now() - began;
   // An application that is slow to answer is asked less often.
-  timer = setTimeout(ask, Math.max(period - took, took / 2));
+  timer = setTimeout(ask, Math.max(factor * period - took, took / 2));
 }
 
 function change(changes) {
