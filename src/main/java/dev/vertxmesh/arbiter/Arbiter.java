@@ -32,6 +32,20 @@ public interface Arbiter {
   Session open(String application);
 
   /**
+   * Opens a session for a further record, which may share the connection of {@code first}. The two
+   * are closed together. By default it calls {@link #open}.
+   *
+   * <p>An application with jobs keeps their state in a second record, so that its renewals stay
+   * small. That record's name is the application's, followed by a tab and {@code jobs}. If this
+   * method or that session fails, the application keeps everything in one record.
+   *
+   * @param first a session of this arbiter
+   */
+  default Session openBeside(Session first, String name) {
+    return open(name);
+  }
+
+  /**
    * One JVM's access to the record of one application.
    *
    * <p>Any thread may call the methods, also while the application's Vert.x is closing. They do not

@@ -57,6 +57,11 @@ public final class JdbcArbiter implements Arbiter {
         schema);
   }
 
+  @Override
+  public Session openBeside(Session first, String name) {
+    return first instanceof SqlSession own ? own.beside(name) : open(name);
+  }
+
   /** Names the data source by its class, because its own text may have credentials. */
   @Override
   public String toString() {

@@ -7,8 +7,8 @@ import java.util.function.Supplier;
 
 /**
  * An arbiter that keeps one Lease for each application in the pod's namespace, such as {@code
- * vertx-mesh-shop}. It uses the pod's service account, and follows the rotation of its token. The
- * account needs these rules:
+ * vertx-mesh-shop}, and {@code vertx-mesh-shop.jobs} if it has jobs. It uses the pod's service
+ * account, and follows the rotation of its token. The account needs these rules:
  *
  * <pre>
  * - {apiGroups: [coordination.k8s.io], resources: [leases], verbs: [get, create, update]}
@@ -44,6 +44,11 @@ public final class KubernetesArbiter implements Arbiter {
   public Session open(String application) {
     Objects.requireNonNull(application, "application");
     return new KubernetesSession(environment, process, application, deadline);
+  }
+
+  @Override
+  public Session openBeside(Session first, String name) {
+    return first instanceof KubernetesSession own ? own.beside(name) : open(name);
   }
 
   /** Names the store, without credentials. */

@@ -12,6 +12,8 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.UUID;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 
 /**
  * The Lease whose annotation is an application's record. Only the session's thread uses it.
@@ -29,6 +31,9 @@ final class KubernetesLease {
   private static final String RECORD = "vertxmesh.dev/record";
   private static final String WRITE = "vertxmesh.dev/write";
 
+  /** The name of an application, a tab, and a word. */
+  private static final Pattern FURTHER_RECORD = Pattern.compile("(?s)(.*)\t([a-z]{1,20})");
+
   /** Less than any restore takes. */
   private static final Duration RECENT = Duration.ofSeconds(3);
 
@@ -40,11 +45,16 @@ final class KubernetesLease {
 
   KubernetesLease(String application) {
     this.application = application;
-    // Only a digest follows a dot, so the two forms cannot collide.
+    Matcher further = FURTHER_RECORD.matcher(application);
     name =
-        application.matches("[a-z0-9-]{0,200}[a-z0-9]")
-            ? "vertx-mesh-" + application
-            : "vertx-mesh." + UUID.nameUUIDFromBytes(application.getBytes(UTF_8));
+        further.matches() ? nameOf(further.group(1)) + "." + further.group(2) : nameOf(application);
+  }
+
+  /** A plain name has no dot, and a digest has one in its own place, so no two forms collide. */
+  private static String nameOf(String application) {
+    return application.matches("[a-z0-9-]{0,200}[a-z0-9]")
+        ? "vertx-mesh-" + application
+        : "vertx-mesh." + UUID.nameUUIDFromBytes(application.getBytes(UTF_8));
   }
 
   Future<Optional<Versioned>> read(KubernetesApi api) {

@@ -16,6 +16,7 @@ final class KubernetesSession implements Arbiter.Session {
   static final String STORE = "the Kubernetes API";
 
   private final SessionThread thread;
+  private final Function<Vertx, Future<KubernetesApi>> open;
   private final Reconnecting<KubernetesApi> leaseApi;
 
   /** A second connection, so that no request for a pod delays or fails a renewal. */
@@ -30,7 +31,7 @@ final class KubernetesSession implements Arbiter.Session {
       Supplier<OwnProcess> process,
       String application,
       Duration deadline) {
-    Function<Vertx, Future<KubernetesApi>> open = vertx -> KubernetesApi.open(vertx, environment);
+    open = vertx -> KubernetesApi.open(vertx, environment);
     thread = new SessionThread(deadline, false);
     leaseApi = new Reconnecting<>(thread, () -> STORE, open, KubernetesApi::close);
     podApi = new Reconnecting<>(thread, () -> STORE, open, KubernetesApi::close);
@@ -68,5 +69,28 @@ final class KubernetesSession implements Arbiter.Session {
   @Override
   public Future<Void> close() {
     return thread.close();
+  }
+
+  /** Another Lease, on this session's thread, and with a connection of its own. */
+  Arbiter.Session beside(String name) {
+    KubernetesLease other = new KubernetesLease(name);
+    Reconnecting<KubernetesApi> client =
+        new Reconnecting<>(thread, () -> STORE, open, KubernetesApi::close);
+    return new Arbiter.Session() {
+      @Override
+      public Future<Optional<Versioned>> read() {
+        return client.call(other::read);
+      }
+
+      @Override
+      public Future<Optional<String>> compareAndSet(Optional<String> expected, String text) {
+        return client.call(api -> other.compareAndSet(api, expected, text));
+      }
+
+      @Override
+      public Future<Void> close() {
+        return Future.succeededFuture();
+      }
+    };
   }
 }

@@ -108,6 +108,11 @@ public final class SqlArbiter implements Arbiter {
         schema);
   }
 
+  @Override
+  public Session openBeside(Session first, String name) {
+    return first instanceof SqlSession own ? own.beside(name) : open(name);
+  }
+
   private Future<SqlConnectOptions> nextOptions() {
     return Future.succeededFuture()
         .compose(

@@ -3,10 +3,13 @@ package dev.vertxmesh.arbiter;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import dev.vertxmesh.arbiter.Arbiter.Versioned;
+import io.vertx.core.AsyncResult;
 import io.vertx.core.Future;
 import io.vertx.core.Vertx;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.Function;
 import java.util.function.Supplier;
 
 /** A session of {@link SqlArbiter} or {@link JdbcArbiter}. */
@@ -19,6 +22,9 @@ final class SqlSession implements Arbiter.Session {
   private final SessionThread thread;
   private final TableLocation location;
   private final Reconnecting<SqlTable> table;
+
+  /** Whether a call for another row has failed, after which the server may be another one. */
+  private final AtomicBoolean interrupted = new AtomicBoolean();
 
   SqlSession(
       SessionThread thread,
@@ -33,7 +39,7 @@ final class SqlSession implements Arbiter.Session {
         new Reconnecting<>(
             thread,
             store,
-            vertx -> checkName().compose(valid -> connect(vertx, links.get())),
+            vertx -> checkName(application).compose(valid -> connect(vertx, links.get())),
             unused -> unused.link().discard(thread));
   }
 
@@ -59,7 +65,7 @@ final class SqlSession implements Arbiter.Session {
   }
 
   /** MySQL might truncate a longer name, and PostgreSQL cannot store a NUL. */
-  private Future<Void> checkName() {
+  private static Future<Void> checkName(String application) {
     if (application.getBytes(UTF_8).length > SqlDialect.MAX_NAME_BYTES
         || application.indexOf('\0') >= 0) {
       return Future.failedFuture(
@@ -72,12 +78,45 @@ final class SqlSession implements Arbiter.Session {
 
   @Override
   public Future<Optional<Versioned>> read() {
-    return table.call(rows -> rows.read(application));
+    return table.call(rows -> rows.read(application)).transform(this::unlessInterrupted);
   }
 
   @Override
   public Future<Optional<String>> compareAndSet(Optional<String> expectedVersion, String text) {
-    return table.call(rows -> rows.compareAndSet(application, expectedVersion, text));
+    return table
+        .call(rows -> rows.compareAndSet(application, expectedVersion, text))
+        .transform(this::unlessInterrupted);
+  }
+
+  private <T> Future<T> unlessInterrupted(AsyncResult<T> call) {
+    return interrupted.getAndSet(false) && call.succeeded()
+        ? Future.failedFuture("a call for another record has failed on the same connection")
+        : Future.future(result -> result.handle(call));
+  }
+
+  /** Another row of the same table, through this session's connection. */
+  Arbiter.Session beside(String name) {
+    return new Arbiter.Session() {
+      @Override
+      public Future<Optional<Versioned>> read() {
+        return call(rows -> rows.read(name));
+      }
+
+      @Override
+      public Future<Optional<String>> compareAndSet(Optional<String> expected, String text) {
+        return call(rows -> rows.compareAndSet(name, expected, text));
+      }
+
+      private <T> Future<T> call(Function<SqlTable, Future<T>> operation) {
+        return checkName(name)
+            .compose(valid -> table.call(operation).onFailure(any -> interrupted.set(true)));
+      }
+
+      @Override
+      public Future<Void> close() {
+        return Future.succeededFuture();
+      }
+    };
   }
 
   @Override

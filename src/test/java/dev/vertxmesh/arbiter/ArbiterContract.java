@@ -107,6 +107,8 @@ abstract class ArbiterContract {
             "shop ",
             "shöp",
             "shop-",
+            "shop.jobs",
+            "shop\tjobs",
             "",
             "Bob's \\ \"shop\"; -- $1 ?",
             "../a/b?c=%2F#d",
@@ -118,6 +120,23 @@ abstract class ArbiterContract {
       assertThat(session.read().await()).as(name).isEmpty();
       String version = create(session, text);
       assertThat(session.read().await()).contains(new Versioned(version, text));
+    }
+  }
+
+  @Test
+  void aSessionBesideAnotherHasTheRecordOfItsOwnName() {
+    for (String name : List.of(application, application + "店".repeat(87))) {
+      Arbiter arbiter = arbiter();
+      Session first = open(arbiter, name);
+      Session second = arbiter.openBeside(first, name + "\tjobs");
+      sessions.add(second);
+      String version = create(first, "[1]");
+      assertThat(second.read().await()).isEmpty();
+      String other = replace(second, create(second, "[2]"), "[3]").orElseThrow();
+
+      assertThat(first.read().await()).contains(new Versioned(version, "[1]"));
+      assertThat(open(arbiter, name + "\tjobs").read().await())
+          .contains(new Versioned(other, "[3]"));
     }
   }
 

@@ -180,6 +180,28 @@ class KubernetesArbiterTest extends ServerContract {
   }
 
   @Test
+  void aRoleThatNamesOneLeaseRefusesOnlyTheSecond() {
+    kubernetes.createAccount("one-lease", List.of("create"), List.of("get"));
+    kubernetes.kubectl(
+        "patch",
+        "role/one-lease",
+        "--type=json",
+        """
+        --patch=[{"op": "add", "path": "/rules/-", "value": {"apiGroups": ["coordination.k8s.io"],
+        "resources": ["leases"], "resourceNames": ["vertx-mesh-%s"], "verbs": ["get", "update"]}}]
+        """
+            .formatted(application));
+    environment.putAll(kubernetes.environmentOfAccount("one-lease"));
+    Arbiter arbiter = arbiter();
+    Session first = open(arbiter);
+    await().atMost(PATIENT).ignoreExceptions().until(() -> first.read().await().isEmpty());
+
+    assertMisconfigured(arbiter.openBeside(first, application + "\tjobs").read())
+        .hasMessageContaining("may not get or update the Lease vertx-mesh-%s.jobs", application);
+    assertThat(replace(first, create(first, "[1]"), "[2]")).isPresent();
+  }
+
+  @Test
   void withoutAccessToPodsItWarnsAndWorks() {
     kubernetes.createAccount("no-pods", VERBS, List.of("list"));
     environment.putAll(kubernetes.environmentOfAccount("no-pods"));
