@@ -12,9 +12,7 @@ import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 
-/**
- * Counts what an application at rest asks of its arbiter, whose record has the state of its jobs.
- */
+/** Counts what an application at rest asks of its arbiter, which keeps the state of its jobs. */
 final class ArbiterLoadJob implements Job {
 
   private static final String APPLICATION = "bench";
@@ -39,7 +37,8 @@ final class ArbiterLoadJob implements Job {
   public void run(Run run) throws Exception {
     Arbiter arbiter = Arbiter.alone();
     runJobs(arbiter, run.size(10, 1_000));
-    try (Participants jvms = new Participants(arbiter.open(APPLICATION))) {
+    try (Participants jvms =
+        new Participants(arbiter.open(APPLICATION), arbiter.open(APPLICATION + "\tjobs"))) {
       for (int size : run.quick() ? List.of(3) : List.of(3, 50, 100)) {
         Rates rates = measure(run, jvms.growTo(size));
         String members = size + " members: ";
@@ -73,7 +72,8 @@ final class ArbiterLoadJob implements Job {
   }
 
   private static Rates measure(Run run, List<Participants.Jvm> jvms) {
-    Gauge.rest(Duration.ofSeconds(run.size(0, 10)));
+    // The jobs move to the second record meanwhile.
+    Gauge.rest(Duration.ofSeconds(run.size(10, 15)));
     return Participants.measure(jvms, Duration.ofSeconds(run.size(3, 60)));
   }
 

@@ -154,7 +154,7 @@ enum Goal {
   /** The writes of all members to their arbiter at rest: per second. */
   J36_WRITES(Target.valueAtMost(2)),
   /** What they write in ten minutes with 1,000 jobs: MB. */
-  J36_VOLUME(Target.valueAtMost(250)),
+  J36_VOLUME(Target.valueAtMost(25)),
   /** The reads of a standby: per second. */
   J36_STANDBY(Target.valueAtMost(1));
 

@@ -35,10 +35,12 @@ final class Participants implements AutoCloseable {
 
   private final Vertx vertx = Vertx.vertx();
   private final Arbiter.Session arbiter;
+  private final Arbiter.Session second;
   private final Map<String, Jvm> members = new ConcurrentHashMap<>();
 
-  Participants(Arbiter.Session arbiter) {
+  Participants(Arbiter.Session arbiter, Arbiter.Session second) {
     this.arbiter = arbiter;
+    this.second = second;
   }
 
   /** Adds members until there are {@code size}, and returns them once all have joined. */
@@ -96,7 +98,7 @@ final class Participants implements AutoCloseable {
     final LongAdder bytes = new LongAdder();
   }
 
-  final class Jvm implements Arbiter.Session, PingChannel {
+  final class Jvm implements PingChannel {
     private final String node = UUID.randomUUID().toString();
     private final Context context = Contexts.detached(vertx);
     private final Scheduler scheduler = Scheduler.of(vertx);
@@ -119,7 +121,8 @@ final class Participants implements AutoCloseable {
       Participant.Ports ports =
           new Participant.Ports(
               scheduler,
-              this,
+              new CountedSession(arbiter),
+              Optional.of(new CountedSession(second)),
               false,
               this,
               other -> Future.succeededFuture(),
@@ -144,19 +147,6 @@ final class Participants implements AutoCloseable {
     }
 
     @Override
-    public Future<Optional<Arbiter.Versioned>> read() {
-      calls.reads.increment();
-      return arbiter.read();
-    }
-
-    @Override
-    public Future<Optional<String>> compareAndSet(Optional<String> expected, String text) {
-      calls.writes.increment();
-      calls.bytes.add(text.getBytes(StandardCharsets.UTF_8).length);
-      return arbiter.compareAndSet(expected, text);
-    }
-
-    @Override
     public Future<Void> listen(Consumer<Ping> next) {
       receiver = next;
       return Future.succeededFuture();
@@ -171,6 +161,32 @@ final class Participants implements AutoCloseable {
     @Override
     public Future<Void> close() {
       return listen(ping -> {});
+    }
+
+    private final class CountedSession implements Arbiter.Session {
+      private final Arbiter.Session session;
+
+      CountedSession(Arbiter.Session session) {
+        this.session = session;
+      }
+
+      @Override
+      public Future<Optional<Arbiter.Versioned>> read() {
+        calls.reads.increment();
+        return session.read();
+      }
+
+      @Override
+      public Future<Optional<String>> compareAndSet(Optional<String> expected, String text) {
+        calls.writes.increment();
+        calls.bytes.add(text.getBytes(StandardCharsets.UTF_8).length);
+        return session.compareAndSet(expected, text);
+      }
+
+      @Override
+      public Future<Void> close() {
+        return session.close();
+      }
     }
   }
 }

@@ -3,11 +3,13 @@ package dev.vertxmesh.application;
 import dev.vertxmesh.application.vote.Votes;
 import dev.vertxmesh.arbiter.Arbiter;
 import dev.vertxmesh.arbiter.ArbiterConfigurationException;
+import dev.vertxmesh.platform.Contexts;
 import dev.vertxmesh.quorum.NodeQuorum;
 import dev.vertxmesh.runtime.Deadlines;
 import io.vertx.core.Future;
 import io.vertx.core.Vertx;
 import java.time.Duration;
+import java.util.Optional;
 
 /**
  * This JVM's session with its arbiter. A misconfiguration fails the start, and an outage does not.
@@ -20,6 +22,7 @@ final class ArbiterConnection {
   private final Vertx vertx;
   private final boolean shared;
   private final Arbiter.Session session;
+  private final Arbiter.Session second;
 
   private Future<Void> closed;
 
@@ -33,10 +36,12 @@ final class ArbiterConnection {
           "an arbiter keeps one record for each application, and this application has no name."
               + " Add MeshOptions.application(\"shop\"), with the same name in all its JVMs");
     }
-    ObservedSession observed =
-        new ObservedSession(arbiter.open(options.application()), System::nanoTime);
+    Arbiter.Session first = arbiter.open(options.application());
+    ObservedSession observed = new ObservedSession(first, System::nanoTime);
     JvmReporter.of(vertx).onArbiter(observed);
     this.session = observed;
+    this.second =
+        new SecondSession(Contexts.detached(vertx), arbiter, first, options.application());
   }
 
   /** Reads the record, so that most mistakes are found before anything has started. */
@@ -46,7 +51,7 @@ final class ArbiterConnection {
 
   /** Joins the arbiter's quorum, without waiting for the arbiter. */
   Future<Void> join(Votes votes, String host) {
-    return votes.follow(vertx, host, session, shared);
+    return votes.follow(vertx, host, session, Optional.of(second).filter(any -> shared), shared);
   }
 
   /** Fails if the quorum cannot use the record, as when it may only be read. */
@@ -65,7 +70,8 @@ final class ArbiterConnection {
 
   synchronized Future<Void> close() {
     if (closed == null) {
-      closed = Deadlines.within(vertx, ANSWER_TIMEOUT, "closing the arbiter", session.close());
+      Future<Void> both = Future.join(second.close(), session.close()).mapEmpty();
+      closed = Deadlines.within(vertx, ANSWER_TIMEOUT, "closing the arbiter", both);
     }
     return closed;
   }

@@ -20,6 +20,7 @@ import java.util.TreeMap;
  * @param absorbed the clusters of voters whose meshes the members have continued since then
  * @param ceiling no fencing token is higher
  * @param members in the order in which they have joined
+ * @param entries those that it carries, and its {@link Split}
  */
 record ArbiterRecord(
     int format,
@@ -83,6 +84,18 @@ record ArbiterRecord(
     absorbed = List.copyOf(absorbed);
     members = List.copyOf(members);
     entries = Collections.unmodifiableMap(new TreeMap<>(Map.copyOf(entries)));
+  }
+
+  Split split() {
+    Entry entry = entries.get(Split.ENTRY);
+    return entry == null ? Split.NONE : Split.parse(entry.text);
+  }
+
+  /** The entries that each write of this record carries. */
+  Map<String, Entry> carried() {
+    Map<String, Entry> carried = new TreeMap<>(entries);
+    carried.remove(Split.ENTRY);
+    return carried;
   }
 
   /**

@@ -32,8 +32,11 @@ import java.util.TreeSet;
  */
 final class Candidate {
 
-  /** Up to this many members write their own renewals, which confirms them soonest. */
-  private static final int FEW_MEMBERS = 3;
+  /**
+   * Up to this many members write their own renewals, which confirms them soonest. More would write
+   * more than once a second.
+   */
+  private static final int FEW_MEMBERS = 2;
 
   private final String node;
   private final String name;

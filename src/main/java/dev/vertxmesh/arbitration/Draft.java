@@ -8,8 +8,11 @@ import dev.vertxmesh.registry.TokenCeiling;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.TreeSet;
 import java.util.function.Function;
 import java.util.stream.Collectors;
 
@@ -18,13 +21,18 @@ final class Draft {
 
   final ArbiterRecord base;
   final List<Member> members;
+
+  /** Those of both records, as far as this JVM knows them. */
   final Map<String, Entry> entries;
+
   long edition;
   String era;
   private long rollout;
   private List<String> absorbed;
   private long knownCeiling;
   private long ceiling;
+  private Split split;
+  private Optional<String> obstacle = Optional.empty();
 
   /**
    * The texts of the entries; null until the first edit. Later edits measure only their changes.
@@ -36,7 +44,8 @@ final class Draft {
   Draft(ArbiterRecord base) {
     this.base = base;
     this.members = new ArrayList<>(base.members());
-    this.entries = new TreeMap<>(base.entries());
+    this.entries = base.carried();
+    this.split = base.split();
     this.edition = base.edition();
     this.era = base.era();
     this.rollout = base.rollout();
@@ -77,6 +86,9 @@ final class Draft {
 
   /** Changes entries and returns the result of {@code change}, or throws and changes nothing. */
   <T> T edit(Function<Map<String, String>, T> change) {
+    if (obstacle.isPresent()) {
+      throw ErrorCode.UNAVAILABLE.because(obstacle.get());
+    }
     if (texts == null) {
       texts = new TreeMap<>(Entry.texts(entries));
       length = DurableEntries.length(texts);
@@ -95,9 +107,43 @@ final class Draft {
     ceiling++;
     entries.keySet().removeAll(removed.keySet());
     added.forEach((name, text) -> entries.put(name, new Entry(ceiling, text)));
+    split = split.afterEdit(removed.keySet(), added.keySet());
     texts = after;
     length += growth;
     return result;
+  }
+
+  /** Makes each edit fail, because some entries are unknown. */
+  void refuseEdits(String why) {
+    obstacle = Optional.of(why);
+  }
+
+  static boolean hasRoomFor(Map<String, Entry> entries) {
+    return DurableEntries.length(Entry.texts(entries)) <= DurableEntries.MAX_LENGTH;
+  }
+
+  /**
+   * Leaves the entries up to a version to a copy. Returns false and changes nothing if the copy
+   * lacks one of them.
+   */
+  boolean split(SecondRecord copy, long upTo) {
+    Set<String> removed = new TreeSet<>(copy.copies().keySet());
+    removed.removeAll(entries.keySet());
+    Split next = new Split(upTo, removed);
+    boolean isCopied =
+        entries.entrySet().stream()
+            .filter(entry -> next.covers(entry.getValue()))
+            .allMatch(entry -> entry.getValue().equals(copy.copies().get(entry.getKey())));
+    if (!isCopied || upTo <= split.upTo() || upTo > ceiling) {
+      return false;
+    }
+    edition += split.exists() ? 0 : 1;
+    split = next;
+    return true;
+  }
+
+  void endSplit() {
+    split = Split.NONE;
   }
 
   private static Map<String, String> difference(
@@ -126,6 +172,30 @@ final class Draft {
         absorbed,
         ceiling,
         members,
-        entries);
+        stored());
+  }
+
+  /**
+   * What an earlier release has written back stays in the record. So does the entry of a split that
+   * has ended, which release 0.7 would otherwise keep restoring.
+   */
+  private Map<String, Entry> stored() {
+    Split before = base.split();
+    Map<String, Entry> stored = new TreeMap<>(entries);
+    stored
+        .entrySet()
+        .removeIf(
+            entry ->
+                split.covers(entry.getValue())
+                    && (split.upTo() != before.upTo()
+                        || !base.entries().containsKey(entry.getKey())));
+    Entry old = base.entries().get(Split.ENTRY);
+    if (!split.equals(before)) {
+      long version = Math.max(ceiling, old == null ? 0 : old.version() + 1);
+      stored.put(Split.ENTRY, new Entry(version, split.text()));
+    } else if (old != null) {
+      stored.put(Split.ENTRY, old);
+    }
+    return stored;
   }
 }

@@ -38,6 +38,7 @@ public final class Participant {
   private final RecordHistory history;
   private final Peers peers;
   private final Candidate candidate;
+  private final EntryMover mover;
   private final RecordWriter writer;
   private final StandingLogger logger;
   private final ArbiterQuorum quorum;
@@ -60,6 +61,7 @@ public final class Participant {
    * The dependencies of a participant.
    *
    * @param scheduler its clock must keep running while the machine is suspended
+   * @param second for the entries that are at rest; empty to keep all in one record
    * @param restorable whether the record can be deleted or restored while JVMs depend on it
    * @param probe sends a request that a node answers once its store runs
    * @param nodes the nodes that share a registry with this one
@@ -67,6 +69,7 @@ public final class Participant {
   public record Ports(
       Scheduler scheduler,
       Arbiter.Session session,
+      Optional<Arbiter.Session> second,
       boolean restorable,
       PingChannel channel,
       Function<String, Future<?>> probe,
@@ -94,8 +97,11 @@ public final class Participant {
     this.peers = new Peers(timing);
     this.candidate = new Candidate(node, name, timing, history, peers, scheduler.now());
     Events events = new Events();
-    this.writer = new RecordWriter(scheduler, ports.session(), timing, history, candidate, events);
     this.logger = new StandingLogger(name, timing);
+    this.mover =
+        new EntryMover(node, ports, timing, history, candidate, peers, logger, this::runWriter);
+    this.writer =
+        new RecordWriter(scheduler, ports.session(), timing, history, candidate, mover, events);
     this.quorum =
         new ArbiterQuorum(
             node,
@@ -104,6 +110,10 @@ public final class Participant {
             ports.fence(),
             events,
             standing());
+  }
+
+  private void runWriter() {
+    writer.runSoon();
   }
 
   public ArbiterQuorum quorum() {
@@ -210,7 +220,9 @@ public final class Participant {
             timing.pulse().plusNanos(timing.pulse().toNanos() / 2), askedForProofsAt, now)) {
       askedForProofsAt = now;
       // Without an answer, the suspects expire.
-      proofs = writer.call(() -> ports.session().terminated(suspects)).onSuccess(this::onProofs);
+      proofs =
+          RecordWriter.call(scheduler, () -> ports.session().terminated(suspects))
+              .onSuccess(this::onProofs);
     }
   }
 
@@ -229,8 +241,7 @@ public final class Participant {
       nodes.add(node);
     }
     for (String target : peers.probes.begin(nodes, now)) {
-      writer
-          .call(() -> ports.probe().apply(target).mapEmpty())
+      RecordWriter.call(scheduler, () -> ports.probe().apply(target).mapEmpty())
           .onComplete(answer -> onProbed(target, answer.succeeded()));
     }
   }
@@ -250,17 +261,19 @@ public final class Participant {
 
   private void ping(String other) {
     Duration now = scheduler.now();
+    boolean mustWait = history.record().member(other).isEmpty() && mover.isReturning(now);
     Ping ping =
         new Ping(
             node,
             ports.session().identity().orElse(""),
-            peers.receives(other, now) && !peers.probes.isLost(other),
+            peers.receives(other, now) && !peers.probes.isLost(other) && !mustWait,
             history.isRenewed(now) || failure.isEmpty(),
             candidate.isEstablished(now),
             candidate.isLeaving(),
             news,
             history.record().ceiling(),
-            offeredRenewal);
+            offeredRenewal,
+            Optional.of(mover.usesSecondRecord()));
     ports.channel().send(other, ping);
   }
 
@@ -400,7 +413,7 @@ public final class Participant {
       failure = cause.map(ReplyFailures::describe);
       logger.onCycle(cause, scheduler.now());
       cause.ifPresent(firstContact::tryFail);
-      if (writer.mayReplace()) {
+      if (writer.mayReplace() && !mover.isFetching()) {
         firstContact.tryComplete();
       }
       if (resigned && cause.isEmpty() && history.own().isEmpty()) {

@@ -87,6 +87,10 @@ final class Peers {
     return receives(node, now) && latest(node).orElseThrow().receives() && !probes.isLost(node);
   }
 
+  Stream<Ping> received(Duration now) {
+    return all().filter(ping -> receives(ping.node(), now));
+  }
+
   Stream<Ping> reached(Duration now) {
     return all().filter(ping -> reaches(ping.node(), now));
   }

@@ -1,6 +1,7 @@
 package dev.vertxmesh.arbitration;
 
 import java.util.Objects;
+import java.util.Optional;
 
 /**
  * What the JVMs of an application send each other in each round. No tenure depends on it.
@@ -13,6 +14,7 @@ import java.util.Objects;
  * @param news the serial number of the sender's latest write that the receiver should read at once
  * @param ceiling the ceiling in the sender's latest record
  * @param renewal the sender's latest renewal that any writer may enter
+ * @param second whether the sender can use the second record; absent before release 0.9
  */
 public record Ping(
     String node,
@@ -23,10 +25,15 @@ public record Ping(
     boolean leaving,
     long news,
     long ceiling,
-    long renewal) {
+    long renewal,
+    Optional<Boolean> second) {
 
   public Ping {
     Objects.requireNonNull(node, "node");
     Objects.requireNonNull(identity, "identity");
+  }
+
+  boolean usesSecondRecord() {
+    return second.orElse(false);
   }
 }

@@ -30,6 +30,7 @@ final class RecordHistory {
   /** Covers the tokens that others may have reserved since this JVM last saw a lost record. */
   private static final long UNSEEN_TOKENS = 100 * TokenCeiling.BLOCK;
 
+  final KnownEntries entries = new KnownEntries();
   private final String node;
   private final Timing timing;
   private final boolean restorable;
@@ -39,8 +40,6 @@ final class RecordHistory {
 
   /** When the latest renewal of each member was first seen. */
   private final Map<String, Duration> seenAt = new HashMap<>();
-
-  private final Map<String, Entry> entries = new HashMap<>();
 
   /** The ceiling in the latest ping of each member. */
   private final Map<String, Long> announced = new HashMap<>();
@@ -59,6 +58,7 @@ final class RecordHistory {
   private long ceiling;
   private long highestAnnounced;
   private boolean interrupted;
+  private boolean writeRequested;
   private boolean needsRepair;
   private boolean resigned;
 
@@ -81,11 +81,7 @@ final class RecordHistory {
     contactAt = now;
     boolean wasAway = own().isPresent() ? hasPassed(timing.expiry(), renewedAt, now) : interrupted;
     ceiling = Math.max(found.ceiling(), ceiling + (wentBack && !needsRepair ? UNSEEN_TOKENS : 0));
-    if (follows) {
-      // What an ordinary write has removed stays removed.
-      record.entries().forEach(entries::remove);
-    }
-    found.entries().forEach((name, entry) -> entries.merge(name, entry, Entry::orLater));
+    entries.observe(record, found, follows);
     needsRepair = wentBack && hasTenure;
     if (needsRepair) {
       return;
@@ -100,7 +96,14 @@ final class RecordHistory {
     if (wentBack && !found.era().equals(record.era())) {
       restoredEra = Optional.of(found.era());
     }
+    entries.advance(record, found, follows, isOwnWrite(found));
     adopt(found, now);
+  }
+
+  private boolean isOwnWrite(ArbiterRecord found) {
+    return found.stamp().writer().equals(node)
+        && found.stamp().serial() == record.stamp().serial() + 1
+        && found.edition() >= record.edition();
   }
 
   /** Notes that the next answer may come from another server. */
@@ -112,6 +115,7 @@ final class RecordHistory {
   /** Notes a successful write, which shows that the latest record is that of the primary. */
   void onWritten(Duration now) {
     interrupted = false;
+    writeRequested = false;
     writingSince = writingSince.or(() -> Optional.of(now));
     wroteAt = now;
   }
@@ -122,8 +126,17 @@ final class RecordHistory {
    */
   boolean isWriteDue(Duration now) {
     return writingSince.isEmpty()
-        || (hasPassed(timing.recent(), wroteAt, now)
-            && seenAt.values().stream().anyMatch(time -> hasPassed(timing.recent(), time, now)));
+        || writeRequested
+        || (hasPassed(timing.recent(), wroteAt, now) && missesMember(now));
+  }
+
+  void requestWrite() {
+    writeRequested = true;
+  }
+
+  /** Whether a member has not renewed its entry for a while. */
+  boolean missesMember(Duration now) {
+    return seenAt.values().stream().anyMatch(time -> hasPassed(timing.recent(), time, now));
   }
 
   private boolean hasWaited(Duration time, Duration since, Duration now) {
@@ -167,6 +180,10 @@ final class RecordHistory {
     highestAnnounced = Math.max(highestAnnounced, theirs);
   }
 
+  void raiseCeiling(long known) {
+    ceiling = Math.max(ceiling, known);
+  }
+
   long highestAnnounced() {
     return highestAnnounced;
   }
@@ -203,18 +220,12 @@ final class RecordHistory {
     Draft draft = new Draft(record);
     draft.raiseCeiling(ceiling);
     draft.edition += needsRepair ? 1 : 0;
-
-    entries.forEach((name, entry) -> draft.entries.merge(name, entry, Entry::orLater));
+    entries.all().forEach((name, entry) -> draft.entries.merge(name, entry, Entry::orLater));
     return draft;
   }
 
   ArbiterRecord record() {
     return record;
-  }
-
-  /** The texts of the latest entries that this JVM has seen. */
-  Map<String, String> entries() {
-    return Map.copyOf(Entry.texts(entries));
   }
 
   Optional<Member> own() {

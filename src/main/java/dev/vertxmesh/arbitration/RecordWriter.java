@@ -40,11 +40,11 @@ final class RecordWriter {
   private static final Duration CALL_TIMEOUT = Duration.ofSeconds(5);
 
   private final Scheduler scheduler;
-  private final Executor loop;
   private final Arbiter.Session session;
   private final Timing timing;
   private final RecordHistory history;
   private final Candidate candidate;
+  private final EntryMover mover;
   private final Listener listener;
   private final List<Request> requests = new ArrayList<>();
   private Optional<Versioned> lastText = Optional.empty();
@@ -88,13 +88,14 @@ final class RecordWriter {
       Timing timing,
       RecordHistory history,
       Candidate candidate,
+      EntryMover mover,
       Listener listener) {
     this.scheduler = scheduler;
-    this.loop = scheduler.currentExecutor();
     this.session = session;
     this.timing = timing;
     this.history = history;
     this.candidate = candidate;
+    this.mover = mover;
     this.listener = listener;
   }
 
@@ -141,11 +142,12 @@ final class RecordWriter {
     running = true;
     scheduler.cancel(retryTimer);
     begunAt = scheduler.now();
-    call(session::read).compose(this::onRead).onComplete(this::finish);
+    call(scheduler, session::read).compose(this::onRead).onComplete(this::finish);
   }
 
   /** Makes a call that may complete on any thread, or never, and completes on the loop. */
-  <T> Future<T> call(Supplier<Future<T>> operation) {
+  static <T> Future<T> call(Scheduler scheduler, Supplier<Future<T>> operation) {
+    Executor loop = scheduler.currentExecutor();
     Promise<T> answer = Promise.promise();
     Future.succeededFuture()
         .compose(begun -> operation.get())
@@ -158,13 +160,17 @@ final class RecordWriter {
     if (stopped) {
       return Future.succeededFuture(true);
     }
+    boolean isUnchanged = text.map(Versioned::text).equals(lastText.map(Versioned::text));
+    boolean isRewritten = isUnchanged && !text.equals(lastText);
     observe(
         text,
-        text.equals(lastText)
+        isUnchanged
             ? lastRecord
             : text.map(Versioned::text).map(ArbiterRecord::parse).orElse(ArbiterRecord.ABSENT));
     Duration now = scheduler.now();
+    mover.review(isRewritten, now);
     Draft draft = candidate.edit(session.identity().orElse(""), now);
+    mover.edit(draft, now);
     Map<Request, Runnable> applied = apply(draft);
     if (!draft.isChanged() && !candidate.isRenewalDue(now)) {
       return history.isWriteDue(now) && text.isPresent() && !candidate.isLeaving()
@@ -196,9 +202,11 @@ final class RecordWriter {
   /**
    * Writes the record unchanged. A standby thus also learns of a missing permission at its start,
    * and not when it has to take over. After a conflict, the next cycle is early enough.
+   *
+   * <p>A trailing blank tells this write from that of a JVM that needs all entries in the record.
    */
   private Future<Boolean> rewrite(Versioned text) {
-    return write(Optional.of(text), text.text())
+    return write(Optional.of(text), text.text() + (mover.usesSecondRecord() ? " " : ""))
         .map(
             version -> {
               version.ifPresent(written -> history.onWritten(scheduler.now()));
@@ -207,7 +215,7 @@ final class RecordWriter {
   }
 
   private Future<Optional<String>> write(Optional<Versioned> old, String json) {
-    return call(() -> session.compareAndSet(old.map(Versioned::version), json))
+    return call(scheduler, () -> session.compareAndSet(old.map(Versioned::version), json))
         .andThen(answer -> mayReplace |= answer.succeeded() && old.isPresent());
   }
 
@@ -223,10 +231,13 @@ final class RecordWriter {
     listener.onRecord();
   }
 
-  /** After a restore, requests wait until all members have written what they know. */
+  /**
+   * Requests wait for the second record, and after a restore until all members have written what
+   * they know.
+   */
   private Map<Request, Runnable> apply(Draft draft) {
     Map<Request, Runnable> applied = new LinkedHashMap<>();
-    if (hasRequests() && history.isComplete()) {
+    if (hasRequests() && history.isComplete() && !mover.isFetching()) {
       draft.raiseCeiling(history.highestAnnounced());
       int limit = Math.max(MIN_REQUESTS, MAX_REQUESTS >> Math.min(conflicts, MAX_DOUBLINGS));
       again |= requests.size() > limit;

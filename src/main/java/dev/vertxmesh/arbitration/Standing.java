@@ -1,5 +1,6 @@
 package dev.vertxmesh.arbitration;
 
+import dev.vertxmesh.arbitration.ArbiterRecord.Entry;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -46,7 +47,7 @@ public final class Standing {
     this.timing = timing;
     this.failure = failure;
     this.record = history.record();
-    this.entries = history.entries();
+    this.entries = Map.copyOf(Entry.texts(history.entries.all()));
     this.deadline = holds ? history.renewedAt().plus(timing.timeout()) : Timing.NEVER;
     this.voteStored = candidate.isVoteStored();
     this.doubted = history.isDoubted();

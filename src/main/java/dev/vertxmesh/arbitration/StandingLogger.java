@@ -19,6 +19,7 @@ final class StandingLogger {
   private Optional<Duration> nextWarning = Optional.empty();
   private ArbiterRecord record = ArbiterRecord.ABSENT;
   private boolean repairing;
+  private boolean refusalLogged;
 
   private enum State {
     WAITING,
@@ -80,6 +81,27 @@ final class StandingLogger {
       due = now.plus(WARNING_INTERVAL);
     }
     nextWarning = Optional.of(due);
+  }
+
+  void onSecondRecordRefused(Throwable failure) {
+    if (!refusalLogged) {
+      refusalLogged = true;
+      LOG.warn(
+          "{} cannot use the arbiter's second record, without which each renewal carries the state"
+              + " of all jobs: {}",
+          name,
+          ReplyFailures.describe(failure));
+    }
+  }
+
+  void onSecondRecordReplaced() {
+    LOG.warn("the arbiter's second record was deleted or restored; {} has written it again", name);
+  }
+
+  void onSecondRecordLost() {
+    LOG.warn(
+        "the arbiter's second record was deleted or restored. Jobs lose the claims and pauses that"
+            + " no running JVM knows: check which of them should be paused");
   }
 
   void onChannelFailure(Throwable failure) {

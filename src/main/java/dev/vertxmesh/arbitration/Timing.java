@@ -49,6 +49,11 @@ record Timing(Duration timeout) {
     return timeout.plus(margin());
   }
 
+  /** For how long the entries stay in the record once they have had to return: a minute. */
+  Duration movePause() {
+    return Duration.ofNanos(timeout.toNanos() * 4);
+  }
+
   /** The age up to which a JVM that starts does not take the record for a backup: 2 minutes. */
   Duration freshness() {
     return Duration.ofNanos(timeout.toNanos() * 8);

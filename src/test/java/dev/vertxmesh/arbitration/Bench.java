@@ -26,12 +26,18 @@ final class Bench implements Scheduler {
 
   final List<Jvm> jvms = new ArrayList<>();
   Optional<Versioned> stored = Optional.empty();
+  Optional<Versioned> second = Optional.empty();
+  int secondCalls;
+  int secondWrites;
   int calls;
   int writes;
   boolean refusesUpdates;
   boolean losesAnswers;
   boolean restorable = true;
   boolean clustered = true;
+
+  /** Whether the JVMs that start from now on know only one record, as release 0.8 does. */
+  boolean earlier;
 
   private final PriorityQueue<Task> tasks =
       new PriorityQueue<>(Comparator.comparing(Task::due).thenComparing(Task::id));
@@ -84,14 +90,25 @@ final class Bench implements Scheduler {
     Duration latency = Duration.ofMillis(5);
     boolean hasEventBus = true;
     boolean catchesUp = true;
+
+    /** Comes between each call for the second record and its answer. */
+    Supplier<Future<Void>> secondAccess = Future::succeededFuture;
+
+    /** What it reads instead of the second record, as from a replica. */
+    Optional<Optional<Versioned>> secondReplica = Optional.empty();
+
+    private final boolean isEarlier = earlier;
     private final QuorumFence fence = new QuorumFence(Bench.this);
+    private boolean crashed;
     private Consumer<Ping> receiver = ping -> {};
 
     Jvm(String node) {
       this.node = node;
+      Optional<Arbiter.Session> other =
+          Optional.<Arbiter.Session>of(new SecondSession()).filter(any -> !isEarlier);
       Participant.Ports ports =
           new Participant.Ports(
-              Bench.this, this, restorable, this, this::probe, this::nodes, fence);
+              Bench.this, this, other, restorable, this, this::probe, this::nodes, fence);
       this.participant =
           new Participant(node, node, Settings.defaults(), ports, new Participant.Observer() {});
       this.quorum = participant.quorum();
@@ -112,6 +129,12 @@ final class Bench implements Scheduler {
       if (catchesUp && quorum.holds() && quorum.awaitsCatchUp()) {
         quorum.onCaughtUp(quorum.roster().orElseThrow());
       }
+    }
+
+    /** Makes no further call, and sends no ping. */
+    void crash() {
+      latency = Duration.ofDays(1);
+      crashed = true;
     }
 
     private List<String> nodes() {
@@ -135,7 +158,13 @@ final class Bench implements Scheduler {
 
     @Override
     public Future<Optional<Versioned>> read() {
-      return remotely(() -> stored);
+      return remotely(
+          () -> stored.map(all -> new Versioned(all.version(), rename(all.text(), 1, 0))));
+    }
+
+    /** An earlier release sees the entry of the split as one of many. */
+    private String rename(String text, int from, int to) {
+      return isEarlier ? text.replace("~second-" + from, "~second-" + to) : text;
     }
 
     @Override
@@ -149,7 +178,7 @@ final class Bench implements Scheduler {
             if (!stored.map(Versioned::version).equals(expected)) {
               return Optional.empty();
             }
-            stored = Optional.of(new Versioned("v" + ++ids, text));
+            stored = Optional.of(new Versioned("v" + ++ids, rename(text, 0, 1)));
             if (losesAnswers) {
               throw new IllegalStateException("the connection was reset");
             }
@@ -165,12 +194,45 @@ final class Bench implements Scheduler {
 
     @Override
     public void send(String other, Ping ping) {
-      after(Duration.ofMillis(1), () -> peer(other).receiver.accept(ping));
+      if (!crashed) {
+        after(Duration.ofMillis(1), () -> peer(other).receiver.accept(ping));
+      }
     }
 
     @Override
     public Future<Void> close() {
       return listen(ping -> {});
+    }
+
+    private final class SecondSession implements Arbiter.Session {
+
+      private <T> Future<T> call(Supplier<T> operation) {
+        secondCalls++;
+        return secondAccess.get().compose(allowed -> delay(latency)).map(due -> operation.get());
+      }
+
+      @Override
+      public Future<Optional<Versioned>> read() {
+        return call(() -> secondReplica.orElse(second));
+      }
+
+      @Override
+      public Future<Optional<String>> compareAndSet(Optional<String> expected, String text) {
+        secondWrites++;
+        return call(
+            () -> {
+              if (!second.map(Versioned::version).equals(expected)) {
+                return Optional.empty();
+              }
+              second = Optional.of(new Versioned("v" + ++ids, text));
+              return second.map(Versioned::version);
+            });
+      }
+
+      @Override
+      public Future<Void> close() {
+        return Future.succeededFuture();
+      }
     }
   }
 

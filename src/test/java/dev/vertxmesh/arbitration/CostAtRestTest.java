@@ -8,6 +8,7 @@ import java.util.List;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** What an application asks of its arbiter while nothing changes. */
@@ -29,6 +30,16 @@ class CostAtRestTest {
   private Jvm earliest() {
     String node = bench.record().nodes().get(0);
     return bench.jvms.stream().filter(jvm -> jvm.node.equals(node)).findAny().orElseThrow();
+  }
+
+  @ParameterizedTest
+  @ValueSource(ints = {1, 2, 3})
+  void fewMembersWriteOnceASecondInAll(int members) {
+    start(members);
+
+    bench.run(SECONDS);
+
+    assertThat(bench.writes).isLessThanOrEqualTo(SECONDS + 1);
   }
 
   @ParameterizedTest
@@ -60,7 +71,7 @@ class CostAtRestTest {
   }
 
   @ParameterizedTest
-  @ValueSource(ints = {5, 10})
+  @ValueSource(ints = {3, 5, 10})
   void othersKeepTheirTenureWhenTheWriterLosesTheArbiter(int members) {
     List<Jvm> all = start(members);
     Jvm writer = earliest();
@@ -73,7 +84,7 @@ class CostAtRestTest {
   }
 
   @ParameterizedTest
-  @ValueSource(ints = {5, 10})
+  @ValueSource(ints = {3, 5, 10})
   void memberThatLosesTheArbiterExpiresAlthoughItsPingsArrive(int members) {
     List<Jvm> all = start(members);
     Jvm lost = all.stream().filter(jvm -> jvm != earliest()).findAny().orElseThrow();
@@ -85,9 +96,9 @@ class CostAtRestTest {
   }
 
   @ParameterizedTest
-  @ValueSource(ints = {0, 1, 2})
-  void outageOfFiveSecondsCostsManyMembersNoTenure(int offset) {
-    List<Jvm> all = start(10);
+  @CsvSource({"3, 0", "3, 1", "3, 2", "10, 0", "10, 1", "10, 2"})
+  void outageOfFiveSecondsCostsManyMembersNoTenure(int members, int offset) {
+    List<Jvm> all = start(members);
     bench.run(offset);
 
     all.forEach(jvm -> jvm.latency = Duration.ofHours(1));

@@ -62,6 +62,9 @@ final class Application {
   /** Whether the JVMs that start from now on use the arbiter. */
   boolean hasArbiter;
 
+  /** The share of the JVMs that start from now on that know only one record of the arbiter. */
+  double earlierShare;
+
   /** False if the JVMs that start from now on have no cluster manager. */
   boolean isClustered = true;
 

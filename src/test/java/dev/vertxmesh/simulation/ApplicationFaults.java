@@ -173,7 +173,11 @@ final class ApplicationFaults {
 
   /** The duration of a fault, for whose end the recovery waits. */
   Duration duration() {
-    Duration time = dice.between(2_000, dice.pick(List.of(10_000, 25_000, 60_000)));
+    return lasting(dice.between(2_000, dice.pick(List.of(10_000, 25_000, 60_000))));
+  }
+
+  /** Lets the recovery wait for a fault that begins now. */
+  Duration lasting(Duration time) {
     faultsUntil = Math.max(faultsUntil, world.timeline.now() + time.toMillis());
     return time;
   }

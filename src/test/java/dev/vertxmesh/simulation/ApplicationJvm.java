@@ -58,6 +58,9 @@ final class ApplicationJvm implements SimulatedControllers.Environment {
   /** The number of ranks that it offers for each mesh; 1 stands for a singleton. */
   final Map<String, Integer> offers;
 
+  /** Whether it knows only one record of the arbiter, as releases 0.7 and 0.8 do. */
+  final boolean isOfEarlierRelease;
+
   boolean failsStarts;
 
   /** How much longer than usual its verticles take to start. */
@@ -89,6 +92,10 @@ final class ApplicationJvm implements SimulatedControllers.Environment {
     application.setClocks(jvm);
     this.member = new Member(node, world.machine(pod), jvm);
     this.fence = new QuorumFence(jvm);
+    this.isOfEarlierRelease = application.arbiter.secondDice.chance(application.earlierShare);
+    if (isOfEarlierRelease) {
+      world.history.step(node + " is of an earlier release");
+    }
     this.session =
         application.hasArbiter ? Optional.of(application.arbiter.open(this)) : Optional.empty();
     this.registry = new RegistryClient(world.timeline, world.cluster, member, this::store);
@@ -177,7 +184,7 @@ final class ApplicationJvm implements SimulatedControllers.Environment {
                     jvm.thread.call(
                         () ->
                             session.isPresent()
-                                ? votes.follow(quorum, voter, session.get())
+                                ? votes.follow(quorum, voter, session.get(), secondSession())
                                 : votes.join(quorum, voter)))
             .compose(joined -> store.start())
             .compose(stored -> controllers.start())
@@ -189,6 +196,12 @@ final class ApplicationJvm implements SimulatedControllers.Environment {
       done = done.compose(previous -> workload.call(this).mapEmpty());
     }
     return done;
+  }
+
+  private Optional<Arbiter.Session> secondSession() {
+    return isOfEarlierRelease
+        ? Optional.empty()
+        : Optional.of(application.arbiter.openSecond(this));
   }
 
   private Future<Void> offerWithRetries(String mesh, int ranks) {

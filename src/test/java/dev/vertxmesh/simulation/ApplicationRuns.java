@@ -51,6 +51,7 @@ final class ApplicationRuns {
     this.dice = kind == Kind.PLAIN ? world.timeline : new Dice(~seed);
     this.application = new Application(world);
     this.faults = new ApplicationFaults(application, dice);
+    application.arbiter.secondDice = new Dice(Long.reverse(seed));
   }
 
   void run() {

@@ -1,11 +1,13 @@
 package dev.vertxmesh.simulation;
 
+import dev.vertxmesh.arbiter.Arbiter.Versioned;
 import dev.vertxmesh.settings.MeshSettings;
 import dev.vertxmesh.simulation.SimulatedArbiter.Fault;
 import dev.vertxmesh.simulation.Violation.Invariant;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.stream.IntStream;
 
 /** The random runs of an application that has an arbiter, or is getting one. */
@@ -36,6 +38,7 @@ final class ArbiterFaults {
     application.hasArbiter = true;
     application.isClustered = dice.chance(0.7);
     world.history.step(application.isClustered ? "with a cluster" : "without a cluster");
+    application.earlierShare = arbiter.secondDice.pick(List.of(0.0, 0.0, 0.4));
     int replicas = dice.pick(List.of(1, 2, 2, 3, 3, 5));
     if (application.isClustered && dice.chance(0.15)) {
       new GracefulChanges(application, dice).run();
@@ -107,6 +110,7 @@ final class ArbiterFaults {
   }
 
   private void step() {
+    disturbSecondRecord(arbiter.secondDice);
     switch (dice.random.nextInt(12)) {
       case 0, 1 -> disturbArbiter();
       case 10, 11 -> useReplica();
@@ -114,6 +118,32 @@ final class ArbiterFaults {
       case 3 -> faults.faultOfThePlatform();
       case 4, 5 -> world.timeline.after(faults.duration(), lose(faults.anyJvms()));
       default -> faults.changeOrFault();
+    }
+  }
+
+  /** Waits until the record relies on the second one, and perhaps loses or delays that. */
+  private void disturbSecondRecord(Dice own) {
+    if (application.workloads.stream().noneMatch(JobWorkload.class::isInstance)) {
+      return;
+    }
+    for (int seconds = own.random.nextInt(30); seconds > 0 && !arbiter.isSplit(); seconds--) {
+      world.run(Duration.ofSeconds(1));
+    }
+    List<Versioned> backups = arbiter.second.backups;
+    switch (own.random.nextInt(6)) {
+      case 0 -> arbiter.replaceSecond(Optional.empty());
+      case 1 ->
+          arbiter.replaceSecond(
+              backups.isEmpty() ? Optional.empty() : Optional.of(own.pick(backups)));
+      case 2 -> {
+        Fault fault = own.pick(List.of(Fault.values()));
+        Duration time = faults.lasting(own.between(2_000, 40_000));
+        String spared = own.chance(0.5) ? "none" : own.pick(application.up()).pod;
+        world.history.step(
+            "the second record is %s for %s, except to %s".formatted(fault, time, spared));
+        world.timeline.after(time, arbiter.failSecond(fault, pod -> !pod.equals(spared)));
+      }
+      default -> {}
     }
   }
 

@@ -20,6 +20,7 @@ import java.time.Instant;
 import java.time.ZoneOffset;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.function.BiFunction;
 import java.util.function.Function;
 import java.util.stream.Stream;
@@ -439,6 +440,57 @@ class JobScenariosTest extends Scenario {
     }
 
     assertThat(plannedSeconds()).containsExactly(120L);
+  }
+
+  /** Starts JVMs with an arbiter, and waits until only the second record has the job's pause. */
+  private void startPaused(int jvms, boolean clustered) {
+    application.hasArbiter = true;
+    application.isClustered = clustered;
+    start(jvms, "* * * * *");
+    nextRun();
+    assertThat(world.await(job.command(runner -> runner.setPaused(true))).succeeded()).isTrue();
+    world.run(Duration.ofSeconds(20));
+    assertThat(application.arbiter.isSplit()).isTrue();
+  }
+
+  private void assertPausedAndResumes() {
+    world.run(MINUTE.multipliedBy(2));
+    assertThat(job.runs).hasSize(1);
+    world.await(job.command(runner -> runner.setPaused(false)));
+    nextRun();
+  }
+
+  @ParameterizedTest
+  @CsvSource({"false, false", "false, true", "true, false", "true, true"})
+  void pauseSurvivesARollbackToAnEarlierRelease(boolean clustered, boolean crashes) {
+    startPaused(2, clustered);
+    List<ApplicationJvm> later = application.up();
+    application.earlierShare = 1;
+    application.start(1);
+    world.run(Duration.ofSeconds(3));
+
+    for (ApplicationJvm jvm : later) {
+      if (crashes) {
+        application.powerOff(jvm);
+      } else {
+        world.await(application.shutDown(jvm));
+      }
+    }
+
+    assertPausedAndResumes();
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void pauseSurvivesTheLossOfTheSecondRecordAndThenOfAllJvms(boolean clustered) {
+    startPaused(2, clustered);
+    application.arbiter.replaceSecond(Optional.empty());
+    world.run(Duration.ofSeconds(17));
+
+    application.up().forEach(application::powerOff);
+    application.start(1);
+
+    assertPausedAndResumes();
   }
 
   @Test

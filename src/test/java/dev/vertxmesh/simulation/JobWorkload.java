@@ -375,6 +375,7 @@ final class JobWorkload implements Workload {
     }
     return (earlier.actor().owner.hasArbiter() && later.owner.hasArbiter())
         ? application.arbiter.mayHaveLostWritesOf(earlier.actor().owner)
+            || application.arbiter.second.mayHaveLostClaimOf(earlier.startedAt())
         : (earlier.startedAt() < application.check.quorumRegainedAt
                 || application.check.haveFormedApart(earlier.actor(), later))
             && !application.clockSkew.orElse(Duration.ZERO).isZero();

@@ -23,7 +23,7 @@ import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 
 /**
- * The record of one application in a database or an API server. A request that has left its JVM
+ * The records of one application in a database or an API server. A request that has left its JVM
  * takes effect even after its deadline, or after that JVM's exit. The database may have a replica
  * that lags, and that loses confirmed writes when it is promoted.
  */
@@ -50,6 +50,7 @@ final class SimulatedArbiter {
   /** A read-only server that applies the writes of the primary late. */
   private static final class Replica {
     Optional<Versioned> state;
+    Optional<Versioned> second;
     Duration lag;
     Predicate<String> readers;
   }
@@ -60,13 +61,6 @@ final class SimulatedArbiter {
     boolean isUnnoticedBy(ApplicationJvm reader) {
       return !versionsRead.containsKey(reader)
           || (!isFailover && versionsRead.get(reader) <= Integer.parseInt(backup.version()));
-    }
-
-    boolean lists(ApplicationJvm jvm) {
-      return new JsonObject(backup.text())
-          .getJsonArray("members").stream()
-              .anyMatch(
-                  member -> ((JsonObject) member).getString("node").equals(jvm.member.localNode()));
     }
   }
 
@@ -82,9 +76,15 @@ final class SimulatedArbiter {
   /** Every state that the record has had, oldest first. */
   final List<Versioned> backups = new ArrayList<>();
 
+  final SimulatedSecondRecord second;
+
+  /** Makes the choices that concern the second record, so that they change no other one. */
+  Dice secondDice = new Dice(0);
+
   private final World world;
   private final Timeline timeline;
   private final List<Outage> outages = new ArrayList<>();
+  private final List<Outage> outagesOfSecond = new ArrayList<>();
   private final Set<String> terminated = new TreeSet<>();
 
   /** The JVMs that have not written since the record has lost tokens or claims. */
@@ -112,11 +112,50 @@ final class SimulatedArbiter {
   SimulatedArbiter(World world) {
     this.world = world;
     this.timeline = world.timeline;
+    this.second = new SimulatedSecondRecord(world);
+  }
+
+  static boolean lists(Versioned record, ApplicationJvm jvm) {
+    return new JsonObject(record.text())
+        .getJsonArray("members").stream()
+            .anyMatch(
+                member -> ((JsonObject) member).getString("node").equals(jvm.member.localNode()));
+  }
+
+  /** Whether the first record leaves entries to the second. */
+  boolean isSplit() {
+    return SimulatedSecondRecord.isSplit(current);
   }
 
   Arbiter.Session open(ApplicationJvm client) {
     clients.add(client);
-    return new Session(client);
+    return new FirstSession(client);
+  }
+
+  /** The session has a connection of its own, which may lead to another server. */
+  Arbiter.Session openSecond(ApplicationJvm client) {
+    return new SecondSession(client);
+  }
+
+  /** As {@link #fail}, for the second record alone. */
+  Runnable failSecond(Fault fault, Predicate<String> pods) {
+    Outage outage = new Outage(fault, pods, 1);
+    outagesOfSecond.add(outage);
+    return () -> outagesOfSecond.remove(outage);
+  }
+
+  void replaceSecond(Optional<Versioned> state) {
+    world.history.step(
+        "replace version %s of the arbiter's second record with %s"
+            .formatted(second.backups.size(), state.map(Versioned::version).orElse("none")));
+    second.replace(state);
+    replicateSecond();
+  }
+
+  private void replicateSecond() {
+    Optional<Versioned> state = second.current;
+    replica.ifPresent(
+        own -> timeline.after(own.lag, () -> own.second = isDown ? own.second : state));
   }
 
   /** Lets a share of the calls from some nodes suffer a fault, until the result is run. */
@@ -132,7 +171,7 @@ final class SimulatedArbiter {
   }
 
   boolean isSound() {
-    return outages.isEmpty() && replica.isEmpty();
+    return outages.isEmpty() && outagesOfSecond.isEmpty() && replica.isEmpty();
   }
 
   boolean hasReplica() {
@@ -143,6 +182,7 @@ final class SimulatedArbiter {
   void addReplica(Duration lag, Predicate<String> readers) {
     Replica added = new Replica();
     added.state = current;
+    added.second = second.current;
     added.lag = lag;
     added.readers = readers;
     replica = Optional.of(added);
@@ -165,6 +205,7 @@ final class SimulatedArbiter {
     world.history.step(
         "the arbiter's replica is promoted with version %s of %s"
             .formatted(state.map(Versioned::version).orElse("0"), backups.size()));
+    second.replace(replica.orElseThrow().second);
     replica = Optional.empty();
     isDown = false;
     primary++;
@@ -199,7 +240,7 @@ final class SimulatedArbiter {
                     && restore.isUnnoticedBy(reader)
                     && restore.versionsRead().containsKey(holder)
                     && clients.stream()
-                        .filter(restore::lists)
+                        .filter(jvm -> lists(restore.backup(), jvm))
                         .allMatch(jvm -> provesDeath && !jvm.jvm.isAlive()));
   }
 
@@ -251,14 +292,38 @@ final class SimulatedArbiter {
         delay.plus(timeline.between(0, 120_000)), () -> terminated.remove(jvm.toString()));
   }
 
-  private final class Session implements Arbiter.Session {
-    private final ApplicationJvm client;
-    private final long identifiedAt = timeline.now() + timeline.random.nextInt(3_000);
-    private OptionalInt connection = OptionalInt.empty();
-    private boolean closed;
+  private final class SecondSession extends Session {
 
-    Session(ApplicationJvm client) {
-      this.client = client;
+    SecondSession(ApplicationJvm client) {
+      super(client, secondDice, List.of(outages, outagesOfSecond));
+    }
+
+    @Override
+    public Future<Optional<Versioned>> read() {
+      return call(false, () -> server() == primary ? second.current : replica.orElseThrow().second)
+          .onSuccess(found -> second.onRead(client, found));
+    }
+
+    @Override
+    public Future<Optional<String>> compareAndSet(Optional<String> expectedVersion, String text) {
+      return call(
+          true,
+          () -> {
+            if (!second.current.map(Versioned::version).equals(expectedVersion)) {
+              return Optional.empty();
+            }
+            String version = second.write(client, text);
+            replicateSecond();
+            return Optional.of(version);
+          });
+    }
+  }
+
+  private final class FirstSession extends Session {
+    private final long identifiedAt = timeline.now() + timeline.random.nextInt(3_000);
+
+    FirstSession(ApplicationJvm client) {
+      super(client, timeline, List.of(outages));
     }
 
     @Override
@@ -269,21 +334,27 @@ final class SimulatedArbiter {
                 versionsRead.put(
                     client, found.map(Versioned::version).map(Integer::valueOf).orElse(0));
                 ceilingsSeen.put(client, ceilingOf(found));
-              });
+                second.onRead(client, found);
+              })
+          .onComplete(done -> second.onContact(client, done.succeeded() && server() == primary))
+          .map(found -> found.map(this::asUnderstood));
     }
 
-    private int server() {
-      return primary + (replica.filter(own -> own.readers.test(client.pod)).isPresent() ? 1 : 0);
+    private Versioned asUnderstood(Versioned record) {
+      return client.isOfEarlierRelease
+          ? new Versioned(record.version(), SimulatedSecondRecord.disguise(record.text()))
+          : record;
     }
 
     @Override
     public Future<Optional<String>> compareAndSet(Optional<String> expectedVersion, String text) {
       return call(
-          true,
-          () ->
-              current.map(Versioned::version).equals(expectedVersion)
-                  ? Optional.of(write(text))
-                  : Optional.empty());
+              true,
+              () ->
+                  current.map(Versioned::version).equals(expectedVersion)
+                      ? Optional.of(write(SimulatedSecondRecord.reveal(text)))
+                      : Optional.<String>empty())
+          .onFailure(failure -> second.onContact(client, false));
     }
 
     private String write(String text) {
@@ -294,6 +365,7 @@ final class SimulatedArbiter {
       } else if (ceilingOf(Optional.of(next)) != ceilingOf(current)) {
         recoverable.clear();
       }
+      second.onWrite(client, current, Optional.of(next));
       store(Optional.of(next));
       overwritten.remove(client);
       if (world.history.isTraced()) {
@@ -317,6 +389,25 @@ final class SimulatedArbiter {
                   .filter(identities::contains)
                   .collect(Collectors.toCollection(TreeSet::new)));
     }
+  }
+
+  /** The way of a call to the server and back. */
+  private abstract class Session implements Arbiter.Session {
+    final ApplicationJvm client;
+    private final Dice dice;
+    private final List<List<Outage>> hazards;
+    private OptionalInt connection = OptionalInt.empty();
+    private boolean closed;
+
+    Session(ApplicationJvm client, Dice dice, List<List<Outage>> hazards) {
+      this.client = client;
+      this.dice = dice;
+      this.hazards = hazards;
+    }
+
+    int server() {
+      return primary + (replica.filter(own -> own.readers.test(client.pod)).isPresent() ? 1 : 0);
+    }
 
     @Override
     public Future<Void> close() {
@@ -324,7 +415,7 @@ final class SimulatedArbiter {
       return Future.succeededFuture();
     }
 
-    private <T> Future<T> call(boolean writes, Supplier<T> operation) {
+    <T> Future<T> call(boolean writes, Supplier<T> operation) {
       if (closed) {
         return Future.failedFuture("the session is closed");
       }
@@ -344,7 +435,7 @@ final class SimulatedArbiter {
       } else if (!suffers(Fault.SILENT)) {
         timeline.after(
             writes && suffers(Fault.WRITING_LATE)
-                ? DEADLINE.plus(timeline.between(0, 40_000))
+                ? DEADLINE.plus(dice.between(0, 40_000))
                 : latency(),
             () -> {
               if (server != server() || (server == primary ? isDown : writes)) {
@@ -361,15 +452,17 @@ final class SimulatedArbiter {
     }
 
     private Duration latency() {
-      return timeline.between(1, suffers(Fault.SLOW) ? 3_000 : latencyMillis);
+      return dice.between(1, suffers(Fault.SLOW) ? 3_000 : latencyMillis);
     }
 
     private boolean suffers(Fault fault) {
-      for (Outage outage : outages) {
-        if (outage.fault() == fault
-            && outage.pods().test(client.pod)
-            && timeline.chance(outage.rate())) {
-          return true;
+      for (List<Outage> some : hazards) {
+        for (Outage outage : some) {
+          if (outage.fault() == fault
+              && outage.pods().test(client.pod)
+              && dice.chance(outage.rate())) {
+            return true;
+          }
         }
       }
       return false;

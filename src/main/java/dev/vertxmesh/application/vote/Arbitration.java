@@ -98,7 +98,8 @@ final class Arbitration implements ApplicationRule, Participant.Observer {
     }
   }
 
-  Arbitration(Setup setup, Arbiter.Session session, boolean restorable) {
+  Arbitration(
+      Setup setup, Arbiter.Session session, Optional<Arbiter.Session> second, boolean restorable) {
     this.setup = setup;
     this.ports = setup.ports();
     this.scheduler = ports.scheduler();
@@ -113,6 +114,7 @@ final class Arbitration implements ApplicationRule, Participant.Observer {
             new Participant.Ports(
                 scheduler,
                 session,
+                second,
                 restorable,
                 setup.links().pings(),
                 this::probe,

@@ -87,12 +87,17 @@ public final class Votes {
 
   /**
    * Lets this JVM follow an arbiter, on a thread of its own, also without Hazelcast. The caller
-   * closes the session after {@link NodeQuorum#leave}.
+   * closes the sessions after {@link NodeQuorum#leave}.
    *
+   * @param second that of the second record, if there is to be one
    * @param restorable false if the record is lost only together with all who use it
    */
   public Future<Void> follow(
-      Vertx vertx, String host, Arbiter.Session session, boolean restorable) {
+      Vertx vertx,
+      String host,
+      Arbiter.Session session,
+      Optional<Arbiter.Session> second,
+      boolean restorable) {
     return onOwnThread(
         vertx,
         thread -> {
@@ -105,16 +110,18 @@ public final class Votes {
           return new Arbitration(
               new Arbitration.Setup(self, ports, links, settings, nodesOnWorker(vertx), fence),
               session,
+              second,
               restorable);
         });
   }
 
   /** Lets a node follow an arbiter, on its ports and the caller's context. */
-  public Future<Void> follow(NodeQuorum quorum, Voter self, Arbiter.Session session) {
+  public Future<Void> follow(
+      NodeQuorum quorum, Voter self, Arbiter.Session session, Optional<Arbiter.Session> second) {
     NodeQuorum.Ports ports = quorum.ports();
     Arbitration.Links links = Arbitration.Links.over(ports.transport(), self, settings);
     Arbitration.Setup setup = new Arbitration.Setup(self, ports, links, settings, nodes, fence);
-    return quorum.join(new Arbitration(setup, session, true), () -> {});
+    return quorum.join(new Arbitration(setup, session, second, true), () -> {});
   }
 
   private static Future<Void> onOwnThread(

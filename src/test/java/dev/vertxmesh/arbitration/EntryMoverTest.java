@@ -1,0 +1,333 @@
+package dev.vertxmesh.arbitration;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.vertxmesh.arbiter.Arbiter.Versioned;
+import dev.vertxmesh.arbiter.ArbiterConfigurationException;
+import dev.vertxmesh.arbitration.ArbiterRecord.Entry;
+import dev.vertxmesh.arbitration.Bench.Jvm;
+import dev.vertxmesh.protocol.Json;
+import io.vertx.core.Future;
+import io.vertx.core.Promise;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.function.Consumer;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** The entries between the two records. */
+@Tag("computing")
+class EntryMoverTest {
+
+  private static final String STATE = "x".repeat(600);
+
+  private final Bench bench = new Bench();
+  private final Map<String, String> expected = new TreeMap<>();
+
+  private void edit(Jvm jvm, Consumer<Map<String, String>> change) {
+    Future<?> stored =
+        jvm.quorum.edit(
+            texts -> {
+              change.accept(texts);
+              return null;
+            });
+    bench.run(1);
+    assertThat(stored.succeeded()).as("%s", stored).isTrue();
+    change.accept(expected);
+  }
+
+  private void addJobs(Jvm jvm, int count) {
+    edit(jvm, texts -> IntStream.range(0, count).forEach(n -> texts.put("job" + n, STATE)));
+  }
+
+  /** Starts JVMs, and lets the entries of some jobs come to rest. */
+  private List<Jvm> startSplit(int count) {
+    List<Jvm> all = bench.start(count);
+    addJobs(active(), 20);
+    bench.run(10);
+    assertThat(bench.record().carried()).isEmpty();
+    return all;
+  }
+
+  private Jvm active() {
+    return bench.jvms.stream().filter(jvm -> jvm.tenure() > 0).findFirst().orElseThrow();
+  }
+
+  private void assertRecordHasAll() {
+    assertThat(bench.record().split()).isEqualTo(Split.NONE);
+    assertThat(Entry.texts(bench.record().carried())).isEqualTo(expected);
+  }
+
+  /** Lets all JVMs crash, and returns one that has started afterwards. */
+  private Jvm coldStart() {
+    bench.jvms.forEach(Jvm::crash);
+    Jvm next = bench.start(1).get(0);
+    assertThat(next.tenure()).isOne();
+    return next;
+  }
+
+  private static Future<Void> refusal() {
+    return Future.failedFuture(new ArbiterConfigurationException("forbidden"));
+  }
+
+  @ParameterizedTest
+  @CsvSource({"1, true", "3, true", "5, true", "3, false"})
+  void renewalsCarryNoEntryAtRest(int count, boolean clustered) {
+    bench.clustered = clustered;
+    List<Jvm> all = bench.start(count);
+    int empty = bench.stored.orElseThrow().text().length();
+    assertThat(bench.secondCalls).as("calls without jobs").isZero();
+
+    addJobs(active(), 150);
+    bench.run(10);
+    Optional<Versioned> copy = bench.second;
+    for (int second = 0; second < 70; second++) {
+      bench.run(1);
+      assertThat(bench.stored.orElseThrow().text().length()).isLessThan(empty + 60);
+    }
+
+    assertThat(bench.second).isEqualTo(copy);
+    assertThat(all).allMatch(jvm -> jvm.quorum.known().equals(expected) && jvm.tenure() <= 1);
+    assertThat(coldStart().quorum.known()).isEqualTo(expected);
+  }
+
+  @Test
+  void changesAndRemovalsOverrideTheCopy() {
+    List<Jvm> all = startSplit(2);
+    edit(all.get(1), texts -> texts.put("job1", "paused"));
+    edit(all.get(0), texts -> texts.remove("job2"));
+    edit(all.get(1), texts -> texts.remove("job3"));
+    edit(all.get(0), texts -> texts.put("job3", "again"));
+
+    assertThat(bench.record().carried()).containsOnlyKeys("job1", "job3");
+    assertThat(coldStart().quorum.known()).isEqualTo(expected);
+  }
+
+  @Test
+  void namesThatComeAndGoLeaveNothing() {
+    Jvm jvm = startSplit(1).get(0);
+    for (int round = 0; round < 100; round++) {
+      String name = "once" + round;
+      edit(jvm, texts -> texts.put(name, STATE));
+      edit(jvm, texts -> texts.remove(name));
+    }
+    bench.run(10);
+
+    assertThat(bench.record().split().text()).hasSizeLessThan(300);
+    assertThat(coldStart().quorum.known()).isEqualTo(expected);
+  }
+
+  @Test
+  void frequentJobDoesNotHaveAllOthersWrittenEachTime() {
+    Jvm jvm = bench.start(1).get(0);
+    addJobs(jvm, 150);
+    for (int run = 0; run < 120; run++) {
+      bench.secondWrites = run == 60 ? 0 : bench.secondWrites;
+      String state = STATE + run;
+      edit(jvm, texts -> texts.put("job0", state));
+      bench.run(9);
+    }
+
+    assertThat(bench.secondWrites).as("in ten minutes").isLessThanOrEqualTo(3);
+    assertThat(bench.record().carried().keySet()).isSubsetOf("job0");
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void runningJvmWritesALostCopyAgain(boolean deleted) {
+    Jvm jvm = startSplit(1).get(0);
+    Optional<Versioned> backup = bench.second.filter(any -> !deleted);
+    edit(jvm, texts -> texts.put("job1", STATE + "paused"));
+    bench.run(10);
+
+    bench.second = backup;
+    bench.run(17);
+
+    assertThat(jvm.tenure()).isOne();
+    assertThat(coldStart().quorum.known()).isEqualTo(expected);
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void runningJvmWritesAllAgainIfTheFirstRecordIsLost(boolean both) {
+    startSplit(2);
+    bench.stored = Optional.empty();
+    bench.second = bench.second.filter(any -> !both);
+    bench.run(2);
+
+    assertRecordHasAll();
+  }
+
+  @Test
+  void standbyReplacesACopyThatIsLostWithTheActiveJvm() {
+    bench.clustered = false;
+    List<Jvm> all = startSplit(2);
+    all.get(0).crash();
+    bench.second = Optional.empty();
+    bench.run(10);
+
+    assertThat(coldStart().quorum.known()).isEqualTo(expected);
+  }
+
+  @Test
+  void jobsContinueWithWhatIsLeftIfNoJvmKnowsALostCopy() {
+    Jvm jvm = startSplit(1).get(0);
+    Optional<Versioned> backup = bench.second;
+    Future<?> lost = jvm.quorum.edit(texts -> texts.put("job1", STATE + "lost"));
+    bench.run(10);
+    assertThat(lost.succeeded()).isTrue();
+    edit(jvm, texts -> texts.put("job2", "carried"));
+    bench.second = backup;
+
+    Jvm next = coldStart();
+
+    edit(next, texts -> texts.put("job3", "new"));
+    assertThat(next.quorum.known()).isEqualTo(expected);
+  }
+
+  @Test
+  void replicaThatLacksTheCopyIsNoLoss() {
+    startSplit(1).forEach(Jvm::crash);
+    Jvm next = bench.launch();
+    next.secondReplica = Optional.of(Optional.empty());
+    bench.run(40);
+    assertThat(bench.record().split().exists()).isTrue();
+
+    next.secondReplica = Optional.empty();
+    bench.run(3);
+
+    assertThat(next.quorum.known()).isEqualTo(expected);
+  }
+
+  @Test
+  void unavailableCopyHoldsUpEditsButNeitherTenureNorTokens() {
+    startSplit(1).forEach(Jvm::crash);
+    Jvm next = bench.launch();
+    next.secondAccess = () -> Promise.<Void>promise().future();
+    bench.run(30);
+    Future<?> edit = next.quorum.edit(texts -> texts.put("job1", "blind"));
+    Future<?> tokens = next.quorum.reserve(0);
+    bench.run(1);
+
+    assertThat(edit.cause()).hasMessageContaining("second record is unavailable");
+    assertThat(tokens.succeeded()).isTrue();
+
+    next.secondAccess = Future::succeededFuture;
+    bench.run(70);
+    assertThat(next.quorum.known()).isEqualTo(expected);
+    assertThat(next.tenure()).isOne();
+  }
+
+  @Test
+  void arbiterThatRefusesTheSecondRecordKeepsOneAndIsAskedRarely() {
+    Jvm jvm = bench.start(1).get(0);
+    jvm.secondAccess = EntryMoverTest::refusal;
+    addJobs(jvm, 20);
+    bench.run(600);
+
+    assertRecordHasAll();
+    assertThat(bench.secondCalls).isBetween(1, 16);
+
+    jvm.secondAccess = Future::succeededFuture;
+    bench.run(70);
+    assertThat(bench.record().carried()).isEmpty();
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void entriesReturnForAJvmThatIsRefused(boolean clustered) {
+    bench.clustered = clustered;
+    startSplit(1);
+    Jvm refused = bench.launch();
+    refused.secondAccess = EntryMoverTest::refusal;
+    bench.run(5);
+
+    assertRecordHasAll();
+    assertThat(refused.quorum.known()).isEqualTo(expected);
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"first", "{\"format\":2,\"ceiling\":1,\"copies\":{}}", "null", ""})
+  void foreignTextIsLeftUnchanged(String text) {
+    Jvm jvm = bench.start(1).get(0);
+    bench.second = text.equals("first") ? bench.stored : Optional.of(new Versioned("other", text));
+    addJobs(jvm, 20);
+    bench.run(30);
+
+    assertRecordHasAll();
+    assertThat(bench.secondWrites).isZero();
+  }
+
+  @Test
+  void lastMemberThatLeavesReturnsTheEntries() {
+    List<Jvm> all = startSplit(2);
+    all.get(0).participant.leave();
+    bench.run(2);
+    assertThat(bench.record().carried()).isEmpty();
+
+    all.get(1).participant.leave();
+    bench.run(1);
+
+    assertRecordHasAll();
+  }
+
+  @ParameterizedTest
+  @ValueSource(ints = {1, 4})
+  void entriesStayWhileAnEarlierReleaseIsAMember(int count) {
+    startSplit(count);
+    bench.earlier = true;
+    Jvm old = bench.launch();
+    bench.run(3);
+    for (int second = 0; second < 70; second++) {
+      assertRecordHasAll();
+      bench.run(1);
+    }
+    assertThat(old.tenure()).isOne();
+
+    old.participant.leave();
+    bench.run(15);
+    assertThat(bench.record().carried()).isEmpty();
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void standbyOfAnEarlierReleaseHasAllEntriesAtAnyMoment(boolean startsFirst) {
+    bench.clustered = false;
+    Jvm active = startsFirst ? bench.start(1).get(0) : startSplit(1).get(0);
+    bench.earlier = true;
+    Jvm old = bench.launch();
+    bench.run(3);
+    addJobs(active, 30);
+    bench.run(1);
+
+    int secondsWithSplit = 0;
+    for (int second = 0; second < 130; second++) {
+      bench.run(1);
+      assertThat(old.quorum.known()).containsAllEntriesOf(expected);
+      secondsWithSplit += bench.record().carried().isEmpty() ? 1 : 0;
+    }
+    assertThat(secondsWithSplit).isLessThanOrEqualTo(3);
+
+    old.crash();
+    bench.run(70);
+    assertThat(bench.record().carried()).isEmpty();
+    assertThat(active.tenure()).isOne();
+  }
+
+  @Test
+  void formatsStayReadable() {
+    String text =
+        "{\"format\":1,\"ceiling\":9,\"copies\":{\"job\":{\"version\":7,\"text\":\"x\"}}}";
+
+    assertThat(Json.toText(SecondRecord.parse(text))).isEqualTo(text);
+    assertThat(Split.parse("7 a b")).isEqualTo(new Split(7, Set.of("a", "b")));
+    assertThat(Split.parse("0")).isEqualTo(Split.NONE);
+  }
+}
