@@ -66,6 +66,32 @@ class UpgradeIT {
     fleet.assertNothingLost();
   }
 
+  /** A JVM or a controller of the previous release holds no message, and fails it as it did. */
+  @ParameterizedTest(name = "with an arbiter: {0}")
+  @ValueSource(booleans = {false, true})
+  void plainRequestsAreAnsweredOrRefusedOnce(boolean arbiter) throws IOException {
+    fleet = new Fleet("upgrade-plain", 7, 0);
+    if (arbiter) {
+      fleet.withArbiter();
+    }
+    PlainTraffic traffic = new PlainTraffic(fleet);
+    traffic.begin(previous, previous);
+    int begin = fleet.audit.mark();
+
+    for (Release release : List.of(CURRENT, previous)) {
+      for (Node old : fleet.nodes()) {
+        traffic.start(release);
+        fleet.terminate(List.of(old));
+        traffic.awaitServed();
+      }
+    }
+    traffic.finish();
+
+    assertThat(traffic.failures(begin, fleet.audit.mark()))
+        .map(Entry::text)
+        .allMatch(failure -> failure.contains("NO_HANDLERS"));
+  }
+
   @Test
   void threeHostsAndTheirClientRollForwardAndBack() throws IOException {
     fleet = new Fleet("upgrade-hosts", 6, RANKS).with(previous).withKeys().set("client", true);

@@ -1,0 +1,112 @@
+package dev.vertxmesh.real.application;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.io.IOException;
+import java.time.Duration;
+import java.util.List;
+import ledger.Entry;
+import ledger.Entry.Kind;
+import ledger.Tills.Fault;
+import org.junit.jupiter.api.AutoClose;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.condition.EnabledIf;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** What a node without vertx-mesh loses while singletons, spread verticles and keys move. */
+@Tag("full")
+@EnabledIf("dev.vertxmesh.real.Lan#isPermitted")
+class PlainMessagesIT {
+
+  private static final Release CURRENT = Release.current();
+
+  @AutoClose private Fleet fleet;
+  private PlainTraffic traffic;
+
+  @ParameterizedTest(name = "with an arbiter: {0}")
+  @ValueSource(booleans = {false, true})
+  void threeRollingUpdatesAndARebalancingLoseNothing(boolean arbiter) throws IOException {
+    createFleet("plain-rollouts", arbiter);
+    traffic = new PlainTraffic(fleet);
+    traffic.begin(CURRENT, CURRENT);
+    int begin = fleet.audit.mark();
+
+    for (int update = 0; update < 3; update++) {
+      for (Node old : fleet.nodes()) {
+        traffic.start(CURRENT);
+        fleet.terminate(List.of(old));
+        assertThat(old.output()).doesNotContain("Discarding");
+      }
+    }
+    Node added = traffic.start(CURRENT);
+    fleet.awaitEntry(begin, added, "feeds", Kind.WORKED);
+    traffic.awaitServed();
+    traffic.finish();
+
+    int end = fleet.audit.mark();
+    assertThat(fleet.audit.since(begin, "billing", Kind.STARTED)).hasSizeGreaterThanOrEqualTo(3);
+    assertThat(traffic.failures(begin, end)).isEmpty();
+    fleet.await(() -> assertThat(traffic.unhandled(begin, end)).isEmpty());
+  }
+
+  @ParameterizedTest(name = "with an arbiter: {0}")
+  @ValueSource(booleans = {false, true})
+  void faultsOfAMoveFailRequestsAndRepeatNone(boolean arbiter) throws IOException {
+    createFleet("plain-faults", arbiter);
+    fleet.set("timeout", 15_000);
+    traffic = new PlainTraffic(fleet, "-Dmesh.cleanup-timeout=8s");
+    traffic.begin(CURRENT, CURRENT, CURRENT);
+    int begin = fleet.audit.mark();
+
+    for (Fault fault : List.of(Fault.LACKS_ADDRESS, Fault.HANGS, Fault.FAILS)) {
+      awaitExit(beginMove(fault));
+      recover();
+    }
+    int beforeKills = fleet.audit.mark();
+
+    Node leaving = beginMove(Fault.HANGS);
+    fleet.kill(leaving);
+    recover();
+
+    leaving = beginMove(Fault.HANGS);
+    fleet.kill(traffic.holder());
+    awaitExit(leaving);
+    traffic.finish();
+
+    assertThat(traffic.failures(begin, beforeKills))
+        .as("a living JVM fails what it holds, and lets no request time out")
+        .map(Entry::text)
+        .isNotEmpty()
+        .allMatch(failure -> failure.contains("NO_HANDLERS"));
+  }
+
+  private void createFleet(String name, boolean arbiter) throws IOException {
+    fleet = new Fleet(name, 10, 0).withQuorumTimeout(Duration.ofSeconds(8));
+    if (arbiter) {
+      fleet.withArbiter();
+    }
+  }
+
+  /** Returns the singleton's JVM, which is leaving, once the successor has begun to start. */
+  private Node beginMove(Fault fault) {
+    Node leaving = traffic.holder();
+    fleet.exclude(leaving);
+    fleet.nodes().forEach(node -> fleet.execute(node, fault.name()));
+    int mark = fleet.audit.mark();
+    leaving.signal("TERM");
+    fleet.await(() -> assertThat(fleet.audit.since(mark, "billing", Kind.STARTED)).isNotEmpty());
+    return leaving;
+  }
+
+  private static void awaitExit(Node leaving) {
+    leaving.awaitExit();
+    assertThat(leaving.output()).doesNotContain("leaving the cluster took longer");
+  }
+
+  private void recover() {
+    fleet.nodes().forEach(node -> fleet.execute(node, Fault.NONE.name()));
+    traffic.start(CURRENT);
+    traffic.awaitServed();
+  }
+}
