@@ -1,5 +1,6 @@
 package dev.vertxmesh;
 
+import dev.vertxmesh.keys.WaitingMessages;
 import dev.vertxmesh.model.Ranks;
 import dev.vertxmesh.model.Region;
 import dev.vertxmesh.model.ValueMesh;
@@ -7,6 +8,7 @@ import dev.vertxmesh.protocol.Action;
 import dev.vertxmesh.protocol.Outcome;
 import io.vertx.core.Future;
 import io.vertx.core.eventbus.DeliveryOptions;
+import io.vertx.core.json.JsonArray;
 import io.vertx.core.tracing.TracingPolicy;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -14,6 +16,7 @@ import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
+import java.util.function.BiFunction;
 import java.util.function.Function;
 import java.util.function.IntSupplier;
 import java.util.function.Supplier;
@@ -177,7 +180,8 @@ public final class ActorMesh extends MeshHandle<ActorMesh> {
 
   /**
    * As {@link #ask(int, Object, Class)}, to the rank that is responsible for {@code key}. See
-   * {@link #rankOf}.
+   * {@link #rankOf}. In a mesh of {@link Mesh#perKey}, it asks the verticle of that key, and fails
+   * with the {@linkplain MeshException#code code} 404 if there is none.
    */
   public <T> Future<T> askKey(String key, Object body, Class<T> type) {
     return withTimeout(defaultTimeout(), options -> askKey(key, body, type, options));
@@ -185,7 +189,7 @@ public final class ActorMesh extends MeshHandle<ActorMesh> {
 
   /** As {@link #askKey(String, Object, Class)}, with headers, a codec and a timeout. */
   public <T> Future<T> askKey(String key, Object body, Class<T> type, DeliveryOptions options) {
-    return sendToOne(Action.ASK, () -> rankOf(key), body, options, type);
+    return sendToKey(Action.ASK, key, body, options, type);
   }
 
   /**
@@ -204,7 +208,7 @@ public final class ActorMesh extends MeshHandle<ActorMesh> {
 
   /** As {@link #castKey(String, Object)}, with headers, a codec and a timeout. */
   public Future<Void> castKey(String key, Object body, DeliveryOptions options) {
-    return sendToOne(Action.CAST, () -> rankOf(key), body, options, Void.class);
+    return sendToKey(Action.CAST, key, body, options, Void.class);
   }
 
   /**
@@ -221,8 +225,7 @@ public final class ActorMesh extends MeshHandle<ActorMesh> {
    *     this view has several ranks
    */
   public <T> T proxy(Class<T> type) {
-    T proxy =
-        TypedProxy.create(type, mesh(), null, (body, options) -> askOne(() -> 0, body, options));
+    T proxy = createProxy(type, null, (body, options) -> askOne(() -> 0, body, options));
     if (ranks() != 1) {
       throw new IllegalArgumentException(
           "'%s' has %s ranks: choose one with proxy(%s.class, key), or with at(dimension, index)"
@@ -237,8 +240,16 @@ public final class ActorMesh extends MeshHandle<ActorMesh> {
    */
   public <T> T proxy(Class<T> type, String key) {
     TypedProxy.requireKey(name(), key);
-    return TypedProxy.create(
-        type, mesh(), key, (body, options) -> askOne(() -> rankOf(key), body, options));
+    if (!mesh().isKeyed()) {
+      return createProxy(type, key, (body, options) -> askOne(() -> rankOf(key), body, options));
+    }
+    NamedMesh named = client().names().get(name());
+    return createProxy(type, key, (body, options) -> named.send(Action.ASK, key, body, options));
+  }
+
+  private <T> T createProxy(
+      Class<T> type, String key, BiFunction<JsonArray, DeliveryOptions, Future<Outcome>> ask) {
+    return TypedProxy.create(type, client().proxyOrigin(), mesh().givenName(), key, ask);
   }
 
   private Duration defaultTimeout() {
@@ -276,6 +287,20 @@ public final class ActorMesh extends MeshHandle<ActorMesh> {
         .messenger()
         .send(action, () -> baseRank(rank.getAsInt()), body, options)
         .map(outcomes -> answer(outcomes.get(0)).as(type));
+  }
+
+  private <T> Future<T> sendToKey(
+      Action action, String key, Object body, DeliveryOptions options, Class<T> type) {
+    if (!mesh().isKeyed()) {
+      return sendToOne(action, () -> rankOf(key), body, options, type);
+    }
+    return key == null
+        ? mesh().keys().refuseNullKey()
+        : client()
+            .names()
+            .get(name())
+            .send(action, key, WaitingMessages.snapshot(body), new DeliveryOptions(options))
+            .map(outcome -> answer(outcome).as(type));
   }
 
   private Future<Outcome> askOne(IntSupplier rank, Object body, DeliveryOptions options) {

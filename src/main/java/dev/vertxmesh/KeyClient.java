@@ -5,6 +5,8 @@ import dev.vertxmesh.application.ApplicationNode;
 import dev.vertxmesh.keys.KeyRouter;
 import dev.vertxmesh.keys.KeySource;
 import dev.vertxmesh.keys.RefreshRelay;
+import dev.vertxmesh.keys.WaitingMessages;
+import dev.vertxmesh.messaging.ActorMessenger;
 import dev.vertxmesh.model.FailureKind;
 import dev.vertxmesh.model.Ranks;
 import dev.vertxmesh.platform.Contexts;
@@ -33,8 +35,9 @@ import java.time.Duration;
 import java.util.Collections;
 import java.util.Optional;
 import java.util.UUID;
+import java.util.function.BooleanSupplier;
 
-/** Sends the messages and the requests of a {@link KeyedMesh}. Thread-safe. */
+/** Sends the messages and the requests of this node to a mesh with keys. Thread-safe. */
 final class KeyClient implements KeyRouter.Ranked, RefreshRelay.Keys {
 
   private static final Duration FIND_TIMEOUT = Duration.ofSeconds(3);
@@ -46,18 +49,24 @@ final class KeyClient implements KeyRouter.Ranked, RefreshRelay.Keys {
   private final MeshClient client;
   private final KeyRouter router;
   private final Context context;
-  private final Optional<RefreshRelay> relay;
+  private volatile Optional<RefreshRelay> relay = Optional.empty();
 
-  KeyClient(MeshClientState mesh, KeySource source) {
+  KeyClient(MeshClientState mesh) {
     this.mesh = mesh;
     this.client = mesh.client();
-    this.router = new KeyRouter(client.vertx(), this, source);
+    this.router = new KeyRouter(client.outbox(), this);
     this.context = Contexts.eventBus(client.vertx());
+  }
+
+  /** Connects the source with which this JVM offers the mesh, instead of any earlier one. */
+  void serve(KeySource source) {
+    router.readFrom(source);
+    source.askWith(this::answer);
     Optional<DurableEntries> record =
         mesh.record().outlivesEpochs()
             ? NodeQuorum.of(client.vertx()).durableEntries()
             : Optional.empty();
-    this.relay =
+    relay =
         record.map(
             entries ->
                 new RefreshRelay(
@@ -95,15 +104,21 @@ final class KeyClient implements KeyRouter.Ranked, RefreshRelay.Keys {
   }
 
   Future<Outcome> route(Action action, String key, Object body, DeliveryOptions options) {
+    return route(action, key, body, options, ActorMessenger.NEVER_RECALLED);
+  }
+
+  Future<Outcome> route(
+      Action action, String key, Object body, DeliveryOptions options, BooleanSupplier recalled) {
     return client.outbox().isClosed()
-        ? Future.succeededFuture(KeyRouter.CLOSED)
-        : router.send(action, key, body, options);
+        ? Future.succeededFuture(WaitingMessages.CLOSED)
+        : router.send(action, key, body, options, recalled);
   }
 
   @Override
-  public Future<Outcome> send(Action action, int rank, Object body, DeliveryOptions options) {
+  public Future<Outcome> send(
+      Action action, int rank, Object body, DeliveryOptions options, BooleanSupplier recalled) {
     return mesh.messenger()
-        .send(action, () -> Ranks.range(rank, rank + 1), body, options)
+        .send(action, () -> Ranks.range(rank, rank + 1), body, options, recalled)
         .map(outcomes -> outcomes.get(0));
   }
 
@@ -111,13 +126,8 @@ final class KeyClient implements KeyRouter.Ranked, RefreshRelay.Keys {
     return Future.failedFuture(new IllegalArgumentException("'" + name() + "': the key is null"));
   }
 
-  @Override
-  public void onClose(Future<?> until, Runnable task) {
-    client.outbox().listen(until, task);
-  }
-
   /** Sends the ask of a JSON client. */
-  Future<KeyAnswer> answer(AskKey request) {
+  private Future<KeyAnswer> answer(AskKey request) {
     Object body = new JsonArray(Collections.singletonList(request.body().orElse(null))).getValue(0);
     return ActorMesh.withTimeout(
             request.timeout().orElse(mesh.askTimeout()),

@@ -10,7 +10,6 @@ import dev.vertxmesh.protocol.ControllerMessages.MeshQuery;
 import dev.vertxmesh.protocol.KeyMessages.KeyQuery;
 import dev.vertxmesh.protocol.KeyMessages.KeyStates;
 import dev.vertxmesh.protocol.KeyMessages.RestartKey;
-import dev.vertxmesh.protocol.OfferKind;
 import dev.vertxmesh.subscription.Subscription;
 import io.vertx.core.Future;
 import io.vertx.core.Handler;
@@ -47,13 +46,13 @@ public final class KeyedMesh {
 
   KeyedMesh(ActorMesh ranks, KeySource source) {
     this.ranks = ranks;
-    this.client = new KeyClient(ranks.mesh(), source);
-    source.askWith(client::answer);
+    this.client = ranks.mesh().keys();
+    client.serve(source);
   }
 
   /** The name that was given to {@link Mesh#perKey}. */
   public String name() {
-    return OfferKind.givenName(ranks.mesh().record().type(), client.name());
+    return ranks.mesh().givenName();
   }
 
   /**
@@ -88,7 +87,11 @@ public final class KeyedMesh {
   public <T> T proxy(Class<T> type, String key) {
     TypedProxy.requireKey(name(), key);
     return TypedProxy.create(
-        type, ranks.mesh(), key, (body, options) -> client.route(Action.ASK, key, body, options));
+        type,
+        ranks.client().proxyOrigin(),
+        name(),
+        key,
+        (body, options) -> client.route(Action.ASK, key, body, options));
   }
 
   /**

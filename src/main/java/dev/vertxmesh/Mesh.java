@@ -42,6 +42,7 @@ import io.vertx.core.Future;
 import io.vertx.core.Handler;
 import io.vertx.core.Promise;
 import io.vertx.core.Vertx;
+import io.vertx.core.eventbus.DeliveryOptions;
 import io.vertx.core.json.JsonObject;
 import io.vertx.core.shareddata.LocalMap;
 import io.vertx.core.shareddata.Shareable;
@@ -338,6 +339,65 @@ public final class Mesh implements Shareable {
           return offer(kind, ActorSpec.of(name, kind.type()), () -> offer)
               .map(ranks -> new KeyedMesh(ranks, source));
         });
+  }
+
+  /**
+   * Returns an object whose methods call the verticle of a name, which {@linkplain
+   * MeshContext#serve serves} the same interface in any JVM of the cluster. A name that this JVM
+   * supervises means its own verticle. The caller needs no vote and no arbiter.
+   *
+   * <pre>{@code
+   * Billing billing = mesh.proxy("billing", Billing.class);
+   * mesh.deployVerticle(() -> new Web(billing));
+   * }</pre>
+   *
+   * <p>The name need not exist yet. Calls wait for it in their order, for at most {@code
+   * mesh.ask.timeout}, and then fail as not processed. They also wait while it is stopped or
+   * withdrawn. The proxy is thread-safe, and cheap enough to be created for one call.
+   *
+   * @param name of a mesh with one rank; a call to any other fails with the code 400
+   * @throws IllegalArgumentException if the name is malformed, or if a method is overloaded or
+   *     returns no {@link Future}
+   */
+  public <T> T proxy(String name, Class<T> type) {
+    return proxy(name, type, null, client.proxyOrigin());
+  }
+
+  /**
+   * As {@link #proxy(String, Class)}, with the timeout, the headers and the tracing policy of each
+   * call. The options are copied, and their codec is not used.
+   */
+  public <T> T proxy(String name, Class<T> type, DeliveryOptions options) {
+    return proxy(name, type, null, proxyOrigin(options));
+  }
+
+  /**
+   * As {@link #proxy(String, Class)}, for one key of {@link #perKey}, or for the rank of a {@link
+   * #spread} mesh that is {@linkplain ActorMesh#rankOf responsible} for the key. A call for a key
+   * that {@code perKey} does not have fails with the {@linkplain MeshException#code code} 404.
+   */
+  public <T> T proxy(String name, Class<T> type, String key) {
+    TypedProxy.requireKey(name, key);
+    return proxy(name, type, key, client.proxyOrigin());
+  }
+
+  /** As {@link #proxy(String, Class, String)}, with {@linkplain DeliveryOptions options}. */
+  public <T> T proxy(String name, Class<T> type, String key, DeliveryOptions options) {
+    TypedProxy.requireKey(name, key);
+    return proxy(name, type, key, proxyOrigin(options));
+  }
+
+  private <T> T proxy(String name, Class<T> type, String key, TypedProxy.Origin origin) {
+    NamedMesh named = client.names().get(NameRules.require("name", name));
+    return TypedProxy.create(
+        type, origin, name, key, (body, options) -> named.send(Action.ASK, key, body, options));
+  }
+
+  private TypedProxy.Origin proxyOrigin(DeliveryOptions options) {
+    if (options == null) {
+      throw new IllegalArgumentException("the options of a proxy are null: leave them out");
+    }
+    return new TypedProxy.Origin(client.outbox(), options);
   }
 
   private Future<ActorMesh> offer(OfferKind kind, int count, ActorSpec spec) {

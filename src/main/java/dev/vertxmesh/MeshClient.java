@@ -27,6 +27,7 @@ import dev.vertxmesh.registry.MeshRecord;
 import dev.vertxmesh.registry.Registry;
 import dev.vertxmesh.runtime.OrphanCleaner;
 import dev.vertxmesh.service.Services;
+import dev.vertxmesh.settings.MeshSettings;
 import dev.vertxmesh.settings.Settings;
 import dev.vertxmesh.subscription.SubscriptionHub;
 import io.vertx.core.Context;
@@ -72,15 +73,17 @@ final class MeshClient {
   /** The meshes with handles: handles of one mesh share one subscription. */
   private final Map<String, WeakReference<MeshClientState>> meshes = new ConcurrentHashMap<>();
 
-  private final Map<String, SingletonKeeper> singletons = new ConcurrentHashMap<>();
+  private final Map<String, Runnable> singletons = new ConcurrentHashMap<>();
 
+  private final NamedMesh.Names names;
   private final AtomicBoolean watchesRegistry = new AtomicBoolean();
   private final AtomicInteger pausedQueries = new AtomicInteger();
 
   /** Looked up at their first use, because deploying a verticle needs none of them. */
   private volatile NodeParts parts;
 
-  private record NodeParts(SubscriptionHub hub, Outbox outbox, PendingCalls pending) {}
+  private record NodeParts(
+      SubscriptionHub hub, Outbox outbox, PendingCalls pending, TypedProxy.Origin proxyOrigin) {}
 
   /** Spawns a mesh with a controller in this JVM; {@code owner} gets its failures. */
   interface Spawner {
@@ -114,6 +117,7 @@ final class MeshClient {
     this.registry = Registry.of(vertx);
     this.eventBus = new CompatibleClient(vertx);
     this.spawner = spawner;
+    this.names = new NamedMesh.Names(this);
     if (registry.isShared()) {
       // These watch the cluster from now on.
       parts();
@@ -123,7 +127,10 @@ final class MeshClient {
 
   private NodeParts parts() {
     if (parts == null) {
-      parts = new NodeParts(SubscriptionHub.of(vertx), Outbox.of(vertx), PendingCalls.of(vertx));
+      Outbox outbox = Outbox.of(vertx);
+      TypedProxy.Origin origin =
+          new TypedProxy.Origin(outbox, ActorMesh.options(settings.get(MeshSettings.ASK_TIMEOUT)));
+      parts = new NodeParts(SubscriptionHub.of(vertx), outbox, PendingCalls.of(vertx), origin);
     }
     return parts;
   }
@@ -144,6 +151,15 @@ final class MeshClient {
     return parts().outbox();
   }
 
+  /** What the proxies without options of their own share. */
+  TypedProxy.Origin proxyOrigin() {
+    return parts().proxyOrigin();
+  }
+
+  NamedMesh.Names names() {
+    return names;
+  }
+
   /** Completes once earlier messages for {@code mesh}, and the meshes on it, have been sent. */
   Future<?> flushed(String mesh) {
     return Future.join(
@@ -156,8 +172,8 @@ final class MeshClient {
             .toList());
   }
 
-  /** The singletons that this node creates again after a restart of all hosts, by name. */
-  Map<String, SingletonKeeper> singletons() {
+  /** What stops each keeper of a singleton on this node, by the name of the singleton. */
+  Map<String, Runnable> singletons() {
     return singletons;
   }
 
@@ -420,6 +436,13 @@ final class MeshClient {
           return known;
         });
     return shared[0];
+  }
+
+  /** The state of the mesh that has this name, as far as this node knows; null if none is open. */
+  MeshClientState opened(String name) {
+    WeakReference<MeshClientState> known = meshes.get(name);
+    MeshClientState state = known == null ? null : known.get();
+    return state == null || state.isSuperseded() ? null : state;
   }
 
   /** Keeps the handles of an offered mesh current, whichever JVM spawns, resizes or moves it. */

@@ -18,6 +18,7 @@ import dev.vertxmesh.protocol.ControllerMessages.FindRanks;
 import dev.vertxmesh.protocol.ControllerMessages.FoundRanks;
 import dev.vertxmesh.protocol.ControllerMessages.FoundRanks.Running;
 import dev.vertxmesh.protocol.ErrorCode;
+import dev.vertxmesh.protocol.OfferKind;
 import dev.vertxmesh.protocol.ReplyFailures;
 import dev.vertxmesh.quorum.NodeQuorum;
 import dev.vertxmesh.registry.MeshRecord;
@@ -27,14 +28,12 @@ import io.vertx.core.Context;
 import io.vertx.core.Future;
 import io.vertx.core.Handler;
 import io.vertx.core.Promise;
-import io.vertx.core.eventbus.DeliveryOptions;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Supplier;
 
@@ -59,7 +58,7 @@ final class MeshClientState implements Destination {
   private final StoredRanks storedRanks = new StoredRanks();
   private final Duration askTimeout;
   private final boolean keyed;
-  private final Map<String, DeliveryOptions> callOptions = new ConcurrentHashMap<>();
+  private final String givenName;
 
   private volatile MeshRecord record;
   private volatile Region whole;
@@ -70,11 +69,17 @@ final class MeshClientState implements Destination {
   /** Created by the first message. */
   private volatile ActorMessenger messenger;
 
+  private volatile KeyClient keys;
+
+  /** Whether the name now belongs to a mesh to which the handles of this one do not refer. */
+  private volatile boolean superseded;
+
   MeshClientState(MeshClient client, MeshRecord record) {
     this.client = client;
     this.askTimeout = client.settings().get(MeshSettings.ASK_TIMEOUT);
     this.record = record;
     this.keyed = record.isKeyed();
+    this.givenName = OfferKind.givenName(record.type(), record.name());
     this.whole = Region.of(record.extent());
     this.members = record.members();
   }
@@ -86,6 +91,19 @@ final class MeshClientState implements Destination {
   @Override
   public String name() {
     return record.name();
+  }
+
+  /** The name without the id of a JVM, as the application has given it. */
+  String givenName() {
+    return givenName;
+  }
+
+  boolean isKeyed() {
+    return keyed;
+  }
+
+  boolean isSuperseded() {
+    return superseded;
   }
 
   MeshKind kind() {
@@ -117,6 +135,7 @@ final class MeshClientState implements Destination {
   /** Updates the ranks from {@code found}, a newer record of the mesh. */
   synchronized void update(MeshRecord found) {
     record = found;
+    superseded = false;
     members = found.members();
     whole = Region.of(found.extent());
   }
@@ -146,6 +165,12 @@ final class MeshClientState implements Destination {
     boolean continued = found.continues(record);
     if (continued) {
       applyRecord(found);
+    } else if (found.epoch() > epoch() && !superseded) {
+      superseded = true;
+      // The messages that wait for a successor must not reach the ranks of another kind of mesh.
+      if (record.outlivesEpochs() && messenger != null) {
+        messenger.reset();
+      }
     }
     return continued;
   }
@@ -219,13 +244,15 @@ final class MeshClientState implements Destination {
     return askTimeout;
   }
 
-  /** The options of a typed call. All calls of the method share them, so none may change them. */
-  DeliveryOptions callOptions(String method) {
-    DeliveryOptions known = callOptions.get(method);
-    return known != null
-        ? known
-        : callOptions.computeIfAbsent(
-            method, name -> ActorMesh.options(askTimeout).addHeader(Action.Headers.ACTION, name));
+  KeyClient keys() {
+    return keys == null ? createKeys() : keys;
+  }
+
+  private synchronized KeyClient createKeys() {
+    if (keys == null) {
+      keys = new KeyClient(this);
+    }
+    return keys;
   }
 
   ActorMessenger messenger() {

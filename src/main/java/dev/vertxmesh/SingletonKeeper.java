@@ -41,6 +41,7 @@ final class SingletonKeeper {
   private final MeshClientState handle;
   private final Membership membership;
   private final Context context;
+  private final Runnable closer;
   private final List<Future<Subscription>> subscriptions = new ArrayList<>();
   private Optional<Registration> watch = Optional.empty();
   private Future<?> checking = Future.succeededFuture();
@@ -58,6 +59,7 @@ final class SingletonKeeper {
     this.handle = handle;
     this.membership = client.registry().membership();
     this.context = Contexts.detached(client.vertx());
+    this.closer = () -> context.runOnContext(turn -> close());
     this.knownHosts = membership.dataNodes();
     this.lastSeen = Optional.of(handle.record());
   }
@@ -73,8 +75,8 @@ final class SingletonKeeper {
     }
     SingletonKeeper keeper = new SingletonKeeper(singleton, handle);
     Future<?> started = Contexts.on(keeper.context, keeper::start);
-    Optional.ofNullable(client.singletons().put(handle.name(), keeper))
-        .ifPresent(earlier -> earlier.context.runOnContext(turn -> earlier.close()));
+    Optional.ofNullable(client.singletons().put(handle.name(), keeper.closer))
+        .ifPresent(Runnable::run);
     return started.otherwiseEmpty();
   }
 
@@ -193,7 +195,7 @@ final class SingletonKeeper {
   }
 
   private void close() {
-    client.singletons().remove(handle.name(), this);
+    client.singletons().remove(handle.name(), closer);
     client.vertx().cancelTimer(retryTimer);
     watch.ifPresent(Registration::close);
     watch = Optional.empty();

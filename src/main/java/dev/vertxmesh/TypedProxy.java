@@ -1,15 +1,16 @@
 package dev.vertxmesh;
 
+import dev.vertxmesh.messaging.Outbox;
 import dev.vertxmesh.model.FailureKind;
 import dev.vertxmesh.platform.MessageSpans;
 import dev.vertxmesh.protocol.Action.Headers;
 import dev.vertxmesh.protocol.DeclaredExceptions;
-import dev.vertxmesh.protocol.OfferKind;
 import dev.vertxmesh.protocol.Outcome;
 import dev.vertxmesh.protocol.RemoteFailure;
 import dev.vertxmesh.protocol.TypedInterface;
 import dev.vertxmesh.protocol.TypedInterface.Operation;
 import io.vertx.core.Future;
+import io.vertx.core.MultiMap;
 import io.vertx.core.eventbus.DeliveryOptions;
 import io.vertx.core.json.JsonArray;
 import java.lang.reflect.InvocationHandler;
@@ -19,15 +20,43 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.BiFunction;
 import java.util.function.Consumer;
 
 /** The calling side of typed calls: turns each call of a method into an ask. Thread-safe. */
 final class TypedProxy implements InvocationHandler {
 
+  /** What the proxies with the same options share. */
+  static final class Origin {
+
+    private final Outbox outbox;
+    private final DeliveryOptions options;
+    private final Map<String, DeliveryOptions> byMethod = new ConcurrentHashMap<>();
+
+    /** Copies the options, without a codec, because values always travel as JSON. */
+    Origin(Outbox outbox, DeliveryOptions options) {
+      this.outbox = outbox;
+      this.options = new DeliveryOptions(options).setCodecName(null);
+    }
+
+    /** All calls of the method share the result, so none may change it. */
+    private DeliveryOptions optionsOf(String method) {
+      DeliveryOptions known = byMethod.get(method);
+      return known != null ? known : byMethod.computeIfAbsent(method, this::withAction);
+    }
+
+    private DeliveryOptions withAction(String method) {
+      MultiMap headers = MultiMap.caseInsensitiveMultiMap();
+      Optional.ofNullable(options.getHeaders()).ifPresent(headers::addAll);
+      return new DeliveryOptions(options).setHeaders(headers.set(Headers.ACTION, method));
+    }
+  }
+
   private final TypedInterface methods;
   private final DeclaredExceptions exceptions;
-  private final MeshClientState mesh;
+  private final Origin origin;
+  private final String name;
 
   /** Null for the proxy of one rank. */
   private final String key;
@@ -36,22 +65,26 @@ final class TypedProxy implements InvocationHandler {
 
   private TypedProxy(
       Class<?> type,
-      MeshClientState mesh,
+      Origin origin,
+      String name,
       String key,
       BiFunction<JsonArray, DeliveryOptions, Future<Outcome>> ask) {
     this.methods = TypedInterface.of(type);
     this.exceptions = DeclaredExceptions.of(type);
-    this.mesh = mesh;
+    this.origin = origin;
+    this.name = name;
     this.key = key;
     this.ask = ask;
   }
 
+  /** Creates a proxy of the verticle to which the application has given {@code name}. */
   static <T> T create(
       Class<T> type,
-      MeshClientState mesh,
+      Origin origin,
+      String name,
       String key,
       BiFunction<JsonArray, DeliveryOptions, Future<Outcome>> ask) {
-    TypedProxy handler = new TypedProxy(type, mesh, key, ask);
+    TypedProxy handler = new TypedProxy(type, origin, name, key, ask);
     return type.cast(Proxy.newProxyInstance(type.getClassLoader(), new Class<?>[] {type}, handler));
   }
 
@@ -67,7 +100,7 @@ final class TypedProxy implements InvocationHandler {
       return switch (method.getName()) {
         case "equals" -> proxy == arguments[0];
         case "hashCode" -> System.identityHashCode(proxy);
-        default -> "proxy of '" + mesh.name() + "'";
+        default -> "proxy of '" + name + "'";
       };
     }
     Operation operation = methods.find(method.getName());
@@ -77,8 +110,8 @@ final class TypedProxy implements InvocationHandler {
     } catch (IllegalArgumentException refused) {
       return Future.failedFuture(codecFailure(refused, false));
     }
-    DeliveryOptions options = mesh.callOptions(method.getName());
-    return mesh.client().outbox().isTraced()
+    DeliveryOptions options = origin.optionsOf(method.getName());
+    return origin.outbox.isTraced()
         ? callInSpan(operation, body, new DeliveryOptions(options))
         : call(operation, body, options);
   }
@@ -88,10 +121,9 @@ final class TypedProxy implements InvocationHandler {
   }
 
   private Future<Object> callInSpan(Operation operation, JsonArray body, DeliveryOptions options) {
-    String name = OfferKind.givenName(mesh.record().type(), mesh.name());
     Consumer<Throwable> span =
         MessageSpans.send(
-            mesh.client().vertx().getOrCreateContext(),
+            origin.outbox.context().owner().getOrCreateContext(),
             operation.toString(),
             key == null
                 ? Map.of(MessageSpans.NAME, name)
@@ -106,7 +138,7 @@ final class TypedProxy implements InvocationHandler {
   }
 
   private Object decode(Operation operation, Outcome outcome) {
-    Answer answer = Answer.of(outcome, mesh.client().outbox().payloads());
+    Answer answer = Answer.of(outcome, origin.outbox.payloads());
     if (!answer.succeeded()) {
       MeshException failure = answer.failure();
       causeOf(operation, outcome).ifPresent(failure::initCause);

@@ -1,5 +1,6 @@
 package dev.vertxmesh.keys;
 
+import dev.vertxmesh.keys.WaitingMessages.Letter;
 import dev.vertxmesh.model.FailureKind;
 import dev.vertxmesh.model.KeyTable;
 import dev.vertxmesh.model.LogText;
@@ -8,7 +9,6 @@ import dev.vertxmesh.platform.Contexts;
 import dev.vertxmesh.platform.MessageSpans;
 import dev.vertxmesh.protocol.Action;
 import dev.vertxmesh.protocol.ErrorCode;
-import dev.vertxmesh.protocol.HeapSize;
 import dev.vertxmesh.protocol.KeyMessages.FindKeys;
 import dev.vertxmesh.protocol.KeyMessages.FoundKeys;
 import dev.vertxmesh.protocol.LocalActor;
@@ -16,19 +16,12 @@ import dev.vertxmesh.protocol.Outcome;
 import io.vertx.core.Context;
 import io.vertx.core.Future;
 import io.vertx.core.MultiMap;
-import io.vertx.core.Promise;
 import io.vertx.core.Vertx;
 import io.vertx.core.eventbus.DeliveryOptions;
-import io.vertx.core.shareddata.Shareable;
-import java.util.LinkedHashMap;
-import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.TimeUnit;
-import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
-import java.util.function.Function;
 
 /**
  * Sends messages to the ranks of their keys, by a copy of the controller's table. The copy may be
@@ -38,16 +31,9 @@ import java.util.function.Function;
  */
 public final class KeyRouter {
 
-  /** The outcome of a message whose sender is gone. */
-  public static final Outcome CLOSED =
-      Outcome.failed(FailureKind.UNREACHABLE, "the sender's Vert.x is closed").notDelivered();
-
   /** How long the controller may take to confirm that a key which this JVM lacks is unknown. */
   private static final long CONFIRMATION_MILLIS = 500;
 
-  private static final long RETRY_MILLIS = 100;
-  private static final long MAX_WAITING_BYTES = 64L << 20;
-  private static final long BYTES_PER_MESSAGE = 512;
   private static final int QUOTED_LENGTH = 300;
 
   /** The mesh of the ranks. */
@@ -56,9 +42,6 @@ public final class KeyRouter {
     String name();
 
     long epoch();
-
-    /** Runs {@code task} if Vert.x closes before {@code until} completes. */
-    void onClose(Future<?> until, Runnable task);
 
     Future<FoundKeys> find(FindKeys query);
 
@@ -69,35 +52,45 @@ public final class KeyRouter {
     Outcome outcomeOf(Throwable failure);
 
     /** Sends a cast or an ask, and completes on the caller's context. */
-    Future<Outcome> send(Action action, int rank, Object body, DeliveryOptions options);
+    Future<Outcome> send(
+        Action action, int rank, Object body, DeliveryOptions options, BooleanSupplier recalled);
   }
 
-  /** The ranks by id, as requested when this JVM had the read with the number {@code asOf}. */
-  private record Copy(long epoch, String version, long asOf, Map<String, Integer> ranks) {}
-
-  private record Letter(Action action, String key, Object body, DeliveryOptions options) {}
-
-  private record Waiter(Letter letter, long bytes, long since, Promise<Outcome> outcome) {}
+  /**
+   * The ranks by id, as requested when {@code source} had the read with the number {@code asOf}.
+   */
+  private record Copy(
+      long epoch,
+      String version,
+      Optional<KeySource> source,
+      long asOf,
+      Map<String, Integer> ranks) {}
 
   private final Context context;
   private final Ranked mesh;
-  private final KeySource source;
-  private final Map<String, Integer> waitingByKey = new ConcurrentHashMap<>();
-  private final AtomicLong waitingBytes = new AtomicLong();
-  private volatile Copy copy = new Copy(-1, "", 0, Map.of());
+  private final WaitingMessages waiting;
+
+  /** Empty if this JVM only calls the keys. */
+  private volatile Optional<KeySource> source = Optional.empty();
+
+  private volatile Copy copy = new Copy(-1, "", Optional.empty(), 0, Map.of());
 
   // Confined to the context
 
-  /** The waiting messages in their order, by the ids of their timers. */
-  private final Map<Long, Waiter> waiters = new LinkedHashMap<>();
+  /** The last message that was made before the latest conclusive request for the table. */
+  private long decided;
 
   private Optional<Throwable> lastFailure = Optional.empty();
-  private Optional<Promise<Void>> fetching = Optional.empty();
 
-  public KeyRouter(Vertx vertx, Ranked mesh, KeySource source) {
-    this.context = Contexts.eventBus(vertx);
+  public KeyRouter(WaitingMessages.Node node, Ranked mesh) {
+    this.context = node.context();
     this.mesh = mesh;
-    this.source = source;
+    this.waiting = new WaitingMessages(node, new Fetch());
+  }
+
+  /** Lets the reads of this JVM reveal that the copy is outdated, before an inbox does. */
+  public void readFrom(KeySource own) {
+    source = Optional.of(own);
   }
 
   /** The message that refuses an unknown key. */
@@ -106,10 +99,15 @@ public final class KeyRouter {
         .formatted(mesh, LogText.escape(LogText.truncate(key, QUOTED_LENGTH)));
   }
 
-  /** Sends a cast or an ask, and completes on the caller's context. */
-  public Future<Outcome> send(Action action, String key, Object body, DeliveryOptions options) {
+  /**
+   * Sends a cast or an ask, and completes on the caller's context.
+   *
+   * @param recalled whether the sender wants a message back that has not left this JVM yet
+   */
+  public Future<Outcome> send(
+      Action action, String key, Object body, DeliveryOptions options, BooleanSupplier recalled) {
     if (!MessageSpans.isEnabled(context)) {
-      return route(action, key, body, options);
+      return route(action, key, body, options, recalled);
     }
     // A message that waits for the table is sent from a context that does not know its trace.
     DeliveryOptions traced = new DeliveryOptions(options);
@@ -119,34 +117,51 @@ public final class KeyRouter {
             action.text() + " " + mesh.name(),
             Map.of(MessageSpans.KEY, key),
             traced);
-    return route(action, key, body, traced).onComplete(result -> span.accept(result.cause()));
+    return route(action, key, body, traced, recalled)
+        .onComplete(result -> span.accept(result.cause()));
   }
 
-  private Future<Outcome> route(Action action, String key, Object body, DeliveryOptions options) {
-    KeyRead read = source.latest();
+  private Future<Outcome> route(
+      Action action, String key, Object body, DeliveryOptions options, BooleanSupplier recalled) {
+    KeyRead read = latestRead();
     KeyEntry entry = read.entries().get(key);
-    Copy table = copy;
-    // A key that has left the set since the copy was made may have another rank, or none.
-    boolean current =
-        table.epoch() >= mesh.epoch()
-            && (entry == null ? !read.exists() : entry.since() <= table.asOf());
     String id = entry == null ? KeyTable.idOf(key) : entry.id();
-    Integer rank = table.ranks().get(id);
+    Integer rank = currentRank(read, entry, id);
     DeliveryOptions addressed = withKey(options, id);
-    if (current && rank != null && !waitingByKey.containsKey(key)) {
-      return deliver(new Letter(action, key, body, addressed), rank);
+    if (rank != null && !waiting.has(key)) {
+      return deliver(action, rank, body, addressed, recalled);
     }
     // The verticle of the key knows its rank, even while it drains because the key was removed.
     Optional<LocalActor> self =
         LocalActor.of(Vertx.currentContext(), mesh.name()).filter(actor -> actor.servesKey(id));
     if (self.isPresent()) {
-      return deliver(new Letter(action, key, body, addressed), self.get().rank());
+      return deliver(action, self.get().rank(), body, addressed, recalled);
     }
-    Object snapshot =
-        body instanceof Shareable mutable
-            ? mutable.copy()
-            : body instanceof byte[] bytes ? bytes.clone() : body;
-    return hold(new Letter(action, key, snapshot, addressed), entry == null && read.exists());
+    return waiting.hold(
+        waiting.letter(action, key, WaitingMessages.snapshot(body), addressed),
+        letter -> release(letter, recalled),
+        entry == null && read.exists() ? Optional.of(CONFIRMATION_MILLIS) : Optional.empty());
+  }
+
+  private KeyRead latestRead() {
+    Optional<KeySource> own = source;
+    return own.isPresent() ? own.get().latest() : KeyRead.NONE;
+  }
+
+  /** Returns null if the copy lacks the key, or is known to be outdated for it. */
+  private Integer currentRank(KeyRead read, KeyEntry entry, String id) {
+    Copy table = copy;
+    // A key that has left the set since the copy was made may have another rank, or none.
+    boolean current =
+        table.epoch() >= mesh.epoch()
+            && (entry == null
+                ? !read.exists()
+                : table.source().equals(source) && entry.since() <= table.asOf());
+    return current ? table.ranks().get(id) : null;
+  }
+
+  private static String idOf(Letter letter) {
+    return letter.options().getHeaders().get(Action.Headers.KEY);
   }
 
   private static DeliveryOptions withKey(DeliveryOptions options, String id) {
@@ -155,130 +170,75 @@ public final class KeyRouter {
     return new DeliveryOptions(options).setHeaders(headers.set(Action.Headers.KEY, id));
   }
 
-  private Future<Outcome> deliver(Letter letter, int rank) {
-    return mesh.send(letter.action(), rank, letter.body(), letter.options())
+  private Future<Outcome> deliver(
+      Action action, int rank, Object body, DeliveryOptions options, BooleanSupplier recalled) {
+    return mesh.send(action, rank, body, options, recalled)
         .map(
             outcome -> {
               if (outcome.failure() == FailureKind.RANK_DOWN) {
-                context.runOnContext(turn -> fetch());
+                waiting.lookUp();
               }
               return outcome;
             });
   }
 
-  private Future<Outcome> hold(Letter letter, boolean unknownHere) {
-    long bytes = BYTES_PER_MESSAGE + letter.key().length() + HeapSize.of(letter.body());
-    if (waitingBytes.get() > MAX_WAITING_BYTES) {
-      return Future.succeededFuture(
-          Outcome.refused(
-                  Ranks.none(),
-                  FailureKind.BUSY,
-                  ErrorCode.UNAVAILABLE.code(),
-                  "busy: too many messages wait for the keys of '" + mesh.name() + "'")
-              .notDelivered());
+  private Future<Outcome> release(Letter letter, BooleanSupplier recalled) {
+    if (letter.sequence() <= decided && lastFailure.isPresent()) {
+      return Future.succeededFuture(mesh.outcomeOf(lastFailure.get()).notDelivered());
     }
-    waitingBytes.addAndGet(bytes);
-    waitingByKey.merge(letter.key(), 1, Integer::sum);
-    Waiter waiter = new Waiter(letter, bytes, System.nanoTime(), Contexts.promise(context.owner()));
-    long timeout = letter.options().getSendTimeout();
-    context.runOnContext(
-        turn -> {
-          long timer =
-              unknownHere
-                  ? context.owner().setTimer(Math.min(timeout, CONFIRMATION_MILLIS), this::release)
-                  : context.owner().setTimer(timeout, this::giveUp);
-          waiters.put(timer, waiter);
-          fetch();
-        });
-    return waiter.outcome().future();
+    Integer rank = copy.ranks().get(idOf(letter));
+    return rank != null
+        ? deliver(letter.action(), rank, letter.body(), letter.remainingOptions(), recalled)
+        : Future.succeededFuture(
+            Outcome.refused(
+                    Ranks.none(),
+                    FailureKind.REFUSED,
+                    ErrorCode.NOT_FOUND.code(),
+                    unknown(mesh.name(), letter.key()))
+                .notDelivered());
   }
 
-  /** Fetches the table. It decides only the messages that were waiting before the request. */
-  private void fetch() {
-    if (fetching.isPresent()) {
-      return;
+  /** Fetches the table. It refuses only the messages that were made before the request. */
+  private final class Fetch implements WaitingMessages.LookUp {
+
+    @Override
+    public Future<?> run() {
+      long earlier = waiting.latest();
+      Optional<KeySource> reader = source;
+      long asOf = reader.map(own -> own.latest().number()).orElse(0L);
+      return Contexts.<FoundKeys>future(
+              context, mesh.find(new FindKeys(mesh.name(), copy.version()))::onComplete)
+          .transform(
+              (found, failure) -> {
+                lastFailure = Optional.ofNullable(failure);
+                if (failure == null) {
+                  Map<String, Integer> ranks =
+                      found.table().map(KeyTable::index).orElse(copy.ranks());
+                  copy = new Copy(found.epoch(), found.version(), reader, asOf, ranks);
+                } else if (mesh.isTemporary(failure)) {
+                  return Future.failedFuture(failure);
+                }
+                decided = earlier;
+                return Future.succeededFuture();
+              });
     }
-    fetching = Optional.of(Promise.promise());
-    mesh.onClose(
-        fetching.get().future(),
-        () ->
-            List.copyOf(waiters.keySet())
-                .forEach(timer -> finish(timer, waiter -> Future.succeededFuture(CLOSED))));
-    List<Long> earlier = List.copyOf(waiters.keySet());
-    long asOf = source.latest().number();
-    Contexts.<FoundKeys>future(
-            context, mesh.find(new FindKeys(mesh.name(), copy.version()))::onComplete)
-        .onComplete(
-            found -> {
-              copy =
-                  new Copy(
-                      found.epoch(),
-                      found.version(),
-                      asOf,
-                      found.table().map(KeyTable::index).orElse(copy.ranks()));
-              lastFailure = Optional.empty();
-              earlier.forEach(this::release);
-              fetchForWaiters();
-            },
-            failure -> {
-              lastFailure = Optional.of(failure);
-              if (!mesh.isTemporary(failure)) {
-                earlier.forEach(this::giveUp);
-              }
-              context.owner().setTimer(RETRY_MILLIS, due -> fetchForWaiters());
-            });
-  }
 
-  private void fetchForWaiters() {
-    fetching.ifPresent(Promise::complete);
-    fetching = Optional.empty();
-    if (!waiters.isEmpty()) {
-      fetch();
+    @Override
+    public boolean isReady(Letter letter) {
+      KeyRead read = latestRead();
+      return letter.sequence() <= decided
+          || currentRank(read, read.entries().get(letter.key()), idOf(letter)) != null;
     }
-  }
 
-  private void release(long timer) {
-    finish(
-        timer,
-        waiter -> {
-          Letter letter = waiter.letter();
-          DeliveryOptions options = letter.options();
-          Integer rank = copy.ranks().get(options.getHeaders().get(Action.Headers.KEY));
-          if (rank == null) {
-            return Future.succeededFuture(
-                Outcome.refused(
-                        Ranks.none(),
-                        FailureKind.REFUSED,
-                        ErrorCode.NOT_FOUND.code(),
-                        unknown(mesh.name(), letter.key()))
-                    .notDelivered());
-          }
-          long waited = TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - waiter.since());
-          options.setSendTimeout(Math.max(1, options.getSendTimeout() - waited));
-          return deliver(letter, rank);
-        });
-  }
-
-  private void giveUp(long timer) {
-    Outcome outcome =
-        lastFailure
-            .map(mesh::outcomeOf)
-            .orElseGet(
-                () ->
-                    Outcome.failed(
-                        FailureKind.TIMEOUT,
-                        "the keys of '" + mesh.name() + "' were not known in time"));
-    finish(timer, waiter -> Future.succeededFuture(outcome.notDelivered()));
-  }
-
-  private void finish(long timer, Function<Waiter, Future<Outcome>> decision) {
-    Waiter waiter = waiters.remove(timer);
-    if (waiter != null) {
-      context.owner().cancelTimer(timer);
-      Future<Outcome> outcome = decision.apply(waiter);
-      waitingBytes.addAndGet(-waiter.bytes());
-      waitingByKey.compute(waiter.letter().key(), (key, count) -> count == 1 ? null : count - 1);
-      outcome.onComplete(waiter.outcome());
+    @Override
+    public Outcome expired() {
+      return lastFailure
+          .map(mesh::outcomeOf)
+          .orElseGet(
+              () ->
+                  Outcome.failed(
+                      FailureKind.TIMEOUT,
+                      "the keys of '" + mesh.name() + "' were not known in time"));
     }
   }
 }

@@ -25,6 +25,7 @@ import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 import org.slf4j.Logger;
@@ -36,6 +37,12 @@ import org.slf4j.LoggerFactory;
  * one rank in this JVM takes one of the {@link Shortcuts} instead, if it can.
  */
 public final class ActorMessenger {
+
+  public static final BooleanSupplier NEVER_RECALLED = () -> false;
+
+  /** The outcome of a call that its sender has recalled. */
+  public static final Outcome RECALLED =
+      Outcome.failed(FailureKind.RANK_DOWN, "its verticle has terminated").notDelivered();
 
   private static final Logger LOG = LoggerFactory.getLogger(ActorMessenger.class);
   private static final long TICK_MILLIS = 50;
@@ -90,6 +97,21 @@ public final class ActorMessenger {
    */
   public Future<List<Outcome>> send(
       Action action, Supplier<Ranks> target, Object body, DeliveryOptions options) {
+    return send(action, target, body, options, NEVER_RECALLED);
+  }
+
+  /**
+   * As {@link #send(Action, Supplier, Object, DeliveryOptions)}, for a sender that routes a call
+   * anew if an earlier one was not delivered.
+   *
+   * @param recalled is asked whenever the call is routed, and ends it as {@link #RECALLED}
+   */
+  public Future<List<Outcome>> send(
+      Action action,
+      Supplier<Ranks> target,
+      Object body,
+      DeliveryOptions options,
+      BooleanSupplier recalled) {
     Ranks ranks = preview(target);
     if (outbox.isClosed()) {
       return refuseAsClosed(ranks);
@@ -111,6 +133,7 @@ public final class ActorMessenger {
               headers(action, options, promise.future()),
               options.getSendTimeout(),
               promise);
+      call.recallIf(recalled);
       if (outbox.admit(call, pendingBytes, promise.future())
           && (shortcut == null || !offer(call, shortcut, lane, caller))) {
         shortcuts.occupy(lane, call);

@@ -12,6 +12,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
+import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
 
 /** One cast or ask, from the application's call until each of its ranks has an outcome. */
@@ -39,6 +40,7 @@ final class Call {
   private final long sequence;
   private final long bodyBytes;
   private Runnable beforeCompletion = () -> {};
+  private BooleanSupplier recalled = ActorMessenger.NEVER_RECALLED;
   private boolean complete;
   private int openRanks;
 
@@ -95,6 +97,15 @@ final class Call {
 
   void beforeCompletion(Runnable task) {
     beforeCompletion = task;
+  }
+
+  void recallIf(BooleanSupplier condition) {
+    recalled = condition;
+  }
+
+  /** Whether its sender wants it back, unless it has left already. */
+  boolean isRecalled() {
+    return recalled.getAsBoolean();
   }
 
   private void complete(Throwable failure) {

@@ -1,5 +1,6 @@
 package dev.vertxmesh.messaging;
 
+import dev.vertxmesh.keys.WaitingMessages;
 import dev.vertxmesh.model.FailureKind;
 import dev.vertxmesh.model.Ranks;
 import dev.vertxmesh.platform.Contexts;
@@ -20,11 +21,12 @@ import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.atomic.AtomicLong;
 
 /** The state shared by the senders of one node: the address for results, and a memory limit. */
-public final class Outbox implements Shareable {
+public final class Outbox implements WaitingMessages.Node, Shareable {
 
   private final Context context;
   private final Payloads payloads;
@@ -57,7 +59,8 @@ public final class Outbox implements Shareable {
     return MessageSpans.isEnabled(context) && !closed;
   }
 
-  Context context() {
+  @Override
+  public Context context() {
     return context;
   }
 
@@ -68,9 +71,24 @@ public final class Outbox implements Shareable {
    * @param ofMesh the pending bytes of the call's mesh
    */
   boolean admit(Call call, AtomicLong ofMesh, Future<?> done) {
-    long size = call.heapBytes();
+    if (tryReserve(call.heapBytes(), ofMesh, done)) {
+      return true;
+    }
+    call.begin().settleAll(busy(limit));
+    return false;
+  }
+
+  /** Such a queue has the limit of a {@linkplain #newBacklog backlog}. Thread-safe. */
+  @Override
+  public Optional<Outcome> reserve(long size, AtomicLong queued, Future<?> done) {
+    if (queued.get() >= queueLimit()) {
+      return Optional.of(busy(queueLimit()));
+    }
+    return tryReserve(size, queued, done) ? Optional.empty() : Optional.of(busy(limit));
+  }
+
+  private boolean tryReserve(long size, AtomicLong ofMesh, Future<?> done) {
     if (bytes.get() >= (ofMesh.get() + size <= limit / 32 ? limit + limit / 4 : limit)) {
-      call.begin().settleAll(busy(limit));
       return false;
     }
     bytes.addAndGet(size);
@@ -85,7 +103,11 @@ public final class Outbox implements Shareable {
 
   /** Creates a queue whose limit leaves memory for the calls to other procs. */
   Backlog newBacklog() {
-    return new Backlog(limit / 2);
+    return new Backlog(queueLimit());
+  }
+
+  private long queueLimit() {
+    return limit / 2;
   }
 
   static Outcome busy(long limit) {
@@ -98,11 +120,13 @@ public final class Outbox implements Shareable {
   }
 
   /** Whether Vert.x has closed its event bus, which it does after all verticles. Thread-safe. */
+  @Override
   public boolean isClosed() {
     return closed;
   }
 
   /** Listens for results, and calls {@code onClose} if the event bus closes before {@code done}. */
+  @Override
   public void listen(Future<?> done, Runnable onClose) {
     closeListeners.add(onClose);
     done.onComplete(result -> closeListeners.remove(onClose));

@@ -36,6 +36,7 @@ import java.util.Queue;
 import java.util.Set;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.function.Consumer;
+import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
@@ -409,6 +410,12 @@ final class ProcLink {
   /** The parts that were sent and have no outcome yet. */
   Stream<Part> inFlight() {
     return Stream.concat(sent.values().stream(), sentAsJson.stream());
+  }
+
+  /** Lists, at any later time, those of the parts now in flight that this link still has. */
+  Supplier<List<Part>> stillInFlight() {
+    Set<Part> earlier = inFlight().collect(Collectors.toSet());
+    return () -> inFlight().filter(earlier::contains).toList();
   }
 
   /** The ranks of the requests that the proc has not confirmed, and may return. */

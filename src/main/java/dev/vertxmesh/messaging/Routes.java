@@ -18,6 +18,7 @@ import java.util.Optional;
 import java.util.TreeMap;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.Consumer;
+import java.util.function.Supplier;
 
 /**
  * Decides where the messages for each rank go: to the link to its proc, or to a search while its
@@ -50,7 +51,10 @@ final class Routes implements ProcLink.Listener, RankSearch.Listener {
 
   @Override
   public void route(Part part) {
-    Optional<Outcome> refusal = RankSearch.refusalOnStandby(mesh);
+    Optional<Outcome> refusal =
+        part.call().isRecalled()
+            ? Optional.of(ActorMessenger.RECALLED)
+            : RankSearch.refusalOnStandby(mesh);
     if (refusal.isPresent()) {
       part.settleAll(refusal.get());
       return;
@@ -295,20 +299,34 @@ final class Routes implements ProcLink.Listener, RankSearch.Listener {
     return incarnations.tailMap(incarnation, false).values().stream().reduce(ranks, Ranks::minus);
   }
 
-  /** Fails the messages in flight, which will never be answered, with the controller's causes. */
+  /**
+   * Fails the messages in flight with the controller's causes. A proc that still runs answers or
+   * returns them, and its results may arrive after this event, so it gets some time for that.
+   */
   private void onMeshEnded() {
     Outcome ended = Outcome.failed(FailureKind.RANK_DOWN, "its mesh has terminated");
-    List<Part> open = inFlight();
     Ranks all = Ranks.range(0, mesh.size());
-    locate(open.stream().map(Part::ranks).reduce(Ranks.none(), Ranks::union).intersect(all))
-        .andThen(
-            (found, failure) -> {
-              List<MeshEvent> ends = failure == null ? found.ended() : List.of();
-              for (Part part : open) {
-                ends.forEach(end -> part.settle(Outcome.ended(end)));
-                part.settleAll(ended);
-              }
-            });
+    Future<List<MeshEvent>> causes =
+        locate(
+                inFlight().stream()
+                    .map(Part::ranks)
+                    .reduce(Ranks.none(), Ranks::union)
+                    .intersect(all))
+            .map(FoundRanks::ended)
+            .otherwise(List.of());
+    for (ProcLink link : links) {
+      Supplier<List<Part>> unanswered = link.stillInFlight();
+      if (!unanswered.get().isEmpty()) {
+        Future.join(causes, outbox.context().owner().timer(Call.GRACE.toMillis()))
+            .onSuccess(
+                due -> {
+                  for (Part part : unanswered.get()) {
+                    causes.result().forEach(end -> part.settle(Outcome.ended(end)));
+                    part.settleAll(ended);
+                  }
+                });
+      }
+    }
     suspend(ended.at(all), "", false);
   }
 

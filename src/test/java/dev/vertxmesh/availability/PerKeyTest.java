@@ -308,7 +308,7 @@ class PerKeyTest {
 
     assertThatThrownBy(() -> byRank.cast(rank, "late", late).await())
         .hasMessageContaining("its key was removed");
-    assertThatThrownBy(() -> byRank.castKey("b", "hashed").await())
+    assertThatThrownBy(() -> byRank.cast(rank, "without a key").await())
         .hasMessageContaining("only by key");
 
     put("a");

@@ -1,0 +1,63 @@
+package dev.vertxmesh;
+
+import dev.vertxmesh.model.MeshKind;
+import dev.vertxmesh.protocol.OfferKind;
+import dev.vertxmesh.registry.MeshRecord;
+import dev.vertxmesh.registry.Registry;
+import io.vertx.core.Future;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+
+/**
+ * A recent list of the cluster's meshes, so that a thousand missing names cost as many reads as
+ * one. Confined to one context.
+ */
+final class MeshListing {
+
+  /** The shortest time between two reads. */
+  static final Duration INTERVAL = Duration.ofMillis(100);
+
+  /**
+   * The result of a read.
+   *
+   * @param callable the names that this JVM can call, as their applications have given them
+   */
+  record Listed(List<MeshRecord> meshes, List<String> callable) {
+
+    /** Ends the message about a name that was not found. */
+    String describe() {
+      return callable.isEmpty()
+          ? "this JVM can reach no verticle"
+          : "there are: " + String.join(", ", callable);
+    }
+  }
+
+  private final Registry registry;
+  private Future<Listed> latest = Future.succeededFuture();
+  private long nextRead = System.nanoTime();
+
+  MeshListing(Registry registry) {
+    this.registry = registry;
+  }
+
+  Future<Listed> get() {
+    if (latest.isComplete() && System.nanoTime() - nextRead >= 0) {
+      nextRead = System.nanoTime() + INTERVAL.toNanos();
+      latest = registry.meshes().list().map(all -> new Listed(all, callable(all)));
+    }
+    return latest;
+  }
+
+  private List<String> callable(List<MeshRecord> all) {
+    return all.stream()
+        .filter(mesh -> mesh.kind() == MeshKind.ACTORS && !mesh.hasEnded())
+        .filter(
+            mesh ->
+                mesh.offerKind().equals(Optional.of(OfferKind.SUPERVISED))
+                    ? mesh.node().equals(registry.membership().localNode())
+                    : registry.membership().isPresent(mesh.node()))
+        .map(mesh -> OfferKind.givenName(mesh.type(), mesh.name()))
+        .toList();
+  }
+}

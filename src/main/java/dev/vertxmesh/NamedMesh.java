@@ -1,0 +1,407 @@
+package dev.vertxmesh;
+
+import dev.vertxmesh.MeshListing.Listed;
+import dev.vertxmesh.application.ApplicationNode;
+import dev.vertxmesh.keys.WaitingMessages;
+import dev.vertxmesh.keys.WaitingMessages.Letter;
+import dev.vertxmesh.messaging.ActorMessenger;
+import dev.vertxmesh.model.FailureKind;
+import dev.vertxmesh.model.KeyTable;
+import dev.vertxmesh.model.MeshEvent.Subject;
+import dev.vertxmesh.model.MeshKind;
+import dev.vertxmesh.model.Ranks;
+import dev.vertxmesh.platform.Contexts;
+import dev.vertxmesh.protocol.Action;
+import dev.vertxmesh.protocol.ErrorCode;
+import dev.vertxmesh.protocol.LocalActor;
+import dev.vertxmesh.protocol.OfferKind;
+import dev.vertxmesh.protocol.Outcome;
+import dev.vertxmesh.registry.MeshRecord;
+import io.vertx.core.Future;
+import io.vertx.core.eventbus.DeliveryOptions;
+import java.lang.ref.Reference;
+import java.lang.ref.ReferenceQueue;
+import java.lang.ref.WeakReference;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.TimeUnit;
+import java.util.function.BooleanSupplier;
+import java.util.function.Supplier;
+
+/**
+ * Sends messages to whichever mesh has a name. They wait while there is none, and so does a message
+ * that comes back undelivered because its mesh or its key has gone. Thread-safe.
+ */
+final class NamedMesh implements WaitingMessages.LookUp {
+
+  /** How long after its timeout a message may still lack an outcome. */
+  private static final long GRACE = TimeUnit.SECONDS.toNanos(2);
+
+  private final MeshClient client;
+  private final String name;
+
+  /** The name of the mesh if this JVM supervises it. */
+  private final String localName;
+
+  private final WaitingMessages waiting;
+  private final Map<String, Lane> lanes = new ConcurrentHashMap<>();
+
+  /** Why the latest message has come back, or the latest look-up has failed. */
+  private volatile Outcome problem;
+
+  private volatile Optional<Refusal> lastRefusal = Optional.empty();
+
+  // Confined to the context of the outbox
+
+  /** The result of the latest look-up; null if it has failed. */
+  private MeshClientState found;
+
+  private long nextLookUp = System.nanoTime();
+
+  private record Refusal(long epoch, String reason) {}
+
+  /**
+   * The messages for one key that were sent and have no outcome. One that has come back is sent
+   * again only after all of them have, and only if no later one was delivered.
+   */
+  private static final class Lane {
+    private final MeshClientState mesh;
+    private volatile long lastDelivered;
+    private volatile boolean blocked;
+
+    // Guarded by the map of the lanes
+    private int open;
+    private long deadline = System.nanoTime();
+
+    Lane(MeshClientState mesh) {
+      this.mesh = mesh;
+    }
+
+    Lane onSent(Letter letter) {
+      open++;
+      deadline = letter.deadline() - deadline > 0 ? letter.deadline() : deadline;
+      return this;
+    }
+
+    /** Returns null if the lane is no longer needed. */
+    Lane onOutcome(Letter letter, boolean delivered) {
+      open--;
+      lastDelivered = Math.max(lastDelivered, delivered ? letter.sequence() : 0);
+      return open == 0 && !blocked ? null : this;
+    }
+
+    /** A sender that was undeployed may never see its outcomes. */
+    boolean isSettled() {
+      return open == 0 || System.nanoTime() - deadline > GRACE;
+    }
+  }
+
+  private NamedMesh(MeshClient client, String name) {
+    this.client = client;
+    this.name = name;
+    this.localName = name + "." + OfferKind.shortId(client.registry().membership().localNode());
+    this.waiting = new WaitingMessages(client.outbox(), this);
+    this.problem =
+        Outcome.failed(FailureKind.TIMEOUT, "the name '" + name + "' was not found in time");
+  }
+
+  /**
+   * Sends a cast or an ask, and completes on the caller's context.
+   *
+   * @param key null for a mesh with one rank
+   * @param body must not change afterwards, nor must {@code options}
+   */
+  Future<Outcome> send(Action action, String key, Object body, DeliveryOptions options) {
+    if (client.outbox().isClosed()) {
+      return Future.succeededFuture(WaitingMessages.CLOSED);
+    }
+    Letter letter = waiting.letter(action, key, body, options);
+    MeshClientState mesh = opened();
+    return mesh != null && waiting.isEmpty()
+        ? deliver(mesh, letter, options)
+        : waiting.hold(letter, this::release);
+  }
+
+  /** Returns null unless this node knows a mesh of the name, and can use its cluster. */
+  private MeshClientState opened() {
+    MeshClientState local = client.opened(localName);
+    MeshClientState mesh = local != null ? local : client.opened(name);
+    return mesh != null && mesh.kind() == MeshKind.ACTORS && client.hub().usable().isComplete()
+        ? mesh
+        : null;
+  }
+
+  private Future<Outcome> release(Letter letter) {
+    MeshClientState mesh = opened();
+    return mesh == null
+        ? Future.succeededFuture(ActorMessenger.RECALLED)
+        : deliver(mesh, letter, letter.remainingOptions());
+  }
+
+  private Future<Outcome> deliver(MeshClientState mesh, Letter letter, DeliveryOptions options) {
+    if (letter.key() == null && mesh.size() != 1) {
+      return Future.succeededFuture(keyMissing(mesh));
+    }
+    if (isSelfCall(mesh, letter)) {
+      return route(mesh, letter, options, ActorMessenger.NEVER_RECALLED);
+    }
+    Lane lane =
+        lanes.compute(
+            laneOf(letter), (key, now) -> (now == null ? new Lane(mesh) : now).onSent(letter));
+    // Messages to a new mesh must not overtake those that still wait for its predecessor.
+    Future<Outcome> sent =
+        lane.mesh == mesh
+            ? route(mesh, letter, options, () -> lane.blocked || mesh.isSuperseded())
+            : Future.succeededFuture(ActorMessenger.RECALLED);
+    return sent.transform(
+        (outcome, failure) -> {
+          boolean unserved = failure == null && foundNoVerticle(outcome);
+          if (unserved && letter.millisLeft() > 0) {
+            return holdAgain(mesh, letter, lane, outcome);
+          }
+          leave(lane, letter, failure != null || outcome.mayHaveBeenProcessed());
+          return unserved ? explain(letter, outcome) : sent;
+        });
+  }
+
+  private void leave(Lane lane, Letter letter, boolean delivered) {
+    lanes.computeIfPresent(
+        laneOf(letter), (key, now) -> now == lane ? lane.onOutcome(letter, delivered) : now);
+  }
+
+  private static String laneOf(Letter letter) {
+    return Objects.requireNonNullElse(letter.key(), "");
+  }
+
+  private static Future<Outcome> route(
+      MeshClientState mesh, Letter letter, DeliveryOptions options, BooleanSupplier recalled) {
+    if (mesh.isKeyed()) {
+      return mesh.keys().route(letter.action(), letter.key(), letter.body(), options, recalled);
+    }
+    Supplier<Ranks> target =
+        () -> {
+          int rank = rankOf(mesh, letter);
+          return Ranks.range(rank, rank + 1);
+        };
+    return mesh.messenger()
+        .send(letter.action(), target, letter.body(), options, recalled)
+        .map(outcomes -> outcomes.get(0));
+  }
+
+  private static int rankOf(MeshClientState mesh, Letter letter) {
+    return letter.key() == null ? 0 : mesh.record().rankOf(letter.key(), mesh.size());
+  }
+
+  private Outcome keyMissing(MeshClientState mesh) {
+    return Outcome.refused(
+            Ranks.none(),
+            FailureKind.REFUSED,
+            ErrorCode.BAD_REQUEST.code(),
+            "'%s' has %s: choose one with proxy(name, type, key)"
+                .formatted(
+                    name, mesh.isKeyed() ? "a verticle for each key" : mesh.size() + " ranks"))
+        .notDelivered();
+  }
+
+  /** Whether no verticle was there for a message. The failure of one is reported at once. */
+  private boolean foundNoVerticle(Outcome outcome) {
+    return !outcome.mayHaveBeenProcessed()
+        && (outcome.failure() == FailureKind.RANK_DOWN
+            || outcome.failure() == FailureKind.UNREACHABLE)
+        && outcome
+            .end()
+            .filter(end -> end.isFailure() && end.subject().kind() == Subject.Kind.ACTOR)
+            .isEmpty()
+        && !client.outbox().isClosed();
+  }
+
+  /** Such a call must not wait, because the drain of its verticle may be waiting for it. */
+  private static boolean isSelfCall(MeshClientState mesh, Letter letter) {
+    return LocalActor.of(letter.sender(), mesh.name())
+        .filter(
+            actor ->
+                mesh.isKeyed()
+                    ? actor.servesKey(KeyTable.idOf(laneOf(letter)))
+                    : actor.rank() == rankOf(mesh, letter))
+        .isPresent();
+  }
+
+  private Future<Outcome> holdAgain(
+      MeshClientState mesh, Letter letter, Lane lane, Outcome refusal) {
+    if (!lane.blocked) {
+      lane.blocked = true;
+      problem = refusal;
+      lastRefusal = Optional.of(new Refusal(mesh.epoch(), refusal.describe()));
+    }
+    Future<Outcome> held =
+        waiting.hold(
+            letter,
+            again ->
+                lane.lastDelivered > letter.sequence()
+                    ? Future.succeededFuture(refusal)
+                    : release(letter));
+    // The lane must not settle before the message has taken its place among those that wait.
+    client.outbox().context().runOnContext(turn -> leave(lane, letter, false));
+    return held;
+  }
+
+  /** A message that has timed out at a known mesh may have waited for one that is gone. */
+  private Future<Outcome> explain(Letter letter, Outcome expired) {
+    Future<Outcome> explained =
+        Contexts.<Listed>on(client.outbox().context(), client.names().listing::get)
+            .map(
+                listed ->
+                    listed.callable().contains(name)
+                        ? expired
+                        : Outcome.failed(FailureKind.UNREACHABLE, missing(listed)).notDelivered())
+            .otherwise(expired);
+    return Contexts.future(letter.sender(), explained::onComplete);
+  }
+
+  // Looking the name up
+
+  @Override
+  public boolean isReady(Letter letter) {
+    MeshClientState mesh = opened();
+    Lane lane = lanes.get(laneOf(letter));
+    return mesh != null
+        && ((mesh == found && (lane == null || !lane.blocked)) || isSelfCall(mesh, letter));
+  }
+
+  @Override
+  public Outcome expired() {
+    return problem;
+  }
+
+  @Override
+  public Future<?> run() {
+    long pause = TimeUnit.NANOSECONDS.toMillis(nextLookUp - System.nanoTime());
+    Future<MeshRecord> record =
+        (pause > 0 ? client.vertx().timer(pause) : Future.<Void>succeededFuture())
+            .compose(
+                due -> {
+                  nextLookUp = System.nanoTime() + MeshListing.INTERVAL.toNanos();
+                  return client.call(this::find);
+                });
+    return Contexts.<MeshRecord>future(client.outbox().context(), record::onComplete)
+        .transform(this::onLookedUp);
+  }
+
+  private Future<Void> onLookedUp(MeshRecord record, Throwable failure) {
+    if (failure == null) {
+      found = client.open(record);
+      // A verticle that this JVM supervised earlier no longer hides the one in the cluster.
+      Optional.ofNullable(opened()).filter(other -> other != found).ifPresent(client::forget);
+    } else {
+      // A registry that does not answer says nothing against the mesh that is known.
+      found = failure instanceof MeshException ? null : opened();
+      problem = Outcome.failed(FailureKind.UNREACHABLE, failure.getMessage());
+    }
+    lanes
+        .keySet()
+        .forEach(
+            key -> lanes.computeIfPresent(key, (same, lane) -> lane.isSettled() ? null : lane));
+    return found == null ? Future.failedFuture(failure) : Future.succeededFuture();
+  }
+
+  /** Prefers what this JVM supervises or offers, which needs no listing of the cluster. */
+  private Future<MeshRecord> find() {
+    Optional<MeshRecord> local =
+        client.registry().local().meshes().cached().stream()
+            .filter(mesh -> mesh.name().equals(localName) && mayServe(mesh))
+            .findAny();
+    if (local.isPresent()) {
+      return Future.succeededFuture(local.get());
+    }
+    Optional<MeshRecord> awaited =
+        ApplicationNode.offered(client.vertx(), name)
+            .map(MeshRecord::awaited)
+            .filter(MeshRecord::isAwaited);
+    if (awaited.isPresent()) {
+      return read().map(mesh -> mesh.or(() -> knownOr(awaited.get())).orElseThrow());
+    }
+    return client.names().listing.get().compose(this::findListed);
+  }
+
+  private Future<MeshRecord> findListed(Listed listed) {
+    Future<Optional<MeshRecord>> record =
+        listed.meshes().stream().anyMatch(mesh -> mesh.name().equals(name) && mayServe(mesh))
+            ? read()
+            : Future.succeededFuture(Optional.empty());
+    return record.map(mesh -> mesh.orElseThrow(() -> new MeshException(missing(listed))));
+  }
+
+  private Optional<MeshRecord> knownOr(MeshRecord awaited) {
+    return Optional.ofNullable(opened())
+        .map(MeshClientState::record)
+        .or(() -> Optional.of(awaited));
+  }
+
+  /** Reads the record afresh, because an outdated one would set the handles back. */
+  private Future<Optional<MeshRecord>> read() {
+    return client.registry().meshes().get(name).map(mesh -> mesh.filter(this::mayServe));
+  }
+
+  /** A mesh that has terminated is tried once, so that it can state the cause. */
+  private boolean mayServe(MeshRecord mesh) {
+    return mesh.kind() == MeshKind.ACTORS && refusalOf(mesh).isEmpty();
+  }
+
+  private Optional<Refusal> refusalOf(MeshRecord mesh) {
+    return lastRefusal.filter(refusal -> mesh.hasEnded() && refusal.epoch() == mesh.epoch());
+  }
+
+  private String missing(Listed listed) {
+    return listed.meshes().stream()
+            .filter(mesh -> mesh.name().equals(name) || mesh.name().equals(localName))
+            .flatMap(mesh -> refusalOf(mesh).stream())
+            .map(refusal -> "'" + name + "' does not run: " + refusal.reason())
+            .findAny()
+            .orElse("no JVM runs a verticle called '" + name + "'")
+        + "; "
+        + listed.describe();
+  }
+
+  /** The names that have a proxy or a pending message. Thread-safe. */
+  static final class Names {
+
+    private final MeshClient client;
+    private final Map<String, Entry> entries = new ConcurrentHashMap<>();
+    private final ReferenceQueue<NamedMesh> unused = new ReferenceQueue<>();
+    private final MeshListing listing;
+
+    private static final class Entry extends WeakReference<NamedMesh> {
+      private final String name;
+
+      Entry(NamedMesh mesh, ReferenceQueue<NamedMesh> queue) {
+        super(mesh, queue);
+        this.name = mesh.name;
+      }
+    }
+
+    Names(MeshClient client) {
+      this.client = client;
+      this.listing = new MeshListing(client.registry());
+    }
+
+    NamedMesh get(String name) {
+      Entry entry = entries.get(name);
+      NamedMesh known = entry == null ? null : entry.get();
+      return known != null ? known : create(name);
+    }
+
+    private synchronized NamedMesh create(String name) {
+      for (Reference<?> gone = unused.poll(); gone != null; gone = unused.poll()) {
+        entries.remove(((Entry) gone).name, gone);
+      }
+      NamedMesh mesh = Optional.ofNullable(entries.get(name)).map(Entry::get).orElse(null);
+      if (mesh == null) {
+        mesh = new NamedMesh(client, name);
+        entries.put(name, new Entry(mesh, unused));
+      }
+      return mesh;
+    }
+  }
+}
