@@ -26,7 +26,9 @@ import io.vertx.sqlclient.PoolOptions;
 import io.vertx.sqlclient.SqlConnection;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Supplier;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
@@ -99,11 +101,31 @@ class ManualTest {
   @Test
   void typedCallsReachTheSingletonUntilItsJvmLeaves() {
     assertThat(Payments.pay(mesh).await()).isEqualTo(1200);
-    assertThat(mesh.findActors("billing").compose(Usage::typedCall).await()).isEqualTo(2400);
+    assertThat(Usage.typedCall(Checkout.patient(mesh)).await()).isEqualTo(2400);
 
     mesh.leave().await();
 
     assertThat(Diagnosis.of(mesh).await()).contains("leaving");
+  }
+
+  @Test
+  void callersStartBeforeTheVerticlesThatTheyCall() {
+    FrontEnd.serve(vertx, port);
+    Payments.Billing checkout = Checkout.deploy(mesh).await().proxy(Payments.Billing.class);
+    AtomicReference<Checkout.Monitor> monitor = new AtomicReference<>();
+    ActorMesh monitoring =
+        mesh.supervise("monitor", () -> monitor.updateAndGet(earlier -> new Checkout.Monitor()))
+            .await();
+    Future<?> paid = client.post(port, "localhost", "/payments/ada").send();
+    Future<?> passedOn = checkout.book(new Payments.Payment("bob", 1));
+
+    mesh.singleton("billing", Payments.BillingVerticle::new).await();
+    mesh.perKey("devices", () -> Future.succeededFuture(Map.of()), id -> new Devices.Poller())
+        .await();
+
+    Future.all(paid, passedOn, monitoring.running()).await();
+    assertThat(checkout.book(new Payments.Payment("eve", 0)).await()).isEqualTo(1201);
+    assertThat(monitor.get().devices.name()).isEqualTo("devices");
   }
 
   @Test

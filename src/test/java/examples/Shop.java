@@ -1,6 +1,7 @@
 package examples;
 
 import dev.vertxmesh.Mesh;
+import examples.Payments.Billing;
 import io.vertx.core.Future;
 import io.vertx.core.VerticleBase;
 import io.vertx.core.Vertx;
@@ -22,10 +23,11 @@ final class Shop {
   void start(Vertx vertx) {
     // tag::readme-calls[]
     Mesh mesh = Mesh.create(vertx);
+    Billing billing = mesh.proxy("billing", Billing.class); // your own interface
     Future.all(
-            mesh.deployVerticle(() -> new Web(pool)), // was vertx.deployVerticle
+            mesh.deployVerticle(() -> new Web(pool, billing)), // was vertx.deployVerticle
             mesh.supervise("orders", () -> new Orders(pool)), // one in this JVM
-            mesh.singleton("billing", () -> new Billing(pool)), // one in the cluster
+            mesh.singleton("billing", () -> new Books(pool)), // one in the cluster
             mesh.spread("feeds", 12, () -> new Feed(pool)), // twelve over all JVMs
             mesh.perKey("devices", this::loadDevices, key -> new Device(key, pool)),
             mesh.schedule("purge", "0 3 * * *", run -> purge(run.plannedTime())))
@@ -74,8 +76,17 @@ final class Shop {
   }
 
   private static final class Web extends Part {
-    Web(Collection<String> pool) {
+    private final Billing billing;
+
+    Web(Collection<String> pool, Billing billing) {
       super("web", pool);
+      this.billing = billing;
+    }
+
+    @Override
+    public Future<?> start() {
+      vertx.eventBus().consumer("pay", order -> Usage.typedCall(billing).onSuccess(order::reply));
+      return super.start();
     }
   }
 
@@ -91,8 +102,8 @@ final class Shop {
     }
   }
 
-  private static final class Billing extends Part {
-    Billing(Collection<String> pool) {
+  private static final class Books extends Part {
+    Books(Collection<String> pool) {
       super("billing", pool);
     }
   }

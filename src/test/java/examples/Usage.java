@@ -164,9 +164,8 @@ final class Usage {
     // end::safe-retry[]
   }
 
-  static Future<Long> typedCall(ActorMesh singleton) {
+  static Future<Long> typedCall(Billing billing) {
     // tag::readme-typed[]
-    Billing billing = singleton.proxy(Billing.class); // your own interface
     Future<Long> revenue = billing.book(new Payment("ada", 1200));
     // end::readme-typed[]
     return revenue;

@@ -60,10 +60,11 @@ import java.util.stream.Collectors;
  *
  * <pre>{@code
  * Mesh mesh = Mesh.create(vertx);
+ * Billing billing = mesh.proxy("billing", Billing.class);      // your own interface
  * Future.all(
- *         mesh.deployVerticle(Web::new),                       // was vertx.deployVerticle
+ *         mesh.deployVerticle(() -> new Web(billing)),         // was vertx.deployVerticle
  *         mesh.supervise("orders", () -> new Orders(pool)),    // one in this JVM
- *         mesh.singleton("billing", () -> new Billing(pool)),  // one in the cluster
+ *         mesh.singleton("billing", () -> new Books(pool)),    // one in the cluster
  *         mesh.spread("feeds", 12, () -> new Feed(pool)),      // twelve over all JVMs
  *         mesh.perKey("devices", this::loadDevices, key -> new Device(key, pool)),
  *         mesh.schedule("purge", "0 3 * * *", run -> purge(run.plannedTime())))

@@ -1,6 +1,5 @@
 package shop;
 
-import dev.vertxmesh.ActorMesh;
 import dev.vertxmesh.ActorSpec;
 import dev.vertxmesh.KeyedMesh;
 import dev.vertxmesh.Mesh;
@@ -16,6 +15,7 @@ import io.vertx.pgclient.PgConnectOptions;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Optional;
+import java.util.function.Function;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -64,12 +64,14 @@ public final class Main {
     Mesh mesh = Mesh.create(vertx, options);
     // end::shop-arbiter[]
 
+    // A proxy needs no start order: its calls wait for the name.
+    Billing billing = mesh.proxy("billing", Billing.class);
+    Function<String, Customers> customers = name -> mesh.proxy("customers", Customers.class, name);
+
     // With ISOLATE, a bad payment does not fail the others that billing has begun.
     ActorSpec billingSpec = ActorSpec.of("billing", () -> new BillingVerticle(database));
-    Billing billing =
-        mesh.singleton(billingSpec.onEscape(EscapeAction.ISOLATE)).await().proxy(Billing.class);
-    ActorMesh customers =
-        mesh.spread("customers", 12, () -> new CustomersVerticle(database)).await();
+    mesh.singleton(billingSpec.onEscape(EscapeAction.ISOLATE)).await();
+    mesh.spread("customers", 12, () -> new CustomersVerticle(database)).await();
     KeyedMesh products =
         mesh.perKey("products", database::products, name -> new ProductVerticle(name, database))
             .await();

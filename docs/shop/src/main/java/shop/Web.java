@@ -1,6 +1,5 @@
 package shop;
 
-import dev.vertxmesh.ActorMesh;
 import dev.vertxmesh.KeyedMesh;
 import dev.vertxmesh.Mesh;
 import dev.vertxmesh.http.MeshRouter;
@@ -14,6 +13,7 @@ import io.vertx.ext.web.RoutingContext;
 import io.vertx.ext.web.handler.AuthorizationHandler;
 import io.vertx.ext.web.handler.BasicAuthHandler;
 import io.vertx.ext.web.healthchecks.HealthCheckHandler;
+import java.util.function.Function;
 
 /** Serves the HTTP API, the dashboard and the health checks. One instance runs in each JVM. */
 final class Web extends VerticleBase {
@@ -23,10 +23,15 @@ final class Web extends VerticleBase {
   private final int port;
   private final Database database;
   private final Billing billing;
-  private final ActorMesh customers;
+  private final Function<String, Customers> customers;
   private final KeyedMesh products;
 
-  Web(int port, Database database, Billing billing, ActorMesh customers, KeyedMesh products) {
+  Web(
+      int port,
+      Database database,
+      Billing billing,
+      Function<String, Customers> customers,
+      KeyedMesh products) {
     this.port = port;
     this.database = database;
     this.billing = billing;
@@ -67,7 +72,7 @@ final class Web extends VerticleBase {
 
   private void order(RoutingContext request) {
     String customer = request.pathParam("customer");
-    respond(request, customers.proxy(Customers.class, customer).order(customer));
+    respond(request, customers.apply(customer).order(customer));
   }
 
   private void setPrice(RoutingContext request) {

@@ -12,6 +12,7 @@ import dev.vertxmesh.MeshOptions;
 import dev.vertxmesh.ScheduledJob;
 import dev.vertxmesh.arbiter.Arbiter;
 import dev.vertxmesh.arbiter.ArbiterConfigurationException;
+import dev.vertxmesh.availability.ProxyByNameTest.Notes;
 import io.vertx.core.Future;
 import io.vertx.core.Promise;
 import io.vertx.core.VerticleBase;
@@ -140,6 +141,8 @@ class StandbyTest {
 
     assertThatThrownBy(() -> await(billing.ask(0, "token?")))
         .isInstanceOf(MeshException.class)
+        .hasMessageContaining("standby");
+    assertThatThrownBy(() -> await(standby.proxy("billing", Notes.class).note(0)))
         .hasMessageContaining("standby");
     assertThat(tokens).hasSize(1);
     await(Future.future(standby.localReadiness()));

@@ -122,6 +122,30 @@ class ObservedCallsTest {
   }
 
   @Test
+  void callThatWaitsForItsNameStaysInItsTraceUnlessItsOptionsIgnoreThat() {
+    DeliveryOptions ignored = new DeliveryOptions().setTracingPolicy(TracingPolicy.IGNORE);
+    Billing untraced = mesh.proxy("billing", Billing.class, "ada", ignored);
+    Billing billing = mesh.proxy("billing", Billing.class, "ada");
+    Map<String, JsonObject> keys = Map.of("ada", new JsonObject());
+
+    SpanData front =
+        inATrace(
+            () ->
+                Future.all(
+                    untraced.book(5),
+                    billing.book(5),
+                    mesh.perKey("billing", () -> Future.succeededFuture(keys), key -> billing())));
+
+    SpanData caller = spans.finished("CLIENT Billing.book");
+    assertThat(caller.getTraceId()).isEqualTo(front.getTraceId());
+    assertThat(List.of(tag(caller, "vertx.mesh.name"), tag(caller, "vertx.mesh.key")))
+        .containsExactly("billing", "ada");
+    assertThat(spans.finished("SERVER Billing.book").getParentSpanId())
+        .isEqualTo(caller.getSpanId());
+    assertThat(spans.all()).extracting(SpanData::getName).doesNotContain("ask billing");
+  }
+
+  @Test
   void firstAskByKeyStaysInItsTrace() {
     KeyedMesh keyed = perKey("billing");
     DeliveryOptions book = new DeliveryOptions().addHeader("action", "book");

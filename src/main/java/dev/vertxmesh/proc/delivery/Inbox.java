@@ -166,7 +166,7 @@ final class Inbox implements LocalInbox {
                 FailureKind.REFUSED,
                 "'"
                     + mesh
-                    + "' takes messages only by key: use its KeyedMesh, or the action ask-key");
+                    + "' takes messages only by key: use askKey, proxy(type, key) or the action ask-key");
     return refusal.at(rank).notDelivered();
   }
 
