@@ -5,6 +5,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatCode;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import ch.qos.logback.classic.Logger;
+import ch.qos.logback.classic.spi.ILoggingEvent;
+import ch.qos.logback.core.read.ListAppender;
 import dev.vertxmesh.Mesh;
 import dev.vertxmesh.MeshOptions;
 import dev.vertxmesh.ProcSpec;
@@ -31,6 +34,7 @@ import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.slf4j.LoggerFactory;
 
 @DisplayName("an application that deploys mesh:host")
 @Tag("slow")
@@ -98,6 +102,24 @@ class HostVerticleTest {
           application.loadClass(NodeApi.class.getName()).getDeclaredConstructor(settings);
       api.setAccessible(true);
       assertThatCode(() -> api.newInstance(defaults)).doesNotThrowAnyException();
+    }
+  }
+
+  @Test
+  void closingVertxUndeploysTheHostWithoutAnError(@TempDir Path directory) {
+    Logger deployments = (Logger) LoggerFactory.getLogger("io.vertx.core.impl.deployment");
+    ListAppender<ILoggingEvent> log = new ListAppender<>();
+    log.start();
+    deployments.addAppender(log);
+    try (TestCluster cluster = TestCluster.of(1)) {
+      Vertx vertx = cluster.node(0);
+      JsonObject config =
+          JsonObject.of("mesh.host.directory", directory.toString(), "mesh.admin.enabled", false);
+      await(vertx.deployVerticle("mesh:host", new DeploymentOptions().setConfig(config)));
+      await(vertx.close());
+      assertThat(log.list).extracting(ILoggingEvent::getFormattedMessage).isEmpty();
+    } finally {
+      deployments.detachAppender(log);
     }
   }
 
