@@ -6,8 +6,10 @@ import static org.awaitility.Awaitility.await;
 import dev.vertxmesh.ActorMesh;
 import dev.vertxmesh.Mesh;
 import dev.vertxmesh.model.Ranks;
+import dev.vertxmesh.model.Status;
 import io.vertx.core.Deployable;
 import io.vertx.core.Future;
+import io.vertx.core.Handler;
 import io.vertx.core.Promise;
 import io.vertx.core.VerticleBase;
 import io.vertx.core.Vertx;
@@ -214,12 +216,45 @@ class PlannedMoveTest {
   }
 
   @Test
+  void openRequestMayDependOnAMessageFromItsOwnJvm() {
+    Promise<Message<Object>> open = Promise.promise();
+    Handler<Message<Object>> answerAtCallback =
+        message -> {
+          if (!open.tryComplete(message)) {
+            message.reply("");
+            open.future().result().reply(message.body());
+          }
+        };
+    offer(
+        first,
+        name,
+        () -> new Moving(own -> own.eventBus().consumer(name, answerAtCallback).completion()));
+    ActorMesh mesh = offer(second, name, () -> new Moving(this::consume));
+    Future<Message<Object>> request = request(client, "open");
+    open.future().await();
+
+    Future<Void> withdrawn = Mesh.create(first).withdraw(name);
+    await().until(() -> mesh.states().await().get(0) == Status.STOPPING);
+    request(first, "callback");
+
+    assertThat(request.map(Message::body).toCompletionStage())
+        .succeedsWithin(PROMPTLY)
+        .isEqualTo("callback");
+    withdrawn.await();
+  }
+
+  @Test
   void nothingWaitsForALocalConsumer() {
+    Promise<Void> starting = Promise.promise();
     beginMove(
         own -> own.eventBus().localConsumer(name, this::handle).completion(),
-        own -> mayStart.future());
+        own -> {
+          starting.complete();
+          return mayStart.future();
+        });
+    starting.future().await();
 
-    await().untilAsserted(() -> assertNotDelivered(request(first, "local"), name));
+    assertNotDelivered(request(first, "local"), name);
     mayStart.complete();
   }
 

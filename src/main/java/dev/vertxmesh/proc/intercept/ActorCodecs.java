@@ -21,7 +21,8 @@ import java.util.concurrent.ConcurrentHashMap;
  */
 final class ActorCodecs {
 
-  private record Registration(Class<?> codecType, Set<Context> users) {}
+  /** Its users are the contexts of verticles, and the moves that may still receive messages. */
+  private record Registration(Class<?> codecType, Set<Object> users) {}
 
   private final EventBus bus;
 
@@ -50,32 +51,34 @@ final class ActorCodecs {
       method.invoke(bus, given);
       registrations.put(key, new Registration(codec.getClass(), ConcurrentHashMap.newKeySet()));
     }
-    Set<Context> users = registrations.get(key).users();
+    Set<Object> users = registrations.get(key).users();
     caller()
         .filter(users::add)
         .ifPresent(user -> CloseHooks.closed(user).onComplete(undeployed -> users.remove(user)));
     return bus;
   }
 
-  /** Removes a codec unless another verticle uses it, or messages still arrive for a moving one. */
+  /** Removes a codec unless another verticle still uses it, and not before its caller has moved. */
   synchronized EventBus unregister(Object key) {
     Registration known = registrations.get(key);
-    if (known != null) {
-      caller().ifPresent(known.users()::remove);
+    if (known == null) {
+      remove(key);
+      return bus;
     }
-    Future<?> moved =
-        caller()
-            .filter(any -> known != null)
-            .flatMap(SpawnEndpoints::receiverOf)
-            .<Future<?>>map(Receiver::moved)
-            .orElseGet(Future::succeededFuture);
-    moved.onComplete(done -> removeIfUnused(key));
+    Object move = new Object();
+    known.users().add(move);
+    caller().ifPresent(known.users()::remove);
+    caller()
+        .flatMap(SpawnEndpoints::receiverOf)
+        .<Future<?>>map(Receiver::moved)
+        .orElseGet(Future::succeededFuture)
+        .onComplete(moved -> release(key, known, move));
     return bus;
   }
 
-  private synchronized void removeIfUnused(Object key) {
-    Registration known = registrations.get(key);
-    if (known == null || known.users().isEmpty()) {
+  private synchronized void release(Object key, Registration known, Object user) {
+    known.users().remove(user);
+    if (known.users().isEmpty()) {
       remove(key);
     }
   }

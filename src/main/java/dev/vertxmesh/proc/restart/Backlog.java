@@ -32,6 +32,9 @@ final class Backlog extends Held implements Diversion.Sink, Routes.Claim {
   /** After so many ticks, consumers on other nodes serve new messages sooner than a successor. */
   private static final int TICKS_BEFORE_WITHDRAWAL = 3;
 
+  /** After so many ticks, a moving instance that has not stopped may be waiting for a message. */
+  private static final int TICKS_BEFORE_RETURN = 5;
+
   private final MessageConsumer<?> consumer;
   private final boolean local;
   private final Receiver owner;
@@ -42,6 +45,7 @@ final class Backlog extends Held implements Diversion.Sink, Routes.Claim {
   private volatile Diversion diversion;
   private volatile Successor successor;
   private volatile State state = State.WAITING;
+  private volatile boolean ownerServesThisJvm;
   private int unclaimedTicks;
 
   private enum State {
@@ -100,11 +104,15 @@ final class Backlog extends Held implements Diversion.Sink, Routes.Claim {
 
   /**
    * An instance that stops gracefully still gets what it sends to itself. One that moves also gets
-   * what this JVM publishes, which is not sent on.
+   * what this JVM publishes, which is not sent on, and everything from this JVM if it takes long.
    */
   private boolean staysWithOwner(Message<?> message) {
     return owner.isCalling()
-        || (isMoving() && !message.isSend() && !Registrations.isFromAnotherNode(message));
+        || (isMoving() && isFromThisJvm(message) && (!message.isSend() || ownerServesThisJvm));
+  }
+
+  private static boolean isFromThisJvm(Message<?> message) {
+    return !Registrations.isFromAnotherNode(message);
   }
 
   private synchronized boolean isOwnerFinishing() {
@@ -278,6 +286,15 @@ final class Backlog extends Held implements Diversion.Sink, Routes.Claim {
     return !queue.isEmpty();
   }
 
+  private void returnToOwner() {
+    List<Message<?>> ofThisJvm;
+    synchronized (this) {
+      ownerServesThisJvm = isOwnerFinishing();
+      ofThisJvm = queue.takeIf(message -> ownerServesThisJvm && isFromThisJvm(message));
+    }
+    ofThisJvm.forEach(this::onSent);
+  }
+
   private Future<?> depart(Departure leaving) {
     return leaving
         .leave()
@@ -299,6 +316,9 @@ final class Backlog extends Held implements Diversion.Sink, Routes.Claim {
     }
     expired.forEach(message -> drop(message, "its verticle did not restart in time"));
     if (isMoving()) {
+      if (++unclaimedTicks == TICKS_BEFORE_RETURN) {
+        returnToOwner();
+      }
       reviewMove();
     } else if (!isClaimed() && ++unclaimedTicks == TICKS_BEFORE_WITHDRAWAL) {
       whenServedElsewhere(this::withdraw);

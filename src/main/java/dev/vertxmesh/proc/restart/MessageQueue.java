@@ -76,6 +76,20 @@ final class MessageQueue {
     return takeWhile(entry -> now - entry.since() > Held.LIMIT.toNanos());
   }
 
+  List<Message<?>> takeIf(Predicate<Message<?>> test) {
+    List<Message<?>> taken = new ArrayList<>();
+    for (Deque<Entry> entries : stages) {
+      for (int left = entries.size(); left > 0; left--) {
+        if (test.test(entries.peek().message())) {
+          taken.add(take(entries));
+        } else {
+          entries.add(entries.remove());
+        }
+      }
+    }
+    return taken;
+  }
+
   private List<Message<?>> takeWhile(Predicate<Entry> test) {
     List<Message<?>> taken = new ArrayList<>();
     for (Deque<Entry> entries : stages) {
