@@ -46,8 +46,10 @@
     <fabric8.version>7.9.0</fabric8.version>
     <asm.version>9.10.1</asm.version>
     <hikari.version>6.3.0</hikari.version>
+    <agroal.version>3.2.1</agroal.version>
     <postgresql.version>42.7.13</postgresql.version>
     <mariadb.version>3.5.3</mariadb.version>
+    <mysql.version>9.6.0</mysql.version>
     <mutiny.version>3.3.0</mutiny.version>
     <assertj.version>3.27.6</assertj.version>
     <awaitility.version>4.3.0</awaitility.version>
@@ -316,6 +318,25 @@
       <artifactId>HikariCP</artifactId>
       <version>${hikari.version}</version>
       <scope>test</scope>
+    </dependency>
+    <dependency>
+      <groupId>io.agroal</groupId>
+      <artifactId>agroal-pool</artifactId>
+      <version>${agroal.version}</version>
+      <scope>test</scope>
+    </dependency>
+    <dependency>
+      <groupId>com.mysql</groupId>
+      <artifactId>mysql-connector-j</artifactId>
+      <version>${mysql.version}</version>
+      <scope>test</scope>
+      <exclusions>
+        <!-- Only its X DevAPI needs this. -->
+        <exclusion>
+          <groupId>com.google.protobuf</groupId>
+          <artifactId>protobuf-java</artifactId>
+        </exclusion>
+      </exclusions>
     </dependency>
     <dependency>
       <groupId>org.postgresql</groupId>

@@ -2,6 +2,7 @@ package dev.vertxmesh.arbiter;
 
 import static java.util.concurrent.TimeUnit.MILLISECONDS;
 
+import dev.vertxmesh.arbiter.SqlError.Problem;
 import io.vertx.core.Future;
 import java.sql.Connection;
 import java.sql.ResultSet;
@@ -15,13 +16,17 @@ import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 import javax.sql.DataSource;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
  * A connection of a {@link DataSource}, with a thread of its own, so that one that hangs does not
- * hold up its replacement. A pool gets a sound connection back as it was, and any other one closed.
+ * hold up its replacement. A pool gets the connection back as it was, and is asked to drop one that
+ * has failed.
  */
 final class JdbcLink extends SqlLink {
 
@@ -29,16 +34,37 @@ final class JdbcLink extends SqlLink {
 
   private static final Duration RELEASE_TIMEOUT = Duration.ofSeconds(2);
 
-  /** Selects the statement that undoes the {@link SqlDialect#settings} of MySQL. */
+  /** The application may have left a connection with any values of these. */
+  private static final String MYSQL_SETTINGS =
+      SqlDialect.MYSQL.settings() + ", sql_safe_updates = 0, sql_select_limit = DEFAULT";
+
+  /** Selects the statement that undoes those settings. */
   private static final String MYSQL_RESET =
-      "SELECT CONCAT('SET innodb_lock_wait_timeout = ', @@innodb_lock_wait_timeout,"
-          + " ', lock_wait_timeout = ', @@lock_wait_timeout)";
+      "SELECT CONCAT('SET autocommit = ', @@autocommit,"
+          + " ', innodb_lock_wait_timeout = ', @@innodb_lock_wait_timeout,"
+          + " ', lock_wait_timeout = ', @@lock_wait_timeout,"
+          + " ', sql_safe_updates = ', @@sql_safe_updates,"
+          + " ', sql_select_limit = ', @@sql_select_limit) LIMIT 1";
+
+  private static final String MYSQL_ALL_READ_ONLY =
+      "SHOW GLOBAL VARIABLES WHERE Value = 'ON'"
+          + " AND Variable_name IN ('transaction_read_only', 'tx_read_only', 'innodb_read_only')";
+
+  /** The hosts of a URL, and its database unless that has characters that the drivers decode. */
+  private static final Pattern URL =
+      Pattern.compile("//(?<hosts>(?:[^/?(]|\\([^)]*\\))*)(?:/(?<database>[^?%+]+)(?:\\?|$))?");
 
   private final DataSource source;
   private final ExecutorService thread = Executors.newSingleThreadExecutor(JdbcLink::daemon);
 
+  /** Set by the release or by the abort, so that no connection is aborted in another's hands. */
+  private final AtomicBoolean ended = new AtomicBoolean();
+
   // Only that thread writes these fields.
   private volatile Connection connection;
+  private volatile Optional<String> home = Optional.empty();
+  private SqlDialect dialect;
+  private boolean hasSeveralHosts;
   private boolean hadAutoCommit = true;
   private Optional<String> reset = Optional.empty();
   private String prefix = "";
@@ -59,23 +85,43 @@ final class JdbcLink extends SqlLink {
   }
 
   @Override
-  Future<Login> logIn() {
-    return call(this::connect);
+  Future<SqlDialect> connect() {
+    return call(this::borrow);
   }
 
-  private Login connect() throws SQLException {
+  /** A transaction that the application has left open would keep the arbiter's writes back. */
+  private SqlDialect borrow() throws SQLException, ReflectiveOperationException {
     connection = source.getConnection();
-    SqlDialect dialect = dialectOf(connection.getMetaData().getDatabaseProductName());
     hadAutoCommit = connection.getAutoCommit();
-    connection.setAutoCommit(true);
+    dialect = dialectOf(connection.getMetaData().getDatabaseProductName());
+    Matcher url = URL.matcher(String.valueOf(connection.getMetaData().getURL()));
+    if (url.find()) {
+      hasSeveralHosts = url.group("hosts").contains(",");
+      home = Optional.ofNullable(url.group("database"));
+    }
     if (dialect == SqlDialect.MYSQL) {
+      home = KnownPools.catalog(source).or(() -> home);
+      execute("ROLLBACK AND NO CHAIN NO RELEASE");
       // Its drivers allow only one statement in a request.
       reset = Optional.of(execute(MYSQL_RESET).rows().get(0).get(0));
-      execute(dialect.settings());
+      execute(MYSQL_SETTINGS);
     } else {
+      connection.setAutoCommit(false);
+      connection.rollback();
       prefix = dialect.settings() + "; ";
     }
-    return new Login(dialect, connection.getMetaData().getUserName());
+    connection.setAutoCommit(true);
+    return dialect;
+  }
+
+  @Override
+  boolean isBorrowed() {
+    return true;
+  }
+
+  @Override
+  Optional<String> home() {
+    return home;
   }
 
   private static SqlDialect dialectOf(String product) {
@@ -126,12 +172,16 @@ final class JdbcLink extends SqlLink {
           try {
             result.complete(blocking.call());
           } catch (Exception | LinkageError failure) {
-            result.completeExceptionally(translate(failure));
+            result.completeExceptionally(blameReadOnlyPool(translate(failure)));
           }
         });
     return Future.fromCompletionStage(result, context)
         .andThen(
-            done -> failed = done.cause() instanceof SqlError error && error.blamesConnection());
+            done ->
+                failed =
+                    done.cause() instanceof SqlError error
+                        ? error.blamesConnection()
+                        : done.failed());
   }
 
   /** A pool wraps the error of the driver, which is the innermost one that has a state. */
@@ -145,12 +195,31 @@ final class JdbcLink extends SqlLink {
     return translated;
   }
 
+  /**
+   * A read-only server is an outage. So is a read-only connection to one of several hosts, which a
+   * driver makes when it fails over.
+   */
+  private Throwable blameReadOnlyPool(Throwable failure) {
+    try {
+      if (SqlError.problem(failure) == Problem.READ_ONLY
+          && dialect != null
+          && !hasSeveralHosts
+          && connection.isReadOnly()
+          && (dialect != SqlDialect.MYSQL || execute(MYSQL_ALL_READ_ONLY).rows().isEmpty())) {
+        return new ArbiterConfigurationException(
+            "its connection is read-only. Give the arbiter a data source that may write");
+      }
+    } catch (SQLException | RuntimeException lost) {
+      failure.addSuppressed(lost);
+    }
+    return failure;
+  }
+
   @Override
   public Future<?> stop() {
-    CompletableFuture<Void> released =
-        (failed ? abort() : CompletableFuture.completedFuture(null))
-            .thenRunAsync(this::release, thread)
-            .whenComplete((done, failure) -> thread.shutdown());
+    boolean suspect = failed;
+    CompletableFuture<Void> released = CompletableFuture.runAsync(() -> release(suspect), thread);
+    thread.shutdown();
     // A login cannot be cancelled. Its connection is released when it arrives.
     if (connection == null) {
       return Future.succeededFuture();
@@ -159,34 +228,52 @@ final class JdbcLink extends SqlLink {
         released
             .copy()
             .orTimeout(RELEASE_TIMEOUT.toMillis(), MILLISECONDS)
-            .exceptionallyCompose(hung -> abort()),
+            .exceptionallyAsync(hung -> abort(), task -> daemon(task).start()),
         context);
   }
 
-  /** Closes the socket on another thread, because this link's may be waiting for it. */
-  private CompletableFuture<Void> abort() {
-    Optional<Connection> unsound = Optional.ofNullable(connection);
-    return CompletableFuture.runAsync(
-        () -> unsound.ifPresent(JdbcLink::abort), task -> daemon(task).start());
-  }
-
-  private static void abort(Connection unsound) {
+  /**
+   * Closes the socket for which this link's thread waits. The pool's own method might return the
+   * connection before it is evicted, or never.
+   */
+  private Void abort() {
     try {
-      unsound.abort(Runnable::run);
+      Connection physical = connection.unwrap(Connection.class);
+      if (!ended.getAndSet(true)) {
+        physical.abort(Runnable::run);
+      }
     } catch (SQLException | RuntimeException failure) {
       LOG.debug("cannot abort a connection of the arbiter", failure);
     }
+    return null;
   }
 
-  /** A pool evicts an aborted connection only once it has seen a statement fail. */
-  private void release() {
+  /** Without an eviction, the pool would keep lending a connection to a demoted primary. */
+  private void release(boolean suspect) {
     try (Connection borrowed = connection) {
-      if (borrowed != null) {
-        execute(reset.orElse("SELECT 1"));
-        borrowed.setAutoCommit(hadAutoCommit);
+      if (borrowed != null && (!restore() || ended.getAndSet(true) || suspect)) {
+        KnownPools.evict(source, borrowed);
       }
     } catch (SQLException failure) {
       LOG.debug("the arbiter has released a broken connection", failure);
+    }
+  }
+
+  /** Undoes the arbiter's settings, and returns whether the connection works. */
+  private boolean restore() {
+    try {
+      if (reset.isEmpty()) {
+        // In PostgreSQL, this would begin a transaction once autocommit is off.
+        execute("SELECT 1");
+      }
+      connection.setAutoCommit(hadAutoCommit);
+      if (reset.isPresent()) {
+        execute(reset.get());
+      }
+      return true;
+    } catch (SQLException broken) {
+      LOG.debug("cannot restore a connection of the arbiter", broken);
+      return false;
     }
   }
 }

@@ -52,6 +52,23 @@ enum SqlDialect {
     };
   }
 
+  /** Selects the account and the current database, for {@link #decode}. */
+  String selectLogin() {
+    return switch (this) {
+      case POSTGRESQL ->
+          "SELECT %s, %s".formatted(encoded("current_user"), encoded("current_database()"));
+      case MYSQL -> "SELECT %s, %s".formatted(encoded("CURRENT_USER()"), encoded("DATABASE()"));
+    };
+  }
+
+  /** An account in a {@code GRANT}. MySQL quotes its user and its host separately. */
+  String grantee(String account) {
+    int at = this == MYSQL ? account.lastIndexOf('@') : -1;
+    return at < 0
+        ? identifier(account)
+        : identifier(account.substring(0, at)) + "@" + identifier(account.substring(at + 1));
+  }
+
   String identifier(String name) {
     String quote = this == POSTGRESQL ? "\"" : "`";
     return quote + name.replace(quote, quote + quote) + quote;

@@ -19,6 +19,10 @@ final class SqlError extends VertxException {
     LOGIN,
     /** A pooler refuses a parameter that the driver sends with its login. */
     STARTUP_PARAMETER,
+    /** The connection asks for a setting that does not exist, or for a wrong value. */
+    SETTING,
+    /** The session may not write, which may be due to the server or to the pool. */
+    READ_ONLY,
     PRIVILEGE,
     WRONG_TABLE,
     OUTAGE
@@ -26,7 +30,7 @@ final class SqlError extends VertxException {
 
   private final Problem problem;
 
-  /** Only MySQL and MariaDB have a {@code code}; it is 0 for PostgreSQL. */
+  /** Only the servers of MySQL and MariaDB have a {@code code}; otherwise it is 0. */
   SqlError(Throwable cause, String state, int code) {
     super(cause.getMessage(), cause, true);
     problem = code == 0 ? ofPostgres(String.valueOf(state), "" + getMessage()) : ofMysql(code);
@@ -49,7 +53,10 @@ final class SqlError extends VertxException {
 
   /** Whether a new connection may do better, as to a new primary or with a new user. */
   boolean blamesConnection() {
-    return problem == Problem.OUTAGE || problem == Problem.LOGIN || problem == Problem.PRIVILEGE;
+    return switch (problem) {
+      case OUTAGE, LOGIN, READ_ONLY, PRIVILEGE -> true;
+      case NO_TABLE, CONFLICT, BUSY, STARTUP_PARAMETER, SETTING, WRONG_TABLE -> false;
+    };
   }
 
   private static Problem ofPostgres(String state, String message) {
@@ -62,6 +69,10 @@ final class SqlError extends VertxException {
       // A rejected user or password; an unknown database.
       case "28000", "28P01", "3D000" -> Problem.LOGIN;
       case "08P01" -> ofPgBouncer(message);
+      case "22023", "42704" -> Problem.SETTING;
+      case "25006" -> Problem.READ_ONLY;
+      // The JDBC driver of MySQL itself refuses this.
+      case "S1009" -> message.contains("is read-only") ? Problem.READ_ONLY : Problem.OUTAGE;
       // A missing privilege; no usable schema.
       case "42501", "3F000" -> Problem.PRIVILEGE;
       // A missing column, or one of another type.
@@ -89,6 +100,8 @@ final class SqlError extends VertxException {
       case 1205, 1317, 1969, 3024 -> Problem.BUSY;
       // A rejected database, user, password or client; an expired or locked account; no TLS.
       case 1044, 1045, 1046, 1049, 1130, 1698, 1820, 1862, 3118, 3159, 4151 -> Problem.LOGIN;
+      case 1193, 1231, 1232, 1298 -> Problem.SETTING;
+      case 1792 -> Problem.READ_ONLY;
       case 1142, 1143 -> Problem.PRIVILEGE;
       // A missing or short column.
       case 1054, 1406 -> Problem.WRONG_TABLE;

@@ -3,6 +3,7 @@ package dev.vertxmesh.arbiter;
 import io.vertx.core.Future;
 import io.vertx.core.VerticleBase;
 import java.util.List;
+import java.util.Optional;
 
 /**
  * One connection to a database, which is never replaced: once it is lost, each request fails. It is
@@ -19,11 +20,37 @@ abstract class SqlLink extends VerticleBase {
    */
   record Result(int changed, List<List<String>> rows) {}
 
-  /** Who has logged in, to which kind of database. */
-  record Login(SqlDialect dialect, String user) {}
+  /**
+   * Who has logged in, and where.
+   *
+   * @param account the user as the server knows it; in MySQL with its host
+   * @param database the database that the connection is in
+   */
+  record Login(SqlDialect dialect, String account, Optional<String> database) {}
 
   /** Connects. Call it once, after the deployment. */
-  abstract Future<Login> logIn();
+  final Future<Login> logIn() {
+    return connect()
+        .compose(dialect -> send(dialect.selectLogin()).map(found -> loginOf(dialect, found)));
+  }
+
+  private static Login loginOf(SqlDialect dialect, Result found) {
+    List<String> row = found.rows().get(0);
+    Optional<String> database = Optional.ofNullable(row.get(1)).map(SqlDialect::decode);
+    return new Login(dialect, SqlDialect.decode(row.get(0)), database);
+  }
+
+  abstract Future<SqlDialect> connect();
+
+  /** Whether the application may have used the connection before, and changed its state. */
+  boolean isBorrowed() {
+    return false;
+  }
+
+  /** The database that the source of a borrowed connection names. */
+  Optional<String> home() {
+    return Optional.empty();
+  }
 
   /** Runs a statement that commits by itself, with the {@link SqlDialect#settings}. */
   abstract Future<Result> send(String statement);

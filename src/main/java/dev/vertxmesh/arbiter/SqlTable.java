@@ -22,6 +22,7 @@ final class SqlTable {
   private final TableLocation location;
   private Optional<String> server = Optional.empty();
   private boolean privilegesChecked;
+  private boolean shadowChecked;
 
   SqlTable(SqlLink link, Login login, TableLocation location) {
     this.link = link;
@@ -104,14 +105,35 @@ final class SqlTable {
   /** Runs the statement for the table's name, which is looked for again if the table is missing. */
   private Future<Result> execute(UnaryOperator<String> statement) {
     return location
-        .find(link, dialect)
+        .find(link, login)
+        .compose(this::checkShadow)
         .map(statement)
         .compose(link::send)
         .recover(
             failure ->
                 SqlError.problem(failure) == Problem.NO_TABLE
-                    ? location.replace(link, dialect).map(statement).compose(link::send)
+                    ? location.replace(link, login).map(statement).compose(link::send)
                     : Future.failedFuture(failure));
+  }
+
+  /** In MySQL, a temporary table hides even a qualified name. A missing table is no error here. */
+  private Future<String> checkShadow(String table) {
+    if (shadowChecked || dialect != SqlDialect.MYSQL || !link.isBorrowed()) {
+      return Future.succeededFuture(table);
+    }
+    return link.send("SHOW CREATE TABLE " + table)
+        .map(shown -> shown.rows().get(0).get(1).startsWith("CREATE TEMPORARY"))
+        .otherwise(false)
+        .map(
+            temporary -> {
+              if (temporary) {
+                throw new ArbiterConfigurationException(
+                    "a temporary table of the connection hides %s. Give that one another name"
+                        .formatted(table));
+              }
+              shadowChecked = true;
+              return table;
+            });
   }
 
   private String createTable() {
@@ -125,8 +147,8 @@ final class SqlTable {
           case PRIVILEGE -> misconfigured(failure, location.privilegeAdvice(login));
           case WRONG_TABLE -> misconfigured(failure, "Replace the table with: " + createTable());
           // A pooler logs in to the server only for the first statement.
-          case LOGIN, STARTUP_PARAMETER -> LoginFailures.explain(failure);
-          case NO_TABLE, CONFLICT, OUTAGE -> failure;
+          case LOGIN, STARTUP_PARAMETER, SETTING -> LoginFailures.explain(failure);
+          case NO_TABLE, CONFLICT, READ_ONLY, OUTAGE -> failure;
         });
   }
 

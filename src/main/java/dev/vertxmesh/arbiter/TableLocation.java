@@ -2,6 +2,8 @@ package dev.vertxmesh.arbiter;
 
 import static dev.vertxmesh.arbiter.SqlDialect.POSTGRESQL;
 
+import dev.vertxmesh.arbiter.SqlError.Problem;
+import dev.vertxmesh.arbiter.SqlLink.Login;
 import io.vertx.core.Future;
 import java.util.ArrayList;
 import java.util.List;
@@ -10,9 +12,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Decides which table has an application's record. In PostgreSQL, an unqualified name depends on
- * the user and its {@code search_path}, so two JVMs could each create a table, and both be active.
- * The decision outlasts a connection. Only the session's thread uses it.
+ * Decides which table has an application's record. An unqualified name depends on the user, its
+ * {@code search_path} or the connection's current database, so two JVMs could each create a table,
+ * and both be active. The decision outlasts a connection. Only the session's thread uses it.
  */
 final class TableLocation {
 
@@ -34,7 +36,9 @@ final class TableLocation {
 
   /** The lock makes users with different schemas take turns. */
   private static final String CREATE_FIRST =
-      "DO $$ BEGIN PERFORM pg_advisory_xact_lock(%s); IF NOT EXISTS (SELECT%s) THEN %s; END IF; END $$"
+      ("DO $$ BEGIN PERFORM pg_advisory_xact_lock(%s); IF NOT EXISTS (SELECT%s) THEN"
+              + " IF current_schema() ~ '^pg_temp' THEN RAISE invalid_schema_name"
+              + " USING MESSAGE = 'the search_path begins with pg_temp'; END IF; %s; END IF; END $$")
           .formatted(TABLE.hashCode(), ALL_TABLES, POSTGRESQL.createTable(TABLE));
 
   private final String application;
@@ -58,35 +62,49 @@ final class TableLocation {
     return dialect.identifier(schema) + "." + TABLE;
   }
 
-  /** Completes with the table's name. In MySQL, the connection names the database. */
-  Future<String> find(SqlLink link, SqlDialect dialect) {
-    if (schema.isPresent() || dialect != POSTGRESQL) {
+  /** Completes with the table's name. */
+  Future<String> find(SqlLink link, Login login) {
+    SqlDialect dialect = login.dialect();
+    if (dialect != POSTGRESQL && !link.isBorrowed()) {
+      schema = configured.or(login::database);
+    }
+    if (schema.isPresent()) {
       return Future.succeededFuture(name(dialect));
     }
+    Future<String> choice =
+        dialect == POSTGRESQL
+            ? findOrCreate(link)
+            : new MySqlDatabases(link.home(), login.database(), application).choose(link);
+    return choice.map(
+        chosen -> {
+          schema = Optional.of(chosen);
+          return name(dialect);
+        });
+  }
+
+  private Future<String> findOrCreate(SqlLink link) {
     return list(link)
         .compose(
             tables ->
                 tables.isEmpty()
                     ? SqlError.unlessConflict(link.send(CREATE_FIRST)).compose(done -> list(link))
                     : Future.succeededFuture(tables))
-        .compose(tables -> choose(link, tables))
-        .map(
-            chosen -> {
-              schema = Optional.of(chosen);
-              return name(dialect);
-            });
+        .compose(tables -> choose(link, tables));
   }
 
   /**
    * Finds or creates the table after it has proved missing. It is not created earlier, because even
    * {@code IF NOT EXISTS} needs the privilege.
    */
-  Future<String> replace(SqlLink link, SqlDialect dialect) {
-    schema = configured;
-    return schema.isEmpty() && dialect == POSTGRESQL
-        ? find(link, dialect)
-        : SqlError.unlessConflict(link.send(dialect.createTable(name(dialect))))
-            .map(exists -> name(dialect));
+  Future<String> replace(SqlLink link, Login login) {
+    SqlDialect dialect = login.dialect();
+    if (configured.isEmpty() && dialect == POSTGRESQL) {
+      schema = Optional.empty();
+      return find(link, login);
+    }
+    return find(link, login)
+        .compose(
+            table -> SqlError.unlessConflict(link.send(dialect.createTable(table))).map(table));
   }
 
   private static Future<List<Candidate>> list(SqlLink link) {
@@ -109,18 +127,34 @@ final class TableLocation {
     if (tables.size() == 1) {
       return Future.succeededFuture(tables.get(0).schema());
     }
+    List<String> readable =
+        tables.stream().filter(Candidate::readable).map(Candidate::schema).toList();
+    return holders(link, POSTGRESQL, readable, application)
+        .map(holders -> onlyHolder(tables, holders));
+  }
+
+  /**
+   * Completes with the schemas whose table has the application's row, and shows it to this user.
+   */
+  static Future<List<String>> holders(
+      SqlLink link, SqlDialect dialect, List<String> schemas, String application) {
     List<String> holders = new ArrayList<>();
     Future<?> reads = Future.succeededFuture();
-    for (Candidate table : tables.stream().filter(Candidate::readable).toList()) {
+    for (String schema : schemas) {
       String select =
           "SELECT 1 FROM %s WHERE application = %s"
-              .formatted(qualified(POSTGRESQL, table.schema()), POSTGRESQL.literal(application));
+              .formatted(qualified(dialect, schema), dialect.literal(application));
       reads =
           reads
               .compose(next -> link.send(select))
-              .map(found -> !found.rows().isEmpty() && holders.add(table.schema()));
+              .map(found -> !found.rows().isEmpty() && holders.add(schema))
+              .recover(
+                  failure ->
+                      SqlError.problem(failure) == Problem.PRIVILEGE
+                          ? Future.succeededFuture()
+                          : Future.failedFuture(failure));
     }
-    return reads.map(done -> onlyHolder(tables, holders));
+    return reads.map(holders);
   }
 
   private String onlyHolder(List<Candidate> tables, List<String> holders) {
@@ -149,9 +183,9 @@ final class TableLocation {
   }
 
   /** Says what lets a user work with the table, and ends with the statements for that. */
-  String privilegeAdvice(SqlLink.Login login) {
+  String privilegeAdvice(Login login) {
     SqlDialect dialect = login.dialect();
-    String user = dialect.identifier(login.user());
+    String user = dialect.grantee(login.account());
     String statements =
         dialect.createTable(name(dialect))
             + schema
@@ -160,7 +194,7 @@ final class TableLocation {
                     known -> "; GRANT USAGE ON SCHEMA " + dialect.identifier(known) + " TO " + user)
                 .orElse("")
             + "; GRANT SELECT, INSERT, UPDATE ON %s TO %s;".formatted(name(dialect), user);
-    return (schema.equals(configured)
+    return (schema.equals(configured) || dialect != POSTGRESQL
             ? ""
             : "If the table belongs to another application, give this one its own with the"
                 + " arbiter's method schema(..). ")

@@ -34,14 +34,14 @@ final class VertxLink extends SqlLink {
   }
 
   @Override
-  Future<Login> logIn() {
+  Future<SqlDialect> connect() {
     // On the context of this verticle, the driver's sockets belong to its deployment.
     Promise<SqlConnectOptions> options = Promise.promise();
     supplier.get().onComplete(given -> context.runOnContext(own -> options.handle(given)));
     return options.future().compose(this::connect);
   }
 
-  private Future<Login> connect(SqlConnectOptions options) {
+  private Future<SqlDialect> connect(SqlConnectOptions options) {
     dialect = dialectOf(options);
     if (options.getHost() == null || options.getPort() == 0 || options.getUser() == null) {
       throw new ArbiterConfigurationException("set the host, port and user in the connect options");
@@ -54,7 +54,7 @@ final class VertxLink extends SqlLink {
         .map(
             opened -> {
               connection = opened.exceptionHandler(cause -> lost = Optional.of(cause));
-              return new Login(dialect, options.getUser());
+              return dialect;
             });
   }
 

@@ -1,11 +1,13 @@
 package dev.vertxmesh.arbiter;
 
+import io.vertx.mysqlclient.SslMode;
 import io.vertx.sqlclient.SqlConnectOptions;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 @Tag("full")
@@ -19,5 +21,11 @@ class MySqlArbiterTest extends MySqlContract {
   @Override
   Arbiter arbiter(SqlConnectOptions options, Duration deadline) {
     return new SqlArbiter(options, deadline);
+  }
+
+  @Test
+  void anSslModeWithoutItsOptionsIsNamed() {
+    assertMisconfigured(connect(server.options().setSslMode(SslMode.REQUIRED)).read())
+        .hasMessageContaining("setSslOptions");
   }
 }

@@ -2,6 +2,7 @@ package dev.vertxmesh.arbiter;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.vertxmesh.arbiter.Arbiter.Session;
 import dev.vertxmesh.arbiter.Arbiter.Versioned;
 import io.vertx.sqlclient.SqlConnectOptions;
 import org.junit.jupiter.api.AfterAll;
@@ -46,7 +47,23 @@ abstract class MySqlContract extends SqlContract {
 
   @Override
   void setReadOnly(boolean readOnly) {
-    sql("SET GLOBAL read_only = " + readOnly);
+    // Only MySQL has super_read_only, and MariaDB skips this comment.
+    sql(
+        "/*!80000 SET GLOBAL super_read_only = %1$s */; SET GLOBAL read_only = %1$s"
+            .formatted(readOnly));
+  }
+
+  @Test
+  void thePrintedStatementsNameTheAccountAndTheDatabase() {
+    dropTable();
+    String account = "'a@b'@'127.0.0.%'";
+    sql(
+        "CREATE USER %1$s IDENTIFIED BY '%2$s'; GRANT SHOW VIEW ON shop.* TO %1$s"
+            .formatted(account, PASSWORD));
+    Session session = connect(options().setUser("a@b").setPassword(PASSWORD));
+    String message = assertMisconfigured(session.read()).actual().getMessage();
+    sql("USE mysql; " + message.substring(message.indexOf("CREATE TABLE")));
+    assertThat(replace(session, create(session, "[1]"), "[2]")).isPresent();
   }
 
   @Test

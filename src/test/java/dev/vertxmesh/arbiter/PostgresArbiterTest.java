@@ -126,6 +126,12 @@ class PostgresArbiterTest extends PostgresContract {
   }
 
   @Test
+  void anUnknownPropertyIsNamed() {
+    assertMisconfigured(connect(options().addProperty("typo", "1")).read())
+        .hasMessageContaining("typo");
+  }
+
+  @Test
   void aHandshakeThatAProxyBreaksOffIsAnOutage() {
     try (FaultyLink link = new FaultyLink("127.0.0.1", serverPort())) {
       link.setDown(true);

@@ -85,14 +85,14 @@ abstract class PostgresContract extends SqlContract {
   }
 
   /** Creates a user with a private schema, which the default search path begins with. */
-  private SqlConnectOptions tenant(String name) {
+  final SqlConnectOptions tenant(String name) {
     sql(
         "CREATE USER %1$s PASSWORD '%2$s'; CREATE SCHEMA AUTHORIZATION %1$s"
             .formatted(name, PASSWORD));
     return options().setUser(name).setPassword(PASSWORD);
   }
 
-  private List<String> schemasWithTable() {
+  static List<String> schemasWithTable() {
     return select("schemaname", "pg_tables WHERE tablename = 'vertx_mesh_arbiter' ORDER BY 1");
   }
 

@@ -6,7 +6,6 @@ import static org.awaitility.Awaitility.await;
 import com.zaxxer.hikari.HikariDataSource;
 import dev.vertxmesh.arbiter.Arbiter.Session;
 import dev.vertxmesh.availability.Postgres;
-import io.vertx.sqlclient.SqlConnectOptions;
 import java.nio.file.Path;
 import java.sql.Connection;
 import java.sql.SQLException;
@@ -14,26 +13,44 @@ import java.time.Duration;
 import java.util.Optional;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.extension.RegisterExtension;
 import org.postgresql.ds.PGSimpleDataSource;
 
-class PostgresJdbcArbiterTest extends PostgresContract {
+class PostgresJdbcArbiterTest extends PostgresJdbcContract {
 
-  @RegisterExtension final Pools pools = new Pools("postgresql");
-
-  @Override
-  Arbiter arbiter(SqlConnectOptions options, Duration deadline) {
-    return pools.arbiter(options, deadline);
+  PostgresJdbcArbiterTest() {
+    super(Pools.Kind.HIKARI);
   }
 
-  @Override
-  Arbiter arbiter(SqlConnectOptions options, String schema) {
-    return pools.arbiter(options, PATIENT).schema(schema);
+  @Test
+  void aMissingDriverIsNamedWithoutThePassword() {
+    HikariDataSource pool = pools.create(options());
+    pool.setJdbcUrl(pool.getJdbcUrl().replace("postgresql", "typo") + "?password=" + PASSWORD);
+    assertMisconfigured(shared.open(pool).read())
+        .hasMessageContaining("Add the JDBC driver")
+        .hasMessageNotContaining(PASSWORD);
   }
 
-  @Override
-  void emptyPools() {
-    pools.evictConnections();
+  @Test
+  void aMissingPasswordIsNamed() {
+    PGSimpleDataSource source = new PGSimpleDataSource();
+    source.setUrl(pools.url(options(), "user=" + options().getUser()));
+    assertMisconfigured(shared.open(source).read()).hasMessageContaining("Set the password");
+  }
+
+  @Test
+  void aPoolWhoseConnectionsAreAlwaysReadOnlyIsNamed() {
+    create(open(), "{}");
+    HikariDataSource pool = pools.create(options());
+    pool.setJdbcUrl(pools.url(options(), "readOnlyMode=always"));
+    pool.setReadOnly(true);
+    assertMisconfigured(shared.open(pool).compareAndSet(Optional.empty(), "{}"))
+        .hasMessageContaining("a data source that may write");
+  }
+
+  @Test
+  void aDriverThatFindsNoServerOfTheWantedKindIsAnOutage() {
+    assertOutage(shared.open(pools.create(options(), 1, "targetServerType=secondary", "")).read())
+        .hasMessageContaining("Could not find a server");
   }
 
   @Test

@@ -1,0 +1,61 @@
+package dev.vertxmesh.arbiter;
+
+import java.sql.Connection;
+import java.sql.SQLException;
+import java.sql.Statement;
+import java.util.Optional;
+import javax.sql.DataSource;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** What JDBC cannot ask of a pool. It calls only public methods of HikariCP and Agroal. */
+final class KnownPools {
+
+  private static final Logger LOG = LoggerFactory.getLogger(JdbcArbiter.class);
+
+  private static final String HIKARI = "com.zaxxer.hikari.HikariDataSource";
+  private static final String AGROAL = "io.agroal.pool.wrapper.ConnectionWrapper";
+
+  private KnownPools() {}
+
+  /** The database that the pool selects in place of the one in its URL. */
+  static Optional<String> catalog(DataSource source) throws ReflectiveOperationException {
+    Optional<Object> pool = hikari(source);
+    return pool.isEmpty()
+        ? Optional.empty()
+        : Optional.ofNullable((String) call(pool.get(), "getCatalog"));
+  }
+
+  /**
+   * Makes the pool drop a connection once it is closed. For an unknown pool this does nothing,
+   * because it might lend an aborted connection to the application.
+   */
+  static void evict(DataSource source, Connection borrowed) {
+    try {
+      if (borrowed.getClass().getName().equals(AGROAL)) {
+        call(call(borrowed, "getHandler"), "setFlushOnly");
+      } else if (hikari(source).isPresent()) {
+        // Unlike its method evictConnection, this also works through a wrapper of the connection.
+        borrowed.abort(Runnable::run);
+        try (Statement statement = borrowed.createStatement()) {
+          statement.execute("SELECT 1");
+        }
+      }
+    } catch (SQLException | ReflectiveOperationException failure) {
+      LOG.debug("the arbiter has given up a connection", failure);
+    }
+  }
+
+  private static Optional<Object> hikari(DataSource source) {
+    try {
+      Class<?> type = Class.forName(HIKARI, false, source.getClass().getClassLoader());
+      return source.isWrapperFor(type) ? Optional.of(source.unwrap(type)) : Optional.empty();
+    } catch (ClassNotFoundException | SQLException | RuntimeException anotherPool) {
+      return Optional.empty();
+    }
+  }
+
+  private static Object call(Object target, String method) throws ReflectiveOperationException {
+    return target.getClass().getMethod(method).invoke(target);
+  }
+}
