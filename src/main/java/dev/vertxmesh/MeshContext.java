@@ -50,7 +50,13 @@ public final class MeshContext {
    * @throws IllegalArgumentException if no mesh deployed that verticle
    */
   public static MeshContext of(Context context) {
-    return new MeshContext(context, ActorAddress.of(context).orElse(null));
+    return new MeshContext(
+        context,
+        ActorAddress.of(context)
+            .orElseThrow(
+                () ->
+                    new IllegalArgumentException(
+                        "MeshContext.of needs the context of a verticle that a Mesh has deployed. Use mesh.deployVerticle or mesh.supervise instead of vertx.deployVerticle, or TestMesh.alone in a test. Pass a child verticle the MeshContext of its parent")));
   }
 
   /** Returns a handle of this actor's mesh, for messages to other ranks. */

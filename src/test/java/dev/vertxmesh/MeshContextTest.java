@@ -33,7 +33,7 @@ class MeshContextTest {
     Vertx vertx = Vertx.vertx();
     assertThatIllegalArgumentException()
         .isThrownBy(() -> MeshContext.of(vertx.getOrCreateContext()))
-        .withMessageContaining("'mesh' of its config()");
+        .withMessageContaining("instead of vertx.deployVerticle");
     TestCluster.await(vertx.close());
   }
 
