@@ -84,6 +84,9 @@ public final class AttachedNodes {
     /** Writes this node's proc record to the registry, and restores it if it is lost. */
     Future<Void> registerProc(ProcRecord proc);
 
+    /** Removes the record of a proc that has exited, for good. */
+    Future<?> unregisterProc();
+
     /** Removes all registrations of a node that is gone. Idempotent. */
     void detach();
   }
@@ -154,6 +157,7 @@ public final class AttachedNodes {
     Map<String, ProcRecord> wanted = new HashMap<>();
     List<Session> present = List.copyOf(sessions.values());
     present.stream()
+        .filter(session -> !session.exited)
         .flatMap(session -> session.proc.stream())
         .forEach(proc -> wanted.put(proc.id(), proc));
     if (wanted.isEmpty()) {
@@ -247,6 +251,7 @@ public final class AttachedNodes {
     private final Set<Registered> registered = new LinkedHashSet<>();
     private volatile Optional<NodeInfo> place = Optional.empty();
     private volatile Optional<ProcRecord> proc = Optional.empty();
+    private volatile boolean exited;
 
     private record Registered(String address, RegistrationInfo info) {}
 
@@ -392,12 +397,18 @@ public final class AttachedNodes {
       return registry.registerProc(entered).compose(done -> removeIfEnded());
     }
 
+    @Override
+    public Future<?> unregisterProc() {
+      exited = true;
+      return removeIfEnded();
+    }
+
     /**
-     * Removes the proc's record if its node has detached. A record that was written during or after
-     * the detachment would otherwise stay in the registry.
+     * Removes the proc's record if it has exited, or its node has detached. A record that was
+     * written during or after the detachment would otherwise stay in the registry.
      */
     private Future<Void> removeIfEnded() {
-      return sessions.containsKey(node) || proc.isEmpty()
+      return (sessions.containsKey(node) && !exited) || proc.isEmpty()
           ? Future.succeededFuture()
           : registry.procs().remove(proc.get()).mapEmpty();
     }

@@ -15,6 +15,7 @@ import dev.vertxmesh.process.LaunchException;
 import dev.vertxmesh.process.LaunchedProcess;
 import dev.vertxmesh.process.LaunchedProcess.EndedBy;
 import dev.vertxmesh.process.LaunchedProcess.ProcessExit;
+import dev.vertxmesh.runtime.Deadlines;
 import dev.vertxmesh.settings.MeshSettings;
 import dev.vertxmesh.settings.Settings;
 import io.vertx.core.Future;
@@ -23,6 +24,7 @@ import java.time.Duration;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.function.Supplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -35,6 +37,9 @@ final class ExitReporter {
   private static final int MAX_LINES = 5;
 
   private static final int TERM = 15;
+
+  /** How long the registry may delay the report of a stop. It stalls while a member is silent. */
+  private static final Duration UNREGISTER_WAIT = Duration.ofMillis(500);
 
   private final Vertx vertx;
   private final Procs procs;
@@ -106,8 +111,15 @@ final class ExitReporter {
             });
   }
 
-  /** Reports an exit. An unexpected one is reported before the descendants are killed. */
-  void exited(LaunchedProc proc, LaunchedProcess process, ProcessExit exitDetails) {
+  /**
+   * Reports an exit. An unexpected one is reported before the descendants are killed, and a
+   * requested one after {@code unregister} has removed the proc from the registry.
+   */
+  void exited(
+      LaunchedProc proc,
+      LaunchedProcess process,
+      ProcessExit exitDetails,
+      Supplier<Future<?>> unregister) {
     boolean signalled = process.endedBy() != EndedBy.ITSELF;
     Memory memory =
         ExitClassifier.memory(
@@ -120,9 +132,12 @@ final class ExitReporter {
       markGone(proc);
       return;
     }
+    Future<?> unregistered =
+        Deadlines.within(vertx, UNREGISTER_WAIT, "removing the record", unregister.get());
     process
         .terminate(Duration.ZERO)
         .otherwise(EndedBy.KILL)
+        .eventually(() -> unregistered)
         .onSuccess(
             by -> procs.stopped(proc, requestedStopCause(proc, by, exitDetails.exit(), evidence)))
         .onComplete(reported -> markGone(proc));

@@ -177,7 +177,9 @@ final class ProcRunner implements ProcLauncher {
             ended ->
                 vertx.setTimer(
                     LaunchedProcess.CLEANUP_DELAY.toMillis(), reported -> node.detach()));
-    process.exitDetails().onSuccess(exitDetails -> exits.exited(proc, process, exitDetails));
+    process
+        .exitDetails()
+        .onSuccess(exitDetails -> exits.exited(proc, process, exitDetails, node::unregisterProc));
     return proc.replica()
         .map(Replica::start)
         .orElseGet(process::ready)

@@ -413,6 +413,12 @@ final class HostFixture implements AutoCloseable {
         }
 
         @Override
+        public Future<?> unregisterProc() {
+          entered.remove(id);
+          return Future.succeededFuture();
+        }
+
+        @Override
         public void detach() {
           entered.clear();
         }

@@ -129,7 +129,7 @@ class RestartIT {
     ActorMesh elsewhere = await(ELSEWHERE.findActors("feathers"));
     assertThat(await(elsewhere.cast("silent")).isComplete()).isTrue();
     await(procs.stop("the test is over"));
-    eventually(() -> assertThat(ProcessList.of(MESH, "phoenix")).isEmpty());
+    assertThat(ProcessList.of(MESH, "phoenix")).isEmpty();
   }
 
   @Test
