@@ -6,6 +6,7 @@ import dev.vertxmesh.application.DeployedVerticles;
 import dev.vertxmesh.application.FailoverOptions;
 import dev.vertxmesh.application.FirstOptions;
 import dev.vertxmesh.keys.KeySource;
+import dev.vertxmesh.metrics.ApplicationMeters;
 import dev.vertxmesh.model.MeshKind;
 import dev.vertxmesh.model.NameRules;
 import dev.vertxmesh.model.Ranks;
@@ -139,6 +140,7 @@ public final class Mesh implements Shareable {
   public static Mesh separate(Vertx vertx, MeshOptions options) {
     Platform.requireVertx();
     JacksonCheck.run();
+    ApplicationMeters.limitAddressLabels(vertx);
     Settings settings = options.resolve();
     return new Mesh(new MeshClient(vertx, settings), options.failover(settings));
   }

@@ -18,9 +18,17 @@ public final class ApplicationMeters {
   /** Returns the meters of a node. If none are installed yet, it looks for a registry. */
   public static synchronized AgentMetrics of(Vertx vertx) {
     if (HAS_MICROMETER && AgentMetrics.of(vertx) == AgentMetrics.NONE) {
+      limitAddressLabels(vertx);
       registry(vertx).ifPresent(found -> AgentMetrics.install(vertx, new NodeMeters(found)));
     }
     return AgentMetrics.of(vertx);
+  }
+
+  /** Keeps the addresses of this library from adding ever more meters to those of Vert.x. */
+  public static void limitAddressLabels(Vertx vertx) {
+    if (HAS_MICROMETER) {
+      VertxMeters.registryOf(vertx).ifPresent(AddressLabels::watch);
+    }
   }
 
   /** The registry of Vert.x, or else the global one if it has a destination. */

@@ -36,6 +36,11 @@ public final class Addresses {
             || PREFIXES.stream().anyMatch(address::startsWith));
   }
 
+  /** What an address of this class has before its name or node; empty for any other. */
+  public static Optional<String> prefixOf(String address) {
+    return PREFIXES.stream().filter(address::startsWith).findFirst();
+  }
+
   public static String host(String name) {
     return ROOT + "host." + name;
   }
