@@ -33,6 +33,10 @@ final class EventSequencer {
   private final RankHistory delivered = new RankHistory();
 
   private final RankHistory present = new RankHistory();
+
+  /** The ranks that have terminated, and for which no restart is announced. */
+  private Ranks down = Ranks.none();
+
   private long epoch;
   private long last;
   private long highest;
@@ -111,12 +115,22 @@ final class EventSequencer {
     ended = false;
     early.clear();
     present.clear();
+    down = Ranks.none();
   }
 
   private void addNew(Notice notice, List<MeshEvent> events) {
     for (MeshEvent event : notice.failures()) {
       if (event.isBack()) {
         forget(event.ranks());
+      }
+      if (event.isEnd() && !notice.replay() && down.intersects(event.ranks())) {
+        // A new key or a scaling has reused these ranks, which no event announces.
+        forget(down.intersect(event.ranks()));
+      }
+      if (event.isEnd()) {
+        down = down.union(event.ranks());
+      } else if (event.isComingBack()) {
+        down = down.minus(event.ranks());
       }
       ended |= event.kind() == Kind.ENDED;
       if (REPLAYED_KINDS.contains(event.kind())) {
@@ -130,6 +144,7 @@ final class EventSequencer {
 
   /** Drops the terminations of ranks that are running again. */
   private void forget(Ranks restarted) {
+    down = down.minus(restarted);
     present.forget(restarted);
     delivered.forget(restarted);
   }

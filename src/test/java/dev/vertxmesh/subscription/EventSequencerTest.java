@@ -122,6 +122,20 @@ class EventSequencerTest {
     assertThat(sequencer.take(journal.replay())).isEmpty();
   }
 
+  @Test
+  @DisplayName("a rank that new keys reuse keeps only its latest termination")
+  void reusedRank() {
+    sequencer.take(journal.replay());
+    for (int key = 0; key < 10; key++) {
+      journal.forget(Ranks.of(0));
+      MeshEvent removed = FakeController.of(MeshEvent.Kind.STOPPED, "key " + key + " was removed");
+      Notice stop = journal.record(new MeshEvent("scores", Ranks.of(0), removed), Duration.ZERO);
+      assertThat(sequencer.take(stop)).containsExactlyElementsOf(stop.failures());
+      assertThat(sequencer.present()).containsExactlyElementsOf(stop.failures());
+      assertThat(sequencer.take(journal.replay())).isEmpty();
+    }
+  }
+
   private Notice fail(int rank) {
     return journal.record(
         new MeshEvent("scores", Ranks.of(rank), FakeController.failed("rank " + rank)),
