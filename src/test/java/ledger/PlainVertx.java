@@ -4,6 +4,7 @@ import com.hazelcast.config.Config;
 import com.hazelcast.config.JoinConfig;
 import com.hazelcast.core.Hazelcast;
 import io.vertx.core.Vertx;
+import io.vertx.core.VertxBuilder;
 import io.vertx.core.VertxOptions;
 import io.vertx.core.http.ClientAuth;
 import io.vertx.core.net.PfxOptions;
@@ -23,7 +24,10 @@ public final class PlainVertx {
 
   /** Blocks until this JVM has joined. */
   public static Vertx join() {
-    VertxOptions options = new VertxOptions();
+    return join(Vertx.builder(), new VertxOptions());
+  }
+
+  static Vertx join(VertxBuilder builder, VertxOptions options) {
     options.getEventBusOptions().setHost(ADDRESS);
     String keyStore = System.getProperty("ledger.event-bus-keys");
     if (keyStore != null) {
@@ -36,7 +40,7 @@ public final class PlainVertx {
           .setKeyCertOptions(keys)
           .setTrustOptions(keys);
     }
-    return Vertx.builder().with(options).withClusterManager(manager()).buildClustered().await();
+    return builder.with(options).withClusterManager(manager()).buildClustered().await();
   }
 
   private static HazelcastClusterManager manager() {

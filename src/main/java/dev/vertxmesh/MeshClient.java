@@ -422,6 +422,7 @@ final class MeshClient {
       Contexts.eventBus(vertx)
           .runOnContext(turn -> registry.meshes().watch(this::onWritten, removed -> {}));
     }
+    meshes.values().removeIf(unused -> unused.refersTo(null));
     MeshClientState fresh = new MeshClientState(this, record);
     MeshClientState[] shared = {fresh};
     meshes.compute(

@@ -229,9 +229,11 @@ public final class ApplicationNode implements Shareable {
             throw ErrorCode.NOT_FOUND.because(
                 "this JVM has not passed that name to supervise, singleton or spread, or has withdrawn it already");
           }
-          return spec.offerKind().orElseThrow().failsOver()
-              ? ifStarted(host, started -> started.withdraw(spec.mesh(), kind))
-              : ifStarted(supervisor, started -> started.withdraw(spec.mesh()));
+          Future<Void> withdrawn =
+              spec.offerKind().orElseThrow().failsOver()
+                  ? ifStarted(host, started -> started.withdraw(spec.mesh(), kind))
+                  : ifStarted(supervisor, started -> started.withdraw(spec.mesh()));
+          return withdrawn.andThen(done -> Journal.of(vertx).forget(spec.mesh()));
         });
   }
 

@@ -4,6 +4,7 @@ import dev.vertxmesh.compat.CompatibleClient;
 import dev.vertxmesh.metrics.ApplicationMeters;
 import dev.vertxmesh.platform.Contexts;
 import dev.vertxmesh.platform.Deployments;
+import dev.vertxmesh.platform.StartAttempt;
 import dev.vertxmesh.protocol.Transport;
 import dev.vertxmesh.quorum.NodeQuorum;
 import dev.vertxmesh.registry.ControllerQuorum;
@@ -14,6 +15,7 @@ import dev.vertxmesh.runtime.LocalHub;
 import dev.vertxmesh.runtime.OrphanCleaner;
 import dev.vertxmesh.runtime.Scheduler;
 import dev.vertxmesh.settings.Settings;
+import io.vertx.core.DeploymentOptions;
 import io.vertx.core.Future;
 import io.vertx.core.Vertx;
 import java.util.Optional;
@@ -28,7 +30,11 @@ record VertxNode(
     implements ControllerHost {
 
   VertxNode(Vertx vertx) {
-    this(vertx, Scheduler.of(vertx), Registry.ofCluster(vertx), Vertx::deployVerticle);
+    this(vertx, Scheduler.of(vertx), Registry.ofCluster(vertx), VertxNode::deployListed);
+  }
+
+  private static Future<?> deployListed(Vertx vertx, MeshController controller) {
+    return StartAttempt.deploy(vertx, controller, new DeploymentOptions());
   }
 
   /** The node for singletons and spread verticles, which with an arbiter need no cluster. */

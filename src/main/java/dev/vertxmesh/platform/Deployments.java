@@ -14,8 +14,6 @@ import io.vertx.core.internal.ContextInternal;
 import io.vertx.core.internal.VertxInternal;
 import io.vertx.core.internal.deployment.DeploymentContext;
 import io.vertx.core.shareddata.Shareable;
-import java.lang.reflect.InvocationHandler;
-import java.lang.reflect.Proxy;
 import java.util.Optional;
 
 /** Builds further contexts within the deployments of Vert.x. */
@@ -60,14 +58,7 @@ public final class Deployments {
           outcome.future().onComplete(done -> onStarted(given, given.deploymentID()));
           started.onComplete(outcome::succeed, outcome::fail);
         });
-    InvocationHandler lenient =
-        (self, method, arguments) ->
-            method.getName().equals("onComplete") && arguments[0] instanceof Promise<?> ofVertx
-                ? outcome.future().onComplete(done -> ofVertx.tryComplete(), ofVertx::tryFail)
-                : PrivateMembers.call(method, outcome.future(), arguments);
-    return (Future<?>)
-        Proxy.newProxyInstance(
-            Future.class.getClassLoader(), new Class<?>[] {Future.class}, lenient);
+    return LenientFutures.of(outcome.future());
   }
 
   /**
@@ -77,6 +68,13 @@ public final class Deployments {
   public static void onStarted(Context any, String id) {
     if (Capability.INJECTED_CHILDREN.isAvailable()) {
       InjectedChildren.afterStart(any, id);
+    }
+  }
+
+  /** Makes Vert.x forget the children of actors whose starts have failed. */
+  public static void forgetFailedChildren(Context any) {
+    if (Capability.INJECTED_CHILDREN.isAvailable()) {
+      InjectedChildren.forgetFailed(any);
     }
   }
 

@@ -20,6 +20,7 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.concurrent.atomic.AtomicLong;
 
 /**
@@ -125,10 +126,36 @@ public final class InjectedChildren {
     }
   }
 
+  /**
+   * Removes the children of observed parents that have failed to start, or have started too late.
+   * Vert.x would keep them until it closes, each with the instance of its parent.
+   */
+  static void forgetFailed(Context any) {
+    Map<String, DeploymentContext> all = deploying(any);
+    synchronized (all) {
+      all.values().removeIf(one -> hasObservedAncestor(one) && isClosed(one));
+    }
+  }
+
+  private static boolean hasObservedAncestor(DeploymentContext deployment) {
+    if (deployment instanceof Observed) {
+      return false;
+    }
+    DeploymentContext parent = (DeploymentContext) PARENT.get(deployment);
+    return parent != null && (parent instanceof Observed || hasObservedAncestor(parent));
+  }
+
+  /** A deployment that has just been listed has no contexts yet. */
+  private static boolean isClosed(DeploymentContext deployment) {
+    Set<Context> contexts = deployment.deployment().contexts();
+    return !contexts.isEmpty()
+        && contexts.stream().allMatch(one -> CloseHooks.closed(one).isComplete());
+  }
+
   private static List<DeploymentContext> starting(Context context, Observed parent) {
     Map<String, DeploymentContext> all = deploying(context);
     synchronized (all) {
-      // Vert.x never removes a deployment that has failed.
+      // Vert.x does not remove a deployment that has failed.
       return all.values().stream()
           .map(child -> child instanceof Observed observed ? observed.actual : child)
           .distinct()

@@ -12,6 +12,7 @@ import dev.vertxmesh.model.RankReport.ResourceState;
 import dev.vertxmesh.model.Ranks;
 import dev.vertxmesh.model.Status;
 import dev.vertxmesh.platform.Contexts;
+import dev.vertxmesh.platform.Deployments;
 import dev.vertxmesh.proc.delivery.InboundLinks;
 import dev.vertxmesh.proc.delivery.JsonDelivery;
 import dev.vertxmesh.proc.intercept.Caller;
@@ -94,6 +95,7 @@ public final class ProcAgent extends AgentVerticle {
   private static final Logger LOG = StderrLogging.logger(ProcAgent.class);
 
   private static final long INTERCEPTOR_CHECK_MS = 1000;
+  private static final long FAILED_CHILDREN_CHECK_MS = 1000;
 
   private final Function<JsonObject, Options> optionsOf;
   private final Function<Vertx, ProcRegistration> directories;
@@ -299,6 +301,7 @@ public final class ProcAgent extends AgentVerticle {
     }
     // An idle proc sends nothing, so it would not notice an interceptor on an injected event bus.
     vertx.setPeriodic(INTERCEPTOR_CHECK_MS, tick -> InternalMessages.filterInterceptors(vertx));
+    vertx.setPeriodic(FAILED_CHILDREN_CHECK_MS, tick -> Deployments.forgetFailedChildren(context));
     Contexts.onClose(vertx, this::onClose);
     links = new InboundLinks(vertx, actors.router());
     Duration askTimeout = settings.get(MeshSettings.ASK_TIMEOUT);

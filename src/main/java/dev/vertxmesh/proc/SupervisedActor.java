@@ -5,6 +5,7 @@ import dev.vertxmesh.model.Cause.DetectedBy;
 import dev.vertxmesh.model.Cause.ExceptionInfo;
 import dev.vertxmesh.model.Secrets;
 import dev.vertxmesh.platform.Deployments;
+import dev.vertxmesh.platform.StartAttempt;
 import dev.vertxmesh.proc.intercept.Caller;
 import dev.vertxmesh.proc.intercept.ChildVerticle;
 import dev.vertxmesh.proc.intercept.Endpoints;
@@ -104,9 +105,7 @@ final class SupervisedActor implements Deployable, Caller {
   Future<String> deploy() {
     DeploymentOptions given = spawn.options(rank);
     options = isService() ? given : null;
-    return agent
-        .vertx()
-        .deployVerticle(this, given)
+    return StartAttempt.deploy(agent.vertx(), this, given)
         .onSuccess(id -> Deployments.onStarted(context, id));
   }
 
@@ -250,7 +249,7 @@ final class SupervisedActor implements Deployable, Caller {
             ? OwnedContext.of(given).orElseThrow()
             : OwnedContext.inPlaceOf(given, this, false);
     context = own.context();
-    return staysAvailable() ? start() : Deployments.forVertx(given, own.call(given, this::start));
+    return staysAvailable() ? start() : own.call(given, this::start);
   }
 
   private Future<?> start() throws Exception {
@@ -263,12 +262,14 @@ final class SupervisedActor implements Deployable, Caller {
     spawn.service().ifPresent(service -> options.setInstances(service.instances()));
     supervisor.onStart(rank, context);
     meters().ifPresent(meters -> meters.actorStarting(address()));
-    verticle = spawn.create(rank);
-    Future<?> started = agent.forActors().start(verticle, context);
+    Deployable created = spawn.create(rank);
+    Future<?> started = agent.forActors().start(created, context);
     if (started == null) {
       return returnedNull("start");
     }
-    started.onSuccess(result -> own.onStarted());
+    verticle = created;
+    // The context of a failed start may stay, and refers to this object.
+    started.onComplete(result -> own.onStarted(), failure -> verticle = null);
     Future<?> awaited = gate().awaitStart(withOtherInstances(started));
     awaited.onComplete(result -> running = true, failure -> gate().close());
     // If the start completes after the deployment was abandoned, Vert.x will not call stop().

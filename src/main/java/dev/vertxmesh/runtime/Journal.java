@@ -103,6 +103,12 @@ public final class Journal implements Shareable {
     return new HashMap<>(revisions);
   }
 
+  /** Drops the history of a name that this JVM has withdrawn. */
+  public synchronized void forget(String mesh) {
+    exceptions.remove(mesh);
+    runs.remove(mesh);
+  }
+
   private static <T> List<T> touch(Map<String, List<T>> byName, String name) {
     List<T> known = Optional.ofNullable(byName.remove(name)).orElseGet(ArrayList::new);
     byName.put(name, known);

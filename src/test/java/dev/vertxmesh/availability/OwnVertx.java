@@ -36,15 +36,20 @@ public final class OwnVertx {
 
   /** Starts a member with the tracer or the metrics of {@code builder}. Blocks. */
   public static Vertx join(VertxBuilder builder, String cluster, int port, int portOfFirstMember) {
-    return join(builder, config(cluster, port, portOfFirstMember));
+    return join(builder, new VertxOptions(), config(cluster, port, portOfFirstMember));
+  }
+
+  /** As {@link #join(VertxBuilder, String, int, int)}, for a builder that has these options. */
+  public static Vertx join(
+      VertxBuilder builder, VertxOptions options, String cluster, int port, int portOfFirstMember) {
+    return join(builder, options, config(cluster, port, portOfFirstMember));
   }
 
   static Vertx join(Config config) {
-    return join(Vertx.builder(), config);
+    return join(Vertx.builder(), new VertxOptions(), config);
   }
 
-  private static Vertx join(VertxBuilder builder, Config config) {
-    VertxOptions options = new VertxOptions();
+  private static Vertx join(VertxBuilder builder, VertxOptions options, Config config) {
     options.getEventBusOptions().setHost(LOOPBACK);
     return builder
         .with(options)

@@ -3,23 +3,28 @@ package dev.vertxmesh.guest;
 import static java.nio.charset.StandardCharsets.US_ASCII;
 
 import dev.vertxmesh.ActorMesh;
+import dev.vertxmesh.ActorSpec;
 import dev.vertxmesh.KeyedMesh;
 import dev.vertxmesh.Mesh;
 import dev.vertxmesh.MeshContext;
 import dev.vertxmesh.MeshOptions;
 import dev.vertxmesh.arbiter.Arbiter;
+import dev.vertxmesh.model.Restart;
+import io.vertx.core.Context;
 import io.vertx.core.Future;
 import io.vertx.core.Promise;
 import io.vertx.core.VerticleBase;
 import io.vertx.core.Vertx;
 import io.vertx.core.json.JsonObject;
 import java.io.IOException;
+import java.lang.ref.WeakReference;
 import java.net.InetAddress;
 import java.net.Socket;
 import java.net.SocketException;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.concurrent.atomic.AtomicInteger;
@@ -65,6 +70,7 @@ public final class SixCalls {
     Mesh mesh = Mesh.create(active, new MeshOptions().arbiter(arbiter));
     checkServer(mesh);
     checkSupervision(mesh);
+    checkFailedStarts(mesh);
 
     Replica first = offer(mesh, "active");
     check(first, "active");
@@ -95,6 +101,30 @@ public final class SixCalls {
     ActorMesh greeter = get(mesh.supervise("greeter", Greeting::new));
     get(greeter.running());
     expect(get(greeter.proxy(Greeter.class).greet("Ada")), "Hello, Ada");
+  }
+
+  /** Vert.x would keep each instance that has failed to start, and its context. */
+  private static void checkFailedStarts(Mesh mesh) throws TimeoutException {
+    List<WeakReference<Context>> failed = new CopyOnWriteArrayList<>();
+    class Fragile extends VerticleBase {
+      @Override
+      public Future<?> start() {
+        return failed.size() < 20 && failed.add(new WeakReference<>(context))
+            ? Future.failedFuture("planted")
+            : Future.succeededFuture();
+      }
+    }
+    Duration soon = Duration.ofMillis(1);
+    Restart policy = Restart.onFailure().forever().backoff(soon, soon);
+    get(
+        mesh.supervise(ActorSpec.of("fragile", Fragile::new).restart(policy))
+            .compose(ActorMesh::running));
+
+    // Pooled objects of Netty, and threads, may still refer to a few.
+    System.gc();
+    long kept = failed.stream().filter(context -> context.get() != null).count();
+    expect(
+        failed.size() + " failed, " + (kept < 10 ? "few" : kept) + " kept", "20 failed, few kept");
   }
 
   private static Replica offer(Mesh mesh, String jvm) throws TimeoutException {

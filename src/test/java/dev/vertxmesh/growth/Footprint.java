@@ -1,0 +1,75 @@
+package dev.vertxmesh.growth;
+
+import io.micrometer.core.instrument.MeterRegistry;
+import java.lang.management.ManagementFactory;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.regex.Pattern;
+import javax.management.JMException;
+import javax.management.ObjectName;
+
+/**
+ * What a JVM retains.
+ *
+ * @param histogram the live objects of each class, kept as one text so that it adds few itself
+ */
+public record Footprint(String histogram, int meters) {
+
+  private static final Pattern ROW = Pattern.compile("(?m)^ *\\d+: +(\\d+) +\\d+ +(\\S+)");
+
+  /** What the JDK and Jackson create as code gets hot, or runs for the first time. */
+  private static final Pattern OF_CODE =
+      Pattern.compile(
+          "(\\[L)?(java\\.lang\\.(Class|invoke|reflect)|jdk\\.internal|com\\.fasterxml).*");
+
+  /** Collects the garbage, and counts the rest. */
+  public static Footprint measure(MeterRegistry registry) {
+    try {
+      Object histogram =
+          ManagementFactory.getPlatformMBeanServer()
+              .invoke(
+                  new ObjectName("com.sun.management:type=DiagnosticCommand"),
+                  "gcClassHistogram",
+                  new Object[] {new String[0]},
+                  new String[] {String[].class.getName()});
+      return new Footprint((String) histogram, registry.getMeters().size());
+    } catch (JMException unsupported) {
+      throw new IllegalStateException(unsupported);
+    }
+  }
+
+  /**
+   * The classes, and "meters", that have gained at least {@code limit} both before and after the
+   * {@code middle}, each with its whole gain. What is loaded or cached once gains in only one half.
+   */
+  public static Map<String, Long> growth(
+      Footprint first, Footprint middle, Footprint last, long limit) {
+    Map<String, Long> before = first.objects();
+    Map<String, Long> between = middle.objects();
+    Map<String, Long> growth = new TreeMap<>();
+    last.objects()
+        .forEach(
+            (type, count) -> {
+              long start = before.getOrDefault(type, 0L);
+              long halfway = between.getOrDefault(type, 0L);
+              if (halfway - start >= limit && count - halfway >= limit) {
+                growth.put(type, count - start);
+              }
+            });
+    return growth;
+  }
+
+  private Map<String, Long> objects() {
+    Map<String, Long> objects = new HashMap<>();
+    ROW.matcher(histogram)
+        .results()
+        .filter(row -> !OF_CODE.matcher(row.group(2)).matches())
+        .forEach(row -> objects.merge(row.group(2), Long.valueOf(row.group(1)), Long::sum));
+    if (objects.isEmpty()) {
+      throw new IllegalStateException("this is no histogram: " + histogram);
+    }
+    objects.put("meters", (long) meters);
+    return objects;
+  }
+}

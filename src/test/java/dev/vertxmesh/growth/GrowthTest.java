@@ -1,0 +1,98 @@
+package dev.vertxmesh.growth;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+
+import dev.vertxmesh.ActorMesh;
+import dev.vertxmesh.FreePorts;
+import dev.vertxmesh.Mesh;
+import dev.vertxmesh.arbiter.Arbiter;
+import dev.vertxmesh.availability.OwnVertx;
+import io.micrometer.core.instrument.MeterRegistry;
+import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
+import io.vertx.core.Vertx;
+import io.vertx.core.VertxBuilder;
+import io.vertx.core.VertxOptions;
+import java.time.Duration;
+import java.util.UUID;
+import java.util.function.IntConsumer;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
+
+/** A JVM retains no more objects and meters after 10 n cycles than after n. */
+@Tag("slow")
+@Timeout(600)
+class GrowthTest {
+
+  private static final int N = Integer.getInteger("growth.cycles", 12);
+
+  private final MeterRegistry registry = new SimpleMeterRegistry();
+  private final VertxOptions options = new VertxOptions();
+  private final VertxBuilder measured = Cycle.measuredIn(registry, options);
+  private Vertx vertx;
+
+  @AfterEach
+  void close() {
+    vertx.close().await();
+  }
+
+  @ParameterizedTest
+  @EnumSource
+  void cycleLeavesNothingBehind(Cycle cycle) {
+    vertx = measured.build();
+    Mesh mesh = Mesh.create(vertx, Cycle.smallLimits().arbiter(Arbiter.alone()));
+
+    assertNoGrowth(N, cycle.prepare(mesh, "shop"), cycle.keptClasses());
+  }
+
+  /** The members share this JVM, so the test also shows that nothing retains a closed Vert.x. */
+  @Test
+  @Tag("full")
+  void jvmThatJoinsAndLeavesLeavesNothingBehind() {
+    String cluster = "growth-" + UUID.randomUUID();
+    int port = FreePorts.firstOf(2);
+    vertx = OwnVertx.join(measured, options, cluster, port, port);
+    ActorMesh feeds = Cycle.offerFeeds(Mesh.create(vertx, Cycle.smallLimits()));
+    Runnable visit =
+        () -> {
+          Vertx passing = OwnVertx.join(Vertx.builder(), cluster, port + 1, port);
+          try {
+            Cycle.offerFeeds(Mesh.create(passing, Cycle.smallLimits()));
+            feeds.ask(0, "hello", String.class).await();
+          } finally {
+            passing.close().await();
+          }
+        };
+
+    assertNoGrowth(
+        2,
+        times -> IntStream.range(0, times).forEach(time -> visit.run()),
+        "(?!dev\\.vertxmesh|io\\.vertx).*");
+  }
+
+  private void assertNoGrowth(int n, IntConsumer cycle, String ignoredClasses) {
+    cycle.accept(n);
+    Footprint first = Footprint.measure(registry);
+    cycle.accept(4 * n);
+    Footprint middle = Footprint.measure(registry);
+    cycle.accept(5 * n);
+
+    // Some objects go only after a moment, or in the next cycle after a garbage collection.
+    await()
+        .atMost(Duration.ofSeconds(30))
+        .pollDelay(Duration.ZERO)
+        .pollInterval(Duration.ofMillis(500))
+        .untilAsserted(
+            () -> {
+              cycle.accept(1);
+              assertThat(Footprint.growth(first, middle, Footprint.measure(registry), n + 1))
+                  .allSatisfy(
+                      (type, gain) -> assertThat(type).as("+%s", gain).matches(ignoredClasses));
+            });
+  }
+}
