@@ -97,6 +97,12 @@ test("a reading says what is stalled, also if its event was missed", () => {
   assert.deepEqual(look(reduce(stalled, loaded())), { running: 8 });
 });
 
+test("the headline names an orphan, with the time that remains", () => {
+  const message = "orphaned: its owner has left the cluster, and its ranks stop within 52 s";
+  const state = reduce(EMPTY, loaded([pi({ status: "orphaned", health: "unknown", message })]));
+  assert.deepEqual(headline(state), { level: "trouble", text: `pi: ${message}` });
+});
+
 test("a mesh whose controller does not answer is shown as it was, and the headline says so", () => {
   const { ranks, ...row } = pi({ health: "unknown", message: "Its controller does not answer." });
   const state = [loaded(), loaded([row])].reduce(reduce, EMPTY);

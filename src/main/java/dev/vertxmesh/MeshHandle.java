@@ -16,6 +16,8 @@ import dev.vertxmesh.protocol.ControllerMessages.ScaleMesh;
 import dev.vertxmesh.protocol.ControllerMessages.StopMesh;
 import dev.vertxmesh.protocol.MeshState;
 import dev.vertxmesh.protocol.ReplyFailures;
+import dev.vertxmesh.registry.Orphans;
+import dev.vertxmesh.runtime.OrphanCleaner;
 import dev.vertxmesh.service.Services;
 import dev.vertxmesh.settings.MeshSettings;
 import dev.vertxmesh.settings.Setting;
@@ -380,12 +382,28 @@ public abstract sealed class MeshHandle<M extends MeshHandle<M>>
     return client()
         .call(() -> client().flushed(name()))
         .compose(sent -> request(action, message, deadline.plus(STOP_GRACE)))
+        .recover(failure -> terminateOrphan(action, message, failure))
         .onSuccess(
             state -> {
               if (state.left().union(state.restarting()).isEmpty()) {
                 client().forget(mesh);
               }
             });
+  }
+
+  /** Stops this mesh if it has lost its controller with its owner, and otherwise fails. */
+  private Future<MeshState> terminateOrphan(Action action, StopMesh message, Throwable failure) {
+    if (owned || !Orphans.canOutliveOwner(mesh.record())) {
+      return Future.failedFuture(failure);
+    }
+    OrphanCleaner orphans = OrphanCleaner.of(client().vertx(), client().settings());
+    return orphans.ifOrphan(
+        name(),
+        failure,
+        orphan ->
+            orphan.continues(mesh.record())
+                ? orphans.stop(orphan, message, action == Action.KILL)
+                : Future.failedFuture(failure));
   }
 
   /** Asks the controller of the mesh. */

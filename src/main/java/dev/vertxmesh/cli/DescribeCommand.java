@@ -23,7 +23,7 @@ final class DescribeCommand extends ClientCommand {
 
   /** The fields that the summary line and the events already show. */
   private static final Set<String> SUMMARIZED_FIELDS =
-      Set.of("sentence", "state", "status", "health", "restarts");
+      Set.of("sentence", "state", "status", "health", "restarts", "stops-in-ms");
 
   /** The fields that mean nothing to somebody who knows the ranks by their keys. */
   private static final Set<String> RANK_FIELDS =

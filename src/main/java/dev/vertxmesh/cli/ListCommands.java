@@ -7,6 +7,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
+import java.util.Optional;
 import java.util.function.Consumer;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
@@ -224,16 +225,25 @@ final class ListCommands {
 
   @Command(
       name = "meshes",
-      description = "Lists the meshes of a cluster.",
+      description = {
+        "Lists the meshes of a cluster.",
+        "An orphan shows the time until its ranks have stopped; `mesh stop` stops it at once."
+      },
       footer = "  ${COMMAND-FULL-NAME}")
   static final class MeshesCommand extends ListCommand {
     @Override
     ExitCode run() {
       return print(
           session().list("meshes"),
-          row -> row.put("service", row.getString("service-name", "")),
+          MeshesCommand::addCells,
           "There is no mesh in this cluster.",
           "mesh kind extent on actor status owner started service");
+    }
+
+    private static void addCells(JsonObject row) {
+      row.put("service", row.getString("service-name", ""));
+      Optional.ofNullable(row.getLong("stops-in-ms"))
+          .ifPresent(left -> row.put("status", "orphaned, " + (left + 999) / 1000 + "s left"));
     }
   }
 }

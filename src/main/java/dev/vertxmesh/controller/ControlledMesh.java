@@ -247,10 +247,12 @@ final class ControlledMesh implements MeshLifecycle, PlanRunner.Listener {
     publisher.logPhase("none", Phase.STARTING.text(), "ranks to start: " + ranks);
     watch.start();
     watch.poller().start();
-    mesh.holdBack(Optional.of("it is being stored").filter(any -> startup.holdsBack()));
+    mesh.holdBack(Optional.of("it is being stored"));
     runner.start();
     remnants
-        .start()
+        .findOrphans()
+        .compose(
+            found -> mesh.phase() == Phase.STARTING ? awaitRemnants() : Future.succeededFuture())
         .compose(
             free -> mesh.phase() == Phase.STARTING ? succession.create() : Future.succeededFuture())
         .onSuccess(stored -> release())
@@ -260,6 +262,11 @@ final class ControlledMesh implements MeshLifecycle, PlanRunner.Listener {
         .onComplete(done -> barrier.close())
         .compose(all -> onUp())
         .recover(this::onSpawnFailed);
+  }
+
+  private Future<Void> awaitRemnants() {
+    watch.keepAlive(remnants::all);
+    return remnants.start();
   }
 
   private void release() {
@@ -365,6 +372,9 @@ final class ControlledMesh implements MeshLifecycle, PlanRunner.Listener {
       publisher.logPhase(Phase.ENDED.text(), mesh.phase().text(), "its ranks start again");
     }
     events.publish(plan, before, rollout);
+    if (plan.assignments().incarnation() > before.incarnation()) {
+      watch.onStarts();
+    }
     if (changed) {
       events.meters().measure();
       if (mesh.isUp()
@@ -458,7 +468,11 @@ final class ControlledMesh implements MeshLifecycle, PlanRunner.Listener {
   void replaced(String why) {
     publisher.logLater(Level.ERROR, "epoch %s: replaced: %s".formatted(scope.epoch(), why));
     announceStop("epoch " + scope.epoch() + " is superseded: " + why, false);
+    remnants.abandon();
     finishTermination("a newer controller holds the mesh");
+    if (scope.canBeOrphaned()) {
+      barrier.fail(ErrorCode.CONFLICT.because("'" + scope.mesh() + "' was spawned again: " + why));
+    }
   }
 
   private void onIdle() {

@@ -67,6 +67,7 @@ final class Controller {
   private Supplier<Future<?>> undeployment;
 
   private Optional<RegistrationKeeper> keeper = Optional.empty();
+  private boolean replacesOrphan;
   private boolean steppedDown;
   private boolean closing;
   private Registration laterMeshes = () -> {};
@@ -153,24 +154,40 @@ final class Controller {
   private Future<Void> spawnMesh() {
     InternalNames.requireMesh(meshConfig.spec().mesh());
     OrphanCleaner orphans = node.orphans(meshConfig.settings());
-    return claimName()
+    return claimName(Optional.empty())
         .recover(refusal -> claimFromOrphan(orphans, refusal))
+        // Another node may have restored the record of the orphan between its removal and the
+        // claim.
+        .recover(
+            refusal ->
+                replacesOrphan ? claimFromOrphan(orphans, refusal) : Future.failedFuture(refusal))
         .compose(claimed -> consumer.open())
         .compose(open -> registered(controlled.spawn()))
         .recover(failure -> close().transform(closed -> Future.failedFuture(failure)));
   }
 
-  private Future<Void> claimName() {
+  private Future<Void> claimName(Optional<MeshRecord> orphan) {
+    replacesOrphan = orphan.isPresent();
     return awaitQuorum(QUORUM_WAIT)
         .compose(quorum -> nextEpoch())
         .map(epoch -> ControllerContext.of(node, meshConfig, new Term(epoch, 0)))
-        .compose(scope -> new ShapeFinder(scope).find().compose(found -> claim(scope, found)))
+        .compose(
+            scope ->
+                new ShapeFinder(scope)
+                    .find()
+                    .compose(found -> remove(orphan).compose(free -> claim(scope, found))))
         .mapEmpty();
   }
 
+  private Future<?> remove(Optional<MeshRecord> orphan) {
+    return orphan.isPresent()
+        ? node.registry().meshes().remove(orphan.get())
+        : Future.succeededFuture();
+  }
+
   /**
-   * Claims the name again after a conflict. The name may belong to a mesh whose owner has crashed,
-   * and is free once that orphan is cleaned up.
+   * Claims the name again after a conflict. The name may belong to a mesh whose owner has crashed.
+   * This mesh then replaces that orphan, and waits for its ranks.
    */
   private Future<Void> claimFromOrphan(OrphanCleaner orphans, Throwable refusal) {
     if (!ErrorCode.CONFLICT.matches(refusal)) {
@@ -182,9 +199,11 @@ final class Controller {
         .compose(
             holder ->
                 holder.flatMap(MeshRecord::takeovers).isPresent()
-                    ? Future.<Void>failedFuture(refusal)
-                    : holder.map(orphans::awaitVerdict).orElseGet(Future::succeededFuture))
-        .compose(decided -> claimName());
+                    ? Future.<Optional<MeshRecord>>failedFuture(refusal)
+                    : holder
+                        .map(orphans::awaitVerdict)
+                        .orElseGet(() -> Future.succeededFuture(Optional.empty())))
+        .compose(this::claimName);
   }
 
   /**

@@ -5,10 +5,11 @@ import dev.vertxmesh.controller.port.RankCensus;
 import dev.vertxmesh.model.MeshEvent;
 import dev.vertxmesh.protocol.ControllerMessages.SpawnMesh;
 import dev.vertxmesh.protocol.MeshState;
-import dev.vertxmesh.runtime.OrphanCleaner;
+import dev.vertxmesh.runtime.RemnantProbe;
 import dev.vertxmesh.settings.Settings;
 import io.vertx.core.Future;
 import io.vertx.core.Handler;
+import java.util.List;
 import java.util.Optional;
 
 /** A node that deploys controllers. */
@@ -21,8 +22,13 @@ interface ControllerHost extends ControllerNode {
     return controllers().census();
   }
 
-  /** Returns the cleaner of this node, which starts with these settings unless it is running. */
-  OrphanCleaner orphans(Settings settings);
+  /** Answers a node that is about to spawn a mesh, or probes an orphan. */
+  default Future<RemnantProbe.Answer> remnants(RemnantProbe.Query query, Settings settings) {
+    List<String> exited = query.nodes().stream().filter(quorum().ofHosts()::isDead).toList();
+    return orphans(settings)
+        .remnants(query.mesh())
+        .map(found -> new RemnantProbe.Answer(found, exited));
+  }
 
   /** Starts {@code controller}, and stops it when it is undeployed or the node shuts down. */
   Future<?> deploy(Controller controller);

@@ -13,6 +13,7 @@ import dev.vertxmesh.registry.Membership.MembershipChange;
 import dev.vertxmesh.registry.Membership.Registration;
 import dev.vertxmesh.registry.MeshRecord;
 import dev.vertxmesh.registry.MeshRegistry;
+import dev.vertxmesh.registry.Orphans;
 import dev.vertxmesh.runtime.LocalHealth;
 import dev.vertxmesh.runtime.LocalHealthMonitor;
 import dev.vertxmesh.runtime.Pacer;
@@ -35,7 +36,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Resumes the controllers of lost nodes on this host, and removes the meshes that cannot fail over.
+ * Resumes the controllers of lost nodes on this host, and reports the meshes that cannot fail over.
  * Every host runs one, and a hash of the mesh's name decides which of them acts.
  */
 final class Failover {
@@ -166,6 +167,7 @@ final class Failover {
 
   private boolean isLost(MeshRecord mesh, Set<String> nodes) {
     return isResponsibleFor(mesh)
+        && !Orphans.isMarked(mesh)
         && (!nodes.contains(mesh.node()) || isFenced(mesh) || isAbandoned(mesh));
   }
 
@@ -298,7 +300,7 @@ final class Failover {
    */
   private Future<Void> removeUnlessStored(MeshRecord mesh) {
     if (mesh.takeovers().isEmpty()) {
-      return node.orphans(settings).removeDeparted(mesh);
+      return node.orphans(settings).onDeparted(mesh);
     }
     if (!node.quorum().holds()) {
       return Future.succeededFuture();

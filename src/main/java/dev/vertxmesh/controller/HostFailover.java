@@ -1,8 +1,8 @@
 package dev.vertxmesh.controller;
 
-import dev.vertxmesh.controller.watch.LostNodes;
 import dev.vertxmesh.protocol.ControllerMessages.SpawnMesh;
 import dev.vertxmesh.registry.MeshRecord;
+import dev.vertxmesh.runtime.HeldLeases;
 import dev.vertxmesh.settings.MeshSettings;
 import dev.vertxmesh.settings.Settings;
 import io.vertx.core.Future;
@@ -52,7 +52,7 @@ record HostFailover(ControllerHost node, Settings settings) implements FailoverR
   public Duration ranksOutliveFence(SpawnMesh spec) {
     return spec.fastFailover().orElse(false) || spec.startsFirst()
         ? Duration.ZERO
-        : LostNodes.waitAfter(spec.lease().orElse(settings.get(MeshSettings.ORPHAN_TIMEOUT)));
+        : HeldLeases.waitAfter(spec.lease().orElse(settings.get(MeshSettings.ORPHAN_TIMEOUT)));
   }
 
   @Override

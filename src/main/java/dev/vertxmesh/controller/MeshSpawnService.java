@@ -7,6 +7,7 @@ import dev.vertxmesh.protocol.ActionConsumer;
 import dev.vertxmesh.protocol.Addresses;
 import dev.vertxmesh.protocol.ControllerMessages.MeshQuery;
 import dev.vertxmesh.protocol.ControllerMessages.SpawnMesh;
+import dev.vertxmesh.protocol.ControllerMessages.StopMesh;
 import dev.vertxmesh.protocol.ErrorCode;
 import dev.vertxmesh.protocol.Json;
 import dev.vertxmesh.protocol.MeshState;
@@ -16,6 +17,7 @@ import dev.vertxmesh.registry.Membership.MembershipChange;
 import dev.vertxmesh.registry.Membership.Registration;
 import dev.vertxmesh.registry.Registry;
 import dev.vertxmesh.runtime.OrphanCleaner;
+import dev.vertxmesh.runtime.RemnantProbe;
 import dev.vertxmesh.settings.MeshSettings;
 import dev.vertxmesh.settings.Settings;
 import io.vertx.core.Future;
@@ -123,13 +125,18 @@ public final class MeshSpawnService extends VerticleBase {
           consumerAt(own, settings), new Failover(node, settings, ApplicationFailover::new));
     }
     return spawnsAt(Addresses.spawn(), settings)
+        .on(Action.STOP, StopMesh.class, request -> stopOrphan(node.orphans(settings), request))
         .open()
         .compose(
             open ->
                 host.isEmpty()
                     ? Future.succeededFuture()
                     : startFailover(
-                        spawnsAt(own, settings),
+                        spawnsAt(own, settings)
+                            .on(
+                                Action.GET_REMNANTS,
+                                RemnantProbe.Query.class,
+                                query -> node.remnants(query, settings)),
                         new Failover(node, settings, HostFailover.FACTORY)));
   }
 
@@ -150,6 +157,17 @@ public final class MeshSpawnService extends VerticleBase {
     return requirePersistentBase(spec)
         .compose(checked -> spawn(vertx, spec, settings, Optional.empty()))
         .map(SpawnedMesh::state);
+  }
+
+  /** Stops an orphan, which has no controller that could take the request. */
+  private static Future<MeshState> stopOrphan(OrphanCleaner orphans, StopMesh request) {
+    String problem =
+        "there is no orphaned mesh '%s': send the stop of any other mesh to %s"
+            .formatted(request.mesh(), Addresses.controller(request.mesh()));
+    return orphans.ifOrphan(
+        request.mesh(),
+        ErrorCode.NOT_FOUND.because(problem),
+        orphan -> orphans.stop(orphan, request, false));
   }
 
   private Future<?> requirePersistentBase(SpawnMesh spec) {

@@ -17,9 +17,6 @@ interface Startup {
         : new RanksFirst(mesh, barrier);
   }
 
-  /** Whether the ranks wait at first. */
-  boolean holdsBack();
-
   void onStored();
 
   void onPrepared();
@@ -32,11 +29,6 @@ interface Startup {
 
   /** The mesh runs once all its ranks do, so a failed start fails the spawn. */
   record RanksFirst(CurrentMesh mesh, StartupBarrier barrier) implements Startup {
-
-    @Override
-    public boolean holdsBack() {
-      return mesh.scope().resident();
-    }
 
     @Override
     public void onStored() {
@@ -62,11 +54,6 @@ interface Startup {
   /** An offered mesh runs before its ranks do, so a failed start is retried like any failure. */
   record MeshFirst(CurrentMesh mesh, PlanLoop loop, MemberSteps steps, StartupBarrier barrier)
       implements Startup {
-
-    @Override
-    public boolean holdsBack() {
-      return true;
-    }
 
     @Override
     public void onStored() {}

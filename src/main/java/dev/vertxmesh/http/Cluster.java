@@ -56,12 +56,16 @@ import dev.vertxmesh.registry.ControllerClient;
 import dev.vertxmesh.registry.ControllerRecord;
 import dev.vertxmesh.registry.HostRecord;
 import dev.vertxmesh.registry.Leases;
+import dev.vertxmesh.registry.Members;
 import dev.vertxmesh.registry.MeshRecord;
+import dev.vertxmesh.registry.Orphans;
 import dev.vertxmesh.registry.ProcRecord;
 import dev.vertxmesh.registry.Registry;
+import dev.vertxmesh.runtime.OrphanCleaner;
 import dev.vertxmesh.service.BeforeUpdateLog;
 import dev.vertxmesh.service.Service;
 import dev.vertxmesh.service.Services;
+import dev.vertxmesh.settings.Settings;
 import io.vertx.core.Future;
 import io.vertx.core.Handler;
 import io.vertx.core.Promise;
@@ -256,8 +260,25 @@ class Cluster {
         .map(all -> asked.stream().filter(Future::succeeded).map(Future::result).toList());
   }
 
+  /** All meshes. Orphans have that status even where no host has marked them. */
   Future<List<MeshRecord>> meshes() {
-    return mesh.list();
+    Members members = Registry.of(vertx).membership();
+    return mesh.list()
+        .map(
+            all ->
+                all.stream()
+                    .map(one -> Orphans.isOrphan(one, members) ? Orphans.marked(one) : one)
+                    .toList());
+  }
+
+  /** The time until the ranks of an orphan have stopped, if that is known. */
+  Optional<Duration> timeLeft(MeshRecord orphan) {
+    return orphans().timeLeft(orphan);
+  }
+
+  /** The cleaner that the {@link Mesh} has started, with its settings. */
+  private OrphanCleaner orphans() {
+    return OrphanCleaner.of(vertx, Settings.defaults());
   }
 
   List<MeshRecord> cachedMeshes() {
@@ -294,8 +315,11 @@ class Cluster {
         meshes.stream().map(mesh -> mesh.serviceName().orElse(mesh.name())).distinct().toList());
   }
 
+  /** The state according to the controller; of an orphan, according to its procs. */
   Future<MeshState> state(String name) {
-    return mesh.find(name).compose(MeshHandle::state);
+    return mesh.find(name)
+        .compose(MeshHandle::state)
+        .recover(failure -> orphans().ifOrphan(name, failure, orphans()::describe));
   }
 
   /** As {@link #state}, but does not wait for a controller that is failing over. */

@@ -9,6 +9,7 @@ import dev.vertxmesh.protocol.ProcMessages.ProcState;
 import dev.vertxmesh.protocol.ProcMessages.ProcState.Backlog;
 import dev.vertxmesh.protocol.ProcMessages.ProcState.Traffic;
 import dev.vertxmesh.registry.MeshRecord;
+import dev.vertxmesh.registry.Orphans;
 import dev.vertxmesh.registry.ProcRecord;
 import dev.vertxmesh.runtime.PeriodicTask.Ticker;
 import dev.vertxmesh.service.ServiceDescription;
@@ -28,6 +29,7 @@ import java.util.stream.Stream;
 final class MeshDetails {
 
   private static final int MAX_LISTED = 50;
+  private static final String STOPS_IN = "stops-in-ms";
 
   private final Vertx vertx;
   private final Cluster cluster;
@@ -53,6 +55,9 @@ final class MeshDetails {
             .filter(backlog -> backlog.mesh().equals(mesh.name()))
             .toList();
     JsonObject json = ClusterJson.meshWithoutEvents(mesh, state, backlogs);
+    if (Orphans.isMarked(mesh)) {
+      addOrphan(json, mesh);
+    }
     Map<String, Traffic> byProc = traffic(mesh, procs);
     JsonArray notReady = notReady(state, byProc);
     if (mesh.serviceName().isPresent() && !notReady.isEmpty()) {
@@ -61,6 +66,25 @@ final class MeshDetails {
     return addService(json, mesh, state)
         .transform(optional -> addTraffic(json, mesh, state, byProc))
         .map(json);
+  }
+
+  /** The row of a mesh in the list. */
+  JsonObject row(MeshRecord mesh) {
+    JsonObject json = ClusterJson.mesh(mesh);
+    if (Orphans.isMarked(mesh)) {
+      cluster.timeLeft(mesh).ifPresent(left -> json.put(STOPS_IN, left.toMillis()));
+    }
+    return json;
+  }
+
+  private void addOrphan(JsonObject json, MeshRecord mesh) {
+    json.mergeIn(row(mesh));
+    String message =
+        "orphaned: its owner has left the cluster, and its ranks stop "
+            + (json.containsKey(STOPS_IN)
+                ? "within " + (json.getLong(STOPS_IN) + 999) / 1000 + " s"
+                : "when their lease expires, if they have one");
+    append(json.put("message", message), message);
   }
 
   /** Adds the details of a service. Its versions and rolling updates are those of its proc mesh. */

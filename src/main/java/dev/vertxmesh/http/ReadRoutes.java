@@ -9,6 +9,7 @@ import dev.vertxmesh.protocol.HostMessages.ReplicaExit;
 import dev.vertxmesh.protocol.Json;
 import dev.vertxmesh.protocol.TrafficReport;
 import dev.vertxmesh.registry.MeshRecord;
+import dev.vertxmesh.registry.Orphans;
 import dev.vertxmesh.service.BeforeUpdateLog;
 import dev.vertxmesh.settings.Settings;
 import dev.vertxmesh.settings.UserText;
@@ -168,7 +169,7 @@ record ReadRoutes(
   }
 
   private Future<List<JsonObject>> meshes() {
-    return cluster.meshes().map(found -> found.stream().map(ClusterJson::mesh).toList());
+    return cluster.meshes().map(found -> found.stream().map(details::row).toList());
   }
 
   private Future<JsonObject> summary(boolean writes) {
@@ -199,6 +200,10 @@ record ReadRoutes(
             .compose(
                 state ->
                     details.describe(mesh, state).map(json -> ClusterJson.withLease(json, state)));
+    if (Orphans.isMarked(mesh)) {
+      // Its events are lost with its controller.
+      return described;
+    }
     return Future.all(
             described,
             cluster.events(mesh.name(), Optional.empty(), DEFAULT_EVENTS),

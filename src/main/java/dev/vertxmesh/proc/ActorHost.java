@@ -57,6 +57,10 @@ final class ActorHost implements ActorGroup.Listener {
   private final ActorRouter router;
   private final PendingSpawns pending = new PendingSpawns();
   private final Map<String, ActorGroup> groups = new HashMap<>();
+
+  /** The later epochs that have stopped a group, whose controller must not start it again. */
+  private final Map<String, Long> stoppedBy = new HashMap<>();
+
   private final Map<String, Long> removalTimers = new HashMap<>();
   private final Map<String, ActorType> types = new HashMap<>();
 
@@ -403,7 +407,9 @@ final class ActorHost implements ActorGroup.Listener {
   // Controllers
 
   private void requireEpoch(String mesh, long epoch) {
-    long present = find(mesh).map(ActorGroup::epoch).orElse(epoch);
+    long present =
+        Math.max(
+            find(mesh).map(ActorGroup::epoch).orElse(epoch), stoppedBy.getOrDefault(mesh, epoch));
     if (epoch < present) {
       throw ErrorCode.STALE_EPOCH.because(
           "epoch " + epoch + " of " + mesh + " is outdated: this proc accepts epoch " + present);
@@ -437,6 +443,10 @@ final class ActorHost implements ActorGroup.Listener {
   private Optional<ActorGroup> acceptStop(StopRanks command) {
     requireEpoch(command.mesh(), command.epoch());
     pending.stop(command);
+    if (offers.isEmpty()
+        && find(command.mesh()).filter(group -> group.epoch() < command.epoch()).isPresent()) {
+      stoppedBy.put(command.mesh(), command.epoch());
+    }
     return find(command.mesh());
   }
 
@@ -534,8 +544,8 @@ final class ActorHost implements ActorGroup.Listener {
 
   private void removeIfSettled(ActorGroup group) {
     removalTimers.remove(group.mesh());
-    if (group.isSettled()) {
-      groups.remove(group.mesh(), group);
+    if (group.isSettled() && groups.remove(group.mesh(), group)) {
+      stoppedBy.remove(group.mesh());
     }
   }
 }

@@ -98,6 +98,7 @@ public enum Action {
   // to spawn services
   SPAWN_MESH,
   TAKE_OVER,
+  GET_REMNANTS,
   // between hosts
   CONFIRM_QUORUM,
   // to subscribers and owners

@@ -29,13 +29,22 @@ public final class InternalNames {
   static String proc(String mesh, int rank, long epoch, long incarnation, int restarts) {
     String suffix =
         (incarnation == 1 ? "" : "." + incarnation) + (restarts == 0 ? "" : ".r" + restarts);
-    String identity = "." + rank + ".e" + Long.toString(epoch, Character.MAX_RADIX) + suffix;
+    String identity = "." + rank + epochPart(epoch) + suffix;
     int maxMeshLength = NameRules.MAX_LENGTH - identity.length();
     if (mesh.length() <= maxMeshLength) {
       return mesh + identity;
     }
     String hash = "-" + Integer.toHexString(mesh.hashCode());
     return mesh.substring(0, maxMeshLength - hash.length()) + hash + identity;
+  }
+
+  /** Whether a mesh of this epoch has launched the proc, instead of just watching it. */
+  public static boolean isProcOf(String proc, long epoch) {
+    return proc.contains(epochPart(epoch));
+  }
+
+  private static String epochPart(long epoch) {
+    return ".e" + Long.toString(epoch, Character.MAX_RADIX);
   }
 
   /** The class path entry of an uploaded jar: its file name and its content hash. */

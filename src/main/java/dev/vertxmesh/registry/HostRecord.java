@@ -37,9 +37,9 @@ public record HostRecord(
    * The protocol version of this host. It increases with each release that needs a new capability
    * on all hosts. Version 1 added standalone services. Later versions added service options, each
    * of which declares the version that it requires. Since version 3, hosts can share a cluster with
-   * applications that have their own quorum.
+   * applications that have their own quorum. Since version 4, they remember the ranks of orphans.
    */
-  public static final int PROTOCOL = 3;
+  public static final int PROTOCOL = 4;
 
   public HostRecord {
     java = List.copyOf(Checks.orElse(java, List.of()));

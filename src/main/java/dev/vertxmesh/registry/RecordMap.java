@@ -93,7 +93,9 @@ public abstract class RecordMap<R> implements Records<R> {
             (stored, own) -> stored.node().equals(own.node()) && stored.epoch() == own.epoch(),
             (stored, own) ->
                 stored.term().equals(own.term())
+                    // Of the nodes that mark an orphan, only the first succeeds.
                     ? stored.node().equals(own.node())
+                        && !(Orphans.isMarked(stored) && Orphans.isMarked(own))
                     : stored.term().compareTo(own.term()) < 0);
 
     static final Kind<ControllerRecord> CONTROLLERS =

@@ -5,10 +5,11 @@ import java.time.Duration;
 import java.util.List;
 
 /**
- * Instances of a deleted mesh that may still run on one host or proc, because their stop was never
- * confirmed.
+ * Instances of a deleted or orphaned mesh that may still run on one host or proc, because their
+ * stop was never confirmed.
  *
  * @param host the name of their host; empty on a proc that an application has started
+ * @param node the node of that host or proc; empty if their place is not known
  * @param procs their proc ids or, for actors, the ids of the procs that host them
  * @param actors whether they are actors
  * @param standalone whether they are standalone replicas, which can outlive their host

@@ -1,6 +1,7 @@
 package dev.vertxmesh.runtime;
 
 import java.time.Duration;
+import java.util.Collections;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -16,6 +17,9 @@ import java.util.Optional;
 public final class HeldLeases {
 
   private static final int CHECKS_PER_LEASE = 4;
+
+  /** Allows for one side noticing a partition later than the other, and for its ranks to stop. */
+  private static final Duration MARGIN = Duration.ofSeconds(15);
 
   public enum Outcome {
     /** The first lease of this mesh, or of a newer epoch. */
@@ -166,6 +170,14 @@ public final class HeldLeases {
         .filter(length -> !length.isZero())
         .min(Duration::compareTo)
         .map(HeldLeases::interval);
+  }
+
+  /**
+   * Returns the time after the last possible renewal by which instances with this lease have
+   * stopped.
+   */
+  public static Duration waitAfter(Duration lease) {
+    return lease.plus(Collections.max(List.of(lease.dividedBy(2), MARGIN)));
   }
 
   /** How often to check a lease of that length: a quarter of it. */

@@ -12,17 +12,22 @@ import dev.vertxmesh.model.Ranks;
 import dev.vertxmesh.model.Status;
 import dev.vertxmesh.protocol.Action;
 import dev.vertxmesh.protocol.Addresses;
-import dev.vertxmesh.protocol.AgentMessages.GetStates;
-import dev.vertxmesh.protocol.AgentMessages.StateReport;
 import dev.vertxmesh.protocol.ControllerMessages.MeshQuery;
+import dev.vertxmesh.protocol.ControllerMessages.StopMesh;
 import dev.vertxmesh.protocol.EncodedMessage;
 import dev.vertxmesh.protocol.ErrorCode;
+import dev.vertxmesh.protocol.MeshState;
 import dev.vertxmesh.protocol.Transport;
 import dev.vertxmesh.registry.LeaseRecord;
+import dev.vertxmesh.registry.Members;
+import dev.vertxmesh.registry.Membership.MembershipChange;
 import dev.vertxmesh.registry.MeshRecord;
 import dev.vertxmesh.registry.MeshRegistry;
+import dev.vertxmesh.registry.Orphans;
+import dev.vertxmesh.registry.Remnant;
 import dev.vertxmesh.runtime.OrphanPolicy.Agents;
 import dev.vertxmesh.runtime.OrphanPolicy.Verdict;
+import dev.vertxmesh.runtime.OrphanRanks.Evidence;
 import dev.vertxmesh.settings.MeshSettings;
 import dev.vertxmesh.settings.Settings;
 import io.vertx.core.Future;
@@ -30,30 +35,44 @@ import io.vertx.core.Promise;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
-import java.util.Comparator;
 import java.util.List;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import org.slf4j.Logger;
 
 /**
- * Probes one suspected mesh until its controller answers or {@link OrphanPolicy} has a verdict, and
- * cleans up an orphan. It sends no stop: each agent stops its ranks when its own lease expires.
+ * Probes one suspected mesh until its controller answers or its ranks have stopped, and then cleans
+ * it up. Only a command makes it stop ranks: their owner may be alive beyond a partition, and each
+ * agent stops them when its own lease expires.
  */
 final class OrphanCheck {
 
   private static final Logger LOG = StderrLogging.logger(OrphanCheck.class);
+  private static final Duration PAUSE_WHILE_AWAITED = Duration.ofMillis(200);
 
   private final Scheduler scheduler;
   private final Transport transport;
   private final MeshRegistry registry;
   private final Settings settings;
-  private final OrphanPolicy policy;
+  private final RemnantProbe probe;
+  private final OrphanRanks ranks;
   private final Promise<Void> finished = Promise.promise();
-  private final List<Promise<Void>> spawns = new ArrayList<>();
+  private final List<Promise<Optional<MeshRecord>>> spawns = new ArrayList<>();
+
+  private OrphanPolicy policy;
   private MeshRecord mesh;
   private Optional<LeaseRecord> lastEntry = Optional.empty();
+  private Optional<Stop> stop = Optional.empty();
+  private long timer = Scheduler.NO_TIMER;
+  private boolean hasEntry;
+  private boolean hostSawDeparture;
+  private boolean removed;
   private boolean waitIsLogged;
+  private volatile Optional<Duration> stopsAt = Optional.empty();
+
+  /** A command to stop the ranks. Its caller waits {@code until} that time. */
+  private record Stop(String reason, Duration deadline, Duration until) {}
 
   OrphanCheck(
       Scheduler scheduler,
@@ -66,6 +85,8 @@ final class OrphanCheck {
     this.registry = registry;
     this.settings = settings;
     this.mesh = mesh;
+    this.probe = new RemnantProbe(transport, registry, mesh.name());
+    this.ranks = new OrphanRanks(probe, registry);
     this.policy = new OrphanPolicy(scheduler.now());
   }
 
@@ -76,16 +97,86 @@ final class OrphanCheck {
   }
 
   /**
-   * Lets a spawn wait for this check. If the registry fails, the wait fails, but the check
-   * continues.
+   * Lets a spawn wait until this check is over, or the owner's node has left. In that case it
+   * returns the record that the spawn may replace. If the registry fails, the wait fails, but the
+   * check continues.
    */
-  Future<Void> await() {
-    return Future.future(spawns::add);
+  Future<Optional<MeshRecord>> await() {
+    Future<Optional<MeshRecord>> decided = Future.future(spawns::add);
+    skipPause();
+    return decided;
   }
 
-  /** Keeps the lease and the subscribers of an entry beyond its expiry. */
+  /** Keeps the contents of an entry beyond its expiry. */
   void remember(LeaseRecord entry) {
     lastEntry = Optional.of(entry);
+  }
+
+  /** Has the mesh marked as an orphan, unless its controller answers. */
+  void onHostSawDeparture() {
+    hostSawDeparture = true;
+    skipPause();
+  }
+
+  /** Notes that the record was removed on purpose, so that it is not restored. */
+  void onRemoved() {
+    removed = true;
+  }
+
+  /** Counts the time anew if the controller may have renewed its leases until now. */
+  void onMembership(MembershipChange change) {
+    if (change.kind() == MembershipChange.Kind.MERGED
+        || change.node().equals(Members.memberOf(mesh.node()))) {
+      hostSawDeparture &= change.kind() == MembershipChange.Kind.LEFT;
+      policy = new OrphanPolicy(scheduler.now());
+      ranks.forget();
+      skipPause();
+    }
+  }
+
+  /** The instances that may still run, if the owner's node has left. */
+  List<Remnant> remnants() {
+    return Orphans.isOrphan(mesh, registry.membership())
+        ? ranks.remnants(evidence(), policy.unansweredFor())
+        : List.of();
+  }
+
+  /** The time until the ranks have stopped; empty if that is not known. From any thread. */
+  Optional<Duration> timeLeft() {
+    return stopsAt.map(time -> time.minus(scheduler.now())).filter(left -> !left.isNegative());
+  }
+
+  Future<MeshState> describe() {
+    return ranks.describe(mesh);
+  }
+
+  /** Stops all ranks, and returns their state once they have stopped, or else at the deadline. */
+  Future<MeshState> stop(StopMesh request, boolean kill) {
+    Duration limit =
+        Objects.requireNonNullElse(request.deadline(), settings.get(MeshSettings.CLEANUP_TIMEOUT));
+    return requireWhole(request.ranks())
+        .compose(
+            whole -> {
+              Duration deadline = kill ? Duration.ZERO : Deadlines.forNextLevel(limit);
+              stop = Optional.of(new Stop(request.reason(), deadline, scheduler.now().plus(limit)));
+              skipPause();
+              return scheduler.within(limit, "the stop", finished.future()).otherwiseEmpty();
+            })
+        .compose(over -> describe());
+  }
+
+  private Future<?> requireWhole(Ranks named) {
+    return named.isEmpty()
+        ? Future.succeededFuture()
+        : describe()
+            .compose(
+                state ->
+                    named.containsAll(state.left())
+                        ? Future.succeededFuture()
+                        : Future.failedFuture(
+                            ErrorCode.CONFLICT.because(
+                                "mesh '%s' is orphaned, and can only be stopped as a whole"
+                                    .formatted(mesh.name()))));
   }
 
   /** The lease from the mesh's last known entry, or the configured default if no entry was seen. */
@@ -97,12 +188,34 @@ final class OrphanCheck {
         .orElseGet(() -> Settings.defaults().get(MeshSettings.ORPHAN_TIMEOUT));
   }
 
+  private Evidence evidence() {
+    return new Evidence(mesh, lease(), lastEntry.flatMap(LeaseRecord::remnants), hasEntry);
+  }
+
+  private boolean isMember() {
+    return registry.membership().isPresent(mesh.node());
+  }
+
+  // Rounds
+
+  private void skipPause() {
+    if (timer != Scheduler.NO_TIMER) {
+      scheduler.cancel(timer);
+      round();
+    }
+  }
+
   private void round() {
+    timer = Scheduler.NO_TIMER;
     registry
         .meshes()
         .get(mesh.name())
-        .map(found -> found.filter(listed -> listed.epoch() == mesh.epoch()))
-        .compose(found -> found.map(this::probe).orElse(Future.succeededFuture(Verdict.NO_ORPHAN)))
+        .compose(
+            found ->
+                found
+                    .filter(listed -> listed.epoch() == mesh.epoch())
+                    .map(this::probe)
+                    .orElseGet(() -> probeUnlisted(found)))
         .compose(
             verdict ->
                 verdict == Verdict.ORPHAN
@@ -114,38 +227,66 @@ final class OrphanCheck {
   private void onVerdict(Verdict verdict) {
     if (verdict != Verdict.UNDECIDED) {
       finished.complete();
-      spawns.forEach(Promise::complete);
+      release(Optional.empty());
       return;
     }
-    if (!spawns.isEmpty() && !waitIsLogged) {
+    if (!spawns.isEmpty() && isMember() && !Orphans.isMarked(mesh) && !waitIsLogged) {
       waitIsLogged = true;
       LOG.warn(
           "the spawn of mesh {} waits up to {} s for the lease of the previous mesh of that name to"
               + " expire: its controller on node {} does not answer",
           mesh.name(),
-          policy.timeLeft(lease()).plusMillis(999).toSeconds(),
+          HeldLeases.waitAfter(lease()).minus(policy.unansweredFor()).plusMillis(999).toSeconds(),
           mesh.node());
     }
-    scheduler.after(policy.pause(lease()), this::round);
+    boolean awaited =
+        stop.filter(one -> one.until().compareTo(scheduler.now()) > 0).isPresent()
+            || (!spawns.isEmpty() && !isMember());
+    timer = scheduler.after(awaited ? PAUSE_WHILE_AWAITED : policy.pause(lease()), this::round);
+  }
+
+  private void release(Optional<MeshRecord> replaceable) {
+    List<Promise<Optional<MeshRecord>>> waiting = List.copyOf(spawns);
+    spawns.clear();
+    waiting.forEach(spawn -> spawn.complete(replaceable));
   }
 
   private void onFailure(Throwable failure) {
     LOG.debug("cannot check whether mesh {} is an orphan", mesh.name(), failure);
     spawns.forEach(spawn -> spawn.fail(failure));
     spawns.clear();
-    scheduler.after(OrphanPolicy.MAX_PAUSE, this::round);
+    timer = scheduler.after(OrphanPolicy.MAX_PAUSE, this::round);
   }
 
   // Probing
 
   private Future<Verdict> probe(MeshRecord listed) {
     mesh = listed;
+    removed = false;
     return askController()
         .compose(
             answered ->
                 answered
                     ? Future.succeededFuture(Verdict.NO_ORPHAN)
-                    : readEntry().compose(this::judge));
+                    : readEntry().compose(read -> markIfDeparted()).compose(marked -> judge()));
+  }
+
+  /**
+   * Follows an orphan that the registry lacks, for the sake of the next spawn of its name. A later
+   * mesh that runs has already waited for it. A record that was lost with its members is restored.
+   */
+  private Future<Verdict> probeUnlisted(Optional<MeshRecord> other) {
+    if (!Orphans.isOrphan(mesh, registry.membership())
+        || other.filter(MeshRecord::isRunning).isPresent()) {
+      return Future.succeededFuture(Verdict.NO_ORPHAN);
+    }
+    release(Optional.empty());
+    return judge()
+        .compose(
+            verdict ->
+                verdict == Verdict.UNDECIDED && other.isEmpty() && !removed
+                    ? registry.meshes().claim(mesh).map(verdict)
+                    : Future.succeededFuture(verdict));
   }
 
   /** Returns whether a controller answers, even with a refusal. All releases know this request. */
@@ -155,60 +296,89 @@ final class OrphanCheck {
             Addresses.controller(mesh.name()),
             Action.GET_SUBSCRIBER_COUNT,
             new MeshQuery(mesh.name()),
-            OrphanPolicy.PROBE_TIMEOUT)
+            RemnantProbe.TIMEOUT)
         .map(true)
         .otherwise(failure -> ErrorCode.of(failure).isPresent());
   }
 
-  /** Returns whether the entry exists. If the map fails, the agents and the clock decide. */
-  private Future<Boolean> readEntry() {
+  /** Reads the entry. If the map fails, the agents and the clock decide. */
+  private Future<?> readEntry() {
     return scheduler
-        .within(OrphanPolicy.PROBE_TIMEOUT, "reading a lease", registry.leases().of(mesh))
+        .within(RemnantProbe.TIMEOUT, "reading a lease", registry.leases().of(mesh))
         .otherwise(Optional.empty())
-        .map(
+        .onSuccess(
             found -> {
+              hasEntry = found.isPresent();
               found.ifPresent(entry -> remember(entry.record()));
-              return found.isPresent();
             });
   }
 
-  private Future<Verdict> judge(boolean hasEntry) {
-    return (hasEntry ? Future.succeededFuture(Agents.NOT_ASKED) : askAgents())
+  /**
+   * Marks the record if a host has seen the owner leave, or a spawn needs the name. Several nodes
+   * may try; the one that succeeds notifies the subscribers.
+   */
+  private Future<?> markIfDeparted() {
+    if (Orphans.isMarked(mesh)
+        || mesh.hasEnded()
+        || !(hostSawDeparture || (!spawns.isEmpty() && !isMember()))) {
+      return Future.succeededFuture();
+    }
+    MeshRecord marked = Orphans.marked(mesh);
+    return registry
+        .meshes()
+        .put(marked)
+        .onSuccess(
+            first -> {
+              if (first) {
+                LOG.info("mesh {} is orphaned: {}", mesh.name(), departure());
+                notifySubscribers(DetectedBy.MEMBER_LEFT, departure());
+              }
+              mesh = marked;
+            });
+  }
+
+  private String departure() {
+    return "its node " + mesh.node() + " left the cluster";
+  }
+
+  private Future<Verdict> judge() {
+    policy.onUnansweredProbe(lease(), scheduler.now());
+    boolean marked = Orphans.isMarked(mesh);
+    if (hasEntry && isMember() && !marked) {
+      return Future.succeededFuture(policy.judge(lease(), true, Agents.RUNNING));
+    }
+    return ranks
+        .locate(evidence())
+        .compose(
+            located -> {
+              if (marked) {
+                release(Optional.of(mesh));
+              }
+              stop.ifPresent(this::sendStops);
+              return ranks.probe(policy.unansweredFor());
+            })
         .map(
-            agents ->
-                policy.onUnansweredProbe(
-                    lease(),
-                    registry.membership().isPresent(mesh.node()),
-                    agents,
-                    scheduler.now()));
+            state -> {
+              estimateStop();
+              return state == Agents.STOPPED && (marked || stop.isPresent())
+                  ? Verdict.ORPHAN
+                  : policy.judge(lease(), isMember() && !marked, state);
+            });
   }
 
-  private List<String> procs() {
-    return mesh.kind() == MeshKind.HOSTS ? List.of() : mesh.members();
+  /** Uses the next epoch, so that the agents refuse an owner that returns. */
+  private void sendStops(Stop command) {
+    remnants()
+        .forEach(one -> probe.stop(one, mesh.epoch() + 1, command.reason(), command.deadline()));
   }
 
-  private Future<Agents> askAgents() {
-    List<Future<Agents>> answers = procs().stream().map(this::ask).toList();
-    return Future.all(answers)
-        .map(all -> answers.stream().map(Future::result).max(Comparator.naturalOrder()))
-        .map(worst -> worst.orElse(Agents.STOPPED));
-  }
-
-  private Future<Agents> ask(String proc) {
-    return transport
-        .ask(
-            Addresses.proc(proc),
-            Action.GET_STATES,
-            new GetStates(mesh.name(), Optional.empty()),
-            StateReport.class,
-            OrphanPolicy.PROBE_TIMEOUT)
-        .map(report -> hasLiveRanks(report) ? Agents.RUNNING : Agents.STOPPED)
-        .otherwise(Agents.UNREACHABLE);
-  }
-
-  private boolean hasLiveRanks(StateReport report) {
-    return report.isOf(mesh.epoch())
-        && report.all().stream().anyMatch(ranks -> !ranks.state().status().isTerminated());
+  /** Without an entry the lease is not known, and may be one that never expires. */
+  private void estimateStop() {
+    stopsAt =
+        ranks
+            .unreachableFor(policy.unansweredFor())
+            .or(() -> lastEntry.map(entry -> policy.timeLeft(entry.lease())))
+            .map(scheduler.now()::plus);
   }
 
   // Cleaning up
@@ -222,32 +392,36 @@ final class OrphanCheck {
         .meshes()
         .remove(mesh)
         .onSuccess(
-            removed -> {
-              if (removed) {
-                onRemoved(DetectedBy.LEASE, "its lease has expired");
+            first -> {
+              if (first && stop.isPresent()) {
+                onCleanedUp(DetectedBy.REQUEST, "it was stopped: " + stop.get().reason());
+              } else if (first) {
+                onCleanedUp(
+                    DetectedBy.LEASE,
+                    Orphans.isMarked(mesh) ? "its ranks have stopped" : "its lease has expired");
               }
             });
   }
 
   /**
-   * Frees the name of a mesh whose node has left, and notifies its subscribers only if the
+   * Frees the name of a mesh that has gone with its node, and notifies its subscribers only if the
    * controller does not answer. Around a merge the node may only seem to have left. Its controller
    * would then restore the record, but a closed subscription would stay closed.
    */
   Future<Void> cleanUpDeparted() {
     Future<Boolean> answered = askController();
-    Future<Boolean> removed = registry.meshes().remove(mesh);
-    Future.all(answered, removed, readEntry())
+    Future<Boolean> freed = registry.meshes().remove(mesh);
+    Future.all(answered, freed, readEntry())
         .onSuccess(
             all -> {
-              if (removed.result() && !answered.result()) {
-                onRemoved(DetectedBy.MEMBER_LEFT, "its node " + mesh.node() + " left the cluster");
+              if (freed.result() && !answered.result()) {
+                onCleanedUp(DetectedBy.MEMBER_LEFT, departure());
               }
             });
-    return removed.mapEmpty();
+    return freed.mapEmpty();
   }
 
-  private void onRemoved(DetectedBy detectedBy, String reason) {
+  private void onCleanedUp(DetectedBy detectedBy, String reason) {
     LOG.info("removed the orphaned mesh {}: {}", mesh.name(), reason);
     notifySubscribers(detectedBy, reason);
     removeOtherRecords();
@@ -255,13 +429,14 @@ final class OrphanCheck {
 
   /**
    * Removes the lease entry, and the records of procs that have exited with the owner. In a cluster
-   * without hosts, nothing else would remove those records.
+   * without hosts, nothing else would remove those records. The entry of a terminated mesh is left
+   * to expire, because it lists the ranks whose stop was not confirmed.
    */
   private void removeOtherRecords() {
-    lastEntry.ifPresent(registry.leases()::remove);
+    lastEntry.filter(any -> !mesh.hasEnded()).ifPresent(registry.leases()::remove);
     registry
         .procs()
-        .get(Set.copyOf(procs()))
+        .get(mesh.kind() == MeshKind.HOSTS ? Set.of() : Set.copyOf(mesh.members()))
         .onSuccess(
             found ->
                 found.stream()
@@ -271,11 +446,11 @@ final class OrphanCheck {
   }
 
   /**
-   * Notifies the subscribers that the controller is lost. Only the controller numbers notices, so
-   * this notice has the sequence number 0.
+   * Notifies the subscribers, once, that the controller is lost. Only the controller numbers
+   * notices, so this notice has the sequence number 0.
    */
   private void notifySubscribers(DetectedBy detectedBy, String reason) {
-    if (mesh.hasEnded()) {
+    if (mesh.hasEnded() || Orphans.isMarked(mesh)) {
       return;
     }
     String name = mesh.name();

@@ -9,7 +9,7 @@ import java.util.List;
  * without an answer on this node's monotonic clock, so neither a lost lease entry nor a jump of the
  * wall clock alone makes a mesh an orphan.
  */
-final class OrphanPolicy {
+public final class OrphanPolicy {
 
   static final Duration PROBE_TIMEOUT = Duration.ofSeconds(2);
   static final Duration MAX_PAUSE = Duration.ofSeconds(5);
@@ -18,15 +18,18 @@ final class OrphanPolicy {
   private static final int PROBES_PER_LEASE = 12;
 
   /**
-   * The state of the ranks according to their agents. If their answers differ, the constant that is
+   * The state of ranks according to their agents. If their answers differ, the constant that is
    * declared later wins.
    */
-  enum Agents {
+  public enum Agents {
     STOPPED,
     UNREACHABLE,
-    RUNNING,
-    /** They were not asked, because the entry of the mesh has not expired. */
-    NOT_ASKED
+    RUNNING;
+
+    /** Whether ranks that could run for {@code limit} have stopped, or must have by now. */
+    public boolean haveStopped(Duration limit, Duration elapsed) {
+      return this == STOPPED || (this == UNREACHABLE && elapsed.compareTo(limit) >= 0);
+    }
   }
 
   enum Verdict {
@@ -42,26 +45,33 @@ final class OrphanPolicy {
     this.probedAt = now;
   }
 
-  /**
-   * Counts a probe that the controller has not answered.
-   *
-   * @param isMember whether the node of the controller is still in the cluster
-   */
-  Verdict onUnansweredProbe(Duration lease, boolean isMember, Agents agents, Duration now) {
+  /** Counts a probe that the controller has not answered. */
+  void onUnansweredProbe(Duration lease, Duration now) {
     // A round has three probes. Any time beyond their timeouts does not count, because this node
     // was then stalled itself.
     Duration round = pause(lease).plus(PROBE_TIMEOUT.multipliedBy(3));
     unansweredFor = unansweredFor.plus(Collections.min(List.of(now.minus(probedAt), round)));
     probedAt = now;
-    if (agents == Agents.STOPPED && unansweredFor.compareTo(lease.dividedBy(3)) >= 0) {
+  }
+
+  Duration unansweredFor() {
+    return unansweredFor;
+  }
+
+  /**
+   * Judges the mesh by the state of its ranks. It is cleaned up only once they have stopped.
+   *
+   * @param isMember whether the node of the controller is still in the cluster
+   */
+  Verdict judge(Duration lease, boolean isMember, Agents ranks) {
+    if (ranks == Agents.STOPPED && unansweredFor.compareTo(lease.dividedBy(3)) >= 0) {
       return Verdict.ORPHAN;
-    }
-    if (!timeLeft(lease).isZero()) {
-      return Verdict.UNDECIDED;
     }
     // If the node is still a member, and the entry or the ranks have outlasted the lease, the
     // controller must be renewing them.
-    return isMember && agents != Agents.UNREACHABLE ? Verdict.NO_ORPHAN : Verdict.ORPHAN;
+    return isMember && ranks == Agents.RUNNING && timeLeft(lease).isZero()
+        ? Verdict.NO_ORPHAN
+        : Verdict.UNDECIDED;
   }
 
   /** Returns the time until every agent has noticed the expiry of its lease. */
@@ -76,7 +86,7 @@ final class OrphanPolicy {
    */
   Duration pause(Duration lease) {
     Duration usual = lease.dividedBy(PROBES_PER_LEASE);
-    Duration pause = Collections.min(List.of(unansweredFor, usual, MAX_PAUSE, timeLeft(lease)));
+    Duration pause = Collections.min(List.of(unansweredFor, usual, MAX_PAUSE));
     return Collections.max(List.of(pause, MIN_PAUSE));
   }
 }

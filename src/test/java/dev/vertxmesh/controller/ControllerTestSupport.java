@@ -478,5 +478,7 @@ public final class ControllerTestSupport implements BeforeEachCallback, AfterEac
     assertThat(TestCluster.await(registry.hosts().list())).isEmpty();
     assertThat(TestCluster.await(registry.procs().list())).isEmpty();
     assertThat(TestCluster.await(registry.meshes().list())).isEmpty();
+    // The next test reuses the names, and would wait for the ranks that this one has lost.
+    Registry.hazelcast(vertx()).getMap("mesh.leases").clear();
   }
 }

@@ -12,6 +12,7 @@ import dev.vertxmesh.registry.Quorum;
 import dev.vertxmesh.runtime.AgentMetrics;
 import dev.vertxmesh.runtime.LocalHub;
 import dev.vertxmesh.runtime.OrphanCleaner;
+import dev.vertxmesh.runtime.RemnantProbe;
 import dev.vertxmesh.runtime.Scheduler;
 import dev.vertxmesh.settings.Settings;
 import io.vertx.core.Future;
@@ -81,6 +82,10 @@ public final class SimulatedControllers {
         host.transport(0)
             .endpoint(Addresses.spawn(host.storage().membership().localNode()), Long.MAX_VALUE)
             .on(Action.SPAWN_MESH, SpawnMesh.class, this::spawn)
+            .on(
+                Action.GET_REMNANTS,
+                RemnantProbe.Query.class,
+                query -> node.remnants(query, settings))
             .on(Action.TAKE_OVER, MeshQuery.class, failover::onHandover);
   }
 

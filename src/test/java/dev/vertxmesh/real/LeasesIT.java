@@ -137,13 +137,6 @@ class LeasesIT {
       before = ProcessList.of(MESH, "again");
       owner.kill();
     }
-    Registry registry = Registry.of(VERTX);
-    eventually(
-        () ->
-            assertThat(await(registry.meshes().list()))
-                .extracting(MeshRecord::name)
-                .noneMatch(name -> name.startsWith("again")));
-
     ProcMesh procs = await(MESH.spawn(2, ProcSpec.named("again").perHost(Extent.of("procs", 1))));
     ActorMesh here = await(procs.spawn(ActorSpec.of("again-here", Obedient.class)));
     ActorMesh there = await(PROCS.spawn(ActorSpec.of("again-there", Gated.class)));

@@ -177,15 +177,15 @@ class WithoutHostsIT {
   }
 
   @Test
-  void killedOwnerSpawnsAgainOnceItsOrphanHasStopped() {
+  void killedOwnerSpawnsAgainAndStopsItsOrphan() {
     found();
     TestJvm restarted = start();
-    spawn(start(), LEASE).kill();
+    spawn(start(), RealCluster.GENEROUS.multipliedBy(2)).kill();
 
     spawn(restarted, LEASE);
 
     assertThat(CALLS).containsExactly("start", "stop", "start");
-    assertThat(restarted.text()).contains("for the lease of the previous mesh of that name");
+    assertThat(restarted.text()).doesNotContain("waiting up to");
     topic.await(Kind.CONTROLLER_LOST);
   }
 

@@ -9,6 +9,7 @@ import io.vertx.core.Promise;
 import io.vertx.core.Vertx;
 import java.time.Duration;
 import java.util.List;
+import java.util.Optional;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -17,6 +18,8 @@ import org.junit.jupiter.api.Test;
 class LeaseMapTest {
 
   private static final Duration HOUR = Duration.ofHours(1);
+  private static final Remnant REMNANT =
+      new Remnant("alpha", "node", List.of("proc"), true, false, false, HOUR);
 
   @AutoClose private static final TestCluster CLUSTER = TestCluster.of(1);
 
@@ -25,7 +28,8 @@ class LeaseMapTest {
   @Test
   void entryExpiresAlsoIfItsLeaseIsShorterThanASecond() {
     Promise<LeaseRecord> expired = Promise.promise();
-    LeaseRecord record = new LeaseRecord("brief", 1, Duration.ofMillis(300), List.of("page"));
+    LeaseRecord record =
+        new LeaseRecord("brief", 1, Duration.ofMillis(300), List.of("page"), List.of());
     await(leases.onExpiry(expired::tryComplete));
     await(leases.renew(record));
 
@@ -38,9 +42,9 @@ class LeaseMapTest {
     Vertx proc = CLUSTER.attachProc("p");
     try {
       Leases remote = Registry.of(proc).leases();
-      LeaseRecord record = new LeaseRecord("shop", 2, HOUR, List.of());
+      LeaseRecord record = new LeaseRecord("shop", 2, HOUR, List.of(), List.of(REMNANT));
       await(remote.renew(record));
-      await(remote.remove(new LeaseRecord("shop", 1, HOUR, List.of())));
+      await(remote.remove(new LeaseRecord("shop", 1, HOUR, List.of(), List.of())));
 
       Leases.Entry entry = await(remote.get("shop")).orElseThrow();
       assertThat(entry.record()).isEqualTo(record);
@@ -55,7 +59,8 @@ class LeaseMapTest {
 
   @Test
   void foreignValueOrLaterFormatCountsAsMissing() {
-    LeaseRecord later = new LeaseRecord(LeaseRecord.FORMAT + 1, "odd", 1, HOUR, List.of());
+    LeaseRecord later =
+        new LeaseRecord(LeaseRecord.FORMAT + 1, "odd", 1, HOUR, List.of(), Optional.empty());
     for (Object value : List.of("text", new HazelcastJsonValue("{}"), MemberMap.encode(later))) {
       Registry.hazelcast(CLUSTER.node(0)).getMap(LeaseMap.NAME).set("odd", value);
       assertThat(await(leases.get("odd"))).isEmpty();

@@ -7,6 +7,8 @@ import dev.vertxmesh.runtime.HeldLeases.Outcome;
 import java.time.Duration;
 import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 class HeldLeasesTest {
 
@@ -140,5 +142,11 @@ class HeldLeasesTest {
     assertThat(strict.grant("pool", "controller", 1, length, resumed))
         .isEqualTo(HeldLeases.Outcome.LAPSED);
     assertThat(strict.expired(resumed)).hasSize(1);
+  }
+
+  @ParameterizedTest(name = "lease of {0} s: after {1} s")
+  @CsvSource({"60, 90", "30, 45", "10, 25", "1, 16"})
+  void waitAfterANodeIsLostDependsOnTheLease(int lease, int over) {
+    assertThat(HeldLeases.waitAfter(Duration.ofSeconds(lease))).hasSeconds(over);
   }
 }

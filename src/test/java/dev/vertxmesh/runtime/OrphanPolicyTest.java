@@ -16,30 +16,35 @@ class OrphanPolicyTest {
 
   private final OrphanPolicy policy = new OrphanPolicy(Duration.ZERO);
 
+  private Verdict probe(boolean isMember, Agents ranks, Duration now) {
+    policy.onUnansweredProbe(LEASE, now);
+    return policy.judge(LEASE, isMember, ranks);
+  }
+
   @ParameterizedTest
   @CsvSource({
     "true, STOPPED, 20, ORPHAN",
-    "true, UNREACHABLE, 75, ORPHAN",
     "true, RUNNING, 75, NO_ORPHAN",
-    "true, NOT_ASKED, 75, NO_ORPHAN",
-    "false, STOPPED, 20, ORPHAN",
-    "false, UNREACHABLE, 75, ORPHAN",
-    "false, RUNNING, 75, ORPHAN",
-    "false, NOT_ASKED, 75, ORPHAN"
+    "false, STOPPED, 20, ORPHAN"
   })
-  void meshIsNotDeclaredOrphanedUntilItsControllerTimesOut(
-      boolean isMember, Agents agents, int seconds, Verdict verdict) {
+  void meshIsNotJudgedUntilItsControllerTimesOut(
+      boolean isMember, Agents ranks, int seconds, Verdict verdict) {
     for (int now = 0; now < seconds; now++) {
-      assertThat(policy.onUnansweredProbe(LEASE, isMember, agents, ofSeconds(now)))
-          .isEqualTo(Verdict.UNDECIDED);
+      assertThat(probe(isMember, ranks, ofSeconds(now))).isEqualTo(Verdict.UNDECIDED);
     }
-    assertThat(policy.onUnansweredProbe(LEASE, isMember, agents, ofSeconds(seconds)))
-        .isEqualTo(verdict);
+    assertThat(probe(isMember, ranks, ofSeconds(seconds))).isEqualTo(verdict);
+  }
+
+  @ParameterizedTest
+  @CsvSource({"true, UNREACHABLE", "false, UNREACHABLE", "false, RUNNING"})
+  void orphanStaysWhileItsRanksMayRun(boolean isMember, Agents ranks) {
+    for (int now = 0; now < 600; now++) {
+      assertThat(probe(isMember, ranks, ofSeconds(now))).isEqualTo(Verdict.UNDECIDED);
+    }
   }
 
   @Test
   void observerStallDoesNotCountAsUnreachableTime() {
-    assertThat(policy.onUnansweredProbe(LEASE, false, Agents.STOPPED, Duration.ofMinutes(10)))
-        .isEqualTo(Verdict.UNDECIDED);
+    assertThat(probe(false, Agents.STOPPED, Duration.ofMinutes(10))).isEqualTo(Verdict.UNDECIDED);
   }
 }

@@ -176,6 +176,19 @@ public abstract class AgentContract {
   }
 
   @Test
+  void refusesAControllerWhoseActorsALaterEpochHasStopped() {
+    run(1);
+    Ranks all = Ranks.range(0, Integer.MAX_VALUE);
+
+    send(Action.STOP_ACTORS, new StopRanks(MESH, EPOCH + 1, all, "spawned again", DEADLINE));
+    await(() -> states(MESH).isVacant());
+
+    assertThat(send(Action.SPAWN_ACTORS, spawn(2, true))).contains(ErrorCode.STALE_EPOCH);
+    assertThat(send(Action.GET_STATES, renewal(MESH, EPOCH, DEADLINE)))
+        .contains(ErrorCode.STALE_EPOCH);
+  }
+
+  @Test
   void exitsWithoutReportsWhenItsOwnLeaseExpires() {
     run(1);
 

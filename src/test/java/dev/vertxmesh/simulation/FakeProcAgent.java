@@ -50,6 +50,7 @@ final class FakeProcAgent {
   private final Endpoint endpoint;
   private final PendingSpawns pending = new PendingSpawns();
   private final Map<String, FakeActorGroup> groups = new LinkedHashMap<>();
+  private final Map<String, Long> stoppedBy = new HashMap<>();
   private final Map<String, Long> removals = new HashMap<>();
   private boolean stopping;
   private boolean migrating;
@@ -170,7 +171,8 @@ final class FakeProcAgent {
   }
 
   private void requireEpoch(String mesh, long epoch) {
-    if (find(mesh).filter(group -> epoch < group.epoch).isPresent()) {
+    if (find(mesh).filter(group -> epoch < group.epoch).isPresent()
+        || epoch < stoppedBy.getOrDefault(mesh, epoch)) {
       throw ErrorCode.STALE_EPOCH.because("epoch " + epoch + " of " + mesh + " is outdated");
     }
   }
@@ -234,6 +236,9 @@ final class FakeProcAgent {
   private Future<?> obey(StopRanks request, BiConsumer<FakeActorGroup, StopRanks> method) {
     requireEpoch(request.mesh(), request.epoch());
     pending.stop(request);
+    find(request.mesh())
+        .filter(group -> group.epoch < request.epoch())
+        .ifPresent(earlier -> stoppedBy.put(request.mesh(), request.epoch()));
     find(request.mesh()).ifPresent(group -> method.accept(group, request));
     return Future.succeededFuture();
   }
@@ -301,8 +306,8 @@ final class FakeProcAgent {
       Optional.ofNullable(removals.get(group.mesh)).ifPresent(proc.jvm::cancel);
       Runnable removal =
           () -> {
-            if (group.isSettled()) {
-              groups.remove(group.mesh, group);
+            if (group.isSettled() && groups.remove(group.mesh, group)) {
+              stoppedBy.remove(group.mesh);
             }
           };
       removals.put(

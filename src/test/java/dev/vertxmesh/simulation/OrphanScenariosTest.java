@@ -9,6 +9,7 @@ import dev.vertxmesh.model.Cause.DetectedBy;
 import dev.vertxmesh.model.MeshEvent;
 import dev.vertxmesh.model.MeshEvent.Kind;
 import dev.vertxmesh.simulation.Network.Block;
+import io.vertx.core.Future;
 import java.time.Duration;
 import java.util.List;
 import org.junit.jupiter.api.BeforeEach;
@@ -48,6 +49,12 @@ class OrphanScenariosTest extends ScriptedScenario {
   private void ownWithoutHosts(Duration lease) {
     world.hosts().forEach(Host::stopFailover);
     own(lease);
+  }
+
+  private Duration timeOf(Future<?> spawn) {
+    long begun = world.timeline.now();
+    result(spawn);
+    return Duration.ofMillis(world.timeline.now() - begun);
   }
 
   private List<Side.Lease> entries() {
@@ -128,16 +135,14 @@ class OrphanScenariosTest extends ScriptedScenario {
   }
 
   @Test
-  @DisplayName(
-      "a spawn waits for an orphaned mesh's ranks to stop, even if its keepalive expired early")
-  void spawnWaitsForTheRanksOfAnOrphanAlthoughItsKeepaliveExpiresEarly() {
+  void spawnStopsTheRanksOfAnOrphanWhoseKeepaliveHasExpiredEarly() {
     ownWithoutHosts(LEASE);
     faults.crash(owner);
     world.cluster.stepWallClock(ofHours(1));
 
-    spawn(shop(LEASE));
+    assertThat(timeOf(spawning(shop(LEASE)))).isLessThan(ofSeconds(5));
 
-    assertThat(first).allMatch(instance -> instance.isOrphaned && !instance.isLive());
+    assertThat(first).noneMatch(Instance::isLive);
     assertThat(running(SHOP)).hasSize(2);
   }
 
@@ -150,13 +155,27 @@ class OrphanScenariosTest extends ScriptedScenario {
   }
 
   @Test
-  void hostFreesTheNameAtOnceAndNotifiesSubscribers() {
+  void hostListsAnOrphanUntilItsRanksHaveStoppedAndNotifiesSubscribersAtOnce() {
     own(LEASE);
+
     faults.crash(owner);
-    world.run(ofSeconds(2));
-    assertThat(record(SHOP)).isEmpty();
-    world.run(ofSeconds(3));
+    world.run(ofSeconds(5));
+
     assertThat(subscriber.kinds()).containsOnlyOnce(Kind.CONTROLLER_LOST);
+    assertThat(registered(SHOP)).isEqualTo("orphaned");
+    assertThat(entries()).hasSize(1);
+    assertCleanedUpWithin(ofSeconds(80));
+  }
+
+  @Test
+  void orphanWithoutALeaseStaysListed() {
+    own(Duration.ZERO);
+
+    faults.crash(owner);
+    world.run(ofMinutes(5));
+
+    assertThat(registered(SHOP)).isEqualTo("orphaned");
+    assertThat(running(SHOP)).isEqualTo(first);
   }
 
   @Test

@@ -1,6 +1,8 @@
 package dev.vertxmesh.simulation;
 
 import dev.vertxmesh.protocol.Term;
+import dev.vertxmesh.registry.MeshRecord;
+import dev.vertxmesh.registry.Orphans;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
@@ -51,7 +53,9 @@ final class Table<R> {
     boolean accepted =
         stored == null
             || isLater(record, stored)
-            || (isSameOwner(record, stored) && order.compare(record, stored) >= 0);
+            || (isSameOwner(record, stored)
+                && order.compare(record, stored) >= 0
+                && !(isOrphan(record) && isOrphan(stored)));
     if (accepted) {
       records.put(key.apply(record), record);
     }
@@ -101,6 +105,10 @@ final class Table<R> {
         (name, record) ->
             records.merge(
                 name, record, (ours, theirs) -> order.compare(theirs, ours) > 0 ? theirs : ours));
+  }
+
+  private boolean isOrphan(R record) {
+    return record instanceof MeshRecord mesh && Orphans.isMarked(mesh);
   }
 
   private boolean isLater(R one, R other) {

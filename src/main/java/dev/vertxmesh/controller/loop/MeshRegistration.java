@@ -267,6 +267,16 @@ public final class MeshRegistration {
         () -> meshes.put(record), "cannot write the status '" + phase.text() + "' to the registry");
   }
 
+  /** Writes the entry again, and returns whether the name still belongs to this mesh. */
+  Future<Boolean> confirm() {
+    Future<Boolean> ours =
+        lastWrite.compose(
+            done ->
+                removed || isRegistryGone() ? Future.succeededFuture(true) : meshes.put(written));
+    lastWrite = ours.<Void>mapEmpty().otherwiseEmpty();
+    return ours;
+  }
+
   /** Serializes writes, because the registry may reorder concurrent calls. */
   private Future<Void> enqueue(Supplier<Future<Boolean>> write, String failureMessage) {
     lastWrite =

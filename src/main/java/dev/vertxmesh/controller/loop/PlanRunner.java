@@ -21,6 +21,7 @@ import io.vertx.core.Future;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Supplier;
 
 /**
  * Runs the reconciler of one mesh, and carries its plans out: it publishes the events, stores the
@@ -51,6 +52,9 @@ public final class PlanRunner {
   private long timer = Scheduler.NO_TIMER;
   private long timerDue = Plan.NEVER;
   private boolean hadQuorum = true;
+
+  /** Whether a new spawn may have taken the name of this owned mesh since it was last confirmed. */
+  private boolean mayBeReplaced;
 
   public PlanRunner(
       CurrentMesh mesh,
@@ -124,6 +128,9 @@ public final class PlanRunner {
       return;
     }
     save(plan, before);
+    if (scope.canBeOrphaned()) {
+      confirmName(plan, before);
+    }
     steps.update(plan.steps(), mesh.isStored() || mesh.desired.terminating());
     observer.onPlan(plan);
     wakeAt(plan.wakeUp());
@@ -171,9 +178,25 @@ public final class PlanRunner {
     boolean returned = hasQuorum && !hadQuorum;
     hadQuorum = hasQuorum;
     if (plan.durable() || exhausted || returned) {
-      loop.hold(store());
+      loop.hold(retry(succession::write));
     } else if (!mesh.assignments.equals(before) && !isInTransit()) {
       succession.changed();
+    }
+  }
+
+  /**
+   * Holds the starts of an owned mesh back until the registry has confirmed its name, and lists
+   * their places. A plain restart in place does not wait for that.
+   */
+  private void confirmName(Plan plan, Assignments before) {
+    mayBeReplaced |=
+        !mesh.canDetectFailures()
+            || !lost.nodes().isEmpty()
+            || !plan.ends().stream().allMatch(end -> end.event().isFailure());
+    if (plan.assignments().incarnation() > before.incarnation()
+        && (plan.durable() || mayBeReplaced)) {
+      mayBeReplaced = false;
+      loop.hold(retry(succession::confirmName));
     }
   }
 
@@ -185,16 +208,16 @@ public final class PlanRunner {
     return !mesh.assignments.anyMatch(slot -> !slot.isMoving() || slot.current().isServing());
   }
 
-  /** Succeeds once the state is stored, or the mesh is no longer this controller's. */
-  private Future<?> store() {
-    return succession
-        .write()
+  /** Succeeds once the write has succeeded, or the mesh is no longer this controller's. */
+  private Future<?> retry(Supplier<Future<?>> write) {
+    return write
+        .get()
         .recover(
             failure -> {
               if (mesh.phase() == Phase.ENDED) {
                 return Future.succeededFuture();
               }
-              return scope.scheduler().delay(STORE_RETRY).compose(due -> store().mapEmpty());
+              return scope.scheduler().delay(STORE_RETRY).compose(due -> retry(write).mapEmpty());
             });
   }
 

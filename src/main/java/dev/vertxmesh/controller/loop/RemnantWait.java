@@ -3,60 +3,142 @@ package dev.vertxmesh.controller.loop;
 import dev.vertxmesh.controller.port.ControllerContext;
 import dev.vertxmesh.controller.port.PlanLoop;
 import dev.vertxmesh.controller.stored.SavedMesh;
-import dev.vertxmesh.protocol.Action;
+import dev.vertxmesh.logging.StderrLogging;
 import dev.vertxmesh.protocol.Addresses;
 import dev.vertxmesh.protocol.AgentMessages.StateReport;
-import dev.vertxmesh.protocol.HostMessages.HostState;
 import dev.vertxmesh.registry.ControllerQuorum;
 import dev.vertxmesh.registry.ControllerRecord;
 import dev.vertxmesh.registry.ControllerStore;
 import dev.vertxmesh.registry.Remnant;
+import dev.vertxmesh.runtime.Deadlines;
+import dev.vertxmesh.runtime.OrphanPolicy.Agents;
+import dev.vertxmesh.runtime.RemnantProbe;
 import dev.vertxmesh.runtime.Scheduler;
 import dev.vertxmesh.settings.DurationText;
 import io.vertx.core.Future;
 import io.vertx.core.Handler;
 import io.vertx.core.Promise;
-import io.vertx.core.json.JsonObject;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
+import org.slf4j.event.Level;
 
 /**
  * Makes a stop-first spawn wait until no instance of an earlier mesh of its name can be running.
  * Nothing is stored meanwhile, so if the spawn is interrupted, the next spawn still finds the
- * tombstone that lists those instances.
+ * tombstone that lists those instances. An owned mesh has no tombstone: its instances are found in
+ * its keepalive and with the orphan cleaners, and are asked to stop.
  */
 public final class RemnantWait {
 
-  private static final Logger LOG = LoggerFactory.getLogger(RemnantWait.class);
+  private static final Logger LOG = StderrLogging.logger(RemnantWait.class);
   private static final Duration INTERVAL = Duration.ofSeconds(1);
-  private static final Duration TIMEOUT = Duration.ofSeconds(2);
+  private static final String SPAWNED_AGAIN = "its mesh is spawned again";
 
   private final CurrentMesh mesh;
   private final PlanLoop loop;
   private final Handler<StateReport> onReport;
   private final ControllerContext scope;
   private final List<Remnant> remnants = new ArrayList<>();
+  private final List<Remnant> orphans = new ArrayList<>();
+  private final RemnantProbe probe;
   private final Promise<Void> over = Promise.promise();
+  private List<Remnant> stopping = List.of();
   private Duration since = Duration.ZERO;
   private long timer = Scheduler.NO_TIMER;
   private boolean closed;
+  private boolean abandoned;
 
   public RemnantWait(CurrentMesh mesh, PlanLoop loop, Handler<StateReport> onReport) {
     this.onReport = onReport;
     this.mesh = mesh;
     this.loop = loop;
     this.scope = mesh.scope();
+    this.probe = new RemnantProbe(scope.client(), scope.registry(), scope.mesh());
+  }
+
+  /**
+   * Looks for the instances of earlier owned meshes; precedes {@link #start}. A resident mesh is
+   * spawned by a host, which remembers them itself.
+   */
+  public Future<?> findOrphans() {
+    boolean asks = scope.canBeOrphaned();
+    Future<List<Remnant>> none = Future.succeededFuture(List.of());
+    Future<List<Remnant>> ofHosts = asks ? probe.askHosts() : none;
+    Future<List<Remnant>> own = scope.node().orphans(scope.settings()).remnants(scope.mesh());
+    Future<List<Remnant>> ofKeepalive = asks ? readKeepalive() : none;
+    // The hosts have counted the time since the owner left, and this node may have just joined.
+    return Future.all(ofHosts, own, ofKeepalive)
+        .onSuccess(
+            found -> {
+              since = scope.now();
+              Stream.of(ofHosts, own, ofKeepalive).map(Future::result).forEach(this::addOrphans);
+            });
+  }
+
+  private Future<List<Remnant>> readKeepalive() {
+    return scope
+        .scheduler()
+        .within(
+            RemnantProbe.TIMEOUT, "reading a lease", scope.registry().leases().get(scope.mesh()))
+        .map(found -> found.flatMap(entry -> entry.record().remnants()).orElse(List.of()))
+        .otherwise(List.of());
+  }
+
+  /**
+   * Adds the remnants on procs that are not covered yet. Of equal ones, the longest wait counts.
+   */
+  private void addOrphans(List<Remnant> found) {
+    Set<String> covered = new HashSet<>();
+    orphans.forEach(one -> covered.addAll(one.procs()));
+    found.stream()
+        .sorted(Comparator.comparing(Remnant::left).reversed())
+        .forEach(
+            one -> {
+              if (covered.addAll(one.procs())) {
+                orphans.add(one);
+              }
+            });
+  }
+
+  /**
+   * What would remain if this controller were lost now: its instances, and those that it awaits.
+   */
+  public List<Remnant> all() {
+    if (abandoned) {
+      return List.of();
+    }
+    List<Remnant> all = new ArrayList<>(Remnants.of(scope, mesh.spec(), mesh.possibleInstances()));
+    all.addAll(Remnant.after(scope.now().minus(since), orphans));
+    return all;
+  }
+
+  /** Lists no more remnants, because the keepalive now belongs to a later mesh. */
+  public void abandon() {
+    abandoned = true;
+  }
+
+  private void stop(Remnant remnant) {
+    probe.stop(remnant, scope.epoch(), SPAWNED_AGAIN, Deadlines.forNextLevel(mesh.stopDeadline()));
   }
 
   /** Completes once the ranks may start; never, if the mesh is stopped first. */
   public Future<Void> start() {
-    if (!scope.resident() || scope.spec().startsFirst()) {
+    if (scope.spec().startsFirst()) {
+      orphans.forEach(this::stop);
+      orphans.clear();
       return Future.succeededFuture();
+    }
+    if (!scope.resident()) {
+      check();
+      return over.future();
     }
     ControllerStore store = scope.registry().controllers();
     return store
@@ -89,20 +171,39 @@ public final class RemnantWait {
   private void check() {
     List<Future<?>> probes =
         List.copyOf(remnants).stream().<Future<?>>map(this::removeIfStopped).toList();
-    Future.join(probes).onComplete(done -> onChecked());
+    Future.join(Future.join(probes), stopOrphans()).onComplete(done -> onChecked());
+  }
+
+  private Future<?> stopOrphans() {
+    orphans.forEach(this::stop);
+    Duration elapsed = scope.now().minus(since);
+    return probe
+        .probe(orphans)
+        .onSuccess(
+            states -> {
+              orphans.removeIf(one -> states.get(one).haveStopped(one.left(), elapsed));
+              stopping = orphans.stream().filter(one -> states.get(one) == Agents.RUNNING).toList();
+            });
   }
 
   private void onChecked() {
     if (closed) {
       return;
     }
-    if (remnants.isEmpty()) {
+    if (remnants.isEmpty() && orphans.isEmpty()) {
       over.complete();
       return;
     }
-    Optional<String> reason = Optional.of(describe());
+    List<Remnant> silent = new ArrayList<>(remnants);
+    orphans.stream().filter(one -> !stopping.contains(one)).forEach(silent::add);
+    Optional<String> reason =
+        Optional.of(
+            silent.isEmpty()
+                ? "stopping the previous '%s' on %s".formatted(scope.mesh(), places(stopping))
+                : describe(silent));
     if (!reason.equals(mesh.startObstacle)) {
-      LOG.info("mesh {}: {}", scope.mesh(), reason.get());
+      LOG.atLevel(silent.isEmpty() ? Level.INFO : Level.WARN)
+          .log("mesh {}: {}", scope.mesh(), reason.get());
       mesh.startObstacle = reason;
       loop.run();
     }
@@ -138,39 +239,31 @@ public final class RemnantWait {
     if (remnant.host().isEmpty() || scope.isDirect()) {
       return Future.succeededFuture(false);
     }
-    String host = Addresses.host(remnant.host());
-    return scope
-        .client()
-        .ask(host, Action.DESCRIBE_HOST, new JsonObject(), HostState.class, TIMEOUT)
-        .map(
-            state ->
-                state.node().equals(remnant.node()) != restarted
-                    && state.procs().stream()
-                        .filter(
-                            proc ->
-                                remnant.procs().contains(proc.id())
-                                    || proc.mesh().equals(scope.mesh()))
-                        .allMatch(proc -> proc.status().isTerminated()))
+    return probe
+        .describe(remnant.host())
+        .map(host -> probe.haveExited(remnant, host, restarted))
         .otherwise(false);
   }
 
   private Future<Boolean> haveActorsStopped(String proc) {
     return scope
-        .probe(Addresses.proc(proc), TIMEOUT)
+        .probe(Addresses.proc(proc), RemnantProbe.TIMEOUT)
         .onSuccess(onReport)
         .map(StateReport::isVacant)
         .otherwise(false);
   }
 
-  private String describe() {
-    String places =
-        remnants.stream()
-            .map(one -> one.host().isEmpty() ? "proc " + one.procs().get(0) : "host " + one.host())
-            .distinct()
-            .collect(Collectors.joining(", "));
-    long seconds = remnants.stream().mapToLong(one -> one.left().toSeconds() + 1).max().orElse(0);
+  private static String places(List<Remnant> all) {
+    return all.stream()
+        .map(one -> one.host().isEmpty() ? "proc " + one.procs().get(0) : "host " + one.host())
+        .distinct()
+        .collect(Collectors.joining(", "));
+  }
+
+  private String describe(List<Remnant> silent) {
+    long seconds = silent.stream().mapToLong(one -> one.left().toSeconds() + 1).max().orElse(0);
     String remedy =
-        remnants.stream()
+        silent.stream()
             .filter(one -> !scope.registry().membership().isPresent(one.node()))
             .map(Remnant::host)
             .filter(name -> !name.isEmpty())
@@ -180,7 +273,7 @@ public final class RemnantWait {
     return "the stop of the previous '%s' is not confirmed by %s, where it may still run: waiting up to %s%s"
         .formatted(
             scope.service().orElse(scope.mesh()),
-            places,
+            places(silent),
             DurationText.formatForDisplay(Duration.ofSeconds(seconds)),
             remedy);
   }

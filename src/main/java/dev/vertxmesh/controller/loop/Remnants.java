@@ -1,13 +1,13 @@
 package dev.vertxmesh.controller.loop;
 
 import dev.vertxmesh.controller.port.ControllerContext;
-import dev.vertxmesh.controller.watch.LostNodes;
 import dev.vertxmesh.protocol.ControllerMessages.SpawnMesh;
 import dev.vertxmesh.reconciler.Assignments.Placed;
 import dev.vertxmesh.reconciler.Member;
 import dev.vertxmesh.reconciler.Policy;
 import dev.vertxmesh.registry.ControllerQuorum;
 import dev.vertxmesh.registry.Remnant;
+import dev.vertxmesh.runtime.HeldLeases;
 import dev.vertxmesh.settings.MeshSettings;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -17,8 +17,8 @@ import java.util.Map;
 import java.util.stream.Stream;
 
 /**
- * Computes the remnants for the tombstone of a mesh: the instances that were not seen to stop, and
- * how long each may still run.
+ * Computes the remnants for the tombstone or the keepalive of a mesh: the instances that were not
+ * seen to stop, and how long each may still run.
  */
 final class Remnants {
 
@@ -74,11 +74,14 @@ final class Remnants {
    * long as it has quorum.
    */
   private static Duration timeLeft(ControllerContext scope, SpawnMesh spec, String node) {
+    if (!scope.resident()) {
+      return HeldLeases.waitAfter(scope.lease());
+    }
     if (spec.startsFirst() || scope.lease().isZero()) {
       return WITHOUT_LEASE;
     }
     ControllerQuorum quorum = scope.memberQuorum();
-    Duration wait = LostNodes.waitAfter(scope.lease());
+    Duration wait = HeldLeases.waitAfter(scope.lease());
     return quorum
         .fencedFor(node)
         .filter(any -> quorum.fencesItself(node))

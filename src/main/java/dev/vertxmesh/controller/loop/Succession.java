@@ -126,6 +126,18 @@ public final class Succession {
                     }));
   }
 
+  /** Writes the registry entry of an owned mesh, and terminates the mesh if its name is lost. */
+  Future<?> confirmName() {
+    return registration
+        .confirm()
+        .onSuccess(
+            ours -> {
+              if (!ours) {
+                lifecycle.onSuperseded("the registry has a later mesh of this name");
+              }
+            });
+  }
+
   /** Records a change that a successor needs, and completes once it is stored. */
   public Future<?> changed() {
     if (!needsStoring() || !mesh.isUp()) {

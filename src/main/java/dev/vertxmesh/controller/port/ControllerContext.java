@@ -175,6 +175,12 @@ public record ControllerContext(
         : spec.lease().orElseGet(() -> settings.get(MeshSettings.ORPHAN_TIMEOUT));
   }
 
+  /** Whether the mesh has ranks in other JVMs, but no controller once this one is lost. */
+  public boolean canBeOrphaned() {
+    return !resident
+        && (kind() == Policy.Kind.PROCS || (kind() == Policy.Kind.ACTORS && spec.on().isPresent()));
+  }
+
   /** The time between two polls: as requested, but at most a third of the lease. */
   public Duration pollInterval() {
     return withinLease(

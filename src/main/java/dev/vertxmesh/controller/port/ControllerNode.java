@@ -8,6 +8,7 @@ import dev.vertxmesh.registry.ControllerQuorum;
 import dev.vertxmesh.registry.MeshRegistry;
 import dev.vertxmesh.runtime.AgentMetrics;
 import dev.vertxmesh.runtime.LocalHub;
+import dev.vertxmesh.runtime.OrphanCleaner;
 import dev.vertxmesh.runtime.Scheduler;
 import dev.vertxmesh.settings.Settings;
 import io.vertx.core.Future;
@@ -32,6 +33,9 @@ public interface ControllerNode {
   AgentMetrics metrics();
 
   RankCensus census();
+
+  /** Returns the cleaner of this node, which starts with these settings unless it is running. */
+  OrphanCleaner orphans(Settings settings);
 
   /** The hub of the subscribers on this node, if there are any. */
   Optional<LocalHub> hub();

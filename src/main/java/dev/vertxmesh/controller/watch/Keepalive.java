@@ -4,16 +4,20 @@ import dev.vertxmesh.controller.event.Subscribers;
 import dev.vertxmesh.controller.port.ControllerContext;
 import dev.vertxmesh.controller.stored.SavedMesh.Subscriber;
 import dev.vertxmesh.registry.LeaseRecord;
+import dev.vertxmesh.registry.Leases;
+import dev.vertxmesh.registry.Remnant;
 import io.vertx.core.Future;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
+import java.util.function.Supplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Renews the entry of an owned mesh in {@code mesh.leases}. Nothing waits for these writes, so a
- * failing map delays neither a poll nor a command.
+ * Renews the entry of an owned mesh in {@code mesh.leases}. The entry lists where its ranks run.
+ * Nothing waits for these writes, so a failing map delays neither a poll nor a command.
  */
 final class Keepalive {
 
@@ -27,6 +31,9 @@ final class Keepalive {
   private Optional<Runnable> cancellation = Optional.empty();
   private Optional<Duration> expiresAt = Optional.empty();
   private List<String> listed = List.of();
+  private Supplier<List<Remnant>> remnants = List::of;
+  private Set<Remnant> listedRemnants = Set.of();
+  private boolean outdated;
   private Future<Void> write = Future.succeededFuture();
 
   Keepalive(ControllerContext scope, Subscribers subscribers) {
@@ -38,8 +45,9 @@ final class Keepalive {
    * Starts the renewals. A resident mesh needs none, because it fails over instead of expiring; nor
    * does a lease of zero, which never expires.
    */
-  void start() {
+  void start(Supplier<List<Remnant>> possibleRemnants) {
     if (!scope.resident() && !scope.lease().isZero()) {
+      remnants = possibleRemnants;
       Duration interval = scope.lease().dividedBy(RENEWALS_PER_LEASE);
       cancellation = Optional.of(scope.scheduler().every(interval, this::renew));
       renew();
@@ -48,7 +56,15 @@ final class Keepalive {
 
   /** Writes the entry before its next renewal if the subscribers have changed. */
   void updateSubscribers() {
-    if (cancellation.isPresent() && !listed.equals(remoteSubscribers())) {
+    if (cancellation.isPresent() && (outdated || !listed.equals(remoteSubscribers()))) {
+      renew();
+    }
+  }
+
+  /** Writes the entry before its next renewal if ranks start in a place that it does not list. */
+  void updateRemnants() {
+    if (cancellation.isPresent() && !listedRemnants.containsAll(remnants.get())) {
+      outdated = true;
       renew();
     }
   }
@@ -67,7 +83,10 @@ final class Keepalive {
     }
     Duration sentAt = scope.now();
     listed = remoteSubscribers();
-    write = scope.registry().leases().renew(record());
+    List<Remnant> now = remnants.get();
+    listedRemnants = Set.copyOf(now);
+    outdated = false;
+    write = scope.registry().leases().renew(record(scope.lease(), now));
     write.onComplete(
         written -> {
           expiresAt = Optional.of(sentAt.plus(scope.lease()));
@@ -84,16 +103,22 @@ final class Keepalive {
         .toList();
   }
 
-  private LeaseRecord record() {
-    return new LeaseRecord(scope.mesh(), scope.epoch(), scope.lease(), listed);
+  private LeaseRecord record(Duration timeToLive, List<Remnant> left) {
+    return new LeaseRecord(scope.mesh(), scope.epoch(), timeToLive, listed, left);
   }
 
+  /** Removes the entry, or leaves it to the next spawn for as long as ranks may still run. */
   void stop() {
     if (cancellation.isPresent()) {
       cancellation.get().run();
       cancellation = Optional.empty();
+      List<Remnant> left = remnants.get();
+      Duration longest =
+          left.stream().map(Remnant::left).max(Duration::compareTo).orElse(Duration.ZERO);
+      LeaseRecord last = record(longest, left);
+      Leases leases = scope.registry().leases();
       write
-          .transform(done -> scope.registry().leases().remove(record()))
+          .transform(done -> left.isEmpty() ? leases.remove(last) : leases.renew(last))
           .onFailure(
               failure -> LOG.debug("{}: its keepalive is left to expire", scope.mesh(), failure));
     }

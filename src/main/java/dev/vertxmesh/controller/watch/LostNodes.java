@@ -19,6 +19,7 @@ import dev.vertxmesh.reconciler.Member;
 import dev.vertxmesh.reconciler.Observed.Evidence;
 import dev.vertxmesh.reconciler.Observed.Report;
 import dev.vertxmesh.registry.ControllerQuorum;
+import dev.vertxmesh.runtime.HeldLeases;
 import dev.vertxmesh.runtime.Scheduler;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -51,9 +52,6 @@ public final class LostNodes {
    * over.
    */
   private static final Duration FREEZE_RECOVERY_TIME = Duration.ofSeconds(10);
-
-  /** Allows for one side noticing a partition later than the other, and for its ranks to stop. */
-  private static final Duration MARGIN = Duration.ofSeconds(15);
 
   /**
    * How long start-first instances on a lost host are tracked. They may keep serving, and are
@@ -93,15 +91,7 @@ public final class LostNodes {
   }
 
   private Duration memory() {
-    return mesh.policy().startFirst() ? START_FIRST_RETENTION : waitAfter(scope.lease());
-  }
-
-  /**
-   * Returns the time after the last possible renewal by which instances with this lease have
-   * stopped.
-   */
-  public static Duration waitAfter(Duration lease) {
-    return lease.plus(Collections.max(List.of(lease.dividedBy(2), MARGIN)));
+    return mesh.policy().startFirst() ? START_FIRST_RETENTION : HeldLeases.waitAfter(scope.lease());
   }
 
   public Set<String> nodes() {
@@ -121,7 +111,12 @@ public final class LostNodes {
   }
 
   void add(String node) {
-    since.putIfAbsent(node, scope.now());
+    add(node, scope.now());
+  }
+
+  /** Adds a node on which no lease has been renewed since {@code time}. */
+  void add(String node, Duration time) {
+    since.putIfAbsent(node, time);
   }
 
   /** Finds the hosts that have returned, and those that are still members but have no quorum. */

@@ -17,11 +17,13 @@ import dev.vertxmesh.protocol.AgentMessages.StateReport;
 import dev.vertxmesh.protocol.MeshState.LeaseStatus;
 import dev.vertxmesh.protocol.MeshState.Place;
 import dev.vertxmesh.reconciler.Policy;
+import dev.vertxmesh.registry.Remnant;
 import dev.vertxmesh.runtime.LocalHealthMonitor;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Consumer;
+import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.slf4j.event.Level;
 
@@ -86,7 +88,16 @@ public final class MeshWatch implements Poller.Listener, NodeMonitor.Listener {
     nodes =
         Optional.of(new NodeMonitor(mesh, loop, members.observer(), health, poller, lost, this));
     health.start();
-    keepalive.start();
+  }
+
+  /** Begins to renew the keepalive of an owned mesh, which overwrites that of an earlier one. */
+  public void keepAlive(Supplier<List<Remnant>> remnants) {
+    keepalive.start(remnants);
+  }
+
+  /** Called when a plan starts instances. */
+  public void onStarts() {
+    keepalive.updateRemnants();
   }
 
   /** Finds the nodes that have left since the predecessor of this controller stored its state. */

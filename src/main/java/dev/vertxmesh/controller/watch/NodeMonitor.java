@@ -14,7 +14,10 @@ import dev.vertxmesh.registry.Membership.Registration;
 import dev.vertxmesh.registry.ProcRecord;
 import dev.vertxmesh.runtime.LocalHealthMonitor;
 import io.vertx.core.Future;
+import java.time.Duration;
+import java.util.HashMap;
 import java.util.LinkedHashSet;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
@@ -41,6 +44,9 @@ final class NodeMonitor {
   private final Registration watch;
   private final Registration quorumWatch;
   private boolean hadQuorum = true;
+
+  /** Since when an owner has missed each node, while it may be cut off itself. */
+  private final Map<String, Duration> missedSince = new HashMap<>();
 
   interface Listener {
 
@@ -80,6 +86,15 @@ final class NodeMonitor {
       }
       suspects.addAll(gone);
       return Set.of();
+    }
+
+    public boolean areAnyMissingFrom(Set<String> present) {
+      return !present.containsAll(members);
+    }
+
+    /** Whether at least as many nodes are suspect as are present. */
+    public boolean isMinority() {
+      return suspects.size() >= members.size();
     }
 
     /** Marks a node as suspect: it is missing, but was not seen to leave. */
@@ -175,7 +190,13 @@ final class NodeMonitor {
         && health.maySeeDepartures()) {
       listener.onNodeLeft(change.node());
     }
-    departures.update(present, health.maySeeDepartures()).forEach(listener::onNodeLeft);
+    // An owner has no quorum that would tell it that it is the one that is cut off.
+    boolean doubts =
+        isOwnedWithLease() && departures.areAnyMissingFrom(present) && poller.hasSilentAgent();
+    departures.update(present, health.maySeeDepartures() && !doubts).forEach(listener::onNodeLeft);
+    if (missedSince.keySet().removeAll(present)) {
+      poller.pollNow(address -> true);
+    }
     probeSuspects();
     if (!Members.isAttached(change.node())) {
       observer.onMembership();
@@ -224,8 +245,42 @@ final class NodeMonitor {
         : scope.registry().hosts().get(member.host()).map(found -> found.map(HostRecord::node));
   }
 
+  private boolean isOwnedWithLease() {
+    return !scope.resident() && !scope.lease().isZero();
+  }
+
   private void onUnanswered(String node) {
+    if (!isOwnedWithLease()) {
+      conclude(node);
+      return;
+    }
+    missedSince.putIfAbsent(node, scope.now());
+    // Members are removed one by one. This call returns once all that remain have answered.
+    scope
+        .registry()
+        .nodes()
+        .onComplete(
+            settled -> {
+              if (mesh.phase() != Phase.ENDED && !isCutOff(node)) {
+                conclude(node);
+              }
+            });
+  }
+
+  /**
+   * Whether this owner has lost at least half of the cluster, and may return before the leases on
+   * {@code node} expire. Its ranks then count as unreachable, because a failure would be final.
+   */
+  private boolean isCutOff(String node) {
+    Duration missed = scope.now().minus(missedSince.getOrDefault(node, scope.now()));
+    return departures.isMinority() && missed.compareTo(scope.lease()) < 0;
+  }
+
+  private void conclude(String node) {
     if (departures.unanswered(node, health.maySeeDepartures())) {
+      Optional.ofNullable(missedSince.remove(node))
+          .filter(any -> lost.used().anyMatch(node::equals))
+          .ifPresent(since -> lost.add(node, since));
       listener.onNodeLeft(node);
     }
   }

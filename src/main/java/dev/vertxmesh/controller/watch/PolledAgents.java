@@ -119,6 +119,10 @@ final class PolledAgents {
   /** Makes the agent due for a poll, without back-off. */
   void retry(String name) {
     discardMiss(name);
+    endBackOff(name);
+  }
+
+  void endBackOff(String name) {
     Optional.ofNullable(agents.get(name)).ifPresent(agent -> agent.notBefore = Optional.empty());
   }
 

@@ -166,6 +166,12 @@ public final class Poller {
     agents.begin(all.stream().map(PollRequest::agent).collect(Collectors.toSet()), now);
   }
 
+  /** Whether an agent has missed a poll, or is late with its answer. */
+  boolean hasSilentAgent() {
+    return requests.get().stream()
+        .anyMatch(one -> agents.isUnresponsive(one.agent(), health.limits().late(), scope.now()));
+  }
+
   private Duration leaseAge(List<PollRequest> all, Duration now) {
     return all.stream()
         .filter(PollRequest::renews)
@@ -260,6 +266,10 @@ public final class Poller {
           scope.mesh(),
           request.agent(),
           ReplyFailures.describe(failure));
+    }
+    // A back-off would let the lease expire after a short absence of an owner.
+    if (!scope.resident() && request.renews() && !agents.leaseLeft(request.agent(), now).isZero()) {
+      agents.endBackOff(request.agent());
     }
   }
 }

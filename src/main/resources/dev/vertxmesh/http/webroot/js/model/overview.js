@@ -73,6 +73,10 @@ function ofMeshes(meshes) {
     const more = others.length > 2 ? `${others.length} more meshes` : others.map(({ name }) => name).join(" and ");
     return { level: counts(worst.looks)[0].failure ? "failure" : "trouble", text: said(worst) + (more && `; look at ${more} too`) };
   }
+  const orphan = meshes.find(({ status: now }) => now === "orphaned");
+  if (orphan) {
+    return { level: "trouble", text: `${orphan.name}: ${orphan.message}` };
+  }
   const silent = meshes.filter(({ health }) => health === "unknown").map(({ name }) => name);
   if (silent.length) {
     return { level: "trouble", text: `No answer from the controller of ${silent.join(" and ")}` };

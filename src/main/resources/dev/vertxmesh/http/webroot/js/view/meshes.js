@@ -62,7 +62,7 @@ function card(mesh, { state, route, theme, now, actions }) {
   const classes = [
     "card",
     mesh.size >= WIDE_FROM ? "wide" : "",
-    mesh.looks.has("failed") || mesh.looks.has("timeout") || mesh.traffic?.problem ? "failure" : mesh.troubled.length || needsAttention(mesh) || mesh.desired?.waiting.length ? "trouble" : "",
+    mesh.looks.has("failed") || mesh.looks.has("timeout") || mesh.traffic?.problem ? "failure" : mesh.troubled.length || mesh.status === "orphaned" || needsAttention(mesh) || mesh.desired?.waiting.length ? "trouble" : "",
     mesh.status === "ended" ? "ended" : "",
     route.mesh === mesh.name ? "selected" : "",
   ];
