@@ -70,7 +70,12 @@ final class LanCluster implements AutoCloseable {
 
   /** Starts hosts, one on each of so many machines; their files go to {@code directory}. */
   static LanCluster start(int hosts, Path directory) {
-    LanCluster cluster = new LanCluster(Lan.of(hosts), directory, hosts);
+    return start(hosts, 0, directory);
+  }
+
+  /** Also makes machines without a host, which follow those of the hosts. */
+  static LanCluster start(int hosts, int spareMachines, Path directory) {
+    LanCluster cluster = new LanCluster(Lan.of(hosts + spareMachines), directory, hosts);
     try {
       for (int index = 0; index < hosts; index++) {
         cluster.hosts.add(cluster.startHost(index).awaitUp());
@@ -112,6 +117,14 @@ final class LanCluster implements AutoCloseable {
     // Linux shares the processors among sessions, and each proc has its own. In the session of the
     // build, a host would miss its short deadlines whenever another test launches many procs.
     return TestJvm.host(directory, own, lan.machine(index).command(List.of("setsid")));
+  }
+
+  /** Starts an application that holds cluster data on a spare machine. The caller closes it. */
+  TestJvm startApplication(int machine) {
+    Map<String, String> own = new HashMap<>(settings);
+    own.put("mesh.cluster.interface", lan.machine(machine).address());
+    own.put("mesh.cluster.members", lan.machine(0).address() + ":" + PORT);
+    return TestJvm.application(directory, own, lan.machine(machine).command(List.of()));
   }
 
   /** The machine of a host. */

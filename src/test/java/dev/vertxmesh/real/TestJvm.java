@@ -78,12 +78,27 @@ final class TestJvm implements AutoCloseable {
       Map<String, String> variables,
       JsonObject arguments,
       String... jvmOptions) {
+    List<String> program = List.of(TestMain.class.getName(), arguments.encode());
+    return start(directory, prefix, variables, List.of(jvmOptions), program);
+  }
+
+  /** Starts another main class, which takes no orders. */
+  static TestJvm program(Path directory, List<String> jvmOptions, List<String> classAndArguments) {
+    return start(directory, List.of(), Map.of(), jvmOptions, classAndArguments);
+  }
+
+  private static TestJvm start(
+      Path directory,
+      List<String> prefix,
+      Map<String, String> variables,
+      List<String> jvmOptions,
+      List<String> program) {
     List<String> command = new ArrayList<>(prefix);
     command.add(Path.of(System.getProperty("java.home"), "bin", "java").toString());
     command.addAll(List.of("-Xmx256m", "-XX:TieredStopAtLevel=1", "-XX:+UseSerialGC"));
     command.addAll(List.of("@launcher/jvm.options", "-cp", System.getProperty("java.class.path")));
-    command.addAll(List.of(jvmOptions));
-    command.addAll(List.of(TestMain.class.getName(), arguments.encode()));
+    command.addAll(jvmOptions);
+    command.addAll(program);
     try {
       Path output = Files.createTempFile(directory, "jvm", ".log");
       ProcessBuilder builder =
@@ -146,6 +161,17 @@ final class TestJvm implements AutoCloseable {
     lease.ifPresent(
         length -> order.put("lease", length.toMillis()).put("poll", length.toMillis() / 8));
     return order;
+  }
+
+  /** Has it deploy an {@link OwningApplication}, and does not wait. */
+  TestJvm own(JsonObject config) {
+    order(JsonObject.of("do", "own", "config", config));
+    return this;
+  }
+
+  TestJvm awaitOwned() {
+    await(OwningApplication.OWNS);
+    return this;
   }
 
   /** Forms a mesh of one external proc. */
@@ -223,6 +249,11 @@ final class TestJvm implements AutoCloseable {
   /** Waits until it has ended by itself. */
   void awaitEnd() {
     ProcessList.awaitGone(pid());
+  }
+
+  int awaitExitCode() {
+    awaitEnd();
+    return process.onExit().join().exitValue();
   }
 
   /** Ends it by force. */

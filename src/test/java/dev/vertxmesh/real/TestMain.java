@@ -48,10 +48,12 @@ public final class TestMain {
   /** What it prints once it has obeyed an order, whose number follows. */
   static final String DONE = "done ";
 
+  private final Vertx vertx;
   private final Mesh mesh;
   private final HostSpec hosts;
 
-  private TestMain(Mesh mesh, HostSpec hosts) {
+  private TestMain(Vertx vertx, Mesh mesh, HostSpec hosts) {
+    this.vertx = vertx;
     this.mesh = mesh;
     this.hosts = hosts;
   }
@@ -76,18 +78,18 @@ public final class TestMain {
     json.forEach(entry -> settings.put(entry.getKey(), (String) entry.getValue()));
     if (given.getBoolean("application", false)) {
       Vertx vertx = startApplication(settings);
-      new TestMain(Mesh.create(vertx, new MeshOptions(json)), HostSpec.all())
+      new TestMain(vertx, Mesh.create(vertx, new MeshOptions(json)), HostSpec.all())
           .run(Registry.of(vertx).membership().localAddress(), vertx::close);
     } else if (given.getBoolean("host")) {
       settings.put("mesh.admin.enabled", "false");
       HostNode node = await(startHost(settings, given.getJsonArray("members")));
       Mesh mesh = Mesh.create(node.vertx());
-      new TestMain(mesh, HostSpec.of(node.name()))
+      new TestMain(node.vertx(), mesh, HostSpec.of(node.name()))
           .run(node.memberAddress(), () -> node.stop("end"));
     } else {
       ClientNode node = await(ClientNode.join(Settings.of(SettingsLayer.commandLine(settings))));
       Mesh mesh = Mesh.create(node.vertx(), new MeshOptions(json));
-      new TestMain(mesh, HostSpec.all()).run("", node::close);
+      new TestMain(node.vertx(), mesh, HostSpec.all()).run("", node::close);
     }
   }
 
@@ -152,6 +154,11 @@ public final class TestMain {
       case "actors" -> spawnActors(name, order);
       case "subscribe" -> await(await(mesh.find(name)).subscribe(ReceivedFailure::print));
       case "external" -> await(mesh.procs(name, order.getString("proc")));
+      case "own" ->
+          await(
+              vertx.deployVerticle(
+                  new OwningApplication(),
+                  new DeploymentOptions().setConfig(order.getJsonObject("config"))));
       case "step-clock" -> SteppedClock.step(duration(order, "step"));
       case "stop" -> stop(name);
       default -> throw new IllegalArgumentException(order.encode());

@@ -19,8 +19,9 @@ import java.util.function.Supplier;
 /**
  * One seed: a random setup, random commands and faults, a recovery, convergence, and a last
  * failover. Of twenty seeds, eleven command meshes, six deploy a service, two reuse a stopped name,
- * and one has owned meshes. In four of the eleven the actors are slow, and in two of those the mesh
- * is a singleton. A negative seed is one of the {@link ApplicationRuns}.
+ * and one has owned meshes, whose owners are replaced in every second such seed. In four of the
+ * eleven the actors are slow, and in two of those the mesh is a singleton. A negative seed is one
+ * of the {@link ApplicationRuns}.
  */
 final class RandomRun {
 
@@ -53,8 +54,10 @@ final class RandomRun {
         case 0, 5, 7 -> deployService();
         case 3 -> reuseName();
         case 9 -> {
-          if (Math.floorMod(seed, 20) == 19) {
+          if (Math.floorMod(seed, 40) == 19) {
             ownMeshes();
+          } else if (Math.floorMod(seed, 40) == 39) {
+            replaceOwners();
           } else {
             commandMeshes();
           }
@@ -115,6 +118,16 @@ final class RandomRun {
         });
     faults.recover(0);
     owned.requireCleanUpAfterCrash();
+  }
+
+  private void replaceOwners() {
+    List.of("a", "b", "c").subList(0, timeline.pick(List.of(1, 2, 2, 3, 3))).forEach(world::start);
+    ReturningOwners owners = new ReturningOwners(world);
+    owners.requireSurvivalOfShortAbsence();
+    RandomFaults faults = new RandomFaults(world, false, host -> {});
+    mix(faults, owners::replaceOwner);
+    faults.recover(0);
+    owners.requireCleanUpAfterCrash();
   }
 
   private void spawnAgain(Host host) {

@@ -82,6 +82,8 @@ class RandomRunsTest {
     -127,
     -124,
     -104,
+    559,
+    719,
     1170,
     1727,
     4440,
@@ -119,7 +121,8 @@ class RandomRunsTest {
 
   @Test
   void invariantsHoldForOneSeedOfEachKind() {
-    Batch batch = Batch.of(LongStream.rangeClosed(10, 19).toArray());
+    Batch batch =
+        Batch.of(LongStream.concat(LongStream.rangeClosed(10, 19), LongStream.of(39)).toArray());
 
     assertThat(batch.hasFailures()).withFailMessage(batch::report).isFalse();
   }
