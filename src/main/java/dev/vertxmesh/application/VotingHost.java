@@ -8,6 +8,8 @@ import dev.vertxmesh.host.state.HostAgentOptions;
 import dev.vertxmesh.host.state.HostRegistration;
 import dev.vertxmesh.logging.StderrLogging;
 import dev.vertxmesh.metrics.ApplicationMeters;
+import dev.vertxmesh.platform.BusConnections;
+import dev.vertxmesh.platform.Capability;
 import dev.vertxmesh.platform.Contexts;
 import dev.vertxmesh.platform.Deployments;
 import dev.vertxmesh.platform.Platform;
@@ -185,6 +187,10 @@ final class VotingHost {
 
   private Future<Void> startParts() {
     String proc = unique(record.name());
+    if (registry.isShared()) {
+      // A JVM that leaves removes its proc well before it closes its event bus.
+      registry.procs().watch(started -> {}, stopped -> expectExit(stopped.node()));
+    }
 
     agent = ProcAgent.of(proc, settings, offers);
     host =
@@ -234,6 +240,12 @@ final class VotingHost {
                   });
               return null;
             });
+  }
+
+  private void expectExit(String node) {
+    if (Capability.MERGES.isAvailable()) {
+      BusConnections.expectClose(vertx, node);
+    }
   }
 
   /**

@@ -31,6 +31,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.BooleanSupplier;
 import java.util.function.Predicate;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -112,7 +113,7 @@ final class Failover {
                         () ->
                             ErrorCode.NOT_FOUND.because(
                                 "there is no mesh '" + query.mesh() + "' to take over")))
-        .compose(this::resume)
+        .compose(mesh -> resume(mesh, () -> true))
         .map(Ack.YES);
   }
 
@@ -150,7 +151,12 @@ final class Failover {
               }
             })
         .compose(this::recover)
-        .onFailure(failure -> LOG.warn("cannot fail over controllers: {}", failure.getMessage()));
+        .onFailure(
+            failure -> {
+              if (!ErrorCode.STALE_EPOCH.matches(failure)) {
+                LOG.warn("cannot fail over controllers: {}", failure.getMessage());
+              }
+            });
   }
 
   private Future<List<MeshRecord>> findLost() {
@@ -252,7 +258,7 @@ final class Failover {
                   .compose(
                       unfit ->
                           isSuccessor(mesh, unfit) && !isWaitingFor(unsynced, spec.get())
-                              ? resume(mesh)
+                              ? resume(mesh, () -> isSuccessor(mesh, unfit))
                               : Future.succeededFuture());
             });
   }
@@ -362,7 +368,11 @@ final class Failover {
             .isPresent();
   }
 
-  private Future<Void> resume(MeshRecord mesh) {
+  /**
+   * Takes a controller over in its turn, if this node {@code isChosen} even then. Among hundreds,
+   * another node may have become the successor meanwhile, and the two would race.
+   */
+  private Future<Void> resume(MeshRecord mesh, BooleanSupplier isChosen) {
     if (stopped) {
       return Future.failedFuture(ErrorCode.UNAVAILABLE.because("this node is shutting down"));
     }
@@ -371,7 +381,9 @@ final class Failover {
       return Future.succeededFuture();
     }
     return takeovers
-        .run(() -> deployIfUnchanged(mesh))
+        .run(
+            () ->
+                isChosen.getAsBoolean() ? deployIfUnchanged(mesh) : Future.<Void>succeededFuture())
         .recover(
             failure ->
                 isAbandoned(mesh) ? role.onNotResumed(mesh, failure) : Future.failedFuture(failure))
@@ -395,10 +407,12 @@ final class Failover {
 
   /**
    * Logs a failed failover. A refusal is only a warning: it is expected while hosts join and leave,
-   * and the next sweep tries again.
+   * and the next sweep tries again. Nothing is wrong if another node was faster.
    */
   private static void onFailed(MeshRecord mesh, Throwable failure) {
-    if (ErrorCode.of(failure).isPresent()) {
+    if (ErrorCode.STALE_EPOCH.matches(failure)) {
+      LOG.info("mesh {}: another node takes over its controller", mesh.name());
+    } else if (ErrorCode.of(failure).isPresent()) {
       LOG.warn("cannot fail over mesh {} yet: {}", mesh.name(), failure.getMessage());
     } else {
       LOG.error("mesh {}: the failover failed", mesh.name(), failure);

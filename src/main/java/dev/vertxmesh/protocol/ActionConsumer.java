@@ -305,6 +305,8 @@ public final class ActionConsumer implements Endpoint {
                   // The last write before a handover may reach a third replica after the
                   // successor's claim.
                   case STORE_MESH -> refusal == ErrorCode.STALE_EPOCH;
+                  // Two nodes may each take themselves for the successor of a controller.
+                  case SYNC_MESHES -> refusal == ErrorCode.STALE_EPOCH;
                   // A controller that is handed over refers the waiting senders to its successor.
                   case FIND_RANKS -> refusal == ErrorCode.STALE_EPOCH;
                   // The ranks of the last host have nowhere to move.

@@ -3,6 +3,7 @@ package dev.vertxmesh.schedule;
 import dev.vertxmesh.metrics.ApplicationMeters;
 import dev.vertxmesh.model.JobStatus;
 import dev.vertxmesh.model.RunReport;
+import dev.vertxmesh.platform.CloseHooks;
 import dev.vertxmesh.platform.Contexts;
 import dev.vertxmesh.protocol.Action;
 import dev.vertxmesh.protocol.ActionConsumer;
@@ -22,6 +23,8 @@ import dev.vertxmesh.runtime.Journal;
 import dev.vertxmesh.runtime.RegistrationKeeper;
 import dev.vertxmesh.settings.MeshSettings;
 import dev.vertxmesh.settings.Settings;
+import io.vertx.core.Closeable;
+import io.vertx.core.Completable;
 import io.vertx.core.Context;
 import io.vertx.core.Deployable;
 import io.vertx.core.Future;
@@ -57,6 +60,7 @@ public final class DeclaredJob implements Shareable {
   private final ActionConsumer endpoint;
   private final RegistrationKeeper keeper;
   private Optional<Future<Void>> listening = Optional.empty();
+  private final Closeable onVertxClose = this::onVertxClose;
   private volatile Job job;
   private volatile Inbox inbox;
 
@@ -91,6 +95,15 @@ public final class DeclaredJob implements Shareable {
     this.metrics = ApplicationMeters.of(vertx).job(name, this::overdueSeconds);
   }
 
+  /** A closing Vert.x unregisters the address, which the keeper would take for a loss. */
+  private void onVertxClose(Completable<Void> closed) {
+    context.runOnContext(
+        turn -> {
+          keeper.stop();
+          closed.succeed();
+        });
+  }
+
   public Job job() {
     return job;
   }
@@ -109,6 +122,7 @@ public final class DeclaredJob implements Shareable {
         () -> {
           if (listening.isEmpty()) {
             keeper.start();
+            CloseHooks.add(context, onVertxClose);
             // The keeper repeats a registration that has failed.
             listening = Optional.of(endpoint.open().otherwiseEmpty());
           }
@@ -128,6 +142,7 @@ public final class DeclaredJob implements Shareable {
           // A call that is still registering must not open the address afterwards.
           listening = Optional.of(Future.succeededFuture());
           keeper.stop();
+          CloseHooks.remove(context, onVertxClose);
           return endpoint.close().otherwiseEmpty();
         });
   }

@@ -33,6 +33,7 @@ import java.util.Optional;
 import java.util.Set;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
+import org.slf4j.event.Level;
 
 /**
  * The subscription of this node to one mesh: it passes the events to the handlers in order, and
@@ -60,6 +61,10 @@ final class MeshSubscription {
   private final Set<Subscription> subscribing = new LinkedHashSet<>();
   private final Subscription.Group subscribed = new Subscription.Group();
   private Optional<String> controllerNode = Optional.empty();
+
+  /** How many requests in a row were not answered. */
+  private int timeouts;
+
   private boolean requesting;
   private boolean subscribeAgain;
   private boolean closed;
@@ -166,7 +171,16 @@ final class MeshSubscription {
   private Future<List<Notice>> request(Action action, Object message) {
     return client
         .ask(Addresses.controller(mesh), action, message, Notices.class, REQUEST_TIMEOUT)
-        .map(Notices::notices);
+        .map(Notices::notices)
+        .andThen(done -> timeouts = ReplyFailures.isTimeout(done.cause()) ? timeouts + 1 : 0);
+  }
+
+  /**
+   * A controller that moves has no address for a moment, and may leave one request unanswered. If
+   * it does not return, the {@link SilenceTimer} reports that.
+   */
+  private Level levelOf(Throwable failure) {
+    return ReplyFailures.hasNoConsumer(failure) || timeouts == 1 ? Level.DEBUG : Level.WARN;
   }
 
   private void onSubscribed(List<Notice> present) {
@@ -203,7 +217,8 @@ final class MeshSubscription {
       close();
       return;
     }
-    LOG.warn("mesh {}: cannot subscribe, will try again: {}", mesh, reason.getMessage());
+    LOG.atLevel(levelOf(cause))
+        .log("mesh {}: cannot subscribe, will try again: {}", mesh, reason.getMessage());
     later(this::subscribe);
   }
 
@@ -266,10 +281,11 @@ final class MeshSubscription {
               if (done.succeeded()) {
                 applyNotices(done.result());
               } else {
-                LOG.warn(
-                    "mesh {}: cannot fetch the missing notices: {}",
-                    mesh,
-                    done.cause().getMessage());
+                LOG.atLevel(levelOf(done.cause()))
+                    .log(
+                        "mesh {}: cannot fetch the missing notices: {}",
+                        mesh,
+                        done.cause().getMessage());
               }
               if (sequencer.isBehind()) {
                 later(this::catchUp);

@@ -131,9 +131,10 @@ public final class MeshRegistration {
                 put
                     ? Future.succeededFuture(new MeshRegistration(scope, ours))
                     : Future.failedFuture(
-                        "the controller of '"
-                            + scope.mesh()
-                            + "' has failed over to another host"));
+                        ErrorCode.STALE_EPOCH.because(
+                            "the controller of '"
+                                + scope.mesh()
+                                + "' has failed over to another host")));
   }
 
   private Future<Void> claimFromEnded() {

@@ -393,9 +393,9 @@ public final class Succession {
     }
   }
 
-  /** Logs once, until a write has succeeded again. */
+  /** Logs once, until a write has succeeded again. A successor stores the state itself. */
   private void warn(Throwable failure) {
-    if (!failing) {
+    if (!failing && !ErrorCode.STALE_EPOCH.matches(failure)) {
       LOG.warn("mesh {}: its state was not stored: {}", scope.mesh(), failure.getMessage());
     }
     failing = true;

@@ -1,0 +1,65 @@
+package dev.vertxmesh.real.application;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.List;
+import ledger.Entry;
+import ledger.Entry.Kind;
+import ledger.ManyJobs;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.condition.EnabledIf;
+
+/** An ordinary rolling update gives an operator no reason to look into the log. */
+@Tag("full")
+@EnabledIf("dev.vertxmesh.real.Lan#isPermitted")
+class QuietRolloutIT {
+
+  @Test
+  void votersWith305JobsLogNoWarning() throws IOException {
+    roll(false);
+  }
+
+  @Test
+  void jvmsWithAnArbiterAnd305JobsLogNoWarning() throws IOException {
+    roll(true);
+  }
+
+  private static void roll(boolean arbiter) throws IOException {
+    try (Fleet fleet = new Fleet("quiet-rollout", 6, 0)) {
+      if (arbiter) {
+        fleet.withArbiter();
+      }
+      List.of("a", "b", "c").forEach(name -> start(fleet, name));
+      List<Node> all = new ArrayList<>(fleet.nodes());
+
+      for (Node old : fleet.nodes()) {
+        all.add(start(fleet, old.name() + "2"));
+        fleet.nodes().forEach(node -> node.send("await during the exit"));
+        fleet.terminate(List.of(old));
+        fleet.nodes().forEach(node -> awaitJobs(fleet, node));
+      }
+
+      assertThat(all.stream().flatMap(node -> node.output().lines()))
+          .filteredOn(line -> line.matches("(\\S+ (WARN|ERROR) |SEVERE|WARNING|Exception).*"))
+          .isEmpty();
+    }
+  }
+
+  private static Node start(Fleet fleet, String name) {
+    String classPath = System.getProperty("java.class.path");
+    Node node =
+        fleet.run(
+            name, fleet.nextMachine(), Fleet.java(), "-cp", classPath, ManyJobs.class.getName());
+    awaitJobs(fleet, fleet.expect(node));
+    return node;
+  }
+
+  private static void awaitJobs(Fleet fleet, Node node) {
+    int mark = fleet.audit.mark();
+    fleet.execute(node, "await");
+    assertThat(fleet.audit.since(mark, node, "await", Kind.DONE)).map(Entry::text).containsOnly("");
+  }
+}
