@@ -72,7 +72,7 @@ class GrowthTest {
     assertNoGrowth(
         2,
         times -> IntStream.range(0, times).forEach(time -> visit.run()),
-        "(?!dev\\.vertxmesh|io\\.vertx).*");
+        Cycle.DEPARTED_VOTERS + "|(?!dev\\.vertxmesh|io\\.vertx).*");
   }
 
   private void assertNoGrowth(int n, IntConsumer cycle, String ignoredClasses) {

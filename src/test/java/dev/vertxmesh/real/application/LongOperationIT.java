@@ -46,9 +46,9 @@ class LongOperationIT {
       staying.forEach(node -> fleet.execute(node, "measure"));
       int second = churn(fleet, staying, third, LENGTH.dividedBy(4));
 
-      // A JVM that leaves may leak a single object, and all other cycles leak more in a round.
+      // Each kind of name has a third of the cycles.
       boolean saturated = warmUp * CYCLES_PER_ROUND >= SATURATED;
-      int limit = Math.min(first, second) * (saturated ? 1 : CYCLES_PER_ROUND / 2);
+      int limit = Math.min(first, second) * CYCLES_PER_ROUND / 3;
       String kept = saturated ? Cycle.TEXTS : Cycle.WITHDRAWN_NAME.keptClasses();
       for (Node node : staying) {
         fleet.await(
