@@ -79,6 +79,7 @@ class PublicApiTest {
           "MeshRecord.awaited",
           "ProcAgent.forDeployments",
           "ProcAgent.forget",
+          "ProcAgent.limitStop",
           "ProcAgent.moved",
           "ProcAgent.of",
           "ProcAgent.startAhead",

@@ -381,12 +381,23 @@ public final class ApplicationHost {
 
   /**
    * Withdraws the offers, and moves the ranks away. The meshes that cannot move then stop in
-   * reverse order, because a {@code stop()} may use those that were offered before. Succeeds at the
-   * {@code deadline} at the latest, when the proc agent must stop whatever is left.
+   * reverse order, because a {@code stop()} may use those that were offered before. Succeeds once
+   * the time for that is over at the latest, when the proc agent must stop whatever is left.
    */
-  public Future<?> leave(Duration deadline) {
+  public Future<?> leave(ShutdownBudget budget) {
     leaving = true;
-    return ports.quorum().prepareHandover().transform(joined -> handOver(deadline));
+    Future<?> handedOver =
+        ports.quorum().prepareHandover().transform(joined -> handOver(budget.moves()));
+    return ports
+        .scheduler()
+        .within(budget.handover(), "the handover", handedOver)
+        .onFailure(
+            failure ->
+                LOG.info(
+                    "host {}: not all ranks were handed over: {}",
+                    record.name(),
+                    ReplyFailures.describe(failure)))
+        .otherwiseEmpty();
   }
 
   private Future<?> handOver(Duration deadline) {
@@ -395,16 +406,7 @@ public final class ApplicationHost {
     Map<OfferedMesh, Future<Void>> moves = moveOut("its JVM is leaving", deadline);
     moves.forEach((mesh, move) -> move.onSuccess(moved -> mesh.withdraw()));
     steps.add(Future.join(List.copyOf(moves.values())).transform(moved -> stopRemaining()));
-    return ports
-        .scheduler()
-        .within(deadline, "the handover", Future.join(steps))
-        .onFailure(
-            failure ->
-                LOG.info(
-                    "host {}: not all ranks were handed over: {}",
-                    record.name(),
-                    ReplyFailures.describe(failure)))
-        .otherwiseEmpty();
+    return Future.join(steps);
   }
 
   private Future<?> stopRemaining() {

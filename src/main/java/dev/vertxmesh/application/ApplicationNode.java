@@ -29,6 +29,7 @@ import io.vertx.core.VerticleBase;
 import io.vertx.core.Vertx;
 import io.vertx.core.shareddata.LocalMap;
 import io.vertx.core.shareddata.Shareable;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -75,6 +76,9 @@ public final class ApplicationNode implements Shareable {
   private Optional<Future<LocalSupervisor>> supervisor = Optional.empty();
   private volatile Optional<Future<VotingHost>> host = Optional.empty();
   private volatile Optional<Future<Void>> leaving = Optional.empty();
+
+  /** How long leaving has taken. It counts towards the shutdown, even if it came before that. */
+  private volatile Duration leaveTime = Duration.ZERO;
 
   private ApplicationNode(Vertx vertx) {
     this.context = Contexts.eventBus(vertx);
@@ -259,6 +263,9 @@ public final class ApplicationNode implements Shareable {
   }
 
   private Future<LocalSupervisor> supervisor(Settings settings) {
+    if (closing) {
+      return Future.failedFuture(LocalSupervisor.CLOSING);
+    }
     if (supervisor.filter(started -> !started.failed()).isEmpty()) {
       startCleaner(vertx, settings);
       FirstOptions.of(vertx).onStart(Part.SUPERVISOR, settings, FailoverOptions.NONE);
@@ -425,7 +432,11 @@ public final class ApplicationNode implements Shareable {
 
   private synchronized Future<Void> leave() {
     if (leaving.isEmpty()) {
-      leaving = Optional.of(Contexts.on(context, () -> ifStarted(host, VotingHost::leave)));
+      long begun = System.nanoTime();
+      leaving =
+          Optional.of(
+              Contexts.<Void>on(context, () -> ifStarted(host, VotingHost::leave))
+                  .andThen(left -> leaveTime = Duration.ofNanos(System.nanoTime() - begun)));
     }
     return leaving.get();
   }
@@ -441,9 +452,15 @@ public final class ApplicationNode implements Shareable {
   private Future<Void> close() {
     closing = true;
     return leave()
-        .recover(stuck -> ifStarted(host, VotingHost::disconnect))
         .transform(
-            left -> Contexts.<Void>on(context, () -> ifStarted(supervisor, LocalSupervisor::stop)))
+            left ->
+                Future.join(
+                    left.failed()
+                        ? ifStarted(host, VotingHost::disconnect)
+                        : Future.succeededFuture(),
+                    Contexts.on(
+                        context, () -> ifStarted(supervisor, part -> part.stop(leaveTime)))))
+        .<Void>mapEmpty()
         .otherwiseEmpty();
   }
 

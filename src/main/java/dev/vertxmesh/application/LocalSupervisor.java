@@ -21,6 +21,7 @@ import dev.vertxmesh.settings.Settings;
 import io.vertx.core.Future;
 import io.vertx.core.Handler;
 import io.vertx.core.Vertx;
+import java.time.Duration;
 import java.util.Collections;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -36,6 +37,8 @@ import java.util.stream.Stream;
  */
 final class LocalSupervisor {
 
+  static final String CLOSING = "Vert.x is closing";
+
   private final Vertx vertx;
   private final Settings settings;
   private final OfferedVerticles offers = new OfferedVerticles(Optional.empty());
@@ -49,6 +52,8 @@ final class LocalSupervisor {
 
   /** Created by the first offer of a mesh with keys. */
   private volatile Optional<KeySources> keys = Optional.empty();
+
+  private volatile boolean stopping;
 
   LocalSupervisor(Vertx vertx, String proc, Settings settings) {
     this.vertx = vertx;
@@ -108,8 +113,12 @@ final class LocalSupervisor {
   }
 
   private Future<MeshRecord> spawn(SpawnMesh spec, Handler<MeshEvent> owner) {
+    if (stopping) {
+      return Future.failedFuture(CLOSING);
+    }
     OwnedController controller = new OwnedController(vertx, spec, settings, owner, givenUp -> {});
-    return controller.start().onSuccess(record -> controllers.put(spec.mesh(), controller));
+    controllers.put(spec.mesh(), controller);
+    return controller.start().onFailure(refused -> controllers.remove(spec.mesh(), controller));
   }
 
   Future<List<String>> problems(boolean readiness) {
@@ -127,8 +136,12 @@ final class LocalSupervisor {
 
   /** Stops a verticle, and forgets its supplier and its controller. */
   Future<Void> withdraw(String mesh) {
+    return withdraw(mesh, settings.get(MeshSettings.ACTOR_STOP_TIMEOUT));
+  }
+
+  private Future<Void> withdraw(String mesh, Duration deadline) {
     OwnedController controller = controllers.get(mesh);
-    return (controller == null ? Future.succeededFuture() : controller.stop())
+    return (controller == null ? Future.succeededFuture() : controller.stopWithin(deadline))
         .andThen(
             stopped -> {
               controllers.remove(mesh);
@@ -141,14 +154,17 @@ final class LocalSupervisor {
 
   /**
    * Stops the meshes, in reverse order, before Vert.x undeploys their verticles, which would count
-   * as failures.
+   * as failures. That includes those that are starting: Vert.x may never finish its close if it
+   * meets a parent whose child has just started.
+   *
+   * @param spent the time that the shutdown has taken so far
    */
-  Future<Void> stop() {
+  Future<Void> stop(Duration spent) {
+    stopping = true;
+    Duration half = new ShutdownBudget(settings).afterLeaving(spent).dividedBy(2);
+    Duration each = Collections.min(List.of(settings.get(MeshSettings.ACTOR_STOP_TIMEOUT), half));
     return Deadlines.stopInReverse(
-            Scheduler.of(vertx),
-            settings.get(MeshSettings.ACTOR_STOP_TIMEOUT),
-            List.copyOf(order),
-            this::withdraw)
+            Scheduler.of(vertx), each, List.copyOf(order), mesh -> withdraw(mesh, each))
         .mapEmpty();
   }
 }

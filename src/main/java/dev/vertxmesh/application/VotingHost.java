@@ -17,7 +17,6 @@ import dev.vertxmesh.proc.OfferedVerticle;
 import dev.vertxmesh.proc.OfferedVerticles;
 import dev.vertxmesh.proc.ProcAgent;
 import dev.vertxmesh.proc.ProcHealth;
-import dev.vertxmesh.proc.restart.WaitingRooms;
 import dev.vertxmesh.protocol.ActionConsumer;
 import dev.vertxmesh.protocol.Addresses;
 import dev.vertxmesh.protocol.EventBusClient;
@@ -61,14 +60,12 @@ final class VotingHost {
   /** The {@link HostRecord#PROTOCOL} from which ordinary hosts ignore offered meshes. */
   private static final int FIRST_PROTOCOL = 3;
 
-  /** The time for giving up the controllers and the vote, once the ranks have stopped. */
-  private static final Duration RESIGN_TIME = Duration.ofSeconds(15);
-
   private final Context context;
   private final Vertx vertx;
   private final Registry registry;
   private final NodeQuorum quorum;
   private final Settings settings;
+  private final ShutdownBudget budget;
   private final FailoverOptions options;
   private final QuorumFence fence = new QuorumFence(Ticker.sinceBootCached());
   private final OfferedVerticles offers = new OfferedVerticles(Optional.of(fence));
@@ -90,6 +87,7 @@ final class VotingHost {
     this.registry = Registry.of(vertx);
     this.quorum = NodeQuorum.of(vertx);
     this.settings = settings;
+    this.budget = new ShutdownBudget(settings);
     this.options = options;
   }
 
@@ -104,7 +102,7 @@ final class VotingHost {
             hosts -> refusal(hosts).map(Future::<Void>failedFuture).orElseGet(this::startParts))
         .map(
             started -> {
-              hook = new ShutdownHook(onExit, leaveLimit(), () -> Duration.ZERO);
+              hook = new ShutdownHook(onExit, budget.leaving(), () -> Duration.ZERO);
               registry.postponeShutdown(() -> leaveBeforeHazelcast(onExit));
               if (arbiter.isPresent() && !quorum.holds()) {
                 vertx
@@ -329,20 +327,21 @@ final class VotingHost {
     leaving = true;
     offers.onLeaving();
     Future<Void> left =
-        onContext(() -> handOver(settings.get(MeshSettings.CLEANUP_TIMEOUT)))
+        onContext(this::handOver)
+            .andThen(migrated -> agent.limitStop(budget.lastStop()))
             .transform(migrated -> Deployments.undeploy(agentContext))
             .transform(stopped -> agent.health())
             .compose(this::resign);
-    return Deadlines.within(vertx, leaveLimit(), "leaving the cluster", left)
+    return Deadlines.within(vertx, budget.leaving(), "leaving the cluster", left)
         .onFailure(failure -> LOG.warn("host {}: {}", record.name(), failure.getMessage()))
         .andThen(done -> hook.close());
   }
 
-  /** The stop of the agent lets the addresses that still wait linger, which needs time too. */
-  private Future<?> handOver(Duration deadline) {
-    Future<?> ranks = host.leave(deadline);
+  /** The addresses that still wait afterwards linger during the last stop. */
+  private Future<?> handOver() {
+    Future<?> ranks = host.leave(budget);
     Future<?> messages = ranks.compose(migrated -> agent.moved());
-    Duration wait = deadline.minus(WaitingRooms.MAX_LINGER);
+    Duration wait = budget.handover();
     return Future.join(ranks, Deadlines.within(vertx, wait, "forwarding messages", messages));
   }
 
@@ -367,7 +366,10 @@ final class VotingHost {
     return arbiter
         .map(ArbiterConnection::close)
         .orElseGet(Future::succeededFuture)
-        .eventually(quorum::leave);
+        .eventually(
+            () ->
+                Deadlines.within(
+                    vertx, budget.afterLeaving(budget.leaving()), "resigning", quorum.leave()));
   }
 
   private Future<Void> stopParts() {
@@ -376,9 +378,5 @@ final class VotingHost {
         : onContext(stopActions.pop())
             .onFailure(failure -> LOG.debug("a part of the embedded host did not stop", failure))
             .transform(stopped -> stopParts());
-  }
-
-  private Duration leaveLimit() {
-    return settings.get(MeshSettings.CLEANUP_TIMEOUT).multipliedBy(2).plus(RESIGN_TIME);
   }
 }

@@ -70,6 +70,8 @@ final class Controller {
   private boolean replacesOrphan;
   private boolean steppedDown;
   private boolean closing;
+  private boolean spawning;
+  private Optional<Duration> stopLimit = Optional.empty();
   private Registration laterMeshes = () -> {};
   private Optional<Long> givenEpoch = Optional.empty();
   private Executor context;
@@ -162,8 +164,16 @@ final class Controller {
             refusal ->
                 replacesOrphan ? claimFromOrphan(orphans, refusal) : Future.failedFuture(refusal))
         .compose(claimed -> consumer.open())
-        .compose(open -> registered(controlled.spawn()))
+        .compose(open -> registered(spawnUnlessStopped()))
         .recover(failure -> close().transform(closed -> Future.failedFuture(failure)));
+  }
+
+  private Future<Void> spawnUnlessStopped() {
+    if (stopLimit.isPresent()) {
+      return Future.failedFuture(ErrorCode.CONFLICT.because(StopMesh.NODE_SHUTDOWN));
+    }
+    spawning = true;
+    return controlled.spawn().andThen(done -> spawning = false);
   }
 
   private Future<Void> claimName(Optional<MeshRecord> orphan) {
@@ -459,6 +469,17 @@ final class Controller {
     asksSuccessor = false;
   }
 
+  /**
+   * Sets the deadline for the stop that an undeployment causes, and stops a mesh whose spawn would
+   * delay that. On the event loop of the agents.
+   */
+  void beginStop(Duration limit) {
+    stopLimit = Optional.of(limit);
+    if (spawning) {
+      context.execute(() -> controlled.stop(StopMesh.NODE_SHUTDOWN, limit));
+    }
+  }
+
   Future<?> undeploy() {
     return undeployment
         .get()
@@ -503,7 +524,7 @@ final class Controller {
   }
 
   private Future<Void> stopMesh() {
-    Duration limit = mesh.scope().settings().get(MeshSettings.CLEANUP_TIMEOUT);
+    Duration limit = stopLimit.orElse(mesh.scope().settings().get(MeshSettings.CLEANUP_TIMEOUT));
     Future<Void> stopped = controlled.stop(StopMesh.NODE_SHUTDOWN, limit);
     return node.scheduler()
         .within(limit, "stopping the mesh", stopped)

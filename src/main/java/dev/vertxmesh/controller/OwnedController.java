@@ -11,6 +11,7 @@ import dev.vertxmesh.settings.Settings;
 import io.vertx.core.Future;
 import io.vertx.core.Handler;
 import io.vertx.core.Vertx;
+import java.time.Duration;
 import java.util.Optional;
 
 /**
@@ -24,6 +25,7 @@ public final class OwnedController {
   private final Handler<MeshEvent> owner;
   private final Handler<MeshEvent> onGivenUp;
   private final Controller controller;
+  private volatile Future<?> deployed = Future.failedFuture("it was not started");
 
   /**
    * Creates a controller, which calls both handlers on its own context.
@@ -49,12 +51,13 @@ public final class OwnedController {
 
   /** Spawns the mesh, and completes once every rank runs. */
   public Future<MeshRecord> start() {
-    return Contexts.on(
+    deployed =
+        Contexts.on(
             Contexts.eventBus(node.vertx()),
             () ->
                 MeshSpawnService.requireNoService(node, spec)
-                    .compose(free -> node.deploy(controller)))
-        .map(deployed -> controller.record());
+                    .compose(free -> node.deploy(controller)));
+    return deployed.map(done -> controller.record());
   }
 
   /** As {@link #start}, for ranks that their agent has already started in {@code epoch}. */
@@ -72,6 +75,12 @@ public final class OwnedController {
   public Future<?> stop() {
     return Contexts.on(
         Contexts.eventBus(node.vertx()), () -> controller.undeploy().otherwiseEmpty());
+  }
+
+  /** As {@link #stop}, with a deadline for the ranks, and also while the mesh is being spawned. */
+  public Future<?> stopWithin(Duration deadline) {
+    Contexts.dispatch(Contexts.eventBus(node.vertx()), () -> controller.beginStop(deadline));
+    return deployed.transform(spawn -> spawn.succeeded() ? stop() : Future.succeededFuture());
   }
 
   private void onEvent(MeshEvent event) {

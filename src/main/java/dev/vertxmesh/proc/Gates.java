@@ -7,6 +7,7 @@ import dev.vertxmesh.proc.intercept.Gate;
 import dev.vertxmesh.proc.lifecycle.Lifecycle;
 import dev.vertxmesh.settings.MeshSettings;
 import io.vertx.core.Future;
+import io.vertx.core.Promise;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -39,6 +40,9 @@ final class Gates {
 
   /** The ranks that have terminated, once for each inbox or port whose fate is undecided. */
   private final List<Ranks> handovers = new ArrayList<>();
+
+  /** The waits for cancelled work. */
+  private final List<Promise<Void>> cancellations = new ArrayList<>();
 
   private boolean stuck;
 
@@ -88,7 +92,21 @@ final class Gates {
     of(rank).close();
     Future<?> cancelled = of(rank).cancelled();
     if (!cancelled.isComplete()) {
-      holdUntil(Ranks.of(rank), Contexts.on(agent.context(), () -> cancelled));
+      Promise<Void> over = Contexts.promiseOn(agent.context());
+      cancellations.add(over);
+      cancelled.onComplete(done -> over.tryComplete());
+      holdUntil(Ranks.of(rank), over.future().andThen(done -> cancellations.remove(over)));
+    }
+  }
+
+  /** Waits no longer for the work that closing the gates has cancelled. */
+  void abandonCancelledWork() {
+    for (Promise<Void> over : List.copyOf(cancellations)) {
+      if (over.tryComplete()) {
+        LOG.warn(
+            "{}: its cancelled work has not finished before this JVM leaves, and may continue beside its successor",
+            spawn.request().mesh());
+      }
     }
   }
 

@@ -112,6 +112,7 @@ public final class ProcAgent extends AgentVerticle {
   private Runnable removeFailureListener = () -> {};
   private Optional<RegistrationKeeper> registration = Optional.empty();
   private volatile Optional<Cause> exitCause = Optional.empty();
+  private volatile Optional<Duration> stopLimit = Optional.empty();
   private boolean stopping;
 
   /**
@@ -449,6 +450,14 @@ public final class ProcAgent extends AgentVerticle {
     return Contexts.on(context, actors::moved);
   }
 
+  /**
+   * Sets the deadline of the actors that remain when this agent is undeployed. From any thread.
+   * This is not a part of the API.
+   */
+  public void limitStop(Duration deadline) {
+    stopLimit = Optional.of(deadline);
+  }
+
   // Messages
 
   private static Future<Ack> acknowledge(Runnable command) {
@@ -674,8 +683,11 @@ public final class ProcAgent extends AgentVerticle {
     exitCause = Optional.of(cause);
     stopping = true;
     actors.close(cause.message());
+    Duration cleanupTimeout = options.settings().get(MeshSettings.CLEANUP_TIMEOUT);
     return stopPermanently(
-            Stop.graceful(cause, options.settings().get(MeshSettings.CLEANUP_TIMEOUT)))
+            stopLimit
+                .map(limit -> Stop.last(cause, limit))
+                .orElseGet(() -> Stop.graceful(cause, cleanupTimeout)))
         .onComplete(done -> leases.stop())
         .eventually(() -> directory.unregister(proc()))
         .eventually(() -> consumer.close())

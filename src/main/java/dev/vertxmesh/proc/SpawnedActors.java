@@ -623,6 +623,9 @@ final class SpawnedActors implements SupervisedActor.Supervisor {
                   MeshEvent.ended(spawn.subject(ranks), Status.TIMEOUT, cause, Instant.now()));
             });
     gates.expire(stoppingRanks);
+    if (stop.isLast()) {
+      gates.abandonCancelledWork();
+    }
   }
 
   private void undeploy(Ranks ranks) {

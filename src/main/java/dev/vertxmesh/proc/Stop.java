@@ -13,17 +13,23 @@ import java.util.List;
  * @param cause the reason for the stop
  * @param deadline how long each actor may take before it is abandoned
  * @param forAnswers the part of the deadline available for answering open asks
+ * @param isLast whether the deadline also ends the wait for work that a termination has cancelled
  */
-record Stop(Cause cause, Duration deadline, Duration forAnswers) {
+record Stop(Cause cause, Duration deadline, Duration forAnswers, boolean isLast) {
 
   private static final Duration VERTICLE_STOP_TIME = Duration.ofSeconds(5);
 
   static Stop graceful(Cause cause, Duration deadline) {
-    return new Stop(cause, deadline, Deadlines.forAnswers(deadline));
+    return new Stop(cause, deadline, Deadlines.forAnswers(deadline), false);
+  }
+
+  /** The graceful stop of a JVM that has no more time than {@code deadline}. */
+  static Stop last(Cause cause, Duration deadline) {
+    return new Stop(cause, deadline, Deadlines.forAnswers(deadline), true);
   }
 
   static Stop atOnce(Cause cause, Duration deadline) {
-    return new Stop(cause, deadline, Duration.ZERO);
+    return new Stop(cause, deadline, Duration.ZERO, false);
   }
 
   /** Gives requests up to {@code timeout} of a graceful stop, and adds the time for stop(). */
@@ -33,7 +39,10 @@ record Stop(Cause cause, Duration deadline, Duration forAnswers) {
     }
     Duration requests = Deadlines.forRequests(timeout, deadline);
     return new Stop(
-        cause, Collections.max(List.of(deadline, requests.plus(VERTICLE_STOP_TIME))), requests);
+        cause,
+        Collections.max(List.of(deadline, requests.plus(VERTICLE_STOP_TIME))),
+        requests,
+        isLast);
   }
 
   static Cause requested(String reason) {

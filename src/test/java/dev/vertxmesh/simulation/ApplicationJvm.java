@@ -1,6 +1,7 @@
 package dev.vertxmesh.simulation;
 
 import dev.vertxmesh.application.ApplicationHost;
+import dev.vertxmesh.application.ShutdownBudget;
 import dev.vertxmesh.application.Withdrawal;
 import dev.vertxmesh.application.vote.Votes;
 import dev.vertxmesh.arbiter.Arbiter;
@@ -293,7 +294,7 @@ final class ApplicationJvm implements SimulatedControllers.Environment {
         any ->
             jvm.main.call(
                 () ->
-                    host.leave(settings.get(MeshSettings.CLEANUP_TIMEOUT))
+                    host.leave(new ShutdownBudget(settings))
                         .transform(moved -> agent.close())
                         .transform(stopped -> host.stop())
                         .transform(stopped -> controllers.leave())

@@ -28,7 +28,7 @@ import java.util.stream.Stream;
 public final class WaitingRooms {
 
   /** The longest that the address of a moved actor stays after its release. */
-  public static final Duration MAX_LINGER = Duration.ofSeconds(3);
+  static final Duration MAX_LINGER = Duration.ofSeconds(3);
 
   private final Context agent;
   private final ControllerCalls controller;
