@@ -8,7 +8,9 @@ import io.vertx.ext.web.RoutingContext;
 import io.vertx.ext.web.handler.AuthenticationHandler;
 import io.vertx.ext.web.handler.ChainAuthHandler;
 import io.vertx.ext.web.handler.OAuth2AuthHandler;
+import io.vertx.ext.web.handler.OtpAuthHandler;
 import io.vertx.ext.web.handler.SessionHandler;
+import io.vertx.ext.web.handler.WebAuthn4JHandler;
 import io.vertx.ext.web.sstore.LocalSessionStore;
 import java.util.List;
 import java.util.Optional;
@@ -52,7 +54,7 @@ final class Guard {
   void mount(Router router) {
     if (!isAuthenticationOfVertx(handler.getClass())) {
       router.route().handler(this::judge).handler(this::review);
-    } else if (redirectsToLogin((AuthenticationHandler) handler)) {
+    } else if (takesUserFromSession((AuthenticationHandler) handler)) {
       router.route().handler(handler).handler(this::admitWithWarning);
     } else {
       router.route().handler(this::checkCredentials).handler(Guard::rememberLogin);
@@ -68,6 +70,12 @@ final class Guard {
   private static boolean isAuthenticationOfVertx(Class<?> type) {
     return AuthenticationHandler.class.isAssignableFrom(type)
         && type.getName().startsWith("io.vertx.");
+  }
+
+  private static boolean takesUserFromSession(AuthenticationHandler handler) {
+    return handler instanceof WebAuthn4JHandler
+        || handler instanceof OtpAuthHandler
+        || redirectsToLogin(handler);
   }
 
   /** Only a chain reveals this: it refuses any handler after one that redirects. */

@@ -14,6 +14,8 @@ import io.vertx.ext.auth.User;
 import io.vertx.ext.auth.authentication.AuthenticationProvider;
 import io.vertx.ext.auth.authentication.TokenCredentials;
 import io.vertx.ext.auth.authentication.UsernamePasswordCredentials;
+import io.vertx.ext.auth.oauth2.OAuth2Auth;
+import io.vertx.ext.auth.oauth2.OAuth2Options;
 import io.vertx.ext.web.Router;
 import io.vertx.ext.web.RoutingContext;
 import io.vertx.ext.web.handler.APIKeyHandler;
@@ -21,6 +23,7 @@ import io.vertx.ext.web.handler.AuthenticationHandler;
 import io.vertx.ext.web.handler.BasicAuthHandler;
 import io.vertx.ext.web.handler.ChainAuthHandler;
 import io.vertx.ext.web.handler.HttpException;
+import io.vertx.ext.web.handler.OAuth2AuthHandler;
 import io.vertx.ext.web.handler.RedirectAuthHandler;
 import io.vertx.ext.web.handler.SessionHandler;
 import io.vertx.ext.web.handler.SimpleAuthenticationHandler;
@@ -236,6 +239,29 @@ class GuardTest {
         .extracting(ILoggingEvent::getFormattedMessage)
         .asString()
         .contains("/mesh/", "admits everybody who is logged in");
+  }
+
+  @Test
+  void oauth2TakesTheSessionsUserOnlyIfItHasACallback() {
+    String site = "http://127.0.0.1:" + port;
+    OAuth2Auth provider =
+        OAuth2Auth.create(
+            vertx, new OAuth2Options().setClientId("shop").setClientSecret("secret").setSite(site));
+    AuthenticationHandler login =
+        OAuth2AuthHandler.create(vertx, provider, site + "/callback")
+            .setupCallback(shop.route("/callback"));
+    mount("/plain/", login);
+    mount("/wrapped/", request -> login.handle(request.put("area", "operations")));
+    mount("/bearer/", OAuth2AuthHandler.create(vertx, provider));
+    assertThat(warnings.list).singleElement().asString().contains("a login fails with 404");
+    assertThat(get("/plain/").statusCode()).isEqualTo(302);
+
+    get("/login/ada");
+
+    assertThat(get("/plain/").body()).isEqualTo("ada");
+    assertThat(get("/wrapped/").body()).isEqualTo("ada");
+    assertThat(get("/bearer/").statusCode()).isEqualTo(401);
+    assertThat(warnings.list).hasSize(3);
   }
 
   @ParameterizedTest
