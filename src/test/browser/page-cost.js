@@ -43,7 +43,6 @@ for (const jobs of process.argv.slice(2)) {
     await program.compile("ManyJobs");
     const jvm = program.start([jobs]);
     const [, site] = await jvm.said(/^listening at (\S+)\n/m);
-    const closed = await percentOfACore(jvm.process);
     browser = await openBrowser();
     let answers = 0;
     browser.page.on("response", (response) => (answers += response.url().includes("/application?")));
@@ -52,8 +51,12 @@ for (const jobs of process.argv.slice(2)) {
     answers = 0;
     const open = await percentOfACore(jvm.process);
     const rate = answers / (WARM_UP_SECONDS + WINDOW_SECONDS);
+    const shownAfter = await delays(browser.page, site);
+    await browser.page.goto("about:blank");
+    // This comes last, so that the work which remains from the start counts against the page.
+    const closed = await percentOfACore(jvm.process);
     console.log(`${jobs} jobs: ${closed.toFixed(1)} % of a core with the page closed, ${open.toFixed(1)} % with it open, at ${rate.toFixed(2)} requests a second`);
-    console.log(`${jobs} jobs: failures showed after ${(await delays(browser.page, site)).join(", ")} ms`);
+    console.log(`${jobs} jobs: failures showed after ${shownAfter.join(", ")} ms`);
   } finally {
     await browser?.close();
     await program.stop();
