@@ -75,7 +75,7 @@ class PartitionedOwnersIT {
 
       cluster.machine(OWNER_MACHINE).unplug();
       awaitStatus(cluster, "orphaned");
-      eventually(() -> assertThat(owner.text()).contains("is unreachable"));
+      eventually(() -> assertThat(owner.text()).contains("cannot reach host"));
       cluster.machine(OWNER_MACHINE).plug();
       awaitControlled(cluster);
 

@@ -191,6 +191,28 @@ class WithoutHostsIT {
 
   @Test
   @Tag("full")
+  void spawnDoesNotWaitForActorsThatRanInTheJvmOfTheirOwner() {
+    found();
+    settings.put("mesh.proc.name", "there");
+    TestJvm owner = start();
+    owner.watchProc("pool", "there");
+    owner.spawnActors(
+        SHOP, "pool", 1, Obedient.class, Optional.of(RealCluster.GENEROUS.multipliedBy(2)));
+    awaitEntry();
+    eventually(
+        () -> assertThat(Registry.hazelcast(vertx).getPartitionService().isClusterSafe()).isTrue());
+    owner.kill();
+
+    await(
+        Mesh.create(vertx)
+            .procs("pool", "here")
+            .compose(pool -> pool.spawn(ActorSpec.of(SHOP, Recorded.class))));
+
+    assertThat(CALLS).containsExactly("start");
+  }
+
+  @Test
+  @Tag("full")
   void leaseExpiryDetectsAFrozenOwnerThatIsStillAMember() {
     settings.put(
         "mesh.cluster.config",

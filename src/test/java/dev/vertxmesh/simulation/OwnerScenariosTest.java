@@ -10,10 +10,13 @@ import dev.vertxmesh.model.Status;
 import dev.vertxmesh.protocol.Action;
 import dev.vertxmesh.protocol.Addresses;
 import dev.vertxmesh.protocol.ControllerMessages.MeshQuery;
+import dev.vertxmesh.protocol.Json;
 import dev.vertxmesh.protocol.MeshState;
+import dev.vertxmesh.registry.LeaseRecord;
 import dev.vertxmesh.registry.MeshRecord;
 import dev.vertxmesh.simulation.Network.Block;
 import io.vertx.core.Future;
+import io.vertx.core.json.JsonObject;
 import java.time.Duration;
 import java.util.List;
 import org.junit.jupiter.api.BeforeEach;
@@ -115,6 +118,35 @@ class OwnerScenariosTest extends ScriptedScenario {
     majority().leases.removeIf(any -> true);
 
     assertReplaced(spawnAgain(), ofSeconds(50), ofSeconds(100));
+  }
+
+  @Test
+  void spawnStopsAnOrphanWhoseRecordsAHostOfAnEarlierReleaseHasRemoved() {
+    owner.crash();
+    world.run(ofSeconds(1));
+    majority().leases.removeIf(any -> true);
+    majority()
+        .meshes
+        .list()
+        .forEach(mesh -> result(world.host("c").storage().meshes().remove(mesh)));
+    world.run(ofSeconds(10));
+    assertThat(majority().meshes.list()).isEmpty();
+
+    assertReplaced(spawnAgain(), Duration.ZERO, ofSeconds(8));
+  }
+
+  @Test
+  void spawnStopsAnOrphanWhoseKeepaliveListsNoRanksAsUpToRelease08() {
+    for (Side.Lease lease : majority().leases.list()) {
+      JsonObject released = Json.toJson(lease.record());
+      released.remove("remnants");
+      majority()
+          .leases
+          .put(new Side.Lease(Json.readLenient(LeaseRecord.class, released), lease.expiresAt()));
+    }
+    owner.crash();
+
+    assertReplaced(spawnAgain(), Duration.ZERO, ofSeconds(8));
   }
 
   @Test

@@ -116,6 +116,9 @@ public final class RemnantWait {
       return List.of();
     }
     List<Remnant> all = new ArrayList<>(Remnants.of(scope, mesh.spec(), mesh.possibleInstances()));
+    // Actors in this JVM do not outlive it.
+    String here = scope.registry().membership().localNode();
+    all.removeIf(one -> one.host().isEmpty() && one.node().equals(here));
     all.addAll(Remnant.after(scope.now().minus(since), orphans));
     return all;
   }
