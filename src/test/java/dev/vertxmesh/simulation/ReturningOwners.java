@@ -45,6 +45,35 @@ final class ReturningOwners {
       SHARED_POOLS.forEach(pool -> requireSpawned(world.host("a").spawn(procs(pool).build())));
     }
     requireSpawned(startOwner(world.machine("app1")));
+    keepRivalsApart();
+  }
+
+  /**
+   * Owned meshes have no quorum, so two live owners on different sides of a partition can both run
+   * theirs. A replaced owner therefore exits if it may get to a host before its successor.
+   */
+  private void keepRivalsApart() {
+    List<OwnerJvm> alive = owners.stream().filter(owner -> owner.jvm.isAlive()).toList();
+    for (int index = 0; index + 1 < alive.size(); index++) {
+      OwnerJvm earlier = alive.get(index);
+      OwnerJvm later = alive.get(alive.size() - 1);
+      if (!hasHostOfFirstCluster(later)
+          || world.hostsUp().stream()
+              .anyMatch(host -> reaches(earlier, host) && !reaches(later, host))) {
+        earlier.crash();
+      }
+    }
+    timeline.after(Duration.ofSeconds(1), this::keepRivalsApart);
+  }
+
+  private boolean reaches(OwnerJvm owner, Host host) {
+    return world.network.passesMembers(owner.machine, host.machine)
+        && world.network.passesMembers(host.machine, owner.machine);
+  }
+
+  private boolean hasHostOfFirstCluster(OwnerJvm owner) {
+    return world.hostsUp().stream()
+        .anyMatch(host -> host.member.side == owner.member.side && host.isInFirstCluster());
   }
 
   private void onChange(Instance instance, Status before) {
@@ -60,6 +89,11 @@ final class ReturningOwners {
   private Future<Void> startOwner(Machine machine) {
     OwnerJvm owner = new OwnerJvm(world, machine, "owner" + (owners.size() + 1));
     owners.add(owner);
+    if (!hasHostOfFirstCluster(owner)) {
+      // A cluster that has formed separately knows nothing of the earlier meshes.
+      owner.crash();
+      return Future.succeededFuture();
+    }
     Spec actors = owned(Spec.actors(SHOP));
     return ownsProcs
         ? owner.spawn(owned(procs(Spec.POOL)), actors)
