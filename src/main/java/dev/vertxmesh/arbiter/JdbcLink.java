@@ -46,13 +46,13 @@ final class JdbcLink extends SqlLink {
           + " ', sql_safe_updates = ', @@sql_safe_updates,"
           + " ', sql_select_limit = ', @@sql_select_limit) LIMIT 1";
 
-  private static final String MYSQL_ALL_READ_ONLY =
-      "SHOW GLOBAL VARIABLES WHERE Value = 'ON'"
+  private static final String MYSQL_READ_ONLY =
+      " VARIABLES WHERE Value = 'ON'"
           + " AND Variable_name IN ('transaction_read_only', 'tx_read_only', 'innodb_read_only')";
 
   /** The hosts of a URL, and its database unless that has characters that the drivers decode. */
   private static final Pattern URL =
-      Pattern.compile("//(?<hosts>(?:[^/?(]|\\([^)]*\\))*)(?:/(?<database>[^?%+]+)(?:\\?|$))?");
+      Pattern.compile("//(?<hosts>(?:[^/?(]++|\\([^)]*\\))*)(?:/(?<database>[^?%+]+)(?:\\?|$))?");
 
   private final DataSource source;
   private final ExecutorService thread = Executors.newSingleThreadExecutor(JdbcLink::daemon);
@@ -105,6 +105,12 @@ final class JdbcLink extends SqlLink {
       // Its drivers allow only one statement in a request.
       reset = Optional.of(execute(MYSQL_RESET).rows().get(0).get(0));
       execute(MYSQL_SETTINGS);
+      // MariaDB's driver follows those statements, so only they need to be undone.
+      hadAutoCommit = connection.getAutoCommit();
+      // A standby does not write, and would otherwise learn of this only at a failover.
+      if (isMeantToBeReadOnly() && isReadOnly("SESSION")) {
+        throw readOnlyPool();
+      }
     } else {
       connection.setAutoCommit(false);
       connection.rollback();
@@ -195,24 +201,36 @@ final class JdbcLink extends SqlLink {
     return translated;
   }
 
-  /**
-   * A read-only server is an outage. So is a read-only connection to one of several hosts, which a
-   * driver makes when it fails over.
-   */
   private Throwable blameReadOnlyPool(Throwable failure) {
     try {
       if (SqlError.problem(failure) == Problem.READ_ONLY
           && dialect != null
-          && !hasSeveralHosts
-          && connection.isReadOnly()
-          && (dialect != SqlDialect.MYSQL || execute(MYSQL_ALL_READ_ONLY).rows().isEmpty())) {
-        return new ArbiterConfigurationException(
-            "its connection is read-only. Give the arbiter a data source that may write");
+          && isMeantToBeReadOnly()) {
+        return readOnlyPool();
       }
     } catch (SQLException | RuntimeException lost) {
       failure.addSuppressed(lost);
     }
     return failure;
+  }
+
+  /**
+   * A read-only server is an outage. So is a read-only connection to one of several hosts, which a
+   * driver makes when it fails over.
+   */
+  private boolean isMeantToBeReadOnly() throws SQLException {
+    return !hasSeveralHosts
+        && connection.isReadOnly()
+        && !(dialect == SqlDialect.MYSQL && isReadOnly("GLOBAL"));
+  }
+
+  private boolean isReadOnly(String scope) throws SQLException {
+    return !execute("SHOW " + scope + MYSQL_READ_ONLY).rows().isEmpty();
+  }
+
+  private static RuntimeException readOnlyPool() {
+    return new ArbiterConfigurationException(
+        "its connection is read-only. Give the arbiter a data source that may write");
   }
 
   @Override

@@ -31,11 +31,19 @@ final class KnownPools {
    * because it might lend an aborted connection to the application.
    */
   static void evict(DataSource source, Connection borrowed) {
+    String type = borrowed.getClass().getName();
+    Optional<Object> hikari = hikari(source);
     try {
-      if (borrowed.getClass().getName().equals(AGROAL)) {
+      if (type.equals(AGROAL)) {
         call(call(borrowed, "getHandler"), "setFlushOnly");
-      } else if (hikari(source).isPresent()) {
-        // Unlike its method evictConnection, this also works through a wrapper of the connection.
+      } else if (hikari.isPresent() && type.startsWith("com.zaxxer.hikari.")) {
+        // Closing an evicted connection can throw a NullPointerException.
+        borrowed.close();
+        Object pool = hikari.get();
+        pool.getClass().getMethod("evictConnection", Connection.class).invoke(pool, borrowed);
+      } else if (hikari.isPresent()) {
+        // Behind a wrapper, HikariCP evicts only a connection on which it has seen a statement
+        // fail.
         borrowed.abort(Runnable::run);
         try (Statement statement = borrowed.createStatement()) {
           statement.execute("SELECT 1");

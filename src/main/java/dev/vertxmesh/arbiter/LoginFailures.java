@@ -26,7 +26,7 @@ final class LoginFailures {
                   + " change sslMode, name the file of the key, or on a trusted network add"
                   + " allowPublicKeyRetrieval=true to the URL"),
           new Mistake(
-              "FileNotFoundException|File not found for option|Unable to read public key",
+              "^java.io.FileNotFoundException|File not found for option|Unable to read public key",
               "Check the files of the certificates and keys"),
           new Mistake("Self signed certificate", "Check the trusted certificates"),
           new Mistake("Missing SSL options", "Add setSslOptions(..) with the trusted certificates"),
@@ -35,11 +35,11 @@ final class LoginFailures {
               "Enable TLS on the server, or change the SSL mode"),
           new Mistake(
               // The driver of PostgreSQL, that of MySQL, and that of MariaDB.
-              "Invalid \\w+ value|Unable to parse URL|Channel binding is required"
+              "PSQLException: Invalid \\w+ value|Unable to parse URL|Channel binding is required"
                   + "|WrongArgumentException|SSLParamsException|ZoneRulesException"
                   + "|error parsing url|Incorrect port value",
               CHECK_OPTIONS),
-          new Mistake("ClassNotFoundException", "Add that class to the class path"));
+          new Mistake("^java.lang.ClassNotFoundException", "Add that class to the class path"));
 
   private record Mistake(String symptom, String advice) {}
 
@@ -81,7 +81,8 @@ final class LoginFailures {
   private static Throwable misconfigured(Throwable failure, String advice) {
     String message =
         String.valueOf(failure.getMessage())
-            .replaceAll("(?s)(jdbc:\\w+:|connection string near |host:port pair ).*", "$1***")
+            .replaceAll(
+                "(?s)(jdbc:\\w+:|connection string near |host:port pair |port value ).*", "$1***")
             .replaceFirst("\\.$", "");
     return new ArbiterConfigurationException(message + ". " + advice);
   }

@@ -5,7 +5,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.vertxmesh.arbiter.Arbiter.Session;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.sql.SQLException;
 import java.util.Optional;
+import javax.sql.DataSource;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -19,6 +21,13 @@ class MySqlAgroalArbiterTest extends MySqlJdbcContract {
   @BeforeAll
   static void startServer(@TempDir Path directory) throws IOException {
     server = MySql.start(directory);
+  }
+
+  @Test
+  void anUnknownPoolGetsARefusedConnectionBackOpen() throws SQLException {
+    DataSource disguised = pools.watch(DataSource.class, pools.create(options(), 4));
+    shared.assertApplicationReadsWhileWritesFail(
+        disguised, () -> setReadOnly(true), () -> setReadOnly(false));
   }
 
   /** HikariCP would make such a session writable. */

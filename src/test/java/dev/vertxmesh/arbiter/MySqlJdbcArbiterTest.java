@@ -43,10 +43,11 @@ class MySqlJdbcArbiterTest extends MySqlJdbcContract {
   }
 
   @Test
-  void aReadOnlyPoolIsNamed() {
+  void aReadOnlyPoolFailsEvenARead() {
+    create(open(), "{}");
     HikariDataSource pool = pools.create(options());
     pool.setReadOnly(true);
-    assertMisconfigured(shared.open(pool).compareAndSet(Optional.empty(), "{}"))
+    assertMisconfigured(shared.open(pool).read())
         .hasMessageContaining("a data source that may write");
   }
 

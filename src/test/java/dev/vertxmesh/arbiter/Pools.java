@@ -122,7 +122,7 @@ final class Pools implements AfterEachCallback {
     agroals.forEach(pool -> pool.flush(FlushMode.GRACEFUL));
   }
 
-  private <T> T watch(Class<T> type, T target) {
+  <T> T watch(Class<T> type, T target) {
     return type.cast(
         Proxy.newProxyInstance(
             getClass().getClassLoader(),

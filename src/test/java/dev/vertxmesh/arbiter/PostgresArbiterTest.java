@@ -12,6 +12,7 @@ import io.vertx.core.net.PemTrustOptions;
 import io.vertx.pgclient.PgConnectOptions;
 import io.vertx.pgclient.SslMode;
 import io.vertx.sqlclient.SqlConnectOptions;
+import java.io.FileNotFoundException;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -75,6 +76,7 @@ class PostgresArbiterTest extends PostgresContract {
   void aSupplierThatFailsIsAnOutageUnlessItIsWrong() {
     assertOutage(connect(() -> Future.failedFuture("sealed")).read())
         .hasMessageContainingAll("supplier", "sealed");
+    assertOutage(connect(() -> Future.failedFuture(new FileNotFoundException("secret"))).read());
     assertOutage(connect(() -> Future.succeededFuture(SqlConnectOptions.fromUri("?"))).read())
         .hasMessageContaining("supplier");
     assertMisconfigured(

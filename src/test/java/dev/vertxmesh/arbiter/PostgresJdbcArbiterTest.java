@@ -11,6 +11,7 @@ import java.sql.Connection;
 import java.sql.SQLException;
 import java.time.Duration;
 import java.util.Optional;
+import javax.sql.DataSource;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.postgresql.ds.PGSimpleDataSource;
@@ -19,6 +20,19 @@ class PostgresJdbcArbiterTest extends PostgresJdbcContract {
 
   PostgresJdbcArbiterTest() {
     super(Pools.Kind.HIKARI);
+  }
+
+  /** The other tests wrap the connections, as a tracer does. */
+  @Test
+  void aRefusedConnectionWithoutAWrapperIsEvicted() throws SQLException {
+    String version = create(open(), "[1]");
+    DataSource pool = shared.after(SharedPool.running("SET default_transaction_read_only = on"));
+    Session session = open(new JdbcArbiter(pool, Optional.empty(), PATIENT));
+    assertOutage(session.compareAndSet(Optional.of(version), "[2]"));
+    await()
+        .atMost(PATIENT)
+        .ignoreExceptions()
+        .until(() -> replace(session, version, "[2]").isPresent());
   }
 
   @Test
