@@ -5,6 +5,8 @@ import dev.vertxmesh.application.ApplicationNode;
 import dev.vertxmesh.keys.WaitingMessages;
 import dev.vertxmesh.keys.WaitingMessages.Letter;
 import dev.vertxmesh.messaging.ActorMessenger;
+import dev.vertxmesh.messaging.Lanes;
+import dev.vertxmesh.messaging.Lanes.Lane;
 import dev.vertxmesh.model.FailureKind;
 import dev.vertxmesh.model.KeyTable;
 import dev.vertxmesh.model.MeshEvent.Subject;
@@ -36,7 +38,7 @@ import java.util.function.Supplier;
  */
 final class NamedMesh implements WaitingMessages.LookUp {
 
-  /** How long after its timeout a message may still lack an outcome. */
+  /** How long after its timeout an outcome is awaited. An undeployed sender may never get it. */
   private static final long GRACE = TimeUnit.SECONDS.toNanos(2);
 
   private final MeshClient client;
@@ -46,7 +48,7 @@ final class NamedMesh implements WaitingMessages.LookUp {
   private final String localName;
 
   private final WaitingMessages waiting;
-  private final Map<String, Lane> lanes = new ConcurrentHashMap<>();
+  private final Lanes<Route> lanes = new Lanes<>();
 
   /** Why the latest message has come back, or the latest look-up has failed. */
   private volatile Outcome problem;
@@ -62,39 +64,11 @@ final class NamedMesh implements WaitingMessages.LookUp {
 
   private record Refusal(long epoch, String reason) {}
 
-  /**
-   * The messages for one key that were sent and have no outcome. One that has come back is sent
-   * again only after all of them have, and only if no later one was delivered.
-   */
-  private static final class Lane {
-    private final MeshClientState mesh;
-    private volatile long lastDelivered;
-    private volatile boolean blocked;
+  private record Route(MeshClientState mesh, long epoch) {
 
-    // Guarded by the map of the lanes
-    private int open;
-    private long deadline = System.nanoTime();
-
-    Lane(MeshClientState mesh) {
-      this.mesh = mesh;
-    }
-
-    Lane onSent(Letter letter) {
-      open++;
-      deadline = letter.deadline() - deadline > 0 ? letter.deadline() : deadline;
-      return this;
-    }
-
-    /** Returns null if the lane is no longer needed. */
-    Lane onOutcome(Letter letter, boolean delivered) {
-      open--;
-      lastDelivered = Math.max(lastDelivered, delivered ? letter.sequence() : 0);
-      return open == 0 && !blocked ? null : this;
-    }
-
-    /** A sender that was undeployed may never see its outcomes. */
-    boolean isSettled() {
-      return open == 0 || System.nanoTime() - deadline > GRACE;
+    /** Each epoch of a mesh with keys has a table of its own. */
+    boolean isOutdated() {
+      return mesh.isSuperseded() || (mesh.isKeyed() && mesh.epoch() != epoch);
     }
   }
 
@@ -145,37 +119,39 @@ final class NamedMesh implements WaitingMessages.LookUp {
       return Future.succeededFuture(keyMissing(mesh));
     }
     if (isSelfCall(mesh, letter)) {
-      return route(mesh, letter, options, ActorMessenger.NEVER_RECALLED);
+      return send(mesh, letter, options, ActorMessenger.NEVER_RECALLED);
     }
-    Lane lane =
-        lanes.compute(
-            laneOf(letter), (key, now) -> (now == null ? new Lane(mesh) : now).onSent(letter));
-    // Messages to a new mesh must not overtake those that still wait for its predecessor.
+    Route route = new Route(mesh, mesh.epoch());
+    Lane<Route> lane =
+        lanes.enter(laneOf(letter), route, letter.sequence(), letter.deadline() + GRACE);
+    BooleanSupplier recalled =
+        () -> {
+          // No message may overtake those that still wait for the predecessor of its mesh.
+          if (lane.route().mesh() != mesh || lane.route().isOutdated()) {
+            lanes.block(lane, 0);
+          }
+          return lane.isBlocked();
+        };
     Future<Outcome> sent =
-        lane.mesh == mesh
-            ? route(mesh, letter, options, () -> lane.blocked || mesh.isSuperseded())
-            : Future.succeededFuture(ActorMessenger.RECALLED);
+        recalled.getAsBoolean()
+            ? Future.succeededFuture(ActorMessenger.RECALLED)
+            : send(mesh, letter, options, recalled);
     return sent.transform(
         (outcome, failure) -> {
           boolean unserved = failure == null && foundNoVerticle(outcome);
-          if (unserved && letter.millisLeft() > 0) {
+          if (unserved && letter.millisLeft() > 0 && lanes.block(lane, letter.sequence())) {
             return holdAgain(mesh, letter, lane, outcome);
           }
-          leave(lane, letter, failure != null || outcome.mayHaveBeenProcessed());
-          return unserved ? explain(letter, outcome) : sent;
+          lanes.leave(lane, letter.sequence(), failure != null || outcome.mayHaveBeenProcessed());
+          return unserved && outcome.end().isEmpty() ? explain(letter, outcome) : sent;
         });
-  }
-
-  private void leave(Lane lane, Letter letter, boolean delivered) {
-    lanes.computeIfPresent(
-        laneOf(letter), (key, now) -> now == lane ? lane.onOutcome(letter, delivered) : now);
   }
 
   private static String laneOf(Letter letter) {
     return Objects.requireNonNullElse(letter.key(), "");
   }
 
-  private static Future<Outcome> route(
+  private static Future<Outcome> send(
       MeshClientState mesh, Letter letter, DeliveryOptions options, BooleanSupplier recalled) {
     if (mesh.isKeyed()) {
       return mesh.keys().route(letter.action(), letter.key(), letter.body(), options, recalled);
@@ -229,9 +205,8 @@ final class NamedMesh implements WaitingMessages.LookUp {
   }
 
   private Future<Outcome> holdAgain(
-      MeshClientState mesh, Letter letter, Lane lane, Outcome refusal) {
-    if (!lane.blocked) {
-      lane.blocked = true;
+      MeshClientState mesh, Letter letter, Lane<Route> lane, Outcome refusal) {
+    if (!refusal.problem().equals(ActorMessenger.RECALLED.problem())) {
       problem = refusal;
       lastRefusal = Optional.of(new Refusal(mesh.epoch(), refusal.describe()));
     }
@@ -239,11 +214,11 @@ final class NamedMesh implements WaitingMessages.LookUp {
         waiting.hold(
             letter,
             again ->
-                lane.lastDelivered > letter.sequence()
+                lane.isOvertaken(letter.sequence())
                     ? Future.succeededFuture(refusal)
                     : release(letter));
-    // The lane must not settle before the message has taken its place among those that wait.
-    client.outbox().context().runOnContext(turn -> leave(lane, letter, false));
+    // The lane must not be cleared before the message has taken its place among those that wait.
+    client.outbox().context().runOnContext(turn -> lanes.leave(lane, letter.sequence(), false));
     return held;
   }
 
@@ -265,9 +240,8 @@ final class NamedMesh implements WaitingMessages.LookUp {
   @Override
   public boolean isReady(Letter letter) {
     MeshClientState mesh = opened();
-    Lane lane = lanes.get(laneOf(letter));
     return mesh != null
-        && ((mesh == found && (lane == null || !lane.blocked)) || isSelfCall(mesh, letter));
+        && ((mesh == found && !lanes.isBlocked(laneOf(letter))) || isSelfCall(mesh, letter));
   }
 
   @Override
@@ -299,10 +273,7 @@ final class NamedMesh implements WaitingMessages.LookUp {
       found = failure instanceof MeshException ? null : opened();
       problem = Outcome.failed(FailureKind.UNREACHABLE, failure.getMessage());
     }
-    lanes
-        .keySet()
-        .forEach(
-            key -> lanes.computeIfPresent(key, (same, lane) -> lane.isSettled() ? null : lane));
+    lanes.clear(System.nanoTime());
     return found == null ? Future.failedFuture(failure) : Future.succeededFuture();
   }
 
@@ -319,10 +290,15 @@ final class NamedMesh implements WaitingMessages.LookUp {
         ApplicationNode.offered(client.vertx(), name)
             .map(MeshRecord::awaited)
             .filter(MeshRecord::isAwaited);
-    if (awaited.isPresent()) {
-      return read().map(mesh -> mesh.or(() -> knownOr(awaited.get())).orElseThrow());
-    }
-    return client.names().listing.get().compose(this::findListed);
+    return awaited.isEmpty()
+        ? client.names().listing.get().compose(this::findListed)
+        : read()
+            .map(listed -> listed.orElseGet(() -> knownOr(awaited.get())))
+            .compose(
+                mesh ->
+                    mayServe(mesh)
+                        ? Future.succeededFuture(mesh)
+                        : client.names().listing.get().compose(this::findListed));
   }
 
   private Future<MeshRecord> findListed(Listed listed) {
@@ -330,18 +306,17 @@ final class NamedMesh implements WaitingMessages.LookUp {
         listed.meshes().stream().anyMatch(mesh -> mesh.name().equals(name) && mayServe(mesh))
             ? read()
             : Future.succeededFuture(Optional.empty());
-    return record.map(mesh -> mesh.orElseThrow(() -> new MeshException(missing(listed))));
+    return record.map(
+        mesh -> mesh.filter(this::mayServe).orElseThrow(() -> new MeshException(missing(listed))));
   }
 
-  private Optional<MeshRecord> knownOr(MeshRecord awaited) {
-    return Optional.ofNullable(opened())
-        .map(MeshClientState::record)
-        .or(() -> Optional.of(awaited));
+  private MeshRecord knownOr(MeshRecord awaited) {
+    return Optional.ofNullable(client.opened(name)).map(MeshClientState::record).orElse(awaited);
   }
 
   /** Reads the record afresh, because an outdated one would set the handles back. */
   private Future<Optional<MeshRecord>> read() {
-    return client.registry().meshes().get(name).map(mesh -> mesh.filter(this::mayServe));
+    return client.registry().meshes().get(name);
   }
 
   /** A mesh that has terminated is tried once, so that it can state the cause. */

@@ -104,7 +104,8 @@ public final class ActorMessenger {
    * As {@link #send(Action, Supplier, Object, DeliveryOptions)}, for a sender that routes a call
    * anew if an earlier one was not delivered.
    *
-   * @param recalled is asked whenever the call is routed, and ends it as {@link #RECALLED}
+   * @param recalled is asked whenever the call is routed and at a new epoch, and fails it as {@link
+   *     #RECALLED}
    */
   public Future<List<Outcome>> send(
       Action action,

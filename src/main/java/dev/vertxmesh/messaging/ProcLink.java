@@ -264,10 +264,10 @@ final class ProcLink {
     }
   }
 
-  private void write(List<Request> requests, boolean confirm) {
+  private Future<Void> write(List<Request> requests, boolean confirm) {
     long previous = lastRequest - requests.size();
     InternalMessages.filterInterceptors(outbox.context().owner());
-    producer
+    return producer
         .write(new Requests(id, previous + 1, confirm, requests))
         .onFailure(
             failure -> {
@@ -280,9 +280,25 @@ final class ProcLink {
   }
 
   /** Asks the proc to confirm the requests that it has received. */
-  private void probe() {
+  private Future<Void> probe() {
     writeBatch();
-    write(List.of(), true);
+    return write(List.of(), true);
+  }
+
+  /** Fails the requests that were sent, if the proc no longer has an address. */
+  void failIfGone() {
+    if (sent.isEmpty()) {
+      return;
+    }
+    Supplier<List<Part>> unanswered = stillInFlight();
+    Outcome gone = problem(FailureKind.RANK_DOWN, "has left the cluster");
+    probe()
+        .onFailure(
+            failure -> {
+              if (ReplyFailures.hasNoConsumer(failure)) {
+                nextTurn(() -> unanswered.get().forEach(part -> part.settleAll(gone)));
+              }
+            });
   }
 
   private void sendAsJson(Part part) {

@@ -344,17 +344,31 @@ final class Routes implements ProcLink.Listener, RankSearch.Listener {
     searches.forEach(search -> search.abandon(outcome));
   }
 
-  /** Forgets the incarnations, because a new epoch counts them from 1 again. */
+  /**
+   * Forgets the incarnations, because a new epoch counts them from 1 again, and completes the calls
+   * that were meant for the old one. If all its JVMs have crashed, no event has reported that.
+   */
   void onNewEpoch() {
     incarnations.clear();
+    links.forEach(ProcLink::failIfGone);
+    forEachUnsent(
+        part -> {
+          if (part.call().isRecalled()) {
+            part.settleAll(ActorMessenger.RECALLED);
+          }
+        });
   }
 
   /** Passes each pending part to {@code fail}, which must settle it. */
   void failAll(Consumer<Part> fail) {
     shortcuts.clear();
     inFlight().forEach(fail);
-    links.forEach(link -> link.backlog().update(fail));
-    searches.forEach(search -> search.backlog().update(fail));
+    forEachUnsent(fail);
+  }
+
+  private void forEachUnsent(Consumer<Part> action) {
+    links.forEach(link -> link.backlog().update(action));
+    searches.forEach(search -> search.backlog().update(action));
   }
 
   private List<Part> inFlight() {

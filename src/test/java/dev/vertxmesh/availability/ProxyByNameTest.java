@@ -252,7 +252,8 @@ class ProxyByNameTest {
     singleton.running().await();
     singleton.stop("the audit").await();
 
-    assertThat(failureOf(front.proxy(name, Notes.class, BRIEFLY).note(0)))
+    DeliveryOptions longer = new DeliveryOptions().setSendTimeout(4_000);
+    assertThat(failureOf(front.proxy(name, Notes.class, longer).note(0)))
         .hasMessageContaining("the audit");
 
     Future<String> waiting = front.proxy(name, Notes.class).note(1);

@@ -1,0 +1,113 @@
+package dev.vertxmesh.messaging;
+
+import java.util.Map;
+import java.util.NavigableSet;
+import java.util.TreeSet;
+import java.util.concurrent.ConcurrentHashMap;
+
+/**
+ * Keeps the messages for each key in order when one comes back undelivered, and is to be sent
+ * again. That blocks its lane until all later messages have come back too. Thread-safe.
+ *
+ * @param <R> the route of a message
+ */
+public final class Lanes<R> {
+
+  /** The messages for one key that were sent and have no outcome yet. */
+  public static final class Lane<R> {
+
+    private final String key;
+    private final R route;
+    private volatile long blockedFrom = Long.MAX_VALUE;
+    private volatile long lastDelivered;
+
+    // Guarded by the map of the lanes
+    private final NavigableSet<Long> open = new TreeSet<>();
+    private long deadline;
+
+    private Lane(String key, R route, long deadline) {
+      this.key = key;
+      this.route = route;
+      this.deadline = deadline;
+    }
+
+    /** The route of its first message. */
+    public R route() {
+      return route;
+    }
+
+    public boolean isBlocked() {
+      return blockedFrom != Long.MAX_VALUE;
+    }
+
+    /** Whether a later message may have been delivered, so that this one must not be any more. */
+    public boolean isOvertaken(long sequence) {
+      return lastDelivered > sequence;
+    }
+  }
+
+  private final Map<String, Lane<R>> lanes = new ConcurrentHashMap<>();
+
+  /**
+   * Notes a message that is about to be sent.
+   *
+   * @param deadline by {@link System#nanoTime}, when it no longer counts even without an outcome
+   */
+  public Lane<R> enter(String key, R route, long sequence, long deadline) {
+    return lanes.compute(
+        key,
+        (same, known) -> {
+          Lane<R> lane = known == null ? new Lane<>(key, route, deadline) : known;
+          lane.open.add(sequence);
+          lane.deadline = deadline - lane.deadline > 0 ? deadline : lane.deadline;
+          return lane;
+        });
+  }
+
+  /** Notes the outcome of a message. */
+  public void leave(Lane<R> lane, long sequence, boolean delivered) {
+    lanes.computeIfPresent(
+        lane.key,
+        (key, current) -> {
+          if (current == lane) {
+            lane.open.remove(sequence);
+            lane.lastDelivered = Math.max(lane.lastDelivered, delivered ? sequence : 0);
+          }
+          return current.open.isEmpty() && !current.isBlocked() ? null : current;
+        });
+  }
+
+  /**
+   * Blocks a lane until the messages from {@code sequence} on have left it. An earlier one does not
+   * count, because it may take minutes.
+   *
+   * @return false if the lane was cleared meanwhile, so that later messages may have passed
+   */
+  public boolean block(Lane<R> lane, long sequence) {
+    return lane
+        == lanes.computeIfPresent(
+            lane.key,
+            (key, current) -> {
+              lane.blockedFrom = Math.min(lane.blockedFrom, sequence);
+              return current;
+            });
+  }
+
+  public boolean isBlocked(String key) {
+    Lane<R> lane = lanes.get(key);
+    return lane != null && lane.isBlocked();
+  }
+
+  /** Clears the blocked lanes that wait for nothing any more, and those that are overdue. */
+  public void clear(long now) {
+    for (String key : lanes.keySet()) {
+      lanes.computeIfPresent(
+          key,
+          (same, lane) ->
+              now - lane.deadline > 0
+                      || (lane.isBlocked() && lane.open.ceiling(lane.blockedFrom) == null)
+                  ? null
+                  : lane);
+    }
+  }
+}
