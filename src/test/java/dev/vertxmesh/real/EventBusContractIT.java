@@ -182,6 +182,22 @@ class EventBusContractIT {
     stop("refused");
   }
 
+  @Test
+  @DisplayName("an ask fails if its ranks exist nowhere, and misses those of another proc")
+  void misdirected() {
+    JsonObject state = spawn(actors("aimed"));
+    String proc = state.getJsonArray("agents").getJsonObject(0).getString("address");
+    JsonObject body = new JsonObject();
+    assertThat(node.refusal(proc, body, ask("amied", "0")).failureCode()).isEqualTo(404);
+    assertThat(node.refusal(proc, body, ask("aimed", "9")).failureCode()).isEqualTo(400);
+    assertThat(node.request(proc, body, ask("aimed", "3")).getString("missed")).isEqualTo("3");
+    stop("aimed");
+  }
+
+  private static Map<String, String> ask(String mesh, String ranks) {
+    return Map.of("action", "ask", "mesh", mesh, "ranks", ranks);
+  }
+
   private static String known(JsonObject body) {
     String sentence = refused(body.copy().put("x", 1));
     return sentence.substring(sentence.indexOf("actor-type"));

@@ -92,8 +92,12 @@ final class PlainNode implements AutoCloseable {
 
   /** Sends {@code body}, and gives how it is refused. */
   ReplyException refusal(String address, String action, JsonObject body) {
+    return refusal(address, body, Map.of("action", action));
+  }
+
+  ReplyException refusal(String address, JsonObject body, Map<String, String> headers) {
     return wait(
-        send(address, body, Map.of("action", action))
+        send(address, body, headers)
             .transform(
                 done ->
                     done.failed()
