@@ -37,8 +37,9 @@ public final class JdbcArbiter implements Arbiter {
 
   /**
    * Returns an arbiter that uses the table in the given schema, which in MySQL is a database, and
-   * creates it there. This is needed only if a PostgreSQL database is to have several such tables.
-   * <b>All JVMs of an application must name the same schema.</b>
+   * creates it there. This is needed only if a PostgreSQL database is to have several such tables,
+   * or if the URL of MySQL or MariaDB does not name the database. <b>All JVMs of an application
+   * must name the same schema.</b>
    *
    * @param name the exact name, without quotes
    */
