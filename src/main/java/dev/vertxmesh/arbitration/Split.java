@@ -22,6 +22,9 @@ record Split(long upTo, Set<String> removed) {
 
   static final Split NONE = new Split(0, Set.of());
 
+  /** More removals end the split, because no move may come to clear them. */
+  private static final int MAX_REMOVED = 200;
+
   Split {
     removed = Collections.unmodifiableSet(new TreeSet<>(removed));
   }
@@ -48,6 +51,6 @@ record Split(long upTo, Set<String> removed) {
     Set<String> names = new TreeSet<>(removed);
     names.addAll(deleted);
     names.removeAll(written);
-    return exists() ? new Split(upTo, names) : this;
+    return exists() && names.size() <= MAX_REMOVED ? new Split(upTo, names) : NONE;
   }
 }

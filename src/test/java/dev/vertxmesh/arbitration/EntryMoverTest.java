@@ -125,6 +125,16 @@ class EntryMoverTest {
   }
 
   @Test
+  void manyRemovalsAtOnceEndTheSplit() {
+    Jvm jvm = startSplit(1).get(0);
+    addJobs(jvm, 250);
+
+    edit(jvm, texts -> texts.keySet().retainAll(Set.of("job1")));
+
+    assertRecordHasAll();
+  }
+
+  @Test
   void frequentJobDoesNotHaveAllOthersWrittenEachTime() {
     Jvm jvm = bench.start(1).get(0);
     addJobs(jvm, 150);
