@@ -43,6 +43,7 @@ public final class JobsOnPostgres {
   private final Vertx vertx =
       Boolean.getBoolean("ledger.unclustered") ? Vertx.vertx() : PlainVertx.join();
   private final Map<String, JsonObject> localTable = new ConcurrentHashMap<>();
+  private final Map<String, ScheduledJob> jobs = new ConcurrentHashMap<>();
   private final Ledger ledger;
   private final Pool pool;
   private final Mesh mesh;
@@ -79,6 +80,8 @@ public final class JobsOnPostgres {
           case "ready" -> Future.future(mesh.readiness());
           case "daily" -> daily(words[1], Instant.parse(words[2]), run -> Future.succeededFuture());
           case "minute" -> daily(words[1], Instant.parse(words[2]), run -> vertx.timer(60_000));
+          case "every" -> every(words[1], Integer.parseInt(words[2]));
+          case "pause" -> jobs.get(words[1]).pause();
           case "many" ->
               thousand(
                   words[1],
@@ -105,6 +108,15 @@ public final class JobsOnPostgres {
 
   private Future<ScheduledJob> daily(String name, Instant time, Function<JobRun, Future<?>> work) {
     return mesh.schedule(name, DAILY.format(time), run -> recorded(run, work));
+  }
+
+  private Future<?> every(String name, int seconds) {
+    return mesh.schedule(
+            name,
+            Duration.ofSeconds(seconds),
+            new ScheduleOptions().catchUp(),
+            run -> recorded(run, any -> Future.succeededFuture()))
+        .onSuccess(job -> jobs.put(name, job));
   }
 
   private static Future<?> thousand(String prefix, Function<String, Future<?>> call) {
