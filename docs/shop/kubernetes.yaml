@@ -107,7 +107,7 @@ spec:
   selector:
     matchLabels: {app: shop}
 ---
-# The rest lets KubernetesArbiter keep its Lease, and see that a container has terminated.
+# The rest lets KubernetesArbiter keep its Leases, and see that a container has terminated.
 apiVersion: v1
 kind: ServiceAccount
 metadata:
