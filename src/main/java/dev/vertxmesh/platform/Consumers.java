@@ -52,7 +52,14 @@ public final class Consumers {
 
   /** Keeps Vert.x from logging the messages that {@code consumer} drops when it is unregistered. */
   public static void discardSilently(MessageConsumer<?> consumer) {
-    ((MessageConsumerImpl<?>) consumer).discardHandler(dropped -> {});
+    onDiscarded(consumer, dropped -> {});
+  }
+
+  /** Passes the messages that {@code consumer} drops to {@code handler}, instead of the log. */
+  public static <T> void onDiscarded(MessageConsumer<T> consumer, Handler<Message<T>> handler) {
+    if (consumer instanceof MessageConsumerImpl<T> ofVertx) {
+      ofVertx.discardHandler(handler);
+    }
   }
 
   /** The body stream of a consumer that is not Vert.x's own. */

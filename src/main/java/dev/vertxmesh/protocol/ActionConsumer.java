@@ -1,6 +1,8 @@
 package dev.vertxmesh.protocol;
 
 import dev.vertxmesh.model.LogText;
+import dev.vertxmesh.platform.Capability;
+import dev.vertxmesh.platform.Consumers;
 import dev.vertxmesh.protocol.Action.Headers;
 import dev.vertxmesh.settings.UserText;
 import io.vertx.core.Future;
@@ -10,6 +12,7 @@ import io.vertx.core.eventbus.DeliveryOptions;
 import io.vertx.core.eventbus.Message;
 import io.vertx.core.eventbus.MessageConsumer;
 import io.vertx.core.eventbus.ReplyException;
+import io.vertx.core.eventbus.ReplyFailure;
 import io.vertx.core.json.DecodeException;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -193,8 +196,25 @@ public final class ActionConsumer implements Endpoint {
 
   private Future<Void> register() {
     MessageConsumer<Object> opened = InternalMessages.bus(vertx).consumer(address, this::dispatch);
+    if (Capability.INJECTED_CONSUMERS.isAvailable()) {
+      Consumers.onDiscarded(opened, message -> onDiscarded(message, opened.isRegistered()));
+    }
     consumers.add(opened);
     return opened.completion();
+  }
+
+  /**
+   * Refuses a request that was queued when this address closed, as one that comes a moment later is
+   * refused. Its sender would wait for its timeout. An event bus that is closing cannot reply.
+   */
+  private void onDiscarded(Message<Object> message, boolean isRegistered) {
+    if (isRegistered && !closed) {
+      LOG.warn("discarded a message at {}: too many are waiting", address);
+    } else if (closed && message.replyAddress() != null) {
+      InternalMessages.reply(
+          message,
+          new ReplyException(ReplyFailure.NO_HANDLERS, "No handlers for address " + address));
+    }
   }
 
   /**

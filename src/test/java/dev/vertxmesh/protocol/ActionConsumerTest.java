@@ -80,6 +80,27 @@ class ActionConsumerTest {
     return door;
   }
 
+  @Test
+  @DisplayName("a request that is queued when the address closes is refused at once")
+  void closedWithAQueuedRequest() throws Exception {
+    Context context = Contexts.eventBus(vertx);
+    ActionConsumer door =
+        ActionConsumer.at(vertx, ADDRESS)
+            .on(Action.GET_STATE, MeshQuery.class, query -> Future.succeededFuture());
+    await(Contexts.on(context, door::open));
+
+    Future<Void> asked =
+        Contexts.on(
+            context,
+            () -> {
+              Future<Void> sent = caller.tell(ADDRESS, Action.GET_STATE, QUERY, TIMEOUT);
+              door.close();
+              return sent;
+            });
+
+    assertThat(failureOf(asked)).matches(ReplyFailures::hasNoConsumer);
+  }
+
   private Future<Object> send(Object body, String action) {
     DeliveryOptions options = new DeliveryOptions().setSendTimeout(TIMEOUT.toMillis());
     if (action != null) {

@@ -3,8 +3,9 @@ package dev.vertxmesh.real.application;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.io.IOException;
-import java.util.ArrayList;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
 import ledger.Entry;
 import ledger.Entry.Kind;
 import ledger.ManyJobs;
@@ -33,16 +34,20 @@ class QuietRolloutIT {
         fleet.withArbiter();
       }
       List.of("a", "b", "c").forEach(name -> start(fleet, name));
-      List<Node> all = new ArrayList<>(fleet.nodes());
+      // The first start of an application is no part of the update.
+      Map<Node, Integer> logStarts = new LinkedHashMap<>();
+      fleet.nodes().forEach(node -> logStarts.put(node, node.output().length()));
 
       for (Node old : fleet.nodes()) {
-        all.add(start(fleet, old.name() + "2"));
+        logStarts.put(start(fleet, old.name() + "2"), 0);
         fleet.nodes().forEach(node -> node.send("await during the exit"));
         fleet.terminate(List.of(old));
         fleet.nodes().forEach(node -> awaitJobs(fleet, node));
       }
 
-      assertThat(all.stream().flatMap(node -> node.output().lines()))
+      assertThat(
+              logStarts.keySet().stream()
+                  .flatMap(node -> node.output().substring(logStarts.get(node)).lines()))
           .filteredOn(line -> line.matches("(\\S+ (WARN|ERROR) |SEVERE|WARNING|Exception).*"))
           .isEmpty();
     }
