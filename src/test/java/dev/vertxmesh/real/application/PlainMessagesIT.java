@@ -10,6 +10,7 @@ import ledger.Entry.Kind;
 import ledger.Tills.Fault;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.EnabledIf;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -48,6 +49,31 @@ class PlainMessagesIT {
     assertThat(fleet.audit.since(begin, "billing", Kind.STARTED)).hasSizeGreaterThanOrEqualTo(3);
     assertThat(traffic.failures(begin, end)).isEmpty();
     fleet.await(() -> assertThat(traffic.unhandled(begin, end)).isEmpty());
+  }
+
+  /** Controllers move too, and a successor may be chosen in a JVM that is about to leave. */
+  @Test
+  void jvmsThatLeaveTogetherLoseNothingWhileOthersRemain() throws IOException {
+    createFleet("plain-together", false);
+    traffic = new PlainTraffic(fleet);
+    traffic.begin(CURRENT, CURRENT, CURRENT, CURRENT);
+    int begin = fleet.audit.mark();
+    fleet.await(
+        () ->
+            assertThat(fleet.audit.placement(begin, "feeds").values())
+                .hasSize(3)
+                .doesNotHaveDuplicates());
+
+    fleet.terminate(fleet.nodes().subList(0, 2));
+    traffic.awaitServed();
+    int end = fleet.audit.mark();
+    fleet.await(() -> assertThat(traffic.unhandled(begin, end)).isEmpty());
+
+    Node leaving = beginMove(Fault.NONE);
+    fleet.terminate(fleet.nodes());
+    awaitExit(leaving);
+    traffic.finish();
+    assertThat(traffic.failures(begin, end)).isEmpty();
   }
 
   @ParameterizedTest(name = "with an arbiter: {0}")
