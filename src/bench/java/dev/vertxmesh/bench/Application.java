@@ -38,6 +38,8 @@ final class Application implements AutoCloseable {
   enum Program {
     SUPERVISE(VertxApplicationMain.class),
     SINGLETON(VertxApplicationMain.class),
+    /** A singleton that gets plain requests instead of asks. */
+    PLAIN_SINGLETON(VertxApplicationMain.class),
     MANY_SINGLETONS(VertxApplicationMain.class),
     SPREAD(VertxApplicationMain.class),
     PER_KEY(VertxApplicationMain.class),

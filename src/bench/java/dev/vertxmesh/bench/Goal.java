@@ -99,7 +99,7 @@ enum Goal {
 
   /** The longest gap between a singleton's answers when its JVM leaves: over Pekko's. */
   J26_GAP(Target.ratioAtMost(0.25)),
-  /** Asks that fail meanwhile. */
+  /** Asks and plain requests that fail meanwhile. */
   J26_FAILED(Target.valueAtMost(0)),
   /** That gap after a power loss, with default settings: over Pekko's. */
   J27_RATIO(Target.ratioAtMost(0.5)),

@@ -9,12 +9,14 @@ import java.util.List;
 
 /**
  * The JVM of a singleton gets SIGTERM, while the two other JVMs ask it every 10 ms. A new JVM
- * replaces it for the next round. Floor: Pekko's cluster singleton.
+ * replaces it for the next round. Further rounds send plain requests instead. Floor: Pekko's
+ * cluster singleton.
  */
 final class HandoverJob implements Job {
 
   static final String GAP = "longest gap between answers, p50 (floor: Pekko)";
   static final String FAILED = "failed (floor: Pekko)";
+  static final String FAILED_PLAIN = "failed plain requests (floor: Pekko's asks)";
 
   private static final Duration INTERVAL = Duration.ofMillis(10);
 
@@ -35,12 +37,13 @@ final class HandoverJob implements Job {
 
   @Override
   public void run(Run run) throws Exception {
-
     List<Outage> ours = measure(run, Program.SINGLETON);
+    List<Outage> plain = measure(run, Program.PLAIN_SINGLETON);
     List<Outage> pekko = measure(run, Program.PEKKO_SINGLETON);
     run.figure(Goal.J26_GAP, GAP, gap(ours), "ms", ours.size(), gap(pekko));
-    int sent = ours.stream().mapToInt(Outage::sent).sum();
-    run.figure(Goal.J26_FAILED, FAILED, failed(ours), "asks", sent, failed(pekko));
+    run.figure(Goal.J26_FAILED, FAILED, failed(ours), "asks", sent(ours), failed(pekko));
+    run.figure(
+        Goal.J26_FAILED, FAILED_PLAIN, failed(plain), "requests", sent(plain), failed(pekko));
   }
 
   private static List<Outage> measure(Run run, Program program) throws IOException {
@@ -65,6 +68,10 @@ final class HandoverJob implements Job {
     Samples gaps = new Samples();
     outages.forEach(outage -> gaps.add(outage.nanos()));
     return gaps.median() / Run.MILLISECOND;
+  }
+
+  private static int sent(List<Outage> outages) {
+    return outages.stream().mapToInt(Outage::sent).sum();
   }
 
   private static int failed(List<Outage> outages) {

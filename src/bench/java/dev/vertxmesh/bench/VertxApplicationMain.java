@@ -99,6 +99,8 @@ public final class VertxApplicationMain {
       case SUPERVISE -> local.start();
       case SINGLETON ->
           Mesh.create(vertx).singleton("billing", Actor::new).map(mesh -> actors = mesh);
+      case PLAIN_SINGLETON ->
+          Mesh.create(vertx).singleton("billing", Plain::new).compose(ActorMesh::running);
       case MANY_SINGLETONS -> singletons.start(Actor::new);
       case SPREAD ->
           Mesh.create(vertx)
@@ -170,7 +172,7 @@ public final class VertxApplicationMain {
 
   private Future<Long> askSingleton(Duration timeout) {
     DeliveryOptions options = new DeliveryOptions().setSendTimeout(timeout.toMillis());
-    return program == Program.VERTX_HA
+    return program == Program.VERTX_HA || program == Program.PLAIN_SINGLETON
         ? vertx.eventBus().<Long>request(ADDRESS, null, options).map(Message::body)
         : actors.ask(0, null, Long.class, options);
   }
