@@ -87,6 +87,8 @@ class HouseTest {
           "cli/Rollout",
           "cli/YamlNode",
           "host/service/ReplicaArchive",
+          "http/Guard",
+          "http/SitePolicies",
           "node/ClusterStartException",
           "node/HazelcastFiles",
           "proc/intercept/Listeners",

@@ -177,7 +177,7 @@ final class Guard {
   private void refuseUnlessFormLogin(RoutingContext request, RoutingContext alone) {
     if (alone.statusCode() == 500
         && alone.failure() != null
-        && String.valueOf(alone.failure().getMessage()).startsWith("No session - ")) {
+        && String.valueOf(alone.failure().getMessage()).startsWith("No session - did you forget")) {
       admitWithWarning(request);
     } else {
       refuse(request, alone);

@@ -42,7 +42,8 @@ final class SitePolicies {
   static void rerouteOwnOrigin(RoutingContext request) {
     HttpServerRequest http = request.request();
     if (request.failure() != null
-        && String.valueOf(request.failure().getMessage()).startsWith("CORS Rejected")
+        && String.valueOf(request.failure().getMessage())
+            .startsWith("CORS Rejected - Invalid origin")
         && http.headers().contains(HttpHeaders.ORIGIN)
         && !ActionCheck.isCrossOrigin(http)) {
       http.headers().remove(HttpHeaders.ORIGIN);

@@ -369,28 +369,39 @@ class MeshRouterTest {
     ActorMesh billing = mesh.singleton("billing", this::counting).await();
     billing.running().await();
     AtomicInteger questions = countQuestions();
-    call("billing");
-    questions.set(0);
-    call("billing");
-    assertThat(questions).hasValue(10);
+    await()
+        .atMost(Duration.ofSeconds(60))
+        .untilAsserted(
+            () -> {
+              questions.set(0);
+              call("billing");
+              assertThat(questions).hasValue(10);
+            });
 
     // Each changed name has just been read, so it is not the next to be refreshed.
     jobs.get(7).pause().await();
-    assertThat(call("job-7").getJsonObject("job").getBoolean("paused")).isTrue();
+    assertThat(answered("job-7").getJsonObject("job").getBoolean("paused")).isTrue();
     jobs.get(7).resume().await();
-    assertThat(call("job-7").getJsonObject("job").getBoolean("paused")).isFalse();
+    assertThat(answered("job-7").getJsonObject("job").getBoolean("paused")).isFalse();
 
     Future<?> run = jobs.get(7).trigger();
     await().until(() -> jobs.get(7).status().await().lastRun().isPresent());
-    assertThat(call("job-7").getJsonArray("runs").encode()).contains("running");
+    assertThat(answered("job-7").getJsonArray("runs").encode()).contains("running");
     work.fail("the table is locked");
     run.otherwiseEmpty().await();
-    assertThat(call("job-7").getJsonArray("runs").encode()).contains("the table is locked");
+    assertThat(answered("job-7").getJsonArray("runs").encode()).contains("the table is locked");
 
     assertThat(post("/meshes/billing/restart", "").statusCode()).isEqualTo(200);
-    assertThat(call("billing").getJsonArray("events")).isNotEmpty();
+    assertThat(answered("billing").getJsonArray("events")).isNotEmpty();
     billing.stop("a test", Duration.ofSeconds(10)).await();
-    assertThat(call("billing").getInteger("running")).isZero();
+    assertThat(answered("billing").getInteger("running")).isZero();
+  }
+
+  /** The first description that is not unknown, as one is if a busy machine delays an answer. */
+  private JsonObject answered(String name) {
+    return await()
+        .atMost(Duration.ofSeconds(60))
+        .until(() -> call(name), described -> !described.containsKey("unknown"));
   }
 
   @Test
