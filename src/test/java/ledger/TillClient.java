@@ -3,7 +3,6 @@ package ledger;
 import io.vertx.core.Future;
 import io.vertx.core.VerticleBase;
 import io.vertx.core.Vertx;
-import io.vertx.core.eventbus.DeliveryOptions;
 import io.vertx.core.eventbus.Message;
 import io.vertx.serviceproxy.ServiceException;
 import io.vertx.serviceproxy.ServiceProxyBuilder;
@@ -34,8 +33,6 @@ public final class TillClient extends VerticleBase {
   static final String SERVICE = ".service";
 
   private final Ledger ledger;
-  private final DeliveryOptions options =
-      new DeliveryOptions().setSendTimeout(Long.getLong("ledger.timeout", 30_000));
   private final Set<Future<?>> open = new HashSet<>();
   private long timer;
   private int count;
@@ -94,7 +91,7 @@ public final class TillClient extends VerticleBase {
   /** Each way yields the id. A {@code send} does so once it is written. */
   private Future<String> send(String address, Way way, String id) {
     return switch (way) {
-      case REQUEST -> vertx.eventBus().<String>request(address, id, options).map(Message::body);
+      case REQUEST -> vertx.eventBus().<String>request(address, id).map(Message::body);
       case SEND -> vertx.eventBus().sender(address).write(id).map(id);
       case PROXY -> proxy(address).book(id);
       case PROXY_FAILURE -> proxy(address).refuse(id).map("no failure").recover(TillClient::idOf);
@@ -102,10 +99,7 @@ public final class TillClient extends VerticleBase {
   }
 
   private TillService proxy(String address) {
-    return new ServiceProxyBuilder(vertx)
-        .setAddress(address + SERVICE)
-        .setOptions(options)
-        .build(TillService.class);
+    return new ServiceProxyBuilder(vertx).setAddress(address + SERVICE).build(TillService.class);
   }
 
   private static Future<String> idOf(Throwable failure) {

@@ -80,8 +80,7 @@ class PlainMessagesIT {
   @ValueSource(booleans = {false, true})
   void faultsOfAMoveFailRequestsAndRepeatNone(boolean arbiter) throws IOException {
     createFleet("plain-faults", arbiter);
-    fleet.set("timeout", 15_000);
-    traffic = new PlainTraffic(fleet, "-Dmesh.cleanup-timeout=8s");
+    traffic = new PlainTraffic(fleet);
     traffic.begin(CURRENT, CURRENT, CURRENT);
     int begin = fleet.audit.mark();
 

@@ -10,7 +10,6 @@ import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
 import java.util.stream.Stream;
@@ -26,15 +25,13 @@ final class PlainTraffic {
   private final Fleet fleet;
   private final Audit audit;
   private final Path generated;
-  private final List<String> java = new ArrayList<>(Fleet.java());
   private Node client;
   private int started;
 
   /** Generates the service proxy with Vert.x's annotation processor. */
-  PlainTraffic(Fleet fleet, String... jvmOptions) throws IOException {
+  PlainTraffic(Fleet fleet) throws IOException {
     this.fleet = fleet;
     this.audit = fleet.audit;
-    java.addAll(List.of(jvmOptions));
     generated = Files.createDirectory(fleet.directory.resolve("generated"));
     ByteArrayOutputStream output = new ByteArrayOutputStream();
     String[] arguments = {
@@ -69,7 +66,7 @@ final class PlainTraffic {
 
   private Node run(String name, String classPath, Class<?> main) {
     String all = classPath + File.pathSeparator + generated;
-    return fleet.run(name, fleet.nextMachine(), java, "-cp", all, main.getName());
+    return fleet.run(name, fleet.nextMachine(), Fleet.java(), "-cp", all, main.getName());
   }
 
   private static String withoutOurJar() {
