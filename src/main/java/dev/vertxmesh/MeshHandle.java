@@ -393,7 +393,8 @@ public abstract sealed class MeshHandle<M extends MeshHandle<M>>
 
   /** Stops this mesh if it has lost its controller with its owner, and otherwise fails. */
   private Future<MeshState> terminateOrphan(Action action, StopMesh message, Throwable failure) {
-    if (owned || !Orphans.canOutliveOwner(mesh.record())) {
+    if (!ReplyFailures.hasNoConsumer(failure.getCause())
+        || !Orphans.canOutliveOwner(mesh.record())) {
       return Future.failedFuture(failure);
     }
     OrphanCleaner orphans = OrphanCleaner.of(client().vertx(), client().settings());

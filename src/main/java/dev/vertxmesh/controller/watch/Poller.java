@@ -268,7 +268,9 @@ public final class Poller {
           ReplyFailures.describe(failure));
     }
     // A back-off would let the lease expire after a short absence of an owner.
-    if (!scope.resident() && request.renews() && !agents.leaseLeft(request.agent(), now).isZero()) {
+    Duration left = agents.leaseLeft(request.agent(), now);
+    boolean expiresSoon = !left.isZero() && left.multipliedBy(2).compareTo(scope.lease()) <= 0;
+    if (!scope.resident() && request.renews() && expiresSoon) {
       agents.endBackOff(request.agent());
     }
   }
