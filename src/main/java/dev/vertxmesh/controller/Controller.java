@@ -25,6 +25,7 @@ import dev.vertxmesh.registry.ControllerStore.Fenced;
 import dev.vertxmesh.registry.Lineage;
 import dev.vertxmesh.registry.Membership.Registration;
 import dev.vertxmesh.registry.MeshRecord;
+import dev.vertxmesh.registry.Orphans;
 import dev.vertxmesh.runtime.OrphanCleaner;
 import dev.vertxmesh.runtime.RegistrationKeeper;
 import dev.vertxmesh.settings.MeshSettings;
@@ -55,6 +56,9 @@ final class Controller {
 
   private static final Duration QUORUM_INTERVAL = Duration.ofMillis(100);
 
+  /** Other nodes may restore the record of an orphan between its removal and the claim. */
+  private static final int CLAIMS_FROM_ORPHANS = 5;
+
   private final ControllerHost node;
   private final ControllerContext.MeshConfig meshConfig;
   private final Optional<Predecessor> predecessor;
@@ -67,7 +71,6 @@ final class Controller {
   private Supplier<Future<?>> undeployment;
 
   private Optional<RegistrationKeeper> keeper = Optional.empty();
-  private boolean replacesOrphan;
   private boolean steppedDown;
   private boolean closing;
   private boolean spawning;
@@ -157,12 +160,7 @@ final class Controller {
     InternalNames.requireMesh(meshConfig.spec().mesh());
     OrphanCleaner orphans = node.orphans(meshConfig.settings());
     return claimName(Optional.empty())
-        .recover(refusal -> claimFromOrphan(orphans, refusal))
-        // Another node may have restored the record of the orphan between its removal and the
-        // claim.
-        .recover(
-            refusal ->
-                replacesOrphan ? claimFromOrphan(orphans, refusal) : Future.failedFuture(refusal))
+        .recover(refusal -> claimFromOrphan(orphans, refusal, CLAIMS_FROM_ORPHANS))
         .compose(claimed -> consumer.open())
         .compose(open -> registered(spawnUnlessStopped()))
         .recover(failure -> close().transform(closed -> Future.failedFuture(failure)));
@@ -177,7 +175,6 @@ final class Controller {
   }
 
   private Future<Void> claimName(Optional<MeshRecord> orphan) {
-    replacesOrphan = orphan.isPresent();
     return awaitQuorum(QUORUM_WAIT)
         .compose(quorum -> nextEpoch())
         .map(epoch -> ControllerContext.of(node, meshConfig, new Term(epoch, 0)))
@@ -199,21 +196,28 @@ final class Controller {
    * Claims the name again after a conflict. The name may belong to a mesh whose owner has crashed.
    * This mesh then replaces that orphan, and waits for its ranks.
    */
-  private Future<Void> claimFromOrphan(OrphanCleaner orphans, Throwable refusal) {
-    if (!ErrorCode.CONFLICT.matches(refusal)) {
+  private Future<Void> claimFromOrphan(OrphanCleaner orphans, Throwable refusal, int attempts) {
+    if (!ErrorCode.CONFLICT.matches(refusal) || attempts == 0) {
       return Future.failedFuture(refusal);
     }
     return node.registry()
         .meshes()
         .get(meshConfig.spec().mesh())
         .compose(
-            holder ->
-                holder.flatMap(MeshRecord::takeovers).isPresent()
-                    ? Future.<Optional<MeshRecord>>failedFuture(refusal)
-                    : holder
-                        .map(orphans::awaitVerdict)
-                        .orElseGet(() -> Future.succeededFuture(Optional.empty())))
-        .compose(this::claimName);
+            holder -> {
+              if (holder.flatMap(MeshRecord::takeovers).isPresent()) {
+                return Future.failedFuture(refusal);
+              }
+              boolean orphaned =
+                  holder
+                      .map(one -> Orphans.isOrphan(one, node.registry().membership()))
+                      .orElse(!meshConfig.resident());
+              return holder
+                  .map(orphans::awaitVerdict)
+                  .orElseGet(() -> Future.succeededFuture(Optional.empty()))
+                  .compose(this::claimName)
+                  .recover(again -> claimFromOrphan(orphans, again, orphaned ? attempts - 1 : 0));
+            });
   }
 
   /**
