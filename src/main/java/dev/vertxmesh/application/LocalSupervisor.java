@@ -136,7 +136,7 @@ final class LocalSupervisor {
 
   /** Stops a verticle, and forgets its supplier and its controller. */
   Future<Void> withdraw(String mesh) {
-    return withdraw(mesh, settings.get(MeshSettings.ACTOR_STOP_TIMEOUT));
+    return withdraw(mesh, settings.get(MeshSettings.CLEANUP_TIMEOUT));
   }
 
   private Future<Void> withdraw(String mesh, Duration deadline) {
@@ -161,8 +161,7 @@ final class LocalSupervisor {
    */
   Future<Void> stop(Duration spent) {
     stopping = true;
-    Duration half = new ShutdownBudget(settings).afterLeaving(spent).dividedBy(2);
-    Duration each = Collections.min(List.of(settings.get(MeshSettings.ACTOR_STOP_TIMEOUT), half));
+    Duration each = new ShutdownBudget(settings).supervisedStop(spent);
     return Deadlines.stopInReverse(
             Scheduler.of(vertx), each, List.copyOf(order), mesh -> withdraw(mesh, each))
         .mapEmpty();

@@ -19,17 +19,17 @@ public record ShutdownBudget(Settings settings) {
    * The deadline with which controllers plan their moves, so that each rank has its stop timeout.
    */
   Duration moves() {
-    return share(GRACE_SECONDS);
+    return withinCleanup(share(GRACE_SECONDS));
   }
 
   /** For moving the ranks, and for stopping those that cannot move in their order. */
   Duration handover() {
-    return share(17);
+    return withinCleanup(share(17));
   }
 
   /** For stopping together whatever the handover has left. */
   Duration lastStop() {
-    return share(4);
+    return withinCleanup(share(4));
   }
 
   /** For both of those, and for giving up the controllers and the vote. */
@@ -40,6 +40,17 @@ public record ShutdownBudget(Settings settings) {
   /** For the supervised verticles, after the JVM has {@code spent} that long on leaving. */
   Duration afterLeaving(Duration spent) {
     return share(27).minus(Collections.min(List.of(spent, leaving())));
+  }
+
+  /** For each supervised verticle, and again for those that then stop together. */
+  Duration supervisedStop(Duration spent) {
+    Duration half = afterLeaving(spent).dividedBy(2);
+    return withinCleanup(
+        Collections.min(List.of(settings.get(MeshSettings.ACTOR_STOP_TIMEOUT), half)));
+  }
+
+  private Duration withinCleanup(Duration stage) {
+    return Collections.min(List.of(stage, settings.get(MeshSettings.CLEANUP_TIMEOUT)));
   }
 
   private Duration share(int seconds) {
