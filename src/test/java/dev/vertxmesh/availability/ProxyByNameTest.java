@@ -247,6 +247,7 @@ class ProxyByNameTest {
   }
 
   @Test
+  @Tag("full")
   void callToAStoppedVerticleStatesTheReasonOrWaitsForItsRestart() {
     ActorMesh singleton = back.singleton(name, Notebook::new).await();
     singleton.running().await();
