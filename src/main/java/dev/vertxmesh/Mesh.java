@@ -584,8 +584,10 @@ public final class Mesh implements Shareable {
    * whenever it fails, and moves to another of them when its JVM leaves or is lost. That needs
    * quorum: a majority of the application's JVMs, or an {@linkplain MeshOptions#arbiter arbiter}.
    *
-   * <p>Two instances never both receive messages or timers. A callback that is under way can still
-   * write, so protect external writes with {@link MeshContext#fencingToken}.
+   * <p>With an arbiter or a {@linkplain MeshOptions#nodes list of nodes}, two instances never both
+   * receive messages or timers. Otherwise, JVMs that start where they cannot reach the others run
+   * their own. A callback that is under way can still write, so protect external writes with {@link
+   * MeshContext#fencingToken}.
    *
    * @param verticle as in {@link #supervise(String, Supplier)}
    * @return completed once this JVM is registered, even without quorum; messages through the handle

@@ -97,8 +97,9 @@ public final class MeshOptions {
 
   /**
    * Sets how many JVMs must find each other before any of them runs a singleton: {@code
-   * mesh.quorum.initial-hosts}, 1 by default. An application with an arbiter or a list of nodes
-   * does not need it.
+   * mesh.quorum.initial-hosts}, 1 by default. That keeps a smaller group from starting on its own.
+   * As many new JVMs that cannot reach the old ones still run the singleton a second time. Only an
+   * {@link #arbiter} or a list of {@link #nodes} prevents that, and needs no count.
    */
   public MeshOptions initialNodes(int count) {
     return set(MeshSettings.QUORUM_INITIAL_HOSTS.name(), String.valueOf(count));
