@@ -11,11 +11,13 @@ import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
+import java.util.stream.IntStream;
 
 /** Counts what an application at rest asks of its arbiter, which keeps the state of its jobs. */
 final class ArbiterLoadJob implements Job {
 
   private static final String APPLICATION = "bench";
+  private static final int BATCH = 50;
   private static final Duration TEN_MINUTES = Duration.ofMinutes(10);
 
   @Override
@@ -60,15 +62,20 @@ final class ArbiterLoadJob implements Job {
     Vertx vertx = Vertx.vertx();
     try {
       Mesh mesh = Mesh.create(vertx, new MeshOptions().application(APPLICATION).arbiter(arbiter));
-      for (int index = 0; index < count; index++) {
-        mesh.schedule("report-" + index, Duration.ofDays(1), run -> Future.succeededFuture())
-            .compose(job -> job.running().map(job))
-            .compose(ScheduledJob::trigger)
+      for (int first = 0; first < count; first += BATCH) {
+        IntStream batch = IntStream.range(first, Math.min(first + BATCH, count));
+        Future.all(batch.mapToObj(index -> runOnce(mesh, "report-" + index)).toList())
             .await(Application.LIMIT.toSeconds(), TimeUnit.SECONDS);
       }
     } finally {
       vertx.close().await();
     }
+  }
+
+  private static Future<?> runOnce(Mesh mesh, String name) {
+    return mesh.schedule(name, Duration.ofDays(1), run -> Future.succeededFuture())
+        .compose(job -> job.running().map(job))
+        .compose(ScheduledJob::trigger);
   }
 
   private static Rates measure(Run run, List<Participants.Jvm> jvms) {

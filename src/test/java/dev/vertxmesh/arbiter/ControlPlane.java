@@ -16,6 +16,7 @@ import java.net.http.HttpRequest;
 import java.net.http.HttpRequest.BodyPublishers;
 import java.net.http.HttpResponse;
 import java.net.http.HttpResponse.BodyHandlers;
+import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.GeneralSecurityException;
@@ -161,6 +162,28 @@ public final class ControlPlane implements AutoCloseable {
 
   public int port() {
     return port;
+  }
+
+  /**
+   * The size of etcd's write-ahead log, without the zeros that it allocates in advance. Its own
+   * metric counts each byte twice.
+   */
+  long bytesLoggedByEtcd() {
+    long total = 0;
+    try (DirectoryStream<Path> files =
+        Files.newDirectoryStream(directory.resolve("etcd/member/wal"), "*.wal")) {
+      for (Path file : files) {
+        byte[] content = Files.readAllBytes(file);
+        int length = content.length;
+        while (length > 0 && content[length - 1] == 0) {
+          length--;
+        }
+        total += length;
+      }
+    } catch (IOException failure) {
+      throw new UncheckedIOException(failure);
+    }
+    return total;
   }
 
   /** Applies a manifest, and rejects unknown fields. */
