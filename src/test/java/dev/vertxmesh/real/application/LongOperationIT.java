@@ -29,6 +29,9 @@ class LongOperationIT {
   /** After so many cycles, all that is kept on purpose has reached its limit. */
   private static final int SATURATED = 3_000;
 
+  /** Until then, Hazelcast also fills its 271 partitions with objects of its own and the JDK's. */
+  private static final String FOREIGN = "(?!dev\\.vertxmesh|io\\.vertx|meters).*";
+
   private int rounds;
 
   @Test
@@ -49,7 +52,7 @@ class LongOperationIT {
       // Each kind of name has a third of the cycles.
       boolean saturated = warmUp * CYCLES_PER_ROUND >= SATURATED;
       int limit = Math.min(first, second) * CYCLES_PER_ROUND / 3;
-      String kept = saturated ? Cycle.TEXTS : Cycle.WITHDRAWN_NAME.keptClasses();
+      String kept = saturated ? Cycle.TEXTS : Cycle.WITHDRAWN_NAME.keptClasses() + "|" + FOREIGN;
       for (Node node : staying) {
         fleet.await(
             () ->
