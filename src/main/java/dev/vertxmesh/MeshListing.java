@@ -7,7 +7,6 @@ import dev.vertxmesh.registry.Registry;
 import io.vertx.core.Future;
 import java.time.Duration;
 import java.util.List;
-import java.util.Optional;
 
 /**
  * A recent list of the cluster's meshes, so that a thousand missing names cost as many reads as
@@ -52,12 +51,19 @@ final class MeshListing {
   private List<String> callable(List<MeshRecord> all) {
     return all.stream()
         .filter(mesh -> mesh.kind() == MeshKind.ACTORS && !mesh.hasEnded())
-        .filter(
-            mesh ->
-                mesh.offerKind().equals(Optional.of(OfferKind.SUPERVISED))
-                    ? mesh.node().equals(registry.membership().localNode())
-                    : registry.membership().isPresent(mesh.node()))
-        .map(mesh -> OfferKind.givenName(mesh.type(), mesh.name()))
+        .filter(this::isWithinReach)
+        .map(MeshListing::givenName)
         .toList();
+  }
+
+  /** A mesh whose name has the id of a JVM can be called by name only there. */
+  private boolean isWithinReach(MeshRecord mesh) {
+    return givenName(mesh).equals(mesh.name())
+        ? registry.membership().isPresent(mesh.node())
+        : mesh.node().equals(registry.membership().localNode());
+  }
+
+  private static String givenName(MeshRecord mesh) {
+    return OfferKind.givenName(mesh.type(), mesh.name());
   }
 }

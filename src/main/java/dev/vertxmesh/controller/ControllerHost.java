@@ -4,7 +4,9 @@ import dev.vertxmesh.controller.port.ControllerNode;
 import dev.vertxmesh.controller.port.RankCensus;
 import dev.vertxmesh.model.MeshEvent;
 import dev.vertxmesh.protocol.ControllerMessages.SpawnMesh;
+import dev.vertxmesh.protocol.ErrorCode;
 import dev.vertxmesh.protocol.MeshState;
+import dev.vertxmesh.protocol.ServiceMessages;
 import dev.vertxmesh.runtime.RemnantProbe;
 import dev.vertxmesh.settings.Settings;
 import io.vertx.core.Future;
@@ -28,6 +30,24 @@ interface ControllerHost extends ControllerNode {
     return orphans(settings)
         .remnants(query.mesh())
         .map(found -> new RemnantProbe.Answer(found, exited));
+  }
+
+  /**
+   * Fails if a standalone service has the name. Such a service reserves its name, although it has
+   * no actor mesh of that name.
+   */
+  default Future<?> requireNoService(SpawnMesh spec) {
+    return registry()
+        .meshes()
+        .get(ServiceMessages.procMesh(spec.mesh()))
+        .map(
+            procs -> {
+              if (procs.filter(one -> one.isStandalone() && !one.hasEnded()).isPresent()) {
+                throw ErrorCode.CONFLICT.because(
+                    "the mesh name '" + spec.mesh() + "' is taken by a service");
+              }
+              return null;
+            });
   }
 
   /** Starts {@code controller}, and stops it when it is undeployed or the node shuts down. */

@@ -45,7 +45,7 @@ public final class MeshController extends AgentVerticle {
     warnOfContradictions(configured.spec());
     VertxNode node = new VertxNode(vertx);
     controller = new Controller(node, configured);
-    return MeshSpawnService.requireNoService(node, configured.spec());
+    return node.requireNoService(configured.spec());
   }
 
   /** The controller classes refuse these fields. Here, released programs may have them. */

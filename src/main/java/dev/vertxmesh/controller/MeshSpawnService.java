@@ -11,7 +11,6 @@ import dev.vertxmesh.protocol.ControllerMessages.StopMesh;
 import dev.vertxmesh.protocol.ErrorCode;
 import dev.vertxmesh.protocol.Json;
 import dev.vertxmesh.protocol.MeshState;
-import dev.vertxmesh.protocol.ServiceMessages;
 import dev.vertxmesh.registry.ControllerRecord;
 import dev.vertxmesh.registry.Membership.MembershipChange;
 import dev.vertxmesh.registry.Membership.Registration;
@@ -90,26 +89,8 @@ public final class MeshSpawnService extends VerticleBase {
         .map(spec.offerKind().isPresent() ? VertxNode::ofApplication : VertxNode::new)
         .compose(
             node ->
-                requireNoService(node, spec)
+                node.requireNoService(spec)
                     .compose(free -> Controller.spawn(node, spec, settings, owner)));
-  }
-
-  /**
-   * Fails if a standalone service has the name. Such a service reserves its name, although it has
-   * no actor mesh of that name.
-   */
-  static Future<?> requireNoService(ControllerHost node, SpawnMesh spec) {
-    return node.registry()
-        .meshes()
-        .get(ServiceMessages.procMesh(spec.mesh()))
-        .map(
-            procs -> {
-              if (procs.filter(one -> one.isStandalone() && !one.hasEnded()).isPresent()) {
-                throw ErrorCode.CONFLICT.because(
-                    "the mesh name '" + spec.mesh() + "' is taken by a service");
-              }
-              return null;
-            });
   }
 
   @Override

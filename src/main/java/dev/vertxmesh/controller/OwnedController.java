@@ -54,9 +54,7 @@ public final class OwnedController {
     deployed =
         Contexts.on(
             Contexts.eventBus(node.vertx()),
-            () ->
-                MeshSpawnService.requireNoService(node, spec)
-                    .compose(free -> node.deploy(controller)));
+            () -> node.requireNoService(spec).compose(free -> node.deploy(controller)));
     return deployed.map(done -> controller.record());
   }
 

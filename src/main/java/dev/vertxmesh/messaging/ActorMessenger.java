@@ -41,8 +41,7 @@ public final class ActorMessenger {
   public static final BooleanSupplier NEVER_RECALLED = () -> false;
 
   /** The outcome of a call that its sender has recalled. */
-  public static final Outcome RECALLED =
-      Outcome.failed(FailureKind.RANK_DOWN, "its verticle has terminated").notDelivered();
+  public static final Outcome RECALLED = Call.RECALLED;
 
   private static final Logger LOG = LoggerFactory.getLogger(ActorMessenger.class);
   private static final long TICK_MILLIS = 50;

@@ -1,5 +1,6 @@
 package dev.vertxmesh.messaging;
 
+import dev.vertxmesh.model.FailureKind;
 import dev.vertxmesh.model.Ranks;
 import dev.vertxmesh.protocol.Action;
 import dev.vertxmesh.protocol.HeapSize;
@@ -17,6 +18,9 @@ import java.util.function.Supplier;
 
 /** One cast or ask, from the application's call until each of its ranks has an outcome. */
 final class Call {
+
+  static final Outcome RECALLED =
+      Outcome.failed(FailureKind.RANK_DOWN, "its verticle has terminated").notDelivered();
 
   /**
    * The extra time after a call's timeout in which a proc can report which actors did not answer.
@@ -40,7 +44,7 @@ final class Call {
   private final long sequence;
   private final long bodyBytes;
   private Runnable beforeCompletion = () -> {};
-  private BooleanSupplier recalled = ActorMessenger.NEVER_RECALLED;
+  private BooleanSupplier recalled = () -> false;
   private boolean complete;
   private int openRanks;
 

@@ -52,9 +52,7 @@ final class Routes implements ProcLink.Listener, RankSearch.Listener {
   @Override
   public void route(Part part) {
     Optional<Outcome> refusal =
-        part.call().isRecalled()
-            ? Optional.of(ActorMessenger.RECALLED)
-            : RankSearch.refusalOnStandby(mesh);
+        part.call().isRecalled() ? Optional.of(Call.RECALLED) : RankSearch.refusalOnStandby(mesh);
     if (refusal.isPresent()) {
       part.settleAll(refusal.get());
       return;
@@ -354,7 +352,7 @@ final class Routes implements ProcLink.Listener, RankSearch.Listener {
     forEachUnsent(
         part -> {
           if (part.call().isRecalled()) {
-            part.settleAll(ActorMessenger.RECALLED);
+            part.settleAll(Call.RECALLED);
           }
         });
   }

@@ -5,7 +5,6 @@ import io.vertx.core.Promise;
 import io.vertx.core.Vertx;
 import io.vertx.core.buffer.Buffer;
 import io.vertx.core.eventbus.Message;
-import io.vertx.core.eventbus.MessageCodec;
 import io.vertx.core.eventbus.impl.EventBusImpl;
 import io.vertx.core.eventbus.impl.clustered.ClusteredEventBus;
 import io.vertx.core.eventbus.impl.clustered.ClusteredMessage;
@@ -30,7 +29,7 @@ public final class Forwarding {
     EventBusImpl bus = (EventBusImpl) vertx.eventBus();
     Buffer bytes;
     try {
-      bytes = Registrations.isFromAnotherNode(message) ? received(message) : encode(vertx, message);
+      bytes = Registrations.isFromAnotherNode(message) ? received(message) : encode(bus, message);
     } catch (RuntimeException localCodec) {
       return Future.failedFuture(localCodec);
     }
@@ -48,18 +47,12 @@ public final class Forwarding {
   }
 
   /** Prefers the receiver's copy of the body, because the sender may have changed its own. */
-  @SuppressWarnings("unchecked")
-  private static Buffer encode(Vertx vertx, Message<?> local) {
+  private static Buffer encode(EventBusImpl bus, Message<?> local) {
     Codecs.Reply content = Codecs.replyOf(local);
-    ClusteredMessage<Object, Object> copy =
-        new ClusteredMessage<>(
-            ClusterManagers.of(vertx).getNodeId(),
-            local.address(),
-            local.headers(),
-            content.body(),
-            (MessageCodec<Object, Object>) content.codec(),
-            true,
-            (EventBusImpl) vertx.eventBus());
+    String codec = content.codec().systemCodecID() < 0 ? content.codec().name() : null;
+    ClusteredMessage<?, ?> copy =
+        (ClusteredMessage<?, ?>)
+            bus.createMessage(true, false, local.address(), local.headers(), content.body(), codec);
     copy.setReplyAddress(local.replyAddress());
     return copy.encodeToWire();
   }

@@ -26,6 +26,7 @@ public final class Platform {
           "Deployments",
           "Duplicates",
           "EventLoopShares",
+          "LenientFutures",
           "MessageSpans",
           "Servers",
           "VertxStartHook",

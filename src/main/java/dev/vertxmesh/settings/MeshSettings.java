@@ -160,7 +160,7 @@ public final class MeshSettings {
   public static final Setting<Duration> CLEANUP_TIMEOUT =
       declare("mesh.cleanup-timeout", duration(), "30s")
           .means(
-              "Time a controller has to stop its mesh when its owner exits. It also limits how long the ranks of an application may take to move or stop when it leaves.",
+              "Time a controller has to stop its mesh when its owner exits, or to move an application's ranks.",
               "Short: the remaining ranks run until their leases expire. Long: the owner's"
                   + " JVM exits late.");
 

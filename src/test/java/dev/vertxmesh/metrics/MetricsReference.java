@@ -41,6 +41,8 @@ final class MetricsReference {
 
       An application finds the metrics of the meshes that it controls in its own registry: that of its `Vertx`, or else `Metrics.globalRegistry`, if a registry was added to it before the mesh started. For any other registry, or after deploying `mesh:host`, call `MeshMetrics.install(vertx, registry)` before starting meshes. The series of a singleton or a spread mesh are in only one JVM at a time, so scrape all.
 
+      If you enable the label `EB_ADDRESS` of Vert.x, the library's own addresses get one value for each kind, such as `mesh.inbox/*` and `mesh.controller.*`. Otherwise each restart, name and JVM would add series for good. This takes a `MeterFilter`, and Micrometer warns once that it was added late.
+
       The timers of [typed calls](../application/messaging.md#traces-and-metrics) are in each JVM that serves them, and are removed a minute after its last verticle of that name has stopped. In a proc, their label `mesh` names the mesh of the actors.
 
       ## Reference

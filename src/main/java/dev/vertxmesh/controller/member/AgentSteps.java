@@ -79,12 +79,10 @@ abstract class AgentSteps implements MemberSteps {
         .map(List.of(Reports.of(placed, Status.INITIALIZING)));
   }
 
-  private Optional<Boolean> moving(Placed placed, Stop stop) {
+  /** Whether the successors of stopping ranks start elsewhere; empty if the agent need not know. */
+  Optional<Boolean> moving(Placed placed, Stop stop) {
     if (scope.kind() == Policy.Kind.PROCS) {
       return Optional.of(true).filter(yes -> stop.moving());
-    }
-    if (scope.isDirect() && mesh.ranks(Slot::isMoving).intersects(placed.ranks())) {
-      return Optional.of(true);
     }
     Ranks restarting = mesh.ranks(slot -> slot.is(Reason.REQUEST) || slot.is(Reason.FAILURE));
     return Optional.of(false).filter(inPlace -> placed.ranks().minus(restarting).isEmpty());

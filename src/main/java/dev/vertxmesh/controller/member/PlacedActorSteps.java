@@ -9,6 +9,8 @@ import dev.vertxmesh.reconciler.Assignments.Placed;
 import dev.vertxmesh.reconciler.Member;
 import dev.vertxmesh.reconciler.Observed.Evidence;
 import dev.vertxmesh.reconciler.Observed.Report;
+import dev.vertxmesh.reconciler.Slot;
+import dev.vertxmesh.reconciler.Stop;
 import io.vertx.core.Future;
 import java.util.List;
 import java.util.Optional;
@@ -39,6 +41,14 @@ final class PlacedActorSteps extends ActorSteps {
     SpawnActors named =
         mesh.desired().keys().map(table -> KeySource.withKeys(request, table)).orElse(request);
     return send(Action.SPAWN_ACTORS, addressTo.apply(named, placed.instance().member()), placed);
+  }
+
+  /** The JVM of a moving rank keeps its plain messages for the successor. */
+  @Override
+  Optional<Boolean> moving(Placed placed, Stop stop) {
+    return mesh.ranks(Slot::isMoving).intersects(placed.ranks())
+        ? Optional.of(true)
+        : super.moving(placed, stop);
   }
 
   /** Treats a JVM without quorum as temporarily unavailable. */
