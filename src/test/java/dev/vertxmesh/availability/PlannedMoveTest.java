@@ -126,6 +126,8 @@ class PlannedMoveTest {
     Future<Message<Object>> refused = client.eventBus().request(name, "refuse");
     Future<Message<Object>> asked = client.eventBus().request(name, "ask back");
     Future<Message<Object>> local = first.eventBus().request(name, order);
+    awaitSent(client);
+    awaitSent(first);
     mayStart.complete();
 
     assertThat(coded.await().body()).isEqualTo("coded");
@@ -144,6 +146,7 @@ class PlannedMoveTest {
     DeliveryOptions options = new DeliveryOptions().setCodecName(Reversing.NAME);
 
     Future<Message<Object>> local = first.eventBus().request(name, Reversing.LOCAL, options);
+    awaitSent(first);
     mayStart.complete();
 
     assertNotDelivered(local, "it cannot follow its verticle to another JVM: for this JVM only");
@@ -154,6 +157,7 @@ class PlannedMoveTest {
     beginMove(this::consume, own -> mayStart.future());
 
     Future<Message<Object>> held = client.eventBus().request(name, "held");
+    awaitSent(client);
     mayStart.complete();
 
     assertNotDelivered(held, "no successor of its verticle has registered it");
@@ -181,6 +185,7 @@ class PlannedMoveTest {
     ActorMesh mesh = beginMove(this::consume, own -> mayStart.future());
 
     Future<Message<Object>> held = client.eventBus().request(name, "held");
+    awaitSent(client);
     Future<?> killed = mesh.kill(Ranks.of(0), "a test", PROMPTLY);
 
     assertNotDelivered(held, "no successor of its verticle has registered it");
@@ -281,6 +286,11 @@ class PlannedMoveTest {
     Future<Void> withdrawn = Mesh.create(first).withdraw(name);
     Future.any(stopped.future(), withdrawn).await();
     return mesh;
+  }
+
+  /** A node looks an address up before it sends, and keeps the order of the messages for it. */
+  private void awaitSent(Vertx node) {
+    node.eventBus().publisher(name).write("reaches no verticle").await();
   }
 
   private Future<?> consume(Vertx own) {
