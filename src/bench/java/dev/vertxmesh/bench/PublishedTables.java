@@ -23,6 +23,7 @@ final class PublishedTables {
       List.of(
           new Row("SIGTERM", "handover", HandoverJob.GAP),
           new Row("Failed in three such handovers", "handover", HandoverJob.FAILED),
+          new Row("Failed plain requests in three more", "handover", HandoverJob.FAILED_PLAIN),
           new Row("Power loss, default settings", "failover", FailoverJob.DEFAULTS),
           new Row("Power loss, shortest timeouts", "failover", FailoverJob.TUNED));
 
