@@ -26,6 +26,16 @@ final class Coverage {
 
   private final Map<Check, Long> concerned = new EnumMap<>(Check.class);
   private final Map<Check, Long> judged = new EnumMap<>(Check.class);
+  private final Map<Danger, Long> reached = new EnumMap<>(Danger.class);
+
+  /** Notes that this run has reached a state. */
+  void reach(Danger danger) {
+    reached.put(danger, 1L);
+  }
+
+  long runsThatReached(Danger danger) {
+    return reached.getOrDefault(danger, 0L);
+  }
 
   /** Returns {@code isJudged}. */
   boolean count(Check check, boolean isJudged) {
@@ -37,6 +47,7 @@ final class Coverage {
   synchronized void add(Coverage other) {
     other.concerned.forEach((check, count) -> concerned.merge(check, count, Long::sum));
     other.judged.forEach((check, count) -> judged.merge(check, count, Long::sum));
+    other.reached.forEach((danger, runs) -> reached.merge(danger, runs, Long::sum));
   }
 
   double share(Check check) {
