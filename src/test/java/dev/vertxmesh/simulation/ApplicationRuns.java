@@ -45,9 +45,9 @@ final class ApplicationRuns {
   private final Application application;
   private final ApplicationFaults faults;
 
-  ApplicationRuns(World world, long seed) {
+  ApplicationRuns(World world, long seed, Kind kind) {
     this.world = world;
-    this.kind = Kind.of(seed);
+    this.kind = kind;
     this.dice = kind == Kind.PLAIN ? world.timeline : new Dice(~seed);
     this.application = new Application(world);
     this.faults = new ApplicationFaults(application, dice);

@@ -47,7 +47,7 @@ final class RandomRun {
   Optional<Violation> run() {
     try {
       if (seed < 0) {
-        new ApplicationRuns(world, seed).run();
+        new ApplicationRuns(world, seed, ApplicationRuns.Kind.of(seed)).run();
         return Optional.empty();
       }
       switch (Math.floorMod(seed, 10)) {
