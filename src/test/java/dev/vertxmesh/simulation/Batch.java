@@ -22,7 +22,7 @@ final class Batch {
   private final long seeds;
   private final List<Failure> failures;
 
-  private record Failure(long seed, Invariant invariant, String summary, long time, String story) {}
+  private record Failure(Seed seed, Invariant invariant, String summary, long time, String story) {}
 
   private Batch(long seeds, List<Failure> failures, Coverage coverage) {
     this.coverage = coverage;
@@ -30,29 +30,33 @@ final class Batch {
     this.failures = failures;
   }
 
-  /** Runs the seeds on all processors, without a log. */
-  static Batch of(long... seeds) {
+  static Batch of(LongStream numbers) {
+    return of(numbers.mapToObj(Seed::of).toList());
+  }
+
+  /** Runs the seeds on all processors, without a log, and prints what they have covered. */
+  static Batch of(List<Seed> seeds) {
     Coverage coverage = new Coverage();
     AtomicInteger next = new AtomicInteger();
     List<Failure> failures =
         SimulationLog.muted(
             () ->
-                LongStream.of(seeds)
-                    .parallel()
+                seeds.parallelStream()
                     .map(any -> take(seeds, next.getAndIncrement()))
-                    .mapToObj(seed -> run(seed, new RandomRun(seed, false), coverage))
+                    .map(seed -> run(seed, new RandomRun(seed, false), coverage))
                     .flatMap(Optional::stream)
-                    .sorted(Comparator.comparingLong(Failure::seed))
+                    .sorted(Comparator.comparingLong(failure -> failure.seed().number()))
                     .toList());
-    return new Batch(seeds.length, failures, coverage);
+    System.out.println("What " + seeds.size() + " seeds have covered:\n" + coverage);
+    return new Batch(seeds.size(), failures, coverage);
   }
 
   /** Seeds begin in their order, so that the output of an interrupted search shows its extent. */
-  private static long take(long[] seeds, int index) {
+  private static Seed take(List<Seed> seeds, int index) {
     if (index > 0 && index % 500 == 0) {
-      System.out.println("At seed " + seeds[index]);
+      System.out.println("At seed " + seeds.get(index));
     }
-    return seeds[index];
+    return seeds.get(index);
   }
 
   /**
@@ -64,19 +68,13 @@ final class Batch {
     long count = Long.getLong("simulation.seeds", defaultCount);
     System.out.printf("Running -Dsimulation.first=%s -Dsimulation.seeds=%s%n", first, count);
     String kinds = System.getProperty("simulation.kinds", ".*");
-    Batch batch =
-        of(
-            LongStream.range(first, first + count)
-                .filter(seed -> seed >= 0 || ApplicationRuns.Kind.of(seed).name().matches(kinds))
-                .toArray());
-    System.out.println(
-        "What the checks have judged in " + batch.seeds + " seeds:\n" + batch.coverage);
-
-    return batch;
+    return of(
+        LongStream.range(first, first + count)
+            .filter(seed -> seed >= 0 || ApplicationRuns.Kind.of(seed).name().matches(kinds)));
   }
 
   /** Runs one seed, and prints all its messages and the log. */
-  static Batch replay(long seed) {
+  static Batch replay(Seed seed) {
     RandomRun run = new RandomRun(seed, true);
     try (SimulationLog log = new SimulationLog(run.world.history)) {
       log.open();
@@ -85,13 +83,13 @@ final class Batch {
     }
   }
 
-  private static Optional<Failure> run(long seed, RandomRun run, Coverage total) {
+  private static Optional<Failure> run(Seed seed, RandomRun run, Coverage total) {
     Optional<Violation> found = run.run();
     total.add(run.world.coverage);
     return found.map(violation -> failure(seed, run.world, violation));
   }
 
-  private static Failure failure(long seed, World world, Violation violation) {
+  private static Failure failure(Seed seed, World world, Violation violation) {
     if (violation.getCause() != null) {
       LoggerFactory.getLogger(Batch.class).error("an exception escaped", violation.getCause());
     }
@@ -121,7 +119,7 @@ final class Batch {
       }
       kinds.forEach(
           (summary, alike) -> {
-            List<Long> some = alike.stream().map(Failure::seed).limit(SEEDS_NAMED).toList();
+            List<Seed> some = alike.stream().map(Failure::seed).limit(SEEDS_NAMED).toList();
             Failure shortest = Collections.min(alike, Comparator.comparingLong(Failure::time));
             overview.append("  %s: %s, seeds %s\n".formatted(summary, alike.size(), some));
             examples.append('\n').append(shortest.story()).append('\n');

@@ -56,15 +56,19 @@ final class Coverage {
 
   @Override
   public String toString() {
-    return Stream.of(Check.values())
-        .map(
-            check ->
-                String.format(
-                    Locale.ROOT,
-                    "%5.1f %% of %7d  %s",
-                    100 * share(check),
-                    concerned.getOrDefault(check, 0L),
-                    check.text))
-        .collect(Collectors.joining("\n"));
+    Stream<String> checks =
+        Stream.of(Check.values())
+            .map(
+                check ->
+                    String.format(
+                        Locale.ROOT,
+                        "%5.1f %% of %7d  %s",
+                        100 * share(check),
+                        concerned.getOrDefault(check, 0L),
+                        check.text));
+    Stream<String> dangers =
+        Stream.of(Danger.values())
+            .map(danger -> "%13d runs  %s".formatted(runsThatReached(danger), danger.text));
+    return Stream.concat(checks, dangers).collect(Collectors.joining("\n"));
   }
 }

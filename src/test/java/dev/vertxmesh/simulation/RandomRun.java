@@ -35,19 +35,21 @@ final class RandomRun {
   final World world;
   private final Timeline timeline;
   private final long seed;
+  private final Optional<ApplicationRuns.Kind> application;
   private int latestVersion = 1;
 
-  RandomRun(long seed, boolean traced) {
-    this.world = new World(seed, traced);
+  RandomRun(Seed seed, boolean traced) {
+    this.world = new World(seed.number(), traced);
     this.timeline = world.timeline;
-    this.seed = seed;
+    this.seed = seed.number();
+    this.application = seed.kind();
   }
 
   /** Runs until the first violation, if there is any. */
   Optional<Violation> run() {
     try {
-      if (seed < 0) {
-        new ApplicationRuns(world, seed, ApplicationRuns.Kind.of(seed)).run();
+      if (application.isPresent()) {
+        new ApplicationRuns(world, seed, application.get()).run();
         return Optional.empty();
       }
       switch (Math.floorMod(seed, 10)) {

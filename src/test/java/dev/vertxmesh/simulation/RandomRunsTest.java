@@ -2,6 +2,7 @@ package dev.vertxmesh.simulation;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.vertxmesh.simulation.ApplicationRuns.Kind;
 import dev.vertxmesh.simulation.Coverage.Check;
 import java.util.List;
 import java.util.stream.LongStream;
@@ -15,116 +16,115 @@ import org.junit.jupiter.api.Test;
 class RandomRunsTest {
 
   /** Every seed that has ever violated an invariant. Add the seed with the fix. */
-  private static final long[] FAILED_BEFORE = {
-    -994714026,
-    -994712942,
-    -95001733,
-    -94001862,
-    -94000369,
-    -92008899,
-    -92002431,
-    -92001805,
-    -91008905,
-    -91008720,
-    -91007981,
-    -91004938,
-    -91002825,
-    -83009325,
-    -83008922,
-    -83007490,
-    -83004691,
-    -83004565,
-    -83003850,
-    -83003127,
-    -82009607,
-    -82009075,
-    -82007871,
-    -82007555,
-    -82007505,
-    -82007370,
-    -82006001,
-    -82005357,
-    -82005251,
-    -82004953,
-    -82004842,
-    -82004381,
-    -82003894,
-    -1000170,
-    -9499,
-    -9177,
-    -8090,
-    -6114,
-    -5208,
-    -5081,
-    -4361,
-    -3527,
-    -3022,
-    -2948,
-    -2885,
-    -2877,
-    -2865,
-    -2805,
-    -2700,
-    -2460,
-    -2160,
-    -2070,
-    -1873,
-    -1470,
-    -1365,
-    -1201,
-    -972,
-    -965,
-    -605,
-    -300,
-    -290,
-    -177,
-    -165,
-    -127,
-    -124,
-    -104,
-    279,
-    319,
-    719,
-    1170,
-    1727,
-    4440,
-    5111,
-    5628,
-    6247,
-    6630,
-    6830,
-    7717,
-    8797,
-    12250,
-    12781,
-    12877,
-    13980,
-    14013,
-    14220,
-    15591,
-    15767,
-    17952,
-    18509,
-    50239,
-    81678,
-    92069,
-    93722,
-    7000766,
-    7001356,
-    51973443,
-    51973765,
-    60003472,
-    60004440,
-    60010382,
-    93001241,
-    93009249,
-    95003718
-  };
+  private static final List<Seed> FAILED_BEFORE =
+      List.of(
+          Seed.of(-994714026, Kind.ARBITER),
+          Seed.of(-994712942, Kind.PLATFORM),
+          Seed.of(-95001733, Kind.PLAIN),
+          Seed.of(-94001862, Kind.PLATFORM),
+          Seed.of(-94000369, Kind.ARBITER),
+          Seed.of(-92008899, Kind.ARBITER),
+          Seed.of(-92002431, Kind.PLATFORM),
+          Seed.of(-92001805, Kind.NEIGHBOURS),
+          Seed.of(-91008905, Kind.NEIGHBOURS),
+          Seed.of(-91008720, Kind.ARBITER_ROLLOUT),
+          Seed.of(-91007981, Kind.PLATFORM),
+          Seed.of(-91004938, Kind.ARBITER),
+          Seed.of(-91002825, Kind.NEIGHBOURS),
+          Seed.of(-83009325, Kind.NEIGHBOURS),
+          Seed.of(-83008922, Kind.PLATFORM),
+          Seed.of(-83007490, Kind.ARBITER_ROLLOUT),
+          Seed.of(-83004691, Kind.PLATFORM),
+          Seed.of(-83004565, Kind.NEIGHBOURS),
+          Seed.of(-83003850, Kind.ARBITER_ROLLOUT),
+          Seed.of(-83003127, Kind.PLAIN),
+          Seed.of(-82009607, Kind.PLAIN),
+          Seed.of(-82009075, Kind.NAMED_NEIGHBOURS),
+          Seed.of(-82007871, Kind.PLATFORM),
+          Seed.of(-82007555, Kind.NAMED_NEIGHBOURS),
+          Seed.of(-82007505, Kind.NEIGHBOURS),
+          Seed.of(-82007370, Kind.ARBITER_ROLLOUT),
+          Seed.of(-82006001, Kind.PLATFORM),
+          Seed.of(-82005357, Kind.ARBITER),
+          Seed.of(-82005251, Kind.PLATFORM),
+          Seed.of(-82004953, Kind.PLAIN),
+          Seed.of(-82004842, Kind.PLATFORM),
+          Seed.of(-82004381, Kind.PLATFORM),
+          Seed.of(-82003894, Kind.PLAIN),
+          Seed.of(-1000170, Kind.ARBITER_ROLLOUT),
+          Seed.of(-9499, Kind.ARBITER),
+          Seed.of(-9177, Kind.ARBITER),
+          Seed.of(-8090, Kind.ARBITER_ROLLOUT),
+          Seed.of(-6114, Kind.PLAIN),
+          Seed.of(-5208, Kind.PLAIN),
+          Seed.of(-5081, Kind.PLATFORM),
+          Seed.of(-4361, Kind.PLATFORM),
+          Seed.of(-3527, Kind.PLAIN),
+          Seed.of(-3022, Kind.PLATFORM),
+          Seed.of(-2948, Kind.PLAIN),
+          Seed.of(-2885, Kind.NEIGHBOURS),
+          Seed.of(-2877, Kind.ARBITER),
+          Seed.of(-2865, Kind.NEIGHBOURS),
+          Seed.of(-2805, Kind.NEIGHBOURS),
+          Seed.of(-2700, Kind.ARBITER_ROLLOUT),
+          Seed.of(-2460, Kind.ARBITER_ROLLOUT),
+          Seed.of(-2160, Kind.ARBITER_ROLLOUT),
+          Seed.of(-2070, Kind.ARBITER_ROLLOUT),
+          Seed.of(-1873, Kind.PLAIN),
+          Seed.of(-1470, Kind.ARBITER_ROLLOUT),
+          Seed.of(-1365, Kind.NEIGHBOURS),
+          Seed.of(-1201, Kind.PLATFORM),
+          Seed.of(-972, Kind.PLAIN),
+          Seed.of(-965, Kind.NEIGHBOURS),
+          Seed.of(-605, Kind.NEIGHBOURS),
+          Seed.of(-300, Kind.ARBITER_ROLLOUT),
+          Seed.of(-290, Kind.ARBITER_ROLLOUT),
+          Seed.of(-177, Kind.ARBITER),
+          Seed.of(-165, Kind.NEIGHBOURS),
+          Seed.of(-127, Kind.PLAIN),
+          Seed.of(-124, Kind.CRASH_LOOP),
+          Seed.of(-104, Kind.CRASH_LOOP),
+          Seed.of(279),
+          Seed.of(319),
+          Seed.of(719),
+          Seed.of(1170),
+          Seed.of(1727),
+          Seed.of(4440),
+          Seed.of(5111),
+          Seed.of(5628),
+          Seed.of(6247),
+          Seed.of(6630),
+          Seed.of(6830),
+          Seed.of(7717),
+          Seed.of(8797),
+          Seed.of(12250),
+          Seed.of(12781),
+          Seed.of(12877),
+          Seed.of(13980),
+          Seed.of(14013),
+          Seed.of(14220),
+          Seed.of(15591),
+          Seed.of(15767),
+          Seed.of(17952),
+          Seed.of(18509),
+          Seed.of(50239),
+          Seed.of(81678),
+          Seed.of(92069),
+          Seed.of(93722),
+          Seed.of(7000766),
+          Seed.of(7001356),
+          Seed.of(51973443),
+          Seed.of(51973765),
+          Seed.of(60003472),
+          Seed.of(60004440),
+          Seed.of(60010382),
+          Seed.of(93001241),
+          Seed.of(93009249),
+          Seed.of(95003718));
 
   @Test
   void invariantsHoldForOneSeedOfEachKind() {
-    Batch batch =
-        Batch.of(LongStream.concat(LongStream.rangeClosed(10, 19), LongStream.of(39)).toArray());
+    Batch batch = Batch.of(LongStream.concat(LongStream.rangeClosed(10, 19), LongStream.of(39)));
 
     assertThat(batch.hasFailures()).withFailMessage(batch::report).isFalse();
   }
@@ -132,8 +132,8 @@ class RandomRunsTest {
   @Test
   @Tag("computing")
   void invariantsHold() {
-    Long replayed = Long.getLong("simulation.seed");
-    Batch batch = replayed == null ? Batch.range(1, 200) : Batch.replay(replayed);
+    String replayed = System.getProperty("simulation.seed");
+    Batch batch = replayed == null ? Batch.range(1, 200) : Batch.replay(Seed.parse(replayed));
 
     assertThat(batch.hasFailures()).withFailMessage(batch::report).isFalse();
     if (replayed == null) {
@@ -146,7 +146,7 @@ class RandomRunsTest {
   @Test
   @Tag("computing")
   void invariantsHoldForApplications() {
-    Batch batch = Batch.of(LongStream.range(-100, 0).toArray());
+    Batch batch = Batch.of(LongStream.range(-100, 0));
 
     assertThat(batch.hasFailures()).withFailMessage(batch::report).isFalse();
   }
@@ -169,7 +169,7 @@ class RandomRunsTest {
   }
 
   private static List<String> history(long seed) {
-    RandomRun run = new RandomRun(seed, false);
+    RandomRun run = new RandomRun(Seed.of(seed), false);
     SimulationLog.muted(run::run);
     return run.world.history.lines();
   }
