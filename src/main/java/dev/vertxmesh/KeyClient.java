@@ -63,7 +63,7 @@ final class KeyClient implements KeyRouter.Ranked, RefreshRelay.Keys {
     router.readFrom(source);
     source.askWith(this::answer);
     Optional<DurableEntries> record =
-        mesh.record().outlivesEpochs()
+        mesh.record().failsOver()
             ? NodeQuorum.of(client.vertx()).durableEntries()
             : Optional.empty();
     relay =

@@ -341,7 +341,7 @@ final class MeshClient {
             found -> {
               Optional<MeshRecord> mesh = found.resultAt(0);
               Optional<ControllerRecord> running = found.resultAt(1);
-              if (mesh.filter(other -> other.outlivesEpochs() && !other.hasEnded()).isPresent()) {
+              if (mesh.filter(other -> other.failsOver() && !other.hasEnded()).isPresent()) {
                 throw new MeshException(
                     "the mesh name '%s' is taken by verticles that an application offers: choose another name"
                         .formatted(spec.name));
@@ -418,7 +418,7 @@ final class MeshClient {
   /** Returns the state that all handles of the mesh share, and creates it if necessary. */
   MeshClientState open(MeshRecord record) {
     meshes.values().removeIf(unused -> unused.refersTo(null));
-    if (record.outlivesEpochs() && !watchesRegistry.getAndSet(true)) {
+    if (record.failsOver() && !watchesRegistry.getAndSet(true)) {
       Contexts.eventBus(vertx)
           .runOnContext(turn -> registry.meshes().watch(this::onWritten, removed -> {}));
     }
@@ -448,7 +448,7 @@ final class MeshClient {
 
   /** Keeps the handles of an offered mesh current, whichever JVM spawns, resizes or moves it. */
   private void onWritten(MeshRecord record) {
-    if (record.outlivesEpochs()) {
+    if (record.failsOver()) {
       Optional.ofNullable(meshes.get(record.name()))
           .map(WeakReference::get)
           // A late event of a withdrawn mesh must not terminate the handle of the next one.
@@ -462,7 +462,7 @@ final class MeshClient {
    * state.
    */
   void forget(MeshClientState mesh) {
-    if (!mesh.record().outlivesEpochs()) {
+    if (!mesh.record().failsOver()) {
       meshes.computeIfPresent(mesh.name(), (name, known) -> known.refersTo(mesh) ? null : known);
     }
   }

@@ -168,7 +168,7 @@ final class MeshClientState implements Destination {
     } else if (found.epoch() > epoch() && !superseded) {
       superseded = true;
       // The messages that wait for a successor must not reach the ranks of another kind of mesh.
-      if (record.outlivesEpochs() && messenger != null) {
+      if (record.failsOver() && messenger != null) {
         messenger.reset();
       }
     }
@@ -286,7 +286,7 @@ final class MeshClientState implements Destination {
 
   @Override
   public Optional<String> standby() {
-    return record.outlivesEpochs() ? ApplicationNode.standby(client.vertx()) : Optional.empty();
+    return record.failsOver() ? ApplicationNode.standby(client.vertx()) : Optional.empty();
   }
 
   @Override
@@ -296,7 +296,7 @@ final class MeshClientState implements Destination {
     String errorPrefix = "mesh '" + name() + "'";
     Request<FoundRanks> request =
         new Request<>(errorPrefix, Action.FIND_RANKS, query, FoundRanks.class, timeout);
-    (record.outlivesEpochs() ? findOffered(request, query) : client.askController(record, request))
+    (record.failsOver() ? findOffered(request, query) : client.askController(record, request))
         .onSuccess(found -> found.running().forEach(this::onRunning))
         .onComplete(found -> caller.runOnContext(turn -> answer.handle(found)));
     return answer.future();
@@ -415,7 +415,7 @@ final class MeshClientState implements Destination {
         .get()
         .recover(
             failure ->
-                record.outlivesEpochs()
+                record.failsOver()
                         && !record.hasEnded()
                         && ErrorCode.NOT_FOUND.matches(failure)
                         && !remaining.isNegative()

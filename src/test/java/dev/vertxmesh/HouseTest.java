@@ -357,7 +357,7 @@ class HouseTest {
           .should()
           .accessTargetWhere(
               JavaAccess.Predicates.target(
-                  nameMatching("offerKind|outlivesEpochs|direct|is(Offered|Diskless|Application)")))
+                  nameMatching("offerKind|failsOver|direct|is(Offered|Diskless|Application)")))
           .as("only the classes of a role ask whether a mesh is offered, or a node has a disk");
 
   @ArchTest
@@ -375,7 +375,7 @@ class HouseTest {
   void fewLinesAskWhetherAMeshIsOffered() throws IOException {
     Pattern question =
         Pattern.compile(
-            "\\b(isOffered|isDirect|direct|offerKind)\\(\\)(?! \\{|\\.orElseThrow\\(\\)(?!\\.fails))|::isDirect\\b");
+            "\\b(isOffered|scope(\\(\\))?\\.failsOver|direct|offerKind)\\(\\)(?! \\{|\\.orElseThrow\\(\\)(?!\\.fails))|Controller::failsOver\\b");
     assertThat(sources().values().stream().flatMap(String::lines).filter(question.asPredicate()))
         .hasSizeLessThanOrEqualTo(ROLE_QUESTIONS);
   }

@@ -399,7 +399,7 @@ final class ControlledMesh implements MeshLifecycle, PlanRunner.Listener {
   }
 
   private void onHealth(LocalHealth.Change change, String reason) {
-    if (scope.isDirect() && scope.node().census().meshes() > MAX_NAMES_WITH_STALL_EVENTS) {
+    if (scope.failsOver() && scope.node().census().meshes() > MAX_NAMES_WITH_STALL_EVENTS) {
       return;
     }
     if (mesh.isUp() && mesh.phase() != Phase.ENDED && !mesh.isExhausted()) {

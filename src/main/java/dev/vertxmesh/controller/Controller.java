@@ -127,7 +127,7 @@ final class Controller {
     return controlled.ended();
   }
 
-  boolean isDirect() {
+  boolean failsOver() {
     return meshConfig.spec().offerKind().filter(OfferKind::failsOver).isPresent();
   }
 
@@ -260,7 +260,7 @@ final class Controller {
         CurrentMesh.first(meshConfig.spec().withoutActorType(), found.shape(), found.members());
     return MeshRegistration.claim(scope, found.shape(), found.listing())
         .compose(
-            entry -> scope.isDirect() ? requireNotStored(entry) : Future.succeededFuture(entry))
+            entry -> scope.failsOver() ? requireNotStored(entry) : Future.succeededFuture(entry))
         .map(entry -> begin(scope, entry, state, found.survey()));
   }
 
@@ -313,7 +313,7 @@ final class Controller {
    */
   private void watchForLaterMesh() {
     MeshRecord own = registration.record();
-    if (closing || !own.outlivesEpochs()) {
+    if (closing || !own.failsOver()) {
       return;
     }
     Consumer<MeshRecord> review =
@@ -332,7 +332,7 @@ final class Controller {
   private Future<Void> takeOver(Predecessor before) {
     Term term = new Term(before.mesh().epoch(), before.takeovers());
     ControllerContext scope = ControllerContext.of(node, meshConfig, term);
-    scope.quorum().pin(before.mesh().clusterId().filter(any -> before.mesh().outlivesEpochs()));
+    scope.quorum().pin(before.mesh().clusterId().filter(any -> before.mesh().failsOver()));
     SavedMesh.State state = before.saved().state();
     HostSurvey survey = new HostSurvey(scope, state.members().hosts());
     return MeshRegistration.takeOver(scope, before.mesh())

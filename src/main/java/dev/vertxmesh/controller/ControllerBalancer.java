@@ -86,7 +86,7 @@ final class ControllerBalancer {
     Map<String, Integer> counts = new TreeMap<>();
     voters.forEach(voter -> counts.put(voter, 0));
     node.registry().meshes().cached().stream()
-        .filter(MeshRecord::outlivesEpochs)
+        .filter(MeshRecord::failsOver)
         .forEach(mesh -> counts.computeIfPresent(mesh.node(), (voter, count) -> count + 1));
     int own = counts.getOrDefault(node.registry().membership().localNode(), 0);
     return counts.entrySet().stream()

@@ -43,7 +43,7 @@ record ControllerHandover(
 
   static ControllerHandover of(ControllerContext scope) {
     ControllerNode node = scope.node();
-    if (scope.isDirect()) {
+    if (scope.failsOver()) {
       // Heartbeats keep the voters current, and a review would cost a query for each mesh.
       return new ControllerHandover(
           scope,

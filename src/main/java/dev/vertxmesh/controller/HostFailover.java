@@ -17,7 +17,7 @@ record HostFailover(ControllerHost node, Settings settings) implements FailoverR
 
   @Override
   public boolean recovers(MeshRecord mesh) {
-    return !mesh.outlivesEpochs();
+    return !mesh.failsOver();
   }
 
   @Override

@@ -50,7 +50,7 @@ final class LocalControllers implements Shareable {
 
   /** The controllers of directly placed meshes. */
   synchronized List<Controller> movable() {
-    return byMesh.values().stream().flatMap(Set::stream).filter(Controller::isDirect).toList();
+    return byMesh.values().stream().flatMap(Set::stream).filter(Controller::failsOver).toList();
   }
 
   /**

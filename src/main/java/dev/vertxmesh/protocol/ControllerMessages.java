@@ -473,6 +473,9 @@ public final class ControllerMessages {
       if (actors && on.isEmpty() && offered.isEmpty()) {
         throw new IllegalArgumentException("field 'on' is missing: the proc mesh for the actors");
       }
+      if (actors && supervised && members.isEmpty()) {
+        throw new IllegalArgumentException("field 'members' is missing: the supervising proc");
+      }
       if (actors && type.isEmpty()) {
         throw new IllegalArgumentException("field 'type' is missing: the class of the verticle");
       }

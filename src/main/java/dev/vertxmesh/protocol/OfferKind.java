@@ -58,7 +58,10 @@ public enum OfferKind {
     return type;
   }
 
-  /** Whether its ranks move between JVMs, and therefore need quorum. */
+  /**
+   * Whether its ranks move between the JVMs that offer them, and therefore need quorum. Those JVMs
+   * spawn the mesh again, in a new epoch, if the cluster loses it.
+   */
   public boolean failsOver() {
     return this != SUPERVISED;
   }

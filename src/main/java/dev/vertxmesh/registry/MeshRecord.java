@@ -218,15 +218,27 @@ public record MeshRecord(
     return OfferKind.isKeyed(type, extent);
   }
 
-  /** Whether applications offer this mesh, and spawn it again if the cluster loses it. */
-  public boolean outlivesEpochs() {
+  /**
+   * Whether applications offer this mesh, and its kind {@linkplain OfferKind#failsOver fails over}.
+   */
+  public boolean failsOver() {
     return offerKind().filter(OfferKind::failsOver).isPresent();
+  }
+
+  /**
+   * As {@link #failsOver()}.
+   *
+   * @deprecated use {@link #failsOver()}
+   */
+  @Deprecated(since = "0.9")
+  public boolean outlivesEpochs() {
+    return failsOver();
   }
 
   /** Whether a handle of {@code earlier} also refers to this mesh. */
   public boolean continues(MeshRecord earlier) {
     return epoch == earlier.epoch
-        || (outlivesEpochs()
+        || (failsOver()
             && type.equals(earlier.type)
             && isKeyed() == earlier.isKeyed()
             && epoch > earlier.epoch);
@@ -253,7 +265,7 @@ public record MeshRecord(
 
   /** Whether this is a {@linkplain #awaited placeholder}. */
   public boolean isAwaited() {
-    return epoch == 0 && outlivesEpochs();
+    return epoch == 0 && failsOver();
   }
 
   /** Whether this is the actor mesh of a deployed service. */
@@ -293,7 +305,7 @@ public record MeshRecord(
    * these {@link Quorum#clusterIds}.
    */
   public boolean isOfAnotherApplication(String own, List<String> clusterIds) {
-    return outlivesEpochs()
+    return failsOver()
         && !application.orElse("").equals(own)
         && clusterId.filter(clusterIds::contains).isEmpty();
   }

@@ -56,6 +56,10 @@ class MessageErrorsTest {
             "{'mesh':'m','kind':'actors'}",
             "field 'on' is missing: the proc mesh for the actors"),
         Arguments.of(
+            SpawnMesh.class,
+            "{'mesh':'m','kind':'actors','type':'mesh:supervised'}",
+            "field 'members' is missing: the supervising proc"),
+        Arguments.of(
             StateReport.class, REPORT.formatted("[{}]"), "field 'states[0].ranks' is missing"),
         Arguments.of(
             StateReport.class,

@@ -188,7 +188,7 @@ final class ApplicationVote implements ApplicationRule, VotingQuorum.Observer {
    */
   private boolean mayRunOnAPeer(MeshRecord mesh) {
     String owner = mesh.application().orElse(self.application());
-    return mesh.outlivesEpochs()
+    return mesh.failsOver()
         && !mesh.hasEnded()
         && (named.isEmpty() || owner.equals(self.application()))
         && (offered.isEmpty() || offered.contains(mesh.name()))

@@ -46,8 +46,7 @@ final class VoterSearch {
     hasStrangers = !strangers.isEmpty();
     hasMesh =
         ports.meshes().get().stream()
-            .filter(
-                mesh -> offered.contains(mesh.name()) && mesh.outlivesEpochs() && !mesh.hasEnded())
+            .filter(mesh -> offered.contains(mesh.name()) && mesh.failsOver() && !mesh.hasEnded())
             .anyMatch(mesh -> belongsToVoters(mesh, clusterIds));
     Duration now = ports.scheduler().now();
     foundAt.values().removeIf(time -> now.compareTo(time.plus(memory)) >= 0);

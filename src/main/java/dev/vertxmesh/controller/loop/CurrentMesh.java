@@ -117,7 +117,7 @@ public final class CurrentMesh implements MeshView {
         scope.pollInterval().toMillis(),
         Set.of(),
         scope.service().isPresent(),
-        scope.isDirect() || scope.spec().isKeyed());
+        scope.failsOver() || scope.spec().isKeyed());
   }
 
   /** The state of a new mesh. */

@@ -234,7 +234,7 @@ public final class MeshRegistration {
    */
   private boolean isReplacement(MeshRecord found) {
     return found.epoch() > scope.epoch()
-        && (!scope.isDirect() || scope.registry().membership().isPresent(found.node()));
+        && (!scope.failsOver() || scope.registry().membership().isPresent(found.node()));
   }
 
   /**

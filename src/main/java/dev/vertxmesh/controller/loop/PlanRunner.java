@@ -73,7 +73,7 @@ public final class PlanRunner {
     this.listener = listener;
     this.scope = mesh.scope();
     this.tokens =
-        scope.isDirect() ? Optional.of(new FencingTokens(mesh, loop::run)) : Optional.empty();
+        scope.failsOver() ? Optional.of(new FencingTokens(mesh, loop::run)) : Optional.empty();
   }
 
   /**

@@ -239,7 +239,7 @@ public final class RemnantWait {
   }
 
   private Future<Boolean> haveProcsExited(Remnant remnant, boolean restarted) {
-    if (remnant.host().isEmpty() || scope.isDirect()) {
+    if (remnant.host().isEmpty() || scope.failsOver()) {
       return Future.succeededFuture(false);
     }
     return probe

@@ -51,7 +51,7 @@ final class Remnants {
                     ids.stream().distinct().toList(),
                     scope.kind() == Policy.Kind.ACTORS,
                     spec.isStandalone(),
-                    (spec.fastFailover().orElse(false) || scope.isDirect())
+                    (spec.fastFailover().orElse(false) || scope.failsOver())
                         && quorum.fencesItself(member.node()),
                     timeLeft(scope, spec, member.node()))));
     return Remnant.after(Duration.ZERO, remnants);

@@ -89,7 +89,7 @@ public record MeshMembers(
                 gate,
                 Optional.empty(),
                 Optional.empty());
-    if (mesh.scope().isDirect()) {
+    if (mesh.scope().failsOver()) {
       return members.apply(new OfferObserver(parts, reader), PlacedActorSteps.fenced(mesh));
     }
     SupervisedObserver supervised = new SupervisedObserver(mesh, parts.loop(), reader, targets);

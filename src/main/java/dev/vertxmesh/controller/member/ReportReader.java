@@ -77,7 +77,7 @@ public record ReportReader(MeshView mesh, PlanLoop loop, RankEvents events) {
    * same id, so a start that it lacks after a takeover was only planned, and has not failed.
    */
   private Report explainAbsence(Placed gone, Member agent) {
-    if (mesh.scope().isDirect()
+    if (mesh.scope().failsOver()
         && gone.instance().isStarting()
         && mesh.unverified().containsAll(gone.ranks())) {
       return Reports.stopped(gone, mesh.subjectOf(gone), "its controller moved before it started");

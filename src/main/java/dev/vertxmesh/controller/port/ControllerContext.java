@@ -13,6 +13,7 @@ import dev.vertxmesh.protocol.ControllerMessages.SpawnMesh;
 import dev.vertxmesh.protocol.ErrorCode;
 import dev.vertxmesh.protocol.InternalNames;
 import dev.vertxmesh.protocol.Json;
+import dev.vertxmesh.protocol.OfferKind;
 import dev.vertxmesh.protocol.ServiceMessages;
 import dev.vertxmesh.protocol.Term;
 import dev.vertxmesh.protocol.Transport;
@@ -227,9 +228,11 @@ public record ControllerContext(
     return spec.kind() == MeshKind.ACTORS && spec.on().isEmpty();
   }
 
-  /** Whether the ranks are placed directly on the JVMs that offer them, and move between those. */
-  public boolean isDirect() {
-    return isOffered() && spec.members().isEmpty();
+  /**
+   * Whether applications offer this mesh, and its kind {@linkplain OfferKind#failsOver fails over}.
+   */
+  public boolean failsOver() {
+    return spec.offerKind().filter(OfferKind::failsOver).isPresent();
   }
 
   /** Whether this is the proc mesh of a service. */

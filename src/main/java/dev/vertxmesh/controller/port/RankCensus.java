@@ -59,7 +59,7 @@ public final class RankCensus {
   }
 
   public synchronized void onListed(MeshRecord mesh) {
-    if (mesh.outlivesEpochs() && !mesh.hasEnded()) {
+    if (mesh.failsOver() && !mesh.hasEnded()) {
       Map<String, Integer> shares = new HashMap<>();
       mesh.members().forEach(proc -> shares.merge(proc, 1, Integer::sum));
       update(mesh.name(), () -> listed.put(mesh.name(), mesh.isKeyed() ? ofKeys(shares) : shares));
