@@ -6,6 +6,7 @@ import dev.vertxmesh.model.NameRules;
 import dev.vertxmesh.protocol.ControllerMessages.SpawnMesh;
 import dev.vertxmesh.protocol.InternalNames;
 import dev.vertxmesh.protocol.Json;
+import dev.vertxmesh.protocol.ProcMessages.SpawnActors;
 import dev.vertxmesh.protocol.Term;
 import io.vertx.core.json.JsonArray;
 import io.vertx.core.json.JsonObject;
@@ -27,6 +28,8 @@ public record ControllerRecord(
   private static final Integer JARS_VERSION = 1;
   private static final String LINEAGE = "lineage";
   private static final Integer LINEAGE_VERSION = 1;
+  private static final String TOKENS = "tokens";
+  private static final Integer TOKENS_VERSION = 1;
 
   public ControllerRecord {
     NameRules.require("mesh", mesh);
@@ -70,6 +73,24 @@ public record ControllerRecord(
   public boolean isAheadOf(ControllerRecord other) {
     return !Objects.equals(state.getValue(LINEAGE), other.state.getValue(LINEAGE))
         && lineage().isAheadOf(other.lineage());
+  }
+
+  /** Encodes the last reserved fencing token as a part of the state, like the list of jars. */
+  public static JsonObject listing(long lastToken) {
+    return JsonObject.of(TOKENS, JsonObject.of("version", TOKENS_VERSION, "last", lastToken));
+  }
+
+  /**
+   * The epoch that its fencing tokens have reached, which a later mesh of the name must exceed.
+   * Only offered meshes record that, from release 0.9 on.
+   */
+  public long reachedEpoch() {
+    return order.offerKind().isPresent()
+            && state.getValue(TOKENS) instanceof JsonObject tokens
+            && TOKENS_VERSION.equals(tokens.getValue("version"))
+            && tokens.getValue("last") instanceof Number last
+        ? last.longValue() / SpawnActors.fencingToken(1, 0)
+        : epoch;
   }
 
   /** Returns a copy with the given takeover count. */

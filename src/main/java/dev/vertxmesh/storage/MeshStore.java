@@ -319,13 +319,17 @@ public final class MeshStore implements ControllerStore {
             awaitMajority(ports.scheduler().now().plus(QUORUM_WAIT))
                 .compose(read -> registry.restore(mesh))
                 .compose(restored -> registry.latest(mesh))
-                .map(
-                    found -> {
-                      if (found.isEmpty()) {
-                        replication.requireUndamaged(mesh);
-                      }
-                      return found;
-                    }));
+                .compose(
+                    found ->
+                        found.isEmpty()
+                            ? prepareSpawn(mesh).map(found)
+                            : Future.succeededFuture(found)));
+  }
+
+  /** The caller may spawn the name next, and its clock may be behind those that gave the tokens. */
+  private Future<?> prepareSpawn(String mesh) {
+    replication.requireUndamaged(mesh);
+    return ports.reserveEpoch().apply(replica.lastEpoch());
   }
 
   private Future<?> awaitMajority(Duration deadline) {

@@ -63,6 +63,9 @@ final class Replica {
 
   private final Set<String> tombstones = new LinkedHashSet<>();
 
+  /** The highest epoch that the fencing tokens of any mesh have reached, even of a deleted one. */
+  private long reachedEpoch;
+
   /** The meshes whose background write has not reached the disk yet. */
   private final Set<String> unsaved = new HashSet<>();
 
@@ -120,13 +123,12 @@ final class Replica {
     return terms.all();
   }
 
-  /** The highest epoch of any mesh, including those of which only the term is left. */
+  /** The highest epoch of any mesh or token, including meshes of which only the term is left. */
   long lastEpoch() {
     return LongStream.concat(
             meshes.values().stream().mapToLong(StoredMesh::epoch),
             terms().stream().mapToLong(entry -> entry.term().epoch()))
-        .max()
-        .orElse(0);
+        .reduce(reachedEpoch, Math::max);
   }
 
   List<String> clusterIds() {
@@ -343,6 +345,8 @@ final class Replica {
     StoredMesh merged = terms.of(combined).map(combined::after).orElse(combined);
     meshes.put(mesh.name(), merged);
     terms.note(merged);
+    mesh.controller()
+        .ifPresent(record -> reachedEpoch = Math.max(reachedEpoch, record.reachedEpoch()));
     boolean isReinstated =
         known.filter(before -> combined.revision().isAfter(before.revision())).isPresent()
             && combined.revision().isAfter(mesh.revision());

@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.vertxmesh.model.Cause.DetectedBy;
 import java.time.Duration;
 import java.util.List;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
@@ -41,6 +42,25 @@ class TokenScenariosTest extends Scenario {
 
     assertThat(awaitOtherThan(own).spawn.fencingToken())
         .isGreaterThan(isolated.spawn.fencingToken());
+  }
+
+  @Test
+  void nameThatReturnsOnASlowClockContinuesAboveATokenThatTheRegistryHasMissed() {
+    application.start(3);
+    application.check.awaitConvergence();
+    ApplicationJvm fast = application.controllerOf(BILLING);
+    fast.jvm.wallOrigin += Duration.ofHours(1).toMillis();
+    OfferedActor first = application.check.serving(BILLING).get(0);
+    faults.failRegistryCalls(1, Duration.ofSeconds(3));
+    first.owner.jvm.execute(() -> first.fail(DetectedBy.ESCAPE));
+    OfferedActor ahead = awaitOtherThan(first);
+    fast.jvm.wallOrigin -= Duration.ofHours(1).toMillis();
+    application.up().forEach(jvm -> world.await(jvm.withdraw(BILLING)));
+
+    application.up().get(2).offer(BILLING, 1);
+
+    assertThat(awaitOtherThan(ahead).spawn.fencingToken())
+        .isGreaterThan(ahead.spawn.fencingToken());
   }
 
   private OfferedActor awaitOtherThan(OfferedActor known) {

@@ -7,6 +7,7 @@ import dev.vertxmesh.protocol.ControllerMessages.SpawnMesh;
 import dev.vertxmesh.protocol.ErrorCode;
 import dev.vertxmesh.protocol.InternalNames;
 import dev.vertxmesh.protocol.Json;
+import dev.vertxmesh.protocol.ProcMessages.SpawnActors;
 import dev.vertxmesh.protocol.ServiceControl.ApplyService;
 import dev.vertxmesh.protocol.Term;
 import dev.vertxmesh.reconciler.Assignments;
@@ -133,6 +134,10 @@ public record SavedMesh(State state, List<Subscriber> subscribers, SavedLog even
                     state.exhausted));
     JsonObject format = JsonObject.of("format", spec.isKeyed() ? KEYED_FORMAT : FORMAT);
     JsonObject forStore = ControllerRecord.listing(plan.jars()).mergeIn(lineage);
+    if (spec.offerKind().isPresent()) {
+      forStore.mergeIn(
+          ControllerRecord.listing(SpawnActors.fencingToken(term.epoch(), plan.reserved)));
+    }
     JsonObject json =
         Json.deferred(
             new JsonObject().mergeIn(format).mergeIn(forStore),
