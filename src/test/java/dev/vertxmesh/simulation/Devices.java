@@ -198,7 +198,8 @@ final class Devices implements Workload {
   /** Also makes a last edit, which must touch only its own keys. */
   @Override
   public void awaitConvergence() {
-    awaitRest(Duration.ofSeconds(15));
+    // A rebalancing waits for up to 30 s, until a JVM whose keys have failed has proved itself.
+    awaitRest(Duration.ofSeconds(35));
     Map<String, OfferedActor> others = serving();
     List<String> removed =
         others.keySet().stream()
