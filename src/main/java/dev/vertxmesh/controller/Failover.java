@@ -218,7 +218,7 @@ final class Failover {
                 mesh ->
                     !isForeign(mesh)
                         && (role.examinesResuming() || !resuming.containsKey(mesh.name())))
-            .filter(mesh -> isFenced(mesh) || health.maySeeDepartures())
+            .filter(mesh -> isFenced(mesh) || isAbandoned(mesh) || health.maySeeDepartures())
             .map(this::recover)
             .toList());
   }
