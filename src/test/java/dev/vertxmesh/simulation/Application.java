@@ -17,14 +17,19 @@ import io.vertx.core.Future;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.IntSummaryStatistics;
 import java.util.List;
 import java.util.Map;
+import java.util.NavigableMap;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.function.Consumer;
+import java.util.function.LongSupplier;
 import java.util.function.Supplier;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
 /** The JVMs of an application, the platform that starts and stops them, and their operator. */
@@ -50,9 +55,6 @@ final class Application {
   /** The applications with which it shares its voters, including itself. */
   final List<Application> electorate = new ArrayList<>(List.of(this));
 
-  /** The nodes that exist. */
-  final Set<String> nodes = new TreeSet<>();
-
   /** What the JVMs that start from now on offer. */
   final Map<String, Integer> version = new TreeMap<>();
 
@@ -69,6 +71,14 @@ final class Application {
   boolean isClustered = true;
 
   boolean hasNodeList = true;
+
+  /** By how much the list lags that a new JVM reads. */
+  Supplier<Duration> listLag = () -> Duration.ZERO;
+
+  /** True plants a fault: a restarted JVM may read a list from the time of its predecessor. */
+  boolean listMayPredateRestart;
+
+  int initialNodes = 1;
 
   /**
    * Whether a host name has a suffix for its run, as it has without a list or a configured name.
@@ -87,6 +97,10 @@ final class Application {
 
   private final List<ApplicationJvm> jvms = new ArrayList<>();
 
+  /** The nodes that have existed from each time on. */
+  private final NavigableMap<Long, Set<String>> nodes =
+      new TreeMap<>(Map.of(Long.MIN_VALUE, Set.of()));
+
   private final String prefix;
 
   Application(World world) {
@@ -104,17 +118,48 @@ final class Application {
     this.check = new ApplicationCheck(world, this);
   }
 
-  Optional<Supplier<Future<Set<String>>>> nodeList() {
+  Optional<Supplier<Future<Set<String>>>> nodeList(ApplicationJvm reader) {
+    Duration lag = listLag.get();
+    if (!lag.isZero()) {
+      world.history.step("the list of " + reader + " lags by " + lag);
+    }
+    boolean isRestart = jvms.stream().anyMatch(jvm -> jvm != reader && jvm.pod.equals(reader.pod));
+    long earliest = isRestart && !listMayPredateRestart ? world.timeline.now() : Long.MIN_VALUE;
+    LongSupplier time = () -> Math.max(earliest, world.timeline.now() - lag.toMillis());
     return hasNodeList && isClustered
-        ? Optional.of(() -> Future.succeededFuture(Set.copyOf(nodes)))
+        ? Optional.of(() -> Future.succeededFuture(readList(reader, time.getAsLong())))
         : Optional.empty();
   }
 
+  private Set<String> readList(ApplicationJvm reader, long time) {
+    Set<String> listed = nodes.floorEntry(time).getValue();
+    if (reader.tenure() == 0
+        && listed.contains(reader.pod)
+        && up().stream().anyMatch(jvm -> jvm.tenure() > 0 && !listed.contains(jvm.pod))) {
+      world.coverage.reach(Danger.LIST_LACKS_VOTER);
+    }
+    return listed;
+  }
+
+  void unlist(String pod) {
+    editList(names -> names.remove(pod));
+  }
+
+  private void editList(Consumer<Set<String>> edit) {
+    Set<String> names = new TreeSet<>(nodes.lastEntry().getValue());
+    edit.accept(names);
+    nodes.put(world.timeline.now(), Set.copyOf(names));
+  }
+
   Settings settings() {
-    return name.isEmpty()
-        ? world.settings
-        : world.settings.with(
-            SettingsLayer.commandLine(Map.of(MeshSettings.APPLICATION.name(), name)));
+    Map<String, String> own = new HashMap<>();
+    if (!name.isEmpty()) {
+      own.put(MeshSettings.APPLICATION.name(), name);
+    }
+    if (initialNodes > 1) {
+      own.put(MeshSettings.QUORUM_INITIAL_HOSTS.name(), String.valueOf(initialNodes));
+    }
+    return world.settings.with(SettingsLayer.commandLine(own));
   }
 
   void setClocks(Jvm jvm) {
@@ -165,13 +210,19 @@ final class Application {
   }
 
   String nextName() {
-    return prefix + "pod" + jvms.size();
+    return nextNames(1).get(0);
+  }
+
+  List<String> nextNames(int count) {
+    return IntStream.range(jvms.size(), jvms.size() + count)
+        .mapToObj(index -> prefix + "pod" + index)
+        .toList();
   }
 
   ApplicationJvm launch(String pod) {
     String node = pod + "-" + jvms.size();
     world.history.step("start " + node + " with " + version);
-    nodes.add(pod);
+    editList(names -> names.add(pod));
     ApplicationJvm jvm = new ApplicationJvm(this, pod, node, version);
     jvms.add(jvm);
     return jvm;
@@ -194,7 +245,7 @@ final class Application {
 
   void delete(ApplicationJvm jvm) {
     jvm.kill();
-    nodes.remove(jvm.pod);
+    unlist(jvm.pod);
   }
 
   /** Kills the JVM, and starts the next one on its node, as Kubernetes restarts a container. */
@@ -218,7 +269,7 @@ final class Application {
   void powerOff(ApplicationJvm jvm) {
     world.history.step(jvm + " loses power");
     jvm.jvm.exit();
-    nodes.remove(jvm.pod);
+    unlist(jvm.pod);
   }
 
   /**

@@ -5,8 +5,10 @@ import dev.vertxmesh.protocol.Action;
 import dev.vertxmesh.protocol.Addresses;
 import dev.vertxmesh.protocol.ControllerMessages.FindRanks;
 import dev.vertxmesh.protocol.ControllerMessages.FoundRanks;
+import dev.vertxmesh.protocol.ProcMessages.SpawnActors;
 import dev.vertxmesh.registry.MeshRecord;
 import dev.vertxmesh.simulation.Violation.Invariant;
+import io.vertx.core.Future;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -36,6 +38,9 @@ final class ApplicationCheck {
   /** A third of the default timeout of an ask. */
   private static final long ASK_LIMIT_MILLIS = 10_000;
 
+  /** How far a token may lag behind the clock. */
+  private static final long TOKEN_LAG_MILLIS = 1_000;
+
   /** The imbalance from which ranks of any name move. */
   private static final int CROWDED = 4;
 
@@ -56,7 +61,6 @@ final class ApplicationCheck {
   private final Map<OfferedActor, Optional<String>> clusters = new HashMap<>();
 
   private final Set<ApplicationJvm> hadQuorum = new HashSet<>();
-  private final Map<OfferedActor, Long> createdAt = new HashMap<>();
   private final Map<ApplicationJvm, Long> tenures = new LinkedHashMap<>();
 
   /** The instances whose tokens come from the arbiter, which is not so during its rollout. */
@@ -71,12 +75,22 @@ final class ApplicationCheck {
   /** The instances of living JVMs that each JVM has at some time taken for dead. */
   private final Map<ApplicationJvm, Set<OfferedActor>> forgotten = new HashMap<>();
 
+  /** What the wall clock of its controller showed when each token was first sent. */
+  private final Map<Token, Long> sentAt = new HashMap<>();
+
   private boolean graceful;
   private int starts;
+
+  private record Token(String mesh, long value) {
+    static Token of(SpawnActors spawn) {
+      return new Token(spawn.mesh(), spawn.fencingToken());
+    }
+  }
 
   ApplicationCheck(World world, Application application) {
     this.world = world;
     this.application = application;
+    world.network.onSent = world.network.onSent.andThen(this::onSent);
   }
 
   /** All instances that the mesh has had, in the order of their start. */
@@ -99,7 +113,7 @@ final class ApplicationCheck {
             held -> !held.getKey().jvm.isAlive() || held.getKey().tenure() != held.getValue());
     if (tenures.isEmpty()) {
       quorumRegainedAt = world.timeline.now();
-      beforeLossOfQuorum.addAll(createdAt.keySet());
+      beforeLossOfQuorum.addAll(clusters.keySet());
     }
     application.up().stream()
         .filter(jvm -> jvm.tenure() > 0)
@@ -110,7 +124,6 @@ final class ApplicationCheck {
   /** An instance never resumes its work, so comparing at each start covers all times. */
   void onStart(OfferedActor actor) {
     String mesh = actor.spawn.mesh();
-    createdAt.put(actor, world.timeline.now());
     clusters.put(actor, actor.owner.quorum().clusterIds().stream().findFirst());
     actor.owner.quorum().tokenCeiling().ifPresent(any -> belowCeiling.add(actor));
     boolean isOwn = !isOfAWorkload(mesh);
@@ -133,6 +146,12 @@ final class ApplicationCheck {
     }
     actors.computeIfAbsent(mesh, first -> new ArrayList<>()).add(actor);
     application.workloads.forEach(workload -> workload.onChange(actor));
+  }
+
+  private void onSent(Object request, Future<?> answer) {
+    if (request instanceof SpawnActors spawn) {
+      sentAt.putIfAbsent(Token.of(spawn), world.timeline.current().jvm.epochMillis());
+    }
   }
 
   /** The controller chooses the destination of a move now. */
@@ -159,7 +178,9 @@ final class ApplicationCheck {
   /** Applies checks 1 and 2 to an instance that starts, and one of its predecessors. */
   void compare(OfferedActor earlier, OfferedActor later) {
     if (earlier.mayWork() || earlier.mayFinish()) {
-      if (!mayBeApart(earlier, later) && !application.arbiter.hides(earlier.owner, later.owner)) {
+      if (mayBeApart(earlier, later)) {
+        world.coverage.reach(Danger.RANK_IN_TWO_CLUSTERS);
+      } else if (!application.arbiter.hides(earlier.owner, later.owner)) {
         world.fail(
             Invariant.SINGLE_INSTANCE, "two verticles admit work", earlier + " and " + later);
       }
@@ -208,7 +229,7 @@ final class ApplicationCheck {
 
   private void noteForgotten(ApplicationJvm observer) {
     if (application.hasNodeList && application.electorate.size() > 1) {
-      createdAt.keySet().stream()
+      clusters.keySet().stream()
           .filter(actor -> actor.owner.jvm.isAlive())
           .filter(actor -> observer.quorum().isForgotten(actor.owner.member.localNode()))
           .forEach(forgotten.computeIfAbsent(observer, first -> new HashSet<>())::add);
@@ -232,14 +253,19 @@ final class ApplicationCheck {
 
   /** Whether the earlier token may be lost, and the wall clocks differ too much to replace it. */
   boolean mayHaveLowerToken(OfferedActor earlier, OfferedActor later) {
-    Duration tolerance = application.clockSkew.orElse(Duration.ZERO).plusSeconds(1);
     boolean mayBeLost =
         belowCeiling.containsAll(List.of(earlier, later))
             ? earlier.owner != later.owner && application.arbiter.mayHaveLostWritesOf(earlier.owner)
             : mayBeApart(earlier, later)
                 || haveFormedApart(earlier, later)
                 || beforeLossOfQuorum.contains(earlier);
-    return mayBeLost && createdAt.get(later) - createdAt.get(earlier) <= tolerance.toMillis();
+    return mayBeLost && isAheadOfTheClock(earlier, later);
+  }
+
+  /** Whether the earlier token is ahead of the clock of the later instance's controller. */
+  private boolean isAheadOfTheClock(OfferedActor earlier, OfferedActor later) {
+    long clock = sentAt.get(Token.of(later.spawn));
+    return earlier.spawn.fencingToken() >= SpawnActors.fencingToken(clock - TOKEN_LAG_MILLIS, 0);
   }
 
   /**

@@ -37,6 +37,11 @@ final class ApplicationFaults {
     if (dice.chance(0.8)) {
       check.awaitConvergence();
     }
+    disturb(step);
+  }
+
+  /** As {@link #run}, for the JVMs that are up. */
+  void disturb(Runnable step) {
     for (int steps = dice.random.nextInt(1, 7); steps > 0; steps--) {
       step.run();
       pause();
@@ -74,9 +79,9 @@ final class ApplicationFaults {
     return all.subList(dice.random.nextInt(all.size()), all.size());
   }
 
-  /** Replaces the last JVM if it is gone, and lets time pass. */
+  /** Replaces JVMs if too few are left to found a cluster, and lets time pass. */
   void pause() {
-    if (application.up().isEmpty()) {
+    while (application.up().size() < application.initialNodes) {
       application.launch();
     }
     application.pause(dice);
@@ -90,15 +95,27 @@ final class ApplicationFaults {
         application.changeVersion(dice);
         application.launch();
       }
-      case 2, 3 -> {
-        leaving.add(jvm);
-        application.shutDown(jvm);
-      }
+      case 2, 3 -> shutDown(jvm);
       case 4 -> {
         drained.add(jvm);
         application.drain(jvm);
       }
       default -> application.restart(dice.pick(List.copyOf(jvm.offers.keySet())));
+    }
+  }
+
+  /** Begins a graceful shutdown, for whose end the recovery waits. */
+  void shutDown(ApplicationJvm jvm) {
+    leaving.add(jvm);
+    application.shutDown(jvm);
+  }
+
+  /** Takes a JVM away, in most cases gracefully. */
+  void remove(ApplicationJvm jvm) {
+    if (dice.chance(0.7)) {
+      shutDown(jvm);
+    } else {
+      application.delete(jvm);
     }
   }
 

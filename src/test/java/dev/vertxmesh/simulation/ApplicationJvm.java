@@ -41,6 +41,9 @@ import java.util.TreeMap;
  */
 final class ApplicationJvm implements SimulatedControllers.Environment {
 
+  /** A JVM that leaves with more controllers does not wait for their successors. */
+  static final int FEW_CONTROLLERS = 16;
+
   final World world;
   final Application application;
 
@@ -177,7 +180,7 @@ final class ApplicationJvm implements SimulatedControllers.Environment {
             pod,
             settings.get(MeshSettings.QUORUM_TIMEOUT),
             jvm.instant());
-    Votes votes = new Votes(settings, application.nodeList(), fence);
+    Votes votes = new Votes(settings, application.nodeList(this), fence);
     Future<Void> done =
         Future.all(agent.endpoint.open(), endpoint.open())
             .compose(
@@ -297,11 +300,22 @@ final class ApplicationJvm implements SimulatedControllers.Environment {
                     host.leave(new ShutdownBudget(settings))
                         .transform(moved -> agent.close())
                         .transform(stopped -> host.stop())
-                        .transform(stopped -> controllers.leave())
+                        .transform(stopped -> handControllersOver())
                         .transform(handedOver -> quorum.leave())
                         .andThen(left -> session.ifPresent(Arbiter.Session::close))
                         .transform(left -> store.stop())
                         .transform(stopped -> endpoint.close())));
+  }
+
+  private Future<?> handControllersOver() {
+    long own =
+        offers.keySet().stream()
+            .filter(mesh -> world.network.listeners(Addresses.controller(mesh)).contains(member))
+            .count();
+    if (own > FEW_CONTROLLERS && !application.up().isEmpty()) {
+      world.coverage.reach(Danger.MANY_CONTROLLERS_LEAVE);
+    }
+    return controllers.leave();
   }
 
   /** Exits, while its node continues to exist. */

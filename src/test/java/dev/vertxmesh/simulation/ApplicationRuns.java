@@ -4,6 +4,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Function;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
 /**
@@ -24,17 +25,35 @@ final class ApplicationRuns {
     NEIGHBOURS,
     NAMED_NEIGHBOURS,
     ARBITER,
-    ARBITER_ROLLOUT;
+    ARBITER_ROLLOUT,
+    APART,
+    INITIAL_NODES,
+    LAGGING_LIST,
+    MANY_NAMES;
 
     static Kind of(long seed) {
-      return switch (Math.floorMod(-seed, 20)) {
-        case 7, 8, 12, 13, 14 -> PLAIN;
+      return switch (Math.floorMod(-seed, 25)) {
+        case 7, 8, 12 -> PLAIN;
         case 1, 2, 11 -> PLATFORM;
         case 3, 4 -> CRASH_LOOP;
         case 5 -> NEIGHBOURS;
         case 15 -> NAMED_NEIGHBOURS;
         case 0, 10 -> ARBITER_ROLLOUT;
+        case 13, 14 -> APART;
+        case 20, 21 -> INITIAL_NODES;
+        case 22, 23 -> LAGGING_LIST;
+        case 24 -> MANY_NAMES;
         default -> ARBITER;
+      };
+    }
+
+    /** The share of its runs that have a list of nodes. */
+    double listShare() {
+      return switch (this) {
+        case ARBITER, INITIAL_NODES -> 0.15;
+        case APART -> 0.4;
+        case NEIGHBOURS, LAGGING_LIST -> 1;
+        default -> 0.7;
       };
     }
   }
@@ -55,8 +74,7 @@ final class ApplicationRuns {
   }
 
   void run() {
-    application.hasNodeList =
-        dice.chance(kind == Kind.ARBITER ? 0.15 : 0.7) || kind == Kind.NEIGHBOURS;
+    application.hasNodeList = dice.chance(kind.listShare());
     world.history.step(
         kind + (application.hasNodeList ? ", with" : ", without") + " a list of nodes");
     application.changeVersion(dice);
@@ -93,8 +111,11 @@ final class ApplicationRuns {
       case NAMED_NEIGHBOURS -> runBesideNeighbour(true);
       case ARBITER -> new ArbiterFaults(application, dice).run();
       case ARBITER_ROLLOUT -> new ArbiterFaults(application, dice).rollOut(variants.chance(0.8));
-      default ->
-          runAlone(0.2, () -> either(0.4, faults::faultOfThePlatform, faults::changeOrFault));
+      case APART -> runApart(1);
+      case INITIAL_NODES -> runApart(dice.pick(List.of(2, 2, 3)));
+      case LAGGING_LIST -> runWithLaggingList();
+      case MANY_NAMES -> runManyNames();
+      default -> runAlone(0.2, this::anyFault);
     }
     asks.askFromAll();
     application.workloads.forEach(Workload::awaitConvergence);
@@ -109,6 +130,46 @@ final class ApplicationRuns {
         gracefulShare,
         new GracefulChanges(application, dice)::run,
         () -> faults.run(dice.random.nextInt(2, 5), step));
+  }
+
+  private void anyFault() {
+    either(0.4, faults::faultOfThePlatform, faults::changeOrFault);
+  }
+
+  private void runApart(int initialNodes) {
+    world.history.step("initialNodes is " + initialNodes);
+    application.initialNodes = initialNodes;
+    StartsApart apart = new StartsApart(application, faults, dice);
+    faults.run(
+        initialNodes + dice.random.nextInt(3),
+        () -> either(0.4, apart::startGroup, faults::changeOrFault));
+  }
+
+  /** Each JVM has a lag of its own, up to the two minutes that the manual allows. */
+  private void runWithLaggingList() {
+    int mostMillis = dice.pick(List.of(5_000, 40_000, 120_000));
+    application.listLag = () -> dice.between(0, mostMillis);
+    faults.run(dice.random.nextInt(1, 4), () -> either(0.4, this::growAndCutOff, this::anyFault));
+  }
+
+  /** Separates old JVMs from new ones, which their lists may still lack. */
+  private void growAndCutOff() {
+    List<Machine> old = faults.anyJvms().stream().map(jvm -> jvm.member.machine).toList();
+    application.nextNames(dice.random.nextInt(1, 3)).forEach(application::launch);
+    world.run(dice.between(0, 15_000));
+    world.faults.partition(old, Network.Block.DROP, dice.between(20_000, 150_000));
+  }
+
+  /** The first JVM has all controllers, and leaves as the faults begin. */
+  private void runManyNames() {
+    IntStream.range(0, ApplicationJvm.FEW_CONTROLLERS + dice.random.nextInt(8))
+        .forEach(index -> application.version.put("name" + index, 1));
+    application.start(1);
+    application.check.awaitConvergence();
+    application.start(dice.random.nextInt(1, 3));
+    faults.shutDown(application.up().get(0));
+    world.run(dice.between(0, 1_000));
+    faults.disturb(this::anyFault);
   }
 
   /** Two applications share a cluster, and each lists only its own nodes. */

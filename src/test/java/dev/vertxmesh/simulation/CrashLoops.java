@@ -37,7 +37,7 @@ final class CrashLoops {
       jvm.kill();
       world.run(dice.between(0, dice.pick(List.of(0, 3_000, 20_000))));
     }
-    application.nodes.remove(pod);
+    application.unlist(pod);
     check.awaitConvergence();
     check.requireRest();
     ranks.removeIf(OfferedActor::isServing);

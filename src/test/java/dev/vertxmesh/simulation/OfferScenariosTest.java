@@ -16,6 +16,7 @@ import dev.vertxmesh.protocol.ControllerMessages.RollMesh;
 import dev.vertxmesh.protocol.ControllerMessages.ScaleMesh;
 import dev.vertxmesh.protocol.Json;
 import dev.vertxmesh.registry.MeshRecord;
+import dev.vertxmesh.settings.MeshSettings;
 import io.vertx.core.Future;
 import io.vertx.core.json.JsonObject;
 import java.time.Duration;
@@ -387,6 +388,51 @@ class OfferScenariosTest extends Scenario {
     assertThat(check.serving(BILLING)).hasSize(1);
     check.awaitConvergence();
     check.requireRest();
+  }
+
+  /** After a stall, a JVM distrusts the departures of others for a minute. */
+  @Test
+  void jvmThatWasStalledResumesTheControllerThatItHasAbandoned() {
+    start(1);
+    ApplicationJvm jvm = singleton().owner;
+    jvm.jvm.block(Duration.ofSeconds(7));
+    world.run(Duration.ofSeconds(8));
+    Table<MeshRecord> registry = jvm.member.side.meshes;
+    MeshRecord current = registry.get(BILLING).orElseThrow();
+
+    registry.put(
+        Json.readLenient(
+            MeshRecord.class, new JsonObject(Json.toText(current)).put("takeovers", 1)));
+    world.await("its resignation", () -> controllersOf(BILLING).isEmpty());
+    world.run(world.settings.get(MeshSettings.REGISTRY_RECONCILE_INTERVAL));
+
+    assertThat(controllersOf(BILLING)).containsExactly(jvm.member);
+  }
+
+  private List<Member> controllersOf(String mesh) {
+    return world.network.listeners(Addresses.controller(mesh));
+  }
+
+  /** Nothing tells the restarted JVM from a first start, so the manual forbids such a list. */
+  @ParameterizedTest
+  @CsvSource({"false, 1", "true, 2"})
+  void listFromBeforeARestartLetsAnIsolatedJvmFoundASecondCluster(boolean predates, int clusters) {
+    start(1);
+    world.run(Duration.ofMinutes(1));
+    start(2);
+    world.run(Duration.ofSeconds(20));
+    ApplicationJvm first = application.up().get(0);
+    faults.separate(List.of(first.member.machine), Network.Block.DROP);
+    application.listLag = () -> Duration.ofMinutes(1);
+    application.listMayPredateRestart = predates;
+    application.version.clear();
+
+    application.restartAtOnce(first);
+    world.run(Duration.ofSeconds(10));
+
+    assertThat(
+            application.up().stream().flatMap(jvm -> jvm.quorum().clusterIds().stream()).distinct())
+        .hasSize(clusters);
   }
 
   /** An application's own Hazelcast merges the registry without regard to epochs. */
