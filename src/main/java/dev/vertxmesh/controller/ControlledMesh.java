@@ -60,6 +60,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Consumer;
+import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -113,7 +114,8 @@ final class ControlledMesh implements MeshLifecycle, PlanRunner.Listener {
       MeshRegistration registration,
       SavedMesh.State state,
       HostSurvey survey,
-      Consumer<String> onSuperseded) {
+      Consumer<String> onSuperseded,
+      Supplier<Future<Boolean>> hasSteppedDown) {
     this.scope = scope;
     this.registration = registration;
     this.onSuperseded = onSuperseded;
@@ -162,7 +164,8 @@ final class ControlledMesh implements MeshLifecycle, PlanRunner.Listener {
             members
                 .procs()
                 .filter(any -> scope.followsService())
-                .map(procs -> new ServiceFollower(mesh, this, procs, commands)));
+                .map(procs -> new ServiceFollower(mesh, this, procs, commands)),
+            hasSteppedDown);
   }
 
   private boolean isLost(Member member) {

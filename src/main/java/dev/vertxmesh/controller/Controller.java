@@ -71,6 +71,7 @@ final class Controller {
   private Supplier<Future<?>> undeployment;
 
   private Optional<RegistrationKeeper> keeper = Optional.empty();
+  private Future<?> takeoverCheck = Future.succeededFuture();
   private boolean steppedDown;
   private boolean closing;
   private boolean spawning;
@@ -289,7 +290,9 @@ final class Controller {
   private ControlledMesh begin(
       ControllerContext scope, MeshRegistration entry, SavedMesh.State state, HostSurvey survey) {
     registration = entry;
-    controlled = new ControlledMesh(scope.withMetrics(), entry, state, survey, this::onSuperseded);
+    controlled =
+        new ControlledMesh(
+            scope.withMetrics(), entry, state, survey, this::onSuperseded, this::hasSteppedDown);
     mesh = controlled.view();
     consumer = controlled.endpoint().on(Action.RETIRE, MeshQuery.class, this::onRetire);
     return controlled;
@@ -422,7 +425,7 @@ final class Controller {
    * Stops this controller in favour of a newer one. The mesh stops too, unless it was taken over.
    */
   private void onSuperseded(String why) {
-    registration.isTakenOver().onSuccess(taken -> onSuperseded(why, taken));
+    takeoverCheck = registration.isTakenOver().onSuccess(taken -> onSuperseded(why, taken));
   }
 
   private void onSuperseded(String why, boolean taken) {
@@ -442,6 +445,21 @@ final class Controller {
     controlled.succession().close();
     controlled.replaced(why);
     giveUpAddress();
+  }
+
+  /**
+   * Completes with whether this controller has stepped down. After a merge that waits for the
+   * registry, because a successor may share its address.
+   */
+  private Future<Boolean> hasSteppedDown() {
+    if (!meshConfig.resident() || keeper.isEmpty()) {
+      return Future.succeededFuture(steppedDown);
+    }
+    return keeper
+        .get()
+        .checkAfterMerge()
+        .transform(checked -> takeoverCheck)
+        .transform(decided -> Future.succeededFuture(steppedDown));
   }
 
   private void giveUpAddress() {

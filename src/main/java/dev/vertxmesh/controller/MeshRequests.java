@@ -38,7 +38,8 @@ record MeshRequests(
     RankEvents events,
     MeshCommands commands,
     DeploymentCommands deployments,
-    Optional<ServiceFollower> follower) {
+    Optional<ServiceFollower> follower,
+    Supplier<Future<Boolean>> hasSteppedDown) {
 
   void serve(Endpoint endpoint) {
     endpoint
@@ -63,7 +64,13 @@ record MeshRequests(
 
   private Future<MeshState> onGetState(MeshQuery query) {
     mesh.requireOwn(query.mesh(), Ranks.none());
-    return Future.succeededFuture(status.state());
+    return hasSteppedDown
+        .get()
+        .compose(
+            superseded ->
+                superseded
+                    ? Future.failedFuture(mesh.referral())
+                    : Future.succeededFuture(status.state()));
   }
 
   private Future<MeshState> onRoll(RollMesh request) {

@@ -328,7 +328,7 @@ public final class ActionConsumer implements Endpoint {
                   // Two nodes may each take themselves for the successor of a controller.
                   case SYNC_MESHES -> refusal == ErrorCode.STALE_EPOCH;
                   // A controller that is handed over refers the waiting senders to its successor.
-                  case FIND_RANKS -> refusal == ErrorCode.STALE_EPOCH;
+                  case FIND_RANKS, GET_STATE -> refusal == ErrorCode.STALE_EPOCH;
                   // The ranks of the last host have nowhere to move.
                   case LEAVE_HOST -> refusal == ErrorCode.CONFLICT;
                   default -> false;

@@ -70,15 +70,15 @@ public class EventBusClient implements Transport {
 
   /**
    * Repeats an unanswered request once, because a message to a consumer that has just unregistered
-   * is lost silently. Use it only for read-only requests that are answered immediately.
+   * is lost silently. The first outcome counts, because a refusal lets the caller turn to a
+   * successor. Use it only for read-only requests that are answered immediately.
    */
   private <T> Future<T> askWithRetry(Supplier<Future<T>> send, Duration timeout) {
     Promise<T> answer = Contexts.promise(vertx);
+    Runnable attempt = () -> send.get().onComplete(answer::tryComplete, answer::tryFail);
     long retryTimer =
-        vertx.setTimer(
-            Math.max(1, timeout.dividedBy(3).toMillis()),
-            fired -> send.get().onSuccess(answer::tryComplete));
-    send.get().onComplete(answer::tryComplete, answer::tryFail);
+        vertx.setTimer(Math.max(1, timeout.dividedBy(3).toMillis()), fired -> attempt.run());
+    attempt.run();
     return answer.future().onComplete(done -> vertx.cancelTimer(retryTimer));
   }
 

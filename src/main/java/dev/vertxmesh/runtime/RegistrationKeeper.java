@@ -33,6 +33,7 @@ public final class RegistrationKeeper {
   private final Function<Handler<MembershipChange>, Registration> watch;
   private final PeriodicTask rounds;
   private Optional<Registration> watching = Optional.empty();
+  private Future<?> checkAfterMerge = Future.succeededFuture();
   private boolean answered = true;
   private long corrections;
 
@@ -92,12 +93,17 @@ public final class RegistrationKeeper {
     watching.ifPresent(Registration::close);
   }
 
+  /** The check of the entries that began when this node last rejoined the cluster. */
+  public Future<?> checkAfterMerge() {
+    return checkAfterMerge;
+  }
+
   private void onMembershipChange(MembershipChange change) {
     if (change.addressesForgotten()) {
       LOG.info("{} registers its address again", ownerName);
       reopen();
-    }
-    if (change.entriesForgotten()) {
+      checkAfterMerge = reconcile();
+    } else if (change.entriesForgotten()) {
       reconcile();
     }
   }

@@ -1,6 +1,7 @@
 package dev.vertxmesh.protocol;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.vertxmesh.protocol.Action.Headers;
 import dev.vertxmesh.protocol.ControllerMessages.MeshQuery;
@@ -8,6 +9,7 @@ import dev.vertxmesh.protocol.ControllerMessages.SubscriberCount;
 import io.vertx.core.Future;
 import io.vertx.core.Promise;
 import io.vertx.core.Vertx;
+import io.vertx.core.eventbus.MessageConsumer;
 import io.vertx.core.json.JsonObject;
 import java.time.Duration;
 import java.util.List;
@@ -44,6 +46,34 @@ class EventBusClientTest {
     assertThat(ask(Action.GET_STATE, Duration.ofSeconds(6)).await().count()).isEqualTo(3);
     assertThat(ask(Action.STOP, Duration.ofMillis(300)).otherwiseEmpty().await()).isNull();
     assertThat(heard).containsExactly("get-state", "get-state", "stop");
+  }
+
+  @Test
+  @DisplayName("a lost query fails with the refusal of its retry, and not with a timeout")
+  void refusedRetry() {
+    vertx
+        .eventBus()
+        .consumer(
+            "controller",
+            message -> {
+              heard.add(message.headers().get(Headers.ACTION));
+              if (heard.size() == 2) {
+                message.fail(ErrorCode.STALE_EPOCH.code(), "another host takes over");
+              }
+            });
+
+    assertThatThrownBy(ask(Action.GET_STATE, Duration.ofSeconds(6))::await)
+        .matches(ErrorCode.STALE_EPOCH::matches);
+  }
+
+  @Test
+  @DisplayName("a query that is lost with its consumer fails for the lack of one")
+  void retryWithoutConsumer() {
+    MessageConsumer<Object> controller = vertx.eventBus().consumer("controller");
+    controller.handler(lost -> controller.unregister());
+
+    assertThatThrownBy(ask(Action.GET_STATE, Duration.ofSeconds(6))::await)
+        .matches(ReplyFailures::hasNoConsumer);
   }
 
   @Test

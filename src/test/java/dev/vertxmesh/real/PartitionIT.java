@@ -147,11 +147,6 @@ class PartitionIT {
       lost.forEach(host -> cluster.machine(host).plug());
       cluster.awaitDataNodes(hosts);
       awaitTrue(cluster.registry(), "huts", "settlers");
-      // Until then, the old controller may answer with the states that it saw in the partition.
-      Awaitility.await("the old controller steps down")
-          .atMost(RealCluster.GENEROUS)
-          .until(
-              () -> cluster.host(hosts - 1).text().contains("settlers, its controller fails over"));
       awaitAnswers(settlers);
       assertThat(await(settlers.states()).values()).noneMatch(Status::isFailure);
 
