@@ -50,7 +50,7 @@ public final class BackEnd {
     Optional.ofNullable(System.getProperty("ledger.arbiter"))
         .ifPresent(uri -> options.arbiter(new SqlArbiter(PgConnectOptions.fromUri(uri))));
     Optional.ofNullable(System.getProperty("ledger.nodes"))
-        .ifPresent(file -> options.nodes(() -> readNodes(file)));
+        .ifPresent(file -> options.nodes(() -> readNodes(vertx, file)));
     mesh = Mesh.create(vertx, options);
   }
 
@@ -80,7 +80,7 @@ public final class BackEnd {
     ledger.write(Kind.DONE, command, Counter.library());
   }
 
-  private Future<Set<String>> readNodes(String file) {
+  static Future<Set<String>> readNodes(Vertx vertx, String file) {
     return vertx
         .fileSystem()
         .readFile(file)

@@ -38,6 +38,8 @@ public final class ManyJobs {
             .set("mesh.registry.reconcile-interval", "10s");
     Optional.ofNullable(System.getProperty("ledger.arbiter"))
         .ifPresent(uri -> options.arbiter(new SqlArbiter(PgConnectOptions.fromUri(uri))));
+    Optional.ofNullable(System.getProperty("ledger.nodes"))
+        .ifPresent(file -> options.nodes(() -> BackEnd.readNodes(vertx, file)));
     Mesh mesh = Mesh.create(vertx, options);
     List<Future<ScheduledJob>> jobs =
         IntStream.range(0, DAILY + FREQUENT)

@@ -76,7 +76,8 @@ public final class MeshOptions {
   /**
    * Supplies the names of the application's JVMs that exist, such as the pods of a Kubernetes
    * Deployment. With them, {@link Mesh#singleton(String, Supplier)} and {@link Mesh#spread} recover
-   * by themselves after most JVMs were killed.
+   * by themselves after most JVMs were killed, and JVMs that start during a partition run no second
+   * instance. Beyond loopback, a JVM without this list or an {@link #arbiter} logs a warning.
    *
    * <p>A JVM's name is its {@link #nodeName}, or else the name of its machine. List every JVM that
    * makes those calls and may still run, even if it is unreachable, not ready or terminating, and

@@ -25,12 +25,16 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.function.Function;
 import java.util.function.Supplier;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * Gives the JVM of an application its quorum, by a vote or from an arbiter. No call waits for the
  * quorum. Changes of the members wait for the in-memory store, which must be started next.
  */
 public final class Votes {
+
+  private static final Logger LOG = LoggerFactory.getLogger(Votes.class);
 
   private final Settings settings;
   private final Optional<Supplier<Future<Set<String>>>> nodes;
@@ -57,6 +61,7 @@ public final class Votes {
     return onOwnThread(
         vertx,
         thread -> {
+          warnIfUnlisted(vertx);
           Voter self = voter(vertx, host);
           MemberChannel channel = new MemberChannel(vertx);
           MemberTimeouts timeouts =
@@ -132,6 +137,17 @@ public final class Votes {
         thread::execute,
         thread.currentExecutor(),
         () -> quorum.join(rule.apply(thread), thread::retire));
+  }
+
+  /** Not for an event loop, because the address of the member may be a name to resolve. */
+  private void warnIfUnlisted(Vertx vertx) {
+    if (nodes.isEmpty() && !Registry.of(vertx).membership().isLoopback()) {
+      LOG.warn(
+          "this JVM has neither a list of nodes nor an arbiter, so singletons, spread verticles, keys"
+              + " and jobs can run twice if JVMs start during a network partition. Set"
+              + " MeshOptions.nodes or MeshOptions.arbiter; initialNodes is not enough. See"
+              + " docs/application/failover.md");
+    }
   }
 
   private Voter voter(Vertx vertx, String host) {

@@ -32,6 +32,8 @@ class QuietRolloutIT {
     try (Fleet fleet = new Fleet("quiet-rollout", 6, 0)) {
       if (arbiter) {
         fleet.withArbiter();
+      } else {
+        fleet.withNodeList();
       }
       List.of("a", "b", "c").forEach(name -> start(fleet, name));
       // The first start of an application is no part of the update.
