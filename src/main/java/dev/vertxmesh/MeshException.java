@@ -20,7 +20,7 @@ import java.util.concurrent.TimeoutException;
  *
  * <p>If an exception has failed a {@linkplain ActorMesh#proxy(Class) typed call}, {@link
  * #getCause()} returns it. One that the method declares has its own type and its fields. Any other
- * is a stand-in with its class name, message, stack trace and causes.
+ * is a substitute with its class name, message, stack trace and causes.
  */
 public final class MeshException extends RuntimeException {
 

@@ -153,7 +153,7 @@ final class TypedProxy implements InvocationHandler {
 
   /**
    * The exception of this call, or else the one that has terminated its verticle. The latter may
-   * belong to another call, so it is always a stand-in.
+   * belong to another call, so it is always a substitute.
    */
   private Optional<Throwable> causeOf(Operation operation, Outcome outcome) {
     return outcome

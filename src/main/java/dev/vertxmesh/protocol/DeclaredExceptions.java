@@ -102,17 +102,17 @@ public final class DeclaredExceptions {
     }
   }
 
-  /** Rebuilds an exception that the method declares, and returns a stand-in for any other. */
+  /** Rebuilds an exception that the method declares, and returns a substitute for any other. */
   public Throwable decode(Method method, FailureDetails details) {
     Declaration declared = new Declaration(method.getName(), details.thrown().type());
-    RemoteFailure standIn = new RemoteFailure(details.thrown());
+    RemoteFailure substitute = new RemoteFailure(details.thrown());
     try {
       return converterOf(declared)
-          .flatMap(converter -> details.value().map(value -> converter.decode(value, standIn)))
-          .orElse(standIn);
+          .flatMap(converter -> details.value().map(value -> converter.decode(value, substitute)))
+          .orElse(substitute);
     } catch (RuntimeException refused) {
       warn(declared, refused);
-      return standIn;
+      return substitute;
     }
   }
 
@@ -123,7 +123,7 @@ public final class DeclaredExceptions {
   private void warn(Declaration declared, Throwable refused) {
     if (warned.add(declared)) {
       LOG.warn(
-          "{}.{} declares {}, but its callers get a stand-in instead: {}. Give the exception only"
+          "{}.{} declares {}, but its callers get a substitute instead: {}. Give the exception only"
               + " fields that can be values of a typed call, and a constructor that takes them",
           interfaceName,
           declared.method(),

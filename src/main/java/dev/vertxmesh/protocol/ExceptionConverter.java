@@ -101,13 +101,13 @@ final class ExceptionConverter {
     return new JsonObject().put(MESSAGE, exception.getMessage()).put(FIELDS, fields).encode();
   }
 
-  /** Rebuilds an exception, with the stack and the cause of its stand-in. */
-  Throwable decode(String text, RemoteFailure standIn) {
+  /** Rebuilds an exception, with the stack and the cause of its substitute. */
+  Throwable decode(String text, RemoteFailure substitute) {
     JsonObject json = new JsonObject(text);
     JsonObject fields = json.getJsonObject(FIELDS);
     String message = json.getString(MESSAGE);
     List<Object> values = properties.stream().map(property -> property.decode(fields)).toList();
-    Throwable cause = standIn.getCause();
+    Throwable cause = substitute.getCause();
     List<Object> messageFirst = new ArrayList<>(values);
     messageFirst.add(0, message);
     Throwable rebuilt =
@@ -122,7 +122,7 @@ final class ExceptionConverter {
                 () ->
                     new IllegalArgumentException(
                         "no constructor gives its final fields the values that were sent"));
-    rebuilt.setStackTrace(standIn.getStackTrace());
+    rebuilt.setStackTrace(substitute.getStackTrace());
     if (cause != null && rebuilt.getCause() == null) {
       try {
         rebuilt.initCause(cause);

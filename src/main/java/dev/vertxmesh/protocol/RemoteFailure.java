@@ -33,7 +33,7 @@ public final class RemoteFailure extends RuntimeException {
   private final String type;
   private final String text;
 
-  /** Creates the stand-ins for an exception and its causes. */
+  /** Creates the substitutes for an exception and its causes. */
   public RemoteFailure(ExceptionInfo thrown) {
     this(thrown, thrown.causes());
   }
@@ -62,7 +62,7 @@ public final class RemoteFailure extends RuntimeException {
 
   /**
    * Copies an exception within a bounded size. Unlike {@link ExceptionInfo#of}, it waits for no
-   * other thread, keeps the root of a long chain, and describes a stand-in as its original.
+   * other thread, keeps the root of a long chain, and describes a substitute as its original.
    */
   public static ExceptionInfo describe(Throwable failure, Secrets secrets) {
     List<Throwable> chain = new ArrayList<>();

@@ -174,7 +174,7 @@ class DeclaredExceptionsTest {
 
   @ParameterizedTest
   @MethodSource("others")
-  void whatCannotArriveEqualIsAStandIn(Throwable sent) {
+  void whatCannotArriveEqualIsASubstitute(Throwable sent) {
     assertThat(receive(sent))
         .isInstanceOf(RemoteFailure.class)
         .hasMessage(sent.getClass().getName());
@@ -190,7 +190,7 @@ class DeclaredExceptionsTest {
   }
 
   @Test
-  void standInHasABoundedSizeAndKeepsTheRootCause() {
+  void substituteHasABoundedSizeAndKeepsTheRootCause() {
     Throwable failure = new IOException("the root");
     for (int depth = 0; depth < 50; depth++) {
       failure = new IllegalStateException("x".repeat(100_000), failure);
