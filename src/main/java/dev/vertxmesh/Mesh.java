@@ -249,9 +249,10 @@ public final class Mesh implements Shareable {
 
   /**
    * Runs a job once in the application for each planned time, on a {@linkplain #singleton(String,
-   * Supplier) singleton} of that name. Runs never overlap, and missed times collapse into one late
-   * run. A run that fails is reported, and is not repeated. A second call with the same name
-   * replaces the job in this JVM.
+   * Supplier) singleton} of that name. With an arbiter or a {@linkplain MeshOptions#nodes list of
+   * nodes}, runs never overlap. Without either, JVMs that start apart each run the job. Missed
+   * times collapse into one late run. A run that fails is reported, and is not repeated. A second
+   * call with the same name replaces the job in this JVM.
    *
    * <pre>{@code
    * mesh.schedule("purge", "0 3 * * *", run -> purge(run.plannedTime()));
@@ -602,8 +603,9 @@ public final class Mesh implements Shareable {
    * and one verticle runs, on its own proc {@code NAME-proc}. It outlives the application, is
    * always restarted, and fails over if its host is lost.
    *
-   * <p>Two instances never run at once, except briefly when a frozen process resumes. Protect
-   * external writes with {@link MeshContext#fencingToken}.
+   * <p>Two instances never run at once, except briefly when a frozen process resumes, or if the
+   * hosts have formed separate clusters. Protect external writes with {@link
+   * MeshContext#fencingToken}.
    *
    * <pre>{@code
    * mesh.singleton("billing", BillingVerticle.class)

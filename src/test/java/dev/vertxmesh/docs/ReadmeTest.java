@@ -15,6 +15,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.regex.MatchResult;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
@@ -42,6 +43,8 @@ class ReadmeTest {
   private static final Pattern CLASS = Pattern.compile("\\b(?:[a-z]+\\.)+[A-Z]\\w+");
   private static final Pattern PAGE = Pattern.compile("docs/[\\w/-]+\\.md");
   private static final Pattern TYPE = Pattern.compile("`([A-Z][a-z]\\w+)[`.]");
+  private static final Pattern GUARANTEE = Pattern.compile("(?m)^\\| \\*\\*(.*?)\\*\\* \\|");
+  private static final Pattern TEST = Pattern.compile("`(\\w+(?:Test|IT))\\.(\\w+)`");
   private static final Pattern HOST_TERM = Pattern.compile("(?i)\\b(?:host|proc|epoch)s?\\b");
   private static final Pattern FIGURE = Pattern.compile("\\| \\d[^|]*");
   private static final Pattern SHORT_NAME = Pattern.compile("mesh:[a-z]+");
@@ -190,6 +193,36 @@ class ReadmeTest {
         .isNotEmpty()
         .filteredOn(type -> !declared.contains(type))
         .isEmpty();
+  }
+
+  @Test
+  @DisplayName("the architecture page names tests for each guarantee, and those exist")
+  void guarantees() throws IOException {
+    String architecture = read(Path.of("docs/internals/architecture.md"));
+    String table = architecture.substring(architecture.indexOf("## The tests of the guarantees"));
+    assertThat(found(GUARANTEE, read(Path.of("docs/application/guarantees.md"))))
+        .isNotEmpty()
+        .map(text -> "| " + text.replaceAll("\\[(.*?)]\\(.*?\\)", "$1") + " |")
+        .allMatch(
+            cell ->
+                table.lines().anyMatch(row -> row.startsWith(cell) && TEST.matcher(row).find()));
+    for (MatchResult test : TEST.matcher(table).results().toList()) {
+      assertThat(testSource(test.group(1)))
+          .as(test.group())
+          .contains(" void " + test.group(2) + "(");
+    }
+    assertThat(found(Pattern.compile("\\b([A-Z_]+)[,;(]"), testSource("ApplicationRuns")))
+        .containsAll(found(Pattern.compile("`([A-Z_]+)`"), table));
+  }
+
+  private static String testSource(String type) throws IOException {
+    try (Stream<Path> files = Files.walk(Path.of("src", "test", "java"))) {
+      return files
+          .filter(file -> file.endsWith(type + ".java"))
+          .findAny()
+          .map(ReadmeTest::read)
+          .orElse("");
+    }
   }
 
   @Test
