@@ -102,19 +102,41 @@ final class BudgetCheck {
   /** Its replacement, or that of its proc, ran when the stop was decided, and has failed. */
   private boolean hasLostItsSuccessor(Instance actor) {
     long sent = stopsOf(actor).mapToLong(SentStop::time).min().orElse(world.timeline.now());
-    // A stop is stored first, so it may have waited for a slow disk.
-    long stored =
-        world.machines().stream()
-            .flatMap(machine -> machine.disk.waitsEndingIn(sent - DECISION_MILLIS, sent))
-            .reduce(sent, Math::min);
     long decided =
         Math.min(
-            stored,
+            storingSince(actor.mesh, sent),
             sent - (world.faults.hasIsolatedAny() ? SLOW_DECISION_MILLIS : DECISION_MILLIS));
     return successorOf(actor, decided).isPresent()
         || successorOf(actor.proc.instance, decided)
             .filter(proc -> proc.status().isFailure())
             .isPresent();
+  }
+
+  /** A stop is stored first, so it waits for the write that gives its record a majority. */
+  private long storingSince(String mesh, long sent) {
+    long justBefore = sent - DECISION_MILLIS;
+    return world.machines().stream()
+        .flatMap(machine -> machine.disk.writesOf(mesh))
+        .filter(write -> write.syncedAt() >= justBefore && write.syncedAt() <= sent)
+        .map(SimulatedDisk.Write::submittedAt)
+        .filter(since -> !mostDisksWrote(mesh, since, justBefore))
+        .reduce(sent, Math::min);
+  }
+
+  private boolean mostDisksWrote(String mesh, long from, long to) {
+    long disks =
+        world.machines().stream()
+            .filter(
+                machine ->
+                    machine
+                        .disk
+                        .writesOf(mesh)
+                        .anyMatch(
+                            write ->
+                                write.submittedAt() >= from - world.network.latencyMillis
+                                    && write.syncedAt() < to))
+            .count();
+    return 2 * disks > world.machines().size();
   }
 
   private Optional<Instance> successorOf(Instance old, long liveSince) {

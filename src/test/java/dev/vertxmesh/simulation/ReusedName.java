@@ -115,7 +115,7 @@ final class ReusedName {
   }
 
   private void onChange(Instance instance, Status before) {
-    if (before == Status.NOT_EXIST && instance.mesh.equals(mesh()) && isJudged()) {
+    if (before == Status.NOT_EXIST && instance.mesh.equals(mesh())) {
       InstanceCheck.requireAlone(world, instance);
     }
   }

@@ -19,7 +19,6 @@ import java.util.Collections;
 import java.util.Deque;
 import java.util.List;
 import java.util.Map;
-import java.util.NavigableMap;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.concurrent.Callable;
@@ -48,8 +47,10 @@ final class SimulatedDisk {
   private final Path directory;
   private final Map<Path, byte[]> files = new TreeMap<>();
 
-  /** When each task was submitted, by the time of its completion. */
-  private final NavigableMap<Long, Long> waits = new TreeMap<>();
+  /** A completed write, and the times between which its task has waited for the disk. */
+  record Write(Path file, long submittedAt, long syncedAt) {}
+
+  private final List<Write> writes = new ArrayList<>();
 
   /** Undoes the changes that are not synced, latest first. */
   private final Deque<Runnable> unsynced = new ArrayDeque<>();
@@ -66,9 +67,9 @@ final class SimulatedDisk {
     this.timeline = timeline;
   }
 
-  /** Since when the tasks have waited that were completed in this period. */
-  Stream<Long> waitsEndingIn(long from, long to) {
-    return waits.subMap(from, true, to, true).values().stream();
+  Stream<Write> writesOf(String mesh) {
+    Path file = directory.resolve("meshes").resolve(mesh + ".json");
+    return writes.stream().filter(write -> write.file().equals(file));
   }
 
   Optional<VoterStore.Stored> voters() {
@@ -229,6 +230,10 @@ final class SimulatedDisk {
     private final Jvm jvm;
     private final Function<String, Optional<Host>> neighbours;
     private final Optional<Stored> restored = voters;
+
+    /** The files that the present task has written. */
+    private final List<Path> written = new ArrayList<>();
+
     private Future<?> lastTask = Future.succeededFuture();
     private Future<?> lastVoters = Future.succeededFuture();
 
@@ -241,7 +246,14 @@ final class SimulatedDisk {
     public <T> Future<T> submit(Callable<T> task) {
       long since = timeline.now();
       Future<T> result =
-          after(lastTask, true, task).andThen(done -> waits.putIfAbsent(timeline.now(), since));
+          after(lastTask, true, task)
+              .andThen(
+                  done -> {
+                    if (done.succeeded()) {
+                      written.forEach(file -> writes.add(new Write(file, since, timeline.now())));
+                    }
+                    written.clear();
+                  });
       lastTask = result;
       return result;
     }
@@ -305,6 +317,7 @@ final class SimulatedDisk {
     public void write(Path file, byte[] content) throws IOException {
       requireWritable();
       byte[] before = files.put(file, content);
+      written.add(file);
       sync(() -> files.compute(file, (same, now) -> before));
     }
 
