@@ -190,7 +190,19 @@ abstract class RegistryView {
     return listing.takeovers().isPresent()
         && isOwnKind(listing)
         && listing.isRunning()
-        && replica.isDeleted(listing.name(), listing.epoch());
+        && replica.isDeleted(listing.name(), listing.epoch())
+        && !mayHaveCompletedSpawn(listing);
+  }
+
+  /**
+   * Whether a mesh that was deleted as an interrupted spawn still has a controller. If that spawn
+   * has not succeeded, the controller stops by itself, because it cannot store the completion.
+   */
+  private boolean mayHaveCompletedSpawn(MeshRecord listing) {
+    StoredMesh known = replica.get(listing.name()).orElseThrow();
+    return known.epoch() == listing.epoch()
+        && known.deletedIn().isPresent()
+        && ports.members().isPresent(listing.node());
   }
 
   /**

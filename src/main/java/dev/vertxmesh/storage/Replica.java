@@ -165,7 +165,8 @@ final class Replica {
         .filter(
             known ->
                 known.epoch() > record.epoch()
-                    || (known.epoch() == record.epoch() && known.takeovers() > record.takeovers()))
+                    || (known.epoch() == record.epoch()
+                        && (known.isTombstone() || known.takeovers() > record.takeovers())))
         .isPresent();
   }
 
@@ -201,7 +202,9 @@ final class Replica {
 
   private Future<Void> admit(StoredMesh mesh) {
     recallTerm(mesh);
-    if (get(mesh.name()).filter(known -> known.overrules(mesh)).isPresent()) {
+    if (get(mesh.name())
+        .filter(known -> known.overrules(mesh) || mesh.revives(known))
+        .isPresent()) {
       learn(mesh);
     }
     boolean isLatest =

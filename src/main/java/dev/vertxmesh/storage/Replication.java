@@ -71,7 +71,8 @@ final class Replication {
       Optional<ControllerRecord> controller,
       Durability durability,
       Optional<List<Remnant>> remnants,
-      Optional<Lineage> lineage) {
+      Optional<Lineage> lineage,
+      Optional<Long> deletedIn) {
 
     Write {
       durability = Objects.requireNonNullElse(durability, Durability.DISK);
@@ -86,12 +87,21 @@ final class Replication {
           mesh.controller(),
           durability,
           mesh.remnants(),
-          mesh.lineage());
+          mesh.lineage(),
+          mesh.deletedIn());
     }
 
     StoredMesh mesh() {
       return new StoredMesh(
-          name, epoch, persistent, listing, controller, Optional.empty(), remnants, lineage);
+          name,
+          epoch,
+          persistent,
+          listing,
+          controller,
+          Optional.empty(),
+          remnants,
+          lineage,
+          deletedIn);
     }
   }
 

@@ -25,6 +25,9 @@ import java.util.stream.Stream;
  * @param remnants the instances that deleted meshes of this name may have left running, as of this
  *     revision; absent if there are none, so that such a file is the same as in earlier releases
  * @param lineage only in a tombstone: the command history of the last record, if it is known
+ * @param deletedIn only in the tombstone of an interrupted spawn: the term, as a number of
+ *     takeovers, that has deleted it. An outdated disk may have hidden that the spawn succeeded, so
+ *     this tombstone does not outrank later terms.
  */
 record StoredMesh(
     String name,
@@ -34,7 +37,8 @@ record StoredMesh(
     Optional<ControllerRecord> controller,
     Optional<Claim> claim,
     Optional<List<Remnant>> remnants,
-    Optional<Lineage> lineage) {
+    Optional<Lineage> lineage,
+    Optional<Long> deletedIn) {
 
   /**
    * The version of a stored mesh. Revisions of one name are ordered by epoch, then by takeovers,
@@ -69,6 +73,7 @@ record StoredMesh(
     remnants = Objects.requireNonNullElse(remnants, Optional.empty());
     remnants = remnants.filter(left -> !left.isEmpty()).map(List::copyOf);
     lineage = Objects.requireNonNullElse(lineage, Optional.empty());
+    deletedIn = Objects.requireNonNullElse(deletedIn, Optional.empty());
     NameRules.require("name", name);
     if (listing.isPresent() != controller.isPresent()) {
       throw new IllegalArgumentException("'listing' and 'controller' must be given together");
@@ -84,23 +89,34 @@ record StoredMesh(
         Optional.of(controller),
         Optional.empty(),
         Optional.empty(),
+        Optional.empty(),
         Optional.empty());
   }
 
   static StoredMesh tombstone(String name, long epoch, boolean persistent) {
-    return tombstone(name, epoch, persistent, Optional.empty());
+    return tombstone(name, epoch, persistent, Optional.empty(), Optional.empty());
   }
 
   static StoredMesh tombstone(ControllerRecord deleted) {
+    Optional<Lineage> lineage =
+        Optional.of(deleted).filter(ControllerRecord::isPersistent).map(ControllerRecord::lineage);
+    // The completion of a spawn is the first command of a mesh.
+    boolean isInterruptedSpawn =
+        deleted.takeovers() > 0 && lineage.equals(Optional.of(Lineage.upTo(0)));
     return tombstone(
         deleted.mesh(),
         deleted.epoch(),
         deleted.isPersistent(),
-        Optional.of(deleted).filter(ControllerRecord::isPersistent).map(ControllerRecord::lineage));
+        lineage,
+        isInterruptedSpawn ? Optional.of(deleted.takeovers()) : Optional.empty());
   }
 
   private static StoredMesh tombstone(
-      String name, long epoch, boolean persistent, Optional<Lineage> lineage) {
+      String name,
+      long epoch,
+      boolean persistent,
+      Optional<Lineage> lineage,
+      Optional<Long> deletedIn) {
     return new StoredMesh(
         name,
         epoch,
@@ -109,17 +125,18 @@ record StoredMesh(
         Optional.empty(),
         Optional.empty(),
         Optional.empty(),
-        lineage);
+        lineage,
+        deletedIn);
   }
 
   boolean isTombstone() {
     return controller.isEmpty();
   }
 
-  /** Returns the revision. A tombstone sorts after every other revision of its epoch. */
+  /** Returns the revision. A tombstone sorts after every other revision of its epoch or term. */
   Revision revision() {
     return isTombstone()
-        ? new Revision(epoch, Long.MAX_VALUE, Long.MAX_VALUE)
+        ? new Revision(epoch, deletedIn.orElse(Long.MAX_VALUE), Long.MAX_VALUE)
         : Revision.of(controller.get());
   }
 
@@ -129,7 +146,8 @@ record StoredMesh(
   }
 
   StoredMesh with(Optional<Claim> other) {
-    return new StoredMesh(name, epoch, persistent, listing, controller, other, remnants, lineage);
+    return new StoredMesh(
+        name, epoch, persistent, listing, controller, other, remnants, lineage, deletedIn);
   }
 
   /**
@@ -147,7 +165,7 @@ record StoredMesh(
 
   StoredMesh withRemnants(List<Remnant> left) {
     return new StoredMesh(
-        name, epoch, persistent, listing, controller, claim, Optional.of(left), lineage);
+        name, epoch, persistent, listing, controller, claim, Optional.of(left), lineage, deletedIn);
   }
 
   /**
@@ -167,9 +185,20 @@ record StoredMesh(
     return persistent
         && epoch == other.epoch
         && !isTombstone()
-        && !other.isTombstone()
         && (!revision().isAfter(other.revision()) || isRivalOf(other))
-        && controller.get().isAheadOf(other.controller.get());
+        && isAheadOf(other);
+  }
+
+  /** Whether {@code other} is a tombstone of this mesh that does not hold. */
+  boolean revives(StoredMesh other) {
+    return other.isTombstone() && epoch == other.epoch && !merge(other).isTombstone();
+  }
+
+  private boolean isAheadOf(StoredMesh other) {
+    ControllerRecord own = controller.orElseThrow();
+    return other.isTombstone()
+        ? other.deletedIn.isPresent() && own.lineage().confirmed().isPresent()
+        : own.isAheadOf(other.controller.get());
   }
 
   /**
@@ -197,7 +226,8 @@ record StoredMesh(
         controller.map(record -> record.withTakeovers(term)),
         Optional.empty(),
         remnants,
-        lineage);
+        lineage,
+        deletedIn);
   }
 
   /** Whether this has commands that are lost if {@code successor} takes its place. */
@@ -225,7 +255,7 @@ record StoredMesh(
     }
     StoredMesh latest =
         revision().isAfter(other.revision()) || addsRemnantsTo(other) ? this : other;
-    if (claim.isEmpty() && other.claim.isEmpty()) {
+    if (latest.isTombstone() || (claim.isEmpty() && other.claim.isEmpty())) {
       return latest;
     }
     return latest.with(

@@ -9,7 +9,6 @@ import java.time.Duration;
 import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
-import java.util.stream.Stream;
 
 /** Waits, without repairing anything, until invariant 6 holds for all meshes and stays so. */
 final class Convergence {
@@ -114,8 +113,6 @@ final class Convergence {
 
   private boolean mayBeLost(Intent intent) {
     return world.losses.mayInclude(intent)
-        || Stream.concat(Stream.of(intent.mesh), intent.spec.on().stream())
-            .anyMatch(world.losses::isSetAside)
         || intent.spec.on().map(world::intent).filter(world.losses::mayInclude).isPresent();
   }
 

@@ -20,7 +20,6 @@ final class Losses {
   private final Set<String> erasedSeats = new HashSet<>();
   private final Map<Path, Set<String>> damagedSeats = new TreeMap<>();
   private final Map<String, Long> exitedAt = new TreeMap<>();
-  private final Set<String> unfinishedSpawns = new HashSet<>();
   private boolean residentMeshes;
   private boolean outdatedDisk;
   private long disksLostAt = Long.MIN_VALUE;
@@ -104,17 +103,6 @@ final class Losses {
   /** Precedes a start from an outdated disk, whose state runs until the other hosts return. */
   void onOutdatedDisk() {
     outdatedDisk = true;
-  }
-
-  void onRestored(SimulatedDisk disk) {
-    unfinishedSpawns.addAll(disk.unfinishedSpawns());
-  }
-
-  /** Whether an outdated disk has had the mesh removed as a failed spawn, and another keeps it. */
-  boolean isSetAside(String mesh) {
-    return unfinishedSpawns.contains(mesh)
-        && world.machines().stream()
-            .anyMatch(one -> one.disk.replaced().containsKey(Path.of("meshes", mesh + ".json")));
   }
 
   boolean hadOutdatedDisk() {

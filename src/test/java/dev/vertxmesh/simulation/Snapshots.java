@@ -56,7 +56,6 @@ final class Snapshots {
         one.machine.disk.restore(one.content);
       }
     }
-    world.losses.onRestored(one.machine.disk);
     return Optional.of(one.machine);
   }
 

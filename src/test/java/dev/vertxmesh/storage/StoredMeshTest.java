@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.vertxmesh.registry.ControllerRecord;
 import dev.vertxmesh.registry.Lineage;
+import java.util.Optional;
 import org.junit.jupiter.api.Test;
 
 class StoredMeshTest {
@@ -28,6 +29,37 @@ class StoredMeshTest {
     assertThat(merged).isEqualTo(later.merge(outdated));
     assertThat(merged.takeovers()).isEqualTo(2);
     assertThat(merged.controller().orElseThrow().lineage()).isEqualTo(SCALED);
+  }
+
+  private static StoredMesh deleted(Lineage lineage) {
+    return StoredMesh.tombstone(writtenBy("a", 3, lineage).controller().orElseThrow());
+  }
+
+  @Test
+  void confirmedSpawnOverrulesItsDeletionAsAnInterruptedOne() {
+    StoredMesh tombstone = Replication.Write.of(deleted(Lineage.upTo(0)), null).mesh();
+    StoredMesh spawned = writtenBy("b", 5, SPAWNED);
+
+    StoredMesh merged = tombstone.merge(spawned);
+
+    assertThat(spawned.revives(tombstone)).isTrue();
+    assertThat(merged.controller().orElseThrow().takeovers()).isEqualTo(2);
+    assertThat(merged).isEqualTo(spawned.merge(tombstone)).isEqualTo(merged.merge(tombstone));
+  }
+
+  @Test
+  void unconfirmedSpawnStaysDeleted() {
+    StoredMesh tombstone = deleted(Lineage.upTo(0));
+    StoredMesh proposed = writtenBy("b", 5, Lineage.upTo(0).propose(new Lineage.Command("b", 5)));
+
+    assertThat(proposed.revives(tombstone)).isFalse();
+    assertThat(tombstone.merge(proposed.with(Optional.of(new StoredMesh.Claim(2, "c")))))
+        .isEqualTo(tombstone);
+  }
+
+  @Test
+  void deletionAfterACompletedSpawnIsFinal() {
+    assertThat(deleted(SPAWNED).merge(writtenBy("b", 13, SCALED))).isEqualTo(deleted(SPAWNED));
   }
 
   @Test

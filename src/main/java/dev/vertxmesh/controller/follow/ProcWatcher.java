@@ -15,6 +15,7 @@ import dev.vertxmesh.protocol.MeshState;
 import dev.vertxmesh.protocol.MeshState.Place;
 import dev.vertxmesh.protocol.ProcListing;
 import dev.vertxmesh.protocol.ReplyFailures;
+import dev.vertxmesh.protocol.Term;
 import dev.vertxmesh.reconciler.Member;
 import dev.vertxmesh.reconciler.Observed.Target;
 import dev.vertxmesh.reconciler.Plan;
@@ -375,6 +376,7 @@ public final class ProcWatcher {
             query,
             ProcListing.class,
             TIMEOUT)
+        .compose(this::requireLatestTerm)
         .map(
             listing -> {
               requireNotEarlier(listing.epoch());
@@ -385,6 +387,29 @@ public final class ProcWatcher {
             failure -> {
               unlisted = Releases.isTooNew(failure);
               return unlisted ? askForState().map(false) : Future.failedFuture(failure);
+            });
+  }
+
+  /**
+   * Rejects the listing of a controller that this host's replica shows to be superseded. One that
+   * has started from an outdated disk keeps answering until it notices.
+   */
+  private Future<ProcListing> requireLatestTerm(ProcListing listing) {
+    if (!scope.resident() || listing.takeovers() == takeovers) {
+      return Future.succeededFuture(listing);
+    }
+    Term term = new Term(listing.epoch(), listing.takeovers());
+    return scope
+        .registry()
+        .controllers()
+        .replicated(procMeshName)
+        .map(
+            stored -> {
+              if (stored.filter(record -> record.term().compareTo(term) > 0).isPresent()) {
+                throw ErrorCode.STALE_EPOCH.because(
+                    "mesh '" + procMeshName + "' has a later controller");
+              }
+              return listing;
             });
   }
 
