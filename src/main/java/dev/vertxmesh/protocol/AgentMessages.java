@@ -96,7 +96,7 @@ public final class AgentMessages {
    *     {@code states}; absent if there are none
    * @param unreleased from a proc, those stop-first ranks in {@code states} that have terminated,
    *     but are not undeployed yet; absent if there are none
-   * @param host from a proc, the host that has launched it; absent up to release 0.6
+   * @param host from a proc, the host that has launched it, for controllers up to release 0.8
    */
   public record StateReport(
       String mesh,

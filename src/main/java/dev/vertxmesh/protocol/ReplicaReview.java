@@ -9,7 +9,7 @@ import java.util.Optional;
  * Host → controller of a service's procs: which of these replicas are still needed? The lease of a
  * start-first replica never expires, so its host has to ask.
  *
- * @param host the name of that host; empty if it runs release 0.5
+ * @param host the name of that host, which only controllers up to release 0.8 read
  */
 public record ReplicaReview(String mesh, List<Replica> replicas, Optional<String> host) {
 

@@ -3,6 +3,7 @@ package dev.vertxmesh.simulation;
 import static java.time.Duration.ofMinutes;
 import static java.time.Duration.ofSeconds;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.vertxmesh.model.Ranks;
 import dev.vertxmesh.protocol.Action;
@@ -19,6 +20,9 @@ import dev.vertxmesh.simulation.SimulatedDisk.Snapshot;
 import io.vertx.core.Future;
 import io.vertx.core.json.JsonObject;
 import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.IntSummaryStatistics;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -104,8 +108,8 @@ class OutdatedDiskScenariosTest extends Scenario {
 
   @ParameterizedTest
   @CsvSource({"standalone, 0", "standalone, 1", "standalone, 2", "clustered, 0"})
-  void outdatedReplicaIsNotMistakenForANewerOneWithTheSameIncarnation(String runtime, int reloads) {
-    // Both histories give out the same incarnation on "a" only if its ranks stay there.
+  void outdatedHostReusesNoIncarnation(String runtime, int reloads) {
+    // Both histories have replicas on "a" only if its ranks stay there.
     world.settings =
         world.settings.with(
             SettingsLayer.commandLine(Map.of(MeshSettings.REBALANCE.name(), "false")));
@@ -125,7 +129,7 @@ class OutdatedDiskScenariosTest extends Scenario {
       world.run(ofMinutes(1));
     }
 
-    assertThat(incarnationsOnA()).containsAnyElementsOf(later);
+    assertThat(Collections.min(incarnationsOnA())).isGreaterThan(Collections.max(later));
     assertUpdateReturnsWith("b", "c");
   }
 
@@ -174,7 +178,7 @@ class OutdatedDiskScenariosTest extends Scenario {
 
   @ParameterizedTest
   @CsvSource({"standalone, 0", "clustered, 0", "clustered, 2", "clustered, 3"})
-  void replicaWithTheSameIncarnationOnTheOutdatedHostIsDrained(String runtime, int delay) {
+  void replicaThatTheOutdatedHostStartsDuringAPartitionIsDrained(String runtime, int delay) {
     world.start("a");
     world.run(ofSeconds(delay));
     deploy("a", V1, 1, JsonObject.of("runtime", runtime));
@@ -190,12 +194,152 @@ class OutdatedDiskScenariosTest extends Scenario {
     world.run(ofMinutes(2));
     assertThat(running(Deployments.PROCS))
         .extracting(proc -> proc.incarnation)
-        .containsExactly(101L, 101L);
+        .hasSize(2)
+        .doesNotHaveDuplicates();
 
     world.run(faults.remaining());
     service.awaitConvergence();
 
     assertThat(versions()).containsExactly(V2);
+  }
+
+  /** Spawns both meshes on "a", and returns its disk from the middle of the spawn of one. */
+  private Snapshot spawnAndGrow(String interrupted) {
+    List<Snapshot> snapshots = new ArrayList<>();
+    world.instances.watch(
+        (instance, before) -> {
+          if (disk.unfinishedSpawns().contains(interrupted)) {
+            snapshots.add(disk.snapshot());
+          }
+        });
+    world.start("a");
+    world.spawn(
+        "a", Spec.pool(0).with("replicas", 2).with("restart", "always").with("persistent", true));
+    world.spawn("a", Spec.actors(SHOP).with("restart", "always").with("persistent", true));
+    world.start("b", "c");
+    world.run(ofSeconds(30));
+    return snapshots.get(0);
+  }
+
+  private void startFromUnfinishedSpawn(Snapshot snapshot) {
+    disk.restore(snapshot);
+    world.losses.onOutdatedDisk();
+    world.start("a");
+    world.await("the removal of the spawn", () -> disk.unfinishedSpawns().isEmpty());
+    world.run(ofSeconds(30));
+  }
+
+  private void assertBothMeshesSurvive() {
+    poolConvergesOn(2, V1);
+    assertThat(world.machines()).allMatch(machine -> machine.disk.replaced().isEmpty());
+
+    cutPower();
+    List.of("a", "b").forEach(world::launch);
+    poolConvergesOn(2, V1);
+  }
+
+  @ParameterizedTest
+  @CsvSource({"pool, 0", "pool, 1", "pool, 2", "pool, 3", "shop, 0"})
+  void storedMeshSurvivesADiskFromTheMiddleOfItsSpawn(String mesh, int delay) {
+    Snapshot spawning = spawnAndGrow(mesh);
+    // The delay varies which of two controllers of the pool answers that of the shop.
+    world.run(ofSeconds(delay));
+    cutPower();
+    startFromUnfinishedSpawn(spawning);
+
+    world.start("b", "c");
+
+    assertBothMeshesSurvive();
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {POOL, SHOP})
+  void runningMeshSurvivesADiskFromTheMiddleOfItsSpawn(String mesh) {
+    Snapshot spawning = spawnAndGrow(mesh);
+    faults.partition(world.machine("a"), Block.REJECT, ofMinutes(3));
+    faults.powerOff(world.host("a"));
+    startFromUnfinishedSpawn(spawning);
+
+    world.run(faults.remaining().plusMinutes(1));
+
+    assertBothMeshesSurvive();
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"standalone", "clustered"})
+  void serviceSurvivesADiskFromTheMiddleOfItsCreation(String runtime) {
+    world.start("a");
+    Deployments.Deployment first =
+        service.deploy(
+            world.host("a"), Optional.of(V1), Optional.of(2), JsonObject.of("runtime", runtime));
+    world.await("the first record", () -> !disk.unfinishedSpawns().isEmpty());
+    Snapshot spawning = disk.snapshot();
+    world.await("the deployment", first::isOver);
+    growUpdateAndCutPower();
+    startFromUnfinishedSpawn(spawning);
+
+    world.start("b", "c");
+
+    service.awaitConvergence();
+    assertThat(versions()).containsExactly(V2, V2);
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"standalone", "clustered"})
+  void controllerThatOutlastsAnOutdatedHostStartsAboveItsIncarnations(String runtime) {
+    world.start("a");
+    deploy("a", V1, 3, JsonObject.of("runtime", runtime));
+    Snapshot alone = disk.snapshot();
+    growUpdateAndCutPower();
+    for (int restart = 0; restart < 2; restart++) {
+      cutPower();
+      List.of("a", "b", "c").forEach(world::launch);
+      service.awaitConvergence();
+    }
+    faults.partition(world.machine("a"), Block.REJECT, ofMinutes(5));
+    faults.powerOff(world.host("a"));
+    world.run(ofMinutes(2));
+    disk.restore(alone);
+    world.losses.onOutdatedDisk();
+    world.start("a");
+    world.run(ofMinutes(2));
+    long outdated = Collections.max(incarnationsOnA());
+    world.run(faults.remaining());
+    service.awaitConvergence();
+
+    deploy("b", V3, 3, new JsonObject());
+
+    service.awaitConvergence();
+    assertThat(running(Deployments.PROCS)).hasSize(3).allMatch(proc -> proc.incarnation > outdated);
+  }
+
+  /** A documented limit. Check 9 has no exemption for it, and so reports it. */
+  @Test
+  void outdatedReplicaIsNoFallbackForAnInterruptedUpdate() {
+    world.start("a");
+    deploy("a", V1, 2, JsonObject.of("runtime", "clustered"));
+    Snapshot alone = disk.snapshot();
+    world.start("b", "c");
+    world.run(ofSeconds(10));
+    deploy("b", V2);
+    Version defective = new Version(3, Version.Defect.FAILS_AT_START);
+    service.deploy(world.host("b"), Optional.of(defective), Optional.empty());
+    world.await("the new proc", () -> !reachedBy(Deployments.PROCS, defective).isEmpty());
+    cutPower();
+    disk.restore(alone);
+    startOutdatedHost();
+    IntSummaryStatistics serving = watchRunningRanks(Deployments.SERVICE);
+
+    world.start("b", "c");
+
+    assertThatThrownBy(service::awaitConvergence)
+        .hasMessageContaining("a replica ends without a ready replacement: web/0");
+    world.run(ofSeconds(10));
+    assertThat(running(Deployments.SERVICE))
+        .extracting(actor -> actor.version)
+        .containsExactly(V2, V2);
+    service.awaitConvergence();
+    assertThat(serving.getMin()).isEqualTo(1);
   }
 
   private Future<Verdict> review(Instance proc) {

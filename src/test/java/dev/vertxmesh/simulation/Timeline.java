@@ -107,7 +107,9 @@ final class Timeline extends Dice {
       step(tasks.remove());
     }
     if (violation.isPresent()) {
-      throw violation.get();
+      Violation found = violation.get();
+      violation = Optional.empty();
+      throw found;
     }
     return true;
   }

@@ -12,8 +12,8 @@ import java.time.Duration;
 import java.util.Optional;
 
 /**
- * Keeps the fencing tokens of a directly placed mesh above those that its record does not show. The
- * record is only in memory, and JVMs that this one has never met may have run a mesh of that name.
+ * Keeps the fencing tokens of a mesh above those that its record does not show. JVMs that this one
+ * has never met may have run a mesh of that name, and so may a host with an outdated disk.
  *
  * <p>With an arbiter, each token comes from a block that was reserved there in the current tenure.
  * Without one, tokens follow the clock in microseconds, as the first token of any mesh does.

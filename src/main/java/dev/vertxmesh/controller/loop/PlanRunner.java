@@ -73,15 +73,15 @@ public final class PlanRunner {
     this.listener = listener;
     this.scope = mesh.scope();
     this.tokens =
-        scope.failsOver() ? Optional.of(new FencingTokens(mesh, loop::run)) : Optional.empty();
+        scope.failsOver() || scope.term().takeovers() > 0
+            ? Optional.of(new FencingTokens(mesh, loop::run))
+            : Optional.empty();
   }
 
   /**
-   * Prepares the first plan of a successor. Incarnations continue above the reserved ones. One more
-   * block is skipped for each earlier takeover, so that fencing tokens also differ if two
-   * successors have read the same record. They start no lower than if this record had passed
-   * through every takeover, because a host with an outdated disk may have used the blocks of those
-   * takeovers.
+   * Prepares the first plan of a successor. Incarnations continue from the clock, because a host
+   * with an outdated disk may have used those that follow the reserved ones. In case the clock is
+   * behind, they also skip the blocks that earlier takeovers of this record may have used.
    */
   public void takeOver(MemberSteps members) {
     Ranks unverified =

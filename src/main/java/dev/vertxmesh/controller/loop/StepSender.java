@@ -68,7 +68,6 @@ public final class StepSender {
     private Ranks wanted = Ranks.none();
     private Ranks sent = Ranks.none();
     private boolean unanswered;
-    private Optional<Duration> acknowledgedAt = Optional.empty();
     private long retryTimer = Scheduler.NO_TIMER;
 
     Step(Duration since) {
@@ -108,25 +107,8 @@ public final class StepSender {
       }
     }
     if (stored && !closed) {
-      planned.forEach(this::repeatIgnoredStop);
       wanted.forEach(this::send);
       updateStartTimeouts();
-    }
-  }
-
-  /**
-   * Has a stop sent again that has had no effect for a whole poll. After a start from an outdated
-   * disk, two procs may share an address, and the wrong one may have acknowledged it.
-   */
-  private void repeatIgnoredStop(Placed placed) {
-    if (placed.instance().status() != Status.RUNNING) {
-      return;
-    }
-    Step step = steps.get(key(placed.instance()));
-    Duration due = scope.now().minus(scope.pollInterval());
-    if (step != null && step.acknowledgedAt.filter(time -> time.compareTo(due) < 0).isPresent()) {
-      step.acknowledgedAt = Optional.empty();
-      step.sent = Ranks.none();
     }
   }
 
@@ -155,7 +137,6 @@ public final class StepSender {
       Placed placed = new Placed(unsent, instance);
       members
           .stop(placed)
-          .onSuccess(observed -> step.acknowledgedAt = Optional.of(scope.now()))
           .onComplete(
               observed -> onStopped(placed, observed), failure -> retry(step, placed, failure));
       return;

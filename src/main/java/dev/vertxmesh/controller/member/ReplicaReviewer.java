@@ -133,7 +133,7 @@ final class ReplicaReviewer {
     List<String> unwanted = new ArrayList<>();
     List<Future<?>> checks = new ArrayList<>();
     for (Replica replica : review.replicas()) {
-      Optional<Instance> known = instanceOf(replica, review.host());
+      Optional<Instance> known = instanceOf(replica);
       if (known.isPresent() && !replica.standIn()) {
         assigned.add(replica.proc());
         known.filter(mesh.serviceRules()::isKept).ifPresent(kept -> startFirst.add(replica.proc()));
@@ -170,14 +170,12 @@ final class ReplicaReviewer {
                     : Future.succeededFuture());
   }
 
-  /** Compares the host too, because one with an outdated disk may have reused an incarnation. */
-  private Optional<Instance> instanceOf(Replica replica, Optional<String> host) {
+  private Optional<Instance> instanceOf(Replica replica) {
     return mesh.assignments().instances().stream()
         .filter(one -> mesh.phase() != Phase.ENDED && replica.epoch() == scope.epoch())
         .filter(one -> one.ranks().contains(replica.rank()))
         .map(Placed::instance)
         .filter(one -> one.incarnation() == replica.incarnation())
-        .filter(one -> host.map(one.member().host()::equals).orElse(true))
         .findFirst();
   }
 

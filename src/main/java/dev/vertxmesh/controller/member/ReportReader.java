@@ -47,7 +47,6 @@ public record ReportReader(MeshView mesh, PlanLoop loop, RankEvents events) {
     if (!report.mesh().equals(mesh.scope().mesh())
         || !report.isOf(mesh.scope().epoch())
         || found.isEmpty()
-        || isFromTwin(report, found.get())
         || (poll.isPresent() && mesh.scope().hasLeft(found.get()))) {
       return;
     }
@@ -95,11 +94,6 @@ public record ReportReader(MeshView mesh, PlanLoop loop, RankEvents events) {
     return mesh.scope().kind() == Policy.Kind.ACTORS
         && !report.known()
         && mesh.unverified().intersects(unsent.ranks());
-  }
-
-  /** A host with an outdated disk may have launched another proc with the same id. */
-  private static boolean isFromTwin(StateReport report, Member proc) {
-    return !proc.host().isEmpty() && !report.host().orElse(proc.host()).equals(proc.host());
   }
 
   private Optional<Member> memberOf(String agent) {
