@@ -145,7 +145,7 @@ final class Application {
     editList(names -> names.remove(pod));
   }
 
-  private void editList(Consumer<Set<String>> edit) {
+  void editList(Consumer<Set<String>> edit) {
     Set<String> names = new TreeSet<>(nodes.lastEntry().getValue());
     edit.accept(names);
     nodes.put(world.timeline.now(), Set.copyOf(names));

@@ -103,11 +103,11 @@ class GuaranteeScenariosTest extends Scenario {
     List<String> pods = List.of("one", "other");
     pods.forEach(world::machine);
     pods.forEach(pod -> launchApart(MINUTE.multipliedBy(3), pod));
-    application.nodes.clear();
+    pods.forEach(application::unlist);
     world.run(MINUTE.multipliedBy(3));
     assertThat(check.instances(BILLING)).isEmpty();
 
-    application.nodes.addAll(pods);
+    application.editList(names -> names.addAll(pods));
     check.awaitConvergence();
     assertThat(check.instances(BILLING)).hasSize(1);
   }
