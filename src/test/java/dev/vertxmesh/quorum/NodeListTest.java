@@ -1,0 +1,161 @@
+package dev.vertxmesh.quorum;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.util.Set;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** What the JVMs of an application may conclude from its list of nodes. */
+class NodeListTest {
+
+  private final Voters jvms = new Voters(SeatRules.IN_MEMORY);
+
+  private void found(String nodes, String listed) {
+    jvms.list(nodes, listed);
+    jvms.found(nodes);
+    jvms.run(2);
+    assertThat(jvms.withQuorum()).isEqualTo(nodes);
+  }
+
+  private NodeList listOf(String node) {
+    return jvms.host(node).nodes();
+  }
+
+  @Test
+  void noClusterIsFoundedUntilAllListedNodesAnswer() {
+    jvms.list("abc", "abc");
+    jvms.connect("ab", "c");
+    jvms.run(5);
+    assertThat(jvms.withQuorum()).isEmpty();
+    assertThat(listOf("a").obstacle().orElseThrow()).contains("waiting for the listed nodes c:");
+
+    jvms.connect("abc");
+    jvms.run(4);
+    assertThat(jvms.withQuorum()).isEqualTo("abc");
+    assertThat(listOf("a").obstacle()).isEmpty();
+  }
+
+  @ParameterizedTest
+  @CsvSource({"'', it is empty", "b, lacks 'a'"})
+  void listThatLacksThisJvmFoundsNoCluster(String listed, String defect) {
+    jvms.list("ab", listed);
+    jvms.connect("ab");
+    jvms.run(4);
+
+    assertThat(jvms.withQuorum()).isEmpty();
+    assertThat(listOf("a").obstacle().orElseThrow()).contains(defect);
+  }
+
+  @Test
+  void listIsTrustedForOneTimeoutFromItsRequest() {
+    listOf("a").expect();
+    assertThat(listOf("a").beginRequest(false)).isTrue();
+    jvms.pause(14);
+    assertThat(listOf("a").beginRequest(false)).isFalse();
+    listOf("a").onAnswer(Set.of("a"));
+    assertThat(listOf("a").areAllPresent()).isTrue();
+
+    jvms.pause(1);
+    assertThat(listOf("a").areAllPresent()).isFalse();
+  }
+
+  @Test
+  void listIsOutdatedByANewJvmWhoseNameMayStandForAnEarlierRun() {
+    found("ab", "ab");
+    jvms.connect("aB");
+    jvms.ask("a", "B");
+    assertThat(listOf("a").areAllPresent()).isFalse();
+
+    jvms.run(1);
+    assertThat(listOf("a").areAllPresent()).isTrue();
+    assertThat(jvms.all("abB")).filteredOn(listOf("a")::isAbsent).containsExactly(jvms.voter("b"));
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"abc", "ac", "cx"})
+  void minorityForgetsNobodyWhileAListedNodeIsUnreachable(String listed) {
+    found("abc", "abc");
+    jvms.connect("c");
+    jvms.list("c", listed);
+    jvms.run(30);
+
+    assertThat(jvms.roster("c").facts()).isEmpty();
+    assertThat(jvms.withQuorum()).isEmpty();
+  }
+
+  @ParameterizedTest(name = "after the list {0}, for {1} s")
+  @CsvSource({"abc, 18", "a, 120"})
+  void survivorWaitsUntilUnlistedVotersHaveFencedThemselvesOrTheListHasCaughtUp(
+      String earlier, int seconds) {
+    found("abc", earlier);
+    jvms.connect("a");
+    jvms.list("a", "a");
+    jvms.run(seconds);
+    assertThat(jvms.roster("a").facts()).isEmpty();
+
+    jvms.run(2);
+    assertThat(jvms.withQuorum()).isEqualTo("a");
+    assertThat(jvms.host("a").fencedNodes()).containsExactly("b", "c");
+  }
+
+  @Test
+  void listSaysNothingAboutVotersThatHaveLongRunWithoutBeingInIt() {
+    found("ab", "b");
+    jvms.run(110);
+    assertThat(listOf("b").isAbsent(jvms.voter("a"))).isTrue();
+    assertThat(listOf("b").mayForget()).isFalse();
+
+    jvms.run(20);
+    jvms.connect("b");
+    jvms.run(30);
+    assertThat(jvms.withQuorum()).isEmpty();
+    assertThat(listOf("b").obstacle().orElseThrow()).contains("lacks the voter a");
+  }
+
+  @ParameterizedTest
+  @CsvSource({"c, ''", "bc, ab", "x, ab"})
+  void majorityGivesUpItsQuorumOnlyIfTheListedVotersMayForgetIt(String listed, String withQuorum) {
+    found("abc", "abc");
+    jvms.connect("ab");
+    jvms.list("ab", listed);
+    jvms.run(8);
+
+    assertThat(jvms.withQuorum()).isEqualTo(withQuorum);
+  }
+
+  @Test
+  void jvmThatWasFrozenReadsTheListBeforeItCountsVotes() {
+    found("ab", "ab");
+    jvms.pause(38);
+    jvms.ask("a", "b");
+    assertThat(jvms.withQuorum()).isEmpty();
+
+    jvms.run(1);
+    assertThat(jvms.withQuorum()).isEqualTo("ab");
+  }
+
+  @ParameterizedTest
+  @CsvSource({"bcx, abc", "bcxy, a"})
+  void votesOfAnotherApplicationCountOnlyWithMostOfTheOwnList(String listed, String withQuorum) {
+    jvms.list("bc", listed);
+    jvms.found("abc");
+    jvms.run(2);
+
+    assertThat(jvms.withQuorum()).isEqualTo(withQuorum);
+  }
+
+  @Test
+  void voterOfAnotherApplicationIsNoticedBeforeItAnswers() {
+    jvms.list("b", "bxy");
+    jvms.adopt("b", jvms.foundedBy("ba"));
+    jvms.connect("b");
+    jvms.host("b").advance();
+    assertThat(jvms.withQuorum()).as("before the first list").isEmpty();
+
+    jvms.run(2);
+    assertThat(jvms.withQuorum()).isEmpty();
+  }
+}

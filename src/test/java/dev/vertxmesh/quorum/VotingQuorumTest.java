@@ -1,0 +1,323 @@
+package dev.vertxmesh.quorum;
+
+import static java.time.Duration.ofSeconds;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.vertxmesh.quorum.Roster.Liveness;
+import dev.vertxmesh.quorum.VoterStore.Stored;
+import dev.vertxmesh.runtime.ManualScheduler;
+import dev.vertxmesh.settings.Settings;
+import io.vertx.core.Future;
+import io.vertx.core.eventbus.ReplyException;
+import io.vertx.core.eventbus.ReplyFailure;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
+import java.util.function.Function;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.EnumSource;
+
+/** Voters with their heartbeats and disks, and what they answer to controllers and stores. */
+class VotingQuorumTest {
+
+  private static final Settings SETTINGS = Settings.defaults();
+
+  private final ManualScheduler time = new ManualScheduler();
+  private final Map<String, Host> hosts = new TreeMap<>();
+
+  private final class Host implements Heartbeats, VoterStore {
+
+    final Voter self;
+    final VotingQuorum quorum;
+    Optional<Stored> disk = Optional.empty();
+    Duration diskLatency = Duration.ZERO;
+    boolean isCutOff;
+    boolean isFrozen;
+    boolean hasCrashed;
+    Function<Heartbeat, Future<Heartbeat>> handler = VotingQuorumTest::noHandler;
+
+    Host(String node, SeatRules rules) {
+      self = new Voters(rules).voter(node);
+      quorum =
+          rules == SeatRules.ON_DISK
+              ? new VotingQuorum(
+                  self, time, this, this::members, this, new HostRole(self, this, SETTINGS))
+              : VotingQuorum.ofApplication(self, time, this, this::members, SETTINGS);
+      hosts.put(node, this);
+    }
+
+    private List<String> members() {
+      return hosts.keySet().stream().filter(node -> hosts.get(node).isCutOff == isCutOff).toList();
+    }
+
+    @Override
+    public Future<Void> open(Function<Heartbeat, Future<Heartbeat>> next) {
+      handler = next;
+      return Future.succeededFuture();
+    }
+
+    @Override
+    public Future<Void> reopen() {
+      return Future.succeededFuture();
+    }
+
+    @Override
+    public Future<Heartbeat> ask(String node, Heartbeat request, Duration timeout) {
+      Host other = hosts.get(node);
+      return time.delay(Duration.ofMillis(10))
+          .compose(
+              arrived ->
+                  isFrozen || other.isFrozen
+                      ? Future.failedFuture("no answer")
+                      : other.handler.apply(request))
+          .eventually(() -> time.delay(Duration.ofMillis(10)));
+    }
+
+    @Override
+    public Future<Void> close() {
+      return open(VotingQuorumTest::noHandler);
+    }
+
+    @Override
+    public Heartbeats within(String application) {
+      return this;
+    }
+
+    @Override
+    public Optional<Stored> restored() {
+      return disk;
+    }
+
+    @Override
+    public Future<Void> save(Stored stored) {
+      return time.delay(diskLatency).andThen(written -> disk = Optional.of(stored));
+    }
+
+    @Override
+    public Future<Optional<Roster>> rosterOf(Voter voter) {
+      Host other = hosts.get(voter.node());
+      return Future.succeededFuture(
+          Optional.ofNullable(other)
+              .filter(host -> host.hasCrashed)
+              .flatMap(Host::restored)
+              .map(Stored::roster));
+    }
+
+    @Override
+    public Future<Boolean> hasReleasedLock(Voter voter) {
+      return Future.succeededFuture(
+          hosts.containsKey(voter.node()) && hosts.get(voter.node()).hasCrashed);
+    }
+  }
+
+  private static Future<Heartbeat> noHandler(Heartbeat request) {
+    return Future.failedFuture(new ReplyException(ReplyFailure.NO_HANDLERS));
+  }
+
+  private void start(String nodes, SeatRules rules) {
+    Voters.nodes(nodes).stream()
+        .map(node -> new Host(node, rules))
+        .toList()
+        .forEach(host -> host.quorum.start());
+    time.run(2);
+  }
+
+  private VotingQuorum quorum(String node) {
+    return hosts.get(node).quorum;
+  }
+
+  @Test
+  void hostNeitherVotesForARosterNorNamesItUntilItsDiskHasIt() {
+    start("ab", SeatRules.ON_DISK);
+    hosts.get("a").diskLatency = ofSeconds(3);
+    quorum("b").declare("x", Liveness.STOPPED);
+    time.run(1);
+    Future<Boolean> confirmed = quorum("b").confirm();
+    time.run(1);
+    assertThat(confirmed.isComplete()).isFalse();
+    assertThat(quorum("a").roster()).contains("");
+
+    time.run(2);
+    assertThat(confirmed.result()).isTrue();
+    assertThat(quorum("a").roster()).contains(hosts.get("b").disk.orElseThrow().roster().digest());
+  }
+
+  @Test
+  void confirmationNeedsNewVotes() {
+    start("ab", SeatRules.ON_DISK);
+    hosts.get("a").isFrozen = true;
+    Future<Boolean> confirmed = quorum("b").confirm();
+    time.run(13);
+    assertThat(quorum("b").holds()).isTrue();
+    assertThat(confirmed.isComplete()).isFalse();
+
+    time.run(3);
+    assertThat(confirmed.result()).isFalse();
+    assertThat(quorum("b").reason())
+        .contains("1 of 2 hosts are unreachable (a)", "mesh hosts forget a");
+  }
+
+  @ParameterizedTest
+  @EnumSource(SeatRules.class)
+  void lostVoterMayControlItsMeshesUntilItsLeaseHasExpired(SeatRules rules) {
+    start("abc", rules);
+    VotingQuorum majority = quorum("a");
+    hosts.get("c").isCutOff = true;
+    time.run(15);
+    assertThat(quorum("c").lease(List::of).deadline()).isLessThanOrEqualTo(time.now());
+    assertThat(quorum("c").holds()).isFalse();
+    assertThat(quorum("c").unsyncedNodes()).containsExactly("a", "b");
+    assertThat(majority.unreachableHosts()).containsExactly("c");
+    assertThat(majority.mayStillControl("c")).isTrue();
+    assertThat(majority.fencedFor("c")).isEmpty();
+
+    time.run(6);
+    assertThat(majority.mayStillControl("c")).isFalse();
+    assertThat(majority.fencedFor("c")).isPresent();
+    assertThat(majority.fencesItself("c")).isTrue();
+    assertThat(majority.isDead("c")).isFalse();
+    assertThat(majority.hasStopped("c")).isFalse();
+  }
+
+  @Test
+  void nodeThatWasNeverAVoterIsNotTrustedToFenceItself() {
+    start("a", SeatRules.ON_DISK);
+
+    assertThat(quorum("a").fencesItself("x")).isFalse();
+  }
+
+  @Test
+  void listenersLearnOfALostQuorum() {
+    start("ab", SeatRules.IN_MEMORY);
+    List<Boolean> notified = new ArrayList<>();
+    quorum("b").watch(() -> notified.add(quorum("b").holds()));
+    hosts.get("b").isCutOff = true;
+    quorum("b").onMembership(false);
+    time.run(0);
+
+    assertThat(notified).containsExactly(false);
+  }
+
+  @Test
+  void observerLearnsOfAnExpiredLeaseBeforeTheNextOneBegins() {
+    start("abc", SeatRules.IN_MEMORY);
+    List<Boolean> observed = new ArrayList<>();
+    quorum("c")
+        .observe(
+            new VotingQuorum.Observer() {
+              @Override
+              public void onChange(QuorumState state) {
+                observed.add(state.lease().holds());
+              }
+            });
+    hosts.get("c").isCutOff = true;
+    quorum("c")
+        .update(
+            state ->
+                Voters.nodes("ab").forEach(node -> state.roster().declare(node, Liveness.CRASHED)));
+
+    assertThat(observed).startsWith(false).endsWith(true);
+  }
+
+  @Test
+  void restartedHostKeepsTheListOnItsDisk() {
+    start("abc", SeatRules.ON_DISK);
+    hosts.values().forEach(host -> host.isCutOff = true);
+    Host restarted = new Host("A", SeatRules.ON_DISK);
+    restarted.disk = hosts.get("a").disk;
+    restarted.quorum.start();
+    restarted.quorum.onStoredMeshes(List.of("other"));
+    time.run(2);
+
+    assertThat(restarted.quorum.holds()).isFalse();
+    assertThat(restarted.quorum.clusterIds()).containsExactly("a");
+    assertThat(restarted.quorum.unreachableHosts()).containsExactly("b", "c");
+  }
+
+  @ParameterizedTest
+  @CsvSource({"ab, true", "axy, false"})
+  void releasedLockGivesQuorumUnlessItsHostHasPassedTheMajorityOn(String lastList, boolean holds) {
+    start("ab", SeatRules.ON_DISK);
+    Host crashed = hosts.get("a");
+    Roster last =
+        crashed
+            .disk
+            .orElseThrow()
+            .roster()
+            .propose("a", new Voters(SeatRules.ON_DISK).all(lastList))
+            .settle();
+    crashed.disk = Optional.of(new Stored(crashed.self, last, Optional.empty()));
+    crashed.isCutOff = true;
+    crashed.hasCrashed = true;
+    time.run(2);
+    assertThat(quorum("b").holds()).isEqualTo(holds);
+    assertThat(quorum("b").mayStillControl("a")).isFalse();
+    assertThat(quorum("b").isDead("a")).as("while its procs exit").isFalse();
+
+    time.run(3);
+    assertThat(quorum("b").isDead("a")).isTrue();
+  }
+
+  @Test
+  void onlyTheNamedHostIsForgottenAndOnlyIfItIsUnreachable() {
+    start("abc", SeatRules.ON_DISK);
+    assertThat(quorum("c").forget("a").result()).isFalse();
+
+    hosts.get("c").isCutOff = true;
+    Future<Boolean> forgotten = quorum("c").forget("a");
+    time.run(1);
+    assertThat(forgotten.result()).isTrue();
+    assertThat(Voters.nodes("abc")).filteredOn(quorum("c")::isForgotten).containsExactly("a");
+    assertThat(quorum("c").holds()).isFalse();
+  }
+
+  @Test
+  void joiningHostIsNeededForWritesBeforeItHasAVote() {
+    start("a", SeatRules.ON_DISK);
+    quorum("a").useReplica(true);
+    start("b", SeatRules.ON_DISK);
+    assertThat(quorum("a").awaitsCatchUp()).isTrue();
+    assertThat(quorum("a").replicas()).containsExactly("b");
+    assertThat(quorum("a").voters()).containsExactly("a", "b");
+    assertThat(quorum("b").isMajority(List.of("b"))).isFalse();
+    assertThat(quorum("b").isMajority(List.of("a", "b"))).isTrue();
+    assertThat(quorum("b").hasVote()).isFalse();
+
+    quorum("a").onCaughtUp(quorum("a").roster().orElseThrow());
+    time.run(1);
+    assertThat(quorum("a").awaitsCatchUp()).isFalse();
+    assertThat(quorum("b").hasVote()).isTrue();
+  }
+
+  @ParameterizedTest
+  @EnumSource(SeatRules.class)
+  void leavingVoterHandsItsMajorityOver(SeatRules rules) {
+    start("ab", rules);
+    Future<Void> left = quorum("a").leave();
+    time.run(2);
+    assertThat(left.succeeded()).isTrue();
+    assertThat(quorum("b").hasStopped("a")).isTrue();
+
+    hosts.get("a").isCutOff = true;
+    time.run(16);
+    assertThat(quorum("a").confirm().result()).isFalse();
+    assertThat(quorum("b").holds()).isTrue();
+  }
+
+  @Test
+  void jvmThatHasResignedVotesNoMore() {
+    start("a", SeatRules.IN_MEMORY);
+    Function<Heartbeat, Future<Heartbeat>> handler = hosts.get("a").handler;
+    quorum("a").leave();
+    time.run(1);
+    start("b", SeatRules.IN_MEMORY);
+
+    Heartbeat late = new Voters(SeatRules.IN_MEMORY).host("b").request("a");
+    assertThat(handler.apply(late).result().digest()).isEqualTo("none");
+  }
+}
