@@ -1,6 +1,7 @@
 package dev.vertxmesh.storage;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.vertxmesh.model.RunReport;
 import dev.vertxmesh.protocol.Json;
@@ -14,7 +15,10 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 class ArbitratedEntriesTest {
 
@@ -66,6 +70,7 @@ class ArbitratedEntriesTest {
   }
 
   @Test
+  @Tag("computing")
   void recordWithMoreJobsThanRelease07CanRunIsShort() {
     IntStream.range(0, 250).forEach(index -> record.merge(entry("job" + index, "")));
     assertThat(DurableEntries.length(texts)).isBetween(140_000, 150_000);
@@ -77,6 +82,7 @@ class ArbitratedEntriesTest {
   }
 
   @Test
+  @Tag("computing")
   void thousandLongestNamesKeepTheirClaimsAndPauses() {
     List<String> names =
         IntStream.range(1_000, 2_000).mapToObj(index -> "x".repeat(96) + index).toList();
@@ -94,5 +100,31 @@ class ArbitratedEntriesTest {
 
     names.forEach(record::remove);
     assertThat(texts).isEmpty();
+  }
+
+  @ParameterizedTest
+  @ValueSource(ints = {0, 301})
+  void fencedWriteChangesNeitherAPlainNorAPackedEntry(int others) {
+    IntStream.range(0, others).forEach(index -> texts.put("~other" + index, ""));
+    FencedEntry claim =
+        new FencedEntry("job", TOKEN + 2, TOKEN, 7, Json.toText(state("job", "", "")), List.of());
+    record.merge(FencedEntry.fence("job", TOKEN + 2));
+    record.merge(claim);
+    assertThat(texts.containsKey("job")).isEqualTo(others == 0);
+
+    assertThat(record.merge(new FencedEntry("job", TOKEN, TOKEN, 8, "late", List.of())))
+        .isEqualTo(claim);
+    assertThat(record.get("job")).contains(claim);
+    assertThat(record.names()).containsExactly("job");
+
+    record.remove("job");
+    assertThat(texts).hasSize(others);
+  }
+
+  @Test
+  void entryOfALaterReleaseIsNotOverwritten() {
+    texts.put("job", "{\"format\":2}");
+
+    assertThatThrownBy(() -> record.merge(entry("job", ""))).hasMessageContaining("upgrade");
   }
 }

@@ -1,16 +1,28 @@
 package dev.vertxmesh.storage;
 
+import dev.vertxmesh.registry.DurableEntries;
 import dev.vertxmesh.registry.Membership.Registration;
 import dev.vertxmesh.registry.Quorum;
 import io.vertx.core.Future;
 import java.time.Duration;
+import java.util.Collection;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 
-/** A quorum that always holds, and whose voters are all reachable. */
+/** A quorum whose answers the test sets. At first it holds, and all voters are reachable. */
 final class FixedVoters implements Quorum {
 
   String roster = "first";
+  boolean holds = true;
+  boolean awaitsCatchUp;
+  String self = "";
+  List<String> unreachable = List.of();
+  Optional<DurableEntries> arbiter = Optional.empty();
+  final Set<String> crashed = new HashSet<>();
+  final Set<String> stopped = new HashSet<>();
+  final Set<String> forgotten = new HashSet<>();
 
   private final List<String> voters;
 
@@ -20,7 +32,7 @@ final class FixedVoters implements Quorum {
 
   @Override
   public boolean holds() {
-    return true;
+    return holds;
   }
 
   @Override
@@ -40,7 +52,7 @@ final class FixedVoters implements Quorum {
 
   @Override
   public boolean isDead(String node) {
-    return false;
+    return crashed.contains(node) || hasStopped(node) || isForgotten(node);
   }
 
   @Override
@@ -56,5 +68,52 @@ final class FixedVoters implements Quorum {
   @Override
   public Registration watch(Runnable listener) {
     return () -> {};
+  }
+
+  @Override
+  public boolean hasStopped(String node) {
+    return stopped.contains(node);
+  }
+
+  @Override
+  public boolean isForgotten(String node) {
+    return forgotten.contains(node);
+  }
+
+  @Override
+  public List<String> unreachableHosts() {
+    return unreachable;
+  }
+
+  /** Half of the voters suffice, as for the side that wins a tie. */
+  @Override
+  public boolean isMajority(Collection<String> nodes) {
+    return 2 * voters.stream().filter(nodes::contains).count()
+        >= voters.size() + unreachable.size();
+  }
+
+  @Override
+  public List<String> clusterIds() {
+    return List.of("cluster");
+  }
+
+  @Override
+  public boolean awaitsCatchUp() {
+    return awaitsCatchUp;
+  }
+
+  @Override
+  public void onCaughtUp(String digest) {
+    awaitsCatchUp &= !digest.equals(roster);
+  }
+
+  @Override
+  public Optional<DurableEntries> durableEntries() {
+    return arbiter;
+  }
+
+  @Override
+  public List<String> replicas() {
+    return voters.stream().filter(node -> !node.equals(self)).toList();
   }
 }

@@ -18,6 +18,8 @@ final class ManualDisk implements Disk {
   /** What each write throws. */
   Optional<IOException> failure = Optional.empty();
 
+  Runnable onSubmitted = () -> {};
+
   private final Map<Path, byte[]> files = new HashMap<>();
   private final Queue<Runnable> tasks = new ArrayDeque<>();
 
@@ -35,6 +37,7 @@ final class ManualDisk implements Disk {
   public <T> Future<T> submit(Callable<T> task) {
     Promise<T> done = Promise.promise();
     tasks.add(() -> NoDisk.INSTANCE.submit(task).onComplete(done));
+    onSubmitted.run();
     return done.future();
   }
 
@@ -76,6 +79,8 @@ final class ManualDisk implements Disk {
 
   @Override
   public Path setAside(Path file) {
-    throw new UnsupportedOperationException();
+    Path kept = file.resolveSibling(file.getFileName() + ".damaged");
+    files.put(kept, files.remove(file));
+    return kept;
   }
 }

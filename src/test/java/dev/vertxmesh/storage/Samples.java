@@ -5,6 +5,7 @@ import dev.vertxmesh.model.MeshKind;
 import dev.vertxmesh.protocol.ControllerMessages.SpawnMesh;
 import dev.vertxmesh.protocol.Json;
 import dev.vertxmesh.registry.ControllerRecord;
+import dev.vertxmesh.registry.Lineage;
 import dev.vertxmesh.registry.MeshRecord;
 import io.vertx.core.json.JsonArray;
 import io.vertx.core.json.JsonObject;
@@ -31,18 +32,19 @@ final class Samples {
 
   /** A record whose controller follows the quorum of a cluster. */
   static MeshRecord clustered(String name) {
-    return listing(name, "lost-node", Optional.of("cluster"));
+    return listing(name, EPOCH, "lost-node", Optional.of("cluster"));
   }
 
   static MeshRecord listing(String name, String node) {
-    return listing(name, node, Optional.empty());
+    return listing(name, EPOCH, node, Optional.empty());
   }
 
-  private static MeshRecord listing(String name, String node, Optional<String> cluster) {
+  private static MeshRecord listing(
+      String name, long epoch, String node, Optional<String> cluster) {
     return new MeshRecord(
         name,
         MeshKind.PROCS,
-        EPOCH,
+        epoch,
         node,
         "",
         Extent.of("hosts", 1),
@@ -67,5 +69,20 @@ final class Samples {
 
   static StoredMesh pool(long generation, String... jars) {
     return StoredMesh.of(listing("pool"), controller("pool", true, generation, jars));
+  }
+
+  /** A revision of the mesh "pool" of a cluster, after the command that has spawned it. */
+  static StoredMesh revision(
+      String node, boolean persistent, long epoch, long takeovers, long generation) {
+    Lineage spawned = Lineage.upTo(0).propose(new Lineage.Command("first", 1)).confirm();
+    return StoredMesh.of(
+        listing("pool", epoch, node, Optional.of("cluster")).withTakeovers(takeovers),
+        new ControllerRecord(
+            "pool",
+            epoch,
+            takeovers,
+            controller("pool", persistent, 0).order(),
+            ControllerRecord.listing(spawned),
+            generation));
   }
 }
