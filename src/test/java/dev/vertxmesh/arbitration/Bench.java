@@ -3,26 +3,20 @@ package dev.vertxmesh.arbitration;
 import dev.vertxmesh.arbiter.Arbiter;
 import dev.vertxmesh.arbiter.Arbiter.Versioned;
 import dev.vertxmesh.arbiter.ArbiterConfigurationException;
+import dev.vertxmesh.runtime.ManualScheduler;
 import dev.vertxmesh.runtime.QuorumFence;
-import dev.vertxmesh.runtime.Scheduler;
 import dev.vertxmesh.settings.Settings;
 import io.vertx.core.Future;
 import java.time.Duration;
 import java.util.ArrayList;
-import java.util.Comparator;
-import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
-import java.util.PriorityQueue;
-import java.util.Random;
-import java.util.Set;
-import java.util.concurrent.Executor;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 
 /** Participants without meshes, their arbiter and their network, on time that is driven by hand. */
-final class Bench implements Scheduler {
+final class Bench extends ManualScheduler {
 
   final List<Jvm> jvms = new ArrayList<>();
   Optional<Versioned> stored = Optional.empty();
@@ -39,14 +33,7 @@ final class Bench implements Scheduler {
   /** Whether the JVMs that start from now on know only one record, as release 0.8 does. */
   boolean earlier;
 
-  private final PriorityQueue<Task> tasks =
-      new PriorityQueue<>(Comparator.comparing(Task::due).thenComparing(Task::id));
-  private final Set<Long> timers = new HashSet<>();
-  private final Random random = new Random(1);
-  private Duration now = Duration.ZERO;
-  private long ids;
-
-  private record Task(Duration due, long id, Runnable work) {}
+  private long versions;
 
   /** Starts JVMs together, and lets the wait for a new record pass. */
   List<Jvm> start(int count) {
@@ -62,24 +49,8 @@ final class Bench implements Scheduler {
     return jvm;
   }
 
-  void run(int seconds) {
-    Duration end = now.plusSeconds(seconds);
-    while (!tasks.isEmpty() && tasks.peek().due().compareTo(end) <= 0) {
-      Task task = tasks.remove();
-      now = task.due();
-      if (timers.remove(task.id())) {
-        task.work().run();
-      }
-    }
-    now = end;
-  }
-
   ArbiterRecord record() {
     return ArbiterRecord.parse(stored.orElseThrow().text());
-  }
-
-  boolean hasTimers() {
-    return !timers.isEmpty();
   }
 
   final class Jvm implements Arbiter.Session, PingChannel {
@@ -178,7 +149,7 @@ final class Bench implements Scheduler {
             if (!stored.map(Versioned::version).equals(expected)) {
               return Optional.empty();
             }
-            stored = Optional.of(new Versioned("v" + ++ids, rename(text, 0, 1)));
+            stored = Optional.of(new Versioned("v" + ++versions, rename(text, 0, 1)));
             if (losesAnswers) {
               throw new IllegalStateException("the connection was reset");
             }
@@ -224,7 +195,7 @@ final class Bench implements Scheduler {
               if (!second.map(Versioned::version).equals(expected)) {
                 return Optional.empty();
               }
-              second = Optional.of(new Versioned("v" + ++ids, text));
+              second = Optional.of(new Versioned("v" + ++versions, text));
               return second.map(Versioned::version);
             });
       }
@@ -234,47 +205,5 @@ final class Bench implements Scheduler {
         return Future.succeededFuture();
       }
     }
-  }
-
-  @Override
-  public Duration now() {
-    return now;
-  }
-
-  @Override
-  public long epochMillis() {
-    return now.toMillis();
-  }
-
-  @Override
-  public long after(Duration delay, Runnable task) {
-    tasks.add(new Task(now.plus(delay), ++ids, task));
-    timers.add(ids);
-    return ids;
-  }
-
-  @Override
-  public void cancel(long timer) {
-    timers.remove(timer);
-  }
-
-  @Override
-  public void execute(Runnable task) {
-    after(Duration.ZERO, task);
-  }
-
-  @Override
-  public Executor currentExecutor() {
-    return this::execute;
-  }
-
-  @Override
-  public Runnable every(Duration interval, Runnable task) {
-    throw new UnsupportedOperationException();
-  }
-
-  @Override
-  public double jitter() {
-    return random.nextDouble(-1, 1);
   }
 }

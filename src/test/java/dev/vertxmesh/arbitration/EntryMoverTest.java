@@ -23,7 +23,6 @@ import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** The entries between the two records. */
-@Tag("computing")
 class EntryMoverTest {
 
   private static final String STATE = "x".repeat(600);
@@ -79,6 +78,7 @@ class EntryMoverTest {
 
   @ParameterizedTest
   @CsvSource({"1, true", "3, true", "5, true", "3, false"})
+  @Tag("computing")
   void renewalsCarryNoEntryAtRest(int count, boolean clustered) {
     bench.clustered = clustered;
     List<Jvm> all = bench.start(count);
@@ -111,6 +111,7 @@ class EntryMoverTest {
   }
 
   @Test
+  @Tag("computing")
   void namesThatComeAndGoLeaveNothing() {
     Jvm jvm = startSplit(1).get(0);
     for (int round = 0; round < 100; round++) {
@@ -125,6 +126,7 @@ class EntryMoverTest {
   }
 
   @Test
+  @Tag("computing")
   void manyRemovalsAtOnceEndTheSplit() {
     Jvm jvm = startSplit(1).get(0);
     addJobs(jvm, 250);
@@ -135,6 +137,7 @@ class EntryMoverTest {
   }
 
   @Test
+  @Tag("computing")
   void frequentJobDoesNotHaveAllOthersWrittenEachTime() {
     Jvm jvm = bench.start(1).get(0);
     addJobs(jvm, 150);
@@ -236,6 +239,7 @@ class EntryMoverTest {
   }
 
   @Test
+  @Tag("computing")
   void arbiterThatRefusesTheSecondRecordKeepsOneAndIsAskedRarely() {
     Jvm jvm = bench.start(1).get(0);
     jvm.secondAccess = EntryMoverTest::refusal;
@@ -265,6 +269,7 @@ class EntryMoverTest {
 
   @ParameterizedTest
   @ValueSource(strings = {"first", "{\"format\":2,\"ceiling\":1,\"copies\":{}}", "null", ""})
+  @Tag("computing")
   void foreignTextIsLeftUnchanged(String text) {
     Jvm jvm = bench.start(1).get(0);
     bench.second = text.equals("first") ? bench.stored : Optional.of(new Versioned("other", text));
@@ -290,6 +295,7 @@ class EntryMoverTest {
 
   @ParameterizedTest
   @ValueSource(ints = {1, 4})
+  @Tag("computing")
   void entriesStayWhileAnEarlierReleaseIsAMember(int count) {
     startSplit(count);
     bench.earlier = true;
@@ -308,6 +314,7 @@ class EntryMoverTest {
 
   @ParameterizedTest
   @ValueSource(booleans = {false, true})
+  @Tag("computing")
   void standbyOfAnEarlierReleaseHasAllEntriesAtAnyMoment(boolean startsFirst) {
     bench.clustered = false;
     Jvm active = startsFirst ? bench.start(1).get(0) : startSplit(1).get(0);

@@ -3,8 +3,13 @@ package dev.vertxmesh.arbitration;
 import static java.time.Duration.ofSeconds;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.vertxmesh.arbiter.Arbiter.Versioned;
 import dev.vertxmesh.arbitration.Bench.Jvm;
+import dev.vertxmesh.protocol.Json;
+import dev.vertxmesh.registry.TokenCeiling;
+import io.vertx.core.Future;
 import java.util.List;
+import java.util.Optional;
 import org.junit.jupiter.api.Test;
 
 /** When a member may leave the record, which lets another JVM start its verticles. */
@@ -56,5 +61,90 @@ class TakeoverRulesTest {
     stop.run();
     bench.run(2);
     assertThat(bench.record().nodes()).containsExactly(all.get(1).node);
+  }
+
+  @Test
+  void lostMemberIsNeededForWritesAndIsNotFencedUntilItsEntryHasExpired() {
+    List<Jvm> all = bench.start(2);
+    ArbiterQuorum survivor = all.get(0).quorum;
+    Jvm lost = all.get(1);
+    Future<TokenCeiling.Block> tokens = lost.quorum.tokenCeiling().orElseThrow().reserve(0);
+    bench.run(1);
+    assertThat(tokens.result().valid().getAsBoolean()).isTrue();
+
+    lost.crash();
+    bench.run(16);
+    assertThat(tokens.result().valid().getAsBoolean()).isFalse();
+    assertThat(survivor.replicas()).containsExactly("jvm0", "jvm1");
+    assertThat(survivor.unreachableHosts()).containsExactly("jvm1");
+    assertThat(survivor.mayStillControl("jvm1")).isTrue();
+    assertThat(survivor.isDead("jvm1")).isFalse();
+
+    bench.run(4);
+    assertThat(survivor.mayStillControl("jvm1")).isFalse();
+    assertThat(survivor.fencesItself("jvm1")).isTrue();
+    assertThat(survivor.hasVote()).isTrue();
+    assertThat(survivor.durableEntries().orElseThrow().decidesAlone()).isTrue();
+  }
+
+  @Test
+  void jvmWithoutATenureConfirmsNothingAndFencesNobody() {
+    Jvm jvm = bench.start(1).get(0);
+    jvm.crash();
+    bench.run(15);
+
+    assertThat(jvm.quorum.holds()).isFalse();
+    assertThat(jvm.quorum.hasVote()).isFalse();
+    assertThat(jvm.quorum.isMajority(List.of(jvm.node))).isFalse();
+    assertThat(jvm.quorum.roster()).contains("");
+    assertThat(jvm.quorum.replicas()).isEmpty();
+    assertThat(jvm.quorum.fencedFor("other")).isEmpty();
+  }
+
+  @Test
+  void leavingJvmLosesItsTenureAtOnce() {
+    Jvm jvm = bench.start(1).get(0);
+    jvm.participant.leave();
+
+    assertThat(jvm.tenure()).isZero();
+  }
+
+  @Test
+  void editIsRefusedIfItsReadShowsThatTheJvmIsExpelled() {
+    Jvm jvm = bench.start(1).get(0);
+    Draft expulsion = new Draft(bench.record());
+    expulsion.members.replaceAll(Member::expelled);
+    bench.stored =
+        Optional.of(
+            new Versioned(
+                "other",
+                Json.toText(
+                    expulsion.build(new ArbiterRecord.Stamp(100, "other", 0, true), "other"))));
+    Future<?> edit = jvm.quorum.edit(texts -> texts.put("job", "claim"));
+    bench.run(1);
+
+    assertThat(edit.cause()).hasMessageContaining("no quorum");
+    assertThat(bench.record().entries()).isEmpty();
+  }
+
+  @Test
+  void votesAreNeededUntilNoMemberKnowsOfAJvmWithoutTheArbiter() {
+    List<Jvm> all = bench.start(2);
+    ArbiterQuorum first = all.get(0).quorum;
+    vote(all.get(0), "old", true);
+    vote(all.get(1), "another", true);
+    assertThat(first.standing().areAllBoundByVote()).isFalse();
+
+    vote(all.get(1), "old", false);
+    assertThat(first.standing().areAllBoundByVote()).isTrue();
+    assertThat(all.get(1).quorum.standing().areAllBoundByVote()).isFalse();
+    assertThat(first.decidesAlone()).isFalse();
+    assertThat(first.standing().rollout()).isOne();
+    assertThat(first.clusterIds()).hasSize(1);
+  }
+
+  private void vote(Jvm jvm, String cluster, boolean isNeeded) {
+    jvm.participant.onVote(new VoteStatus(List.of(cluster), isNeeded), VoteStatus.Weight.NEUTRAL);
+    bench.run(2);
   }
 }
