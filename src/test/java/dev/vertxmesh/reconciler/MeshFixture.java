@@ -54,6 +54,7 @@ final class MeshFixture {
 
   final Map<String, Host> hosts = new LinkedHashMap<>();
   final Map<String, Drain> drains = new HashMap<>();
+  final Map<String, Ranks> lacking = new HashMap<>();
   final Set<String> lostNodes = new HashSet<>();
   final List<Target> targets = new ArrayList<>();
   final List<Announcement> announcements = new ArrayList<>();
@@ -102,6 +103,31 @@ final class MeshFixture {
   static MeshFixture procs(Restart restart, String... homes) {
     MeshFixture mesh = new MeshFixture(Policy.Kind.PROCS, restart, procShape(homes));
     Arrays.stream(homes).forEach(home -> mesh.put(host(home, 0)));
+    return mesh.spawn();
+  }
+
+  /** Running stop-first actors that are spread over the JVMs of an application. */
+  static MeshFixture spread(int count, String... jvms) {
+    Restart restart = Restart.always().forever();
+    MeshFixture mesh =
+        new MeshFixture(
+            Policy.Kind.ACTORS,
+            restart,
+            new Shape(Extent.of("actors", count), count, 1, List.of(), false, "actors"));
+    mesh.policy =
+        new Policy(
+            Policy.Kind.ACTORS,
+            restart,
+            false,
+            true,
+            false,
+            true,
+            STOP_DEADLINE,
+            RETRY_DELAY,
+            Set.of(),
+            false,
+            true);
+    Arrays.stream(jvms).forEach(jvm -> mesh.put(host(jvm, 0)));
     return mesh.spawn();
   }
 
@@ -252,6 +278,12 @@ final class MeshFixture {
                 Evidence.REFUSED)));
   }
 
+  /** One report arrives about an instance, which the assignments need not have. */
+  void observe(Ranks ranks, Instance instance, Status status, Evidence evidence) {
+    reconcile(
+        List.of(report(new Placed(ranks, instance), status, DetectedBy.POLL, "polled", evidence)));
+  }
+
   void after(long millis) {
     now += millis;
     reconcile();
@@ -316,7 +348,15 @@ final class MeshFixture {
   }
 
   void reconcile(List<Report> reports) {
-    Hosts known = new Hosts(hosts.values().stream().map(this::loaded).toList(), freshHosts);
+    Hosts known =
+        new Hosts(
+            hosts.values().stream().map(this::loaded).toList(),
+            freshHosts,
+            Map.of(),
+            false,
+            lacking,
+            true,
+            0);
     Observed observed =
         new Observed(
             reports, lostNodes, noQuorum, takeover, known, drains, targets, check, 0, followers);

@@ -15,6 +15,7 @@ import java.util.Optional;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.DisplayName;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.Arguments;
@@ -106,6 +107,7 @@ class ObservationsTest {
   }
 
   @Test
+  @Tag("computing")
   @DisplayName("the allocation for a one-rank report barely grows from 10,000 to 1,000,000 runs")
   void independentOfOtherRanks() {
     assertThat(bytesOfOneChange(1_000_000)).isLessThan(2 * bytesOfOneChange(10_000));

@@ -20,6 +20,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
 import org.junit.jupiter.api.DisplayName;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -256,6 +257,7 @@ class RestartTest {
   @ParameterizedTest(name = "{0} procs with {1} actors, {2} ms for a recovery")
   @CsvSource({"1, 50, 100, 2000", "1, 50, 1500, 20000", "5, 10, 1500, 20000", "50, 1, 1500, 20000"})
   @DisplayName("50 failed actors recover quickly even if their database admits only ten at a time")
+  @Tag("computing")
   void contention(int procs, int each, long recovery, long limit) {
     mesh = MeshFixture.unspawnedActors(procs, each, Restart.onFailure()).spawn();
     Map<Integer, Long> admitted = new TreeMap<>();
