@@ -109,6 +109,20 @@ class DeparturesTest {
   }
 
   @Test
+  void rosterOfNeighboursGivesAMinorityNoQuorumBeforeTheyAnswer() {
+    members = List.of("a", "d");
+    NodeList nodes = host("d").nodes();
+    nodes.expect();
+    nodes.beginRequest(false);
+    nodes.onAnswer(Set.of("d", "e", "f"));
+
+    host("d").roster().adopt(Roster.foundedBy(voter("d"), List.of(voter("d"), voter("a"))));
+    host("d").advance();
+
+    assertThat(nodes.forbidsQuorum()).isTrue();
+  }
+
+  @Test
   void foreignClusterIsAbsorbedOnceItIsFenced() {
     assertThat(clusterIdsAfter(17, Optional.of(Set.copyOf(members)))).containsExactly("a");
     assertThat(clusterIdsAfter(1, Optional.of(Set.copyOf(members)))).containsExactly("a", "old");

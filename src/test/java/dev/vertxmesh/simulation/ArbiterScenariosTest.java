@@ -1,5 +1,6 @@
 package dev.vertxmesh.simulation;
 
+import static java.time.Duration.ofMillis;
 import static java.time.Duration.ofMinutes;
 import static java.time.Duration.ofSeconds;
 import static org.assertj.core.api.Assertions.assertThat;
@@ -145,6 +146,18 @@ class ArbiterScenariosTest extends Scenario {
     assertThat(shop.check.serving(shop.feeds))
         .map(actor -> actor.spawn.epoch())
         .containsOnly(epoch);
+  }
+
+  @Test
+  void jvmThatLeavesWhileItIsCutOffYieldsToTheOther() {
+    start(1);
+    start(1);
+    ApplicationJvm senior = singleton().owner;
+
+    cutOff(List.of(senior));
+    shop.shutDown(senior);
+
+    assertThat(takeoverFrom(List.of(senior))).isLessThan(20_000);
   }
 
   @Test
@@ -383,6 +396,46 @@ class ArbiterScenariosTest extends Scenario {
       shop.replace(shop.up(), true);
       shop.check.awaitConvergence();
     }
+  }
+
+  @Test
+  void onlyJvmHandsOverToTheFirstOfARollback() {
+    start(1);
+    world.run(ofSeconds(30));
+    OfferedActor old = singleton();
+    useArbiter(false, "");
+    shop.launch();
+    world.run(ofMillis(100));
+
+    world.await(shop.shutDown(old.owner));
+
+    assertThat(singleton().spawn.epoch()).isEqualTo(old.spawn.epoch());
+  }
+
+  @Test
+  void lossInTheBeginningOfARollbackCostsOnlyOneWait() {
+    start(2);
+    world.run(ofSeconds(30));
+    ApplicationJvm lost = singleton().owner;
+
+    shop.delete(lost);
+    useArbiter(false, "");
+    shop.launch();
+
+    assertThat(takeoverFrom(List.of(lost))).isLessThan(25_000);
+  }
+
+  @Test
+  void firstJvmOfARollbackFoundsNoClusterOfItsOwn() {
+    start(2);
+    world.run(ofSeconds(30));
+    useArbiter(false, "");
+
+    ApplicationJvm first = shop.launch();
+    world.await("its quorum", () -> first.tenure() > 0);
+
+    assertThat(first.quorum().clusterIds())
+        .containsAnyElementsOf(singleton().owner.quorum().clusterIds());
   }
 
   @Test

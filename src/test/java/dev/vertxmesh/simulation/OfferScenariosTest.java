@@ -2,6 +2,8 @@ package dev.vertxmesh.simulation;
 
 import static dev.vertxmesh.simulation.Application.BILLING;
 import static dev.vertxmesh.simulation.Application.FEEDS;
+import static dev.vertxmesh.simulation.Requests.pollsOf;
+import static dev.vertxmesh.simulation.Requests.withAction;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.vertxmesh.model.Cause.DetectedBy;
@@ -12,6 +14,7 @@ import dev.vertxmesh.protocol.Action;
 import dev.vertxmesh.protocol.Addresses;
 import dev.vertxmesh.protocol.ControllerMessages.FindRanks;
 import dev.vertxmesh.protocol.ControllerMessages.FoundRanks;
+import dev.vertxmesh.protocol.ControllerMessages.MeshQuery;
 import dev.vertxmesh.protocol.ControllerMessages.RollMesh;
 import dev.vertxmesh.protocol.ControllerMessages.ScaleMesh;
 import dev.vertxmesh.protocol.Json;
@@ -111,6 +114,18 @@ class OfferScenariosTest extends Scenario {
             mesh ->
                 assertThat(world.network.listeners(Addresses.controller(mesh)))
                     .containsExactly(staying.member));
+  }
+
+  @Test
+  void successorThatDoesNotAnswerHardlyDelaysAShutdown() {
+    start(3);
+    new Requests(world.network).drop(withAction(Action.TAKE_OVER));
+
+    Future<Void> left = application.shutDown(application.controllerOf(BILLING));
+    world.run(Duration.ofSeconds(5));
+
+    assertThat(left.succeeded()).isTrue();
+    check.awaitConvergence();
   }
 
   @Test
@@ -261,6 +276,53 @@ class OfferScenariosTest extends Scenario {
 
     broken.failsStarts = false;
     check.awaitConvergence();
+  }
+
+  @Test
+  void jvmIsNotAvoidedForAStartThatNeverReachedIt() {
+    start(1);
+    ApplicationJvm added = application.launch();
+    Runnable deliver =
+        new Requests(world.network)
+            .drop(
+                withAction(Action.SPAWN_ACTORS)
+                    .and(Requests.to(Addresses.proc(added.member.localNode()))));
+    world.await(
+        "a failed start",
+        () -> world.network.events(FEEDS).stream().anyMatch(MeshEvent::isFailure));
+
+    deliver.run();
+    check.awaitConvergence();
+
+    assertThat(check.servedBy(added, FEEDS)).isEqualTo(6);
+  }
+
+  @Test
+  void returnedJvmGetsItsRanksBackAlthoughAnotherRepeatsAnOldStop() {
+    start(1);
+    start(2);
+    List<OfferedActor> before = check.serving(FEEDS);
+    ApplicationJvm away = application.up().get(2);
+    // In each round, the first JVM reports the ranks that have left it before this one answers.
+    new Requests(world.network)
+        .answer(
+            pollsOf(FEEDS).and(Requests.to(Addresses.proc(away.member.localNode()))),
+            poll -> away.jvm.delay(Duration.ofMillis(50)).compose(due -> poll.handle()));
+
+    faults.delayAgreement(Duration.ofSeconds(4));
+    faults.partition(away.member.machine, Network.Block.REJECT, Duration.ofSeconds(3));
+    world.await(
+        "its loss", () -> world.network.events(FEEDS).stream().anyMatch(MeshEvent::isFailure));
+    world.run(Duration.ofSeconds(30));
+
+    assertThat(
+            world
+                .await(application.command(FEEDS, Action.GET_STATE, new MeshQuery(FEEDS)))
+                .result()
+                .byRank()
+                .values())
+        .containsOnly(Status.RUNNING);
+    assertThat(check.serving(FEEDS)).isEqualTo(before);
   }
 
   @Test

@@ -150,6 +150,25 @@ class OwnerScenariosTest extends ScriptedScenario {
   }
 
   @Test
+  void spawnClaimsTheNameAgainWhileOrphansOfItAreRestored() {
+    owner.crash();
+    world.run(ofSeconds(5));
+    MeshRecord orphan = record(POOL).orElseThrow();
+
+    Future<Void> spawn = spawnAgain();
+    for (int earlier = 1; earlier <= 3; earlier++) {
+      world.await("a free name", () -> record(POOL).isEmpty() || spawn.isComplete());
+      majority()
+          .meshes
+          .put(
+              Json.readLenient(
+                  MeshRecord.class, Json.toJson(orphan).put("epoch", orphan.epoch() - earlier)));
+    }
+
+    assertReplaced(spawn, Duration.ZERO, ofSeconds(20));
+  }
+
+  @Test
   void lostRecordOfAnOrphanIsRestored() {
     owner.crash();
     world.run(ofSeconds(5));

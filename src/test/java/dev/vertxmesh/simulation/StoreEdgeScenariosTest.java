@@ -4,12 +4,21 @@ import static java.time.Duration.ofMinutes;
 import static java.time.Duration.ofSeconds;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.vertxmesh.controller.stored.SavedMesh;
+import dev.vertxmesh.model.Ranks;
+import dev.vertxmesh.protocol.Action;
+import dev.vertxmesh.protocol.Addresses;
+import dev.vertxmesh.protocol.ControllerMessages.StopMesh;
+import dev.vertxmesh.registry.ControllerRecord;
 import dev.vertxmesh.simulation.Network.Block;
 import dev.vertxmesh.simulation.SimulatedDisk.Fault;
 import dev.vertxmesh.simulation.Version.Defect;
+import io.vertx.core.Future;
 import io.vertx.core.json.JsonObject;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -48,6 +57,48 @@ class StoreEdgeScenariosTest extends Scenario {
     JsonObject env = JsonObject.of("env", JsonObject.of(Deployments.SECRET, "kept"));
     assertThat(outcome(service.deploy(world.host("a"), Optional.of(V2), Optional.of(1), env)))
         .isEqualTo("created");
+  }
+
+  @Test
+  void spawnThatLosesQuorumSaysThatItHadStarted() {
+    world.start("a", "b", "c");
+    world.spawn("a", Spec.pool(1));
+    faults.startDelay = ofSeconds(20);
+    Future<?> spawn = world.host("a").spawn(Spec.actors(SHOP).build());
+    world.await("the start", () -> !world.instances.live(SHOP).isEmpty());
+
+    faults.partition(world.machine("a"), Block.DROP, ofMinutes(5));
+
+    assertThat(world.await(spawn).cause())
+        .hasMessageContaining("It had started, and is stopped again");
+  }
+
+  @Test
+  void meshThatTerminatesByItselfKeepsItsGeneration() {
+    deploy(Spec.pool(1));
+    world.run(ofSeconds(1));
+    Table<ControllerRecord> records = world.host("a").member.side.controllers;
+    Set<Long> generations = new HashSet<>();
+
+    world
+        .host("a")
+        .transport(0)
+        .tell(
+            Addresses.controller(POOL),
+            Action.STOP,
+            new StopMesh(POOL, Ranks.none(), "a test", null, true),
+            ofMinutes(1));
+    world.await(
+        "the deletion",
+        () -> {
+          records
+              .get(SHOP)
+              .ifPresent(
+                  one -> generations.add(SavedMesh.of(one).state().plan().desired().generation()));
+          return records.get(SHOP).isEmpty();
+        });
+
+    assertThat(generations).containsExactly(state(SHOP).desired().orElseThrow().generation());
   }
 
   @Test
