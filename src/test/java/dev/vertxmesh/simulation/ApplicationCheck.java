@@ -180,12 +180,17 @@ final class ApplicationCheck {
     if (earlier.mayWork() || earlier.mayFinish()) {
       if (mayBeApart(earlier, later)) {
         world.coverage.reach(Danger.RANK_IN_TWO_CLUSTERS);
+        world.coverage.reachIf(
+            Danger.EPOCH_IN_TWO_CLUSTERS,
+            !application.hasNodeList && earlier.spawn.epoch() == later.spawn.epoch());
+        world.coverage.reachIf(
+            Danger.FORGOTTEN_BY_NEIGHBOUR, isForgottenByNeighbour(earlier, later));
       } else if (!application.arbiter.hides(earlier.owner, later.owner)) {
         world.fail(
             Invariant.SINGLE_INSTANCE, "two verticles admit work", earlier + " and " + later);
       }
     } else if (earlier.spawn.fencingToken() >= later.spawn.fencingToken()
-        && !mayHaveLowerToken(earlier, later)) {
+        && !world.coverage.reachIf(Danger.TOKEN_LOST, mayHaveLowerToken(earlier, later))) {
       world.fail(
           Invariant.RISING_TOKENS, "a verticle has no higher token", later + " after " + earlier);
     }

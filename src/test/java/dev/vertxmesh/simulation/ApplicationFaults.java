@@ -203,6 +203,7 @@ final class ApplicationFaults {
     world.run(world.faults.remaining());
     world.run(Duration.ofMillis(Math.max(0, faultsUntil - world.timeline.now()) + 2_000));
     world.await("the shutdowns", () -> leaving.stream().noneMatch(one -> one.jvm.isAlive()));
+    world.coverage.reachIf(Danger.LATE_MERGE, world.cluster.isSplit());
     world.await("the merge", () -> !application.isClustered || !world.cluster.isSplit());
   }
 

@@ -88,6 +88,7 @@ final class AskCheck {
   /** A sender turns to its replica once its query has failed, which may take six seconds. */
   private Future<FoundRanks> findInReplica(Ask ask, FindRanks query) {
     ApplicationJvm sender = ask.sender();
+    world.coverage.reach(Danger.ASK_WITHOUT_CONTROLLER);
     return sender
         .jvm
         .delay(Duration.ofSeconds(6).minus(INTERVAL))

@@ -1,6 +1,7 @@
 package dev.vertxmesh.simulation;
 
 import dev.vertxmesh.simulation.Violation.Invariant;
+import java.util.ArrayList;
 import java.util.Collections;
 import java.util.Comparator;
 import java.util.List;
@@ -12,19 +13,29 @@ import java.util.stream.Collectors;
 import java.util.stream.LongStream;
 import org.slf4j.LoggerFactory;
 
-/** The violations of many seeds, grouped by invariant and kind. */
+/** The violations of many seeds, grouped by invariant and kind, and the states that they missed. */
 final class Batch {
 
   private static final int DETAILS = 12;
   private static final int SEEDS_NAMED = 8;
+  private static final String FIRST = "simulation.first";
+  private static final String COUNT = "simulation.seeds";
+  private static final String KINDS = "simulation.kinds";
+
+  /**
+   * So many seeds of hosts, or of applications, must reach each of their dangerous states. A range
+   * that is chosen by hand needs more, because only one run in a hundred reaches some.
+   */
+  private static final int ENOUGH_SEEDS =
+      Long.getLong(FIRST) == null && Long.getLong(COUNT) == null ? 100 : 2_000;
 
   final Coverage coverage;
-  private final long seeds;
+  private final List<Seed> seeds;
   private final List<Failure> failures;
 
   private record Failure(Seed seed, Invariant invariant, String summary, long time, String story) {}
 
-  private Batch(long seeds, List<Failure> failures, Coverage coverage) {
+  private Batch(List<Seed> seeds, List<Failure> failures, Coverage coverage) {
     this.coverage = coverage;
     this.seeds = seeds;
     this.failures = failures;
@@ -48,7 +59,7 @@ final class Batch {
                     .sorted(Comparator.comparingLong(failure -> failure.seed().number()))
                     .toList());
     System.out.println("What " + seeds.size() + " seeds have covered:\n" + coverage);
-    return new Batch(seeds.size(), failures, coverage);
+    return new Batch(seeds, failures, coverage);
   }
 
   /** Seeds begin in their order, so that the output of an interrupted search shows its extent. */
@@ -64,10 +75,10 @@ final class Batch {
    * {@code simulation.kinds} selects among those of applications.
    */
   static Batch range(long defaultFirst, long defaultCount) {
-    long first = Long.getLong("simulation.first", defaultFirst);
-    long count = Long.getLong("simulation.seeds", defaultCount);
+    long first = Long.getLong(FIRST, defaultFirst);
+    long count = Long.getLong(COUNT, defaultCount);
     System.out.printf("Running -Dsimulation.first=%s -Dsimulation.seeds=%s%n", first, count);
-    String kinds = System.getProperty("simulation.kinds", ".*");
+    String kinds = System.getProperty(KINDS, ".*");
     return of(
         LongStream.range(first, first + count)
             .filter(seed -> seed >= 0 || ApplicationRuns.Kind.of(seed).name().matches(kinds)));
@@ -79,13 +90,13 @@ final class Batch {
     try (SimulationLog log = new SimulationLog(run.world.history)) {
       log.open();
       Coverage coverage = new Coverage();
-      return new Batch(1, run(seed, run, coverage).stream().toList(), coverage);
+      return new Batch(List.of(seed), run(seed, run, coverage).stream().toList(), coverage);
     }
   }
 
   private static Optional<Failure> run(Seed seed, RandomRun run, Coverage total) {
     Optional<Violation> found = run.run();
-    total.add(run.world.coverage);
+    total.add(seed, run.world.coverage);
     return found.map(violation -> failure(seed, run.world, violation));
   }
 
@@ -101,13 +112,30 @@ final class Batch {
   }
 
   boolean hasFailures() {
-    return !failures.isEmpty();
+    return !failures.isEmpty() || !missedStates().isEmpty();
+  }
+
+  private List<Danger> missedStates() {
+    long ofHosts = seeds.stream().filter(seed -> seed.kind().isEmpty()).count();
+    List<Danger> expected = new ArrayList<>();
+    if (ofHosts >= ENOUGH_SEEDS) {
+      expected.addAll(Danger.Seeds.HOSTS.states());
+    }
+    if (seeds.size() - ofHosts >= ENOUGH_SEEDS && System.getProperty(KINDS) == null) {
+      expected.addAll(Danger.Seeds.APPLICATIONS.states());
+    }
+    return expected.stream().filter(state -> coverage.runsThatReached(state) == 0).toList();
   }
 
   /** An overview of the kinds of violation, and then the shortest example of each. */
   String report() {
     StringBuilder overview =
-        new StringBuilder(failures.size() + " of " + seeds + " seeds failed\n");
+        new StringBuilder(failures.size() + " of " + seeds.size() + " seeds failed\n");
+    for (Danger missed : missedStates()) {
+      overview.append(
+          "No seed reached the state in which %s. Make the faults that lead there more likely.\n"
+              .formatted(missed.text));
+    }
     StringBuilder examples = new StringBuilder();
     for (Invariant invariant : Invariant.values()) {
       Map<String, List<Failure>> kinds =

@@ -90,7 +90,7 @@ final class BudgetCheck {
         && !instance.isOrphaned
         && world.coverage.count(
             Check.BUDGET,
-            !hasLostItsSuccessor(instance)
+            !world.coverage.reachIf(Danger.STOP_OUTLASTS_SUCCESSOR, hasLostItsSuccessor(instance))
                 && !countsAsFailed(instance)
                 && !countsAsFailed(instance.proc.instance))) {
       absences.add(new Absence(instance, world.timeline.now(), accountOf(instance)));

@@ -27,10 +27,19 @@ final class Coverage {
   private final Map<Check, Long> concerned = new EnumMap<>(Check.class);
   private final Map<Check, Long> judged = new EnumMap<>(Check.class);
   private final Map<Danger, Long> reached = new EnumMap<>(Danger.class);
+  private final Map<Danger, Seed> examples = new EnumMap<>(Danger.class);
 
   /** Notes that this run has reached a state. */
   void reach(Danger danger) {
     reached.put(danger, 1L);
+  }
+
+  /** Returns {@code isReached}. */
+  boolean reachIf(Danger danger, boolean isReached) {
+    if (isReached) {
+      reach(danger);
+    }
+    return isReached;
   }
 
   long runsThatReached(Danger danger) {
@@ -44,7 +53,8 @@ final class Coverage {
     return isJudged;
   }
 
-  synchronized void add(Coverage other) {
+  synchronized void add(Seed seed, Coverage other) {
+    other.reached.keySet().forEach(danger -> examples.putIfAbsent(danger, seed));
     other.concerned.forEach((check, count) -> concerned.merge(check, count, Long::sum));
     other.judged.forEach((check, count) -> judged.merge(check, count, Long::sum));
     other.reached.forEach((danger, runs) -> reached.merge(danger, runs, Long::sum));
@@ -52,6 +62,11 @@ final class Coverage {
 
   double share(Check check) {
     return judged.getOrDefault(check, 0L) / (double) concerned.getOrDefault(check, 1L);
+  }
+
+  private String describe(Danger danger) {
+    String example = examples.containsKey(danger) ? ", as in seed " + examples.get(danger) : "";
+    return "%13s runs  %s%s".formatted(runsThatReached(danger), danger.text, example);
   }
 
   @Override
@@ -66,9 +81,7 @@ final class Coverage {
                         100 * share(check),
                         concerned.getOrDefault(check, 0L),
                         check.text));
-    Stream<String> dangers =
-        Stream.of(Danger.values())
-            .map(danger -> "%13d runs  %s".formatted(runsThatReached(danger), danger.text));
+    Stream<String> dangers = Stream.of(Danger.values()).map(this::describe);
     return Stream.concat(checks, dangers).collect(Collectors.joining("\n"));
   }
 }

@@ -349,9 +349,11 @@ final class JobWorkload implements Workload {
           !claim.triggered()
               && !earlier.claim().triggered()
               && claim.plannedTime().equals(earlier.claim().plannedTime())
-              && claim.attempt() <= earlier.claim().attempt()
-              && !mayBeForgotten(earlier, actor);
-      if ((overlaps || repeats) && !application.check.mayBeApart(earlier.actor(), actor)) {
+              && claim.attempt() <= earlier.claim().attempt();
+      if ((overlaps || repeats)
+          && !application.check.mayBeApart(earlier.actor(), actor)
+          && (overlaps
+              || !world.coverage.reachIf(Danger.CLAIM_LOST, mayBeForgotten(earlier, actor)))) {
         world.fail(
             Invariant.JOBS,
             overlaps ? "two runs overlap" : "a planned time runs twice",

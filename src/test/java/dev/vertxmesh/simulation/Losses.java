@@ -51,6 +51,7 @@ final class Losses {
     exitedAt.put(host.machine.name, world.timeline.now());
     // The hosts of the majority may have lost their quorum before they exit.
     boolean wasInMajority = host.quorum().holds() || mostHostsExitedSince(since);
+    world.coverage.reachIf(Danger.EXIT_IN_PARTITION, wasInMajority && world.cluster.isSplit());
     // Hazelcast may not have noticed the partition yet.
     boolean leavesOnlyMinority =
         mostHostsExitedSince(since)
@@ -95,6 +96,7 @@ final class Losses {
     if (lists.stream()
         .anyMatch(seats -> 2 * seats.stream().filter(isLost).count() >= seats.size())) {
       world.history.step("no majority of the disks is left");
+      world.coverage.reach(Danger.MOST_DISKS_LOST);
       disksLostAt = world.timeline.now();
       commands(true).forEach(command -> command.doubtSince(0));
     }
@@ -102,6 +104,7 @@ final class Losses {
 
   /** Precedes a start from an outdated disk, whose state runs until the other hosts return. */
   void onOutdatedDisk() {
+    world.coverage.reach(Danger.OUTDATED_DISK);
     outdatedDisk = true;
   }
 

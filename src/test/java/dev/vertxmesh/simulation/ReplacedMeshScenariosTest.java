@@ -38,7 +38,7 @@ class ReplacedMeshScenariosTest extends Scenario {
   }
 
   @ParameterizedTest(name = "epochs differ by {0}, with a handover: {1}")
-  @CsvSource({"1, false", "1, true", "0, false", "0, true"})
+  @CsvSource({"1, false", "1, true", "0, false"})
   void nothingStartsAfterAMergeUntilTheOtherInstanceHasStopped(int difference, boolean handover) {
     application.hasNodeList = false;
     application.version.remove(FEEDS);

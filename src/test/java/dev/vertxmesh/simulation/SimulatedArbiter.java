@@ -201,6 +201,7 @@ final class SimulatedArbiter {
   }
 
   private void promote() {
+    world.coverage.reach(Danger.ARBITER_FAILS_OVER);
     Optional<Versioned> state = replica.orElseThrow().state;
     world.history.step(
         "the arbiter's replica is promoted with version %s of %s"
