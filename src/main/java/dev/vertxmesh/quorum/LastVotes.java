@@ -83,7 +83,7 @@ final class LastVotes {
   }
 
   /** A reply without an age, as from release 0.6, counts as a vote at its arrival. */
-  private static Duration lastVote(Peer sender, String node) {
+  static Duration lastVote(Peer sender, String node) {
     return sender.repliedAt.minusMillis(sender.voteAgesMs().getOrDefault(node, 0L));
   }
 }

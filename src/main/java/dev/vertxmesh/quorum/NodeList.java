@@ -24,6 +24,7 @@ public final class NodeList {
   private final Voter self;
   private final FailureDetector peers;
   private final LocalRoster roster;
+  private final Duration startedAt;
 
   /** The nodes of the voters whose names have been in the list. */
   private final Set<String> named = new HashSet<>();
@@ -59,6 +60,7 @@ public final class NodeList {
     this.self = self;
     this.peers = peers;
     this.roster = roster;
+    this.startedAt = peers.now();
   }
 
   // Inputs
@@ -232,9 +234,17 @@ public final class NodeList {
 
   /**
    * Whether the list may lack {@code voter} only because it dates from before that voter's start.
+   * The start times do not rule that out, because they come from different clocks.
    */
   boolean mayPredate(Voter voter) {
-    return !named.contains(voter.node()) && voter.startedAt().isAfter(self.startedAt());
+    return !named.contains(voter.node()) && !wasSilentAtOwnStart(voter.node());
+  }
+
+  private boolean wasSilentAtOwnStart(String node) {
+    return peers.knownNodes().stream()
+        .map(peers::peer)
+        .filter(witness -> witness.voteAgesMs().containsKey(node))
+        .anyMatch(witness -> LastVotes.lastVote(witness, node).compareTo(startedAt) <= 0);
   }
 
   /** Whether the votes do not count. Before the first answer, this host may be in a minority. */
