@@ -145,7 +145,9 @@ public final class StepSender {
       Placed placed = new Placed(part, instance);
       members
           .start(placed)
-          .onComplete(loop::observe, failure -> onNotStarted(step, placed, failure));
+          .onComplete(
+              observed -> onStarted(step, placed, observed),
+              failure -> onNotStarted(step, placed, failure));
     }
   }
 
@@ -175,6 +177,14 @@ public final class StepSender {
     }
     loop.observe(observed);
     if (known.get().status() == Status.NOT_EXIST) {
+      poller.pollNow(scope.addressOf(placed.instance().member())::equals);
+    }
+  }
+
+  /** If an earlier acknowledgment was lost, the reports of the instance may be lost too. */
+  private void onStarted(Step step, Placed placed, List<Report> observed) {
+    loop.observe(observed);
+    if (step.unanswered) {
       poller.pollNow(scope.addressOf(placed.instance().member())::equals);
     }
   }
