@@ -497,6 +497,65 @@ class OfferScenariosTest extends Scenario {
         .hasSize(clusters);
   }
 
+  @Test
+  void laggingListForgetsNoNewVoterWhoseClockIsBehind() {
+    application.clockSkew = Optional.of(Duration.ZERO);
+    application.listLag = () -> Duration.ofSeconds(100);
+    start(1);
+    ApplicationJvm first = singleton().owner;
+    // Clocks without a skew begin in 1970.
+    application.clockSkew = Optional.empty();
+    application.listLag = () -> Duration.ZERO;
+    start(2);
+
+    faults.separate(List.of(first.member.machine), Network.Block.DROP);
+    world.run(Duration.ofMinutes(3));
+
+    assertThat(first.tenure()).isZero();
+    assertThat(check.serving(BILLING)).hasSize(1);
+  }
+
+  @Test
+  void rankWhoseReportsWereLostIsFoundOnceItsStartIsAcknowledged() {
+    start(3);
+    ApplicationJvm added = application.launch();
+    world.run(Duration.ofMillis(500));
+    faults.partitionOneWay(added.member.machine, true, Duration.ofSeconds(13));
+    world.await("a rank on it", () -> check.servedBy(added, FEEDS) > 0);
+    OfferedActor moved =
+        check.serving(FEEDS).stream().filter(one -> one.owner == added).findFirst().orElseThrow();
+    world.run(faults.remaining().plusSeconds(7));
+
+    FindRanks query = new FindRanks(FEEDS, Ranks.of(moved.rank), 0L, "", Duration.ZERO);
+    Future<FoundRanks> found =
+        added.request(Addresses.controller(FEEDS), Action.FIND_RANKS, query, FoundRanks.class);
+
+    assertThat(check.isAnswered(query, world.await(found).result())).isTrue();
+  }
+
+  @Test
+  void meshWhoseJvmHasPassedThroughAClusterWithoutQuorumContinuesInTheNext() {
+    application.hasNodeList = false;
+    List<Machine> machines = application.nextNames(4).stream().map(world::machine).toList();
+    faults.separate(machines.subList(0, 1), Network.Block.DROP);
+    faults.separate(machines.subList(1, 3), Network.Block.DROP);
+    for (int count = 0; count < machines.size(); count++) {
+      application.start(1);
+      world.run(Duration.ofSeconds(2));
+    }
+    ApplicationJvm last = application.up().get(3);
+    application.delete(application.up().get(1));
+    world.run(Duration.ofMinutes(1));
+    faults.connect(machines.subList(2, 4));
+    world.await("its change of cluster", () -> last.tenure() == 0);
+    world.run(Duration.ofSeconds(2));
+
+    world.network.heal();
+    new ApplicationFaults(application, world.timeline).recover();
+
+    assertThat(check.serving(BILLING)).hasSize(1);
+  }
+
   /** An application's own Hazelcast merges the registry without regard to epochs. */
   @Test
   void entryOfAReplacedMeshDoesNotStopItsSuccessor() {

@@ -44,7 +44,7 @@ public final class MeshQuorum {
    */
   public Optional<String> clusterId() {
     List<String> ids = quorum.clusterIds();
-    if (clusterId.filter(id -> Quorum.isForeign(id, ids)).isEmpty()) {
+    if (!isForeignTo(ids)) {
       clusterId = ids.isEmpty() ? Optional.empty() : Optional.of(ids.get(0));
     }
     return clusterId;
@@ -56,7 +56,13 @@ public final class MeshQuorum {
   }
 
   public boolean isForeign() {
-    return clusterId.isPresent() && Quorum.isForeign(clusterId.get(), quorum.clusterIds());
+    return clusterId.isPresent() && isForeignTo(quorum.clusterIds());
+  }
+
+  /** Other nodes see only the listed cluster, so that is the one which they absorb. */
+  private boolean isForeignTo(List<String> ids) {
+    return clusterId.filter(id -> Quorum.isForeign(id, ids)).isPresent()
+        && pinned.filter(ids::contains).isEmpty();
   }
 
   public boolean holds() {
