@@ -82,11 +82,10 @@ public record ControllerRecord(
 
   /**
    * The epoch that its fencing tokens have reached, which a later mesh of the name must exceed.
-   * Only offered meshes record that, from release 0.9 on.
+   * Releases up to 0.8 do not record that.
    */
   public long reachedEpoch() {
-    return order.offerKind().isPresent()
-            && state.getValue(TOKENS) instanceof JsonObject tokens
+    return state.getValue(TOKENS) instanceof JsonObject tokens
             && TOKENS_VERSION.equals(tokens.getValue("version"))
             && tokens.getValue("last") instanceof Number last
         ? last.longValue() / SpawnActors.fencingToken(1, 0)

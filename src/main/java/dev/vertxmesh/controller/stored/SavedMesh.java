@@ -133,11 +133,11 @@ public record SavedMesh(State state, List<Subscriber> subscribers, SavedLog even
                     state.members.procEpoch,
                     state.exhausted));
     JsonObject format = JsonObject.of("format", spec.isKeyed() ? KEYED_FORMAT : FORMAT);
-    JsonObject forStore = ControllerRecord.listing(plan.jars()).mergeIn(lineage);
-    if (spec.offerKind().isPresent()) {
-      forStore.mergeIn(
-          ControllerRecord.listing(SpawnActors.fencingToken(term.epoch(), plan.reserved)));
-    }
+    long lastToken = SpawnActors.fencingToken(term.epoch(), plan.reserved);
+    JsonObject forStore =
+        ControllerRecord.listing(plan.jars())
+            .mergeIn(ControllerRecord.listing(lastToken))
+            .mergeIn(lineage);
     JsonObject json =
         Json.deferred(
             new JsonObject().mergeIn(format).mergeIn(forStore),

@@ -118,6 +118,7 @@ class SavedMeshTest {
     ControllerRecord golden = golden("controller-2/every-field.json");
     ControllerRecord written = full().toRecord(TERM);
     written.state().remove("jars");
+    written.state().remove("tokens");
 
     assertThat(SavedMesh.of(golden)).isEqualTo(full());
     assertThat(Json.toBuffer(written)).hasToString(Json.toBuffer(golden).toString());
