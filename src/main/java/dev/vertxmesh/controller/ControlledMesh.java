@@ -269,7 +269,7 @@ final class ControlledMesh implements MeshLifecycle, PlanRunner.Listener {
 
   private Future<Void> awaitRemnants() {
     watch.keepAlive(remnants::all);
-    return remnants.start();
+    return Future.all(remnants.start(), members.observer().beforeSpawn()).mapEmpty();
   }
 
   private void release() {

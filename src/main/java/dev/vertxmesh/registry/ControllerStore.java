@@ -59,6 +59,11 @@ public interface ControllerStore {
    */
   Future<List<Remnant>> remnants(String mesh);
 
+  /** Whether an earlier mesh of that name was deleted. Up to date after {@link #find}. */
+  default Future<Boolean> hasTombstone(String mesh) {
+    return Future.succeededFuture(false);
+  }
+
   /** The entries that are replicated with the records; empty on a node without a replica. */
   default Optional<FencedEntries> entries() {
     return Optional.empty();

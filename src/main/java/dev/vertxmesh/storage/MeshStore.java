@@ -303,6 +303,13 @@ public final class MeshStore implements ControllerStore {
   }
 
   @Override
+  public Future<Boolean> hasTombstone(String mesh) {
+    return onLoop(
+        () ->
+            Future.succeededFuture(replica.get(mesh).filter(StoredMesh::isTombstone).isPresent()));
+  }
+
+  @Override
   public Future<Optional<ControllerRecord>> get(String mesh) {
     return onLoop(() -> registry.latest(mesh));
   }

@@ -87,6 +87,24 @@ class TwoApplicationsScenariosTest extends Scenario {
     assertThat(shop.check.serving(shop.billing)).isEqualTo(singleton);
   }
 
+  @Test
+  void nameThatANeighbourHasDeletedStartsOnlyAfterItsRanksHaveStopped() {
+    blog.start(4);
+    shop.start(2);
+    expectSharedVoters();
+    awaitBoth();
+    cutOff(shop.up().get(0), shop.up().get(1));
+    List<OfferedActor> cutOff = shop.check.serving(shop.feeds);
+    cutOff.stream()
+        .filter(actor -> actor.owner == shop.up().get(0))
+        .forEach(actor -> actor.occupy(Duration.ofSeconds(30)));
+    shop.check.serving(shop.billing).get(0).occupy(Duration.ofSeconds(30));
+
+    awaitBoth();
+
+    assertThat(cutOff).isNotEmpty().noneMatch(OfferedActor::mayWork);
+  }
+
   private ApplicationJvm idleJvm() {
     return shop.up().stream()
         .skip(1)

@@ -75,6 +75,11 @@ public interface MemberObserver {
     return Future.succeededFuture();
   }
 
+  /** Learns what a new mesh needs, before it is stored. */
+  default Future<?> beforeSpawn() {
+    return Future.succeededFuture();
+  }
+
   /** Learns what a successor needs for its first plan. Never fails. */
   default Future<?> beforeTakeover() {
     return Future.succeededFuture();

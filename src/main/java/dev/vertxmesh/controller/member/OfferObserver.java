@@ -96,6 +96,11 @@ final class OfferObserver implements MemberObserver {
   }
 
   @Override
+  public Future<?> beforeSpawn() {
+    return replaced.beforeSpawn();
+  }
+
+  @Override
   public Future<?> beforeTakeover() {
     return keys.isPresent() ? keys.get().beforeTakeover() : Future.succeededFuture();
   }

@@ -47,6 +47,18 @@ final class ReplacedMesh {
     scope.quorum().pin(cleared);
   }
 
+  /**
+   * Also asks the voters if the name was deleted. An application that shares them may have done
+   * that during a partition, while the ranks continued on the other side.
+   */
+  Future<?> beforeSpawn() {
+    return scope
+        .registry()
+        .controllers()
+        .hasTombstone(scope.mesh())
+        .onSuccess(deleted -> cleared = deleted ? Optional.empty() : cleared);
+  }
+
   Optional<String> obstacle() {
     return cleared.equals(scope.quorum().clusterId())
         ? Optional.empty()
