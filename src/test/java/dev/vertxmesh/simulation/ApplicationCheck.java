@@ -7,6 +7,7 @@ import dev.vertxmesh.protocol.ControllerMessages.FindRanks;
 import dev.vertxmesh.protocol.ControllerMessages.FoundRanks;
 import dev.vertxmesh.protocol.ProcMessages.SpawnActors;
 import dev.vertxmesh.registry.MeshRecord;
+import dev.vertxmesh.registry.TokenCeiling;
 import dev.vertxmesh.simulation.Violation.Invariant;
 import io.vertx.core.Future;
 import java.time.Duration;
@@ -75,11 +76,16 @@ final class ApplicationCheck {
   /** The instances of living JVMs that each JVM has at some time taken for dead. */
   private final Map<ApplicationJvm, Set<OfferedActor>> forgotten = new HashMap<>();
 
-  /** What the wall clock of its controller showed when each token was first sent. */
-  private final Map<Token, Long> sentAt = new HashMap<>();
+  /** The earlier instances whose tokens the arbiter may have lacked when each one started. */
+  private final Map<OfferedActor, List<OfferedActor>> lostAtStart = new HashMap<>();
+
+  private final Map<Token, Sent> sent = new HashMap<>();
 
   private boolean graceful;
   private int starts;
+
+  /** When a token was first sent, and how the wall clock of its controller was set. */
+  private record Sent(long time, long wallOrigin) {}
 
   private record Token(String mesh, long value) {
     static Token of(SpawnActors spawn) {
@@ -126,6 +132,11 @@ final class ApplicationCheck {
     String mesh = actor.spawn.mesh();
     clusters.put(actor, actor.owner.quorum().clusterIds().stream().findFirst());
     actor.owner.quorum().tokenCeiling().ifPresent(any -> belowCeiling.add(actor));
+    lostAtStart.put(
+        actor,
+        instances(mesh).stream()
+            .filter(earlier -> application.arbiter.mayHaveLostWritesOf(earlier.owner))
+            .toList());
     boolean isOwn = !isOfAWorkload(mesh);
     starts += isOwn ? 1 : 0;
 
@@ -150,7 +161,8 @@ final class ApplicationCheck {
 
   private void onSent(Object request, Future<?> answer) {
     if (request instanceof SpawnActors spawn) {
-      sentAt.putIfAbsent(Token.of(spawn), world.timeline.current().jvm.epochMillis());
+      sent.putIfAbsent(
+          Token.of(spawn), new Sent(world.timeline.now(), world.timeline.current().jvm.wallOrigin));
     }
   }
 
@@ -260,16 +272,33 @@ final class ApplicationCheck {
   boolean mayHaveLowerToken(OfferedActor earlier, OfferedActor later) {
     boolean mayBeLost =
         belowCeiling.containsAll(List.of(earlier, later))
-            ? earlier.owner != later.owner && application.arbiter.mayHaveLostWritesOf(earlier.owner)
+            ? earlier.owner != later.owner && mayBeReservedWithout(earlier, later)
             : mayBeApart(earlier, later)
                 || haveFormedApart(earlier, later)
                 || beforeLossOfQuorum.contains(earlier);
     return mayBeLost && isAheadOfTheClock(earlier, later);
   }
 
-  /** Whether the earlier token is ahead of the clock of the later instance's controller. */
+  /** Whether the arbiter lacked the earlier token when the block of the later one came into use. */
+  private boolean mayBeReservedWithout(OfferedActor earlier, OfferedActor later) {
+    long token = later.spawn.fencingToken();
+    return Stream.concat(instances(later.spawn.mesh()).stream(), Stream.of(later))
+        .filter(other -> token - other.spawn.fencingToken() < TokenCeiling.BLOCK)
+        .filter(other -> other.spawn.fencingToken() <= token)
+        .anyMatch(other -> lostAtStart.get(other).contains(earlier));
+  }
+
+  /**
+   * Whether the earlier token was ahead of the clock of the later instance's controller. With an
+   * arbiter, that reads its clock only for a new block, at any time since the earlier token.
+   */
   private boolean isAheadOfTheClock(OfferedActor earlier, OfferedActor later) {
-    long clock = sentAt.get(Token.of(later.spawn));
+    long before = sent.get(Token.of(earlier.spawn)).time();
+    Sent after = sent.get(Token.of(later.spawn));
+    long mostSkew = application.clockSkew.orElse(Duration.ZERO).toMillis();
+    long readAt =
+        belowCeiling.contains(later) && after.time() - before <= mostSkew ? before : after.time();
+    long clock = after.wallOrigin() + readAt;
     return earlier.spawn.fencingToken() >= SpawnActors.fencingToken(clock - TOKEN_LAG_MILLIS, 0);
   }
 

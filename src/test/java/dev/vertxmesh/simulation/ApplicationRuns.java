@@ -147,9 +147,9 @@ final class ApplicationRuns {
 
   /** Each JVM has a lag of its own, up to the two minutes that the manual allows. */
   private void runWithLaggingList() {
-    int mostMillis = dice.pick(List.of(5_000, 40_000, 120_000));
+    int mostMillis = dice.pick(List.of(20_000, 120_000, 120_000));
     application.listLag = () -> dice.between(0, mostMillis);
-    faults.run(dice.random.nextInt(1, 4), () -> either(0.4, this::growAndCutOff, this::anyFault));
+    faults.run(dice.random.nextInt(1, 4), () -> either(0.5, this::growAndCutOff, this::anyFault));
   }
 
   /** Separates old JVMs from new ones, which their lists may still lack. */
@@ -206,7 +206,7 @@ final class ApplicationRuns {
                 .map(jvm -> jvm.member.machine)
                 .toList(),
             Network.Block.DROP,
-            dice.between(20_000, 90_000));
+            dice.between(20_000, 180_000));
       } else {
         either(0.2, hit::faultOfThePlatform, hit::changeOrFault);
       }

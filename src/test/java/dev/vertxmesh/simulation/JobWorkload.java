@@ -370,7 +370,10 @@ final class JobWorkload implements Workload {
     return result;
   }
 
-  /** Whether the arbiter has lost the claim, or the voters may have while their clocks differ. */
+  /**
+   * Whether the arbiter or a merge has lost the claim, or the voters may have while their clocks
+   * differ.
+   */
   private boolean mayBeForgotten(Run earlier, OfferedActor later) {
     if (earlier.actor().owner == later.owner) {
       return false;
@@ -378,9 +381,9 @@ final class JobWorkload implements Workload {
     return (earlier.actor().owner.hasArbiter() && later.owner.hasArbiter())
         ? application.arbiter.mayHaveLostWritesOf(earlier.actor().owner)
             || application.arbiter.second.mayHaveLostClaimOf(earlier.startedAt())
-        : (earlier.startedAt() < application.check.quorumRegainedAt
-                || application.check.haveFormedApart(earlier.actor(), later))
-            && !application.clockSkew.orElse(Duration.ZERO).isZero();
+        : application.check.haveFormedApart(earlier.actor(), later)
+            || (earlier.startedAt() < application.check.quorumRegainedAt
+                && !application.clockSkew.orElse(Duration.ZERO).isZero());
   }
 
   @Override
