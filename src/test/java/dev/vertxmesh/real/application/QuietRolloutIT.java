@@ -13,8 +13,11 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.EnabledIf;
 
-/** An ordinary rolling update gives an operator no reason to look into the log. */
-@Tag("full")
+/**
+ * An ordinary rolling update gives an operator no reason to look into the log. It is timed, because
+ * all jobs of a JVM must move within the 17 s of its handover.
+ */
+@Tag("timed")
 @EnabledIf("dev.vertxmesh.real.Lan#isPermitted")
 class QuietRolloutIT {
 
