@@ -2,14 +2,14 @@ package dev.vertxmesh.platform;
 
 import io.vertx.core.Vertx;
 import java.util.ArrayList;
-import java.util.Arrays;
+import java.util.EnumSet;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.stream.Collectors;
-import java.util.stream.Stream;
 import org.slf4j.LoggerFactory;
 
 /**
@@ -137,12 +137,13 @@ public enum Capability {
   /** Closed modules take most capabilities away, so all those of Vert.x then share one line. */
   private static synchronized boolean check(Capability wanted) {
     Optional<String> options = missingOptions();
-    Stream<Capability> checked =
+    Set<Capability> checked =
         options.isPresent() && wanted != HEARTBEATS
-            ? Arrays.stream(values()).filter(one -> one != HEARTBEATS)
-            : Stream.of(wanted);
+            ? EnumSet.complementOf(EnumSet.of(HEARTBEATS))
+            : EnumSet.of(wanted);
+    checked.removeAll(AVAILABLE.keySet());
     List<Capability> lost = new ArrayList<>();
-    for (Capability one : checked.filter(any -> !AVAILABLE.containsKey(any)).toList()) {
+    for (Capability one : checked) {
       boolean needed = Platform.isVertxAtLeast(one.firstMinorVersion);
       AVAILABLE.put(one, needed && one.problem().isEmpty());
       if (needed && !AVAILABLE.get(one)) {

@@ -39,7 +39,7 @@ final class Linkage {
   static synchronized Optional<String> problem(List<String> classes) {
     for (String name : classes) {
       if (!PROBLEMS.containsKey(name)) {
-        PROBLEMS.put(name, check(Linkage.class.getPackageName() + "." + name));
+        PROBLEMS.put(name, check(name));
       }
       if (PROBLEMS.get(name).isPresent()) {
         return PROBLEMS.get(name);
@@ -49,9 +49,13 @@ final class Linkage {
   }
 
   /** Checks a class and its nested classes. Its initializer looks up its {@link PrivateMembers}. */
-  private static Optional<String> check(String className) {
+  private static Optional<String> check(String name) {
     try {
-      for (Class<?> checkedClass : Class.forName(className).getNestMembers()) {
+      Class<?> user = Class.forName(Linkage.class.getPackageName() + "." + name);
+      if (Platform.isCheckedByBuild(name)) {
+        return Optional.empty();
+      }
+      for (Class<?> checkedClass : user.getNestMembers()) {
         checkReferences(checkedClass);
         if (checkedClass.getSuperclass() != null
             && isPrivate(checkedClass.getSuperclass().getName())) {

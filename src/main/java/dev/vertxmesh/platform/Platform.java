@@ -45,6 +45,9 @@ public final class Platform {
           "MemberSuspicion",
           "SerializedMap");
 
+  /** The classes of capabilities that use private parts of Vert.x Web or Hazelcast. */
+  private static final List<String> BEYOND_VERTX_CORE = List.of("EventBypass", "RoutedRequest");
+
   /** The Vert.x that the build has checked, so that an application's start need not. */
   static final String CHECKED_VERTX = "5.2.3";
 
@@ -84,6 +87,17 @@ public final class Platform {
 
   static String vertxVersion() {
     return VERTX_VERSION;
+  }
+
+  /**
+   * Whether the build has resolved the references of a class of this package against the Vert.x of
+   * this JVM. A module may still hide them.
+   */
+  static boolean isCheckedByBuild(String user) {
+    return VERTX_VERSION.equals(CHECKED_VERTX)
+        && !Vertx.class.getModule().isNamed()
+        && !HAZELCAST_USERS.contains(user)
+        && !BEYOND_VERTX_CORE.contains(user);
   }
 
   /** Whether this is at least Vert.x 5 with that minor version, or one of an unknown version. */

@@ -20,6 +20,7 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.EnumSource;
+import org.junit.jupiter.params.provider.ValueSource;
 import org.slf4j.LoggerFactory;
 
 /** An application keeps running on a Vert.x or Netty that has renamed what a capability needs. */
@@ -45,6 +46,17 @@ class CapabilityTest {
   void applicationRunsWithoutAClass(Capability lost, String renamed)
       throws ReflectiveOperationException {
     assertRunsWithout(lost, new OtherVersion(NEXT, renamed, ""));
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"concurrent.PromiseTask", "internal.PriorityQueue"})
+  void anotherNettyIsNoticedUnderTheVertxOfThisBuild(String renamed)
+      throws ReflectiveOperationException {
+    Object waits =
+        new OtherVersion(Platform.CHECKED_VERTX, "io.netty.util." + renamed, "")
+            .call(Capability.class, "valueOf", "WAITS");
+
+    assertThat(waits.getClass().getMethod("isAvailable").invoke(waits)).isEqualTo(false);
   }
 
   @ParameterizedTest

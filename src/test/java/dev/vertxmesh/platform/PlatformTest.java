@@ -16,6 +16,7 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.EnumSource;
 
 class PlatformTest {
 
@@ -61,6 +62,37 @@ class PlatformTest {
   void onlyTheVersionThatThisTestChecksIsExempt() {
     assertThat(Platform.class.getResourceAsStream("/META-INF/vertx/vertx-version.txt"))
         .hasContent(Platform.CHECKED_VERTX);
+  }
+
+  /** Under another number, the Vert.x of this build gets the check that its own number skips. */
+  @Test
+  void exemptVersionHasAllCapabilities() throws ReflectiveOperationException {
+    OtherVersion renumbered = new OtherVersion("5.9.0", "none", "");
+
+    for (Object copy : (Object[]) renumbered.call(Capability.class, "values")) {
+      assertThat(copy.getClass().getMethod("isAvailable").invoke(copy))
+          .as("%s", copy)
+          .isEqualTo(true);
+    }
+  }
+
+  /**
+   * Other libraries have versions of their own. Netty's queue needs no check: ScheduledTasks does
+   * not load without it, and only passes on the calls that it gets.
+   */
+  @ParameterizedTest
+  @EnumSource
+  void onlyUsersOfVertxCoreAreExempt(Capability capability) throws IOException {
+    Pattern otherLibrary =
+        Pattern.compile(
+            "import (?!io.vertx.core|io.netty.util.internal.PriorityQueue;).*\\.(impl|internal)\\.");
+    for (String user : capability.classes()) {
+      String source =
+          Files.readString(Path.of("src/main/java/dev/vertxmesh/platform", user + ".java"));
+      assertThat(Platform.isCheckedByBuild(user))
+          .as(user)
+          .isEqualTo(!otherLibrary.matcher(source).find());
+    }
   }
 
   @Test
