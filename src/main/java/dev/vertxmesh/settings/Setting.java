@@ -11,7 +11,10 @@ public final class Setting<T> {
   private final String meaning;
   private final String extremes;
 
-  /** Caches the last parsed value, because some settings are read for every message. */
+  /**
+   * Caches the last parsed value, because some settings are read for every message. Null until the
+   * first read.
+   */
   private volatile Parsed<T> latest;
 
   private record Parsed<T>(String text, T value) {}
@@ -40,7 +43,6 @@ public final class Setting<T> {
     this.declared = declared;
     this.meaning = meaning;
     this.extremes = extremes;
-    this.latest = new Parsed<>(defaultText(), parseUncached(defaultText(), Settings.DEFAULT));
   }
 
   /** The key in every source but the environment, as {@code mesh.supervision.poll-frequency}. */
@@ -84,7 +86,7 @@ public final class Setting<T> {
    */
   T parse(String text, String source) {
     Parsed<T> cached = latest;
-    if (!cached.text().equals(text)) {
+    if (cached == null || !cached.text().equals(text)) {
       cached = new Parsed<>(text, parseUncached(text, source));
       latest = cached;
     }

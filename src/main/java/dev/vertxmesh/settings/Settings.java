@@ -38,15 +38,19 @@ public final class Settings {
 
   private Settings(List<SettingsLayer> given) {
     layers = given.stream().sorted(Comparator.comparing(SettingsLayer::source)).toList();
-    List<String> problems =
-        layers.stream().flatMap(SettingsLayer::problems).limit(MAX_PROBLEMS + 1).toList();
+    List<String> problems = new ArrayList<>();
+    for (SettingsLayer layer : layers) {
+      for (String key : layer.texts().keySet()) {
+        winners.put(key, layer);
+        if (problems.size() <= MAX_PROBLEMS) {
+          layer.problem(key).ifPresent(problems::add);
+        }
+      }
+    }
     if (!problems.isEmpty()) {
       String more = problems.size() > MAX_PROBLEMS ? "\nFurther problems are not shown." : "";
       throw new IllegalArgumentException(
           problems.stream().limit(MAX_PROBLEMS).collect(Collectors.joining("\n")) + more);
-    }
-    for (SettingsLayer layer : layers) {
-      layer.texts().keySet().forEach(key -> winners.put(key, layer));
     }
   }
 

@@ -34,12 +34,12 @@ public final class SettingsLayer {
    * Recognizes other formats by syntax that a settings file cannot have: a leading character, or a
    * key without a dot or a value.
    */
-  private static final Map<Pattern, String> OTHER_FORMATS =
+  private static final Map<String, String> OTHER_FORMATS =
       Map.of(
-          Pattern.compile("\\A\\s*<"), "XML",
-          Pattern.compile("\\A\\s*\\{"), "JSON",
-          Pattern.compile("(?m)^\\["), "INI or TOML",
-          Pattern.compile("(?m)^---\\s*$|^\\s*[A-Za-z][\\w-]*:[ \\t]*(#.*)?$"), "YAML");
+          "\\A\\s*<", "XML",
+          "\\A\\s*\\{", "JSON",
+          "(?m)^\\[", "INI or TOML",
+          "(?m)^---\\s*$|^\\s*[A-Za-z][\\w-]*:[ \\t]*(#.*)?$", "YAML");
 
   /**
    * Names that are not settings: those of other software called "mesh", and the variables of the
@@ -121,8 +121,8 @@ public final class SettingsLayer {
 
   /** Rejects other formats, which would parse as properties and cause confusing errors. */
   private static void requireProperties(String text) {
-    for (Map.Entry<Pattern, String> format : OTHER_FORMATS.entrySet()) {
-      if (format.getKey().matcher(text).find()) {
+    for (Map.Entry<String, String> format : OTHER_FORMATS.entrySet()) {
+      if (Pattern.compile(format.getKey()).matcher(text).find()) {
         String hint = ". A Hazelcast configuration file is set with " + MeshSettings.CLUSTER_CONFIG;
         throw new IllegalArgumentException(
             "this is %s; settings are .properties, one per line, such as mesh.cluster.name=production%s"
@@ -232,12 +232,8 @@ public final class SettingsLayer {
     return source == Source.ENVIRONMENT ? name + " " + Setting.environmentName(key) : name;
   }
 
-  /** Returns an error message for each invalid key or value, sorted by key. */
-  Stream<String> problems() {
-    return texts.keySet().stream().flatMap(key -> problem(key).stream());
-  }
-
-  private Optional<String> problem(String key) {
+  /** Returns an error message if the key or its value is invalid. */
+  Optional<String> problem(String key) {
     try {
       MeshSettings.find(key).ifPresent(setting -> setting.parse(texts.get(key), describe(key)));
       family(key).ifPresent(family -> family.read(key, texts.get(key), describe(key)));
