@@ -54,7 +54,6 @@ final class ActorGroup implements Recipients, SpawnedActors.Listener {
   private final AgentContext agent;
   private final String mesh;
   private final long epoch;
-  private final ActorRouter router;
   private final Listener listener;
   private final List<SpawnedActors> spawns = new ArrayList<>();
 
@@ -86,6 +85,8 @@ final class ActorGroup implements Recipients, SpawnedActors.Listener {
 
   /** The proc that a group belongs to. */
   interface Listener {
+    ActorRouter router();
+
     /** Whether stopping actors will restart on another proc. */
     boolean isMigrating();
 
@@ -99,11 +100,10 @@ final class ActorGroup implements Recipients, SpawnedActors.Listener {
     void onSettled(ActorGroup group);
   }
 
-  ActorGroup(AgentContext agent, String mesh, long epoch, ActorRouter router, Listener listener) {
+  ActorGroup(AgentContext agent, String mesh, long epoch, Listener listener) {
     this.agent = agent;
     this.mesh = mesh;
     this.epoch = epoch;
-    this.router = router;
     this.listener = listener;
     this.reporter =
         new StateReporter(
@@ -495,12 +495,12 @@ final class ActorGroup implements Recipients, SpawnedActors.Listener {
 
   private void stop(List<SpawnedActors> chosen, Ranks ranks, Stop stop) {
     chosen.forEach(spawn -> retireInboxes(spawn, ranks));
-    Ranks withOpenAsks = router.unanswered(mesh);
+    Ranks withOpenAsks = listener.router().unanswered(mesh);
     chosen.forEach(spawn -> spawn.stop(ranks, stop, withOpenAsks.intersect(spawn.current())));
   }
 
   private void retireInboxes(SpawnedActors spawn, Ranks ranks) {
-    router.retire(ranks.intersect(spawn.ranks()), rank -> spawn.gate(rank).lifecycle());
+    listener.router().retire(ranks.intersect(spawn.ranks()), rank -> spawn.gate(rank).lifecycle());
   }
 
   void killAll(Cause cause) {
@@ -512,7 +512,7 @@ final class ActorGroup implements Recipients, SpawnedActors.Listener {
   public DrainingInbox onSelfCall(int rank) {
     // A cast, or an ask that the inbox refuses, has no answer that would complete the drain.
     onAnswer();
-    return router.drainingInbox(mesh, this, rank);
+    return listener.router().drainingInbox(mesh, this, rank);
   }
 
   /** Handles the answers of one event-loop turn together. */
@@ -525,7 +525,7 @@ final class ActorGroup implements Recipients, SpawnedActors.Listener {
           .runOnContext(
               turn -> {
                 answerCheckScheduled = false;
-                Ranks withOpenAsks = router.unanswered(mesh);
+                Ranks withOpenAsks = listener.router().unanswered(mesh);
                 List.copyOf(spawns).forEach(spawn -> spawn.onAnswers(withOpenAsks));
               });
     }
@@ -562,7 +562,7 @@ final class ActorGroup implements Recipients, SpawnedActors.Listener {
       listener.onEnd(end.withRanks(ended.minus(replaced)));
     }
     Map<Integer, Unprocessed<Envelope>> inboxes =
-        router.onEnd(end, rank -> spawn.gate(rank).lifecycle());
+        listener.router().onEnd(end, rank -> spawn.gate(rank).lifecycle());
     if (!inboxes.isEmpty()) {
       spawn
           .gates()
@@ -585,7 +585,8 @@ final class ActorGroup implements Recipients, SpawnedActors.Listener {
     Spawn spawn = spawnOf(rank).spawn();
     Ranks ranks = Ranks.of(rank);
     String reason = "its start() has registered no consumer for the inbox of its predecessor";
-    router
+    listener
+        .router()
         .redeliver(mesh, this, rank, inherited)
         .onSuccess(
             lost ->

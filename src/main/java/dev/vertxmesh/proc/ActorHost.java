@@ -54,7 +54,6 @@ final class ActorHost implements ActorGroup.Listener {
   private final boolean exposed;
   private final Optional<ServiceDefinition> service;
   private final Optional<OfferedVerticles> offers;
-  private final ActorRouter router;
   private final PendingSpawns pending = new PendingSpawns();
   private final Map<String, ActorGroup> groups = new HashMap<>();
 
@@ -67,6 +66,7 @@ final class ActorHost implements ActorGroup.Listener {
   private final List<Promise<Void>> awaitingEnd = new ArrayList<>();
   private Optional<String> closed = Optional.empty();
   private Optional<Tenure> watchedTenure = Optional.empty();
+  private ActorRouter router;
   private boolean anyFailed;
   private boolean migrating;
 
@@ -89,12 +89,19 @@ final class ActorHost implements ActorGroup.Listener {
     this.agent = agent;
     this.leases = leases;
     this.exposed = exposed;
-    this.router =
-        new ActorRouter(
-            agent.context(), agent.proc(), context -> Caller.of(context).isPresent(), groups::get);
   }
 
-  ActorRouter router() {
+  /** Created at its first use, because actors that start ahead of their agent do not need it. */
+  @Override
+  public ActorRouter router() {
+    if (router == null) {
+      router =
+          new ActorRouter(
+              agent.context(),
+              agent.proc(),
+              context -> Caller.of(context).isPresent(),
+              groups::get);
+    }
     return router;
   }
 
@@ -189,7 +196,7 @@ final class ActorHost implements ActorGroup.Listener {
             Ranks.range(0, spec.extent().ranks()),
             1,
             Optional.empty());
-    ActorGroup group = new ActorGroup(agent, spec.mesh(), epoch, router, this);
+    ActorGroup group = new ActorGroup(agent, spec.mesh(), epoch, this);
     group.startAhead(
         spawn,
         offer.type(),
@@ -344,7 +351,7 @@ final class ActorHost implements ActorGroup.Listener {
         .ifPresent(earlier -> earlier.killAll(Stop.killed(SPAWNED_AGAIN)));
     return find(spawn.mesh())
         .filter(present -> present.epoch() == spawn.epoch())
-        .orElseGet(() -> new ActorGroup(agent, spawn.mesh(), spawn.epoch(), router, this));
+        .orElseGet(() -> new ActorGroup(agent, spawn.mesh(), spawn.epoch(), this));
   }
 
   private ActorGroup adopt(ActorGroup group, SpawnActors spawn) {
