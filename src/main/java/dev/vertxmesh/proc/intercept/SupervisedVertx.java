@@ -25,6 +25,7 @@ import java.util.Arrays;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.BooleanSupplier;
 
 /**
@@ -36,18 +37,17 @@ public final class SupervisedVertx {
 
   private final Vertx supervised;
   private final Listeners listeners = new Listeners();
+  private final AtomicReference<EventBus> eventBus = new AtomicReference<>();
 
   /** With {@code mayClose}, the actors may close {@code vertx}, as plain verticles may. */
   public SupervisedVertx(Vertx vertx, boolean mayClose) {
-    EventBus eventBus = SupervisedEventBus.of(vertx.eventBus());
-
     this.supervised =
         (Vertx)
             Proxies.of(
                 vertx,
                 (method, arguments) ->
                     switch (method.getName()) {
-                      case "eventBus" -> eventBus;
+                      case "eventBus" -> eventBus(vertx);
                       case "createHttpServer", "createNetServer", "httpServerBuilder" ->
                           supervise(method.invoke(vertx, arguments), enablesTls(arguments));
                       case "createDatagramSocket" ->
@@ -63,6 +63,14 @@ public final class SupervisedVertx {
                       case "close" -> mayClose ? method.invoke(vertx, arguments) : refuseClose();
                       default -> method.invoke(vertx, arguments);
                     });
+  }
+
+  /** Generates the proxy only for verticles that use the event bus. */
+  private EventBus eventBus(Vertx vertx) {
+    if (eventBus.get() == null) {
+      eventBus.compareAndSet(null, SupervisedEventBus.of(vertx.eventBus()));
+    }
+    return eventBus.get();
   }
 
   /** Starts {@code verticle} on {@code context}, as {@link Deployable#deploy} does. */
