@@ -58,7 +58,7 @@ public final class Recorder {
   /** The open calls: HTTP requests in the first half of the array, messages in the second. */
   private final OpenCalls[] open = new OpenCalls[2 * STRIPES];
 
-  private final Tally connections = new Tally(Evidence.ALL, 0).firsts;
+  private final Tallies overall = new Tallies();
   private final Tallies routes = new Tallies();
   private final Tallies addresses = new Tallies();
   private final Map<String, Thrown> exceptions = new LinkedHashMap<>();
@@ -157,13 +157,13 @@ public final class Recorder {
       return call.firsts;
     }
     if (call.connection == null) {
-      return List.of(route.firsts, connections);
+      return List.of(route.firsts, connections());
     }
     boolean unused = call.connection.isUnused();
     if (!call.connection.isFirstUse(route.index)) {
       return List.of();
     }
-    return unused ? List.of(route.firsts, connections) : List.of(route.firsts);
+    return unused ? List.of(route.firsts, connections()) : List.of(route.firsts);
   }
 
   private Tally tally(Call call, boolean notFound) {
@@ -303,6 +303,11 @@ public final class Recorder {
 
   // Reading
 
+  /** Like every tally, it gets its histogram only once it is used. */
+  private Tally connections() {
+    return overall.fixed(Evidence.ALL, "").firsts;
+  }
+
   /** The totals since this recorder was made. Needs no event loop. */
   public Evidence evidence() {
     long now = clock.getAsLong();
@@ -316,7 +321,7 @@ public final class Recorder {
     List<Tally> all = tallies();
     List<Route> served = report(all.stream());
     List<Route> firsts =
-        report(Stream.concat(all.stream().map(tally -> tally.firsts), Stream.of(connections)));
+        report(Stream.concat(all.stream().map(tally -> tally.firsts), Stream.of(connections())));
     synchronized (this) {
       return new Evidence(
           Duration.ofNanos(now - started).toMillis(),
