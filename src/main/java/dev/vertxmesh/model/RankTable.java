@@ -3,6 +3,7 @@ package dev.vertxmesh.model;
 import java.util.Arrays;
 import java.util.EnumMap;
 import java.util.Map;
+import java.util.Objects;
 import java.util.function.UnaryOperator;
 
 /**
@@ -12,7 +13,22 @@ import java.util.function.UnaryOperator;
 public final class RankTable {
 
   /** The stored state of one rank. */
-  public record Cell(Status status, long incarnation, long generation) {}
+  public record Cell(Status status, long incarnation, long generation) {
+
+    /** Written out, because linking the first generated one would delay an application's start. */
+    @Override
+    public boolean equals(Object other) {
+      return other instanceof Cell cell
+          && status == cell.status
+          && incarnation == cell.incarnation
+          && generation == cell.generation;
+    }
+
+    @Override
+    public int hashCode() {
+      return Objects.hash(status, incarnation, generation);
+    }
+  }
 
   /** How many ranks a chunk has. */
   static final int CHUNK = 1024;
@@ -47,7 +63,9 @@ public final class RankTable {
   }
 
   public Cell get(int rank) {
-    requireWithin(Ranks.of(rank));
+    if (rank < 0 || rank >= size) {
+      requireWithin(Ranks.of(rank));
+    }
     return cell(rank);
   }
 

@@ -515,14 +515,14 @@ public final class ControllerMessages {
           "procs and actors that the mesh starts",
           Map.of(
               "on", on.isPresent(),
-              "extent", !extent.equals(Extent.unity()),
+              "extent", !extent.labels().isEmpty(),
               "update-order", updateOrder.isPresent(),
               "min-healthy-ms", minHealthy.isPresent()));
       replicas.ifPresent(count -> Checks.atLeast(0, "replicas", count));
       requireApplicable(
           replicas.isEmpty(),
           "a mesh without 'replicas'",
-          Map.of("extent", !extent.equals(Extent.unity())));
+          Map.of("extent", !extent.labels().isEmpty()));
       requireApplicable(
           on.isPresent(), "a mesh that runs 'on' another", Map.of("slice", slice.isPresent()));
       requireApplicable(
