@@ -26,6 +26,9 @@ public final class CloseHooks {
 
     /** Called before the first hook runs. */
     void onClosing();
+
+    /** Called after the last hook has run. */
+    void onClosed();
   }
 
   private CloseHooks() {}

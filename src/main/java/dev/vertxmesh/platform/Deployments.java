@@ -40,9 +40,18 @@ public final class Deployments {
     CloseFuture hooks = new CloseHooks.Observed(given.owner(), observer);
     ContextBuilder builder =
         ((ContextInternal) given).toBuilder().withEventLoop(loop).withCloseFuture(hooks);
-    if (Capability.INJECTED_CHILDREN.isAvailable()) {
-      InjectedChildren.observe(given, builder, hooks.future(), parent);
-    }
+    Runnable stopObserving =
+        Capability.INJECTED_CHILDREN.isAvailable()
+            ? InjectedChildren.observe(given, builder, parent)
+            : () -> {};
+    // A second callback would cost each actor a list.
+    hooks
+        .future()
+        .onComplete(
+            (closed, failure) -> {
+              stopObserving.run();
+              observer.onClosed();
+            });
     return WorkerThreads.build(builder, given, onWorker);
   }
 

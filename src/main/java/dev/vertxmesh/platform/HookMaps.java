@@ -23,6 +23,7 @@ public final class HookMaps {
   /** Passes the present and the later hooks of {@code context} to {@code observer}. */
   public static void observe(Context context, Observer observer) {
     CloseFuture owner = ((ContextInternal) context).closeFuture();
+    owner.future().onComplete(done -> observer.onClosed());
     context.put(Observer.class, observer);
     List<Closeable> present;
     synchronized (owner) {

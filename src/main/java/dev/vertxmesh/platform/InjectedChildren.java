@@ -50,31 +50,32 @@ public final class InjectedChildren {
   }
 
   /**
-   * Observes the context that {@code builder} derives from {@code given}, until it is {@code
-   * closed}. Contexts with one deployment id cannot tell their children apart. So once a deployment
-   * has had such a child, each further context gets an id of its own.
+   * Observes the context that {@code builder} derives from {@code given}, until the result is run.
+   * Contexts with one deployment id cannot tell their children apart. So once a deployment has had
+   * such a child, each further context gets an id of its own.
    */
-  static void observe(
-      Context given, ContextBuilder builder, Future<?> closed, InjectedParent parent) {
+  static Runnable observe(Context given, ContextBuilder builder, InjectedParent parent) {
     DeploymentContext present = ((ContextInternal) given).deployment();
     if (present == null) {
-      return;
+      return () -> {};
     }
-    Observed observed;
     if (WITH_DEPLOYMENT.getParameterTypes()[0] != String.class) {
-      observed = new Observed(present, Role.ALIAS);
+      Observed observed = new Observed(present, Role.ALIAS);
       PrivateMembers.call(WITH_DEPLOYMENT, builder, observed);
-    } else if (present instanceof Observed shared && shared.needsAlias()) {
-      observed = new Observed(shared.actual, Role.ALIAS);
+      return observed.add(parent);
+    }
+    if (present instanceof Observed shared && shared.needsAlias()) {
+      Observed observed = new Observed(shared.actual, Role.ALIAS);
       String alias = present.id() + "." + ALIASES.incrementAndGet();
       deployed(given).put(alias, observed);
-      closed.onComplete(done -> deployed(given).remove(alias));
       PrivateMembers.call(WITH_DEPLOYMENT, builder, alias);
-    } else {
-      observed = standIn(given, present);
+      Runnable remove = observed.add(parent);
+      return () -> {
+        deployed(given).remove(alias);
+        remove.run();
+      };
     }
-    observed.add(parent);
-    closed.onComplete(done -> observed.remove(parent));
+    return standIn(given, present).add(parent);
   }
 
   /** Returns the one observer of a deployment, which takes its place where Vert.x keeps it. */
@@ -101,6 +102,9 @@ public final class InjectedChildren {
    * Puts the observer of a deployment back, because Vert.x replaces it after a successful start.
    */
   static void afterStart(Context any, String id) {
+    if (deployed(any).get(id) instanceof Observed) {
+      return;
+    }
     Map<String, DeploymentContext> deploying = deploying(any);
     synchronized (deploying) {
       if (deploying.get(id + SPARE) instanceof Observed observed
@@ -194,7 +198,15 @@ public final class InjectedChildren {
   }
 
   /** Gives a starting deployment its place back, where a closing Vert.x expects its own class. */
-  private record PendingStart(Context given, Observed observed) implements Closeable {
+  private static final class PendingStart implements Closeable {
+
+    private final Context given;
+    private final Observed observed;
+
+    PendingStart(Context given, Observed observed) {
+      this.given = given;
+      this.observed = observed;
+    }
 
     @Override
     public void close(Completable<Void> closed) {
@@ -215,7 +227,7 @@ public final class InjectedChildren {
     /** Null unless this stands in for a deployment that is starting. */
     private volatile PendingStart pending;
 
-    private List<InjectedParent> parents = List.of();
+    private final List<InjectedParent> parents = new ArrayList<>(1);
 
     /** Null until the first child. */
     private Map<DeploymentContext, Child> children;
@@ -225,9 +237,10 @@ public final class InjectedChildren {
       this.role = role;
     }
 
-    synchronized void add(InjectedParent parent) {
-      parents = new ArrayList<>(parents);
+    /** Returns what removes the parent again. */
+    synchronized Runnable add(InjectedParent parent) {
       parents.add(parent);
+      return () -> remove(parent);
     }
 
     /** Undeploys the children that had several possible parents, once the last has closed. */

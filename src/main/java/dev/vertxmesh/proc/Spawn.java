@@ -18,6 +18,7 @@ import io.vertx.core.ThreadingModel;
 import io.vertx.core.Vertx;
 import io.vertx.core.json.JsonObject;
 import java.util.LinkedHashMap;
+import java.util.Map;
 import java.util.Optional;
 
 /** The names, addresses and deployment options of the actors of one spawn. */
@@ -93,8 +94,10 @@ record Spawn(SpawnActors request, ActorType type, ActorAddresses addresses) {
           ? value
           : value.put(ActorAddress.CONFIG_KEY, addresses.address(rank));
     }
-    return new JsonObject(new LinkedHashMap<>(request.config().getMap()))
-        .put(ActorAddress.CONFIG_KEY, addresses.address(rank));
+    // Vert.x keeps this map, whose default table would have 16 slots for the address alone.
+    Map<String, Object> own = new LinkedHashMap<>(2);
+    own.putAll(request.config().getMap());
+    return new JsonObject(own).put(ActorAddress.CONFIG_KEY, addresses.address(rank));
   }
 
   /** Records an exception for the application's page, if this is a verticle of an application. */

@@ -73,7 +73,6 @@ public final class OwnedContext
 
   private OwnedContext build(Context given, EventLoop loop) {
     context = Deployments.observedCopy(given, loop, this, this, UncaughtExceptions::runCovered);
-    CloseHooks.closed(context).onComplete(done -> onClosed());
     return this;
   }
 
@@ -196,7 +195,8 @@ public final class OwnedContext
     }
   }
 
-  private void onClosed() {
+  @Override
+  public void onClosed() {
     closed = true;
     if (hadServer) {
       actor.endpoints().forgetClosedServers();
@@ -232,7 +232,6 @@ public final class OwnedContext
     for (Context started : contexts) {
       OwnedContext own = new OwnedContext(actor, true);
       own.context = started;
-      CloseHooks.closed(started).onComplete(done -> own.onClosed());
       HookMaps.observe(started, own);
       ChildVerticle.attach(own, context);
       actor.onChildStart(own);
