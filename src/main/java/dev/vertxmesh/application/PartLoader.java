@@ -2,9 +2,13 @@ package dev.vertxmesh.application;
 
 import dev.vertxmesh.controller.OwnedController;
 import dev.vertxmesh.controller.stored.SavedMesh;
+import dev.vertxmesh.model.Extent;
+import dev.vertxmesh.platform.Capability;
 import dev.vertxmesh.proc.ProcAgent;
+import dev.vertxmesh.proc.delivery.InboundLinks;
 import dev.vertxmesh.protocol.ActionConsumer.Ack;
 import dev.vertxmesh.protocol.Json;
+import dev.vertxmesh.reconciler.Observed;
 import dev.vertxmesh.reconciler.Plan;
 import java.lang.reflect.Field;
 import java.lang.reflect.ParameterizedType;
@@ -29,9 +33,15 @@ final class PartLoader {
     this.typeOf = typeOf;
   }
 
-  /** Loads the parts that every controller has. */
+  /** Loads the parts that every controller has, and what it needs to talk to its agent. */
   static void loadController() {
     new PartLoader(OwnedController.class, Field::getType).load(OwnedController.class);
+    for (Class<?> root : List.of(Plan.class, Observed.class, InboundLinks.class)) {
+      new PartLoader(root, Field::getGenericType).load(root);
+    }
+    List.of(Capability.CODECS, Capability.INTERCEPTORS).forEach(Capability::isAvailable);
+    // The first comparison of two records links what all later ones share.
+    boolean unused = Extent.unity().equals(Extent.of("rank", 1));
   }
 
   /**
