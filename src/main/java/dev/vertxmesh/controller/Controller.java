@@ -444,6 +444,8 @@ final class Controller {
     // Leave this mesh's record in the store: the record of the later mesh supersedes it.
     controlled.succession().close();
     controlled.replaced(why);
+    // If the later mesh was never stored, this one is listed again, and must count as abandoned.
+    controlled.ended().onComplete(over -> unlist());
     giveUpAddress();
   }
 

@@ -139,6 +139,24 @@ class ReplacedMeshScenariosTest extends Scenario {
     assertThat(controllers()).hasSize(1);
   }
 
+  @Test
+  void meshContinuesIfTheOneThatReplacedItWasNeverStored() {
+    OfferedActor running = startSingleton(2);
+    MeshRecord later = laterEntry(running.owner.member.localNode());
+    world.await(
+        "the controller to give up its address",
+        () -> {
+          running.owner.member.side.meshes.put(later);
+          return controllers().isEmpty();
+        });
+
+    running.owner.member.side.meshes.remove(later);
+    world.run(ofSeconds(35));
+
+    assertThat(check.serving(BILLING)).containsExactly(running);
+    assertThat(controllers()).hasSize(1);
+  }
+
   private Optional<MeshRecord> entry() {
     return application.up().get(0).member.side.meshes.get(BILLING);
   }
