@@ -195,8 +195,6 @@ final class ApplicationCheck {
         world.coverage.reachIf(
             Danger.EPOCH_IN_TWO_CLUSTERS,
             !application.hasNodeList && earlier.spawn.epoch() == later.spawn.epoch());
-        world.coverage.reachIf(
-            Danger.FORGOTTEN_BY_NEIGHBOUR, isForgottenByNeighbour(earlier, later));
       } else if (!application.arbiter.hides(earlier.owner, later.owner)) {
         world.fail(
             Invariant.SINGLE_INSTANCE, "two verticles admit work", earlier + " and " + later);

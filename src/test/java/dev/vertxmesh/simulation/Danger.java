@@ -26,8 +26,6 @@ enum Danger {
   MOST_DISKS_LOST(Seeds.HOSTS, "half of the disks of a voter list are lost"),
 
   EPOCH_IN_TWO_CLUSTERS(Seeds.PINS, "two clusters run the same rank with the same epoch"),
-  FORGOTTEN_BY_NEIGHBOUR(
-      Seeds.PINS, "a rank starts beside one whose JVM a neighbour had forgotten"),
   TOKEN_LOST(Seeds.PINS, "a token falls, because the earlier one is lost"),
   CLAIM_LOST(Seeds.PINS, "a job repeats a time in one cluster, because its claim is lost"),
   SERVICE_CREATED_ANEW(Seeds.PINS, "a service is deployed through a disk that predates it"),

@@ -27,7 +27,6 @@ class RandomRunsTest {
           new Pin("-94001862:PLATFORM", Danger.CLAIM_LOST),
           new Pin("-92002431:PLATFORM", Danger.LATE_MERGE),
           new Pin("-91007981:PLATFORM", Danger.TOKEN_LOST),
-          new Pin("-91002825:NEIGHBOURS", Danger.FORGOTTEN_BY_NEIGHBOUR),
           new Pin("-177:ARBITER", Danger.ARBITER_FAILS_OVER),
           new Pin("1727", Danger.SERVICE_CREATED_ANEW),
           new Pin("6830", Danger.OUTDATED_DISK),

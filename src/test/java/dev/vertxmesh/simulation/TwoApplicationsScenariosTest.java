@@ -105,6 +105,21 @@ class TwoApplicationsScenariosTest extends Scenario {
     assertThat(cutOff).isNotEmpty().noneMatch(OfferedActor::mayWork);
   }
 
+  /** This is why the guarantees require names. */
+  @Test
+  void jvmsAddedBesideACutOffNeighbourRunASecondSingleton() {
+    startBoth("", "");
+    Stream<String> side =
+        Stream.concat(Stream.of(blog.up().get(0).pod), shop.nextNames(4).stream());
+    faults.separate(side.map(world::machine).toList(), Network.Block.DROP);
+    world.run(Duration.ofMinutes(3));
+
+    shop.start(4);
+    world.run(Duration.ofSeconds(20));
+
+    assertThat(shop.check.serving(shop.billing)).hasSize(2);
+  }
+
   private ApplicationJvm idleJvm() {
     return shop.up().stream()
         .skip(1)
