@@ -163,4 +163,27 @@ class ClusterFormationTest {
 
     assertThat(jvms.host("c").lease().deadline()).isEqualTo(ofSeconds(deadline));
   }
+
+  @Test
+  void jvmThatHasSentAHeartbeatSinceItHadNoHandlerPreventsANewCluster() {
+    jvms.connect("ab");
+    jvms.replyTo("b", "a");
+    jvms.host("a").onNoHandler("b", jvms.now);
+    jvms.host("a").advance();
+
+    assertThat(jvms.host("a").roster().get()).isEmpty();
+  }
+
+  @Test
+  void hostTakesNeitherFactsNorObservationsToAnotherCluster() {
+    hosts.found("ab");
+    hosts.connect("a");
+    LocalRoster roster = hosts.host("a").roster();
+    roster.declare("b", Liveness.FORGOTTEN);
+    roster.replace(hosts.foundedBy("x"), false);
+    roster.replace(hosts.foundedBy("yb"), false);
+
+    assertThat(hosts.roster("a")).isEqualTo(hosts.foundedBy("yb"));
+    assertThat(hosts.host("a").fencedFor("b")).isEmpty();
+  }
 }

@@ -2,6 +2,7 @@ package dev.vertxmesh.quorum;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.vertxmesh.quorum.Roster.Liveness;
 import java.util.Set;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -157,5 +158,19 @@ class NodeListTest {
 
     jvms.run(2);
     assertThat(jvms.withQuorum()).isEmpty();
+  }
+
+  @Test
+  void listedMemberIsPresentOnlyWhileItAnswersWithTheSameRoster() {
+    found("ab", "ab");
+    jvms.pause(6);
+    assertThat(listOf("a").areAllPresent()).isFalse();
+
+    jvms.run(1);
+    assertThat(listOf("a").areAllPresent()).isTrue();
+
+    jvms.host("a").roster().declare("x", Liveness.STOPPED);
+    jvms.host("a").onNoHandler("b", jvms.now.plusSeconds(1));
+    assertThat(listOf("a").areAllPresent()).isFalse();
   }
 }

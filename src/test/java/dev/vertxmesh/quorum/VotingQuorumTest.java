@@ -3,20 +3,27 @@ package dev.vertxmesh.quorum;
 import static java.time.Duration.ofSeconds;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.vertxmesh.model.Extent;
+import dev.vertxmesh.model.MeshKind;
 import dev.vertxmesh.quorum.Roster.Liveness;
 import dev.vertxmesh.quorum.VoterStore.Stored;
+import dev.vertxmesh.registry.MeshRecord;
+import dev.vertxmesh.registry.Quorum;
 import dev.vertxmesh.runtime.ManualScheduler;
 import dev.vertxmesh.settings.Settings;
 import io.vertx.core.Future;
 import io.vertx.core.eventbus.ReplyException;
 import io.vertx.core.eventbus.ReplyFailure;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.Function;
+import java.util.function.Supplier;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -39,6 +46,7 @@ class VotingQuorumTest {
     boolean isCutOff;
     boolean isFrozen;
     boolean hasCrashed;
+    boolean isDiskFull;
     Function<Heartbeat, Future<Heartbeat>> handler = VotingQuorumTest::noHandler;
 
     Host(String node, SeatRules rules) {
@@ -95,7 +103,9 @@ class VotingQuorumTest {
 
     @Override
     public Future<Void> save(Stored stored) {
-      return time.delay(diskLatency).andThen(written -> disk = Optional.of(stored));
+      return isDiskFull
+          ? Future.failedFuture("full")
+          : time.delay(diskLatency).andThen(written -> disk = Optional.of(stored));
     }
 
     @Override
@@ -319,5 +329,164 @@ class VotingQuorumTest {
 
     Heartbeat late = new Voters(SeatRules.IN_MEMORY).host("b").request("a");
     assertThat(handler.apply(late).result().digest()).isEqualTo("none");
+  }
+
+  private static MeshRecord mesh(String name, String node, String cluster) {
+    return new MeshRecord(
+        name,
+        MeshKind.PROCS,
+        1,
+        node,
+        "",
+        Extent.of("hosts", 1),
+        "",
+        List.of("host"),
+        1,
+        "",
+        "running",
+        Instant.EPOCH,
+        Optional.of(0L),
+        Optional.empty(),
+        Optional.of(cluster));
+  }
+
+  @Test
+  void leaseCoversAFailoverOnlyForMeshesOfALostVoterOfThisCluster() {
+    start("abc", SeatRules.ON_DISK);
+    hosts.get("c").isCutOff = true;
+    List<MeshRecord> meshes =
+        List.of(mesh("lost", "c", "a"), mesh("healthy", "b", "a"), mesh("foreign", "c", "x"));
+
+    assertThat(quorum("a").lease(() -> meshes).failingOver()).containsExactly("lost");
+    assertThat(quorum("c").lease(() -> meshes).failingOver()).isEmpty();
+  }
+
+  @Test
+  void forgettingAClusterSparesOtherClustersAndRunningMembers() {
+    start("ab", SeatRules.ON_DISK);
+    List<MeshRecord> meshes =
+        List.of(
+            mesh("named", "x", "x"),
+            mesh("joined", "b", "x"),
+            mesh("other", "y", "y"),
+            mesh("own", "z", "a"));
+    assertThat(quorum("a").forgetCluster("a", meshes).result()).isFalse();
+
+    Future<Boolean> forgotten = quorum("a").forgetCluster("x", meshes);
+    time.run(0);
+    assertThat(forgotten.result()).isTrue();
+    assertThat(Voters.nodes("bxyz")).filteredOn(quorum("a")::isForgotten).containsExactly("x");
+    assertThat(quorum("a").clusterIds()).containsExactly("a", "x");
+  }
+
+  @Test
+  void hostWithoutAVoterFileContinuesTheMeshesOfItsBackup() {
+    Host restored = new Host("a", SeatRules.ON_DISK);
+    restored.quorum.onStoredMeshes(List.of("x"));
+    restored.quorum.start();
+    time.run(1);
+
+    assertThat(restored.quorum.clusterIds()).containsExactly("a", "x");
+  }
+
+  @Test
+  void rosterThatTheDiskHasRefusedIsWrittenLater() {
+    Host host = new Host("a", SeatRules.ON_DISK);
+    host.isDiskFull = true;
+    host.quorum.start();
+    time.run(1);
+    host.isDiskFull = false;
+    time.run(2);
+
+    assertThat(host.disk).isPresent();
+  }
+
+  @Test
+  void silentMemberPreventsANewClusterButOneWithoutAVoterDoesNot() {
+    Host other = new Host("b", SeatRules.IN_MEMORY);
+    other.isFrozen = true;
+    start("a", SeatRules.IN_MEMORY);
+    assertThat(quorum("a").holds()).isFalse();
+
+    other.isFrozen = false;
+    time.run(1);
+    assertThat(quorum("a").holds()).isTrue();
+  }
+
+  @Test
+  void hostWithoutQuorumNotesAtOnceWhoseDecisionsItMisses() {
+    start("abc", SeatRules.ON_DISK);
+    hosts.get("c").isCutOff = true;
+    quorum("c").onMembership(false);
+
+    assertThat(quorum("c").unsyncedNodes()).containsExactly("a", "b");
+  }
+
+  private record Voting(VotingQuorum quorum, String application) implements ApplicationRule {
+
+    @Override
+    public Future<Void> start(Runnable onChange) {
+      return Future.succeededFuture();
+    }
+
+    @Override
+    public Optional<VotingQuorum> voting() {
+      return Optional.of(quorum);
+    }
+
+    @Override
+    public void onOffered(Set<String> meshes) {}
+
+    @Override
+    public <T> Future<T> onLoop(Supplier<Future<T>> task) {
+      return task.get();
+    }
+
+    @Override
+    public Future<Void> leave() {
+      return quorum.leave();
+    }
+  }
+
+  private static List<Object> answersOf(Quorum quorum) {
+    return List.of(
+        quorum.holds(),
+        quorum.hasVote(),
+        quorum.reason(),
+        quorum.roster(),
+        quorum.voters(),
+        quorum.replicas(),
+        quorum.clusterIds(),
+        quorum.unreachableHosts(),
+        quorum.unsyncedNodes(),
+        quorum.awaitsCatchUp(),
+        quorum.isMajority(List.of("b")),
+        quorum.isDead("a"),
+        quorum.hasStopped("a"),
+        quorum.isForgotten("a"),
+        quorum.fencedFor("a"),
+        quorum.fencesItself("a"),
+        quorum.mayStillControl("a"));
+  }
+
+  @Test
+  void nodeOfAnApplicationVotesOnceAndAnswersAsItsRuleDoes() {
+    start("ab", SeatRules.IN_MEMORY);
+    quorum("b").useReplica(true);
+    NodeQuorum node =
+        new NodeQuorum(new NodeQuorum.Ports(time, null, null, null, List::of, List::of));
+    assertThat(node.join(new Voting(quorum("b"), ""), () -> {}).succeeded()).isTrue();
+    assertThat(node.join(new Voting(quorum("a"), ""), () -> {}).failed()).isTrue();
+    assertThat(answersOf(node)).isEqualTo(answersOf(quorum("b")));
+
+    hosts.get("a").isCutOff = true;
+    time.run(3);
+    assertThat(node.holds()).isFalse();
+    assertThat(answersOf(node)).isEqualTo(answersOf(quorum("b")));
+
+    Future<Boolean> forgotten = node.forget("a");
+    time.run(3);
+    assertThat(forgotten.result()).isTrue();
+    assertThat(answersOf(node)).isEqualTo(answersOf(quorum("b")));
   }
 }

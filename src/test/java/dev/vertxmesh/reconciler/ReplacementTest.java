@@ -1,0 +1,253 @@
+package dev.vertxmesh.reconciler;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.vertxmesh.model.Ranks;
+import dev.vertxmesh.model.Restart;
+import dev.vertxmesh.model.Status;
+import dev.vertxmesh.reconciler.Assignments.Placed;
+import dev.vertxmesh.reconciler.Desired.StopRequest;
+import dev.vertxmesh.reconciler.Observed.Check;
+import dev.vertxmesh.reconciler.Observed.Evidence;
+import dev.vertxmesh.reconciler.Observed.Fault;
+import dev.vertxmesh.reconciler.Observed.Target;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+/** What the replacement of an instance must wait for, keep track of, and leave alone. */
+class ReplacementTest {
+
+  private static final Ranks RANK = Ranks.of(0);
+
+  private static MeshFixture service(Set<Integer> stopFirstVersions) {
+    MeshFixture service = MeshFixture.procs(Restart.always(), "a", "b");
+    service.policy =
+        service.policy.forService(
+            stopFirstVersions, stopFirstVersions.isEmpty(), MeshFixture.STOP_DEADLINE);
+    return service;
+  }
+
+  @Test
+  void pollThatShowsTheAssignedInstanceStopsNothing() {
+    MeshFixture mesh = MeshFixture.actors(1, Restart.always());
+    mesh.observe(RANK, mesh.slot(0).current(), Status.RUNNING, Evidence.CURRENT);
+
+    assertThat(mesh.plan.steps()).isEmpty();
+  }
+
+  @Test
+  void replacementWhoseStartIsNotConfirmedIsKilled() {
+    MeshFixture service = service(Set.of());
+    service.restart(RANK);
+    Instance next = service.slot(0).replacement().orElseThrow();
+    service.observe(RANK, next, Status.TIMEOUT, Evidence.UNCONFIRMED);
+
+    assertThat(service.plan.steps())
+        .contains(new Placed(RANK, next.stopped(Stop.killed("it did not start in time"))));
+  }
+
+  @Test
+  void reportOfTheOldInstanceDoesNotCompleteARestart() {
+    MeshFixture service = service(Set.of());
+    service.restart(RANK);
+    service.run(RANK);
+
+    assertThat(service.starts()).isEqualTo(RANK);
+    assertThat(service.stops()).isEqualTo(Ranks.none());
+  }
+
+  @Test
+  void restartIsFulfilledOnlyOnceTheNewInstanceRuns() {
+    MeshFixture mesh = MeshFixture.actors(1, Restart.always());
+    mesh.restart(RANK);
+    assertThat(mesh.slot(0).current().stop().map(Stop::deadline))
+        .contains(MeshFixture.STOP_DEADLINE);
+    mesh.step();
+    assertThat(mesh.desired.restarting()).isEqualTo(RANK);
+
+    mesh.step();
+    assertThat(mesh.desired.restarts()).isEmpty();
+  }
+
+  @Test
+  void killReachesAnInstanceThatIsAlreadyStopping() {
+    MeshFixture mesh = MeshFixture.actors(1, Restart.always());
+    mesh.stop(RANK);
+    mesh.request(mesh.desired.stop(new StopRequest(RANK, Stop.killed("now"), false)));
+
+    assertThat(mesh.slot(0).current().stop().map(Stop::kill)).contains(true);
+  }
+
+  @Test
+  void rankThatIsStoppedBeforeItExistsNeverStarts() {
+    MeshFixture mesh = MeshFixture.actors(1, Restart.always());
+    mesh.desired = mesh.desired.scale(MeshFixture.actorShape(1, 2));
+    mesh.stop(Ranks.of(1));
+
+    assertThat(mesh.plan.steps()).isEmpty();
+  }
+
+  @Test
+  void procGetsNoFurtherInstanceOfARankThatItIsStillUndeploying() {
+    MeshFixture mesh = MeshFixture.actors(1, Restart.always()).startFirst();
+    mesh.observe(RANK, mesh.slot(0).current(), Status.FAILED, Evidence.UNRELEASED);
+    assertThat(mesh.plan.steps()).isEmpty();
+
+    mesh.targets.set(0, Target.of(MeshFixture.proc(0, 2)));
+    mesh.reconcile();
+    assertThat(mesh.starts()).isEqualTo(RANK);
+  }
+
+  @Test
+  void unassignedReplicaOfAStopFirstServiceExitsBeforeItsRankRestarts() {
+    MeshFixture service = service(Set.of(1));
+    service.observe(RANK, service.slot(1).current(), Status.RUNNING, Evidence.CURRENT);
+    service.fail(RANK);
+    assertThat(service.starts()).isEqualTo(Ranks.none());
+
+    service.step();
+    assertThat(service.starts()).isEqualTo(RANK);
+    assertThat(service.plan.durable()).as("a replica may outlive its host").isTrue();
+  }
+
+  @ParameterizedTest
+  @CsvSource({"1, 1, false", "1, 2, false", "2, 2, false", "2, 1, true"})
+  void lostReplicaIsReplacedOnlyIfBothVersionsAreStartFirst(
+      int stopFirst, int next, boolean starts) {
+    MeshFixture service = service(Set.of(stopFirst));
+    if (next == 2) {
+      service.roll(2, 1);
+    }
+    service.lose("a");
+
+    assertThat(service.starts().contains(0)).isEqualTo(starts);
+  }
+
+  @Test
+  void unhealthyRankFailsAnUpdateThatItHasAlreadyPassed() {
+    MeshFixture mesh = MeshFixture.actors(2, Restart.always());
+    mesh.roll(2, 1);
+    mesh.stepUntil(() -> mesh.versions().get(0) == 2);
+    Fault fault = new Fault(RANK, mesh.slot(0).current().incarnation(), "unhealthy");
+    mesh.check = new Check(mesh.now, Ranks.none(), List.of(fault));
+    mesh.reconcile();
+
+    assertThat(mesh.rollout().failure()).isEqualTo("unhealthy");
+  }
+
+  @Test
+  void rankThatWasStoppedDuringAnUpdateNeverStartsTheVersionThatWasRolledBack() {
+    MeshFixture mesh = MeshFixture.actors(2, Restart.always());
+    mesh.roll(2, 1);
+    mesh.stepUntil(() -> mesh.versions().get(0) == 2);
+    mesh.stop(RANK);
+    mesh.rollBack();
+
+    assertThat(mesh.slot(0).version()).isOne();
+  }
+
+  @Test
+  void failedActorWithoutAProcGetsTheVersionOfACompletedUpdate() {
+    MeshFixture mesh = MeshFixture.actors(1, Restart.never());
+    mesh.fail(RANK);
+    mesh.targets.replaceAll(target -> target.with(Target.State.ENDED, "gone"));
+    mesh.roll(2, 1);
+
+    assertThat(mesh.rollout().lastGood()).isEqualTo(2);
+    assertThat(mesh.slot(0).version()).isEqualTo(2);
+  }
+
+  @Test
+  void scalingOntoAProcThatHasTerminatedFails() {
+    MeshFixture mesh = MeshFixture.actors(1, Restart.always());
+    mesh.targets.add(Target.of(MeshFixture.proc(1, 1)).with(Target.State.ENDED, "gone"));
+    mesh.scale(MeshFixture.actorShape(2, 1));
+
+    assertThat(mesh.failures).extracting(Plan.Failure::cause).containsExactly("gone");
+    assertThat(mesh.assignments.announced().size()).isOne();
+  }
+
+  @Test
+  void actorThatFailsOnAProcOnTrialRejectsThatProc() {
+    MeshFixture mesh = MeshFixture.actors(1, Restart.always());
+    mesh.targets.set(0, Target.of(MeshFixture.proc(0, 2)).with(Target.State.TRIAL, ""));
+    mesh.settle();
+    mesh.fail(RANK);
+
+    assertThat(mesh.slot(0).rejection().map(Slot.Rejection::proc)).contains(2L);
+    assertThat(mesh.plan.steps()).isEmpty();
+  }
+
+  @Test
+  void deploymentWhoseBeforeUpdateFailsStartsNothing() {
+    MeshFixture service = service(Set.of());
+    service.request(
+        service.desired.deployAfterBeforeUpdate(
+            "id", "request", MeshFixture.procShape("a", "b", "a")));
+    service.request(service.desired.runBeforeUpdate("a", 1, 100).runBeforeUpdate("b", 2, 200));
+    assertThat(service.desired.awaitingBeforeUpdate().flatMap(Deployment::beforeUpdate))
+        .contains(new BeforeUpdate(service.desired.generation(), "request", "a", 1, 100));
+
+    service.request(service.desired.abandonDeployment(Deployment.Stage.FAILED, "exit code 1"));
+    assertThat(service.desired.openDeployment()).isEmpty();
+    assertThat(service.plan.steps()).isEmpty();
+  }
+
+  @ParameterizedTest
+  @CsvSource({"true, 1", "false, 2"})
+  void controlReplicaServesOnlyIfTheUpdateIsRolledBack(boolean isRolledBack, int version) {
+    MeshFixture service = service(Set.of());
+    service.roll(
+        2,
+        new Rollout.Terms(
+            2, "update", 1, 0, 0, true, Optional.of(new Rollout.Comparison(List.of(), 100))));
+    service.settle();
+    assertThat(service.rollout().isWatched(service.now + 99)).isTrue();
+    assertThat(service.rollout().isWatched(service.now + 100)).isFalse();
+    service.request(service.desired.roll(service.rollout().withControl(true)));
+    service.settle();
+    assertThat(service.ranks(Slot::isOnTrial)).isEqualTo(RANK);
+
+    Rollout watched = service.rollout();
+    service.request(
+        service.desired.roll(
+            isRolledBack
+                ? watched.yieldToControl("worse", service.assignments.incarnation())
+                : watched.withControl(false)));
+    assertThat(service.rollout().isReverted()).isFalse();
+    service.settle();
+    assertThat(service.assignments.instances())
+        .extracting(one -> one.instance().version())
+        .containsExactly(version, version);
+    assertThat(service.rollout().isReverted()).isEqualTo(isRolledBack);
+  }
+
+  @Test
+  void startFirstActorIsStoppedOnItsOldProcOnceItHasMoved() {
+    MeshFixture mesh = MeshFixture.actors(1, Restart.always()).startFirst();
+    mesh.targets.set(0, Target.of(MeshFixture.proc(0, 2)));
+    mesh.reconcile();
+    mesh.step();
+
+    assertThat(mesh.stops()).isEqualTo(RANK);
+    assertThat(mesh.plan.steps().get(0).instance().member()).isEqualTo(MeshFixture.proc(0, 1));
+  }
+
+  @Test
+  void actorOnAProcThatLosesItsComparisonIsStopped() {
+    MeshFixture mesh = MeshFixture.actors(1, Restart.always()).startFirst();
+    Target old = mesh.targets.set(0, Target.of(MeshFixture.proc(0, 2)).inComparison());
+    mesh.settle();
+    mesh.targets.set(0, old);
+    mesh.reconcile();
+
+    assertThat(mesh.stops()).isEqualTo(RANK);
+    assertThat(mesh.plan.steps())
+        .extracting(step -> step.instance().member())
+        .containsExactly(MeshFixture.proc(0, 2));
+  }
+}
