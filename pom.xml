@@ -1305,6 +1305,44 @@
       </build>
     </profile>
     <profile>
+      <!-- Mutation tests of the packages that decide, against their own tests. .ci/run calls it. -->
+      <id>mutations</id>
+      <properties>
+        <mutations.packages>dev.vertxmesh.reconciler.*,dev.vertxmesh.quorum.*,dev.vertxmesh.arbitration.*,dev.vertxmesh.storage.*</mutations.packages>
+        <mutations.classes>${mutations.packages}</mutations.classes>
+        <mutations.threshold>60</mutations.threshold>
+      </properties>
+      <build>
+        <plugins>
+          <plugin>
+            <groupId>org.pitest</groupId>
+            <artifactId>pitest-maven</artifactId>
+            <version>1.30.2</version>
+            <configuration>
+              <targetClasses>${mutations.classes}</targetClasses>
+              <excludedClasses>*.StandingLogger</excludedClasses>
+              <targetTests>${mutations.packages}</targetTests>
+              <excludedGroups>slow,computing,full</excludedGroups>
+              <!-- Each engine costs time in each run of a test, and random properties would vary the score. -->
+              <classpathDependencyExcludes>net.jqwik:jqwik-engine,org.junit.vintage:junit-vintage-engine,com.tngtech.archunit:archunit-junit5-engine</classpathDependencyExcludes>
+              <mutationThreshold>${mutations.threshold}</mutationThreshold>
+              <parseSurefireConfig>false</parseSurefireConfig>
+              <parseSurefireArgLine>false</parseSurefireArgLine>
+              <jvmArgs>-Xms256m,-Xmx512m,-XX:+UseSerialGC,-XX:TieredStopAtLevel=1,-Dslf4j.provider=org.slf4j.helpers.NOP_FallbackServiceProvider,-Dslf4j.internal.verbosity=WARN</jvmArgs>
+              <outputFormats>HTML,XML</outputFormats>
+            </configuration>
+            <dependencies>
+              <dependency>
+                <groupId>org.pitest</groupId>
+                <artifactId>pitest-junit5-plugin</artifactId>
+                <version>1.2.3</version>
+              </dependency>
+            </dependencies>
+          </plugin>
+        </plugins>
+      </build>
+    </profile>
+    <profile>
       <!-- Tests of many rounds: hundreds of kills, long loads. -->
       <id>endurance</id>
       <properties>
