@@ -194,6 +194,26 @@ class RecordHistoryTest {
     assertThat(new Draft(late).split(copyOf(late), late.ceiling())).isTrue();
   }
 
+  @ParameterizedTest
+  @CsvSource({"a, 3, true", "a, 4, false", "b, 3, false"})
+  void onlyTheNextOwnWriteIsKnownToHideNoEntry(String writer, long serial, boolean areWhole) {
+    ArbiterRecord before = withJob(both, "job", "claim");
+    Draft draft = new Draft(before);
+    draft.split(copyOf(before), before.ceiling());
+    read(before, 0);
+    read(draft.build(new Stamp(serial, writer, 0, true), ""), 1);
+
+    assertThat(history.entries.areWhole()).isEqualTo(areWhole);
+  }
+
+  @Test
+  void standbySkipsTheTokensThatItMayHaveMissedBeforeALoss() {
+    read(other, 0);
+    read(ArbiterRecord.ABSENT, 1);
+
+    assertThat(history.draft().reserve(0)).isEqualTo(100 * TokenCeiling.BLOCK);
+  }
+
   private static SecondRecord copyOf(ArbiterRecord record) {
     return SecondRecord.of(record.ceiling(), record.carried());
   }
