@@ -70,7 +70,7 @@ final class ApplicationCheck {
   /** When a JVM last began a tenure while no other had one. */
   long quorumRegainedAt;
 
-  /** The instances that had started before that. */
+  /** The instances whose cluster has been without quorum since their start. */
   private final Set<OfferedActor> beforeLossOfQuorum = new HashSet<>();
 
   /** The instances of living JVMs that each JVM has at some time taken for dead. */
@@ -120,11 +120,22 @@ final class ApplicationCheck {
     if (tenures.isEmpty()) {
       quorumRegainedAt = world.timeline.now();
       beforeLossOfQuorum.addAll(clusters.keySet());
+    } else if (!application.hasNodeList && !application.hasArbiter) {
+      noteClustersWithoutQuorum();
     }
     application.up().stream()
         .filter(jvm -> jvm.tenure() > 0)
         .forEach(jvm -> tenures.put(jvm, jvm.tenure()));
     application.up().forEach(this::noteForgotten);
+  }
+
+  /** The quorum of a cluster that has formed apart keeps no token of another one. */
+  private void noteClustersWithoutQuorum() {
+    List<String> withQuorum =
+        tenures.keySet().stream().flatMap(jvm -> jvm.quorum().clusterIds().stream()).toList();
+    clusters.keySet().stream()
+        .filter(actor -> clusters.get(actor).filter(withQuorum::contains).isEmpty())
+        .forEach(beforeLossOfQuorum::add);
   }
 
   /** An instance never resumes its work, so comparing at each start covers all times. */
