@@ -69,6 +69,9 @@ class SelfCallsTest {
 
     @Override
     public void onClosing() {}
+
+    @Override
+    public void onClosed() {}
   }
 
   @AfterEach

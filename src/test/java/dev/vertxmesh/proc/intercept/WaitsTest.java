@@ -79,5 +79,8 @@ class WaitsTest {
 
     @Override
     public void onClosing() {}
+
+    @Override
+    public void onClosed() {}
   }
 }
