@@ -186,4 +186,42 @@ class ClusterFormationTest {
     assertThat(hosts.roster("a")).isEqualTo(hosts.foundedBy("yb"));
     assertThat(hosts.host("a").fencedFor("b")).isEmpty();
   }
+
+  @ParameterizedTest
+  @CsvSource({"true, ab", "false, a"})
+  void clusterIsAbsorbedOnlyByAHostThatKnowsItsCurrentVoters(boolean knowsVoters, String ids) {
+    hosts.found("bcd");
+    hosts.host("b").roster().replace(hosts.foundedBy("abc"), knowsVoters);
+    assertThat(hosts.roster("b").clusterIds()).isEqualTo(Voters.nodes(ids));
+  }
+
+  @Test
+  void fencedHostDoesNotDeclareItsOldClusterAbsorbed() {
+    hosts.found("bcd");
+    hosts.adopt("a", hosts.foundedBy("ac"));
+    hosts.connect("ab");
+    hosts.pause(30);
+    hosts.ask("b", "a");
+    assertThat(hosts.roster("b").clusterIds()).containsExactly("a");
+  }
+
+  @Test
+  void hostThatReturnsTwiceRestoresTheListWithWhichItLastLeft() {
+    Roster first = hosts.foundedBy("abc");
+    LocalRoster roster = hosts.host("a").roster();
+    roster.adopt(first);
+    roster.replace(hosts.foundedBy("x"), false);
+    roster.replace(first.propose("a", hosts.all("ade")).settle(), false);
+    roster.replace(hosts.foundedBy("x"), false);
+    roster.replace(first, false);
+    assertThat(hosts.lists("a")).containsExactly("ade");
+  }
+
+  @Test
+  void jvmLosesItsTenureIfItWasRemovedFromTheList() {
+    jvms.found("abc");
+    jvms.adopt("a", jvms.roster("a").propose("a", jvms.all("ab")).settle());
+    jvms.replyTo("a", "c");
+    assertThat(jvms.host("c").lease().deadline()).isEqualTo(jvms.now);
+  }
 }

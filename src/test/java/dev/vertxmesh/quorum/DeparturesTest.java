@@ -147,4 +147,26 @@ class DeparturesTest {
     assertThat(clusterIdsAfter(60, Optional.empty())).containsExactly("a");
     assertThat(clusterIdsAfter(60, Optional.of(Set.of("a", "b", "c", "x")))).containsExactly("a");
   }
+
+  @Test
+  void foreignClusterIsNotAbsorbedWhileAMemberIsSilent() {
+    host("c").roster().remember(Roster.foundedBy(voter("old"), List.of(voter("old"))));
+    members = List.of("a", "b", "c", "silent");
+    assertThat(clusterIdsAfter(18, Optional.empty())).containsExactly("a");
+  }
+
+  @Test
+  void havingLeftOneClusterSaysNothingAboutAnother() {
+    host("c").roster().remember(Roster.foundedBy(voter("other"), List.of(voter("other"))));
+    assertThat(clusterIdsAfter(18, Optional.empty())).containsExactly("a");
+  }
+
+  @Test
+  void controllerOfAnAbsorbedClusterIsNotForgottenWhileItIsAMember() {
+    host("c").roster().remember(Roster.foundedBy(voter("old"), List.of(voter("old"))));
+    members = List.of("a", "b", "c", "x");
+    host("c").onNoHandler("x", now);
+    assertThat(clusterIdsAfter(18, Optional.empty())).containsExactly("a", "old");
+    assertThat(host("c").fencing().hasExited("x")).isFalse();
+  }
 }

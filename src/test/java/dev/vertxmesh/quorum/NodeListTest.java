@@ -3,6 +3,7 @@ package dev.vertxmesh.quorum;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.vertxmesh.quorum.Roster.Liveness;
+import java.util.List;
 import java.util.Set;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -172,5 +173,80 @@ class NodeListTest {
     jvms.host("a").roster().declare("x", Liveness.STOPPED);
     jvms.host("a").onNoHandler("b", jvms.now.plusSeconds(1));
     assertThat(listOf("a").areAllPresent()).isFalse();
+  }
+
+  @ParameterizedTest
+  @CsvSource({"shop, true", "billing, false", "'', false"})
+  void minorityOfANamedApplicationCountsNoVotesOfOthers(String other, boolean holds) {
+    Voter self = jvms.voter("a").of("shop");
+    QuorumState state = QuorumState.inMemory(self, 1, jvms.now);
+    state.roster().adopt(Roster.foundedBy(self, List.of(self, jvms.voter("b").of(other))));
+    state.nodes().expect();
+    state.nodes().beginRequest(false);
+    state.nodes().onAnswer(Set.of("a", "x", "y"));
+    state.advance();
+    assertThat(state.lease().holds()).isEqualTo(holds);
+  }
+
+  @Test
+  void memberOfAnotherApplicationIsNoticedAlthoughItHasFallenSilent() {
+    jvms.list("a", "axy");
+    jvms.adopt("a", jvms.foundedBy("a"));
+    jvms.connect("ab");
+    jvms.ask("a", "b");
+    jvms.pause(6);
+    listOf("a").beginRequest(false);
+    listOf("a").onAnswer(Set.of("a", "x", "y"));
+    jvms.host("a").advance();
+    assertThat(jvms.withQuorum()).isEmpty();
+  }
+
+  @ParameterizedTest
+  @CsvSource({"0, false", "1, true"})
+  void listMayPredateAVoterThatGotAVoteAfterThisJvmHadStarted(int lastVote, boolean mayPredate) {
+    jvms.found("ab");
+    jvms.list("c", "bc");
+    jvms.run(lastVote);
+    jvms.connect("bc");
+    assertThat(listOf("c").mayPredate(jvms.voter("a"))).as("without a witness").isTrue();
+    jvms.pause(5);
+    jvms.ask("c", "b");
+    assertThat(listOf("c").mayPredate(jvms.voter("a"))).isEqualTo(mayPredate);
+  }
+
+  @Test
+  void replyThatSaysNothingAboutAVoterDoesNotShowThatItWasSilent() {
+    jvms.found("ab");
+    jvms.connect("abc");
+    jvms.ask("c", "b");
+    assertThat(listOf("c").mayPredate(jvms.voter("a"))).isTrue();
+  }
+
+  @Test
+  void waitForAnUnlistedVoterBeginsAgainIfTheListNamesItInBetween() {
+    found("ab", "ab");
+    jvms.connect("b");
+    for (String listed : List.of("b", "ab", "b")) {
+      jvms.list("b", listed);
+      jvms.run(15);
+    }
+    assertThat(jvms.roster("b").facts()).isEmpty();
+    jvms.run(10);
+    assertThat(jvms.withQuorum()).isEqualTo("b");
+  }
+
+  @Test
+  void unlistedVoterIsNotForgottenWhileItIsAMember() {
+    found("ab", "ab");
+    for (int round = 0; round < 6; round++) {
+      jvms.pause(10);
+      listOf("b").beginRequest(false);
+      listOf("b").onAnswer(Set.of("b"));
+      jvms.host("b").advance();
+    }
+    assertThat(jvms.roster("b").facts()).isEmpty();
+    jvms.connect("b");
+    jvms.host("b").advance();
+    assertThat(jvms.roster("b").isDead("a")).isTrue();
   }
 }

@@ -3,6 +3,8 @@ package dev.vertxmesh.quorum;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.vertxmesh.quorum.VoterStore.Stored;
+import java.time.Duration;
+import java.util.Map;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -129,5 +131,39 @@ class ReconfigurationTest {
 
     jvms.run(2);
     assertThat(jvms.lists("a")).containsExactly("abc");
+  }
+
+  @Test
+  void boundFromAnotherHostNeverShortensTheWaitForAnOwnVote() {
+    voters.found("abc");
+    voters.pause(5);
+    voters.ask("c", "a");
+    voters.connect("ab");
+    voters.ask("a", "b");
+    assertThat(voters.replyTo("b", "a").voteAgesMs()).contains(Map.of("c", 0L));
+  }
+
+  @Test
+  void boundFromAHostWithAnOlderRosterIsIgnored() {
+    voters.found("abc");
+    voters.connect("ab");
+    voters.pause(5);
+    Heartbeat outdated = voters.replyTo("a", "b");
+    voters.adopt("a", voters.roster("a").propose("c", voters.all("cab")).settle());
+    voters.host("a").onReply(outdated, voters.now);
+    assertThat(voters.host("a").reply("b").voteAgesMs()).contains(Map.of("c", 0L));
+  }
+
+  @Test
+  void overtakenReplyDoesNotShowThatNoDecisionsWereMissed() {
+    voters.found("abc");
+    voters.connect("ab");
+    Heartbeat overtaken = voters.replyTo("a", "b");
+    voters.pause(1);
+    voters.host("a").fencing().noteOutage();
+    voters.host("b").fencing().noteOutage();
+    voters.ask("a", "b");
+    voters.host("a").onReply(overtaken, Duration.ZERO);
+    assertThat(voters.host("a").fencing().unsynced()).containsExactly("c");
   }
 }

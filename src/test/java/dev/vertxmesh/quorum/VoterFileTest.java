@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIllegalStateException;
 
 import dev.vertxmesh.quorum.VoterStore.Stored;
+import dev.vertxmesh.settings.Settings;
 import io.vertx.core.Vertx;
 import io.vertx.core.json.JsonArray;
 import io.vertx.core.json.JsonObject;
@@ -130,5 +131,37 @@ class VoterFileTest {
     assertThat(neighbour.hasReleasedLock(first.host()).await()).isTrue();
     assertThat(neighbour.hasReleasedLock(second.host()).await()).isFalse();
     assertThat(open("gamma", "192.0.2.2").hasReleasedLock(first.host()).await()).isFalse();
+  }
+
+  @Test
+  @DisplayName("a host with a damaged file founds no cluster alone")
+  void damagedFoundsNothing() throws IOException {
+    write("alpha", "");
+    VoterFile file = open("alpha", MACHINE);
+    QuorumState state =
+        new HostRole(file.host(), file, Settings.defaults()).newState(Duration.ZERO);
+    state.advance();
+    assertThat(state.roster().get()).isEmpty();
+  }
+
+  @Test
+  @DisplayName("the file of a host that still runs gives no second vote")
+  void stillRunning() {
+    VoterFile first = open("alpha", MACHINE);
+    Voter running = first.host();
+    first
+        .save(new Stored(running, Roster.foundedBy(running, List.of(running)), Optional.empty()))
+        .await();
+    assertThat(open("alpha", MACHINE).host().seat()).isNotEqualTo(running.seat());
+  }
+
+  @Test
+  @DisplayName("a missing lock file proves that a host is dead only on loopback")
+  void missingLock() throws IOException {
+    String missing = directory.resolve("host.lock").toString();
+    assertThat(HostLock.isReleased(open("alpha", MACHINE).host().withLock(missing))).isFalse();
+    Voter local = open("beta", "127.0.0.1").host();
+    assertThat(HostLock.isReleased(local.withLock(missing))).isTrue();
+    assertThat(HostLock.isReleased(local.withLock(""))).as("without a lock").isFalse();
   }
 }

@@ -332,6 +332,11 @@ class VotingQuorumTest {
   }
 
   private static MeshRecord mesh(String name, String node, String cluster) {
+    return mesh(name, node, cluster, Optional.of(0L));
+  }
+
+  private static MeshRecord mesh(
+      String name, String node, String cluster, Optional<Long> takeovers) {
     return new MeshRecord(
         name,
         MeshKind.PROCS,
@@ -345,7 +350,7 @@ class VotingQuorumTest {
         "",
         "running",
         Instant.EPOCH,
-        Optional.of(0L),
+        takeovers,
         Optional.empty(),
         Optional.of(cluster));
   }
@@ -420,6 +425,86 @@ class VotingQuorumTest {
     quorum("c").onMembership(false);
 
     assertThat(quorum("c").unsyncedNodes()).containsExactly("a", "b");
+  }
+
+  @Test
+  void observerCanGiveUpTheQuorumBeforeARoundOfHeartbeats() {
+    start("ab", SeatRules.IN_MEMORY);
+    List<Boolean> notified = new ArrayList<>();
+    quorum("a").watch(() -> notified.add(quorum("a").holds()));
+    quorum("a")
+        .observe(
+            new VotingQuorum.Observer() {
+              @Override
+              public void onTick(QuorumState state) {
+                state.nodes().expect();
+              }
+            });
+    time.run(4);
+    assertThat(notified).as("the expected list of nodes is missing").containsExactly(false);
+  }
+
+  @Test
+  void listenersLearnOfALapseAlthoughTheSameTickRenewsTheQuorum() {
+    start("a", SeatRules.ON_DISK);
+    List<QuorumState> states = new ArrayList<>();
+    quorum("a").update(states::add);
+    List<Duration> notified = new ArrayList<>();
+    quorum("a").watch(() -> notified.add(time.now()));
+    states.get(0).lease().expire();
+    time.run(1);
+    assertThat(quorum("a").holds()).isTrue();
+    assertThat(notified).hasSize(2);
+  }
+
+  @Test
+  void leaseIsPassedOnOnlyWhenVotesExtendIt() {
+    start("ab", SeatRules.ON_DISK);
+    List<Duration> deadlines = new ArrayList<>();
+    quorum("b").onExtended(() -> deadlines.add(quorum("b").lease(List::of).deadline()));
+    time.run(2);
+    hosts.get("a").isFrozen = true;
+    time.run(5);
+    assertThat(deadlines).containsExactly(ofSeconds(17), ofSeconds(18));
+  }
+
+  @Test
+  void removedHostCanBeForgottenOnce() {
+    start("abc", SeatRules.ON_DISK);
+    hosts.get("c").isCutOff = true;
+    time.run(21);
+    Future<Boolean> forgotten = quorum("a").forget("c");
+    assertThat(forgotten.isComplete()).as("before it is stored").isFalse();
+    time.run(1);
+    assertThat(forgotten.result()).isTrue();
+    assertThat(quorum("b").isForgotten("c")).isTrue();
+    assertThat(quorum("a").forget("c").result()).isFalse();
+  }
+
+  @Test
+  void leaseCoversNoFailoverOfAMeshThatCannotFailOver() {
+    start("abc", SeatRules.ON_DISK);
+    hosts.get("c").isCutOff = true;
+    MeshRecord owned = mesh("owned", "c", "a", Optional.empty());
+    assertThat(quorum("a").lease(() -> List.of(owned)).failingOver()).isEmpty();
+  }
+
+  @Test
+  void jvmCannotForgetAClusterOfHosts() {
+    start("a", SeatRules.IN_MEMORY);
+    assertThat(quorum("a").forgetCluster("x", List.of(mesh("procs", "x", "x"))).result()).isFalse();
+  }
+
+  @Test
+  void lastVoterAdmitsTheWaitingJvmsBeforeItsHandover() {
+    start("a", SeatRules.IN_MEMORY);
+    start("b", SeatRules.IN_MEMORY);
+    hosts.get("b").isCutOff = true;
+    start("c", SeatRules.IN_MEMORY);
+    assertThat(quorum("a").voters()).containsExactly("a");
+    Future<List<String>> voters = quorum("a").prepareHandover().map(done -> quorum("a").voters());
+    time.run(7);
+    assertThat(voters.result()).containsExactly("a", "c");
   }
 
   private record Voting(VotingQuorum quorum, String application) implements ApplicationRule {

@@ -117,6 +117,44 @@ class DeploymentTest {
         .matches(one -> one.instance().isServing() && one.instance().member().equals(clustered));
   }
 
+  @Test
+  void newServiceStartsNothingUntilItsBeforeUpdateHasSucceeded() {
+    service.desired = Desired.afterBeforeUpdate(Deployment.first("test", THREE));
+    service.assignments = Assignments.of(service.desired.shape());
+    service.settle();
+    assertThat(service.assignments.incarnation()).isZero();
+    service.request(service.desired.startFirstDeployment());
+    service.settle();
+    assertThat(versions()).containsExactly(1, 1, 1);
+  }
+
+  @Test
+  void stopSupersedesTheDeployment() {
+    deploy();
+    service.request(service.desired.terminate(Stop.killed("enough"), true));
+    service.settle();
+    assertThat(stage()).isEqualTo(Stage.SUPERSEDED);
+    assertThat(service.assignments.instances()).isEmpty();
+  }
+
+  @Test
+  void laterDeploymentSupersedesTheOpenOneAndKeepsEarlierOutcomes() {
+    deploy();
+    service.settle();
+    follow(Optional.empty());
+    Desired later =
+        service
+            .desired
+            .deploy("blocked", Optional.empty(), THREE)
+            .deployAfterBeforeUpdate("last", "request", THREE)
+            .deploy("last", Optional.empty(), THREE);
+    service.request(later);
+    follow(Optional.empty());
+    assertThat(service.desired.deployments())
+        .extracting(one -> one.id() + " " + one.stage())
+        .containsExactly("test COMPLETE", "blocked SUPERSEDED", "last COMPLETE");
+  }
+
   private void deploy() {
     Terms terms =
         new Terms(service.desired.generation() + 1, "deployment", 1, 0, 0, true, Optional.empty());

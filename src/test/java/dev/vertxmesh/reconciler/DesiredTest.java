@@ -87,4 +87,13 @@ class DesiredTest {
     assertThat(desired.isStoppedByOwner(Ranks.range(1, 8))).isTrue();
     assertThat(desired.isStoppedByOwner(Ranks.range(0, 2))).isFalse();
   }
+
+  @Test
+  @DisplayName("a mesh that has terminated is stored with all ranks stopped")
+  void terminated() {
+    Desired desired = initial.restart(restart("1", 1)).terminated(GRACEFUL);
+    assertThat(desired.terminating()).isTrue();
+    assertThat(desired.isStopped()).isTrue();
+    assertThat(desired.restarts()).isEmpty();
+  }
 }

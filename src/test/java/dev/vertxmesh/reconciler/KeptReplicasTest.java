@@ -155,4 +155,30 @@ class KeptReplicasTest {
     assertThat(service.versions().get(1)).isEqualTo(1);
     assertThat(service.waiting()).anyMatch(reason -> reason.contains("mesh hosts forget b"));
   }
+
+  @Test
+  void replicaThatGetsItsRankBackStopsTheOneThatWasStartingInItsPlace() {
+    loseHost();
+    long starting = service.slot(1).current().incarnation();
+    hostReturns();
+    report(Status.RUNNING, Evidence.CURRENT);
+    assertThat(service.slot(1).current()).isEqualTo(kept);
+    assertThat(stopped()).containsExactly(starting);
+  }
+
+  @Test
+  void replicaWhoseStartIsNotConfirmedIsKilled() {
+    replace();
+    hostReturns();
+    report(Status.TIMEOUT, Evidence.UNCONFIRMED);
+    assertThat(service.assignments.leftovers())
+        .containsExactly(new Placed(RANK, kept.stopped(Stop.killed("it did not start in time"))));
+  }
+
+  @Test
+  void startThatALostHostHasNotAcknowledgedIsNotSentAgain() {
+    service.fail(RANK);
+    replace();
+    assertThat(service.starts()).isEqualTo(Ranks.none());
+  }
 }

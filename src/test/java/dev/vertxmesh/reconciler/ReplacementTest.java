@@ -2,6 +2,7 @@ package dev.vertxmesh.reconciler;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.vertxmesh.model.Cause.DetectedBy;
 import dev.vertxmesh.model.Ranks;
 import dev.vertxmesh.model.Restart;
 import dev.vertxmesh.model.Status;
@@ -10,6 +11,7 @@ import dev.vertxmesh.reconciler.Desired.StopRequest;
 import dev.vertxmesh.reconciler.Observed.Check;
 import dev.vertxmesh.reconciler.Observed.Evidence;
 import dev.vertxmesh.reconciler.Observed.Fault;
+import dev.vertxmesh.reconciler.Observed.Takeover;
 import dev.vertxmesh.reconciler.Observed.Target;
 import java.util.List;
 import java.util.Optional;
@@ -17,6 +19,7 @@ import java.util.Set;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** What the replacement of an instance must wait for, keep track of, and leave alone. */
 class ReplacementTest {
@@ -249,5 +252,86 @@ class ReplacementTest {
     assertThat(mesh.plan.steps())
         .extracting(step -> step.instance().member())
         .containsExactly(MeshFixture.proc(0, 2));
+  }
+
+  @Test
+  void replacementThatARestartedHostHasAdoptedIsTrackedOnItsNewNode() {
+    MeshFixture service = service(Set.of());
+    service.restart(RANK);
+    Instance adopted =
+        service.slot(0).replacement().orElseThrow().on(Member.host("a", "restarted"));
+    service.observe(RANK, adopted, Status.RUNNING, Evidence.ADOPTED);
+    assertThat(service.slot(0).replacement()).contains(adopted);
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void unassignedReplicaIsStoppedAtOnceOnlyIfItIsStopFirst(boolean stopFirst) {
+    MeshFixture service = service(stopFirst ? Set.of(1) : Set.of());
+    service.observe(RANK, service.slot(1).current(), Status.RUNNING, Evidence.CURRENT);
+    assertThat(service.stops().contains(0)).isEqualTo(stopFirst);
+  }
+
+  @Test
+  void lostReplicaOfAnUnknownVersionCountsAsStopFirst() {
+    MeshFixture service = service(Set.of(2));
+    service.observe(RANK, service.slot(1).current(), Status.RUNNING, Evidence.CURRENT);
+    service.lose("b");
+    service.fail(RANK);
+    assertThat(service.starts()).isEqualTo(Ranks.of(1));
+  }
+
+  @ParameterizedTest
+  @CsvSource({"1, false", "2, true"})
+  void onlyARenewedProcRevivesFailedActorsAndNeverStoppedOnes(long renewedAt, boolean revives) {
+    MeshFixture mesh = MeshFixture.actors(2, Restart.never());
+    mesh.fail(RANK);
+    mesh.stop(Ranks.of(1));
+    mesh.targets.set(0, new Target(MeshFixture.proc(0, 2), Target.State.READY, renewedAt, "", 0));
+    mesh.settle();
+    assertThat(mesh.serving()).isEqualTo(revives ? RANK : Ranks.none());
+  }
+
+  @Test
+  void procIsRenewedByAnUpdateButNotByAFailure() {
+    MeshFixture mesh = MeshFixture.procs(Restart.always(), "a");
+    mesh.roll(2, 1);
+    mesh.settle();
+    mesh.fail(RANK);
+    mesh.settle();
+    assertThat(mesh.incarnations()).containsExactly(3L);
+    assertThat(mesh.slot(0).renewedAt()).isEqualTo(2);
+  }
+
+  @Test
+  void restartThatAnotherChangeFulfilsStillRenewsTheProc() {
+    MeshFixture service = service(Set.of(1));
+    service.drain("a");
+    service.restart(RANK);
+    service.settle();
+    assertThat(service.desired.restarts()).isEmpty();
+    assertThat(service.slot(0).renewedAt()).isEqualTo(2);
+  }
+
+  @Test
+  void failedRankWhoseRestartWasNotStoredNoLongerCountsAsFailed() {
+    MeshFixture mesh = MeshFixture.procs(Restart.never(), "a");
+    mesh.fail(RANK);
+    mesh.takeover = new Takeover(RANK, 100);
+    Instance restarted =
+        new Instance(mesh.slot(0).current().member(), 1, 2, Status.RUNNING, Optional.empty());
+    mesh.observe(RANK, restarted, Status.RUNNING, Evidence.CURRENT);
+    assertThat(mesh.slot(0).hasFailed()).isFalse();
+  }
+
+  @ParameterizedTest
+  @CsvSource({"'', true, true", "'', false, false", "a, true, false"})
+  void actorThatStopsWithItsProcReturnsOnlyInAnApplicationAndWithoutALimit(
+      String host, boolean forever, boolean returns) {
+    MeshFixture mesh =
+        MeshFixture.unspawnedActors(1, 1, forever ? Restart.always().forever() : Restart.always());
+    mesh.targets.set(0, Target.of(new Member("proc", host, "node", 0, 1)));
+    mesh.spawn().end(RANK, Status.STOPPED, DetectedBy.REQUEST, "shut down");
+    assertThat(mesh.starts().contains(0)).isEqualTo(returns);
   }
 }

@@ -5,8 +5,10 @@ import static org.assertj.core.api.Assertions.tuple;
 
 import dev.vertxmesh.model.Ranks;
 import dev.vertxmesh.model.Restart;
+import dev.vertxmesh.model.Status;
 import dev.vertxmesh.reconciler.Change.Stage;
 import dev.vertxmesh.reconciler.Observed.Check;
+import dev.vertxmesh.reconciler.Observed.Evidence;
 import dev.vertxmesh.reconciler.Observed.Fault;
 import dev.vertxmesh.reconciler.Observed.Target;
 import dev.vertxmesh.reconciler.Plan.End;
@@ -21,6 +23,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.EnumSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 @DisplayName("rolling updates")
 class RolloutTest {
@@ -345,5 +348,72 @@ class RolloutTest {
     mesh.settle();
     assertComplete(2);
     assertThat(mesh.versions()).hasSize(2);
+  }
+
+  private void beginTrial(Variant variant) {
+    mesh = variant.spawn();
+    mesh.roll(2, new Terms(2, "update", 1, 0, MIN_HEALTHY, true, Optional.empty()));
+    mesh.settle();
+  }
+
+  @Test
+  @DisplayName("a rollback whose version does not start halts, and keeps trying that version")
+  void rollbackFails() {
+    beginTrial(Variant.START_FIRST_ACTORS);
+    breakVersion(1, 0);
+    mesh.rollBack();
+    mesh.settle();
+    assertThat(mesh.rollout().state()).isEqualTo(State.HALTED);
+    assertThat(mesh.versions()).containsExactly(2, 1, 1, 1);
+    mesh.broken = any -> false;
+    mesh.after(MeshFixture.RETRY_DELAY);
+    mesh.settle();
+    assertThat(mesh.versions()).containsOnly(1);
+  }
+
+  @ParameterizedTest(name = "the proc of version {0}")
+  @ValueSource(ints = {1, 2})
+  @DisplayName("a rollback completes if either proc crashes while the actors return")
+  void crashWhileReverting(int version) {
+    beginTrial(Variant.PROCS);
+    mesh.rollBack();
+    Slot slot = mesh.slot(0);
+    assertThat(slot.is(Stage.REVERTING)).isTrue();
+    Instance crashed = version == 1 ? slot.current() : slot.replacement().orElseThrow();
+    mesh.observe(Ranks.of(0), crashed, Status.FAILED, Evidence.REPORTED);
+    mesh.settle();
+    assertComplete(1);
+  }
+
+  @Test
+  @DisplayName("actors belong on a new proc only during its trial, and a rollback stops that proc")
+  void revertedProcStops() {
+    beginTrial(Variant.PROCS);
+    assertThat(mesh.slot(0).listed().version()).isEqualTo(2);
+    mesh.rollBack();
+    assertThat(mesh.slot(0).listed().version()).isOne();
+    mesh.step();
+    assertThat(mesh.stops()).isEqualTo(Ranks.of(0));
+    assertThat(mesh.plan.steps()).extracting(step -> step.instance().version()).containsExactly(2);
+  }
+
+  @Test
+  @DisplayName("a fault of the old instance does not fail the trial of the new one")
+  void faultOfTheOldInstance() {
+    beginTrial(Variant.PROCS);
+    mesh.check = new Check(mesh.now, Ranks.none(), List.of(new Fault(Ranks.of(0), 1, "slow")));
+    mesh.reconcile();
+    assertThat(mesh.rollout().failure()).isEmpty();
+  }
+
+  @Test
+  @DisplayName("a rollback also revives a failed rank that has its version already")
+  void rollbackRevives() {
+    mesh = MeshFixture.actors(1, Restart.never());
+    mesh.fail(Ranks.of(0));
+    Terms terms = new Terms(2, "back", 1, 0, 0, false, Optional.empty());
+    mesh.request(mesh.desired.roll(mesh.rollout().backward(1, 1, terms)));
+    mesh.settle();
+    assertComplete(1);
   }
 }

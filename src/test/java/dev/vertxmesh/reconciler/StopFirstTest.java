@@ -8,6 +8,7 @@ import dev.vertxmesh.reconciler.Assignments.Placed;
 import dev.vertxmesh.reconciler.Observed.Evidence;
 import dev.vertxmesh.reconciler.Observed.Report;
 import dev.vertxmesh.reconciler.Observed.Takeover;
+import java.util.List;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -145,5 +146,39 @@ class StopFirstTest {
 
     assertThat(mesh.assignments.instances()).containsExactly(new Placed(RANK, adopted));
     assertThat(mesh.plan.durable()).isTrue();
+  }
+
+  @Test
+  void unstoredRestartThatIsStillStoppingHoldsUpItsSuccessor() {
+    mesh.takeover = new Takeover(RANK, 100);
+    mesh.fail(RANK);
+    mesh.takeover = new Takeover(Ranks.none(), 100);
+    mesh.observe(RANK, instance("a", 2), Status.STOPPING, Evidence.REPORTED);
+    assertThat(mesh.starts()).isEqualTo(Ranks.none());
+    assertThat(mesh.slot(0).status()).isEqualTo(Status.STOPPING);
+  }
+
+  @Test
+  void unstoredRestartOfAStoppedRankIsStopped() {
+    mesh.stop(RANK);
+    mesh.settle();
+    mesh.takeover = new Takeover(RANK, 100);
+    mesh.observe(RANK, instance("a", 2), Status.RUNNING, Evidence.CURRENT);
+    assertThat(mesh.stops()).isEqualTo(RANK);
+  }
+
+  @ParameterizedTest
+  @CsvSource({"FAILED, true, 8", "FAILED, false, 1", "INITIALIZING, true, 1", "RUNNING, true, 1"})
+  void restartByAnEarlierReleaseIsContinuedOnlyForARankThatIsDown(
+      Status status, boolean isRestarting, long incarnation) {
+    Slot slot = Slot.of(1, old.with(status), Slot.Outcome.NONE);
+    mesh.assignments =
+        Assignments.adopted(
+            mesh.desired.shape(),
+            List.of(new Assignments.Assignment(RANK, slot)),
+            isRestarting ? RANK : Ranks.none(),
+            7);
+    mesh.settle();
+    assertThat(mesh.incarnations()).containsExactly(incarnation);
   }
 }
