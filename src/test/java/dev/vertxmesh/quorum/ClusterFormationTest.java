@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.vertxmesh.quorum.Roster.Liveness;
 import dev.vertxmesh.quorum.VoterStore.Stored;
+import java.util.Map;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -223,5 +224,16 @@ class ClusterFormationTest {
     jvms.adopt("a", jvms.roster("a").propose("a", jvms.all("ab")).settle());
     jvms.replyTo("a", "c");
     assertThat(jvms.host("c").lease().deadline()).isEqualTo(jvms.now);
+  }
+
+  @Test
+  void jvmThatReturnsToItsClusterAssumesThatItHasJustVoted() {
+    jvms.found("abc");
+    jvms.connect("ab");
+    jvms.pause(5);
+    jvms.host("a").roster().replace(jvms.foundedBy("x"), false);
+    jvms.host("a").roster().replace(jvms.roster("b"), false);
+    jvms.ask("a", "b");
+    assertThat(jvms.replyTo("b", "a").voteAgesMs()).contains(Map.of("c", 0L));
   }
 }

@@ -169,4 +169,25 @@ class DeparturesTest {
     assertThat(clusterIdsAfter(18, Optional.empty())).containsExactly("a", "old");
     assertThat(host("c").fencing().hasExited("x")).isFalse();
   }
+
+  @Test
+  void peerExitCountsOnlyOnceEachMemberHasSinceAnsweredWithTheSameRoster() {
+    exitAfter(1, "b", "c");
+    host("c").onReply(host("b").abstention(), now);
+    host("c").advance();
+    assertThat(host("c").fencing().hasExited("a")).isFalse();
+    ask("b");
+    assertThat(host("c").fencing().hasExited("a")).isTrue();
+    assertThat(host("c").fencing().hasExited("b")).as("while it is a member").isFalse();
+  }
+
+  @Test
+  void minorityAbsorbsNoForeignCluster() {
+    host("c").roster().remember(Roster.foundedBy(voter("old"), List.of(voter("old"))));
+    members = List.of("c");
+    host("c").departures().onForeignClusters(Map.of("old", List.of("x")));
+    now = now.plusSeconds(18);
+    assertThat(hasQuorum()).isFalse();
+    assertThat(host("c").roster().get().orElseThrow().clusterIds()).containsExactly("a");
+  }
 }

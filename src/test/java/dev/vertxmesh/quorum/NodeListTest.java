@@ -249,4 +249,17 @@ class NodeListTest {
     jvms.host("b").advance();
     assertThat(jvms.roster("b").isDead("a")).isTrue();
   }
+
+  @Test
+  void waitForAnUnlistedVoterCountsFromTheLastVoteThatItGot() {
+    found("ab", "ab");
+    jvms.connect("b");
+    jvms.list("b", "b");
+    jvms.run(10);
+    jvms.ask("a", "b");
+    jvms.run(17);
+    assertThat(jvms.roster("b").isDead("a")).isFalse();
+    jvms.run(1);
+    assertThat(jvms.roster("b").isDead("a")).isTrue();
+  }
 }

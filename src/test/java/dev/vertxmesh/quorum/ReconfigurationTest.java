@@ -166,4 +166,36 @@ class ReconfigurationTest {
     voters.host("a").onReply(overtaken, Duration.ZERO);
     assertThat(voters.host("a").fencing().unsynced()).containsExactly("c");
   }
+
+  @Test
+  void fencedHostKeepsAListThatTheMajorityDoesNotKnowYet() {
+    voters.found("abc");
+    propose("c", "abcd");
+    voters.pause(30);
+    voters.ask("a", "b");
+    voters.host("a").roster().declare("x", Roster.Liveness.STOPPED);
+    voters.replyTo("a", "c");
+    assertThat(voters.lists("c")).containsExactly("abc", "abcd");
+  }
+
+  @Test
+  void leavingHostThatHasSettledItsRemovalStaysUntilTheOthersKnow() {
+    voters.found("ab");
+    LocalRoster leaving = voters.host("a").roster();
+    leaving.leave();
+    leaving.adopt(voters.roster("a").propose("b", voters.all("b")).settle());
+    assertThat(leaving.hasLeft()).isFalse();
+    voters.ask("a", "b");
+    assertThat(leaving.hasLeft()).isTrue();
+    assertThat(voters.lists("a")).containsExactly("b");
+  }
+
+  @Test
+  void replicasIncludeJoiningHostsButNoneOfAnotherCluster() {
+    voters.found("abc", "x");
+    voters.connect("abdx");
+    voters.host("a").onReply(voters.replyTo("a", "d"), voters.now);
+    assertThat(voters.host("a").roster().replicas()).containsExactly("b", "d");
+    assertThat(voters.host("a").roster().reachableVoters()).containsExactly("a", "b");
+  }
 }

@@ -7,13 +7,16 @@ import dev.vertxmesh.model.Extent;
 import dev.vertxmesh.model.MeshKind;
 import dev.vertxmesh.quorum.Roster.Liveness;
 import dev.vertxmesh.quorum.VoterStore.Stored;
+import dev.vertxmesh.registry.DurableEntries;
 import dev.vertxmesh.registry.MeshRecord;
 import dev.vertxmesh.registry.Quorum;
+import dev.vertxmesh.registry.TokenCeiling;
 import dev.vertxmesh.runtime.ManualScheduler;
 import dev.vertxmesh.settings.Settings;
 import io.vertx.core.Future;
 import io.vertx.core.eventbus.ReplyException;
 import io.vertx.core.eventbus.ReplyFailure;
+import java.lang.reflect.Proxy;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -507,7 +510,7 @@ class VotingQuorumTest {
     assertThat(voters.result()).containsExactly("a", "c");
   }
 
-  private record Voting(VotingQuorum quorum, String application) implements ApplicationRule {
+  private record Rule(Quorum quorum, String application) implements ApplicationRule {
 
     @Override
     public Future<Void> start(Runnable onChange) {
@@ -516,7 +519,7 @@ class VotingQuorumTest {
 
     @Override
     public Optional<VotingQuorum> voting() {
-      return Optional.of(quorum);
+      return quorum instanceof VotingQuorum voting ? Optional.of(voting) : Optional.empty();
     }
 
     @Override
@@ -529,7 +532,7 @@ class VotingQuorumTest {
 
     @Override
     public Future<Void> leave() {
-      return quorum.leave();
+      return voting().orElseThrow().leave();
     }
   }
 
@@ -560,8 +563,8 @@ class VotingQuorumTest {
     quorum("b").useReplica(true);
     NodeQuorum node =
         new NodeQuorum(new NodeQuorum.Ports(time, null, null, null, List::of, List::of));
-    assertThat(node.join(new Voting(quorum("b"), ""), () -> {}).succeeded()).isTrue();
-    assertThat(node.join(new Voting(quorum("a"), ""), () -> {}).failed()).isTrue();
+    assertThat(node.join(new Rule(quorum("b"), ""), () -> {}).succeeded()).isTrue();
+    assertThat(node.join(new Rule(quorum("a"), ""), () -> {}).failed()).isTrue();
     assertThat(answersOf(node)).isEqualTo(answersOf(quorum("b")));
 
     hosts.get("a").isCutOff = true;
@@ -573,5 +576,44 @@ class VotingQuorumTest {
     time.run(3);
     assertThat(forgotten.result()).isTrue();
     assertThat(answersOf(node)).isEqualTo(answersOf(quorum("b")));
+  }
+
+  /** An object whose methods return these answers, by name. */
+  private static <T> T stub(Class<T> type, Map<String, ?> answers) {
+    return type.cast(
+        Proxy.newProxyInstance(
+            type.getClassLoader(),
+            new Class<?>[] {type},
+            (proxy, method, arguments) -> answers.get(method.getName())));
+  }
+
+  @Test
+  void nodeOfAnApplicationKeepsItsTokensAndEntriesInItsArbiter() {
+    TokenCeiling ceiling = stub(TokenCeiling.class, Map.of());
+    DurableEntries entries = stub(DurableEntries.class, Map.of());
+    Quorum arbiter =
+        stub(
+            Quorum.class,
+            Map.of("tokenCeiling", Optional.of(ceiling), "durableEntries", Optional.of(entries)));
+    NodeQuorum node =
+        new NodeQuorum(new NodeQuorum.Ports(time, null, null, null, List::of, List::of));
+    node.join(new Rule(arbiter, "shop"), () -> {});
+    assertThat(node.application()).isEqualTo("shop");
+    assertThat(node.tokenCeiling()).containsSame(ceiling);
+    assertThat(node.durableEntries()).containsSame(entries);
+    assertThat(node.forget("a").result()).isFalse();
+  }
+
+  @Test
+  void nodeOfAnApplicationGivesUpItsVoteBeforeItReportsThat() {
+    start("ab", SeatRules.IN_MEMORY);
+    NodeQuorum node =
+        new NodeQuorum(new NodeQuorum.Ports(time, null, null, null, List::of, List::of));
+    List<Boolean> hasVote = new ArrayList<>();
+    node.join(new Rule(quorum("b"), ""), () -> hasVote.add(node.hasVote()));
+    node.leave();
+    time.run(2);
+    assertThat(hasVote).containsExactly(false);
+    assertThat(node.hasStopped("b")).isTrue();
   }
 }

@@ -155,6 +155,21 @@ class DeploymentTest {
         .containsExactly("test COMPLETE", "blocked SUPERSEDED", "last COMPLETE");
   }
 
+  @Test
+  void completionWaitsForProcsAndActorsAndIsStoredFirst() {
+    service.request(service.desired.deploy("test", Optional.empty(), THREE));
+    Followers all = new Followers(service.desired.generation(), 3, Optional.empty());
+    service.followers = all;
+    service.reconcile();
+    service.followers = new Followers(all.generation(), 2, Optional.empty());
+    service.settle();
+    assertThat(stage()).isEqualTo(Stage.SCALING);
+    service.followers = all;
+    service.reconcile();
+    assertThat(stage()).isEqualTo(Stage.COMPLETE);
+    assertThat(service.plan.durable()).isTrue();
+  }
+
   private void deploy() {
     Terms terms =
         new Terms(service.desired.generation() + 1, "deployment", 1, 0, 0, true, Optional.empty());

@@ -181,4 +181,47 @@ class KeptReplicasTest {
     replace();
     assertThat(service.starts()).isEqualTo(Ranks.none());
   }
+
+  @Test
+  void downRankWaitsForARestartedHostToReportItsReplica() {
+    service.put(
+        new Observed.Host(
+            Member.host("b", "restarted"), 0, 64, true, false, true, Optional.of(0L)));
+    service.lose("b");
+    assertThat(service.starts()).isEqualTo(Ranks.none());
+  }
+
+  /** An actor that has failed over, while it keeps serving on its first proc. */
+  private static MeshFixture replacedActor() {
+    MeshFixture actors = MeshFixture.actors(1, Restart.always());
+    actors.policy = actors.policy.forService(Set.of(), true, STOP_DEADLINE);
+    actors.lose("h0");
+    moveTo(actors, MeshFixture.proc(1, 2));
+    actors.settle();
+    actors.lostNodes.clear();
+    return actors;
+  }
+
+  private static void moveTo(MeshFixture actors, Member proc) {
+    actors.targets.set(0, Observed.Target.of(proc));
+    actors.reconcile();
+  }
+
+  @Test
+  void actorOfAKeptProcGetsItsRankBackAndAllItsSubstitutesStop() {
+    MeshFixture actors = replacedActor();
+    moveTo(actors, MeshFixture.proc(1, 3));
+    moveTo(actors, MeshFixture.proc(0, 1));
+    assertThat(actors.incarnations()).containsExactly(1L);
+    assertThat(actors.plan.steps()).hasSize(2).allMatch(step -> step.instance().stop().isPresent());
+  }
+
+  @Test
+  void keptActorOfAnEarlierVersionDoesNotGetItsRankBack() {
+    MeshFixture actors = replacedActor();
+    actors.roll(2, 1);
+    actors.settle();
+    moveTo(actors, MeshFixture.proc(0, 1));
+    assertThat(actors.versions()).containsExactly(2);
+  }
 }

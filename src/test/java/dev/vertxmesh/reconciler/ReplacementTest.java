@@ -334,4 +334,35 @@ class ReplacementTest {
     mesh.spawn().end(RANK, Status.STOPPED, DetectedBy.REQUEST, "shut down");
     assertThat(mesh.starts().contains(0)).isEqualTo(returns);
   }
+
+  @Test
+  void updateDoesNotStopAllRanksThatMayStillRunBehindAPartition() {
+    MeshFixture mesh = MeshFixture.procs(Restart.never(), "a", "a");
+    mesh.lose("a");
+    mesh.roll(2, 1);
+    assertThat(mesh.plan.steps()).isEmpty();
+  }
+
+  @Test
+  void procThatADrainHasStoppedStartsOnAnotherHost() {
+    MeshFixture mesh = MeshFixture.procs(Restart.onFailure(), "a");
+    mesh.drain("a");
+    mesh.end(RANK, Status.STOPPED, DetectedBy.REQUEST, "drained");
+    mesh.put(MeshFixture.host("b", 0));
+    mesh.settle();
+    assertThat(mesh.placement()).containsExactly("b");
+  }
+
+  @Test
+  void cancelledUpdateStopsNeitherInstanceWhileTheNewOneStarts() {
+    MeshFixture mesh = MeshFixture.actors(1, Restart.always()).startFirst();
+    mesh.roll(2, 1);
+    mesh.rollBack();
+    assertThat(mesh.stops()).isEqualTo(Ranks.none());
+    mesh.step();
+    assertThat(mesh.versions()).as("its proc has switched to it").containsExactly(2);
+    assertThat(mesh.rollout().isRunning()).isTrue();
+    mesh.settle();
+    assertThat(mesh.versions()).containsExactly(1);
+  }
 }

@@ -148,4 +148,22 @@ class SpreaderTest {
     assertThat(String.join("", mesh.placement())).isEqualTo(placement);
     assertThat(mesh.desired.generation()).isEqualTo(generation + 1);
   }
+
+  @Test
+  void nothingStartsByAnOutdatedListOfJvms() {
+    MeshFixture mesh = MeshFixture.spread(1, "a");
+    mesh.freshHosts = false;
+    mesh.fail(FIRST);
+    assertThat(mesh.plan.steps()).isEmpty();
+  }
+
+  @Test
+  void restartStopsAKeyThatIsStillStartingBeforeItStartsItAgain() {
+    MeshFixture mesh = MeshFixture.spread(1, "a");
+    setKeys(mesh, "x");
+    mesh.fail(FIRST);
+    mesh.restart(FIRST);
+    assertThat(mesh.stops()).isEqualTo(FIRST);
+    assertThat(mesh.starts()).isEqualTo(Ranks.none());
+  }
 }
