@@ -116,4 +116,26 @@ class HostLeaseTest {
     assertThat(voters.host("a").roster().isMajority(Voters.nodes("aC"))).isTrue();
     assertThat(voters.host("a").roster().isMajority(Voters.nodes("cC"))).isFalse();
   }
+
+  @Test
+  void replyAfterAnExpiryIsNotCountedWithoutTheOtherRules() {
+    voters.found("ab");
+    voters.run(1);
+    Heartbeat reply = voters.replyTo("a", "b");
+    assertThat(voters.host("a").isRoutine(reply)).isTrue();
+    assertThat(voters.host("a").isRoutine(voters.host("b").abstention())).isFalse();
+    voters.host("a").lease().expire();
+    assertThat(voters.host("a").isRoutine(reply)).isFalse();
+  }
+
+  @Test
+  void leavingHostKeepsItsQuorumForTheHandoverButGetsNoExtension() {
+    voters.found("ab");
+    voters.host("a").roster().leave();
+    voters.adopt("ab", voters.roster("a").propose("b", voters.all("b")).settle());
+    voters.run(14);
+    assertThat(voters.withQuorum()).isEqualTo("ab");
+    voters.run(1);
+    assertThat(voters.withQuorum()).isEqualTo("b");
+  }
 }

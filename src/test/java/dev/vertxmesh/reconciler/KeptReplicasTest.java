@@ -224,4 +224,24 @@ class KeptReplicasTest {
     moveTo(actors, MeshFixture.proc(0, 1));
     assertThat(actors.versions()).containsExactly(2);
   }
+
+  @Test
+  void replicaThatHasItsRankBackIsNoLongerALeftover() {
+    replace();
+    hostReturns();
+    report(Status.RUNNING, Evidence.CURRENT);
+    assertThat(service.assignments.leftovers()).isEmpty();
+  }
+
+  @Test
+  void replicaThatIsBeingDrainedNeverGetsItsRankBack() {
+    replace();
+    service.drain("b");
+    hostReturns();
+    report(Status.RUNNING, Evidence.REPLACED);
+    service.fail(RANK);
+    report(Status.RUNNING, Evidence.CURRENT);
+    assertThat(stopped()).containsExactly(kept.incarnation());
+    assertThat(service.slot(1).current().incarnation()).isGreaterThan(kept.incarnation());
+  }
 }
