@@ -3,6 +3,7 @@ package dev.vertxmesh.arbitration;
 import dev.vertxmesh.arbiter.Arbiter;
 import dev.vertxmesh.arbiter.Arbiter.Versioned;
 import dev.vertxmesh.arbiter.ArbiterConfigurationException;
+import dev.vertxmesh.registry.Neighbours;
 import dev.vertxmesh.runtime.ManualScheduler;
 import dev.vertxmesh.runtime.QuorumFence;
 import dev.vertxmesh.settings.Settings;
@@ -11,8 +12,10 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /** Participants without meshes, their arbiter and their network, on time that is driven by hand. */
@@ -27,6 +30,7 @@ final class Bench extends ManualScheduler {
   int writes;
   boolean refusesUpdates;
   boolean losesAnswers;
+  boolean provesTermination;
   boolean restorable = true;
   boolean clustered = true;
 
@@ -34,6 +38,17 @@ final class Bench extends ManualScheduler {
   boolean earlier;
 
   private long versions;
+  private Duration suspended = Duration.ZERO;
+
+  /** Lets time pass while the timers and the clocks of the fences stand still. */
+  void suspend(Duration time) {
+    suspended = suspended.plus(time);
+  }
+
+  @Override
+  public Duration now() {
+    return super.now().plus(suspended);
+  }
 
   /** Starts JVMs together, and lets the wait for a new record pass. */
   List<Jvm> start(int count) {
@@ -53,7 +68,7 @@ final class Bench extends ManualScheduler {
     return ArbiterRecord.parse(stored.orElseThrow().text());
   }
 
-  final class Jvm implements Arbiter.Session, PingChannel {
+  final class Jvm implements Arbiter.Session, PingChannel, Participant.Observer {
 
     final String node;
     final Participant participant;
@@ -61,6 +76,8 @@ final class Bench extends ManualScheduler {
     Duration latency = Duration.ofMillis(5);
     boolean hasEventBus = true;
     boolean catchesUp = true;
+    List<String> terminatedNeighbours = List.of();
+    Optional<Duration> voteDeadline = Optional.empty();
 
     /** Comes between each call for the second record and its answer. */
     Supplier<Future<Void>> secondAccess = Future::succeededFuture;
@@ -69,7 +86,7 @@ final class Bench extends ManualScheduler {
     Optional<Optional<Versioned>> secondReplica = Optional.empty();
 
     private final boolean isEarlier = earlier;
-    private final QuorumFence fence = new QuorumFence(Bench.this);
+    private final QuorumFence fence = new QuorumFence(() -> now().minus(suspended));
     private boolean crashed;
     private Consumer<Ping> receiver = ping -> {};
 
@@ -80,8 +97,7 @@ final class Bench extends ManualScheduler {
       Participant.Ports ports =
           new Participant.Ports(
               Bench.this, this, other, restorable, this, this::probe, this::nodes, fence);
-      this.participant =
-          new Participant(node, node, Settings.defaults(), ports, new Participant.Observer() {});
+      this.participant = new Participant(node, node, Settings.defaults(), ports, this);
       this.quorum = participant.quorum();
       quorum.watch(this::catchUp);
     }
@@ -106,6 +122,27 @@ final class Bench extends ManualScheduler {
     void crash() {
       latency = Duration.ofDays(1);
       crashed = true;
+    }
+
+    @Override
+    public Optional<Duration> onStanding(Standing standing) {
+      return voteDeadline;
+    }
+
+    @Override
+    public void onPulse(Neighbours neighbours) {
+      terminatedNeighbours = neighbours.terminated();
+    }
+
+    @Override
+    public Optional<String> identity() {
+      return Optional.of(node).filter(any -> provesTermination);
+    }
+
+    @Override
+    public Future<Set<String>> terminated(Set<String> suspects) {
+      return remotely(
+          () -> suspects.stream().filter(other -> peer(other).crashed).collect(Collectors.toSet()));
     }
 
     private List<String> nodes() {

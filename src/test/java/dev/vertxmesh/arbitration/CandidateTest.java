@@ -5,21 +5,24 @@ import static dev.vertxmesh.arbitration.SampleRecords.member;
 import static dev.vertxmesh.arbitration.SampleRecords.next;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.vertxmesh.arbitration.ArbiterRecord.Stamp;
 import dev.vertxmesh.arbitration.Member.Role;
 import dev.vertxmesh.arbitration.VoteStatus.Weight;
 import java.time.Duration;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** How JVM a edits the members of the record. It receives no pings. */
+/** How JVM a edits the members of the record. At first it receives no pings. */
 class CandidateTest {
 
   private final RecordHistory history = new RecordHistory("a", TIMING, true);
+  private final Peers peers = new Peers(TIMING);
   private final Candidate candidate =
-      new Candidate("a", "a", TIMING, history, new Peers(TIMING), Duration.ZERO);
+      new Candidate("a", "a", TIMING, history, peers, Duration.ZERO);
   private final ArbiterRecord both = SampleRecords.of("b", "a");
   private Duration now = Duration.ZERO;
 
@@ -156,5 +159,51 @@ class CandidateTest {
 
     write(1);
     assertThat(candidate.isVoteStored()).isTrue();
+  }
+
+  /** Lets b and c answer, and offer their seventh renewal. */
+  private void reachOthers(boolean areLeaving) {
+    peers.setNodes(List.of("b", "c"));
+    for (String node : peers.probes.begin(List.of("a", "b", "c"), now)) {
+      peers.probes.onResult(node, true, now);
+      peers.onPing(
+          new Ping(node, "", true, true, false, areLeaving, 0, 0, 7, Optional.of(true)), now);
+    }
+  }
+
+  @ParameterizedTest
+  @CsvSource({"true, false, false", "true, true, true", "false, false, true"})
+  void jvmJoinsADoubtedRecordOnlyIfItsMembersDoubtItTooOrAreLeaving(
+      boolean trusted, boolean areLeaving, boolean joins) {
+    read(new Draft(SampleRecords.of("b")).build(new Stamp(1, "b", -500_000, trusted), ""));
+    reachOthers(areLeaving);
+
+    assertThat(write(1).member("a").isPresent()).isEqualTo(joins);
+    assertThat(candidate.holds()).isFalse();
+  }
+
+  @ParameterizedTest
+  @CsvSource({"c, ACTIVE, true", "c, EXPELLED, false", "unreachable, ACTIVE, false"})
+  void jvmDoesNotJoinBesideAnExpelledOrUnreachableMember(String node, Role role, boolean joins) {
+    read(next(SampleRecords.of("b"), draft -> draft.put(member(node, role))));
+    reachOthers(false);
+
+    assertThat(write(1).member("a").isPresent()).isEqualTo(joins);
+  }
+
+  @Test
+  void writerEntersOnlyTheRenewalsThatItsPeersHaveOffered() {
+    read(SampleRecords.of("a", "b", "silent"));
+    reachOthers(false);
+
+    assertThat(write(1).members()).extracting(Member::renewal).containsExactly(2L, 7L, 1L);
+  }
+
+  @Test
+  void memberOfAnEraThatARestoreHasRevivedBeginsANewOne() {
+    read(next(SampleRecords.of("b"), draft -> draft.era = "second"));
+    read(both);
+
+    assertThat(write(1).era()).isEqualTo("a/2");
   }
 }

@@ -9,6 +9,7 @@ import dev.vertxmesh.arbitration.Bench.Jvm;
 import dev.vertxmesh.protocol.Json;
 import io.vertx.core.Future;
 import io.vertx.core.Promise;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -346,5 +347,78 @@ class EntryMoverTest {
     assertThat(Json.toText(SecondRecord.parse(text))).isEqualTo(text);
     assertThat(Split.parse("7 a b")).isEqualTo(new Split(7, Set.of("a", "b")));
     assertThat(Split.parse("0")).isEqualTo(Split.NONE);
+  }
+
+  @Test
+  void copyOfALostRecordIsOutrankedAndThenReplaced() {
+    long ceiling = 1_000_000_000;
+    SecondRecord stale = SecondRecord.of(ceiling, Map.of("job1", new Entry(ceiling, "stale")));
+    bench.second = Optional.of(new Versioned("other", Json.toText(stale)));
+    startSplit(1);
+
+    assertThat(SecondRecord.parse(bench.second.orElseThrow().text()).ceiling())
+        .isGreaterThanOrEqualTo(ceiling);
+    assertThat(coldStart().quorum.known()).isEqualTo(expected);
+  }
+
+  @Test
+  void lossOfTheCopyBeginsAnEditionToWhichAllJvmsMustAdd() {
+    startSplit(1);
+    long edition = bench.record().edition();
+    bench.second = Optional.empty();
+    coldStart();
+
+    assertThat(bench.record().edition()).isEqualTo(edition + 1);
+  }
+
+  @Test
+  void jvmThatLacksTheCopyLeavesTheSplitInPlace() {
+    startSplit(1).forEach(Jvm::crash);
+    Jvm refused = bench.launch();
+    refused.secondAccess = EntryMoverTest::refusal;
+    bench.run(25);
+    assertThat(refused.tenure()).isOne();
+    refused.participant.leave();
+    bench.run(1);
+
+    assertThat(coldStart().quorum.known()).isEqualTo(expected);
+  }
+
+  @Test
+  void entriesStayInTheRecordIfTheWriteOfTheirCopyHasLost() {
+    Jvm jvm = bench.start(1).get(0);
+    bench.second = Optional.of(new Versioned("other", Json.toText(SecondRecord.ABSENT)));
+    jvm.secondReplica = Optional.of(Optional.empty());
+    addJobs(jvm, 20);
+    bench.run(10);
+
+    assertThat(bench.secondWrites).isPositive();
+    assertRecordHasAll();
+  }
+
+  @Test
+  void standbyDoesNotDeclareTheCopyLost() {
+    bench.clustered = false;
+    startSplit(1).forEach(Jvm::crash);
+    bench.second = Optional.empty();
+    bench.launch();
+    bench.run(10);
+
+    assertThat(bench.record().split().exists()).isTrue();
+  }
+
+  @Test
+  void earlierReleaseIsNotAdmittedUntilTheEntriesHaveReturned() {
+    startSplit(1);
+    bench.refusesUpdates = true;
+    bench.earlier = true;
+    List<Ping> pings = new ArrayList<>();
+    bench.launch().listen(pings::add);
+    bench.run(4);
+    assertThat(pings).isNotEmpty().noneMatch(Ping::receives);
+
+    bench.refusesUpdates = false;
+    bench.run(3);
+    assertThat(pings).anyMatch(Ping::receives);
   }
 }

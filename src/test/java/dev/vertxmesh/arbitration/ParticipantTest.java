@@ -260,4 +260,30 @@ class ParticipantTest {
     bench.run(19);
     assertThat(next.tenure()).isEqualTo(1);
   }
+
+  @Test
+  void editsAndReservationsThatRaceAreEachStoredOnce() {
+    List<Jvm> all = bench.start(2);
+    Future<Block> first = all.get(0).quorum.reserve(0);
+    Future<Block> second = all.get(1).quorum.reserve(0);
+    await(Future.all(first, second, append(all.get(0), "a"), append(all.get(1), "b")));
+
+    assertThat(bench.record().entries().get("job").text()).isIn("ab", "ba");
+    assertThat(Math.abs(first.result().base() - second.result().base()))
+        .isGreaterThanOrEqualTo(TokenCeiling.BLOCK);
+  }
+
+  @Test
+  void tokensExceedACeilingThatOnlyAPingHasShown() {
+    Jvm member = bench.start(1).get(0);
+    Jvm other = bench.launch();
+    bench.run(1);
+    long ceiling = 1_000_000_000;
+    other.send(
+        member.node,
+        new Ping(other.node, "", true, true, false, false, 0, ceiling, 0, Optional.of(true)));
+    bench.run(1);
+
+    assertThat(await(member.quorum.reserve(0)).result().base()).isGreaterThanOrEqualTo(ceiling);
+  }
 }

@@ -13,6 +13,7 @@ import dev.vertxmesh.arbitration.Member.Role;
 import dev.vertxmesh.registry.TokenCeiling;
 import java.time.Duration;
 import java.util.List;
+import java.util.Map;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -216,5 +217,25 @@ class RecordHistoryTest {
 
   private static SecondRecord copyOf(ArbiterRecord record) {
     return SecondRecord.of(record.ceiling(), record.carried());
+  }
+
+  @ParameterizedTest
+  @CsvSource({"0, false", "1, true"})
+  void removalInASplitSparesOnlyAClaimThatIsLaterThanTheRecord(long lead, boolean isKept) {
+    ArbiterRecord copied = withJob(other, "job", "old");
+    ArbiterRecord split = next(copied, draft -> draft.split(copyOf(copied), copied.ceiling()));
+    ArbiterRecord removed =
+        next(
+            split,
+            draft -> {
+              draft.entries.putAll(copied.entries());
+              draft.edit(texts -> texts.remove("job"));
+            });
+    long version = removed.ceiling() + lead;
+    read(removed, 0);
+    history.entries.observe(
+        SecondRecord.of(version, Map.of("job", new Entry(version, "claim"))), removed);
+
+    assertThat(history.entries.all().containsKey("job")).isEqualTo(isKept);
   }
 }

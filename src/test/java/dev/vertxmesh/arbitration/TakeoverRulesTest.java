@@ -8,9 +8,12 @@ import dev.vertxmesh.arbitration.Bench.Jvm;
 import dev.vertxmesh.protocol.Json;
 import dev.vertxmesh.registry.TokenCeiling;
 import io.vertx.core.Future;
+import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** When a member may leave the record, which lets another JVM start its verticles. */
 class TakeoverRulesTest {
@@ -146,5 +149,81 @@ class TakeoverRulesTest {
   private void vote(Jvm jvm, String cluster, boolean isNeeded) {
     jvm.participant.onVote(new VoteStatus(List.of(cluster), isNeeded), VoteStatus.Weight.NEUTRAL);
     bench.run(2);
+  }
+
+  @Test
+  void tenureEndsWithTheVoteOnWhichItAlsoDepends() {
+    Jvm jvm = bench.start(1).get(0);
+    jvm.voteDeadline = Optional.of(bench.now());
+    jvm.participant.review();
+
+    assertThat(jvm.tenure()).isZero();
+  }
+
+  @Test
+  void voteDoesNotExtendATenureBeyondItsRenewal() {
+    Jvm jvm = bench.start(1).get(0);
+    jvm.voteDeadline = Optional.of(bench.now().plusHours(1));
+    jvm.crash();
+    bench.run(15);
+
+    assertThat(jvm.tenure()).isZero();
+  }
+
+  @ParameterizedTest
+  @CsvSource({"13500, 1", "14500, 2"})
+  void renewalDoesNotResumeATenureThatHasLapsedInASuspension(long millis, long tenure) {
+    Jvm jvm = bench.start(1).get(0);
+    jvm.quorum.reserve(0);
+    bench.run(1);
+    // Each write is a renewal. The machine is suspended in the middle of this one.
+    jvm.quorum.edit(
+        texts -> {
+          bench.suspend(Duration.ofMillis(millis));
+          return null;
+        });
+    bench.run(1);
+
+    assertThat(jvm.tenure()).isEqualTo(tenure);
+  }
+
+  @Test
+  void tenureDoesNotOutliveItsEra() {
+    Jvm jvm = bench.start(1).get(0);
+    ArbiterRecord record = SampleRecords.next(bench.record(), draft -> {});
+    bench.stored =
+        Optional.of(new Versioned("other", Json.toText(record).replace(record.era(), "second")));
+    bench.run(2);
+
+    assertThat(jvm.tenure()).isEqualTo(2);
+  }
+
+  @Test
+  void failedCallRestartsTheWaitForASilentMember() {
+    bench.clustered = false;
+    bench.restorable = false;
+    List<Jvm> all = bench.start(2);
+    all.get(0).crash();
+    bench.run(10);
+    Optional<Versioned> intact = bench.stored;
+    bench.stored = Optional.of(new Versioned("other", "unreadable"));
+    bench.run(2);
+    bench.stored = intact;
+
+    bench.run(17);
+    assertThat(all.get(1).tenure()).isZero();
+    bench.run(4);
+    assertThat(all.get(1).tenure()).isOne();
+  }
+
+  @Test
+  void proofOfTerminationRemovesOnlyTheJvmThatItNames() {
+    bench.provesTermination = true;
+    List<Jvm> all = bench.start(3);
+    all.get(2).crash();
+    bench.run(4);
+
+    assertThat(bench.record().nodes()).containsExactly("jvm0", "jvm1");
+    assertThat(all.get(0).terminatedNeighbours).containsExactly("jvm2");
   }
 }
