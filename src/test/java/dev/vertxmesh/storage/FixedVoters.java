@@ -15,9 +15,11 @@ import java.util.Set;
 final class FixedVoters implements Quorum {
 
   String roster = "first";
+  boolean hasRoster = true;
   boolean holds = true;
   boolean awaitsCatchUp;
   String self = "";
+  List<String> storedClusters = List.of();
   List<String> unreachable = List.of();
   Optional<DurableEntries> arbiter = Optional.empty();
   final Set<String> crashed = new HashSet<>();
@@ -47,7 +49,7 @@ final class FixedVoters implements Quorum {
 
   @Override
   public Optional<String> roster() {
-    return Optional.of(roster);
+    return Optional.of(roster).filter(any -> hasRoster);
   }
 
   @Override
@@ -115,5 +117,10 @@ final class FixedVoters implements Quorum {
   @Override
   public List<String> replicas() {
     return voters.stream().filter(node -> !node.equals(self)).toList();
+  }
+
+  @Override
+  public void onStoredMeshes(List<String> clusterIds) {
+    storedClusters = List.copyOf(clusterIds);
   }
 }

@@ -32,6 +32,9 @@ import org.junit.jupiter.params.provider.ValueSource;
 /** What the next instance of a job learns of its predecessor's claims, among three JVMs. */
 class JobClaimsTest {
 
+  /** A job for which the arbiter has no room. */
+  private static final String TOO_LARGE = "large";
+
   private final Stores stores = new Stores();
   private final Node a = stores.application("a");
   private final Node b = stores.application("b");
@@ -42,7 +45,10 @@ class JobClaimsTest {
 
     @Override
     public <T> Future<T> edit(Function<Map<String, String>, T> change) {
-      return Future.succeededFuture(change.apply(known));
+      T result = change.apply(known);
+      return known.remove(TOO_LARGE) == null
+          ? Future.succeededFuture(result)
+          : Future.failedFuture(ErrorCode.CONFLICT.because("no room"));
     }
 
     @Override
@@ -197,6 +203,36 @@ class JobClaimsTest {
     entries.retain(Set.of("offered"));
     assertThat(entries.known("old")).isEmpty();
     assertThat(entries.recorded()).containsOnly("offered", "recent", "undated");
+  }
+
+  @Test
+  void fullRecordEvictsOnlyItsOwnEntriesThatAreNotOffered() {
+    String state = state(Optional.of(Instant.EPOCH));
+    stores.result(entries(a).write("unrecorded", 1, state));
+    useArbiter(true);
+    stores.result(entries(a).write("offered", 1, state));
+    stores.result(entries(a).write("unused", 1, state));
+    assertThat(recordedAfterRetaining("offered")).containsOnly("offered", "unused");
+
+    assertThat(stores.refusal(entries(a).write(TOO_LARGE, 1, state))).isEqualTo(ErrorCode.CONFLICT);
+    assertThat(recordedAfterRetaining("offered")).containsOnly("offered");
+    assertThat(entries(a).known("unrecorded")).isPresent();
+    assertThat(recordedAfterRetaining()).as("once it has room again").containsOnly("offered");
+  }
+
+  private Set<String> recordedAfterRetaining(String... offered) {
+    entries(a).retain(Set.of(offered));
+    stores.run(0);
+    return entries(a).recorded();
+  }
+
+  @Test
+  void jvmKnowsAClaimThatOnlyTheArbiterHas() {
+    useArbiter(true);
+    c.isCutOff = true;
+    stores.result(claim());
+
+    assertThat(entries(c).known("job").map(FencedEntry::text)).contains("claim");
   }
 
   /** The state of a paused job. */

@@ -2,12 +2,16 @@ package dev.vertxmesh.storage;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.vertxmesh.protocol.ControllerMessages.SpawnMesh;
 import dev.vertxmesh.protocol.ErrorCode;
 import dev.vertxmesh.protocol.InternalNames;
+import dev.vertxmesh.protocol.Json;
 import dev.vertxmesh.registry.ControllerRecord;
 import dev.vertxmesh.registry.ControllerStore.Durability;
 import dev.vertxmesh.storage.StoredMesh.Claim;
+import dev.vertxmesh.storage.StoredMesh.Revision;
 import io.vertx.core.Future;
+import io.vertx.core.json.JsonObject;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
@@ -124,5 +128,67 @@ class ReplicaDiskTest {
     await(replica.saveAll(true));
 
     assertThat(start().isDeleted("pool", Samples.EPOCH)).isTrue();
+  }
+
+  @ParameterizedTest
+  @CsvSource({"0, false", "2, true"})
+  void completedSpawnOutlivesItsDeletionButOnlyALaterTermMayWrite(long term, boolean isAccepted) {
+    await(replica.store(StoredMesh.tombstone(Samples.spawning(1)), Durability.DISK));
+    replica = start();
+    Future<Void> write = replica.store(Samples.revision("b", true, 7, term, 5), Durability.DISK);
+
+    assertThat(await(write).succeeded()).isEqualTo(isAccepted);
+    assertThat(start().revision("pool")).isEqualTo(new Revision(7, 2, 5));
+  }
+
+  @Test
+  void writeThatTheDiskHasRefusedIsNotKeptInMemory() {
+    await(replica.store(Samples.pool(1), Durability.DISK));
+    disk.failure = Optional.of(new IOException("full"));
+
+    assertThat(await(replica.store(Samples.pool(2), Durability.DISK)).failed()).isTrue();
+    assertThat(replica.revision("pool").generation()).isOne();
+  }
+
+  @Test
+  void deletionThatWasConfirmedInMemoryReachesTheDiskWithoutACatchUp() {
+    await(replica.store(Samples.pool(1), Durability.DISK));
+    await(replica.store(StoredMesh.tombstone("pool", 7, true), Durability.MEMORY));
+
+    assertThat(start().isDeleted("pool", 7)).isTrue();
+  }
+
+  @Test
+  void replacedMeshIsKeptWithItsJar() throws IOException {
+    disk.write(CACHED, new byte[] {1});
+    await(replica.store(withJar(), Durability.DISK));
+    await(replica.store(Samples.revision("b", true, 8, 0, 1), Durability.DISK));
+    MeshFiles kept =
+        new MeshFiles(disk, StateDirectory.replaced(Stores.DIRECTORY).resolve("pool-7"));
+
+    assertThat(kept.load()).extracting(StoredMesh::revision).containsExactly(withJar().revision());
+    assertThat(disk.exists(kept.jar(JAR))).isTrue();
+  }
+
+  @Test
+  void writeIsRefusedIfAJarThatItAddsIsMissing() {
+    cache.jar = Future.failedFuture(ErrorCode.NOT_FOUND.because("no jar"));
+    JsonObject spec =
+        JsonObject.of(
+            "mesh", "pool", "kind", "procs", "persistent", true, "class-path", List.of(JAR));
+    ControllerRecord record =
+        new ControllerRecord("pool", 7, 0, Json.read(SpawnMesh.class, spec), new JsonObject(), 1L);
+    StoredMesh mesh = StoredMesh.of(Samples.listing("pool"), record);
+
+    assertThat(await(replica.store(mesh, Durability.DISK)).cause()).hasMessageContaining("no jar");
+    assertThat(start().all()).isEmpty();
+  }
+
+  @Test
+  void jarThatALaterRevisionAddsIsProtectedInTheCache() {
+    replica.learn(Samples.pool(0));
+    replica.learn(withJar());
+
+    assertThat(cache.retained).containsExactly(JAR);
   }
 }

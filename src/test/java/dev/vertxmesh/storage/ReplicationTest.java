@@ -5,6 +5,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.vertxmesh.protocol.Action;
 import dev.vertxmesh.protocol.ErrorCode;
+import dev.vertxmesh.protocol.InternalNames;
+import dev.vertxmesh.protocol.ProcMessages.SpawnActors;
 import dev.vertxmesh.registry.ControllerRecord;
 import dev.vertxmesh.registry.ControllerStore.Durability;
 import dev.vertxmesh.registry.ControllerStore.Fenced;
@@ -285,5 +287,141 @@ class ReplicationTest {
     stores.result(b.controllers.remove(record(1)));
 
     assertThat(stores.result(a.store.find("pool")).isPresent()).isEqualTo(survives);
+  }
+
+  @Test
+  void nameIsReportedFreeOnlyOnceNewEpochsExceedTheTokensOfItsLastMesh() {
+    ControllerRecord last = record(1);
+    last.state().mergeIn(ControllerRecord.listing(SpawnActors.fencingToken(12, 3)));
+    stores.result(put(a, StoredMesh.of(listing(), last)));
+    stores.result(a.store.remove(last, List.of()));
+
+    long reserved = stores.result(b.store.find("pool").map(free -> b.reservedEpoch));
+    assertThat(reserved).isEqualTo(12);
+  }
+
+  @Test
+  void onlyAStoppedMeshHasATombstone() {
+    assertThat(stores.result(b.store.hasTombstone("pool"))).isFalse();
+    confirm(1);
+    assertThat(stores.result(b.store.hasTombstone("pool"))).isFalse();
+
+    stores.result(a.store.remove(record(1), List.of()));
+    assertThat(stores.result(b.store.hasTombstone("pool"))).isTrue();
+  }
+
+  @Test
+  void meshThatWasDeletedAsAnInterruptedSpawnIsLeftToItsController() {
+    stores.result(a.store.remove(Samples.spawning(1), List.of()));
+    stores.result(b.listings.put(listing()));
+    stores.result(c.listings.put(Samples.clustered("pool")));
+
+    assertThat(b.commands).isEmpty();
+    assertThat(c.listings.cached()).as("the listing of a node that has left").isEmpty();
+  }
+
+  @Test
+  void failoverOfAnEarlierMeshDoesNotFenceTheNextOneOfItsName() {
+    stores.result(put(a, revision(8, 0, 1)));
+
+    assertThat(stores.refusal(b.store.fence(listing()))).isEqualTo(ErrorCode.NOT_FOUND);
+    assertThat(stores.result(put(a, revision(8, 0, 2)))).isTrue();
+  }
+
+  @Test
+  void fencedControllerIsRefusedAlsoAmongHostsWithoutARoster() {
+    persistent = false;
+    confirm(1);
+    stores.result(b.store.fence(listing()));
+    a.quorum.hasRoster = false;
+
+    assertThat(stores.result(put(a, revision(7, 0, 2)))).isFalse();
+    assertThat(stores.result(put(a, revision(7, 1, 2)))).isTrue();
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void hostWithoutARosterReportsAFreeNameOnlyWithQuorum(boolean hasQuorum) {
+    cutOff(a);
+    a.quorum.hasRoster = false;
+    a.quorum.holds = hasQuorum;
+
+    assertThat(stores.await(a.store.find("pool")).succeeded()).isEqualTo(hasQuorum);
+  }
+
+  @Test
+  void claimThatTheOtherHostsHaveGrantedSurvivesTheirPowerCut() {
+    confirm(1);
+    cutOff(a);
+    stores.result(b.store.fence(listing()));
+    b = b.restart();
+    cutOff(c);
+
+    assertThat(stores.result(put(a, revision(7, 0, 2)))).isFalse();
+  }
+
+  @Test
+  void quorumLearnsToWhichClusterTheMeshesOnTheDiskBelong() {
+    confirm(1);
+    b = b.restart();
+    stores.run(0);
+
+    assertThat(b.quorum.storedClusters).containsExactly("cluster");
+  }
+
+  @Test
+  void registryCanRefuseOnlyTheFirstRecordOfAMesh() {
+    a.controllers.refusesWrites = true;
+
+    assertThat(stores.result(put(a, revision(7, 0, 1)))).isFalse();
+    assertThat(stores.result(put(a, revision(7, 0, 2)))).isTrue();
+  }
+
+  @Test
+  void hostWithAFullDiskRemembersItsOwnStop() {
+    confirm(1);
+    fillDisks(a);
+    stores.result(a.store.remove(record(1), List.of()));
+
+    assertThat(stores.result(a.store.hasTombstone("pool"))).isTrue();
+  }
+
+  @ParameterizedTest
+  @CsvSource({"true, false, false", "false, true, false", "false, false, true"})
+  void registryAloneConfirmsOnlyAMeshInMemoryWithoutARoster(
+      boolean onDisk, boolean hasRoster, boolean isConfirmed) {
+    persistent = onDisk;
+    a.quorum.hasRoster = hasRoster;
+    cutOff(a);
+
+    assertThat(stores.await(put(a, revision(7, 0, 1))).succeeded()).isEqualTo(isConfirmed);
+    assertThat(stores.await(a.store.remove(record(1), List.of())).succeeded())
+        .isEqualTo(isConfirmed);
+  }
+
+  @Test
+  void successorGivesUpIfALaterTermWritesDuringItsClaim() {
+    confirm(1);
+    a.disk.onSubmitted = () -> {};
+    Future<Fenced> claim = c.store.fence(listing());
+    stores.run(1);
+    stores.result(put(b, revision(7, 2, 2)));
+
+    assertThat(stores.refusal(claim)).isEqualTo(ErrorCode.STALE_EPOCH);
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void jarIsNotGivenUpWhileAnUnreachableVoterMayHaveIt(boolean isAnyUnreachable) {
+    c.quorum.unreachable = isAnyUnreachable ? List.of("d") : List.of();
+    ControllerRecord record = record(1);
+    String jar = InternalNames.uploadedJar("app.jar", "a".repeat(16));
+    record.state().mergeIn(ControllerRecord.listing(List.of(jar)));
+    stores.result(put(a, StoredMesh.of(listing(), record)));
+    stores.run(11);
+    c.quorum.awaitsCatchUp = true;
+    stores.run(11);
+
+    assertThat(c.quorum.awaitsCatchUp).isEqualTo(isAnyUnreachable);
   }
 }

@@ -7,11 +7,15 @@ import dev.vertxmesh.runtime.ManualScheduler;
 import dev.vertxmesh.storage.Round.Answer;
 import io.vertx.core.Future;
 import io.vertx.core.Promise;
+import io.vertx.core.eventbus.ReplyException;
+import io.vertx.core.eventbus.ReplyFailure;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** Which answers confirm a request of host a. */
 class RoundMajorityTest {
@@ -93,6 +97,39 @@ class RoundMajorityTest {
     assertThat(round.isComplete()).isFalse();
 
     time.run(2);
+    assertThat(round.succeeded()).isTrue();
+  }
+
+  @ParameterizedTest
+  @CsvSource({"NO_HANDLERS, true", "TIMEOUT, false"})
+  void halfOfTheVotersSufficeOnlyIfTheOthersFailForLackOfAStore(
+      ReplyFailure failure, boolean isConfirmed) {
+    Future<?> round = request(0);
+    answer("a", "b");
+    requests.values().forEach(request -> request.fail(new ReplyException(failure, "no answer")));
+
+    assertThat(round.succeeded()).isEqualTo(isConfirmed);
+  }
+
+  @Test
+  void answersStopCountingWhenTheRosterChanges() {
+    Future<?> round = request(0);
+    answer("a", "b");
+    quorum.roster = "second";
+    answer("c", "d");
+
+    assertThat(round.isComplete()).isFalse();
+  }
+
+  @Test
+  void failureOfOneHostDoesNotEndTheWaitForASlowOne() {
+    quorum = new FixedVoters(List.of("a", "b", "c", "d", "e"));
+    Future<?> round = request(3);
+    requests.remove("d").fail("no answer");
+    answer("a", "b", "c");
+    assertThat(round.isComplete()).isFalse();
+
+    answer("e");
     assertThat(round.succeeded()).isTrue();
   }
 }

@@ -85,4 +85,11 @@ final class Samples {
             ControllerRecord.listing(spawned),
             generation));
   }
+
+  /** The record of "pool" in the given term, before its spawn has completed. */
+  static ControllerRecord spawning(long takeovers) {
+    ControllerRecord record = controller("pool", true, 1);
+    record.state().mergeIn(ControllerRecord.listing(Lineage.upTo(0)));
+    return record.withTakeovers(takeovers);
+  }
 }

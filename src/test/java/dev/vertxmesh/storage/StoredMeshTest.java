@@ -4,8 +4,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.vertxmesh.registry.ControllerRecord;
 import dev.vertxmesh.registry.Lineage;
+import java.util.List;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 class StoredMeshTest {
 
@@ -67,5 +70,33 @@ class StoredMeshTest {
     StoredMesh later = writtenBy("a", 13, SCALED);
 
     assertThat(writtenBy("a", 10, SPAWNED).merge(later)).isEqualTo(later);
+  }
+
+  @Test
+  void deletionByTheControllerThatBeganTheSpawnIsFinal() {
+    StoredMesh tombstone = StoredMesh.tombstone(Samples.spawning(0));
+
+    assertThat(tombstone.merge(writtenBy("b", 5, SPAWNED))).isEqualTo(tombstone);
+  }
+
+  @ParameterizedTest
+  @ValueSource(longs = {6, 8})
+  void meshOfAnotherEpochRevivesNoTombstone(long epoch) {
+    assertThat(Samples.revision("b", true, epoch, 0, 1).revives(deleted(Lineage.upTo(0))))
+        .isFalse();
+  }
+
+  @Test
+  void commandsAreDisplacedOnlyByALaterMeshOrAStateThatLacksThem() {
+    StoredMesh scaled = writtenBy("a", 13, SCALED);
+
+    assertThat(
+            List.of(
+                writtenBy("b", 14, SPAWNED),
+                deleted(SPAWNED),
+                StoredMesh.tombstone("pool", 8, true)))
+        .allMatch(scaled::isDisplacedBy);
+    assertThat(List.of(writtenBy("b", 14, SCALED), deleted(SCALED)))
+        .noneMatch(scaled::isDisplacedBy);
   }
 }

@@ -72,7 +72,7 @@ final class Stores extends ManualScheduler {
     return ErrorCode.of(future.cause()).orElseThrow();
   }
 
-  final class Node implements Transport, Endpoint, Members {
+  final class Node implements Transport, Endpoint, Members, JarCache {
 
     final FixedVoters quorum = new FixedVoters(VOTERS);
     final Table<MeshRecord> listings = new Table<>(MeshRecord::name);
@@ -104,7 +104,7 @@ final class Stores extends ManualScheduler {
                   controllers,
                   this::reserve,
                   disk,
-                  NoDisk.INSTANCE));
+                  this));
       store.start();
     }
 
@@ -112,6 +112,14 @@ final class Stores extends ManualScheduler {
       reservedEpoch = epoch;
       return Future.succeededFuture();
     }
+
+    @Override
+    public Future<Path> obtain(String jar, Path backup) {
+      return Future.failedFuture(ErrorCode.NOT_FOUND.because("no host has " + jar));
+    }
+
+    @Override
+    public void retain(Set<String> jars) {}
 
     /** Cuts the power of this host, and returns its next run. */
     Node restart() {
@@ -226,8 +234,10 @@ final class Stores extends ManualScheduler {
     }
   }
 
-  /** A map of the registry that accepts every write. */
+  /** A map of the registry that accepts every write, or none. */
   final class Table<R> implements Records<R> {
+
+    boolean refusesWrites;
 
     private final Map<String, R> records = new TreeMap<>();
     private final Function<R, String> keyOf;
@@ -245,6 +255,9 @@ final class Stores extends ManualScheduler {
 
     @Override
     public Future<Boolean> put(R record) {
+      if (refusesWrites) {
+        return Future.succeededFuture(false);
+      }
       records.put(keyOf.apply(record), record);
       execute(() -> onWritten.accept(record));
       return Future.succeededFuture(true);
