@@ -9,6 +9,7 @@ import dev.vertxmesh.protocol.Json;
 import dev.vertxmesh.registry.TokenCeiling;
 import io.vertx.core.Future;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
@@ -225,5 +226,17 @@ class TakeoverRulesTest {
 
     assertThat(bench.record().nodes()).containsExactly("jvm0", "jvm1");
     assertThat(all.get(0).terminatedNeighbours).containsExactly("jvm2");
+  }
+
+  @Test
+  void listenerIsToldOfALostTenureAndNotOfRenewals() {
+    Jvm jvm = bench.start(1).get(0);
+    List<Long> tenures = new ArrayList<>();
+    jvm.quorum.watch(() -> tenures.add(jvm.tenure()));
+    bench.run(5);
+    jvm.voteDeadline = Optional.of(bench.now());
+    bench.run(1);
+
+    assertThat(tenures).containsExactly(0L);
   }
 }

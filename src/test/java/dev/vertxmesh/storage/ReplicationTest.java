@@ -424,4 +424,34 @@ class ReplicationTest {
 
     assertThat(c.quorum.awaitsCatchUp).isEqualTo(isAnyUnreachable);
   }
+
+  @Test
+  void repairListsAConfirmedMeshAndStopsItAgainOnceItIsDeleted() {
+    confirm(1);
+    stores.run(11);
+    assertThat(b.listings.cached()).containsExactly(listing());
+
+    stores.result(a.store.remove(record(1), List.of()));
+    stores.run(11);
+    assertThat(b.commands).contains(Action.STOP);
+  }
+
+  @Test
+  void replicaDoesNotHideALaterRecordInTheRegistry() {
+    confirm(1);
+    stores.result(b.controllers.put(record(2)));
+
+    assertThat(stores.result(b.store.get("pool"))).contains(record(2));
+  }
+
+  @Test
+  void replacedMeshIsStoppedOnlyOnceAMajorityHasItsSuccessor() {
+    stores.result(put(a, revision(8, 0, 1)));
+    cutOff(b);
+    stores.result(b.listings.put(listing()));
+    assertThat(b.commands).isEmpty();
+
+    stores.result(c.listings.put(listing()));
+    assertThat(c.commands).containsExactly(Action.STOP);
+  }
 }
