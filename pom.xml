@@ -1310,7 +1310,7 @@
       <properties>
         <mutations.packages>dev.vertxmesh.reconciler.*,dev.vertxmesh.quorum.*,dev.vertxmesh.arbitration.*,dev.vertxmesh.storage.*</mutations.packages>
         <mutations.classes>${mutations.packages}</mutations.classes>
-        <mutations.threshold>60</mutations.threshold>
+        <mutations.threshold>72</mutations.threshold>
       </properties>
       <build>
         <plugins>
