@@ -35,7 +35,8 @@ class RandomRunsTest {
           new Pin("60004440", Danger.OUTDATED_DISK),
           new Pin("93001241", Danger.OUTDATED_DISK),
           new Pin("93009249", Danger.STOP_OUTLASTS_SUCCESSOR),
-          new Pin("95003718", Danger.OUTDATED_DISK));
+          new Pin("95003718", Danger.OUTDATED_DISK),
+          new Pin("96104864", Danger.OUTDATED_DISK));
 
   @Test
   void invariantsHoldForOneSeedOfEachKind() {

@@ -141,6 +141,8 @@ public final class ProcPublisher {
   }
 
   public Future<ProcListing> onQuery(ProcListing.Query query) {
+    // After a handover the listing would say that the procs have terminated.
+    mesh.requireNotHandedOver();
     BooleanSupplier isNew = () -> listing.isAfter(query.takeovers(), query.sequence());
     if (mesh.phase() == Phase.ENDED || listing.sequence() == 0) {
       update();

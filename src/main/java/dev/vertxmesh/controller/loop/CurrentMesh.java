@@ -164,6 +164,7 @@ public final class CurrentMesh implements MeshView {
   /**
    * Throws a redirect if the mesh was handed over. Clients then retry the request at the successor.
    */
+  @Override
   public void requireNotHandedOver() {
     if (handedOver) {
       throw referral();

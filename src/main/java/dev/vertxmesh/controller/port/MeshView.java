@@ -194,4 +194,7 @@ public interface MeshView {
               + scope().title());
     }
   }
+
+  /** Throws the referral to the successor if this controller has given the mesh up. */
+  void requireNotHandedOver();
 }
