@@ -421,4 +421,34 @@ class EntryMoverTest {
     bench.run(3);
     assertThat(pings).anyMatch(Ping::receives);
   }
+
+  @Test
+  void onlyTheEarliestMemberWritesTheCopy() {
+    List<Jvm> all = bench.start(2);
+    all.get(0).secondAccess = () -> Promise.<Void>promise().future();
+    addJobs(all.get(1), 20);
+    bench.run(10);
+
+    assertThat(bench.secondWrites).isZero();
+  }
+
+  @Test
+  void moveIsGivenUpIfAnEarlierReleaseStartsMeanwhile() {
+    Jvm jvm = bench.start(1).get(0);
+    Promise<Void> access = Promise.promise();
+    jvm.secondAccess = access::future;
+    addJobs(jvm, 20);
+    for (int second = 0; second < 10 && bench.secondCalls == 0; second++) {
+      bench.run(1);
+    }
+    long edition = bench.record().edition();
+    bench.earlier = true;
+    bench.launch();
+    bench.run(1);
+    access.complete();
+    bench.run(2);
+
+    assertThat(bench.secondWrites).isOne();
+    assertThat(bench.record().edition()).as("each split begins an edition").isEqualTo(edition);
+  }
 }

@@ -286,4 +286,43 @@ class ParticipantTest {
 
     assertThat(await(member.quorum.reserve(0)).result().base()).isGreaterThanOrEqualTo(ceiling);
   }
+
+  @Test
+  void quorumEndsAtItsDeadlineAlthoughNoTimerHasFired() {
+    bench.clustered = false;
+    List<Jvm> all = bench.start(2);
+    assertThat(all).extracting(jvm -> jvm.quorum.isStandby()).containsExactly(false, true);
+    ArbiterQuorum active = all.get(0).quorum;
+
+    bench.suspend(active.standing().deadline.minus(bench.now()).minusNanos(1));
+    assertThat(active.holds()).isTrue();
+    bench.suspend(Duration.ofNanos(1));
+    assertThat(active.holds()).isFalse();
+  }
+
+  @Test
+  void jvmWhoseStoreDoesNotAnswerIsNotAdmitted() {
+    bench.start(1);
+    bench.launch().hasEventBus = false;
+    bench.run(14);
+
+    assertThat(bench.record().nodes()).containsExactly("jvm0");
+  }
+
+  @Test
+  void handoverWaitsUntilANewJvmHasTheStore() {
+    Jvm old = bench.start(1).get(0);
+    Jvm added = bench.launch();
+    added.catchesUp = false;
+    bench.run(2);
+    Future<Void> prepared = old.quorum.prepareHandover();
+    bench.run(2);
+    assertThat(prepared.isComplete()).isFalse();
+
+    added.catchesUp = true;
+    added.catchUp();
+    bench.run(1);
+    assertThat(prepared.succeeded()).isTrue();
+    assertThat(old.quorum.voters()).contains(added.node);
+  }
 }

@@ -236,4 +236,15 @@ class ClusterFormationTest {
     jvms.ask("a", "b");
     assertThat(jvms.replyTo("b", "a").voteAgesMs()).contains(Map.of("c", 0L));
   }
+
+  @Test
+  void fencedHostThatHasJoinedAClusterDoesNotLeaveItAtOnce() {
+    hosts.found("a", "bxy", "cvw");
+    hosts.pause(30);
+    hosts.connect("abc");
+    hosts.ask("c", "b");
+    hosts.ask("c", "a");
+
+    assertThat(hosts.roster("c").founder()).isEqualTo("b");
+  }
 }

@@ -190,4 +190,29 @@ class DeparturesTest {
     assertThat(hasQuorum()).isFalse();
     assertThat(host("c").roster().get().orElseThrow().clusterIds()).containsExactly("a");
   }
+
+  @Test
+  void memberThatWasDeclaredDeadIsFencedOnlyOnceItHasNoHandler() {
+    host("c").roster().declare("a", Roster.Liveness.FORGOTTEN);
+    assertThat(host("c").peers().abstains("a")).isFalse();
+    assertThat(host("c").fencedFor("a")).isEmpty();
+
+    host("c").onNoHandler("a", now);
+    assertThat(host("c").peers().abstains("a")).isTrue();
+    assertThat(host("c").fencedFor("a")).isPresent();
+  }
+
+  @Test
+  void onlyNodesThatAreNeitherMembersNorVotersAreDiscardedAfterADay() {
+    members = List.of("c", "member", "gone");
+    host("c").advance();
+    members = List.of("c", "member");
+    now = now.plusDays(2);
+    FailureDetector peers = host("c").peers();
+    peers.prune(host("c").roster().get().orElseThrow());
+
+    assertThat(List.of("a", "member", "gone"))
+        .filteredOn(peers::isKnown)
+        .containsExactly("a", "member");
+  }
 }

@@ -262,4 +262,24 @@ class NodeListTest {
     jvms.run(1);
     assertThat(jvms.roster("b").isDead("a")).isTrue();
   }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void listedMemberWithoutAHandlerIsAccountedForOnlyOnceItHasStopped(boolean hasStopped) {
+    found("ab", "ab");
+    jvms.pause(6);
+    jvms.host("a").roster().declare(hasStopped ? "b" : "x", Liveness.STOPPED);
+    assertThat(listOf("a").areAllPresent()).isFalse();
+
+    jvms.host("a").onNoHandler("b", jvms.now);
+    assertThat(listOf("a").areAllPresent()).isEqualTo(hasStopped);
+  }
+
+  @Test
+  void listContainsOnlyTheNamesOfItsLatestAnswer() {
+    found("ab", "ab");
+    listOf("a").onAnswer(Set.of("a"));
+
+    assertThat(Voters.nodes("abc")).filteredOn(listOf("a")::contains).containsExactly("a");
+  }
 }

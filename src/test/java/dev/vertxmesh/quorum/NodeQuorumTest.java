@@ -184,6 +184,25 @@ class NodeQuorumTest {
     assertThat(quorum("a").clusterIds()).isEqualTo(Voters.nodes(clusterIds));
   }
 
+  @Test
+  void hostsAndEachApplicationHaveTheirOwnHeartbeats() {
+    Host host = new Host(new Voters(SeatRules.ON_DISK).voter("a"));
+    Heartbeats unnamed = Heartbeats.OverTransport.ofApplication(host, host.self);
+    for (Heartbeats kind :
+        List.of(
+            Heartbeats.OverTransport.of(host, host.self, SeatRules.ON_DISK),
+            unnamed,
+            unnamed.within("shop"))) {
+      kind.open(Future::succeededFuture);
+    }
+
+    assertThat(handlers)
+        .containsOnlyKeys(
+            Addresses.quorum("a"),
+            Addresses.applicationQuorum("a"),
+            Addresses.applicationQuorum("a", "shop"));
+  }
+
   private final class Host implements Transport, Endpoint, Members, Majority.Listing {
 
     final Voter self;
@@ -191,6 +210,7 @@ class NodeQuorumTest {
     final List<Handler<MembershipChange>> watchers = new ArrayList<>();
     Duration lease = Duration.ZERO;
     boolean isCutOff;
+    private String address = "";
 
     Host(Voter self) {
       this.self = self;
@@ -246,12 +266,13 @@ class NodeQuorumTest {
 
     @Override
     public Endpoint endpoint(String own, long maxBytes) {
+      address = own;
       return this;
     }
 
     @Override
     public String address() {
-      return Addresses.quorum(self.node());
+      return address;
     }
 
     @Override

@@ -17,6 +17,7 @@ import java.util.List;
 import java.util.Optional;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.DisplayName;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -163,5 +164,44 @@ class VoterFileTest {
     Voter local = open("beta", "127.0.0.1").host();
     assertThat(HostLock.isReleased(local.withLock(missing))).isTrue();
     assertThat(HostLock.isReleased(local.withLock(""))).as("without a lock").isFalse();
+  }
+
+  @Test
+  @DisplayName("new hosts never share a vote")
+  void newSeats() {
+    assertThat(open("alpha", MACHINE).host().seat())
+        .isNotEqualTo(open("beta", MACHINE).host().seat());
+  }
+
+  @Test
+  @Tag("slow")
+  @DisplayName("the lock of another process is released only when that exits")
+  void lockOfAnotherProcess() throws IOException, InterruptedException {
+    Process other =
+        new ProcessBuilder(
+                Path.of(System.getProperty("java.home"), "bin", "java").toString(),
+                "-cp",
+                System.getProperty("java.class.path"),
+                LockHolder.class.getName(),
+                directory.toString())
+            .redirectErrorStream(true)
+            .start();
+    try {
+      assertThat(other.inputReader().lines().anyMatch("locked"::equals)).isTrue();
+      assertThat(HostLock.isHeld(directory, "other")).isTrue();
+    } finally {
+      other.destroyForcibly().waitFor();
+    }
+    assertThat(HostLock.isHeld(directory, "other")).isFalse();
+  }
+
+  static final class LockHolder {
+    private LockHolder() {}
+
+    public static void main(String[] arguments) throws IOException {
+      HostLock.acquire(Path.of(arguments[0]), "other");
+      System.out.println("locked");
+      System.in.readAllBytes();
+    }
   }
 }

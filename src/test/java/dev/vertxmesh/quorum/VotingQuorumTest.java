@@ -8,6 +8,7 @@ import dev.vertxmesh.model.MeshKind;
 import dev.vertxmesh.quorum.Roster.Liveness;
 import dev.vertxmesh.quorum.VoterStore.Stored;
 import dev.vertxmesh.registry.DurableEntries;
+import dev.vertxmesh.registry.Majority;
 import dev.vertxmesh.registry.MeshRecord;
 import dev.vertxmesh.registry.Quorum;
 import dev.vertxmesh.registry.TokenCeiling;
@@ -20,6 +21,7 @@ import java.lang.reflect.Proxy;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -510,7 +512,12 @@ class VotingQuorumTest {
     assertThat(voters.result()).containsExactly("a", "c");
   }
 
-  private record Rule(Quorum quorum, String application) implements ApplicationRule {
+  private record Rule(Quorum quorum, String application, Set<String> offered)
+      implements ApplicationRule {
+
+    Rule(Quorum quorum, String application) {
+      this(quorum, application, new HashSet<>());
+    }
 
     @Override
     public Future<Void> start(Runnable onChange) {
@@ -523,7 +530,9 @@ class VotingQuorumTest {
     }
 
     @Override
-    public void onOffered(Set<String> meshes) {}
+    public void onOffered(Set<String> meshes) {
+      offered.addAll(meshes);
+    }
 
     @Override
     public <T> Future<T> onLoop(Supplier<Future<T>> task) {
@@ -615,5 +624,29 @@ class VotingQuorumTest {
     time.run(2);
     assertThat(hasVote).containsExactly(false);
     assertThat(node.hasStopped("b")).isTrue();
+  }
+
+  @Test
+  void voteOfAnApplicationSaysNothingAboutHosts() {
+    start("a", SeatRules.IN_MEMORY);
+    Majority ofHosts = new Majority(null, null);
+    NodeQuorum node =
+        new NodeQuorum(new NodeQuorum.Ports(time, null, null, ofHosts, List::of, List::of));
+    assertThat(node.ofHosts()).isSameAs(node);
+
+    node.join(new Rule(quorum("a"), ""), () -> {});
+    assertThat(node.ofHosts()).isSameAs(ofHosts);
+  }
+
+  @Test
+  void ruleOfAnApplicationLearnsTheOffersByWhichItRecognizesItsPeers() {
+    start("a", SeatRules.IN_MEMORY);
+    NodeQuorum node =
+        new NodeQuorum(new NodeQuorum.Ports(time, null, null, null, List::of, List::of));
+    Rule rule = new Rule(quorum("a"), "shop");
+    node.join(rule, () -> {});
+    node.onOffered(Set.of("billing"));
+
+    assertThat(rule.offered()).containsExactly("billing");
   }
 }

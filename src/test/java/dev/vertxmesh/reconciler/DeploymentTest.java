@@ -170,6 +170,39 @@ class DeploymentTest {
     assertThat(service.plan.durable()).isTrue();
   }
 
+  @Test
+  void deploymentOfARunningServiceNeitherCreatesItNorAwaitsABeforeUpdate() {
+    deploy();
+
+    assertThat(service.desired.openDeployment().orElseThrow().isFirst()).isFalse();
+    assertThat(service.desired.awaitingBeforeUpdate()).isEmpty();
+    assertThat(Desired.of(Deployment.first("new", THREE)).deployments())
+        .singleElement()
+        .matches(Deployment::isFirst);
+  }
+
+  @Test
+  void outcomesOfTheLastEightDeploymentsAreKept() {
+    Desired desired = service.desired;
+    for (int id = 0; id < 10; id++) {
+      desired = desired.deploy(String.valueOf(id), Optional.empty(), THREE);
+    }
+
+    assertThat(desired.deployments()).extracting(Deployment::id).hasSize(8).startsWith("2");
+  }
+
+  @Test
+  void failedRestartDoesNotUndoADeployment() {
+    deploy();
+    service.settle();
+    service.broken = any -> true;
+    service.restart(Ranks.of(0));
+    service.settle();
+
+    assertThat(service.failures).hasSize(1);
+    assertThat(stage()).isEqualTo(Stage.SCALING);
+  }
+
   private void deploy() {
     Terms terms =
         new Terms(service.desired.generation() + 1, "deployment", 1, 0, 0, true, Optional.empty());

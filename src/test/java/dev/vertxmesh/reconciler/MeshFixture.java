@@ -55,6 +55,7 @@ final class MeshFixture {
   final Map<String, Host> hosts = new LinkedHashMap<>();
   final Map<String, Drain> drains = new HashMap<>();
   final Map<String, Ranks> lacking = new HashMap<>();
+  final Map<Integer, Observed.Requirement> requirements = new HashMap<>();
   final Set<String> lostNodes = new HashSet<>();
   final List<Target> targets = new ArrayList<>();
   final List<Announcement> announcements = new ArrayList<>();
@@ -352,7 +353,7 @@ final class MeshFixture {
         new Hosts(
             hosts.values().stream().map(this::loaded).toList(),
             freshHosts,
-            Map.of(),
+            requirements,
             false,
             lacking,
             true,

@@ -10,6 +10,7 @@ import dev.vertxmesh.reconciler.Plan.Obstacle;
 import dev.vertxmesh.reconciler.Plan.Waiting;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Test;
@@ -278,5 +279,15 @@ class PlacerTest {
     mesh.after(60_000);
     assertThat(mesh.plan.steps()).isEmpty();
     assertThat(mesh.placement()).containsExactly("b", "b");
+  }
+
+  @Test
+  @DisplayName("a version does not start on a host that lacks what it requires")
+  void requirement() {
+    MeshFixture service = MeshFixture.procs(Restart.always(), "a", "b");
+    service.requirements.put(2, new Observed.Requirement("Java 25", Set.of("b")));
+    service.roll(2, 1);
+
+    assertThat(service.slot(0).replacement().orElseThrow().member().host()).isEqualTo("b");
   }
 }

@@ -365,4 +365,80 @@ class ReplacementTest {
     mesh.settle();
     assertThat(mesh.versions()).containsExactly(1);
   }
+
+  @Test
+  void pollFromBeforeAFailureDoesNotReviveItsRankAfterAFailover() {
+    MeshFixture mesh = MeshFixture.actors(1, Restart.never());
+    Instance failed = mesh.slot(0).current();
+    mesh.takeover = new Takeover(Ranks.none(), 100);
+    assertThat(mesh.assignments.anyMatch(Slot::hasFailed)).isFalse();
+
+    mesh.fail(RANK);
+    mesh.observe(RANK, failed, Status.RUNNING, Evidence.REPORTED);
+
+    assertThat(mesh.assignments.anyMatch(Slot::hasFailed)).isTrue();
+  }
+
+  @Test
+  void updateDoesNotCompleteAScalingWhoseRankHasNotStarted() {
+    MeshFixture mesh = MeshFixture.actors(1, Restart.always());
+    mesh.targets.add(Target.of(MeshFixture.proc(1, 1)).with(Target.State.PENDING, ""));
+    mesh.scale(MeshFixture.actorShape(2, 1));
+    mesh.roll(2, 2);
+
+    assertThat(mesh.slot(1).status()).isEqualTo(Status.INITIALIZING);
+    assertThat(mesh.assignments.announced().size()).isOne();
+  }
+
+  @Test
+  void restartOnRequestDoesNotWaitForABackOff() {
+    MeshFixture mesh = MeshFixture.actors(1, Restart.always());
+    mesh.fail(RANK);
+    mesh.fail(RANK);
+    assertThat(mesh.plan.steps()).isEmpty();
+
+    mesh.restart(RANK);
+
+    assertThat(mesh.starts()).isEqualTo(RANK);
+  }
+
+  @Test
+  void actorsLeaveOneProcAtATimeUntilHalfOfADrainHasPassed() {
+    MeshFixture mesh = MeshFixture.procs(Restart.always(), "a", "a", "b", "b");
+    mesh.drain("a");
+    mesh.step();
+    mesh.after(29_999);
+    assertThat(mesh.ranks(Slot::isOnTrial)).isEqualTo(RANK);
+
+    mesh.after(1);
+    assertThat(mesh.ranks(Slot::isOnTrial)).isEqualTo(Ranks.range(0, 2));
+  }
+
+  @Test
+  void replacementOnAHostThatIsDrainedDoesNotTakeOver() {
+    MeshFixture mesh = MeshFixture.procs(Restart.always(), "a");
+    mesh.restart(RANK);
+    mesh.drain("a");
+    mesh.settle();
+
+    assertThat(mesh.incarnations()).containsExactly(1L);
+  }
+
+  @ParameterizedTest
+  @CsvSource({"FAILED, broken, 1", "FAILED, other, 2", "TIMEOUT, broken, 2"})
+  void onlyEqualTerminationsShareAnEvent(Status status, String message, int events) {
+    MeshFixture mesh = MeshFixture.actors(2, Restart.never());
+    Instance running = mesh.slot(0).current();
+    mesh.reconcile(
+        List.of(
+            MeshFixture.report(new Placed(RANK, running), Status.FAILED),
+            MeshFixture.report(
+                new Placed(Ranks.of(1), running),
+                status,
+                DetectedBy.ESCAPE,
+                message,
+                Evidence.REPORTED)));
+
+    assertThat(mesh.ends).hasSize(events);
+  }
 }

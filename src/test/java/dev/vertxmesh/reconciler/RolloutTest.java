@@ -416,4 +416,30 @@ class RolloutTest {
     mesh.settle();
     assertComplete(1);
   }
+
+  @Test
+  @DisplayName("ranks that are down try an unproven version only within the budget")
+  void trialBudgetOfRanksThatAreDown() {
+    mesh.noQuorum = Optional.of("no quorum");
+    mesh.fail(Ranks.range(1, 4));
+    mesh.noQuorum = Optional.empty();
+    mesh.roll(2, new Terms(2, "update", 1, 0, MIN_HEALTHY, true, Optional.empty()));
+    mesh.settle();
+    assertThat(mesh.versions()).containsExactly(1, 2, 1, 1);
+
+    mesh.fail(Ranks.of(0));
+    mesh.settle();
+    assertThat(mesh.versions()).containsExactly(1, 2, 1, 1);
+  }
+
+  @Test
+  @DisplayName("a new proc stays on trial if its predecessor crashes")
+  void crashOfTheOldProcDuringATrial() {
+    beginTrial(Variant.PROCS);
+    mesh.fail(Ranks.of(0));
+
+    assertThat(mesh.slot(0).is(Stage.VERIFYING)).isTrue();
+    assertThat(mesh.slot(0).version()).isOne();
+    assertThat(mesh.versions()).containsExactly(2, 1, 1, 1);
+  }
 }

@@ -127,4 +127,13 @@ class ArbitratedEntriesTest {
 
     assertThatThrownBy(() -> record.merge(entry("job", ""))).hasMessageContaining("upgrade");
   }
+
+  @Test
+  void entryWithoutAPackedFormIsKeptAmongManyJobs() {
+    IntStream.range(0, 301).forEach(index -> texts.put("~other" + index, ""));
+    FencedEntry later = new FencedEntry("job", TOKEN, TOKEN, 1, "{\"format\":2}", List.of());
+    record.merge(later);
+
+    assertThat(record.get("job")).contains(later);
+  }
 }

@@ -26,7 +26,7 @@ final class FixedVoters implements Quorum {
   final Set<String> stopped = new HashSet<>();
   final Set<String> forgotten = new HashSet<>();
 
-  private final List<String> voters;
+  List<String> voters;
 
   FixedVoters(List<String> voters) {
     this.voters = voters;

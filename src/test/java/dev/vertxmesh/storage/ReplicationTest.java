@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.vertxmesh.protocol.Action;
 import dev.vertxmesh.protocol.ErrorCode;
 import dev.vertxmesh.protocol.InternalNames;
+import dev.vertxmesh.protocol.Json;
 import dev.vertxmesh.protocol.ProcMessages.SpawnActors;
 import dev.vertxmesh.registry.ControllerRecord;
 import dev.vertxmesh.registry.ControllerStore.Durability;
@@ -14,6 +15,7 @@ import dev.vertxmesh.registry.MeshRecord;
 import dev.vertxmesh.registry.Remnant;
 import dev.vertxmesh.storage.Stores.Node;
 import io.vertx.core.Future;
+import io.vertx.core.json.JsonObject;
 import java.io.IOException;
 import java.util.List;
 import java.util.Optional;
@@ -36,6 +38,13 @@ class ReplicationTest {
   @BeforeEach
   void start() {
     stores.run(0);
+  }
+
+  private void useApplication() {
+    persistent = false;
+    a = stores.application("a");
+    b = stores.application("b");
+    c = stores.application("c");
   }
 
   private StoredMesh revision(long epoch, long takeovers, long generation) {
@@ -72,9 +81,7 @@ class ReplicationTest {
   void successorReadsTheLastConfirmedWriteAndFencesItsAuthor(String kind) {
     persistent = kind.equals("persistent");
     if (kind.equals("offered")) {
-      a = stores.application("a");
-      b = stores.application("b");
-      c = stores.application("c");
+      useApplication();
     }
     confirm(1);
     cutOff(c);
@@ -453,5 +460,99 @@ class ReplicationTest {
 
     stores.result(c.listings.put(listing()));
     assertThat(c.commands).containsExactly(Action.STOP);
+  }
+
+  @ParameterizedTest
+  @CsvSource({"0, old, a", "1, rival, rival", "2, later, later"})
+  void listingIsRestoredOnlyOverAnEarlierTerm(long takeovers, String node, String listed) {
+    stores.result(put(a, revision(7, 1, 1)));
+    b.listings.put(Samples.listing("pool", node).withTakeovers(takeovers));
+    stores.result(b.store.find("pool"));
+
+    assertThat(b.listings.cached()).extracting(MeshRecord::node).containsExactly(listed);
+  }
+
+  @Test
+  void withdrawnSingletonThatAMergeListsAgainIsStoppedUnlessItHasASuccessor() {
+    useApplication();
+    MeshRecord withdrawn = Samples.offered(7).listing().orElseThrow();
+    stores.result(a.store.remove(record(1), List.of()));
+    stores.result(b.listings.put(withdrawn));
+    assertThat(b.commands).containsExactly(Action.STOP);
+
+    stores.result(put(a, Samples.offered(8)));
+    stores.result(c.listings.put(withdrawn));
+    assertThat(c.commands).isEmpty();
+    assertThat(c.listings.cached()).extracting(MeshRecord::epoch).containsExactly(8L);
+  }
+
+  @Test
+  void hostDoesNotStopASingletonThatHasTheNameOfItsDeletedMesh() {
+    stores.result(a.store.remove(record(1), List.of()));
+    stores.result(b.listings.put(Samples.offered(7).listing().orElseThrow()));
+
+    assertThat(b.commands).isEmpty();
+  }
+
+  @Test
+  void jvmThatHasMissedAClaimTakesTheTermAboveIt() {
+    useApplication();
+    confirm(1);
+    cutOff(c);
+    stores.result(b.store.fence(listing()));
+    cutOff(b);
+
+    assertThat(stores.result(c.store.fence(listing())).takeovers()).isEqualTo(2);
+  }
+
+  @ParameterizedTest
+  @CsvSource({"false, false, false", "false, true, true", "true, false, true"})
+  void persistentMeshIsNotCopiedFromTheRegistryBeforeThereIsAVoterList(
+      boolean holds, boolean hasVoters, boolean isCopied) {
+    a.quorum.holds = holds;
+    a.quorum.voters = hasVoters ? a.quorum.voters : List.of();
+    a.listings.put(listing());
+    stores.result(a.controllers.put(record(1)));
+
+    assertThat(stores.result(a.store.replicated("pool")).isPresent()).isEqualTo(isCopied);
+  }
+
+  @Test
+  void registryCanRefuseAnyRecordWhileAHostOfAnEarlierReleaseMayTakeOverFromIt() {
+    confirm(1);
+    a.quorum.hasRoster = false;
+    a.controllers.refusesWrites = true;
+
+    assertThat(stores.result(put(a, revision(7, 0, 2)))).isFalse();
+  }
+
+  @Test
+  void remnantsReachAHostThatHasTheirTombstoneOnlyFromTheRegistry() {
+    persistent = false;
+    confirm(1);
+    cutOff(c);
+    stores.result(
+        a.store.remove(
+            record(1),
+            List.of(new Remnant("x", "x", List.of("p"), true, false, false, ofSeconds(60)))));
+    stores.result(c.controllers.remove(record(1)));
+    cutOff(a);
+    stores.result(c.store.find("pool"));
+
+    assertThat(stores.result(c.store.remnants("pool"))).hasSize(1);
+  }
+
+  @Test
+  void revisionIsNotConfirmedWithoutTheJarThatItAdds() {
+    JsonObject record = Json.toJson(record(1));
+    record
+        .getJsonObject("order")
+        .put("class-path", List.of(InternalNames.uploadedJar("app.jar", "a".repeat(16))));
+
+    assertThat(
+            stores
+                .await(put(a, StoredMesh.of(listing(), Json.read(ControllerRecord.class, record))))
+                .cause())
+        .hasMessageContaining("no host has app.jar");
   }
 }

@@ -4,6 +4,7 @@ import dev.vertxmesh.model.Extent;
 import dev.vertxmesh.model.MeshKind;
 import dev.vertxmesh.protocol.ControllerMessages.SpawnMesh;
 import dev.vertxmesh.protocol.Json;
+import dev.vertxmesh.protocol.OfferKind;
 import dev.vertxmesh.registry.ControllerRecord;
 import dev.vertxmesh.registry.Lineage;
 import dev.vertxmesh.registry.MeshRecord;
@@ -91,5 +92,13 @@ final class Samples {
     ControllerRecord record = controller("pool", true, 1);
     record.state().mergeIn(ControllerRecord.listing(Lineage.upTo(0)));
     return record.withTakeovers(takeovers);
+  }
+
+  /** A singleton named "pool", whose controller runs on the node "a". */
+  static StoredMesh offered(long epoch) {
+    StoredMesh mesh = revision("a", false, epoch, 0, 1);
+    JsonObject listing =
+        Json.toJson(mesh.listing().orElseThrow()).put("type", OfferKind.SINGLETON.type());
+    return StoredMesh.of(Json.read(MeshRecord.class, listing), mesh.controller().orElseThrow());
   }
 }

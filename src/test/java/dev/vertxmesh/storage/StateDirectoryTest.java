@@ -2,12 +2,17 @@ package dev.vertxmesh.storage;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.vertxmesh.settings.MeshSettings;
+import dev.vertxmesh.settings.Settings;
+import dev.vertxmesh.settings.SettingsLayer;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 class StateDirectoryTest {
 
@@ -50,5 +55,21 @@ class StateDirectoryTest {
     files.save(StoredMesh.tombstone("pool", Samples.EPOCH + 1, true), Map.of());
 
     assertThat(host.resolve("replaced")).doesNotExist();
+  }
+
+  @ParameterizedTest
+  @CsvSource({"/state, /host, /state/shop/alpha", "'', /host, /host/state/shop/alpha"})
+  void stateIsFoundWhereTheSettingsSay(String state, String host, Path expected) {
+    Settings settings =
+        Settings.defaults()
+            .with(
+                SettingsLayer.commandLine(
+                    Map.of(
+                        MeshSettings.HOST_STATE_DIRECTORY.name(),
+                        state,
+                        MeshSettings.HOST_DIRECTORY.name(),
+                        host)));
+
+    assertThat(StateDirectory.of(settings, "shop", "alpha")).isEqualTo(expected);
   }
 }

@@ -2,6 +2,7 @@ package dev.vertxmesh.storage;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.vertxmesh.protocol.Term;
 import dev.vertxmesh.registry.ControllerRecord;
 import dev.vertxmesh.registry.Lineage;
 import java.util.List;
@@ -98,5 +99,14 @@ class StoredMeshTest {
         .allMatch(scaled::isDisplacedBy);
     assertThat(List.of(writtenBy("b", 14, SCALED), deleted(SCALED)))
         .noneMatch(scaled::isDisplacedBy);
+  }
+
+  @Test
+  void claimKeepsItsNodeUntilItsTermHasWritten() {
+    StoredMesh claimed =
+        Samples.revision("a", false, 7, 0, 1).with(Optional.of(new StoredMesh.Claim(1, "b")));
+
+    assertThat(claimed.after(new Term(7, 1))).isEqualTo(claimed);
+    assertThat(claimed.merge(Samples.revision("b", false, 7, 1, 2)).claim()).isEmpty();
   }
 }
