@@ -7,6 +7,11 @@ import java.util.Optional;
 /** What controllers ask of the {@link Quorum}: whether they may act, and which nodes are fenced. */
 public interface ControllerQuorum extends QuorumView {
 
+  /** Whether this node has quorum, and its own vote counts, so that another node may be lost. */
+  default boolean hasVote() {
+    return holds();
+  }
+
   /**
    * What this node knows about the hosts of procs. The quorum of an application does not tell that,
    * because it takes every member without a vote in it for fenced.

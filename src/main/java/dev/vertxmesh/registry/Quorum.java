@@ -10,11 +10,6 @@ import java.util.Set;
  */
 public interface Quorum extends StoreQuorum, ControllerQuorum {
 
-  /** Whether this node has quorum, and its own vote counts, so that another node may be lost. */
-  default boolean hasVote() {
-    return holds();
-  }
-
   /** Reports the meshes that this JVM offers, by which it recognizes its unnamed peers. */
   default void onOffered(Set<String> meshes) {}
 

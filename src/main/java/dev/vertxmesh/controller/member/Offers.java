@@ -156,10 +156,13 @@ final class Offers {
     return counts.size() > 1 ? Optional.empty() : Optional.of(counts.isEmpty() ? 0 : counts.get(0));
   }
 
-  /** The proc agents of all voters; empty while any of them is unknown or unreachable. */
+  /**
+   * The proc agents of all voters; empty while any of them is unknown or unreachable, or while this
+   * JVM is being admitted. The pending list of a merge may lack a voter that still serves.
+   */
   Optional<List<String>> procsOfAllVoters() {
     return Optional.of(quorum.voters())
-        .filter(this::areAllKnown)
+        .filter(voters -> quorum.hasVote() && areAllKnown(voters))
         .map(voters -> voters.stream().map(node -> known.get(node).offer().proc()).toList());
   }
 
