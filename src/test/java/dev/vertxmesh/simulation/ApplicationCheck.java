@@ -79,6 +79,9 @@ final class ApplicationCheck {
   /** The earlier instances whose tokens the arbiter may have lacked when each one started. */
   private final Map<OfferedActor, List<OfferedActor>> lostAtStart = new HashMap<>();
 
+  /** The first instance of each mesh that two clusters have continued side by side. */
+  private final Set<OfferedActor> forked = new HashSet<>();
+
   private final Map<Token, Sent> sent = new HashMap<>();
 
   private boolean graceful;
@@ -127,6 +130,19 @@ final class ApplicationCheck {
         .filter(jvm -> jvm.tenure() > 0)
         .forEach(jvm -> tenures.put(jvm, jvm.tenure()));
     application.up().forEach(this::noteForgotten);
+    world.coverage.reachIf(
+        Danger.VOTER_DROPPED_IN_MERGE,
+        tenures.keySet().stream().anyMatch(this::overlooksSingleton));
+  }
+
+  private boolean overlooksSingleton(ApplicationJvm jvm) {
+    return !jvm.quorum().hasVote()
+        && serving(application.billing).stream()
+            .map(actor -> actor.owner.member.localNode())
+            .anyMatch(
+                node ->
+                    jvm.quorum().replicas().contains(node)
+                        && !jvm.quorum().voters().contains(node));
   }
 
   /** The quorum of a cluster that has formed apart keeps no token of another one. */
@@ -200,6 +216,10 @@ final class ApplicationCheck {
 
   /** Applies checks 1 and 2 to an instance that starts, and one of its predecessors. */
   void compare(OfferedActor earlier, OfferedActor later) {
+    if (world.coverage.reachIf(
+        Danger.LIVING_CLUSTER_ABSORBED, earlier.mayWork() && areStillApart(earlier, later))) {
+      forked.add(firstOfItsMesh(earlier));
+    }
     if (earlier.mayWork() || earlier.mayFinish()) {
       if (mayBeApart(earlier, later)) {
         world.coverage.reach(Danger.RANK_IN_TWO_CLUSTERS);
@@ -220,7 +240,15 @@ final class ApplicationCheck {
   /** Whether the two have started in clusters that have formed separately. */
   boolean mayBeApart(OfferedActor earlier, OfferedActor later) {
     return mayBeApart(earlier, later, later.owner.quorum().clusterIds())
+        || areStillApart(earlier, later)
         || isForgottenByNeighbour(earlier, later);
+  }
+
+  /** Without a list, a cluster also absorbs one that a JVM has left, which is no merge. */
+  private boolean areStillApart(OfferedActor earlier, OfferedActor later) {
+    return mayBeApart(earlier, later, List.of())
+        && earlier.owner.isUp()
+        && later.owner.quorum().isForgotten(earlier.owner.member.localNode());
   }
 
   private boolean mayBeApart(OfferedActor earlier, OfferedActor later, List<String> merged) {
@@ -230,9 +258,13 @@ final class ApplicationCheck {
         && !merged.containsAll(clusters.get(earlier).stream().toList());
   }
 
-  /** Whether separate clusters have spawned their meshes, even if they have merged since. */
+  /**
+   * Whether separate clusters have spawned or continued their meshes, even if they have merged
+   * since.
+   */
   boolean haveFormedApart(OfferedActor earlier, OfferedActor later) {
-    return mayBeApart(firstOfItsMesh(earlier), firstOfItsMesh(later), List.of());
+    return mayBeApart(firstOfItsMesh(earlier), firstOfItsMesh(later), List.of())
+        || (forked.contains(firstOfItsMesh(earlier)) && mayBeApart(earlier, later, List.of()));
   }
 
   /**

@@ -26,6 +26,10 @@ enum Danger {
   MOST_DISKS_LOST(Seeds.HOSTS, "half of the disks of a voter list are lost"),
 
   EPOCH_IN_TWO_CLUSTERS(Seeds.PINS, "two clusters run the same rank with the same epoch"),
+  VOTER_DROPPED_IN_MERGE(
+      Seeds.PINS, "a JVM gets quorum by a pending list that lacks a serving voter"),
+  LIVING_CLUSTER_ABSORBED(
+      Seeds.PINS, "a cluster continues the meshes of one that still runs apart"),
   TOKEN_LOST(Seeds.PINS, "a token falls, because the earlier one is lost"),
   CLAIM_LOST(Seeds.PINS, "a job repeats a time in one cluster, because its claim is lost"),
   SERVICE_CREATED_ANEW(Seeds.PINS, "a service is deployed through a disk that predates it"),
