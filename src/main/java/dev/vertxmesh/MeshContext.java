@@ -186,8 +186,8 @@ public final class MeshContext {
    * labelled with the cluster and the proc's mesh and rank. Otherwise they are discarded.
    */
   public MeterRegistry metrics() {
-    MeterRegistry registry = BackendRegistries.getDefaultNow();
-    return registry == null ? Metrics.globalRegistry : registry;
+    // A conditional would make the verifier load Micrometer, which applications may exclude.
+    return Objects.requireNonNullElse(BackendRegistries.getDefaultNow(), Metrics.globalRegistry);
   }
 
   /**
