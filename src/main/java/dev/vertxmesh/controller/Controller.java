@@ -38,6 +38,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.Executor;
 import java.util.function.Consumer;
+import java.util.function.Predicate;
 import java.util.function.Supplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -319,15 +320,15 @@ final class Controller {
     if (closing || !own.failsOver()) {
       return;
     }
-    Consumer<MeshRecord> review =
-        listed -> {
-          if (listed.name().equals(own.name()) && listed.epoch() > own.epoch()) {
-            laterMeshes.close();
-            giveUpAddress();
-          }
+    Predicate<MeshRecord> isLater =
+        listed -> listed.name().equals(own.name()) && listed.epoch() > own.epoch();
+    Consumer<MeshRecord> giveWay =
+        later -> {
+          laterMeshes.close();
+          giveUpAddress();
         };
-    laterMeshes = node.registry().meshes().watch(review, removed -> {});
-    node.registry().meshes().cached().forEach(review);
+    laterMeshes = node.registry().meshes().watchWrites(isLater, giveWay);
+    node.registry().meshes().cached().stream().filter(isLater).forEach(giveWay);
   }
 
   // Failover

@@ -15,6 +15,7 @@ import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.BiPredicate;
 import java.util.function.Consumer;
 import java.util.function.Function;
+import java.util.function.Predicate;
 import java.util.function.Supplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -33,7 +34,8 @@ public abstract class RecordMap<R> implements Records<R> {
   private final Vertx vertx;
   private final List<Watcher<R>> watchers = new CopyOnWriteArrayList<>();
 
-  private record Watcher<R>(Context context, Consumer<R> onWritten, Consumer<R> onRemoved) {}
+  private record Watcher<R>(
+      Context context, Predicate<R> filter, Consumer<R> onWritten, Consumer<R> onRemoved) {}
 
   enum Verb {
     CLAIM,
@@ -144,7 +146,15 @@ public abstract class RecordMap<R> implements Records<R> {
 
   @Override
   public Registration watch(Consumer<R> onWritten, Consumer<R> onRemoved) {
-    Watcher<R> watcher = new Watcher<>(context(), onWritten, onRemoved);
+    return add(new Watcher<>(context(), any -> true, onWritten, onRemoved));
+  }
+
+  @Override
+  public Registration watchWrites(Predicate<R> filter, Consumer<R> onWritten) {
+    return add(new Watcher<>(context(), filter, onWritten, removed -> {}));
+  }
+
+  private Registration add(Watcher<R> watcher) {
     watchers.add(watcher);
     listen();
     return () -> watchers.remove(watcher);
@@ -160,6 +170,9 @@ public abstract class RecordMap<R> implements Records<R> {
 
   private void report(R record, Function<Watcher<R>, Consumer<R>> handler) {
     for (Watcher<R> watcher : watchers) {
+      if (!watcher.filter().test(record)) {
+        continue;
+      }
       watcher
           .context()
           .runOnContext(

@@ -6,6 +6,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Consumer;
+import java.util.function.Predicate;
 
 /** Records of one type that all nodes of the cluster share, by name. */
 public interface Records<R> {
@@ -45,4 +46,10 @@ public interface Records<R> {
    * its members does not count as removed.
    */
   Registration watch(Consumer<R> onWritten, Consumer<R> onRemoved);
+
+  /** Watches the writes that pass a thread-safe {@code filter}. Thousands of callers may do so. */
+  default Registration watchWrites(Predicate<R> filter, Consumer<R> onWritten) {
+    return watch(
+        written -> Optional.of(written).filter(filter).ifPresent(onWritten), removed -> {});
+  }
 }
