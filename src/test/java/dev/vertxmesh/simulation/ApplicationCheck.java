@@ -226,7 +226,9 @@ final class ApplicationCheck {
         world.coverage.reachIf(
             Danger.EPOCH_IN_TWO_CLUSTERS,
             !application.hasNodeList && earlier.spawn.epoch() == later.spawn.epoch());
-      } else if (!application.arbiter.hides(earlier.owner, later.owner)) {
+      } else if (!world.coverage.reachIf(
+              Danger.STOP_OUTLASTS_MERGE, stopsOutsideTheVote(earlier, later))
+          && !application.arbiter.hides(earlier.owner, later.owner)) {
         world.fail(
             Invariant.SINGLE_INSTANCE, "two verticles admit work", earlier + " and " + later);
       }
@@ -242,6 +244,13 @@ final class ApplicationCheck {
     return mayBeApart(earlier, later, later.owner.quorum().clusterIds())
         || areStillApart(earlier, later)
         || isForgottenByNeighbour(earlier, later);
+  }
+
+  /** Whether a JVM of the other cluster has fenced the instance, and is not admitted yet. */
+  private boolean stopsOutsideTheVote(OfferedActor earlier, OfferedActor later) {
+    return mayBeApart(earlier, later, List.of())
+        && !earlier.mayWork()
+        && earlier.owner.tenure() == 0;
   }
 
   /** Without a list, a cluster also absorbs one that a JVM has left, which is no merge. */
