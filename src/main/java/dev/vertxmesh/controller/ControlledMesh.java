@@ -292,6 +292,12 @@ final class ControlledMesh implements MeshLifecycle, PlanRunner.Listener {
         .compose(stored -> startup.onRunning());
   }
 
+  /** Fails the spawn without stopping anything, because another controller has the name. */
+  void abandonSpawn() {
+    close();
+    barrier.fail(mesh.referral());
+  }
+
   private Future<Void> onSpawnFailed(Throwable reason) {
     stop("its spawn failed", mesh.stopDeadline());
     return ended()

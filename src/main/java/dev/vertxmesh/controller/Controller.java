@@ -165,7 +165,10 @@ final class Controller {
         .recover(refusal -> claimFromOrphan(orphans, refusal, CLAIMS_FROM_ORPHANS))
         .compose(claimed -> consumer.open())
         .compose(open -> registered(spawnUnlessStopped()))
-        .recover(failure -> close().transform(closed -> Future.failedFuture(failure)));
+        .recover(
+            failure ->
+                (steppedDown && failsOver() ? close(List.of()) : close())
+                    .transform(closed -> Future.failedFuture(failure)));
   }
 
   private Future<Void> spawnUnlessStopped() {
@@ -439,7 +442,12 @@ final class Controller {
           .logLater(Level.WARN, "its controller fails over to another host: " + why);
       steppedDown = true;
       controlled.leave();
-      undeploy();
+      if (spawning && failsOver()) {
+        // It cannot be undeployed yet, and would wait for the ranks of the later mesh for ever.
+        controlled.abandonSpawn();
+      } else {
+        undeploy();
+      }
       return;
     }
     // Leave this mesh's record in the store: the record of the later mesh supersedes it.

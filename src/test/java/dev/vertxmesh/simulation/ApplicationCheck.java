@@ -3,8 +3,10 @@ package dev.vertxmesh.simulation;
 import dev.vertxmesh.model.Ranks;
 import dev.vertxmesh.protocol.Action;
 import dev.vertxmesh.protocol.Addresses;
+import dev.vertxmesh.protocol.AgentMessages.GetStates;
 import dev.vertxmesh.protocol.ControllerMessages.FindRanks;
 import dev.vertxmesh.protocol.ControllerMessages.FoundRanks;
+import dev.vertxmesh.protocol.ErrorCode;
 import dev.vertxmesh.protocol.ProcMessages.SpawnActors;
 import dev.vertxmesh.registry.MeshRecord;
 import dev.vertxmesh.registry.TokenCeiling;
@@ -187,6 +189,16 @@ final class ApplicationCheck {
   }
 
   private void onSent(Object request, Future<?> answer) {
+    if (request instanceof GetStates poll && poll.renewal().isPresent()) {
+      long epoch = poll.renewal().get().epoch();
+      answer.onFailure(
+          refusal ->
+              world.coverage.reachIf(
+                  Danger.SPAWN_SUPERSEDED,
+                  ErrorCode.STALE_EPOCH.matches(refusal)
+                      && instances(poll.mesh()).stream()
+                          .noneMatch(one -> one.spawn.epoch() == epoch)));
+    }
     if (request instanceof SpawnActors spawn) {
       sent.putIfAbsent(
           Token.of(spawn), new Sent(world.timeline.now(), world.timeline.current().jvm.wallOrigin));

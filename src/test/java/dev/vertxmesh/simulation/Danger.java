@@ -31,6 +31,7 @@ enum Danger {
   LIVING_CLUSTER_ABSORBED(
       Seeds.PINS, "a cluster continues the meshes of one that still runs apart"),
   STOP_OUTLASTS_MERGE(Seeds.PINS, "a rank starts while a JVM that is merging still stops it"),
+  SPAWN_SUPERSEDED(Seeds.PINS, "a mesh is superseded before any of its ranks has started"),
   TOKEN_LOST(Seeds.PINS, "a token falls, because the earlier one is lost"),
   CLAIM_LOST(Seeds.PINS, "a job repeats a time in one cluster, because its claim is lost"),
   SERVICE_CREATED_ANEW(Seeds.PINS, "a service is deployed through a disk that predates it"),
