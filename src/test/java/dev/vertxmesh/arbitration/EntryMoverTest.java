@@ -451,4 +451,17 @@ class EntryMoverTest {
     assertThat(bench.secondWrites).isOne();
     assertThat(bench.record().edition()).as("each split begins an edition").isEqualTo(edition);
   }
+
+  @Test
+  void noMoveBeginsBesideAMemberOfAnEarlierRelease() {
+    Jvm jvm = bench.launch();
+    bench.earlier = true;
+    bench.start(1);
+    bench.run(61);
+    addJobs(jvm, 20);
+    bench.run(10);
+
+    assertThat(bench.record().nodes()).containsExactly("jvm0", "jvm1");
+    assertThat(bench.secondWrites).isZero();
+  }
 }

@@ -282,4 +282,16 @@ class NodeListTest {
 
     assertThat(Voters.nodes("abc")).filteredOn(listOf("a")::contains).containsExactly("a");
   }
+
+  @Test
+  void memberCountsAsUnlistedFromItsFirstAnswerAlthoughItHasNoVote() {
+    jvms.adopt("a", jvms.foundedBy("xa"));
+    jvms.list("a", "ax");
+    jvms.connect("ab");
+    jvms.run(100);
+    assertThat(listOf("a").isAbsent(jvms.voter("b"))).isTrue();
+
+    jvms.run(40);
+    assertThat(listOf("a").isAbsent(jvms.voter("b"))).isFalse();
+  }
 }

@@ -5,6 +5,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.vertxmesh.model.Extent;
 import dev.vertxmesh.model.MeshKind;
+import dev.vertxmesh.protocol.Json;
+import dev.vertxmesh.protocol.OfferKind;
 import dev.vertxmesh.quorum.Roster.Liveness;
 import dev.vertxmesh.quorum.VoterStore.Stored;
 import dev.vertxmesh.registry.DurableEntries;
@@ -648,5 +650,16 @@ class VotingQuorumTest {
     node.onOffered(Set.of("billing"));
 
     assertThat(rule.offered()).containsExactly("billing");
+  }
+
+  @Test
+  void hostCannotForgetTheClusterOfAnApplication() {
+    start("a", SeatRules.ON_DISK);
+    MeshRecord singleton =
+        Json.read(
+            MeshRecord.class,
+            Json.toJson(mesh("billing", "x", "x")).put("type", OfferKind.SINGLETON.type()));
+
+    assertThat(quorum("a").forgetCluster("x", List.of(singleton)).result()).isFalse();
   }
 }

@@ -442,4 +442,66 @@ class RolloutTest {
     assertThat(mesh.slot(0).version()).isOne();
     assertThat(mesh.versions()).containsExactly(2, 1, 1, 1);
   }
+
+  @Test
+  @DisplayName("a proven start-first version replaces stop-first replicas one at a time")
+  void provenVersionAfterAStopFirstOne() {
+    mesh = MeshFixture.procs(Restart.always(), "a", "a", "a", "a", "a");
+    mesh.policy = mesh.policy.forService(Set.of(1), true, MeshFixture.STOP_DEADLINE);
+    mesh.proven = true;
+    mesh.roll(2, new Terms(2, "update", 1, 0, MIN_HEALTHY, true, Optional.empty()));
+    mesh.settle();
+
+    assertComplete(2);
+    assertThat(mesh.mostDown).isOne();
+  }
+
+  @Test
+  @DisplayName("an automatic rollback revives a rank that has failed in the old version")
+  void revertRevives() {
+    mesh = MeshFixture.actors(2, Restart.never());
+    mesh.roll(2, new Terms(2, "update", 1, 0, MIN_HEALTHY, true, Optional.empty()));
+    mesh.settle();
+    mesh.fail(Ranks.of(1));
+    mesh.fail(Ranks.of(0));
+    mesh.settle();
+
+    assertComplete(1);
+  }
+
+  @Test
+  @DisplayName("a fault while the actors migrate fails the update")
+  void faultDuringMigration() {
+    mesh = Variant.PROCS.spawn();
+    mesh.roll(2, 1);
+    mesh.step();
+    mesh.check = new Check(mesh.now, Ranks.none(), List.of(new Fault(Ranks.of(0), 2, "no actor")));
+    mesh.reconcile();
+
+    assertThat(mesh.rollout().failure()).isEqualTo("no actor");
+  }
+
+  @Test
+  @DisplayName("after a comparison, the old proc stops only once its actors have")
+  void comparisonPasses() {
+    mesh = Variant.PROCS.spawn();
+    mesh.roll(
+        2,
+        new Terms(
+            2,
+            "update",
+            1,
+            0,
+            MIN_HEALTHY,
+            true,
+            Optional.of(new Rollout.Comparison(List.of(), 0))));
+    mesh.settle();
+    mesh.after(MIN_HEALTHY);
+    mesh.step();
+    assertThat(mesh.stops()).isEqualTo(Ranks.none());
+    assertThat(mesh.rollout().compares(mesh.slot(0))).isFalse();
+
+    mesh.step();
+    assertThat(mesh.stops()).isEqualTo(Ranks.of(0));
+  }
 }

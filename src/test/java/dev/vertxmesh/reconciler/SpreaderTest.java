@@ -166,4 +166,14 @@ class SpreaderTest {
     assertThat(mesh.stops()).isEqualTo(FIRST);
     assertThat(mesh.starts()).isEqualTo(Ranks.none());
   }
+
+  @Test
+  void rankThatIsStillMovingCountsForTheNextBatch() {
+    MeshFixture mesh = MeshFixture.spread(16, "a", "b");
+    mesh.drain("a");
+    mesh.observe(FIRST, mesh.slot(0).current(), Status.STOPPED, Evidence.REPORTED);
+    mesh.run(FIRST);
+
+    assertThat(mesh.stops()).isEqualTo(Ranks.of(1, 2));
+  }
 }

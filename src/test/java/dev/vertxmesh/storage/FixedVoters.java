@@ -17,7 +17,9 @@ final class FixedVoters implements Quorum {
   String roster = "first";
   boolean hasRoster = true;
   boolean holds = true;
+  boolean winsTies = true;
   boolean awaitsCatchUp;
+  Runnable onCaughtUp = () -> {};
   String self = "";
   List<String> storedClusters = List.of();
   List<String> unreachable = List.of();
@@ -91,7 +93,7 @@ final class FixedVoters implements Quorum {
   @Override
   public boolean isMajority(Collection<String> nodes) {
     return 2 * voters.stream().filter(nodes::contains).count()
-        >= voters.size() + unreachable.size();
+        >= voters.size() + unreachable.size() + (winsTies ? 0 : 1);
   }
 
   @Override
@@ -107,6 +109,7 @@ final class FixedVoters implements Quorum {
   @Override
   public void onCaughtUp(String digest) {
     awaitsCatchUp &= !digest.equals(roster);
+    onCaughtUp.run();
   }
 
   @Override

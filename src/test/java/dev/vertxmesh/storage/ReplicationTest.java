@@ -555,4 +555,55 @@ class ReplicationTest {
                 .cause())
         .hasMessageContaining("no host has app.jar");
   }
+
+  @Test
+  void applicationDoesNotStopAMeshOfHostsThatHasTheNameOfItsWithdrawnOne() {
+    useApplication();
+    stores.result(a.store.remove(record(1), List.of()));
+    stores.result(b.listings.put(listing()));
+
+    assertThat(b.commands).isEmpty();
+  }
+
+  @Test
+  void hostWithoutQuorumDoesNotListAMeshAgainThatItsSideHasRemoved() {
+    persistent = false;
+    confirm(1);
+    cutOff(b);
+    b.quorum.holds = false;
+    stores.result(b.controllers.remove(record(1)));
+
+    assertThat(stores.result(b.store.replicated("pool"))).isEmpty();
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void damagedFileIsRestoredByOneOtherHostOnlyIfThereIsNoThird(boolean hasThird)
+      throws IOException {
+    confirm(1);
+    b.disk.write(Stores.DIRECTORY.resolve("meshes/other.json"), new byte[] {'{'});
+    b = b.restart();
+    b.quorum.voters = List.of("a", "b");
+    b.quorum.winsTies = false;
+    b.quorum.unreachable = hasThird ? List.of("c") : List.of();
+
+    assertThat(stores.await(b.store.find("other")).failed()).isEqualTo(hasThird);
+  }
+
+  @Test
+  void voterThatIsNewFromItsStartLearnsTheTermsWithItsFirstRead() {
+    persistent = false;
+    cutOff(c);
+    confirm(1);
+    stores.result(b.store.fence(listing()));
+    b = b.restart();
+    c = c.restart();
+    cutOff(a);
+    c.quorum.awaitsCatchUp = true;
+    c.quorum.onCaughtUp = () -> c.isCutOff = true;
+    stores.run(11);
+
+    assertThat(c.quorum.awaitsCatchUp).isFalse();
+    assertThat(c.reservedEpoch).isEqualTo(7);
+  }
 }
