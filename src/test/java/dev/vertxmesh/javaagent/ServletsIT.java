@@ -12,6 +12,7 @@ import dev.vertxmesh.javaagent.FakeHost.Jvm;
 import dev.vertxmesh.protocol.ReplicaMessages.Interrupted;
 import dev.vertxmesh.protocol.ReplicaMessages.State;
 import dev.vertxmesh.security.KeyFile;
+import dev.vertxmesh.serving.HealthVerdict;
 import dev.vertxmesh.verdict.Evidence;
 import dev.vertxmesh.verdict.Evidence.Route;
 import dev.vertxmesh.verdict.Evidence.Thrown;
@@ -97,6 +98,15 @@ final class ServletsIT {
     try (FakeHost host = new FakeHost(directory)) {
       host.health = Optional.of("/health");
       Jvm jvm = host.start(".", words).ready();
+      // As a health probe that has timed out before a starting server accepted it.
+      try (Socket late = connect(port, false)) {
+        FakeHost.write(
+            late,
+            "GET /health HTTP/1.1\r\nHost: test\r\nUser-Agent: "
+                + HealthVerdict.USER_AGENT
+                + "\r\nConnection: close\r\n\r\n");
+        FakeHost.readAll(late);
+      }
 
       for (String path : List.of("/throw", "/slow/100?fail=true")) {
         try (Socket fresh = connect(port, tls)) {

@@ -242,7 +242,8 @@ public final class Conversation {
   synchronized void giveUp() {
     if (mode == Mode.HTTP1) {
       leave(Mode.UNKNOWN);
-      unread = fixedPort && !probe ? new Unread(recorder, firstByte) : null;
+      // A probe that has timed out before its accept is known only by its header.
+      unread = fixedPort && !probe && !requests.probe ? new Unread(recorder, firstByte) : null;
       if (unread != null && unanswered) {
         unread.onRead();
       }
