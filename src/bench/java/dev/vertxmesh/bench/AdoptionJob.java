@@ -44,7 +44,7 @@ final class AdoptionJob implements Job {
         run.cluster(MeshSettings.HOST_ARCHIVE_IDLE.name(), "1h").start("client", HttpRole.class);
     try (Contender plain = new Contender(run, client, AdoptionMain.PLAIN);
         Contender ours = new Contender(run, client, AdoptionMain.MESH)) {
-      for (int round = 0; round < run.size(1, 3); round++) {
+      for (int round = 0; round < run.size(1, 7); round++) {
         plain.restart();
         ours.restart();
       }

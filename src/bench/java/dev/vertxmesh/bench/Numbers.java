@@ -3,6 +3,7 @@ package dev.vertxmesh.bench;
 import java.math.BigDecimal;
 import java.math.MathContext;
 import java.math.RoundingMode;
+import java.util.Locale;
 
 /** Numbers for people and reports: three digits that count. */
 final class Numbers {
@@ -15,6 +16,13 @@ final class Numbers {
   /** {@code 0.0123}, {@code 1.5}, {@code 148}, {@code 123456}. */
   static String plain(double number) {
     return rounded(number).stripTrailingZeros().toPlainString();
+  }
+
+  /** The same with separators, as in {@code 123,456}. */
+  static String published(double number) {
+    return Math.abs(number) >= ALL_DIGITS_FROM
+        ? String.format(Locale.ROOT, "%,.0f", number)
+        : plain(number);
   }
 
   /** The same, as a number. */

@@ -264,6 +264,9 @@ final class PublishedTables {
     if (value >= 1000 && (unit.equals("µs") || unit.equals("ms"))) {
       return text(value / 1000, unit.equals("µs") ? "ms" : "s");
     }
-    return Numbers.plain(value) + " " + unit;
+    if (value > 0 && value < 1 && (unit.equals("s") || unit.equals("ms"))) {
+      return text(value * 1000, unit.equals("s") ? "ms" : "µs");
+    }
+    return Numbers.published(value) + " " + unit.replace("1/s", "a second");
   }
 }
