@@ -6,7 +6,7 @@
 
   <groupId>dev.vertxmesh</groupId>
   <artifactId>vertx-mesh</artifactId>
-  <version>0.8.0</version>
+  <version>0.9.0</version>
   <name>vertx-mesh</name>
   <description>Supervised meshes for clustered Vert.x: hosts, JVMs and verticles, each mesh of them watched by a controller.</description>
   <url>https://vertxmesh.dev</url>
@@ -915,6 +915,7 @@
                 <relocate from="0.5.0"/>
                 <relocate from="0.6.0"/>
                 <relocate from="0.7.0"/>
+                <relocate from="0.8.0"/>
               </target>
             </configuration>
           </execution>
@@ -1310,7 +1311,7 @@
       <properties>
         <mutations.packages>dev.vertxmesh.reconciler.*,dev.vertxmesh.quorum.*,dev.vertxmesh.arbitration.*,dev.vertxmesh.storage.*</mutations.packages>
         <mutations.classes>${mutations.packages}</mutations.classes>
-        <mutations.threshold>72</mutations.threshold>
+        <mutations.threshold>81</mutations.threshold>
       </properties>
       <build>
         <plugins>
