@@ -21,7 +21,6 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
-import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicLong;
 
 /**
@@ -38,11 +37,8 @@ public final class InjectedChildren {
   private static final Method WITH_DEPLOYMENT =
       PrivateMembers.method(ContextBuilderImpl.class, "withDeployment|withDeploymentContext", 1);
 
-  private static final boolean HAS_ID_IN_CONTEXT =
-      WITH_DEPLOYMENT.getParameterTypes()[0] == String.class;
-
-  /** The observers of starting deployments by their ids, because Vert.x drops them at the end. */
-  private static final Map<String, Observed> PENDING = new ConcurrentHashMap<>();
+  /** Ends a second key of a starting observer, which Vert.x does not remove after the start. */
+  private static final String SPARE = ".observer";
 
   private static final AtomicLong ALIASES = new AtomicLong();
 
@@ -63,7 +59,7 @@ public final class InjectedChildren {
     if (present == null) {
       return () -> {};
     }
-    if (!HAS_ID_IN_CONTEXT) {
+    if (WITH_DEPLOYMENT.getParameterTypes()[0] != String.class) {
       Observed observed = new Observed(present, Role.ALIAS);
       PrivateMembers.call(WITH_DEPLOYMENT, builder, observed);
       return observed.add(parent);
@@ -95,7 +91,7 @@ public final class InjectedChildren {
         observed.pending = new PendingStart(given, observed);
         if (closeHooksOfVertx(given).add(observed.pending)) {
           deploying.replace(present.id(), present, observed);
-          PENDING.put(present.id(), observed);
+          deploying.put(present.id() + SPARE, observed);
         }
       }
       return observed;
@@ -106,13 +102,13 @@ public final class InjectedChildren {
    * Puts the observer of a deployment back, because Vert.x replaces it after a successful start.
    */
   static void afterStart(Context any, String id) {
-    Observed observed = PENDING.get(id);
-    if (observed == null) {
+    if (deployed(any).get(id) instanceof Observed) {
       return;
     }
     Map<String, DeploymentContext> deploying = deploying(any);
     synchronized (deploying) {
-      if (observed.pending != null && deployed(any).replace(id, observed.actual, observed)) {
+      if (deploying.get(id + SPARE) instanceof Observed observed
+          && deployed(any).replace(id, observed.actual, observed)) {
         observed.role = Role.LISTED;
         observed.withdraw();
       }
@@ -166,6 +162,7 @@ public final class InjectedChildren {
       // Vert.x does not remove a deployment that has failed.
       return all.values().stream()
           .map(child -> child instanceof Observed observed ? observed.actual : child)
+          .distinct()
           .filter(child -> (DeploymentContext) PARENT.get(child) == parent)
           .filter(child -> parent.isInjected(child) && !deployed(context).containsKey(child.id()))
           .filter(child -> !closedOf(child).isComplete())
@@ -216,7 +213,7 @@ public final class InjectedChildren {
       Map<String, DeploymentContext> deploying = deploying(given);
       synchronized (deploying) {
         deploying.replace(observed.id(), observed, observed.actual);
-        PENDING.remove(observed.id(), observed);
+        deploying.remove(observed.id() + SPARE, observed);
       }
       closeHooksOfVertx(given).remove(this);
       closed.succeed();
