@@ -61,13 +61,8 @@ public final class Deployments {
    */
   public static Future<?> forVertx(Context given, Future<?> started) {
     Promise<Object> outcome = Contexts.promiseOn(given);
-    // One turn later, this callback comes after that of Vert.x, and before any of the verticle.
-    given.runOnContext(
-        turn -> {
-          outcome.future().onComplete(done -> onStarted(given, given.deploymentID()));
-          started.onComplete(outcome::succeed, outcome::fail);
-        });
-    return LenientFutures.of(outcome.future());
+    started.onComplete(outcome::succeed, outcome::fail);
+    return LenientFutures.of(outcome.future(), () -> onStarted(given, given.deploymentID()));
   }
 
   /**

@@ -21,6 +21,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicLong;
 
 /**
@@ -37,8 +38,11 @@ public final class InjectedChildren {
   private static final Method WITH_DEPLOYMENT =
       PrivateMembers.method(ContextBuilderImpl.class, "withDeployment|withDeploymentContext", 1);
 
-  /** Ends a second key of a starting observer, which Vert.x does not remove after the start. */
-  private static final String SPARE = ".observer";
+  private static final boolean HAS_ID_IN_CONTEXT =
+      WITH_DEPLOYMENT.getParameterTypes()[0] == String.class;
+
+  /** The observers of starting deployments by their ids, because Vert.x drops them at the end. */
+  private static final Map<String, Observed> PENDING = new ConcurrentHashMap<>();
 
   private static final AtomicLong ALIASES = new AtomicLong();
 
@@ -59,7 +63,7 @@ public final class InjectedChildren {
     if (present == null) {
       return () -> {};
     }
-    if (WITH_DEPLOYMENT.getParameterTypes()[0] != String.class) {
+    if (!HAS_ID_IN_CONTEXT) {
       Observed observed = new Observed(present, Role.ALIAS);
       PrivateMembers.call(WITH_DEPLOYMENT, builder, observed);
       return observed.add(parent);
@@ -91,7 +95,7 @@ public final class InjectedChildren {
         observed.pending = new PendingStart(given, observed);
         if (closeHooksOfVertx(given).add(observed.pending)) {
           deploying.replace(present.id(), present, observed);
-          deploying.put(present.id() + SPARE, observed);
+          PENDING.put(present.id(), observed);
         }
       }
       return observed;
@@ -102,13 +106,13 @@ public final class InjectedChildren {
    * Puts the observer of a deployment back, because Vert.x replaces it after a successful start.
    */
   static void afterStart(Context any, String id) {
-    if (deployed(any).get(id) instanceof Observed) {
+    Observed observed = PENDING.get(id);
+    if (observed == null) {
       return;
     }
     Map<String, DeploymentContext> deploying = deploying(any);
     synchronized (deploying) {
-      if (deploying.get(id + SPARE) instanceof Observed observed
-          && deployed(any).replace(id, observed.actual, observed)) {
+      if (observed.pending != null && deployed(any).replace(id, observed.actual, observed)) {
         observed.role = Role.LISTED;
         observed.withdraw();
       }
@@ -162,7 +166,6 @@ public final class InjectedChildren {
       // Vert.x does not remove a deployment that has failed.
       return all.values().stream()
           .map(child -> child instanceof Observed observed ? observed.actual : child)
-          .distinct()
           .filter(child -> (DeploymentContext) PARENT.get(child) == parent)
           .filter(child -> parent.isInjected(child) && !deployed(context).containsKey(child.id()))
           .filter(child -> !closedOf(child).isComplete())
@@ -213,7 +216,7 @@ public final class InjectedChildren {
       Map<String, DeploymentContext> deploying = deploying(given);
       synchronized (deploying) {
         deploying.replace(observed.id(), observed, observed.actual);
-        deploying.remove(observed.id() + SPARE, observed);
+        PENDING.remove(observed.id(), observed);
       }
       closeHooksOfVertx(given).remove(this);
       closed.succeed();

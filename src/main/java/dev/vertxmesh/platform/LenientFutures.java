@@ -12,10 +12,20 @@ final class LenientFutures {
 
   /** Returns {@code outcome}, except that it only tries to complete a promise that listens. */
   static Future<?> of(Future<?> outcome) {
+    return of(outcome, () -> {});
+  }
+
+  /** Also runs {@code afterSuccess} directly after the callbacks of that promise. */
+  static Future<?> of(Future<?> outcome, Runnable afterSuccess) {
     InvocationHandler lenient =
         (self, method, arguments) ->
             method.getName().equals("onComplete") && arguments[0] instanceof Promise<?> ofVertx
-                ? outcome.onComplete(done -> ofVertx.tryComplete(), ofVertx::tryFail)
+                ? outcome.onComplete(
+                    done -> {
+                      ofVertx.tryComplete();
+                      afterSuccess.run();
+                    },
+                    ofVertx::tryFail)
                 : PrivateMembers.call(method, outcome, arguments);
     return (Future<?>)
         Proxy.newProxyInstance(

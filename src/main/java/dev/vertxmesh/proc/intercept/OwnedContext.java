@@ -18,6 +18,7 @@ import io.vertx.core.Context;
 import io.vertx.core.Deployable;
 import io.vertx.core.Future;
 import io.vertx.core.Handler;
+import io.vertx.core.Promise;
 import io.vertx.core.Vertx;
 import io.vertx.core.eventbus.MessageConsumer;
 import java.util.Collections;
@@ -113,7 +114,17 @@ public final class OwnedContext
 
   /** Runs {@code task} on this context, and completes on {@code given}, where Vert.x waits. */
   public Future<?> call(Context given, Callable<Future<?>> task) {
-    return Contexts.<Void>future(given, Contexts.call(context, task)::onComplete);
+    Promise<Object> result = Contexts.promiseOn(given);
+    Contexts.dispatch(
+        context,
+        () -> {
+          try {
+            task.call().onComplete(result::succeed, result::fail);
+          } catch (Throwable failure) {
+            result.tryFail(failure);
+          }
+        });
+    return result.future();
   }
 
   /** Notes the timers and the children that a successful start() has left. */
