@@ -9,6 +9,7 @@ import dev.vertxmesh.settings.Settings;
 import java.io.IOException;
 import java.io.InputStream;
 import java.net.InetSocketAddress;
+import java.net.Proxy;
 import java.net.Socket;
 import java.net.SocketTimeoutException;
 import java.nio.charset.StandardCharsets;
@@ -79,7 +80,8 @@ public final class UnresponsivePorts {
 
   private static boolean isUnresponsive(String address, Object ownAddress) {
     int colon = address.lastIndexOf(':');
-    try (Socket socket = new Socket()) {
+    // The search for a proxy would count against the timeout, and members use none.
+    try (Socket socket = new Socket(Proxy.NO_PROXY)) {
       int port = Integer.parseInt(address.substring(colon + 1));
       InetSocketAddress candidate = new InetSocketAddress(address.substring(0, colon), port);
       if (candidate.equals(ownAddress)) {
