@@ -274,6 +274,10 @@ class PlannedMoveTest {
 
   private static ActorMesh offer(Vertx node, String name, Supplier<Deployable> verticle) {
     ActorMesh mesh = Mesh.create(node).singleton(name, verticle).await();
+    // The first call of a node completes before it votes, and until then nothing can move to it.
+    await()
+        .ignoreExceptions()
+        .untilAsserted(() -> Future.future(Mesh.create(node).localReadiness()).await());
     mesh.running().await();
     return mesh;
   }
