@@ -59,8 +59,12 @@
             <configuration>
               <compileSourceRoots>
                 <root>${project.basedir}/src/main/java</root>
-                <root>@project.build.testSourceDirectory@/ledger</root>
+                <root>@project.build.testSourceDirectory@</root>
               </compileSourceRoots>
+              <!-- The compiler adds the classes that these use. -->
+              <includes>
+                <include>frameworks/*.java</include>
+              </includes>
             </configuration>
           </execution>
         </executions>
