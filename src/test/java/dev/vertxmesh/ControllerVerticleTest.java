@@ -18,6 +18,7 @@ import io.vertx.core.VerticleBase;
 import io.vertx.core.json.JsonObject;
 import java.time.Duration;
 import java.util.List;
+import java.util.Set;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.DisplayName;
@@ -101,6 +102,20 @@ class ControllerVerticleTest {
       test.await(test.vertx().undeploy(parent));
       assertThat(test.await(scores.ask(question))).noneMatch(Answer::succeeded);
     }
+  }
+
+  @Test
+  @DisplayName("a controller is one deployment, so a closing Vert.x does not undeploy it twice")
+  void oneDeployment() {
+    Set<String> before = Set.copyOf(test.vertx().deploymentIDs());
+    String controller = deployByName(configuration("listed"));
+
+    assertThat(test.vertx().deploymentIDs())
+        .filteredOn(id -> !before.contains(id))
+        .as("the controller and its actor")
+        .contains(controller)
+        .hasSize(2);
+    test.await(test.vertx().undeploy(controller));
   }
 
   @Test

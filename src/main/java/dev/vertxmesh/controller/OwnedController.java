@@ -15,8 +15,8 @@ import java.time.Duration;
 import java.util.Optional;
 
 /**
- * A controller that its owner starts and stops. It is a deployment of its own, because a failed
- * actor and its children receive no messages, and the controller must still stop the mesh.
+ * A controller that its owner starts and stops. It is no child of the owner, because a failed actor
+ * and its children receive no messages, and the controller must still stop the mesh.
  */
 public final class OwnedController {
 
@@ -39,7 +39,7 @@ public final class OwnedController {
       Settings settings,
       Handler<MeshEvent> owner,
       Handler<MeshEvent> onGivenUp) {
-    this.node = spec.offerKind().isPresent() ? VertxNode.local(vertx) : new VertxNode(vertx);
+    this.node = spec.offerKind().isPresent() ? VertxNode.local(vertx) : VertxNode.ofOwner(vertx);
     this.spec = spec;
     this.owner = owner;
     this.onGivenUp = onGivenUp;

@@ -37,6 +37,12 @@ record VertxNode(
     return StartAttempt.deploy(vertx, controller, new DeploymentOptions());
   }
 
+  /** The node for a controller that its owner stops, even while a closing Vert.x stops it too. */
+  static VertxNode ofOwner(Vertx vertx) {
+    return new VertxNode(
+        vertx, Scheduler.of(vertx), Registry.ofCluster(vertx), Deployments::deployUnlisted);
+  }
+
   /** The node for singletons and spread verticles, which with an arbiter need no cluster. */
   static VertxNode ofApplication(Vertx vertx) {
     return new VertxNode(
