@@ -18,13 +18,10 @@ public record Footprint(String histogram, int meters) {
 
   private static final Pattern ROW = Pattern.compile("(?m)^ *\\d+: +(\\d+) +\\d+ +(\\S+)");
 
-  /**
-   * What the JDK and Jackson create as code gets hot, or runs for the first time. The JDK caches it
-   * in soft references. Any other object behind one still counts.
-   */
+  /** What the JDK and Jackson create as code gets hot, or runs for the first time. */
   private static final Pattern OF_CODE =
       Pattern.compile(
-          "(\\[L)?(java\\.lang\\.(Class|invoke|reflect|ref\\.Soft)|jdk\\.internal|com\\.fasterxml).*");
+          "(\\[L)?(java\\.lang\\.(Class|invoke|reflect)|jdk\\.internal|com\\.fasterxml).*");
 
   /** Collects the garbage, and counts the rest. */
   public static Footprint measure(MeterRegistry registry) {
