@@ -53,6 +53,7 @@ public enum Capability {
   INJECTED_CHILDREN(
       "children on an injected Vertx are supervised and replaced with their parent",
       "InjectedChildren",
+      "DirectDeployment",
       "HookMaps"),
   CLOSE_ORDER("vertx.close() stops the verticles before it closes pools", "HookMaps"),
   THREADS("a blocked thread is traced to its verticle", "VertxThreads"),

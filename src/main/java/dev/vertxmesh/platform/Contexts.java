@@ -105,11 +105,17 @@ public final class Contexts {
 
   /** An event loop for a verticle that may block: not that of the agents, if there is another. */
   public static EventLoop loopBesideEventBus(Context given) {
-    EventLoop first = firstEventLoop(given.owner());
     EventLoop loop = eventLoopOf(given);
-    while (loop == first && given.isEventLoopContext() && !isOnlyLoop(given.owner())) {
-      loop = ((VertxInternal) given.owner()).nettyEventLoopGroup().next();
-    }
+    return given.isEventLoopContext() && loop == firstEventLoop(given.owner())
+        ? nextLoopBesideEventBus(given.owner())
+        : loop;
+  }
+
+  static EventLoop nextLoopBesideEventBus(Vertx vertx) {
+    EventLoop loop;
+    do {
+      loop = ((VertxInternal) vertx).nettyEventLoopGroup().next();
+    } while (loop == firstEventLoop(vertx) && !isOnlyLoop(vertx));
     return loop;
   }
 

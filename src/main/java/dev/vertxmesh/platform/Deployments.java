@@ -37,12 +37,24 @@ public final class Deployments {
       CloseHooks.Observer observer,
       InjectedParent parent,
       WorkerThreads.Wrapper onWorker) {
-    CloseFuture hooks = new CloseHooks.Observed(given.owner(), observer);
-    ContextBuilder builder =
-        ((ContextInternal) given).toBuilder().withEventLoop(loop).withCloseFuture(hooks);
+    ContextInternal original = (ContextInternal) given;
+    ContextBuilder builder = original.toBuilder().withEventLoop(loop);
+    observe(original.owner(), original.deployment(), builder, observer, parent);
+    return WorkerThreads.build(builder, given, onWorker);
+  }
+
+  /** Has the close hooks and the children of the context of {@code builder} observed. */
+  static void observe(
+      VertxInternal vertx,
+      DeploymentContext deployment,
+      ContextBuilder builder,
+      CloseHooks.Observer observer,
+      InjectedParent parent) {
+    CloseFuture hooks = new CloseHooks.Observed(vertx, observer);
+    builder.withCloseFuture(hooks);
     Runnable stopObserving =
-        Capability.INJECTED_CHILDREN.isAvailable()
-            ? InjectedChildren.observe(given, builder, parent)
+        deployment != null && Capability.INJECTED_CHILDREN.isAvailable()
+            ? InjectedChildren.observe(vertx, deployment, builder, parent)
             : () -> {};
     // A second callback would cost each actor a list.
     hooks
@@ -52,7 +64,6 @@ public final class Deployments {
               stopObserving.run();
               observer.onClosed();
             });
-    return WorkerThreads.build(builder, given, onWorker);
   }
 
   /**
@@ -71,14 +82,14 @@ public final class Deployments {
    */
   public static void onStarted(Context any, String id) {
     if (Capability.INJECTED_CHILDREN.isAvailable()) {
-      InjectedChildren.afterStart(any, id);
+      InjectedChildren.afterStart(any.owner(), id);
     }
   }
 
   /** Makes Vert.x forget the children of actors whose starts have failed. */
   public static void forgetFailedChildren(Context any) {
     if (Capability.INJECTED_CHILDREN.isAvailable()) {
-      InjectedChildren.forgetFailed(any);
+      InjectedChildren.forgetFailed(any.owner());
     }
   }
 

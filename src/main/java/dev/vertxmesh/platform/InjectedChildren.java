@@ -5,14 +5,17 @@ import io.vertx.core.Completable;
 import io.vertx.core.Context;
 import io.vertx.core.Future;
 import io.vertx.core.Promise;
+import io.vertx.core.Vertx;
 import io.vertx.core.impl.ContextBuilderImpl;
 import io.vertx.core.impl.deployment.DefaultDeploymentManager;
 import io.vertx.core.impl.verticle.JavaVerticleFactory;
 import io.vertx.core.internal.CloseFuture;
 import io.vertx.core.internal.ContextBuilder;
 import io.vertx.core.internal.ContextInternal;
+import io.vertx.core.internal.VertxInternal;
 import io.vertx.core.internal.deployment.Deployment;
 import io.vertx.core.internal.deployment.DeploymentContext;
+import io.vertx.core.internal.deployment.DeploymentManager;
 import io.vertx.core.spi.VerticleFactory;
 import java.lang.invoke.VarHandle;
 import java.lang.reflect.Method;
@@ -41,7 +44,10 @@ public final class InjectedChildren {
   private static final boolean HAS_ID_IN_CONTEXT =
       WITH_DEPLOYMENT.getParameterTypes()[0] == String.class;
 
-  /** The observers of starting deployments by their ids, because Vert.x drops them at the end. */
+  /**
+   * The observers of starting deployments, because Vert.x drops them at the end. Their ids are
+   * unique among all Vert.x instances of a JVM.
+   */
   private static final Map<String, Observed> PENDING = new ConcurrentHashMap<>();
 
   private static final AtomicLong ALIASES = new AtomicLong();
@@ -54,15 +60,12 @@ public final class InjectedChildren {
   }
 
   /**
-   * Observes the context that {@code builder} derives from {@code given}, until the result is run.
+   * Puts the context of {@code builder} into a deployment, and observes it until the result is run.
    * Contexts with one deployment id cannot tell their children apart. So once a deployment has had
    * such a child, each further context gets an id of its own.
    */
-  static Runnable observe(Context given, ContextBuilder builder, InjectedParent parent) {
-    DeploymentContext present = ((ContextInternal) given).deployment();
-    if (present == null) {
-      return () -> {};
-    }
+  static Runnable observe(
+      Vertx vertx, DeploymentContext present, ContextBuilder builder, InjectedParent parent) {
     if (!HAS_ID_IN_CONTEXT) {
       Observed observed = new Observed(present, Role.ALIAS);
       PrivateMembers.call(WITH_DEPLOYMENT, builder, observed);
@@ -71,29 +74,30 @@ public final class InjectedChildren {
     if (present instanceof Observed shared && shared.needsAlias()) {
       Observed observed = new Observed(shared.actual, Role.ALIAS);
       String alias = present.id() + "." + ALIASES.incrementAndGet();
-      deployed(given).put(alias, observed);
+      deployed(vertx).put(alias, observed);
       PrivateMembers.call(WITH_DEPLOYMENT, builder, alias);
       Runnable remove = observed.add(parent);
       return () -> {
-        deployed(given).remove(alias);
+        deployed(vertx).remove(alias);
         remove.run();
       };
     }
-    return standIn(given, present).add(parent);
+    PrivateMembers.call(WITH_DEPLOYMENT, builder, present.id());
+    return standIn(vertx, present).add(parent);
   }
 
   /** Returns the one observer of a deployment, which takes its place where Vert.x keeps it. */
-  private static Observed standIn(Context given, DeploymentContext present) {
-    Map<String, DeploymentContext> deploying = deploying(given);
+  private static Observed standIn(Vertx vertx, DeploymentContext present) {
+    Map<String, DeploymentContext> deploying = deploying(vertx);
     synchronized (deploying) {
-      if (((ContextInternal) given).deployment() instanceof Observed known) {
+      if (managerOf(vertx).deployment(present.id()) instanceof Observed known) {
         return known;
       }
       Observed observed = new Observed(present, Role.LISTED);
-      if (!deployed(given).replace(present.id(), present, observed)) {
+      if (!deployed(vertx).replace(present.id(), present, observed)) {
         observed.role = Role.STARTING;
-        observed.pending = new PendingStart(given, observed);
-        if (closeHooksOfVertx(given).add(observed.pending)) {
+        observed.pending = new PendingStart(vertx, observed);
+        if (closeHooksOfVertx(vertx).add(observed.pending)) {
           deploying.replace(present.id(), present, observed);
           PENDING.put(present.id(), observed);
         }
@@ -105,14 +109,14 @@ public final class InjectedChildren {
   /**
    * Puts the observer of a deployment back, because Vert.x replaces it after a successful start.
    */
-  static void afterStart(Context any, String id) {
+  static void afterStart(Vertx vertx, String id) {
     Observed observed = PENDING.get(id);
     if (observed == null) {
       return;
     }
-    Map<String, DeploymentContext> deploying = deploying(any);
+    Map<String, DeploymentContext> deploying = deploying(vertx);
     synchronized (deploying) {
-      if (observed.pending != null && deployed(any).replace(id, observed.actual, observed)) {
+      if (observed.pending != null && deployed(vertx).replace(id, observed.actual, observed)) {
         observed.role = Role.LISTED;
         observed.withdraw();
       }
@@ -138,8 +142,8 @@ public final class InjectedChildren {
    * Removes the children of observed parents that have failed to start, or have started too late.
    * Vert.x would keep them until it closes, each with the instance of its parent.
    */
-  static void forgetFailed(Context any) {
-    Map<String, DeploymentContext> all = deploying(any);
+  static void forgetFailed(Vertx vertx) {
+    Map<String, DeploymentContext> all = deploying(vertx);
     synchronized (all) {
       all.values().removeIf(one -> hasObservedAncestor(one) && isClosed(one));
     }
@@ -161,13 +165,15 @@ public final class InjectedChildren {
   }
 
   private static List<DeploymentContext> starting(Context context, Observed parent) {
-    Map<String, DeploymentContext> all = deploying(context);
+    Map<String, DeploymentContext> all = deploying(context.owner());
     synchronized (all) {
       // Vert.x does not remove a deployment that has failed.
       return all.values().stream()
           .map(child -> child instanceof Observed observed ? observed.actual : child)
           .filter(child -> (DeploymentContext) PARENT.get(child) == parent)
-          .filter(child -> parent.isInjected(child) && !deployed(context).containsKey(child.id()))
+          .filter(
+              child ->
+                  parent.isInjected(child) && !deployed(context.owner()).containsKey(child.id()))
           .filter(child -> !closedOf(child).isComplete())
           .toList();
     }
@@ -177,21 +183,21 @@ public final class InjectedChildren {
     return Future.join(child.deployment().contexts().stream().map(CloseHooks::closed).toList());
   }
 
-  private static Map<String, DeploymentContext> deployed(Context context) {
-    return (Map<String, DeploymentContext>) DEPLOYED.get(managerOf(context));
+  private static Map<String, DeploymentContext> deployed(Vertx vertx) {
+    return (Map<String, DeploymentContext>) DEPLOYED.get(managerOf(vertx));
   }
 
   /** The deployments that are starting, or have failed. Vert.x locks the map itself. */
-  private static Map<String, DeploymentContext> deploying(Context context) {
-    return (Map<String, DeploymentContext>) STARTING.get(managerOf(context));
+  private static Map<String, DeploymentContext> deploying(Vertx vertx) {
+    return (Map<String, DeploymentContext>) STARTING.get(managerOf(vertx));
   }
 
-  private static CloseFuture closeHooksOfVertx(Context context) {
-    return ((ContextInternal) context).owner().closeFuture();
+  private static CloseFuture closeHooksOfVertx(Vertx vertx) {
+    return ((VertxInternal) vertx).closeFuture();
   }
 
-  private static Object managerOf(Context context) {
-    return ((ContextInternal) context).owner().deploymentManager();
+  private static DeploymentManager managerOf(Vertx vertx) {
+    return ((VertxInternal) vertx).deploymentManager();
   }
 
   private enum Role {
@@ -203,22 +209,22 @@ public final class InjectedChildren {
   /** Gives a starting deployment its place back, where a closing Vert.x expects its own class. */
   private static final class PendingStart implements Closeable {
 
-    private final Context given;
+    private final Vertx vertx;
     private final Observed observed;
 
-    PendingStart(Context given, Observed observed) {
-      this.given = given;
+    PendingStart(Vertx vertx, Observed observed) {
+      this.vertx = vertx;
       this.observed = observed;
     }
 
     @Override
     public void close(Completable<Void> closed) {
-      Map<String, DeploymentContext> deploying = deploying(given);
+      Map<String, DeploymentContext> deploying = deploying(vertx);
       synchronized (deploying) {
         deploying.replace(observed.id(), observed, observed.actual);
         PENDING.remove(observed.id(), observed);
       }
-      closeHooksOfVertx(given).remove(this);
+      closeHooksOfVertx(vertx).remove(this);
       closed.succeed();
     }
   }

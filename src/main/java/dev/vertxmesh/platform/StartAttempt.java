@@ -5,6 +5,7 @@ import io.vertx.core.Deployable;
 import io.vertx.core.DeploymentOptions;
 import io.vertx.core.Future;
 import io.vertx.core.Vertx;
+import java.util.function.Function;
 
 /**
  * Deploys a verticle whose start may fail any number of times. Vert.x keeps each failed deployment
@@ -23,9 +24,15 @@ public final class StartAttempt implements Deployable {
 
   /** As {@link Vertx#deployVerticle}, on a context that belongs to no verticle. */
   public static Future<String> deploy(Vertx vertx, Deployable verticle, DeploymentOptions options) {
+    return deploy(vertx, verticle, attempt -> vertx.deployVerticle(attempt, options));
+  }
+
+  /** The same, with a {@code deployer} in place of {@link Vertx#deployVerticle}. */
+  public static Future<String> deploy(
+      Vertx vertx, Deployable verticle, Function<Deployable, Future<String>> deployer) {
     StartAttempt attempt = new StartAttempt(verticle);
-    return vertx
-        .deployVerticle(attempt, options)
+    return deployer
+        .apply(attempt)
         .compose(
             id ->
                 attempt.failure == null

@@ -29,6 +29,7 @@ import io.vertx.core.DeploymentOptions;
 import io.vertx.core.Future;
 import io.vertx.core.Handler;
 import io.vertx.core.VerticleBase;
+import io.vertx.core.Vertx;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Supplier;
@@ -105,7 +106,9 @@ final class SupervisedActor implements Deployable, Caller {
   Future<String> deploy() {
     DeploymentOptions given = spawn.options(rank);
     options = isService() ? given : null;
-    return StartAttempt.deploy(agent.vertx(), this, given)
+    Vertx vertx = agent.vertx();
+    return StartAttempt.deploy(
+            vertx, this, attempt -> OwnedContext.deploy(vertx, attempt, given, this))
         .onSuccess(id -> Deployments.onStarted(context, id));
   }
 
@@ -244,10 +247,7 @@ final class SupervisedActor implements Deployable, Caller {
 
   @Override
   public Future<?> deploy(Context given) throws Exception {
-    own =
-        staysAvailable()
-            ? OwnedContext.of(given).orElseThrow()
-            : OwnedContext.inPlaceOf(given, this, false);
+    own = OwnedContext.of(given).orElseGet(() -> OwnedContext.inPlaceOf(given, this, false));
     context = own.context();
     return staysAvailable() ? start() : own.call(given, this::start);
   }

@@ -4,10 +4,10 @@ import dev.vertxmesh.platform.Capability;
 import dev.vertxmesh.platform.CloseHooks;
 import dev.vertxmesh.platform.Contexts;
 import dev.vertxmesh.platform.Deployments;
+import dev.vertxmesh.platform.DirectDeployment;
 import dev.vertxmesh.platform.HookMaps;
 import dev.vertxmesh.platform.HttpHandlers;
 import dev.vertxmesh.platform.InjectedChildren;
-import dev.vertxmesh.platform.InjectedParent;
 import dev.vertxmesh.platform.ScheduledTasks;
 import dev.vertxmesh.platform.Servers;
 import dev.vertxmesh.platform.Timers;
@@ -16,6 +16,7 @@ import io.netty.channel.EventLoop;
 import io.vertx.core.Closeable;
 import io.vertx.core.Context;
 import io.vertx.core.Deployable;
+import io.vertx.core.DeploymentOptions;
 import io.vertx.core.Future;
 import io.vertx.core.Handler;
 import io.vertx.core.Promise;
@@ -33,8 +34,7 @@ import java.util.concurrent.Callable;
  * The context of an actor or of one of its children. It learns from the close hooks what is created
  * on it, even through an injected Vertx. Thread-safe.
  */
-public final class OwnedContext
-    implements Gate.Part, CloseHooks.Observer, InjectedParent, LocalActor.Member {
+public final class OwnedContext implements Gate.Part, DirectDeployment.Owner, LocalActor.Member {
 
   private final Caller actor;
   private final boolean child;
@@ -56,6 +56,14 @@ public final class OwnedContext
     this.child = child;
   }
 
+  /** Deploys the verticle of an actor. Where that is possible, it is given an owned context. */
+  public static Future<String> deploy(
+      Vertx vertx, Deployable verticle, DeploymentOptions options, Caller actor) {
+    return Capability.INJECTED_CHILDREN.isAvailable() && DirectDeployment.suits(options)
+        ? DirectDeployment.deploy(vertx, verticle, options, new OwnedContext(actor, false))
+        : vertx.deployVerticle(verticle, options);
+  }
+
   /** Creates the context of an actor in a {@link SharedDeployment}, which must close it. */
   static OwnedContext inSlot(Context slot, Caller actor) {
     return new OwnedContext(actor, false).build(slot, Contexts.eventLoopOf(slot));
@@ -75,6 +83,11 @@ public final class OwnedContext
   private OwnedContext build(Context given, EventLoop loop) {
     context = Deployments.observedCopy(given, loop, this, this, UncaughtExceptions::runCovered);
     return this;
+  }
+
+  @Override
+  public void onContext(Context built) {
+    context = built;
   }
 
   /** Finds the owner of {@code context}, which may be null, also after it has closed. */
@@ -227,7 +240,8 @@ public final class OwnedContext
   }
 
   /** A socket outlives its first server, and Vert.x keeps running tasks for it on this context. */
-  Future<Void> close() {
+  @Override
+  public Future<Void> close() {
     return ownsSocket ? Deployments.closeResources(context) : Deployments.close(context);
   }
 
