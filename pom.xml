@@ -890,6 +890,19 @@
               </target>
             </configuration>
           </execution>
+          <!-- ModiTect leaves the jar readable only by the user who has built it. -->
+          <execution>
+            <id>readable-jar</id>
+            <phase>package</phase>
+            <goals>
+              <goal>run</goal>
+            </goals>
+            <configuration>
+              <target>
+                <chmod file="${project.build.directory}/vertx-mesh.jar" perm="644"/>
+              </target>
+            </configuration>
+          </execution>
           <execution>
             <id>relocation</id>
             <phase>package</phase>
