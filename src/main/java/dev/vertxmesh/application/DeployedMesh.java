@@ -149,7 +149,7 @@ final class DeployedMesh implements SharedDeployment.Owner {
 
   private synchronized void control(String id) {
     attempt =
-        Preloader.done()
+        Preloader.ready()
             .compose(loaded -> unlessClosing(node::deployAgent))
             .compose(deployed -> unlessClosing(() -> startController(id)))
             .recover(failure -> unlessClosing(() -> retry(id, failure)));

@@ -17,34 +17,40 @@ final class Preloader {
 
   private static final CountDownLatch AWAITED = new CountDownLatch(1);
 
-  private static final Future<Void> DONE = Future.future(Preloader::start);
+  private static final Promise<Void> READY = start();
 
   private Preloader() {}
 
-  /** Starts the work at the first call. Never fails. */
-  static Future<Void> done() {
-    return DONE;
+  /** Completes when a controller should start. The first call begins the work. Never fails. */
+  static Future<Void> ready() {
+    return READY.future();
   }
 
-  /** Skips the delay, because a caller or a broken verticle waits for a controller. */
+  /**
+   * Skips the delay, because a caller or a broken verticle waits for a controller. Its agent then
+   * starts while the classes load.
+   */
   static void hurry() {
     AWAITED.countDown();
+    READY.tryComplete();
   }
 
-  private static void start(Promise<Void> done) {
-    Thread thread = new Thread(() -> run(done), "mesh-preloader");
+  private static Promise<Void> start() {
+    Promise<Void> ready = Promise.promise();
+    Thread thread = new Thread(() -> run(ready), "mesh-preloader");
     thread.setDaemon(true);
     thread.start();
+    return ready;
   }
 
-  private static void run(Promise<Void> done) {
+  private static void run(Promise<Void> ready) {
     try {
       AWAITED.await(DELAY.toMillis(), TimeUnit.MILLISECONDS);
       PartLoader.loadController();
     } catch (InterruptedException skipped) {
       Thread.currentThread().interrupt();
     } finally {
-      done.complete();
+      ready.tryComplete();
     }
   }
 }

@@ -35,8 +35,6 @@ import java.util.function.Predicate;
  */
 public final class HealthGate {
 
-  private static final Duration DEFAULT_MIN_HEALTHY =
-      OptionTable.MIN_HEALTHY.byDefault().orElseThrow();
   private static final int BASELINE_PROCS = 8;
   private static final int MIN_FAILURES = 3;
   private static final double TOLERANCE = 0.05;
@@ -52,9 +50,9 @@ public final class HealthGate {
               || actors.stream().anyMatch(ProcListing.Progress::startFirst);
       Optional<Duration> longest =
           actors.stream().flatMap(one -> one.minHealthy().stream()).max(Comparator.naturalOrder());
-      return new Rules(
-          spec.minHealthy().or(() -> longest).orElse(gated ? DEFAULT_MIN_HEALTHY : Duration.ZERO),
-          gated);
+      Duration byDefault =
+          gated ? OptionTable.MIN_HEALTHY.byDefault().orElseThrow() : Duration.ZERO;
+      return new Rules(spec.minHealthy().or(() -> longest).orElse(byDefault), gated);
     }
   }
 

@@ -55,7 +55,6 @@ public record MeshCommands(
     Succession succession) {
 
   private static final Duration DEFAULT_SCALE_TIMEOUT = Duration.ofMinutes(10);
-  private static final Duration DEFAULT_WATCH = OptionTable.WATCH.byDefault().orElseThrow();
 
   private ControllerContext scope() {
     return mesh.scope();
@@ -316,9 +315,9 @@ public record MeshCommands(
   }
 
   private Rollout.Terms terms(long id, RollMesh request, HealthGate.Rules rules) {
+    Duration watch = request.watch().or(OptionTable.WATCH::byDefault).orElseThrow();
     Rollout.Comparison comparison =
-        new Rollout.Comparison(
-            request.accept().orElse(List.of()), request.watch().orElse(DEFAULT_WATCH).toMillis());
+        new Rollout.Comparison(request.accept().orElse(List.of()), watch.toMillis());
     boolean compares = scope().isService() && !rules.minHealthy().isZero();
     return new Rollout.Terms(
         id,
