@@ -82,6 +82,23 @@ class ActorDeploymentTest {
   @ParameterizedTest
   @NullSource
   @ValueSource(strings = "own-pool")
+  void closeHookThatNeverCompletesDelaysTheSuccessorOnlyUntilTheDeadline(String pool) {
+    supervise(pool, Future::succeededFuture).await();
+    Promise<Void> never = Promise.promise();
+    ((ContextInternal) contexts.get(0)).closeFuture().add(never.future()::onComplete);
+
+    contexts.get(0).runOnContext(turn -> Integer.parseInt("many"));
+
+    try {
+      await().atMost(Duration.ofSeconds(30)).until(() -> contexts.size() == 2);
+    } finally {
+      never.complete();
+    }
+  }
+
+  @ParameterizedTest
+  @NullSource
+  @ValueSource(strings = "own-pool")
   void errorInStartClosesTheResourcesWithoutAStop(String pool) {
     supervise(
             pool,

@@ -52,11 +52,13 @@ class DirectDeploymentTest {
 
   @ParameterizedTest
   @EnumSource
-  void failedStartIsRolledBack(Way way) {
-    Future<String> deployed = deploy(way, new Recording("web", own -> Future.failedFuture("no")));
+  void failedStartIsRolledBackWithItsChildren(Way way) {
+    Deployable child = new Recording("child", own -> Future.succeededFuture());
+    Function<Context, Future<?>> start =
+        own -> vertx.deployVerticle(child).compose(id -> Future.failedFuture("no"));
 
-    assertThatThrownBy(deployed::await).hasMessage("no");
-    assertThat(events).containsExactly("web closes");
+    assertThatThrownBy(deploy(way, new Recording("web", start))::await).hasMessage("no");
+    assertThat(events).containsExactly("child stops", "child closes", "web closes");
     assertThat(vertx.deploymentIDs()).isEmpty();
   }
 
