@@ -107,7 +107,9 @@ public final class DirectDeployment implements Deployment {
     if (started == null) {
       return Future.succeededFuture();
     }
-    started.tryFail(new VertxException("Verticle un-deployed", true));
+    if (!started.future().isComplete()) {
+      started.tryFail(new VertxException("Verticle un-deployed", true));
+    }
     if (started.future().failed()) {
       return CloseHooks.closed(context);
     }
