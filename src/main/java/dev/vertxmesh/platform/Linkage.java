@@ -57,6 +57,9 @@ final class Linkage {
       }
       for (Class<?> checkedClass : user.getNestMembers()) {
         checkReferences(checkedClass);
+        if (!Modifier.isAbstract(checkedClass.getModifiers())) {
+          checkImplementations(checkedClass);
+        }
         if (checkedClass.getSuperclass() != null
             && isPrivate(checkedClass.getSuperclass().getName())) {
           checkOverrides(checkedClass);
@@ -96,6 +99,15 @@ final class Linkage {
           throw missing(
               owner.get() == checkedClass ? checkedClass.getSuperclass() : owner.get(), name);
         }
+      }
+    }
+  }
+
+  /** Checks that no supertype has gained a public abstract method, whose call would throw. */
+  private static void checkImplementations(Class<?> checkedClass) {
+    for (Method method : checkedClass.getMethods()) {
+      if (Modifier.isAbstract(method.getModifiers())) {
+        throw missing(method.getDeclaringClass(), method.getName());
       }
     }
   }

@@ -16,6 +16,7 @@ import java.nio.file.Path;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -46,6 +47,14 @@ class CapabilityTest {
   void applicationRunsWithoutAClass(Capability lost, String renamed)
       throws ReflectiveOperationException {
     assertRunsWithout(lost, new OtherVersion(NEXT, renamed, ""));
+  }
+
+  @Test
+  void applicationRunsWhereAnImplementedInterfaceHasANewMethod()
+      throws ReflectiveOperationException {
+    String owner = "io.vertx.core.internal.deployment.Deployment";
+
+    assertRunsWithout(Capability.INJECTED_CHILDREN, new OtherVersion(NEXT, owner, "identifier"));
   }
 
   @ParameterizedTest
