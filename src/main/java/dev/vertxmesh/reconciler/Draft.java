@@ -326,9 +326,6 @@ final class Draft {
   }
 
   private List<Assignment> merged() {
-    if (slots.size() == 1) {
-      return List.copyOf(slots);
-    }
     Map<Slot, Assignment> bySlot = new LinkedHashMap<>(2 * slots.size());
     for (Assignment one : slots) {
       bySlot.merge(
