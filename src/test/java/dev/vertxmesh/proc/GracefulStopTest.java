@@ -179,7 +179,6 @@ class GracefulStopTest {
     }
 
     private void take(Message<Object> message) {
-      LIFE.add(rank + " takes " + message.body());
       vertx
           .eventBus()
           .localConsumer(
@@ -188,6 +187,8 @@ class GracefulStopTest {
                 LIFE.add(rank + " finished");
                 message.reply("finished");
               });
+      // The tests publish once they see this, so the consumer must exist by then.
+      LIFE.add(rank + " takes " + message.body());
     }
 
     @Override
