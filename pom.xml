@@ -783,7 +783,8 @@
         <version>3.5.4</version>
         <configuration>
           <!-- In a JVM that runs for two minutes, the optimizing compiler costs more than it saves. -->
-          <argLine>${test.fork.options} -XX:TieredStopAtLevel=${test.jit.level}</argLine>
+          <!-- JDK 17 generates a class loader for each method at its 16th reflective call, which GrowthTest would count. -->
+          <argLine>${test.fork.options} -XX:TieredStopAtLevel=${test.jit.level} -Dsun.reflect.inflationThreshold=2147483647</argLine>
           <trimStackTrace>false</trimStackTrace>
           <classpathDependencyExcludes>io.vertx:*:test-jar</classpathDependencyExcludes>
           <groups>${test.groups}</groups>

@@ -1,5 +1,6 @@
 package dev.vertxmesh.growth;
 
+import com.fasterxml.jackson.core.util.InternCache;
 import io.micrometer.core.instrument.MeterRegistry;
 import java.lang.management.ManagementFactory;
 import java.util.HashMap;
@@ -25,6 +26,8 @@ public record Footprint(String histogram, int meters) {
 
   /** Collects the garbage, and counts the rest. */
   public static Footprint measure(MeterRegistry registry) {
+    // Jackson keeps up to 280 names of fields, such as the ids of keys, and then drops them all.
+    InternCache.instance.clear();
     try {
       Object histogram =
           ManagementFactory.getPlatformMBeanServer()

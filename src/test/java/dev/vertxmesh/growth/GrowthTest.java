@@ -1,6 +1,5 @@
 package dev.vertxmesh.growth;
 
-import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import dev.vertxmesh.ActorMesh;
@@ -14,9 +13,12 @@ import io.vertx.core.Vertx;
 import io.vertx.core.VertxBuilder;
 import io.vertx.core.VertxOptions;
 import java.time.Duration;
+import java.util.Map;
 import java.util.UUID;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.IntConsumer;
 import java.util.stream.IntStream;
+import org.awaitility.core.ConditionTimeoutException;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -77,22 +79,38 @@ class GrowthTest {
 
   private void assertNoGrowth(int n, IntConsumer cycle, String ignoredClasses) {
     cycle.accept(n);
+    // The check loads classes of its own, which must not count as growth. So it is rehearsed.
+    Footprint rehearsal = Footprint.measure(registry);
+    awaitNoGrowth(rehearsal, rehearsal, n + 1, cycle, ignoredClasses);
+
     Footprint first = Footprint.measure(registry);
     cycle.accept(4 * n);
     Footprint middle = Footprint.measure(registry);
     cycle.accept(5 * n);
+    awaitNoGrowth(first, middle, n + 1, cycle, ignoredClasses);
+  }
 
-    // Some objects go only after a moment, or in the next cycle after a garbage collection.
-    await()
-        .atMost(Duration.ofSeconds(30))
-        .pollDelay(Duration.ZERO)
-        .pollInterval(Duration.ofMillis(500))
-        .untilAsserted(
-            () -> {
-              cycle.accept(1);
-              assertThat(Footprint.growth(first, middle, Footprint.measure(registry), n + 1))
-                  .allSatisfy(
-                      (type, gain) -> assertThat(type).as("+%s", gain).matches(ignoredClasses));
-            });
+  /**
+   * Some objects go only after a moment, or in the next cycle after a garbage collection. The
+   * condition is no assertion, because the first one that fails loads hundreds of classes.
+   */
+  private void awaitNoGrowth(
+      Footprint first, Footprint middle, int limit, IntConsumer cycle, String ignoredClasses) {
+    AtomicReference<Map<String, Long>> growth = new AtomicReference<>();
+    try {
+      await()
+          .atMost(Duration.ofSeconds(30))
+          .pollDelay(Duration.ZERO)
+          .pollInterval(Duration.ofMillis(500))
+          .until(
+              () -> {
+                cycle.accept(1);
+                growth.set(Footprint.growth(first, middle, Footprint.measure(registry), limit));
+                return growth.get().keySet().stream()
+                    .allMatch(type -> type.matches(ignoredClasses));
+              });
+    } catch (ConditionTimeoutException late) {
+      throw new AssertionError("Only " + ignoredClasses + " may grow, but found " + growth, late);
+    }
   }
 }
