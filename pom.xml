@@ -835,8 +835,22 @@
             <configuration>
               <skip>${test.selected}</skip>
               <reportNameSuffix>slow</reportNameSuffix>
-              <excludedGroups>!slow,computing,timed,${test.excluded.groups}</excludedGroups>
+              <excludedGroups>!slow,computing,heap,timed,${test.excluded.groups}</excludedGroups>
               <forkCount>6</forkCount>
+            </configuration>
+          </execution>
+          <!-- These tests count all objects of their JVM, so no other test may have run in it. -->
+          <execution>
+            <id>heap</id>
+            <phase>pre-integration-test</phase>
+            <goals>
+              <goal>test</goal>
+            </goals>
+            <configuration>
+              <skip>${test.selected}</skip>
+              <reportNameSuffix>heap</reportNameSuffix>
+              <excludedGroups>!heap,${test.excluded.groups}</excludedGroups>
+              <reuseForks>false</reuseForks>
             </configuration>
           </execution>
           <execution>

@@ -28,6 +28,7 @@ import org.junit.jupiter.params.provider.EnumSource;
 
 /** A JVM retains no more objects and meters after 10 n cycles than after n. */
 @Tag("slow")
+@Tag("heap")
 @Timeout(600)
 class GrowthTest {
 
