@@ -140,8 +140,11 @@ public enum Cycle {
   /** The names of the classes that are loaded meanwhile make these grow. */
   public static final String TEXTS = "\\[B|java.lang.String";
 
-  /** A voter remembers the JVMs that have left for a day, and the last 32 in its roster. */
-  static final String DEPARTED_VOTERS = "dev.vertxmesh.quorum.(Peer|Voter|Roster.Fact)";
+  /**
+   * A voter remembers each JVM that has left, with its last reply, for a day. Its roster names the
+   * last 32.
+   */
+  static final String DEPARTED_VOTERS = "dev.vertxmesh.quorum.(Peer|Heartbeat|Voter|Roster.Fact)";
 
   /** The objects of the last 1,000 stops, which an agent keeps to refuse a start that is late. */
   private static final String STOPS =

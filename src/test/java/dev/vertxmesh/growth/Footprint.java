@@ -63,7 +63,8 @@ public record Footprint(String histogram, int meters) {
     return growth;
   }
 
-  private Map<String, Long> objects() {
+  /** The number of live objects, by the name of their class. */
+  Map<String, Long> objects() {
     Map<String, Long> objects = new HashMap<>();
     ROW.matcher(histogram)
         .results()

@@ -1,5 +1,6 @@
 package dev.vertxmesh.growth;
 
+import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import dev.vertxmesh.ActorMesh;
@@ -15,6 +16,7 @@ import io.vertx.core.VertxOptions;
 import java.time.Duration;
 import java.util.Map;
 import java.util.UUID;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.IntConsumer;
 import java.util.stream.IntStream;
@@ -61,8 +63,10 @@ class GrowthTest {
     int port = FreePorts.firstOf(2);
     vertx = OwnVertx.join(measured, options, cluster, port, port);
     ActorMesh feeds = Cycle.offerFeeds(Mesh.create(vertx, Cycle.smallLimits()));
+    AtomicInteger visits = new AtomicInteger();
     Runnable visit =
         () -> {
+          visits.incrementAndGet();
           Vertx passing = OwnVertx.join(Vertx.builder(), cluster, port + 1, port);
           try {
             Cycle.offerFeeds(Mesh.create(passing, Cycle.smallLimits()));
@@ -76,6 +80,20 @@ class GrowthTest {
         2,
         times -> IntStream.range(0, times).forEach(time -> visit.run()),
         Cycle.DEPARTED_VOTERS + "|(?!dev\\.vertxmesh|io\\.vertx).*");
+    assertEachIsRememberedOnce(visits.get());
+  }
+
+  /** The last JVMs that have left are reachable here until their heartbeats have timed out. */
+  private void assertEachIsRememberedOnce(int departures) {
+    await()
+        .atMost(Duration.ofSeconds(30))
+        .pollInterval(Duration.ofMillis(500))
+        .untilAsserted(
+            () ->
+                assertThat(Footprint.measure(registry).objects().entrySet())
+                    .filteredOn(objects -> objects.getKey().matches(Cycle.DEPARTED_VOTERS))
+                    .isNotEmpty()
+                    .allMatch(objects -> objects.getValue() < 2L * departures));
   }
 
   private void assertNoGrowth(int n, IntConsumer cycle, String ignoredClasses) {
