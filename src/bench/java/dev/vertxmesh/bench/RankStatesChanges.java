@@ -27,7 +27,8 @@ public class RankStatesChanges {
   private int next;
   private int pass;
   private final byte[] bytes = new byte[RankStatesSamples.RANKS];
-  private final List<Assignment> procs = RankStatesSamples.healthy(RankStatesSamples.PROCS).slots();
+  private final List<Assignment> procs =
+      RankStatesSamples.healthy(RankStatesSamples.PROCS).slots().all();
   private Assignments health;
   private ActorStates actors;
 

@@ -87,7 +87,7 @@ public class RankStatesReports {
   @Benchmark
   public Assignments takenIn() {
     pass++;
-    Assignment proc = health.slots().get(0);
+    Assignment proc = new Assignment(Ranks.of(0), health.slots().get(0).orElseThrow());
     List<Report> reports =
         List.of(
             RankStatesSamples.report(proc, pass % 2 == 0 ? changed : others, Status.STOPPING),

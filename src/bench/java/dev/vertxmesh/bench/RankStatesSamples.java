@@ -63,7 +63,7 @@ final class RankStatesSamples {
     Assignments healthy = healthy(PROCS);
     return apply(
         healthy,
-        healthy.slots().stream()
+        healthy.slots().all().stream()
             .map(one -> report(one, one.ranks().intersect(ranks), Status.STOPPING))
             .toList());
   }

@@ -7,6 +7,7 @@ import dev.vertxmesh.protocol.ReplyFailures;
 import dev.vertxmesh.protocol.Term;
 import dev.vertxmesh.reconciler.Assignments.Assignment;
 import dev.vertxmesh.reconciler.Instance;
+import dev.vertxmesh.reconciler.Slots;
 import dev.vertxmesh.registry.ControllerRecord;
 import dev.vertxmesh.registry.ControllerStore;
 import dev.vertxmesh.registry.Quorum;
@@ -22,9 +23,9 @@ import java.util.List;
 public final class StoredRanks {
 
   /** The record that was decoded last, because many queries may time out together. */
-  private volatile Decoded last = new Decoded(new Term(0, 0), -1, List.of());
+  private volatile Decoded last = new Decoded(new Term(0, 0), -1, Slots.NONE);
 
-  private record Decoded(Term term, long generation, List<Assignment> slots) {}
+  private record Decoded(Term term, long generation, Slots slots) {}
 
   /**
    * Whether a query has failed because its controller is lost, or has left before a successor has
@@ -49,29 +50,26 @@ public final class StoredRanks {
                     .orElse(List.of()));
   }
 
-  private List<Assignment> slotsOf(ControllerRecord record) {
+  private Slots slotsOf(ControllerRecord record) {
     Decoded known = last;
     if (!known.term().equals(record.term()) || known.generation() != record.generation()) {
-      List<Assignment> slots = SavedMesh.of(record).state().plan().assignments().slots();
+      Slots slots = SavedMesh.of(record).state().plan().assignments().slots();
       known = new Decoded(record.term(), record.generation(), slots);
       last = known;
     }
     return known.slots();
   }
 
-  private static List<Running> serving(
-      List<Assignment> slots, List<String> reachable, FindRanks query) {
+  private static List<Running> serving(Slots slots, List<String> reachable, FindRanks query) {
     List<Running> running = new ArrayList<>();
-    for (Assignment one : slots) {
+    for (Assignment one : slots.of(query.ranks())) {
       Instance current = one.slot().current();
       String agent = current.member().name();
-      if (one.ranks().intersects(query.ranks())
-          && current.isServing()
+      if (current.isServing()
           && current.incarnation() > query.after()
           && !agent.equals(query.gone())
           && reachable.contains(current.member().node())) {
-        running.add(
-            new Running(agent, one.ranks().intersect(query.ranks()), current.incarnation()));
+        running.add(new Running(agent, one.ranks(), current.incarnation()));
       }
     }
     return running;

@@ -48,7 +48,7 @@ public final class OlderActorControllers {
   public Future<ProcListing.Progress> follow(
       String actors, ProcListing listing, Assignments procs) {
     List<Move> due = new ArrayList<>();
-    for (Assignment one : procs.slots()) {
+    for (Assignment one : procs.slots().all()) {
       Slot slot = one.slot();
       if (slot.replacement().isPresent() && !slot.is(Stage.STARTING)) {
         Instance other = slot.is(Stage.REVERTING) ? slot.replacement().get() : slot.current();

@@ -19,6 +19,7 @@ import dev.vertxmesh.reconciler.Rollout.State;
 import dev.vertxmesh.reconciler.Shape;
 import dev.vertxmesh.reconciler.Slot;
 import dev.vertxmesh.reconciler.Slot.Outcome;
+import dev.vertxmesh.reconciler.SlotState;
 import dev.vertxmesh.reconciler.Stop;
 import io.vertx.core.json.JsonObject;
 import java.time.Duration;
@@ -204,9 +205,10 @@ public record ReleasedState(
       Assignments assignments,
       long procEpoch,
       boolean exhausted) {
-    Ranks givenUp = assignments.ranks(slot -> slot.outcome() == Outcome.GIVEN_UP);
-    Ranks waiting = assignments.ranks(slot -> slot.isPending() && slot.candidate().isEmpty());
-    Ranks starting = assignments.ranks(Slot::isPending).minus(waiting);
+    Ranks givenUp = assignments.slots().ranks(slot -> slot.outcome() == Outcome.GIVEN_UP);
+    Ranks waiting =
+        assignments.slots().ranks(slot -> slot.isPending() && slot.candidate().isEmpty());
+    Ranks starting = assignments.slots().ranks(SlotState::isPending).minus(waiting);
     List<Begun> begun =
         Stream.of(new Begun(waiting, starting, false, Duration.ZERO))
             .filter(any -> !waiting.union(starting).isEmpty())
@@ -216,9 +218,9 @@ public record ReleasedState(
         order(specs, desired.rollout(), assignments),
         !desired.terminating() && !exhausted,
         where(specs.apply(desired.rollout().target()), desired.shape(), assignments, procEpoch),
-        RankReport.together(assignments.slots().stream().map(ReleasedState::report)),
+        RankReport.together(assignments.slots().all().stream().map(ReleasedState::report)),
         new Restarts(List.of(), begun, desired.stopped(), givenUp),
-        assignments.ranks(Slot::isIntentionallyDown));
+        assignments.slots().ranks(SlotState::isIntentionallyDown));
   }
 
   private static RankReport report(Assignment one) {
@@ -230,7 +232,7 @@ public record ReleasedState(
       IntFunction<SpawnMesh> specs, Rollout rollout, Assignments assignments) {
     IntFunction<Version> version = number -> new Version(number, specs.apply(number));
     Map<Integer, Ranks> outdated = new TreeMap<>();
-    for (Assignment one : assignments.slots()) {
+    for (Assignment one : assignments.slots().all()) {
       if (!one.slot().isIntentionallyDown() && one.slot().version() != rollout.target()) {
         outdated.merge(one.slot().version(), one.ranks(), Ranks::union);
       }
@@ -246,14 +248,14 @@ public record ReleasedState(
     Map<Integer, Long> incarnations = new TreeMap<>();
     if (startsProcs(spec)) {
       for (int rank : assignments.ranks().stream().toArray()) {
-        Instance proc = assignments.slotOf(rank).orElseThrow().current();
+        Instance proc = assignments.slots().get(rank).orElseThrow().current();
         held.merge(proc.member(), Ranks.of(rank), Ranks::union);
         incarnations.put(rank, Math.max(1, proc.incarnation()));
       }
     } else {
       for (Ranks left = assignments.ranks(); !left.isEmpty(); ) {
         Ranks block = left.intersect(shape.block(shape.blockOf(left.first())));
-        Member member = assignments.slotOf(left.first()).orElseThrow().current().member();
+        Member member = assignments.slots().get(left.first()).orElseThrow().current().member();
         held.merge(member, block, Ranks::union);
         incarnations.put(List.copyOf(held.keySet()).indexOf(member), member.incarnation());
         left = left.minus(block);

@@ -393,7 +393,10 @@ final class ControlledMesh implements MeshLifecycle, PlanRunner.Listener {
         register();
       }
     }
-    finder.onChange();
+    if (publisher.log().unsaved() > UNSAVED_NOTICES / 2) {
+      succession.changed();
+    }
+    finder.onChange(plan.assignments().changedSince(before));
     if (changed && mesh.phase() == Phase.STARTING) {
       barrier.onChange();
     }
@@ -491,7 +494,7 @@ final class ControlledMesh implements MeshLifecycle, PlanRunner.Listener {
             && mesh.phase() == Phase.RUNNING
             && members.procs().filter(ProcWatcher::isOrphaned).isEmpty()
             && (mesh.policy().direct()
-                || mesh.assignments().anyMatch(slot -> slot.outcome() == Outcome.GIVEN_UP));
+                || mesh.slots().anyMatch(slot -> slot.outcome() == Outcome.GIVEN_UP));
     if (!revivable) {
       finishTermination(message);
     } else if (!mesh.isExhausted()) {
@@ -548,7 +551,7 @@ final class ControlledMesh implements MeshLifecycle, PlanRunner.Listener {
   boolean isAtRest() {
     return mesh.phase() == Phase.RUNNING
         && !mesh.isEditing()
-        && !mesh.assignments().anyMatch(slot -> !slot.isSteady())
+        && !mesh.slots().anyMatch(slot -> !slot.isSteady())
         && members.observer().hosts().all().stream()
             .allMatch(host -> host.accepting() && !host.drained());
   }

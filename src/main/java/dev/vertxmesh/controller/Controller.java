@@ -19,7 +19,7 @@ import dev.vertxmesh.protocol.ErrorCode;
 import dev.vertxmesh.protocol.InternalNames;
 import dev.vertxmesh.protocol.OfferKind;
 import dev.vertxmesh.protocol.Term;
-import dev.vertxmesh.reconciler.Slot;
+import dev.vertxmesh.reconciler.SlotState;
 import dev.vertxmesh.registry.ControllerQuorum;
 import dev.vertxmesh.registry.ControllerStore.Fenced;
 import dev.vertxmesh.registry.Lineage;
@@ -135,7 +135,7 @@ final class Controller {
 
   /** Whether any of {@code ranks} has failed, and will not be restarted. */
   boolean hasGivenUp(Ranks ranks) {
-    return mesh.ranks(Slot::hasFailed).intersects(ranks);
+    return mesh.ranks(SlotState::hasFailed).intersects(ranks);
   }
 
   // Spawning

@@ -18,12 +18,13 @@ import dev.vertxmesh.model.Status;
 import dev.vertxmesh.model.Vocabulary;
 import dev.vertxmesh.protocol.MeshState;
 import dev.vertxmesh.reconciler.Assignments;
-import dev.vertxmesh.reconciler.Assignments.Placed;
 import dev.vertxmesh.reconciler.Deployment;
+import dev.vertxmesh.reconciler.Group;
+import dev.vertxmesh.reconciler.InstanceState;
 import dev.vertxmesh.reconciler.Member;
 import dev.vertxmesh.reconciler.Policy;
 import dev.vertxmesh.reconciler.Rollout;
-import dev.vertxmesh.reconciler.Slot;
+import dev.vertxmesh.reconciler.SlotState;
 import dev.vertxmesh.service.ServiceText;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -53,7 +54,7 @@ record MeshStatus(
     ControllerContext scope = mesh.scope();
     EventLog log = publisher.log();
     Assignments assignments = mesh.assignments();
-    Ranks alive = assignments.ranks(slot -> !slot.status().isTerminated());
+    Ranks alive = assignments.slots().ranks(slot -> !slot.status().isTerminated());
     Optional<MeshEvent> reason = log.stop().or(log::latestProblem);
     boolean failed =
         log.stop().isEmpty()
@@ -67,7 +68,16 @@ record MeshStatus(
         assignments.extent(),
         members.shape().places(),
         running ? Status.RUNNING : failed ? Status.FAILED : Status.STOPPED,
-        reason.map(this::describe).orElse(""),
+        reason
+            .map(this::describe)
+            .map(
+                text ->
+                    events
+                        .outage()
+                        .describe()
+                        .map(all -> all + ". The latest event: " + text)
+                        .orElse(text))
+            .orElse(""),
         statuses(),
         events.unreachable().intersect(alive),
         publisher.stalled().intersect(alive),
@@ -105,7 +115,7 @@ record MeshStatus(
 
   private MeshState.DesiredState desired() {
     int target = mesh.rollout().target();
-    Predicate<Slot> ready = slot -> !slot.isIntentionallyDown() && slot.current().isServing();
+    Predicate<SlotState> ready = slot -> !slot.isIntentionallyDown() && slot.current().isServing();
     return new MeshState.DesiredState(
         mesh.desired().generation(),
         mesh.ranks(slot -> !slot.isIntentionallyDown()).size(),
@@ -147,9 +157,9 @@ record MeshStatus(
    */
   private List<MeshState.Unconfirmed> unconfirmed() {
     Map<String, Ranks> byHost = new TreeMap<>();
-    for (Placed placed : mesh.assignments().instances()) {
-      Member member = placed.instance().member();
-      if (placed.instance().stop().isPresent()
+    for (Group<InstanceState> placed : mesh.assignments().instanceStates()) {
+      Member member = placed.state().member();
+      if (placed.state().stop().isPresent()
           && !member.host().isEmpty()
           && mesh.scope().kind() != Policy.Kind.EXTERNAL
           && (mesh.isLost(member) || mesh.phase() == Phase.ENDED)) {

@@ -2,6 +2,7 @@ package dev.vertxmesh.http;
 
 import dev.vertxmesh.http.Jvms.Jvm;
 import dev.vertxmesh.model.Cause;
+import dev.vertxmesh.model.FrequentCauses;
 import dev.vertxmesh.model.JobStatus;
 import dev.vertxmesh.model.KeyState;
 import dev.vertxmesh.model.MeshEvent;
@@ -166,6 +167,10 @@ record CallView(Cluster cluster, Jvms jvms, Declared call, Optional<Jvm> owner) 
                 List.copyOf(places.entrySet()),
                 place -> JsonObject.of("jvm", place.getKey(), "running", place.getValue())))
         .put("problems", problems(state, keys));
+    if (state.status() == Status.FAILED
+        && json.getInteger("size") - state.running().size() >= FrequentCauses.OUTAGE) {
+      json.put("outage", state.message());
+    }
     if (!doubtful.isEmpty()) {
       json.put("unknown", "its JVM does not answer, or has no quorum");
     }
@@ -183,6 +188,7 @@ record CallView(Cluster cluster, Jvms jvms, Declared call, Optional<Jvm> owner) 
     if (keys.isEmpty()) {
       state.statuses().stream()
           .filter(run -> run.status() != Status.RUNNING)
+          .limit(MAX_PROBLEMS)
           .forEach(run -> found.add(problem(state, run)));
     }
     if (!state.outOfReach().isEmpty()) {

@@ -1,11 +1,13 @@
 package dev.vertxmesh.model;
 
 import java.util.ArrayList;
-import java.util.Collections;
+import java.util.Comparator;
+import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.stream.Stream;
 
 /**
  * The events of each rank since it last ran: how it terminated, and whether it is being restarted.
@@ -13,62 +15,80 @@ import java.util.Optional;
  */
 public final class RankHistory {
 
-  private final Map<MeshEvent, Ranks> events = new LinkedHashMap<>();
-  private Ranks restarting = Ranks.none();
+  private final Map<MeshEvent, Entry> events = new LinkedHashMap<>();
+
+  /** The entries of each rank, oldest first. */
+  private RankMap<List<Entry>> byRank = RankMap.empty();
+
+  private Ranks ranks = Ranks.none();
+  private long added;
+
+  /** An event without its ranks, and the ranks that still have it. */
+  private static final class Entry {
+    private final MeshEvent event;
+    private final long number;
+    private Ranks ranks = Ranks.none();
+
+    Entry(MeshEvent event, long number) {
+      this.event = event;
+      this.number = number;
+    }
+  }
 
   /** Adds an event. Returns it for the ranks that did not have it yet, or empty for a duplicate. */
   public Optional<MeshEvent> add(MeshEvent event) {
-    MeshEvent key = event.withRanks(Ranks.none());
-    Ranks before = events.get(key);
-    Ranks added = before == null ? event.ranks() : event.ranks().minus(before);
-    if (before != null && added.isEmpty()) {
+    int known = events.size();
+    Entry entry =
+        events.computeIfAbsent(event.withRanks(Ranks.none()), key -> new Entry(key, ++added));
+    Ranks fresh = event.ranks().minus(entry.ranks);
+    if (events.size() == known && fresh.isEmpty()) {
       return Optional.empty();
     }
-    if (event.isComingBack()) {
-      if (restarting.intersects(added)) {
-        forgetEarlierAttempts(added);
-      }
-      restarting = restarting.union(added);
-    }
-    events.put(key, before == null ? added : before.union(added));
-    return Optional.of(event.withRanks(added));
+    entry.ranks = entry.ranks.union(fresh);
+    byRank
+        .groups(fresh)
+        .forEach(
+            (earlier, some) -> {
+              int attempt = event.isComingBack() ? startOfLatestAttempt(earlier) : 0;
+              forget(earlier.subList(0, attempt), some);
+              Stream<Entry> kept = earlier.stream().skip(attempt);
+              byRank = byRank.with(some, Stream.concat(kept, Stream.of(entry)).toList());
+            });
+    byRank = byRank.with(fresh.minus(ranks), List.of(entry));
+    ranks = ranks.union(fresh);
+    return Optional.of(event.withRanks(fresh));
   }
 
-  private void forgetEarlierAttempts(Ranks ranks) {
-    List<Map.Entry<MeshEvent, Ranks>> latestFirst = new ArrayList<>(events.entrySet());
-    Collections.reverse(latestFirst);
-    Ranks superseded = Ranks.none();
-    for (Map.Entry<MeshEvent, Ranks> event : latestFirst) {
-      if (event.getValue().intersects(ranks)) {
-        if (event.getKey().isComingBack()) {
-          superseded = superseded.union(event.getValue().intersect(ranks));
-        }
-        forget(event.getKey(), superseded);
-      }
+  /** The position after the last announcement of a restart; 0 if there is none. */
+  private static int startOfLatestAttempt(List<Entry> entries) {
+    int position = entries.size();
+    while (position > 0 && !entries.get(position - 1).event.isComingBack()) {
+      position--;
     }
+    return position;
   }
 
-  private void forget(MeshEvent event, Ranks ranks) {
-    Ranks eventRanks = events.get(event);
-    if (eventRanks.intersects(ranks)) {
-      Ranks remaining = eventRanks.minus(ranks);
-      if (remaining.isEmpty()) {
-        events.remove(event);
-      } else {
-        events.put(event, remaining);
+  private void forget(List<Entry> entries, Ranks some) {
+    for (Entry entry : entries) {
+      entry.ranks = entry.ranks.minus(some);
+      if (entry.ranks.isEmpty()) {
+        events.remove(entry.event);
       }
     }
   }
 
   /** Drops the events of ranks that are running again. */
   public void forget(Ranks running) {
-    restarting = restarting.minus(running);
-    List.copyOf(events.keySet()).forEach(event -> forget(event, running));
+    Ranks known = ranks.intersect(running);
+    byRank.groups(known).forEach(this::forget);
+    byRank = byRank.without(known);
+    ranks = ranks.minus(known);
   }
 
   public void clear() {
     events.clear();
-    restarting = Ranks.none();
+    byRank = RankMap.empty();
+    ranks = Ranks.none();
   }
 
   /** How many different events there are. */
@@ -78,13 +98,22 @@ public final class RankHistory {
 
   /** The ranks with an event. */
   public Ranks ranks() {
-    return events.values().stream().reduce(Ranks.none(), Ranks::union);
+    return ranks;
   }
 
   /** The events in their order, each with its ranks. */
   public List<MeshEvent> events() {
-    return events.entrySet().stream()
-        .map(entry -> entry.getKey().withRanks(entry.getValue()))
-        .toList();
+    return events.values().stream().map(entry -> entry.event.withRanks(entry.ranks)).toList();
+  }
+
+  /** The events of these ranks in their order, each with those of the ranks that have it. */
+  public List<MeshEvent> events(Ranks among) {
+    Map<Entry, Ranks> found = new HashMap<>();
+    byRank
+        .groups(among)
+        .forEach((entries, some) -> entries.forEach(one -> found.merge(one, some, Ranks::union)));
+    List<Entry> entries = new ArrayList<>(found.keySet());
+    entries.sort(Comparator.comparingLong(entry -> entry.number));
+    return entries.stream().map(entry -> entry.event.withRanks(found.get(entry))).toList();
   }
 }

@@ -24,6 +24,9 @@ public final class Ranks {
   /** The maximum ratio between the run counts of the two halves of a tree. */
   private static final int MAX_IMBALANCE = 3;
 
+  /** A tree is walked, and not copied, for a set that has this many times fewer runs. */
+  private static final int MIN_RATIO_TO_WALK = 16;
+
   private static final Ranks NONE = new Ranks();
 
   /** The start and end of each run, strictly ascending. A tree stores only its outermost bounds. */
@@ -141,7 +144,7 @@ public final class Ranks {
   }
 
   public Ranks union(Ranks other) {
-    return combine(other, (here, there) -> here || there);
+    return isEmpty() ? other : combine(other, (here, there) -> here || there);
   }
 
   public Ranks intersect(Ranks other) {
@@ -151,11 +154,11 @@ public final class Ranks {
     if (size == 1) {
       return other.intersect(this);
     }
-    return other.spans(this) ? this : combine(other, (here, there) -> here && there);
+    return spans(other) ? other : combine(other, (here, there) -> here && there);
   }
 
   public Ranks minus(Ranks other) {
-    return other.spans(this) ? NONE : combine(other, (here, there) -> here && !there);
+    return isEmpty() ? this : combine(other, (here, there) -> here && !there);
   }
 
   /** Returns these ranks with {@code by}, which may be negative, added to each. */
@@ -174,12 +177,41 @@ public final class Ranks {
   }
 
   public boolean contains(int rank) {
-    if (!halves.isEmpty()) {
-      return halves.get(rank < halves.get(1).first() ? 0 : 1).contains(rank);
+    return !halves.isEmpty() ? halfOf(rank).contains(rank) : isOdd(boundsUpTo(rank));
+  }
+
+  /** The lowest rank from {@code rank} on; {@link Long#MAX_VALUE} if there is none. */
+  long ceiling(long rank) {
+    if (isEmpty() || rank >= end()) {
+      return Long.MAX_VALUE;
     }
+    if (!halves.isEmpty()) {
+      return halves.get(rank < halves.get(0).end() ? 0 : 1).ceiling(rank);
+    }
+    int passed = boundsUpTo((int) rank);
+    return isOdd(passed) ? rank : bounds[passed];
+  }
+
+  /** Whether all ranks of a half-open range, which is not empty, are in this set. */
+  boolean covers(long start, long end) {
+    if (isEmpty() || end > end()) {
+      return false;
+    }
+    if (!halves.isEmpty()) {
+      return halfOf((int) start).covers(start, end);
+    }
+    int passed = boundsUpTo((int) start);
+    return isOdd(passed) && end <= bounds[passed];
+  }
+
+  private Ranks halfOf(int rank) {
+    return halves.get(rank < halves.get(1).first() ? 0 : 1);
+  }
+
+  /** How many bounds of a leaf are not above {@code rank}. */
+  private int boundsUpTo(int rank) {
     int position = Arrays.binarySearch(bounds, rank);
-    int boundsUpToRank = position >= 0 ? position + 1 : -position - 1;
-    return isOdd(boundsUpToRank);
+    return position >= 0 ? position + 1 : -position - 1;
   }
 
   public boolean containsAll(Ranks other) {
@@ -236,6 +268,7 @@ public final class Ranks {
   public boolean equals(Object other) {
     return other instanceof Ranks ranks
         && size == ranks.size
+        && boundCount == ranks.boundCount
         && (this == ranks || Arrays.equals(allBounds(), ranks.allBounds()));
   }
 
@@ -248,7 +281,7 @@ public final class Ranks {
    * Formats the ranks for a message: {@code rank 3} or {@code ranks 0-3,8}, abbreviated if long.
    */
   public String named() {
-    if (runs().size() <= MAX_NAMED) {
+    if (boundCount / 2 <= MAX_NAMED) {
       return (size() == 1 ? "rank " : "ranks ") + this;
     }
     StringJoiner first = new StringJoiner(",", size() + " ranks (", ", …)");
@@ -288,6 +321,13 @@ public final class Ranks {
       return this;
     }
 
+    /** Adds those of the ranks that are in a half-open range, which is not empty. */
+    Builder addAll(Ranks ranks, int fromInclusive, int toExclusive) {
+      return ranks.covers(fromInclusive, toExclusive)
+          ? addRange(fromInclusive, toExclusive)
+          : addAll(ranks.intersect(range(fromInclusive, toExclusive)));
+    }
+
     public Ranks build() {
       runs.sort(Comparator.comparingInt(Run::start));
       int[] bounds = new int[2 * runs.size()];
@@ -324,7 +364,7 @@ public final class Ranks {
 
   /**
    * Applies a set operation. Descends into the larger tree while the other set overlaps only one of
-   * its halves.
+   * its halves, or is much smaller.
    */
   private Ranks combine(Ranks other, Membership membership) {
     if (!other.halves.isEmpty() && other.boundCount > boundCount) {
@@ -334,6 +374,9 @@ public final class Ranks {
     if (other.isEmpty()) {
       return keepsRest ? this : NONE;
     }
+    if (other.spans(this) && !membership.test(false, true)) {
+      return membership.test(true, true) ? this : NONE;
+    }
     if (!halves.isEmpty()) {
       Ranks lower = halves.get(0);
       Ranks upper = halves.get(1);
@@ -342,6 +385,12 @@ public final class Ranks {
       }
       if (other.first() >= upper.first()) {
         return join(keepsRest ? lower : NONE, upper.combine(other, membership));
+      }
+      if (other.boundCount <= boundCount / MIN_RATIO_TO_WALK) {
+        Ranks below = range(0, upper.first());
+        return join(
+            lower.combine(other.intersect(below), membership),
+            upper.combine(other.minus(below), membership));
       }
     }
     return merge(allBounds(), other.allBounds(), membership);
@@ -394,7 +443,7 @@ public final class Ranks {
   }
 
   /** One more than the highest rank of a set that is not empty. */
-  private int end() {
+  int end() {
     return bounds[bounds.length - 1];
   }
 

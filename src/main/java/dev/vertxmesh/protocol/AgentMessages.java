@@ -31,7 +31,7 @@ public final class AgentMessages {
    * Anyone → agent: send the states of your ranks. From a controller, this also renews its lease.
    *
    * @param renewal the controller's lease; absent in messages from others
-   * @param ended ranks that the sender knows to have terminated: the answer leaves them out; absent
+   * @param ended ranks that the answer leaves out, such as those known to have terminated; absent
    *     if there are none
    */
   public record GetStates(String mesh, Optional<Renewal> renewal, Optional<Ranks> ended) {

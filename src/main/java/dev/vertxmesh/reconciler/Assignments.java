@@ -2,29 +2,43 @@ package dev.vertxmesh.reconciler;
 
 import dev.vertxmesh.model.Extent;
 import dev.vertxmesh.model.Ranks;
+import dev.vertxmesh.model.Status;
 import dev.vertxmesh.reconciler.Change.Reason;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Optional;
+import java.util.function.Consumer;
 import java.util.function.Predicate;
 
 /**
- * The reconciler's decisions for the ranks of a mesh. Ranks with equal slots share an entry, so the
- * cost depends on how many different slots there are, not on the number of ranks.
+ * The reconciler's decisions for the ranks of a mesh.
  *
  * @param announced the shape that clients know
  * @param extent the extent of all ranks that have a slot; during scaling, the larger of the two
  *     extents
- * @param leftovers instances that no longer serve their ranks, and may still run
  * @param incarnation the highest incarnation used so far
  */
 public record Assignments(
     Shape announced,
     Extent extent,
-    List<Assignment> slots,
-    List<Placed> leftovers,
+    Slots slots,
+    Leftovers leftovers,
     List<Exclusion> exclusions,
     long incarnation) {
+
+  /** The assignments as plain lists, in which they are stored. */
+  public record Listed(
+      Shape announced,
+      Extent extent,
+      List<Assignment> slots,
+      List<Placed> leftovers,
+      List<Exclusion> exclusions,
+      long incarnation) {
+
+    public Assignments indexed() {
+      return new Assignments(
+          announced, extent, Slots.of(slots), Leftovers.of(leftovers), exclusions, incarnation);
+    }
+  }
 
   /** The slot of some ranks. */
   public record Assignment(Ranks ranks, Slot slot) {}
@@ -48,8 +62,7 @@ public record Assignments(
             : Slot.of(1, Instance.NONE, Slot.Outcome.NONE)
                 .with(Change.of(Reason.SPAWN, "", 1, 0, 0));
     Ranks all = Ranks.range(0, shape.extent().ranks());
-    return new Assignments(
-        shape, shape.extent(), List.of(new Assignment(all, slot)), List.of(), List.of(), 0);
+    return adopted(shape, List.of(new Assignment(all, slot)), Ranks.none(), 0);
   }
 
   /** Builds the assignments of a running mesh whose previous controller did not store any. */
@@ -69,8 +82,8 @@ public record Assignments(
       all.add(new Assignment(pending, slot.with(restart)));
       all.add(new Assignment(one.ranks().minus(pending), slot));
     }
-    all.removeIf(one -> one.ranks().isEmpty());
-    return new Assignments(shape, shape.extent(), all, List.of(), List.of(), incarnation);
+    return new Assignments(
+        shape, shape.extent(), Slots.of(all), Leftovers.NONE, List.of(), incarnation);
   }
 
   /** Returns a copy whose new incarnations are above {@code last}. */
@@ -83,35 +96,39 @@ public record Assignments(
     return Ranks.range(0, extent.ranks());
   }
 
-  public Ranks ranks(Predicate<Slot> test) {
-    return select(slots, test);
+  public Listed listed() {
+    return new Listed(announced, extent, slots.all(), leftovers.all(), exclusions, incarnation);
   }
 
-  static Ranks select(List<Assignment> slots, Predicate<Slot> test) {
-    List<Assignment> selected = slots.stream().filter(one -> test.test(one.slot())).toList();
-    if (selected.size() == 1) {
-      return selected.get(0).ranks();
+  /** The ranks whose slots or leftovers differ from those of {@code earlier}. */
+  public Ranks changedSince(Assignments earlier) {
+    return slots.differences(earlier.slots).union(leftovers.differences(earlier.leftovers));
+  }
+
+  /** The states of all instances that may be running: leftovers, current ones and replacements. */
+  public List<Group<InstanceState>> instanceStates() {
+    List<Group<InstanceState>> all = new ArrayList<>(leftovers.states());
+    for (Group<SlotState> one : slots.states()) {
+      if (one.state().current().isAlive()) {
+        all.add(new Group<>(one.ranks(), one.state().current()));
+      }
+      one.state()
+          .replacement()
+          .filter(Instance::isAlive)
+          .ifPresent(next -> all.add(new Group<>(one.ranks(), next)));
     }
-    Ranks.Builder ranks = Ranks.builder();
-    selected.forEach(one -> ranks.addAll(one.ranks()));
-    return ranks.build();
+    return all;
   }
 
-  public boolean anyMatch(Predicate<Slot> test) {
-    return slots.stream().anyMatch(one -> test.test(one.slot()));
+  /** The ranks that may have a running instance whose state passes {@code test}. */
+  public Ranks ranksWithInstance(Predicate<InstanceState> test) {
+    return Group.ranksOf(instanceStates(), test);
   }
 
-  public Optional<Slot> slotOf(int rank) {
-    return slots.stream()
-        .filter(one -> one.ranks().contains(rank))
-        .findFirst()
-        .map(one -> one.slot);
-  }
-
-  /** All instances that may be running: the current ones, replacements and leftovers. */
-  public List<Placed> instances() {
-    List<Placed> all = new ArrayList<>(leftovers);
-    for (Assignment one : slots) {
+  /** The instances of these ranks that may be running. */
+  public List<Placed> instancesOf(Ranks ranks) {
+    List<Placed> all = new ArrayList<>(leftovers.of(ranks));
+    for (Assignment one : slots.of(ranks)) {
       if (one.slot().current().isAlive()) {
         all.add(new Placed(one.ranks(), one.slot().current()));
       }
@@ -121,5 +138,41 @@ public record Assignments(
           .ifPresent(next -> all.add(new Placed(one.ranks(), next)));
     }
     return all;
+  }
+
+  /** All such instances. There may be one for each rank, so this is not for the path of events. */
+  public List<Placed> instances() {
+    return instancesOf(Ranks.range(0, Integer.MAX_VALUE));
+  }
+
+  /** The instances that are starting on the members that pass {@code test}. */
+  public List<Placed> startingOn(Predicate<Member> test) {
+    List<Placed> all =
+        new ArrayList<>(leftovers.select(one -> one.isStarting() && test.test(one.member())));
+    for (Group<SlotState> one : slots.states()) {
+      Consumer<Instance> add =
+          instance -> {
+            if (instance.isStarting() && test.test(instance.member())) {
+              all.add(new Placed(one.ranks(), instance));
+            }
+          };
+      one.state().starting().ifPresent(add);
+      one.state().replacement().ifPresent(add);
+    }
+    return all;
+  }
+
+  /**
+   * The instances of these ranks to start or to stop. Each stays a step until its result is
+   * observed, and may be sent any number of times.
+   */
+  public List<Placed> stepsOf(Ranks ranks) {
+    return instancesOf(ranks).stream()
+        .filter(placed -> !placed.instance().isUnreleased())
+        .filter(
+            placed ->
+                placed.instance().stop().isPresent()
+                    || placed.instance().status() == Status.NOT_EXIST)
+        .toList();
   }
 }

@@ -8,7 +8,6 @@ import dev.vertxmesh.model.Ranks;
 import dev.vertxmesh.model.Status;
 import dev.vertxmesh.reconciler.Assignments.Assignment;
 import dev.vertxmesh.reconciler.Assignments.Exclusion;
-import dev.vertxmesh.reconciler.Assignments.Placed;
 import dev.vertxmesh.reconciler.Observed.Target;
 import dev.vertxmesh.reconciler.Plan.Announcement;
 import dev.vertxmesh.reconciler.Plan.End;
@@ -31,7 +30,7 @@ final class Draft {
   final Policy policy;
   final Observed observed;
   final long now;
-  final List<Placed> leftovers;
+
   final List<Exclusion> exclusions;
   final List<Plan.Failure> failures = new ArrayList<>();
 
@@ -46,7 +45,9 @@ final class Draft {
   private final List<End> ends = new ArrayList<>();
   private final Map<Announcement, Ranks> announcements = new LinkedHashMap<>();
   private final Map<Waiting, Ranks> waiting = new LinkedHashMap<>();
-  private List<Assignment> slots;
+  private Slots slots;
+  private Leftovers leftovers;
+  private Ranks backingOff = Ranks.none();
   private long incarnation;
   private long wakeUp = Plan.NEVER;
 
@@ -60,7 +61,7 @@ final class Draft {
     this.announced = assignments.announced();
     this.extent = assignments.extent();
     this.slots = assignments.slots();
-    this.leftovers = new ArrayList<>(assignments.leftovers());
+    this.leftovers = assignments.leftovers();
     this.exclusions = new ArrayList<>(assignments.exclusions());
     this.incarnation = assignments.incarnation();
     exclusions.removeIf(exclusion -> exclusion.until() <= now);
@@ -98,7 +99,7 @@ final class Draft {
         observed.check().proven()
             && rollout().isGated()
             && policy.startFirst()
-            && ranks(slot -> policy.stopsFirst(slot.current().version())).isEmpty();
+            && !slots.anyMatch(slot -> policy.stopsFirst(slot.current().version()));
     return batched ? (desired.shape().size() + 3) / 4 : rollout().terms().budget();
   }
 
@@ -106,19 +107,16 @@ final class Draft {
     return Ranks.range(0, extent.ranks());
   }
 
-  List<Assignment> slots() {
+  Slots slots() {
     return slots;
   }
 
-  Ranks ranks(Predicate<Slot> test) {
-    return Assignments.select(slots, test);
+  Leftovers leftovers() {
+    return leftovers;
   }
 
-  Ranks leftoverRanks(Predicate<Instance> test) {
-    return leftovers.stream()
-        .filter(leftover -> test.test(leftover.instance()))
-        .map(Placed::ranks)
-        .reduce(Ranks.none(), Ranks::union);
+  Ranks ranks(Predicate<SlotState> test) {
+    return slots.ranks(test);
   }
 
   boolean isLost(Member member) {
@@ -139,52 +137,56 @@ final class Draft {
         : Optional.empty();
   }
 
+  /** The ranks whose procs do not run, and are not restarted. */
+  Ranks withoutProc() {
+    Ranks.Builder ranks = Ranks.builder();
+    for (int block = 0; block < observed.targets().size(); block++) {
+      if (observed.targets().get(block).state() == Target.State.ENDED) {
+        ranks.addAll(desired.shape().block(block));
+      }
+    }
+    return ranks.build();
+  }
+
   // Editing
 
-  /** Applies {@code rule} to the slots that pass {@code test}. */
-  void update(Predicate<Slot> test, Rule rule) {
-    update(all(), test, rule);
+  /** Applies {@code rule} to the slots whose state passes {@code test}. */
+  void update(Predicate<SlotState> test, Rule rule) {
+    update(ranks(test), rule);
   }
 
   /** Applies {@code rule} to the slots of {@code selected}. A rule must not edit other slots. */
-  void update(Ranks selected, Predicate<Slot> test, Rule rule) {
-    if (selected.isEmpty()) {
-      return;
-    }
-    List<Assignment> next = new ArrayList<>(slots);
-    for (int index = 0; index < slots.size(); index++) {
-      Assignment one = slots.get(index);
-      if (!test.test(one.slot()) || !one.ranks().intersects(selected)) {
-        continue;
-      }
-      Ranks ranks = one.ranks().intersect(selected);
-      Slot slot = rule.apply(ranks, one.slot());
+  void update(Ranks selected, Rule rule) {
+    Slots next = slots;
+    for (Assignment one : slots.of(selected)) {
+      Slot slot = rule.apply(one.ranks(), one.slot());
       if (!slot.equals(one.slot())) {
-        next.set(index, new Assignment(ranks, slot));
-        if (!ranks.equals(one.ranks())) {
-          next.add(new Assignment(one.ranks().minus(ranks), one.slot()));
-        }
+        next = next.with(one, slot);
       }
     }
     slots = next;
+  }
+
+  /** Applies {@code rule} to those slots of {@code selected} whose state passes {@code test}. */
+  void update(Ranks selected, Predicate<SlotState> test, Rule rule) {
+    if (!selected.isEmpty()) {
+      update(slots.ranks(selected, test), rule);
+    }
   }
 
   /**
    * Applies {@code rule} once per rank in a proc mesh, and otherwise once per block, so that all
    * ranks of one call can be placed on the same member. Directly placed ranks have no blocks.
    */
-  void updateEach(Ranks selected, Predicate<Slot> test, Rule rule) {
-    if (selected.isEmpty()) {
-      return;
-    }
+  void updateEach(Ranks selected, Rule rule) {
     if (policy.direct()) {
-      update(selected, test, rule);
+      update(selected, rule);
       return;
     }
     Shape shape = desired.shape();
-    for (Ranks left = ranks(test).intersect(selected); !left.isEmpty(); ) {
+    for (Ranks left = selected; !left.isEmpty(); ) {
       Ranks part = hasProcs() ? Ranks.of(left.first()) : shape.block(shape.blockOf(left.first()));
-      update(left.intersect(part), test, rule);
+      update(left.intersect(part), rule);
       left = left.minus(part);
     }
   }
@@ -192,12 +194,11 @@ final class Draft {
   /** Adds slots for the ranks that {@code next} adds, or drops those that it lacks. */
   void resize(Extent next) {
     Ranks ranks = Ranks.range(0, next.ranks());
-    List<Assignment> resized = new ArrayList<>();
-    slots.forEach(one -> resized.add(new Assignment(one.ranks().intersect(ranks), one.slot())));
+    for (Assignment dropped : slots.of(all().minus(ranks))) {
+      slots = slots.without(dropped);
+    }
     Slot added = Slot.of(rollout().lastGood(), Instance.NONE, Slot.Outcome.REMOVED);
-    resized.add(new Assignment(ranks.minus(all()), added));
-    resized.removeIf(one -> one.ranks().isEmpty());
-    slots = resized;
+    slots = slots.adding(ranks.minus(all()), added);
     extent = next;
     durable = true;
   }
@@ -215,17 +216,18 @@ final class Draft {
   /** Stops an instance that no longer serves its ranks. */
   void retire(Ranks ranks, Instance instance, Stop stop) {
     if (instance.isAlive()) {
-      leftovers.add(new Placed(ranks, instance.stopped(stop)));
+      track(ranks, instance.stopped(stop));
       durable = true;
     }
   }
 
-  /** Stops tracking {@code leftover} for the ranks in {@code gone}. */
-  void forget(Placed leftover, Ranks gone) {
-    leftovers.remove(leftover);
-    if (!gone.equals(leftover.ranks())) {
-      leftovers.add(new Placed(leftover.ranks().minus(gone), leftover.instance()));
-    }
+  /** Keeps track of an instance that no longer serves its ranks, and may still run. */
+  void track(Ranks ranks, Instance leftover) {
+    leftovers = leftovers.with(ranks, leftover);
+  }
+
+  void forget(Ranks ranks, Instance leftover) {
+    leftovers = leftovers.without(ranks, leftover);
   }
 
   void exclude(Member host, String reason, long time, boolean refused) {
@@ -280,6 +282,12 @@ final class Draft {
     }
   }
 
+  /** Leaves ranks that await a start alone, until the first of their back-offs is over. */
+  void backOff(Ranks ranks) {
+    backingOff = backingOff.union(ranks);
+    wakeAt(slots.firstDue(ranks));
+  }
+
   void wakeAt(long time) {
     wakeUp = Math.min(wakeUp, time);
   }
@@ -308,6 +316,7 @@ final class Draft {
         events,
         failures,
         blocked,
+        backingOff,
         needsHosts,
         wakeUp);
   }
@@ -315,24 +324,7 @@ final class Draft {
   /** Builds the resulting assignments, or returns the original object if nothing has changed. */
   private Assignments assignments() {
     Assignments next =
-        new Assignments(
-            announced,
-            extent,
-            slots.equals(before.slots()) ? before.slots() : merged(),
-            List.copyOf(leftovers),
-            List.copyOf(exclusions),
-            incarnation);
+        new Assignments(announced, extent, slots, leftovers, List.copyOf(exclusions), incarnation);
     return next.equals(before) ? before : next;
-  }
-
-  private List<Assignment> merged() {
-    Map<Slot, Assignment> bySlot = new LinkedHashMap<>(2 * slots.size());
-    for (Assignment one : slots) {
-      bySlot.merge(
-          one.slot(),
-          one,
-          (first, second) -> new Assignment(first.ranks().union(second.ranks()), first.slot()));
-    }
-    return List.copyOf(bySlot.values());
   }
 }

@@ -3,34 +3,13 @@ package dev.vertxmesh.reconciler;
 import dev.vertxmesh.model.Status;
 import java.util.Optional;
 
-/**
- * One start of a rank. The rank and the incarnation identify it.
- *
- * @param status as observed; {@link Status#NOT_EXIST} until its member has accepted the start
- * @param stop present once the reconciler wants it to stop
- */
+/** One start of a rank. The rank and the incarnation identify it. */
 public record Instance(
-    Member member, int version, long incarnation, Status status, Optional<Stop> stop) {
+    Member member, int version, long incarnation, Status status, Optional<Stop> stop)
+    implements InstanceState {
 
   /** Stands in for the instance of a rank that was never started. */
   static final Instance NONE = new Instance(Member.NONE, 0, 0, Status.STOPPED, Optional.empty());
-
-  /** Marks an instance that its proc undeploys without a stop request. */
-  private static final Optional<Stop> UNRELEASED =
-      Optional.of(Stop.graceful("it has terminated", 0));
-
-  /** Whether it runs, or may be about to. */
-  public boolean isAlive() {
-    return !status.isTerminated();
-  }
-
-  public boolean isServing() {
-    return status == Status.RUNNING && stop.isEmpty();
-  }
-
-  public boolean isStarting() {
-    return status.compareTo(Status.RUNNING) < 0 && stop.isEmpty();
-  }
 
   /** The same instance, after a later run of its host has adopted it. */
   public Instance on(Member successor) {
@@ -39,11 +18,13 @@ public record Instance(
 
   /** The same instance after its termination, while its proc is undeploying it. */
   Instance unreleased() {
-    return new Instance(member, version, incarnation, Status.STOPPING, UNRELEASED);
+    return new Instance(
+        member, version, incarnation, Status.STOPPING, Optional.of(Stop.UNRELEASED));
   }
 
-  boolean isUnreleased() {
-    return stop.equals(UNRELEASED);
+  /** A copy that equals those of all instances in the same state. */
+  Instance anonymous() {
+    return new Instance(member, version, 0, status, stop);
   }
 
   Instance with(Status observed) {

@@ -9,7 +9,6 @@ import dev.vertxmesh.reconciler.Observed.Evidence;
 import dev.vertxmesh.reconciler.Observed.Report;
 import dev.vertxmesh.reconciler.Observed.Target;
 import dev.vertxmesh.reconciler.Slot.Outcome;
-import java.util.List;
 import java.util.Optional;
 
 /**
@@ -29,30 +28,31 @@ final class KeptReplicas {
   }
 
   /** Whether these rules apply to {@code leftover}. */
-  boolean covers(Instance leftover) {
+  boolean covers(InstanceState leftover) {
     return draft.policy.keepsReplicas() && leftover.stop().isEmpty();
   }
 
-  /** Applies a report that does not prove the termination of {@code ranks} of {@code leftover}. */
-  void apply(Placed leftover, Ranks ranks, Report report) {
+  /** Applies a report that does not prove the termination of {@code leftover}. */
+  void apply(Placed leftover, Report report) {
+    Ranks ranks = leftover.ranks();
     Instance replica = leftover.instance();
     if (draft.isLost(replica.member())) {
       return;
     }
     if (report.evidence() == Evidence.UNCONFIRMED) {
-      draft.forget(leftover, ranks);
+      draft.forget(ranks, replica);
       draft.retire(ranks, replica, Stop.killed("it did not start in time"));
     } else if (report.evidence() == Evidence.REPLACED) {
       Ranks surplus = ranks.minus(ranksToReinstate(leftover));
       if (!surplus.isEmpty()) {
-        draft.forget(leftover, surplus);
+        draft.forget(surplus, replica);
         draft.retire(surplus, replica, replaced());
       }
     } else if (!report.status().isTerminated()
         && report.status().compareTo(replica.status()) >= 0) {
       Placed current = new Placed(ranks, replica.with(report.status()));
-      draft.forget(leftover, ranks);
-      draft.leftovers.add(current);
+      draft.forget(ranks, replica);
+      draft.track(ranks, current.instance());
       if (report.evidence() == Evidence.CURRENT) {
         reinstate(current, ranksToReinstate(current));
       }
@@ -64,10 +64,14 @@ final class KeptReplicas {
    * meanwhile.
    */
   void followProcs() {
-    for (Placed leftover : List.copyOf(draft.leftovers)) {
+    for (Placed leftover : draft.leftovers().select(this::covers)) {
       Instance actor = leftover.instance();
-      if (draft.hasActors() && covers(actor) && !draft.isLost(actor.member())) {
-        Ranks moved = draft.ranks(slot -> slot.current().incarnation() != actor.incarnation());
+      if (draft.hasActors() && !draft.isLost(actor.member())) {
+        Ranks moved =
+            draft
+                .slots()
+                .select(
+                    leftover.ranks(), slot -> slot.current().incarnation() != actor.incarnation());
         reinstate(leftover, ranksToReinstate(leftover).intersect(moved));
       }
     }
@@ -83,14 +87,17 @@ final class KeptReplicas {
     for (int rank : leftover.ranks().stream().toArray()) {
       Ranks one = Ranks.of(rank);
       Ranks fitting =
-          draft.ranks(
-              slot ->
-                  !slot.isIntentionallyDown()
-                      && slot.version() == replica.version()
-                      && (draft.hasProcs()
-                          ? isBetter(replica, slot)
-                          : isOnItsProc(one, replica, slot)));
-      wanted.addAll(one.intersect(fitting));
+          draft
+              .slots()
+              .select(
+                  one,
+                  slot ->
+                      !slot.isIntentionallyDown()
+                          && slot.version() == replica.version()
+                          && (draft.hasProcs()
+                              ? isBetter(replica, slot)
+                              : isOnItsProc(one, replica, slot)));
+      wanted.addAll(fitting);
     }
     return wanted.build();
   }
@@ -116,12 +123,9 @@ final class KeptReplicas {
 
   private int ranksOn(Member host) {
     return draft
-        .ranks(
-            slot -> {
-              Instance latest = slot.replacement().orElse(slot.current());
-              return latest.isAlive() && latest.member().name().equals(host.name());
-            })
-        .size();
+        .slots()
+        .count(
+            slot -> slot.latest().isAlive() && slot.latest().member().name().equals(host.name()));
   }
 
   private boolean isOnItsProc(Ranks ranks, Instance actor, Slot slot) {
@@ -139,11 +143,10 @@ final class KeptReplicas {
     if (back.isEmpty() || replica.status() != Status.RUNNING) {
       return;
     }
-    draft.forget(leftover, back);
+    draft.forget(back, replica);
     draft.durable = true;
     draft.update(
         back,
-        slot -> true,
         (ranks, slot) ->
             draft.hasProcs() && slot.change().isEmpty() && slot.current().isServing()
                 ? migrateTo(replica, ranks, slot)

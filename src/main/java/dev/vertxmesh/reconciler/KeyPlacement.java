@@ -3,11 +3,14 @@ package dev.vertxmesh.reconciler;
 import dev.vertxmesh.model.Ranks;
 import dev.vertxmesh.reconciler.Change.Reason;
 import dev.vertxmesh.reconciler.Observed.Host;
+import java.util.ArrayList;
+import java.util.Collections;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.TreeMap;
 import java.util.stream.Stream;
 
 /**
@@ -37,7 +40,7 @@ record KeyPlacement(Draft draft, Probation probation) {
     return draft.ranks(
         slot ->
             slot.is(Reason.FAILURE)
-                && slot.history().consecutive() > 1
+                && slot.failures() > 1
                 && unproven.stream().anyMatch(slot.current().member()::isSameAgent));
   }
 
@@ -45,37 +48,61 @@ record KeyPlacement(Draft draft, Probation probation) {
   Map<Member, Ranks> place(Ranks due, List<Host> preferred, List<Host> others) {
     Ranks restless = restless(preferred);
     Map<Host, Ranks> kept = new HashMap<>();
-    Map<Host, Integer> sizes = new HashMap<>();
     for (Host jvm : Stream.concat(preferred.stream(), others.stream()).toList()) {
       kept.put(
           jvm,
           draft.ranks(
               slot -> slot.staysOnMember() && slot.current().member().isSameAgent(jvm.member())));
-      sizes.put(jvm, kept.get(jvm).minus(due).size());
     }
-    Map<Member, Ranks.Builder> chosen = new LinkedHashMap<>();
-    for (int rank : due.stream().toArray()) {
-      List<Host> first = having(rank, preferred);
-      List<Host> able = first.isEmpty() ? having(rank, others) : first;
-      able.stream()
-          .filter(jvm -> kept.get(jvm).contains(rank))
-          .findFirst()
-          .map(
-              own ->
-                  restless.contains(rank) ? able.get((able.indexOf(own) + 1) % able.size()) : own)
-          .or(() -> able.stream().min(Comparator.comparing(sizes::get)))
-          .ifPresent(
-              jvm -> {
-                sizes.merge(jvm, 1, Integer::sum);
-                chosen.computeIfAbsent(jvm.member(), none -> Ranks.builder()).add(rank);
-              });
+    Map<Member, Ranks> chosen = new LinkedHashMap<>();
+    Map<Integer, List<Host>> homeless = new TreeMap<>();
+    for (Group<List<Host>> group : byAbleJvms(due, preferred, others)) {
+      List<Host> able = group.state();
+      Ranks left = group.ranks();
+      for (int index = 0; index < able.size(); index++) {
+        Ranks own = left.intersect(kept.get(able.get(index)));
+        Host next = able.get((index + 1) % able.size());
+        chosen.merge(able.get(index).member(), own.minus(restless), Ranks::union);
+        chosen.merge(next.member(), own.intersect(restless), Ranks::union);
+        left = left.minus(own);
+      }
+      left.stream().forEach(rank -> homeless.put(rank, able));
     }
-    Map<Member, Ranks> destinations = new LinkedHashMap<>();
-    chosen.forEach((jvm, ranks) -> destinations.put(jvm, ranks.build()));
-    return destinations;
+    kept.replaceAll((jvm, ranks) -> ranks.minus(due));
+    homeless.forEach(
+        (rank, able) -> {
+          Ranks earlier = Ranks.range(0, rank);
+          Comparator<Host> size =
+              Comparator.comparingInt(
+                  jvm -> kept.get(jvm).size() + chosen.get(jvm.member()).intersect(earlier).size());
+          chosen.merge(Collections.min(able, size).member(), Ranks.of(rank), Ranks::union);
+        });
+    return chosen;
   }
 
-  private List<Host> having(int rank, List<Host> jvms) {
-    return jvms.stream().filter(jvm -> !lackedBy(jvm).contains(rank)).toList();
+  /** Groups ranks by the preferred JVMs that have their keys, or else by the others that do. */
+  private List<Group<List<Host>>> byAbleJvms(Ranks ranks, List<Host> preferred, List<Host> others) {
+    List<Group<List<Host>>> groups = new ArrayList<>();
+    for (Group<List<Host>> group : having(ranks, preferred)) {
+      groups.addAll(group.state().isEmpty() ? having(group.ranks(), others) : List.of(group));
+    }
+    groups.removeIf(group -> group.state().isEmpty());
+    return groups;
+  }
+
+  /** Groups ranks by those of the JVMs that have their keys. */
+  private List<Group<List<Host>>> having(Ranks ranks, List<Host> jvms) {
+    List<Group<List<Host>>> groups = List.of(new Group<>(ranks, List.of()));
+    for (Host jvm : jvms) {
+      List<Group<List<Host>>> divided = new ArrayList<>();
+      for (Group<List<Host>> group : groups) {
+        List<Host> more = Stream.concat(group.state().stream(), Stream.of(jvm)).toList();
+        divided.add(new Group<>(group.ranks().minus(lackedBy(jvm)), more));
+        divided.add(new Group<>(group.ranks().intersect(lackedBy(jvm)), group.state()));
+      }
+      divided.removeIf(group -> group.ranks().isEmpty());
+      groups = divided;
+    }
+    return groups;
   }
 }

@@ -20,7 +20,6 @@ import dev.vertxmesh.reconciler.Slot.Rejection;
 import dev.vertxmesh.settings.DurationText;
 import java.time.Duration;
 import java.util.EnumSet;
-import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
@@ -58,7 +57,7 @@ final class Observations {
     this.progress = progress;
     this.kept = new KeptReplicas(draft);
     this.placement = placement;
-    this.failingKeys = draft.hasKeys() ? draft.ranks(Slot::isRecovering).size() : 0;
+    this.failingKeys = draft.hasKeys() ? draft.slots().count(SlotState::isRecovering) : 0;
   }
 
   void apply() {
@@ -68,8 +67,7 @@ final class Observations {
     commonFailure.ifPresent(
         end ->
             draft.update(
-                slot -> slot.change().isEmpty() && slot.current().isServing(),
-                (ranks, slot) -> restart(ranks, slot, end).orElse(slot)));
+                SlotState::isSteady, (ranks, slot) -> restart(ranks, slot, end).orElse(slot)));
     staggered.forEach(
         (extra, group) ->
             draft.update(
@@ -91,7 +89,6 @@ final class Observations {
     Ranks.Builder known = Ranks.builder();
     draft.update(
         unknown,
-        slot -> true,
         (ranks, slot) -> {
           Optional<Slot> next = apply(ranks, slot, report);
           next.ifPresent(applied -> known.addAll(ranks));
@@ -100,7 +97,7 @@ final class Observations {
     if (report.evidence() == Evidence.CURRENT && !report.status().isTerminated()) {
       Ranks stray = unknown.minus(known.build());
       if (!stray.isEmpty() && draft.hasProcs() && draft.policy.keepsReplicas()) {
-        draft.leftovers.add(new Placed(stray, instance(report, 0, report.status())));
+        draft.track(stray, instance(report, 0, report.status()));
       } else if (!stray.isEmpty()) {
         Stop stop = Stop.replaced("it is not assigned", draft.policy.stopDeadline());
         draft.retire(stray, instance(report, 0, report.status()), stop);
@@ -114,7 +111,6 @@ final class Observations {
     draft.durable = true;
     draft.update(
         report.ranks(),
-        slot -> true,
         (ranks, slot) -> {
           Slot moved = slot.current().isAlive() ? slot.with(move.apply(slot.current())) : slot;
           return slot.replacement()
@@ -123,11 +119,10 @@ final class Observations {
                       moved.with(slot.change().orElseThrow().with(Optional.of(move.apply(next)))))
               .orElse(moved);
         });
-    for (Placed leftover : List.copyOf(draft.leftovers)) {
-      Ranks ranks = leftover.ranks().intersect(report.ranks());
-      if (concerns(report, leftover.instance()) && !ranks.isEmpty()) {
-        draft.forget(leftover, ranks);
-        draft.leftovers.add(new Placed(ranks, move.apply(leftover.instance())));
+    for (Placed leftover : draft.leftovers().of(report.ranks())) {
+      if (concerns(report, leftover.instance())) {
+        draft.forget(leftover.ranks(), leftover.instance());
+        draft.track(leftover.ranks(), move.apply(leftover.instance()));
       }
     }
   }
@@ -186,27 +181,25 @@ final class Observations {
 
   private Ranks applyToLeftovers(Report report) {
     Ranks matched = Ranks.none();
-    for (Placed leftover : List.copyOf(draft.leftovers)) {
+    for (Placed leftover : draft.leftovers().of(report.ranks())) {
       Instance instance = leftover.instance();
-      Ranks ranks = leftover.ranks().intersect(report.ranks());
-      if (!concerns(report, instance) || ranks.isEmpty()) {
+      Ranks ranks = leftover.ranks();
+      if (!concerns(report, instance)) {
         continue;
       }
       matched = matched.union(ranks);
       if (kept.covers(instance) && !hasTerminated(report)) {
-        kept.apply(leftover, ranks, report);
+        kept.apply(leftover, report);
         continue;
       }
       Ranks gone = hasTerminated(report) ? ranks : reinstate(ranks, instance, report);
       if (instance.status() == Status.NOT_EXIST && !report.status().isTerminated()) {
         // The member has confirmed the start, so a later poll that does not list the instance
         // proves that it has terminated.
-        draft.leftovers.add(new Placed(ranks, instance.with(Status.INITIALIZING)));
+        draft.track(ranks, instance.with(Status.INITIALIZING));
         gone = ranks;
       }
-      if (!gone.isEmpty()) {
-        draft.forget(leftover, gone);
-      }
+      draft.forget(gone, instance);
     }
     return matched;
   }
@@ -236,10 +229,9 @@ final class Observations {
         || draft.isLost(lost.member())) {
       return Ranks.none();
     }
-    Ranks back = ranks.intersect(draft.ranks(slot -> mayReinstate(draft.policy, slot, lost)));
+    Ranks back = draft.slots().select(ranks, slot -> mayReinstate(draft.policy, slot, lost));
     draft.update(
         back,
-        slot -> true,
         (some, slot) -> {
           draft.durable = true;
           draft.announce(Kind.RESTARTED, some, "its host is back, and it has kept running");
@@ -255,12 +247,11 @@ final class Observations {
     } else if (report.evidence() == Evidence.UNRELEASED) {
       // The leftover need not be stored first: a later controller that does not know it does not
       // know of the termination either.
-      draft.leftovers.add(new Placed(ranks, instance.unreleased()));
+      draft.track(ranks, instance.unreleased());
     } else if (report.evidence() == Evidence.LOST) {
       // A start that was not acknowledged is not sent again: a poll shows its outcome.
       boolean unsent = kept.covers(instance) && instance.status() == Status.NOT_EXIST;
-      draft.leftovers.add(
-          new Placed(ranks, unsent ? instance.with(Status.INITIALIZING) : instance));
+      draft.track(ranks, unsent ? instance.with(Status.INITIALIZING) : instance);
     }
   }
 

@@ -255,7 +255,7 @@ public record Observed(
      * Whether the actors of {@code slot} serve both here and on the earlier proc, and must keep
      * doing so while the two procs are compared.
      */
-    public boolean holds(Slot slot) {
+    public boolean holds(SlotState slot) {
       return compared.orElse(false)
           && slot.current().isServing()
           && slot.replacement()

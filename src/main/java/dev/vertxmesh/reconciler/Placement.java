@@ -53,8 +53,8 @@ interface Placement {
     return false;
   }
 
-  /** Whether failed ranks start at once on the member that {@link #divide} has chosen. */
-  default boolean waivesBackoff(Ranks ranks, Slot failed) {
-    return false;
+  /** Those of the failed ranks that start at once on the member that {@link #divide} has chosen. */
+  default Ranks withoutBackoff(Ranks failed) {
+    return Ranks.none();
   }
 }

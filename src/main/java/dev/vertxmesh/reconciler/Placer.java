@@ -106,7 +106,7 @@ public final class Placer implements Placement {
     int rank = ranks.first();
     Member currentHost = slot.current().member();
 
-    int version = Starts.nextVersion(slot);
+    int version = slot.nextVersion();
     boolean suits =
         version == slot.current().version()
             || draft.observed.hosts().missing(currentHost, version).isEmpty();
@@ -184,8 +184,7 @@ public final class Placer implements Placement {
   private Optional<String> obstacle(
       Host host, Slot slot, Usage usage, boolean planned, long since) {
     String name = "host " + host.member().name();
-    Optional<String> missing =
-        draft.observed.hosts().missing(host.member(), Starts.nextVersion(slot));
+    Optional<String> missing = draft.observed.hosts().missing(host.member(), slot.nextVersion());
     if (missing.isPresent()) {
       return Optional.of(name + " has no " + missing.get());
     }
@@ -210,8 +209,8 @@ public final class Placer implements Placement {
 
   private Usage usage() {
     Usage usage = new Usage();
-    for (Assignment one : draft.slots()) {
-      Instance latest = one.slot().replacement().orElse(one.slot().current());
+    for (Group<SlotState> one : draft.slots().states()) {
+      InstanceState latest = one.state().latest();
       if (latest.isAlive()) {
         usage.add(latest.member().name(), one.ranks().size(), latest.status() == Status.NOT_EXIST);
       }
@@ -241,8 +240,8 @@ public final class Placer implements Placement {
         draft.policy.relocates()
             && draft.observed.drains().isEmpty()
             && !draft.rollout().isRunning()
-            && draft.leftoverRanks(leftover -> !draft.isLost(leftover.member())).isEmpty()
-            && draft.ranks(slot -> slot.change().isPresent()).isEmpty();
+            && !draft.leftovers().anyMatch(leftover -> !draft.isLost(leftover.member()))
+            && !draft.slots().anyMatch(SlotState::isChanging);
     return mayMove ? awayFromHome().map(Ranks::of).orElse(Ranks.none()) : Ranks.none();
   }
 
@@ -251,7 +250,7 @@ public final class Placer implements Placement {
     Shape shape = draft.desired.shape();
     Usage usage = usage();
     List<Integer> misplaced = new ArrayList<>();
-    for (Assignment one : draft.slots()) {
+    for (Assignment one : draft.slots().all()) {
       Member currentHost = one.slot().current().member();
       if (!one.slot().current().isServing()) {
         continue;

@@ -2,9 +2,11 @@ package dev.vertxmesh.reconciler;
 
 import dev.vertxmesh.model.MeshEvent;
 import dev.vertxmesh.model.Ranks;
-import dev.vertxmesh.model.Status;
-import dev.vertxmesh.reconciler.Assignments.Placed;
+import dev.vertxmesh.reconciler.Assignments.Assignment;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
 
 /**
  * The result of one reconciliation.
@@ -12,6 +14,7 @@ import java.util.List;
  * @param durable whether it must be stored before its steps are sent
  * @param ends the instances that have terminated; they precede the announcements
  * @param failures the requests that were abandoned
+ * @param blocked the ranks that wait for something other than their back-off
  * @param needsHosts whether a decision waits for a fresh list of hosts, or for its {@link
  *     Observed.Hosts#turn}
  * @param wakeUp when to reconcile again if nothing is observed; {@link #NEVER} if no timer is
@@ -24,7 +27,8 @@ public record Plan(
     List<End> ends,
     List<Announcement> announcements,
     List<Failure> failures,
-    List<Waiting> waiting,
+    List<Waiting> blocked,
+    Ranks backingOff,
     boolean needsHosts,
     long wakeUp) {
 
@@ -52,17 +56,22 @@ public record Plan(
     UNSUITABLE
   }
 
-  /**
-   * The instances to start or to stop. Each step is in every plan until its result is observed, and
-   * may be sent any number of times.
-   */
-  public List<Placed> steps() {
-    return assignments.instances().stream()
-        .filter(placed -> !placed.instance().isUnreleased())
-        .filter(
-            placed ->
-                placed.instance().stop().isPresent()
-                    || placed.instance().status() == Status.NOT_EXIST)
-        .toList();
+  public boolean isWaiting() {
+    return !blocked.isEmpty() || !backingOff.isEmpty();
+  }
+
+  /** Why ranks wait. It looks at each back-off, so this is not for the path of events. */
+  public List<Waiting> waiting() {
+    Map<String, Ranks> byMessage = new LinkedHashMap<>();
+    for (Assignment one : assignments.slots().of(backingOff)) {
+      one.slot()
+          .change()
+          .ifPresent(change -> byMessage.merge(change.message(), one.ranks(), Ranks::union));
+    }
+    List<Waiting> all = new ArrayList<>(blocked);
+    byMessage.forEach(
+        (message, ranks) ->
+            all.add(new Waiting(ranks, "back-off: " + message, Obstacle.TEMPORARY)));
+    return all;
   }
 }

@@ -104,27 +104,32 @@ final class Probation {
   /**
    * Whether the failures of a rank say nothing about {@code jvm}, so that it starts there at once.
    */
-  boolean waivesBackoff(Slot failed, Member jvm) {
+  boolean waivesBackoff(SlotState failed, Member jvm) {
     return draft.policy.restart().scope() == Restart.Scope.ONE
-        && (!draft.hasKeys() || isAvoided(failed.current().member()))
         && !failed.current().member().isSameAgent(jvm)
+        && (!draft.hasKeys() || isAvoided(failed.current().member()))
         && !isAvoided(jvm);
   }
 
+  /** Whether a rank that has not failed lately has run in the JVM for long enough. */
   boolean isProven(Member jvm) {
-    return !ranksOn(jvm, this::isProof).isEmpty();
-  }
-
-  private boolean isProof(Slot slot) {
-    return slot.isSteady() && !hasFailedLately(slot) && draft.isDue(slot.notBefore() + TRIAL);
+    return draft
+        .slots()
+        .containsHealthySince(
+            draft.now - lately(),
+            ranksOn(jvm, SlotState::isSteady),
+            slot -> draft.isDue(slot.notBefore() + TRIAL));
   }
 
   private boolean hasFailedLately(Slot slot) {
-    long period = Math.min(SOON, draft.policy.restart().window().toMillis());
-    return slot.history().hasFailedWithin(period, draft.now);
+    return slot.history().hasFailedWithin(lately(), draft.now);
   }
 
-  private Ranks ranksOn(Member jvm, Predicate<Slot> test) {
+  private long lately() {
+    return Math.min(SOON, draft.policy.restart().window().toMillis());
+  }
+
+  private Ranks ranksOn(Member jvm, Predicate<SlotState> test) {
     return draft.ranks(slot -> slot.current().member().isSameAgent(jvm) && test.test(slot));
   }
 }

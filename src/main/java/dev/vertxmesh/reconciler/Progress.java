@@ -14,6 +14,7 @@ import dev.vertxmesh.settings.DurationText;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.Predicate;
 import java.util.stream.Collectors;
 
 /** Advances or abandons the changes whose new instance is running. */
@@ -42,32 +43,20 @@ final class Progress {
   }
 
   void advance() {
-    if (draft.ranks(slot -> slot.change().isPresent()).isEmpty()) {
+    if (!draft.slots().anyMatch(SlotState::isChanging)) {
       return;
     }
     draft.update(this::isObsolete, this::cancel);
-    draft.update(Progress::isUp, this::returnToOldProc);
+    draft.update(slot -> isUp(slot) && slot.replacement().isPresent(), this::returnToOldProc);
     draft.update(checked, slot -> slot.is(Stage.REVERTING), this::reverted);
     draft.update(checked, slot -> slot.is(Stage.MIGRATING), this::verify);
-    draft.update(checked, slot -> slot.is(Stage.VERIFYING) && hasStayedHealthy(slot), this::pass);
-    Set<Long> starting =
-        draft.slots().stream()
-            .flatMap(one -> one.slot().candidate().stream())
-            .filter(Instance::isStarting)
-            .map(Instance::incarnation)
-            .collect(Collectors.toSet());
-    draft.updateEach(draft.all(), slot -> isUp(slot) && waitsForActors(slot), this::migrate);
-    // Ranks that were started together are announced together.
     draft.update(
-        slot ->
-            isUp(slot)
-                && !waitsForActors(slot)
-                && (slot.change().orElseThrow().reason().adds()
-                    || !starting.contains(slot.candidate().orElseThrow().incarnation())
-                    || (draft.hasKeys()
-                        && draft.isDue(
-                            slot.change().orElseThrow().stageSince() + KEY_BATCH_MILLIS))),
-        (ranks, slot) -> isHeld(ranks, slot) ? slot : activate(ranks, slot));
+        checked,
+        slot -> slot.is(Stage.VERIFYING),
+        (ranks, slot) -> hasStayedHealthy(slot) ? pass(ranks, slot) : slot);
+    draft.updateEach(draft.ranks(slot -> isUp(slot) && waitsForActors(slot)), this::migrate);
+    draft.update(
+        readyToServe(), (ranks, slot) -> isHeld(ranks, slot) ? slot : activate(ranks, slot));
     Ranks migrating = draft.ranks(slot -> slot.is(Stage.MIGRATING) || slot.is(Stage.REVERTING));
     draft.await(
         migrating,
@@ -75,6 +64,34 @@ final class Progress {
             "its actors are migrating",
             "switching the traffic of " + Vocabulary.SERVICE.named(migrating)),
         Obstacle.TEMPORARY);
+  }
+
+  /**
+   * The ranks whose new instances take over. Those that started together are announced together.
+   */
+  private Ranks readyToServe() {
+    Predicate<SlotState> up = slot -> isUp(slot) && !waitsForActors(slot);
+    if (!draft.slots().anyMatch(up)) {
+      return Ranks.none();
+    }
+    Set<Long> starting =
+        draft.slots().states().stream()
+            .flatMap(one -> one.state().candidate().stream())
+            .filter(Instance::isStarting)
+            .map(Instance::incarnation)
+            .collect(Collectors.toSet());
+    Predicate<SlotState> waits =
+        slot -> !slot.isNew() && starting.contains(slot.candidate().orElseThrow().incarnation());
+    Ranks waitingKeys = draft.hasKeys() ? draft.ranks(up.and(waits)) : Ranks.none();
+    return draft
+        .ranks(up.and(waits.negate()))
+        .union(
+            draft
+                .slots()
+                .select(
+                    waitingKeys,
+                    slot ->
+                        draft.isDue(slot.change().orElseThrow().stageSince() + KEY_BATCH_MILLIS)));
   }
 
   private boolean isHeld(Ranks ranks, Slot slot) {
@@ -106,14 +123,14 @@ final class Progress {
     return verify(ranks, takeOver(ranks, slot));
   }
 
-  static boolean isUp(Slot slot) {
+  static boolean isUp(SlotState slot) {
     return slot.is(Stage.STARTING) && slot.candidate().filter(Instance::isServing).isPresent();
   }
 
   /** Whether the change is only complete once the actors of a proc run on the new one. */
-  private boolean waitsForActors(Slot slot) {
+  private boolean waitsForActors(SlotState slot) {
     return draft.hasProcs()
-        && (slot.replacement().isPresent() || slot.change().orElseThrow().reason().renews());
+        && (slot.replacement().isPresent() || slot.reason().orElseThrow().renews());
   }
 
   /**
@@ -122,7 +139,7 @@ final class Progress {
    */
   private Slot migrate(Ranks ranks, Slot slot) {
     int budget = draft.rollout().isRunning() ? draft.updateBudget() : 1;
-    int used = draft.ranks(one -> one.is(Stage.MIGRATING) || one.is(Stage.REVERTING)).size();
+    int used = draft.slots().count(one -> one.is(Stage.MIGRATING) || one.is(Stage.REVERTING));
     if (slot.replacement().isPresent() && used >= budget && !isUrgent(slot)) {
       return slot;
     }
@@ -209,14 +226,14 @@ final class Progress {
    * Whether the change is no longer wanted. A change is never cancelled while its new instance
    * starts, because the agent may be switching to that instance.
    */
-  private boolean isObsolete(Slot slot) {
-    if (slot.change().isEmpty()
+  private boolean isObsolete(SlotState slot) {
+    if (!slot.isChanging()
         || slot.is(Stage.REVERTING)
         || slot.candidate().filter(next -> !next.isServing()).isPresent()) {
       return false;
     }
     Rollout rollout = draft.rollout();
-    int version = slot.change().get().version();
+    int version = slot.nextVersion();
     return (slot.is(Reason.UPDATE)
             && !(rollout.isRunning() && rollout.target() == version)
             && !rollout.isControl(version))

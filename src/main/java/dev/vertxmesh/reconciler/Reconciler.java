@@ -9,6 +9,8 @@ import dev.vertxmesh.reconciler.Desired.StopRequest;
 import dev.vertxmesh.reconciler.Observed.Drain;
 import dev.vertxmesh.reconciler.Observed.Target;
 import dev.vertxmesh.reconciler.Slot.Outcome;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Optional;
 import java.util.function.Predicate;
 
@@ -50,8 +52,7 @@ public final class Reconciler {
     resize();
     stopUnwanted();
     progress.advance();
-    draft.update(
-        Slot::isIntentionallyDown, (ranks, slot) -> slot.withVersion(draft.rollout().lastGood()));
+    assignVersion(draft.rollout().lastGood(), SlotState::isIntentionallyDown);
     if (!draft.desired.terminating()) {
       restartRequested();
       kept.followProcs();
@@ -66,6 +67,12 @@ public final class Reconciler {
     }
     Deployment.advance(draft);
     retireSuperseded();
+  }
+
+  private void assignVersion(int version, Predicate<SlotState> test) {
+    draft.update(
+        slot -> slot.version() != version && test.test(slot),
+        (ranks, slot) -> slot.withVersion(version));
   }
 
   // Surplus and stopped ranks
@@ -131,12 +138,17 @@ public final class Reconciler {
   private void restartRequested() {
     for (RestartRequest request : draft.desired.restarts()) {
       // Skip ranks that wait for another planned change, which gives them a new instance anyway.
-      Predicate<Slot> idle =
-          slot ->
-              slot.current().incarnation() <= request.upTo()
-                  && ((slot.isIdle() && (slot.change().isEmpty() || slot.is(Reason.FAILURE)))
-                      || isStartingKey(slot));
-      Ranks due = withinBudget(request.ranks().intersect(draft.ranks(idle)), restartBudget());
+      Ranks idle =
+          draft
+              .slots()
+              .ranks(
+                  request.ranks(),
+                  slot ->
+                      (slot.isIdle() && (!slot.isChanging() || slot.is(Reason.FAILURE)))
+                          || isStartingKey(slot));
+      Ranks old =
+          draft.slots().select(idle, slot -> slot.current().incarnation() <= request.upTo());
+      Ranks due = withinBudget(old, restartBudget());
       begin(
           due,
           Reason.REQUEST,
@@ -146,7 +158,7 @@ public final class Reconciler {
   }
 
   /** The start of a key is interrupted, because it may hang on the value that was corrected. */
-  private boolean isStartingKey(Slot slot) {
+  private boolean isStartingKey(SlotState slot) {
     return draft.hasKeys() && slot.current().isStarting();
   }
 
@@ -154,7 +166,6 @@ public final class Reconciler {
   private void begin(Ranks selected, Reason reason, String message, long stopDeadline) {
     draft.updateEach(
         selected,
-        slot -> true,
         (ranks, slot) ->
             starts.begin(
                 ranks, slot, Change.of(reason, message, slot.version(), stopDeadline, draft.now)));
@@ -169,8 +180,8 @@ public final class Reconciler {
       return Integer.MAX_VALUE;
     }
     return draft.policy.stopsFirst(draft.rollout().lastGood())
-        ? 1 - draft.ranks(slot -> slot.is(Reason.REQUEST)).size()
-        : RESTART_SURGE - draft.ranks(slot -> slot.replacement().isPresent()).size();
+        ? 1 - draft.slots().count(slot -> slot.is(Reason.REQUEST))
+        : RESTART_SURGE - draft.slots().count(slot -> slot.replacement().isPresent());
   }
 
   /**
@@ -181,17 +192,29 @@ public final class Reconciler {
     if (!draft.hasActors()) {
       return;
     }
+    List<Ranks> displaced = new ArrayList<>();
+    for (Group<SlotState> one : draft.slots().states()) {
+      SlotState slot = one.state();
+      if (slot.isIdle()
+          && !slot.isIntentionallyDown()
+          && slot.current().member().exists()
+          && draft
+              .targetOf(one.ranks())
+              .filter(target -> target.isUsable() && isDisplaced(slot, target))
+              .isPresent()) {
+        displaced.add(one.ranks());
+      }
+    }
     draft.update(
-        slot -> slot.isIdle() && !slot.isIntentionallyDown() && slot.current().member().exists(),
+        Group.union(displaced),
         (ranks, slot) ->
             draft
                 .targetOf(ranks)
-                .filter(target -> target.isUsable() && isDisplaced(slot, target))
                 .map(target -> starts.begin(ranks, slot, migration(slot, target)))
                 .orElse(slot));
   }
 
-  private boolean isDisplaced(Slot slot, Target target) {
+  private boolean isDisplaced(SlotState slot, Target target) {
     Member member = slot.current().member();
     // A service gives up an actor only when it has no proc.
     if (slot.current().isServing() || (draft.policy.service() && slot.hasFailed())) {
@@ -211,8 +234,7 @@ public final class Reconciler {
 
   private void leaveDrainedHosts() {
     draft.updateEach(
-        placement.displaced(),
-        Slot::isSteady,
+        draft.slots().ranks(placement.displaced(), SlotState::isSteady),
         (ranks, slot) -> {
           String host = slot.current().member().host();
           Optional<Drain> drain = Optional.ofNullable(draft.observed.drains().get(host));
@@ -231,7 +253,7 @@ public final class Reconciler {
     Rollout rollout = draft.rollout();
     if (rollout.state() == Rollout.State.HALTED
         && rollout.target() != rollout.lastGood()
-        && draft.ranks(slot -> slot.version() == rollout.target()).isEmpty()) {
+        && !draft.slots().anyMatch(slot -> slot.version() == rollout.target())) {
       draft.desired =
           draft.desired.with(rollout.revert(rollout.failure(), draft.lastIncarnation()));
     }
@@ -240,17 +262,17 @@ public final class Reconciler {
   private void updateOutdated() {
     Rollout rollout = draft.rollout();
     if (rollout.isRunning()) {
-      int unavailable = draft.ranks(slot -> slot.change().isPresent()).size();
+      int unavailable = draft.slots().count(SlotState::isChanging);
       Ranks idle = draft.ranks(slot -> slot.isIdle() && !slot.is(Reason.UPDATE));
       replace(
           limitToTrialBudget(outdated().intersect(idle).minus(returning())),
           unavailable,
           Reason.UPDATE);
     }
-    Ranks wrongVersion = draft.ranks(slot -> slot.change().isEmpty() && servesWrongVersion(slot));
+    Ranks wrongVersion = draft.ranks(slot -> !slot.isChanging() && servesWrongVersion(slot));
     if (!wrongVersion.isEmpty()) {
       int unavailable =
-          draft.ranks(slot -> slot.is(Reason.UPDATE) || slot.is(Reason.RESTORE)).size();
+          draft.slots().count(slot -> slot.is(Reason.UPDATE) || slot.is(Reason.RESTORE));
       replace(
           rollout.isRunning() ? wrongVersion.minus(outdated()) : wrongVersion,
           unavailable,
@@ -264,13 +286,13 @@ public final class Reconciler {
    */
   private Ranks returning() {
     Ranks returning = Ranks.none();
-    for (Placed leftover : draft.leftovers) {
+    for (Placed leftover : draft.leftovers().select(one -> one.stop().isEmpty())) {
       Instance lost = leftover.instance();
       Predicate<Slot> waits =
           slot ->
               Observations.mayReinstate(draft.policy, slot, lost)
                   && (slot.is(Reason.FAILURE) || starts.blocks(lost));
-      returning = returning.union(draft.ranks(waits).intersect(leftover.ranks()));
+      returning = returning.union(draft.slots().select(leftover.ranks(), waits));
     }
     return returning;
   }
@@ -285,7 +307,8 @@ public final class Reconciler {
       return candidates;
     }
     Ranks down = candidates.minus(draft.ranks(slot -> slot.current().isServing()));
-    int remainingBudget = draft.updateBudget() - draft.ranks(slot -> slot.is(Reason.UPDATE)).size();
+    int remainingBudget =
+        draft.updateBudget() - draft.slots().count(slot -> slot.is(Reason.UPDATE));
     return down.size() <= remainingBudget
         ? candidates
         : Ranks.of(down.stream().limit(Math.max(0, remainingBudget)).toArray());
@@ -297,8 +320,8 @@ public final class Reconciler {
    */
   private void startControl() {
     Rollout rollout = draft.rollout();
-    if (rollout.hasControl() && draft.ranks(slot -> slot.is(Reason.UPDATE)).isEmpty()) {
-      Ranks idle = draft.ranks(Slot::isSteady);
+    if (rollout.hasControl() && !draft.slots().anyMatch(slot -> slot.is(Reason.UPDATE))) {
+      Ranks idle = draft.ranks(SlotState::isSteady);
       Change control =
           Change.of(
               Reason.UPDATE,
@@ -308,7 +331,6 @@ public final class Reconciler {
               draft.now);
       draft.update(
           Ranks.of(idle.stream().limit(1).toArray()),
-          slot -> true,
           (ranks, slot) -> starts.begin(ranks, slot, control));
     }
   }
@@ -322,7 +344,7 @@ public final class Reconciler {
     } else {
       String message = rollout.failure().isEmpty() ? terms.reason() : "rollback";
       Change update = Change.of(reason, message, rollout.target(), terms.stopDeadline(), draft.now);
-      draft.updateEach(due, slot -> true, (ranks, slot) -> starts.begin(ranks, slot, update));
+      draft.updateEach(due, (ranks, slot) -> starts.begin(ranks, slot, update));
     }
   }
 
@@ -331,8 +353,8 @@ public final class Reconciler {
    * allows.
    */
   private Ranks withinBudget(Ranks candidates, int budget) {
-    Ranks serving = candidates.intersect(draft.ranks(slot -> slot.current().isServing()));
-    Ranks failed = candidates.intersect(draft.ranks(Slot::hasFailed));
+    Ranks serving = draft.slots().ranks(candidates, slot -> slot.current().isServing());
+    Ranks failed = draft.slots().ranks(candidates, SlotState::hasFailed);
     int remainingBudget = Math.max(0, budget - failed.size());
     return serving.size() <= remainingBudget
         ? candidates
@@ -344,25 +366,25 @@ public final class Reconciler {
   /** The ranks that the rolling update has yet to start, except failed actors without a proc. */
   private Ranks outdated() {
     Rollout rollout = draft.rollout();
-    Ranks.Builder outdated = Ranks.builder();
-    for (Assignments.Assignment one : draft.slots()) {
-      Slot slot = one.slot();
-      boolean due =
-          slot.version() != rollout.target()
-              || (slot.hasFailed() && slot.current().incarnation() <= rollout.upTo());
-      if (due && !slot.isIntentionallyDown() && !(slot.hasFailed() && hasNoProc(one.ranks()))) {
-        outdated.addAll(one.ranks());
-      }
-    }
-    return outdated.build();
-  }
-
-  private boolean hasNoProc(Ranks ranks) {
-    return draft.targetOf(ranks).filter(target -> target.state() == Target.State.ENDED).isPresent();
+    Ranks failed = draft.ranks(SlotState::hasFailed).minus(draft.withoutProc());
+    return draft
+        .ranks(
+            slot ->
+                slot.version() != rollout.target()
+                    && !slot.isIntentionallyDown()
+                    && !slot.hasFailed())
+        .union(
+            draft
+                .slots()
+                .select(
+                    failed,
+                    slot ->
+                        slot.version() != rollout.target()
+                            || slot.current().incarnation() <= rollout.upTo()));
   }
 
   /** Whether the rank serves with a version other than its own, left by an incomplete update. */
-  private static boolean servesWrongVersion(Slot slot) {
+  private static boolean servesWrongVersion(SlotState slot) {
     return slot.current().isServing() && slot.current().version() != slot.version();
   }
 
@@ -380,24 +402,24 @@ public final class Reconciler {
 
   private void complete() {
     for (RestartRequest request : draft.desired.restarts()) {
+      Ranks others = draft.slots().ranks(request.ranks(), slot -> !slot.is(Reason.REQUEST));
       Ranks restarted =
-          draft.ranks(
-              slot -> slot.current().incarnation() > request.upTo() && !slot.is(Reason.REQUEST));
-      draft.desired = draft.desired.withoutRestarts(request.ranks().intersect(restarted));
+          draft.slots().select(others, slot -> slot.current().incarnation() > request.upTo());
+      draft.desired = draft.desired.withoutRestarts(restarted);
       // A new proc that another change has started fulfils the request too, so it also restarts its
       // failed actors.
       draft.update(
-          request.ranks().intersect(restarted),
-          slot -> draft.hasProcs() && slot.renewedAt() <= request.upTo(),
-          (ranks, slot) -> slot.renewed());
+          restarted,
+          (ranks, slot) ->
+              draft.hasProcs() && slot.renewedAt() <= request.upTo() ? slot.renewed() : slot);
     }
     if (draft.rollout().isRunning() && outdated().isEmpty() && !isUpdating()) {
       int version = draft.rollout().target();
       draft.desired = draft.desired.with(draft.rollout().complete(draft.now));
-      draft.update(slot -> true, (ranks, slot) -> slot.withVersion(version));
+      assignVersion(version, slot -> true);
     }
     Shape shape = draft.desired.shape();
-    if (!shape.equals(draft.announced) && draft.ranks(slot -> slot.is(Reason.SCALE)).isEmpty()) {
+    if (!shape.equals(draft.announced) && !draft.slots().anyMatch(slot -> slot.is(Reason.SCALE))) {
       announce(shape);
     }
     if (!shape.extent().equals(draft.extent)
@@ -408,10 +430,10 @@ public final class Reconciler {
   }
 
   private boolean isUpdating() {
-    return !draft
-        .ranks(
-            slot -> slot.is(Reason.UPDATE) || slot.is(Reason.RESTORE) || servesWrongVersion(slot))
-        .isEmpty();
+    return draft
+        .slots()
+        .anyMatch(
+            slot -> slot.is(Reason.UPDATE) || slot.is(Reason.RESTORE) || servesWrongVersion(slot));
   }
 
   /**
@@ -419,20 +441,20 @@ public final class Reconciler {
    * is spared, because it may be reinstated if the node returns.
    */
   private void retireSuperseded() {
-    for (Placed leftover : draft.leftovers.stream().toList()) {
+    for (Placed leftover : draft.leftovers().select(one -> one.stop().isEmpty())) {
       Instance instance = leftover.instance();
-      if (instance.stop().isPresent()) {
-        continue;
-      }
       Ranks spared =
-          draft.ranks(
-              slot ->
-                  kept.covers(instance)
-                      ? !slot.isIntentionallyDown()
-                      : Observations.mayReinstate(draft.policy, slot, instance));
+          draft
+              .slots()
+              .select(
+                  leftover.ranks(),
+                  slot ->
+                      kept.covers(instance)
+                          ? !slot.isIntentionallyDown()
+                          : Observations.mayReinstate(draft.policy, slot, instance));
       Ranks superseded = leftover.ranks().minus(spared);
       if (!superseded.isEmpty()) {
-        draft.forget(leftover, superseded);
+        draft.forget(superseded, instance);
         Stop stop = Stop.replaced("its host was lost", draft.policy.stopDeadline());
         draft.retire(superseded, instance, stop);
       }

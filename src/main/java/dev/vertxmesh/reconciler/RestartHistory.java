@@ -90,7 +90,12 @@ public record RestartHistory(
 
   /** Whether the rank was restarted within {@code period}, for another cause than its input. */
   boolean hasFailedWithin(long period, long now) {
-    return consecutive > 0 && now - delayed - raisedAt() <= period;
+    return lastFailure() >= now - period;
+  }
+
+  /** When the back-off of the latest such restart was over; {@link Long#MIN_VALUE} without one. */
+  long lastFailure() {
+    return consecutive > 0 ? delayed + raisedAt() : Long.MIN_VALUE;
   }
 
   private long raisedAt() {

@@ -25,7 +25,8 @@ public record Slot(
     RestartHistory history,
     long notBefore,
     long renewedAt,
-    Optional<Rejection> rejection) {
+    Optional<Rejection> rejection)
+    implements SlotState {
 
   /** Why a rank is not running. */
   public enum Outcome {
@@ -52,81 +53,53 @@ public record Slot(
         version, current, outcome, Optional.empty(), RestartHistory.NONE, 0, 0, Optional.empty());
   }
 
-  /** The status that users see: a rank is initializing as soon as its start is requested. */
+  @Override
   public Status status() {
     boolean first = current.incarnation() == 0 && change.isPresent();
     return first || current.status() == Status.NOT_EXIST ? Status.INITIALIZING : current.status();
   }
 
+  @Override
+  public Optional<Reason> reason() {
+    return change.map(Change::reason);
+  }
+
+  @Override
+  public Optional<Stage> stage() {
+    return change.map(Change::stage);
+  }
+
+  @Override
+  public int nextVersion() {
+    return is(Reason.UPDATE) ? change.orElseThrow().version() : version;
+  }
+
+  @Override
+  public Optional<Instance> candidate() {
+    if (change.isEmpty() || change.get().replacement().isPresent()) {
+      return replacement();
+    }
+    return current.incarnation() > change.get().after() ? Optional.of(current) : Optional.empty();
+  }
+
+  @Override
   public Optional<Instance> replacement() {
     return change.flatMap(Change::replacement);
   }
 
-  /** The new instance of the change in progress, once it has been started. */
-  public Optional<Instance> candidate() {
-    return change.flatMap(
-        one ->
-            one.replacement()
-                .or(() -> Optional.of(current).filter(own -> own.incarnation() > one.after())));
+  @Override
+  public Optional<Instance> starting() {
+    return current.isStarting() ? Optional.of(current) : Optional.empty();
   }
 
-  /** Whether the actors of this proc move to its replacement, or are being checked there. */
-  public boolean isOnTrial() {
-    return replacement().isPresent() && (is(Stage.MIGRATING) || is(Stage.VERIFYING));
+  @Override
+  public int failures() {
+    return Math.min(history.consecutive(), MANY_FAILURES);
   }
 
   /** The proc on which the actors of this rank belong. */
   public Instance listed() {
     return isOnTrial() ? replacement().orElseThrow() : current;
-  }
-
-  /** Whether the rank is not serving yet, but is expected to. */
-  public boolean isPending() {
-    return change.isPresent() && !current.isServing();
-  }
-
-  /** Whether the rank is intentionally not running. */
-  public boolean isIntentionallyDown() {
-    return outcome == Outcome.REMOVED || outcome == Outcome.STOPPED || outcome == Outcome.FINISHED;
-  }
-
-  /** Whether the rank should run, but stays down until a command restarts it. */
-  public boolean hasFailed() {
-    return outcome == Outcome.FAILED || outcome == Outcome.GIVEN_UP;
-  }
-
-  /** Whether the rank has failed by its own fault, and does not run again yet. */
-  public boolean isRecovering() {
-    return is(Reason.FAILURE) && history.consecutive() > 0;
-  }
-
-  public boolean is(Reason reason) {
-    return change.isPresent() && change.get().reason() == reason;
-  }
-
-  public boolean is(Stage stage) {
-    return change.isPresent() && change.get().stage() == stage;
-  }
-
-  /** Whether the rank serves, and no change is in progress. */
-  public boolean isSteady() {
-    return change.isEmpty() && current.isServing();
-  }
-
-  /** Whether the change in progress takes the rank away from its member. */
-  public boolean isMoving() {
-    return is(Reason.MIGRATE) || is(Reason.REBALANCE);
-  }
-
-  /** Whether the rank remains on the member of its current instance. */
-  public boolean staysOnMember() {
-    return (isMoving() || is(Reason.SCALE)) ? candidate().isPresent() : outcome == Outcome.NONE;
-  }
-
-  /** Whether another change may begin: a new instance is never abandoned while it starts. */
-  boolean isIdle() {
-    return change.isEmpty()
-        || (!current.isAlive() && candidate().isEmpty() && !change.get().reason().adds());
   }
 
   Slot with(Instance next) {

@@ -217,8 +217,16 @@ final class Spreader implements Placement {
   }
 
   @Override
-  public boolean waivesBackoff(Ranks ranks, Slot failed) {
-    return destinationOf(ranks).filter(jvm -> probation.waivesBackoff(failed, jvm)).isPresent();
+  public Ranks withoutBackoff(Ranks failed) {
+    List<Ranks> waived = new ArrayList<>();
+    destinations.forEach(
+        (jvm, ranks) -> {
+          Ranks arriving = ranks.intersect(failed);
+          if (!arriving.isEmpty()) {
+            waived.add(draft.slots().ranks(arriving, slot -> probation.waivesBackoff(slot, jvm)));
+          }
+        });
+    return Group.union(waived);
   }
 
   private Optional<Member> destinationOf(Ranks ranks) {
@@ -249,7 +257,7 @@ final class Spreader implements Placement {
       }
     }
     // Waiting for half of a batch keeps the ranks together, and a slow stop holds up no others.
-    int moving = draft.ranks(Slot::isMoving).size();
+    int moving = draft.slots().count(SlotState::isMoving);
     return first(2 * moving <= batch() ? batch() - moving : 0, displaced)
         .union(steady(this::isUrgent));
   }
@@ -264,15 +272,13 @@ final class Spreader implements Placement {
   public Ranks misplaced() {
     if (!draft.observed.hosts().rebalancing()
         || !draft.observed.drains().isEmpty()
-        || !draft.ranks(this::holdsUpRebalancing).isEmpty()) {
+        || draft.slots().anyMatch(this::holdsUpRebalancing)) {
       return Ranks.none();
     }
     List<Share> shares = established(shares(candidates(true)));
     // A key that fails says nothing about the others, nor about its JVM.
     Ranks failing =
-        draft.ranks(
-            slot ->
-                slot.is(Reason.FAILURE) && !(draft.hasKeys() && slot.history().consecutive() > 0));
+        draft.ranks(slot -> slot.is(Reason.FAILURE) && !(draft.hasKeys() && slot.failures() > 0));
     // Ranks that still need a JVM may even out the shares by themselves.
     if (shares.isEmpty()
         || !shares.stream().map(share -> share.kept).reduce(failing, Ranks::minus).isEmpty()) {
@@ -293,7 +299,7 @@ final class Spreader implements Placement {
     }
     Ranks steady =
         draft
-            .ranks(Slot::isSteady)
+            .ranks(SlotState::isSteady)
             .minus(keys.lackedByAny(shares.stream().map(share -> share.host).toList()));
     return shares.stream()
         .map(share -> first(-share.change, share.kept.intersect(steady)))
@@ -323,8 +329,8 @@ final class Spreader implements Placement {
   }
 
   /** A new or changed key that is starting already counts for its JVM, and may hang there. */
-  private boolean holdsUpRebalancing(Slot slot) {
-    return slot.change().isPresent()
+  private boolean holdsUpRebalancing(SlotState slot) {
+    return slot.isChanging()
         && !slot.is(Reason.FAILURE)
         && !(draft.hasKeys() && !slot.isMoving() && slot.candidate().isPresent());
   }

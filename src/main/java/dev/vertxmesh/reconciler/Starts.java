@@ -3,16 +3,17 @@ package dev.vertxmesh.reconciler;
 import dev.vertxmesh.model.MeshEvent.Kind;
 import dev.vertxmesh.model.Ranks;
 import dev.vertxmesh.model.Restart;
-import dev.vertxmesh.reconciler.Assignments.Placed;
 import dev.vertxmesh.reconciler.Change.Reason;
 import dev.vertxmesh.reconciler.Observed.Target;
 import dev.vertxmesh.reconciler.Plan.Obstacle;
 import dev.vertxmesh.reconciler.Slot.Outcome;
 import java.util.HashMap;
 import java.util.HashSet;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.Predicate;
 
 /**
  * Begins changes, and starts their new instances: beside the old ones if they may overlap, and
@@ -85,12 +86,8 @@ final class Starts {
    */
   private boolean awaitsLostReplica(Ranks ranks) {
     Optional<Member> lost =
-        draft.leftovers.stream()
-            .filter(
-                leftover ->
-                    draft.hasProcs()
-                        && draft.policy.service()
-                        && leftover.ranks().intersects(ranks))
+        draft.leftovers().of(ranks).stream()
+            .filter(leftover -> draft.hasProcs() && draft.policy.service())
             .map(leftover -> leftover.instance().member())
             .filter(draft::isLost)
             .findFirst();
@@ -133,7 +130,7 @@ final class Starts {
   /** Stops the old instances of changes that do not overlap, and starts the new ones. */
   void launch() {
     draft.update(
-        slot -> isWaiting(slot) && slot.current().isAlive() && slot.current().stop().isEmpty(),
+        slot -> slot.awaitsStart() && slot.current().isAlive() && slot.current().stop().isEmpty(),
         (ranks, slot) -> {
           Change change = slot.change().orElseThrow();
           String reason =
@@ -143,26 +140,41 @@ final class Starts {
         });
     Ranks due =
         draft
-            .ranks(slot -> isWaiting(slot) && !slot.current().isAlive())
+            .ranks(slot -> slot.awaitsStart() && !slot.current().isAlive())
             .minus(awaitingTheirBatch());
     if (due.isEmpty() || isLockStepped()) {
       return;
     }
-    for (Placed leftover : draft.leftovers) {
-      Ranks blocked = due.intersect(leftover.ranks());
-      blocked = blocked.isEmpty() ? blocked : blocked.intersect(blockedBy(leftover));
+    for (Group<InstanceState> leftover : draft.leftovers().states()) {
+      Ranks blocked = blockedBy(leftover.state(), due.intersect(leftover.ranks()));
       if (!blocked.isEmpty()) {
-        Member member = leftover.instance().member();
-        boolean serves = draft.isLost(member) && isStartFirstReplica(leftover.instance());
+        Member member = leftover.state().member();
+        boolean serves = draft.isLost(member) && isStartFirstReplica(leftover.state());
         draft.await(
             blocked, serves ? mayStillServe(member) : mayStillRun(member), Obstacle.TEMPORARY);
-        draft.update(blocked, slot -> true, this::giveUpWithoutProc);
+        draft.update(blocked.intersect(draft.withoutProc()), this::giveUpWithoutProc);
         due = due.minus(blocked);
       }
     }
-    for (Ranks part : placement.divide(due)) {
-      draft.updateEach(part, Starts::isWaiting, this::start);
+    List<Ranks> parts = placement.divide(due);
+    Ranks backingOff = backingOff(due);
+    draft.backOff(backingOff);
+    for (Ranks part : parts) {
+      draft.updateEach(part.minus(backingOff), this::start);
     }
+  }
+
+  /** Those of the ranks for which nothing happens until their back-off is over. */
+  private Ranks backingOff(Ranks waiting) {
+    if (draft.observed.noQuorum().isPresent()) {
+      return Ranks.none();
+    }
+    Ranks early = waiting.minus(draft.slots().dueAt(draft.now, waiting));
+    return early
+        .minus(draft.observed.takeover().unverified())
+        .minus(draft.withoutProc())
+        .minus(draft.ranks(slot -> slot.is(Reason.SPAWN)))
+        .minus(placement.withoutBackoff(early));
   }
 
   /**
@@ -170,33 +182,34 @@ final class Starts {
    * scattered group would cost a save, several requests and a slot of its own.
    */
   private Ranks awaitingTheirBatch() {
-    if (!draft.hasKeys()) {
+    if (!draft.hasKeys()
+        || !draft.slots().anyMatch(slot -> slot.awaitsStart() && slot.current().isAlive())) {
       return Ranks.none();
     }
-    Map<Long, Integer> sizes = new HashMap<>();
+    Map<Long, Ranks> batches = new HashMap<>();
     Set<Long> stopping = new HashSet<>();
-    for (Assignments.Assignment one : draft.slots()) {
-      if (isWaiting(one.slot())) {
-        long batch = one.slot().change().orElseThrow().since();
-        sizes.merge(batch, one.ranks().size(), Integer::sum);
-        if (one.slot().current().isAlive()) {
-          stopping.add(batch);
-        }
+    for (Assignments.Assignment one : draft.slots().of(draft.ranks(SlotState::awaitsStart))) {
+      long batch = one.slot().change().orElseThrow().since();
+      batches.merge(batch, one.ranks(), Ranks::union);
+      if (one.slot().current().isAlive()) {
+        stopping.add(batch);
       }
     }
     stopping.removeIf(
         batch ->
-            draft.isDue(batch + Math.min(sizes.get(batch) * BATCH_WAIT_PER_KEY, MAX_BATCH_WAIT)));
-    return draft.ranks(
-        slot -> isWaiting(slot) && stopping.contains(slot.change().orElseThrow().since()));
+            draft.isDue(
+                batch + Math.min(batches.get(batch).size() * BATCH_WAIT_PER_KEY, MAX_BATCH_WAIT)));
+    return Group.union(stopping.stream().map(batches::get).toList());
   }
 
-  /** The ranks that must not start because of {@code leftover}. */
-  private Ranks blockedBy(Placed leftover) {
-    Instance instance = leftover.instance();
+  /** Those of the ranks that must not start, because they have such a leftover. */
+  private Ranks blockedBy(InstanceState instance, Ranks ranks) {
     if (kept.covers(instance)) {
       return draft.hasProcs() && mayAnswer(instance.member())
-          ? kept.ranksToReinstate(leftover)
+          ? draft.leftovers().of(ranks).stream()
+              .filter(one -> one.instance().anonymous().equals(instance))
+              .map(kept::ranksToReinstate)
+              .reduce(Ranks.none(), Ranks::union)
           : Ranks.none();
     }
     if (!blocks(instance)) {
@@ -205,8 +218,8 @@ final class Starts {
     // While a service changes between start-first and stop-first, only the stop-first version waits
     // for a lost replica.
     return draft.isLost(instance.member()) && isStartFirstReplica(instance)
-        ? draft.ranks(slot -> draft.policy.stopsFirst(nextVersion(slot)))
-        : leftover.ranks();
+        ? draft.slots().ranks(ranks, slot -> draft.policy.stopsFirst(slot.nextVersion()))
+        : ranks;
   }
 
   /** Whether {@code host} has returned or restarted, and is about to report its kept replicas. */
@@ -220,23 +233,15 @@ final class Starts {
                         && !draft.isLost(one.member()));
   }
 
-  private boolean isStartFirstReplica(Instance instance) {
+  private boolean isStartFirstReplica(InstanceState instance) {
     return draft.hasProcs()
         && draft.policy.service()
         && instance.version() > 0
         && !draft.policy.stopsFirst(instance.version());
   }
 
-  static int nextVersion(Slot slot) {
-    return slot.is(Reason.UPDATE) ? slot.change().orElseThrow().version() : slot.version();
-  }
-
   static long deadline(Draft draft, Change change) {
     return change.stopDeadline() > 0 ? change.stopDeadline() : draft.policy.stopDeadline();
-  }
-
-  private static boolean isWaiting(Slot slot) {
-    return slot.is(Change.Stage.STARTING) && slot.candidate().isEmpty();
   }
 
   /**
@@ -246,18 +251,16 @@ final class Starts {
     if (draft.policy.restart().scope() != Restart.Scope.ALL) {
       return false;
     }
-    Ranks stopping =
-        draft
-            .ranks(slot -> slot.current().isAlive())
-            .union(draft.leftoverRanks(Instance::isUnreleased));
-    return draft.ranks(slot -> slot.is(Reason.FAILURE) && isWaiting(slot)).intersects(stopping);
+    Predicate<SlotState> failed = slot -> slot.is(Reason.FAILURE) && slot.awaitsStart();
+    return draft.slots().anyMatch(failed.and(slot -> slot.current().isAlive()))
+        || draft.ranks(failed).intersects(draft.leftovers().ranks(InstanceState::isUnreleased));
   }
 
   /**
    * Whether a leftover keeps the next instance of its rank from starting. A proc that is shutting
    * down has no actors left, but a proc on a lost host may still run some.
    */
-  boolean blocks(Instance leftover) {
+  boolean blocks(InstanceState leftover) {
     if (draft.isLost(leftover.member())) {
       return !draft.policy.startFirst();
     }
@@ -279,7 +282,8 @@ final class Starts {
   private boolean isOccupied(Ranks ranks, Member member) {
     boolean occupied =
         draft.hasActors()
-            && draft.leftoverRanks(leftover -> leftover.member().equals(member)).intersects(ranks);
+            && draft.leftovers().of(ranks).stream()
+                .anyMatch(leftover -> leftover.instance().member().equals(member));
     if (occupied) {
       draft.await(ranks, mayStillRun(member), Obstacle.TEMPORARY);
     }
@@ -291,18 +295,18 @@ final class Starts {
     if (slot.change().isEmpty() || !canProceed(ranks)) {
       return slot;
     }
-    if (slot.notBefore() > draft.now && placement.waivesBackoff(ranks, slot)) {
+    if (slot.notBefore() > draft.now && !placement.withoutBackoff(ranks).isEmpty()) {
       slot = slot.with(slot.history().prolonged(draft.now - slot.notBefore()), draft.now);
     }
-    if (!draft.isDue(slot.notBefore())) {
-      draft.await(ranks, "back-off: " + slot.change().get().message(), Obstacle.TEMPORARY);
+    if (slot.notBefore() > draft.now) {
+      draft.backOff(ranks);
       return slot;
     }
     Optional<Member> member = placement.place(ranks, slot, false);
     if (member.isEmpty() || isOccupied(ranks, member.get())) {
       return slot;
     }
-    int version = nextVersion(slot);
+    int version = slot.nextVersion();
     Instance current = slot.current();
     // Store the start first: a replica may outlive its host, and a controller that resumes from
     // disk must know of that replica.

@@ -8,6 +8,9 @@ package dev.vertxmesh.reconciler;
  */
 public record Stop(String reason, long deadline, boolean kill, boolean moving) {
 
+  /** Marks an instance that its proc undeploys without a stop request. */
+  static final Stop UNRELEASED = graceful("it has terminated", 0);
+
   static Stop graceful(String reason, long deadline) {
     return new Stop(reason, deadline, false, false);
   }

@@ -68,12 +68,14 @@ class SilentControllerTest {
         .map(record -> SavedMesh.of(record).state().plan().assignments())
         .anyMatch(
             stored ->
-                stored.anyMatch(
-                    slot ->
-                        slot.isSteady()
-                            && slot.current()
-                                .member()
-                                .node()
-                                .equals(registry.membership().localNode())));
+                stored
+                    .slots()
+                    .anyMatch(
+                        slot ->
+                            slot.isSteady()
+                                && slot.current()
+                                    .member()
+                                    .node()
+                                    .equals(registry.membership().localNode())));
   }
 }

@@ -65,14 +65,18 @@ class ReleasedStateTest {
             "beta v1 #3 initializing",
             "beta v1 #1 stopped");
     assertThat(plan.reserved()).as("above what may not have been saved").isGreaterThan(1_000);
-    assertThat(reconcile(plan, Policy.Kind.PROCS, List.of()).steps()).isEmpty();
+    assertThat(
+            reconcile(plan, Policy.Kind.PROCS, List.of())
+                .assignments()
+                .stepsOf(plan.assignments().ranks()))
+        .isEmpty();
   }
 
   @Test
   @DisplayName("format 1, procs: a restart that was in progress is announced when it completes")
   void releasedRestart() throws IOException {
     SavedMesh.Plan plan = SavedMesh.of(golden("controller-1/procs.json")).state().plan();
-    Instance starting = plan.assignments().slotOf(2).orElseThrow().current();
+    Instance starting = plan.assignments().slots().get(2).orElseThrow().current();
     Report running =
         new Report(
             Ranks.of(2),
@@ -107,7 +111,7 @@ class ReleasedStateTest {
             "workers-0 v2 #3 running",
             "workers-1 v1 #5 running",
             "workers-1 v1 #6 failed");
-    assertThat(plan.assignments().ranks(slot -> slot.outcome() == Outcome.GIVEN_UP))
+    assertThat(plan.assignments().slots().ranks(slot -> slot.outcome() == Outcome.GIVEN_UP))
         .isEqualTo(Ranks.of(3));
     assertThat(saved.state().members().targets())
         .extracting(Target::member)
@@ -117,7 +121,11 @@ class ReleasedStateTest {
         .extracting(Subscriber::address)
         .containsExactly("test.subscriber.0");
     assertThat(saved.events().sequence()).isEqualTo(16);
-    assertThat(reconcile(plan, Policy.Kind.ACTORS, List.of()).steps()).isEmpty();
+    assertThat(
+            reconcile(plan, Policy.Kind.ACTORS, List.of())
+                .assignments()
+                .stepsOf(plan.assignments().ranks()))
+        .isEmpty();
   }
 
   @ParameterizedTest
@@ -151,7 +159,7 @@ class ReleasedStateTest {
   /** For each rank: its member, version, incarnation and status. */
   private static List<String> instances(SavedMesh.Plan plan, Ranks ranks) {
     return ranks.stream()
-        .mapToObj(rank -> plan.assignments().slotOf(rank).orElseThrow().current())
+        .mapToObj(rank -> plan.assignments().slots().get(rank).orElseThrow().current())
         .map(
             one ->
                 "%s v%s #%s %s"

@@ -148,7 +148,8 @@ class LostControllerTest {
                 .state()
                 .plan()
                 .assignments()
-                .anyMatch(slot -> slot.isPending() && slot.history().consecutive() == 2));
+                .slots()
+                .anyMatch(slot -> slot.isPending() && slot.failures() == 2));
     ControllerRecord early = left();
     ControllerTestSupport.await("its third life").until(() -> proc.spawns().size() == 3);
 
@@ -184,7 +185,13 @@ class LostControllerTest {
             Duration.ofMinutes(1));
     ControllerTestSupport.await("the order").until(() -> proc.spawns().size() == 2);
     awaitSaved(
-        saved -> saved.state().plan().assignments().anyMatch(slot -> slot.current().isStarting()));
+        saved ->
+            saved
+                .state()
+                .plan()
+                .assignments()
+                .slots()
+                .anyMatch(slot -> slot.current().isStarting()));
 
     goOn(first, mesh.vertx());
 

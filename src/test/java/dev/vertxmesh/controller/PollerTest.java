@@ -224,7 +224,7 @@ class PollerTest implements Poller.Listener {
   }
 
   @Override
-  public Ranks terminatedRanks(PollRequest request) {
+  public Ranks omittedRanks(PollRequest request) {
     return Ranks.none();
   }
 

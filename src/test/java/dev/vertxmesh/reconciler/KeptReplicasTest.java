@@ -57,7 +57,7 @@ class KeptReplicasTest {
   }
 
   private List<Long> stopped() {
-    return service.plan.steps().stream()
+    return service.plannedSteps().stream()
         .map(Placed::instance)
         .filter(step -> step.stop().isPresent())
         .map(Instance::incarnation)
@@ -68,7 +68,7 @@ class KeptReplicasTest {
   void replicaOnALostHostIsReplacedAtOnceAndNotStopped() {
     replace();
 
-    assertThat(service.assignments.leftovers()).containsExactly(new Placed(RANK, kept));
+    assertThat(service.assignments.leftovers().all()).containsExactly(new Placed(RANK, kept));
   }
 
   @Test
@@ -85,7 +85,7 @@ class KeptReplicasTest {
     report(Status.RUNNING, Evidence.CURRENT);
 
     assertThat(service.slot(1).current()).isEqualTo(kept);
-    assertThat(service.plan.steps()).isEmpty();
+    assertThat(service.plannedSteps()).isEmpty();
   }
 
   @Test
@@ -171,7 +171,7 @@ class KeptReplicasTest {
     replace();
     hostReturns();
     report(Status.TIMEOUT, Evidence.UNCONFIRMED);
-    assertThat(service.assignments.leftovers())
+    assertThat(service.assignments.leftovers().all())
         .containsExactly(new Placed(RANK, kept.stopped(Stop.killed("it did not start in time"))));
   }
 
@@ -213,7 +213,9 @@ class KeptReplicasTest {
     moveTo(actors, MeshFixture.proc(1, 3));
     moveTo(actors, MeshFixture.proc(0, 1));
     assertThat(actors.incarnations()).containsExactly(1L);
-    assertThat(actors.plan.steps()).hasSize(2).allMatch(step -> step.instance().stop().isPresent());
+    assertThat(actors.plannedSteps())
+        .hasSize(2)
+        .allMatch(step -> step.instance().stop().isPresent());
   }
 
   @Test
@@ -230,7 +232,7 @@ class KeptReplicasTest {
     replace();
     hostReturns();
     report(Status.RUNNING, Evidence.CURRENT);
-    assertThat(service.assignments.leftovers()).isEmpty();
+    assertThat(service.assignments.leftovers().all()).isEmpty();
   }
 
   @Test

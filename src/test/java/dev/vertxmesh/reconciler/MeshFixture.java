@@ -294,7 +294,7 @@ final class MeshFixture {
   void step() {
     check = new Check(now, assignments.ranks(), List.of(), proven);
     reconcile(
-        plan.steps().stream()
+        plannedSteps().stream()
             .filter(placed -> !lostNodes.contains(placed.instance().member().node()))
             .map(this::result)
             .toList());
@@ -396,17 +396,21 @@ final class MeshFixture {
   }
 
   Slot slot(int rank) {
-    return assignments.slotOf(rank).orElseThrow();
+    return assignments.slots().get(rank).orElseThrow();
   }
 
   Stream<Placed> current(Ranks ranks) {
-    return assignments.slots().stream()
+    return assignments.slots().all().stream()
         .filter(one -> one.ranks().intersects(ranks))
         .map(one -> new Placed(one.ranks().intersect(ranks), one.slot().current()));
   }
 
   Ranks ranks(Predicate<Slot> test) {
-    return assignments.ranks(test);
+    return assignments.slots().select(assignments.ranks(), test);
+  }
+
+  List<Placed> plannedSteps() {
+    return plan.assignments().stepsOf(Ranks.range(0, Integer.MAX_VALUE));
   }
 
   Ranks ranks(Outcome outcome) {
@@ -427,7 +431,7 @@ final class MeshFixture {
   }
 
   private Ranks steps(boolean stops) {
-    return plan.steps().stream()
+    return plannedSteps().stream()
         .filter(step -> step.instance().stop().isPresent() == stops)
         .map(Placed::ranks)
         .reduce(Ranks.none(), Ranks::union);

@@ -102,7 +102,7 @@ class ObservationsTest {
     report(Ranks.of(7), MeshFixture.proc(0, 1), 2, Status.RUNNING, Evidence.CURRENT);
     assertThat(mesh.stops()).isEqualTo(Ranks.of(7));
     mesh.step();
-    assertThat(mesh.assignments.leftovers()).isEmpty();
+    assertThat(mesh.assignments.leftovers().all()).isEmpty();
     assertThat(mesh.ends).isEmpty();
   }
 
@@ -137,6 +137,6 @@ class ObservationsTest {
     mesh.run(Ranks.of(0, 2));
     report(ONE, MeshFixture.proc(0, 1), 5, Status.TIMEOUT, Evidence.UNCONFIRMED);
     assertThat(mesh.stops()).isEqualTo(ONE);
-    assertThat(mesh.plan.steps().get(0).instance().stop().map(Stop::kill)).contains(true);
+    assertThat(mesh.plannedSteps().get(0).instance().stop().map(Stop::kill)).contains(true);
   }
 }

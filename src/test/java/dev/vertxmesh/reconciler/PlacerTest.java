@@ -192,7 +192,7 @@ class PlacerTest {
   void nowhereToDrain() {
     mesh.put(stopping("b"));
     mesh.drain("a");
-    assertThat(mesh.plan.steps()).isEmpty();
+    assertThat(mesh.plannedSteps()).isEmpty();
     assertThat(mesh.plan.waiting())
         .containsExactly(new Waiting(FIRST, "no host is available", Obstacle.NO_HOST));
     mesh.put(host("b", 0));
@@ -207,7 +207,7 @@ class PlacerTest {
     displace();
     mesh.put(readySince("a", Optional.of(mesh.now)));
     mesh.after(9_999);
-    assertThat(mesh.plan.steps()).isEmpty();
+    assertThat(mesh.plannedSteps()).isEmpty();
     assertThat(mesh.plan.wakeUp()).isEqualTo(mesh.now + 1);
     mesh.after(1);
     mesh.settle();
@@ -245,7 +245,7 @@ class PlacerTest {
     displace();
     mesh.put(host);
     mesh.after(60_000);
-    assertThat(mesh.plan.steps()).isEmpty();
+    assertThat(mesh.plannedSteps()).isEmpty();
   }
 
   @Test
@@ -254,7 +254,7 @@ class PlacerTest {
     displace();
     mesh.withoutRebalancing().put(host("a", 0));
     mesh.after(60_000);
-    assertThat(mesh.plan.steps()).isEmpty();
+    assertThat(mesh.plannedSteps()).isEmpty();
   }
 
   @Test
@@ -263,9 +263,9 @@ class PlacerTest {
     mesh = MeshFixture.procs(Restart.never(), "a", "a");
     mesh.put(host("b", 0));
     mesh.reconcile();
-    assertThat(mesh.plan.steps()).isEmpty();
+    assertThat(mesh.plannedSteps()).isEmpty();
     mesh.drain("a");
-    assertThat(mesh.plan.steps()).isEmpty();
+    assertThat(mesh.plannedSteps()).isEmpty();
   }
 
   @Test
@@ -277,7 +277,7 @@ class PlacerTest {
     mesh.settle();
     assertThat(mesh.assignments.incarnation()).as("one attempt").isEqualTo(3);
     mesh.after(60_000);
-    assertThat(mesh.plan.steps()).isEmpty();
+    assertThat(mesh.plannedSteps()).isEmpty();
     assertThat(mesh.placement()).containsExactly("b", "b");
   }
 

@@ -35,13 +35,13 @@ class ReconcilerTest {
   void spawn() {
     mesh = MeshFixture.unspawnedActors(3, 4, Restart.never());
     mesh.reconcile();
-    List<Placed> steps = mesh.plan.steps();
+    List<Placed> steps = mesh.plannedSteps();
     assertThat(steps)
         .extracting(step -> step.ranks().toString(), step -> step.instance().member().rank())
         .containsExactlyInAnyOrder(tuple("0-3", 0), tuple("4-7", 1), tuple("8-11", 2));
     assertThat(mesh.slot(0).status()).isEqualTo(Status.INITIALIZING);
     mesh.after(60_000);
-    assertThat(mesh.plan.steps()).isEqualTo(steps);
+    assertThat(mesh.plannedSteps()).isEqualTo(steps);
     mesh.step();
     assertThat(mesh.serving()).isEqualTo(Ranks.range(0, 12));
     assertThat(mesh.announcements).isEmpty();
@@ -68,9 +68,10 @@ class ReconcilerTest {
                 List.of(),
                 List.of(),
                 List.of(),
+                Ranks.none(),
                 converged.needsHosts(),
                 Plan.NEVER));
-    assertThat(mesh.plan.steps()).isEmpty();
+    assertThat(mesh.plannedSteps()).isEmpty();
   }
 
   @Test
@@ -82,9 +83,9 @@ class ReconcilerTest {
         List.of(() -> mesh.fail(all), () -> mesh.restart(all), () -> mesh.roll(2, all.size()));
     for (Runnable change : changes) {
       change.run();
-      assertThat(mesh.plan.steps()).hasSize(1);
+      assertThat(mesh.plannedSteps()).hasSize(1);
       mesh.settle();
-      assertThat(mesh.assignments.slots()).hasSize(1);
+      assertThat(mesh.assignments.slots().all()).hasSize(1);
       assertThat(mesh.serving()).isEqualTo(all);
     }
   }
@@ -95,9 +96,9 @@ class ReconcilerTest {
     mesh = MeshFixture.unspawnedActors(1, 100_000, Restart.never());
     mesh.reconcile();
     mesh.run(Ranks.range(30_000, 60_000));
-    assertThat(mesh.assignments.slots()).hasSize(2);
+    assertThat(mesh.assignments.slots().all()).hasSize(2);
     mesh.step();
-    assertThat(mesh.assignments.slots()).hasSize(1);
+    assertThat(mesh.assignments.slots().all()).hasSize(1);
   }
 
   // Priorities
@@ -107,7 +108,7 @@ class ReconcilerTest {
   void surplusBeforeFailed() {
     mesh.desired = mesh.desired.scale(MeshFixture.procShape("a"));
     mesh.fail(Ranks.of(1));
-    assertThat(mesh.plan.steps()).isEmpty();
+    assertThat(mesh.plannedSteps()).isEmpty();
     assertThat(mesh.events()).containsExactly("RESIZED 0");
   }
 
@@ -154,7 +155,7 @@ class ReconcilerTest {
   void terminating() {
     mesh.roll(2, 1);
     mesh.request(mesh.desired.terminate(Stop.graceful("enough", 1_000), true));
-    assertThat(mesh.plan.steps()).hasSize(3).allMatch(step -> step.instance().stop().isPresent());
+    assertThat(mesh.plannedSteps()).hasSize(3).allMatch(step -> step.instance().stop().isPresent());
     mesh.step();
     assertThat(mesh.assignments.instances()).isEmpty();
   }
@@ -185,11 +186,11 @@ class ReconcilerTest {
   void unstoredRestart() {
     Assignments stored = mesh.assignments;
     mesh.fail(FIRST);
-    Placed restarted = mesh.plan.steps().get(0);
+    Placed restarted = mesh.plannedSteps().get(0);
     mesh.assignments = stored.after(100);
     mesh.takeover = new Takeover(Ranks.none(), 100);
     mesh.reconcile(List.of(MeshFixture.report(restarted, Status.RUNNING)));
-    assertThat(mesh.plan.steps()).isEmpty();
+    assertThat(mesh.plannedSteps()).isEmpty();
     assertThat(mesh.incarnations()).containsExactly(2L, 1L);
   }
 
@@ -201,7 +202,7 @@ class ReconcilerTest {
     mesh.assignments = mesh.assignments.after(100);
     mesh.takeover = new Takeover(FIRST, 100);
     mesh.fail(FIRST);
-    assertThat(mesh.plan.steps()).isEmpty();
+    assertThat(mesh.plannedSteps()).isEmpty();
     mesh.takeover = new Takeover(Ranks.none(), 100);
     mesh.settle();
     assertThat(mesh.incarnations()).containsExactly(101L, 1L);
@@ -232,7 +233,7 @@ class ReconcilerTest {
     mesh.reconcile(
         List.of(MeshFixture.report(old, Status.RUNNING, DetectedBy.POLL, "", Evidence.CURRENT)));
     assertThat(mesh.slot(0).current()).isEqualTo(old.instance());
-    assertThat(mesh.plan.steps()).isEmpty();
+    assertThat(mesh.plannedSteps()).isEmpty();
     assertThat(mesh.events()).containsExactly("RESTARTING 0", "RESTARTED 0");
   }
 
@@ -242,7 +243,7 @@ class ReconcilerTest {
           + " instance is asked to stop")
   void startFirstDoesNotWait() {
     mesh.startFirst().lose("a");
-    assertThat(mesh.plan.steps())
+    assertThat(mesh.plannedSteps())
         .extracting(
             step -> step.instance().member().name(), step -> step.instance().stop().isPresent())
         .containsExactlyInAnyOrder(tuple("a", true), tuple("b", false));

@@ -39,7 +39,7 @@ class ReplacementTest {
     MeshFixture mesh = MeshFixture.actors(1, Restart.always());
     mesh.observe(RANK, mesh.slot(0).current(), Status.RUNNING, Evidence.CURRENT);
 
-    assertThat(mesh.plan.steps()).isEmpty();
+    assertThat(mesh.plannedSteps()).isEmpty();
   }
 
   @Test
@@ -49,7 +49,7 @@ class ReplacementTest {
     Instance next = service.slot(0).replacement().orElseThrow();
     service.observe(RANK, next, Status.TIMEOUT, Evidence.UNCONFIRMED);
 
-    assertThat(service.plan.steps())
+    assertThat(service.plannedSteps())
         .contains(new Placed(RANK, next.stopped(Stop.killed("it did not start in time"))));
   }
 
@@ -91,14 +91,14 @@ class ReplacementTest {
     mesh.desired = mesh.desired.scale(MeshFixture.actorShape(1, 2));
     mesh.stop(Ranks.of(1));
 
-    assertThat(mesh.plan.steps()).isEmpty();
+    assertThat(mesh.plannedSteps()).isEmpty();
   }
 
   @Test
   void procGetsNoFurtherInstanceOfARankThatItIsStillUndeploying() {
     MeshFixture mesh = MeshFixture.actors(1, Restart.always()).startFirst();
     mesh.observe(RANK, mesh.slot(0).current(), Status.FAILED, Evidence.UNRELEASED);
-    assertThat(mesh.plan.steps()).isEmpty();
+    assertThat(mesh.plannedSteps()).isEmpty();
 
     mesh.targets.set(0, Target.of(MeshFixture.proc(0, 2)));
     mesh.reconcile();
@@ -182,7 +182,7 @@ class ReplacementTest {
     mesh.fail(RANK);
 
     assertThat(mesh.slot(0).rejection().map(Slot.Rejection::proc)).contains(2L);
-    assertThat(mesh.plan.steps()).isEmpty();
+    assertThat(mesh.plannedSteps()).isEmpty();
   }
 
   @Test
@@ -197,7 +197,7 @@ class ReplacementTest {
 
     service.request(service.desired.abandonDeployment(Deployment.Stage.FAILED, "exit code 1"));
     assertThat(service.desired.openDeployment()).isEmpty();
-    assertThat(service.plan.steps()).isEmpty();
+    assertThat(service.plannedSteps()).isEmpty();
   }
 
   @ParameterizedTest
@@ -237,7 +237,7 @@ class ReplacementTest {
     mesh.step();
 
     assertThat(mesh.stops()).isEqualTo(RANK);
-    assertThat(mesh.plan.steps().get(0).instance().member()).isEqualTo(MeshFixture.proc(0, 1));
+    assertThat(mesh.plannedSteps().get(0).instance().member()).isEqualTo(MeshFixture.proc(0, 1));
   }
 
   @Test
@@ -249,7 +249,7 @@ class ReplacementTest {
     mesh.reconcile();
 
     assertThat(mesh.stops()).isEqualTo(RANK);
-    assertThat(mesh.plan.steps())
+    assertThat(mesh.plannedSteps())
         .extracting(step -> step.instance().member())
         .containsExactly(MeshFixture.proc(0, 2));
   }
@@ -340,7 +340,7 @@ class ReplacementTest {
     MeshFixture mesh = MeshFixture.procs(Restart.never(), "a", "a");
     mesh.lose("a");
     mesh.roll(2, 1);
-    assertThat(mesh.plan.steps()).isEmpty();
+    assertThat(mesh.plannedSteps()).isEmpty();
   }
 
   @Test
@@ -371,12 +371,12 @@ class ReplacementTest {
     MeshFixture mesh = MeshFixture.actors(1, Restart.never());
     Instance failed = mesh.slot(0).current();
     mesh.takeover = new Takeover(Ranks.none(), 100);
-    assertThat(mesh.assignments.anyMatch(Slot::hasFailed)).isFalse();
+    assertThat(mesh.assignments.slots().anyMatch(SlotState::hasFailed)).isFalse();
 
     mesh.fail(RANK);
     mesh.observe(RANK, failed, Status.RUNNING, Evidence.REPORTED);
 
-    assertThat(mesh.assignments.anyMatch(Slot::hasFailed)).isTrue();
+    assertThat(mesh.assignments.slots().anyMatch(SlotState::hasFailed)).isTrue();
   }
 
   @Test
@@ -395,7 +395,7 @@ class ReplacementTest {
     MeshFixture mesh = MeshFixture.actors(1, Restart.always());
     mesh.fail(RANK);
     mesh.fail(RANK);
-    assertThat(mesh.plan.steps()).isEmpty();
+    assertThat(mesh.plannedSteps()).isEmpty();
 
     mesh.restart(RANK);
 

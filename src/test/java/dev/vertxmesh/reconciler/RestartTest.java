@@ -61,7 +61,7 @@ class RestartTest {
     assertThat(mesh.plan.wakeUp()).isEqualTo(mesh.now + 1_000);
     assertThat(mesh.waiting()).singleElement().asString().startsWith("back-off: restart 2 of");
     mesh.after(999);
-    assertThat(mesh.plan.steps()).isEmpty();
+    assertThat(mesh.plannedSteps()).isEmpty();
     mesh.after(1);
     assertThat(mesh.starts()).isEqualTo(ONE);
   }
@@ -86,7 +86,7 @@ class RestartTest {
     mesh.fail(ONE);
     mesh.after(3_600_000);
     mesh.fail(ONE);
-    assertThat(mesh.plan.steps()).isEmpty();
+    assertThat(mesh.plannedSteps()).isEmpty();
     assertThat(mesh.events()).containsExactly("RESTARTING 1", "GAVE_UP 1");
     assertThat(mesh.ends)
         .extracting(end -> end.event().next().orElseThrow())
@@ -111,7 +111,7 @@ class RestartTest {
   void together() {
     mesh = MeshFixture.actors(100, Restart.onFailure());
     mesh.fail(Ranks.range(0, 100));
-    assertThat(mesh.plan.steps()).extracting(Placed::ranks).containsExactly(Ranks.range(0, 100));
+    assertThat(mesh.plannedSteps()).extracting(Placed::ranks).containsExactly(Ranks.range(0, 100));
   }
 
   @ParameterizedTest(name = "{0}: {1} by {2} is {3}")
@@ -150,7 +150,7 @@ class RestartTest {
 
     mesh.fail(Ranks.of(2));
     mesh.after(60_000);
-    assertThat(mesh.plan.steps()).isEmpty();
+    assertThat(mesh.plannedSteps()).isEmpty();
     assertThat(mesh.ranks(Outcome.STOPPED)).isEqualTo(Ranks.of(1, 2));
     assertThat(mesh.events()).endsWith("GAVE_UP 1-2");
   }
@@ -290,7 +290,7 @@ class RestartTest {
     mesh.settle();
     assertThat(mesh.events()).containsExactly("RESTARTING 0-9999", "RESTARTING 0-9999");
     while (mesh.plan.wakeUp() != Plan.NEVER) {
-      assertThat(mesh.assignments.slots()).hasSize(16);
+      assertThat(mesh.assignments.slots().all()).hasSize(16);
       mesh.after(mesh.plan.wakeUp() - mesh.now);
       mesh.settle();
     }

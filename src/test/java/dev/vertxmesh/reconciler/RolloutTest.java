@@ -64,7 +64,7 @@ class RolloutTest {
     assertThat(mesh.versions()).containsOnly(version);
     assertThat(mesh.rollout().state()).isEqualTo(State.COMPLETE);
     assertThat(mesh.rollout().lastGood()).isEqualTo(version);
-    assertThat(mesh.assignments.leftovers()).isEmpty();
+    assertThat(mesh.assignments.leftovers().all()).isEmpty();
   }
 
   @ParameterizedTest
@@ -99,7 +99,7 @@ class RolloutTest {
     assertThat(List.of(mesh.stops(), mesh.starts())).containsExactly(Ranks.none(), Ranks.of(0));
     mesh.step();
     mesh.after(60_000);
-    assertThat(mesh.plan.steps()).isEmpty();
+    assertThat(mesh.plannedSteps()).isEmpty();
     assertThat(mesh.waiting()).containsExactly("its actors are migrating");
     mesh.step();
     assertThat(mesh.stops()).isEqualTo(Ranks.of(0));
@@ -341,7 +341,7 @@ class RolloutTest {
     mesh.roll(2, 1);
     mesh.stepUntil(() -> mesh.slot(2).is(Stage.MIGRATING));
     mesh.scale(MeshFixture.procShape("a", "a"));
-    assertThat(mesh.plan.steps())
+    assertThat(mesh.plannedSteps())
         .filteredOn(step -> step.ranks().contains(2))
         .extracting(step -> step.instance().version(), step -> step.instance().stop().isPresent())
         .containsExactlyInAnyOrder(tuple(1, true), tuple(2, true));
@@ -394,7 +394,9 @@ class RolloutTest {
     assertThat(mesh.slot(0).listed().version()).isOne();
     mesh.step();
     assertThat(mesh.stops()).isEqualTo(Ranks.of(0));
-    assertThat(mesh.plan.steps()).extracting(step -> step.instance().version()).containsExactly(2);
+    assertThat(mesh.plannedSteps())
+        .extracting(step -> step.instance().version())
+        .containsExactly(2);
   }
 
   @Test

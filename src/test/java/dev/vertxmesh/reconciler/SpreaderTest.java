@@ -36,7 +36,7 @@ class SpreaderTest {
     MeshFixture mesh = MeshFixture.spread(5, "a");
     join(mesh, "b");
     mesh.after(Host.WARM_UP_MS - 1);
-    assertThat(mesh.plan.steps()).isEmpty();
+    assertThat(mesh.plannedSteps()).isEmpty();
 
     mesh.after(1);
     assertThat(mesh.stops()).isEqualTo(FIRST);
@@ -68,7 +68,7 @@ class SpreaderTest {
     MeshFixture mesh = MeshFixture.spread(1, "a");
     mesh.drain("a");
 
-    assertThat(mesh.plan.steps()).isEmpty();
+    assertThat(mesh.plannedSteps()).isEmpty();
     assertThat(mesh.plan.waiting())
         .containsExactly(
             new Plan.Waiting(FIRST, "no JVM that offers it is available", Plan.Obstacle.NO_HOST));
@@ -92,7 +92,7 @@ class SpreaderTest {
     mesh.fail(FIRST);
     mesh.observe(FIRST, mesh.slot(0).current(), Status.FAILED, Evidence.UNAVAILABLE);
     mesh.after(999);
-    assertThat(mesh.plan.steps()).isEmpty();
+    assertThat(mesh.plannedSteps()).isEmpty();
 
     mesh.after(1);
     assertThat(mesh.starts()).isEqualTo(FIRST);
@@ -154,7 +154,7 @@ class SpreaderTest {
     MeshFixture mesh = MeshFixture.spread(1, "a");
     mesh.freshHosts = false;
     mesh.fail(FIRST);
-    assertThat(mesh.plan.steps()).isEmpty();
+    assertThat(mesh.plannedSteps()).isEmpty();
   }
 
   @Test

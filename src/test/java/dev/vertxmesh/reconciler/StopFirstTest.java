@@ -60,7 +60,7 @@ class StopFirstTest {
     MeshFixture pair = MeshFixture.spread(2, "a");
     Report failed = MeshFixture.report(new Placed(Ranks.of(0, 1), old), Status.FAILED);
     pair.reconcile(failed.splitAt(Ranks.of(0, 1)));
-    assertThat(pair.plan.steps()).isEmpty();
+    assertThat(pair.plannedSteps()).isEmpty();
 
     pair.reconcile(failed.splitAt(Ranks.of(1)));
     assertThat(pair.starts()).isEqualTo(RANK);

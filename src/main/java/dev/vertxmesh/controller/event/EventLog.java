@@ -54,14 +54,16 @@ public final class EventLog {
   private Optional<MeshEvent> stop = Optional.empty();
   private Optional<MeshEvent> last = Optional.empty();
   private long sequence;
+  private long saved;
+  private int recentEvents;
   private long entries;
   private long forgotten;
 
   /**
    * The retention limits.
    *
-   * @param notices how many notices are kept for receivers that missed some; older ones are
-   *     replaced by a summary
+   * @param notices how many events are kept for receivers that missed some; older ones are replaced
+   *     by a summary
    * @param past how many past events are kept with their evidence; an event of several ranks counts
    *     once; 0 for none
    * @param retention how long past events are kept; zero for no limit
@@ -78,6 +80,24 @@ public final class EventLog {
   }
 
   public Notice record(MeshEvent happened, Duration now) {
+    return record(List.of(happened), now);
+  }
+
+  /** Records events that travel in one notice. */
+  Notice record(List<MeshEvent> happened, Duration now) {
+    List<MeshEvent> events = new ArrayList<>();
+    happened.forEach(event -> events.add(addToHistory(event, now)));
+    Notice notice = new Notice(mesh, epoch, ++sequence, false, events);
+    recent.addLast(notice);
+    recentEvents += events.size();
+    while (recentEvents > limits.notices()) {
+      recentEvents -= recent.removeFirst().failures().size();
+    }
+    return notice;
+  }
+
+  /** Returns the event as it is sent. */
+  private MeshEvent addToHistory(MeshEvent happened, Duration now) {
     MeshEvent failure = history.size() < MAX_DETAILED_EVENTS ? happened : happened.brief();
     MeshEvent event = happened.event();
     if (event.kind() == Kind.ENDED) {
@@ -93,12 +113,7 @@ public final class EventLog {
       remember(happened, now);
       forget(now);
     }
-    Notice notice = new Notice(mesh, epoch, ++sequence, false, List.of(failure));
-    recent.addLast(notice);
-    if (recent.size() > limits.notices()) {
-      recent.removeFirst();
-    }
-    return notice;
+    return failure;
   }
 
   private void remember(MeshEvent event, Duration now) {
@@ -153,9 +168,10 @@ public final class EventLog {
 
   /** The latest event, other than a stop, of the ranks that are down; empty if none has failed. */
   public Optional<MeshEvent> latestProblem() {
-    return failures().isEmpty()
+    List<MeshEvent> events = history.events();
+    return events.stream().noneMatch(MeshEvent::isFailure)
         ? Optional.empty()
-        : history.events().stream()
+        : events.stream()
             .filter(event -> event.kind() != Kind.STOPPED)
             .reduce((earlier, later) -> later);
   }
@@ -193,7 +209,7 @@ public final class EventLog {
   public List<MeshEvent> terminations(Ranks ranks) {
     List<MeshEvent> ends = new ArrayList<>();
     Ranks left = ranks;
-    List<MeshEvent> latestFirst = new ArrayList<>(history.events());
+    List<MeshEvent> latestFirst = new ArrayList<>(history.events(ranks));
     Collections.reverse(latestFirst);
     for (MeshEvent event : latestFirst) {
       if (event.isEnd() && event.ranks().intersects(left)) {
@@ -208,7 +224,13 @@ public final class EventLog {
     return ends;
   }
 
+  /** How many notices there were since the log was last saved. */
+  public long unsaved() {
+    return sequence - saved;
+  }
+
   public SavedLog save(int maxPast, Duration now) {
+    saved = sequence;
     List<MeshEvent> latest =
         page(Long.MAX_VALUE, maxPast, now).events().stream().map(MeshEvent::brief).toList();
     List<MeshEvent> ends = history.events();
@@ -227,10 +249,10 @@ public final class EventLog {
   }
 
   /** Restores the saved log, and skips {@code unsaved} sequence numbers that may have been used. */
-  void restore(SavedLog saved, long unsaved, Duration now) {
-    saved.ends().forEach(history::add);
-    saved.past().forEach(event -> remember(event, now));
-    sequence = saved.sequence() + unsaved;
+  void restore(SavedLog log, long unsaved, Duration now) {
+    log.ends().forEach(history::add);
+    log.past().forEach(event -> remember(event, now));
+    sequence = log.sequence() + unsaved;
   }
 
   public long forgotten() {

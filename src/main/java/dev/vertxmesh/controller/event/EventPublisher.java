@@ -45,6 +45,7 @@ public final class EventPublisher {
 
   private static final Logger LOG = LoggerFactory.getLogger(EventPublisher.class);
   private static final int RESTART_LINES_PER_MINUTE = 60;
+  private static final int RANK_LINES_PER_OUTAGE = 10;
 
   private final ControllerContext scope;
   private final LocalHealthMonitor health;
@@ -61,6 +62,7 @@ public final class EventPublisher {
   private boolean quiet = true;
   private long restartMinute;
   private int restartLines;
+  private long rankLinesLeft = Long.MAX_VALUE;
   private Ranks stalled = Ranks.none();
   private Future<?> lastReplies = Future.succeededFuture();
 
@@ -200,12 +202,19 @@ public final class EventPublisher {
   // Notices
 
   Notice publish(MeshEvent event) {
-    if (event.kind() == MeshEvent.Kind.STALLED) {
-      stalled = stalled.union(event.ranks());
-    } else if (event.isEnd() || event.kind() == MeshEvent.Kind.ANSWERS_AGAIN) {
-      stalled = stalled.minus(event.ranks());
+    return publish(List.of(event));
+  }
+
+  /** Publishes events in one notice. */
+  Notice publish(List<MeshEvent> events) {
+    for (MeshEvent event : events) {
+      if (event.kind() == MeshEvent.Kind.STALLED) {
+        stalled = stalled.union(event.ranks());
+      } else if (event.isEnd() || event.kind() == MeshEvent.Kind.ANSWERS_AGAIN) {
+        stalled = stalled.minus(event.ranks());
+      }
     }
-    Notice notice = log.record(withKeys(event), scope.now());
+    Notice notice = log.record(events.stream().map(this::withKeys).toList(), scope.now());
     quiet = false;
     send(notice);
     return notice;
@@ -220,11 +229,13 @@ public final class EventPublisher {
   /** Publishes a controller event about the given incarnation of the ranks. */
   public Notice announce(
       MeshEvent.Kind kind, Status status, Ranks ranks, long incarnation, Cause cause) {
+    return publish(announcement(kind, status, ranks, cause).ofIncarnation(incarnation));
+  }
+
+  MeshEvent announcement(MeshEvent.Kind kind, Status status, Ranks ranks, Cause cause) {
     Subject subject = new Subject(Subject.Kind.CONTROLLER, "controller of " + scope.mesh());
-    return publish(
-        new MeshEvent(
-                scope.mesh(), ranks, new MeshEvent(kind, subject, status, cause, Instant.now()))
-            .ofIncarnation(incarnation));
+    return new MeshEvent(
+        scope.mesh(), ranks, new MeshEvent(kind, subject, status, cause, Instant.now()));
   }
 
   public void logPhase(String before, String after, String reason) {
@@ -233,16 +244,35 @@ public final class EventPublisher {
 
   /** Logs one line for ranks that terminate together; at debug level if they stop with the mesh. */
   void logEnd(MeshEvent end, Status before, boolean stopping) {
-    MeshEvent event = end.event();
-    logLater(
-        event.isFailure() ? levelOf(event) : stopping ? Level.DEBUG : Level.INFO,
-        "%s: %s → %s: %s: %s"
-            .formatted(
-                named(end.ranks()),
-                before.text(),
-                event.status().text(),
-                event.subject(),
-                event.cause().message()));
+    logRanks(
+        end.isFailure() ? levelOf(end) : stopping ? Level.DEBUG : Level.INFO,
+        end.ranks(),
+        () ->
+            "%s → %s: %s: %s"
+                .formatted(
+                    before.text(), end.status().text(), end.subject(), end.cause().message()));
+  }
+
+  /** Logs a line about some ranks, unless an outage has had enough of those. */
+  void logRanks(Level level, Ranks ranks, Supplier<String> text) {
+    Level limited = ofRankLine(level);
+    if (LOG.isEnabledForLevel(effective(limited))) {
+      logLater(limited, named(ranks) + ": " + text.get());
+    }
+  }
+
+  /** The level of a line about some ranks. Most lines of an {@link Outage} are left to it. */
+  public Level ofRankLine(Level level) {
+    return effective(level) == Level.DEBUG || rankLinesLeft-- > 0 ? level : Level.DEBUG;
+  }
+
+  void limitRankLines(boolean limited) {
+    rankLinesLeft = limited ? RANK_LINES_PER_OUTAGE : Long.MAX_VALUE;
+  }
+
+  /** Logs a line that no agent could, because it concerns all JVMs. */
+  void logOutage(Level level, String line) {
+    later(() -> LOG.atLevel(level).log("mesh {}, {}", scope.spec().givenName(), line));
   }
 
   /**
@@ -254,8 +284,11 @@ public final class EventPublisher {
   }
 
   private void write(Level level, String line) {
-    LOG.atLevel(level == Level.INFO ? routineLevel : level)
-        .log("mesh {}, {}", scope.spec().givenName(), line);
+    LOG.atLevel(effective(level)).log("mesh {}, {}", scope.spec().givenName(), line);
+  }
+
+  private Level effective(Level level) {
+    return level == Level.INFO ? routineLevel : level;
   }
 
   /** The level of a failure or warning. */
@@ -271,7 +304,9 @@ public final class EventPublisher {
     restartLines = minute == restartMinute ? restartLines + 1 : 1;
     restartMinute = minute;
     if (restartLines == RESTART_LINES_PER_MINUTE + 1) {
-      logLater(Level.INFO, "further exceptions and restarts in this minute are logged at DEBUG");
+      logLater(
+          ofRankLine(Level.INFO),
+          "further exceptions and restarts in this minute are logged at DEBUG");
     }
     return restartLines > RESTART_LINES_PER_MINUTE ? Level.DEBUG : level;
   }

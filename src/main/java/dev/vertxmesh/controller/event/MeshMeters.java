@@ -2,9 +2,9 @@ package dev.vertxmesh.controller.event;
 
 import dev.vertxmesh.controller.port.MeshView;
 import dev.vertxmesh.model.Status;
-import dev.vertxmesh.reconciler.Assignments.Assignment;
-import dev.vertxmesh.reconciler.Slot;
+import dev.vertxmesh.reconciler.Group;
 import dev.vertxmesh.reconciler.Slot.Outcome;
+import dev.vertxmesh.reconciler.SlotState;
 import dev.vertxmesh.runtime.AgentMetrics.ControllerMetrics;
 import java.util.EnumMap;
 import java.util.Map;
@@ -49,8 +49,8 @@ public final class MeshMeters {
     Map<Status, Integer> counts = new EnumMap<>(Status.class);
     int desired = 0;
     int givenUp = 0;
-    for (Assignment one : mesh.assignments().slots()) {
-      Slot slot = one.slot();
+    for (Group<SlotState> one : mesh.slots().states()) {
+      SlotState slot = one.state();
       int size =
           mesh.desired().keys().isPresent() && slot.outcome() == Outcome.REMOVED
               ? 0

@@ -27,6 +27,9 @@ import dev.vertxmesh.service.Advice;
 import io.vertx.core.Future;
 import java.time.Duration;
 import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.BitSet;
 import java.util.Deque;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
@@ -41,6 +44,11 @@ public final class RankEvents {
 
   private static final int MAX_INCIDENTS = 20;
 
+  /** The events of a plan share their notices if there are more than this. */
+  private static final int FEW_EVENTS = 32;
+
+  private static final int MAX_EVENTS_PER_NOTICE = 100;
+
   private final MeshView mesh;
   private final PlanLoop loop;
   private final MeshLifecycle lifecycle;
@@ -48,6 +56,13 @@ public final class RankEvents {
   private final OwnerNotifier owner;
   private final ControllerContext scope;
   private final MeshMeters meters;
+  private final Outage outage;
+
+  /** The events of the next notice, and the positions of those that the owner gets too. */
+  private final List<MeshEvent> unsent = new ArrayList<>();
+
+  private final BitSet forOwner = new BitSet();
+  private int eventsPerNotice = 1;
 
   /** When restarts were decided recently. */
   private final Deque<Duration> restarts = new ArrayDeque<>();
@@ -76,6 +91,11 @@ public final class RankEvents {
     this.owner = owner;
     this.scope = mesh.scope();
     this.meters = new MeshMeters(mesh, publisher.log(), () -> unreachable.size());
+    this.outage = new Outage(mesh, publisher);
+  }
+
+  public Outage outage() {
+    return outage;
   }
 
   public MeshMeters meters() {
@@ -100,11 +120,8 @@ public final class RankEvents {
   public void onTerminated(Placed placed, MeshEvent end) {
     if (scope.service().isPresent()
         && Advice.isIncident(end)
-        && mesh.assignments().instances().stream()
-            .anyMatch(
-                one ->
-                    one.instance().incarnation() == placed.instance().incarnation()
-                        && one.ranks().intersects(placed.ranks()))) {
+        && mesh.assignments().instancesOf(placed.ranks()).stream()
+            .anyMatch(one -> one.instance().incarnation() == placed.instance().incarnation())) {
       boolean isNew =
           incidents.putIfAbsent(placed, new MeshEvent(scope.mesh(), placed.ranks(), end)) == null;
       if (isNew && Advice.wasKilled(end)) {
@@ -123,8 +140,8 @@ public final class RankEvents {
   private void announceKilled(Placed old) {
     long killed = old.instance().incarnation();
     String message = "the old JVM was killed, because it had not exited within its stop timeout";
-    mesh.assignments()
-        .slotOf(old.ranks().first())
+    mesh.slots()
+        .get(old.ranks().first())
         .filter(slot -> mesh.phase() == Phase.RUNNING)
         .flatMap(slot -> replacement(slot, killed))
         .ifPresent(kind -> announce(new Plan.Announcement(kind, old.ranks(), message, -1, false)));
@@ -143,28 +160,63 @@ public final class RankEvents {
   /** How many restarts there were within the window of the restart policy. */
   public int recentRestarts() {
     Duration window = mesh.policy().restart().window();
-    restarts.removeIf(time -> scope.now().minus(time).compareTo(window) > 0);
+    while (!restarts.isEmpty() && scope.now().minus(restarts.getFirst()).compareTo(window) > 0) {
+      restarts.removeFirst();
+    }
     return restarts.size();
   }
 
   public void publish(Plan plan, Assignments before, Rollout rollout) {
+    outage.beforeEvents();
+    eventsPerNotice =
+        plan.ends().size() + plan.announcements().size() > FEW_EVENTS ? MAX_EVENTS_PER_NOTICE : 1;
     plan.ends().forEach(this::onEnd);
-    if (mesh.phase() == Phase.ENDED) {
-      return;
-    }
     for (Plan.Announcement announcement : plan.announcements()) {
-      if (announcement.kind() == Kind.RESIZED) {
+      if (mesh.phase() == Phase.ENDED) {
+        break;
+      } else if (announcement.kind() == Kind.RESIZED) {
+        flush();
         onResized(announcement, before.announced().ranks());
       } else {
         announce(announcement);
       }
     }
+    eventsPerNotice = 1;
+    flush();
+    if (mesh.phase() == Phase.ENDED) {
+      return;
+    }
+    outage.afterEvents();
+
     if (!plan.assignments().extent().equals(before.extent())) {
       Ranks removed = before.ranks().minus(plan.assignments().ranks());
       forced = forced.minus(removed);
       publisher.log().forget(removed);
     }
     logProgress(rollout, plan.desired().rollout());
+  }
+
+  private void send(MeshEvent event, boolean toOwner) {
+    forOwner.set(unsent.size(), toOwner);
+    unsent.add(event);
+    if (unsent.size() >= eventsPerNotice) {
+      flush();
+    }
+  }
+
+  private void flush() {
+    if (unsent.isEmpty()) {
+      return;
+    }
+    List<MeshEvent> events = List.copyOf(unsent);
+    int[] owners = forOwner.stream().toArray();
+    unsent.clear();
+    forOwner.clear();
+    Notice all = publisher.publish(events);
+    if (owners.length > 0) {
+      List<MeshEvent> own = Arrays.stream(owners).mapToObj(all.failures()::get).toList();
+      owner.send(new Notice(all.mesh(), all.epoch(), all.sequence(), false, own));
+    }
   }
 
   /**
@@ -178,12 +230,11 @@ public final class RankEvents {
       if (!mesh.isUp()) {
         publisher.log().record(event, scope.now());
       } else {
-        Notice notice = publisher.publish(event);
         Desired desired = mesh.desired();
-        if (!stopping
-            && !desired.isStoppedByOwner(event.ranks().intersect(desired.shape().ranks()))) {
-          owner.send(notice);
-        }
+        send(
+            event,
+            !stopping
+                && !desired.isStoppedByOwner(event.ranks().intersect(desired.shape().ranks())));
       }
     }
     trace = event.cause().trace();
@@ -203,7 +254,7 @@ public final class RankEvents {
       meters.count(series -> series.restarted(away));
       Traces.restarted(scope.mesh(), ranks.toString(), away, trace);
     }
-    Optional<Slot> slot = mesh.assignments().slotOf(ranks.first());
+    Optional<Slot> slot = mesh.slots().get(ranks.first());
     if (kind == Kind.RESTARTING && slot.filter(one -> one.is(Reason.FAILURE)).isPresent()) {
       recentRestarts();
       restarts.addLast(scope.now());
@@ -227,11 +278,10 @@ public final class RankEvents {
           case RESTARTING, RESTARTED -> publisher.unlessFrequent(Level.INFO);
           default -> Level.INFO;
         };
-    publisher.logLater(level, publisher.named(ranks) + ": " + what + ": " + cause.message());
-    Notice notice = publisher.announce(kind, status, ranks, incarnation, cause);
-    if (!mesh.desired().isStoppedByOwner(ranks)) {
-      owner.send(notice);
-    }
+    publisher.logRanks(level, ranks, () -> what + ": " + cause.message());
+    send(
+        publisher.announcement(kind, status, ranks, cause).ofIncarnation(incarnation),
+        !mesh.desired().isStoppedByOwner(ranks));
   }
 
   /**
@@ -243,8 +293,7 @@ public final class RankEvents {
   }
 
   private long latestIncarnation(Ranks ranks) {
-    return mesh.assignments().slots().stream()
-        .filter(one -> one.ranks().intersects(ranks))
+    return mesh.slots().of(ranks).stream()
         .mapToLong(one -> one.slot().current().incarnation())
         .max()
         .orElse(0);
@@ -281,7 +330,7 @@ public final class RankEvents {
   public void warn(MeshEvent event, Ranks reported) {
     // An instance may report on its own work after it has terminated.
     boolean ownReport = event.kind() == Kind.THREW && event.cause().learned() == DetectedBy.SELF;
-    Ranks ranks = reported.intersect(ownReport ? mesh.desired().wanted() : liveRanks());
+    Ranks ranks = ownReport ? reported.intersect(mesh.desired().wanted()) : live(reported);
     if (mesh.isUp() && mesh.phase() != Phase.ENDED && !ranks.isEmpty()) {
       MeshEvent warning = new MeshEvent(scope.mesh(), ranks, event);
       Notice notice = publisher.publish(warning);
@@ -289,7 +338,7 @@ public final class RankEvents {
         meters.count(series -> series.escaped(ranks.size()));
         owner.send(notice);
       }
-      publisher.logLater(publisher.levelOf(event), publisher.named(ranks) + ": " + event);
+      publisher.logRanks(publisher.levelOf(event), ranks, event::toString);
     }
   }
 
@@ -303,7 +352,7 @@ public final class RankEvents {
     boolean own = event.mesh().equals(scope.mesh()) && incident.epoch() == scope.epoch();
     if (own && mesh.isUp() && mesh.phase() != Phase.ENDED) {
       owner.send(publisher.publish(event));
-      publisher.logLater(Level.WARN, publisher.named(event.ranks()) + ": " + event.event());
+      publisher.logRanks(Level.WARN, event.ranks(), event.event()::toString);
     }
     return Future.succeededFuture(Ack.YES);
   }
@@ -313,8 +362,8 @@ public final class RankEvents {
     return droppedCasts;
   }
 
-  private Ranks liveRanks() {
-    return mesh.ranks(slot -> slot.current().isAlive());
+  private Ranks live(Ranks ranks) {
+    return mesh.slots().ranks(ranks, slot -> slot.current().isAlive());
   }
 
   /**
@@ -324,7 +373,7 @@ public final class RankEvents {
   public void onUnreachable(String agent, Ranks polled, Ranks served, Throwable failure) {
     String message = "cannot reach " + agent + ": " + ReplyFailures.describe(failure);
     publisher.logLater(Level.WARN, publisher.named(polled) + ": " + message);
-    Ranks lost = served.intersect(liveRanks()).minus(unreachable);
+    Ranks lost = live(served).minus(unreachable);
     if (!lost.isEmpty() && mesh.phase() != Phase.ENDED) {
       unreachable = unreachable.union(lost);
       meters.measure();
@@ -333,7 +382,7 @@ public final class RankEvents {
   }
 
   public void onReachable(String agent, Ranks served) {
-    Ranks found = served.intersect(liveRanks()).intersect(unreachable);
+    Ranks found = live(served).intersect(unreachable);
     if (!found.isEmpty() && mesh.phase() != Phase.ENDED) {
       String message = agent + " answers again";
       unreachable = unreachable.minus(found);

@@ -124,11 +124,10 @@ public final class ActorCheck {
 
   private boolean isNeeded() {
     return !closed
-        && mesh.assignments()
+        && mesh.slots()
             .anyMatch(
                 slot ->
-                    (slot.change().isPresent() && !slot.is(Stage.STARTING))
-                        || mesh.rollout().isRunning());
+                    (slot.isChanging() && !slot.is(Stage.STARTING)) || mesh.rollout().isRunning());
   }
 
   /**
@@ -174,7 +173,8 @@ public final class ActorCheck {
     Ranks settled = asked.intersect(health.settled()).minus(changed);
     List<Fault> faults = new ArrayList<>(health.faults());
     ServiceRules rules = mesh.serviceRules();
-    Ranks standalone = mesh.ranks(slot -> rules.isStandalone(slot.listed()));
+    Ranks standalone =
+        mesh.slots().select(mesh.assignments().ranks(), slot -> rules.isStandalone(slot.listed()));
     for (ProcListing.Progress answer : answers) {
       settled = settled.minus(answer.busy().minus(standalone));
       faults.addAll(answer.faults());

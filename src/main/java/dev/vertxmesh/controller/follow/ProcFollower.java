@@ -17,6 +17,7 @@ import dev.vertxmesh.reconciler.Assignments;
 import dev.vertxmesh.reconciler.Assignments.Assignment;
 import dev.vertxmesh.reconciler.Assignments.Placed;
 import dev.vertxmesh.reconciler.Change.Stage;
+import dev.vertxmesh.reconciler.Group;
 import dev.vertxmesh.reconciler.Instance;
 import dev.vertxmesh.reconciler.Member;
 import dev.vertxmesh.reconciler.Observed.Drain;
@@ -24,6 +25,8 @@ import dev.vertxmesh.reconciler.Observed.Fault;
 import dev.vertxmesh.reconciler.Observed.Target;
 import dev.vertxmesh.reconciler.Plan;
 import dev.vertxmesh.reconciler.Shape;
+import dev.vertxmesh.reconciler.SlotState;
+import dev.vertxmesh.reconciler.Slots;
 import io.vertx.core.Future;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -139,9 +142,11 @@ public final class ProcFollower {
 
   private void trackPendingStops(Assignments assignments) {
     List<Instance> pending =
-        assignments.leftovers().stream()
+        assignments
+            .leftovers()
+            .select(actor -> actor.stop().isPresent() && !actor.status().isTerminating())
+            .stream()
             .map(Placed::instance)
-            .filter(actor -> actor.stop().isPresent() && !actor.status().isTerminating())
             .toList();
     pendingStops.keySet().retainAll(pending);
     pending.forEach(actor -> pendingStops.putIfAbsent(actor, mesh.now()));
@@ -168,8 +173,8 @@ public final class ProcFollower {
   }
 
   private boolean runsOn(String host) {
-    return mesh.assignments().instances().stream()
-        .anyMatch(placed -> placed.instance().member().host().equals(host));
+    return mesh.assignments().instanceStates().stream()
+        .anyMatch(one -> one.state().member().host().equals(host));
   }
 
   /** The proc ranks with actors that run on another proc, or are about to start. */
@@ -180,29 +185,30 @@ public final class ProcFollower {
     }
     Assignments assignments = mesh.assignments();
     Ranks held = held();
-    for (Placed placed : assignments.instances()) {
+    Ranks displaced = assignments.ranksWithInstance(actor -> !isTarget(actor.member()));
+    for (Placed placed : assignments.instancesOf(displaced)) {
       Member proc = placed.instance().member();
       // An actor that has kept serving on a lost host stops with its proc.
       boolean kept =
           mesh.policy().keepsReplicas()
               && placed.instance().stop().isEmpty()
-              && assignments.leftovers().contains(placed);
+              && assignments.leftovers().of(placed.ranks()).contains(placed);
       if (!mesh.isLost(proc)
           && !kept
           && !ignoresStop(placed.instance())
           && !held.containsAll(placed.ranks())
-          && procs.targets().stream().noneMatch(target -> target.member().equals(proc))) {
+          && !isTarget(proc)) {
         busy.add(proc.rank());
       }
     }
     long now = mesh.now();
+    Slots slots = mesh.slots();
+    Ranks begun =
+        slots.ranks(slot -> slot.isChanging() && !slot.awaitsStart() && !slot.is(Stage.VERIFYING));
     Ranks starting =
-        assignments
-            .ranks(
-                slot ->
-                    slot.change().isPresent()
-                        && !slot.is(Stage.VERIFYING)
-                        && slot.notBefore() <= now)
+        slots
+            .select(begun, slot -> slot.notBefore() <= now)
+            .union(slots.dueAt(now, assignments.ranks()))
             .minus(held)
             .union(mesh.unverified());
     Shape shape = mesh.desired().shape();
@@ -214,11 +220,15 @@ public final class ProcFollower {
     return busy.build();
   }
 
+  private boolean isTarget(Member proc) {
+    return procs.targets().stream().anyMatch(target -> target.member().equals(proc));
+  }
+
   /** The ranks that serve on both of the procs that are being compared. */
   private Ranks held() {
     Ranks.Builder held = Ranks.builder();
-    for (Assignment one : mesh.assignments().slots()) {
-      if (targetOf(one.ranks().first()).filter(target -> target.holds(one.slot())).isPresent()) {
+    for (Group<SlotState> one : mesh.slots().states()) {
+      if (targetOf(one.ranks().first()).filter(target -> target.holds(one.state())).isPresent()) {
         held.addAll(one.ranks());
       }
     }
@@ -226,8 +236,11 @@ public final class ProcFollower {
   }
 
   private List<Fault> rejections() {
+    if (procs.targets().stream().noneMatch(target -> target.state() == Target.State.TRIAL)) {
+      return List.of();
+    }
     List<Fault> faults = new ArrayList<>();
-    for (Assignment one : mesh.assignments().slots()) {
+    for (Assignment one : mesh.slots().all()) {
       one.slot()
           .rejection()
           .ifPresent(

@@ -49,7 +49,7 @@ public final class ProcPublisher {
     Assignments assignments = mesh.assignments();
     ProcListing.Proc[] procs = new ProcListing.Proc[assignments.extent().ranks()];
     Ranks.Builder changed = Ranks.builder();
-    for (Assignment one : assignments.slots()) {
+    for (Assignment one : assignments.slots().all()) {
       for (int rank : one.ranks().stream().toArray()) {
         procs[rank] = new ProcListing.Proc(target(rank, one.slot()), nodes(rank, one.slot()));
         if (rank >= listing.procs().size() || !procs[rank].equals(listing.procs().get(rank))) {
@@ -130,7 +130,7 @@ public final class ProcPublisher {
 
   private List<String> nodes(int rank, Slot slot) {
     Stream<Instance> leftovers =
-        mesh.assignments().leftovers().stream()
+        mesh.assignments().leftovers().all().stream()
             .filter(leftover -> leftover.ranks().contains(rank))
             .map(Placed::instance);
     return Stream.of(Stream.of(slot.current()), slot.replacement().stream(), leftovers)

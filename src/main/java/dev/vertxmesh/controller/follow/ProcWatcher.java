@@ -19,7 +19,7 @@ import dev.vertxmesh.protocol.Term;
 import dev.vertxmesh.reconciler.Member;
 import dev.vertxmesh.reconciler.Observed.Target;
 import dev.vertxmesh.reconciler.Plan;
-import dev.vertxmesh.reconciler.Slot;
+import dev.vertxmesh.reconciler.SlotState;
 import dev.vertxmesh.registry.Members;
 import dev.vertxmesh.registry.MeshRecord;
 import dev.vertxmesh.registry.ProcRecord;
@@ -279,7 +279,7 @@ public final class ProcWatcher {
       }
     }
     boolean needed =
-        !plan.waiting().isEmpty()
+        plan.isWaiting()
             || mesh.hasDrains()
             || targets.stream().anyMatch(target -> target.state() == Target.State.TRIAL);
     if (needed) {
@@ -294,7 +294,7 @@ public final class ProcWatcher {
   public void onRound() {
     exiting.retainAll(mesh.members(targets).toList());
     boolean needsListing =
-        takeovers < 0 || service.isPresent() || mesh.assignments().anyMatch(Slot::hasFailed);
+        takeovers < 0 || service.isPresent() || mesh.slots().anyMatch(SlotState::hasFailed);
     if ((needsListing && !unlisted && orphaned.isEmpty()) || mesh.isExhausted()) {
       watch(Duration.ZERO);
     }

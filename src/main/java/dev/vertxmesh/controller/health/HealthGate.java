@@ -108,7 +108,7 @@ public final class HealthGate {
 
   private List<Sampled> procs(Predicate<Slot> test) {
     List<Sampled> procs = new ArrayList<>();
-    for (Assignment one : mesh.assignments().slots()) {
+    for (Assignment one : mesh.slots().all()) {
       if (!test.test(one.slot())) {
         continue;
       }

@@ -75,7 +75,7 @@ record MonitoredService(MeshView mesh, PlanLoop loop, EventPublisher publisher, 
 
   List<Replica> replicas() {
     List<Replica> replicas = new ArrayList<>();
-    for (Assignment one : mesh.assignments().slots()) {
+    for (Assignment one : mesh.slots().all()) {
       Slot slot = one.slot();
       boolean tried = slot.is(Stage.MIGRATING) || slot.is(Stage.VERIFYING);
       List<Instance> serving =
@@ -111,11 +111,11 @@ record MonitoredService(MeshView mesh, PlanLoop loop, EventPublisher publisher, 
         && !mesh.isEditing()
         && mesh.desired().openDeployment().isEmpty()
         && !rollout().isRunning()
-        && !mesh.assignments()
+        && !mesh.slots()
             .anyMatch(
                 slot ->
                     slot.candidate().isPresent()
-                        || (slot.change().isPresent() && slot.current().isAlive()));
+                        || (slot.isChanging() && slot.current().isAlive()));
   }
 
   /** Whether a replica of the previous version may run beside one of the current version. */

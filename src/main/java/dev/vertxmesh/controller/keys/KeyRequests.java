@@ -27,6 +27,7 @@ import dev.vertxmesh.protocol.KeyMessages.RestartKey;
 import dev.vertxmesh.reconciler.Assignments.Assignment;
 import dev.vertxmesh.reconciler.Change.Reason;
 import dev.vertxmesh.reconciler.Desired;
+import dev.vertxmesh.reconciler.Instance;
 import dev.vertxmesh.reconciler.Member;
 import dev.vertxmesh.reconciler.Slot;
 import dev.vertxmesh.settings.MeshSettings;
@@ -161,13 +162,13 @@ final class KeyRequests {
     Ranks ranks = Ranks.of(listed);
     Map<Integer, Cause> causes = causes(ranks.minus(running));
     Map<Integer, KeyState> states = new HashMap<>();
-    for (Assignment one : mesh.assignments().slots()) {
+    for (Assignment one : mesh.slots().of(ranks)) {
       Slot slot = one.slot();
       // The rank of a new key still has the instance of the key that had it before.
       boolean unplaced = slot.is(Reason.SCALE) && slot.candidate().isEmpty();
       Status status = unplaced ? Status.INITIALIZING : slot.status();
       String jvm = unplaced ? "" : slot.current().member().host();
-      one.ranks().intersect(ranks).stream()
+      one.ranks().stream()
           .forEach(
               rank ->
                   states.put(
@@ -282,7 +283,9 @@ final class KeyRequests {
         .minus(
             mesh.ranks(
                 slot ->
-                    slot.current().isStarting() && hanging.contains(slot.current().incarnation())))
+                    slot.starting()
+                        .filter(start -> hanging.contains(start.incarnation()))
+                        .isPresent()))
         .union(rounds.busy().intersect(mesh.desired().vacant()));
   }
 
@@ -314,13 +317,17 @@ final class KeyRequests {
               }
               if (left.equals(ranks)) {
                 hanging =
-                    mesh.assignments().slots().stream()
-                        .filter(one -> one.slot().current().isStarting())
-                        .filter(
+                    mesh.slots().states().stream()
+                        .flatMap(
                             one ->
-                                one.ranks().intersects(left)
-                                    || hanging.contains(one.slot().current().incarnation()))
-                        .map(one -> one.slot().current().incarnation())
+                                one
+                                    .state()
+                                    .starting()
+                                    .map(Instance::incarnation)
+                                    .filter(
+                                        start ->
+                                            one.ranks().intersects(left) || hanging.contains(start))
+                                    .stream())
                         .collect(Collectors.toSet());
               }
               return awaitApplied(left, others, deadline);

@@ -10,8 +10,9 @@ import dev.vertxmesh.protocol.ErrorCode;
 import dev.vertxmesh.protocol.KeyMessages.KeyReading;
 import dev.vertxmesh.protocol.KeyMessages.OutdatedRanks;
 import dev.vertxmesh.protocol.ReplyFailures;
-import dev.vertxmesh.reconciler.Assignments.Placed;
 import dev.vertxmesh.reconciler.Desired;
+import dev.vertxmesh.reconciler.Group;
+import dev.vertxmesh.reconciler.InstanceState;
 import dev.vertxmesh.reconciler.Member;
 import io.vertx.core.Future;
 import io.vertx.core.Promise;
@@ -213,8 +214,8 @@ final class KeyRounds {
         undecided.addAll(occupied.minus(catalog.lackedBy(jvm)));
       }
     }
-    for (Placed placed : mesh.assignments().instances()) {
-      Member jvm = placed.instance().member();
+    for (Group<InstanceState> placed : mesh.assignments().instanceStates()) {
+      Member jvm = placed.state().member();
       if (catalog.keysOf(jvm).isEmpty() && !mesh.isLost(jvm)) {
         undecided.addAll(placed.ranks().intersect(occupied));
       } else if (asked.stream().noneMatch(jvm::isSameAgent) && !mesh.isLost(jvm)) {
@@ -230,9 +231,7 @@ final class KeyRounds {
 
   /** The ranks that may have an instance, even on a lost JVM. */
   Ranks busy() {
-    Ranks.Builder busy = Ranks.builder().addAll(mesh.unverified());
-    mesh.assignments().instances().forEach(placed -> busy.addAll(placed.ranks()));
-    return busy.build();
+    return mesh.assignments().ranksWithInstance(any -> true).union(mesh.unverified());
   }
 
   private Desired restartOutdated(Desired desired, Map<Member, Future<KeyReading>> readings) {
@@ -251,8 +250,8 @@ final class KeyRounds {
       for (OutdatedRanks one : readings.get(jvm).result().outdated()) {
         if (one.epoch() == mesh.scope().epoch()) {
           Ranks current =
-              one.ranks()
-                  .intersect(mesh.ranks(slot -> slot.current().incarnation() == one.incarnation()));
+              mesh.slots()
+                  .select(one.ranks(), slot -> slot.current().incarnation() == one.incarnation());
           outdated.addAll(
               desired.restarts().stream()
                   .filter(request -> request.upTo() >= one.incarnation())

@@ -15,7 +15,7 @@ import dev.vertxmesh.reconciler.Member;
 import dev.vertxmesh.reconciler.Observed.Host;
 import dev.vertxmesh.reconciler.Observed.Hosts;
 import dev.vertxmesh.reconciler.Plan;
-import dev.vertxmesh.reconciler.Slot;
+import dev.vertxmesh.reconciler.SlotState;
 import dev.vertxmesh.runtime.PeriodicTask;
 import io.vertx.core.Future;
 import java.time.Duration;
@@ -187,29 +187,29 @@ public final class KeyedRanks implements KeyRounds.Listener {
           jvms.stream()
               .mapToInt(
                   jvm ->
-                      mesh.ranks(
+                      mesh.slots()
+                          .count(
                               slot ->
-                                  slot.staysOnMember() && slot.current().member().isSameAgent(jvm))
-                          .size())
+                                  slot.staysOnMember() && slot.current().member().isSameAgent(jvm)))
               .summaryStatistics();
       boolean even =
           shares.getMax() - shares.getMin() <= 1
               && !plan.needsHosts()
-              && !plan.assignments().anyMatch(KeyedRanks::isBetweenJvms);
+              && !plan.assignments().slots().anyMatch(KeyedRanks::isBetweenJvms);
       balanced = even ? jvms : Set.of();
     }
   }
 
   /** Whether a key moves or fails over, so that the shares are about to change. */
-  private static boolean isBetweenJvms(Slot slot) {
+  private static boolean isBetweenJvms(SlotState slot) {
     return slot.isMoving()
-        || (slot.isPending() && !slot.current().isAlive() && slot.history().consecutive() == 0);
+        || (slot.isPending() && !slot.current().isAlive() && slot.failures() == 0);
   }
 
   // Events and metrics
 
   private void measure() {
-    Ranks failing = mesh.ranks(Slot::isRecovering);
+    Ranks failing = mesh.ranks(SlotState::isRecovering);
     scope
         .meters()
         .keys(

@@ -19,6 +19,7 @@ import dev.vertxmesh.reconciler.Desired;
 import dev.vertxmesh.reconciler.Member;
 import dev.vertxmesh.reconciler.Observed.Drain;
 import dev.vertxmesh.reconciler.Observed.Takeover;
+import dev.vertxmesh.reconciler.Plan;
 import dev.vertxmesh.reconciler.Plan.Obstacle;
 import dev.vertxmesh.reconciler.Plan.Waiting;
 import dev.vertxmesh.reconciler.Policy;
@@ -34,6 +35,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.Function;
 import java.util.function.Predicate;
 
 /** The state of one mesh. Only the plan loop and the lifecycle of the mesh change it. */
@@ -54,7 +56,7 @@ public final class CurrentMesh implements MeshView {
   Versions versions;
   Desired desired;
   Assignments assignments;
-  List<Waiting> waiting = List.of();
+  Optional<Plan> plan = Optional.empty();
   Takeover takeover = new Takeover(Ranks.none(), 0);
   long reserved;
   long terminations;
@@ -177,10 +179,8 @@ public final class CurrentMesh implements MeshView {
 
   /** Whether nothing runs, and nothing will start without a new command. */
   public boolean isIdle() {
-    return !assignments.anyMatch(slot -> slot.current().isAlive() || slot.change().isPresent())
-        && assignments.leftovers().stream()
-            .map(Placed::instance)
-            .allMatch(one -> one.stop().isPresent() && isLost(one.member()))
+    return !assignments.slots().anyMatch(slot -> slot.current().isAlive() || slot.isChanging())
+        && !assignments.leftovers().anyMatch(one -> one.stop().isEmpty() || !isLost(one.member()))
         && (desired.terminating()
             || (desired.restarts().isEmpty()
                 && !desired.rollout().isRunning()
@@ -193,14 +193,19 @@ public final class CurrentMesh implements MeshView {
 
   /**
    * The instances that may be running, including those that a predecessor may have restarted in
-   * place.
+   * place. Of the actors in one state, the first stands for all, because they share their proc.
    */
   List<Placed> possibleInstances() {
-    List<Placed> all = new ArrayList<>(assignments.instances());
-    for (Assignments.Assignment one : assignments.slots()) {
-      if (!one.slot().current().isAlive() && one.ranks().intersects(unverified())) {
-        all.add(new Placed(one.ranks().intersect(unverified()), one.slot().current()));
-      }
+    Ranks ranks = assignments.ranksWithInstance(any -> true);
+    if (scope.kind() == Policy.Kind.ACTORS) {
+      ranks =
+          Ranks.of(
+              assignments.instanceStates().stream().mapToInt(one -> one.ranks().first()).toArray());
+    }
+    List<Placed> all = new ArrayList<>(assignments.instancesOf(ranks));
+    for (Assignments.Assignment one :
+        slots().of(slots().ranks(unverified(), slot -> !slot.current().isAlive()))) {
+      all.add(new Placed(one.ranks(), one.slot().current()));
     }
     return all;
   }
@@ -272,11 +277,21 @@ public final class CurrentMesh implements MeshView {
   }
 
   @Override
+  public List<Waiting> blocked() {
+    return waiting(Plan::blocked);
+  }
+
+  @Override
   public List<Waiting> waiting() {
+    return waiting(Plan::waiting);
+  }
+
+  private List<Waiting> waiting(Function<Plan, List<Waiting>> planned) {
     // A service has no ranks until its before-update has run.
     return startObstacle
         .map(reason -> List.of(new Waiting(assignments.ranks(), reason, Obstacle.TEMPORARY)))
-        .orElse(waiting);
+        .or(() -> plan.map(planned))
+        .orElse(List.of());
   }
 
   @Override

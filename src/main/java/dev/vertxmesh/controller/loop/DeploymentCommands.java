@@ -239,7 +239,7 @@ public record DeploymentCommands(
   private boolean isUpdating() {
     Rollout rollout = mesh.rollout();
     return rollout.isRunning()
-        || mesh.assignments()
+        || mesh.slots()
             .anyMatch(
                 slot ->
                     (slot.is(Reason.UPDATE) && !rollout.hasControl()) || slot.is(Reason.RESTORE));
@@ -250,7 +250,7 @@ public record DeploymentCommands(
   }
 
   private boolean isBlocked() {
-    return mesh.waiting().stream().anyMatch(one -> one.obstacle() != Obstacle.TEMPORARY);
+    return mesh.blocked().stream().anyMatch(one -> one.obstacle() != Obstacle.TEMPORARY);
   }
 
   /**

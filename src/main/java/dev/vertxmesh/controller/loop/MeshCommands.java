@@ -29,7 +29,7 @@ import dev.vertxmesh.reconciler.Plan;
 import dev.vertxmesh.reconciler.Plan.Obstacle;
 import dev.vertxmesh.reconciler.Rollout;
 import dev.vertxmesh.reconciler.Shape;
-import dev.vertxmesh.reconciler.Slot;
+import dev.vertxmesh.reconciler.SlotState;
 import dev.vertxmesh.reconciler.Stop;
 import dev.vertxmesh.runtime.Deadlines;
 import dev.vertxmesh.service.HostSupport;
@@ -182,7 +182,7 @@ public record MeshCommands(
   }
 
   private Ranks restarting(Ranks ranks) {
-    return mesh.desired().restarting().union(mesh.ranks(Slot::isPending)).intersect(ranks);
+    return mesh.desired().restarting().union(mesh.ranks(SlotState::isPending)).intersect(ranks);
   }
 
   private boolean hasRestarted(Ranks ranks, List<Plan.Failure> failures) {
@@ -242,8 +242,7 @@ public record MeshCommands(
 
   /** Whether the instances that were replaced have exited, apart from those on lost hosts. */
   boolean haveReplacedExited() {
-    return mesh.assignments().leftovers().stream()
-        .allMatch(old -> mesh.isLost(old.instance().member()));
+    return !mesh.assignments().leftovers().anyMatch(old -> !mesh.isLost(old.member()));
   }
 
   private RuntimeException unstoredFailure() {
@@ -347,7 +346,7 @@ public record MeshCommands(
     Assignments assignments = mesh.assignments();
     Set<Integer> used =
         new HashSet<>(List.of(rollout.target(), rollout.lastGood(), rollout.previous()));
-    for (Assignment one : assignments.slots()) {
+    for (Assignment one : assignments.slots().all()) {
       used.add(one.slot().version());
       used.add(one.slot().current().version());
       one.slot().change().ifPresent(change -> used.add(change.version()));
@@ -375,9 +374,8 @@ public record MeshCommands(
     }
     boolean busy =
         rollout.isRunning()
-            || mesh.assignments()
-                .anyMatch(slot -> slot.is(Reason.UPDATE) || slot.is(Reason.RESTORE));
-    if (busy && mesh.waiting().stream().allMatch(one -> one.obstacle() == Obstacle.TEMPORARY)) {
+            || mesh.slots().anyMatch(slot -> slot.is(Reason.UPDATE) || slot.is(Reason.RESTORE));
+    if (busy && mesh.blocked().stream().allMatch(one -> one.obstacle() == Obstacle.TEMPORARY)) {
       return false;
     }
     if (mesh.hasUnstoredFailure()) {

@@ -9,32 +9,48 @@ import dev.vertxmesh.reconciler.Member;
 import dev.vertxmesh.reconciler.Observed.Drain;
 import dev.vertxmesh.reconciler.Observed.Report;
 import dev.vertxmesh.reconciler.Observed.Takeover;
+import dev.vertxmesh.reconciler.Policy;
+import dev.vertxmesh.reconciler.SlotState;
 import dev.vertxmesh.reconciler.Stop;
 import dev.vertxmesh.runtime.Scheduler;
 import io.vertx.core.Future;
 import java.time.Duration;
+import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.Queue;
 import java.util.function.BiPredicate;
 import java.util.function.Predicate;
 import java.util.function.UnaryOperator;
 
 /**
  * Collects the input of the next plan, triggers that plan, and tracks the callers that wait for it.
+ *
+ * <p>In a large mesh, thousands of reports may arrive together. They share their plans, each of
+ * which takes a limited number, and the event loop serves others in between.
  */
 public final class PlanInput implements PlanLoop {
 
-  private static final int FEW_SLOTS = 32;
-  private static final int MAX_PAUSE_MILLIS = 200;
+  private static final int FEW_RANKS = 32;
+  private static final int MAX_REPORTS_PER_PLAN = 500;
+  private static final int MAX_PAUSE_MILLIS = 100;
+
+  /** Unlike a task, a timer also lets the event loop read its sockets and run its other timers. */
+  private static final Duration NEXT_TURN = Duration.ofMillis(1);
 
   private final CurrentMesh mesh;
   private final Succession succession;
   private final Waiters waiters;
-  private final List<Report> reports = new ArrayList<>();
+  private final Queue<Report> reports = new ArrayDeque<>();
+
+  /** The members whose answers to a poll are among the reports. */
+  private final List<Predicate<Member>> answered = new ArrayList<>();
+
   private Optional<Runnable> planner = Optional.empty();
   private boolean running;
   private boolean again;
+  private boolean queued;
   private long deferred = Scheduler.NO_TIMER;
 
   public PlanInput(CurrentMesh mesh, Succession succession) {
@@ -68,6 +84,9 @@ public final class PlanInput implements PlanLoop {
     } finally {
       running = false;
     }
+    if (!reports.isEmpty()) {
+      runAfter(NEXT_TURN);
+    }
   }
 
   @Override
@@ -78,11 +97,31 @@ public final class PlanInput implements PlanLoop {
     }
     reports.addAll(observed);
     Duration pause = pause();
-    if (pause.isZero()) {
+    if (!isLarge()) {
       run();
-    } else if (deferred == Scheduler.NO_TIMER) {
-      deferred = mesh.scope().after(pause, this::run);
+    } else if (!pause.isZero()) {
+      runAfter(pause);
+    } else if (!queued && deferred == Scheduler.NO_TIMER) {
+      queued = true;
+      mesh.scope()
+          .scheduler()
+          .execute(
+              () -> {
+                queued = false;
+                run();
+              });
     }
+  }
+
+  private void runAfter(Duration delay) {
+    if (deferred == Scheduler.NO_TIMER) {
+      deferred = mesh.scope().after(delay, this::run);
+    }
+  }
+
+  private boolean isLarge() {
+    return mesh.policy().kind() == Policy.Kind.ACTORS
+        && mesh.assignments.extent().ranks() > FEW_RANKS;
   }
 
   /**
@@ -91,29 +130,26 @@ public final class PlanInput implements PlanLoop {
    */
   private boolean isRepeated(Report end) {
     return mesh.policy().direct()
-        && mesh.assignments.leftovers().stream().anyMatch(one -> one.instance().stop().isEmpty())
-        && mesh.assignments.instances().stream()
-            .noneMatch(
-                one ->
-                    one.instance().incarnation() <= end.incarnation()
-                        && one.ranks().intersects(end.ranks()));
+        && mesh.assignments.leftovers().anyMatch(one -> one.stop().isEmpty())
+        && mesh.assignments.instancesOf(end.ranks()).stream()
+            .noneMatch(one -> one.instance().incarnation() <= end.incarnation());
   }
 
   /**
-   * How long reports and timers wait to share a plan. Thousands of keys may fail one by one, and
-   * the cost of a plan grows with the number of different slots.
+   * How long reports and timers wait to share a plan, while many actors are being restarted. Each
+   * plan that starts some takes an incarnation, and each block of those costs a write.
    */
   Duration pause() {
-    int slots = mesh.assignments.slots().size();
-    return Duration.ofMillis(
-        mesh.desired.keys().isPresent() && slots > FEW_SLOTS && mesh.phase() == Phase.RUNNING
-            ? Math.min(slots, MAX_PAUSE_MILLIS)
-            : 0);
+    int failing =
+        isLarge() && mesh.phase() == Phase.RUNNING
+            ? mesh.slots().count(SlotState::isRecovering)
+            : 0;
+    return Duration.ofMillis(failing > FEW_RANKS ? Math.min(failing, MAX_PAUSE_MILLIS) : 0);
   }
 
   @Override
   public void verify(Predicate<Member> member, List<Report> observed) {
-    markVerified(member);
+    answered.add(member);
     observe(observed);
     if (deferred != Scheduler.NO_TIMER) {
       run();
@@ -127,10 +163,17 @@ public final class PlanInput implements PlanLoop {
     }
   }
 
-  /** Removes and returns the reports received since the last plan. */
+  /** Removes and returns the reports for the next plan. */
   List<Report> takeReports() {
-    List<Report> observed = new ArrayList<>(reports);
-    reports.clear();
+    List<Report> observed = new ArrayList<>();
+    while (!reports.isEmpty() && observed.size() < MAX_REPORTS_PER_PLAN) {
+      observed.add(reports.remove());
+    }
+    // A rank may start again only once the plan has all that its member has said about it.
+    if (reports.isEmpty()) {
+      answered.forEach(this::markVerified);
+      answered.clear();
+    }
     return observed;
   }
 

@@ -118,7 +118,7 @@ public final class PlanRunner {
     Plan plan = plan(observed(noToken));
     mesh.desired = plan.desired();
     mesh.assignments = plan.assignments();
-    mesh.waiting = plan.waiting();
+    mesh.plan = Optional.of(plan);
     if (rollout.failure().isEmpty() && !mesh.rollout().failure().isEmpty()) {
       mesh.versions = mesh.versions.failed(rollout.target(), mesh.rollout().failure());
     }
@@ -131,7 +131,7 @@ public final class PlanRunner {
     if (scope.canBeOrphaned()) {
       confirmName(plan, before);
     }
-    steps.update(plan.steps(), mesh.isStored() || mesh.desired.terminating());
+    steps.update(plan.assignments(), mesh.isStored() || mesh.desired.terminating());
     observer.onPlan(plan);
     wakeAt(plan.wakeUp());
     if (mesh.isStored()) {
@@ -180,7 +180,7 @@ public final class PlanRunner {
     if (plan.durable() || exhausted || returned) {
       loop.hold(retry(succession::write));
     } else if (!mesh.assignments.equals(before) && !isInTransit()) {
-      succession.changed();
+      succession.ranksChanged();
     }
   }
 
@@ -205,7 +205,7 @@ public final class PlanRunner {
    * successor polls for what has happened since.
    */
   private boolean isInTransit() {
-    return !mesh.assignments.anyMatch(slot -> !slot.isMoving() || slot.current().isServing());
+    return !mesh.slots().anyMatch(slot -> !slot.isMoving() || slot.current().isServing());
   }
 
   /** Succeeds once the write has succeeded, or the mesh is no longer this controller's. */

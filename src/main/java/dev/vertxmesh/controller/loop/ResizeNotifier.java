@@ -49,9 +49,7 @@ public final class ResizeNotifier {
 
   private Stream<Member> procs() {
     return mesh.phase() == Phase.RUNNING
-        ? mesh.assignments().instances().stream()
-            .map(placed -> placed.instance().member())
-            .distinct()
+        ? mesh.assignments().instanceStates().stream().map(one -> one.state().member()).distinct()
         : Stream.empty();
   }
 

@@ -16,6 +16,7 @@ import dev.vertxmesh.reconciler.Assignments.Placed;
 import dev.vertxmesh.reconciler.Change.Reason;
 import dev.vertxmesh.reconciler.Policy;
 import dev.vertxmesh.reconciler.Slot;
+import dev.vertxmesh.reconciler.SlotState;
 import io.vertx.core.Future;
 import io.vertx.core.Promise;
 import java.time.Instant;
@@ -71,7 +72,7 @@ public final class StartupBarrier {
     if (passed.future().isComplete()) {
       return;
     }
-    if (prepared && !mesh.assignments().anyMatch(StartupBarrier::isAwaited)) {
+    if (prepared && !mesh.slots().anyMatch(StartupBarrier::isAwaited)) {
       passed.tryComplete();
     } else if (!ended.isEmpty()) {
       fail(
@@ -86,10 +87,10 @@ public final class StartupBarrier {
    * Whether the spawn still waits for this rank. It does not wait for the actor of a replica that
    * is still standalone, which starts later as a migration.
    */
-  private static boolean isAwaited(Slot slot) {
+  private static boolean isAwaited(SlotState slot) {
     return slot.status() != Status.RUNNING
         && slot.outcome() != Slot.Outcome.REMOVED
-        && !(slot.is(Reason.MIGRATE) && slot.current().incarnation() == 0);
+        && !(slot.is(Reason.MIGRATE) && !slot.current().member().exists());
   }
 
   private Ranks ranks(Predicate<Status> test) {

@@ -18,6 +18,7 @@ import dev.vertxmesh.model.Ranks;
 import dev.vertxmesh.model.Status;
 import dev.vertxmesh.protocol.ErrorCode;
 import dev.vertxmesh.protocol.ReplyFailures;
+import dev.vertxmesh.reconciler.Assignments;
 import dev.vertxmesh.reconciler.Assignments.Placed;
 import dev.vertxmesh.reconciler.Change.Reason;
 import dev.vertxmesh.reconciler.Instance;
@@ -32,11 +33,15 @@ import java.time.Duration;
 import java.util.Collections;
 import java.util.Comparator;
 import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
+import java.util.function.BinaryOperator;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
+import org.slf4j.event.Level;
 
 /**
  * Sends the steps of plans (the requests to start and stop instances), repeats them until they are
@@ -58,21 +63,22 @@ public final class StepSender {
   private final ControllerContext scope;
 
   private final Map<Instance, Step> steps = new LinkedHashMap<>();
+
+  /** The steps that have changed, or were held back, since they were last sent. */
+  private final Set<Instance> unsent = new LinkedHashSet<>();
+
   private final Map<Long, Batch> batches = new LinkedHashMap<>();
+  private Optional<Assignments> known = Optional.empty();
   private Duration quietUntil;
   private boolean closed;
 
   /** The start or the stop of one instance. */
   private static final class Step {
-    private final Duration since;
+    private Optional<Duration> since = Optional.empty();
     private Ranks wanted = Ranks.none();
     private Ranks sent = Ranks.none();
     private boolean unanswered;
     private long retryTimer = Scheduler.NO_TIMER;
-
-    Step(Duration since) {
-      this.since = since;
-    }
   }
 
   /**
@@ -94,21 +100,32 @@ public final class StepSender {
   }
 
   /** Takes the steps of the latest plan. New ones are only sent once the plan is stored. */
-  void update(List<Placed> planned, boolean stored) {
-    Map<Instance, Ranks> wanted = new LinkedHashMap<>();
-    for (Placed placed : planned) {
-      wanted.merge(key(placed.instance()), placed.ranks(), Ranks::union);
-    }
-    for (Instance instance : List.copyOf(steps.keySet())) {
-      Step step = steps.get(instance);
-      step.wanted = wanted.getOrDefault(instance, Ranks.none());
-      if (step.wanted.isEmpty()) {
-        scope.scheduler().cancel(steps.remove(instance).retryTimer);
-      }
-    }
+  void update(Assignments planned, boolean stored) {
+    Ranks changed =
+        known.map(planned::changedSince).orElseGet(() -> planned.ranksWithInstance(any -> true));
+    List<Placed> earlier = known.map(before -> before.stepsOf(changed)).orElse(List.of());
+    known = Optional.of(planned);
+    earlier.forEach(step -> edit(step, Ranks::minus));
+    planned.stepsOf(changed).forEach(step -> edit(step, Ranks::union));
+    earlier.forEach(step -> dropIfDone(key(step.instance())));
     if (stored && !closed) {
-      wanted.forEach(this::send);
+      List.copyOf(unsent).forEach(this::send);
       updateStartTimeouts();
+    }
+  }
+
+  private void edit(Placed placed, BinaryOperator<Ranks> change) {
+    Instance instance = key(placed.instance());
+    Step step = steps.computeIfAbsent(instance, first -> new Step());
+    step.wanted = change.apply(step.wanted, placed.ranks());
+    unsent.add(instance);
+  }
+
+  private void dropIfDone(Instance instance) {
+    Step step = steps.get(instance);
+    if (step != null && step.wanted.isEmpty()) {
+      scope.scheduler().cancel(steps.remove(instance).retryTimer);
+      unsent.remove(instance);
     }
   }
 
@@ -122,26 +139,27 @@ public final class StepSender {
         instance.stop());
   }
 
-  private void send(Instance instance, Ranks ranks) {
-    if (mesh.isLost(instance.member()) || (instance.stop().isEmpty() && !mayStart(ranks))) {
+  private void send(Instance instance) {
+    Step step = steps.get(instance);
+    if (mesh.isLost(instance.member()) || (instance.stop().isEmpty() && !mayStart(step.wanted))) {
       return;
     }
-    Step step = steps.computeIfAbsent(instance, first -> new Step(scope.now()));
-    step.wanted = ranks;
-    Ranks unsent = ranks.minus(step.sent);
-    step.sent = ranks;
-    if (unsent.isEmpty()) {
+    unsent.remove(instance);
+    step.since = step.since.or(() -> Optional.of(scope.now()));
+    Ranks added = step.wanted.minus(step.sent);
+    step.sent = step.wanted;
+    if (added.isEmpty()) {
       return;
     }
     if (instance.stop().isPresent()) {
-      Placed placed = new Placed(unsent, instance);
+      Placed placed = new Placed(added, instance);
       members
           .stop(placed)
           .onComplete(
               observed -> onStopped(placed, observed), failure -> retry(step, placed, failure));
       return;
     }
-    for (Ranks part : members.startedTogether(unsent)) {
+    for (Ranks part : members.startedTogether(added)) {
       Placed placed = new Placed(part, instance);
       members
           .start(placed)
@@ -165,18 +183,18 @@ public final class StepSender {
    * shows for certain whether the instance runs.
    */
   private void onStopped(Placed placed, List<Report> observed) {
-    Optional<Instance> known =
-        mesh.assignments().instances().stream()
+    Optional<Instance> stopping =
+        mesh.assignments().instancesOf(placed.ranks()).stream()
             .map(Placed::instance)
             .filter(one -> one.incarnation() == placed.instance().incarnation())
             .filter(one -> one.member().equals(placed.instance().member()))
             .min(Comparator.comparing(Instance::status));
-    if (known.isEmpty()) {
+    if (stopping.isEmpty()) {
       // Its termination was reported first, and the acknowledgment would look like a new instance.
       return;
     }
     loop.observe(observed);
-    if (known.get().status() == Status.NOT_EXIST) {
+    if (stopping.get().status() == Status.NOT_EXIST) {
       poller.pollNow(scope.addressOf(placed.instance().member())::equals);
     }
   }
@@ -222,7 +240,7 @@ public final class StepSender {
   }
 
   private boolean isOverdue(Step step) {
-    return scope.now().minus(step.since).compareTo(members.startLimit()) >= 0
+    return scope.now().minus(step.since.orElseThrow()).compareTo(members.startLimit()) >= 0
         && mesh.canDetectFailures();
   }
 
@@ -232,11 +250,10 @@ public final class StepSender {
    */
   private boolean isOnlyReplica(Placed placed) {
     return mesh.policy().keepsReplicas()
-        && mesh.ranks(
-                slot ->
-                    slot.replacement().isEmpty()
-                        && slot.change().filter(change -> !change.reason().adds()).isPresent())
-            .intersects(placed.ranks());
+        && mesh.slots()
+            .contains(
+                placed.ranks(),
+                slot -> slot.replacement().isEmpty() && slot.isChanging() && !slot.isNew());
   }
 
   private void retry(Step step, Placed placed, Throwable failure) {
@@ -256,6 +273,7 @@ public final class StepSender {
             RETRY_DELAY,
             () -> {
               step.sent = Ranks.none();
+              unsent.add(key(placed.instance()));
               loop.run();
             });
   }
@@ -295,16 +313,17 @@ public final class StepSender {
     if (retried && scope.now().compareTo(quietUntil) >= 0) {
       // Hundreds of keys may hang, each since another time.
       quietUntil = scope.now().plus(scope.spec().isKeyed() ? SLOW_START : Duration.ZERO);
-      LOG.warn(
-          "{}, {}: still starting after {}; {}",
-          scope
-              .spec()
-              .offerKind()
-              .map(kind -> kind.offeredName(scope.mesh()))
-              .orElseGet(scope::title),
-          publisher.named(slow),
-          DurationText.formatForDisplay(warningTime()),
-          SlowStarts.describeLimit(scope.settings()));
+      LOG.atLevel(publisher.ofRankLine(Level.WARN))
+          .log(
+              "{}, {}: still starting after {}; {}",
+              scope
+                  .spec()
+                  .offerKind()
+                  .map(kind -> kind.offeredName(scope.mesh()))
+                  .orElseGet(scope::title),
+              publisher.named(slow),
+              DurationText.formatForDisplay(warningTime()),
+              SlowStarts.describeLimit(scope.settings()));
     }
     Duration limit = retried ? SlowStarts.limit(scope.settings()) : members.startLimit();
     batches.computeIfPresent(
@@ -323,9 +342,7 @@ public final class StepSender {
   }
 
   private List<Placed> starting() {
-    return mesh.assignments().instances().stream()
-        .filter(one -> one.instance().isStarting() && !mesh.isLost(one.instance().member()))
-        .toList();
+    return mesh.assignments().startingOn(member -> !mesh.isLost(member));
   }
 
   private void onIdle(long incarnation, Duration limit) {

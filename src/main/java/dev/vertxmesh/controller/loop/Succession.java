@@ -34,6 +34,13 @@ public final class Succession {
 
   private static final Logger LOG = LoggerFactory.getLogger(Succession.class);
   private static final Duration BATCH_DELAY = Duration.ofMillis(100);
+
+  /** The whole record is written each time, so a large one is written less often. */
+  private static final Duration DELAY_PER_ENTRY = Duration.ofMillis(1).dividedBy(4);
+
+  /** A record with fewer entries costs hardly more than one without any. */
+  private static final int FEW_ENTRIES = 100;
+
   private static final Duration FIRST_RETRY = Duration.ofMillis(500);
   private static final Duration MAX_RETRY_DELAY = Duration.ofSeconds(8);
   private static final Duration CONFIRMATION_WAIT = Duration.ofSeconds(5);
@@ -50,6 +57,7 @@ public final class Succession {
   private final Snapshot snapshot;
   private final ControllerContext scope;
   private long timer = Scheduler.NO_TIMER;
+  private long ranksTimer = Scheduler.NO_TIMER;
   private long retryTimer = Scheduler.NO_TIMER;
   private Duration retryDelay = FIRST_RETRY;
   private Promise<Void> known = Promise.promise();
@@ -157,6 +165,22 @@ public final class Succession {
               });
     }
     return known.future();
+  }
+
+  /** Records a change of ranks, which a successor could also learn from their agents. */
+  void ranksChanged() {
+    int entries = mesh.slots().entries();
+    if (entries <= FEW_ENTRIES) {
+      changed();
+    } else if (ranksTimer == Scheduler.NO_TIMER && needsStoring()) {
+      ranksTimer =
+          scope.after(
+              DELAY_PER_ENTRY.multipliedBy(entries),
+              () -> {
+                ranksTimer = Scheduler.NO_TIMER;
+                changed();
+              });
+    }
   }
 
   /** Completes after the writes of all changes that were recorded so far. */
@@ -496,6 +520,7 @@ public final class Succession {
   }
 
   private void cancelChanged() {
+    scope.scheduler().cancel(ranksTimer);
     scope.scheduler().cancel(timer);
     known.tryComplete();
   }

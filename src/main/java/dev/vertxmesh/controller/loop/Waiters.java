@@ -8,7 +8,9 @@ import io.vertx.core.Future;
 import io.vertx.core.Promise;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 
 /** The callers that wait for a condition of a mesh. */
@@ -18,7 +20,7 @@ public final class Waiters {
       Condition condition, List<Plan.Failure> failures, Promise<Boolean> result) {}
 
   private final Scheduler scheduler;
-  private final List<Waiter> waiters = new ArrayList<>();
+  private final Map<Promise<Boolean>, Waiter> waiters = new LinkedHashMap<>();
   private Optional<Throwable> referral = Optional.empty();
   private boolean closed;
 
@@ -35,7 +37,7 @@ public final class Waiters {
       finish(waiter);
       return waiter.result().future();
     }
-    waiters.add(waiter);
+    waiters.put(waiter.result(), waiter);
     long timer = scheduler.after(deadline, () -> finish(waiter));
     return waiter
         .result()
@@ -43,16 +45,16 @@ public final class Waiters {
         .andThen(
             done -> {
               scheduler.cancel(timer);
-              waiters.removeIf(other -> other.result() == waiter.result());
+              waiters.remove(waiter.result());
             });
   }
 
   void add(List<Plan.Failure> failures) {
-    waiters.forEach(waiter -> waiter.failures().addAll(failures));
+    waiters.values().forEach(waiter -> waiter.failures().addAll(failures));
   }
 
   void check() {
-    List.copyOf(waiters).forEach(Waiters::check);
+    List.copyOf(waiters.values()).forEach(Waiters::check);
   }
 
   private static void check(Waiter waiter) {
@@ -73,11 +75,11 @@ public final class Waiters {
   /** Fails all current and future waiters. */
   public void failAll(Throwable cause) {
     referral = Optional.of(cause);
-    List.copyOf(waiters).forEach(waiter -> waiter.result().tryFail(cause));
+    List.copyOf(waiters.values()).forEach(waiter -> waiter.result().tryFail(cause));
   }
 
   void close() {
     closed = true;
-    List.copyOf(waiters).forEach(Waiters::finish);
+    List.copyOf(waiters.values()).forEach(Waiters::finish);
   }
 }

@@ -26,17 +26,18 @@ import dev.vertxmesh.protocol.Endpoint;
 import dev.vertxmesh.protocol.LifecycleMessages.FindSuccessors;
 import dev.vertxmesh.protocol.ProcListing;
 import dev.vertxmesh.reconciler.Assignments;
-import dev.vertxmesh.reconciler.Assignments.Assignment;
 import dev.vertxmesh.reconciler.Assignments.Placed;
 import dev.vertxmesh.reconciler.Change.Reason;
 import dev.vertxmesh.reconciler.Change.Stage;
-import dev.vertxmesh.reconciler.Instance;
+import dev.vertxmesh.reconciler.Group;
+import dev.vertxmesh.reconciler.InstanceState;
 import dev.vertxmesh.reconciler.Member;
 import dev.vertxmesh.reconciler.Observed.Check;
 import dev.vertxmesh.reconciler.Observed.Evidence;
 import dev.vertxmesh.reconciler.Observed.Report;
 import dev.vertxmesh.reconciler.Observed.Target;
 import dev.vertxmesh.reconciler.Plan;
+import dev.vertxmesh.reconciler.SlotState;
 import io.vertx.core.Future;
 import java.time.Duration;
 import java.time.Instant;
@@ -159,7 +160,7 @@ final class ActorObserver implements MemberObserver {
   public void onPlan(Plan plan) {
     follower.onPlan(plan);
     procs.onPlan(plan);
-    if (!checking && plan.assignments().anyMatch(slot -> slot.is(Stage.VERIFYING))) {
+    if (!checking && plan.assignments().slots().anyMatch(slot -> slot.is(Stage.VERIFYING))) {
       checking = true;
       gate.check(mesh.now())
           .onSuccess(
@@ -205,9 +206,9 @@ final class ActorObserver implements MemberObserver {
    * Also polls the procs of restarting ranks: an unrecorded actor there would block every restart.
    */
   private void addProcsOfRestarts(Map<Member, Ranks> members) {
-    for (Assignment one : mesh.assignments().slots()) {
-      Member proc = one.slot().current().member();
-      if (one.slot().is(Reason.FAILURE)
+    for (Group<SlotState> one : mesh.slots().states()) {
+      Member proc = one.state().current().member();
+      if (one.state().is(Reason.FAILURE)
           && !mesh.isLost(proc)
           && targets().stream()
               .anyMatch(target -> target.isUsable() && target.member().equals(proc))) {
@@ -248,7 +249,9 @@ final class ActorObserver implements MemberObserver {
     }
     stopping.keySet().forEach(procs::exits);
     List<Report> reports = new ArrayList<>();
-    for (Placed placed : mesh.assignments().instances()) {
+    Ranks affected =
+        mesh.assignments().ranksWithInstance(actor -> stopping.containsKey(actor.member()));
+    for (Placed placed : mesh.assignments().instancesOf(affected)) {
       Member proc = placed.instance().member();
       ResourceState state = stopping.get(proc);
       if (state != null) {
@@ -298,9 +301,9 @@ final class ActorObserver implements MemberObserver {
 
   private static List<Member> membersOf(Assignments assignments) {
     return Stream.concat(
-            assignments.instances().stream().map(Placed::instance),
-            assignments.slots().stream().map(one -> one.slot().current()))
-        .map(Instance::member)
+            assignments.instanceStates().stream().map(Group::state),
+            assignments.slots().states().stream().map(one -> one.state().current()))
+        .map(InstanceState::member)
         .toList();
   }
 }

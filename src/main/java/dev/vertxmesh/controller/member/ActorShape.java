@@ -11,10 +11,11 @@ import dev.vertxmesh.model.Region;
 import dev.vertxmesh.protocol.Addresses;
 import dev.vertxmesh.protocol.ErrorCode;
 import dev.vertxmesh.protocol.MeshState.Place;
-import dev.vertxmesh.reconciler.Assignments.Assignment;
+import dev.vertxmesh.reconciler.Group;
 import dev.vertxmesh.reconciler.Member;
 import dev.vertxmesh.reconciler.Shape;
 import dev.vertxmesh.reconciler.Slot;
+import dev.vertxmesh.reconciler.SlotState;
 import io.vertx.core.Future;
 import java.util.Comparator;
 import java.util.HashMap;
@@ -59,6 +60,10 @@ record ActorShape(MeshView mesh, ProcWatcher procs) implements MemberShape {
 
   @Override
   public String agentOf(int rank, Slot slot) {
+    return procOf(rank, slot);
+  }
+
+  private String procOf(int rank, SlotState slot) {
     Member proc = slot.current().member();
     int block = mesh.desired().shape().blockOf(rank);
     return proc.exists() || block >= procs.targets().size()
@@ -71,7 +76,7 @@ record ActorShape(MeshView mesh, ProcWatcher procs) implements MemberShape {
 
     return IntStream.range(0, shape.blocks())
         .map(block -> block * shape.blockSize())
-        .mapToObj(rank -> agentOf(rank, mesh.assignments().slotOf(rank).orElseThrow()))
+        .mapToObj(rank -> agentOf(rank, mesh.slots().get(rank).orElseThrow()))
         .toList();
   }
 
@@ -79,13 +84,13 @@ record ActorShape(MeshView mesh, ProcWatcher procs) implements MemberShape {
   public List<Place> places() {
     Shape shape = mesh.desired().shape();
     Map<String, Ranks> byProc = new HashMap<>();
-    for (Assignment one : mesh.assignments().slots()) {
+    for (Group<SlotState> one : mesh.slots().states()) {
       for (Ranks left = one.ranks(); !left.isEmpty(); ) {
         Ranks part =
-            one.slot().current().member().exists()
+            one.state().current().member().exists()
                 ? left
                 : left.intersect(shape.block(shape.blockOf(left.first())));
-        byProc.merge(agentOf(part.first(), one.slot()), part, Ranks::union);
+        byProc.merge(procOf(part.first(), one.state()), part, Ranks::union);
         left = left.minus(part);
       }
     }

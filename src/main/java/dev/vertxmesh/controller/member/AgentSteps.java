@@ -44,8 +44,8 @@ abstract class AgentSteps implements MemberSteps {
   /** The slot in which {@code placed} runs beside the current instance, if it does. */
   final Optional<Slot> replacedBy(Placed placed) {
     long incarnation = placed.instance().incarnation();
-    return mesh.assignments()
-        .slotOf(placed.ranks().first())
+    return mesh.slots()
+        .get(placed.ranks().first())
         .filter(
             slot ->
                 slot.replacement().filter(next -> next.incarnation() == incarnation).isPresent());
@@ -84,7 +84,9 @@ abstract class AgentSteps implements MemberSteps {
     if (scope.kind() == Policy.Kind.PROCS) {
       return Optional.of(true).filter(yes -> stop.moving());
     }
-    Ranks restarting = mesh.ranks(slot -> slot.is(Reason.REQUEST) || slot.is(Reason.FAILURE));
-    return Optional.of(false).filter(inPlace -> placed.ranks().minus(restarting).isEmpty());
+    Ranks restarting =
+        mesh.slots()
+            .ranks(placed.ranks(), slot -> slot.is(Reason.REQUEST) || slot.is(Reason.FAILURE));
+    return restarting.equals(placed.ranks()) ? Optional.of(false) : Optional.empty();
   }
 }

@@ -19,7 +19,6 @@ import dev.vertxmesh.protocol.LifecycleMessages.FindSuccessors;
 import dev.vertxmesh.protocol.Offer;
 import dev.vertxmesh.protocol.OfferKind;
 import dev.vertxmesh.protocol.Share;
-import dev.vertxmesh.reconciler.Assignments.Placed;
 import dev.vertxmesh.reconciler.Member;
 import dev.vertxmesh.reconciler.Observed.Drain;
 import dev.vertxmesh.reconciler.Observed.Host;
@@ -28,7 +27,7 @@ import dev.vertxmesh.reconciler.Plan;
 import dev.vertxmesh.reconciler.Plan.Obstacle;
 import dev.vertxmesh.reconciler.Plan.Waiting;
 import dev.vertxmesh.reconciler.Shape;
-import dev.vertxmesh.reconciler.Slot;
+import dev.vertxmesh.reconciler.SlotState;
 import dev.vertxmesh.runtime.Deadlines;
 import io.vertx.core.Future;
 import java.time.Duration;
@@ -202,7 +201,7 @@ final class OfferObserver implements MemberObserver {
   public void onPlan(Plan plan) {
     placement.onPlan(plan);
     shares.onPlan();
-    if (plan.durable() || !plan.waiting().isEmpty() || mesh.noQuorum().isPresent()) {
+    if (plan.durable() || plan.isWaiting() || mesh.noQuorum().isPresent()) {
       resumeSurveys();
     }
     offers.askNewVoters();
@@ -250,7 +249,7 @@ final class OfferObserver implements MemberObserver {
     return loop.await(
             failures ->
                 ranksOn(host)
-                    .union(mesh.ranks(Slot::isMoving).intersect(leaving))
+                    .union(mesh.ranks(SlotState::isMoving).intersect(leaving))
                     .minus(stranded())
                     .minus(startingKeys())
                     .isEmpty(),
@@ -278,10 +277,7 @@ final class OfferObserver implements MemberObserver {
   }
 
   private Ranks ranksOn(String host) {
-    return mesh.assignments().instances().stream()
-        .filter(one -> one.instance().member().host().equals(host))
-        .map(Placed::ranks)
-        .reduce(Ranks.none(), Ranks::union);
+    return mesh.assignments().ranksWithInstance(one -> one.member().host().equals(host));
   }
 
   /** A key that has not started may never do so. It fails over once its JVM has stopped it. */
@@ -290,7 +286,7 @@ final class OfferObserver implements MemberObserver {
   }
 
   private Ranks stranded() {
-    return mesh.waiting().stream()
+    return mesh.blocked().stream()
         .filter(one -> one.obstacle() == Obstacle.NO_HOST)
         .map(Waiting::ranks)
         .reduce(Ranks.none(), Ranks::union);

@@ -7,10 +7,11 @@ import dev.vertxmesh.model.Extent;
 import dev.vertxmesh.model.Ranks;
 import dev.vertxmesh.protocol.Addresses;
 import dev.vertxmesh.protocol.MeshState.Place;
-import dev.vertxmesh.reconciler.Assignments.Assignment;
+import dev.vertxmesh.reconciler.Group;
 import dev.vertxmesh.reconciler.Observed.Target;
 import dev.vertxmesh.reconciler.Shape;
 import dev.vertxmesh.reconciler.Slot;
+import dev.vertxmesh.reconciler.SlotState;
 import io.vertx.core.Future;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -49,6 +50,10 @@ record OfferedShape(MeshView mesh, List<Target> targets) implements MemberShape 
   /** Returns "" for a rank that has never been placed. */
   @Override
   public String agentOf(int rank, Slot slot) {
+    return procOf(slot);
+  }
+
+  private String procOf(SlotState slot) {
     return (targets.isEmpty() ? slot.current().member() : targets.get(0).member()).name();
   }
 
@@ -59,11 +64,15 @@ record OfferedShape(MeshView mesh, List<Target> targets) implements MemberShape 
     }
     if (mesh.desired().keys().isPresent()) {
       List<String> shares = new ArrayList<>();
-      byProc()
-          .forEach(
-              (proc, ranks) ->
-                  shares.addAll(
-                      Collections.nCopies(Math.min(ranks.size(), RankCensus.COUNTED_KEYS), proc)));
+      Map<String, Integer> counts = new HashMap<>();
+      for (Group<SlotState> one : mesh.slots().states()) {
+        int keys = one.ranks().intersect(mesh.desired().wanted()).size();
+        counts.merge(procOf(one.state()), keys, Integer::sum);
+      }
+      counts.remove("");
+      counts.forEach(
+          (proc, keys) ->
+              shares.addAll(Collections.nCopies(Math.min(keys, RankCensus.COUNTED_KEYS), proc)));
       return shares.isEmpty() ? List.of("") : shares;
     }
     List<String> procs = new ArrayList<>(Collections.nCopies(shape.size(), ""));
@@ -98,8 +107,8 @@ record OfferedShape(MeshView mesh, List<Target> targets) implements MemberShape 
 
   private Map<String, Ranks> byProc() {
     Map<String, Ranks> byProc = new HashMap<>();
-    for (Assignment one : mesh.assignments().slots()) {
-      byProc.merge(agentOf(one.ranks().first(), one.slot()), one.ranks(), Ranks::union);
+    for (Group<SlotState> one : mesh.slots().states()) {
+      byProc.merge(procOf(one.state()), one.ranks(), Ranks::union);
     }
     byProc.remove("");
     byProc.replaceAll((proc, ranks) -> ranks.minus(mesh.desired().vacant()));

@@ -9,7 +9,7 @@ import dev.vertxmesh.reconciler.Assignments.Placed;
 import dev.vertxmesh.reconciler.Member;
 import dev.vertxmesh.reconciler.Observed.Evidence;
 import dev.vertxmesh.reconciler.Observed.Report;
-import dev.vertxmesh.reconciler.Slot;
+import dev.vertxmesh.reconciler.SlotState;
 import dev.vertxmesh.reconciler.Stop;
 import io.vertx.core.Future;
 import java.util.List;
@@ -46,7 +46,7 @@ final class PlacedActorSteps extends ActorSteps {
   /** The JVM of a moving rank keeps its plain messages for the successor. */
   @Override
   Optional<Boolean> moving(Placed placed, Stop stop) {
-    return mesh.ranks(Slot::isMoving).intersects(placed.ranks())
+    return mesh.slots().contains(placed.ranks(), SlotState::isMoving)
         ? Optional.of(true)
         : super.moving(placed, stop);
   }

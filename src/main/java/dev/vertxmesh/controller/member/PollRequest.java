@@ -4,8 +4,9 @@ import dev.vertxmesh.controller.port.ControllerContext;
 import dev.vertxmesh.controller.port.MeshView;
 import dev.vertxmesh.model.Ranks;
 import dev.vertxmesh.protocol.Addresses;
-import dev.vertxmesh.reconciler.Assignments.Assignment;
+import dev.vertxmesh.reconciler.Group;
 import dev.vertxmesh.reconciler.Member;
+import dev.vertxmesh.reconciler.SlotState;
 import dev.vertxmesh.settings.MeshSettings;
 import java.time.Duration;
 import java.util.LinkedHashMap;
@@ -99,12 +100,12 @@ public record PollRequest(
   static Map<Member, Ranks> pollable(MeshView mesh) {
     Map<Member, Ranks> members = new LinkedHashMap<>();
     mesh.assignments()
-        .instances()
-        .forEach(one -> members.merge(one.instance().member(), one.ranks(), Ranks::union));
-    for (Assignment one : mesh.assignments().slots()) {
+        .instanceStates()
+        .forEach(one -> members.merge(one.state().member(), one.ranks(), Ranks::union));
+    for (Group<SlotState> one : mesh.slots().states()) {
       Ranks unverified = one.ranks().intersect(mesh.unverified());
       if (!unverified.isEmpty()) {
-        members.merge(one.slot().current().member(), unverified, Ranks::union);
+        members.merge(one.state().current().member(), unverified, Ranks::union);
       }
     }
     members.keySet().removeIf(mesh::isLost);

@@ -61,7 +61,7 @@ record ProcDrains(MeshView mesh, PlanLoop loop, HostSurvey survey) {
    * the host has answered a poll.
    */
   private boolean mayReinstate(String host) {
-    return mesh.assignments().leftovers().stream()
+    return mesh.assignments().leftovers().all().stream()
         .map(Placed::instance)
         .anyMatch(
             lost ->

@@ -115,7 +115,7 @@ record ProcObserver(
     // Renew slow starts too: a lease begins when the JVM starts, and a host of an earlier release
     // reports that late.
     long overdue = mesh.now() - mesh.scope().lease().toMillis() / 3;
-    for (Assignment one : mesh.assignments().slots()) {
+    for (Assignment one : mesh.slots().all()) {
       Slot slot = one.slot();
       boolean slow = slot.change().filter(change -> change.since() < overdue).isPresent();
       // A standalone replica holds its lease while its application starts, which may take minutes.
@@ -125,7 +125,7 @@ record ProcObserver(
       renew(one.ranks(), slot.current(), !starts, starts && slow, polls);
       slot.replacement().ifPresent(next -> renew(one.ranks(), next, false, slow, polls));
     }
-    for (Placed leftover : mesh.assignments().leftovers()) {
+    for (Placed leftover : mesh.assignments().leftovers().all()) {
       if (outlastsItsLease(leftover.instance())) {
         renew(leftover.ranks(), leftover.instance(), false, false, polls);
       }

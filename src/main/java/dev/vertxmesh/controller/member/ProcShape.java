@@ -107,7 +107,7 @@ record ProcShape(
   @Override
   public List<String> listing(Shape shape) {
     return IntStream.range(0, shape.extent().ranks())
-        .mapToObj(rank -> agentOf(rank, mesh.assignments().slotOf(rank).orElseThrow()))
+        .mapToObj(rank -> agentOf(rank, mesh.slots().get(rank).orElseThrow()))
         .toList();
   }
 
@@ -116,7 +116,7 @@ record ProcShape(
     return mesh.assignments().ranks().stream()
         .mapToObj(
             rank -> {
-              String id = agentOf(rank, mesh.assignments().slotOf(rank).orElseThrow());
+              String id = agentOf(rank, mesh.slots().get(rank).orElseThrow());
               return new Place(id, Addresses.proc(id), Ranks.of(rank));
             })
         .toList();

@@ -8,6 +8,8 @@ import dev.vertxmesh.model.Cause.DetectedBy;
 import dev.vertxmesh.model.MeshEvent;
 import dev.vertxmesh.model.MeshEvent.Subject;
 import dev.vertxmesh.model.MeshKind;
+import dev.vertxmesh.model.Phase;
+import dev.vertxmesh.model.RankMap;
 import dev.vertxmesh.model.Ranks;
 import dev.vertxmesh.model.Status;
 import dev.vertxmesh.protocol.Addresses;
@@ -18,14 +20,17 @@ import dev.vertxmesh.protocol.ErrorCode;
 import dev.vertxmesh.reconciler.Assignments.Assignment;
 import dev.vertxmesh.reconciler.Desired;
 import dev.vertxmesh.reconciler.Instance;
+import dev.vertxmesh.reconciler.InstanceState;
 import io.vertx.core.Future;
 import io.vertx.core.Promise;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.stream.Stream;
 
 /** Locates ranks for senders. For a restarting rank, the reply waits until it runs again. */
 public final class RankFinder {
@@ -39,8 +44,13 @@ public final class RankFinder {
   private final ControllerContext scope;
   private final Set<Search> searches = new LinkedHashSet<>();
 
+  /** The searches that wait for each rank. */
+  private RankMap<List<Search>> byRank = RankMap.empty();
+
   /** Set once another host has the mesh, and may have restarted the ranks that are down here. */
   private Optional<Throwable> referral = Optional.empty();
+
+  private boolean wasStopped;
 
   private static final class Search {
     private final FindRanks query;
@@ -73,10 +83,10 @@ public final class RankFinder {
     if (known.isPresent() || query.patience().isZero()) {
       return Future.succeededFuture(known.orElseGet(() -> terminationsOf(query.ranks())));
     }
-    if (waiting(query.ranks()) >= MAX_WAITING) {
+    if (waitingFor(query.ranks()).size() >= MAX_WAITING) {
       throw ErrorCode.UNAVAILABLE.because("busy: too many asks wait for its restart");
     }
-    searches.add(search);
+    add(search);
     search.gone.ifPresent(agent -> probe(search, agent));
     long timer =
         scope.after(
@@ -87,12 +97,33 @@ public final class RankFinder {
         .onComplete(
             done -> {
               scope.scheduler().cancel(timer);
-              searches.remove(search);
+              remove(search);
             });
   }
 
-  private long waiting(Ranks ranks) {
-    return searches.stream().filter(other -> other.query.ranks().intersects(ranks)).count();
+  private void add(Search search) {
+    searches.add(search);
+    Map<List<Search>, Ranks> earlier = byRank.groups(search.query.ranks());
+    byRank = byRank.with(search.query.ranks(), List.of(search));
+    earlier.forEach(
+        (others, ranks) ->
+            byRank =
+                byRank.with(ranks, Stream.concat(others.stream(), Stream.of(search)).toList()));
+  }
+
+  private void remove(Search search) {
+    searches.remove(search);
+    byRank
+        .groups(search.query.ranks())
+        .forEach(
+            (all, ranks) -> {
+              List<Search> others = all.stream().filter(one -> !one.equals(search)).toList();
+              byRank = others.isEmpty() ? byRank.without(ranks) : byRank.with(ranks, others);
+            });
+  }
+
+  private List<Search> waitingFor(Ranks ranks) {
+    return byRank.groups(ranks).keySet().stream().flatMap(List::stream).distinct().toList();
   }
 
   /** Probes the agent. If it replies, its ranks are still there, and the sender may retry. */
@@ -102,14 +133,21 @@ public final class RankFinder {
         .onSuccess(
             there -> {
               search.gone = Optional.empty();
-              onChange();
+              review(search);
             });
   }
 
-  public void onChange() {
-    for (Search search : List.copyOf(searches)) {
-      resultOf(search).ifPresent(search.found::tryComplete);
-    }
+  /** Answers the senders that wait for the ranks that a plan has changed. */
+  public void onChange(Ranks changed) {
+    // The stop of the mesh also explains ranks that had terminated without an event.
+    boolean stopped = log.stop().isPresent() || mesh.isExhausted();
+    boolean all = stopped != wasStopped;
+    wasStopped = stopped;
+    (all ? List.copyOf(searches) : waitingFor(changed)).forEach(this::review);
+  }
+
+  private void review(Search search) {
+    resultOf(search).ifPresent(search.found::tryComplete);
   }
 
   /**
@@ -119,11 +157,11 @@ public final class RankFinder {
   private Optional<FoundRanks> resultOf(Search search) {
     List<Running> running = new ArrayList<>();
     Ranks asked = search.query.ranks();
-    for (Assignment one : mesh.assignments().slots()) {
+    Ranks serving = mesh.slots().ranks(asked, slot -> slot.current().isServing());
+    for (Assignment one : mesh.slots().of(serving)) {
       Instance current = one.slot().current();
-      if (current.isServing() && current.incarnation() > search.query.after()) {
-        Ranks ranks = one.ranks().intersect(asked);
-        for (Ranks left = ranks; !left.isEmpty(); ) {
+      if (current.incarnation() > search.query.after()) {
+        for (Ranks left = one.ranks(); !left.isEmpty(); ) {
           Ranks part = scope.spec().kind() == MeshKind.ACTORS ? left : Ranks.of(left.first());
           String agent = shape.agentOf(part.first(), one.slot());
           if (search.gone.filter(agent::equals).isEmpty()) {
@@ -142,22 +180,24 @@ public final class RankFinder {
   }
 
   private Ranks pendingRanks(Ranks ranks) {
-    Ranks fenced =
-        mesh.policy().direct()
-            ? mesh.ranks(slot -> isStoppedByItsJvm(slot.current()))
-            : Ranks.none();
-    return mesh.pending().union(fenced).intersect(ranks);
+    boolean restarts = mesh.phase() != Phase.ENDED;
+    boolean fences = mesh.policy().direct();
+    return mesh.slots()
+        .ranks(
+            ranks,
+            slot ->
+                (restarts && slot.isPending()) || (fences && isStoppedByItsJvm(slot.current())));
   }
 
   /**
    * Whether its JVM stops it, as after a loss of quorum. Its restart is planned only afterwards.
    */
-  private static boolean isStoppedByItsJvm(Instance instance) {
+  private static boolean isStoppedByItsJvm(InstanceState instance) {
     return instance.status() == Status.STOPPING && instance.stop().isEmpty();
   }
 
   private Ranks terminated(Ranks ranks) {
-    return mesh.ranks(slot -> slot.status().isTerminated()).intersect(ranks);
+    return mesh.slots().ranks(ranks, slot -> slot.status().isTerminated());
   }
 
   private FoundRanks terminationsOf(Ranks ranks) {

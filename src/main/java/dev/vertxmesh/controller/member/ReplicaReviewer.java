@@ -56,7 +56,7 @@ final class ReplicaReviewer {
   }
 
   private List<Placed> rejoinedReplicas() {
-    return mesh.assignments().leftovers().stream()
+    return mesh.assignments().leftovers().all().stream()
         .filter(one -> mesh.policy().keepsReplicas() && one.instance().stop().isEmpty())
         .filter(one -> !mesh.isLost(one.instance().member()))
         .toList();
@@ -103,8 +103,8 @@ final class ReplicaReviewer {
   }
 
   private Optional<Instance> settled(int rank) {
-    return mesh.assignments()
-        .slotOf(rank)
+    return mesh.slots()
+        .get(rank)
         .filter(
             slot -> slot.change().isEmpty() && !mesh.unverified().contains(rank) && mesh.isStored())
         .map(Slot::current)
@@ -184,8 +184,7 @@ final class ReplicaReviewer {
    * not run twice, or is already served by an assigned replica.
    */
   private Future<Boolean> isUnwanted(int rank) {
-    boolean intentionallyDown =
-        mesh.assignments().slotOf(rank).map(Slot::isIntentionallyDown).orElse(true);
+    boolean intentionallyDown = mesh.slots().get(rank).map(Slot::isIntentionallyDown).orElse(true);
     boolean exclusive = !mesh.policy().startFirst() && !mesh.unverified().contains(rank);
     return intentionallyDown || exclusive ? Future.succeededFuture(true) : isServed(rank);
   }

@@ -14,13 +14,17 @@ import dev.vertxmesh.protocol.AgentMessages.StateReport;
 import dev.vertxmesh.reconciler.Assignments;
 import dev.vertxmesh.reconciler.Assignments.Assignment;
 import dev.vertxmesh.reconciler.Assignments.Placed;
+import dev.vertxmesh.reconciler.Group;
 import dev.vertxmesh.reconciler.Instance;
+import dev.vertxmesh.reconciler.InstanceState;
 import dev.vertxmesh.reconciler.Member;
 import dev.vertxmesh.reconciler.Observed.Evidence;
 import dev.vertxmesh.reconciler.Observed.Report;
 import dev.vertxmesh.reconciler.Policy;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
@@ -31,8 +35,10 @@ public record ReportReader(MeshView mesh, PlanLoop loop, RankEvents events) {
   /**
    * A snapshot of the controller's state when a poll was sent. An instance that had been accepted
    * by then and is missing from the answer is gone.
+   *
+   * @param skipped the ranks that the agent was not asked for
    */
-  public record Poll(Assignments assignments, long terminations) {}
+  public record Poll(Assignments assignments, long terminations, Ranks skipped) {}
 
   void read(StateReport report, Optional<Poll> poll) {
     read(report, poll, Optional::empty);
@@ -62,10 +68,16 @@ public record ReportReader(MeshView mesh, PlanLoop loop, RankEvents events) {
       loop.observe(reports);
       return;
     }
-    for (Placed placed : poll.get().assignments().instances()) {
+    Assignments polled = poll.get().assignments();
+    Map<Long, Ranks> listed = byIncarnation(report.all());
+    Ranks expected =
+        polled
+            .ranksWithInstance(one -> one.member().isSameAgent(member))
+            .minus(report.known() ? poll.get().skipped() : Ranks.none());
+    for (Placed placed : polled.instancesOf(expected)) {
       if (placed.instance().member().isSameAgent(member)
           && (placed.instance().status() != Status.NOT_EXIST || mayBeForgotten(placed, report))) {
-        missing(placed, report).ifPresent(gone -> reports.add(explainAbsence(gone, member)));
+        missing(placed, listed).ifPresent(gone -> reports.add(explainAbsence(gone, member)));
       }
     }
     loop.verify(member::isSameAgent, reports);
@@ -97,15 +109,15 @@ public record ReportReader(MeshView mesh, PlanLoop loop, RankEvents events) {
   }
 
   private Optional<Member> memberOf(String agent) {
-    Assignments assignments = mesh.assignments();
     return Stream.concat(
-            assignments.slots().stream()
+            mesh.slots().states().stream()
+                .map(Group::state)
                 .flatMap(
-                    one ->
-                        Stream.concat(
-                            Stream.of(one.slot().current()), one.slot().replacement().stream())),
-            assignments.leftovers().stream().map(Placed::instance))
-        .map(Instance::member)
+                    slot ->
+                        Stream.<InstanceState>concat(
+                            Stream.of(slot.current()), slot.replacement().stream())),
+            mesh.assignments().leftovers().states().stream().map(Group::state))
+        .map(InstanceState::member)
         .filter(member -> member.name().equals(agent) && !mesh.isLost(member))
         .findFirst();
   }
@@ -134,44 +146,51 @@ public record ReportReader(MeshView mesh, PlanLoop loop, RankEvents events) {
    * the new instances.
    */
   private List<Report> superseded(Member member, StateReport report) {
-    List<Report> reports = new ArrayList<>();
-    for (Assignment one : mesh.assignments().slots()) {
-      Instance current = one.slot().current();
-      Optional<Instance> next = one.slot().replacement();
-      if (next.isPresent()
-          && next.get().member().equals(member)
-          && current.member().equals(member)) {
-        // A host also names a proc that is still starting, if its predecessor has died. A warning
-        // names only the instance that it is about.
-        List<RankReport> started =
+    Ranks replacing =
+        mesh.ranks(
+            slot ->
+                slot.current().member().equals(member)
+                    && slot.replacement().filter(next -> next.member().equals(member)).isPresent());
+    if (replacing.isEmpty()) {
+      return List.of();
+    }
+    // A host also names a proc that is still starting, if its predecessor has died. A warning
+    // names only the instance that it is about.
+    Map<Long, Ranks> started =
+        byIncarnation(
             report.states().stream()
                 .filter(state -> state.state().status() != Status.INITIALIZING)
                 .filter(state -> state.state().event().filter(MeshEvent::isWarning).isEmpty())
-                .toList();
-        Ranks replaced = one.ranks().intersect(ranksOf(started, next.get().incarnation()));
-        missing(new Placed(replaced, current), report)
-            .ifPresent(
-                old -> {
-                  reports.add(Reports.of(new Placed(old.ranks(), next.get()), Status.RUNNING));
-                  reports.add(Reports.stopped(old, mesh.subjectOf(old), "it was replaced"));
-                });
-      }
+                .toList());
+    Map<Long, Ranks> listed = byIncarnation(report.all());
+    List<Report> reports = new ArrayList<>();
+    Ranks concerned =
+        started.values().stream().map(replacing::intersect).reduce(Ranks.none(), Ranks::union);
+    for (Assignment one : mesh.slots().of(concerned)) {
+      Instance next = one.slot().replacement().orElseThrow();
+      Ranks replaced =
+          one.ranks().intersect(started.getOrDefault(next.incarnation(), Ranks.none()));
+      missing(new Placed(replaced, one.slot().current()), listed)
+          .ifPresent(
+              old -> {
+                reports.add(Reports.of(new Placed(old.ranks(), next), Status.RUNNING));
+                reports.add(Reports.stopped(old, mesh.subjectOf(old), "it was replaced"));
+              });
     }
     return reports;
   }
 
-  private static Optional<Placed> missing(Placed placed, StateReport report) {
-    Ranks missing = placed.ranks().minus(ranksOf(report.all(), placed.instance().incarnation()));
+  private static Optional<Placed> missing(Placed placed, Map<Long, Ranks> listed) {
+    Ranks missing =
+        placed.ranks().minus(listed.getOrDefault(placed.instance().incarnation(), Ranks.none()));
     return missing.isEmpty()
         ? Optional.empty()
         : Optional.of(new Placed(missing, placed.instance()));
   }
 
-  private static Ranks ranksOf(List<RankReport> reports, long incarnation) {
-    Ranks.Builder ranks = Ranks.builder();
-    reports.stream()
-        .filter(report -> report.state().incarnation() == incarnation)
-        .forEach(report -> ranks.addAll(report.ranks()));
-    return ranks.build();
+  private static Map<Long, Ranks> byIncarnation(List<RankReport> reports) {
+    Map<Long, Ranks> ranks = new HashMap<>();
+    reports.forEach(one -> ranks.merge(one.state().incarnation(), one.ranks(), Ranks::union));
+    return ranks;
   }
 }

@@ -11,10 +11,10 @@ import dev.vertxmesh.protocol.ControllerMessages.MeshQuery;
 import dev.vertxmesh.protocol.OfferKind;
 import dev.vertxmesh.protocol.ReplyFailures;
 import dev.vertxmesh.reconciler.Assignments;
-import dev.vertxmesh.reconciler.Assignments.Assignment;
 import dev.vertxmesh.reconciler.Assignments.Exclusion;
+import dev.vertxmesh.reconciler.Group;
 import dev.vertxmesh.reconciler.Plan;
-import dev.vertxmesh.reconciler.Slot;
+import dev.vertxmesh.reconciler.SlotState;
 import dev.vertxmesh.runtime.Scheduler;
 import java.time.Duration;
 import java.util.HashMap;
@@ -112,9 +112,9 @@ final class SharedPlacement {
 
   private void report(Assignments assignments) {
     Map<String, Integer> shares = new HashMap<>();
-    for (Assignment one : assignments.slots()) {
-      if (one.slot().staysOnMember()) {
-        shares.merge(one.slot().current().member().name(), one.ranks().size(), Integer::sum);
+    for (Group<SlotState> one : assignments.slots().states()) {
+      if (one.state().staysOnMember()) {
+        shares.merge(one.state().current().member().name(), one.ranks().size(), Integer::sum);
       }
     }
     // A verticle that runs nowhere says nothing about a JVM.
@@ -123,25 +123,27 @@ final class SharedPlacement {
             .filter(
                 one ->
                     !one.refused()
-                        && assignments.anyMatch(
-                            slot ->
-                                slot.isSteady()
-                                    && !slot.current().member().node().equals(one.node())))
+                        && assignments
+                            .slots()
+                            .anyMatch(
+                                slot ->
+                                    slot.isSteady()
+                                        && !slot.current().member().node().equals(one.node())))
             .map(Exclusion::node)
             .collect(Collectors.toSet());
     census.onPlanned(
         scope.mesh(),
         scope.spec().isKeyed() ? RankCensus.ofKeys(shares) : shares,
         avoided,
-        assignments.anyMatch(Slot::isMoving));
+        assignments.slots().anyMatch(SlotState::isMoving));
   }
 
   /** Whether a JVM is blamed, and no rank runs. Keys differ, so theirs say nothing about a JVM. */
   private boolean keepsFailing(Assignments assignments) {
     return !scope.spec().isKeyed()
         && assignments.exclusions().stream().anyMatch(one -> !one.refused())
-        && assignments.anyMatch(slot -> slot.isRecovering() || slot.hasFailed())
-        && !assignments.anyMatch(Slot::isSteady);
+        && assignments.slots().anyMatch(slot -> slot.isRecovering() || slot.hasFailed())
+        && !assignments.slots().anyMatch(SlotState::isSteady);
   }
 
   void close() {

@@ -4,11 +4,11 @@ import dev.vertxmesh.controller.port.MeshView;
 import dev.vertxmesh.model.Phase;
 import dev.vertxmesh.model.Ranks;
 import dev.vertxmesh.protocol.Share;
-import dev.vertxmesh.reconciler.Assignments.Assignment;
 import dev.vertxmesh.reconciler.Assignments.Exclusion;
 import dev.vertxmesh.reconciler.Change.Reason;
+import dev.vertxmesh.reconciler.Group;
 import dev.vertxmesh.reconciler.Observed.Host;
-import dev.vertxmesh.reconciler.Slot;
+import dev.vertxmesh.reconciler.SlotState;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -58,23 +58,20 @@ final class Shares {
   void onPlan() {
     noteRecoveries();
     failed.keySet().removeIf(node -> exclusion(node).isEmpty());
-    mesh.assignments().slots().stream()
-        .map(Assignment::slot)
-        .filter(slot -> slot.is(Reason.FAILURE))
-        .map(Shares::nodeOf)
-        .distinct()
-        .forEach(
-            node ->
-                failed.merge(node, ranksOn(node, slot -> slot.is(Reason.FAILURE)), Ranks::union));
+    for (Group<SlotState> one : mesh.slots().states()) {
+      if (one.state().is(Reason.FAILURE)) {
+        failed.merge(nodeOf(one.state()), one.ranks(), Ranks::union);
+      }
+    }
     if (!failed.isEmpty() || !broken.isEmpty()) {
-      broken = broken.intersect(unproven()).union(failingAnywhere());
+      broken = unproven(broken).union(failingAnywhere());
       failed.replaceAll((node, ranks) -> ranks.minus(broken));
     }
   }
 
   private void noteRecoveries() {
     Ranks before = down;
-    down = mesh.ranks(slot -> slot.is(Reason.FAILURE) && slot.history().consecutive() > 0);
+    down = mesh.ranks(SlotState::isRecovering);
     trials.headMap(mesh.now(), true).clear();
     if (!down.containsAll(before)) {
       long end = mesh.now() + (isKeyed() ? TRIAL_OF_KEY : TRIAL_AFTER_FAILURE);
@@ -83,27 +80,32 @@ final class Shares {
     }
   }
 
-  /** The ranks that have failed, and have not run for long enough since. */
-  private Ranks unproven() {
-    return trials.tailMap(mesh.now(), false).values().stream().reduce(down, Ranks::union);
+  /** Those of the ranks that have failed, and have not run for long enough since. */
+  private Ranks unproven(Ranks ranks) {
+    return trials.tailMap(mesh.now(), false).values().stream()
+        .map(ranks::intersect)
+        .reduce(down.intersect(ranks), Ranks::union);
   }
 
   /** The ranks that fail in every JVM, or again and again in one that runs other ranks. */
   private Ranks failingAnywhere() {
     if (hosts.get().stream().allMatch(host -> blame(host.member().node()).isPresent())) {
-      return unproven();
+      return unproven(mesh.assignments().ranks());
     }
-    return failed.keySet().stream()
-        .filter(this::isProven)
-        .map(
-            node ->
-                ranksOn(
-                    node,
-                    slot ->
-                        slot.is(Reason.FAILURE)
-                            && slot.history().consecutive() > 2
-                            && !slot.current().isAlive()))
-        .reduce(Ranks.none(), Ranks::union);
+    Ranks repeated = Ranks.none();
+    for (String node : failed.keySet()) {
+      Ranks own =
+          ranksOn(
+              node,
+              slot ->
+                  slot.is(Reason.FAILURE)
+                      && slot.failures() == SlotState.MANY_FAILURES
+                      && !slot.current().isAlive());
+      if (!broken.containsAll(own) && isProven(node)) {
+        repeated = repeated.union(own);
+      }
+    }
+    return repeated;
   }
 
   Share of(String node) {
@@ -119,20 +121,20 @@ final class Shares {
     }
     // After a failover of the controller, it is unknown which ranks have failed.
     Optional<Ranks> ranks = Optional.ofNullable(failed.get(node));
-    boolean hasNothingToProve = isKeyed() || ranksOn(node, Slot::staysOnMember).isEmpty();
+    boolean hasNothingToProve = isKeyed() || ranksOn(node, SlotState::staysOnMember).isEmpty();
     return new Share(
         ranks.filter(Ranks::isEmpty).isPresent() && hasNothingToProve,
-        ranks.filter(runningWell(slot -> true)::intersects).isPresent(),
+        ranks.filter(this::anyRunsWell).isPresent(),
         cause.get());
   }
 
   private boolean hasStarted(Host host) {
     String node = host.member().node();
-    int own = ranksOn(node, Slot::staysOnMember).size();
+    int own = ranksOn(node, SlotState::staysOnMember).size();
     boolean isComplete =
         host.accepting()
             && !isOwedRanks(host, own)
-            && !mesh.assignments().anyMatch(slot -> mayArrive(slot, node));
+            && !mesh.slots().anyMatch(slot -> mayArrive(slot, node));
     if (own == 0) {
       return isComplete;
     }
@@ -140,15 +142,15 @@ final class Shares {
       // Keys start a few at a time, and one of them may hang.
       return isProven(node)
           || (mesh.now() - host.readySince().orElseThrow() > 2 * TRIAL_OF_KEY
-              && ranksOn(node, slot -> slot.history().consecutive() > 0).isEmpty());
+              && ranksOn(node, slot -> slot.failures() > 0).isEmpty());
     }
     // A failing rank suspends the rebalancing.
     return isProven(node) && (isComplete || !failed.isEmpty());
   }
 
   /** Whether the rank is starting in this JVM, or has none yet. */
-  private static boolean mayArrive(Slot slot, String node) {
-    return slot.change().isPresent()
+  private static boolean mayArrive(SlotState slot, String node) {
+    return slot.isChanging()
         && !slot.is(Reason.FAILURE)
         && (slot.candidate().isEmpty() || nodeOf(slot).equals(node));
   }
@@ -157,7 +159,8 @@ final class Shares {
     return mesh.policy().rebalances()
         && !host.drained()
         && hosts.get().stream()
-            .anyMatch(other -> ranksOn(other.member().node(), Slot::isSteady).size() > own + 1);
+            .anyMatch(
+                other -> ranksOn(other.member().node(), SlotState::isSteady).size() > own + 1);
   }
 
   /** Why the reconciler avoids this JVM. */
@@ -173,24 +176,25 @@ final class Shares {
   }
 
   private boolean isProven(String node) {
-    return !runningWell(slot -> nodeOf(slot).equals(node)).isEmpty();
+    return anyRunsWell(ranksOn(node, SlotState::isSteady));
   }
 
-  private Ranks runningWell(Predicate<Slot> where) {
+  private boolean anyRunsWell(Ranks ranks) {
     long arrivedBy = mesh.now() - TRIAL;
-    return mesh.ranks(slot -> slot.isSteady() && slot.notBefore() <= arrivedBy && where.test(slot))
-        .minus(unproven());
+    return mesh.slots()
+        .contains(
+            ranks.minus(unproven(ranks)), slot -> slot.isSteady() && slot.notBefore() <= arrivedBy);
   }
 
   private boolean isKeyed() {
     return mesh.scope().spec().isKeyed();
   }
 
-  private Ranks ranksOn(String node, Predicate<Slot> test) {
+  private Ranks ranksOn(String node, Predicate<SlotState> test) {
     return mesh.ranks(slot -> nodeOf(slot).equals(node) && test.test(slot));
   }
 
-  private static String nodeOf(Slot slot) {
+  private static String nodeOf(SlotState slot) {
     return slot.current().member().node();
   }
 }

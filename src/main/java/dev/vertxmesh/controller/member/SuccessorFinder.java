@@ -10,14 +10,14 @@ import dev.vertxmesh.reconciler.Shape;
 import io.vertx.core.Future;
 import java.time.Duration;
 import java.util.List;
-import java.util.function.Function;
+import java.util.function.BiFunction;
 import java.util.function.Supplier;
 
 /**
  * Answers a proc that holds the inboxes of terminated actors, and asks which of those actors will
  * be restarted on it.
  */
-record SuccessorFinder(MeshView mesh, PlanLoop loop, Function<String, Ranks> belongingOn) {
+record SuccessorFinder(MeshView mesh, PlanLoop loop, BiFunction<String, Ranks, Ranks> belongingOn) {
 
   /**
    * How long a query waits for the report of the termination, because the query may arrive first.
@@ -27,7 +27,9 @@ record SuccessorFinder(MeshView mesh, PlanLoop loop, Function<String, Ranks> bel
   /** For actors that run on the proc of their block. */
   static SuccessorFinder onTargets(MeshView mesh, PlanLoop loop, Supplier<List<Target>> targets) {
     return new SuccessorFinder(
-        mesh, loop, proc -> targetedAt(proc, targets.get(), mesh.desired().shape()));
+        mesh,
+        loop,
+        (proc, asked) -> asked.intersect(targetedAt(proc, targets.get(), mesh.desired().shape())));
   }
 
   /** For actors that stay in their JVM unless the reconciler moves them. */
@@ -35,11 +37,13 @@ record SuccessorFinder(MeshView mesh, PlanLoop loop, Function<String, Ranks> bel
     return new SuccessorFinder(
         mesh,
         loop,
-        proc ->
-            mesh.ranks(
-                slot ->
-                    slot.current().member().name().equals(proc)
-                        && (!slot.isMoving() || slot.candidate().isPresent())));
+        (proc, asked) ->
+            mesh.slots()
+                .ranks(
+                    asked,
+                    slot ->
+                        slot.current().member().name().equals(proc)
+                            && (!slot.isMoving() || slot.candidate().isPresent())));
   }
 
   Future<Successors> find(FindSuccessors query) {
@@ -47,22 +51,25 @@ record SuccessorFinder(MeshView mesh, PlanLoop loop, Function<String, Ranks> bel
       return Future.succeededFuture(new Successors(Ranks.none()));
     }
     return loop.await(any -> !isUnreported(query), REPORT_TIMEOUT)
-        .map(reported -> new Successors(expectedOn(query.proc()).intersect(query.ranks())));
+        .map(reported -> new Successors(expectedOn(query.proc(), query.ranks())));
   }
 
   private boolean isUnreported(FindSuccessors query) {
-    return mesh.ranks(
-            slot -> slot.current().isAlive() && slot.current().incarnation() <= query.incarnation())
-        .intersects(query.ranks());
+    return mesh.slots()
+        .contains(
+            query.ranks(),
+            slot ->
+                slot.current().isAlive() && slot.current().incarnation() <= query.incarnation());
   }
 
-  private Ranks expectedOn(String proc) {
-    return mesh.ranks(
+  private Ranks expectedOn(String proc, Ranks asked) {
+    return mesh.slots()
+        .ranks(
+            belongingOn.apply(proc, asked),
             slot ->
                 slot.current().isAlive()
                     ? slot.current().member().name().equals(proc)
-                    : slot.change().isPresent())
-        .intersect(belongingOn.apply(proc));
+                    : slot.isChanging());
   }
 
   private static Ranks targetedAt(String proc, List<Target> all, Shape shape) {

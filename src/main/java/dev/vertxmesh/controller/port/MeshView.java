@@ -15,7 +15,8 @@ import dev.vertxmesh.reconciler.Observed.Target;
 import dev.vertxmesh.reconciler.Plan.Waiting;
 import dev.vertxmesh.reconciler.Policy;
 import dev.vertxmesh.reconciler.Rollout;
-import dev.vertxmesh.reconciler.Slot;
+import dev.vertxmesh.reconciler.SlotState;
+import dev.vertxmesh.reconciler.Slots;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
@@ -55,6 +56,10 @@ public interface MeshView {
 
   Assignments assignments();
 
+  /** The ranks that wait for something other than their back-off. */
+  List<Waiting> blocked();
+
+  /** All ranks that wait. It looks at each back-off, so this is not for the path of events. */
   List<Waiting> waiting();
 
   /** The ranks whose members have not answered since the takeover. */
@@ -137,28 +142,29 @@ public interface MeshView {
     return Duration.ofMillis(policy().stopDeadline());
   }
 
-  default Ranks ranks(Predicate<Slot> test) {
-    return assignments().ranks(test);
+  default Slots slots() {
+    return assignments().slots();
+  }
+
+  default Ranks ranks(Predicate<SlotState> test) {
+    return slots().ranks(test);
   }
 
   /** The ranks that may have a running instance on a node that is not lost. */
   default Ranks liveRanks() {
-    return assignments().instances().stream()
-        .filter(placed -> !isLost(placed.instance().member()))
-        .map(Placed::ranks)
-        .reduce(Ranks.none(), Ranks::union);
+    return assignments().ranksWithInstance(instance -> !isLost(instance.member()));
   }
 
   /** The ranks that are not serving yet, but are expected to. */
   default Ranks pending() {
-    return phase() == Phase.ENDED ? Ranks.none() : ranks(Slot::isPending);
+    return phase() == Phase.ENDED ? Ranks.none() : ranks(SlotState::isPending);
   }
 
   /** The members that are or may be running instances, plus the members of {@code targets}. */
   default Stream<Member> members(List<Target> targets) {
     return Stream.of(
-            assignments().slots().stream().map(one -> one.slot().current().member()),
-            assignments().instances().stream().map(placed -> placed.instance().member()),
+            slots().states().stream().map(one -> one.state().current().member()),
+            assignments().instanceStates().stream().map(one -> one.state().member()),
             targets.stream().map(Target::member))
         .flatMap(members -> members)
         .filter(Member::exists)

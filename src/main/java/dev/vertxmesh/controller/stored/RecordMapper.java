@@ -1,6 +1,7 @@
 package dev.vertxmesh.controller.stored;
 
 import dev.vertxmesh.protocol.ErrorCode;
+import dev.vertxmesh.reconciler.Assignments;
 import dev.vertxmesh.reconciler.Change;
 import dev.vertxmesh.reconciler.Deployment;
 import dev.vertxmesh.reconciler.Observed.Target;
@@ -101,6 +102,12 @@ final class RecordMapper {
         || type.isPrimitive()
         || type.isInstance(value)) {
       return value;
+    }
+    if (value instanceof Assignments assignments) {
+      return copy(assignments.listed(), type);
+    }
+    if (type == Assignments.class) {
+      return copy(value, Assignments.Listed.class).indexed();
     }
     if (type.isEnum()) {
       return constant(value, type);

@@ -11,7 +11,6 @@ import dev.vertxmesh.model.MeshEvent.Subject;
 import dev.vertxmesh.model.Phase;
 import dev.vertxmesh.model.Ranks;
 import dev.vertxmesh.model.Status;
-import dev.vertxmesh.reconciler.Assignments;
 import dev.vertxmesh.reconciler.Assignments.Assignment;
 import dev.vertxmesh.reconciler.Assignments.Placed;
 import dev.vertxmesh.reconciler.Instance;
@@ -158,10 +157,16 @@ public final class LostNodes {
     if (mesh.noQuorum().isPresent()) {
       since.replaceAll((node, time) -> scope.now());
     }
-    Assignments assignments = mesh.assignments();
+
     List<Report> reports = new ArrayList<>();
     List<Placed> assigned = new ArrayList<>();
-    for (Assignment one : assignments.slots()) {
+    Ranks affected =
+        mesh.ranks(slot -> contains(slot.latest().member()) && slot.replacement().isPresent())
+            .union(
+                mesh.ranks(slot -> contains(slot.current().member()) && slot.current().isAlive()))
+            .union(
+                mesh.slots().ranks(mesh.unverified(), slot -> contains(slot.current().member())));
+    for (Assignment one : mesh.slots().of(affected)) {
       Instance current = one.slot().current();
       Ranks ranks = current.isAlive() ? one.ranks() : one.ranks().intersect(mesh.unverified());
       one.slot().replacement().ifPresent(next -> assigned.add(new Placed(one.ranks(), next)));
@@ -170,10 +175,7 @@ public final class LostNodes {
     assigned.removeIf(one -> !contains(one.instance().member()) || one.ranks().isEmpty());
     assigned.forEach(placed -> addLost(placed, reports));
     boolean waits = !assigned.isEmpty();
-    for (Placed leftover : assignments.leftovers()) {
-      if (!contains(leftover.instance().member())) {
-        continue;
-      }
+    for (Placed leftover : mesh.assignments().leftovers().select(one -> contains(one.member()))) {
       Placed rest = withoutAdopted(leftover, reports);
       if (!rest.ranks().isEmpty() && hasTerminated(rest.instance())) {
         reports.add(Reports.vanished(rest, mesh.subjectOf(rest), "its host was lost"));

@@ -32,6 +32,14 @@ import org.slf4j.event.Level;
  */
 public final class MeshWatch implements Poller.Listener, NodeMonitor.Listener {
 
+  /**
+   * With more different slots than this, a poll checks only a part of the ranks that are at rest.
+   */
+  private static final int MAX_POLLED_ENTRIES = 500;
+
+  /** The number of those parts, so each rank is checked in one of so many rounds. */
+  private static final int PARTS = 30;
+
   private final MeshView mesh;
   private final PlanLoop loop;
   private final MeshLifecycle lifecycle;
@@ -45,6 +53,7 @@ public final class MeshWatch implements Poller.Listener, NodeMonitor.Listener {
   private final Keepalive keepalive;
   private Optional<NodeMonitor> nodes = Optional.empty();
   private boolean suspended;
+  private int polledPart;
 
   public MeshWatch(MeshParts parts, MeshMembers members, LocalHealthMonitor health) {
     this.mesh = parts.mesh();
@@ -156,6 +165,7 @@ public final class MeshWatch implements Poller.Listener, NodeMonitor.Listener {
 
   @Override
   public void onRound(Duration late) {
+    polledPart = (polledPart + 1) % PARTS;
     if (!late.isZero()) {
       lost.frozen(late);
     }
@@ -168,21 +178,43 @@ public final class MeshWatch implements Poller.Listener, NodeMonitor.Listener {
   }
 
   @Override
-  public Ranks terminatedRanks(PollRequest request) {
+  public Ranks omittedRanks(PollRequest request) {
     if (!request.mesh().equals(scope.mesh())) {
       return Ranks.none();
     }
     return mesh.ranks(
             slot ->
                 !slot.current().isAlive()
-                    && slot.change().isEmpty()
+                    && !slot.isChanging()
                     && scope.addressOf(slot.current().member()).equals(request.address()))
-        .minus(request.ranks());
+        .minus(request.ranks())
+        .union(skippedRanks(request));
+  }
+
+  /**
+   * The ranks that serve or await their restart, and whose turn it is not. Agents repeat each
+   * report until it is acknowledged, so a poll of these ranks is only a safeguard.
+   */
+  private Ranks skippedRanks(PollRequest request) {
+    if (scope.kind() != Policy.Kind.ACTORS
+        || !request.mesh().equals(scope.mesh())
+        || mesh.slots().entries() <= MAX_POLLED_ENTRIES) {
+      return Ranks.none();
+    }
+    int size = mesh.assignments().extent().ranks() / PARTS + 1;
+    return mesh.ranks(
+            slot ->
+                (slot.isSteady() || (slot.awaitsStart() && !slot.current().isAlive()))
+                    && scope.addressOf(slot.current().member()).equals(request.address()))
+        .minus(Ranks.range(polledPart * size, (polledPart + 1) * size))
+        .minus(mesh.assignments().leftovers().ranks(any -> true))
+        .minus(mesh.unverified());
   }
 
   @Override
   public Consumer<StateReport> reader(PollRequest request) {
-    ReportReader.Poll poll = new ReportReader.Poll(mesh.assignments(), mesh.terminations());
+    ReportReader.Poll poll =
+        new ReportReader.Poll(mesh.assignments(), mesh.terminations(), skippedRanks(request));
     return report -> members.observer().read(report, Optional.of(poll));
   }
 

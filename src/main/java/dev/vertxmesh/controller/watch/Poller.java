@@ -54,8 +54,8 @@ public final class Poller {
      */
     void onRound(Duration late);
 
-    /** The ranks on the polled agent that the controller knows to have terminated. */
-    Ranks terminatedRanks(PollRequest request);
+    /** The ranks that the polled agent need not report. */
+    Ranks omittedRanks(PollRequest request);
 
     /** Called when a poll is sent; returns the handler of its reply. */
     Consumer<StateReport> reader(PollRequest request);
@@ -197,7 +197,7 @@ public final class Poller {
             request.mesh(),
             Optional.of(scope.renewal().keeping(request.keep()))
                 .filter(own -> request.renews() || fences(request)),
-            Optional.of(listener.terminatedRanks(request)).filter(ranks -> !ranks.isEmpty()));
+            Optional.of(listener.omittedRanks(request)).filter(ranks -> !ranks.isEmpty()));
     scope
         .client()
         .ask(request.address(), Action.GET_STATES, message, StateReport.class, request.timeout())

@@ -238,6 +238,8 @@ class SavedMeshTest {
       Type next = open.pop();
       if (next instanceof ParameterizedType container) {
         open.addAll(List.of(container.getActualTypeArguments()));
+      } else if (next == Assignments.class) {
+        open.add(Assignments.Listed.class);
       } else if (next instanceof Class<?> type
           && !type.isPrimitive()
           && found.add(type)
@@ -258,6 +260,8 @@ class SavedMeshTest {
       }
     } else if (value instanceof Enum<?> constant) {
       used.add(constant.getDeclaringClass().getName() + constant);
+    } else if (value instanceof Assignments assignments) {
+      collect(assignments.listed(), used);
     } else if (value instanceof Record) {
       for (RecordComponent component : value.getClass().getRecordComponents()) {
         Object part = component.getAccessor().invoke(value);
@@ -451,13 +455,14 @@ class SavedMeshTest {
       slots.add(new Assignment(Ranks.of(rank), slot));
     }
     Assignments assignments =
-        new Assignments(
-            before,
-            shape.extent(),
-            slots,
-            List.of(new Placed(Ranks.of(0), stopping)),
-            List.of(new Exclusion("node-c", "it is full", 38, 39, true)),
-            40);
+        new Assignments.Listed(
+                before,
+                shape.extent(),
+                slots,
+                List.of(new Placed(Ranks.of(0), stopping)),
+                List.of(new Exclusion("node-c", "it is full", 38, 39, true)),
+                40)
+            .indexed();
     Verdict verdict =
         new Verdict(
             Verdict.Result.WORSE,
@@ -559,15 +564,16 @@ class SavedMeshTest {
             1,
             Status.STOPPING,
             Optional.of(new Stop("it was replaced", 20_000, false, true)));
-    return new Assignments(
-        shape,
-        shape.extent(),
-        IntStream.range(0, slots.size())
-            .mapToObj(rank -> new Assignment(Ranks.of(rank), slots.get(rank)))
-            .toList(),
-        List.of(new Placed(Ranks.of(0), replaced)),
-        List.of(new Exclusion("node-c", "no class path entry shop", 89_000, 92_000, true)),
-        5);
+    return new Assignments.Listed(
+            shape,
+            shape.extent(),
+            IntStream.range(0, slots.size())
+                .mapToObj(rank -> new Assignment(Ranks.of(rank), slots.get(rank)))
+                .toList(),
+            List.of(new Placed(Ranks.of(0), replaced)),
+            List.of(new Exclusion("node-c", "no class path entry shop", 89_000, 92_000, true)),
+            5)
+        .indexed();
   }
 
   private static Instance instance(Member host, int version, long incarnation, Status status) {

@@ -100,6 +100,7 @@ function problemsOf(part) {
     part.unknown && { level: "unknown", text: `unknown${where}: ${part.unknown}` },
     part.job?.stale && !part.unknown && { level: "unknown", text: "unknown: the job does not answer" },
     part["read-failure"] && { level: "failure", text: `the keys cannot be read: ${part["read-failure"]}` },
+    part.outage && { level: "failure", text: `outage${where}: ${part.outage}` },
     ...(part.problems ?? []).map((problem) => finding(part.size > 1 ? `rank ${problem.ranks}: ` : "", problem)),
     ...down.slice(0, 3).map((key) => finding(`key ${visible(key.key)}: `, key)),
     Math.max(0, down.length - 3) + unlisted > 0 && { level: "trouble", text: `${plural(Math.max(0, down.length - 3) + unlisted, "further key")} not running` },

@@ -1,0 +1,121 @@
+package dev.vertxmesh.controller.event;
+
+import dev.vertxmesh.controller.port.MeshView;
+import dev.vertxmesh.model.FrequentCauses;
+import dev.vertxmesh.model.Phase;
+import dev.vertxmesh.reconciler.SlotState;
+import dev.vertxmesh.settings.DurationText;
+import java.time.Duration;
+import java.time.Instant;
+import java.time.temporal.ChronoUnit;
+import java.util.Optional;
+import org.slf4j.event.Level;
+
+/**
+ * Tells the failure of many ranks as one incident. When the broker of 10,000 keys goes away, an
+ * operator reads how many are down, since when and why, and then that all are back.
+ */
+public final class Outage {
+
+  /** The time until the first progress report. It doubles with each further one. */
+  private static final long FIRST_REPORT = 5_000;
+
+  private final MeshView mesh;
+  private final EventPublisher publisher;
+  private Optional<Progress> progress = Optional.empty();
+
+  private static final class Progress {
+    private final long since;
+    private long nextReport;
+    private int reported;
+    private int peak;
+
+    Progress(long since) {
+      this.since = since;
+      this.nextReport = since;
+    }
+  }
+
+  Outage(MeshView mesh, EventPublisher publisher) {
+    this.mesh = mesh;
+    this.publisher = publisher;
+  }
+
+  private static boolean isDown(SlotState slot) {
+    return slot.isRecovering() || slot.hasFailed();
+  }
+
+  /** Called before the events of a plan are logged. */
+  void beforeEvents() {
+    if (progress.isEmpty() && mesh.phase() == Phase.RUNNING && down() >= FrequentCauses.OUTAGE) {
+      progress = Optional.of(new Progress(mesh.now()));
+      publisher.limitRankLines(true);
+    }
+  }
+
+  /** Called once the causes of a plan are in the event log. */
+  void afterEvents() {
+    progress.ifPresent(this::review);
+  }
+
+  private int down() {
+    return mesh.slots().count(Outage::isDown);
+  }
+
+  private void review(Progress outage) {
+    int down = down();
+    outage.peak = Math.max(outage.peak, down);
+    long elapsed = mesh.now() - outage.since;
+    if (mesh.phase() != Phase.RUNNING) {
+      progress = Optional.empty();
+    } else if (down == 0 && !mesh.slots().anyMatch(SlotState::isPending)) {
+      end(outage, mesh.desired().stopped().isEmpty() ? "all are back" : "the others are back");
+    } else if (down > 0 && mesh.now() >= outage.nextReport) {
+      outage.nextReport = mesh.now() + Math.max(FIRST_REPORT, elapsed);
+      if (down < FrequentCauses.OUTAGE && down == outage.reported) {
+        end(outage, "all but " + down + " are back");
+      } else {
+        publisher.logOutage(Level.WARN, "outage: " + describe(outage));
+      }
+      outage.reported = down;
+    }
+  }
+
+  private void end(Progress outage, String result) {
+    progress = Optional.empty();
+    publisher.limitRankLines(false);
+    Duration length = Duration.ofMillis(mesh.now() - outage.since);
+    publisher.logOutage(
+        Level.INFO,
+        "the outage is over after %s: up to %s %s were down, and %s"
+            .formatted(DurationText.formatForDisplay(length), outage.peak, unit(), result));
+  }
+
+  /** How many ranks are down, since when and why; empty unless there is an outage. */
+  public Optional<String> describe() {
+    return progress.filter(any -> down() > 0).map(this::describe);
+  }
+
+  private String describe(Progress outage) {
+    FrequentCauses causes = new FrequentCauses();
+    publisher
+        .log()
+        .terminations(mesh.ranks(Outage::isDown))
+        .forEach(end -> causes.add(end.cause(), end.ranks().size()));
+    Instant since =
+        Instant.ofEpochMilli(mesh.scope().scheduler().epochMillis() - (mesh.now() - outage.since));
+    return "%s of %s %s are down since %s: %s"
+        .formatted(
+            down(),
+            mesh.desired().wanted().size(),
+            unit(),
+            since.truncatedTo(ChronoUnit.SECONDS),
+            causes);
+  }
+
+  private String unit() {
+    return mesh.scope().spec().isKeyed()
+        ? "keys"
+        : mesh.scope().vocabulary().choose("ranks", "replicas");
+  }
+}

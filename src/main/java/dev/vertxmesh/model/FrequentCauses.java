@@ -1,0 +1,72 @@
+package dev.vertxmesh.model;
+
+import java.util.Comparator;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.regex.Pattern;
+import java.util.stream.Collectors;
+
+/**
+ * Internal: counts the causes of many failures, and names the most frequent ones. Messages that
+ * differ only in their numbers and ids count as one. If most still differ, as when each names its
+ * tenant, the class of the exception decides.
+ */
+public final class FrequentCauses {
+
+  /** How many ranks must be down together for their failures to be told as one outage. */
+  public static final int OUTAGE = 20;
+
+  private static final int MAX_NAMED = 3;
+  private static final int MAX_CHARACTERS = 200;
+  private static final Pattern NUMBER_OR_ID = Pattern.compile("\\b[\\p{L}_-]*+\\d[\\w-]*+");
+
+  private final Map<String, Tally> byText = new LinkedHashMap<>();
+  private final Map<String, Tally> byClass = new LinkedHashMap<>();
+  private long total;
+
+  private record Tally(String example, long count, boolean varies) {
+
+    Tally plus(Tally other) {
+      return new Tally(example, count + other.count, varies || !example.equals(other.example));
+    }
+
+    @Override
+    public String toString() {
+      return count + (varies ? " like " : " with ") + LogText.escape(example);
+    }
+  }
+
+  public void add(Cause cause, int count) {
+    String message = cause.message();
+    String example =
+        message.length() <= MAX_CHARACTERS ? message : message.substring(0, MAX_CHARACTERS) + "…";
+    String text = NUMBER_OR_ID.matcher(example).replaceAll("#");
+    Tally tally = new Tally(example, count, false);
+    byText.merge(text, tally, Tally::plus);
+    byClass.merge(cause.thrown().map(Cause.ExceptionInfo::type).orElse(text), tally, Tally::plus);
+    total += count;
+  }
+
+  /** As in "950 like no route to pump-7; 50 with the disk is full". */
+  @Override
+  public String toString() {
+    List<Tally> named = mostFrequent(byText);
+    if (2 * sum(named) < total) {
+      named = mostFrequent(byClass);
+    }
+    String text = named.stream().map(Tally::toString).collect(Collectors.joining("; "));
+    return sum(named) < total ? text + "; " + (total - sum(named)) + " with other causes" : text;
+  }
+
+  private static List<Tally> mostFrequent(Map<String, Tally> tallies) {
+    return tallies.values().stream()
+        .sorted(Comparator.comparingLong(Tally::count).reversed())
+        .limit(MAX_NAMED)
+        .toList();
+  }
+
+  private static long sum(List<Tally> tallies) {
+    return tallies.stream().mapToLong(Tally::count).sum();
+  }
+}
