@@ -27,9 +27,6 @@ import dev.vertxmesh.service.Advice;
 import io.vertx.core.Future;
 import java.time.Duration;
 import java.util.ArrayDeque;
-import java.util.ArrayList;
-import java.util.Arrays;
-import java.util.BitSet;
 import java.util.Deque;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
@@ -44,11 +41,6 @@ public final class RankEvents {
 
   private static final int MAX_INCIDENTS = 20;
 
-  /** The events of a plan share their notices if there are more than this. */
-  private static final int FEW_EVENTS = 32;
-
-  private static final int MAX_EVENTS_PER_NOTICE = 100;
-
   private final MeshView mesh;
   private final PlanLoop loop;
   private final MeshLifecycle lifecycle;
@@ -57,12 +49,6 @@ public final class RankEvents {
   private final ControllerContext scope;
   private final MeshMeters meters;
   private final Outage outage;
-
-  /** The events of the next notice, and the positions of those that the owner gets too. */
-  private final List<MeshEvent> unsent = new ArrayList<>();
-
-  private final BitSet forOwner = new BitSet();
-  private int eventsPerNotice = 1;
 
   /** When restarts were decided recently. */
   private final Deque<Duration> restarts = new ArrayDeque<>();
@@ -144,7 +130,8 @@ public final class RankEvents {
         .get(old.ranks().first())
         .filter(slot -> mesh.phase() == Phase.RUNNING)
         .flatMap(slot -> replacement(slot, killed))
-        .ifPresent(kind -> announce(new Plan.Announcement(kind, old.ranks(), message, -1, false)));
+        .map(kind -> new Plan.Announcement(kind, old.ranks(), message, -1, false))
+        .ifPresent(one -> announce(one, new NoticeBatch(publisher, owner, 1)));
   }
 
   /** The stage of the replacement of incarnation {@code old}; empty if it is not replaced. */
@@ -168,26 +155,23 @@ public final class RankEvents {
 
   public void publish(Plan plan, Assignments before, Rollout rollout) {
     outage.beforeEvents();
-    eventsPerNotice =
-        plan.ends().size() + plan.announcements().size() > FEW_EVENTS ? MAX_EVENTS_PER_NOTICE : 1;
-    plan.ends().forEach(this::onEnd);
-    for (Plan.Announcement announcement : plan.announcements()) {
-      if (mesh.phase() == Phase.ENDED) {
-        break;
-      } else if (announcement.kind() == Kind.RESIZED) {
-        flush();
-        onResized(announcement, before.announced().ranks());
-      } else {
-        announce(announcement);
-      }
-    }
-    eventsPerNotice = 1;
-    flush();
+    NoticeBatch notices =
+        new NoticeBatch(publisher, owner, plan.ends().size() + plan.announcements().size());
+    plan.ends().forEach(end -> onEnd(end, notices));
+    notices.flush();
     if (mesh.phase() == Phase.ENDED) {
       return;
     }
+    for (Plan.Announcement announcement : plan.announcements()) {
+      if (announcement.kind() == Kind.RESIZED) {
+        notices.flush();
+        onResized(announcement, before.announced().ranks());
+      } else {
+        announce(announcement, notices);
+      }
+    }
+    notices.flush();
     outage.afterEvents();
-
     if (!plan.assignments().extent().equals(before.extent())) {
       Ranks removed = before.ranks().minus(plan.assignments().ranks());
       forced = forced.minus(removed);
@@ -196,34 +180,11 @@ public final class RankEvents {
     logProgress(rollout, plan.desired().rollout());
   }
 
-  private void send(MeshEvent event, boolean toOwner) {
-    forOwner.set(unsent.size(), toOwner);
-    unsent.add(event);
-    if (unsent.size() >= eventsPerNotice) {
-      flush();
-    }
-  }
-
-  private void flush() {
-    if (unsent.isEmpty()) {
-      return;
-    }
-    List<MeshEvent> events = List.copyOf(unsent);
-    int[] owners = forOwner.stream().toArray();
-    unsent.clear();
-    forOwner.clear();
-    Notice all = publisher.publish(events);
-    if (owners.length > 0) {
-      List<MeshEvent> own = Arrays.stream(owners).mapToObj(all.failures()::get).toList();
-      owner.send(new Notice(all.mesh(), all.epoch(), all.sequence(), false, own));
-    }
-  }
-
   /**
    * Notifies the subscribers of a termination, and the owner unless it requested the stop. While
    * the whole mesh is stopping, only failures are published; while it is starting, nothing is.
    */
-  private void onEnd(Plan.End end) {
+  private void onEnd(Plan.End end, NoticeBatch notices) {
     MeshEvent event = new MeshEvent(scope.mesh(), end.event().ranks(), end.event());
     boolean stopping = publisher.log().stop().isPresent();
     if (end.published() && mesh.phase() != Phase.ENDED && (!stopping || event.isFailure())) {
@@ -231,7 +192,7 @@ public final class RankEvents {
         publisher.log().record(event, scope.now());
       } else {
         Desired desired = mesh.desired();
-        send(
+        notices.add(
             event,
             !stopping
                 && !desired.isStoppedByOwner(event.ranks().intersect(desired.shape().ranks())));
@@ -246,7 +207,7 @@ public final class RankEvents {
     publisher.logEnd(event, end.instance().status(), stopping);
   }
 
-  private void announce(Plan.Announcement announcement) {
+  private void announce(Plan.Announcement announcement, NoticeBatch notices) {
     Kind kind = announcement.kind();
     Ranks ranks = announcement.ranks();
     if (announcement.away() >= 0) {
@@ -279,7 +240,7 @@ public final class RankEvents {
           default -> Level.INFO;
         };
     publisher.logRanks(level, ranks, () -> what + ": " + cause.message());
-    send(
+    notices.add(
         publisher.announcement(kind, status, ranks, cause).ofIncarnation(incarnation),
         !mesh.desired().isStoppedByOwner(ranks));
   }

@@ -103,14 +103,13 @@ public final class PlanInput implements PlanLoop {
       runAfter(pause);
     } else if (!queued && deferred == Scheduler.NO_TIMER) {
       queued = true;
-      mesh.scope()
-          .scheduler()
-          .execute(
-              () -> {
-                queued = false;
-                run();
-              });
+      mesh.scope().scheduler().execute(this::runQueued);
     }
+  }
+
+  private void runQueued() {
+    queued = false;
+    run();
   }
 
   private void runAfter(Duration delay) {
