@@ -51,7 +51,12 @@ final class Application implements AutoCloseable {
     VERTX_HA(VertxApplicationMain.class),
     PEKKO_SINGLETON(PekkoApplicationMain.class),
     PEKKO_REMEMBERED(PekkoApplicationMain.class),
-    PEKKO_SHARDING(PekkoApplicationMain.class);
+    PEKKO_SHARDING(PekkoApplicationMain.class),
+    BROKER_KEYS(BrokerMain.class),
+    /** Its keys forget each failure after a millisecond. */
+    BROKER_KEYS_WITHOUT_BACKOFF(BrokerMain.class),
+    BROKER_PLAIN(BrokerMain.class),
+    BROKER_PEKKO(BrokerMain.class);
 
     private final Class<?> main;
 

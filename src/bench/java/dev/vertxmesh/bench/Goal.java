@@ -156,7 +156,27 @@ enum Goal {
   /** What they write in ten minutes with 1,000 jobs: MB. */
   J36_VOLUME(Target.valueAtMost(25)),
   /** The reads of a standby: per second. */
-  J36_STANDBY(Target.valueAtMost(1));
+  J36_STANDBY(Target.valueAtMost(1)),
+  /** The CPU time of an outage of all keys: over plain verticles that are deployed again. */
+  J38_CPU(Target.ratioAtMost(2)),
+  /** That CPU time: over Pekko's. */
+  J38_PEKKO(Target.ratioAtMost(1)),
+  /** That CPU time for ten times the keys: over that of the fewer. */
+  J38_GROWTH(Target.ratioAtMost(12)),
+  /** The longest call of a healthy singleton meanwhile: over that of a plain verticle. */
+  J38_CALL(Target.ratioAtMost(1)),
+  /** Its calls that fail. */
+  J38_FAILED(Target.valueAtMost(0)),
+  /** The latest start of a key: seconds after its back-off. */
+  J38_LATE(Target.valueAtMost(5)),
+  /** One restart among 20,000 keys that all differ: over one among ten keys. */
+  J39_RESTART(Target.ratioAtMost(2)),
+  /** The CPU time of that JVM while 5 % of its keys fail for good: percent of a core. */
+  J39_CPU(Target.valueAtMost(10)),
+  /** Each step in the life of 1,000,000 actors: over that of 100,000. */
+  J40_GROWTH(Target.ratioAtMost(12)),
+  /** Healthy procs that are called unreachable meanwhile. */
+  J40_UNREACHABLE(Target.valueAtMost(0));
 
   private final Target.Kind kind;
   private final Target.Basis basis;

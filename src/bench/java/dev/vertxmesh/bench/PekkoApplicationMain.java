@@ -184,7 +184,7 @@ public final class PekkoApplicationMain {
   }
 
   /** Without an executor, each callback of Pekko's stages would get a new thread on two cores. */
-  private static <T> Future<T> future(CompletionStage<T> stage) {
+  static <T> Future<T> future(CompletionStage<T> stage) {
     Promise<T> promise = Promise.promise();
     stage.whenCompleteAsync(promise::complete, Runnable::run);
     return promise.future();

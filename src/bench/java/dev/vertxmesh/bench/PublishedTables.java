@@ -52,6 +52,16 @@ final class PublishedTables {
           .map(metric -> new Row(metric, "per-key", metric))
           .toList();
 
+  private static final List<Row> KEY_RESTART =
+      List.of(
+          new Row("An exception, until the successor starts", "key-restart", KeyRestartJob.RESTART),
+          new Row(KeyRestartJob.CPU, "key-restart", KeyRestartJob.CPU));
+
+  private static final List<Row> SCALE =
+      ScaleJob.COMPARED.stream()
+          .map(step -> new Row(step.text(), "scale", ScaleJob.growth(step)))
+          .toList();
+
   private static final List<Row> NAMES =
       List.of(
           new Row("Largest share of a JVM", "names", NamesJob.SHARE),
@@ -137,6 +147,9 @@ final class PublishedTables {
       case "adoption" -> comparison("`mesh.deployVerticle`", "`vertx.deployVerticle`", ADOPTION);
       case "overhead" -> comparison("vertx-mesh", "plain Vert.x", OVERHEAD);
       case "per-key" -> comparison("vertx-mesh", "Pekko", PER_KEY);
+      case "outage" -> outage();
+      case "key-restart" -> comparison("20,000 keys", "10 keys", KEY_RESTART);
+      case "scale" -> comparison("1,000,000 actors", "100,000 actors", SCALE);
       case "names" -> values(NAMES);
       case "failures" -> values(FAILURES);
       case "procs" -> values(PROCS);
@@ -182,6 +195,21 @@ final class PublishedTables {
         line(commands(rows), ours, other),
         "| --- | ---: | ---: |",
         rows.stream().map(row -> line(row.what(), value(row), floor(row))));
+  }
+
+  private String outage() {
+    Stream<String> metrics =
+        Stream.of(OutageJob.FEW, OutageJob.MANY)
+            .flatMap(size -> Stream.of(OutageJob.Metric.values()).map(metric -> metric.of(size)));
+    return table(
+        line("`mesh bench outage`", "vertx-mesh", "plain Vert.x", "Pekko"),
+        "| --- | ---: | ---: | ---: |",
+        metrics.map(
+            metric -> {
+              Row row = new Row(metric, "outage", metric);
+              Row pekko = new Row(metric, "outage", metric + OutageJob.BESIDE_PEKKO);
+              return line(metric, value(row), floor(row), floor(pekko));
+            }));
   }
 
   private String value(Row row) {

@@ -124,8 +124,7 @@ public final class VertxApplicationMain {
           first
               ? vertx.deployVerticle(Plain.class.getName(), new DeploymentOptions().setHa(true))
               : Future.succeededFuture();
-      case PEKKO_SINGLETON, PEKKO_REMEMBERED, PEKKO_SHARDING ->
-          Future.failedFuture(program + " needs Pekko");
+      default -> Future.failedFuture(program + " has another main class");
     };
   }
 
