@@ -1,5 +1,6 @@
 package dev.vertxmesh.runtime;
 
+import dev.vertxmesh.model.RankReport;
 import dev.vertxmesh.model.Ranks;
 import dev.vertxmesh.protocol.Action;
 import dev.vertxmesh.protocol.AgentMessages.StateReport;
@@ -10,11 +11,13 @@ import dev.vertxmesh.protocol.Transport;
 import io.vertx.core.Future;
 import io.vertx.core.Promise;
 import java.time.Duration;
+import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Queue;
 import java.util.function.BiFunction;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -27,6 +30,9 @@ public final class StateReporter {
 
   private static final Logger LOG = LoggerFactory.getLogger(StateReporter.class);
   private static final int PROBES_PER_OPEN = 2;
+
+  /** Each failure has a stack trace, so a report of thousands would exceed the message limit. */
+  static final int MAX_STATES = 250;
 
   private final Transport client;
   private final Duration timeout;
@@ -41,6 +47,10 @@ public final class StateReporter {
   private static final class Stream {
     private final String mesh;
     private final String receiver;
+
+    /** The rest of the changes that did not fit into one report. They precede all others. */
+    private final Queue<Ranks> parts = new ArrayDeque<>();
+
     private Ranks unreported = Ranks.none();
     private boolean busy;
     private int misses;
@@ -48,6 +58,16 @@ public final class StateReporter {
     private Stream(String mesh, String receiver) {
       this.mesh = mesh;
       this.receiver = receiver;
+    }
+
+    private boolean hasChanges() {
+      return !parts.isEmpty() || !unreported.isEmpty();
+    }
+
+    private Ranks takeChanges() {
+      Ranks next = parts.isEmpty() ? unreported : parts.remove();
+      unreported = unreported.minus(next);
+      return next;
     }
   }
 
@@ -133,15 +153,36 @@ public final class StateReporter {
   }
 
   private void send(Stream stream, Map<Ranks, EncodedMessage> encoded) {
-    if (stream.busy || stream.unreported.isEmpty() || !isOpen(stream)) {
+    if (stream.busy || !stream.hasChanges() || !isOpen(stream)) {
       return;
     }
-    Ranks reported = stream.unreported;
-    stream.unreported = Ranks.none();
-    send(
-        stream,
-        reported,
-        encoded.computeIfAbsent(reported, ranks -> encodeReport(stream.mesh, ranks)));
+    Ranks reported = stream.takeChanges();
+    if (!encoded.containsKey(reported)) {
+      StateReport report = states.apply(stream.mesh, reported);
+      if (report.states().size() > MAX_STATES) {
+        stream.parts.addAll(split(reported, report.states()));
+        send(stream, encoded);
+        return;
+      }
+      encoded.put(reported, new EncodedMessage(report));
+    }
+    send(stream, reported, encoded.get(reported));
+  }
+
+  /**
+   * Divides ranks into parts of {@link #MAX_STATES} states. The last also has those without one.
+   */
+  private static List<Ranks> split(Ranks ranks, List<RankReport> all) {
+    List<Ranks> parts = new ArrayList<>();
+    Ranks.Builder taken = Ranks.builder();
+    for (int from = 0; from + MAX_STATES < all.size(); from += MAX_STATES) {
+      Ranks.Builder part = Ranks.builder();
+      all.subList(from, from + MAX_STATES).forEach(state -> part.addAll(state.ranks()));
+      parts.add(part.build());
+      taken.addAll(parts.get(parts.size() - 1));
+    }
+    parts.add(ranks.minus(taken.build()));
+    return parts;
   }
 
   private EncodedMessage encodeReport(String mesh, Ranks ranks) {
@@ -155,7 +196,7 @@ public final class StateReporter {
         .tell(stream.receiver, Action.REPORT, report, timeout)
         .onComplete(
             done -> {
-              if (!stream.unreported.isEmpty()) {
+              if (stream.hasChanges()) {
                 collectChanges.run();
               }
               inFlight--;

@@ -161,6 +161,39 @@ class StateReporterTest {
     assertThat(onContext(() -> streams.receivers("m"))).containsExactly("r");
   }
 
+  @Test
+  @DisplayName("Thousands of different states are divided among reports, and each is sent once")
+  void boundsAReport() throws Exception {
+    streams =
+        onContext(
+            () ->
+                new StateReporter(
+                    new EventBusClient(vertx), LIMIT, 2, StateReporterTest::allDifferent));
+    Queue<Integer> sizes = new ConcurrentLinkedQueue<>();
+    receiver(
+        "r",
+        message -> {
+          sizes.add(Json.read(StateReport.class, message.body()).states().size());
+          message.reply(null);
+        });
+
+    tell(Ranks.range(0, 2 * StateReporter.MAX_STATES + 1));
+    onContext(() -> streams.whenIdle()).await(1, TimeUnit.MINUTES);
+
+    assertThat(sizes).containsExactly(StateReporter.MAX_STATES, StateReporter.MAX_STATES, 1);
+    assertThat(heard).doesNotHaveDuplicates();
+  }
+
+  private static StateReport allDifferent(String mesh, Ranks ranks) {
+    List<RankReport> states =
+        ranks.stream()
+            .mapToObj(
+                rank ->
+                    new RankReport(Ranks.of(rank), ResourceState.of(Status.RUNNING, rank + 1, 1)))
+            .toList();
+    return new StateReport(mesh, "agent", true, states);
+  }
+
   private void receiver(String address, Consumer<Message<Object>> answer) throws Exception {
     vertx
         .eventBus()
