@@ -107,7 +107,7 @@ public final class RankTable {
       } else {
         if (chunks[index].length == 1) {
           Cell uniform = chunks[index][0];
-          chunks[index] = new Cell[CHUNK];
+          chunks[index] = new Cell[Math.min(CHUNK, size - index * CHUNK)];
           Arrays.fill(chunks[index], uniform);
         }
         Arrays.fill(chunks[index], from % CHUNK, (to - 1) % CHUNK + 1, cell);

@@ -8,15 +8,17 @@ import dev.vertxmesh.verdict.Evidence.Route;
 import dev.vertxmesh.verdict.Evidence.Thrown;
 import java.time.Duration;
 import java.util.ArrayList;
-import java.util.Arrays;
 import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
+import java.util.concurrent.atomic.AtomicReferenceArray;
 import java.util.concurrent.atomic.LongAdder;
 import java.util.function.Consumer;
 import java.util.function.LongSupplier;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
 /** Records the {@link Evidence} of a replica in bounded memory. Safe from any thread. */
@@ -55,8 +57,11 @@ public final class Recorder {
   private final LongSupplier clock;
   private final long started;
 
-  /** The open calls: HTTP requests in the first half of the array, messages in the second. */
-  private final OpenCalls[] open = new OpenCalls[2 * STRIPES];
+  /**
+   * The open calls: HTTP requests in the first half of the array, messages in the second. A list is
+   * created at its first use, because each restarted actor may have a recorder of its own.
+   */
+  private final AtomicReferenceArray<OpenCalls> open = new AtomicReferenceArray<>(2 * STRIPES);
 
   private final Tallies overall = new Tallies();
   private final Tallies routes = new Tallies();
@@ -81,7 +86,6 @@ public final class Recorder {
   public Recorder(LongSupplier clock) {
     this.clock = clock;
     this.started = clock.getAsLong();
-    Arrays.setAll(open, list -> new OpenCalls());
   }
 
   /** Records the arrival of an HTTP request on an unknown connection. */
@@ -94,7 +98,7 @@ public final class Recorder {
    */
   public Call request(String method, String target, KeptAlive connection) {
     int stripe = (int) Thread.currentThread().getId() & (STRIPES - 1);
-    OpenCalls list = open[method == null ? STRIPES + stripe : stripe];
+    OpenCalls list = openCalls(method == null ? STRIPES + stripe : stripe);
     Call call = new Call(this, list, method, target, connection, clock.getAsLong());
     if (call.start - list.add(call).start >= timeoutNanos(call)) {
       expire(list, call.start);
@@ -303,6 +307,13 @@ public final class Recorder {
 
   // Reading
 
+  private OpenCalls openCalls(int index) {
+    OpenCalls list = open.get(index);
+    return list != null
+        ? list
+        : open.updateAndGet(index, raced -> raced == null ? new OpenCalls() : raced);
+  }
+
   /** Like every tally, it gets its histogram only once it is used. */
   private Tally connections() {
     return overall.fixed(Evidence.ALL, "").firsts;
@@ -311,7 +322,8 @@ public final class Recorder {
   /** The totals since this recorder was made. Needs no event loop. */
   public Evidence evidence() {
     long now = clock.getAsLong();
-    for (OpenCalls list : open) {
+    for (OpenCalls list :
+        IntStream.range(0, open.length()).mapToObj(open::get).filter(Objects::nonNull).toList()) {
       expire(list, now);
       list.waiting(Evidence.OVERDUE_MICROS, now)
           .forEach(call -> countWaiting(call, Tally::countOverdue));
