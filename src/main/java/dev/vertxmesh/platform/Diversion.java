@@ -76,13 +76,14 @@ public final class Diversion {
   }
 
   /** Diverts a consumer; empty if it is not registered, or was diverted before. */
-  public static Optional<Diversion> of(MessageConsumer<?> consumer, Sink sink, Routes.Claim claim) {
+  public static Optional<Diversion> of(
+      MessageConsumer<?> consumer, Sink sink, Routes.Scope scope, Routes.Claim claim) {
     synchronized (consumer) {
       if (!consumer.isRegistered() || (Object) REMOVAL.get(consumer) == KEEP) {
         return Optional.empty();
       }
       Diversion diversion = new Diversion(consumer, sink);
-      Routes.divert(consumer, diversion.standIn, claim);
+      Routes.divert(consumer, diversion.standIn, scope, claim);
       return Optional.of(diversion);
     }
   }

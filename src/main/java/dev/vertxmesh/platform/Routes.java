@@ -17,6 +17,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
+import java.util.function.Function;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
 
@@ -36,9 +37,17 @@ public final class Routes {
     Optional<BooleanSupplier> hides(MessageConsumer<?> added, boolean localOnly);
   }
 
+  /**
+   * The instances of one rank. Thousands of ranks may share an address, so a claim is asked only
+   * about the consumers in its own scope.
+   *
+   * @param finder returns the identity of the scope of any consumer, or null
+   */
+  public record Scope(Object identity, Function<MessageConsumer<?>, Object> finder) {}
+
   private record Hidden(HandlerHolder<?> holder, BooleanSupplier ownerSends) {}
 
-  private record Claimant(Object consumer, Claim claim) {}
+  private record Claimant(Object consumer, Scope scope, Claim claim) {}
 
   /** Sends the messages of a diverted consumer to another one. */
   private static final class StandIn<T> extends HandlerHolder<T> {
@@ -54,7 +63,8 @@ public final class Routes {
   private Routes() {}
 
   /** Replaces a consumer, and applies {@code claim} to its address until it is removed. */
-  static void divert(MessageConsumer<?> consumer, MessageConsumer<?> standIn, Claim claim) {
+  static void divert(
+      MessageConsumer<?> consumer, MessageConsumer<?> standIn, Scope scope, Claim claim) {
     edit(
         consumer,
         table -> {
@@ -64,13 +74,13 @@ public final class Routes {
                   consumerOf(holder) == consumer
                       ? new StandIn<>((HandlerRegistration<?>) standIn, holder)
                       : holder);
-          table.claimants.add(new Claimant(consumer, claim));
+          table.claimants.add(new Claimant(consumer, scope, claim));
         });
   }
 
   /** Applies {@code claim} to the address of a consumer, until that is removed. */
-  public static void claim(MessageConsumer<?> consumer, Claim claim) {
-    edit(consumer, table -> table.claimants.add(new Claimant(consumer, claim)));
+  public static void claim(MessageConsumer<?> consumer, Scope scope, Claim claim) {
+    edit(consumer, table -> table.claimants.add(new Claimant(consumer, scope, claim)));
   }
 
   /** Hides a consumer for as long as its address has a visible one. */
@@ -181,13 +191,8 @@ public final class Routes {
   }
 
   private static Optional<HandlerHolder<?>> holderOf(MessageConsumer<?> consumer) {
-    return Stream.ofNullable(handlers(consumer).get(consumer.address()))
-        .map(Table::new)
-        .flatMap(
-            table ->
-                Stream.concat(table.visible.stream(), table.hidden.stream().map(Hidden::holder)))
-        .filter(holder -> consumerOf(holder) == consumer)
-        .findFirst();
+    ConcurrentCyclicSequence<HandlerHolder<?>> holders = handlers(consumer).get(consumer.address());
+    return holders == null ? Optional.empty() : new Table(holders).find(consumer);
   }
 
   /** The consumers of these holders that are not diverted. */
@@ -212,7 +217,7 @@ public final class Routes {
     return holder instanceof StandIn<?> standIn ? standIn.diverted : holder;
   }
 
-  private static HandlerHolder<?>[] arrayOf(Stream<HandlerHolder<?>> holders) {
+  private static HandlerHolder<?>[] arrayOf(List<HandlerHolder<?>> holders) {
     return holders.toArray(HandlerHolder<?>[]::new);
   }
 
@@ -233,29 +238,47 @@ public final class Routes {
     private final List<Claimant> claimants = new ArrayList<>();
 
     Table(ConcurrentCyclicSequence<HandlerHolder<?>> holders) {
-      holders.forEach(visible::add);
       if (holders instanceof Edited edited) {
+        visible.addAll(edited.table.visible);
         hidden.addAll(edited.table.hidden);
         claimants.addAll(edited.table.claimants);
+      } else {
+        holders.forEach(visible::add);
       }
+    }
+
+    Optional<HandlerHolder<?>> find(Object consumer) {
+      for (HandlerHolder<?> holder : visible) {
+        if (consumerOf(holder) == consumer) {
+          return Optional.of(holder);
+        }
+      }
+      return hidden.stream()
+          .<HandlerHolder<?>>map(Hidden::holder)
+          .filter(holder -> consumerOf(holder) == consumer)
+          .findFirst();
     }
 
     ConcurrentCyclicSequence<HandlerHolder<?>> with(Consumer<Table> change) {
       change.accept(this);
       if (visible.isEmpty()) {
         // Vert.x forgets an address without visible consumers.
-        return new ConcurrentCyclicSequence<>(arrayOf(hidden.stream().map(Hidden::holder)));
+        return new ConcurrentCyclicSequence<>(
+            hidden.stream().map(Hidden::holder).toArray(HandlerHolder<?>[]::new));
       }
       return hidden.isEmpty() && claimants.isEmpty()
-          ? new ConcurrentCyclicSequence<>(arrayOf(visible.stream()))
+          ? new ConcurrentCyclicSequence<>(arrayOf(visible))
           : new Edited(this);
     }
 
     void add(HandlerHolder<?> holder) {
-      if (consumerOf(holder) instanceof MessageConsumer<?> consumer) {
+      if (!claimants.isEmpty() && consumerOf(holder) instanceof MessageConsumer<?> consumer) {
+        Object scope = claimants.get(0).scope().finder().apply(consumer);
         for (Claimant claimant : claimants) {
           Optional<BooleanSupplier> ownerSends =
-              claimant.claim().hides(consumer, holder.isLocalOnly());
+              claimant.scope().identity() == scope
+                  ? claimant.claim().hides(consumer, holder.isLocalOnly())
+                  : Optional.empty();
           if (ownerSends.isPresent()) {
             hidden.add(new Hidden(holder, ownerSends.get()));
             return;
@@ -289,7 +312,7 @@ public final class Routes {
     private final Table table;
 
     Edited(Table table) {
-      super(arrayOf(table.visible.stream()));
+      super(arrayOf(table.visible));
       this.table = table;
     }
 

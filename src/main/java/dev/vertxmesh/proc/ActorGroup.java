@@ -3,6 +3,7 @@ package dev.vertxmesh.proc;
 import dev.vertxmesh.model.Cause;
 import dev.vertxmesh.model.MeshEvent;
 import dev.vertxmesh.model.RankReport;
+import dev.vertxmesh.model.RankReport.ResourceState;
 import dev.vertxmesh.model.Ranks;
 import dev.vertxmesh.model.Status;
 import dev.vertxmesh.platform.Contexts;
@@ -34,12 +35,13 @@ import io.vertx.core.Future;
 import io.vertx.core.Promise;
 import java.time.Duration;
 import java.util.ArrayList;
-import java.util.HashMap;
 import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.NoSuchElementException;
 import java.util.Optional;
+import java.util.Set;
 import java.util.function.Function;
 import java.util.stream.Stream;
 
@@ -55,10 +57,10 @@ final class ActorGroup implements Recipients, SpawnedActors.Listener {
   private final String mesh;
   private final long epoch;
   private final Listener listener;
-  private final List<SpawnedActors> spawns = new ArrayList<>();
+  private final Spawns spawns = new Spawns();
 
-  /** Saves each message a search where every rank has its own spawn, as spread ones do. */
-  private final Map<Integer, SpawnedActors> singleSpawns = new HashMap<>();
+  /** The spawns whose stopping actors may have open asks. */
+  private final Set<SpawnedActors> answering = new LinkedHashSet<>();
 
   private final List<Replacement> replacements = new ArrayList<>();
   private final StateReporter reporter;
@@ -68,7 +70,7 @@ final class ActorGroup implements Recipients, SpawnedActors.Listener {
   private final Map<Promise<Void>, Ranks> awaitingRelease = new LinkedHashMap<>();
 
   /** The ranks that were released in this event-loop turn, by the address of their controller. */
-  private final Map<String, Ranks> releases = new LinkedHashMap<>();
+  private final Map<String, Ranks.Builder> releases = new LinkedHashMap<>();
 
   /** Whether all actors were stopped, so that no inbox waits for a successor. */
   private boolean closed;
@@ -131,21 +133,29 @@ final class ActorGroup implements Recipients, SpawnedActors.Listener {
 
   @Override
   public Ranks ranks() {
-    return collect(SpawnedActors::current);
+    return spawns.ranks();
   }
 
   @Override
   public StateReport report(Ranks ranks) {
+    Map<ResourceState, Ranks.Builder> alive = new LinkedHashMap<>();
     List<RankReport> states = new ArrayList<>();
-    spawns.stream()
-        .filter(spawn -> spawn.current().intersects(ranks))
-        .forEach(spawn -> states.addAll(spawn.report(ranks)));
+    for (SpawnedActors spawn : spawns.current(ranks).toList()) {
+      for (RankReport one : spawn.report(ranks)) {
+        if (one.state().event().isPresent()) {
+          states.add(one);
+        } else {
+          alive.computeIfAbsent(one.state(), first -> Ranks.builder()).addAll(one.ranks());
+        }
+      }
+    }
+    alive.forEach((state, same) -> states.add(new RankReport(same.build(), state)));
     if (listener.isMigrating()) {
       states.replaceAll(RankReport::moving);
     }
     return new StateReport(mesh, agent.proc(), Optional.of(epoch), true, states)
         .withHost(agent.host())
-        .withUnreleased(blockingRanks().intersect(ranks));
+        .withUnreleased(collect(ranks, SpawnedActors::blockingRanks));
   }
 
   /**
@@ -154,8 +164,7 @@ final class ActorGroup implements Recipients, SpawnedActors.Listener {
    */
   Stream<String> unready() {
     // A key that fails says nothing about its JVM.
-    boolean hasKeys = spawns.stream().anyMatch(one -> one.spawn().hasKeys());
-    return hasKeys || System.nanoTime() - excusedUntil < 0
+    return anySpawn().filter(Spawn::hasKeys).isPresent() || System.nanoTime() - excusedUntil < 0
         ? Stream.empty()
         : report(ranks()).states().stream().flatMap(report -> whyUnready(report).stream());
   }
@@ -172,13 +181,18 @@ final class ActorGroup implements Recipients, SpawnedActors.Listener {
         .map(end -> end.subject().name() + " has failed: " + end.cause().message());
   }
 
-  private Ranks blockingRanks() {
-    return collect(spawn -> spawn.blockingRanks().intersect(spawn.current()));
+  /** One of the current spawns, for what all have in common. */
+  private Optional<Spawn> anySpawn() {
+    return ranks().isEmpty() ? Optional.empty() : Optional.of(spawnOf(ranks().first()).spawn());
+  }
+
+  private boolean isBlocked(Ranks ranks) {
+    return spawns.current(ranks).anyMatch(spawn -> spawn.blockingRanks().intersects(ranks));
   }
 
   /** Completes once no terminated instance blocks the successors of {@code ranks}. */
   Future<Void> released(Ranks ranks) {
-    return blockingRanks().intersects(ranks)
+    return isBlocked(ranks)
         ? Future.future(promise -> awaitingRelease.put(promise, ranks))
         : Future.succeededFuture();
   }
@@ -187,12 +201,12 @@ final class ActorGroup implements Recipients, SpawnedActors.Listener {
    * Whether the stop is finished: each spawn has released all its ranks, or has a stuck singleton.
    */
   boolean isDone() {
-    return spawns.stream()
-        .allMatch(spawn -> spawn.isAllReleased() || spawn.gates().isStuck() || spawn.isClosing());
+    return spawns.active().allMatch(spawn -> spawn.gates().isStuck() || spawn.isClosing());
   }
 
   Stream<String> stuckNames() {
-    return spawns.stream()
+    return spawns
+        .active()
         .map(SpawnedActors::gates)
         .filter(Gates::isStuck)
         .map(Gates::stuckName)
@@ -200,49 +214,49 @@ final class ActorGroup implements Recipients, SpawnedActors.Listener {
   }
 
   private boolean isAllReleased() {
-    return spawns.stream().allMatch(SpawnedActors::isAllReleased);
+    return spawns.active().findAny().isEmpty();
   }
 
   boolean isAllTerminated() {
-    return spawns.stream().allMatch(SpawnedActors::isAllTerminated);
+    return spawns.active().allMatch(SpawnedActors::isAllTerminated);
   }
 
   Traffic traffic(DescribeProc question) {
     Map<SpawnEndpoints, Ranks> serving = new LinkedHashMap<>();
-    spawns.forEach(spawn -> serving.put(spawn.endpoints(), spawn.current()));
-    serving.values().removeIf(Ranks::isEmpty);
+    spawns.current(ranks()).forEach(spawn -> serving.put(spawn.endpoints(), spawn.current()));
     serving.keySet().forEach(endpoints -> endpoints.shed(question.shed()));
     return SpawnEndpoints.traffic(mesh, serving, question.evidence(), agent.loops()::blocked);
   }
 
   Optional<Future<ApplicationMetrics>> scrape() {
-    return spawns.stream()
-        .filter(spawn -> !spawn.current().isEmpty())
+    return spawns
+        .current(ranks())
         .findFirst()
         .flatMap(spawn -> spawn.endpoints().scrape(spawn.current()));
   }
 
   void withdraw() {
-    spawns.forEach(SpawnedActors::withdraw);
+    spawns.all().forEach(SpawnedActors::withdraw);
   }
 
-  private Ranks collect(Function<SpawnedActors, Ranks> part) {
-    if (spawns.size() == 1) {
-      return part.apply(spawns.get(0));
-    }
+  /** Returns those of {@code ranks} that are in {@code part} of their current spawn. */
+  private Ranks collect(Ranks ranks, Function<SpawnedActors, Ranks> part) {
     Ranks.Builder all = Ranks.builder();
-    spawns.stream().map(part).filter(ranks -> !ranks.isEmpty()).forEach(all::addAll);
+    spawns
+        .current(ranks)
+        .forEach(
+            spawn -> all.addAll(ranks.intersect(part.apply(spawn)).intersect(spawn.current())));
     return all.build();
   }
 
   @Override
-  public boolean isAllRunning() {
-    return spawns.stream().allMatch(SpawnedActors::isAllRunning);
+  public boolean isUndisturbed(Ranks ranks) {
+    return spawns.current(ranks).allMatch(SpawnedActors::isAllRunning);
   }
 
   @Override
   public boolean isRunning(int rank) {
-    SpawnedActors spawn = findSpawn(rank);
+    SpawnedActors spawn = spawns.find(rank);
     return spawn != null && spawn.isRunning(rank);
   }
 
@@ -273,27 +287,11 @@ final class ActorGroup implements Recipients, SpawnedActors.Listener {
   }
 
   private SpawnedActors spawnOf(int rank) {
-    SpawnedActors spawn = findSpawn(rank);
+    SpawnedActors spawn = spawns.find(rank);
     if (spawn == null) {
       throw new NoSuchElementException("rank " + rank + " of " + mesh + " is not on this proc");
     }
     return spawn;
-  }
-
-  private SpawnedActors findSpawn(int rank) {
-    SpawnedActors known = singleSpawns.get(rank);
-    if (known != null && known.current().contains(rank)) {
-      return known;
-    }
-    for (SpawnedActors spawn : spawns) {
-      if (spawn.current().contains(rank)) {
-        if (spawn.ranks().size() == 1) {
-          singleSpawns.put(rank, spawn);
-        }
-        return spawn;
-      }
-    }
-    return null;
   }
 
   // Commands
@@ -304,6 +302,7 @@ final class ActorGroup implements Recipients, SpawnedActors.Listener {
         .ranks()
         .minus(
             collect(
+                command.ranks(),
                 spawn ->
                     spawn.incarnation() >= command.incarnation() ? spawn.current() : Ranks.none()));
   }
@@ -339,7 +338,7 @@ final class ActorGroup implements Recipients, SpawnedActors.Listener {
 
   /** Drains and stops the broken actors whose successors run. */
   private void retireBroken() {
-    for (SpawnedActors spawn : List.copyOf(spawns)) {
+    for (SpawnedActors spawn : spawns.others()) {
       Ranks replaced =
           Ranks.of(
               spawn.broken().minus(spawn.current()).stream().filter(this::isRunning).toArray());
@@ -350,18 +349,11 @@ final class ActorGroup implements Recipients, SpawnedActors.Listener {
   }
 
   private void promote(SpawnedActors successor, SpawnActors request) {
-    spawns.forEach(spawn -> spawn.replace(request.ranks()));
-    successor.promote();
+    spawns.promote(successor);
     closed = false;
-    prune();
     inbox = request.inbox().orElse(SpawnActors.LARGEST_INBOX);
     settled = false;
     waiters.changed(mesh);
-  }
-
-  private void prune() {
-    spawns.removeIf(spawn -> spawn.current().isEmpty() && spawn.isAllReleased());
-    singleSpawns.values().removeIf(spawn -> spawn.current().isEmpty());
   }
 
   /**
@@ -400,7 +392,7 @@ final class ActorGroup implements Recipients, SpawnedActors.Listener {
     requireNewer(request);
     promote(successor, request);
     onChange(request.ranks());
-    List.copyOf(spawns).stream()
+    spawns.concerning(request.ranks()).stream()
         .filter(spawn -> spawn.incarnation() < request.incarnation())
         .forEach(spawn -> retire(spawn, request, "it was replaced"));
     return Future.succeededFuture();
@@ -424,11 +416,7 @@ final class ActorGroup implements Recipients, SpawnedActors.Listener {
   void requireStartable(SpawnActors command) {
     requireNewer(command);
     Ranks alive =
-        collect(
-            spawn ->
-                spawn.current().intersects(command.ranks())
-                    ? spawn.live(command.ranks().intersect(spawn.current())).minus(spawn.broken())
-                    : Ranks.none());
+        collect(command.ranks(), spawn -> spawn.live(command.ranks()).minus(spawn.broken()));
     if (!alive.isEmpty()) {
       throw ErrorCode.CONFLICT.because(
           "an earlier incarnation of ranks %s of %s still runs; stop it first"
@@ -477,7 +465,9 @@ final class ActorGroup implements Recipients, SpawnedActors.Listener {
   }
 
   private List<SpawnedActors> matchingSpawns(StopRanks request) {
-    return spawns.stream().filter(spawn -> request.covers(epoch, spawn.incarnation())).toList();
+    return spawns.concerning(request.ranks()).stream()
+        .filter(spawn -> request.covers(epoch, spawn.incarnation()))
+        .toList();
   }
 
   /**
@@ -490,13 +480,22 @@ final class ActorGroup implements Recipients, SpawnedActors.Listener {
 
   void stopAll(Stop stop) {
     discardInboxes();
-    stop(List.copyOf(spawns), collect(SpawnedActors::ranks), stop);
+    stop(spawns.all(), Ranks.range(0, Integer.MAX_VALUE), stop);
   }
 
   private void stop(List<SpawnedActors> chosen, Ranks ranks, Stop stop) {
     chosen.forEach(spawn -> retireInboxes(spawn, ranks));
-    Ranks withOpenAsks = listener.router().unanswered(mesh);
-    chosen.forEach(spawn -> spawn.stop(ranks, stop, withOpenAsks.intersect(spawn.current())));
+    for (SpawnedActors spawn : chosen) {
+      Ranks own = ranks.intersect(spawn.ranks());
+      spawn.stop(own, stop, unanswered(spawn, own.intersect(spawn.current())));
+      if (spawn.isAnswering()) {
+        answering.add(spawn);
+      }
+    }
+  }
+
+  private Ranks unanswered(SpawnedActors spawn, Ranks ranks) {
+    return listener.router().unanswered(ranks, rank -> spawn.gate(rank).lifecycle());
   }
 
   private void retireInboxes(SpawnedActors spawn, Ranks ranks) {
@@ -505,12 +504,13 @@ final class ActorGroup implements Recipients, SpawnedActors.Listener {
 
   void killAll(Cause cause) {
     discardInboxes();
-    List.copyOf(spawns).forEach(spawn -> spawn.kill(spawn.ranks(), cause));
+    spawns.all().forEach(spawn -> spawn.kill(spawn.ranks(), cause));
   }
 
   @Override
   public DrainingInbox onSelfCall(int rank) {
     // A cast, or an ask that the inbox refuses, has no answer that would complete the drain.
+    answering.add(spawnOf(rank));
     onAnswer();
     return listener.router().drainingInbox(mesh, this, rank);
   }
@@ -518,22 +518,23 @@ final class ActorGroup implements Recipients, SpawnedActors.Listener {
   /** Handles the answers of one event-loop turn together. */
   @Override
   public void onAnswer() {
-    if (!answerCheckScheduled && spawns.stream().anyMatch(SpawnedActors::isAnswering)) {
+    if (!answerCheckScheduled && !answering.isEmpty()) {
       answerCheckScheduled = true;
       agent
           .context()
           .runOnContext(
               turn -> {
                 answerCheckScheduled = false;
-                Ranks withOpenAsks = listener.router().unanswered(mesh);
-                List.copyOf(spawns).forEach(spawn -> spawn.onAnswers(withOpenAsks));
+                for (SpawnedActors spawn : List.copyOf(answering)) {
+                  spawn.onAnswers(unanswered(spawn, spawn.answering()));
+                }
+                answering.removeIf(spawn -> !spawn.isAnswering());
               });
     }
   }
 
   void onReportedFailure(ActorAddress actor, Throwable failure, boolean byInput) {
-    spawns.stream()
-        .filter(spawn -> spawn.ranks().contains(actor.rank()))
+    spawns.concerning(Ranks.of(actor.rank())).stream()
         .filter(spawn -> spawn.address(actor.rank()).equals(actor.address()))
         .findFirst()
         .ifPresent(spawn -> spawn.onReportedFailure(actor.rank(), failure, byInput));
@@ -557,6 +558,9 @@ final class ActorGroup implements Recipients, SpawnedActors.Listener {
   public void onEnd(SpawnedActors spawn, Ranks ended, MeshEvent event) {
     MeshEvent end = new MeshEvent(mesh, ended, event).ofIncarnation(spawn.incarnation());
     excusedUntil = System.nanoTime() + (event.cause().isByInput() ? QUICK_RESTART.toNanos() : 0);
+    if (!spawn.isAnswering()) {
+      answering.remove(spawn);
+    }
     Ranks replaced = ended.minus(spawn.current());
     if (!replaced.equals(ended)) {
       listener.onEnd(end.withRanks(ended.minus(replaced)));
@@ -611,7 +615,9 @@ final class ActorGroup implements Recipients, SpawnedActors.Listener {
   /** A release changes no state, so it is reported only to the controller, which waits for it. */
   @Override
   public void onReleased(SpawnedActors spawn, Ranks released) {
-    releases.merge(spawn.spawn().request().controller(), released, Ranks::union);
+    releases
+        .computeIfAbsent(spawn.spawn().request().controller(), first -> Ranks.builder())
+        .addAll(released);
     onChange(Ranks.none());
   }
 
@@ -626,17 +632,18 @@ final class ActorGroup implements Recipients, SpawnedActors.Listener {
     Ranks changed = changes.orElseGet(Ranks::builder).build();
     changes = Optional.empty();
     waiters.changed(mesh);
-    prune();
-    boolean isSingleton = !spawns.isEmpty() && spawns.get(0).spawn().isSingleton();
-    Journal.of(agent.vertx()).onState(mesh, isSingleton && isAllRunning());
+    spawns.prune();
+    boolean isSingleton = anySpawn().filter(Spawn::isSingleton).isPresent();
+    Journal.of(agent.vertx())
+        .onState(mesh, isSingleton && spawns.all().stream().allMatch(SpawnedActors::isAllRunning));
     if (!changed.isEmpty()) {
       reporter.changed(mesh, changed);
     }
     releases.forEach(
-        (controller, ranks) -> reporter.changedFor(controller, mesh, ranks.minus(changed)));
+        (controller, ranks) -> reporter.changedFor(controller, mesh, ranks.build().minus(changed)));
     releases.clear();
     for (Promise<Void> waiting : List.copyOf(awaitingRelease.keySet())) {
-      if (!blockingRanks().intersects(awaitingRelease.get(waiting))) {
+      if (!isBlocked(awaitingRelease.get(waiting))) {
         awaitingRelease.remove(waiting);
         waiting.complete();
       }

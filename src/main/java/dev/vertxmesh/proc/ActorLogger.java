@@ -1,15 +1,18 @@
 package dev.vertxmesh.proc;
 
+import dev.vertxmesh.logging.LineLimiter;
 import dev.vertxmesh.logging.StderrLogging;
 import dev.vertxmesh.model.Cause;
 import dev.vertxmesh.model.Cause.ExceptionInfo;
 import dev.vertxmesh.model.GuardedThrowables;
 import dev.vertxmesh.model.LogText;
 import dev.vertxmesh.model.Ranks;
+import dev.vertxmesh.proc.Outage.Verdict;
 import dev.vertxmesh.protocol.ControllerMessages.StopMesh;
 import dev.vertxmesh.protocol.OfferKind;
 import io.vertx.core.Context;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -21,7 +24,7 @@ import org.slf4j.event.Level;
 /**
  * Logs what happens to the actors of one agent, for the author of those verticles. A client can
  * repeat bad input at any rate, so the exceptions of a burst are counted instead of being logged
- * one by one. Thread-safe.
+ * one by one. So are those of an {@link Outage}. Thread-safe.
  */
 final class ActorLogger {
 
@@ -33,8 +36,14 @@ final class ActorLogger {
 
   private final Context agent;
   private final Map<String, Burst> burstsByMesh = new HashMap<>();
+  private Optional<Outage> outage = Optional.empty();
 
-  private record Location(String type, List<String> stack) {}
+  private record Location(String type, List<String> stack) {
+    static Location of(Cause cause) {
+      ExceptionInfo root = cause.thrown().orElseThrow().root();
+      return new Location(root.type(), root.stack());
+    }
+  }
 
   private record Entry(
       boolean inApplication,
@@ -42,11 +51,6 @@ final class ActorLogger {
       Cause cause,
       Throwable thrown,
       Supplier<Throwable> masked) {
-
-    Location location() {
-      ExceptionInfo root = cause.thrown().orElseThrow().root();
-      return new Location(root.type(), root.stack());
-    }
 
     void write(String remark) {
       String text = headline + remark + ": " + LogText.escape(cause.message());
@@ -58,7 +62,7 @@ final class ActorLogger {
             .setCause(inApplication ? masked.get() : new ShortTrace(thrown))
             .log(text);
       } else {
-        LOG.atLevel(level).log("{}, at {}", text, location().stack());
+        LOG.atLevel(level).log("{}, at {}", text, Location.of(cause).stack());
       }
     }
   }
@@ -73,7 +77,7 @@ final class ActorLogger {
     private Entry latest;
 
     boolean admits(Entry entry) {
-      Location location = entry.location();
+      Location location = Location.of(entry.cause());
       int before = logged.getOrDefault(location, 0);
       if (before < ENTRIES_PER_LOCATION && logged.size() < MAX_LOCATIONS) {
         logged.put(location, before + 1);
@@ -83,6 +87,11 @@ final class ActorLogger {
       latest = entry;
       return false;
     }
+
+    void reset() {
+      omitted = 0;
+      omittedStarts = 0;
+    }
   }
 
   ActorLogger(Context agent) {
@@ -90,43 +99,81 @@ final class ActorLogger {
   }
 
   synchronized void started(Spawn spawn, Ranks ranks) {
-    if (ranks.isEmpty()) {
+    if (ranks.isEmpty() || recovered(spawn, ranks)) {
       return;
     }
     Burst burst = burstsByMesh.get(spawn.request().mesh());
     if (burst != null && burst.omitted > 0) {
       burst.omittedStarts += ranks.size();
     } else if (offerKind(spawn).isPresent()) {
-      LOG.info("{} has started", name(spawn, ranks));
+      routine("start", spawn, () -> name(spawn, ranks) + " has started");
     }
+  }
+
+  /** Notes that ranks work, and returns whether an outage covers that. */
+  synchronized boolean recovered(Spawn spawn, Ranks ranks) {
+    return outage.isPresent() && outage.get().onRecovered(spawn.request().mesh(), ranks);
   }
 
   /** Logs the stop of an application's own verticles. For other actors, their controller does. */
   void stopped(Spawn spawn, Ranks ranks, Cause cause) {
     if (offerKind(spawn).isPresent()) {
       String reason = cause.equals(CLEANUP) ? "it is undeployed" : cause.message();
-      LOG.info("{} has stopped ({})", name(spawn, ranks), LogText.escape(reason));
+      routine(
+          "stop",
+          spawn,
+          () -> name(spawn, ranks) + " has stopped (" + LogText.escape(reason) + ")");
     }
+  }
+
+  /** Failures give each key a spawn of its own, and move any verticle between JVMs. */
+  private void routine(String kind, Spawn spawn, Supplier<String> line) {
+    if (spawn.hasKeys()) {
+      LineLimiter.of(agent.owner()).log(kind + " " + spawn.request().mesh(), LOG.atInfo(), line);
+    } else if (isInOutage()) {
+      LineLimiter.of(agent.owner()).log(kind, LOG.atInfo(), line);
+    } else {
+      LOG.info("{}", line.get());
+    }
+  }
+
+  private synchronized boolean isInOutage() {
+    return outage.filter(Outage::hasBegun).isPresent();
+  }
+
+  /** Logs {@code text} after the name of the ranks, unless warnings of that kind are frequent. */
+  void warn(String kind, Spawn spawn, Ranks ranks, String text) {
+    LineLimiter.of(agent.owner()).log(kind, LOG.atWarn(), () -> name(spawn, ranks) + text);
   }
 
   void failed(Spawn spawn, int rank, Cause cause, Throwable thrown) {
     boolean starting = cause.learned() == Cause.DetectedBy.START;
-    log(spawn, rank, starting ? " has failed to start" : " has failed", cause, thrown);
+    log(spawn, rank, starting ? " has failed to start" : " has failed", true, cause, thrown);
   }
 
   void threw(Spawn spawn, int rank, Cause cause, Throwable thrown) {
-    log(spawn, rank, " continues after an uncaught exception", cause, thrown);
+    log(spawn, rank, " continues after an uncaught exception", false, cause, thrown);
   }
 
   void threwAfterStop(Spawn spawn, int rank, Cause cause, Throwable thrown) {
-    log(spawn, rank, " has thrown an uncaught exception after its stop", cause, thrown);
+    log(spawn, rank, " has thrown an uncaught exception after its stop", false, cause, thrown);
   }
 
   void failedCall(Spawn spawn, int rank, String method, Cause cause, Throwable failure) {
-    log(spawn, rank, " has failed a call of " + method, cause, failure);
+    log(spawn, rank, " has failed a call of " + method, false, cause, failure);
   }
 
-  private void log(Spawn spawn, int rank, String outcome, Cause cause, Throwable thrown) {
+  /** Notes a failed run of a job, which logs it itself. Returns whether it should. */
+  boolean failedRun(Spawn spawn, int rank, Cause cause) {
+    return note(spawn, rank, true, cause) != Verdict.COUNTED;
+  }
+
+  private void log(
+      Spawn spawn, int rank, String outcome, boolean down, Cause cause, Throwable thrown) {
+    Verdict verdict = note(spawn, rank, down, cause);
+    if (verdict == Verdict.COUNTED) {
+      return;
+    }
     Supplier<Throwable> masked =
         () ->
             spawn.hasKeys()
@@ -139,9 +186,44 @@ final class ActorLogger {
             cause,
             thrown,
             masked);
-    if (admits(spawn.request().mesh(), entry)) {
+    if (verdict == Verdict.NEW_CAUSE || admits(spawn.request().mesh(), entry)) {
       entry.write("");
     }
+  }
+
+  private synchronized Verdict note(Spawn spawn, int rank, boolean down, Cause cause) {
+    if (outage.isEmpty()) {
+      outage = Optional.of(new Outage(Instant.now(), System::nanoTime));
+      agent.runOnContext(turn -> watchOutage());
+    }
+    String mesh = spawn.request().mesh();
+    // Hundreds of singletons may share one cause, but the keys of another name have their own.
+    Object origin = List.of(spawn.isSingleton() ? "" : mesh, Location.of(cause));
+    boolean hadBegun = isInOutage();
+    Verdict verdict = outage.get().onException(mesh, rank, down, origin, cause.message());
+    if (!hadBegun && isInOutage()) {
+      LOG.warn(Outage.BEGINNING);
+      // The outage has counted what they have omitted.
+      burstsByMesh.values().forEach(Burst::reset);
+    }
+    return verdict;
+  }
+
+  private void watchOutage() {
+    agent.owner().setTimer(Outage.TICK.toMillis(), timer -> onTick());
+  }
+
+  private synchronized void onTick() {
+    Outage watched = outage.orElseThrow();
+    watched.onTick().ifPresent(summary -> LOG.warn("{}", summary));
+    if (!watched.isOver()) {
+      watchOutage();
+      return;
+    }
+    if (watched.hasBegun()) {
+      LOG.info("{}", watched.end());
+    }
+    outage = Optional.empty();
   }
 
   private synchronized boolean admits(String mesh, Entry entry) {
@@ -165,8 +247,7 @@ final class ActorLogger {
     burst.latest.write(
         " (further exceptions in %s s: %s, restarts: %s)"
             .formatted(SUMMARY_INTERVAL.toSeconds(), burst.omitted, burst.omittedStarts));
-    burst.omitted = 0;
-    burst.omittedStarts = 0;
+    burst.reset();
     summarizeLater(mesh);
   }
 

@@ -8,12 +8,12 @@ import dev.vertxmesh.model.RankTable.Cell;
 import dev.vertxmesh.model.Ranks;
 import dev.vertxmesh.model.Status;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
-import java.util.stream.Stream;
 
 /**
  * The states of the actors of one mesh on one proc: consecutive ranks from {@code first} on. It
@@ -24,6 +24,7 @@ public final class ActorStates {
   private final int first;
   private final RankTable table;
   private MeshEvent[] events = new MeshEvent[0];
+  private int live;
 
   /** The terminations that were reported while the actor kept running, by rank. */
   private final Map<Integer, MeshEvent> writtenOff = new TreeMap<>();
@@ -31,6 +32,7 @@ public final class ActorStates {
   /** The states of {@code count} actors that are about to start in that incarnation. */
   public ActorStates(int first, int count, long incarnation) {
     this.first = first;
+    this.live = count;
     this.table = new RankTable(count, new Cell(Status.INITIALIZING, incarnation, 1));
   }
 
@@ -43,7 +45,9 @@ public final class ActorStates {
    * they are. Returns the ranks that moved.
    */
   public Ranks move(Ranks ranks, Status next) {
-    return table.update(ranks.shift(-first), stored -> moved(stored, next)).shift(first);
+    Ranks moved = table.update(ranks.shift(-first), stored -> moved(stored, next)).shift(first);
+    live -= next.isTerminated() ? moved.size() : 0;
+    return moved;
   }
 
   /** Terminates the live ranks among these with {@code event}, and returns them. */
@@ -54,6 +58,28 @@ public final class ActorStates {
     }
     ended.stream().forEach(rank -> events[rank - first] = event);
     return ended;
+  }
+
+  /** Drops the terminations of ranks that are never reported again. */
+  void forget(Ranks ranks) {
+    if (events.length > 0) {
+      ranks
+          .runs()
+          .forEach(run -> Arrays.fill(events, run.start() - first, run.end() - first, null));
+    }
+  }
+
+  /** Those of {@code ranks} that are here, and have not terminated. */
+  Ranks live(Ranks ranks) {
+    Ranks.Builder live = Ranks.builder();
+    table.forEachRun(
+        ranks.intersect(ranks()).shift(-first),
+        (start, end, cell) -> {
+          if (!cell.status().isTerminated()) {
+            live.addRange(first + start, first + end);
+          }
+        });
+    return live.build();
   }
 
   /**
@@ -160,7 +186,6 @@ public final class ActorStates {
   }
 
   public boolean isAllTerminated() {
-    return Stream.of(Status.values()).filter(Status::isTerminated).mapToInt(table::count).sum()
-        == table.size();
+    return live == 0;
   }
 }

@@ -9,6 +9,7 @@ import io.vertx.core.Context;
 import io.vertx.core.Promise;
 import io.vertx.core.Vertx;
 import java.util.Optional;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
 
 /**
@@ -19,6 +20,7 @@ import java.util.function.Consumer;
  * @param host the host that has launched this proc, if any
  * @param loops watches the event loops that carry actors
  * @param fatalError completed with a description of the error that has made this JVM unreliable
+ * @param lateReleases counts the instances that were released after their stop deadlines
  * @param killProc exits this JVM at once, with a reason; present on a proc with fast failover
  */
 record AgentContext(
@@ -33,4 +35,5 @@ record AgentContext(
     ActorLogger log,
     Promise<String> fatalError,
     ControllerCalls controller,
+    AtomicLong lateReleases,
     Optional<Consumer<String>> killProc) {}

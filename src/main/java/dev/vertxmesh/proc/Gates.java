@@ -1,5 +1,6 @@
 package dev.vertxmesh.proc;
 
+import dev.vertxmesh.logging.LineLimiter;
 import dev.vertxmesh.logging.StderrLogging;
 import dev.vertxmesh.model.Ranks;
 import dev.vertxmesh.platform.Contexts;
@@ -11,10 +12,13 @@ import io.vertx.core.Promise;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.function.Consumer;
+import java.util.function.IntPredicate;
 import org.slf4j.Logger;
 
 /**
@@ -38,8 +42,11 @@ final class Gates {
   /** The ranks that have terminated, and are not undeployed yet. */
   private Ranks undeploying = Ranks.none();
 
-  /** The ranks that have terminated, once for each inbox or port whose fate is undecided. */
-  private final List<Ranks> handovers = new ArrayList<>();
+  /** For each terminated rank, how many inboxes or ports it has whose fate is undecided. */
+  private final Map<Integer, Integer> holds = new HashMap<>();
+
+  /** The ranks that are undeploying, or have a hold. */
+  private Ranks unreleased = Ranks.none();
 
   /** The waits for cancelled work. */
   private final List<Promise<Void>> cancellations = new ArrayList<>();
@@ -62,7 +69,7 @@ final class Gates {
 
   /** The ranks that have terminated, and whose stop-first successors must wait. */
   Ranks unreleased() {
-    return handovers.stream().reduce(undeploying, Ranks::union);
+    return unreleased;
   }
 
   /** Whether a singleton still runs after its deadline, in a JVM that cannot be killed. */
@@ -72,10 +79,11 @@ final class Gates {
 
   /** Names the mesh, or the keys, that {@link #isStuck} refers to. */
   String stuckName() {
-    return spawn.hasKeys()
-        ? spawn.name(
-            Ranks.of(undeploying.stream().filter(rank -> of(rank).lifecycle().isStuck()).toArray()))
-        : spawn.request().mesh();
+    return name(filter(undeploying, rank -> of(rank).lifecycle().isStuck()));
+  }
+
+  private String name(Ranks stuckRanks) {
+    return spawn.hasKeys() ? spawn.name(stuckRanks) : spawn.request().mesh();
   }
 
   /** Closes the gates of ranks that have terminated. */
@@ -84,6 +92,7 @@ final class Gates {
     Ranks deployed = ranks.minus(released(ranks));
     if (!deployed.isEmpty()) {
       undeploying = undeploying.union(deployed);
+      unreleased = unreleased.union(deployed);
       after(agent.settings().get(MeshSettings.ACTOR_STOP_TIMEOUT), () -> expire(deployed));
     }
   }
@@ -112,12 +121,20 @@ final class Gates {
 
   /** Does not release {@code ranks} before {@code handedOver} completes. */
   void holdUntil(Ranks ranks, Future<?> handedOver) {
-    handovers.add(ranks);
+    ranks.stream().forEach(rank -> holds.merge(rank, 1, Integer::sum));
+    unreleased = unreleased.union(ranks);
     handedOver.onComplete(
         done -> {
-          handovers.remove(ranks);
-          onReleased.accept(ranks.minus(unreleased()));
+          ranks.stream().forEach(rank -> holds.compute(rank, (same, n) -> n == 1 ? null : n - 1));
+          onFreed(ranks);
         });
+  }
+
+  /** Reports those of {@code ranks} that nothing holds any longer. */
+  private void onFreed(Ranks ranks) {
+    Ranks free = filter(ranks.minus(undeploying), rank -> !holds.containsKey(rank));
+    unreleased = unreleased.minus(free);
+    onReleased.accept(free);
   }
 
   void onUndeployed(Ranks ranks) {
@@ -125,12 +142,18 @@ final class Gates {
   }
 
   private void onUndeployed(Ranks ranks, Duration nextCheck) {
-    ranks.stream()
-        .mapToObj(this::of)
-        .forEach(gate -> gate.lifecycle().onUndeployed(singleton && gate.hasThreadInItsCode()));
+    ranks.stream().mapToObj(this::of).forEach(this::onUndeployed);
     Ranks running = ranks.minus(release(ranks));
     if (!running.isEmpty()) {
       after(nextCheck, () -> onUndeployed(running, LATER_THREAD_CHECKS));
+    }
+  }
+
+  private void onUndeployed(Gate gate) {
+    boolean overdue = gate.lifecycle().isStuck();
+    gate.lifecycle().onUndeployed(singleton && gate.hasThreadInItsCode());
+    if (overdue && gate.lifecycle().isReleased()) {
+      agent.lateReleases().incrementAndGet();
     }
   }
 
@@ -145,26 +168,48 @@ final class Gates {
   /** Stops waiting for terminated ranks, and returns those that are abandoned. */
   Ranks force(Ranks ranks) {
     Ranks overdue = ranks.intersect(undeploying);
+    Ranks.Builder suspects = Ranks.builder();
     for (int rank : overdue.stream().toArray()) {
       if (of(rank).lifecycle().onDeadline()) {
-        after(Lifecycle.GRACE, () -> checkStuck(rank));
+        suspects.add(rank);
       }
       of(rank).closeServers();
       of(rank).stopWaiting();
     }
+    checkStuckLater(suspects.build());
     return release(overdue);
   }
 
-  private void checkStuck(int rank) {
-    if (!of(rank).lifecycle().isStuck()) {
+  private void checkStuckLater(Ranks ranks) {
+    if (!ranks.isEmpty()) {
+      long before = agent.lateReleases().get();
+      after(Lifecycle.GRACE, () -> checkStuck(ranks, agent.lateReleases().get() > before));
+    }
+  }
+
+  /**
+   * When thousands miss their deadlines together, closing them all takes longer than the grace
+   * period. While that makes progress, only an instance whose code still runs is stuck.
+   */
+  private void checkStuck(Ranks ranks, boolean progress) {
+    Ranks overdue = filter(ranks, rank -> of(rank).lifecycle().isStuck());
+    Ranks stuckRanks = progress ? filter(overdue, rank -> of(rank).hasThreadInItsCode()) : overdue;
+    checkStuckLater(overdue.minus(stuckRanks));
+    if (stuckRanks.isEmpty()) {
       return;
     }
     String problem =
-        (spawn.hasKeys() ? "" : "singleton ") + stuckName() + " still runs after its stop deadline";
+        (spawn.hasKeys() ? "" : "singleton ")
+            + name(stuckRanks)
+            + " still runs after its stop deadline";
     if (agent.killProc().isPresent()) {
       agent.killProc().get().accept(problem);
     } else {
-      LOG.error("{}: it stays down until its thread returns, or this JVM is restarted", problem);
+      LineLimiter.of(agent.vertx())
+          .log(
+              "stuck",
+              LOG.atError(),
+              () -> problem + ": it stays down until its thread returns, or this JVM is restarted");
       stuck = true;
       onReleased.accept(Ranks.none());
     }
@@ -180,15 +225,19 @@ final class Gates {
         timers.forEach(agent.vertx()::cancelTimer);
         timers.clear();
       }
-      onReleased.accept(awaited.minus(unreleased()));
+      onFreed(awaited);
     }
     return released;
   }
 
   private Ranks released(Ranks ranks) {
-    Ranks.Builder released = Ranks.builder();
-    ranks.stream().filter(rank -> of(rank).lifecycle().isReleased()).forEach(released::add);
-    return released.build();
+    return filter(ranks, rank -> of(rank).lifecycle().isReleased());
+  }
+
+  private static Ranks filter(Ranks ranks, IntPredicate test) {
+    Ranks.Builder passed = Ranks.builder();
+    ranks.stream().filter(test).forEach(passed::add);
+    return passed.build();
   }
 
   private void after(Duration delay, Runnable task) {

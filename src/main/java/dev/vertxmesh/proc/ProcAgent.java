@@ -1,6 +1,7 @@
 package dev.vertxmesh.proc;
 
 import dev.vertxmesh.agent.AgentVerticle;
+import dev.vertxmesh.logging.LineLimiter;
 import dev.vertxmesh.logging.StderrLogging;
 import dev.vertxmesh.metrics.ProcMetrics;
 import dev.vertxmesh.model.Cause;
@@ -77,6 +78,7 @@ import java.time.Instant;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import org.slf4j.Logger;
@@ -269,7 +271,9 @@ public final class ProcAgent extends AgentVerticle {
                 client,
                 settings.get(MeshSettings.NOTICE_TIMEOUT),
                 proc(),
-                options.bootstrap().map(ProcBootstrap::controller)),
+                options.bootstrap().map(ProcBootstrap::controller),
+                LineLimiter.of(vertx)),
+            new AtomicLong(),
             options
                 .bootstrap()
                 .filter(launch -> launch.fastFailover().orElse(false))

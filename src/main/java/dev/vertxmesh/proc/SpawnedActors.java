@@ -165,6 +165,7 @@ final class SpawnedActors implements SupervisedActor.Supervisor {
 
   void replace(Ranks ranks) {
     current = current.minus(ranks);
+    states.forget(ranks);
   }
 
   long incarnation() {
@@ -176,13 +177,12 @@ final class SpawnedActors implements SupervisedActor.Supervisor {
   }
 
   Ranks live(Ranks ranks) {
-    Ranks.Builder live = Ranks.builder();
-    for (RankReport report : states.report(ranks)) {
-      if (!report.state().status().isTerminated()) {
-        live.addAll(report.ranks());
-      }
-    }
-    return live.build();
+    return states.live(ranks);
+  }
+
+  /** Those of {@code ranks} that have not terminated, or are not released. */
+  Ranks deployed(Ranks ranks) {
+    return live(ranks).union(gates.unreleased().intersect(ranks));
   }
 
   boolean isRunning(int rank) {
@@ -197,9 +197,9 @@ final class SpawnedActors implements SupervisedActor.Supervisor {
     return states.isAllTerminated();
   }
 
-  /** The ranks that have terminated, and whose stop-first successors must wait. */
+  /** The current ranks that have terminated, and whose stop-first successors must wait. */
   Ranks blockingRanks() {
-    return spawn.startsFirst() ? Ranks.none() : gates.unreleased();
+    return spawn.startsFirst() ? Ranks.none() : gates.unreleased().intersect(current);
   }
 
   boolean isAllReleased() {
@@ -414,8 +414,7 @@ final class SpawnedActors implements SupervisedActor.Supervisor {
   }
 
   private void onListenFailure(int rank, Throwable failure) {
-    LOG.warn(
-        "{}: listen() failed: {}", ActorLogger.name(spawn, Ranks.of(rank)), failure.toString());
+    agent.log().warn("listen", spawn, Ranks.of(rank), ": listen() failed: " + failure);
     onAgent(() -> escapes.add(rank, thrown(rank, DetectedBy.ESCAPE, failure)));
   }
 
@@ -491,7 +490,7 @@ final class SpawnedActors implements SupervisedActor.Supervisor {
             .map(requested::forRequests)
             .orElse(requested);
     Ranks live = live(ranks);
-    Ranks deployed = live.union(gates.unreleased().intersect(ranks));
+    Ranks deployed = deployed(ranks);
     if (deployed.isEmpty()) {
       return;
     }
@@ -550,6 +549,10 @@ final class SpawnedActors implements SupervisedActor.Supervisor {
     return !answering.isEmpty();
   }
 
+  Ranks answering() {
+    return answering;
+  }
+
   /** Undeploys the stopping actors that are drained and no longer in {@code withOpenAsks}. */
   void onAnswers(Ranks withOpenAsks) {
     Ranks answered = answering.minus(withOpenAsks);
@@ -581,7 +584,7 @@ final class SpawnedActors implements SupervisedActor.Supervisor {
     int interrupted = drain.inFlight(overdue);
     if (interrupted > 0) {
       String text = Vocabulary.interrupted(interrupted);
-      LOG.warn("{}: {} by the deadline of its stop", ActorLogger.name(spawn, overdue), text);
+      agent.log().warn("interrupted", spawn, overdue, ": " + text + " by the deadline of its stop");
       recordStopCause(
           overdue, stopRequests[overdue.first() - first].cause.interrupting(interrupted));
     }
@@ -617,7 +620,7 @@ final class SpawnedActors implements SupervisedActor.Supervisor {
             (blocker, ranks) -> {
               String message = blocker.isEmpty() ? timeoutMessage : timeoutMessage + ": " + blocker;
               Cause cause = Cause.of(stop.cause().learned(), message);
-              LOG.warn("{} {}", ActorLogger.name(spawn, ranks), message);
+              agent.log().warn("stop timeout", spawn, ranks, " " + message);
               markTerminated(
                   ranks,
                   MeshEvent.ended(spawn.subject(ranks), Status.TIMEOUT, cause, Instant.now()));

@@ -3,6 +3,7 @@ package dev.vertxmesh.proc;
 import dev.vertxmesh.model.Cause;
 import dev.vertxmesh.model.Cause.DetectedBy;
 import dev.vertxmesh.model.Cause.ExceptionInfo;
+import dev.vertxmesh.model.Ranks;
 import dev.vertxmesh.model.Secrets;
 import dev.vertxmesh.platform.Deployments;
 import dev.vertxmesh.platform.StartAttempt;
@@ -157,6 +158,16 @@ final class SupervisedActor implements Deployable, Caller {
   @Override
   public void report(Cause handled) {
     supervisor.onHandled(rank, handled);
+  }
+
+  @Override
+  public boolean onRunFailed(Cause cause) {
+    return agent.log().failedRun(spawn, rank, cause);
+  }
+
+  @Override
+  public void onRunSucceeded() {
+    agent.log().recovered(spawn, Ranks.of(rank));
   }
 
   @Override

@@ -163,6 +163,14 @@ final class JobVerticle extends VerticleBase implements JobRunner.Instance {
           case INTERRUPTED, SKIPPED -> Level.WARN;
           case FAILED -> Level.ERROR;
         };
+    if (level != Level.DEBUG) {
+      Throwable thrown = cause.orElseGet(() -> new CancellationException(run.message()));
+      Cause failure = Cause.thrown(Cause.DetectedBy.SELF, thrown).says(run.toString());
+      actor.report(failure);
+      level = actor.onRunFailed(failure) ? level : Level.DEBUG;
+    } else if (run.outcome() == Outcome.SUCCEEDED) {
+      actor.onRunSucceeded();
+    }
     LOG.atLevel(level)
         .setCause(
             cause
@@ -171,10 +179,6 @@ final class JobVerticle extends VerticleBase implements JobRunner.Instance {
                         run.outcome() == Outcome.FAILED && GuardedThrowables.isPrintable(thrown))
                 .orElse(null))
         .log("{}: {}", run.job(), run);
-    if (level == Level.WARN || level == Level.ERROR) {
-      Throwable thrown = cause.orElseGet(() -> new CancellationException(run.message()));
-      actor.report(Cause.thrown(Cause.DetectedBy.SELF, thrown).says(run.toString()));
-    }
   }
 
   /** Ignores a report of skipped times, and one of a predecessor's run. */

@@ -64,7 +64,10 @@ class DiversionTest {
 
   private Diversion divert(String address) {
     return Diversion.of(
-            bus.consumer(address, never -> {}), new Answering(), (added, local) -> Optional.empty())
+            bus.consumer(address, never -> {}),
+            new Answering(),
+            new Routes.Scope(this, added -> this),
+            (added, local) -> Optional.empty())
         .orElseThrow();
   }
 

@@ -1,5 +1,6 @@
 package dev.vertxmesh.simulation;
 
+import dev.vertxmesh.logging.LineLimiter;
 import dev.vertxmesh.model.Cause;
 import dev.vertxmesh.model.Cause.DetectedBy;
 import dev.vertxmesh.model.RankReport;
@@ -63,7 +64,8 @@ final class FakeProcAgent {
             proc.transport,
             proc.world.settings.get(MeshSettings.NOTICE_TIMEOUT),
             proc.id,
-            Optional.of(own.controller()));
+            Optional.of(own.controller()),
+            new LineLimiter(() -> proc.jvm.now().toNanos()));
     this.leases =
         new LeaseMonitor(proc.jvm, proc.world.settingsWith(own.settings()), proc.id, this::onLapse);
     this.endpoint =

@@ -34,6 +34,7 @@ import java.util.Optional;
 import java.util.function.Function;
 import java.util.function.IntFunction;
 import java.util.function.Predicate;
+import java.util.stream.Stream;
 
 /**
  * Delivers casts and asks to the inboxes of actors. When an actor terminates, the asks that it has
@@ -139,7 +140,7 @@ public final class ActorRouter {
     Ranks open = ranks.intersect(recipients.ranks());
     Ranks elsewhere = open.equals(ranks) ? Ranks.none() : ranks.minus(open);
     Ranks starting = Ranks.none();
-    if (!recipients.isAllRunning()) {
+    if (!recipients.isUndisturbed(ranks)) {
       StateReport report = recipients.report(ranks);
       List<RankReport> states = report.states();
       starting = ranksIn(states, Status.INITIALIZING);
@@ -227,11 +228,13 @@ public final class ActorRouter {
 
   /** Keeps the senders in this JVM from reaching instances that are about to be stopped. */
   public void retire(Ranks ranks, IntFunction<Lifecycle<Envelope>> lifecycles) {
-    ranks.stream()
-        .mapToObj(lifecycles)
-        .map(inboxes::get)
-        .filter(Objects::nonNull)
-        .forEach(Inbox::retire);
+    inboxesOf(ranks, lifecycles).forEach(Inbox::retire);
+  }
+
+  private Stream<Inbox> inboxesOf(Ranks ranks, IntFunction<Lifecycle<Envelope>> lifecycles) {
+    return inboxes.isEmpty()
+        ? Stream.empty()
+        : ranks.stream().mapToObj(lifecycles).map(inboxes::get).filter(Objects::nonNull);
   }
 
   /**
@@ -264,13 +267,13 @@ public final class ActorRouter {
     return unprocessed;
   }
 
-  /** The ranks of a mesh that have not answered all asks. */
-  public Ranks unanswered(String mesh) {
-    Ranks.Builder ranks = Ranks.builder();
-    inboxes.values().stream()
-        .filter(inbox -> inbox.mesh().equals(mesh) && inbox.hasOpenAsks())
-        .forEach(inbox -> ranks.addAll(inbox.rank()));
-    return ranks.build();
+  /** Those of {@code ranks} whose instances have not answered all asks. */
+  public Ranks unanswered(Ranks ranks, IntFunction<Lifecycle<Envelope>> lifecycles) {
+    Ranks.Builder unanswered = Ranks.builder();
+    inboxesOf(ranks, lifecycles)
+        .filter(Inbox::hasOpenAsks)
+        .forEach(inbox -> unanswered.addAll(inbox.rank()));
+    return unanswered.build();
   }
 
   /** The actors that are behind, the longest queues first. */

@@ -94,10 +94,6 @@ final class Inbox implements LocalInbox {
     shared.budget().addInboxes(1);
   }
 
-  String mesh() {
-    return mesh;
-  }
-
   Ranks rank() {
     return rank;
   }

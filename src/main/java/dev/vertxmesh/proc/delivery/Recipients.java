@@ -10,7 +10,8 @@ public interface Recipients {
 
   Ranks ranks();
 
-  boolean isAllRunning();
+  /** Whether the local ones of these ranks run, like all that have started together with them. */
+  boolean isUndisturbed(Ranks ranks);
 
   /** Whether this rank is on this proc, and running. */
   boolean isRunning(int rank);

@@ -28,6 +28,11 @@ public interface Caller extends LocalActor {
   /** Publishes an exception that the actor has handled, as an event of its mesh. */
   void report(Cause handled);
 
+  /** Notes a failed run of a job. Returns false if the log has it as a part of an outage. */
+  boolean onRunFailed(Cause cause);
+
+  void onRunSucceeded();
+
   /** Logs the unexpected failure of a typed call, and records it for the page. Thread-safe. */
   void reportFailedCall(String method, Throwable failure);
 

@@ -1,5 +1,6 @@
 package dev.vertxmesh.proc.lifecycle;
 
+import dev.vertxmesh.logging.LineLimiter;
 import dev.vertxmesh.logging.StderrLogging;
 import dev.vertxmesh.model.Cause;
 import dev.vertxmesh.model.Cause.DetectedBy;
@@ -19,6 +20,9 @@ import dev.vertxmesh.protocol.Transport;
 import io.vertx.core.Future;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.Collection;
+import java.util.Collections;
+import java.util.Comparator;
 import java.util.Optional;
 import java.util.stream.Stream;
 import org.slf4j.Logger;
@@ -29,7 +33,11 @@ import org.slf4j.Logger;
  * @param procController the address of the controller of this proc; empty for an external proc
  */
 public record ControllerCalls(
-    Transport transport, Duration timeout, String proc, Optional<String> procController) {
+    Transport transport,
+    Duration timeout,
+    String proc,
+    Optional<String> procController,
+    LineLimiter lines) {
 
   private static final Logger LOG = StderrLogging.logger(ControllerCalls.class);
 
@@ -40,6 +48,15 @@ public record ControllerCalls(
     return transport
         .ask(spawn.controller(), Action.FIND_SUCCESSORS, query, Successors.class, timeout)
         .map(Successors::here);
+  }
+
+  /**
+   * Chooses the spawn in whose name one query can ask for the successors of all. For the ranks of
+   * later ones, the controller does not wait for the report of their termination, and expects a
+   * successor until it has that.
+   */
+  public static SpawnActors oldest(Collection<SpawnActors> spawns) {
+    return Collections.min(spawns, Comparator.comparingLong(SpawnActors::incarnation));
   }
 
   /** Locates ranks of the mesh of {@code spawn}, and waits a while unless one runs or is down. */
@@ -77,7 +94,7 @@ public record ControllerCalls(
   }
 
   private Future<?> report(SpawnActors spawn, Ranks ranks, MeshEvent event, Optional<String> copy) {
-    LOG.warn("{}", event);
+    lines.log("incident " + event.status(), LOG.atWarn(), event::toString);
     Incident incident =
         new Incident(
             spawn.epoch(),

@@ -6,13 +6,17 @@ import dev.vertxmesh.model.Ranks;
 import dev.vertxmesh.proc.lifecycle.Lifecycle.Unprocessed;
 import dev.vertxmesh.protocol.ProcMessages.SpawnActors;
 import dev.vertxmesh.runtime.Scheduler;
+import io.vertx.core.AsyncResult;
 import io.vertx.core.Future;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.BiConsumer;
+import java.util.stream.Collectors;
 
 /**
  * Retains the unprocessed messages of a mesh's terminated actors, for as long as their controller
@@ -31,7 +35,13 @@ public final class Handover<M extends InboxMessage> {
   private final Scheduler scheduler;
   private final ControllerCalls controller;
   private final Runnable onDiscarded;
-  private final List<Kept> kept = new ArrayList<>();
+  private final Map<Integer, List<Kept>> keptByRank = new TreeMap<>();
+
+  /** The entries that wait for the next query, which asks for all of them. */
+  private final Set<Kept> due = new LinkedHashSet<>();
+
+  private Ranks ranks = Ranks.none();
+  private long timer = Scheduler.NO_TIMER;
 
   /** The inboxes of ranks that terminated together. */
   private final class Kept {
@@ -39,7 +49,6 @@ public final class Handover<M extends InboxMessage> {
     private final MeshEvent end;
     private final Map<Integer, List<M>> inboxes = new TreeMap<>();
     private Duration answeredAt = scheduler.now();
-    private long timer = Scheduler.NO_TIMER;
 
     Kept(SpawnActors spawn, MeshEvent end) {
       this.spawn = spawn;
@@ -74,54 +83,86 @@ public final class Handover<M extends InboxMessage> {
     Kept entry = new Kept(spawn, end);
     inboxes.forEach(
         (rank, unprocessed) -> entry.inboxes.put(rank, new ArrayList<>(unprocessed.messages())));
-    kept.add(entry);
+    inboxes
+        .keySet()
+        .forEach(rank -> keptByRank.computeIfAbsent(rank, first -> new ArrayList<>()).add(entry));
+    ranks = ranks.union(entry.ranks());
     int overtaken = inboxes.values().stream().mapToInt(Unprocessed::overtakenCasts).sum();
     return Future.join(
         controller.reportDropped(spawn, end.withRanks(entry.ranks()), overtaken),
         discard(entry, replaced, false),
-        mayKeep ? checkSuccessors(entry) : discard(entry, entry.ranks(), true));
+        mayKeep ? checkSuccessors(List.of(entry)) : discard(entry, entry.ranks(), true));
   }
 
   public boolean isEmpty() {
-    return kept.isEmpty();
+    return ranks.isEmpty();
   }
 
   /** The ranks whose successors must get no other message before {@link #handOver}. */
   public Ranks ranks() {
-    return kept.stream().map(Kept::ranks).reduce(Ranks.none(), Ranks::union);
+    return ranks;
   }
 
   /** Passes the inboxes of {@code running} to {@code successors}, by rank. */
   public void handOver(Ranks running, BiConsumer<Integer, List<M>> successors) {
-    List.copyOf(kept).forEach(entry -> remove(entry, running).forEach(successors));
+    keptFor(running).forEach(entry -> remove(entry, running).forEach(successors));
   }
 
   /** Discards all inboxes, because no successor starts here. Completes once that is reported. */
   public Future<?> discardAll() {
     return Future.join(
-        List.copyOf(kept).stream().map(entry -> discard(entry, entry.ranks(), true)).toList());
+        keptFor(ranks).stream().map(entry -> discard(entry, entry.ranks(), true)).toList());
   }
 
   /**
    * Asks the controller which successors will start here, and discards the other inboxes. Repeats
    * periodically, because a restart can be cancelled or moved at any time.
    */
-  private Future<?> checkSuccessors(Kept entry) {
-    if (entry.inboxes.isEmpty()) {
+  private Future<?> checkSuccessors(List<Kept> entries) {
+    Ranks.Builder asked = Ranks.builder();
+    for (Kept entry : entries) {
+      entry.inboxes.keySet().forEach(asked::add);
+      entry.inboxes.values().forEach(inbox -> inbox.removeIf(Handover::expire));
+    }
+    Ranks wanted = asked.build();
+    if (wanted.isEmpty()) {
       return Future.succeededFuture();
     }
-    entry.inboxes.values().forEach(inbox -> inbox.removeIf(Handover::expire));
+    SpawnActors spawn = ControllerCalls.oldest(entries.stream().map(entry -> entry.spawn).toList());
     return controller
-        .findSuccessors(entry.spawn, entry.ranks())
-        .andThen(
-            (expected, failure) ->
-                entry.answeredAt = failure == null ? scheduler.now() : entry.answeredAt)
-        .otherwise(failure -> mayAnswerLater(entry, failure) ? entry.ranks() : Ranks.none())
-        .compose(
-            expected -> {
-              entry.timer = scheduler.after(INTERVAL, () -> checkSuccessors(entry));
-              return discard(entry, entry.ranks().minus(expected), true);
-            });
+        .findSuccessors(spawn, wanted)
+        .transform(
+            answer -> Future.join(entries.stream().map(entry -> onAnswer(entry, answer)).toList()));
+  }
+
+  private Future<?> onAnswer(Kept entry, AsyncResult<Ranks> expected) {
+    Ranks unexpected;
+    if (expected.succeeded()) {
+      entry.answeredAt = scheduler.now();
+      unexpected = entry.ranks().minus(expected.result());
+    } else {
+      unexpected = mayAnswerLater(entry, expected.cause()) ? Ranks.none() : entry.ranks();
+    }
+    if (due.isEmpty()) {
+      timer = scheduler.after(INTERVAL, this::checkDue);
+    }
+    due.add(entry);
+    return discard(entry, unexpected, true);
+  }
+
+  private void checkDue() {
+    Map<String, List<Kept>> byController =
+        due.stream().collect(Collectors.groupingBy(entry -> entry.spawn.controller()));
+    due.clear();
+    byController.values().forEach(this::checkSuccessors);
+  }
+
+  private List<Kept> keptFor(Ranks wanted) {
+    return ranks.intersect(wanted).stream()
+        .boxed()
+        .flatMap(rank -> keptByRank.get(rank).stream())
+        .distinct()
+        .toList();
   }
 
   /**
@@ -133,8 +174,8 @@ public final class Handover<M extends InboxMessage> {
         && scheduler.now().minus(entry.answeredAt).compareTo(CONTROLLER_TIMEOUT) < 0;
   }
 
-  private Future<?> discard(Kept entry, Ranks ranks, boolean mayResend) {
-    Map<Integer, List<M>> inboxes = remove(entry, ranks);
+  private Future<?> discard(Kept entry, Ranks unwanted, boolean mayResend) {
+    Map<Integer, List<M>> inboxes = remove(entry, unwanted);
     if (inboxes.isEmpty()) {
       return Future.succeededFuture();
     }
@@ -156,15 +197,19 @@ public final class Handover<M extends InboxMessage> {
         .onComplete(reported -> onDiscarded.run());
   }
 
-  private Map<Integer, List<M>> remove(Kept entry, Ranks ranks) {
+  private Map<Integer, List<M>> remove(Kept entry, Ranks unwanted) {
     Map<Integer, List<M>> removed = new TreeMap<>();
-    entry.ranks().intersect(ranks).stream()
-        .forEach(rank -> removed.put(rank, entry.inboxes.remove(rank)));
+    for (int rank : entry.ranks().intersect(unwanted).stream().toArray()) {
+      removed.put(rank, entry.inboxes.remove(rank));
+      keptByRank.get(rank).remove(entry);
+      if (keptByRank.remove(rank, List.of())) {
+        ranks = ranks.minus(Ranks.of(rank));
+      }
+    }
     removed.values().forEach(inbox -> inbox.removeIf(Handover::expire));
     removed.values().forEach(inbox -> inbox.forEach(message -> message.setQueued(false)));
-    if (entry.inboxes.isEmpty()) {
-      scheduler.cancel(entry.timer);
-      kept.remove(entry);
+    if (entry.inboxes.isEmpty() && due.remove(entry) && due.isEmpty()) {
+      scheduler.cancel(timer);
     }
     return removed;
   }

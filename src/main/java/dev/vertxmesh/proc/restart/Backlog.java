@@ -1,5 +1,6 @@
 package dev.vertxmesh.proc.restart;
 
+import dev.vertxmesh.logging.LineLimiter;
 import dev.vertxmesh.logging.StderrLogging;
 import dev.vertxmesh.platform.Diversion;
 import dev.vertxmesh.platform.Registrations;
@@ -72,7 +73,7 @@ final class Backlog extends Held implements Diversion.Sink, Routes.Claim {
   }
 
   private synchronized boolean divert() {
-    diversion = Diversion.of(consumer, this, this).orElse(null);
+    diversion = Diversion.of(consumer, this, owner.scope(), this).orElse(null);
     if (diversion != null) {
       owner.room().add(this);
     }
@@ -166,7 +167,11 @@ final class Backlog extends Held implements Diversion.Sink, Routes.Claim {
 
   private void drop(Message<?> message, String reason) {
     if (message.replyAddress() == null && !warned.getAndSet(true)) {
-      LOG.warn("Discarding messages to address {}: {}", consumer.address(), reason);
+      LineLimiter.of(owner.agent().owner())
+          .log(
+              "discarding: " + reason,
+              LOG.atWarn(),
+              () -> "Discarding messages to address %s: %s".formatted(consumer.address(), reason));
     }
     Receiver.fail(message, ": " + reason);
   }

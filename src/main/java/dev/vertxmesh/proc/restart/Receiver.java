@@ -103,7 +103,7 @@ public final class Receiver {
     }
     if (inStart) {
       // Vert.x routes messages to the consumer of a successor before it tells its context.
-      Routes.claim(consumer, this::hideIfOfSuccessor);
+      Routes.claim(consumer, scope(), this::hideIfOfSuccessor);
     }
   }
 
@@ -356,6 +356,10 @@ public final class Receiver {
 
   Optional<Receiver> ownerOf(MessageConsumer<?> consumer) {
     return owners.apply(Registrations.contextOf(consumer));
+  }
+
+  Routes.Scope scope() {
+    return new Routes.Scope(room, added -> ownerOf(added).map(Receiver::room).orElse(null));
   }
 
   boolean succeeds(Receiver other) {

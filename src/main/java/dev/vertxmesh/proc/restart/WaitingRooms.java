@@ -2,13 +2,14 @@ package dev.vertxmesh.proc.restart;
 
 import dev.vertxmesh.model.Ranks;
 import dev.vertxmesh.proc.lifecycle.ControllerCalls;
+import dev.vertxmesh.proc.lifecycle.Handover;
 import dev.vertxmesh.protocol.ProcMessages.SpawnActors;
 import dev.vertxmesh.protocol.ReplyFailures;
 import io.vertx.core.Context;
 import io.vertx.core.Future;
 import java.time.Duration;
+import java.util.HashMap;
 import java.util.HashSet;
-import java.util.IdentityHashMap;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
@@ -16,6 +17,7 @@ import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.BooleanSupplier;
 import java.util.function.Function;
+import java.util.function.IntFunction;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
@@ -78,7 +80,7 @@ public final class WaitingRooms {
             .filter(room -> room.vacatedBy().isPresent())
             .flatMap(room -> room.held().stream())
             .anyMatch(Port.Hold.class::isInstance);
-    return holdsPorts ? checkSuccessors(spawn, ranks) : Future.succeededFuture();
+    return holdsPorts ? checkSuccessors(spawn, ranks, rank -> spawn) : Future.succeededFuture();
   }
 
   /** Completes, on any thread, when the addresses of the actors that are moving have left. */
@@ -125,11 +127,7 @@ public final class WaitingRooms {
     }
     moves.onTick();
     if (query.isComplete()) {
-      query =
-          Future.join(
-              vacancies().entrySet().stream()
-                  .map(vacant -> checkSuccessors(vacant.getKey(), vacant.getValue().build()))
-                  .toList());
+      query = Future.join(vacancies().values().stream().map(this::checkSuccessors).toList());
     }
   }
 
@@ -139,28 +137,45 @@ public final class WaitingRooms {
         .collect(Collectors.toMap(rank -> rank, rooms::get));
   }
 
-  private IdentityHashMap<SpawnActors, Ranks.Builder> vacancies() {
-    IdentityHashMap<SpawnActors, Ranks.Builder> vacant = new IdentityHashMap<>();
+  /** The spawn that has vacated each rank, by the address of its controller. */
+  private Map<String, Map<Integer, SpawnActors>> vacancies() {
+    Map<String, Map<Integer, SpawnActors>> vacant = new HashMap<>();
     for (int rank : waiting) {
       WaitingRoom room = rooms.get(rank);
       room.vacatedBy()
           .filter(spawn -> !room.held().stream().allMatch(Held::isMoving))
-          .ifPresent(spawn -> vacant.computeIfAbsent(spawn, absent -> Ranks.builder()).add(rank));
+          .ifPresent(
+              spawn ->
+                  vacant
+                      .computeIfAbsent(spawn.controller(), absent -> new HashMap<>())
+                      .put(rank, spawn));
     }
     return vacant;
   }
 
-  private Future<?> checkSuccessors(SpawnActors spawn, Ranks ranks) {
+  private Future<?> checkSuccessors(Map<Integer, SpawnActors> vacatedBy) {
+    return checkSuccessors(
+        ControllerCalls.oldest(vacatedBy.values()), Handover.ranksOf(vacatedBy), vacatedBy::get);
+  }
+
+  private Future<?> checkSuccessors(
+      SpawnActors spawn, Ranks ranks, IntFunction<SpawnActors> vacatedBy) {
     return controller
         .findSuccessors(spawn, ranks)
         .otherwise(failure -> ReplyFailures.isTimeout(failure) ? ranks : Ranks.none())
         .compose(
             expected ->
                 Future.join(
-                    roomsOf(ranks.minus(expected))
-                        .filter(room -> room.vacatedBy().filter(spawn::equals).isPresent())
-                        .filter(room -> !room.isSuccessorStarting())
-                        .map(WaitingRoom::release)
+                    ranks.minus(expected).stream()
+                        .mapToObj(rank -> releaseIfVacant(rooms.get(rank), vacatedBy.apply(rank)))
                         .toList()));
+  }
+
+  private static Future<?> releaseIfVacant(WaitingRoom room, SpawnActors predecessor) {
+    boolean vacant =
+        room != null
+            && room.vacatedBy().filter(predecessor::equals).isPresent()
+            && !room.isSuccessorStarting();
+    return vacant ? room.release() : Future.succeededFuture();
   }
 }

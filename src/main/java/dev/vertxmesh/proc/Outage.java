@@ -1,0 +1,187 @@
+package dev.vertxmesh.proc;
+
+import dev.vertxmesh.model.LogText;
+import dev.vertxmesh.model.Ranks;
+import dev.vertxmesh.settings.DurationText;
+import java.time.Duration;
+import java.time.Instant;
+import java.time.temporal.ChronoUnit;
+import java.util.BitSet;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.function.LongSupplier;
+import java.util.stream.Collectors;
+
+/**
+ * Recognizes that many verticles of an agent fail together, and describes them as one incident. It
+ * watches from a first failure on, and is dropped when it {@linkplain #isOver is over}, usually
+ * without having begun. Not thread-safe.
+ */
+final class Outage {
+
+  /** The time between the calls of {@link #onTick}. */
+  static final Duration TICK = Duration.ofSeconds(10);
+
+  /** An outage begins when more verticles than this fail between two ticks. */
+  static final int THRESHOLD = 10;
+
+  static final String BEGINNING =
+      "An outage has begun: more than %s verticles have failed within %s s. Their further failures and restarts are summarized"
+          .formatted(THRESHOLD, TICK.toSeconds());
+
+  /** A verticle that has moved or was removed never starts here, so the wait needs a limit. */
+  private static final Duration MAX_QUIET = Duration.ofMinutes(5);
+
+  private static final int MAX_CAUSES = 10;
+  private static final int LISTED_CAUSES = 3;
+  private static final int MAX_CAUSE_LENGTH = 200;
+
+  /** What the log does with an exception. */
+  enum Verdict {
+    /** It is no part of an outage. */
+    SINGLE,
+    /** It is a part of the outage, and the first with its cause. */
+    NEW_CAUSE,
+    COUNTED
+  }
+
+  private record Verticle(String mesh, int rank) {}
+
+  private record Tally(String example, long count) {}
+
+  private final Instant since;
+  private final LongSupplier nanos;
+  private final long first;
+  private final Map<String, BitSet> downByMesh = new HashMap<>();
+  private final Map<Object, Tally> causes = new HashMap<>();
+
+  /** The verticles that have begun to fail since the last tick, up to one beyond the threshold. */
+  private final Set<Verticle> fresh = new HashSet<>();
+
+  private boolean begun;
+  private boolean wasSpreading;
+  private long latest;
+  private long failures;
+  private int ticks;
+  private int quietTicks;
+
+  Outage(Instant firstFailure, LongSupplier nanos) {
+    this.since = firstFailure.truncatedTo(ChronoUnit.SECONDS);
+    this.nanos = nanos;
+    this.first = nanos.getAsLong();
+  }
+
+  boolean hasBegun() {
+    return begun;
+  }
+
+  /**
+   * Notes an exception. Once no further verticles begin to fail, that of a healthy one is again no
+   * part of the outage.
+   *
+   * @param origin is equal for exceptions with the same cause, whatever their texts
+   * @param down whether the verticle does not work until {@link #onRecovered}
+   */
+  Verdict onException(String mesh, int rank, boolean down, Object origin, String text) {
+    boolean wasDown = downByMesh.containsKey(mesh) && downByMesh.get(mesh).get(rank);
+    if (!wasDown && !isSpreading()) {
+      fresh.add(new Verticle(mesh, rank));
+    }
+    begun |= isSpreading();
+    if (begun && !wasDown && !isSpreading() && !wasSpreading) {
+      return Verdict.SINGLE;
+    }
+    if (down) {
+      downByMesh.computeIfAbsent(mesh, absent -> new BitSet()).set(rank);
+    }
+    failures++;
+    quietTicks = 0;
+    latest = nanos.getAsLong();
+    boolean isNew = tally(origin, text);
+    if (!begun) {
+      return Verdict.SINGLE;
+    }
+    return isNew ? Verdict.NEW_CAUSE : Verdict.COUNTED;
+  }
+
+  private boolean isSpreading() {
+    return fresh.size() > THRESHOLD;
+  }
+
+  /** Returns whether the cause is new, and there was room for it. */
+  private boolean tally(Object origin, String text) {
+    Tally known = causes.get(origin);
+    if (known != null) {
+      causes.put(origin, new Tally(known.example(), known.count() + 1));
+    } else if (causes.size() < MAX_CAUSES) {
+      causes.put(origin, new Tally(LogText.escape(LogText.truncate(text, MAX_CAUSE_LENGTH)), 1));
+      return true;
+    }
+    return false;
+  }
+
+  /** Notes that ranks work, and returns whether all of them were down in this outage. */
+  boolean onRecovered(String mesh, Ranks ranks) {
+    BitSet down = downByMesh.get(mesh);
+    long recovered = down == null ? 0 : ranks.stream().filter(down::get).count();
+    if (recovered > 0) {
+      latest = nanos.getAsLong();
+      ranks.stream().forEach(down::clear);
+      if (down.isEmpty()) {
+        downByMesh.remove(mesh);
+      }
+    }
+    return begun && recovered == ranks.size();
+  }
+
+  /** Returns a summary if one is due. The time between them doubles, so that they stay few. */
+  Optional<String> onTick() {
+    wasSpreading = isSpreading();
+    fresh.clear();
+    ticks++;
+    quietTicks++;
+    if (isOver() || Integer.bitCount(ticks) > 1) {
+      return Optional.empty();
+    }
+    return Optional.of("The outage since %s continues: %s. %s".formatted(since, down(), causes()));
+  }
+
+  /** Whether, at a tick, there is nothing left to watch. */
+  boolean isOver() {
+    return !begun
+        || (downByMesh.isEmpty() && !wasSpreading)
+        || quietTicks > MAX_QUIET.dividedBy(TICK);
+  }
+
+  String end() {
+    String rest =
+        downByMesh.isEmpty()
+            ? "all its verticles work again"
+            : down() + " here, but no longer fail. They have moved, were stopped, or still wait";
+    return "The outage since %s is over after %s: %s. %s"
+        .formatted(
+            since, DurationText.formatForDisplay(Duration.ofNanos(latest - first)), rest, causes());
+  }
+
+  private String down() {
+    if (downByMesh.isEmpty()) {
+      return "no verticle is down";
+    }
+    return "%s verticles of %s are down"
+        .formatted(
+            downByMesh.values().stream().mapToInt(BitSet::cardinality).sum(),
+            LogText.firstOf(downByMesh.keySet().stream().sorted(), downByMesh.size()));
+  }
+
+  private String causes() {
+    return causes.values().stream()
+        .sorted(Comparator.comparingLong(Tally::count).reversed())
+        .limit(LISTED_CAUSES)
+        .map(cause -> cause.count() + " like \"" + cause.example() + "\"")
+        .collect(Collectors.joining("; ", "Of " + failures + " failures, most are: ", ""));
+  }
+}
