@@ -24,7 +24,7 @@ jobs:
         # The nightly run and manual runs have all parts of the full build.
         part: >-
           ${{ fromJSON((github.event_name == 'schedule' || github.event_name == 'workflow_dispatch')
-          && '["verify", "seeds", "mutations", "unit", "applications", "arbiters", "hosts", "services", "upgrade", "vertx-5.0", "vertx-5.1", "newest", "timed"]'
+          && '["verify", "seeds", "mutations", "unit", "applications", "arbiters", "outages", "hosts", "services", "upgrade", "vertx-5.0", "vertx-5.1", "newest", "timed"]'
           || '["verify"]') }}
     env:
       PART: ${{ matrix.part }}

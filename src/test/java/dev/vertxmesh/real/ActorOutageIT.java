@@ -1,0 +1,197 @@
+package dev.vertxmesh.real;
+
+import static dev.vertxmesh.real.RealCluster.await;
+import static dev.vertxmesh.real.RealCluster.eventually;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import ch.qos.logback.classic.Logger;
+import ch.qos.logback.classic.spi.ILoggingEvent;
+import ch.qos.logback.core.read.ListAppender;
+import dev.vertxmesh.ActorMesh;
+import dev.vertxmesh.ActorMeshController;
+import dev.vertxmesh.ActorSpec;
+import dev.vertxmesh.FreePorts;
+import dev.vertxmesh.LogReader;
+import dev.vertxmesh.LogStream;
+import dev.vertxmesh.Mesh;
+import dev.vertxmesh.MeshContext;
+import dev.vertxmesh.ProcMesh;
+import dev.vertxmesh.ProcSpec;
+import dev.vertxmesh.model.Extent;
+import dev.vertxmesh.model.MeshEvent;
+import dev.vertxmesh.model.Restart;
+import dev.vertxmesh.model.Status;
+import io.vertx.core.Future;
+import io.vertx.core.VerticleBase;
+import io.vertx.core.Vertx;
+import io.vertx.core.http.HttpClient;
+import io.vertx.core.http.HttpClientResponse;
+import io.vertx.core.http.HttpMethod;
+import java.util.List;
+import java.util.Queue;
+import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.atomic.AtomicIntegerArray;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+import org.slf4j.LoggerFactory;
+
+/** All of 100,000 actors throw at one cast, beside healthy actors and an HTTP server. */
+@Tag("full")
+class ActorOutageIT {
+
+  private static final int PROCS = 4;
+  private static final int ACTORS = 100_000;
+  private static final int MAX_LOG_LINES = 100;
+
+  private final Logger root = (Logger) LoggerFactory.getLogger(Logger.ROOT_LOGGER_NAME);
+  private final ListAppender<ILoggingEvent> log = new ListAppender<>();
+  private final Queue<Future<?>> calls = new ConcurrentLinkedQueue<>();
+  private final List<MeshEvent> disturbances = new CopyOnWriteArrayList<>();
+  private final Failures owner = new Failures();
+  private final Failures subscriber = new Failures();
+  private RealCluster cluster;
+  private Vertx vertx;
+  private ProcMesh procs;
+  private long caller;
+
+  /** How often each rank was reported as failed. */
+  private static final class Failures {
+    private final AtomicIntegerArray counts = new AtomicIntegerArray(ACTORS);
+
+    void onEvent(MeshEvent event) {
+      if (event.kind() == MeshEvent.Kind.FAILED) {
+        event.ranks().stream().forEach(counts::incrementAndGet);
+      }
+    }
+
+    long ranksReported(int times) {
+      return IntStream.range(0, ACTORS).filter(rank -> counts.get(rank) == times).count();
+    }
+  }
+
+  /** Throws with a text of its own at a cast, and answers an ask. */
+  public static final class Thrower extends VerticleBase {
+    @Override
+    public Future<?> start() {
+      MeshContext own = MeshContext.of(context);
+      return vertx
+          .eventBus()
+          .localConsumer(
+              own.inbox(),
+              message -> {
+                if (message.body().equals("throw")) {
+                  throw new IllegalStateException("rank " + own.rank() + " has no broker");
+                }
+                message.reply(message.body());
+              })
+          .completion();
+    }
+  }
+
+  @BeforeEach
+  void start() {
+    cluster = RealCluster.start(1);
+    vertx = cluster.client().vertx();
+    Mesh mesh = cluster.mesh(vertx);
+    procs = await(mesh.spawn(1, ProcSpec.named("procs").replicas(PROCS).jvmOptions("-Xmx1g")));
+    ActorMesh healthy = await(procs.spawn(ActorSpec.of("healthy", Thrower.class)));
+    await(Future.all(procs.subscribe(disturbances::add), healthy.subscribe(disturbances::add)));
+    int port = FreePorts.one();
+    await(
+        vertx
+            .createHttpServer()
+            .requestHandler(request -> request.response().end())
+            .listen(port, "127.0.0.1"));
+    HttpClient client = vertx.createHttpClient();
+    caller =
+        vertx.setPeriodic(
+            100,
+            tick -> {
+              calls.add(healthy.ask(calls.size() / 2 % PROCS, "ping"));
+              calls.add(
+                  client
+                      .request(HttpMethod.GET, port, "127.0.0.1", "/")
+                      .compose(request -> request.send().compose(HttpClientResponse::body)));
+            });
+    log.list = new CopyOnWriteArrayList<>();
+    log.start();
+  }
+
+  @AfterEach
+  void stop() {
+    root.detachAppender(log);
+    cluster.close();
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void ownerAndSubscriberAreNotifiedOfEachRankOnce(boolean restart) {
+    ActorMesh actors = spawn(restart ? Restart.onFailure() : Restart.never());
+
+    await(actors.cast("throw"));
+    await(actors.state());
+
+    eventually(() -> assertThat(owner.ranksReported(0)).isZero());
+    eventually(() -> assertThat(subscriber.ranksReported(0)).isZero());
+    if (restart) {
+      eventually(
+          () ->
+              assertThat(await(actors.states()).values().stream().distinct())
+                  .containsOnly(Status.RUNNING));
+    }
+    await(actors.stop("the test is over"));
+    assertThat(owner.ranksReported(1)).isEqualTo(ACTORS);
+    assertThat(subscriber.ranksReported(1)).isEqualTo(ACTORS);
+    assertNothingElseNoticed();
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void stopsInTheMiddleOfTheOutage(boolean restart) {
+    ActorMesh actors = spawn(restart ? Restart.onFailure() : Restart.never());
+
+    await(actors.cast("throw"));
+    eventually(() -> assertThat(owner.ranksReported(1)).isPositive());
+
+    assertThat(await(actors.stop("the test is over")).status().isTerminated()).isTrue();
+    assertThat(owner.ranksReported(0) + owner.ranksReported(1)).isEqualTo(ACTORS);
+    assertNothingElseNoticed();
+  }
+
+  private ActorMesh spawn(Restart policy) {
+    ActorSpec spec =
+        ActorSpec.of("throwers", Thrower.class)
+            .perProc(Extent.of("actors", ACTORS / PROCS))
+            .restart(policy)
+            .onFailure(owner::onEvent);
+    ActorMeshController controller = new ActorMeshController(procs, spec);
+    await(vertx.deployVerticle(controller));
+    Mesh elsewhere = cluster.mesh(cluster.client().vertx());
+    await(elsewhere.findActors("throwers").compose(found -> found.subscribe(subscriber::onEvent)));
+    root.addAppender(log);
+    return controller.mesh();
+  }
+
+  private void assertNothingElseNoticed() {
+    vertx.cancelTimer(caller);
+    assertThat(calls).isNotEmpty().allSatisfy(RealCluster::await);
+    assertThat(disturbances).isEmpty();
+    assertQuiet(log.list.stream().map(ILoggingEvent::getFormattedMessage).toList());
+    for (LogReader proc : procs.logs()) {
+      List<String> lines = await(proc.tail(LogStream.OUT, 1_000));
+      assertThat(lines).anyMatch(line -> line.contains("An outage has begun"));
+      assertQuiet(lines.stream().filter(line -> line.matches("\\d.*")).toList());
+    }
+  }
+
+  private static void assertQuiet(List<String> entries) {
+    assertThat(entries)
+        .hasSizeLessThanOrEqualTo(MAX_LOG_LINES)
+        .noneMatch(line -> line.contains("blocked for"));
+  }
+}

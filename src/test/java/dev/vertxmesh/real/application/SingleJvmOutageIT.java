@@ -1,0 +1,130 @@
+package dev.vertxmesh.real.application;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.io.IOException;
+import java.util.List;
+import java.util.stream.IntStream;
+import ledger.Broker.Fault;
+import ledger.Entry;
+import ledger.Entry.Kind;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.condition.EnabledIf;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
+
+/** As many keys, singletons and jobs as the manual allows fail together in one JVM. */
+@Tag("full")
+@EnabledIf("dev.vertxmesh.real.Lan#isPermitted")
+class SingleJvmOutageIT {
+
+  private static final int KEYS = 20_000;
+
+  private OutageFleet outage;
+
+  @BeforeEach
+  void createFleet() throws IOException {
+    outage = new OutageFleet("outage", 1);
+    outage.fleet.withoutHazelcast();
+  }
+
+  @AfterEach
+  void closeFleet() {
+    outage.close();
+  }
+
+  @ParameterizedTest
+  @EnumSource(mode = EnumSource.Mode.EXCLUDE, names = "THROWS_IN_CONSUMER")
+  void allKeysRecoverFromThreeOutagesInARow(Fault fault) throws IOException {
+    Node node = startKeys(KEYS);
+    long before = heap(node);
+
+    for (boolean ownTexts : List.of(false, true, true)) {
+      survive(fault, ownTexts, KEYS);
+      // Keys that have restarted at different times share less than those of one start.
+      assertThat(heap(node)).as("the live heap").isLessThan(before * 3 / 2);
+    }
+  }
+
+  @Test
+  void keysThrowInTheirConsumersOfOnePublishedAddress() throws IOException {
+    outage.fleet.set("subscribed", true);
+    startKeys(10_000);
+
+    survive(Fault.THROWS_IN_CONSUMER, true, 10_000);
+  }
+
+  @Test
+  void singletonsFailTogether() throws IOException {
+    Node node = outage.start("a").get(0);
+    outage.execute(node, "singletons 300");
+    outage.execute(node, "subscribe 300");
+
+    outage.breakBroker(Fault.START_FAILS, true);
+    outage.awaitExceptions(300);
+    outage.execute(node, "state client-0");
+    outage.execute(node, "stop client-299");
+    outage.awaitRuns(3);
+    outage.restoreBroker();
+
+    outage.awaitConnections(299);
+    outage.assertNothingElseNoticed();
+    assertEachReportedOnce(300);
+  }
+
+  @Test
+  void jobsFailTogether() throws IOException {
+    Node node = outage.start("a").get(0);
+    outage.execute(node, "jobs 1000");
+    outage.execute(node, "subscribe 1000");
+
+    outage.breakBroker(Fault.START_FAILS, true);
+    outage.awaitRuns(1);
+    node.send("trigger");
+    outage.execute(node, "state client-0");
+    outage.fleet.await(() -> assertEachReportedOnce(1_000));
+    outage.restoreBroker();
+    outage.awaitRuns(1);
+    outage.execute(node, "trigger");
+    outage.execute(node, "stop client-999");
+
+    outage.assertNothingElseNoticed();
+    assertEachReportedOnce(1_000);
+  }
+
+  private Node startKeys(int keys) {
+    Node node = outage.start("a").get(0);
+    outage.execute(node, "keys " + keys);
+    outage.awaitConnections(keys);
+    outage.awaitRuns(1);
+    return node;
+  }
+
+  private void survive(Fault fault, boolean ownTexts, int keys) throws IOException {
+    outage.breakBroker(fault, ownTexts);
+    outage.awaitExceptions(keys);
+    outage.awaitRuns(5);
+    outage.restoreBroker();
+
+    outage.awaitConnections(keys);
+    outage.assertNothingElseNoticed();
+    assertThat(outage.ofClients(Kind.STARTED).size()).as("the restarts").isEqualTo(keys);
+  }
+
+  private long heap(Node node) {
+    return Long.parseLong(outage.command(node, "heap"));
+  }
+
+  private void assertEachReportedOnce(int names) {
+    List<String> expected =
+        IntStream.range(0, names).mapToObj(index -> "client-" + index).sorted().toList();
+    for (String receiver : List.of("owner", "subscriber")) {
+      assertThat(outage.since(receiver, Kind.FAILED).stream().map(Entry::text).sorted())
+          .as("the failures that the %s has received", receiver)
+          .isEqualTo(expected);
+    }
+  }
+}
