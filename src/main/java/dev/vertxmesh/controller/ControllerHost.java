@@ -2,6 +2,7 @@ package dev.vertxmesh.controller;
 
 import dev.vertxmesh.controller.port.ControllerNode;
 import dev.vertxmesh.controller.port.RankCensus;
+import dev.vertxmesh.logging.LineLimiter;
 import dev.vertxmesh.model.MeshEvent;
 import dev.vertxmesh.protocol.ControllerMessages.SpawnMesh;
 import dev.vertxmesh.protocol.ErrorCode;
@@ -22,6 +23,11 @@ interface ControllerHost extends ControllerNode {
   @Override
   default RankCensus census() {
     return controllers().census();
+  }
+
+  @Override
+  default LineLimiter lines() {
+    return controllers().lines();
   }
 
   /** Answers a node that is about to spawn a mesh, or probes an orphan. */

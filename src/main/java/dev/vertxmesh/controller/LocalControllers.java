@@ -1,6 +1,7 @@
 package dev.vertxmesh.controller;
 
 import dev.vertxmesh.controller.port.RankCensus;
+import dev.vertxmesh.logging.LineLimiter;
 import dev.vertxmesh.runtime.Pacer;
 import dev.vertxmesh.runtime.Scheduler;
 import dev.vertxmesh.settings.MeshSettings;
@@ -23,16 +24,22 @@ final class LocalControllers implements Shareable {
 
   private final Scheduler scheduler;
   private final RankCensus census;
+  private final LineLimiter lines;
   private final Map<String, Set<Controller>> byMesh = new HashMap<>();
   private final Map<Controller, Long> timers = new LinkedHashMap<>();
 
   LocalControllers(Scheduler scheduler) {
     this.scheduler = scheduler;
     this.census = new RankCensus(scheduler);
+    this.lines = new LineLimiter(() -> scheduler.now().toNanos());
   }
 
   RankCensus census() {
     return census;
+  }
+
+  LineLimiter lines() {
+    return lines;
   }
 
   synchronized void add(String mesh, Controller controller) {

@@ -23,7 +23,11 @@ public final class LineLimiter implements Shareable {
   private long prunedAt;
 
   /** The lines of one kind. A window is muted from its start if the one before was full. */
-  private record Window(long start, int lines, boolean muted) {}
+  private record Window(long start, int lines, boolean muted) {
+    boolean admits() {
+      return !muted && lines <= MAX_LINES + 1;
+    }
+  }
 
   public LineLimiter(LongSupplier nanos) {
     this.nanos = nanos;
@@ -41,11 +45,15 @@ public final class LineLimiter implements Shareable {
   /** Logs a line, unless its kind is frequent. The first line beyond the limit says so. */
   public void log(String kind, LoggingEventBuilder entry, Supplier<String> line) {
     Window window = count(kind);
-    if (window.muted() || window.lines() > MAX_LINES + 1) {
-      return;
+    if (window.admits()) {
+      boolean last = window.lines() > MAX_LINES;
+      entry.log(line.get() + (last ? "; such lines are omitted while they are frequent" : ""));
     }
-    boolean last = window.lines() > MAX_LINES;
-    entry.log(line.get() + (last ? " (such lines are omitted while they are frequent)" : ""));
+  }
+
+  /** Counts a line that the caller logs itself, and returns whether it should. */
+  public boolean admits(String kind) {
+    return count(kind).admits();
   }
 
   private synchronized Window count(String kind) {

@@ -2,6 +2,8 @@ package dev.vertxmesh.platform;
 
 import java.util.Arrays;
 import java.util.List;
+import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.regex.Pattern;
 
 /** Tells from stack traces whose code has thrown an exception, and what it was handling. */
@@ -42,6 +44,9 @@ public final class Stacks {
       Pattern.compile("io\\.reactivex\\..*(Flowable|Observable|Subscriber|\\.LambdaObserver).*");
   private static final Pattern COROUTINE = Pattern.compile("kotlinx\\.coroutines\\..*");
 
+  /** Each exception is examined, and matching {@link #DISPATCH} would be most of the cost. */
+  private static final Map<String, Boolean> DISPATCH_FRAMES = new ConcurrentHashMap<>();
+
   private Stacks() {}
 
   /** Whether Vert.x has thrown {@code failure} in its own handling of a client's input. */
@@ -60,8 +65,8 @@ public final class Stacks {
   /** Whether the current handler has been called with the data of a socket or a WebSocket. */
   public static boolean isReadingSocket() {
     return current().stream()
-        .dropWhile(DISPATCH.asMatchPredicate().negate())
-        .dropWhile(DISPATCH.asMatchPredicate())
+        .dropWhile(frame -> !isDispatch(frame))
+        .dropWhile(Stacks::isDispatch)
         .limit(1)
         .anyMatch(SOCKET_READ.asMatchPredicate());
   }
@@ -84,8 +89,13 @@ public final class Stacks {
   /** The frames from the throw to the innermost handler that Vert.x has called. */
   private static List<String> handlerOf(Throwable failure) {
     return methods(failure.getStackTrace()).stream()
-        .takeWhile(DISPATCH.asMatchPredicate().negate())
+        .takeWhile(frame -> !isDispatch(frame))
         .toList();
+  }
+
+  private static boolean isDispatch(String frame) {
+    return frame.startsWith("io.vertx.core.")
+        && DISPATCH_FRAMES.computeIfAbsent(frame, first -> DISPATCH.matcher(first).matches());
   }
 
   private static List<String> current() {

@@ -30,6 +30,7 @@ import dev.vertxmesh.runtime.Journal;
 import dev.vertxmesh.runtime.Scheduler;
 import dev.vertxmesh.runtime.StateReporter;
 import dev.vertxmesh.runtime.StatusWaiters;
+import dev.vertxmesh.serving.Recorder;
 import dev.vertxmesh.settings.MeshSettings;
 import io.vertx.core.Future;
 import io.vertx.core.Promise;
@@ -312,7 +313,7 @@ final class ActorGroup implements Recipients, SpawnedActors.Listener {
    * reported, because the reply already implies it.
    */
   void start(SpawnActors command, ActorType type) {
-    SpawnedActors spawn = new SpawnedActors(agent, new Spawn(command, type), rooms, this);
+    SpawnedActors spawn = newSpawn(command, type);
     spawns.add(spawn);
     promote(spawn, command);
     spawn.deploy();
@@ -323,7 +324,7 @@ final class ActorGroup implements Recipients, SpawnedActors.Listener {
    * group. They may run before {@code adopt} does, on the agent's context.
    */
   void startAhead(SpawnActors command, ActorType type, Runnable adopt) {
-    SpawnedActors spawn = new SpawnedActors(agent, new Spawn(command, type), rooms, this);
+    SpawnedActors spawn = newSpawn(command, type);
     Runnable observe = spawn.deployAhead();
     agent
         .context()
@@ -334,6 +335,16 @@ final class ActorGroup implements Recipients, SpawnedActors.Listener {
               promote(spawn, command);
               observe.run();
             });
+  }
+
+  /** The verdict on an update needs the traffic of each spawn. Keys have none, and many spawns. */
+  private SpawnedActors newSpawn(SpawnActors request, ActorType type) {
+    Spawn spawn = new Spawn(request, type);
+    Recorder recorder =
+        spawn.hasKeys() && !ranks().isEmpty()
+            ? spawnOf(ranks().first()).endpoints().recorder()
+            : new Recorder();
+    return new SpawnedActors(agent, spawn, rooms, recorder, this);
   }
 
   /** Drains and stops the broken actors whose successors run. */
@@ -375,7 +386,7 @@ final class ActorGroup implements Recipients, SpawnedActors.Listener {
       }
     }
     requireNewer(request);
-    SpawnedActors successor = new SpawnedActors(agent, new Spawn(request, type), rooms, this);
+    SpawnedActors successor = newSpawn(request, type);
     spawns.add(successor);
     settled = false;
     Future<Void> outcome =

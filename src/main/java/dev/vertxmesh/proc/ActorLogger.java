@@ -7,7 +7,7 @@ import dev.vertxmesh.model.Cause.ExceptionInfo;
 import dev.vertxmesh.model.GuardedThrowables;
 import dev.vertxmesh.model.LogText;
 import dev.vertxmesh.model.Ranks;
-import dev.vertxmesh.proc.Outage.Verdict;
+import dev.vertxmesh.proc.LocalOutage.Verdict;
 import dev.vertxmesh.protocol.ControllerMessages.StopMesh;
 import dev.vertxmesh.protocol.OfferKind;
 import io.vertx.core.Context;
@@ -24,7 +24,7 @@ import org.slf4j.event.Level;
 /**
  * Logs what happens to the actors of one agent, for the author of those verticles. A client can
  * repeat bad input at any rate, so the exceptions of a burst are counted instead of being logged
- * one by one. So are those of an {@link Outage}. Thread-safe.
+ * one by one. So are those of an {@link LocalOutage}. Thread-safe.
  */
 final class ActorLogger {
 
@@ -36,7 +36,7 @@ final class ActorLogger {
 
   private final Context agent;
   private final Map<String, Burst> burstsByMesh = new HashMap<>();
-  private Optional<Outage> outage = Optional.empty();
+  private Optional<LocalOutage> outage = Optional.empty();
 
   private record Location(String type, List<String> stack) {
     static Location of(Cause cause) {
@@ -137,8 +137,8 @@ final class ActorLogger {
     }
   }
 
-  private synchronized boolean isInOutage() {
-    return outage.filter(Outage::hasBegun).isPresent();
+  synchronized boolean isInOutage() {
+    return outage.filter(LocalOutage::hasBegun).isPresent();
   }
 
   /** Logs {@code text} after the name of the ranks, unless warnings of that kind are frequent. */
@@ -193,7 +193,7 @@ final class ActorLogger {
 
   private synchronized Verdict note(Spawn spawn, int rank, boolean down, Cause cause) {
     if (outage.isEmpty()) {
-      outage = Optional.of(new Outage(Instant.now(), System::nanoTime));
+      outage = Optional.of(new LocalOutage(Instant.now(), System::nanoTime));
       agent.runOnContext(turn -> watchOutage());
     }
     String mesh = spawn.request().mesh();
@@ -202,7 +202,7 @@ final class ActorLogger {
     boolean hadBegun = isInOutage();
     Verdict verdict = outage.get().onException(mesh, rank, down, origin, cause.message());
     if (!hadBegun && isInOutage()) {
-      LOG.warn(Outage.BEGINNING);
+      LOG.warn(LocalOutage.BEGINNING);
       // The outage has counted what they have omitted.
       burstsByMesh.values().forEach(Burst::reset);
     }
@@ -210,11 +210,11 @@ final class ActorLogger {
   }
 
   private void watchOutage() {
-    agent.owner().setTimer(Outage.TICK.toMillis(), timer -> onTick());
+    agent.owner().setTimer(LocalOutage.TICK.toMillis(), timer -> onTick());
   }
 
   private synchronized void onTick() {
-    Outage watched = outage.orElseThrow();
+    LocalOutage watched = outage.orElseThrow();
     watched.onTick().ifPresent(summary -> LOG.warn("{}", summary));
     if (!watched.isOver()) {
       watchOutage();

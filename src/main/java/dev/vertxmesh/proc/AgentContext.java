@@ -17,6 +17,7 @@ import java.util.function.Consumer;
  *
  * @param forActors the Vertx that actors get
  * @param context owns the state of the agent
+ * @param queue runs tasks on that context
  * @param host the host that has launched this proc, if any
  * @param loops watches the event loops that carry actors
  * @param fatalError completed with a description of the error that has made this JVM unreliable
@@ -27,6 +28,7 @@ record AgentContext(
     Vertx vertx,
     SupervisedVertx forActors,
     Context context,
+    AgentQueue queue,
     Settings settings,
     String proc,
     Optional<String> host,

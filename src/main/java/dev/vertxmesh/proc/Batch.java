@@ -96,6 +96,6 @@ final class Batch<T> {
   private void flushOutcomes() {
     List<Outcome<T>> chunk = outcomes;
     outcomes = new ArrayList<>();
-    agent.context().runOnContext(turn -> report.accept(chunk));
+    agent.queue().add(() -> report.accept(chunk));
   }
 }

@@ -108,6 +108,7 @@ public final class ProcAgent extends AgentVerticle {
   private ProcRegistration directory = ProcRegistration.none();
   private EventLoopMonitor loops;
   private LeaseMonitor leases;
+  private ActorLogger log;
   private ActorHost actors;
   private InboundLinks links;
   private ActionConsumer consumer;
@@ -254,18 +255,20 @@ public final class ProcAgent extends AgentVerticle {
             proc(),
             (controller, hang) -> report(client, controller, hang),
             actor -> SupervisedActor.recorderOf(actor, context));
+    log = new ActorLogger(context);
     Promise<String> fatalError = Promise.promise();
     AgentContext agent =
         new AgentContext(
             vertx,
             new SupervisedVertx(vertx, forDeployments),
             context,
+            new AgentQueue(context),
             settings,
             proc(),
             options.bootstrap().map(ProcBootstrap::host),
             client,
             loops,
-            new ActorLogger(context),
+            log,
             fatalError,
             new ControllerCalls(
                 client,
@@ -312,7 +315,7 @@ public final class ProcAgent extends AgentVerticle {
     Duration askTimeout = settings.get(MeshSettings.ASK_TIMEOUT);
     consumer =
         ActionConsumer.at(vertx, address())
-            .auditLevel(routineLevel())
+            .auditLevel(this::auditLevel)
             .maxBodySize(settings.get(MeshSettings.MESSAGE_LIMIT))
             .on(
                 Action.SPAWN_ACTORS,
@@ -382,6 +385,12 @@ public final class ProcAgent extends AgentVerticle {
   /** The log of an application is about its verticles, not about this agent. */
   private Level routineLevel() {
     return options.offers().isPresent() ? Level.DEBUG : Level.INFO;
+  }
+
+  /** In an outage, each restart is a command, and so is the stop of each restarted actor. */
+  private Level auditLevel(Action action) {
+    boolean perRank = action == Action.SPAWN_ACTORS || action == Action.STOP_ACTORS;
+    return perRank && log.isInOutage() ? Level.DEBUG : routineLevel();
   }
 
   private RegistrationKeeper registrationKeeper() {

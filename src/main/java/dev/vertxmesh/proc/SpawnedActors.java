@@ -114,7 +114,8 @@ final class SpawnedActors implements SupervisedActor.Supervisor {
     DrainingInbox onSelfCall(int rank);
   }
 
-  SpawnedActors(AgentContext agent, Spawn spawn, WaitingRooms rooms, Listener listener) {
+  SpawnedActors(
+      AgentContext agent, Spawn spawn, WaitingRooms rooms, Recorder recorder, Listener listener) {
     this.agent = agent;
     this.spawn = spawn;
     this.rooms = rooms;
@@ -136,6 +137,8 @@ final class SpawnedActors implements SupervisedActor.Supervisor {
             agent.settings(),
             spawn.service(),
             secrets,
+            first,
+            recorder,
             this::receiver,
             this::onListenFailure);
     this.drain =
@@ -463,11 +466,14 @@ final class SpawnedActors implements SupervisedActor.Supervisor {
       return;
     }
     markTerminated(failed, event);
-    onAgent(
-        () -> {
-          agent.log().failed(spawn, rank, cause, failure);
-          undeploy(failed);
-        });
+    // Its stop deadline has begun, so it does not wait behind the other failures.
+    agent
+        .context()
+        .runOnContext(
+            turn -> {
+              agent.log().failed(spawn, rank, cause, failure);
+              undeploy(failed);
+            });
   }
 
   // Stopping
@@ -738,7 +744,7 @@ final class SpawnedActors implements SupervisedActor.Supervisor {
   }
 
   private void onAgent(Runnable task) {
-    agent.context().runOnContext(turn -> task.run());
+    agent.queue().add(task);
   }
 
   private <T> Future<T> onAgent(Future<T> outcome) {

@@ -75,7 +75,7 @@ public final class ActionConsumer implements Endpoint {
   private final Map<Action, Consumer<Message<Object>>> handlers = new EnumMap<>(Action.class);
   private final List<MessageConsumer<Object>> consumers = new CopyOnWriteArrayList<>();
   private long limit = Long.MAX_VALUE;
-  private Level auditLevel = Level.INFO;
+  private Function<Action, Level> auditLevel = any -> Level.INFO;
   private Future<Void> reopening = Future.succeededFuture();
 
   private final LatestControllers controllers = new LatestControllers();
@@ -97,7 +97,7 @@ public final class ActionConsumer implements Endpoint {
   }
 
   /** Sets the level at which commands are written to the {@link Audit} log. */
-  public ActionConsumer auditLevel(Level level) {
+  public ActionConsumer auditLevel(Function<Action, Level> level) {
     auditLevel = level;
     return this;
   }
@@ -126,7 +126,7 @@ public final class ActionConsumer implements Endpoint {
             String sender = message.headers().get(Headers.FROM);
             // A host that leaves asks each of its meshes. The command behind that has its own line.
             Audit.log(
-                action == Action.LEAVE_HOST ? Level.DEBUG : auditLevel,
+                action == Action.LEAVE_HOST ? Level.DEBUG : auditLevel.apply(action),
                 action.text() + order.describe() + " at " + address,
                 sender == null ? "an unknown node" : "node " + sender,
                 result);

@@ -33,6 +33,7 @@ import java.util.Optional;
 import java.util.function.Consumer;
 import java.util.function.IntFunction;
 import java.util.function.IntPredicate;
+import java.util.function.Predicate;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -56,6 +57,7 @@ public final class EventPublisher {
   private final Consumer<EncodedMessage> topicPublisher;
   private final String localHubAddress;
   private final Level routineLevel;
+  private final Predicate<Level> isRare;
   private final Supplier<Level> exceptionLevel;
   private Optional<IntFunction<String>> keys = Optional.empty();
   private IntPredicate isNamed = rank -> true;
@@ -87,9 +89,12 @@ public final class EventPublisher {
       // run.
       this.routineLevel = Level.DEBUG;
       this.exceptionLevel = () -> Level.DEBUG;
+      // Hundreds of singletons that fail together are as many meshes, none of which has an outage.
+      this.isRare = level -> scope.spec().isKeyed() || scope.node().lines().admits(level.name());
     } else {
       this.routineLevel = Level.INFO;
       this.exceptionLevel = () -> unlessFrequent(Level.WARN);
+      this.isRare = level -> true;
     }
   }
 
@@ -263,7 +268,9 @@ public final class EventPublisher {
 
   /** The level of a line about some ranks. Most lines of an {@link Outage} are left to it. */
   public Level ofRankLine(Level level) {
-    return effective(level) == Level.DEBUG || rankLinesLeft-- > 0 ? level : Level.DEBUG;
+    return effective(level) == Level.DEBUG || (rankLinesLeft-- > 0 && isRare.test(level))
+        ? level
+        : Level.DEBUG;
   }
 
   void limitRankLines(boolean limited) {

@@ -1,5 +1,6 @@
 package dev.vertxmesh.controller.port;
 
+import dev.vertxmesh.logging.LineLimiter;
 import dev.vertxmesh.model.MeshEvent;
 import dev.vertxmesh.protocol.ControllerMessages.SpawnMesh;
 import dev.vertxmesh.protocol.MeshState;
@@ -33,6 +34,9 @@ public interface ControllerNode {
   AgentMetrics metrics();
 
   RankCensus census();
+
+  /** Limits the lines that all controllers of this node log together. */
+  LineLimiter lines();
 
   /** Returns the cleaner of this node, which starts with these settings unless it is running. */
   OrphanCleaner orphans(Settings settings);

@@ -61,10 +61,10 @@ public final class Isolation {
   public static boolean isProbablyInput(Throwable failure) {
     return Units.isInUnit()
         ? Units.isInput()
-        : !Stacks.isFromTimer(failure)
-            && Caller.current()
+        : Caller.current()
                 .filter(actor -> !actor.staysAvailable() && owesAnswers(actor))
-                .isPresent();
+                .isPresent()
+            && !Stacks.isFromTimer(failure);
   }
 
   private static boolean owesAnswers(Caller actor) {

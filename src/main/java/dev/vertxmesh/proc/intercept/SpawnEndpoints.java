@@ -49,8 +49,12 @@ public final class SpawnEndpoints {
   private final BiConsumer<Integer, Throwable> reporter;
   private final Map<Integer, Endpoints> endpoints = new ConcurrentHashMap<>();
   private final Map<Integer, HealthProbe> probes = new HashMap<>();
-  private final Recorder recorder = new Recorder();
+  private final Recorder recorder;
+  private final int first;
+
+  /** By rank, counted from {@link #first}. */
   private final BitSet deployed = new BitSet();
+
   private Optional<Scraper> scraper = Optional.empty();
   private volatile boolean withdrawn;
 
@@ -59,6 +63,8 @@ public final class SpawnEndpoints {
       Settings settings,
       Optional<ServiceDefinition> service,
       Secrets secrets,
+      int first,
+      Recorder recorder,
       IntFunction<Receiver> receivers,
       BiConsumer<Integer, Throwable> reporter) {
     this.vertx = vertx;
@@ -69,6 +75,8 @@ public final class SpawnEndpoints {
     Duration byDefault = Deadlines.forAnswers(settings.get(MeshSettings.ACTOR_SPAWN_MAX_IDLE));
     this.startTimeout = service.flatMap(own -> OptionTable.START_TIMEOUT.of(own)).orElse(byDefault);
     this.secrets = secrets;
+    this.first = first;
+    this.recorder = recorder;
     this.receivers = receivers;
     this.reporter = reporter;
   }
@@ -84,7 +92,7 @@ public final class SpawnEndpoints {
   private Endpoints create(int rank) {
     synchronized (deployed) {
       return new Endpoints(
-          deployed.get(rank),
+          deployed.get(rank - first),
           healthPath.isPresent(),
           recorder,
           receivers.apply(rank),
@@ -138,7 +146,7 @@ public final class SpawnEndpoints {
   /** Completes, on any thread, when a deployed actor serves requests and its health path passes. */
   public Future<?> ready(int rank, boolean needsServer) {
     synchronized (deployed) {
-      deployed.set(rank);
+      deployed.set(rank - first);
     }
     Future<Void> serving =
         endpoints.containsKey(rank) ? of(rank).ready(needsServer) : Future.succeededFuture();
@@ -202,7 +210,8 @@ public final class SpawnEndpoints {
       Map<SpawnEndpoints, Ranks> spawns,
       boolean withEvidence,
       Function<Recorder, Optional<Duration>> blocked) {
-    List<Recorder> recorders = spawns.keySet().stream().map(SpawnEndpoints::recorder).toList();
+    List<Recorder> recorders =
+        spawns.keySet().stream().map(SpawnEndpoints::recorder).distinct().toList();
     List<Endpoints> actors = new ArrayList<>();
     spawns.forEach((spawn, ranks) -> actors.addAll(spawn.existing(ranks).values()));
     List<Integer> ports =

@@ -17,6 +17,9 @@ abstract class Held {
   /** How long a running successor has to register the address, or to listen on the port. */
   private static final Duration LIMIT_BESIDE_SUCCESSOR = Duration.ofSeconds(2);
 
+  private static final long MAX_TICKS = LIMIT.dividedBy(TICK);
+  private static final long MAX_TICKS_BESIDE_SUCCESSOR = LIMIT_BESIDE_SUCCESSOR.dividedBy(TICK);
+
   private int ticks;
   private int ticksBesideSuccessor;
 
@@ -24,8 +27,7 @@ abstract class Held {
   final synchronized boolean isOverdue(boolean successorRuns) {
     ticks++;
     ticksBesideSuccessor += successorRuns && !isClaimed() ? 1 : 0;
-    return ticks > LIMIT.dividedBy(TICK)
-        || ticksBesideSuccessor > LIMIT_BESIDE_SUCCESSOR.dividedBy(TICK);
+    return ticks > MAX_TICKS || ticksBesideSuccessor > MAX_TICKS_BESIDE_SUCCESSOR;
   }
 
   final synchronized void onProgress() {

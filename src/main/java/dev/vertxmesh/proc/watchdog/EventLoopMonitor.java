@@ -263,7 +263,7 @@ public final class EventLoopMonitor implements AutoCloseable {
       return;
     }
     BlockedLoop blocked =
-        BlockedLoop.on(thread, loop.context().map(actors()::get), ranks, loop.limit());
+        BlockedLoop.on(thread, loop.blockingContext().map(actors()::get), ranks, loop.limit());
     if (blocked.blocker().filter(actor -> actor.spawn().mayBlock(actor.rank())).isPresent()) {
       LOG.warn("{}, which is still starting; {}", blocked.message(), startLimit);
       report(blocked.warnings(proc));

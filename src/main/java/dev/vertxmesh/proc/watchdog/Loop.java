@@ -88,6 +88,17 @@ final class Loop {
   }
 
   /**
+   * As {@link #context}, unless that handler has only just begun. An event loop that is merely
+   * behind may have been seen between two handlers, and the next one is not to blame.
+   */
+  Optional<Context> blockingContext() {
+    Optional<Context> running = context();
+    boolean isNew =
+        eventLoop.flatMap(Threads::taskTime).filter(time -> time.compareTo(limit) < 0).isPresent();
+    return isNew ? Optional.empty() : running;
+  }
+
+  /**
    * Checks whether it has answered, and pings it again if so.
    *
    * @param locallyStalled whether a missing answer does not count, because this JVM was frozen

@@ -141,12 +141,15 @@ final class OutageFleet implements AutoCloseable {
         .toList();
   }
 
-  /** Waits until the log of a JVM has the beginning, the cause and the end of the outage. */
-  void awaitIncidentInLog(Node node) {
+  /** Waits until the logs have the beginning, the cause and the end of the outage. */
+  private void awaitIncidentInLogs() {
     fleet.await(
         () ->
-            assertThat(String.join("\n", log(node)))
-                .containsSubsequence("An outage has begun", "is over", "has no broker"));
+            assertThat(fleet.nodes())
+                .map(node -> String.join("\n", log(node)))
+                .allMatch(
+                    log -> log.contains("An outage has begun") && log.contains("has no broker"))
+                .anyMatch(log -> log.contains("is over after")));
   }
 
   void assertQuietLog(Node node) {
@@ -175,7 +178,7 @@ final class OutageFleet implements AutoCloseable {
 
   /** Checks all that holds while no JVM joins or leaves. */
   void assertNothingElseNoticed() {
-    fleet.nodes().forEach(this::awaitIncidentInLog);
+    awaitIncidentInLogs();
     assertBystandersServed();
     assertThat(since(Bystanders.SINGLETON, Kind.STARTED)).as("restarts of the singleton").isEmpty();
     assertThat(since(Bystanders.SERVER, Kind.HEALTHY)).as("restarts of the server").isEmpty();

@@ -23,6 +23,9 @@ class SingleJvmOutageIT {
 
   private static final int KEYS = 20_000;
 
+  /** With the job of the bystanders, they reach the limit. */
+  private static final int JOBS = 999;
+
   private OutageFleet outage;
 
   @BeforeEach
@@ -78,21 +81,21 @@ class SingleJvmOutageIT {
   @Test
   void jobsFailTogether() throws IOException {
     Node node = outage.start("a").get(0);
-    outage.execute(node, "jobs 1000");
-    outage.execute(node, "subscribe 1000");
+    outage.execute(node, "jobs " + JOBS);
+    outage.execute(node, "subscribe " + JOBS);
 
     outage.breakBroker(Fault.START_FAILS, true);
     outage.awaitRuns(1);
     node.send("trigger");
     outage.execute(node, "state client-0");
-    outage.fleet.await(() -> assertEachReportedOnce(1_000));
+    outage.fleet.await(() -> assertEachReportedOnce(JOBS));
     outage.restoreBroker();
     outage.awaitRuns(1);
     outage.execute(node, "trigger");
-    outage.execute(node, "stop client-999");
+    outage.execute(node, "stop client-0");
 
     outage.assertNothingElseNoticed();
-    assertEachReportedOnce(1_000);
+    assertEachReportedOnce(JOBS);
   }
 
   private Node startKeys(int keys) {

@@ -2,8 +2,9 @@ package dev.vertxmesh.proc;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.vertxmesh.model.FrequentCauses;
 import dev.vertxmesh.model.Ranks;
-import dev.vertxmesh.proc.Outage.Verdict;
+import dev.vertxmesh.proc.LocalOutage.Verdict;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
@@ -11,16 +12,18 @@ import java.util.Optional;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
-class OutageTest {
+class LocalOutageTest {
+
+  private static final int FEW = FrequentCauses.OUTAGE - 1;
 
   private Duration now = Duration.ZERO;
-  private final Outage outage = new Outage(Instant.EPOCH, () -> now.toNanos());
+  private final LocalOutage outage = new LocalOutage(Instant.EPOCH, () -> now.toNanos());
 
   @Test
   void fewVerticlesAreNoOutageHoweverOftenTheyFail() {
     for (int round = 0; round < 100; round++) {
-      assertThat(fail("devices", Outage.THRESHOLD, "lost")).containsOnly(Verdict.SINGLE);
-      assertThat(outage.onRecovered("devices", Ranks.range(0, Outage.THRESHOLD))).isFalse();
+      assertThat(fail("devices", FEW, "lost")).containsOnly(Verdict.SINGLE);
+      assertThat(outage.onRecovered("devices", Ranks.range(0, FEW))).isFalse();
     }
 
     assertThat(tick()).isEmpty();
@@ -30,13 +33,15 @@ class OutageTest {
 
   @Test
   void namesItsCausesAndItsEnd() {
-    assertThat(fail("devices", 1_000, "lost")).filteredOn(Verdict.COUNTED::equals).hasSize(990);
+    assertThat(fail("devices", 1_000, "lost"))
+        .filteredOn(Verdict.COUNTED::equals)
+        .hasSize(1_000 - FEW);
     assertThat(fail("devices", 300, "refused")).containsOnlyOnce(Verdict.NEW_CAUSE);
     String causes = "Of 1300 failures, most are: 1000 like \"lost 0\"; 300 like \"refused 0\"";
 
     assertThat(tick())
         .contains(
-            "The outage since 1970-01-01T00:00:00Z continues: 1000 verticles of devices are down. "
+            "The outage since 1970-01-01T00:00:00Z continues: 1000 of its verticles (devices) have not returned to this JVM. "
                 + causes);
     assertThat(outage.onRecovered("devices", Ranks.range(0, 1_000))).isTrue();
     assertThat(tick()).isEmpty();
@@ -47,7 +52,7 @@ class OutageTest {
   @Test
   void oneDayHasFewSummaries() {
     long summaries =
-        IntStream.range(0, (int) Duration.ofDays(1).dividedBy(Outage.TICK))
+        IntStream.range(0, (int) Duration.ofDays(1).dividedBy(LocalOutage.TICK))
             .mapToObj(
                 any -> {
                   fail("devices", 20, "refused");
@@ -80,8 +85,20 @@ class OutageTest {
       tick();
     }
 
-    assertThat(now).isBetween(Duration.ofMinutes(5), Duration.ofMinutes(6));
-    assertThat(outage.end()).contains("100 verticles of devices are down here, but no longer fail");
+    assertThat(now).isBetween(Duration.ofMinutes(2), Duration.ofMinutes(3));
+    assertThat(outage.end()).contains("100 of its verticles (devices) have not returned");
+  }
+
+  @Test
+  void isOverWhenOnlyAFewKeepFailing() {
+    fail("devices", 1_000, "lost");
+    outage.onRecovered("devices", Ranks.range(FEW, 1_000));
+    tick();
+
+    fail("devices", FEW, "refused");
+    tick();
+
+    assertThat(outage.isOver()).isTrue();
   }
 
   private List<Verdict> fail(String mesh, int ranks, String origin) {
@@ -91,7 +108,7 @@ class OutageTest {
   }
 
   private Optional<String> tick() {
-    now = now.plus(Outage.TICK);
+    now = now.plus(LocalOutage.TICK);
     return outage.onTick();
   }
 }

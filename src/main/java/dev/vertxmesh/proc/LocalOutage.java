@@ -1,5 +1,6 @@
 package dev.vertxmesh.proc;
 
+import dev.vertxmesh.model.FrequentCauses;
 import dev.vertxmesh.model.LogText;
 import dev.vertxmesh.model.Ranks;
 import dev.vertxmesh.settings.DurationText;
@@ -21,20 +22,17 @@ import java.util.stream.Collectors;
  * watches from a first failure on, and is dropped when it {@linkplain #isOver is over}, usually
  * without having begun. Not thread-safe.
  */
-final class Outage {
+final class LocalOutage {
 
   /** The time between the calls of {@link #onTick}. */
   static final Duration TICK = Duration.ofSeconds(10);
 
-  /** An outage begins when more verticles than this fail between two ticks. */
-  static final int THRESHOLD = 10;
-
   static final String BEGINNING =
-      "An outage has begun: more than %s verticles have failed within %s s. Their further failures and restarts are summarized"
-          .formatted(THRESHOLD, TICK.toSeconds());
+      "An outage has begun in this JVM: %s verticles have failed within %s s. Their further failures and restarts are summarized"
+          .formatted(FrequentCauses.OUTAGE, TICK.toSeconds());
 
   /** A verticle that has moved or was removed never starts here, so the wait needs a limit. */
-  private static final Duration MAX_QUIET = Duration.ofMinutes(5);
+  private static final Duration MAX_QUIET = Duration.ofMinutes(2);
 
   private static final int MAX_CAUSES = 10;
   private static final int LISTED_CAUSES = 3;
@@ -59,17 +57,20 @@ final class Outage {
   private final Map<String, BitSet> downByMesh = new HashMap<>();
   private final Map<Object, Tally> causes = new HashMap<>();
 
-  /** The verticles that have begun to fail since the last tick, up to one beyond the threshold. */
+  /** The verticles that have begun to fail since the last tick, until they make an outage. */
   private final Set<Verticle> fresh = new HashSet<>();
 
   private boolean begun;
+  private boolean over;
   private boolean wasSpreading;
   private long latest;
   private long failures;
+  private long summarized;
+  private int downAtTick;
   private int ticks;
   private int quietTicks;
 
-  Outage(Instant firstFailure, LongSupplier nanos) {
+  LocalOutage(Instant firstFailure, LongSupplier nanos) {
     this.since = firstFailure.truncatedTo(ChronoUnit.SECONDS);
     this.nanos = nanos;
     this.first = nanos.getAsLong();
@@ -109,7 +110,7 @@ final class Outage {
   }
 
   private boolean isSpreading() {
-    return fresh.size() > THRESHOLD;
+    return fresh.size() >= FrequentCauses.OUTAGE;
   }
 
   /** Returns whether the cause is new, and there was room for it. */
@@ -140,41 +141,38 @@ final class Outage {
 
   /** Returns a summary if one is due. The time between them doubles, so that they stay few. */
   Optional<String> onTick() {
+    int down = downByMesh.values().stream().mapToInt(BitSet::cardinality).sum();
+    boolean settled = down == 0 || (down < FrequentCauses.OUTAGE && down == downAtTick);
+    downAtTick = down;
     wasSpreading = isSpreading();
     fresh.clear();
-    ticks++;
-    quietTicks++;
-    if (isOver() || Integer.bitCount(ticks) > 1) {
+    over = !begun || (settled && !wasSpreading) || ++quietTicks > MAX_QUIET.dividedBy(TICK);
+    if (over || Integer.bitCount(++ticks) > 1 || failures == summarized) {
       return Optional.empty();
     }
+    summarized = failures;
     return Optional.of("The outage since %s continues: %s. %s".formatted(since, down(), causes()));
   }
 
-  /** Whether, at a tick, there is nothing left to watch. */
+  /** Whether the latest tick has left nothing to watch. */
   boolean isOver() {
-    return !begun
-        || (downByMesh.isEmpty() && !wasSpreading)
-        || quietTicks > MAX_QUIET.dividedBy(TICK);
+    return over;
   }
 
   String end() {
-    String rest =
-        downByMesh.isEmpty()
-            ? "all its verticles work again"
-            : down() + " here, but no longer fail. They have moved, were stopped, or still wait";
+    Duration length = Duration.ofNanos(latest - first);
     return "The outage since %s is over after %s: %s. %s"
-        .formatted(
-            since, DurationText.formatForDisplay(Duration.ofNanos(latest - first)), rest, causes());
+        .formatted(since, DurationText.formatForDisplay(length), down(), causes());
   }
 
+  /** A verticle that has not returned may run in another JVM, which only its controller knows. */
   private String down() {
-    if (downByMesh.isEmpty()) {
-      return "no verticle is down";
-    }
-    return "%s verticles of %s are down"
-        .formatted(
-            downByMesh.values().stream().mapToInt(BitSet::cardinality).sum(),
-            LogText.firstOf(downByMesh.keySet().stream().sorted(), downByMesh.size()));
+    return downByMesh.isEmpty()
+        ? "all its verticles work again"
+        : "%s of its verticles (%s) have not returned to this JVM"
+            .formatted(
+                downAtTick,
+                LogText.firstOf(downByMesh.keySet().stream().sorted(), downByMesh.size()));
   }
 
   private String causes() {
