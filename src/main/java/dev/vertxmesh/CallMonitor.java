@@ -6,7 +6,7 @@ import dev.vertxmesh.platform.CloseHooks;
 import dev.vertxmesh.platform.MessageSpans;
 import dev.vertxmesh.proc.intercept.Caller;
 import dev.vertxmesh.protocol.RemoteFailure;
-import dev.vertxmesh.protocol.TypedInterface.Operation;
+import dev.vertxmesh.protocol.typed.TypedInterface.Operation;
 import dev.vertxmesh.runtime.AgentMetrics.CallMetrics;
 import dev.vertxmesh.runtime.AgentMetrics.CallOutcome;
 import io.vertx.core.Context;

@@ -14,7 +14,7 @@ import dev.vertxmesh.MeshOptions;
 import dev.vertxmesh.arbiter.Arbiter;
 import dev.vertxmesh.model.Extent;
 import dev.vertxmesh.model.FailureKind;
-import dev.vertxmesh.protocol.TypedInterface;
+import dev.vertxmesh.protocol.typed.TypedInterface;
 import dev.vertxmesh.settings.EscapeAction;
 import dev.vertxmesh.testing.TestMesh;
 import io.vertx.core.Deployable;

@@ -9,7 +9,7 @@ import dev.vertxmesh.MeshContext;
 import dev.vertxmesh.MeshException;
 import dev.vertxmesh.model.FailureKind;
 import dev.vertxmesh.protocol.LogLines;
-import dev.vertxmesh.protocol.TypedInterface;
+import dev.vertxmesh.protocol.typed.TypedInterface;
 import io.vertx.core.Future;
 import io.vertx.core.Vertx;
 import io.vertx.core.eventbus.DeliveryOptions;

@@ -1,4 +1,4 @@
-package dev.vertxmesh.protocol;
+package dev.vertxmesh.protocol.typed;
 
 import dev.vertxmesh.platform.ApplicationTypes;
 import java.lang.reflect.Field;

@@ -1,4 +1,4 @@
-package dev.vertxmesh.protocol;
+package dev.vertxmesh.protocol.typed;
 
 import static org.assertj.core.api.Assertions.assertThat;
 

@@ -1,4 +1,4 @@
-package dev.vertxmesh.protocol;
+package dev.vertxmesh.protocol.typed;
 
 import com.fasterxml.jackson.annotation.JsonTypeInfo;
 import com.fasterxml.jackson.databind.BeanDescription;

@@ -1,9 +1,9 @@
-package dev.vertxmesh.protocol;
+package dev.vertxmesh.protocol.typed;
 
 import com.fasterxml.jackson.databind.JavaType;
 import com.fasterxml.jackson.databind.type.TypeFactory;
-import dev.vertxmesh.protocol.Layouts.Layout;
-import dev.vertxmesh.protocol.Layouts.Slot;
+import dev.vertxmesh.protocol.typed.Layouts.Layout;
+import dev.vertxmesh.protocol.typed.Layouts.Slot;
 import io.vertx.core.MultiMap;
 import io.vertx.core.buffer.Buffer;
 import io.vertx.core.json.JsonArray;

@@ -1,6 +1,8 @@
-package dev.vertxmesh.protocol;
+package dev.vertxmesh.protocol.typed;
 
 import dev.vertxmesh.model.LogText;
+import dev.vertxmesh.protocol.FailureDetails;
+import dev.vertxmesh.protocol.RemoteFailure;
 import java.lang.reflect.Method;
 import java.lang.reflect.Modifier;
 import java.util.Arrays;

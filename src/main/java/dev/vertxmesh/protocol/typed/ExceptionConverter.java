@@ -1,6 +1,7 @@
-package dev.vertxmesh.protocol;
+package dev.vertxmesh.protocol.typed;
 
 import dev.vertxmesh.platform.ExceptionAccess;
+import dev.vertxmesh.protocol.RemoteFailure;
 import io.vertx.core.json.JsonObject;
 import java.lang.invoke.MethodType;
 import java.lang.invoke.VarHandle;

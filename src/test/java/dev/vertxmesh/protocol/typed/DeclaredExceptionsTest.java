@@ -1,9 +1,12 @@
-package dev.vertxmesh.protocol;
+package dev.vertxmesh.protocol.typed;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.vertxmesh.model.Cause.ExceptionInfo;
 import dev.vertxmesh.model.Secrets;
+import dev.vertxmesh.protocol.FailureDetails;
+import dev.vertxmesh.protocol.Json;
+import dev.vertxmesh.protocol.RemoteFailure;
 import io.vertx.core.Future;
 import io.vertx.core.eventbus.ReplyException;
 import io.vertx.core.eventbus.ReplyFailure;

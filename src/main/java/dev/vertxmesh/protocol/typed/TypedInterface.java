@@ -1,7 +1,8 @@
-package dev.vertxmesh.protocol;
+package dev.vertxmesh.protocol.typed;
 
 import com.fasterxml.jackson.databind.JavaType;
 import dev.vertxmesh.platform.ApplicationTypes;
+import dev.vertxmesh.protocol.Action;
 import io.vertx.core.Future;
 import io.vertx.core.json.JsonArray;
 import java.lang.reflect.Method;

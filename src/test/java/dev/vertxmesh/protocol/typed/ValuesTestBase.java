@@ -1,10 +1,10 @@
-package dev.vertxmesh.protocol;
+package dev.vertxmesh.protocol.typed;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
 
-import dev.vertxmesh.protocol.Travel.Route;
-import dev.vertxmesh.protocol.TypedInterface.Operation;
+import dev.vertxmesh.protocol.typed.Travel.Route;
+import dev.vertxmesh.protocol.typed.TypedInterface.Operation;
 import io.vertx.core.json.JsonArray;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.TestInstance;

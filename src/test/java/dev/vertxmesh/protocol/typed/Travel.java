@@ -1,6 +1,8 @@
-package dev.vertxmesh.protocol;
+package dev.vertxmesh.protocol.typed;
 
-import dev.vertxmesh.protocol.TypedInterface.Operation;
+import dev.vertxmesh.protocol.Payload;
+import dev.vertxmesh.protocol.Payloads;
+import dev.vertxmesh.protocol.typed.TypedInterface.Operation;
 import io.vertx.core.Vertx;
 import io.vertx.core.json.JsonArray;
 

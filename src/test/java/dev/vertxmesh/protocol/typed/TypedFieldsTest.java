@@ -1,4 +1,4 @@
-package dev.vertxmesh.protocol;
+package dev.vertxmesh.protocol.typed;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -8,7 +8,7 @@ import com.fasterxml.jackson.annotation.JsonProperty;
 import com.fasterxml.jackson.annotation.JsonValue;
 import com.fasterxml.jackson.databind.annotation.JsonSerialize;
 import com.fasterxml.jackson.databind.ser.std.ToStringSerializer;
-import dev.vertxmesh.protocol.Travel.Route;
+import dev.vertxmesh.protocol.typed.Travel.Route;
 import io.vertx.core.Future;
 import java.beans.ConstructorProperties;
 import java.util.ArrayList;

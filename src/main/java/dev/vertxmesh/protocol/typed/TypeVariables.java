@@ -1,4 +1,4 @@
-package dev.vertxmesh.protocol;
+package dev.vertxmesh.protocol.typed;
 
 import java.lang.reflect.GenericArrayType;
 import java.lang.reflect.Method;

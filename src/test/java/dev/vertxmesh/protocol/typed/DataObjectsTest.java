@@ -1,8 +1,8 @@
-package dev.vertxmesh.protocol;
+package dev.vertxmesh.protocol.typed;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.vertxmesh.protocol.Travel.Route;
+import dev.vertxmesh.protocol.typed.Travel.Route;
 import io.vertx.core.DeploymentOptions;
 import io.vertx.core.Future;
 import io.vertx.core.ThreadingModel;

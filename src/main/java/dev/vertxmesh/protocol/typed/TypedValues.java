@@ -1,4 +1,4 @@
-package dev.vertxmesh.protocol;
+package dev.vertxmesh.protocol.typed;
 
 import com.fasterxml.jackson.core.Base64Variants;
 import com.fasterxml.jackson.core.JsonParser;
@@ -14,7 +14,7 @@ import com.fasterxml.jackson.databind.json.JsonMapper;
 import com.fasterxml.jackson.databind.util.TokenBuffer;
 import com.fasterxml.jackson.datatype.jdk8.Jdk8Module;
 import dev.vertxmesh.platform.ApplicationTypes;
-import dev.vertxmesh.protocol.ValueComparison.Difference;
+import dev.vertxmesh.protocol.typed.ValueComparison.Difference;
 import java.io.IOException;
 import java.lang.reflect.Field;
 import java.lang.reflect.Method;
