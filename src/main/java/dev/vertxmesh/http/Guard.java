@@ -15,6 +15,7 @@ import io.vertx.ext.web.sstore.LocalSessionStore;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.UnaryOperator;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -119,7 +120,10 @@ final class Guard {
     } else if (passedBy.stream().anyMatch(OAuth2AuthHandler.class::isAssignableFrom)) {
       admitWithWarning(request);
     } else {
-      judgeAlone(request, alone -> {}, alone -> refuseUnlessFormLogin(request, alone));
+      judgeAlone(
+          request,
+          alone -> new GuardView(alone, request, Guard::isAuthenticationOfVertx).create(),
+          alone -> refuseUnlessFormLogin(request, alone));
     }
   }
 
@@ -137,7 +141,9 @@ final class Guard {
 
   /** Runs the guard in a new context, which has the data of the request, but not its user. */
   private void judgeAlone(
-      RoutingContext request, Handler<RoutingContext> prepare, Handler<RoutingContext> onRefusal) {
+      RoutingContext request,
+      UnaryOperator<RoutingContext> prepare,
+      Handler<RoutingContext> onRefusal) {
     Router router = Router.router(request.vertx());
     router
         .route()
@@ -145,8 +151,7 @@ final class Guard {
             alone -> {
               alone.data().putAll(request.data());
               alone.pathParams().putAll(request.pathParams());
-              prepare.handle(alone);
-              handler.handle(alone);
+              handler.handle(prepare.apply(alone));
             })
         .handler(alone -> request.put(OPERATOR, alone.user()).next())
         .failureHandler(onRefusal);
@@ -154,7 +159,7 @@ final class Guard {
   }
 
   /** The copy is stored nowhere, and takes the new id that Vert.x gives a session at a login. */
-  private static void copySession(RoutingContext request, RoutingContext alone) {
+  private static RoutingContext copySession(RoutingContext request, RoutingContext alone) {
     if (request.session() != null) {
       SessionHandler.create(LocalSessionStore.create(request.vertx(), Guard.class.getName(), 0))
           .setCookieless(true)
@@ -163,6 +168,7 @@ final class Guard {
           .data()
           .putAll(request.session().data());
     }
+    return alone;
   }
 
   private static void refuse(RoutingContext request, RoutingContext alone) {

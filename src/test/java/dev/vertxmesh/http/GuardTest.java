@@ -141,13 +141,15 @@ class GuardTest {
       case "any" -> ChainAuthHandler.any().add(APIKeyHandler.create(operators)).add(basic);
       case "all" -> ChainAuthHandler.all().add(basic).add(ChainAuthHandler.any().add(basic));
       case "wrapped" -> request -> basic.handle(request.put("area", "operations"));
+      case "session" ->
+          request -> basic.handle(request.put("staff", request.session().get("staff")));
       case "later" -> request -> vertx.setTimer(1, due -> basic.handle(request));
       default -> steps::handleContext;
     };
   }
 
   @ParameterizedTest
-  @ValueSource(strings = {"plain", "any", "all", "wrapped", "later", "router"})
+  @ValueSource(strings = {"plain", "any", "all", "wrapped", "session", "later", "router"})
   void customerNeedsThePasswordAndStaysACustomer(String kind) {
     mount("/mesh/", withPassword(kind));
     get("/login/carl");
@@ -164,6 +166,26 @@ class GuardTest {
     assertThat(get("/me").body()).isEqualTo("carl");
     assertThat(sessionIds()).isEqualTo(session);
     assertThat(warnings.list).isEmpty();
+  }
+
+  @Test
+  void guardReadsTheSessionAndTheUserBeforeItAsksForThePassword() {
+    mount(
+        "/mesh/",
+        request -> {
+          if (request.session().get("staff") == null || request.user().subject().equals("eve")) {
+            request.fail(403);
+          } else {
+            basic.handle(request);
+          }
+        });
+    get("/login/carl");
+    assertThat(get("/mesh/", OPERATOR).statusCode()).isEqualTo(403);
+    get("/staff");
+
+    assertThat(get("/mesh/").statusCode()).isEqualTo(401);
+    assertThat(get("/mesh/", OPERATOR).body()).isEqualTo("ada");
+    assertThat(get("/me").body()).isEqualTo("carl");
   }
 
   @Test

@@ -1,0 +1,62 @@
+package dev.vertxmesh.http;
+
+import io.vertx.ext.web.RoutingContext;
+import java.lang.reflect.InvocationHandler;
+import java.lang.reflect.InvocationTargetException;
+import java.lang.reflect.Method;
+import java.lang.reflect.Proxy;
+import java.util.Arrays;
+import java.util.Objects;
+import java.util.function.Predicate;
+import java.util.stream.Stream;
+
+/**
+ * A routing context without a user and a session, in which the application's own code still finds
+ * those of the request. Only the authentication handlers must not.
+ */
+record GuardView(RoutingContext alone, RoutingContext request, Predicate<Class<?>> authenticates)
+    implements InvocationHandler {
+
+  private static final StackWalker STACK =
+      StackWalker.getInstance(StackWalker.Option.RETAIN_CLASS_REFERENCE);
+
+  /** A sub-router needs all interfaces of a context, so there is no view if one is not exported. */
+  RoutingContext create() {
+    Class<?>[] interfaces =
+        Stream.<Class<?>>iterate(alone.getClass(), Objects::nonNull, Class::getSuperclass)
+            .flatMap(type -> Arrays.stream(type.getInterfaces()))
+            .distinct()
+            .toArray(Class<?>[]::new);
+    Module own = GuardView.class.getModule();
+    return Arrays.stream(interfaces)
+            .allMatch(one -> one.getModule().isExported(one.getPackageName(), own))
+        ? (RoutingContext)
+            Proxy.newProxyInstance(alone.getClass().getClassLoader(), interfaces, this)
+        : alone;
+  }
+
+  @Override
+  public Object invoke(Object view, Method method, Object[] arguments) throws Throwable {
+    try {
+      Object result = method.invoke(alone, arguments);
+      if (result == null && method.getName().matches("user|session") && !isAuthenticating()) {
+        return method.invoke(request);
+      }
+      return result == alone ? view : result;
+    } catch (InvocationTargetException thrown) {
+      throw thrown.getCause();
+    }
+  }
+
+  /** Whether the code that asks, perhaps through the context of a sub-router, authenticates. */
+  private boolean isAuthenticating() {
+    return STACK.walk(
+        frames ->
+            frames
+                .<Class<?>>map(StackWalker.StackFrame::getDeclaringClass)
+                .dropWhile(
+                    type -> type == GuardView.class || RoutingContext.class.isAssignableFrom(type))
+                .limit(1)
+                .anyMatch(authenticates));
+  }
+}
