@@ -114,7 +114,9 @@ public final class DirectDeployment implements Deployment {
       return CloseHooks.closed(context);
     }
     Context outside = outside();
-    return Contexts.call(outside, () -> verticle.undeploy(outside)).eventually(owner::close);
+    // The future of a stop may complete on any thread.
+    return Contexts.call(outside, () -> verticle.undeploy(outside))
+        .eventually(() -> Contexts.on(outside, owner::close));
   }
 
   @Override
@@ -124,13 +126,12 @@ public final class DirectDeployment implements Deployment {
         : Contexts.on(outside(), owner::close);
   }
 
-  /** A context for the close hooks, whose timers and requests must outlive the verticle. */
+  /**
+   * A context for the close hooks, in the deployment of the verticle. Their timers and requests
+   * must outlive it.
+   */
   private Context outside() {
-    return vertx
-        .contextBuilder()
-        .withEventLoop(context.nettyEventLoop())
-        .withClassLoader(context.classLoader())
-        .build();
+    return context.toBuilder().withCloseFuture(vertx.closeFuture()).build();
   }
 
   @Override

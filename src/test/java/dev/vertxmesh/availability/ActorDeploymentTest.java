@@ -9,6 +9,7 @@ import dev.vertxmesh.Mesh;
 import dev.vertxmesh.MeshOptions;
 import io.vertx.core.Closeable;
 import io.vertx.core.Context;
+import io.vertx.core.Deployable;
 import io.vertx.core.DeploymentOptions;
 import io.vertx.core.Future;
 import io.vertx.core.Promise;
@@ -124,6 +125,44 @@ class ActorDeploymentTest {
 
     // The instance is abandoned at its stop deadline, so nothing waits for the end of its hook.
     assertThat(events).startsWith("start", "closing").doesNotContain("stop");
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"plain", "deployed", "supervised"})
+  void closeHookHasTheConfigurationAndTheThreadOfItsVerticle(String way) {
+    Mesh mesh = Mesh.create(vertx);
+    DeploymentOptions options = new DeploymentOptions().setConfig(JsonObject.of("colour", "green"));
+    for (int index = 0; index < 4; index++) {
+      Supplier<Deployable> verticle = () -> new Watching();
+      Future<?> started =
+          switch (way) {
+            case "plain" -> vertx.deployVerticle(verticle, options);
+            case "deployed" -> mesh.deployVerticle(verticle, options);
+            default ->
+                mesh.supervise(ActorSpec.of("web" + index, verticle).deployment(options))
+                    .compose(ActorMesh::running);
+          };
+      started.await();
+    }
+
+    vertx.close().await();
+
+    assertThat(events).hasSize(4).containsOnly("green on its own thread");
+  }
+
+  private final class Watching extends VerticleBase {
+
+    @Override
+    public Future<?> start() {
+      Thread own = Thread.currentThread();
+      Closeable hook =
+          closed -> {
+            String thread = Thread.currentThread() == own ? "its own thread" : "another thread";
+            events.add(vertx.getOrCreateContext().config().getString("colour") + " on " + thread);
+            closed.succeed();
+          };
+      return Future.succeededFuture(((ContextInternal) context).closeFuture().add(hook));
+    }
   }
 
   private Future<Void> supervise(String pool, Supplier<Future<?>> start) {
