@@ -1228,7 +1228,7 @@
                   <mergeUserSettings>true</mergeUserSettings>
                 </configuration>
               </execution>
-              <!-- The recipes of the manual's page "Frameworks", each with its own tests. -->
+              <!-- The recipes of the manual's page "Frameworks", and values of other libraries, each with its own tests. -->
               <execution>
                 <id>recipes</id>
                 <goals>

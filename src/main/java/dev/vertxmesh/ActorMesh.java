@@ -272,20 +272,23 @@ public final class ActorMesh extends MeshHandle<ActorMesh> {
   private Future<CastResult> castTo(Supplier<Ranks> ranks, Object body, DeliveryOptions options) {
     return mesh()
         .messenger()
-        .send(Action.CAST, ranks, body, options)
+        .send(Action.CAST, ranks, body, Peers.untyped(options))
         .map(outcomes -> CastResult.of(outcomes, region()));
   }
 
   private Future<ValueMesh<Answer>> askRanks(
       Supplier<Ranks> ranks, Object body, DeliveryOptions options) {
-    return mesh().messenger().send(Action.ASK, ranks, body, options).map(this::inRankOrder);
+    return mesh()
+        .messenger()
+        .send(Action.ASK, ranks, body, Peers.untyped(options))
+        .map(this::inRankOrder);
   }
 
   private <T> Future<T> sendToOne(
       Action action, IntSupplier rank, Object body, DeliveryOptions options, Class<T> type) {
     return mesh()
         .messenger()
-        .send(action, () -> baseRank(rank.getAsInt()), body, options)
+        .send(action, () -> baseRank(rank.getAsInt()), body, Peers.untyped(options))
         .map(outcomes -> answer(outcomes.get(0)).as(type));
   }
 
@@ -299,7 +302,11 @@ public final class ActorMesh extends MeshHandle<ActorMesh> {
         : client()
             .names()
             .get(name())
-            .send(action, key, WaitingMessages.snapshot(body), new DeliveryOptions(options))
+            .send(
+                action,
+                key,
+                WaitingMessages.snapshot(body),
+                Peers.untyped(new DeliveryOptions(options)))
             .map(outcome -> answer(outcome).as(type));
   }
 

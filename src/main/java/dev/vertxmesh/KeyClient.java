@@ -99,7 +99,7 @@ final class KeyClient implements KeyRouter.Ranked, RefreshRelay.Keys {
     if (key == null) {
       return refuseNullKey();
     }
-    return route(action, key, body, options)
+    return route(action, key, body, Peers.untyped(options))
         .map(outcome -> Answer.of(outcome, client.outbox().payloads()));
   }
 

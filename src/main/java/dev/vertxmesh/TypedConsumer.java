@@ -11,6 +11,7 @@ import dev.vertxmesh.protocol.FailureDetails;
 import dev.vertxmesh.protocol.Outcome;
 import dev.vertxmesh.protocol.RemoteFailure;
 import dev.vertxmesh.protocol.typed.DeclaredExceptions;
+import dev.vertxmesh.protocol.typed.Peer;
 import dev.vertxmesh.protocol.typed.TypedInterface;
 import dev.vertxmesh.protocol.typed.TypedInterface.Operation;
 import dev.vertxmesh.runtime.AgentMetrics.CallOutcome;
@@ -59,7 +60,7 @@ final class TypedConsumer implements Handler<Message<Object>> {
     if (operation == null) {
       message.fail(UNKNOWN_METHOD, methods.describeUnknown(name));
     } else {
-      new Call(message, operation).run();
+      new Call(message, operation, action == null ? Peer.JSON : Peers.senderOf(message)).run();
     }
   }
 
@@ -89,11 +90,13 @@ final class TypedConsumer implements Handler<Message<Object>> {
 
     private final Message<Object> message;
     private final Operation operation;
+    private final Peer caller;
     private final Observation observation;
 
-    Call(Message<Object> message, Operation operation) {
+    Call(Message<Object> message, Operation operation, Peer caller) {
       this.message = message;
       this.operation = operation;
+      this.caller = caller;
       this.observation =
           monitor.isPresent() ? monitor.get().begin(operation, message) : Observation.NONE;
     }
@@ -101,7 +104,7 @@ final class TypedConsumer implements Handler<Message<Object>> {
     void run() {
       Object[] arguments;
       try {
-        arguments = operation.decodeArguments(message.body());
+        arguments = operation.decodeArguments(message.body(), caller);
       } catch (IllegalArgumentException refused) {
         observation.end(CallOutcome.REFUSED, refused);
         message.fail(BAD_ARGUMENTS, refused.getMessage());
@@ -149,7 +152,7 @@ final class TypedConsumer implements Handler<Message<Object>> {
       }
       Object reply;
       try {
-        reply = operation.encodeResult(result);
+        reply = operation.encodeResult(result, caller);
       } catch (IllegalArgumentException refused) {
         refuse(new MeshException(FailureKind.CODEC, refused.getMessage()));
         return;
@@ -180,7 +183,9 @@ final class TypedConsumer implements Handler<Message<Object>> {
           message,
           new FailureDetails(
               RemoteFailure.describe(cause, secrets),
-              exceptions.encode(operation.method(), cause)));
+              caller == Peer.PROXY
+                  ? exceptions.encode(operation.method(), cause)
+                  : Optional.empty()));
     }
   }
 }

@@ -49,7 +49,7 @@ final class TypedProxy implements InvocationHandler {
     private DeliveryOptions withAction(String method) {
       MultiMap headers = MultiMap.caseInsensitiveMultiMap();
       Optional.ofNullable(options.getHeaders()).ifPresent(headers::addAll);
-      return new DeliveryOptions(options).setHeaders(headers.set(Headers.ACTION, method));
+      return new DeliveryOptions(options).setHeaders(Peers.ofProxy(headers, method));
     }
   }
 

@@ -129,6 +129,12 @@ public enum Action {
      */
     public static final String METHOD = "method";
 
+    /**
+     * Marks an ask or a cast that has an {@value #ACTION}, but does not come from a typed proxy.
+     * The proxies have no mark, because those of release 0.9 send none.
+     */
+    public static final String UNTYPED = "mesh-untyped";
+
     /** The node that sent a command, as claimed by the sender. Used for the audit log. */
     public static final String FROM = "from";
 

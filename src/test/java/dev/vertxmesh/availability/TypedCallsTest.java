@@ -14,6 +14,7 @@ import dev.vertxmesh.MeshOptions;
 import dev.vertxmesh.arbiter.Arbiter;
 import dev.vertxmesh.model.Extent;
 import dev.vertxmesh.model.FailureKind;
+import dev.vertxmesh.protocol.typed.Peer;
 import dev.vertxmesh.protocol.typed.TypedInterface;
 import dev.vertxmesh.settings.EscapeAction;
 import dev.vertxmesh.testing.TestMesh;
@@ -348,7 +349,7 @@ class TypedCallsTest {
       Class<?> type = module.loadClass(name);
       TypedInterface.Operation call = TypedInterface.of(type).find("call");
       Object value = ((Future<?>) call.method().invoke(served.proxy(type))).await();
-      assertThat(call.encodeResult(value)).isEqualTo(JsonObject.of("count", 3));
+      assertThat(call.encodeResult(value, Peer.JSON)).isEqualTo(JsonObject.of("count", 3));
     }
     for (String name : List.of("hidden.Api", "shown.Leak")) {
       assertThatIllegalArgumentException()

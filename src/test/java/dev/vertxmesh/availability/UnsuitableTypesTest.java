@@ -1,6 +1,7 @@
 package dev.vertxmesh.availability;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.catchThrowableOfType;
 
 import dev.vertxmesh.ActorMesh;
@@ -12,23 +13,25 @@ import dev.vertxmesh.protocol.LogLines;
 import dev.vertxmesh.protocol.typed.TypedInterface;
 import io.vertx.core.Future;
 import io.vertx.core.Vertx;
-import io.vertx.core.eventbus.DeliveryOptions;
-import io.vertx.core.json.JsonArray;
 import java.lang.reflect.Proxy;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.function.LongSupplier;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
-/** A method whose types cannot travel gets one warning, and does not run. */
+/** A method whose types cannot travel gets one warning, and fails only where it must. */
 @Timeout(120)
 class UnsuitableTypesTest {
 
   private final Vertx vertx = Vertx.vertx();
   private final Mesh mesh = Mesh.create(vertx);
   private final List<String> called = new CopyOnWriteArrayList<>();
+
+  private final Map<String, Object> results = new ConcurrentHashMap<>();
 
   interface Discount {}
 
@@ -38,6 +41,11 @@ class UnsuitableTypesTest {
 
   record Sku(String code) {}
 
+  /** None of its state can travel. */
+  static final class Quote {
+    LongSupplier price = () -> 1200;
+  }
+
   interface Shop {
     Future<Order> book();
 
@@ -45,7 +53,11 @@ class UnsuitableTypesTest {
 
     Future<Void> add(Line line);
 
-    <T> Future<T> get(String key, Class<T> type);
+    Future<Quote> quote();
+
+    Future<Void> accept(List<Quote> quotes);
+
+    <T> Future<T> get(String key);
 
     <T> Future<Void> log(T anything);
   }
@@ -70,7 +82,7 @@ class UnsuitableTypesTest {
             new Class<?>[] {type},
             (proxy, method, arguments) -> {
               called.add(method.getName());
-              return Future.succeededFuture();
+              return Future.succeededFuture(results.get(method.getName()));
             });
     return mesh.supervise(
             type.getSimpleName(),
@@ -91,36 +103,53 @@ class UnsuitableTypesTest {
       ActorMesh served = serve(Shop.class);
       Shop shop = served.proxy(Shop.class);
 
-      assertNotProcessed(shop.book(), "Shop.book", "at /lines/*/discount", "seal it");
-      assertNotProcessed(shop.stock(), "Shop.stock", "Sku cannot be the key of a map");
       assertNotProcessed(shop.add(new Line(new Discount() {})), "Shop.add", "at /discount");
-      assertNotProcessed(shop.get("a", Sku.class), "Shop.get", "type variable T");
-      DeliveryOptions book = new DeliveryOptions().addHeader("action", "book");
-      Future<Object> fromJsonClient = served.ask(0, new JsonArray(), Object.class, book);
-      assertThat(catchThrowableOfType(MeshException.class, fromJsonClient::await).code())
-          .isEqualTo(400);
+      assertNotProcessed(shop.quote(), "Shop.quote", "Quote would arrive empty");
+      assertNotProcessed(shop.accept(List.of(new Quote())), "Shop.accept", "would arrive empty");
       assertThat(called).isEmpty();
 
+      results.putAll(
+          Map.of("book", new Order(List.of(new Line(null))), "get", "a", "stock", Map.of()));
       shop.log("text").await();
       shop.add(new Line(null)).await();
-      assertThat(called).containsExactly("log", "add");
+      assertThat(shop.book().await()).isEqualTo(results.get("book"));
+      assertThat(shop.stock().await()).isEmpty();
+      assertThat(shop.<String>get("key").await()).isEqualTo("a");
+
+      results.putAll(
+          Map.of(
+              "book",
+              new Order(List.of(new Line(new Discount() {}))),
+              "stock",
+              Map.of(new Sku("a"), 1L)));
+      assertThatThrownBy(shop.book()::await).hasMessageContainingAll("Shop.book", "seal it");
+      assertThatThrownBy(shop.stock()::await)
+          .hasMessageContaining("Sku cannot be the key of a map");
       assertThat(log.lines())
-          .hasSize(4)
-          .anyMatch(line -> line.matches("WARN Shop.book .* at /lines/\\*/discount: .* seal it.*"))
+          .hasSize(6)
+          .anyMatch(
+              line ->
+                  line.matches("WARN calls of Shop.book .* at /lines/\\*/discount: .* seal it.*"))
+          .anyMatch(line -> line.matches("WARN calls of Shop.get .* type variable .*"))
           .anyMatch(line -> line.matches("WARN calls of Shop.add .* argument 1 .*"));
     }
   }
 
   @Test
-  void genericInterfaceNeedsASubtypeThatBindsItsVariable() {
-    Store<?> store = serve(Store.class).proxy(Store.class);
-    Cache<?> cache = serve(Cache.class).proxy(Cache.class);
+  void genericInterfaceGetsAWarningUnlessASubtypeBindsItsVariable() {
+    try (LogLines log = LogLines.of(TypedInterface.class)) {
+      Store<?> store = serve(Store.class).proxy(Store.class);
+      Cache<?> cache = serve(Cache.class).proxy(Cache.class);
 
-    assertNotProcessed(store.put(null), "Store.put", "extend the interface");
-    assertNotProcessed(cache.put(List.of()), "Cache.put", "extend the interface");
-    assertThat(called).isEmpty();
+      store.put(null).await();
+      cache.put(List.of()).await();
+      serve(Skus.class).proxy(Skus.class).put(List.of(new Sku("a"))).await();
 
-    serve(Skus.class).proxy(Skus.class).put(List.of(new Sku("a"))).await();
-    assertThat(called).containsExactly("put");
+      assertThat(called).containsExactly("put", "put", "put");
+      assertThat(log.lines())
+          .satisfiesExactly(
+              line -> assertThat(line).contains("Store.put", "extend the interface"),
+              line -> assertThat(line).contains("Cache.put", "extend the interface"));
+    }
   }
 }

@@ -21,8 +21,8 @@ import java.util.function.Function;
  * JsonObject}.
  *
  * @param isBean whether Jackson can also treat it as a bean. Its JSON is then that of the bean, as
- *     for a JVM of 0.8. Only a value that would not arrive equal that way is sent as an array with
- *     the result of {@code toJson()}, which such a JVM refuses instead of misreading it.
+ *     for a JVM of 0.8. Only a value that cannot travel that way is sent as an array with the
+ *     result of {@code toJson()}, which such a JVM refuses instead of misreading it.
  */
 record DataObjectClass(Method toJson, Constructor<?> fromJson, boolean isBean) {
 

@@ -56,7 +56,7 @@ public final class DeclaredExceptions {
       Arrays.stream(method.getExceptionTypes())
           .flatMap(DeclaredExceptions::withPermittedSubclasses)
           .filter(exception -> !Modifier.isAbstract(exception.getModifiers()))
-          .forEach(exception -> add(type, method, exception, values));
+          .forEach(exception -> add(method, exception, values));
     }
   }
 
@@ -74,14 +74,10 @@ public final class DeclaredExceptions {
             : Stream.empty());
   }
 
-  private void add(Class<?> type, Method method, Class<?> exception, TypedValues values) {
+  private void add(Method method, Class<?> exception, TypedValues values) {
     Declaration declared = new Declaration(method.getName(), exception.getName());
     try {
-      converters.put(
-          declared,
-          Optional.of(
-              new ExceptionConverter(
-                  exception, field -> values.converter(values.resolve(type, method, field)))));
+      converters.put(declared, Optional.of(new ExceptionConverter(exception, values)));
     } catch (RuntimeException | LinkageError refused) {
       converters.put(declared, Optional.empty());
       warn(declared, refused);

@@ -1,21 +1,20 @@
 package dev.vertxmesh.protocol.typed;
 
+import com.fasterxml.jackson.databind.util.ClassUtil;
 import dev.vertxmesh.platform.ExceptionAccess;
 import dev.vertxmesh.protocol.RemoteFailure;
 import io.vertx.core.json.JsonObject;
-import java.lang.invoke.MethodType;
 import java.lang.invoke.VarHandle;
-import java.lang.reflect.Array;
 import java.lang.reflect.Constructor;
 import java.lang.reflect.Field;
 import java.lang.reflect.Modifier;
-import java.lang.reflect.Type;
+import java.lang.reflect.Parameter;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
-import java.util.function.Function;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
@@ -23,81 +22,78 @@ import java.util.stream.Stream;
  * Converts the exceptions of one class to and from JSON: the message, and each field as a value.
  * Its methods throw an IllegalArgumentException if they cannot. Thread-safe.
  *
- * <p>A class file need not name the parameters of a constructor, and a constructor often computes
- * the message. The converter therefore tries the arguments that fit, and accepts only an exception
- * whose fields are equal to those that were sent.
+ * <p>The longest constructor that restores the final fields and the message rebuilds an exception.
+ * Each parameter gets the field of its name, or else the next one of its type, or the message.
  */
 final class ExceptionConverter {
 
   private static final String MESSAGE = "message";
   private static final String FIELDS = "fields";
 
-  /** How many lists of arguments a constructor gets. That is every order of six equal types. */
-  private static final int MAX_ATTEMPTS = 720;
+  /** A field, which has a converter unless it stays behind; or the message, which has no handle. */
+  private record Part(
+      String name, Class<?> type, boolean isFinal, VarHandle access, TypedValues.Converter json) {
 
-  private record Property(
-      String name, boolean isFinal, VarHandle access, TypedValues.Converter converter) {
+    Object of(Throwable exception) {
+      return access == null ? exception.getMessage() : access.get(exception);
+    }
 
     /** A field that the sender's version lacks is null, zero or empty. */
-    Object decode(JsonObject fields) {
-      Class<?> type = access.varType();
-      return type.isPrimitive() && !fields.containsKey(name)
-          ? Array.get(Array.newInstance(type, 1), 0)
-          : converter.decode(fields.getValue(name));
+    Object decode(JsonObject sent) {
+      JsonObject fields = sent.getJsonObject(FIELDS);
+      if (access == null) {
+        return sent.getString(MESSAGE);
+      }
+      return json == null || (type.isPrimitive() && !fields.containsKey(name))
+          ? nothing(type)
+          : json.decode(fields.getValue(name), Peer.PROXY);
     }
   }
 
-  private final List<Property> properties = new ArrayList<>();
-  private final List<Constructor<?>> constructors;
-  private final Optional<Constructor<?>> bare;
+  private static final Part TEXT = new Part(MESSAGE, String.class, false, null, null);
 
-  ExceptionConverter(Class<?> type, Function<Type, TypedValues.Converter> converters) {
-    addFields(type, converters);
+  /** The final fields, the message, and the other fields. */
+  private final List<Part> parts = new ArrayList<>(List.of(TEXT));
+
+  private final List<Constructor<?>> constructors;
+
+  ExceptionConverter(Class<?> type, TypedValues values) {
+    addFields(type, type, values);
+    parts.sort(Comparator.comparing(part -> !part.isFinal()));
     this.constructors =
-        ExceptionAccess.constructors(type).stream()
-            .sorted(Comparator.comparingInt(constructor -> -constructor.getParameterCount()))
+        Stream.concat(
+                ExceptionAccess.constructors(type).stream()
+                    .sorted(Comparator.comparingInt(maker -> -maker.getParameterCount())),
+                ExceptionAccess.bareConstructor(type).stream())
             .toList();
-    this.bare =
-        properties.stream().anyMatch(Property::isFinal)
-            ? Optional.empty()
-            : ExceptionAccess.bareConstructor(type);
   }
 
-  private void addFields(Class<?> type, Function<Type, TypedValues.Converter> converters) {
-    if (type == Throwable.class) {
+  private void addFields(Class<?> type, Class<?> owner, TypedValues values) {
+    if (owner == Throwable.class) {
       return;
     }
-    addFields(type.getSuperclass(), converters);
-    for (Field field : type.getDeclaredFields()) {
+    addFields(type, owner.getSuperclass(), values);
+    for (Field field : owner.getDeclaredFields()) {
+      String name = field.getName();
       // Kotlin keeps a cause that it overrides in a field.
-      boolean isCause =
-          field.getName().equals("cause") && Throwable.class.isAssignableFrom(field.getType());
+      boolean isCause = name.equals("cause") && Throwable.class.isAssignableFrom(field.getType());
       if (!Modifier.isStatic(field.getModifiers()) && !field.isSynthetic() && !isCause) {
-        add(field, converters);
+        boolean hides =
+            parts.stream().anyMatch(one -> one.access() != null && one.name().equals(name));
+        String key = hides ? owner.getName() + "." + name : name;
+        TypedValues.Converter json = values.converter(type, field).orElse(null);
+        boolean isFinal = json != null && Modifier.isFinal(field.getModifiers());
+        parts.add(new Part(key, field.getType(), isFinal, ExceptionAccess.open(field), json));
       }
-    }
-  }
-
-  private void add(Field field, Function<Type, TypedValues.Converter> converters) {
-    String name = field.getName();
-    boolean hidesAnother = properties.stream().anyMatch(other -> other.name().equals(name));
-    try {
-      properties.add(
-          new Property(
-              hidesAnother ? field.getDeclaringClass().getName() + "." + name : name,
-              Modifier.isFinal(field.getModifiers()),
-              ExceptionAccess.open(field),
-              converters.apply(field.getGenericType())));
-    } catch (IllegalArgumentException refused) {
-      throw new IllegalArgumentException(
-          "its field '%s' cannot be sent: %s".formatted(name, refused.getMessage()), refused);
     }
   }
 
   String encode(Throwable exception) {
     JsonObject fields = new JsonObject();
-    for (Property property : properties) {
-      fields.put(property.name(), property.converter().encode(property.access().get(exception)));
+    for (Part part : parts) {
+      if (part.json() != null) {
+        fields.put(part.name(), part.json().encode(part.of(exception), Peer.PROXY));
+      }
     }
     return new JsonObject().put(MESSAGE, exception.getMessage()).put(FIELDS, fields).encode();
   }
@@ -105,24 +101,19 @@ final class ExceptionConverter {
   /** Rebuilds an exception, with the stack and the cause of its substitute. */
   Throwable decode(String text, RemoteFailure substitute) {
     JsonObject json = new JsonObject(text);
-    JsonObject fields = json.getJsonObject(FIELDS);
-    String message = json.getString(MESSAGE);
-    List<Object> values = properties.stream().map(property -> property.decode(fields)).toList();
+    List<Object> values = parts.stream().map(part -> part.decode(json)).toList();
     Throwable cause = substitute.getCause();
-    List<Object> messageFirst = new ArrayList<>(values);
-    messageFirst.add(0, message);
+    String message = json.getString(MESSAGE);
+    List<Throwable> built =
+        constructors.stream().flatMap(maker -> rebuild(maker, values, cause).stream()).toList();
     Throwable rebuilt =
-        Stream.of(append(values, message), messageFirst)
-            .flatMap(offered -> construct(offered, values, cause))
-            .filter(built -> Objects.equals(built.getMessage(), message))
+        built.stream()
+            .filter(one -> Objects.equals(one.getMessage(), message))
             .findFirst()
-            .or(() -> bare.flatMap(own -> build(own, append(List.of(), message), values)))
-            // The message may show the time, or have another wording in this version.
-            .or(() -> construct(values, values, cause).findFirst())
+            // The message may show the time or an excluded field, or have another wording here.
+            .or(() -> built.stream().filter(one -> !wraps(one, message)).findFirst())
             .orElseThrow(
-                () ->
-                    new IllegalArgumentException(
-                        "no constructor gives its final fields the values that were sent"));
+                () -> new IllegalArgumentException("no constructor sets its final fields"));
     rebuilt.setStackTrace(substitute.getStackTrace());
     if (cause != null && rebuilt.getCause() == null) {
       try {
@@ -134,78 +125,67 @@ final class ExceptionConverter {
     return rebuilt;
   }
 
-  /** The exceptions with these {@code values} that the constructors make of the {@code offered}. */
-  private Stream<Throwable> construct(List<Object> offered, List<Object> values, Throwable cause) {
-    return constructors.stream()
-        .flatMap(
-            maker -> {
-              List<List<Object>> attempts = new ArrayList<>();
-              collect(maker.getParameterTypes(), List.of(), offered, cause, attempts);
-              return attempts.stream()
-                  .filter(arguments -> arguments.size() == maker.getParameterCount())
-                  .flatMap(arguments -> build(maker, arguments, values).stream());
-            });
-  }
-
   /**
-   * Adds each way to continue the {@code chosen} arguments with the {@code unused} ones. It also
-   * adds those that stay incomplete, so that the search has a bound.
+   * A class file need not name the parameters. If the first exception shows that arguments of one
+   * type have ended in other fields, a second one gets them in that order.
    */
-  private static void collect(
-      Class<?>[] parameters,
-      List<Object> chosen,
-      List<Object> unused,
-      Throwable cause,
-      List<List<Object>> attempts) {
-    if (chosen.size() == parameters.length) {
-      attempts.add(chosen);
-      return;
-    }
-    Class<?> next = parameters[chosen.size()];
-    if (Throwable.class.isAssignableFrom(next)) {
-      Throwable fitting = next.isInstance(cause) ? cause : null;
-      collect(parameters, append(chosen, fitting), unused, cause, attempts);
-      return;
-    }
-    Class<?> boxed = MethodType.methodType(next).wrap().returnType();
-    int before = attempts.size();
-    for (int index = 0; index < unused.size() && attempts.size() < MAX_ATTEMPTS; index++) {
-      Object value = unused.get(index);
-      if (value == null ? !next.isPrimitive() : boxed.isInstance(value)) {
-        List<Object> rest = new ArrayList<>(unused);
-        rest.remove(index);
-        collect(parameters, append(chosen, value), rest, cause, attempts);
-      }
-    }
-    if (attempts.size() == before) {
-      attempts.add(chosen);
-    }
-  }
-
-  private Optional<Throwable> build(
-      Constructor<?> maker, List<Object> arguments, List<Object> values) {
+  private Optional<Throwable> rebuild(Constructor<?> maker, List<Object> values, Throwable cause) {
+    Object[] arguments = argumentsOf(maker.getParameters(), values, cause);
     try {
-      Throwable built = (Throwable) maker.newInstance(arguments.toArray());
-      return IntStream.range(0, values.size())
-              .allMatch(index -> assign(built, properties.get(index), values.get(index)))
-          ? Optional.of(built)
-          : Optional.empty();
-    } catch (ReflectiveOperationException wrongArguments) {
+      Throwable built = (Throwable) maker.newInstance(arguments);
+      Object[] sorted = arguments.clone();
+      List<Object> unseen = new ArrayList<>(Arrays.asList(arguments));
+      for (int part = 0; part < parts.size(); part++) {
+        Object found = parts.get(part).of(built);
+        int parameter = found == null && !parts.get(part).isFinal() ? -1 : unseen.indexOf(found);
+        if (parameter >= 0) {
+          unseen.set(parameter, TEXT);
+          sorted[parameter] = values.get(part);
+        }
+      }
+      return Optional.of(
+              Arrays.equals(sorted, arguments) ? built : (Throwable) maker.newInstance(sorted))
+          .filter(one -> IntStream.range(0, parts.size()).allMatch(at -> assign(one, at, values)));
+    } catch (ReflectiveOperationException | IllegalArgumentException unsuitable) {
       return Optional.empty();
     }
   }
 
-  /** Returns whether the field now has that value. */
-  private static boolean assign(Throwable built, Property property, Object value) {
-    if (!property.isFinal()) {
-      property.access().set(built, value);
+  private Object[] argumentsOf(Parameter[] parameters, List<Object> values, Throwable cause) {
+    List<String> names = Arrays.stream(parameters).map(Parameter::getName).toList();
+    List<Part> unused = new ArrayList<>(parts);
+    Object[] arguments = new Object[parameters.length];
+    for (int index = 0; index < parameters.length; index++) {
+      String name = names.get(index);
+      Class<?> type = parameters[index].getType();
+      Optional<Part> source =
+          unused.stream()
+              .filter(part -> ValueClasses.isRelated(type, part.type()))
+              .filter(part -> part.name().equals(name) || !names.contains(part.name()))
+              .max(Comparator.comparing(part -> part.name().equals(name)));
+      source.ifPresent(unused::remove);
+      boolean takesCause = Throwable.class.isAssignableFrom(type) && type.isInstance(cause);
+      Object other = takesCause ? cause : nothing(type);
+      arguments[index] = source.isPresent() ? values.get(parts.indexOf(source.get())) : other;
     }
-    return Objects.deepEquals(property.access().get(built), value);
+    return arguments;
   }
 
-  private static List<Object> append(List<Object> list, Object last) {
-    List<Object> longer = new ArrayList<>(list);
-    longer.add(last);
-    return longer;
+  /** Whether a constructor has taken the finished message for a part of it. */
+  private static boolean wraps(Throwable built, String message) {
+    return message != null && String.valueOf(built.getMessage()).contains(message);
+  }
+
+  private static Object nothing(Class<?> type) {
+    return type.isPrimitive() ? ClassUtil.defaultValue(type) : null;
+  }
+
+  /** Sets a field unless it is final, and returns whether it now has its value. */
+  private boolean assign(Throwable built, int index, List<Object> values) {
+    Part part = parts.get(index);
+    if (part.json() != null && !part.isFinal()) {
+      part.access().set(built, values.get(index));
+    }
+    return !part.isFinal() || Objects.deepEquals(part.of(built), values.get(index));
   }
 }

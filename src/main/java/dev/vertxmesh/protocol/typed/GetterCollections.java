@@ -1,14 +1,11 @@
 package dev.vertxmesh.protocol.typed;
 
-import com.fasterxml.jackson.core.JsonParser;
 import com.fasterxml.jackson.databind.BeanDescription;
 import com.fasterxml.jackson.databind.DeserializationConfig;
-import com.fasterxml.jackson.databind.DeserializationContext;
 import com.fasterxml.jackson.databind.deser.BeanDeserializerBuilder;
 import com.fasterxml.jackson.databind.deser.BeanDeserializerModifier;
 import com.fasterxml.jackson.databind.deser.SettableBeanProperty;
 import com.fasterxml.jackson.databind.deser.impl.SetterlessProperty;
-import java.io.IOException;
 import java.lang.reflect.Method;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -32,6 +29,12 @@ final class GetterCollections extends BeanDeserializerModifier {
   private static final Method PUT_ALL =
       ValueClasses.method(Map.class, "putAll", Map.class).orElseThrow();
 
+  private final Peer peer;
+
+  GetterCollections(Peer peer) {
+    this.peer = peer;
+  }
+
   @Override
   public BeanDeserializerBuilder updateBuilder(
       DeserializationConfig config, BeanDescription bean, BeanDeserializerBuilder builder) {
@@ -39,57 +42,37 @@ final class GetterCollections extends BeanDeserializerModifier {
     builder.getProperties().forEachRemaining(properties::add);
     for (SettableBeanProperty property : properties) {
       if (property instanceof SetterlessProperty) {
-        builder.addOrReplaceProperty(new Property(property), true);
+        boolean hasAlias =
+            properties.stream().filter(one -> one.getType().equals(property.getType())).count() > 1;
+        builder.addOrReplaceProperty(
+            new CustomSetter(property, (owner, sent) -> fill(property, hasAlias, owner, sent)),
+            true);
       }
     }
     return builder;
   }
 
-  /**
-   * Whether the target lacks the elements, and was not filled by another property. Only plain
-   * values are looked up, because the copy of any other element need not equal it.
-   */
-  private static boolean isIncomplete(Collection<?> target, Collection<?> elements) {
-    if (target.size() != elements.size()) {
-      return true;
+  /** With {@code hasAlias}, another property may have filled the same collection. */
+  private void fill(SettableBeanProperty property, boolean hasAlias, Object bean, Object sent) {
+    try {
+      Object target = property.getMember().getValue(bean);
+      if (target instanceof Map<?, ?>) {
+        PUT_ALL.invoke(target, sent);
+      } else if ((peer == Peer.JSON && !hasAlias)
+          || !hasAll((Collection<?>) target, (Collection<?>) sent)) {
+        ADD_ALL.invoke(target, sent);
+      }
+    } catch (RuntimeException | ReflectiveOperationException derived) {
+      // It cannot be changed, or not even be computed yet.
     }
-    Set<?> present = new HashSet<>(target);
-    return elements.stream()
-        .filter(one -> one instanceof String || one instanceof Integer || one instanceof Enum<?>)
-        .anyMatch(one -> !present.contains(one));
   }
 
-  private static final class Property extends SettableBeanProperty.Delegating {
-
-    private static final long serialVersionUID = 1L;
-
-    Property(SettableBeanProperty setterless) {
-      super(setterless);
-    }
-
-    @Override
-    protected SettableBeanProperty withDelegate(SettableBeanProperty setterless) {
-      return new Property(setterless);
-    }
-
-    @Override
-    public void deserializeAndSet(JsonParser parser, DeserializationContext context, Object bean)
-        throws IOException {
-      set(bean, deserialize(parser, context));
-    }
-
-    @Override
-    public void set(Object bean, Object elements) {
-      try {
-        Object target = getMember().getValue(bean);
-        if (target instanceof Map<?, ?>) {
-          PUT_ALL.invoke(target, elements);
-        } else if (isIncomplete((Collection<?>) target, (Collection<?>) elements)) {
-          ADD_ALL.invoke(target, elements);
-        }
-      } catch (RuntimeException | ReflectiveOperationException derived) {
-        // It cannot be changed, or not even be computed yet. The sender has verified the result.
-      }
-    }
+  /** A proxy sends all elements, whose copies need not be equal unless they are plain values. */
+  private boolean hasAll(Collection<?> target, Collection<?> sent) {
+    Set<?> present = new HashSet<>(target);
+    return target.size() == sent.size()
+        && sent.stream()
+            .filter(one -> peer == Peer.JSON || JsonTokens.isPlain(one, 0))
+            .allMatch(present::contains);
   }
 }

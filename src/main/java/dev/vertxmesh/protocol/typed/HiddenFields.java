@@ -1,51 +1,41 @@
 package dev.vertxmesh.protocol.typed;
 
-import com.fasterxml.jackson.annotation.JsonAutoDetect;
-import com.fasterxml.jackson.annotation.JsonFormat;
-import com.fasterxml.jackson.core.JsonGenerator;
 import com.fasterxml.jackson.core.JsonParser;
+import com.fasterxml.jackson.core.JsonStreamContext;
 import com.fasterxml.jackson.databind.BeanDescription;
 import com.fasterxml.jackson.databind.DeserializationConfig;
 import com.fasterxml.jackson.databind.DeserializationContext;
-import com.fasterxml.jackson.databind.JavaType;
 import com.fasterxml.jackson.databind.JsonDeserializer;
-import com.fasterxml.jackson.databind.ObjectMapper;
-import com.fasterxml.jackson.databind.PropertyName;
 import com.fasterxml.jackson.databind.SerializationConfig;
-import com.fasterxml.jackson.databind.SerializerProvider;
-import com.fasterxml.jackson.databind.cfg.MapperConfig;
 import com.fasterxml.jackson.databind.deser.BeanDeserializerBuilder;
 import com.fasterxml.jackson.databind.deser.BeanDeserializerModifier;
+import com.fasterxml.jackson.databind.deser.CreatorProperty;
+import com.fasterxml.jackson.databind.deser.SettableBeanProperty;
+import com.fasterxml.jackson.databind.deser.ValueInstantiator;
 import com.fasterxml.jackson.databind.deser.impl.FieldProperty;
 import com.fasterxml.jackson.databind.introspect.AnnotatedField;
 import com.fasterxml.jackson.databind.introspect.BeanPropertyDefinition;
 import com.fasterxml.jackson.databind.module.SimpleModule;
 import com.fasterxml.jackson.databind.ser.BeanPropertyWriter;
 import com.fasterxml.jackson.databind.ser.BeanSerializerModifier;
-import com.fasterxml.jackson.databind.ser.std.NullSerializer;
 import com.fasterxml.jackson.databind.util.SimpleBeanPropertyDefinition;
+import dev.vertxmesh.protocol.typed.Layouts.Slot;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 import java.util.Optional;
-import java.util.Set;
-import java.util.stream.StreamSupport;
+import java.util.function.BiPredicate;
+import java.util.function.Predicate;
 
 /**
- * Lets the private fields travel that Jackson does not see. Such a field is always read, but only
- * written if the attribute {@link #WANTED} has it, so a cache or a lock stays out of the JSON. For
- * the same reason, its type is not examined before a value of it travels.
+ * Adds the fields that Jackson does not see to the properties of a class. The mapper for JSON
+ * callers gets only those with an accessor, and so can neither write nor read a hidden one.
  */
-final class HiddenFields {
+record HiddenFields(Layouts layouts, Peer peer) {
 
-  /** The key of a writer's attribute, whose value is a set of {@code Field}. */
-  static final Object WANTED = new Object();
-
-  private final Layouts layouts;
-
-  HiddenFields(Layouts layouts) {
-    this.layouts = layouts;
-  }
+  /** Stands for a value that could not be read, so that the field keeps its own. */
+  private static final Object UNREAD = new Object();
 
   SimpleModule module() {
     return new SimpleModule(HiddenFields.class.getName())
@@ -53,15 +43,10 @@ final class HiddenFields {
             new BeanSerializerModifier() {
               @Override
               public List<BeanPropertyWriter> changeProperties(
-                  SerializationConfig config,
-                  BeanDescription bean,
-                  List<BeanPropertyWriter> known) {
-                List<BeanPropertyWriter> all = new ArrayList<>(known);
-                for (BeanPropertyDefinition field : find(config, bean)) {
-                  if (known.stream().noneMatch(one -> one.getName().equals(field.getName()))) {
-                    all.add(new Writer(field, bean));
-                  }
-                }
+                  SerializationConfig config, BeanDescription bean, List<BeanPropertyWriter> own) {
+                List<BeanPropertyWriter> all = new ArrayList<>(own);
+                all.replaceAll(FieldWriter::guardIfUntyped);
+                find(bean).forEach(slot -> addWriters(config, bean, slot, all));
                 return all;
               }
             })
@@ -69,108 +54,105 @@ final class HiddenFields {
             new BeanDeserializerModifier() {
               @Override
               public BeanDeserializerBuilder updateBuilder(
-                  DeserializationConfig config,
-                  BeanDescription bean,
-                  BeanDeserializerBuilder known) {
-                for (BeanPropertyDefinition field : find(config, bean)) {
-                  if (!known.hasProperty(field.getFullName())) {
-                    JavaType type = field.getPrimaryType();
-                    known.addProperty(
-                        new FieldProperty(
-                                field, type, null, bean.getClassAnnotations(), field.getField())
-                            .withValueDeserializer(new Reader(type)));
-                  }
+                  DeserializationConfig config, BeanDescription bean, BeanDeserializerBuilder own) {
+                if (peer == Peer.PROXY && layouts.losesAllState(bean.getType())) {
+                  own.setValueInstantiator(new ValueInstantiator.Base(bean.getType()));
+                } else if (own.getBuildMethod() == null) {
+                  find(bean).forEach(slot -> addReader(config, slot.field(), own));
                 }
-                return known;
+                return own;
               }
             });
   }
 
-  private List<BeanPropertyDefinition> find(MapperConfig<?> config, BeanDescription bean) {
-    if (ValueClasses.isOfJdk(bean.getBeanClass()) || hasFixedShape(bean)) {
-      return List.of();
-    }
-    List<Layouts.Slot> slots = layouts.of(bean.getBeanClass()).slots();
-    return StreamSupport.stream(bean.getClassInfo().fields().spliterator(), false)
-        .filter(field -> slots.stream().anyMatch(slot -> canTravel(slot, field)))
-        .<BeanPropertyDefinition>map(field -> SimpleBeanPropertyDefinition.construct(config, field))
-        .toList();
+  private List<Slot> find(BeanDescription bean) {
+    return layouts.of(bean.getType()).stream().filter(slot -> slot.travelsTo(peer)).toList();
   }
 
-  private static boolean hasFixedShape(BeanDescription bean) {
-    return bean.isRecordType()
-        || bean.getClassAnnotations().has(JsonAutoDetect.class)
-        || bean.getClassAnnotations().has(JsonFormat.class)
-        || bean.findAnySetterAccessor() != null;
+  /** A JSON caller sees what the accessor shows. A lazy proxy of Hibernate has empty fields. */
+  private void addWriters(
+      SerializationConfig config, BeanDescription bean, Slot slot, List<BeanPropertyWriter> all) {
+    AnnotatedField field = slot.field();
+    Predicate<Object> byField =
+        slot.accessor().isEmpty()
+            ? isNotRepeated(bean, field)
+            : owner -> peer == Peer.PROXY && owner.getClass() == field.getDeclaringClass();
+    all.add(FieldWriter.of(config, slot, field, byField));
+    slot.accessor()
+        .map(method -> method.withAnnotations(field.getAllAnnotations()))
+        .ifPresent(method -> all.add(FieldWriter.of(config, slot, method, byField.negate())));
   }
 
-  private static boolean canTravel(Layouts.Slot slot, AnnotatedField field) {
-    Class<?> owner = field.getDeclaringClass();
-    return slot.field().equals(field.getAnnotated())
-        && slot.isHidden()
-        && !slot.isTransient()
-        && owner.getModule().isOpen(owner.getPackageName(), ObjectMapper.class.getModule());
-  }
-
-  private static final class Writer extends BeanPropertyWriter {
-
-    private static final long serialVersionUID = 1L;
-
-    /** Its serializer is never called, but keeps Jackson from looking for one. */
-    Writer(BeanPropertyDefinition field, BeanDescription bean) {
-      super(
-          field,
-          field.getField(),
-          bean.getClassAnnotations(),
-          field.getPrimaryType(),
-          NullSerializer.instance,
-          null,
-          null,
-          false,
-          null,
-          null);
-    }
-
-    private Writer(Writer original, PropertyName name) {
-      super(original, name);
-    }
-
-    @Override
-    protected BeanPropertyWriter _new(PropertyName name) {
-      return new Writer(this, name);
-    }
-
-    @Override
-    public void serializeAsField(Object bean, JsonGenerator tokens, SerializerProvider provider)
-        throws Exception {
-      if (provider.getAttribute(WANTED) instanceof Set<?> wanted
-          && wanted.contains(getMember().getMember())) {
-        tokens.writeFieldName(getName());
-        ((ObjectMapper) tokens.getCodec())
-            .writerFor(getType())
-            .withAttribute(WANTED, wanted)
-            .writeValue(tokens, get(bean));
+  /** If a property of another name carries the same beans, the JSON would double at each level. */
+  private static Predicate<Object> isNotRepeated(BeanDescription bean, AnnotatedField field) {
+    Class<?> leaf = ValueClasses.leaf(field.getType()).getRawClass();
+    boolean isTree = field.getType().isContainerType() && leaf == bean.getBeanClass();
+    Predicate<Object> isOwn = owner -> true;
+    for (BeanPropertyDefinition twin : bean.findProperties()) {
+      if (twin.hasGetter()
+          && !twin.hasField()
+          && twin.getPrimaryType().equals(field.getType())
+          && !ValueClasses.isOfJdk(leaf)
+          && (twin.hasSetter() || isTree)) {
+        // Without a setter, an equal list may be a view, which Jackson cannot fill.
+        BiPredicate<Object, Object> same = twin.hasSetter() ? Objects::equals : (a, b) -> a == b;
+        isOwn = isOwn.and(one -> !same.test(field.getValue(one), twin.getGetter().getValue(one)));
       }
     }
+    return isOwn;
   }
 
+  /** A proxy sends the field as it is, which a setter of that name might convert again. */
+  private void addReader(
+      DeserializationConfig config, AnnotatedField field, BeanDeserializerBuilder bean) {
+    SimpleBeanPropertyDefinition name = SimpleBeanPropertyDefinition.construct(config, field);
+    SettableBeanProperty known = bean.findProperty(name.getFullName());
+    FieldProperty plain = new FieldProperty(name, field.getType(), null, null, field);
+    if (peer == Peer.PROXY && !(known instanceof CreatorProperty)) {
+      SettableBeanProperty lenient = plain.withValueDeserializer(new Reader(field));
+      bean.addOrReplaceProperty(
+          new CustomSetter(lenient, (to, sent) -> set(field, to, sent)), true);
+    } else if (known == null) {
+      bean.addProperty(plain);
+    }
+  }
+
+  /** A collection that has the same elements stays, because it may be sorted or thread-safe. */
+  private static void set(AnnotatedField field, Object owner, Object sent) {
+    if (sent != UNREAD
+        && !(field.getType().isContainerType() && Objects.equals(field.getValue(owner), sent))) {
+      field.setValue(owner, sent);
+    }
+  }
+
+  /** Skips a value that cannot be read, because such a field never fails a call. */
   private static final class Reader extends JsonDeserializer<Object> {
 
-    private final JavaType type;
+    private final AnnotatedField field;
 
-    Reader(JavaType type) {
-      this.type = type;
+    Reader(AnnotatedField field) {
+      this.field = field;
     }
 
     @Override
     public Object deserialize(JsonParser parser, DeserializationContext context)
         throws IOException {
-      return context.readValue(parser, type);
+      JsonStreamContext inner = parser.getParsingContext();
+      JsonStreamContext owner = parser.currentToken().isStructStart() ? inner.getParent() : inner;
+      try {
+        return context.readValue(parser, field.getType());
+      } catch (IOException | RuntimeException unreadable) {
+        LostFields.warn(field.getDeclaringClass(), field.getName());
+        while (parser.getParsingContext() != owner && parser.nextToken() != null) {
+          parser.skipChildren();
+        }
+        return UNREAD;
+      }
     }
 
     @Override
     public Object getNullValue(DeserializationContext context) {
-      return type.hasRawClass(Optional.class) ? Optional.empty() : null;
+      return field.getRawType() == Optional.class ? Optional.empty() : null;
     }
   }
 }

@@ -75,14 +75,28 @@ final class ImplicitAnnotations extends NopAnnotationIntrospector {
         && (name.equals(property) || name.equalsIgnoreCase("get" + property));
   }
 
-  /** Writes each field that the constructor needs, also if it has no getter. */
+  /** Writes each field that the constructor needs, also if it has no getter, unless excluded. */
   @Override
   public PropertyName findNameForSerialization(Annotated member) {
     return member instanceof AnnotatedField field
-            && primary(field).filter(one -> one.fields().contains(field.getAnnotated())).isPresent()
+            && isNeeded(field)
+            && !ValueClasses.isExcluded(field.getDeclaringClass(), field.getAnnotated())
             && ApplicationTypes.tryOpen(field.getAnnotated())
         ? PropertyName.USE_DEFAULT
         : null;
+  }
+
+  /** The parameter for a transient field gets no value. Kotlin might refuse null for it. */
+  @Override
+  public boolean hasIgnoreMarker(AnnotatedMember member) {
+    return member instanceof AnnotatedField field
+        && field.isTransient()
+        && isNeeded(field)
+        && !KotlinClasses.isKotlin(field.getDeclaringClass());
+  }
+
+  private boolean isNeeded(AnnotatedField field) {
+    return primary(field).filter(one -> one.fields().contains(field.getAnnotated())).isPresent();
   }
 
   /** Adds {@code "@type"} only where the sealed type is declared, and not one of its classes. */

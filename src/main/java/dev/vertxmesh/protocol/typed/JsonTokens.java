@@ -7,19 +7,13 @@ import io.vertx.core.buffer.Buffer;
 import io.vertx.core.json.JsonArray;
 import io.vertx.core.json.JsonObject;
 import java.io.IOException;
-import java.io.UncheckedIOException;
-import java.math.BigDecimal;
-import java.math.BigInteger;
-import java.time.Instant;
 import java.util.Base64;
-import java.util.List;
+import java.util.Collection;
 import java.util.Map;
+import java.util.Optional;
 
 /** Converts between the tokens of Jackson and the values of Vert.x's JSON. */
 final class JsonTokens {
-
-  /** The parsers of Vert.x accept 1,000 levels, of which the array of arguments takes one. */
-  private static final int MAX_DEPTH = 999;
 
   private JsonTokens() {}
 
@@ -77,19 +71,23 @@ final class JsonTokens {
   static void write(TokenBuffer tokens, Object json) throws IOException {
     if (json instanceof String text) {
       tokens.writeString(text);
-    } else if (json instanceof Number number) {
-      writeNumber(tokens, number);
+    } else if (json instanceof Integer small) {
+      tokens.writeNumber(small.intValue());
+    } else if (json instanceof Long whole) {
+      tokens.writeNumber(whole.longValue());
+    } else if (json instanceof Double fraction) {
+      tokens.writeNumber(fraction.doubleValue());
     } else if (json instanceof JsonObject object) {
       tokens.writeStartObject();
       for (Map.Entry<String, Object> field : object) {
         tokens.writeFieldName(field.getKey());
-        write(tokens, asParsed(field.getValue()));
+        write(tokens, field.getValue());
       }
       tokens.writeEndObject();
     } else if (json instanceof JsonArray array) {
       tokens.writeStartArray();
       for (Object item : array) {
-        write(tokens, asParsed(item));
+        write(tokens, item);
       }
       tokens.writeEndArray();
     } else if (json instanceof Boolean flag) {
@@ -101,99 +99,16 @@ final class JsonTokens {
     }
   }
 
-  private static void writeNumber(TokenBuffer tokens, Number number) throws IOException {
-    if (number instanceof Integer small) {
-      tokens.writeNumber(small.intValue());
-    } else if (number instanceof Long whole) {
-      tokens.writeNumber(whole.longValue());
-    } else if (number instanceof Double fraction) {
-      tokens.writeNumber(fraction.doubleValue());
-    } else if (number instanceof BigInteger large) {
-      tokens.writeNumber(large);
-    } else {
-      tokens.writeObject(number);
-    }
-  }
-
-  /** A copy of {@code json} as its receiver gets it. */
-  static Object received(Object json) {
-    try (TokenBuffer tokens = new TokenBuffer(null, false)) {
-      write(tokens, json);
-      return read(tokens.asParserOnFirstToken());
-    } catch (IOException impossible) {
-      throw new UncheckedIOException(impossible);
-    }
-  }
-
-  /**
-   * What a number becomes if it is written as text and parsed. Returns other values as they are.
-   */
-  static Object asParsed(Object json) {
-    if (json instanceof Float || json instanceof BigDecimal) {
-      return json instanceof BigDecimal whole && whole.scale() == 0
-          ? asParsed(whole.toBigInteger())
-          : Double.valueOf(json.toString());
-    } else if (json instanceof BigInteger large) {
-      return large.bitLength() < Long.SIZE ? asParsed(large.longValue()) : large;
-    } else if (json instanceof Long || json instanceof Short || json instanceof Byte) {
-      long whole = ((Number) json).longValue();
-      return whole == (int) whole ? Integer.valueOf((int) whole) : json;
-    }
-    return json;
-  }
-
-  /**
-   * Returns {@code json} if its content survives as text.
-   *
-   * @throws IllegalArgumentException if it does not
-   */
-  static Object requireJson(Object json) {
-    requireJson(json, 0);
-    return json;
-  }
-
-  private static void requireJson(Object json, int depth) {
-    if (isScalar(json)) {
-      return;
-    } else if (depth == MAX_DEPTH) {
-      throw new IllegalArgumentException(
-          "it is nested more than %s levels deep, or contains itself".formatted(MAX_DEPTH));
-    }
-    if (json instanceof JsonObject object) {
-      requireJson(object.getMap(), depth);
-    } else if (json instanceof JsonArray array) {
-      requireJson(array.getList(), depth);
-    } else if (json instanceof List<?> items) {
-      items.forEach(item -> requireJson(item, depth + 1));
-    } else if (json instanceof Map<?, ?> fields) {
-      fields.forEach(
-          (name, value) -> {
-            if (!(name instanceof String)) {
-              throw new IllegalArgumentException("its JSON has a key that is not a string");
-            }
-            requireJson(value, depth + 1);
-          });
-    } else {
-      throw new IllegalArgumentException(
-          "its JSON contains a %s that would not arrive equal: put it in as text or as a JsonObject"
-              .formatted(json.getClass().getTypeName()));
-    }
-  }
-
-  private static boolean isScalar(Object json) {
-    if (json == null || json instanceof String || json instanceof Boolean) {
-      return true;
-    } else if (json instanceof BigDecimal exact) {
-      return !(asParsed(exact) instanceof Double parsed)
-          || (Double.isFinite(parsed) && BigDecimal.valueOf(parsed).compareTo(exact) == 0);
-    } else if (json instanceof Number number) {
-      return number instanceof BigInteger || Double.isFinite(number.doubleValue());
-    }
-    // The getters of JsonObject and JsonArray return these as text.
-    return json instanceof Instant
-        || json instanceof byte[]
-        || json instanceof Buffer
-        || json instanceof Enum<?>;
+  /** Whether a value consists only of the JDK's own values, within so many levels. */
+  static boolean isPlain(Object value, int levels) {
+    Object content =
+        value instanceof Map<?, ?> map
+            ? map.values()
+            : value instanceof Optional<?> one ? one.stream().toList() : value;
+    return content instanceof Collection<?> items
+        ? levels > 0 && items.stream().allMatch(item -> isPlain(item, levels - 1))
+        : value == null
+            || (value instanceof Comparable<?> && ValueClasses.isOfJdk(value.getClass()));
   }
 
   static String toBase64(byte[] bytes) {

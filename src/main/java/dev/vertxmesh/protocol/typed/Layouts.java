@@ -1,85 +1,68 @@
 package dev.vertxmesh.protocol.typed;
 
-import com.fasterxml.jackson.annotation.JacksonInject;
-import com.fasterxml.jackson.annotation.JsonIgnore;
+import com.fasterxml.jackson.annotation.JsonAutoDetect;
+import com.fasterxml.jackson.annotation.JsonFormat;
 import com.fasterxml.jackson.annotation.JsonIgnoreProperties;
-import com.fasterxml.jackson.annotation.JsonIgnoreType;
-import com.fasterxml.jackson.annotation.JsonProperty;
+import com.fasterxml.jackson.annotation.JsonTypeInfo;
 import com.fasterxml.jackson.databind.BeanDescription;
+import com.fasterxml.jackson.databind.DeserializationContext;
 import com.fasterxml.jackson.databind.JavaType;
+import com.fasterxml.jackson.databind.JsonDeserializer;
+import com.fasterxml.jackson.databind.JsonMappingException;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.databind.SerializationConfig;
+import com.fasterxml.jackson.databind.deser.AbstractDeserializer;
+import com.fasterxml.jackson.databind.deser.BeanDeserializerBase;
+import com.fasterxml.jackson.databind.deser.DefaultDeserializationContext;
+import com.fasterxml.jackson.databind.deser.impl.UnsupportedTypeDeserializer;
+import com.fasterxml.jackson.databind.introspect.AnnotatedField;
+import com.fasterxml.jackson.databind.introspect.AnnotatedMethod;
 import com.fasterxml.jackson.databind.introspect.BeanPropertyDefinition;
-import com.fasterxml.jackson.databind.introspect.POJOPropertyBuilder;
-import dev.vertxmesh.platform.ApplicationTypes;
 import java.lang.reflect.Field;
-import java.lang.reflect.Method;
 import java.lang.reflect.Modifier;
 import java.lang.reflect.Type;
+import java.util.Arrays;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.stream.Collectors;
-import java.util.stream.Stream;
+import java.util.stream.StreamSupport;
 
-/** Knows which fields make up the state of a class, and which of them Jackson sees. Thread-safe. */
+/** Decides once for each class which fields travel besides Jackson's properties. Thread-safe. */
 final class Layouts {
 
   /**
-   * The fields of a class, except for those that the application has excluded by an annotation.
+   * A field that Jackson does not write, and that the application has not excluded.
    *
-   * @param state those that Jackson writes, and the hidden ones with an accessor
-   * @param doubtful those that may be caches; a transient one only if {@code equals} may use it
-   * @param hasEquals whether the application has defined its {@code equals}
+   * @param accessor the method of its name, such as {@code cents()}; without one it is hidden
+   * @param holdsData false for a helper such as a mapper or a supplier, which stays behind
    */
-  record Layout(List<Slot> state, List<Slot> doubtful, List<Method> getters, boolean hasEquals) {
+  record Slot(AnnotatedField field, Optional<AnnotatedMethod> accessor, boolean holdsData) {
 
-    List<Slot> slots() {
-      return Stream.concat(state.stream(), doubtful.stream()).toList();
+    /** A collection of helpers travels to a proxy while it is empty. */
+    boolean travelsTo(Peer peer) {
+      boolean isCollection = field.getType().getContentType() != null && isOpen(field);
+      return peer == Peer.PROXY ? holdsData || isCollection : holdsData && accessor.isPresent();
     }
 
-    /** Whether a getter shows something else than the field of its name. */
-    boolean isDerived(Method getter) {
-      return state.stream().noneMatch(slot -> slot.getter().equals(Optional.of(getter)));
-    }
-  }
-
-  /**
-   * One field.
-   *
-   * @param isHidden whether Jackson would not write it
-   * @param isOpen whether its module lets us read it
-   * @param getter the method through which Jackson writes it; for a hidden field, the method that
-   *     has its name, such as {@code cents()}
-   */
-  record Slot(
-      Field field, JavaType type, boolean isHidden, boolean isOpen, Optional<Method> getter) {
-
-    boolean isTransient() {
-      return isHidden && Modifier.isTransient(field.getModifiers());
-    }
-
-    Object read(Object owner) {
-      return isOpen ? ValueClasses.call(() -> field.get(owner)) : callGetter(owner);
-    }
-
-    Object callGetter(Object owner) {
-      return ValueClasses.call(() -> getter.orElseThrow().invoke(owner));
+    /** Whether it stays behind, although no constructor may restore it. */
+    boolean isLost() {
+      return !holdsData && !Modifier.isFinal(field.getModifiers());
     }
   }
 
   private final ObjectMapper mapper;
-  private final Map<Class<?>, Layout> layouts = new ConcurrentHashMap<>();
+  private final Map<JavaType, List<Slot>> slots = new ConcurrentHashMap<>();
 
+  /** The mapper must not have {@link HiddenFields}, which asks this class. */
   Layouts(ObjectMapper mapper) {
     this.mapper = mapper;
   }
 
-  Layout of(Class<?> type) {
-    return layouts.computeIfAbsent(type, this::inspect);
+  List<Slot> of(JavaType type) {
+    return slots.computeIfAbsent(type, this::inspect);
   }
 
   /** The type of a member that {@code owner} itself declares. */
@@ -87,78 +70,129 @@ final class Layouts {
     return mapper.getTypeFactory().resolveMemberType(member, owner.getBindings());
   }
 
-  private Layout inspect(Class<?> type) {
-    BeanDescription bean = mapper.getSerializationConfig().introspect(mapper.constructType(type));
-    List<BeanPropertyDefinition> written =
-        bean.findProperties().stream().filter(BeanPropertyDefinition::couldSerialize).toList();
-    Set<String> excluded = excludedNames(bean);
-    boolean hasEquals = !ValueClasses.isOfJdk(ValueClasses.ownerOfEquals(type));
-    Map<Boolean, List<Slot>> byDoubt =
-        ValueClasses.fields(type).stream()
-            .filter(field -> !excluded.contains(field.getName()) && !isExcluded(field))
-            .map(field -> slot(type, field, written))
-            .filter(slot -> hasEquals || !slot.isTransient())
-            .collect(
-                Collectors.partitioningBy(
-                    slot -> slot.isTransient() || (slot.isHidden() && slot.getter().isEmpty())));
-    return new Layout(
-        byDoubt.get(false),
-        byDoubt.get(true),
-        written.stream().flatMap(property -> getter(property).stream()).toList(),
-        hasEquals);
+  BeanDescription describe(JavaType type) {
+    return mapper.getSerializationConfig().introspect(type);
   }
 
-  private Slot slot(Class<?> type, Field field, List<BeanPropertyDefinition> written) {
-    Optional<BeanPropertyDefinition> property =
-        written.stream().filter(one -> one.getInternalName().equals(field.getName())).findFirst();
-    return new Slot(
-        field,
-        mapper.constructType(field.getGenericType()),
-        property.isEmpty(),
-        ApplicationTypes.tryOpen(field),
-        property.isPresent()
-            ? getter(property.get())
-            : ValueClasses.method(type, field.getName())
-                .filter(method -> method.getReturnType() != void.class));
+  DeserializationContext newReading() {
+    return ((DefaultDeserializationContext) mapper.getDeserializationContext())
+        .createDummyInstance(mapper.getDeserializationConfig());
   }
 
-  private static Optional<Method> getter(BeanPropertyDefinition property) {
-    return Optional.ofNullable(property.getGetter())
-        .map(getter -> getter.getAnnotated())
-        .filter(ApplicationTypes::tryOpen);
+  private List<Slot> inspect(JavaType type) {
+    BeanDescription bean = describe(type);
+    if (ValueClasses.isOfJdk(type.getRawClass())
+        || type.isRecordType()
+        || bean.getClassAnnotations().has(JsonAutoDetect.class)
+        || bean.getClassAnnotations().has(JsonFormat.class)
+        || bean.findAnySetterAccessor() != null) {
+      return List.of();
+    }
+    List<Field> own = ValueClasses.fields(type.getRawClass());
+    Set<String> taken = takenNames(bean);
+    return StreamSupport.stream(bean.getClassInfo().fields().spliterator(), false)
+        .filter(field -> own.contains(field.getAnnotated()) && !taken.contains(field.getName()))
+        .filter(field -> !isExcluded(bean, field.getAnnotated()))
+        .map(one -> new Slot(one, accessor(bean, one), isOpen(one) && holdsData(one)))
+        .filter(slot -> slot.accessor().isPresent() || !isCachedHash(slot.field()))
+        .toList();
   }
 
-  /** Kotlin keeps the result of {@code by lazy} in a field of its own, which is a cache. */
-  private static boolean isExcluded(Field field) {
-    return field.getType().getName().equals("kotlin.Lazy")
-        || field.getType().isAnnotationPresent(JsonIgnoreType.class)
-        || field.isAnnotationPresent(JsonIgnore.class)
-        || field.isAnnotationPresent(JsonIgnoreProperties.class)
-        || field.isAnnotationPresent(JacksonInject.class);
+  /** A hash code may depend on identities, such as that of an enum, which differ between JVMs. */
+  private static boolean isCachedHash(AnnotatedField field) {
+    return field.getRawType() == int.class && field.getName().matches("(?i)(cached)?hash(code)?");
   }
 
-  private Set<String> excludedNames(BeanDescription written) {
-    SerializationConfig config = mapper.getSerializationConfig();
-    BeanDescription read = mapper.getDeserializationConfig().introspect(written.getType());
+  /** The fields that Jackson writes, and the other names in their JSON. */
+  private static Set<String> takenNames(BeanDescription bean) {
     Set<String> names = new HashSet<>();
-    for (BeanPropertyDefinition property : read.findProperties()) {
-      if (property instanceof POJOPropertyBuilder members
-          && members.findAccess() == JsonProperty.Access.WRITE_ONLY) {
-        names.add(property.getInternalName());
+    for (BeanPropertyDefinition property : bean.findProperties()) {
+      if (property.couldSerialize()) {
+        names.addAll(List.of(property.getName(), property.getInternalName()));
       }
     }
-    names.addAll(read.getIgnoredPropertyNames());
-    Optional.ofNullable(config.getDefaultPropertyIgnorals(read.getBeanClass(), read.getClassInfo()))
-        .ifPresent(ignored -> names.addAll(ignored.getIgnored()));
-    Optional.ofNullable(
-            config.getDefaultPropertyInclusions(read.getBeanClass(), read.getClassInfo()))
-        .map(included -> included.getIncluded())
-        .ifPresent(
-            included ->
-                ValueClasses.fields(read.getBeanClass()).stream()
-                    .map(Field::getName)
-                    .filter(name -> !included.contains(name))
-                    .forEach(names::add));
+    Optional.ofNullable(bean.getClassAnnotations().get(JsonTypeInfo.class))
+        .ifPresent(typed -> names.add(typed.property()));
+    Optional.ofNullable(bean.getObjectIdInfo())
+        .ifPresent(id -> names.add(id.getPropertyName().getSimpleName()));
     return names;
+  }
+
+  /** Whether a field is excluded by its own declaration, or by a list on its class. */
+  boolean isExcluded(BeanDescription bean, Field field) {
+    SerializationConfig config = mapper.getSerializationConfig();
+    Class<?> type = bean.getBeanClass();
+    JsonIgnoreProperties.Value ignored =
+        config.getDefaultPropertyIgnorals(type, bean.getClassInfo());
+    Set<String> included =
+        config.getDefaultPropertyInclusions(type, bean.getClassInfo()).getIncluded();
+    return ValueClasses.isExcluded(type, field)
+        || (ignored != null && ignored.getIgnored().contains(field.getName()))
+        || (included != null && !included.contains(field.getName()));
+  }
+
+  /** A method such as {@code isPaid()} already is the getter of another property. */
+  private static Optional<AnnotatedMethod> accessor(BeanDescription bean, AnnotatedField field) {
+    AnnotatedMethod method = bean.findMethod(field.getName(), null);
+    Class<?> shown = method == null ? void.class : method.getRawType();
+    return Optional.ofNullable(method)
+        .filter(any -> shown != void.class && !Modifier.isPrivate(method.getModifiers()))
+        .filter(any -> shown == Optional.class || ValueClasses.isRelated(shown, field.getRawType()))
+        .filter(any -> bean.findProperties().stream().noneMatch(p -> method.equals(p.getGetter())));
+  }
+
+  private static boolean isOpen(AnnotatedField field) {
+    Class<?> owner = field.getDeclaringClass();
+    return owner.getModule().isOpen(owner.getPackageName(), ObjectMapper.class.getModule());
+  }
+
+  private boolean holdsData(AnnotatedField field) {
+    return holdsData(field.getType(), field.getDeclaringClass(), new HashSet<>());
+  }
+
+  /** Tells data from a helper. A class of another library is data only if all its fields are. */
+  boolean holdsData(JavaType type, Class<?> owner, Set<Class<?>> seen) {
+    JavaType leaf = ValueClasses.leaf(type);
+    Class<?> raw = leaf.getRawClass();
+    JsonDeserializer<?> reader = readerOf(type) == null ? null : readerOf(leaf);
+    if (!(reader instanceof BeanDeserializerBase bean)) {
+      return reader != null
+          && raw != Class.class
+          && !(reader instanceof AbstractDeserializer)
+          && !(reader instanceof UnsupportedTypeDeserializer);
+    } else if (!bean.getValueInstantiator().canInstantiate() || hasClosedState(raw)) {
+      return false;
+    }
+    return raw.getProtectionDomain() == owner.getProtectionDomain()
+        || raw.isRecord()
+        || !seen.add(raw)
+        || ValueClasses.fields(raw).stream()
+            .filter(field -> !ValueClasses.isExcluded(raw, field))
+            .allMatch(field -> holdsData(resolve(leaf, field.getGenericType()), owner, seen));
+  }
+
+  /** Whether a class has state, none of which would arrive. */
+  boolean losesAllState(JavaType type) {
+    return readerOf(type) instanceof BeanDeserializerBase bean
+        && bean.getPropertyCount() == 0
+        && !bean.getValueInstantiator().canCreateUsingDelegate()
+        && of(type).stream().noneMatch(Slot::holdsData)
+        && (of(type).stream().anyMatch(Slot::isLost) || hasClosedState(type.getRawClass()));
+  }
+
+  private static boolean hasClosedState(Class<?> type) {
+    return ValueClasses.isOfJdk(type)
+        && !ValueClasses.isLock(type)
+        && Arrays.stream(type.getDeclaredFields())
+            .anyMatch(field -> (field.getModifiers() & (Modifier.STATIC | Modifier.PUBLIC)) == 0);
+  }
+
+  /** Null if Jackson cannot read the type. */
+  private JsonDeserializer<?> readerOf(JavaType type) {
+    try {
+      return newReading().findRootValueDeserializer(type);
+    } catch (JsonMappingException | RuntimeException | LinkageError unreadable) {
+      return null;
+    }
   }
 }

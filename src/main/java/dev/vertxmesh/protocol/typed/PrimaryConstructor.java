@@ -92,13 +92,16 @@ record PrimaryConstructor(Constructor<?> constructor, List<Field> fields) {
 
   /** The field of that name, or else the only one of that type. */
   private static Optional<Field> fieldOf(Parameter parameter, List<Field> fields) {
-    List<Field> candidates =
-        fields.stream()
-            .filter(field -> field.getType() == parameter.getType())
-            .filter(field -> !Modifier.isTransient(field.getModifiers()))
-            .toList();
-    return candidates.stream()
-        .filter(field -> candidates.size() == 1 || field.getName().equals(parameter.getName()))
-        .findFirst();
+    List<Field> typed =
+        fields.stream().filter(one -> one.getType() == parameter.getType()).toList();
+    List<Field> sent =
+        typed.stream().filter(one -> !Modifier.isTransient(one.getModifiers())).toList();
+    return typed.stream()
+        .filter(field -> field.getName().equals(parameter.getName()))
+        .findFirst()
+        .or(
+            () ->
+                (sent.isEmpty() ? typed : sent)
+                    .stream().filter(only -> sent.size() < 2).findFirst());
   }
 }

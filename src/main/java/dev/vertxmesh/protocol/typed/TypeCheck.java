@@ -7,31 +7,24 @@ import com.fasterxml.jackson.databind.DeserializationContext;
 import com.fasterxml.jackson.databind.JavaType;
 import com.fasterxml.jackson.databind.JsonDeserializer;
 import com.fasterxml.jackson.databind.JsonMappingException;
-import com.fasterxml.jackson.databind.JsonSerializer;
-import com.fasterxml.jackson.databind.ObjectMapper;
-import com.fasterxml.jackson.databind.SerializerProvider;
 import com.fasterxml.jackson.databind.annotation.JsonDeserialize;
 import com.fasterxml.jackson.databind.annotation.JsonSerialize;
 import com.fasterxml.jackson.databind.deser.AbstractDeserializer;
 import com.fasterxml.jackson.databind.deser.BeanDeserializerBase;
-import com.fasterxml.jackson.databind.deser.DefaultDeserializationContext;
 import com.fasterxml.jackson.databind.deser.SettableBeanProperty;
 import com.fasterxml.jackson.databind.deser.ValueInstantiator;
 import com.fasterxml.jackson.databind.deser.impl.InnerClassProperty;
 import com.fasterxml.jackson.databind.deser.impl.UnsupportedTypeDeserializer;
 import com.fasterxml.jackson.databind.introspect.AnnotatedMember;
+import com.fasterxml.jackson.databind.introspect.BeanPropertyDefinition;
 import com.fasterxml.jackson.databind.jsontype.NamedType;
 import com.fasterxml.jackson.databind.jsontype.TypeDeserializer;
-import com.fasterxml.jackson.databind.ser.PropertyWriter;
-import com.fasterxml.jackson.databind.ser.std.BeanSerializerBase;
-import java.lang.reflect.Method;
-import java.lang.reflect.Modifier;
-import java.util.ArrayList;
+import dev.vertxmesh.protocol.typed.Layouts.Slot;
 import java.util.HashSet;
-import java.util.Iterator;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.Predicate;
 
 /**
  * Walks through a declared type, and finds the parts of which no value can arrive. It asks Jackson
@@ -39,30 +32,42 @@ import java.util.Set;
  */
 final class TypeCheck {
 
+  /** Begins the path of a part that has another way to travel, or that may stay behind. */
+  private static final String OPTIONAL = "?";
+
+  private static final String UNKNOWN_VARIABLE =
+      "its type variable is unknown at run time, so only plain JSON arrives: declare a concrete type, or extend the interface with one";
+
   private final DeclaredClasses declared;
+  private final JavaType root;
   private final Layouts layouts;
   private final DeserializationConfig config;
   private final DeserializationContext reading;
-  private final SerializerProvider writing;
   private final Set<String> visited = new HashSet<>();
-  private final List<String> problems = new ArrayList<>();
+  private Optional<String> problem = Optional.empty();
   private boolean hasDataObjects;
+  private boolean needsToJson;
+  private boolean isHopeless;
 
   /** Checks {@code type}, and adds the classes that it finds to {@code declared}. */
-  TypeCheck(ObjectMapper mapper, DeclaredClasses declared, Layouts layouts, JavaType type) {
+  TypeCheck(DeclaredClasses declared, Layouts layouts, JavaType type) {
     this.declared = declared;
+    this.root = type;
     this.layouts = layouts;
-    this.config = mapper.getDeserializationConfig();
-    this.reading =
-        ((DefaultDeserializationContext) mapper.getDeserializationContext())
-            .createDummyInstance(config);
-    this.writing = mapper.getSerializerProviderInstance();
+    this.reading = layouts.newReading();
+    this.config = reading.getConfig();
     visit(type, "");
   }
 
   /** The first problem, with its path and its remedy. */
   Optional<String> problem() {
-    return problems.stream().findFirst();
+    return problem;
+  }
+
+  /** As {@link #problem()}, or else that a type variable has been resolved to {@code Object}. */
+  Optional<String> problem(boolean mayHaveVariables) {
+    boolean isUnknown = mayHaveVariables && root.toCanonical().contains("java.lang.Object");
+    return isUnknown && problem.isEmpty() ? Optional.of(UNKNOWN_VARIABLE) : problem;
   }
 
   /** Whether the type contains a data object that has two forms. */
@@ -70,9 +75,19 @@ final class TypeCheck {
     return hasDataObjects;
   }
 
+  /** Whether one of them has a field that only {@code toJson()} can carry. */
+  boolean needsToJson() {
+    return needsToJson;
+  }
+
+  /** Whether the type itself is a class of which nothing would arrive. */
+  boolean isHopeless() {
+    return isHopeless;
+  }
+
   private void visit(JavaType type, String path) {
     declared.add(type.getRawClass());
-    if (!visited.add(type.toCanonical())) {
+    if (!visited.add(path.startsWith(OPTIONAL) + type.toCanonical())) {
       return;
     }
     try {
@@ -116,70 +131,68 @@ final class TypeCheck {
       report(path, type, "would let a sender load classes: declare an enum or a sealed type");
       return;
     }
-    BeanDescription bean = writing.getConfig().introspect(type);
+    BeanDescription bean = layouts.describe(type);
     if (type.isMapLikeType() && !ValueClasses.hasJacksonAnnotations(type.getRawClass())) {
       checkKey(type.getKeyType(), path);
     }
     JsonDeserializer<?> reader = reading.findNonContextualValueDeserializer(type);
-    JsonSerializer<?> writer = writing.findValueSerializer(type);
     if (DataObjectClass.of(bean).isPresent()) {
       hasDataObjects = true;
-      visitWithoutProblems(reader.getDelegatee(), writer, type, path);
+      if (reader.getDelegatee() instanceof BeanDeserializerBase properties) {
+        needsToJson |= layouts.of(type).stream().anyMatch(Slot::isLost);
+        visitBean(properties, bean, OPTIONAL);
+      }
     } else if (reader instanceof AbstractDeserializer) {
       report(path, type, "is abstract: seal it, or declare a concrete class");
     } else if (reader instanceof UnsupportedTypeDeserializer) {
       report(path, type, "is not supported: convert it to a type of java.time, or to text");
     } else if (reader instanceof BeanDeserializerBase properties) {
-      visitBean(properties, writer, type, path);
+      visitBean(properties, bean, path);
     } else if (type.getContentType() != null
         && bean.getClassInfo().getAnnotation(JsonDeserialize.class) == null) {
       visit(type.getContentType(), type.isReferenceType() ? path : path + "/*");
+      // The fields that a class adds to a list or a map of the JDK have no place in its JSON.
+      warnOf(type, slot -> !slot.field().getType().isContainerType());
     }
   }
 
-  /** What a data object cannot send as a bean, it sends with {@code toJson()}. */
-  private void visitWithoutProblems(
-      JsonDeserializer<?> reader, JsonSerializer<?> writer, JavaType type, String path) {
-    if (reader instanceof BeanDeserializerBase properties) {
-      int before = problems.size();
-      Set<String> known = Set.copyOf(visited);
-      visitBean(properties, writer, type, path);
-      problems.subList(before, problems.size()).clear();
-      visited.retainAll(known);
+  private void warnOf(JavaType type, Predicate<Slot> isLost) {
+    List<String> lost =
+        layouts.of(type).stream().filter(isLost).map(slot -> slot.field().getName()).toList();
+    if (!lost.isEmpty()) {
+      LostFields.warn(type.getRawClass(), String.join(", ", lost));
     }
   }
 
-  private void visitBean(
-      BeanDeserializerBase reader, JsonSerializer<?> writer, JavaType type, String path) {
+  private void visitBean(BeanDeserializerBase reader, BeanDescription bean, String path) {
+    JavaType type = bean.getType();
     ValueInstantiator creator = reader.getValueInstantiator();
-    if (!(writer instanceof BeanSerializerBase bean) || creator.canCreateUsingDelegate()) {
+    if (creator.canCreateUsingDelegate()
+        || bean.findJsonValueAccessor() != null
+        || bean.getClassAnnotations().has(JsonSerialize.class)) {
       return;
-    } else if (!creator.canCreateUsingDefault() && !creator.canCreateFromObjectWith()) {
+    }
+    boolean hasCreator = creator.canCreateUsingDefault() || creator.canCreateFromObjectWith();
+    if (!hasCreator || layouts.losesAllState(type)) {
+      isHopeless |= type.equals(root) && path.isEmpty();
       report(
           path,
           type,
-          "cannot be created: make it a record, add a constructor without parameters, or name the parameters of its constructor like its fields and compile with -parameters");
+          hasCreator
+              ? "would arrive empty, because none of its fields can travel: send its data in a record"
+              : "cannot be created: make it a record, add a constructor without parameters, or name the parameters of its constructor like its fields and compile with -parameters");
       return;
     }
-    List<Layouts.Slot> slots = layouts.of(type.getRawClass()).slots();
-    boolean hasProperties = slots.stream().anyMatch(slot -> !slot.isHidden());
-    for (Iterator<PropertyWriter> written = bean.properties(); written.hasNext(); ) {
-      SettableBeanProperty property = reader.findProperty(written.next().getName());
-      if (property != null
-          && slots.stream().noneMatch(slot -> mayBeCache(slot, property, hasProperties))) {
+    warnOf(type, slot -> !slot.holdsData() && DataObjectClass.of(bean).isEmpty());
+    for (BeanPropertyDefinition written : bean.findProperties()) {
+      SettableBeanProperty property = reader.findProperty(written.getName());
+      if (property != null && written.couldSerialize()) {
         visitProperty(property, path + "/" + property.getName());
       }
     }
-  }
-
-  /**
-   * A hidden field is certainly state only if it has an accessor, and nothing to derive it from.
-   */
-  private static boolean mayBeCache(
-      Layouts.Slot slot, SettableBeanProperty property, boolean hasProperties) {
-    return slot.isHidden()
-        && slot.field().getName().equals(property.getName())
-        && (hasProperties || slot.getter().isEmpty());
+    layouts.of(type).stream()
+        .filter(Slot::holdsData)
+        .forEach(slot -> visit(slot.field().getType(), OPTIONAL));
   }
 
   private void visitProperty(SettableBeanProperty property, String path) {
@@ -199,15 +212,10 @@ final class TypeCheck {
   }
 
   /** A key travels as its {@code toString()}, from which a constructor or a factory rebuilds it. */
-  private void checkKey(JavaType key, String path) {
-    Class<?> type = key.getRawClass();
-    boolean isReadable;
-    try {
-      isReadable = reading.findKeyDeserializer(key, null) != null && type != Class.class;
-    } catch (JsonMappingException none) {
-      isReadable = false;
-    }
-    if (!isReadable || !(ValueClasses.isOfJdk(type) || hasOwnText(type))) {
+  private void checkKey(JavaType key, String path) throws JsonMappingException {
+    if (!ValueClasses.hasOwnText(key.getRawClass())
+        || key.hasRawClass(Class.class)
+        || reading.findKeyDeserializer(key, null) == null) {
       report(
           path,
           key,
@@ -215,20 +223,10 @@ final class TypeCheck {
     }
   }
 
-  /** The {@code toString()} that the compiler generates for a record is final. */
-  private static boolean hasOwnText(Class<?> type) {
-    Optional<Method> text = ValueClasses.method(type, "toString");
-    return ValueClasses.hasJacksonAnnotations(type)
-        || text.filter(method -> method.getDeclaringClass() != Object.class)
-            .filter(method -> !(type.isRecord() && Modifier.isFinal(method.getModifiers())))
-            .isPresent();
-  }
-
-  private void report(String path, JavaType type, String problem) {
-    problems.add(
-        (path.isEmpty() ? "" : "at " + path + ": ")
-            + type.getRawClass().getTypeName()
-            + " "
-            + problem);
+  private void report(String path, JavaType type, String reason) {
+    if (!path.startsWith(OPTIONAL) && problem.isEmpty()) {
+      String where = path.isEmpty() ? "" : "at " + path + ": ";
+      problem = Optional.of(where + type.getRawClass().getTypeName() + " " + reason);
+    }
   }
 }

@@ -12,7 +12,6 @@ import java.util.Arrays;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import java.util.TreeSet;
 import java.util.concurrent.atomic.AtomicBoolean;
 import org.slf4j.Logger;
@@ -46,9 +45,6 @@ public final class TypedInterface {
     private final List<TypedValues.Converter> parameters = new ArrayList<>();
     private final TypedValues.Converter result;
 
-    /** Why the method must not run, because a value would be wrong or its result would be lost. */
-    private final Optional<String> refusal;
-
     private Operation(Class<?> type, Method method, TypedValues values) {
       this.method = method;
       this.name = type.getSimpleName() + "." + method.getName();
@@ -63,32 +59,27 @@ public final class TypedInterface {
           .forEach(parameters::add);
       JavaType future = values.resolve(type, method, method.getGenericReturnType());
       this.result = values.converter(future.containedTypeOrUnknown(0));
-      this.refusal =
-          TypeVariables.findUnknown(type, method)
-              .map(
-                  variable ->
-                      "its type variable %s is unknown at run time: declare a concrete type, or extend the interface with one"
-                          .formatted(variable))
-              .or(() -> result.problem().map(problem -> "its result cannot travel: " + problem))
-              .map(problem -> name + " cannot be called, because " + problem);
     }
 
-    /** The warning about this method, if its types show that calls will fail. */
-    private Optional<String> findWarning() {
-      for (int index = 0; refusal.isEmpty() && index < parameters.size(); index++) {
-        Optional<String> problem = parameters.get(index).problem();
-        if (problem.isPresent()) {
-          return Optional.of(
-              "calls of %s will fail, because argument %s cannot travel: %s"
-                  .formatted(name, index + 1, problem.get()));
-        }
+    /** Warns if the types show that calls may fail. An unknown type variable becomes Object. */
+    private void warn(Class<?> type) {
+      boolean isGeneric = type.getTypeParameters().length > 0;
+      List<String> problems = new ArrayList<>();
+      result
+          .check()
+          .problem(isGeneric || method.getTypeParameters().length > 0)
+          .ifPresent(problem -> problems.add("its result cannot travel: " + problem));
+      for (int index = 0; index < parameters.size(); index++) {
+        String argument = "argument " + (index + 1) + " cannot travel: ";
+        parameters
+            .get(index)
+            .check()
+            .problem(isGeneric)
+            .map(argument::concat)
+            .ifPresent(problems::add);
       }
-      return refusal;
-    }
-
-    private void requireCallable() {
-      if (refusal.isPresent()) {
-        throw new IllegalArgumentException(refusal.get());
+      if (!problems.isEmpty()) {
+        LOG.warn("calls of {} may fail, because {}", name, problems.get(0));
       }
     }
 
@@ -96,13 +87,16 @@ public final class TypedInterface {
       return method;
     }
 
-    /** Encodes the arguments, which are null if there are none. */
+    /** Encodes the arguments of a proxy, which are null if there are none. */
     public JsonArray encodeArguments(Object[] arguments) {
-      requireCallable();
+      if (result.check().isHopeless()) {
+        String problem = result.check().problem().orElseThrow();
+        throw new IllegalArgumentException(name + " cannot return its result: " + problem);
+      }
       List<Object> body = new ArrayList<>(parameters.size());
       for (int index = 0; index < parameters.size(); index++) {
         try {
-          body.add(parameters.get(index).encode(arguments[index]));
+          body.add(parameters.get(index).encodeArgument(arguments[index]));
         } catch (IllegalArgumentException refused) {
           throw failure("argument " + (index + 1), "encoded", refused);
         }
@@ -110,8 +104,7 @@ public final class TypedInterface {
       return new JsonArray(body);
     }
 
-    public Object[] decodeArguments(Object body) {
-      requireCallable();
+    public Object[] decodeArguments(Object body, Peer caller) {
       if (!((body == null ? new JsonArray() : body) instanceof JsonArray array)
           || array.size() != parameters.size()) {
         throw new IllegalArgumentException(
@@ -121,7 +114,7 @@ public final class TypedInterface {
       Object[] arguments = new Object[parameters.size()];
       for (int index = 0; index < arguments.length; index++) {
         try {
-          arguments[index] = parameters.get(index).decode(array.getValue(index));
+          arguments[index] = parameters.get(index).decode(array.getValue(index), caller);
         } catch (IllegalArgumentException refused) {
           throw failure("argument " + (index + 1), "decoded", refused);
         }
@@ -129,9 +122,9 @@ public final class TypedInterface {
       return arguments;
     }
 
-    public Object encodeResult(Object value) {
+    public Object encodeResult(Object value, Peer caller) {
       try {
-        return result.encodeBody(value);
+        return result.encode(value, caller);
       } catch (IllegalArgumentException refused) {
         throw failure("the result", "encoded", refused);
       }
@@ -139,7 +132,7 @@ public final class TypedInterface {
 
     public Object decodeResult(Object reply) {
       try {
-        return result.decode(reply);
+        return result.decode(reply, Peer.PROXY);
       } catch (IllegalArgumentException refused) {
         throw failure("the result", "decoded", refused);
       }
@@ -180,7 +173,7 @@ public final class TypedInterface {
   public static TypedInterface of(Class<?> type) {
     TypedInterface checked = CHECKED.get(type);
     if (!checked.hasWarned.get() && checked.hasWarned.compareAndSet(false, true)) {
-      checked.operations.values().forEach(one -> one.findWarning().ifPresent(LOG::warn));
+      checked.operations.values().forEach(one -> one.warn(type));
     }
     return checked;
   }

@@ -71,15 +71,13 @@ final class TypedModule extends SimpleModule {
 
   private static final long serialVersionUID = 1L;
 
+  private final Peer peer;
   private final boolean prefersToJson;
 
-  /**
-   * Creates the module.
-   *
-   * @param prefersToJson whether to write a data object with {@code toJson()} even if it is a bean
-   */
-  TypedModule(boolean prefersToJson) {
+  /** With {@code prefersToJson}, even a data object that is a bean writes its own JSON. */
+  TypedModule(Peer peer, boolean prefersToJson) {
     super(TypedModule.class.getName());
+    this.peer = peer;
     this.prefersToJson = prefersToJson;
     TIME_TYPES.forEach(this::addText);
     // The event bus would deliver a fraction as a double.
@@ -98,7 +96,7 @@ final class TypedModule extends SimpleModule {
   public void setupModule(SetupContext context) {
     super.setupModule(context);
     context.appendAnnotationIntrospector(new ImplicitAnnotations());
-    context.addBeanDeserializerModifier(new GetterCollections());
+    context.addBeanDeserializerModifier(new GetterCollections(peer));
     context.addValueInstantiators((config, bean, creator) -> alsoFromText(config, creator));
     context.addSerializers(
         new Serializers.Base() {
@@ -125,6 +123,13 @@ final class TypedModule extends SimpleModule {
                 .filter(DataObjectClass::isBean)
                 .<JsonDeserializer<?>>map(data -> data.orBean(reader))
                 .orElse(reader);
+          }
+
+          @Override
+          public KeyDeserializer modifyKeyDeserializer(
+              DeserializationConfig config, JavaType type, KeyDeserializer reader) {
+            boolean isReadable = peer == Peer.JSON || ValueClasses.hasOwnText(type.getRawClass());
+            return isReadable ? reader : keyReader(TypedModule::refuseKey);
           }
         });
   }
@@ -202,28 +207,26 @@ final class TypedModule extends SimpleModule {
   private <T> void addText(Class<T> type, Function<String, ?> parse) {
     addSerializer(type, ToStringSerializer.instance);
     addDeserializer(type, new Reader<>(type, String.class, parse));
-    addKeyDeserializer(
-        type,
-        new KeyDeserializer() {
-          @Override
-          public Object deserializeKey(String key, DeserializationContext context) {
-            return parse.apply(key);
-          }
-        });
+    addKeyDeserializer(type, keyReader(parse));
+  }
+
+  private static Object refuseKey(String text) {
+    throw new IllegalArgumentException("the toString() of a key does not give its value");
+  }
+
+  private static KeyDeserializer keyReader(Function<String, ?> parse) {
+    return new KeyDeserializer() {
+      @Override
+      public Object deserializeKey(String key, DeserializationContext context) {
+        return parse.apply(key);
+      }
+    };
   }
 
   /** Adds a type that is converted to a value of Vert.x's JSON directly. */
   private <T, J> void addEmbedded(
       Class<T> type, Class<J> json, Function<T, J> encode, Function<J, T> decode) {
-    addSerializer(
-        type,
-        new JsonSerializer<T>() {
-          @Override
-          public void serialize(T value, JsonGenerator tokens, SerializerProvider provider)
-              throws IOException {
-            tokens.writeEmbeddedObject(encode.apply(value));
-          }
-        });
+    addSerializer(type, new Writer(value -> encode.apply(type.cast(value))));
     addDeserializer(type, new Reader<>(type, json, decode));
   }
 
@@ -239,7 +242,12 @@ final class TypedModule extends SimpleModule {
     @Override
     public void serialize(Object value, JsonGenerator tokens, SerializerProvider provider)
         throws IOException {
-      provider.defaultSerializeValue(replace.apply(value), tokens);
+      Object json = replace.apply(value);
+      if (json instanceof JsonObject || json instanceof JsonArray) {
+        tokens.writeEmbeddedObject(json);
+      } else {
+        provider.defaultSerializeValue(json, tokens);
+      }
     }
 
     @Override

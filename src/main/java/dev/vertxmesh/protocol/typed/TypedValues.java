@@ -1,21 +1,17 @@
 package dev.vertxmesh.protocol.typed;
 
 import com.fasterxml.jackson.core.Base64Variants;
-import com.fasterxml.jackson.core.JsonParser;
 import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.databind.DeserializationFeature;
 import com.fasterxml.jackson.databind.JavaType;
 import com.fasterxml.jackson.databind.JsonMappingException;
 import com.fasterxml.jackson.databind.ObjectMapper;
-import com.fasterxml.jackson.databind.ObjectReader;
 import com.fasterxml.jackson.databind.ObjectWriter;
 import com.fasterxml.jackson.databind.SerializationFeature;
 import com.fasterxml.jackson.databind.json.JsonMapper;
 import com.fasterxml.jackson.databind.util.TokenBuffer;
 import com.fasterxml.jackson.datatype.jdk8.Jdk8Module;
 import dev.vertxmesh.platform.ApplicationTypes;
-import dev.vertxmesh.protocol.typed.ValueComparison.Difference;
-import java.io.IOException;
 import java.lang.reflect.Field;
 import java.lang.reflect.Method;
 import java.lang.reflect.RecordComponent;
@@ -23,8 +19,6 @@ import java.lang.reflect.Type;
 import java.util.HashSet;
 import java.util.Optional;
 import java.util.Set;
-import java.util.concurrent.Callable;
-import java.util.function.UnaryOperator;
 import java.util.stream.Collectors;
 
 /**
@@ -32,9 +26,8 @@ import java.util.stream.Collectors;
  * without writing text. It does not use the JSON codec of Vert.x, so the result is the same on
  * Jackson 2 and 3. Its caches go with the interface, and so keep no class loader alive.
  *
- * <p>A value arrives equal, or is refused. {@link TypeCheck} finds the types of which no value can
- * arrive, and a {@link DirectConversion} is known to be exact. For any other value, the sender
- * reads its own JSON, and makes a {@link ValueComparison}.
+ * <p>The class of a value and the {@link Peer} decide how it travels: by a {@link DirectConversion}
+ * if there is one, and otherwise by Jackson, with the fields that {@link Layouts} adds.
  */
 final class TypedValues {
 
@@ -42,28 +35,31 @@ final class TypedValues {
   private static final int MAX_PATH = 32;
 
   private final DeclaredClasses declared = new DeclaredClasses();
-  private final ObjectMapper mapper = newMapper(false);
-
-  /** Writes every data object with {@code toJson()}. */
-  private final ObjectMapper toJsonMapper = newMapper(true);
-
+  private final ObjectMapper mapper = newMapper(Peer.JSON, false);
   private final Layouts layouts = new Layouts(mapper);
+  private final Form forJson = new Form(Peer.JSON);
+  private final Form forProxy = new Form(Peer.PROXY);
   private final Set<Class<?>> checkedRecords = new HashSet<>();
 
-  TypedValues() {
-    mapper.registerModule(new HiddenFields(layouts).module());
-    toJsonMapper.registerModule(new HiddenFields(layouts).module());
+  /** The mappers for one peer. The second writes every data object with {@code toJson()}. */
+  private final class Form {
+    final ObjectMapper usual;
+    final ObjectMapper toJson;
+
+    Form(Peer peer) {
+      usual = newMapper(peer, false).registerModule(new HiddenFields(layouts, peer).module());
+      toJson = newMapper(peer, true).registerModule(new HiddenFields(layouts, peer).module());
+    }
   }
 
-  private ObjectMapper newMapper(boolean prefersToJson) {
+  private ObjectMapper newMapper(Peer peer, boolean prefersToJson) {
     return JsonMapper.builder()
         .disable(DeserializationFeature.FAIL_ON_UNKNOWN_PROPERTIES)
         .disable(DeserializationFeature.ACCEPT_FLOAT_AS_INT)
-        .disable(DeserializationFeature.EAGER_DESERIALIZER_FETCH)
         .disable(SerializationFeature.FAIL_ON_EMPTY_BEANS)
         .defaultBase64Variant(Base64Variants.MODIFIED_FOR_URL)
         .addModule(new Jdk8Module())
-        .addModule(new TypedModule(prefersToJson))
+        .addModule(new TypedModule(peer, prefersToJson))
         // After the modules, which replace the factory.
         .typeFactory(declared)
         .build();
@@ -73,97 +69,62 @@ final class TypedValues {
   final class Converter {
 
     private final JavaType type;
-    private final Optional<String> problem;
-    private final boolean hasDataObjects;
+    private final TypeCheck check;
     private final DirectConversion direct;
-    private final ObjectReader reader;
 
     private Converter(JavaType type) {
-      TypeCheck check = new TypeCheck(mapper, declared, layouts, type);
       this.type = type;
-      this.problem = check.problem();
-      this.hasDataObjects = check.hasDataObjects();
-      this.direct = problem.isEmpty() ? DirectConversion.of(type, layouts) : DirectConversion.NONE;
-      this.reader = mapper.readerFor(type);
+      this.check = new TypeCheck(declared, layouts, type);
+      this.direct = DirectConversion.of(type, layouts);
     }
 
-    /** Why a part of the type cannot travel, unless it is null or empty. */
-    Optional<String> problem() {
-      return problem;
+    TypeCheck check() {
+      return check;
     }
 
-    /** Encodes a value that travels inside a JSON object or array. */
-    Object encode(Object value) {
-      return encode(value, JsonTokens::asParsed);
-    }
-
-    /** Encodes a value that is the body of a message, where a number keeps its class. */
-    Object encodeBody(Object value) {
-      Object json = encode(value, UnaryOperator.identity());
-      if (json instanceof String text && hasUnpairedSurrogate(text)) {
-        throw new IllegalArgumentException(
-            "the text has half of a surrogate pair, which UTF-8 cannot carry: cut it at a code point");
-      }
+    /** Refuses what the verticle could not read: a part with a problem must be null or empty. */
+    Object encodeArgument(Object value) {
+      Object json = encode(value, Peer.PROXY);
+      check.problem().ifPresent(any -> decode(json, Peer.PROXY));
       return json;
     }
 
-    private Object encode(Object value, UnaryOperator<Object> transport) {
+    Object encode(Object value, Peer peer) {
       Object json = direct.write(value);
-      return json == DirectConversion.UNUSUAL ? encodeWithJackson(value, transport) : json;
-    }
-
-    private Object encodeWithJackson(Object value, UnaryOperator<Object> transport) {
+      if (json != DirectConversion.UNUSUAL) {
+        return json;
+      }
+      Form form = peer == Peer.JSON || ValueClasses.isUntyped(type) ? forJson : forProxy;
       try {
-        return writeVerified(mapper, value, transport);
+        boolean needsToJson = peer == Peer.PROXY && check.needsToJson();
+        json = write((needsToJson ? form.toJson : form.usual).writerFor(type), value);
+        if (peer == Peer.PROXY && check.hasDataObjects()) {
+          // Only an attempt shows whether the setters of a data object take its values back.
+          decode(json, peer);
+        }
+        return json;
       } catch (IllegalArgumentException refused) {
-        if (hasDataObjects) {
-          return writeVerified(toJsonMapper, value, transport);
+        if (!check.hasDataObjects()) {
+          throw refused;
         }
-        throw problem.map(known -> new IllegalArgumentException(known, refused)).orElse(refused);
+        return write(form.toJson.writerFor(type), value);
       }
     }
 
-    /** Adds hidden fields to the JSON until it gives an equal copy, or no further field helps. */
-    private Object writeVerified(
-        ObjectMapper writing, Object value, UnaryOperator<Object> transport) {
-      Set<Field> hidden = new HashSet<>();
-      Difference last = null;
-      while (true) {
-        ObjectWriter writer = writing.writerFor(type).withAttribute(HiddenFields.WANTED, hidden);
-        Object json;
-        Object copy;
-        try {
-          json = attempt(() -> write(writing, writer, value));
-          copy = decode(transport.apply(json));
-        } catch (IllegalArgumentException refused) {
-          throw last == null ? refused : new IllegalArgumentException(last.toString(), refused);
-        }
-        ValueComparison comparison = new ValueComparison(layouts);
-        last = attempt(() -> comparison.compare(type, value, copy)).orElse(null);
-        if (last == null) {
-          return json;
-        } else if (!hidden.addAll(comparison.lost())) {
-          throw new IllegalArgumentException(last.toString());
-        }
-      }
-    }
-
-    Object decode(Object json) {
+    Object decode(Object json, Peer peer) {
       Object value = direct.read(json);
-      return value == DirectConversion.UNUSUAL ? read(json) : value;
-    }
-
-    private Object read(Object json) {
-      if (json == null && type.isPrimitive()) {
+      if (value != DirectConversion.UNUSUAL) {
+        return value;
+      } else if (json == null && type.isPrimitive()) {
         throw new IllegalArgumentException("null is no " + type.getRawClass());
       }
-      return attempt(
-          () -> {
-            try (TokenBuffer tokens = new TokenBuffer(mapper, false)) {
-              JsonTokens.write(tokens, json);
-              return reader.readValue(tokens.asParser());
-            }
-          });
+      ObjectMapper reading = (peer == Peer.JSON ? forJson : forProxy).usual;
+      try (TokenBuffer tokens = new TokenBuffer(reading, false)) {
+        JsonTokens.write(tokens, json);
+        return reading.readValue(tokens.asParser(), type);
+      } catch (Exception | LinkageError | StackOverflowError refused) {
+        throw explain(refused, check.problem().map("; "::concat).orElse(""));
+      }
     }
   }
 
@@ -183,6 +144,18 @@ final class TypedValues {
     return new Converter(type);
   }
 
+  /** The converter of a field of an exception; empty if that field stays behind. */
+  Optional<Converter> converter(Class<?> exception, Field field) {
+    JavaType type = mapper.constructType(field.getGenericType());
+    boolean isExcluded =
+        layouts.isExcluded(layouts.describe(mapper.constructType(exception)), field);
+    if (!isExcluded && !layouts.holdsData(type, exception, new HashSet<>())) {
+      LostFields.warn(exception, field.getName());
+      return Optional.empty();
+    }
+    return isExcluded ? Optional.empty() : Optional.of(converter(type));
+  }
+
   private void requireAccess(JavaType type) {
     type.getBindings().getTypeParameters().forEach(this::requireAccess);
     Class<?> raw = type.getRawClass();
@@ -196,40 +169,21 @@ final class TypedValues {
     }
   }
 
-  private static Object write(ObjectMapper codec, ObjectWriter writer, Object value)
-      throws IOException {
-    try (TokenBuffer tokens = new TokenBuffer(codec, false)) {
+  /** A field that Jackson does not see never fails a call, but stays behind. */
+  private Object write(ObjectWriter writer, Object value) {
+    try (TokenBuffer tokens = new TokenBuffer(forJson.usual, false)) {
       writer.writeValue(tokens, value);
-      JsonParser parser = tokens.asParser();
-      parser.nextToken();
-      return JsonTokens.requireJson(JsonTokens.read(parser));
+      return JsonTokens.read(tokens.asParserOnFirstToken());
+    } catch (FieldWriter.Unwritable lost) {
+      LostFields.warn(lost.field.getDeclaringClass(), lost.field.getName());
+      return write(writer.withAttribute(lost.field, true), value);
+    } catch (Exception | LinkageError | StackOverflowError refused) {
+      throw explain(refused, "");
     }
   }
 
-  private static boolean hasUnpairedSurrogate(String text) {
-    for (int index = 0; index < text.length(); index++) {
-      if (Character.isSurrogate(text.charAt(index))
-          && !Character.isSupplementaryCodePoint(text.codePointAt(index++))) {
-        return true;
-      }
-    }
-    return false;
-  }
-
-  /** Runs a conversion, which calls the application's code and so may throw anything. */
-  private static <T> T attempt(Callable<T> conversion) {
-    try {
-      return conversion.call();
-    } catch (IllegalArgumentException refused) {
-      throw refused;
-    } catch (StackOverflowError endless) {
-      throw new IllegalArgumentException("it is nested too deeply, or contains itself", endless);
-    } catch (Exception | LinkageError refused) {
-      throw explain(refused);
-    }
-  }
-
-  private static IllegalArgumentException explain(Throwable refused) {
+  /** A conversion calls the application's code, and so may throw anything. */
+  private static IllegalArgumentException explain(Throwable refused, String remedy) {
     String problem =
         refused instanceof JsonProcessingException known
             ? known.getOriginalMessage()
@@ -243,6 +197,6 @@ final class TypedValues {
                 .collect(Collectors.joining())
             : "";
     return new IllegalArgumentException(
-        path.isEmpty() ? problem : "at " + path + ": " + problem, refused);
+        (path.isEmpty() ? "" : "at " + path + ": ") + problem + remedy, refused);
   }
 }

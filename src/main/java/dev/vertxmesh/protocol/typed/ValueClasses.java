@@ -2,19 +2,30 @@ package dev.vertxmesh.protocol.typed;
 
 import com.fasterxml.jackson.annotation.JacksonAnnotation;
 import com.fasterxml.jackson.annotation.JacksonAnnotationsInside;
+import com.fasterxml.jackson.annotation.JacksonInject;
+import com.fasterxml.jackson.annotation.JsonBackReference;
+import com.fasterxml.jackson.annotation.JsonIgnore;
+import com.fasterxml.jackson.annotation.JsonIgnoreType;
+import com.fasterxml.jackson.annotation.JsonProperty;
+import com.fasterxml.jackson.databind.JavaType;
+import com.fasterxml.jackson.databind.type.ResolvedRecursiveType;
 import com.fasterxml.jackson.databind.util.ClassUtil;
 import dev.vertxmesh.platform.ApplicationTypes;
+import java.io.Serializable;
 import java.lang.annotation.Annotation;
 import java.lang.reflect.AnnotatedElement;
 import java.lang.reflect.Constructor;
 import java.lang.reflect.Field;
 import java.lang.reflect.InvocationTargetException;
+import java.lang.reflect.Member;
 import java.lang.reflect.Method;
 import java.lang.reflect.Modifier;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.Callable;
+import java.util.concurrent.locks.Lock;
+import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
 /** Reflection on the classes whose values travel in typed calls. */
@@ -53,11 +64,64 @@ final class ValueClasses {
         .findFirst();
   }
 
-  /** The class whose {@code equals} the instances of {@code type} use. */
-  static Class<?> ownerOfEquals(Class<?> type) {
-    return type.isInterface()
-        ? Object.class
-        : call(() -> type.getMethod("equals", Object.class)).getDeclaringClass();
+  /** The type of the values inside containers and optionals, or else the type itself. */
+  static JavaType leaf(JavaType type) {
+    JavaType content = type.getContentType();
+    return content == null || content instanceof ResolvedRecursiveType ? type : leaf(content);
+  }
+
+  /** Whether the values of a type arrive as plain JSON. */
+  static boolean isUntyped(JavaType type) {
+    Class<?> leaf = leaf(type).getRawClass();
+    return leaf == Object.class || leaf == Serializable.class;
+  }
+
+  static boolean isRelated(Class<?> one, Class<?> other) {
+    Class<?> first = one.isPrimitive() ? ClassUtil.wrapperType(one) : one;
+    Class<?> second = other.isPrimitive() ? ClassUtil.wrapperType(other) : other;
+    return first.isAssignableFrom(second) || second.isAssignableFrom(first);
+  }
+
+  static boolean isLock(Class<?> type) {
+    return type.getPackageName().equals(Lock.class.getPackageName());
+  }
+
+  /**
+   * Whether a field must never travel: by an annotation on it or on one of its methods, or because
+   * it is transient, a lock, generated, or the cache of Kotlin's {@code by lazy}.
+   */
+  static boolean isExcluded(Class<?> type, Field field) {
+    Pattern names = Pattern.compile("(?i)(get|is|set)?" + Pattern.quote(field.getName()));
+    return Modifier.isTransient(field.getModifiers())
+        || isLock(field.getType())
+        || field.getName().startsWith("$")
+        || field.getType().getName().equals("kotlin.Lazy")
+        || field.getType().isAnnotationPresent(JsonIgnoreType.class)
+        || elements(type)
+            .filter(
+                one -> one instanceof Member member && names.matcher(member.getName()).matches())
+            .flatMap(member -> Arrays.stream(member.getAnnotations()))
+            .anyMatch(ValueClasses::excludes);
+  }
+
+  private static boolean excludes(Annotation one) {
+    Class<?> type = one.annotationType();
+    return (one instanceof JsonIgnore ignore && ignore.value())
+        || (one instanceof JsonProperty own && own.access() == JsonProperty.Access.WRITE_ONLY)
+        || one instanceof JsonBackReference
+        || one instanceof JacksonInject
+        || (type.isAnnotationPresent(JacksonAnnotationsInside.class)
+            && type.isAnnotationPresent(JsonIgnore.class));
+  }
+
+  /** Whether the text of a key can rebuild it. The generated one of a record is final. */
+  static boolean hasOwnText(Class<?> type) {
+    return isOfJdk(type)
+        || hasJacksonAnnotations(type)
+        || method(type, "toString")
+            .filter(method -> method.getDeclaringClass() != Object.class)
+            .filter(method -> !(type.isRecord() && Modifier.isFinal(method.getModifiers())))
+            .isPresent();
   }
 
   static boolean hasJacksonAnnotations(Class<?> type) {
@@ -70,14 +134,18 @@ final class ValueClasses {
 
   /** The types of the annotations on a class, on its supertypes, and on the members of both. */
   static Stream<Class<?>> annotations(Class<?> type) {
-    return Stream.concat(Stream.of(type), ClassUtil.findRawSuperTypes(type, null, false).stream())
-        .filter(owner -> !isOfJdk(owner))
-        .flatMap(ValueClasses::elements)
+    return elements(type)
         .flatMap(element -> Arrays.stream(element.getAnnotations()))
         .map(Annotation::annotationType);
   }
 
   private static Stream<AnnotatedElement> elements(Class<?> type) {
+    return Stream.concat(Stream.of(type), ClassUtil.findRawSuperTypes(type, null, false).stream())
+        .filter(owner -> !isOfJdk(owner))
+        .flatMap(ValueClasses::ownElements);
+  }
+
+  private static Stream<AnnotatedElement> ownElements(Class<?> type) {
     Constructor<?>[] constructors = type.getDeclaredConstructors();
     return Stream.<Stream<? extends AnnotatedElement>>of(
             Stream.of(type),

@@ -6,8 +6,11 @@ import dev.vertxmesh.protocol.typed.Travel.Route;
 import io.vertx.core.DeploymentOptions;
 import io.vertx.core.Future;
 import io.vertx.core.ThreadingModel;
+import io.vertx.core.VertxOptions;
 import io.vertx.core.buffer.Buffer;
 import io.vertx.core.eventbus.DeliveryOptions;
+import io.vertx.core.http.HttpClientOptions;
+import io.vertx.core.http.HttpServerOptions;
 import io.vertx.core.json.JsonObject;
 import io.vertx.core.net.PemKeyCertOptions;
 import java.util.List;
@@ -26,6 +29,12 @@ class DataObjectsTest extends ValuesTestBase {
     Future<DeploymentOptions> deployment(DeploymentOptions value);
 
     Future<DeliveryOptions> delivery(DeliveryOptions value);
+
+    Future<HttpServerOptions> server(HttpServerOptions value);
+
+    Future<HttpClientOptions> client(HttpClientOptions value);
+
+    Future<VertxOptions> vertx(VertxOptions value);
 
     Future<PemKeyCertOptions> keys(PemKeyCertOptions value);
   }
@@ -90,8 +99,31 @@ class DataObjectsTest extends ValuesTestBase {
   }
 
   @Test
-  void toJsonThatLosesAFieldIsNoticed() {
-    assertRefused("lossy", new Lossy(JsonObject.of("cents", 1200)), "at /cents");
+  void ownConversionDecidesWhatArrives() {
+    assertThat(copy("lossy", new Lossy(JsonObject.of("cents", 1200))))
+        .extracting("cents")
+        .isEqualTo(0L);
+  }
+
+  @Test
+  void largeOptionsOfVertxArrive() {
+    HttpServerOptions server =
+        new HttpServerOptions()
+            .setPort(8443)
+            .setSsl(true)
+            .setIdleTimeout(5)
+            .setCompressionSupported(true);
+    server.addWebSocketSubProtocol("chat").addEnabledCipherSuite("a").setMaxHeaderSize(99);
+    HttpClientOptions client = new HttpClientOptions().setDefaultHost("shop").setTrustAll(true);
+    VertxOptions vertx = new VertxOptions().setWorkerPoolSize(3);
+
+    for (Route route : Route.values()) {
+      assertThat(((HttpServerOptions) travel.result(operation("server"), route, server)).toJson())
+          .isEqualTo(server.toJson());
+    }
+    assertThat(((HttpClientOptions) copy("client", client)).toJson()).isEqualTo(client.toJson());
+    assertThat(((VertxOptions) copy("vertx", vertx)).toJson()).isEqualTo(vertx.toJson());
+    assertThat(show("server", server)).contains("'port':8443");
   }
 
   @Test

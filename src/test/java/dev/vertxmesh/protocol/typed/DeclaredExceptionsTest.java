@@ -2,6 +2,7 @@ package dev.vertxmesh.protocol.typed;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import com.fasterxml.jackson.annotation.JsonIgnore;
 import dev.vertxmesh.model.Cause.ExceptionInfo;
 import dev.vertxmesh.model.Secrets;
 import dev.vertxmesh.protocol.FailureDetails;
@@ -10,14 +11,22 @@ import dev.vertxmesh.protocol.RemoteFailure;
 import io.vertx.core.Future;
 import io.vertx.core.eventbus.ReplyException;
 import io.vertx.core.eventbus.ReplyFailure;
+import io.vertx.core.json.JsonObject;
+import io.vertx.serviceproxy.ServiceException;
 import java.io.EOFException;
 import java.io.IOException;
 import java.lang.reflect.Method;
+import java.net.URL;
+import java.net.URLClassLoader;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.time.LocalDate;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
+import javax.tools.ToolProvider;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
@@ -29,7 +38,15 @@ class DeclaredExceptionsTest {
 
   interface Shop {
     Future<Void> order()
-        throws Refusal, Unknown, Invalid, NoCredit, Stamped, Unsendable, IOException;
+        throws Refusal,
+            Unknown,
+            Invalid,
+            NoCredit,
+            Stamped,
+            Unsendable,
+            Denied,
+            ServiceException,
+            IOException;
   }
 
   record Line(String item, LocalDate day) {}
@@ -59,7 +76,9 @@ class DeclaredExceptionsTest {
 
   static final class Late extends Refusal {
     private static final long serialVersionUID = 1L;
-    final transient List<Line> lines;
+
+    @SuppressWarnings("serial")
+    final List<Line> lines;
 
     Late(String message, List<Line> lines) {
       super(message, 0, null);
@@ -116,6 +135,85 @@ class DeclaredExceptionsTest {
     final Unsendable self = this;
   }
 
+  static final class Denied extends RuntimeException {
+    private static final long serialVersionUID = 1L;
+    final String user;
+    final transient String password;
+    @JsonIgnore final String token;
+    private String pin = "hush";
+
+    @SuppressWarnings("serial")
+    final Runnable retry;
+
+    Denied(String password, String token, String user, Runnable retry) {
+      super("denied " + user);
+      this.user = user;
+      this.password = password;
+      this.token = token;
+      this.retry = retry;
+    }
+
+    @JsonIgnore
+    public String getPin() {
+      return pin;
+    }
+  }
+
+  @Test
+  void excludedFieldsAndHelpersStayBehind() {
+    Denied denied = new Denied("hush", "hush", "ada", () -> {});
+
+    assertThat(send(denied).value().orElseThrow()).doesNotContain("hush");
+    assertThat(receive(denied))
+        .hasMessage("denied ada")
+        .extracting("user", "password", "token", "retry")
+        .containsExactly("ada", null, null, null);
+  }
+
+  @Test
+  void parametersNeedNoNames(@TempDir Path folder) throws Exception {
+    String source =
+        """
+        public interface Bank {
+          Object pay() throws Late;
+
+          class Late extends RuntimeException {
+            final String from, to;
+            final transient String password;
+            int days;
+
+            public Late(String to, String message, String password, int days, String from) {
+              super(message);
+              this.from = from;
+              this.to = to;
+              this.password = password;
+              this.days = days;
+            }
+          }
+        }
+        """;
+    Path file = Files.writeString(folder.resolve("Bank.java"), source);
+    assertThat(ToolProvider.getSystemJavaCompiler().run(null, null, null, "-proc:none", "" + file))
+        .isZero();
+    try (URLClassLoader loader = new URLClassLoader(new URL[] {folder.toUri().toURL()})) {
+      Method pay = loader.loadClass("Bank").getMethod("pay");
+      DeclaredExceptions bank = DeclaredExceptions.of(pay.getDeclaringClass());
+      Throwable sent =
+          (Throwable)
+              pay.getExceptionTypes()[0].getConstructors()[0].newInstance(
+                  "b", "late", "hush", 3, "a");
+
+      assertThat(
+              bank.decode(
+                  pay,
+                  new FailureDetails(
+                      RemoteFailure.describe(sent, Secrets.NONE), bank.encode(pay, sent))))
+          .hasMessage("late")
+          .extracting("from", "to", "password", "days")
+          .containsExactly("a", "b", null, 3);
+    }
+  }
+
   private static FailureDetails send(Throwable failure) {
     FailureDetails details =
         new FailureDetails(
@@ -135,6 +233,7 @@ class DeclaredExceptionsTest {
         new Unknown("ada"),
         new Invalid().at(7),
         new NoCredit(1200),
+        new ServiceException(404, "none", JsonObject.of("id", 7)),
         new IOException(),
         new IOException("full"));
   }

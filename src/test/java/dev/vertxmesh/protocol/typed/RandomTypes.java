@@ -29,6 +29,12 @@ final class RandomTypes {
     }
   }
 
+  /** Begins the name of each field that only a typed proxy may see. */
+  static final String HIDDEN = "hidden";
+
+  /** The value of each field that nobody may see. */
+  static final String EXCLUDED = "excluded";
+
   private static final int DEPTH = 3;
 
   private final Random random;
@@ -67,8 +73,8 @@ final class RandomTypes {
       case 0, 1, 2 -> record(members(below), "");
       case 3 -> bean(members(below), this::property);
       case 4 -> bean(members(below), member -> accessor(member));
-      case 5 -> bean(members(below), member -> "");
-      case 6 -> bean(members(below), member -> oneOf(property(member), getter(member), ""));
+      case 5 -> bean(hide(members(below), 1), member -> "");
+      case 6 -> bean(hide(members(below), 3), member -> oneOf(property(member), getter(member)));
       case 7 -> constructed(members(below));
       case 8 -> subclassed(below);
       case 9 -> sealed(below);
@@ -119,6 +125,17 @@ final class RandomTypes {
         .toList();
   }
 
+  /** Renames one in so many members, which then get no method, or with "Set" only a setter. */
+  private List<Member> hide(List<Member> members, int oneIn) {
+    return members.stream()
+        .map(
+            one ->
+                random.nextInt(oneIn) == 0
+                    ? new Member(HIDDEN + oneOf("", "Set") + one.name(), one.type())
+                    : one)
+        .toList();
+  }
+
   private Type member(int depth) {
     return random.nextInt(4) == 0
         ? oneOf(of("long", "0", "1200"), of("int", "0", "-1"), of("boolean", "true", "false"))
@@ -139,13 +156,22 @@ final class RandomTypes {
         "public static class %s { %s %s %s }"
             .formatted(
                 name,
-                fields(members, "private", methods),
+                fields(members, "private", member -> methodsOf(member, methods)),
                 factory(name, members),
                 oneOf(
                     "",
                     "private final Object cacheLock = new Object();",
-                    "transient int cache = 1;")));
+                    "private final java.util.function.IntSupplier cacheSource = () -> 1;",
+                    "@JsonIgnore private String cache = \"" + EXCLUDED + "\";",
+                    "transient String cache = \"" + EXCLUDED + "\";")));
     return created(name, name + ".of", members);
+  }
+
+  private static String methodsOf(Member member, Function<Member, String> unlessHidden) {
+    if (member.name().startsWith(HIDDEN)) {
+      return member.name().startsWith(HIDDEN + "Set") ? setter(member) : "";
+    }
+    return unlessHidden.apply(member);
   }
 
   private Type constructed(List<Member> members) {
@@ -264,9 +290,12 @@ final class RandomTypes {
   }
 
   private String property(Member member) {
-    return getter(member)
-        + " public void set%s(%s) { this.%s = %3$s; }"
-            .formatted(capitalized(member), member.declaration(), member.name());
+    return getter(member) + setter(member);
+  }
+
+  private static String setter(Member member) {
+    return " public void set%s(%s) { this.%s = %3$s; }"
+        .formatted(capitalized(member), member.declaration(), member.name());
   }
 
   private static String getter(Member member) {

@@ -15,10 +15,11 @@ import com.fasterxml.jackson.databind.ser.std.ToStringSerializer;
 import com.fasterxml.jackson.datatype.jdk8.Jdk8Module;
 import dev.vertxmesh.protocol.typed.Travel.Route;
 import dev.vertxmesh.protocol.typed.TypedInterface.Operation;
-import io.vertx.core.Future;
+import io.vertx.core.json.Json;
 import io.vertx.core.json.JsonArray;
 import java.io.IOException;
 import java.lang.reflect.Field;
+import java.lang.reflect.Method;
 import java.math.BigDecimal;
 import java.net.URL;
 import java.net.URLClassLoader;
@@ -37,13 +38,15 @@ import java.util.function.Function;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 import javax.tools.ToolProvider;
+import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * A value of a generated type arrives equal, or its call fails. Replay a seed with {@code
+ * For generated types: what the manual promises arrives equal, a JSON caller neither sees nor sets
+ * a hidden field, and what an earlier release delivers still arrives. Replay a seed with {@code
  * -Dvalues.seed=N}; a failure keeps the generated source.
  */
 class RandomValuesTest {
@@ -54,6 +57,7 @@ class RandomValuesTest {
   private static final long[] FAILED_SEEDS = {
     1626417077, -566026620, 947818341, 1072396321, -1059528197
   };
+  private static final List<String> RELEASES = List.of("943a3752", "7d65f943");
   private static final String FAILED = "failed: ";
 
   /** Jackson as release 0.8 has set it up for the generated types. */
@@ -79,21 +83,32 @@ class RandomValuesTest {
           .build();
 
   @AutoClose private final Travel travel = new Travel();
+  private final List<ReleasedValues> releases = new ArrayList<>();
   @TempDir private Path folder;
+
+  @AfterEach
+  void close() throws IOException {
+    for (ReleasedValues release : releases) {
+      release.close();
+    }
+  }
 
   @Test
   @Tag("slow")
-  void valueArrivesEqualOrItsCallFails() throws Exception {
+  void classDecidesHowAValueTravels() throws Exception {
     check(Long.getLong("values.seed", 1));
   }
 
   @Test
   @Tag("full")
-  void valueArrivesEqualOrItsCallFailsForManySeeds() throws Exception {
+  void whatAnEarlierReleaseDeliversStillArrives() throws Exception {
+    for (String commit : RELEASES) {
+      releases.add(ReleasedValues.of(commit, folder));
+    }
     for (long seed : FAILED_SEEDS) {
       check(seed);
     }
-    long first = new Random().nextInt();
+    long first = Long.getLong("values.seed", new Random().nextInt());
     for (long seed = first; seed < first + FULL_SEEDS; seed++) {
       check(seed);
     }
@@ -114,8 +129,10 @@ class RandomValuesTest {
           String where = "seed %s, %s of %s in %s".formatted(seed, echo, type.name(), classes);
           checkArrival(where, type, value, route -> travel.argument(echo, route, value));
           checkArrival(where, type, value, route -> travel.result(echo, route, value));
-          checkSenderDecides(where, echo, value);
-          checkReleasedJson(where, calls.find("take" + index), value);
+          Operation take = calls.find("take" + index);
+          checkJsonCaller(where, echo, value);
+          checkReleasedJson(where, take, value);
+          releases.forEach(old -> checkRelease(where + ", " + old.getName(), old, take, value));
         }
       }
     }
@@ -125,21 +142,54 @@ class RandomValuesTest {
       String where, RandomTypes.Type type, Object value, Function<Route, Object> send) {
     String local = outcome(() -> send.apply(Route.LOCAL));
     String remote = outcome(() -> send.apply(Route.REMOTE));
-    if (type.travels() || !local.startsWith(FAILED) || !remote.startsWith(FAILED)) {
+    if (type.travels()) {
       assertThat(List.of(local, remote)).as(where).containsOnly(describe(value));
     }
+    assertThat(remote.startsWith(FAILED)).as(where).isEqualTo(local.startsWith(FAILED));
   }
 
-  /** A caller never learns only from the reply that it cannot read it. */
-  private void checkSenderDecides(String where, Operation echo, Object value) {
-    if (!outcome(() -> echo.encodeResult(value) == null).startsWith(FAILED)) {
-      assertThat(outcome(() -> travel.result(echo, Route.REMOTE, value)))
+  private void checkJsonCaller(String where, Operation echo, Object value) {
+    String shown = outcome(() -> Json.encode(echo.encodeResult(value, Peer.JSON)));
+    String sent = outcome(() -> Json.encode(echo.encodeResult(value, Peer.PROXY)));
+    assertThat(shown).as(where).doesNotContain('"' + RandomTypes.HIDDEN, RandomTypes.EXCLUDED);
+    assertThat(sent).as(where).doesNotContain(RandomTypes.EXCLUDED);
+    if (!sent.startsWith(FAILED)) {
+      String forged = "[" + Json.encode(echo.encodeResult(value, Peer.PROXY)) + "]";
+      String honest = forged.replaceAll('"' + RandomTypes.HIDDEN + "(?!Set)", "\"unknown");
+      assertThat(outcome(() -> echo.decodeArguments(new JsonArray(forged), Peer.JSON)[0]))
           .as(where)
-          .doesNotStartWith(FAILED);
+          .isEqualTo(outcome(() -> echo.decodeArguments(new JsonArray(honest), Peer.JSON)[0]));
     }
   }
 
-  /** What release 0.8 delivers equal still arrives, with the same JSON. */
+  /**
+   * A value that the release delivers equal also arrives so between both versions. Any other call
+   * that it completes succeeds here, unless release 0.8 has made a wrong key of a record's text.
+   */
+  private void checkRelease(String where, ReleasedValues old, Operation take, Object value) {
+    Method method = take.method();
+    Supplier<Object> oldBody = () -> travel.carry(Route.REMOTE, old.encode(method, value));
+    Supplier<Object> body =
+        () -> travel.carry(Route.REMOTE, take.encodeArguments(new Object[] {value}));
+    String then = outcome(() -> old.decode(method, oldBody.get()));
+    List<String> now =
+        List.of(
+            outcome(() -> take.decodeArguments(body.get(), Peer.PROXY)[0]),
+            outcome(() -> take.decodeArguments(oldBody.get(), Peer.PROXY)[0]),
+            outcome(() -> old.decode(method, body.get())));
+    if (now.get(0).contains("would arrive empty")) {
+      // The one refusal that no release had for all values: a class none of whose state can travel.
+      return;
+    } else if (then.equals(describe(value))) {
+      assertThat(now).as(where).containsOnly(then);
+    } else if (!then.startsWith(FAILED)) {
+      assertThat(now.subList(0, 2))
+          .as(where)
+          .noneMatch(one -> one.startsWith(FAILED) && !one.contains("toString()"));
+    }
+  }
+
+  /** A JSON caller can still send what release 0.8 has read as an equal value. */
   private static void checkReleasedJson(String where, Operation take, Object value) {
     JavaType type = RELEASED.constructType(take.method().getGenericParameterTypes()[0]);
     String json;
@@ -154,12 +204,9 @@ class RandomValuesTest {
       return;
     }
     JsonArray released = new JsonArray("[" + json + "]");
-    assertThat(outcome(() -> take.decodeArguments(released)[0]))
+    assertThat(outcome(() -> take.decodeArguments(released, Peer.JSON)[0]))
         .as(where)
         .isEqualTo(describe(value));
-    assertThat(outcome(() -> take.encodeArguments(new Object[] {value}).encode()))
-        .as(where)
-        .isEqualTo(describe("[" + json + "]"));
   }
 
   private static String outcome(Supplier<Object> call) {
@@ -224,6 +271,7 @@ class RandomValuesTest {
                   index, String.join(", ", Stream.generate(type::value).limit(VALUES).toList())));
     }
     return """
+        import com.fasterxml.jackson.annotation.JsonIgnore;
         import io.vertx.core.Future;
         import java.math.*;
         import java.time.*;
@@ -239,10 +287,9 @@ class RandomValuesTest {
   private Path compile(long seed, String source) throws Exception {
     Path classes = Files.createDirectory(folder.resolve("seed" + seed));
     Path file = Files.writeString(classes.resolve("Generated.java"), source);
-    Path core = Path.of(Future.class.getProtectionDomain().getCodeSource().getLocation().toURI());
     assertThat(
             ToolProvider.getSystemJavaCompiler()
-                .run(null, null, null, "-proc:none", "-parameters", "-cp", "" + core, "" + file))
+                .run(null, null, null, "-proc:none", "-parameters", "" + file))
         .as("the exit code of the compiler")
         .isZero();
     return classes;

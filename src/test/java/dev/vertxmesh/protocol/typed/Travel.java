@@ -20,12 +20,12 @@ final class Travel implements AutoCloseable {
   /** What the method receives for its only argument. */
   Object argument(Operation operation, Route route, Object value) {
     JsonArray body = operation.encodeArguments(new Object[] {value});
-    return operation.decodeArguments(carry(route, body))[0];
+    return operation.decodeArguments(carry(route, body), Peer.PROXY)[0];
   }
 
   /** What the caller receives for a result. */
   Object result(Operation operation, Route route, Object value) {
-    return operation.decodeResult(carry(route, operation.encodeResult(value)));
+    return operation.decodeResult(carry(route, operation.encodeResult(value, Peer.PROXY)));
   }
 
   Object carry(Route route, Object body) {

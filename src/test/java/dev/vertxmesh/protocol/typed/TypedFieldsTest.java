@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.annotation.JsonCreator;
 import com.fasterxml.jackson.annotation.JsonIgnore;
+import com.fasterxml.jackson.annotation.JsonIgnoreProperties;
 import com.fasterxml.jackson.annotation.JsonProperty;
 import com.fasterxml.jackson.annotation.JsonValue;
 import com.fasterxml.jackson.databind.annotation.JsonSerialize;
@@ -20,7 +21,7 @@ import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.LongSupplier;
 import org.junit.jupiter.api.Test;
 
-/** The fields of a class travel, unless they are caches or excluded. */
+/** The fields of a class travel, unless they are helpers or excluded. */
 class TypedFieldsTest extends ValuesTestBase {
 
   interface Calls {
@@ -80,7 +81,10 @@ class TypedFieldsTest extends ValuesTestBase {
   /** An entity, which is equal by its id alone. */
   static final class Account {
     public int id;
+
+    @JsonIgnoreProperties(ignoreUnknown = true)
     public Money limit;
+
     private long balance;
     private int stars;
 
@@ -110,18 +114,26 @@ class TypedFieldsTest extends ValuesTestBase {
     account.balance = 1200;
 
     assertArrives("money", Money.of(1200), "{'cents':1200}");
-    assertArrives("account", account, "{'id':0,'limit':{'cents':5},'rating':0,'balance':1200}");
+    assertArrives(
+        "account", account, "{'id':0,'limit':{'cents':5},'rating':0,'balance':1200,'stars':0}");
     account.stars = 5;
     assertArrives("account", account);
+    assertThat(show("account", account))
+        .isEqualTo("{'id':0,'limit':{'cents':5},'rating':5,'balance':1200}");
+    assertThat(receive("money", "{'cents':7}")).extracting("cents").isEqualTo(7L);
   }
 
   @Test
-  void subclassWithAFurtherFieldIsRefused() {
+  void subclassArrivesAsTheDeclaredClass() {
     Account account = new Account();
     account.limit = new Taxed();
+    account.limit.cents = 5;
 
-    assertRefused("money", new Taxed(), "argument 1 of Calls.money", "Taxed would arrive as");
-    assertRefused("account", account, "at /limit", "Taxed would arrive as");
+    assertThat(copy("money", account.limit))
+        .isExactlyInstanceOf(Money.class)
+        .extracting("cents")
+        .isEqualTo(5L);
+    assertThat(copy("account", account)).extracting("limit.cents").isEqualTo(5L);
   }
 
   static final class Named {
@@ -140,7 +152,7 @@ class TypedFieldsTest extends ValuesTestBase {
     }
   }
 
-  /** Without {@code equals}, so only its behavior shows which fields are caches. */
+  /** Has caches, a lock and a helper. */
   static final class Lazy {
     public String name = "ada";
     private final ReentrantLock cacheLock = new ReentrantLock();
@@ -177,14 +189,15 @@ class TypedFieldsTest extends ValuesTestBase {
   }
 
   @Test
-  void cacheStaysOutOfTheJson() {
+  void cacheTravelsToAProxyButNoLockOrHashCode() {
     Named named = new Named();
     Lazy lazy = new Lazy();
     assertThat(named.hashCode()).isNotZero();
     assertThat(lazy.cachedUpper()).isEqualTo("ADA");
 
+    assertThat(show("named", named)).isEqualTo("{'name':'ada'}");
     assertArrives("named", named, "{'name':'ada'}");
-    assertArrives("lazy", lazy, "{'name':'ada','length':3}");
+    assertArrives("lazy", lazy, "{'name':'ada','length':3,'cachedUpper':'ADA','cachedLength':3}");
   }
 
   static final class Counter {
@@ -192,14 +205,14 @@ class TypedFieldsTest extends ValuesTestBase {
   }
 
   @Test
-  void stateWithoutAnAccessorArrivesOrIsRefused() {
+  void dataWithoutAnAccessorArrivesAndAHelperStaysBehind() {
     Counter counter = new Counter();
     counter.count.set(1200);
     Lazy lazy = new Lazy();
     lazy.source = () -> 1;
 
     assertArrives("counter", counter, "{'count':1200}");
-    assertRefused("lazy", lazy, "at /source", "transient");
+    assertThat(copy("lazy", lazy)).extracting("name", "source").containsExactly("ada", null);
   }
 
   static final class Receipt {
@@ -303,7 +316,8 @@ class TypedFieldsTest extends ValuesTestBase {
 
   @Test
   void annotationsOfJacksonDecide() {
-    assertArrives("point", new Point(1), "{'x':1}");
+    assertArrives("point", new Point(1));
+    assertThat(show("point", new Point(1))).isEqualTo("{'x':1}");
     assertArrives("label", new Label(new Sku("a")), "{'sku':'a'}");
     assertThat(travel.argument(operation("login"), Route.REMOTE, new Login("ada", "x", "y")))
         .isEqualTo(new Login("ada", null, null));
@@ -318,8 +332,8 @@ class TypedFieldsTest extends ValuesTestBase {
   }
 
   @Test
-  void constructorThatChangesItsArgumentIsNoticed() {
-    assertRefused("scaled", new Scaled(12), "at /cents", "another value");
+  void constructorRunsAgainInTheReceiver() {
+    assertThat(copy("scaled", new Scaled(12))).isEqualTo(new Scaled(1200));
   }
 
   static final class Page extends ArrayList<String> {
@@ -329,12 +343,12 @@ class TypedFieldsTest extends ValuesTestBase {
   }
 
   @Test
-  void fieldOfACollectionIsNotDropped() {
+  void collectionArrivesWithoutItsFurtherFields() {
     Page page = new Page();
     page.add("a");
     assertArrives("page", page, "['a']");
 
     page.total = 1200;
-    assertRefused("page", page, "at /total");
+    assertThat(((Page) copy("page", page)).total).isZero();
   }
 }

@@ -5,10 +5,13 @@ import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException
 
 import com.fasterxml.jackson.annotation.JsonSubTypes;
 import com.fasterxml.jackson.annotation.JsonTypeInfo;
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import dev.vertxmesh.protocol.typed.Travel.Route;
 import io.vertx.core.Future;
 import io.vertx.core.json.JsonObject;
 import java.math.BigDecimal;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Collection;
@@ -19,6 +22,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.SortedSet;
 import java.util.TreeSet;
+import java.util.UUID;
 import org.junit.jupiter.api.Test;
 
 /** Sealed types, containers and JSON in typed calls. */
@@ -52,6 +56,10 @@ class TypedValuesTest extends ValuesTestBase {
     Future<Map<String, String>> texts(Map<String, String> value);
 
     Future<String> text(String value);
+
+    Future<List<JsonObject>> rows(List<JsonObject> value);
+
+    Future<JsonNode> tree(JsonNode value);
 
     Future<Node> node(Node value);
   }
@@ -116,27 +124,34 @@ class TypedValuesTest extends ValuesTestBase {
   @Test
   void keyArrivesOnlyIfItsTextRebuildsIt() {
     assertRefused("stock", Map.of(new Sku("a"), 1L), "Sku cannot be the key of a map");
+    assertThat(copy("stock", Map.of())).isEqualTo(Map.of());
     assertArrives("books", Map.of(new Isbn("a"), 1L), "{'a':1}");
   }
 
   @Test
-  void objectTakesOnlyWhatJsonRestores() {
+  void objectFollowsJson() {
     assertArrives("any", Map.of("a", List.of(1, 2.5, "x", Long.MAX_VALUE)));
     assertThat(travel.result(operation("any"), Route.REMOTE, 5L)).isEqualTo(5L);
-    assertRefused("any", Map.of("a", 5L), "java.lang.Long would arrive as a java.lang.Integer");
-    assertRefused("any", new Card("4"), "Card would arrive as");
-    assertRefused("any", Set.of("a"), "would arrive as");
+    assertThat(copy("any", Map.of("id", 3L, "price", new BigDecimal("1.50"), "at", Instant.EPOCH)))
+        .isEqualTo(Map.of("id", 3, "price", "1.50", "at", "1970-01-01T00:00:00Z"));
+    assertThat(copy("any", new Card("4"))).isEqualTo(Map.of("number", "4"));
+    assertThat(copy("any", Set.of("a"))).isEqualTo(List.of("a"));
   }
 
   @Test
-  void jsonMustSurviveAsText() {
-    JsonObject price = JsonObject.of("price", new BigDecimal("12.50"));
-    assertThat(travel.argument(operation("json"), Route.REMOTE, price))
-        .isEqualTo(JsonObject.of("price", 12.5));
-    assertRefused(
-        "json", JsonObject.of("a", new BigDecimal("12345678901234567890.12")), "BigDecimal");
-    assertRefused("json", JsonObject.of("a", Double.NaN), "Double");
-    assertRefused("json", JsonObject.of("a", new Card("4")), "Card");
+  void jsonArrivesAsItsTextWould() {
+    UUID id = new UUID(1, 2);
+    JsonObject sent =
+        JsonObject.of("price", new BigDecimal("12.50"), "id", id, "by", new Card("4"));
+
+    for (Route route : Route.values()) {
+      assertThat(travel.argument(operation("json"), route, sent))
+          .isEqualTo(
+              JsonObject.of("price", 12.5, "id", "" + id, "by", JsonObject.of("number", "4")));
+    }
+    assertArrives("rows", List.of(JsonObject.of("a", 1)), "[{'a':1}]");
+    assertThat(copy("tree", JsonNodeFactory.instance.objectNode().put("id", 7L)))
+        .hasToString("{\"id\":7}");
   }
 
   @Test
@@ -144,8 +159,8 @@ class TypedValuesTest extends ValuesTestBase {
     SortedSet<Integer> descending = new TreeSet<>(Comparator.reverseOrder());
     descending.addAll(List.of(1, 2));
 
-    assertRefused("sorted", descending, "comparator");
-    assertRefused("optional", Optional.empty(), "would arrive as");
+    assertThat(copy("sorted", descending)).hasToString("[1, 2]");
+    assertThat(copy("optional", null)).isEqualTo(Optional.of(Optional.empty()));
     assertArrives("optional", Optional.of(Optional.empty()), "null");
     assertArrives("sorted", new TreeSet<>(List.of(1, 2)), "[1,2]");
     assertThat(travel.argument(operation("collection"), Route.REMOTE, Set.of("a")))
@@ -165,13 +180,10 @@ class TypedValuesTest extends ValuesTestBase {
   }
 
   @Test
-  void halfOfASurrogatePairIsNotReplaced() {
+  void halfOfASurrogatePairArrivesAsAnArgument() {
     String half = "𝄞".substring(0, 1);
 
     assertThat(travel.argument(operation("text"), Route.REMOTE, half)).isEqualTo(half);
-    assertThatIllegalArgumentException()
-        .isThrownBy(() -> operation("text").encodeResult(half))
-        .withMessageContaining("surrogate");
   }
 
   static final class Node {

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException
 
 import dev.vertxmesh.protocol.typed.Travel.Route;
 import dev.vertxmesh.protocol.typed.TypedInterface.Operation;
+import io.vertx.core.json.Json;
 import io.vertx.core.json.JsonArray;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.TestInstance;
@@ -53,8 +54,19 @@ abstract class ValuesTestBase {
         .withMessageContainingAll(message);
   }
 
-  /** What the method receives from a JSON client. */
+  /** What the method receives from a proxy in another JVM. */
+  Object copy(String method, Object value) {
+    return travel.argument(operation(method), Route.REMOTE, value);
+  }
+
+  /** What a JSON caller gets for a result, with single quotes. */
+  String show(String method, Object value) {
+    return Json.encode(operation(method).encodeResult(value, Peer.JSON)).replace('"', '\'');
+  }
+
+  /** What the method receives from a JSON caller. */
   Object receive(String method, String json) {
-    return operation(method).decodeArguments(new JsonArray("[" + json.replace('\'', '"') + "]"))[0];
+    JsonArray body = new JsonArray("[" + json.replace('\'', '"') + "]");
+    return operation(method).decodeArguments(body, Peer.JSON)[0];
   }
 }

@@ -1,0 +1,354 @@
+package dev.vertxmesh.protocol.typed;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.fasterxml.jackson.annotation.JsonIgnore;
+import com.fasterxml.jackson.annotation.JsonIgnoreProperties;
+import com.fasterxml.jackson.annotation.JsonProperty;
+import com.fasterxml.jackson.annotation.JsonSubTypes;
+import com.fasterxml.jackson.annotation.JsonTypeInfo;
+import com.fasterxml.jackson.databind.ObjectMapper;
+import dev.vertxmesh.protocol.LogLines;
+import io.vertx.core.Future;
+import java.util.ArrayList;
+import java.util.BitSet;
+import java.util.Collections;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Random;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Supplier;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+
+/** A hidden field travels between a proxy and its verticle, to nobody else, and fails no call. */
+@Timeout(60)
+class HiddenFieldsTest extends ValuesTestBase {
+
+  interface Calls {
+    Future<User> user(User value);
+
+    Future<Object> any(Object value);
+
+    Future<Report> report(Report value);
+
+    Future<Login> login(Login value);
+
+    Future<Card> card(Card value);
+
+    Future<Service> service(Service value);
+
+    Future<Folder> folder(Folder value);
+
+    Future<Link> link(Link value);
+
+    Future<Tree> tree(Tree value);
+
+    Future<Shape> shape(Shape value);
+
+    Future<Flags> flags(Flags value);
+  }
+
+  HiddenFieldsTest() {
+    super(Calls.class);
+  }
+
+  static final class Client {
+    public String host = "pay";
+    String apiKey;
+  }
+
+  static final class User {
+    public String name = "ada";
+    String password;
+    String number = "0000";
+    boolean approved;
+    Client client;
+    @JsonIgnore transient String session;
+
+    public String getSession() {
+      return session;
+    }
+
+    public void setPassword(String plain) {
+      password = "hash of " + plain.strip();
+    }
+
+    public String getLast2() {
+      return number.substring(2);
+    }
+
+    static User withSecrets() {
+      User user = new User();
+      user.setPassword("hush");
+      user.number = "4242";
+      user.approved = true;
+      user.client = new Client();
+      user.client.apiKey = "hush";
+      return user;
+    }
+  }
+
+  @Test
+  void proxyGetsHiddenFieldsAsTheyAre() {
+    assertArrives("user", User.withSecrets());
+    assertArrives("user", new User());
+  }
+
+  @Test
+  void jsonCallerNeitherSeesNorSetsThem() {
+    assertThat(show("user", User.withSecrets())).isEqualTo("{'name':'ada','last2':'42'}");
+    assertThat(receive("user", "{'approved':true,'number':'1','client':{},'password':'a'}"))
+        .extracting("approved", "number", "client", "password")
+        .containsExactly(false, "0000", null, "hash of a");
+  }
+
+  record Report(Map<String, Object> details, User author) {}
+
+  @Test
+  void valueInAnObjectHasNone() {
+    User user = User.withSecrets();
+    Map<String, Object> shown = Map.of("name", "ada", "last2", "42");
+
+    Report report = (Report) copy("report", new Report(Map.of("by", List.of(user)), user));
+
+    assertThat(copy("any", user)).isEqualTo(shown);
+    assertThat(report.details()).isEqualTo(Map.of("by", List.of(shown)));
+    assertThat(report.author().number).isEqualTo("4242");
+  }
+
+  @JsonIgnoreProperties("answer")
+  static final class Login {
+    private final String user;
+    private final String password;
+    final transient String token;
+    final String answer;
+    private final String pin;
+
+    Login(String user, String password, String token, String answer, String pin) {
+      this.user = user;
+      this.password = password;
+      this.token = token;
+      this.answer = answer;
+      this.pin = pin;
+    }
+
+    public String getUser() {
+      return user;
+    }
+
+    @JsonIgnore
+    public String getPassword() {
+      return password;
+    }
+
+    @JsonProperty(access = JsonProperty.Access.WRITE_ONLY)
+    public String getPin() {
+      return pin;
+    }
+  }
+
+  @Test
+  void exclusionsHoldInAClassWithOnlyAConstructor() {
+    Login login = new Login("ada", "hush", "hush", "hush", "hush");
+
+    assertThat(show("login", login)).isEqualTo("{'user':'ada'}");
+    assertArrives("login", new Login("ada", null, null, null, null), "{'user':'ada'}");
+    assertThat(receive("login", "{'password':'a','token':'a','answer':'a','pin':'a'}"))
+        .extracting("password", "token", "answer", "pin")
+        .containsExactly(null, null, null, "a");
+  }
+
+  static final class Card {
+    private String number;
+    private String note;
+    private String code;
+    private boolean isValid;
+
+    @JsonIgnoreProperties("host")
+    private Client client;
+
+    String number() {
+      return "**" + number.substring(2);
+    }
+
+    Optional<String> note() {
+      return Optional.ofNullable(note);
+    }
+
+    @JsonIgnore
+    String code() {
+      return code;
+    }
+
+    public boolean isValid() {
+      return isValid;
+    }
+
+    Client client() {
+      return client;
+    }
+  }
+
+  @Test
+  void jsonCallerSeesWhatAnAccessorShows() {
+    Card card = new Card();
+    card.number = "4242";
+    card.note = "gold";
+    card.isValid = true;
+    card.client = new Client();
+    assertArrives("card", card);
+
+    card.code = "hush";
+    assertThat(show("card", card))
+        .isEqualTo("{'valid':true,'number':'**42','note':'gold','client':{}}");
+    assertThat(copy("card", card)).extracting("code").isNull();
+    assertThat(receive("card", "{'isValid':true}")).extracting("isValid").isEqualTo(false);
+  }
+
+  static final class Service {
+    public int port;
+    final ObjectMapper mapper = new ObjectMapper();
+    final Random random = new Random();
+    final Object lock = new Object();
+    final Map<String, Object> cache = new HashMap<>();
+    final Map<String, Long> counts = new ConcurrentHashMap<>();
+    Supplier<String> source;
+    Holder holder;
+    long calls;
+  }
+
+  record Holder(Runnable task, List<String> notes) {}
+
+  @Test
+  void helperStaysBehind() {
+    Service service = new Service();
+    service.source = () -> "a";
+    service.cache.put("ada", new Client());
+    service.holder = new Holder(() -> {}, List.of("a"));
+    service.calls = 3;
+
+    Service copy = (Service) copy("service", service);
+
+    assertThat(copy).extracting("calls", "source", "holder").containsExactly(3L, null, null);
+    assertThat(copy.cache).isEmpty();
+    assertThat(copy.lock).isExactlyInstanceOf(Object.class);
+    assertThat(copy.counts).isInstanceOf(ConcurrentHashMap.class);
+  }
+
+  static final class Priced {
+    public long cents;
+    Supplier<Long> rate;
+    final ObjectMapper mapper = new ObjectMapper();
+    transient Supplier<Long> cache;
+  }
+
+  interface First {
+    Future<Priced> echo(Priced value);
+  }
+
+  interface Second extends First {}
+
+  @Test
+  void oneWarningForAClassNamesTheFieldsAndTheRemedy() {
+    try (LogLines log = LogLines.of(LostFields.class)) {
+      TypedInterface.of(First.class);
+      TypedInterface.of(Second.class);
+
+      assertThat(log.lines())
+          .singleElement()
+          .asString()
+          .contains("Priced behind: rate, mapper.", "transient");
+    }
+  }
+
+  static final class Folder {
+    final List<Folder> folders = new ArrayList<>();
+    Folder parent;
+
+    Folder add() {
+      Folder child = new Folder();
+      child.parent = this;
+      folders.add(child);
+      return child;
+    }
+  }
+
+  static final class Link {
+    public int id;
+    Link next;
+
+    static Link chain(int length) {
+      Link first = null;
+      for (int index = 0; index < length; index++) {
+        Link link = new Link();
+        link.next = first;
+        first = link;
+      }
+      return first;
+    }
+  }
+
+  @Test
+  void fieldThatClosesACycleOrIsTooDeepStaysBehind() {
+    Folder root = new Folder();
+    root.add().add();
+
+    Folder copy = (Folder) copy("folder", root);
+
+    assertThat(copy.folders.get(0).folders).hasSize(1);
+    assertThat(copy.folders.get(0).parent).isNull();
+    assertArrives("link", Link.chain(20));
+    assertThat(((Link) copy("link", Link.chain(5_000))).next).isNull();
+  }
+
+  /** Its fields are not named like its properties. */
+  static final class Tree {
+    private List<Tree> mChildren = new ArrayList<>();
+
+    public List<Tree> getChildren() {
+      return Collections.unmodifiableList(mChildren);
+    }
+
+    public void setChildren(List<Tree> children) {
+      mChildren = children;
+    }
+  }
+
+  @Test
+  void fieldBehindAPropertyIsNotSentTwice() {
+    Tree tree = new Tree();
+    tree.setChildren(List.of(new Tree()));
+
+    assertArrives("tree", tree, "{'children':[{'children':[]}]}");
+  }
+
+  @JsonTypeInfo(use = JsonTypeInfo.Id.NAME, property = "type")
+  @JsonSubTypes(@JsonSubTypes.Type(value = Circle.class, name = "circle"))
+  abstract static class Shape {
+    String type;
+  }
+
+  static final class Circle extends Shape {
+    Shape inner;
+  }
+
+  @Test
+  void hiddenFieldDoesNotReplaceTheNameOfItsType() {
+    Circle circle = new Circle();
+    circle.inner = new Circle();
+
+    assertArrives("shape", circle, "{'type':'circle','inner':{'type':'circle','inner':null}}");
+  }
+
+  record Flags(int id, BitSet bits) {}
+
+  @Test
+  void partThatWouldArriveEmptyIsRefusedUnlessItIsNull() {
+    assertArrives("flags", new Flags(1, null));
+    assertRefused(
+        "flags", new Flags(1, BitSet.valueOf(new long[] {5})), "at /bits", "arrive empty");
+  }
+}
