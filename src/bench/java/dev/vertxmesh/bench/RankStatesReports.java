@@ -55,7 +55,7 @@ public class RankStatesReports {
   @Benchmark
   public List<Ranks> written() {
     return Arrays.stream(Status.values())
-        .map(status -> health.ranks(slot -> slot.status() == status))
+        .map(status -> health.slots().ranks(slot -> slot.status() == status))
         .toList();
   }
 

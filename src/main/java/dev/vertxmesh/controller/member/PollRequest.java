@@ -9,6 +9,7 @@ import dev.vertxmesh.reconciler.Member;
 import dev.vertxmesh.reconciler.SlotState;
 import dev.vertxmesh.settings.MeshSettings;
 import java.time.Duration;
+import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.Optional;
@@ -96,7 +97,7 @@ public record PollRequest(
     return ofProc(proc, scope.mesh(), true, true, ranks, timeout);
   }
 
-  /** The ranks that each reachable member may be running. */
+  /** The ranks that each reachable member may be running, in the order of the ranks. */
   static Map<Member, Ranks> pollable(MeshView mesh) {
     Map<Member, Ranks> members = new LinkedHashMap<>();
     mesh.assignments()
@@ -108,7 +109,11 @@ public record PollRequest(
         members.merge(one.state().current().member(), unverified, Ranks::union);
       }
     }
-    members.keySet().removeIf(mesh::isLost);
-    return members;
+    Map<Member, Ranks> reachable = new LinkedHashMap<>();
+    members.entrySet().stream()
+        .filter(one -> !mesh.isLost(one.getKey()))
+        .sorted(Comparator.comparingInt(one -> one.getValue().first()))
+        .forEach(one -> reachable.put(one.getKey(), one.getValue()));
+    return reachable;
   }
 }

@@ -27,6 +27,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.function.Supplier;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /** Converts the state reports of a host or a proc into observations for the reconciler. */
@@ -189,8 +190,13 @@ public record ReportReader(MeshView mesh, PlanLoop loop, RankEvents events) {
   }
 
   private static Map<Long, Ranks> byIncarnation(List<RankReport> reports) {
-    Map<Long, Ranks> ranks = new HashMap<>();
-    reports.forEach(one -> ranks.merge(one.state().incarnation(), one.ranks(), Ranks::union));
-    return ranks;
+    Map<Long, Ranks.Builder> ranks = new HashMap<>();
+    for (RankReport one : reports) {
+      ranks
+          .computeIfAbsent(one.state().incarnation(), first -> Ranks.builder())
+          .addAll(one.ranks());
+    }
+    return ranks.entrySet().stream()
+        .collect(Collectors.toMap(Map.Entry::getKey, one -> one.getValue().build()));
   }
 }
