@@ -36,7 +36,7 @@ final class Broker {
   static long backoffMillis(int failure) {
     return failure == 1
         ? 0
-        : (long) Math.min(MAX_BACKOFF.toMillis(), Math.scalb(MIN_BACKOFF.toMillis(), failure - 2));
+        : Math.min(MAX_BACKOFF.toMillis(), MIN_BACKOFF.toMillis() << Math.min(failure - 2, 30));
   }
 
   static IllegalStateException lost(int key) {

@@ -8,7 +8,6 @@ import dev.vertxmesh.arbiter.Arbiter;
 import dev.vertxmesh.protocol.ActorAddress;
 import io.vertx.core.DeploymentOptions;
 import io.vertx.core.Future;
-import io.vertx.core.Handler;
 import io.vertx.core.VerticleBase;
 import io.vertx.core.Vertx;
 import io.vertx.core.json.JsonObject;
@@ -71,19 +70,20 @@ final class VertxClients {
     }
 
     private void deploy(Broker broker, int key, int connectMillis, int failures) {
-      Handler<Object> retry = any -> deploy(broker, key, connectMillis, failures + 1);
+      Runnable retry = () -> deploy(broker, key, connectMillis, failures + 1);
       Client client =
           new Client(broker, key, connectMillis) {
             @Override
             public Future<?> start() {
               context.exceptionHandler(
-                  thrown -> vertx.undeploy(deploymentID()).onSuccess(retry::handle));
+                  thrown -> vertx.undeploy(deploymentID()).onSuccess(gone -> retry.run()));
               return super.start();
             }
           };
       vertx
           .deployVerticle(client, new DeploymentOptions().setConfig(value()))
-          .onFailure(refused -> vertx.setTimer(Broker.backoffMillis(failures + 1), retry::handle));
+          .onFailure(
+              refused -> vertx.setTimer(Broker.backoffMillis(failures + 1), due -> retry.run()));
     }
 
     @Override

@@ -19,11 +19,9 @@ import java.util.function.ToLongFunction;
  */
 public final class Slots {
 
-  private static final ToLongFunction<Slot> START_TIME =
-      slot -> slot.awaitsStart() ? slot.notBefore() : Long.MAX_VALUE;
+  private static final ToLongFunction<Slot> START_TIME = Slots::startTime;
 
-  private static final ToLongFunction<Slot> LAST_FAILURE =
-      slot -> slot.isSteady() ? slot.history().lastFailure() : Long.MAX_VALUE;
+  private static final ToLongFunction<Slot> LAST_FAILURE = Slots::lastFailure;
 
   public static final Slots NONE =
       new Slots(new RankIndex<>(RankMap.empty(List.of(START_TIME, LAST_FAILURE)), State::of));
@@ -201,5 +199,13 @@ public final class Slots {
   @Override
   public String toString() {
     return all().toString();
+  }
+
+  private static long startTime(Slot slot) {
+    return slot.awaitsStart() ? slot.notBefore() : Long.MAX_VALUE;
+  }
+
+  private static long lastFailure(Slot slot) {
+    return slot.isSteady() ? slot.history().lastFailure() : Long.MAX_VALUE;
   }
 }

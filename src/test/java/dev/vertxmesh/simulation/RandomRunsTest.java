@@ -23,7 +23,7 @@ class RandomRunsTest {
   private static final List<Pin> PINS =
       List.of(
           new Pin("-994712942:PLATFORM", Danger.ASK_WITHOUT_CONTROLLER),
-          new Pin("-97025488:APART", Danger.STOP_OUTLASTS_MERGE),
+          new Pin("-410700354:APART", Danger.STOP_OUTLASTS_MERGE),
           new Pin("-97023995:INITIAL_NODES", Danger.SPAWN_SUPERSEDED),
           new Pin("-97005264:APART", Danger.LIVING_CLUSTER_ABSORBED),
           new Pin("-97003771:INITIAL_NODES", Danger.VOTER_DROPPED_IN_MERGE),
