@@ -29,6 +29,7 @@ final class Application implements AutoCloseable {
   static final String ASK_KEYS = "ask-keys";
 
   static final String CALL_TYPED = "call-typed";
+  static final String CALL_WITH_BEAN = "call-with-bean";
   static final String ASK_AS_TYPED = "ask-as-typed";
 
   static final JsonObject NOTHING = new JsonObject();

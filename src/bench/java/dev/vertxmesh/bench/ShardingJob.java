@@ -48,8 +48,11 @@ final class ShardingJob implements Job {
       Throughput tell = contender(pekko, PekkoApplicationMain.TELL_KEYS, args);
       Throughput json = contender(ours, Application.ASK_AS_TYPED, args);
       Throughput typed = contender(ours, Application.CALL_TYPED, args);
+      Throughput bean = contender(ours, Application.CALL_WITH_BEAN, args);
       Throughput.alternate(
-          run.size(0, load.warmUps()), run.size(1, 7), List.of(askKey, ask, tell, json, typed));
+          run.size(0, load.warmUps()),
+          run.size(1, 7),
+          List.of(askKey, ask, tell, json, typed, bean));
       tell.report(run, id(), load.name() + ": Pekko's tell and reply", ask, Optional.empty());
       askKey.report(run, id(), load.name() + ": askKey", ask, Optional.of(load.goal()));
       typed.report(
@@ -58,6 +61,7 @@ final class ShardingJob implements Job {
           load.name() + ": typed call, over its JSON",
           json,
           Optional.of(Goal.J28_TYPED));
+      bean.report(run, id(), load.name() + ": the same with a bean", json, Optional.empty());
     }
     double local = localShare(ours);
     run.figure(Figure.of(id(), "keys in the sender's JVM", local, "%", 1).over(localShare(pekko)));

@@ -15,11 +15,45 @@ final class TypedCalls {
 
   record Trade(int id, String kind, String text) {}
 
+  /** A bean with the JSON of a {@link Trade}. */
+  public static final class TradeBean {
+    private int id;
+    private String kind;
+    private String text;
+
+    public int getId() {
+      return id;
+    }
+
+    public void setId(int id) {
+      this.id = id;
+    }
+
+    public String getKind() {
+      return kind;
+    }
+
+    public void setKind(String kind) {
+      this.kind = kind;
+    }
+
+    public String getText() {
+      return text;
+    }
+
+    public void setText(String text) {
+      this.text = text;
+    }
+  }
+
   interface Trades {
     Future<Trade> echo(Trade trade);
+
+    Future<TradeBean> bean(TradeBean trade);
   }
 
   private final Trade trade = AskRole.body().mapTo(Trade.class);
+  private final TradeBean bean = AskRole.body().mapTo(TradeBean.class);
   private ActorMesh typed;
   private ActorMesh plain;
 
@@ -34,6 +68,11 @@ final class TypedCalls {
     return new ClosedLoop(args).run(() -> typed.proxy(Trades.class, keys.next()).echo(trade));
   }
 
+  Future<JsonObject> callWithBean(JsonObject args) {
+    ShardKeys keys = new ShardKeys();
+    return new ClosedLoop(args).run(() -> typed.proxy(Trades.class, keys.next()).bean(bean));
+  }
+
   Future<JsonObject> ask(JsonObject args) {
     ShardKeys keys = new ShardKeys();
     DeliveryOptions echo = new DeliveryOptions().addHeader("action", "echo");
@@ -45,10 +84,20 @@ final class TypedCalls {
     return JsonObject.of("id", trade.id(), "kind", trade.kind(), "text", trade.text());
   }
 
-  private static final class Typed extends VerticleBase {
+  private static final class Typed extends VerticleBase implements Trades {
     @Override
     public Future<?> start() {
-      return MeshContext.of(context).serve(Trades.class, Future::succeededFuture);
+      return MeshContext.of(context).serve(Trades.class, this);
+    }
+
+    @Override
+    public Future<Trade> echo(Trade trade) {
+      return Future.succeededFuture(trade);
+    }
+
+    @Override
+    public Future<TradeBean> bean(TradeBean trade) {
+      return Future.succeededFuture(trade);
     }
   }
 

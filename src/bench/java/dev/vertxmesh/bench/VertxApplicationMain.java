@@ -141,6 +141,7 @@ public final class VertxApplicationMain {
         yield new ClosedLoop(args).run(() -> actors.askKey(keys.next(), body, JsonObject.class));
       }
       case Application.CALL_TYPED -> typedCalls.call(args);
+      case Application.CALL_WITH_BEAN -> typedCalls.callWithBean(args);
       case Application.ASK_AS_TYPED -> typedCalls.ask(args);
       case GapProbe.START -> {
         probe = new GapProbe(() -> Contexts.on(context, () -> askSingleton(GapProbe.TIMEOUT)));

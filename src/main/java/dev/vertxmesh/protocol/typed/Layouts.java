@@ -131,14 +131,25 @@ final class Layouts {
         || (included != null && !included.contains(field.getName()));
   }
 
-  /** A method such as {@code isPaid()} already is the getter of another property. */
+  /**
+   * A method that is less visible than its class is internal to it. One such as {@code isPaid()}
+   * already is the getter of another property.
+   */
   private static Optional<AnnotatedMethod> accessor(BeanDescription bean, AnnotatedField field) {
     AnnotatedMethod method = bean.findMethod(field.getName(), null);
     Class<?> shown = method == null ? void.class : method.getRawType();
-    return Optional.ofNullable(method)
-        .filter(any -> shown != void.class && !Modifier.isPrivate(method.getModifiers()))
-        .filter(any -> shown == Optional.class || ValueClasses.isRelated(shown, field.getRawType()))
-        .filter(any -> bean.findProperties().stream().noneMatch(p -> method.equals(p.getGetter())));
+    boolean isAccessor =
+        shown != void.class
+            && isVisible(method)
+            && (shown == Optional.class || ValueClasses.isRelated(shown, field.getRawType()))
+            && bean.findProperties().stream().noneMatch(one -> method.equals(one.getGetter()));
+    return isAccessor ? Optional.of(method) : Optional.empty();
+  }
+
+  private static boolean isVisible(AnnotatedMethod method) {
+    return Modifier.isPublic(method.getDeclaringClass().getModifiers())
+        ? method.isPublic()
+        : !Modifier.isPrivate(method.getModifiers());
   }
 
   private static boolean isOpen(AnnotatedField field) {

@@ -110,6 +110,7 @@ final class ValueClasses {
         || (one instanceof JsonProperty own && own.access() == JsonProperty.Access.WRITE_ONLY)
         || one instanceof JsonBackReference
         || one instanceof JacksonInject
+        || type.getName().equals("java.beans.Transient")
         || (type.isAnnotationPresent(JacksonAnnotationsInside.class)
             && type.isAnnotationPresent(JsonIgnore.class));
   }

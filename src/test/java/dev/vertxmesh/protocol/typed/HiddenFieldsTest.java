@@ -10,6 +10,7 @@ import com.fasterxml.jackson.annotation.JsonTypeInfo;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import dev.vertxmesh.protocol.LogLines;
 import io.vertx.core.Future;
+import java.beans.Transient;
 import java.util.ArrayList;
 import java.util.BitSet;
 import java.util.Collections;
@@ -49,6 +50,8 @@ class HiddenFieldsTest extends ValuesTestBase {
     Future<Shape> shape(Shape value);
 
     Future<Flags> flags(Flags value);
+
+    Future<Account> account(Account value);
   }
 
   HiddenFieldsTest() {
@@ -103,6 +106,38 @@ class HiddenFieldsTest extends ValuesTestBase {
     assertThat(receive("user", "{'approved':true,'number':'1','client':{},'password':'a'}"))
         .extracting("approved", "number", "client", "password")
         .containsExactly(false, "0000", null, "hash of a");
+  }
+
+  public static final class Account {
+    private long cents;
+    private String password;
+    private String token;
+
+    public long cents() {
+      return cents;
+    }
+
+    String password() {
+      return password;
+    }
+
+    @Transient
+    public String getToken() {
+      return token;
+    }
+  }
+
+  @Test
+  void internalMethodIsNoAccessorAndATransientPropertyStaysBehind() {
+    Account account = new Account();
+    account.cents = 1200;
+    account.password = "hush";
+    account.token = "hush";
+
+    assertThat(show("account", account)).isEqualTo("{'cents':1200}");
+    assertThat(copy("account", account))
+        .extracting("cents", "password", "token")
+        .containsExactly(1200L, "hush", null);
   }
 
   record Report(Map<String, Object> details, User author) {}
