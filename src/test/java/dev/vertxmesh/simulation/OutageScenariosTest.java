@@ -55,8 +55,13 @@ class OutageScenariosTest extends Scenario {
     logger.setLevel(level);
   }
 
-  /** The keys fail in an order that scatters their ranks, and at different times. */
   private void loseBroker() {
+    failAll(3_000);
+    world.run(Duration.ofSeconds(8));
+  }
+
+  /** The keys fail in an order that scatters their ranks, and at different times. */
+  private void failAll(int withinMillis) {
     devices.broken.addAll(devices.table.keySet());
     devices
         .serving()
@@ -64,8 +69,7 @@ class OutageScenariosTest extends Scenario {
         .forEach(
             actor ->
                 actor.owner.jvm.after(
-                    world.timeline.between(0, 3_000), () -> actor.fail(DetectedBy.ESCAPE)));
-    world.run(Duration.ofSeconds(8));
+                    world.timeline.between(0, withinMillis), () -> actor.fail(DetectedBy.ESCAPE)));
   }
 
   private void regainBroker() {
@@ -113,6 +117,20 @@ class OutageScenariosTest extends Scenario {
     assertThat(state().message()).doesNotContain("are down since");
   }
 
+  /** The reports that reach a controller during its last write are left to its successor. */
+  @ParameterizedTest
+  @ValueSource(ints = {230, 300})
+  void keysThatFailDuringAHandoverAreRestarted(int writeMillis) {
+    faults.delayReplies(Action.STORE_MESH, Duration.ofMillis(writeMillis));
+    failAll(20_000);
+    world.run(Duration.ofSeconds(2));
+
+    world.await(application.shutDown(application.controllerOf(devices.mesh)));
+    regainBroker();
+
+    assertThat(devices.serving()).hasSize(KEYS);
+  }
+
   @ParameterizedTest
   @ValueSource(booleans = {false, true})
   void controllerIsLostInTheMiddle(boolean gracefully) {
@@ -127,7 +145,7 @@ class OutageScenariosTest extends Scenario {
       application.powerOff(controller);
     }
     world.run(Duration.ofSeconds(30));
-    assertThat(state().message()).startsWith("600 of 600 keys are down");
+    assertThat(state().message()).matches("600 of 600 keys are down since \\S+Z: \\d+ with .+");
     regainBroker();
 
     assertThat(devices.serving()).hasSize(KEYS);

@@ -1,7 +1,10 @@
 package dev.vertxmesh.controller.event;
 
 import dev.vertxmesh.controller.port.MeshView;
+import dev.vertxmesh.model.Cause;
+import dev.vertxmesh.model.Cause.DetectedBy;
 import dev.vertxmesh.model.FrequentCauses;
+import dev.vertxmesh.model.MeshEvent;
 import dev.vertxmesh.model.Phase;
 import dev.vertxmesh.reconciler.SlotState;
 import dev.vertxmesh.settings.DurationText;
@@ -19,6 +22,9 @@ public final class Outage {
 
   /** The time until the first progress report. It doubles with each further one. */
   private static final long FIRST_REPORT = 5_000;
+
+  private static final Cause BEFORE_FAILOVER =
+      Cause.of(DetectedBy.POLL, "a cause from before the failover of the controller");
 
   private final MeshView mesh;
   private final EventPublisher publisher;
@@ -98,10 +104,14 @@ public final class Outage {
 
   private String describe(Progress outage) {
     FrequentCauses causes = new FrequentCauses();
-    publisher
-        .log()
-        .terminations(mesh.ranks(Outage::isDown))
-        .forEach(end -> causes.add(end.cause(), end.ranks().size()));
+    int unexplained = down();
+    for (MeshEvent end : publisher.log().terminations(mesh.ranks(Outage::isDown))) {
+      causes.add(end.cause(), end.ranks().size());
+      unexplained -= end.ranks().size();
+    }
+    if (unexplained > 0) {
+      causes.add(BEFORE_FAILOVER, unexplained);
+    }
     Instant since =
         Instant.ofEpochMilli(mesh.scope().scheduler().epochMillis() - (mesh.now() - outage.since));
     return "%s of %s %s are down since %s: %s"

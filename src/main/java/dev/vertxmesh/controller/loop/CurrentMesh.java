@@ -163,6 +163,10 @@ public final class CurrentMesh implements MeshView {
     phase = Phase.ENDED;
   }
 
+  boolean isHandedOver() {
+    return handedOver;
+  }
+
   /**
    * Throws a redirect if the mesh was handed over. Clients then retry the request at the successor.
    */

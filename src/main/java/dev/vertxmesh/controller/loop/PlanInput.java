@@ -72,7 +72,8 @@ public final class PlanInput implements PlanLoop {
       deferred = Scheduler.NO_TIMER;
     }
     again = true;
-    if (running || planner.isEmpty()) {
+    // After a handover, a plan would restart nothing, and the last write might store that as final.
+    if (running || planner.isEmpty() || mesh.isHandedOver()) {
       return;
     }
     running = true;
