@@ -1,5 +1,6 @@
 package dev.vertxmesh.protocol;
 
+import dev.vertxmesh.logging.LineLimiter;
 import dev.vertxmesh.model.LogText;
 import dev.vertxmesh.platform.Capability;
 import dev.vertxmesh.platform.Consumers;
@@ -336,6 +337,14 @@ public final class ActionConsumer implements Endpoint {
         .isPresent();
   }
 
+  /** In an outage, a controller has thousands of commands under way. */
+  private boolean isFrequent(Message<Object> message) {
+    return Action.of(message.headers().get(Headers.ACTION))
+        .filter(CONTROLLER_COMMANDS::contains)
+        .filter(action -> !LineLimiter.of(vertx).admits("refused " + action.text()))
+        .isPresent();
+  }
+
   private void refuse(Message<Object> message, Throwable failure) {
     String text = failure.getMessage() == null ? failure.toString() : failure.getMessage();
     Optional<ErrorCode> refusal = ErrorCode.of(failure);
@@ -343,7 +352,8 @@ public final class ActionConsumer implements Endpoint {
       refusal = Optional.of(ErrorCode.BAD_REQUEST);
     }
     if (refusal.isPresent()) {
-      LOG.atLevel(isRoutine(message, refusal.get()) ? Level.DEBUG : Level.WARN)
+      LOG.atLevel(
+              isRoutine(message, refusal.get()) || isFrequent(message) ? Level.DEBUG : Level.WARN)
           .log(
               "refused a message at {}: {}",
               address,

@@ -8,8 +8,8 @@ import java.util.EnumSet;
 import java.util.Set;
 
 /**
- * The body of a message between the controller and the agent of supervised verticles. They share a
- * JVM, so their immutable records need no JSON.
+ * The body of a message between a controller and an agent that always share a JVM, so their
+ * immutable records need no JSON.
  */
 record ByReference(Object value) {
 

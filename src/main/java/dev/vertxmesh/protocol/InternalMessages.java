@@ -107,7 +107,7 @@ public final class InternalMessages {
     String node = vertx.isClustered() ? null : alone(vertx).get("");
     return node == null
         ? isSupervisedHere(vertx, address)
-        : OfferKind.isLocalAddress(address, node);
+        : OfferKind.isLocalAddress(address, node) || Addresses.meshOf(address).isPresent();
   }
 
   private static boolean isLocal(Vertx vertx, String address) {
