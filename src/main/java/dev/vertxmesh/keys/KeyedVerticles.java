@@ -29,6 +29,11 @@ public final class KeyedVerticles {
   private final Function<String, ? extends Deployable> factory;
   private final Pacer starts;
 
+  /** The starts that wait for their turn. */
+  private final Map<Start, Promise<String>> queued = new HashMap<>();
+
+  private record Start(Bound keys, int rank) {}
+
   public KeyedVerticles(
       KeySource source, Function<String, ? extends Deployable> factory, Scheduler scheduler) {
     this.source = source;
@@ -52,11 +57,8 @@ public final class KeyedVerticles {
 
     private final Map<Integer, KeyEntry> entries;
 
-    /** The starts that wait for their turn, by rank. */
-    private final Map<Integer, Promise<String>> queued = new HashMap<>();
-
     private Bound(Map<Integer, KeyEntry> entries) {
-      this.entries = entries;
+      this.entries = Map.copyOf(entries);
     }
 
     public KeyEntry entry(int rank) {
@@ -71,10 +73,10 @@ public final class KeyedVerticles {
     /** Runs the start of one verticle in its turn. */
     public Future<String> inTurn(int rank, Supplier<Future<String>> start) {
       Promise<String> deployed = Promise.promise();
-      queued.put(rank, deployed);
+      queued.put(new Start(this, rank), deployed);
       starts.run(
           () ->
-              queued.remove(rank) == null
+              queued.remove(new Start(this, rank)) == null
                   ? Future.succeededFuture()
                   : Future.succeededFuture().compose(turn -> start.get()).onComplete(deployed));
       return deployed.future();
@@ -83,7 +85,7 @@ public final class KeyedVerticles {
     /** Fails the starts of these ranks that have not had their turn. */
     public void cancel(Ranks ranks) {
       ranks.stream()
-          .mapToObj(queued::remove)
+          .mapToObj(rank -> queued.remove(new Start(this, rank)))
           .filter(Objects::nonNull)
           .forEach(start -> start.fail(new CancellationException()));
     }

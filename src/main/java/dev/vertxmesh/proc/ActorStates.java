@@ -27,7 +27,7 @@ public final class ActorStates {
   private int live;
 
   /** The terminations that were reported while the actor kept running, by rank. */
-  private final Map<Integer, MeshEvent> writtenOff = new TreeMap<>();
+  private Map<Integer, MeshEvent> writtenOff = Map.of();
 
   /** The states of {@code count} actors that are about to start in that incarnation. */
   public ActorStates(int first, int count, long incarnation) {
@@ -88,6 +88,9 @@ public final class ActorStates {
    */
   Ranks writeOff(Ranks ranks, MeshEvent event) {
     Ranks added = ranks.minus(writtenOffRanks());
+    if (writtenOff.isEmpty()) {
+      writtenOff = new TreeMap<>();
+    }
     added.stream().forEach(rank -> writtenOff.put(rank, event));
     return added;
   }

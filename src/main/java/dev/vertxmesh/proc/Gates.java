@@ -51,7 +51,8 @@ final class Gates {
   /** The waits for cancelled work. */
   private final List<Promise<Void>> cancellations = new ArrayList<>();
 
-  private boolean stuck;
+  /** The ranks whose code still ran after the grace period. */
+  private Ranks stuck = Ranks.none();
 
   Gates(AgentContext agent, Spawn spawn, Consumer<Ranks> onReleased) {
     this.agent = agent;
@@ -74,12 +75,12 @@ final class Gates {
 
   /** Whether a singleton still runs after its deadline, in a JVM that cannot be killed. */
   boolean isStuck() {
-    return stuck && !undeploying.isEmpty();
+    return !stuck.isEmpty();
   }
 
   /** Names the mesh, or the keys, that {@link #isStuck} refers to. */
   String stuckName() {
-    return name(filter(undeploying, rank -> of(rank).lifecycle().isStuck()));
+    return name(stuck);
   }
 
   private String name(Ranks stuckRanks) {
@@ -210,7 +211,7 @@ final class Gates {
               "stuck",
               LOG.atError(),
               () -> problem + ": it stays down until its thread returns, or this JVM is restarted");
-      stuck = true;
+      stuck = stuck.union(stuckRanks);
       onReleased.accept(Ranks.none());
     }
   }
@@ -221,6 +222,7 @@ final class Gates {
     Ranks awaited = released.intersect(undeploying);
     if (!awaited.isEmpty()) {
       undeploying = undeploying.minus(awaited);
+      stuck = stuck.minus(awaited);
       if (undeploying.isEmpty()) {
         timers.forEach(agent.vertx()::cancelTimer);
         timers.clear();
@@ -240,6 +242,7 @@ final class Gates {
     return passed.build();
   }
 
+  /** The task takes its turn after the undeployments that the agent has yet to hear of. */
   private void after(Duration delay, Runnable task) {
     timers.add(
         agent
@@ -248,7 +251,7 @@ final class Gates {
                 Math.max(1, delay.toMillis()),
                 fired -> {
                   timers.remove(fired);
-                  task.run();
+                  agent.queue().add(task);
                 }));
   }
 }

@@ -26,9 +26,12 @@ record Spawn(SpawnActors request, ActorType type, ActorAddresses addresses) {
 
   private static final int MAX_RUNS_IN_NAME = 4;
 
+  /** Replaces the list of keys, which the type has bound, and each restart would keep. */
+  private static final JsonObject WITHOUT_KEYS = new JsonObject(Map.of());
+
   Spawn(SpawnActors request, ActorType type) {
     this(
-        request,
+        type.keys().isPresent() ? request.withConfig(WITHOUT_KEYS) : request,
         type,
         new ActorAddresses(request.mesh(), request.fencingToken(), request.extent()));
   }

@@ -39,6 +39,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CancellationException;
+import java.util.function.Supplier;
 import org.slf4j.Logger;
 
 /**
@@ -57,7 +58,6 @@ final class SpawnedActors implements SupervisedActor.Supervisor {
   private final Secrets secrets;
   private final ActorStates states;
   private final EventLoopMonitor.Assignments loops;
-  private final EscapeReporter escapes;
   private final SpawnEndpoints endpoints;
   private final Drain drain;
   private final WaitingRooms rooms;
@@ -72,6 +72,7 @@ final class SpawnedActors implements SupervisedActor.Supervisor {
   private final List<Long> timers = new ArrayList<>();
   private StopRequest[] stopRequests = new StopRequest[0];
   private Ranks current = Ranks.none();
+  private EscapeReporter escapes;
 
   /** The ranks that are stopping and have not answered all asks. */
   private Ranks answering = Ranks.none();
@@ -130,7 +131,6 @@ final class SpawnedActors implements SupervisedActor.Supervisor {
     this.undeployRequested = new boolean[deployments.length];
     this.gates = new Gates(agent, spawn, this::onReleased);
     this.states = new ActorStates(first, deployments.length, incarnation());
-    this.escapes = new EscapeReporter(agent, spawn);
     this.endpoints =
         new SpawnEndpoints(
             agent.vertx(),
@@ -384,19 +384,21 @@ final class SpawnedActors implements SupervisedActor.Supervisor {
   @Override
   public void onEscape(int rank, Throwable failure) {
     // Answering the unit ends its span.
-    Cause cause =
-        thrown(rank, DetectedBy.ESCAPE, failure)
-            .in(Traces.current())
-            .byInput(Isolation.isProbablyInput(failure));
+    Optional<String> trace = Traces.current();
+    boolean byInput = Isolation.isProbablyInput(failure);
+    Supplier<Cause> described =
+        () -> thrown(rank, DetectedBy.ESCAPE, failure).in(trace).byInput(byInput);
     boolean broken = !Isolation.confine(escapeAction(), spawn.staysAvailable(), failure);
     if (broken && !spawn.staysAvailable()) {
       gate(rank).close();
     }
     endpoints.recorder().uncaught(failure);
     if (broken) {
-      onAgent(() -> fail(rank, cause, failure));
+      // Thousands may throw in one turn of this event loop, but the agent takes a few at a time.
+      onAgent(() -> fail(rank, described.get(), failure));
       return;
     }
+    Cause cause = described.get();
     String name = spawn.name(Ranks.of(rank));
     if (!gate(rank).isOpen()) {
       agent.log().threwAfterStop(spawn, rank, cause, failure);
@@ -407,18 +409,26 @@ final class SpawnedActors implements SupervisedActor.Supervisor {
     onAgent(
         () -> {
           checkFatal(name, failure);
-          escapes.add(rank, cause);
+          escapes().add(rank, cause);
         });
   }
 
   @Override
   public void onHandled(int rank, Cause cause) {
-    onAgent(() -> escapes.add(rank, cause));
+    onAgent(() -> escapes().add(rank, cause));
+  }
+
+  /** Created at its first use, because each restart is a spawn. */
+  private EscapeReporter escapes() {
+    if (escapes == null) {
+      escapes = new EscapeReporter(agent, spawn);
+    }
+    return escapes;
   }
 
   private void onListenFailure(int rank, Throwable failure) {
     agent.log().warn("listen", spawn, Ranks.of(rank), ": listen() failed: " + failure);
-    onAgent(() -> escapes.add(rank, thrown(rank, DetectedBy.ESCAPE, failure)));
+    onAgent(() -> escapes().add(rank, thrown(rank, DetectedBy.ESCAPE, failure)));
   }
 
   void onReportedFailure(int rank, Throwable failure, boolean byInput) {
@@ -778,7 +788,7 @@ final class SpawnedActors implements SupervisedActor.Supervisor {
   private void onBroken(int rank, MeshEvent event, Throwable failure) {
     if (states.status(rank) == Status.STOPPING || broken().contains(rank)) {
       agent.log().threw(spawn, rank, event.cause(), failure);
-      escapes.add(rank, event.cause());
+      escapes().add(rank, event.cause());
     } else {
       shared().onBroken();
       notifyChange(states.writeOff(Ranks.of(rank), event));

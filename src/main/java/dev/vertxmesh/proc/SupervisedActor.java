@@ -146,6 +146,11 @@ final class SupervisedActor implements Deployable, Caller {
   }
 
   @Override
+  public Optional<Endpoints> existingEndpoints() {
+    return supervisor.endpoints().existing(rank);
+  }
+
+  @Override
   public Listeners listeners() {
     return agent.forActors().listeners();
   }

@@ -87,8 +87,9 @@ public record ActorAddress(String mesh, int rank, long incarnation, Extent exten
     private final String suffix;
 
     public ActorAddresses(String mesh, long incarnation, Extent extent) {
-      prefix = PREFIX + SEPARATOR + NameRules.require("mesh", mesh) + SEPARATOR;
-      suffix = SEPARATOR + incarnation + SEPARATOR + extent;
+      // After an outage, thousands of spawns have the same texts.
+      prefix = (PREFIX + SEPARATOR + NameRules.require("mesh", mesh) + SEPARATOR).intern();
+      suffix = (SEPARATOR + incarnation + SEPARATOR + extent).intern();
     }
 
     public String address(int rank) {

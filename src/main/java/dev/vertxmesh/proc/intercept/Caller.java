@@ -19,6 +19,9 @@ public interface Caller extends LocalActor {
 
   Endpoints endpoints();
 
+  /** Empty for an actor that has never had a consumer or a server. */
+  Optional<Endpoints> existingEndpoints();
+
   /** The listening sockets of its proc. */
   Listeners listeners();
 

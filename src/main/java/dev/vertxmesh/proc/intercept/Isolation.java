@@ -69,7 +69,11 @@ public final class Isolation {
 
   private static boolean owesAnswers(Caller actor) {
     return actor.gate().lifecycle().hasUnansweredAsks()
-        || actor.endpoints().hasOpenMessages()
-        || actor.endpoints().servers().stream().anyMatch(TrackedServer::hasOpenRequests);
+        || actor.existingEndpoints().filter(Isolation::hasOpenRequests).isPresent();
+  }
+
+  private static boolean hasOpenRequests(Endpoints endpoints) {
+    return endpoints.hasOpenMessages()
+        || endpoints.servers().stream().anyMatch(TrackedServer::hasOpenRequests);
   }
 }

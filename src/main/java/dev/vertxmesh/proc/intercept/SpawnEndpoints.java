@@ -48,7 +48,7 @@ public final class SpawnEndpoints {
   private final IntFunction<Receiver> receivers;
   private final BiConsumer<Integer, Throwable> reporter;
   private final Map<Integer, Endpoints> endpoints = new ConcurrentHashMap<>();
-  private final Map<Integer, HealthProbe> probes = new HashMap<>();
+  private final Map<Integer, HealthProbe> probes;
   private final Recorder recorder;
   private final int first;
 
@@ -74,6 +74,7 @@ public final class SpawnEndpoints {
     // The cause must reach the controller before it gives up on the spawn.
     Duration byDefault = Deadlines.forAnswers(settings.get(MeshSettings.ACTOR_SPAWN_MAX_IDLE));
     this.startTimeout = service.flatMap(own -> OptionTable.START_TIMEOUT.of(own)).orElse(byDefault);
+    this.probes = healthPath.isPresent() ? new HashMap<>() : Map.of();
     this.secrets = secrets;
     this.first = first;
     this.recorder = recorder;
@@ -87,6 +88,11 @@ public final class SpawnEndpoints {
    */
   public Endpoints of(int rank) {
     return endpoints.computeIfAbsent(rank, this::create);
+  }
+
+  /** Thread-safe. */
+  public Optional<Endpoints> existing(int rank) {
+    return Optional.ofNullable(endpoints.get(rank));
   }
 
   private Endpoints create(int rank) {

@@ -3,6 +3,7 @@ package dev.vertxmesh.real.application;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.io.IOException;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.IntStream;
 import ledger.Broker.Fault;
@@ -45,11 +46,15 @@ class SingleJvmOutageIT {
     Node node = startKeys(KEYS);
     long before = heap(node);
 
+    List<Long> after = new ArrayList<>();
     for (boolean ownTexts : List.of(false, true, true)) {
       survive(fault, ownTexts, KEYS);
-      // Keys that have restarted at different times share less than those of one start.
-      assertThat(heap(node)).as("the live heap").isLessThan(before * 3 / 2);
+      after.add(heap(node));
     }
+
+    // Keys that have restarted at different times share less than those of one start.
+    assertThat(after).as("the live heap").allMatch(heap -> heap < before * 3 / 2);
+    assertThat(after.get(2)).as("the live heap at the end").isLessThan(after.get(0) * 11 / 10);
   }
 
   @Test
