@@ -55,7 +55,7 @@ final class ScaleJob implements Job {
   }
 
   private Map<Step, Double> measure(Run run, int actors, List<Step> steps) throws IOException {
-    try (BenchCluster cluster = run.cluster()) {
+    try (BenchCluster cluster = run.cluster("mesh.host.jvm-options." + ScaleRole.HEAP, "-Xmx2g")) {
       cluster.start("host", HostRole.class);
       Peer owner =
           cluster.start(

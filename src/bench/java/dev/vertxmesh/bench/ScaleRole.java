@@ -45,6 +45,9 @@ public final class ScaleRole implements PeerRole {
     }
   }
 
+  /** The name of the JVM options of the procs. */
+  static final String HEAP = "heap";
+
   private static final int PROCS = 4;
   private static final String THROW = "throw";
 
@@ -72,7 +75,7 @@ public final class ScaleRole implements PeerRole {
     mesh = Mesh.create(vertx);
     perProc = Integer.parseInt(args.get("actors")) / PROCS;
     ProcSpec spec =
-        ProcSpec.named("procs").replicas(PROCS).jvmOptions("-Xmx2g").restart(Restart.onFailure());
+        ProcSpec.named("procs").replicas(PROCS).jvmOptions(HEAP).restart(Restart.onFailure());
     return mesh.spawn(1, spec).onSuccess(spawned -> procs = spawned).mapEmpty();
   }
 

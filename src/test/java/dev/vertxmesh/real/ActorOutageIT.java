@@ -95,10 +95,10 @@ class ActorOutageIT {
 
   @BeforeEach
   void start() {
-    cluster = RealCluster.start(1);
+    cluster = RealCluster.start(1, "mesh.host.jvm-options.large", "-Xmx1g");
     vertx = cluster.client().vertx();
     Mesh mesh = cluster.mesh(vertx);
-    procs = await(mesh.spawn(1, ProcSpec.named("procs").replicas(PROCS).jvmOptions("-Xmx1g")));
+    procs = await(mesh.spawn(1, ProcSpec.named("procs").replicas(PROCS).jvmOptions("large")));
     ActorMesh healthy = await(procs.spawn(ActorSpec.of("healthy", Thrower.class)));
     await(Future.all(procs.subscribe(disturbances::add), healthy.subscribe(disturbances::add)));
     int port = FreePorts.one();
