@@ -4,7 +4,6 @@ import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 
 /**
@@ -19,7 +18,6 @@ public final class FrequentCauses {
 
   private static final int MAX_NAMED = 3;
   private static final int MAX_CHARACTERS = 200;
-  private static final Pattern NUMBER_OR_ID = Pattern.compile("\\b[\\p{L}_-]*+\\d[\\w-]*+");
 
   private final Map<String, Tally> byText = new LinkedHashMap<>();
   private final Map<String, Tally> byClass = new LinkedHashMap<>();
@@ -41,11 +39,37 @@ public final class FrequentCauses {
     String message = cause.message();
     String example =
         message.length() <= MAX_CHARACTERS ? message : message.substring(0, MAX_CHARACTERS) + "…";
-    String text = NUMBER_OR_ID.matcher(example).replaceAll("#");
+    String text = withoutIds(example);
     Tally tally = new Tally(example, count, false);
     byText.merge(text, tally, Tally::plus);
     byClass.merge(cause.thrown().map(Cause.ExceptionInfo::type).orElse(text), tally, Tally::plus);
     total += count;
+  }
+
+  /** How many failures were added. */
+  public long total() {
+    return total;
+  }
+
+  /** Replaces each word that has a digit. It runs for each rank, so a pattern is too slow. */
+  private static String withoutIds(String message) {
+    StringBuilder text = new StringBuilder(message.length());
+    int wordStart = 0;
+    boolean isId = false;
+    for (int index = 0; index < message.length(); index++) {
+      char next = message.charAt(index);
+      if (!Character.isLetterOrDigit(next) && next != '_' && next != '-') {
+        isId = false;
+        wordStart = text.append(next).length();
+      } else if (!isId && Character.isDigit(next)) {
+        isId = true;
+        text.setLength(wordStart);
+        text.append('#');
+      } else if (!isId) {
+        text.append(next);
+      }
+    }
+    return text.toString();
   }
 
   /** As in "950 like no route to pump-7; 50 with the disk is full". */

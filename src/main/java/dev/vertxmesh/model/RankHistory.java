@@ -7,6 +7,8 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.ObjIntConsumer;
+import java.util.function.Predicate;
 import java.util.stream.Stream;
 
 /**
@@ -104,6 +106,30 @@ public final class RankHistory {
   /** The events in their order, each with its ranks. */
   public List<MeshEvent> events() {
     return events.values().stream().map(entry -> entry.event.withRanks(entry.ranks)).toList();
+  }
+
+  /** The latest event that passes {@code test}, which gets each one without its ranks. */
+  public Optional<MeshEvent> latest(Predicate<MeshEvent> test) {
+    Entry latest = null;
+    for (Entry entry : events.values()) {
+      latest = test.test(entry.event) ? entry : latest;
+    }
+    return Optional.ofNullable(latest).map(entry -> entry.event.withRanks(entry.ranks));
+  }
+
+  /** Passes the cause of the latest termination of these ranks, and how many have it. */
+  public void countCauses(Ranks among, ObjIntConsumer<Cause> counter) {
+    byRank
+        .groups(among)
+        .forEach(
+            (entries, some) -> {
+              for (int index = entries.size() - 1; index >= 0; index--) {
+                if (entries.get(index).event.isEnd()) {
+                  counter.accept(entries.get(index).event.cause(), some.size());
+                  return;
+                }
+              }
+            });
   }
 
   /** The events of these ranks in their order, each with those of the ranks that have it. */

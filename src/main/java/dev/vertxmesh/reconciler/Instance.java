@@ -36,8 +36,8 @@ public record Instance(
    * kill.
    */
   Instance stopped(Stop how) {
-    return !isAlive() || stop.filter(earlier -> earlier.kill() || !how.kill()).isPresent()
-        ? this
-        : new Instance(member, version, incarnation, status, Optional.of(how));
+    return awaits(how)
+        ? new Instance(member, version, incarnation, status, Optional.of(how))
+        : this;
   }
 }

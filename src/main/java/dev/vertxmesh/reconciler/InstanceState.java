@@ -29,6 +29,11 @@ public interface InstanceState {
     return status().compareTo(Status.RUNNING) < 0 && stop().isEmpty();
   }
 
+  /** Whether {@code how} would be news to it. An earlier stop yields only to a kill. */
+  default boolean awaits(Stop how) {
+    return isAlive() && stop().filter(earlier -> earlier.kill() || !how.kill()).isEmpty();
+  }
+
   /** Whether it has terminated, and its proc is undeploying it without a stop request. */
   default boolean isUnreleased() {
     return stop().equals(Optional.of(Stop.UNRELEASED));

@@ -24,6 +24,9 @@ public final class Reconciler {
   /** How many new procs a requested restart starts beside their predecessors at a time. */
   private static final int RESTART_SURGE = 8;
 
+  /** How many different slots a rule stops at a time. */
+  static final int MAX_STOPS = 1_000;
+
   private final Draft draft;
   private final Placement placement;
   private final Starts starts;
@@ -121,9 +124,12 @@ public final class Reconciler {
   }
 
   private void stop(Ranks unwanted, Stop stop, Outcome outcome) {
+    Ranks due =
+        draft
+            .slots()
+            .ranks(unwanted, slot -> slot.outcome() != outcome || slot.current().awaits(stop));
     draft.update(
-        unwanted,
-        slot -> slot.outcome() != outcome || slot.current().isAlive(),
+        portionOf(due),
         (ranks, slot) -> {
           if (slot.isPending() && outcome == Outcome.STOPPED && !draft.desired.terminating()) {
             draft.announce(Kind.GAVE_UP, ranks, "asked to stop: " + stop.reason());
@@ -131,6 +137,16 @@ public final class Reconciler {
           slot.replacement().ifPresent(next -> draft.retire(ranks, next, stop));
           return slot.with(slot.current().stopped(stop)).settled(outcome);
         });
+  }
+
+  /** A mesh that terminates starts nothing, so slots that all differ can stop in several plans. */
+  private Ranks portionOf(Ranks due) {
+    if (!draft.desired.terminating()
+        || Math.min(due.size(), draft.slots().entries()) <= MAX_STOPS) {
+      return due;
+    }
+    draft.wakeAt(draft.now);
+    return Ranks.of(due.stream().limit(MAX_STOPS).toArray());
   }
 
   // Planned changes

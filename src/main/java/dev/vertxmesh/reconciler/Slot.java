@@ -97,6 +97,11 @@ public record Slot(
     return Math.min(history.consecutive(), MANY_FAILURES);
   }
 
+  @Override
+  public boolean hasFailedByInput() {
+    return history.input().isPresent();
+  }
+
   /** The proc on which the actors of this rank belong. */
   public Instance listed() {
     return isOnTrial() ? replacement().orElseThrow() : current;

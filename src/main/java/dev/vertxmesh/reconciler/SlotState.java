@@ -47,6 +47,9 @@ public interface SlotState {
   /** How many failures in a row have raised its back-off, up to {@link #MANY_FAILURES}. */
   int failures();
 
+  /** Whether messages or requests have caused some of its restarts, which have no back-off. */
+  boolean hasFailedByInput();
+
   default boolean isChanging() {
     return reason().isPresent();
   }
@@ -94,6 +97,11 @@ public interface SlotState {
   /** Whether the rank has failed by its own fault, and does not run again yet. */
   default boolean isRecovering() {
     return is(Reason.FAILURE) && failures() > 0;
+  }
+
+  /** As {@link #isRecovering}, but also if its input was at fault. */
+  default boolean isRestarting() {
+    return isRecovering() || (is(Reason.FAILURE) && hasFailedByInput());
   }
 
   /** Whether the rank serves, and no change is in progress. */

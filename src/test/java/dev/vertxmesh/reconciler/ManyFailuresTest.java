@@ -23,6 +23,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.IntConsumer;
+import java.util.function.Predicate;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -70,6 +71,30 @@ class ManyFailuresTest {
     long large = bytesOf(outage(kind, 10 * RANKS)::run);
 
     assertThat(large).isLessThan(MAX_GROWTH * small);
+  }
+
+  @Test
+  void stopCostsInProportionToItsRanks() {
+    Outage small = outage(Kind.ACTORS, RANKS);
+    Outage large = outage(Kind.ACTORS, 10 * RANKS);
+    small.run();
+    large.run();
+
+    assertThat(bytesOf(large::stop)).isLessThan(MAX_GROWTH * bytesOf(small::stop));
+  }
+
+  @Test
+  void largeMeshTerminatesInSeveralPlans() {
+    Outage outage = outage(Kind.ACTORS, 2 * Reconciler.MAX_STOPS + 1);
+    outage.run();
+    Predicate<Slot> serves = slot -> slot.current().isServing();
+
+    Plan first = outage.terminate();
+    assertThat(outage.mesh.ranks(serves)).isEqualTo(Ranks.of(2 * Reconciler.MAX_STOPS));
+    assertThat(first.wakeUp()).isEqualTo(outage.mesh.now);
+
+    assertThat(outage.plan(List.of()).wakeUp()).isEqualTo(Plan.NEVER);
+    assertThat(outage.mesh.ranks(serves)).isEqualTo(Ranks.none());
   }
 
   @Test
@@ -143,6 +168,17 @@ class ManyFailuresTest {
       assertThat(mesh.ranks(Slot::isRecovering)).isEqualTo(Ranks.none());
     }
 
+    Plan terminate() {
+      mesh.desired = mesh.desired.terminate(Stop.graceful("test", 1_000), true);
+      return plan(List.of());
+    }
+
+    void stop() {
+      terminate();
+      forEach(rank -> report(rank, Status.STOPPED, Evidence.REPORTED));
+      assertThat(mesh.assignments.instanceStates()).isEmpty();
+    }
+
     private void forEach(IntConsumer action) {
       IntStream.range(0, size).forEach(action);
     }
@@ -152,7 +188,7 @@ class ManyFailuresTest {
       plan(List.of(MeshFixture.report(placed, status, DetectedBy.START, "no " + rank, evidence)));
     }
 
-    private void plan(List<Report> reports) {
+    private Plan plan(List<Report> reports) {
       Observed observed =
           new Observed(
               reports,
@@ -170,6 +206,7 @@ class ManyFailuresTest {
           Reconciler.reconcile(mesh.policy, mesh.desired, mesh.assignments, observed, mesh.now);
       mesh.assignments = plan.assignments();
       failures += plan.ends().size();
+      return plan;
     }
   }
 }

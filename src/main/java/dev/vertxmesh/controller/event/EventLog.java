@@ -1,6 +1,7 @@
 package dev.vertxmesh.controller.event;
 
 import dev.vertxmesh.controller.stored.SavedLog;
+import dev.vertxmesh.model.FrequentCauses;
 import dev.vertxmesh.model.MeshEvent;
 import dev.vertxmesh.model.MeshEvent.Kind;
 import dev.vertxmesh.model.Notice;
@@ -168,12 +169,16 @@ public final class EventLog {
 
   /** The latest event, other than a stop, of the ranks that are down; empty if none has failed. */
   public Optional<MeshEvent> latestProblem() {
-    List<MeshEvent> events = history.events();
-    return events.stream().noneMatch(MeshEvent::isFailure)
+    return history.latest(MeshEvent::isFailure).isEmpty()
         ? Optional.empty()
-        : events.stream()
-            .filter(event -> event.kind() != Kind.STOPPED)
-            .reduce((earlier, later) -> later);
+        : history.latest(event -> event.kind() != Kind.STOPPED);
+  }
+
+  /** The known causes of the latest terminations of ranks. */
+  FrequentCauses causes(Ranks ranks) {
+    FrequentCauses causes = new FrequentCauses();
+    history.countCauses(ranks, causes::add);
+    return causes;
   }
 
   /** The requested stop of the whole mesh, if there was one. */

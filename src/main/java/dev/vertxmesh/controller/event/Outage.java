@@ -4,7 +4,6 @@ import dev.vertxmesh.controller.port.MeshView;
 import dev.vertxmesh.model.Cause;
 import dev.vertxmesh.model.Cause.DetectedBy;
 import dev.vertxmesh.model.FrequentCauses;
-import dev.vertxmesh.model.MeshEvent;
 import dev.vertxmesh.model.Phase;
 import dev.vertxmesh.reconciler.SlotState;
 import dev.vertxmesh.settings.DurationText;
@@ -48,7 +47,7 @@ public final class Outage {
   }
 
   private static boolean isDown(SlotState slot) {
-    return slot.isRecovering() || slot.hasFailed();
+    return slot.isRestarting() || slot.hasFailed();
   }
 
   /** Called before the events of a plan are logged. */
@@ -103,12 +102,8 @@ public final class Outage {
   }
 
   private String describe(Progress outage) {
-    FrequentCauses causes = new FrequentCauses();
-    int unexplained = down();
-    for (MeshEvent end : publisher.log().terminations(mesh.ranks(Outage::isDown))) {
-      causes.add(end.cause(), end.ranks().size());
-      unexplained -= end.ranks().size();
-    }
+    FrequentCauses causes = publisher.log().causes(mesh.ranks(Outage::isDown));
+    int unexplained = down() - (int) causes.total();
     if (unexplained > 0) {
       causes.add(BEFORE_FAILOVER, unexplained);
     }

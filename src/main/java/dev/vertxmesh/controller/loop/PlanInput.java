@@ -142,7 +142,7 @@ public final class PlanInput implements PlanLoop {
   Duration pause() {
     int failing =
         isLarge() && mesh.phase() == Phase.RUNNING
-            ? mesh.slots().count(SlotState::isRecovering)
+            ? mesh.slots().count(SlotState::isRestarting)
             : 0;
     return Duration.ofMillis(failing > FEW_RANKS ? Math.min(failing, MAX_PAUSE_MILLIS) : 0);
   }
