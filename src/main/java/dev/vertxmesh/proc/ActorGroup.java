@@ -555,6 +555,10 @@ final class ActorGroup implements Recipients, SpawnedActors.Listener {
     reporter.open(mesh, receiver);
   }
 
+  void resumeReports(String receiver) {
+    reporter.resume(mesh, receiver);
+  }
+
   void stopReports() {
     reporter.close(mesh);
   }

@@ -431,6 +431,8 @@ final class ActorHost implements ActorGroup.Listener {
   }
 
   private void renew(ActorGroup group, String controller, Duration lease) {
+    // The poll of a large mesh does not ask for all ranks.
+    group.resumeReports(controller);
     if (!group.isAllTerminated()) {
       leases.grantToActors(group.mesh(), controller, group.epoch(), lease);
     }

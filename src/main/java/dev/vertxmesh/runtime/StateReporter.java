@@ -97,7 +97,15 @@ public final class StateReporter {
           meshStreams.values().stream().limit(PROBES_PER_OPEN).toList();
       meshStreams.put(receiver, new Stream(mesh, receiver));
       leastRecentlyProbed.forEach(this::probe);
+    } else {
+      // The misses were those of an earlier controller at this address.
+      meshStreams.get(receiver).misses = 0;
     }
+  }
+
+  /** Repeats what a receiver has not acknowledged, because it has shown that it is alive. */
+  public void resume(String mesh, String receiver) {
+    changedFor(receiver, mesh, Ranks.none());
   }
 
   /** Probes a receiver with an empty report, and moves it to the end of the probe order. */

@@ -117,6 +117,25 @@ class StateReporterTest {
   }
 
   @Test
+  void silentReceiverThatShowsASignOfLifeGetsTheReportAgain() throws Exception {
+    open(Duration.ofMillis(200));
+    receiver("r", message -> {});
+    tell(Ranks.of(3));
+    onContext(() -> streams.whenIdle()).await(1, TimeUnit.MINUTES);
+    heard.clear();
+
+    onContext(
+            () -> {
+              streams.open("m", "r");
+              streams.resume("m", "r");
+              return streams.whenIdle();
+            })
+        .await(1, TimeUnit.MINUTES);
+
+    assertThat(heard).containsExactly(Ranks.of(3), Ranks.of(3));
+  }
+
+  @Test
   @DisplayName("A receiver without a handler is removed at once, and a new stream still works")
   void gone() throws Exception {
     onContext(
