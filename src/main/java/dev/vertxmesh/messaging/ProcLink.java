@@ -52,6 +52,10 @@ final class ProcLink {
   private static final long WINDOW = 4 << 20;
 
   private static final long COST_PER_RANK = WINDOW / 1024;
+
+  /** A proc delivers a request in one turn of the event loop that also answers its pings. */
+  private static final int MAX_RANKS_PER_REQUEST = 5_000;
+
   private static final long PROBE_INTERVAL = Duration.ofSeconds(1).toNanos();
 
   /** How long a proc may be unresponsive before messages to its successor stop waiting for it. */
@@ -229,6 +233,10 @@ final class ProcLink {
       call.fail(failure);
       part.settleAll(Outcome.failed(FailureKind.CODEC, failure.getMessage()));
       return;
+    }
+    if (state == State.OPEN && part.ranks().size() > MAX_RANKS_PER_REQUEST) {
+      Ranks first = Ranks.of(part.ranks().stream().limit(MAX_RANKS_PER_REQUEST).toArray());
+      backlog.add(part.split(part.ranks().minus(first)));
     }
     part.onSent();
     if (state == State.JSON) {

@@ -15,6 +15,7 @@ import dev.vertxmesh.model.FailureKind;
 import dev.vertxmesh.model.KeyMapping;
 import dev.vertxmesh.model.MeshEvent;
 import dev.vertxmesh.model.Ranks;
+import dev.vertxmesh.model.ValueMesh;
 import dev.vertxmesh.platform.Contexts;
 import dev.vertxmesh.protocol.Action;
 import dev.vertxmesh.protocol.Addresses;
@@ -37,7 +38,9 @@ import java.util.Arrays;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
+import java.util.Queue;
 import java.util.Set;
+import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.Function;
 import org.assertj.core.api.InstanceOfAssertFactories;
@@ -73,6 +76,24 @@ class MessagingTest extends MessagingFixture {
     public byte systemCodecID() {
       return -1;
     }
+  }
+
+  @Test
+  void messageToThousandsOfRanksTravelsInParts() {
+    int ranks = 5_001;
+    ActorMesh actors = spawn(ranks);
+    Queue<Integer> sizes = new ConcurrentLinkedQueue<>();
+    dropBatches(
+        batch -> {
+          batch.requests().forEach(request -> sizes.add(request.ranks().size()));
+          return false;
+        });
+
+    Future<ValueMesh<Answer>> all = actors.ask("all");
+    await(actors.ask(Ranks.range(0, 2), "later"));
+
+    assertThat(await(all).values()).hasSize(ranks).allMatch(Answer::succeeded);
+    assertThat(sizes).containsExactly(ranks - 1, 1, 2);
   }
 
   @Test
