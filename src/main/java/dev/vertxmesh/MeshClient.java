@@ -3,6 +3,7 @@ package dev.vertxmesh;
 import dev.vertxmesh.compat.CompatibleClient;
 import dev.vertxmesh.controller.MeshSpawnService;
 import dev.vertxmesh.controller.SpawnedMesh;
+import dev.vertxmesh.logging.LineLimiter;
 import dev.vertxmesh.logging.StderrLogging;
 import dev.vertxmesh.messaging.Outbox;
 import dev.vertxmesh.model.FailureKind;
@@ -320,12 +321,16 @@ final class MeshClient {
   /** Passes an owner's events to {@code onFailure} on the caller's context, or else logs them. */
   Handler<MeshEvent> owner(Optional<Handler<MeshEvent>> onFailure) {
     Context caller = vertx.getOrCreateContext();
-    Handler<MeshEvent> handler = onFailure.orElse(event -> LOG.warn("{}", event));
+    Handler<MeshEvent> handler = onFailure.orElse(this::logFailure);
     return event -> {
       if (!event.isComingBack() && !event.isBack()) {
         caller.runOnContext(turn -> handler.handle(event));
       }
     };
+  }
+
+  private void logFailure(MeshEvent event) {
+    LineLimiter.of(vertx).log("owner of " + event.mesh(), LOG.atWarn(), event::toString);
   }
 
   /** Spawns a resident mesh, or returns the existing one. */

@@ -380,9 +380,6 @@ public record Cause(
     private static final int MAX_CAUSES = 8;
     private static final int MAX_FRAMES = 32;
     private static final int MAX_CHARACTERS = 4096;
-    private static final List<String> EVENT_LOOP_PREFIXES =
-        List.of(
-            "io.vertx.core.", "io.netty.", "java.", "dev.vertxmesh.proc.intercept.SupervisedVertx");
     private static final StackTraceElement[] NO_FRAMES = {};
 
     public ExceptionInfo {
@@ -435,12 +432,18 @@ public record Cause(
     /** The length of the stack without the event loop's frames at its bottom. */
     private static int lengthWithoutEventLoop(List<StackTraceElement> stack) {
       for (int length = stack.size(); length > 0; length--) {
-        String type = stack.get(length - 1).getClassName();
-        if (EVENT_LOOP_PREFIXES.stream().noneMatch(type::startsWith)) {
+        if (!isOfEventLoop(stack.get(length - 1).getClassName())) {
           return length;
         }
       }
       return stack.size();
+    }
+
+    private static boolean isOfEventLoop(String type) {
+      return type.startsWith("io.netty.")
+          || type.startsWith("io.vertx.core.")
+          || type.startsWith("java.")
+          || type.startsWith("dev.vertxmesh.proc.intercept.SupervisedVertx");
     }
 
     private static String messageOf(Throwable throwable) {

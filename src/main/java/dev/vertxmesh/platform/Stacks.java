@@ -5,6 +5,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.regex.Pattern;
+import java.util.stream.Stream;
 
 /** Tells from stack traces whose code has thrown an exception, and what it was handling. */
 public final class Stacks {
@@ -64,7 +65,7 @@ public final class Stacks {
 
   /** Whether the current handler has been called with the data of a socket or a WebSocket. */
   public static boolean isReadingSocket() {
-    return current().stream()
+    return methods(Thread.currentThread().getStackTrace())
         .dropWhile(frame -> !isDispatch(frame))
         .dropWhile(Stacks::isDispatch)
         .limit(1)
@@ -88,9 +89,7 @@ public final class Stacks {
 
   /** The frames from the throw to the innermost handler that Vert.x has called. */
   private static List<String> handlerOf(Throwable failure) {
-    return methods(failure.getStackTrace()).stream()
-        .takeWhile(frame -> !isDispatch(frame))
-        .toList();
+    return methods(failure.getStackTrace()).takeWhile(frame -> !isDispatch(frame)).toList();
   }
 
   private static boolean isDispatch(String frame) {
@@ -99,13 +98,11 @@ public final class Stacks {
   }
 
   private static List<String> current() {
-    return methods(Thread.currentThread().getStackTrace());
+    return methods(Thread.currentThread().getStackTrace()).toList();
   }
 
-  private static List<String> methods(StackTraceElement[] frames) {
-    return Arrays.stream(frames)
-        .map(frame -> frame.getClassName() + "." + frame.getMethodName())
-        .toList();
+  private static Stream<String> methods(StackTraceElement[] frames) {
+    return Arrays.stream(frames).map(frame -> frame.getClassName() + "." + frame.getMethodName());
   }
 
   private static boolean has(List<String> frames, Pattern method) {

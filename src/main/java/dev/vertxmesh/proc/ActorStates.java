@@ -21,9 +21,11 @@ import java.util.TreeMap;
  */
 public final class ActorStates {
 
+  private static final MeshEvent[] NO_EVENTS = {};
+
   private final int first;
   private final RankTable table;
-  private MeshEvent[] events = new MeshEvent[0];
+  private MeshEvent[] events = NO_EVENTS;
   private int live;
 
   /** The terminations that were reported while the actor kept running, by rank. */

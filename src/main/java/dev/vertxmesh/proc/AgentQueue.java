@@ -38,8 +38,14 @@ final class AgentQueue {
   }
 
   private void runSome() {
-    for (Runnable task : takeSome()) {
+    List<Runnable> tasks = takeSome();
+    for (Runnable task : tasks) {
       Contexts.callAs(agent, task, Runnable::run);
+    }
+    if (tasks.size() == TASKS_PER_TURN) {
+      // Unlike a task, a timer also lets the event loop read its sockets, and answer their pings.
+      agent.owner().setTimer(1, due -> runSome());
+      return;
     }
     synchronized (this) {
       scheduled = false;

@@ -52,6 +52,8 @@ final class SpawnedActors implements SupervisedActor.Supervisor {
   private static final Set<String> UNDEPLOYED_ALREADY =
       Set.of("Unknown deployment", "Already undeployed");
 
+  private static final StopRequest[] NO_STOPS = {};
+
   private final AgentContext agent;
   private final Spawn spawn;
   private final Listener listener;
@@ -70,7 +72,7 @@ final class SpawnedActors implements SupervisedActor.Supervisor {
   private final boolean[] undeployRequested;
 
   private final List<Long> timers = new ArrayList<>();
-  private StopRequest[] stopRequests = new StopRequest[0];
+  private StopRequest[] stopRequests = NO_STOPS;
   private Ranks current = Ranks.none();
   private EscapeReporter escapes;
 

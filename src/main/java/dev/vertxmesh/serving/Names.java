@@ -124,11 +124,20 @@ public final class Names {
   /** The innermost frame of the application's own code. */
   static Optional<StackTraceElement> ownFrame(StackTraceElement[] stack) {
     for (StackTraceElement frame : stack) {
-      if (LIBRARIES.stream().noneMatch(frame.getClassName()::startsWith)) {
+      if (!isLibrary(frame.getClassName())) {
         return Optional.of(frame);
       }
     }
     return Optional.empty();
+  }
+
+  private static boolean isLibrary(String type) {
+    for (String prefix : LIBRARIES) {
+      if (type.startsWith(prefix)) {
+        return true;
+      }
+    }
+    return false;
   }
 
   /**

@@ -40,6 +40,12 @@ final class Loop {
   private Duration sampledSince = Duration.ZERO;
 
   /**
+   * The start of the latest handler that a check has seen on the event loop while its ping was
+   * waiting. A loop that is only behind may be between two handlers at the decisive check.
+   */
+  private Optional<Duration> handlerSeen = Optional.empty();
+
+  /**
    * Creates a loop. Call it on the thread of {@code context}.
    *
    * @param failsActor whether a handler that exceeds {@code limit} is a failure, or only a warning
@@ -113,6 +119,11 @@ final class Loop {
       sampled = running;
       sampledSince = now;
     }
+    if (answered == null) {
+      eventLoop
+          .flatMap(Threads::taskTime)
+          .ifPresent(time -> handlerSeen = Optional.of(now.minus(time)));
+    }
     Verdict verdict = answered == null ? pings.check(now) : pings.answered(answered);
     if (pings.isPingDue()) {
       ping(now);
@@ -126,7 +137,8 @@ final class Loop {
    */
   Optional<Thread> confirmBlocked(Duration now) {
     Optional<Thread> thread = thread();
-    Duration estimatedTime = isEventLoop() ? limit : now.minus(sampledSince);
+    Duration estimatedTime =
+        isEventLoop() ? handlerSeen.map(now::minus).orElse(limit) : now.minus(sampledSince);
     Duration time =
         thread.map(busy -> Threads.taskTime(busy).orElse(estimatedTime)).orElse(Duration.ZERO);
     if (time.compareTo(limit) < 0) {
