@@ -92,7 +92,7 @@ public final class ScaleRole implements PeerRole {
   private Future<?> run(Step step) {
     return switch (step) {
       case SPAWN -> spawn();
-      case ASK -> actors.ask("ping").map(ScaleRole::requireAll);
+      case ASK -> actors.ask("ping", Application.LIMIT).map(ScaleRole::requireAll);
       case SOME_THROW -> makeThrow(100);
       case ALL_THROW -> makeThrow(1);
       case KILL -> {
@@ -140,7 +140,7 @@ public final class ScaleRole implements PeerRole {
   private void onEvent(MeshEvent event) {
     if (event.kind() == MeshEvent.Kind.OUT_OF_REACH) {
       event.ranks().minus(killed).stream().forEach(rank -> unreachable.set(rank / perProc));
-    } else if (event.kind() == MeshEvent.Kind.RESTARTED) {
+    } else if (event.isBack()) {
       event.ranks().stream().forEach(down::clear);
       if (down.isEmpty()) {
         restarted.tryComplete();

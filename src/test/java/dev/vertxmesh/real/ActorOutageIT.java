@@ -20,19 +20,20 @@ import dev.vertxmesh.ProcSpec;
 import dev.vertxmesh.model.Extent;
 import dev.vertxmesh.model.MeshEvent;
 import dev.vertxmesh.model.Restart;
-import dev.vertxmesh.model.Status;
 import io.vertx.core.Future;
 import io.vertx.core.VerticleBase;
 import io.vertx.core.Vertx;
 import io.vertx.core.http.HttpClient;
 import io.vertx.core.http.HttpClientResponse;
 import io.vertx.core.http.HttpMethod;
+import java.time.Duration;
 import java.util.List;
 import java.util.Queue;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicIntegerArray;
 import java.util.stream.IntStream;
+import org.awaitility.Awaitility;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
@@ -100,7 +101,7 @@ class ActorOutageIT {
     Mesh mesh = cluster.mesh(vertx);
     procs = await(mesh.spawn(1, ProcSpec.named("procs").replicas(PROCS).jvmOptions("large")));
     ActorMesh healthy = await(procs.spawn(ActorSpec.of("healthy", Thrower.class)));
-    await(Future.all(procs.subscribe(disturbances::add), healthy.subscribe(disturbances::add)));
+    await(Future.all(procs.subscribe(this::onBystander), healthy.subscribe(this::onBystander)));
     int port = FreePorts.one();
     await(
         vertx
@@ -122,6 +123,14 @@ class ActorOutageIT {
     log.start();
   }
 
+  /** Five busy JVMs may share two cores, so a controller may say that its timers are late. */
+  private void onBystander(MeshEvent event) {
+    if (event.kind() != MeshEvent.Kind.OBSERVER_DEGRADED
+        && event.kind() != MeshEvent.Kind.OBSERVER_RECOVERED) {
+      disturbances.add(event);
+    }
+  }
+
   @AfterEach
   void stop() {
     root.detachAppender(log);
@@ -139,11 +148,12 @@ class ActorOutageIT {
     eventually(() -> assertThat(owner.ranksReported(0)).isZero());
     eventually(() -> assertThat(subscriber.ranksReported(0)).isZero());
     if (restart) {
-      eventually(
-          () ->
-              assertThat(await(actors.states()).values().stream().distinct())
-                  .containsOnly(Status.RUNNING));
+      Awaitility.await("the restart of all")
+          .atMost(RealCluster.GENEROUS)
+          .pollInterval(Duration.ofSeconds(2))
+          .until(() -> await(actors.state()).desired().orElseThrow().ready() == ACTORS);
     }
+    assertQuietProcs();
     await(actors.stop("the test is over"));
     assertThat(owner.ranksReported(1)).isEqualTo(ACTORS);
     assertThat(subscriber.ranksReported(1)).isEqualTo(ACTORS);
@@ -181,17 +191,21 @@ class ActorOutageIT {
     vertx.cancelTimer(caller);
     assertThat(calls).isNotEmpty().allSatisfy(RealCluster::await);
     assertThat(disturbances).isEmpty();
-    assertQuiet(log.list.stream().map(ILoggingEvent::getFormattedMessage).toList());
-    for (LogReader proc : procs.logs()) {
-      List<String> lines = await(proc.tail(LogStream.OUT, 1_000));
-      assertThat(lines).anyMatch(line -> line.contains("An outage has begun"));
-      assertQuiet(lines.stream().filter(line -> line.matches("\\d.*")).toList());
-    }
-  }
-
-  private static void assertQuiet(List<String> entries) {
-    assertThat(entries)
+    assertThat(log.list)
+        .map(ILoggingEvent::getFormattedMessage)
         .hasSizeLessThanOrEqualTo(MAX_LOG_LINES)
         .noneMatch(line -> line.contains("blocked for"));
+  }
+
+  /**
+   * Their event loops may be reported as late, because each runs thousands of handlers in a row.
+   */
+  private void assertQuietProcs() {
+    for (LogReader proc : procs.logs()) {
+      assertThat(await(proc.tail(LogStream.OUT, 1_000)))
+          .filteredOn(line -> line.matches("\\d.*"))
+          .hasSizeLessThanOrEqualTo(MAX_LOG_LINES)
+          .anyMatch(line -> line.contains("An outage has begun"));
+    }
   }
 }

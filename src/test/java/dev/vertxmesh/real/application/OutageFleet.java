@@ -32,6 +32,8 @@ final class OutageFleet implements AutoCloseable {
   /** The first line of a log entry, as opposed to one of its stack trace. */
   private static final Pattern LOG_ENTRY = Pattern.compile("^\\d\\d:\\d\\d:\\d\\d\\.\\d+ ");
 
+  private static final Pattern END_IN_A_JVM = Pattern.compile("The outage since \\S+ is over");
+
   final Fleet fleet;
   final Audit audit;
 
@@ -61,6 +63,8 @@ final class OutageFleet implements AutoCloseable {
             fleet.nextMachine(),
             Fleet.java(),
             "-Xmx1g",
+            // Otherwise a full collection leaves garbage in regions that are nearly full.
+            "-XX:MarkSweepDeadRatio=0",
             "-cp",
             System.getProperty("java.class.path"),
             BrokerClients.class.getName()));
@@ -149,7 +153,7 @@ final class OutageFleet implements AutoCloseable {
                 .map(node -> String.join("\n", log(node)))
                 .allMatch(
                     log -> log.contains("An outage has begun") && log.contains("has no broker"))
-                .anyMatch(log -> log.contains("is over after")));
+                .anyMatch(END_IN_A_JVM.asPredicate()));
   }
 
   void assertQuietLog(Node node) {
