@@ -14,6 +14,7 @@ import dev.vertxmesh.protocol.MeshState;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -115,6 +116,39 @@ class OutageScenariosTest extends Scenario {
 
     assertThat(lines()).anyMatch(line -> line.endsWith("and all but 2 are back"));
     assertThat(state().message()).doesNotContain("are down since");
+  }
+
+  @Test
+  void keysThatAreRemovedInTheirBackOffDoNotReturn() {
+    loseBroker();
+
+    IntStream.range(0, KEYS / 2).forEach(key -> devices.remove("d" + 2 * key));
+    world.await(devices.refresh());
+    regainBroker();
+    world.run(Duration.ofMinutes(2));
+
+    assertThat(devices.serving()).hasSize(KEYS / 2).containsOnlyKeys(devices.table.keySet());
+  }
+
+  @Test
+  void jvmsThatReplaceTwoControllersInTheOutageGetTheirShares() {
+    loseBroker();
+
+    for (int replaced = 0; replaced < 2; replaced++) {
+      ApplicationJvm controller = application.controllerOf(devices.mesh);
+      application.launch();
+      world.run(Duration.ofSeconds(5));
+      world.await(application.shutDown(controller));
+      world.run(Duration.ofSeconds(5));
+    }
+    devices.broken.clear();
+    devices.awaitRest(Duration.ofSeconds(35));
+
+    assertThat(
+            devices.serving().values().stream()
+                .collect(Collectors.groupingBy(actor -> actor.owner, Collectors.counting()))
+                .values())
+        .containsExactly(KEYS / 3L, KEYS / 3L, KEYS / 3L);
   }
 
   /** The reports that reach a controller during its last write are left to its successor. */
