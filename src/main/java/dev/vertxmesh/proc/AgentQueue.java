@@ -5,7 +5,9 @@ import io.vertx.core.Context;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 import java.util.Queue;
+import java.util.TreeMap;
 
 /**
  * Runs the tasks that actors leave for their agent, in order and a few per turn. The event loop of
@@ -18,6 +20,11 @@ final class AgentQueue {
 
   private final Context agent;
   private final Queue<Runnable> waiting = new ArrayDeque<>();
+
+  /** The failures that have found a backlog, by rank. Each has an entry in {@link #waiting}. */
+  private final TreeMap<Integer, Queue<Runnable>> failures = new TreeMap<>();
+
+  private int latestRank;
   private boolean scheduled;
 
   AgentQueue(Context agent) {
@@ -28,6 +35,29 @@ final class AgentQueue {
   synchronized void add(Runnable task) {
     waiting.add(task);
     schedule();
+  }
+
+  /**
+   * In a backlog, failures take their turns in the order of their ranks. Neighbours then restart
+   * together, and share a request, a spawn and an entry in the record of their controller.
+   */
+  synchronized void addFailure(int rank, Runnable task) {
+    if (waiting.size() < TASKS_PER_TURN && failures.isEmpty()) {
+      add(task);
+    } else {
+      failures.computeIfAbsent(rank, first -> new ArrayDeque<>(1)).add(task);
+      add(() -> takeFailure().run());
+    }
+  }
+
+  /** Continues after the latest rank, so that the low ones cannot keep the others waiting. */
+  private synchronized Runnable takeFailure() {
+    latestRank = Objects.requireNonNullElse(failures.higherKey(latestRank), failures.firstKey());
+    Queue<Runnable> tasks = failures.get(latestRank);
+    if (tasks.size() == 1) {
+      failures.remove(latestRank);
+    }
+    return tasks.remove();
   }
 
   private synchronized void schedule() {

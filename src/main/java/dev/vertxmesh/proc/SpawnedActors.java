@@ -397,7 +397,7 @@ final class SpawnedActors implements SupervisedActor.Supervisor {
     endpoints.recorder().uncaught(failure);
     if (broken) {
       // Thousands may throw in one turn of this event loop, but the agent takes a few at a time.
-      onAgent(() -> fail(rank, described.get(), failure));
+      agent.queue().addFailure(rank, () -> fail(rank, described.get(), failure));
       return;
     }
     Cause cause = described.get();
