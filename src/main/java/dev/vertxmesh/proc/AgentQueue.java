@@ -60,6 +60,11 @@ final class AgentQueue {
     return tasks.remove();
   }
 
+  /** Whether tasks wait for a later turn. */
+  synchronized boolean hasBacklog() {
+    return !waiting.isEmpty();
+  }
+
   private synchronized void schedule() {
     if (!scheduled && !waiting.isEmpty()) {
       scheduled = true;

@@ -184,7 +184,10 @@ final class Gates {
   private void checkStuckLater(Ranks ranks) {
     if (!ranks.isEmpty()) {
       long before = agent.lateReleases().get();
-      after(Lifecycle.GRACE, () -> checkStuck(ranks, agent.lateReleases().get() > before));
+      after(
+          Lifecycle.GRACE,
+          () ->
+              checkStuck(ranks, agent.lateReleases().get() > before || agent.queue().hasBacklog()));
     }
   }
 

@@ -53,7 +53,7 @@ class SingleJvmOutageIT {
     }
 
     // Keys that have restarted at different times share less than those of one start.
-    assertThat(after).as("the live heap").allMatch(heap -> heap < before * 3 / 2);
+    assertThat(after).as("the live heap").allMatch(heap -> heap < before * 5 / 4);
     assertThat(after.get(2)).as("the live heap at the end").isLessThan(after.get(0) * 11 / 10);
   }
 
