@@ -367,8 +367,8 @@ final class MeshFixture {
     announcements.addAll(plan.announcements());
     ends.addAll(plan.ends());
     failures.addAll(plan.failures());
-    mostDown = Math.max(mostDown, ranks(Slot::isPending).size());
-    mostChanging = Math.max(mostChanging, ranks(slot -> slot.change().isPresent()).size());
+    mostDown = Math.max(mostDown, assignments.slots().count(SlotState::isPending));
+    mostChanging = Math.max(mostChanging, assignments.slots().count(SlotState::isChanging));
   }
 
   private Host loaded(Host host) {
