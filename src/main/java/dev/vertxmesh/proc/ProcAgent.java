@@ -316,6 +316,7 @@ public final class ProcAgent extends AgentVerticle {
     consumer =
         ActionConsumer.at(vertx, address())
             .auditLevel(this::auditLevel)
+            .logRefusalsIf(action -> LineLimiter.of(vertx).admits("refused " + action.text()))
             .maxBodySize(settings.get(MeshSettings.MESSAGE_LIMIT))
             .on(
                 Action.SPAWN_ACTORS,

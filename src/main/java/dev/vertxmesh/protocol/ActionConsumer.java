@@ -1,6 +1,5 @@
 package dev.vertxmesh.protocol;
 
-import dev.vertxmesh.logging.LineLimiter;
 import dev.vertxmesh.model.LogText;
 import dev.vertxmesh.platform.Capability;
 import dev.vertxmesh.platform.Consumers;
@@ -26,6 +25,7 @@ import java.util.Set;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.Consumer;
 import java.util.function.Function;
+import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -77,6 +77,7 @@ public final class ActionConsumer implements Endpoint {
   private final List<MessageConsumer<Object>> consumers = new CopyOnWriteArrayList<>();
   private long limit = Long.MAX_VALUE;
   private Function<Action, Level> auditLevel = any -> Level.INFO;
+  private Predicate<Action> logsRefusal = any -> true;
   private Future<Void> reopening = Future.succeededFuture();
 
   private final LatestControllers controllers = new LatestControllers();
@@ -100,6 +101,12 @@ public final class ActionConsumer implements Endpoint {
   /** Sets the level at which commands are written to the {@link Audit} log. */
   public ActionConsumer auditLevel(Function<Action, Level> level) {
     auditLevel = level;
+    return this;
+  }
+
+  /** Selects the refused commands of controllers to warn of. An outage has thousands. */
+  public ActionConsumer logRefusalsIf(Predicate<Action> isRare) {
+    logsRefusal = isRare;
     return this;
   }
 
@@ -337,11 +344,10 @@ public final class ActionConsumer implements Endpoint {
         .isPresent();
   }
 
-  /** In an outage, a controller has thousands of commands under way. */
   private boolean isFrequent(Message<Object> message) {
     return Action.of(message.headers().get(Headers.ACTION))
         .filter(CONTROLLER_COMMANDS::contains)
-        .filter(action -> !LineLimiter.of(vertx).admits("refused " + action.text()))
+        .filter(logsRefusal.negate())
         .isPresent();
   }
 
