@@ -54,6 +54,10 @@ final class JdbcLink extends SqlLink {
   private static final Pattern URL =
       Pattern.compile("//(?<hosts>(?:[^/?(]++|\\([^)]*\\))*)(?:/(?<database>[^?%+]+)(?:\\?|$))?");
 
+  /** The first of those hosts, in a plain list or in MySQL's form with {@code host=}. */
+  private static final Pattern FIRST_HOST =
+      Pattern.compile("(?:^(?:[^@,]*@)?(?!address=)|host=)(\\[[^]]+]|[\\w.-]+)");
+
   private final DataSource source;
   private final ExecutorService thread = Executors.newSingleThreadExecutor(JdbcLink::daemon);
 
@@ -63,6 +67,7 @@ final class JdbcLink extends SqlLink {
   // Only that thread writes these fields.
   private volatile Connection connection;
   private volatile Optional<String> home = Optional.empty();
+  private volatile Optional<String> serverName = Optional.empty();
   private SqlDialect dialect;
   private boolean hasSeveralHosts;
   private boolean hadAutoCommit = true;
@@ -97,6 +102,8 @@ final class JdbcLink extends SqlLink {
     Matcher url = URL.matcher(String.valueOf(connection.getMetaData().getURL()));
     if (url.find()) {
       hasSeveralHosts = url.group("hosts").contains(",");
+      serverName =
+          FIRST_HOST.matcher(url.group("hosts")).results().findFirst().map(host -> host.group(1));
       home = Optional.ofNullable(url.group("database"));
     }
     if (dialect == SqlDialect.MYSQL) {
@@ -118,6 +125,11 @@ final class JdbcLink extends SqlLink {
     }
     connection.setAutoCommit(true);
     return dialect;
+  }
+
+  @Override
+  Optional<String> serverName() {
+    return serverName;
   }
 
   @Override

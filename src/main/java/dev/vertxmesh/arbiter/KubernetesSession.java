@@ -1,6 +1,7 @@
 package dev.vertxmesh.arbiter;
 
 import dev.vertxmesh.arbiter.Arbiter.Versioned;
+import dev.vertxmesh.machine.Client;
 import io.vertx.core.Future;
 import io.vertx.core.Vertx;
 import java.time.Duration;
@@ -11,7 +12,7 @@ import java.util.function.Function;
 import java.util.function.Supplier;
 
 /** A session of {@link KubernetesArbiter}. */
-final class KubernetesSession implements Arbiter.Session {
+final class KubernetesSession implements Arbiter.Session, Client {
 
   static final String STORE = "the Kubernetes API";
 
@@ -24,6 +25,7 @@ final class KubernetesSession implements Arbiter.Session {
 
   private final KubernetesLease lease;
   private final OwnContainer container;
+  private final Optional<String> serverName;
   private final Terminations terminations = new Terminations();
 
   KubernetesSession(
@@ -36,6 +38,7 @@ final class KubernetesSession implements Arbiter.Session {
     leaseApi = new Reconnecting<>(thread, () -> STORE, open, KubernetesApi::close);
     podApi = new Reconnecting<>(thread, () -> STORE, open, KubernetesApi::close);
     lease = new KubernetesLease(application);
+    serverName = Optional.ofNullable(environment.get("KUBERNETES_SERVICE_HOST")).map(String::strip);
     container =
         new OwnContainer(
             podApi, environment, thread.call(vertx -> vertx.executeBlocking(process::get)));
@@ -53,6 +56,11 @@ final class KubernetesSession implements Arbiter.Session {
 
   private <T> Future<T> call(Function<KubernetesApi, Future<T>> operation) {
     return leaseApi.call(api -> operation.apply(api).onSuccess(reachable -> container.identify()));
+  }
+
+  @Override
+  public Optional<String> serverName() {
+    return serverName;
   }
 
   @Override

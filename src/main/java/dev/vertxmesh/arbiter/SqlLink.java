@@ -42,6 +42,9 @@ abstract class SqlLink extends VerticleBase {
 
   abstract Future<SqlDialect> connect();
 
+  /** The name or address of the server, once it is known. */
+  abstract Optional<String> serverName();
+
   /** Whether the application may have used the connection before, and changed its state. */
   boolean isBorrowed() {
     return false;

@@ -3,17 +3,21 @@ package dev.vertxmesh.arbiter;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import dev.vertxmesh.arbiter.Arbiter.Versioned;
+import dev.vertxmesh.machine.Client;
+import dev.vertxmesh.machine.ExitProofs;
 import io.vertx.core.AsyncResult;
 import io.vertx.core.Future;
 import io.vertx.core.Vertx;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Function;
 import java.util.function.Supplier;
+import java.util.stream.Collectors;
 
 /** A session of {@link SqlArbiter} or {@link JdbcArbiter}. */
-final class SqlSession implements Arbiter.Session {
+final class SqlSession implements Arbiter.Session, Client {
 
   /** For how many deadlines a login is awaited: 32 s, a little longer than the usual pools wait. */
   private static final int SLOWEST_LOGIN = 8;
@@ -26,6 +30,9 @@ final class SqlSession implements Arbiter.Session {
   /** Whether a call for another row has failed, after which the server may be another one. */
   private final AtomicBoolean interrupted = new AtomicBoolean();
 
+  private final Future<Optional<ExitProofs>> proofs;
+  private volatile Optional<String> serverName = Optional.empty();
+
   SqlSession(
       SessionThread thread,
       Supplier<SqlLink> links,
@@ -34,6 +41,7 @@ final class SqlSession implements Arbiter.Session {
       Optional<String> schema) {
     this.application = application;
     this.thread = thread;
+    proofs = thread.call(vertx -> Future.succeededFuture(ExitProofs.ofJvm()));
     location = new TableLocation(application, schema);
     table =
         new Reconnecting<>(
@@ -60,6 +68,7 @@ final class SqlSession implements Arbiter.Session {
                 thread
                     .withinDeadlines(SLOWEST_LOGIN, vertx, link.logIn())
                     .onFailure(failure -> link.discard(thread)))
+        .andThen(done -> serverName = link.serverName().or(() -> serverName))
         .map(login -> new SqlTable(link, login, location))
         .recover(failure -> Future.failedFuture(LoginFailures.explain(failure)));
   }
@@ -92,6 +101,29 @@ final class SqlSession implements Arbiter.Session {
     return interrupted.getAndSet(false) && call.succeeded()
         ? Future.failedFuture("a call for another record has failed on the same connection")
         : Future.future(result -> result.handle(call));
+  }
+
+  @Override
+  public Optional<String> serverName() {
+    return serverName;
+  }
+
+  @Override
+  public Optional<String> identity() {
+    return proofs.succeeded() ? proofs.result().flatMap(ExitProofs::identity) : Optional.empty();
+  }
+
+  /** Only an exit on this kernel is proof. A lost SQL session or a refused connection is none. */
+  @Override
+  public Future<Set<String>> terminated(Set<String> identities) {
+    Set<String> asked = Set.copyOf(identities);
+    return thread.call(
+        vertx ->
+            proofs.map(
+                own ->
+                    own.stream()
+                        .flatMap(kernel -> asked.stream().filter(kernel::hasExited))
+                        .collect(Collectors.toUnmodifiableSet())));
   }
 
   /** Another row of the same table, through this session's connection. */

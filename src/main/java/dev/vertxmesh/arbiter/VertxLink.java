@@ -26,6 +26,7 @@ final class VertxLink extends SqlLink {
   private SqlDialect dialect;
   private SqlConnection connection;
   private Optional<Throwable> lost = Optional.empty();
+  private Optional<String> serverName = Optional.empty();
   private boolean stopped;
 
   VertxLink(Supplier<Future<SqlConnectOptions>> supplier, Duration connectTimeout) {
@@ -46,6 +47,7 @@ final class VertxLink extends SqlLink {
     if (options.getHost() == null || options.getPort() == 0 || options.getUser() == null) {
       throw new ArbiterConfigurationException("set the host, port and user in the connect options");
     }
+    serverName = Optional.of(options.isUsingDomainSocket() ? "localhost" : options.getHost());
     TlsCheck tls = new TlsCheck(vertx, options);
     return tls.beforeLogin()
         .compose(checked -> connect(driver(dialect, options).orElseThrow(), options))
@@ -56,6 +58,11 @@ final class VertxLink extends SqlLink {
               connection = opened.exceptionHandler(cause -> lost = Optional.of(cause));
               return dialect;
             });
+  }
+
+  @Override
+  Optional<String> serverName() {
+    return serverName;
   }
 
   /** Only a pool opens a connection for any driver. Its queries would reconnect unnoticed. */

@@ -29,6 +29,7 @@ public final class Lan implements AutoCloseable {
   private final int subnet;
   private final Space bridge;
   private final List<Machine> machines = new ArrayList<>();
+  private int nextHost = 150;
 
   /** A network namespace, and the process that holds it. */
   private record Space(Process holder) {
@@ -61,14 +62,59 @@ public final class Lan implements AutoCloseable {
 
     private final Space space;
     private final int number;
+    private int host;
 
     private Machine(Space space, int number) {
       this.space = space;
       this.number = number;
+      this.host = number;
     }
 
     public String address() {
-      return addressOf(number);
+      return addressOf(host);
+    }
+
+    /** A number that stays when its address changes. */
+    public int number() {
+      return number;
+    }
+
+    /** Gives it an address that no machine has had. */
+    public void changeAddress() {
+      space.ip("addr del " + address() + "/24 dev cable");
+      host = nextHost++;
+      space.ip("addr add " + address() + "/24 dev cable");
+    }
+
+    /** Adds an interface that leads to no other machine, with the same address on each. */
+    public void addDockerBridge() {
+      space.ip("link add docker0 type veth peer name container");
+      space.ip("addr add 172.17.0.1/16 dev docker0");
+      space.ip("link set container up");
+      space.ip("link set docker0 up");
+    }
+
+    /** Drops the TCP connections from other machines to any other port. */
+    public void openOnly(int first, int second) {
+      filter(
+          "input",
+          "iifname cable tcp flags & (syn | ack) == syn tcp dport != { %s, %s } drop"
+              .formatted(first, second));
+    }
+
+    /** Opens a further port after {@link #openOnly}. */
+    public void open(int port) {
+      run(space.command("nft", "insert rule ip firewall input tcp dport " + port + " accept"));
+    }
+
+    /** Gives it a private address, which others see as {@link #address}, and returns that. */
+    public String hideBehindNat() {
+      String inner = "192.168.77." + number;
+      space.ip("addr add " + inner + "/32 dev cable");
+      space.ip("route replace " + addressOf(0) + "/24 dev cable src " + inner);
+      filter("prerouting", "iifname cable ip daddr " + address() + " ip daddr set " + inner);
+      filter("postrouting", "oifname cable ip saddr " + inner + " ip saddr set " + address());
+      return inner;
     }
 
     /** The command that runs {@code words} on this machine. */

@@ -1,10 +1,7 @@
 package dev.vertxmesh.application.vote;
 
+import dev.vertxmesh.machine.Processes;
 import dev.vertxmesh.quorum.Voter;
-import java.io.IOException;
-import java.nio.charset.StandardCharsets;
-import java.nio.file.Files;
-import java.nio.file.Path;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -19,8 +16,7 @@ final class LocalProcesses {
   /** Two JVMs compute the start time of a process from different readings of the boot time. */
   private static final long START_TOLERANCE_MILLIS = 2_000;
 
-  private static final Path PROC = Path.of("/proc");
-  private static final String NAMESPACE = namespace();
+  private static final String NAMESPACE = Processes.namespace();
 
   private final String machine;
   private final Map<Voter, Optional<ProcessHandle>> processes = new HashMap<>();
@@ -36,14 +32,6 @@ final class LocalProcesses {
         .startInstant()
         .map(start -> process.pid() + " " + start.toEpochMilli() + " " + NAMESPACE)
         .orElse("");
-  }
-
-  private static String namespace() {
-    try {
-      return Files.readSymbolicLink(PROC.resolve("self/ns/pid")).toString();
-    } catch (IOException | UnsupportedOperationException notLinux) {
-      return "none";
-    }
   }
 
   /** Watches exactly these voters from now on. */
@@ -77,18 +65,8 @@ final class LocalProcesses {
   }
 
   private static boolean hasExited(ProcessHandle process) {
-    Path directory = PROC.resolve(Long.toString(process.pid()));
     // On Linux, isAlive is also false when this JVM has run out of file descriptors.
-    return (!process.isAlive() && Files.notExists(directory)) || isZombie(directory);
-  }
-
-  /** The state is that of the first thread, which the others may outlive. */
-  private static boolean isZombie(Path directory) {
-    try {
-      return Files.readAllLines(directory.resolve("status"), StandardCharsets.ISO_8859_1)
-          .containsAll(List.of("State:\tZ (zombie)", "Threads:\t1"));
-    } catch (IOException unknown) {
-      return false;
-    }
+    return (!process.isAlive() && Processes.isMissing(process.pid()))
+        || Processes.isZombie(process.pid());
   }
 }

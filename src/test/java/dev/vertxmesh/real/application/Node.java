@@ -10,6 +10,7 @@ import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 
@@ -25,8 +26,14 @@ record Node(String name, Lan.Machine machine, Process process, Path log) {
       Map<String, String> variables,
       List<String> command) {
     Path log = directory.resolve(name + ".log");
+    // An exit can only be proved to JVMs that share this directory, so each machine has its own.
+    String memory = directory.resolve("shm-" + machine.number()).toString();
+    String script = "mkdir -p \"$0\" && mount --bind \"$0\" /dev/shm && exec \"$@\"";
+    List<String> isolated =
+        new ArrayList<>(List.of("unshare", "--mount", "sh", "-c", script, memory));
+    isolated.addAll(command);
     ProcessBuilder builder =
-        new ProcessBuilder(machine.command(command))
+        new ProcessBuilder(machine.command(isolated))
             .redirectErrorStream(true)
             .redirectOutput(ProcessBuilder.Redirect.appendTo(log.toFile()));
     // The build may run in a pod itself.
