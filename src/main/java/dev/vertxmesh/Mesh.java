@@ -10,6 +10,7 @@ import dev.vertxmesh.metrics.ApplicationMeters;
 import dev.vertxmesh.model.MeshKind;
 import dev.vertxmesh.model.NameRules;
 import dev.vertxmesh.model.Ranks;
+import dev.vertxmesh.platform.ClusterManagers;
 import dev.vertxmesh.platform.Contexts;
 import dev.vertxmesh.platform.Platform;
 import dev.vertxmesh.proc.OfferedVerticle;
@@ -32,6 +33,7 @@ import dev.vertxmesh.registry.HostRecord;
 import dev.vertxmesh.registry.MeshRecord;
 import dev.vertxmesh.registry.ProcRecord;
 import dev.vertxmesh.registry.RecordMap;
+import dev.vertxmesh.runtime.BusCheck;
 import dev.vertxmesh.schedule.DeclaredJob;
 import dev.vertxmesh.service.Service;
 import dev.vertxmesh.service.Services;
@@ -141,8 +143,12 @@ public final class Mesh implements Shareable {
     Platform.requireVertx();
     JacksonCheck.run();
     ApplicationMeters.limitAddressLabels(vertx);
-    Settings settings = options.resolve();
-    return new Mesh(new MeshClient(vertx, settings), options.failover(settings));
+    FailoverOptions cluster = FailoverOptions.defaultOf(vertx);
+    Settings settings = options.resolve(cluster);
+    if (ClusterManagers.isHazelcast(vertx)) {
+      BusCheck.start(vertx, settings);
+    }
+    return new Mesh(new MeshClient(vertx, settings), options.failover(settings, cluster));
   }
 
   private static LocalMap<String, Mesh> sharedInstances(Vertx vertx) {

@@ -63,7 +63,8 @@ public final class MeshOptions {
    * cluster are one active JVM and its standbys.
    *
    * <p>A JVM that cannot reach the arbiter for {@code mesh.quorum.timeout} stops those verticles
-   * until it can again. Nothing else stops.
+   * until it can again. Nothing else stops. {@code ClusterOptions.arbiter} sets this too, and also
+   * lets the JVMs find each other.
    *
    * @param arbiter the same store in all JVMs. Except for {@link Arbiter#alone}, it needs the name
    *     of the {@link #application}
@@ -130,8 +131,9 @@ public final class MeshOptions {
     return set(MeshSettings.ASK_TIMEOUT.name(), DurationText.format(timeout));
   }
 
-  FailoverOptions failover(Settings resolved) {
-    return new FailoverOptions(resolved.get(MeshSettings.APPLICATION), nodes, arbiter);
+  FailoverOptions failover(Settings resolved, FailoverOptions cluster) {
+    return new FailoverOptions(
+        resolved.get(MeshSettings.APPLICATION), nodes, arbiter.or(cluster::arbiter));
   }
 
   /** Returns these settings in the form that {@link #MeshOptions(JsonObject)} reads. */
@@ -139,8 +141,12 @@ public final class MeshOptions {
     return new JsonObject(new TreeMap<String, Object>(settings));
   }
 
-  /** Applies these options on top of the environment and the system properties. */
-  Settings resolve() {
-    return Settings.ofVerticle(settings);
+  /** Applies these options on top of those of the cluster and of the process. */
+  Settings resolve(FailoverOptions cluster) {
+    Map<String, String> all = new TreeMap<>(settings);
+    if (!cluster.application().isEmpty()) {
+      all.putIfAbsent(MeshSettings.APPLICATION.name(), cluster.application());
+    }
+    return Settings.ofVerticle(all);
   }
 }

@@ -2,6 +2,7 @@ package dev.vertxmesh;
 
 import static dev.vertxmesh.node.TestCluster.await;
 
+import dev.vertxmesh.application.FailoverOptions;
 import dev.vertxmesh.node.TestCluster;
 import dev.vertxmesh.registry.HostRecord;
 import dev.vertxmesh.registry.MeshRecord;
@@ -53,7 +54,8 @@ abstract class MeshFixture {
   @BeforeEach
   void open() {
     spawner = new FakeSpawner(vertx);
-    mesh = new Mesh(new MeshClient(vertx, new MeshOptions().resolve(), spawner));
+    mesh =
+        new Mesh(new MeshClient(vertx, new MeshOptions().resolve(FailoverOptions.NONE), spawner));
     first = FakeProc.open(vertx, "p0");
     second = FakeProc.open(vertx, "p1");
   }

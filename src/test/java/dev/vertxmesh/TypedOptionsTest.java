@@ -3,6 +3,7 @@ package dev.vertxmesh;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
 
+import dev.vertxmesh.application.FailoverOptions;
 import dev.vertxmesh.settings.MeshSettings;
 import dev.vertxmesh.settings.Settings;
 import java.time.Duration;
@@ -20,7 +21,7 @@ class TypedOptionsTest {
             .stopTimeout(Duration.ofSeconds(3))
             .askTimeout(Duration.ofMinutes(2));
 
-    Settings settings = new MeshOptions(options.toJson()).resolve();
+    Settings settings = new MeshOptions(options.toJson()).resolve(FailoverOptions.NONE);
 
     assertThat(settings.get(MeshSettings.HOST_NAME)).isEqualTo("shop-1");
     assertThat(settings.get(MeshSettings.QUORUM_INITIAL_HOSTS)).isEqualTo(2);
@@ -32,10 +33,12 @@ class TypedOptionsTest {
   @Test
   void anInvalidValueIsRefusedWithTheNameOfItsSetting() {
     assertThatIllegalArgumentException()
-        .isThrownBy(() -> new MeshOptions().askTimeout(Duration.ofSeconds(-1)).resolve())
+        .isThrownBy(
+            () ->
+                new MeshOptions().askTimeout(Duration.ofSeconds(-1)).resolve(FailoverOptions.NONE))
         .withMessageContaining("mesh.ask.timeout");
     assertThatIllegalArgumentException()
-        .isThrownBy(() -> new MeshOptions().initialNodes(0).resolve())
+        .isThrownBy(() -> new MeshOptions().initialNodes(0).resolve(FailoverOptions.NONE))
         .withMessageContaining("mesh.quorum.initial-hosts");
   }
 }

@@ -30,7 +30,7 @@ final class ArbiterConnection {
   ArbiterConnection(Vertx vertx, FailoverOptions options) {
     Arbiter arbiter = options.arbiter().orElseThrow();
     this.vertx = vertx;
-    this.shared = arbiter.getClass() != Arbiter.alone().getClass();
+    this.shared = options.isShared();
     if (shared && options.application().isEmpty()) {
       throw new IllegalArgumentException(
           "an arbiter keeps one record for each application, and this application has no name."

@@ -12,6 +12,7 @@ import dev.vertxmesh.protocol.OfferKind;
 import dev.vertxmesh.quorum.NodeQuorum;
 import dev.vertxmesh.registry.Registry;
 import dev.vertxmesh.runtime.Journal;
+import dev.vertxmesh.runtime.NetworkProblems;
 import io.vertx.core.Future;
 import io.vertx.core.Vertx;
 import io.vertx.core.shareddata.Shareable;
@@ -81,7 +82,8 @@ final class JvmReporter implements Shareable {
         arbiter.filter(any -> votes).map(ObservedSession::status),
         state.calls(),
         Journal.of(vertx).history(query.filter()),
-        Optional.of(Journal.of(vertx).revisions()));
+        Optional.of(Journal.of(vertx).revisions()),
+        Optional.of(NetworkProblems.of(vertx).all()));
   }
 
   private static List<String> unreachable(NodeQuorum quorum) {

@@ -48,8 +48,8 @@ import org.slf4j.Logger;
 
 /**
  * The host that an application embeds for the verticles that fail over: a proc agent, a vote or an
- * arbiter, a replica of the meshes in memory, and their controllers. It opens no port, writes no
- * file and starts no process. Confined to the context of its node.
+ * arbiter, a replica of the meshes in memory, and their controllers. It opens no port and starts no
+ * process. Confined to the context of its node.
  */
 final class VotingHost {
 
@@ -221,6 +221,7 @@ final class VotingHost {
         .compose(registered -> join())
         .compose(joined -> deploy(MeshSpawnService.forApplication(settings, record.name())))
         .compose(deployed -> host.start())
+        .compose(started -> onContext(this::checkStandby))
         .map(
             started -> {
               Runnable closeMeters =
@@ -238,6 +239,18 @@ final class VotingHost {
                   });
               return null;
             });
+  }
+
+  private Future<Void> checkStandby() {
+    if (options.isShared() && registry.isShared()) {
+      StandbyCheck check = new StandbyCheck(vertx, settings.get(MeshSettings.QUORUM_TIMEOUT));
+      stopActions.push(
+          () -> {
+            check.stop();
+            return Future.succeededFuture();
+          });
+    }
+    return Future.succeededFuture();
   }
 
   private void expectExit(String node) {

@@ -495,6 +495,7 @@ public final class HostAgent extends AgentVerticle {
     private void requireReachableProcs(SpawnProcs request) {
       if (!request.isStandalone()
           && settings.get(MeshSettings.CLUSTER_KEYS).isEmpty()
+          && settings.get(MeshSettings.CLUSTER_ENCODED_KEYS).isEmpty()
           && Capability.BUS_TLS.isAvailable()
           && EventBusTls.isEnabled(vertx)) {
         throw ErrorCode.BAD_REQUEST.because(

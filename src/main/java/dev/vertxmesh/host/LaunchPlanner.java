@@ -332,7 +332,9 @@ final class LaunchPlanner {
     Map<String, String> texts = new TreeMap<>(options.settings().explicit());
     texts.keySet().removeIf(key -> key.startsWith(HOST_PREFIX) || key.startsWith(ADMIN_PREFIX));
     texts.remove(MeshSettings.CLUSTER_MEMBERS.name());
-    for (Setting<?> one : List.of(MeshSettings.CLUSTER_PORT, MeshSettings.PROC_NAME)) {
+    for (Setting<?> one :
+        List.of(
+            MeshSettings.CLUSTER_PORT, MeshSettings.CLUSTER_ENCODED_KEYS, MeshSettings.PROC_NAME)) {
       texts.replace(one.name(), one.defaultText());
     }
     cluster.settings().forEach(texts::putIfAbsent);

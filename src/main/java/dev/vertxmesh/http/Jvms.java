@@ -163,6 +163,10 @@ record Jvms(Jvm own, List<Jvm> all, Map<String, String> nodeOfProc) {
     jvm.report()
         .flatMap(JvmReport::arbiter)
         .ifPresent(arbiter -> row.put("arbiter", Json.toJson(arbiter)));
+    jvm.report()
+        .flatMap(JvmReport::network)
+        .filter(problems -> !problems.isEmpty())
+        .ifPresent(problems -> row.put("network", new JsonArray(problems)));
     return row;
   }
 }

@@ -363,8 +363,8 @@ public final class ActorMessenger {
               if (!hasWarned) {
                 hasWarned = true;
                 LOG.warn(
-                    "mesh {}: an ask may wait for ranks that have terminated, until its"
-                        + " timeout: {}",
+                    "mesh {}: this JVM does not receive the events of its controller, so an ask may"
+                        + " wait until its timeout: {}",
                     mesh.name(),
                     cause.getMessage());
               }

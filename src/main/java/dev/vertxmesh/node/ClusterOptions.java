@@ -1,14 +1,27 @@
 package dev.vertxmesh.node;
 
+import dev.vertxmesh.arbiter.Arbiter;
 import dev.vertxmesh.settings.MeshSettings;
 import dev.vertxmesh.settings.Settings;
+import dev.vertxmesh.settings.SettingsLayer;
+import io.vertx.core.VertxOptions;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 
 /**
- * Options for joining a cluster. Those that are not set keep the values of the configuration file.
+ * Options for joining a cluster. One line lets the JVMs on several machines find each other:
+ *
+ * <pre>{@code
+ * new ClusterOptions().arbiter("shop", new SqlArbiter(database)).keys(Path.of("keys.p12"))
+ * }</pre>
+ *
+ * <p>With an {@link #arbiter}, what is not set here comes from the settings {@code mesh.cluster.*}
+ * of the process, and then from the configuration file. Without one, a setting is ignored with a
+ * warning if it would move the node to another cluster.
  */
 public final class ClusterOptions {
 
@@ -21,12 +34,22 @@ public final class ClusterOptions {
   Optional<List<String>> members = Optional.empty();
   Optional<String> networkInterface = Optional.empty();
   Optional<Path> keys = Optional.empty();
+  Optional<String> encodedKeys = Optional.empty();
+  Optional<String> publicAddress = Optional.empty();
+  Optional<Arbiter> arbiter = Optional.empty();
+  String application = "";
+  Optional<VertxOptions> vertx = Optional.empty();
+  int eventBusPort;
   boolean insecure;
   boolean tracing;
   boolean lite;
   boolean handsOver = true;
   int eventLoopPoolSize;
   Duration joinDeadline = Duration.ofSeconds(20);
+  boolean hasJoinDeadline;
+
+  /** Whether these options were made from settings, so that none of the process is added. */
+  boolean hasSettings;
 
   /** Present if the quorum timeout is shorter than its default. */
   Optional<Duration> shortQuorumTimeout = Optional.empty();
@@ -36,7 +59,10 @@ public final class ClusterOptions {
 
   /** Options for a host, which holds data and listens on the configured address. */
   static ClusterOptions host(Settings settings) {
-    return of(settings).port(settings.get(MeshSettings.CLUSTER_PORT));
+    ClusterOptions options = of(settings).port(settings.get(MeshSettings.CLUSTER_PORT));
+    options.eventBusPort = settings.get(MeshSettings.CLUSTER_EVENT_BUS_PORT);
+    options.publicAddress = nonEmpty(settings.get(MeshSettings.CLUSTER_PUBLIC_ADDRESS));
+    return options;
   }
 
   /** Options for a host that listens on any free port, and joins only these members. */
@@ -63,8 +89,9 @@ public final class ClusterOptions {
     ClusterOptions options = new ClusterOptions();
     options.configFile = nonEmpty(settings.get(MeshSettings.CLUSTER_CONFIG)).map(Path::of);
     options.clusterName = nonEmpty(settings.get(MeshSettings.CLUSTER_NAME));
-    options.networkInterface =
-        nonEmpty(settings.get(MeshSettings.CLUSTER_INTERFACE)).map(HazelcastConfigs::address);
+    options.hasSettings = true;
+    options.networkInterface = nonEmpty(settings.get(MeshSettings.CLUSTER_INTERFACE));
+    options.encodedKeys = nonEmpty(settings.get(MeshSettings.CLUSTER_ENCODED_KEYS));
     options.keys = nonEmpty(settings.get(MeshSettings.CLUSTER_KEYS)).map(Path::of);
     options.joinDeadline = settings.get(MeshSettings.CLUSTER_JOIN_TIMEOUT);
     Duration defaultTimeout = Settings.defaults().get(MeshSettings.QUORUM_TIMEOUT);
@@ -80,6 +107,71 @@ public final class ClusterOptions {
 
   private static Optional<String> nonEmpty(String text) {
     return Optional.of(text).filter(value -> !value.isEmpty());
+  }
+
+  ClusterOptions copy() {
+    ClusterOptions copy = new ClusterOptions();
+    copy.configFile = configFile;
+    copy.clusterName = clusterName;
+    copy.port = port;
+    copy.members = members;
+    copy.networkInterface = networkInterface;
+    copy.keys = keys;
+    copy.encodedKeys = encodedKeys;
+    copy.publicAddress = publicAddress;
+    copy.arbiter = arbiter;
+    copy.application = application;
+    copy.vertx = vertx;
+    copy.eventBusPort = eventBusPort;
+    copy.insecure = insecure;
+    copy.tracing = tracing;
+    copy.lite = lite;
+    copy.handsOver = handsOver;
+    copy.eventLoopPoolSize = eventLoopPoolSize;
+    copy.joinDeadline = joinDeadline;
+    copy.hasJoinDeadline = hasJoinDeadline;
+    copy.hasSettings = hasSettings;
+    copy.shortQuorumTimeout = shortQuorumTimeout;
+    return copy;
+  }
+
+  /** Whether members are named, and none of them by a name or an address of loopback. */
+  boolean hasRemoteMembers() {
+    List<String> hosts = members.orElse(List.of()).stream().map(MemberNames::hostOf).toList();
+    return !hosts.isEmpty() && hosts.stream().noneMatch(HazelcastConfigs::isLoopback);
+  }
+
+  /**
+   * Lets the JVMs of an application find each other through its arbiter, which keeps a further
+   * record with their addresses. {@code Mesh.create(vertx)} then has this application and arbiter.
+   *
+   * <p>The start waits until the arbiter answers. The node listens on the interface through which
+   * it reaches the arbiter's server, at port 5701 for Hazelcast and 15701 for the event bus; a
+   * further JVM on that machine takes the next two. Beyond loopback, it needs {@link #keys}.
+   *
+   * @param application the same name in all JVMs, which by default is that of the cluster too
+   * @throws IllegalArgumentException if the name is missing or invalid
+   */
+  public ClusterOptions arbiter(String application, Arbiter arbiter) {
+    if (application == null || application.isBlank()) {
+      throw new IllegalArgumentException(
+          "the name of the application is missing: pass one such as \"shop\"");
+    }
+    SettingsLayer name =
+        SettingsLayer.verticle(Map.of(MeshSettings.APPLICATION.name(), application));
+    this.application = Settings.of(name).get(MeshSettings.APPLICATION);
+    this.arbiter = Optional.of(Objects.requireNonNull(arbiter, "arbiter"));
+    return this;
+  }
+
+  /**
+   * Sets the options of the new Vertx, such as its metrics or the port of its event bus. They are
+   * copied at the start. With keys, the TLS options of the event bus are replaced. The transport is
+   * always NIO.
+   */
+  public ClusterOptions vertx(VertxOptions options) {
+    vertx = Optional.of(Objects.requireNonNull(options, "options"));
+    return this;
   }
 
   /** Sets the Hazelcast configuration file: {@code .xml}, {@code .yaml} or {@code .yml}. */
@@ -106,7 +198,8 @@ public final class ClusterOptions {
 
   /**
    * The members to join, {@code host} or {@code host:port}, in place of the file's join section;
-   * with an empty list this node starts a new cluster.
+   * with an empty list this node starts a new cluster. A DNS name stands for all its addresses.
+   * Without a file or an interface, a node that has keys listens where it reaches these members.
    */
   public ClusterOptions members(List<String> addresses) {
     members = Optional.of(List.copyOf(addresses));
@@ -114,8 +207,8 @@ public final class ClusterOptions {
   }
 
   /**
-   * Address to listen on, for Hazelcast and the event bus; Hazelcast's wildcards are allowed
-   * ({@code 10.0.*.*}).
+   * Sets where Hazelcast and the event bus listen: an address, also with Hazelcast's wildcards
+   * ({@code 10.0.*.*}), an interface ({@code eth0}), or a CIDR block ({@code 10.0.0.0/24}).
    */
   public ClusterOptions networkInterface(String address) {
     networkInterface = Optional.of(address);
@@ -161,6 +254,7 @@ public final class ClusterOptions {
   /** Sets how long joining may take. The time for loading classes extends it, at most tenfold. */
   public ClusterOptions joinDeadline(Duration deadline) {
     joinDeadline = deadline;
+    hasJoinDeadline = true;
     return this;
   }
 }

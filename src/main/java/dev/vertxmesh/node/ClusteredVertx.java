@@ -6,14 +6,21 @@ import com.hazelcast.core.HazelcastInstance;
 import com.hazelcast.core.LifecycleService;
 import com.hazelcast.instance.BuildInfoProvider;
 import dev.vertxmesh.application.ApplicationNode;
+import dev.vertxmesh.application.FailoverOptions;
+import dev.vertxmesh.arbiter.Arbiter;
 import dev.vertxmesh.attach.AttachedClusterManager;
 import dev.vertxmesh.attach.NodeLookups;
+import dev.vertxmesh.logging.StderrLogging;
+import dev.vertxmesh.machine.Interfaces;
 import dev.vertxmesh.metrics.MeshMetrics;
 import dev.vertxmesh.metrics.ProcMetrics;
+import dev.vertxmesh.platform.MemberHints;
 import dev.vertxmesh.platform.Platform;
 import dev.vertxmesh.proc.delivery.InboxBudget;
 import dev.vertxmesh.registry.Registry;
+import dev.vertxmesh.runtime.BusCheck;
 import dev.vertxmesh.runtime.Deadlines;
+import dev.vertxmesh.runtime.NetworkProblems;
 import dev.vertxmesh.runtime.PeriodicTask.Ticker;
 import dev.vertxmesh.security.KeyFile;
 import dev.vertxmesh.settings.MeshSettings;
@@ -25,6 +32,7 @@ import io.vertx.core.Promise;
 import io.vertx.core.Vertx;
 import io.vertx.core.VertxBuilder;
 import io.vertx.core.VertxOptions;
+import io.vertx.core.eventbus.EventBusOptions;
 import io.vertx.core.spi.VertxMetricsFactory;
 import io.vertx.core.spi.cluster.ClusterManager;
 import io.vertx.core.spi.cluster.NodeInfo;
@@ -32,9 +40,6 @@ import io.vertx.core.spi.cluster.RegistrationInfo;
 import io.vertx.core.spi.cluster.RegistrationListener;
 import io.vertx.spi.cluster.hazelcast.HazelcastClusterManager;
 import java.lang.management.ManagementFactory;
-import java.net.InetAddress;
-import java.net.UnknownHostException;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
@@ -60,6 +65,11 @@ public final class ClusteredVertx {
   /** How often idle connections of the event bus are pinged, and how long an answer may take. */
   private static final int PING_MILLISECONDS = 5000;
 
+  /** The distance from the port of Hazelcast to that of the event bus, as in 5701 and 15701. */
+  private static final int BUS_PORT_OFFSET = 10_000;
+
+  private static final int MAX_PORT = 65_535;
+
   /** The key under which a member stores the path of its key file. */
   static final String KEYS = MeshSettings.CLUSTER_KEYS.name();
 
@@ -69,42 +79,79 @@ public final class ClusteredVertx {
    * Joins the cluster, or starts it if this is the first host. Takes about a second. The Future
    * completes on a thread of the new Vertx, or fails at the join deadline: with an
    * IllegalArgumentException if the configuration cannot be used, else with a {@link
-   * ClusterStartException}.
+   * ClusterStartException}. With an {@linkplain ClusterOptions#arbiter arbiter}, it first waits
+   * until that answers, and fails if it is misconfigured.
    */
   public static Future<Vertx> start(ClusterOptions options) {
     return start(options, Optional.empty());
   }
 
   /** As {@link #start(ClusterOptions)}; the node records its metrics in {@code metrics}. */
-  static Future<Vertx> start(ClusterOptions options, Optional<MeshMetrics> metrics) {
-    Config config;
-    Optional<KeyFile> keys;
-    try {
-      Platform.requireVertxAndHazelcast();
-      config = HazelcastConfigs.load(options);
-      keys = keys(options, config);
-    } catch (IllegalArgumentException | IllegalStateException e) {
-      return Future.failedFuture(e);
+  static Future<Vertx> start(ClusterOptions given, Optional<MeshMetrics> metrics) {
+    return Future.succeededFuture()
+        .compose(
+            begun -> {
+              Platform.requireVertxAndHazelcast();
+              ClusterOptions options = given.hasSettings ? given : ProcessOptions.complete(given);
+              return options.arbiter.isPresent()
+                  ? discover(options)
+                  : join(options, options, metrics, Optional.empty());
+            });
+  }
+
+  private static Future<Vertx> discover(ClusterOptions options) {
+    Arbiter arbiter = options.arbiter.orElseThrow();
+    FailoverOptions failover =
+        new FailoverOptions(options.application, Optional.empty(), options.arbiter);
+    Discovery discovery = new Discovery(arbiter, options.application);
+    return discovery
+        .awaitArbiter()
+        .map(server -> failover.isShared() ? server.stream().toList() : List.of("localhost"))
+        .map(servers -> HazelcastConfigs.towards(servers, options))
+        .compose(routed -> join(options, routed, Optional.empty(), Optional.of(discovery)))
+        .recover(
+            failure ->
+                inBackground(Executors.callable(discovery::close))
+                    .transform(closed -> Future.failedFuture(failure)));
+  }
+
+  /** {@code asked} are the options before an interface was chosen for them. */
+  private static Future<Vertx> join(
+      ClusterOptions asked,
+      ClusterOptions routed,
+      Optional<MeshMetrics> metrics,
+      Optional<Discovery> discovery) {
+    ClusterOptions options = HazelcastConfigs.withAddress(routed);
+    Config config = HazelcastConfigs.load(options);
+    if (!HazelcastConfigs.isLocal(config) && !NodeKeys.allowOtherMachines(options)) {
+      // The other JVMs then log that one without keys has tried to join.
+      discovery.ifPresent(known -> UnresponsivePorts.among(known.addresses(), ""));
     }
+    Optional<KeyFile> keys = NodeKeys.of(options, config);
+    warnIfLimited(asked, config);
+    MemberHints hints =
+        discovery.map(known -> known.hints(config, keys.isPresent())).orElse(MemberHints.NONE);
     Promise<Vertx> joined = Promise.promise();
     long begun = System.nanoTime();
     failAt(new JoinDeadline(options.joinDeadline, loadedClasses()), joined);
     Runnable join =
         () -> {
           try {
-            HazelcastInstance member = startMember(config, keys);
-            requireSameKeys(member, config)
+            HazelcastInstance member = startMember(config, keys, hints);
+            // An address from the arbiter may be stale, and belong to another cluster by now.
+            (discovery.isPresent() ? Future.succeededFuture() : requireSameKeys(member, config))
                 .compose(
                     same -> {
                       ClusterManager manager =
                           new GracefulClusterManager(member, options.handsOver);
                       return build(
-                          options,
+                          withBusPort(options, member),
                           vertx -> metrics.map(counting -> counting.countVertx(vertx)),
                           keys,
                           manager);
                     })
                 .compose(vertx -> requireHost(vertx, config))
+                .map(vertx -> equip(vertx, options, discovery))
                 .onSuccess(vertx -> handOver(vertx, joined))
                 .onFailure(
                     cause -> {
@@ -133,6 +180,58 @@ public final class ClusteredVertx {
                     }));
   }
 
+  /** Says so if a node stays on loopback although its options do not ask for that. */
+  private static void warnIfLimited(ClusterOptions asked, Config config) {
+    boolean isChosen =
+        asked.networkInterface.isPresent()
+            || asked.configFile.isPresent()
+            || (!asked.hasRemoteMembers() && (asked.hasSettings || asked.members.isPresent()));
+    if (isChosen || !HazelcastConfigs.isLocal(config)) {
+      return;
+    }
+    String remedy;
+    if (asked.arbiter.isPresent()) {
+      remedy =
+          "Its arbiter is on this machine. To let others join, name the interface for them in "
+              + MeshSettings.CLUSTER_INTERFACE;
+    } else if (asked.hasRemoteMembers()) {
+      remedy =
+          "To reach the members " + asked.members.orElseThrow() + ", it needs keys and a route";
+    } else {
+      remedy = "For several machines, add ClusterOptions.arbiter and keys";
+    }
+    StderrLogging.logger(ClusteredVertx.class)
+        .warn(
+            "This cluster is limited to this machine. {}: see docs/application/several-machines.md."
+                + " The interface 127.0.0.1 turns this warning off",
+            remedy);
+  }
+
+  /** Beyond loopback, a node with an arbiter has two known ports, for a firewall. */
+  private static ClusterOptions withBusPort(ClusterOptions options, HazelcastInstance member) {
+    int port = member.getCluster().getLocalMember().getAddress().getPort() + BUS_PORT_OFFSET;
+    ClusterOptions next = options.copy();
+    if (options.arbiter.isPresent()
+        && options.eventBusPort == 0
+        && port <= MAX_PORT
+        && !HazelcastConfigs.isLocal(member.getConfig())) {
+      next.eventBusPort = port;
+    }
+    return next;
+  }
+
+  private static Vertx equip(Vertx vertx, ClusterOptions options, Optional<Discovery> discovery) {
+    if (options.insecure) {
+      BusCheck.isFirstWarning(vertx);
+    }
+    if (discovery.isPresent()) {
+      new FailoverOptions(options.application, Optional.empty(), options.arbiter).setDefault(vertx);
+      discovery.get().follow(Registry.hazelcast(vertx), NetworkProblems.of(vertx));
+      BusCheck.start(vertx, Settings.defaults());
+    }
+    return vertx;
+  }
+
   private static void failAt(JoinDeadline deadline, Promise<Vertx> joined) {
     after(
         deadline.step(),
@@ -150,19 +249,13 @@ public final class ClusteredVertx {
   }
 
   /** Blocks until the member has joined. */
-  static HazelcastInstance startMember(Config config, Optional<KeyFile> keys) {
-    SlowNames.ask(config, ClusteredVertx::lookUp, Ticker.system());
-    HazelcastInstance member = SecureHazelcast.start(config, keys, Optional.empty());
-    keys.ifPresent(used -> member.getUserContext().put(KEYS, used.file().toString()));
+  static HazelcastInstance startMember(Config config, Optional<KeyFile> keys, MemberHints hints) {
+    SlowNames.ask(config, Interfaces::all, Ticker.system());
+    MemberHints all = hints.and(MemberNames.resolve(config));
+    HazelcastInstance member = SecureHazelcast.start(config, keys, Optional.empty(), all);
+    keys.ifPresent(
+        used -> member.getUserContext().put(KEYS, used.file().map(Path::toString).orElse("")));
     return member;
-  }
-
-  private static void lookUp(String name) {
-    try {
-      InetAddress.getByName(name);
-    } catch (UnknownHostException unknown) {
-      LOG.debug("cannot resolve the host name {}", name);
-    }
   }
 
   /** Runs blocking work in the background, without needing a Vertx. */
@@ -180,37 +273,13 @@ public final class ClusteredVertx {
     return done.future();
   }
 
-  /**
-   * The keys that a node needs: none on loopback, unless the options name a file.
-   *
-   * @throws IllegalArgumentException if other machines can reach the node and it has none
-   */
-  static Optional<KeyFile> keys(ClusterOptions options, Config config) {
-    if (options.keys.isPresent() || HazelcastConfigs.isLocal(config)) {
-      return options.keys.map(KeyFile::read);
-    }
-    if (options.insecure) {
-      LOG.warn(HazelcastConfigs.OPEN);
-      return Optional.empty();
-    }
-    Path usual = KeyFile.defaultPath();
-    if (!Files.exists(usual)) {
-      throw new IllegalArgumentException(
-          ("Other machines can reach this node, and it has no keys. Create a key file"
-                  + " with `mesh keys`, and copy it to each machine, as %s or at the path in %s."
-                  + " On an isolated network, %s = true turns this check off.")
-              .formatted(usual, MeshSettings.CLUSTER_KEYS, MeshSettings.CLUSTER_INSECURE));
-    }
-    return Optional.of(KeyFile.read(usual));
-  }
-
   /** Creates a node that is attached to a cluster member. */
   static Future<Vertx> attach(
       ClusterOptions options, ClusterManager manager, Optional<ProcMetrics> metrics) {
     return build(
-            options,
+            HazelcastConfigs.withAddress(options),
             vertx -> metrics.map(counting -> counting.countVertx(vertx)),
-            options.keys.map(KeyFile::read),
+            NodeKeys.named(options),
             manager)
         .map(
             vertx -> {
@@ -319,15 +388,28 @@ public final class ClusteredVertx {
   }
 
   private static VertxOptions vertxOptions(ClusterOptions options) {
-    VertxOptions vertx = new VertxOptions();
-    vertx
-        .getEventBusOptions()
-        .setClusterPingInterval(PING_MILLISECONDS)
-        .setClusterPingReplyInterval(PING_MILLISECONDS);
-    options
-        .networkInterface
-        .filter(address -> !address.contains("*") && !address.contains("-"))
-        .ifPresent(address -> vertx.getEventBusOptions().setHost(address));
+    VertxOptions given = options.vertx.orElseGet(VertxOptions::new);
+    // The copy constructor would drop what a subclass of these two adds.
+    VertxOptions vertx =
+        new VertxOptions(given)
+            .setMetricsOptions(given.getMetricsOptions())
+            .setTracingOptions(given.getTracingOptions());
+    EventBusOptions bus = vertx.getEventBusOptions();
+    if (bus.getClusterPingInterval() == EventBusOptions.DEFAULT_CLUSTER_PING_INTERVAL) {
+      bus.setClusterPingInterval(PING_MILLISECONDS);
+    }
+    if (bus.getClusterPingReplyInterval() == EventBusOptions.DEFAULT_CLUSTER_PING_REPLY_INTERVAL) {
+      bus.setClusterPingReplyInterval(PING_MILLISECONDS);
+    }
+    if (bus.getPort() == 0 && options.port != ClusterOptions.EPHEMERAL_PORT) {
+      bus.setPort(options.eventBusPort);
+    }
+    if (bus.getHost() == null) {
+      options
+          .networkInterface
+          .filter(address -> !address.contains("*") && !address.contains("-"))
+          .ifPresent(bus::setHost);
+    }
     if (options.eventLoopPoolSize > 0) {
       vertx.setEventLoopPoolSize(options.eventLoopPoolSize);
     }
@@ -384,16 +466,21 @@ public final class ClusteredVertx {
     @Override
     public String clusterHost() {
       String given = System.getProperty("hazelcast.local.localAddress");
-      return given != null || clusterPublicHost() != null
-          ? given
-          : getHazelcastInstance().getCluster().getLocalMember().getAddress().getHost();
+      if (given != null) {
+        return given;
+      }
+      return clusterPublicHost() == null
+          ? getHazelcastInstance().getCluster().getLocalMember().getAddress().getHost()
+          : HazelcastConfigs.boundAddress(getHazelcastInstance().getConfig()).orElse(null);
     }
 
     @Override
     public String clusterPublicHost() {
-      return System.getProperty(
-          "hazelcast.local.publicAddress",
-          getHazelcastInstance().getConfig().getNetworkConfig().getPublicAddress());
+      String address =
+          System.getProperty(
+              "hazelcast.local.publicAddress",
+              getHazelcastInstance().getConfig().getNetworkConfig().getPublicAddress());
+      return address == null ? null : MemberNames.hostOf(address);
     }
 
     @Override

@@ -12,12 +12,13 @@ import com.hazelcast.instance.EndpointQualifier;
 import com.hazelcast.spi.properties.ClusterProperty;
 import com.hazelcast.spi.properties.HazelcastProperties;
 import com.hazelcast.spi.properties.HazelcastProperty;
+import dev.vertxmesh.machine.Interfaces;
 import dev.vertxmesh.registry.Membership;
 import dev.vertxmesh.registry.Registry;
+import dev.vertxmesh.runtime.BusCheck;
 import dev.vertxmesh.settings.MeshSettings;
 import io.vertx.core.Vertx;
 import java.net.InetAddress;
-import java.net.UnknownHostException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -31,6 +32,8 @@ import java.util.stream.Stream;
 final class HazelcastConfigs {
 
   static final String DEFAULT_RESOURCE = "cluster-config/loopback.xml";
+
+  private static final String LAN_RESOURCE = "cluster-config/lan.xml";
 
   static final String LOGGING_BACKEND = "slf4j";
 
@@ -49,13 +52,64 @@ final class HazelcastConfigs {
 
   private HazelcastConfigs() {}
 
-  static Config load(ClusterOptions options) {
-    Config config =
-        options
+  static Config load(ClusterOptions given) {
+    ClusterOptions options = withAddress(given);
+    return apply(
+        options, options.configFile.map(HazelcastFiles::read).orElseGet(() -> bundled(options)));
+  }
+
+  /** Returns options whose interface is an address. Blocks while names are resolved. */
+  static ClusterOptions withAddress(ClusterOptions options) {
+    if (options.networkInterface.isPresent()) {
+      return options.copy().networkInterface(address(options.networkInterface.get()));
+    }
+    if (options.configFile.isPresent()
+        || !options.hasRemoteMembers()
+        || !NodeKeys.allowOtherMachines(options)) {
+      return options;
+    }
+    List<String> routes =
+        Interfaces.sources(options.members.orElseThrow().stream().map(MemberNames::hostOf).toList())
+            .stream()
+            .filter(source -> !source.isLoopbackAddress())
+            .map(InetAddress::getHostAddress)
+            .toList();
+    return routes.isEmpty() ? options : towards(routes, options);
+  }
+
+  /** Returns options that listen where the servers are reached, unless their file says where. */
+  static ClusterOptions towards(List<String> servers, ClusterOptions options) {
+    if (options.networkInterface.isPresent()
+        || options
             .configFile
             .map(HazelcastFiles::read)
-            .orElseGet(() -> HazelcastFiles.resource(DEFAULT_RESOURCE));
-    return apply(options, config);
+            .filter(HazelcastConfigs::hasInterface)
+            .isPresent()) {
+      return options;
+    }
+    try {
+      return options.copy().networkInterface(Interfaces.towards(servers));
+    } catch (IllegalArgumentException doubt) {
+      throw new IllegalArgumentException(
+          "This node cannot tell where to listen: %s. Choose with %s or ClusterOptions.networkInterface."
+              .formatted(doubt.getMessage(), MeshSettings.CLUSTER_INTERFACE),
+          doubt);
+    }
+  }
+
+  /** Beyond loopback, the rules are those of lan.xml. The name and the members do not change. */
+  private static Config bundled(ClusterOptions options) {
+    Config config = HazelcastFiles.resource(DEFAULT_RESOURCE);
+    if (options.networkInterface.filter(address -> !isLoopback(address)).isPresent()) {
+      List<String> members = joinOf(config).getTcpIpConfig().getMembers();
+      config = HazelcastFiles.resource(LAN_RESOURCE).setClusterName(config.getClusterName());
+      joinOf(config).getTcpIpConfig().setMembers(members);
+    }
+    if (options.arbiter.isPresent()) {
+      config.setClusterName(options.application);
+      joinOf(config).getTcpIpConfig().setMembers(List.of());
+    }
+    return config;
   }
 
   /** Changes {@code config} as the options say, and returns it. */
@@ -74,10 +128,20 @@ final class HazelcastConfigs {
     limitConnectTime(config);
     options.shortQuorumTimeout.ifPresent(timeout -> limitHeartbeatTimeout(config, timeout));
     options.members.ifPresent(members -> join(network.getJoin(), members));
+    if (options.arbiter.isPresent() && !hasExplicitJoin(network.getJoin())) {
+      join(network.getJoin(), List.of());
+    }
     if (config.isLiteMember()) {
       extendMemberSearch(network.getJoin().getTcpIpConfig(), options.joinDeadline);
     }
-    options.networkInterface.ifPresent(address -> applyInterface(config, address));
+    options.networkInterface.ifPresent(address -> applyInterface(config, address(address)));
+    options.publicAddress.ifPresent(
+        address -> {
+          network.setPublicAddress(address);
+          endpoint.ifPresent(members -> members.setPublicAddress(address));
+          // Hazelcast would bind its outgoing connections to the public address.
+          config.setProperty(ClusterProperty.SOCKET_CLIENT_BIND_ANY.getName(), "true");
+        });
     applyPort(options.port, config);
     endpoint.ifPresent(
         members ->
@@ -147,13 +211,31 @@ final class HazelcastConfigs {
 
   /** Whether a member with this configuration listens on loopback alone. */
   static boolean isLocal(Config config) {
-    InterfacesConfig interfaces =
-        membersEndpoint(config)
-            .map(members -> members.getInterfaces())
-            .orElseGet(() -> config.getNetworkConfig().getInterfaces());
-    return interfaces.isEnabled()
-        && interfaces.getInterfaces().stream().allMatch(one -> LOOPBACK.matcher(one).matches())
+    return hasInterface(config)
+        && interfacesOf(config).getInterfaces().stream().allMatch(HazelcastConfigs::isLoopback)
         && !new HazelcastProperties(config).getBoolean(ClusterProperty.SOCKET_BIND_ANY);
+  }
+
+  static boolean isLoopback(String host) {
+    return LOOPBACK.matcher(host).matches();
+  }
+
+  /** The address on which a member listens, if its configuration names exactly one. */
+  static Optional<String> boundAddress(Config config) {
+    List<String> named = List.copyOf(interfacesOf(config).getInterfaces());
+    return hasInterface(config) && named.size() == 1 && !named.get(0).matches(".*[*-].*")
+        ? Optional.of(named.get(0))
+        : Optional.empty();
+  }
+
+  private static boolean hasInterface(Config config) {
+    return interfacesOf(config).isEnabled();
+  }
+
+  private static InterfacesConfig interfacesOf(Config config) {
+    return membersEndpoint(config)
+        .map(members -> members.getInterfaces())
+        .orElseGet(() -> config.getNetworkConfig().getInterfaces());
   }
 
   /**
@@ -195,20 +277,12 @@ final class HazelcastConfigs {
     join.getTcpIpConfig().setEnabled(true).setRequiredMember(null).setMembers(members);
   }
 
-  /**
-   * Resolves an interface name, such as {@code [::1]} or {@code localhost}, to an address.
-   * Hazelcast's wildcards are kept.
-   */
-  static String address(String name) {
-    String plain = name.replaceAll("^\\[|]$", "");
-    if (plain.matches("[0-9a-fA-F]*:.*|[0-9.*-]+")) {
-      return plain;
-    }
+  private static String address(String name) {
     try {
-      return InetAddress.getByName(plain).getHostAddress();
-    } catch (UnknownHostException unknown) {
+      return Interfaces.named(name);
+    } catch (IllegalArgumentException unclear) {
       throw new IllegalArgumentException(
-          MeshSettings.CLUSTER_INTERFACE + " = " + name + ": there is no such address", unknown);
+          MeshSettings.CLUSTER_INTERFACE + " = " + name + ": " + unclear.getMessage(), unclear);
     }
   }
 
@@ -268,11 +342,6 @@ final class HazelcastConfigs {
               30,
               "A frozen node is noticed only after %s s"));
 
-  /** The warning for a cluster on several machines that has no keys. */
-  static final String OPEN =
-      "Other machines can reach this node, and it has no keys: whoever reaches its ports can read"
-          + " everything in the cluster, and run programs on all of its machines.";
-
   private static final String SAFE_DEFAULTS_ADVICE =
       "For safe defaults start with -Dvertx.hazelcast.config=cluster-config/loopback.xml, or"
           + " another file from there.";
@@ -284,8 +353,10 @@ final class HazelcastConfigs {
   public static List<String> warnings(Vertx vertx) {
     HazelcastInstance member = Registry.hazelcast(vertx);
     List<String> warnings = warnings(member.getConfig());
-    if (!isLocal(member.getConfig()) && !member.getUserContext().containsKey(ClusteredVertx.KEYS)) {
-      warnings.add(OPEN);
+    if (!isLocal(member.getConfig())
+        && !member.getUserContext().containsKey(ClusteredVertx.KEYS)
+        && BusCheck.isFirstWarning(vertx)) {
+      warnings.add(BusCheck.OPEN);
     }
     return warnings;
   }
@@ -327,11 +398,13 @@ final class HazelcastConfigs {
    * to multicast.
    */
   private static boolean usesMulticast(JoinConfig join) {
-    boolean hasExplicitJoin =
-        join.getTcpIpConfig().isEnabled()
-            || join.getKubernetesConfig().isEnabled()
-            || !join.getDiscoveryConfig().getDiscoveryStrategyConfigs().isEmpty();
     return join.getMulticastConfig().isEnabled()
-        || (join.isAutoDetectionEnabled() && !hasExplicitJoin);
+        || (join.isAutoDetectionEnabled() && !hasExplicitJoin(join));
+  }
+
+  private static boolean hasExplicitJoin(JoinConfig join) {
+    return join.getTcpIpConfig().isEnabled()
+        || join.getKubernetesConfig().isEnabled()
+        || !join.getDiscoveryConfig().getDiscoveryStrategyConfigs().isEmpty();
   }
 }

@@ -3,6 +3,7 @@ package dev.vertxmesh.node;
 import com.hazelcast.config.Config;
 import com.hazelcast.core.HazelcastInstance;
 import dev.vertxmesh.node.ClusteredVertx.GracefulClusterManager;
+import dev.vertxmesh.platform.MemberHints;
 import dev.vertxmesh.platform.Platform;
 import dev.vertxmesh.security.KeyFile;
 import dev.vertxmesh.settings.MeshSettings;
@@ -36,7 +37,7 @@ final class KeyedClusterManager extends GracefulClusterManager {
 
     static Setup ofProcess() {
       Settings settings = Settings.fromProcess(Optional.empty(), Map.of());
-      return new Setup(settings, KeyFile.read(Path.of(settings.get(MeshSettings.CLUSTER_KEYS))));
+      return new Setup(settings, KeyFile.of(settings).orElseThrow());
     }
   }
 
@@ -51,6 +52,9 @@ final class KeyedClusterManager extends GracefulClusterManager {
     Future<Setup> setup = Future.future(read -> read.complete(Setup.ofProcess()));
     if (setup.succeeded()) {
       setup.result().keys().secure(bus);
+      if (bus.getPort() == 0) {
+        bus.setPort(setup.result().settings().get(MeshSettings.CLUSTER_EVENT_BUS_PORT));
+      }
     }
     return new KeyedClusterManager(setup, new AtomicReference<>());
   }
@@ -95,7 +99,7 @@ final class KeyedClusterManager extends GracefulClusterManager {
             : HazelcastConfigs.load(options);
     setConfig(config);
     try {
-      member.set(ClusteredVertx.startMember(config, Optional.of(valid.keys())));
+      member.set(ClusteredVertx.startMember(config, Optional.of(valid.keys()), MemberHints.NONE));
     } catch (RuntimeException failure) {
       throw ClusterStartException.explain(failure, config, options.joinDeadline);
     }

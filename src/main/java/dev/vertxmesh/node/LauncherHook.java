@@ -33,8 +33,13 @@ public final class LauncherHook extends VertxStartHook {
   }
 
   private static boolean hasKeys() {
-    String keys = System.getProperty("mesh.cluster.keys", System.getenv("MESH_CLUSTER_KEYS"));
-    return keys != null && !keys.isBlank();
+    return isSet("mesh.cluster.keys", "MESH_CLUSTER_KEYS")
+        || isSet("mesh.cluster.encoded-keys", "MESH_CLUSTER_ENCODED_KEYS");
+  }
+
+  private static boolean isSet(String property, String variable) {
+    String value = System.getProperty(property, System.getenv(variable));
+    return value != null && !value.isBlank();
   }
 
   private static boolean hasHazelcast() {

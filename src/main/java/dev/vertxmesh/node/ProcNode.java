@@ -7,6 +7,7 @@ import dev.vertxmesh.attach.AttachedClusterManager.LiteMembers;
 import dev.vertxmesh.logging.LogSetup;
 import dev.vertxmesh.logging.StderrLogging;
 import dev.vertxmesh.metrics.ProcMetrics;
+import dev.vertxmesh.platform.MemberHints;
 import dev.vertxmesh.platform.Platform;
 import dev.vertxmesh.proc.ProcMain;
 import dev.vertxmesh.protocol.Json;
@@ -75,8 +76,8 @@ public final class ProcNode implements ProcMain.Node, LiteMembers {
 
   @Override
   public HazelcastInstance start(Config config, String joiner) {
-    Optional<KeyFile> keys = ClusterOptions.proc(settings, List.of()).keys.map(KeyFile::read);
-    return SecureHazelcast.start(config, keys, Optional.of(joiner));
+    Optional<KeyFile> keys = NodeKeys.named(ClusterOptions.proc(settings, List.of()));
+    return SecureHazelcast.start(config, keys, Optional.of(joiner), MemberHints.NONE);
   }
 
   private static Optional<ProcMetrics> metrics(ProcBootstrap proc, Settings settings) {

@@ -27,8 +27,8 @@ final class SlowNames {
     }
     List<String> names =
         tcp.getMembers().stream()
-            .map(member -> member.replaceFirst(":[0-9]+$", ""))
-            .filter(name -> name.matches("[^:,]*[A-Za-z][^:,]*"))
+            .filter(MemberNames::isName)
+            .map(MemberNames::hostOf)
             .distinct()
             .toList();
     LookUp slowest = new LookUp("", () -> Duration.ZERO);

@@ -54,14 +54,18 @@ public final class UnresponsivePorts {
   static List<String> among(Config config) {
     Object ownAddress = config.getUserContext().get(SecureHazelcast.OWN_ADDRESS);
     TcpIpConfig tcp = config.getNetworkConfig().getJoin().getTcpIpConfig();
-    if (!tcp.isEnabled()) {
-      return List.of();
-    }
+    List<String> members = tcp.isEnabled() ? tcp.getMembers() : List.of();
+    return among(
+        members.stream().flatMap(member -> HazelcastConfigs.withPorts(member, config)).toList(),
+        ownAddress);
+  }
+
+  /** Greets each address as a member without keys would, and returns those that do not answer. */
+  static List<String> among(List<String> addresses, Object ownAddress) {
     ExecutorService threads = Executors.newFixedThreadPool(THREADS);
     try {
       List<CompletableFuture<Optional<String>>> probes =
-          tcp.getMembers().stream()
-              .flatMap(member -> HazelcastConfigs.withPorts(member, config))
+          addresses.stream()
               .map(Optional::of)
               .map(
                   one ->

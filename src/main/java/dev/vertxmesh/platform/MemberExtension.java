@@ -61,6 +61,7 @@ public final class MemberExtension extends DefaultNodeExtension {
       Config config,
       Function<HazelcastInstance, Admission> admission,
       Optional<String> joiner,
+      MemberHints hints,
       Consumer<InetSocketAddress> onListening) {
     return HazelcastInstanceFactory.newHazelcastInstance(
         config,
@@ -85,7 +86,8 @@ public final class MemberExtension extends DefaultNodeExtension {
                     joiner.orElseGet(defaultJoiner::getType),
                     defaultJoiner instanceof DiscoveryJoiner discovery
                         ? Optional.of(discovery)
-                        : Optional.empty());
+                        : Optional.empty(),
+                    hints);
             config.addListenerConfig(new ListenerConfig(search));
             return search;
           }

@@ -16,7 +16,10 @@ import com.hazelcast.internal.cluster.impl.TcpIpJoiner;
 import com.hazelcast.internal.cluster.impl.operations.SplitBrainMergeValidationOp;
 import com.hazelcast.internal.server.ServerConnection;
 import com.hazelcast.internal.server.ServerConnectionManager;
+import com.hazelcast.internal.util.AddressUtil;
+import com.hazelcast.internal.util.AddressUtil.AddressHolder;
 import java.lang.reflect.Method;
+import java.net.UnknownHostException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -31,10 +34,11 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Hazelcast's TCP/IP joiner, with two changes. It probes all addresses in parallel when it searches
- * for a split cluster to merge with: Hazelcast waits for 5 s at each unused port, which also delays
- * a member that is leaving. And it merges only if the merge is likely to last: it must reach all
- * members of the other side, and its {@link MergeBackoff} must have elapsed.
+ * Hazelcast's TCP/IP joiner, with three changes. It also looks at the addresses of its {@link
+ * MemberHints}. It probes all addresses in parallel when it searches for a split cluster to merge
+ * with: Hazelcast waits for 5 s at each unused port, which also delays a member that is leaving.
+ * And it merges only if the merge is likely to last: it must reach all members of the other side,
+ * and its {@link MergeBackoff} must have elapsed.
  */
 final class MemberSearch extends TcpIpJoiner implements MembershipListener, LifecycleListener {
 
@@ -46,6 +50,9 @@ final class MemberSearch extends TcpIpJoiner implements MembershipListener, Life
    */
   private static final long CONNECT_MILLISECONDS = 2000;
 
+  /** How long a start waits for the handshakes with hinted addresses, which cold JVMs delay. */
+  private static final long HINT_MILLISECONDS = 3000;
+
   private static final long HANDSHAKE_POLL_MILLISECONDS = 20;
 
   private static final Method DISCOVER =
@@ -55,6 +62,7 @@ final class MemberSearch extends TcpIpJoiner implements MembershipListener, Life
 
   private final String type;
   private final Optional<DiscoveryJoiner> discovery;
+  private final MemberHints hints;
   private final MergeBackoff backoff = new MergeBackoff();
   private boolean mergeDeferred;
 
@@ -64,22 +72,51 @@ final class MemberSearch extends TcpIpJoiner implements MembershipListener, Life
    * @param type the joiner type that it reports, which must be the same on all members
    * @param discovery finds the addresses if the configuration does not list them, as on Kubernetes
    */
-  MemberSearch(Node node, String type, Optional<DiscoveryJoiner> discovery) {
+  MemberSearch(Node node, String type, Optional<DiscoveryJoiner> discovery, MemberHints hints) {
     super(node);
+    this.hints = hints;
     this.type = type;
     this.discovery = discovery;
   }
 
   @Override
   protected Collection<Address> getPossibleAddresses() {
-    return discovery.isPresent() ? discover(DISCOVER) : super.getPossibleAddresses();
+    Collection<Address> addresses =
+        discovery.isPresent() ? discover(DISCOVER) : super.getPossibleAddresses();
+    addresses.addAll(hintsBeyond(addresses));
+    return addresses;
   }
 
   @Override
   protected Collection<Address> getPossibleAddressesForInitialJoin() {
-    return discovery.isPresent()
-        ? discover(DISCOVER_AT_START)
-        : super.getPossibleAddressesForInitialJoin();
+    Address own = node.getThisAddress();
+    hints
+        .beforeJoin()
+        .accept((own.isIPv6() ? "[%s]:%s" : "%s:%s").formatted(own.getHost(), own.getPort()));
+    Collection<Address> addresses =
+        discovery.isPresent() ? discover(DISCOVER_AT_START) : super.getPossibleAddresses();
+    List<Address> hinted = hintsBeyond(addresses);
+    hinted.removeAll(unreachable(hinted, HINT_MILLISECONDS));
+    addresses.addAll(hinted);
+    return addresses;
+  }
+
+  private List<Address> hintsBeyond(Collection<Address> known) {
+    return hints.addresses().get().stream()
+        .flatMap(text -> parse(text).stream())
+        .filter(address -> !known.contains(address) && !address.equals(node.getThisAddress()))
+        .distinct()
+        .collect(Collectors.toCollection(ArrayList::new));
+  }
+
+  private static Optional<Address> parse(String text) {
+    try {
+      AddressHolder parts = AddressUtil.getAddressHolder(text);
+      return Optional.of(new Address(parts.getAddress(), parts.getPort()));
+    } catch (UnknownHostException | IllegalArgumentException | IndexOutOfBoundsException unusable) {
+      LOG.debug("{} is not the address of a member", text, unusable);
+      return Optional.empty();
+    }
   }
 
   /** Returns a list that Hazelcast may modify. */
@@ -145,7 +182,7 @@ final class MemberSearch extends TcpIpJoiner implements MembershipListener, Life
           "it has lost members again soon after a merge, and waits %s s. Check the network"
               .formatted(remaining.toSeconds() + 1));
     }
-    List<Address> missing = unreachable(membersOf(target));
+    List<Address> missing = unreachable(membersOf(target), CONNECT_MILLISECONDS);
     return missing.isEmpty()
         ? Optional.empty()
         : Optional.of("it cannot reach %s. It merges once it can".formatted(missing));
@@ -155,12 +192,12 @@ final class MemberSearch extends TcpIpJoiner implements MembershipListener, Life
    * Returns the members to which no connection is made in time. It polls, because Hazelcast does
    * not signal a completed handshake.
    */
-  private List<Address> unreachable(Collection<Address> members) {
+  private List<Address> unreachable(Collection<Address> members, long millis) {
     ServerConnectionManager connections = connectTo(members);
-    long deadlineNanos = System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(CONNECT_MILLISECONDS);
+    long deadlineNanos = System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(millis);
     while (true) {
       List<Address> missing = members.stream().filter(one -> connections.get(one) == null).toList();
-      if (missing.isEmpty()
+      if (missing.stream().allMatch(this::isBlacklisted)
           || System.nanoTime() - deadlineNanos >= 0
           || Thread.currentThread().isInterrupted()) {
         return missing;

@@ -38,6 +38,7 @@ public final class JvmMessages {
    * @param arbiter absent if it has none
    * @param revisions a number for each singleton and job that runs in this JVM, which changes with
    *     each new instance, run or pause. Release 0.8 does not send them
+   * @param network what keeps it from reaching other JVMs; absent before release 0.10
    */
   public record JvmReport(
       String name,
@@ -48,7 +49,8 @@ public final class JvmMessages {
       Optional<ArbiterStatus> arbiter,
       List<Declared> calls,
       History history,
-      Optional<Map<String, Long>> revisions) {}
+      Optional<Map<String, Long>> revisions,
+      Optional<List<String>> network) {}
 
   /** Whether the arbiter answers the calls of one JVM, or else the problem. */
   public record ArbiterStatus(boolean answers, String problem) {}

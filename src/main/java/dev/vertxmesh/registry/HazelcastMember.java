@@ -16,6 +16,7 @@ import dev.vertxmesh.registry.Membership.MembershipChange;
 import dev.vertxmesh.registry.Membership.MembershipChange.Kind;
 import dev.vertxmesh.registry.Membership.Registration;
 import dev.vertxmesh.registry.Membership.View;
+import io.vertx.core.Future;
 import io.vertx.core.Vertx;
 import io.vertx.core.shareddata.Shareable;
 import io.vertx.core.spi.cluster.ClusterManager;
@@ -88,6 +89,23 @@ final class HazelcastMember implements Membership.Source {
                 ConsumerCache.clear(vertx);
               }
             });
+  }
+
+  /**
+   * A lite member outlives the map with its own address if all data members restart. Nobody could
+   * reply to it afterwards, and vertx-hazelcast does not write the address again.
+   */
+  void republishAfterLossOfData() {
+    if (instance.getConfig().isLiteMember()) {
+      listen(
+          change -> {
+            if (change.addressesForgotten() && manager.getNodeInfo() != null) {
+              Future.<Void>future(done -> manager.setNodeInfo(manager.getNodeInfo(), done))
+                  .onFailure(
+                      failure -> LOG.warn("cannot publish the address of this node", failure));
+            }
+          });
+    }
   }
 
   private static String address(Address address) {

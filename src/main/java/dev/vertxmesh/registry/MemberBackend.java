@@ -24,6 +24,7 @@ final class MemberBackend implements Backend {
     this.calls = new MemberCalls(vertx);
     this.leases = new LeaseMap(instance, calls);
     member.refreshConsumersAfterMerges();
+    member.republishAfterLossOfData();
   }
 
   @Override

@@ -1,6 +1,9 @@
 package dev.vertxmesh.security;
 
+import dev.vertxmesh.logging.StderrLogging;
 import dev.vertxmesh.process.ProcessLauncher;
+import dev.vertxmesh.settings.MeshSettings;
+import dev.vertxmesh.settings.Settings;
 import io.vertx.core.buffer.Buffer;
 import io.vertx.core.eventbus.EventBusOptions;
 import io.vertx.core.http.ClientAuth;
@@ -23,6 +26,7 @@ import java.util.ArrayList;
 import java.util.Base64;
 import java.util.Collections;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Collectors;
 import javax.net.ssl.KeyManager;
@@ -37,6 +41,11 @@ import javax.net.ssl.TrustManagerFactory;
  * full access to the cluster.
  */
 public final class KeyFile {
+
+  /** Creates such a file with the JDK alone. */
+  public static final String COMMAND =
+      "(umask 077; keytool -genkeypair -keystore keys.p12 -storepass changeit -keyalg EC"
+          + " -dname CN=vertx-mesh -validity 36500)";
 
   private static final String PROTOCOL = "TLSv1.3";
 
@@ -59,12 +68,12 @@ public final class KeyFile {
   /** The link that marks the mount of a Kubernetes Secret, which only the pod can read. */
   private static final String SECRET_MOUNT_LINK = "..data";
 
-  private final Path file;
+  private final Optional<Path> file;
   private final Buffer content;
   private final KeyStore keys;
   private final X509Certificate authority;
 
-  private KeyFile(Path file, Buffer content, KeyStore keys, X509Certificate authority) {
+  private KeyFile(Optional<Path> file, Buffer content, KeyStore keys, X509Certificate authority) {
     this.file = file;
     this.content = content;
     this.keys = keys;
@@ -81,26 +90,79 @@ public final class KeyFile {
    * if it is unusable.
    */
   public static KeyFile read(Path file) {
+    if (file.toString().matches("(?s)MI[A-Za-z0-9+/=\\s]{400,}")) {
+      throw new IllegalArgumentException(
+          "%s is the path of a key file. Pass its content in %s instead."
+              .formatted(MeshSettings.CLUSTER_KEYS, MeshSettings.CLUSTER_ENCODED_KEYS));
+    }
+    try {
+      requireSecret(file);
+      return parse(Files.readAllBytes(file), Optional.of(file.toAbsolutePath()));
+    } catch (IOException | GeneralSecurityException unusable) {
+      throw refusal(file, unusable);
+    }
+  }
+
+  /** As {@link #read}, from the content of a key file in Base64, which may have several lines. */
+  public static KeyFile decode(String base64) {
+    try {
+      return parse(Base64.getMimeDecoder().decode(base64), Optional.empty());
+    } catch (IOException | GeneralSecurityException | IllegalArgumentException unusable) {
+      throw refusal(MeshSettings.CLUSTER_ENCODED_KEYS, unusable);
+    }
+  }
+
+  /** Loads the keys that the settings name or contain. */
+  public static Optional<KeyFile> of(Settings settings) {
+    String path = settings.get(MeshSettings.CLUSTER_KEYS);
+    String content = settings.get(MeshSettings.CLUSTER_ENCODED_KEYS);
+    if (!path.isEmpty()) {
+      return Optional.of(read(Path.of(path)));
+    }
+    return content.isEmpty() ? Optional.empty() : Optional.of(decode(content));
+  }
+
+  private static KeyFile parse(byte[] content, Optional<Path> file)
+      throws IOException, GeneralSecurityException {
+    KeyStore keys = KeyStore.getInstance("PKCS12");
+    keys.load(new ByteArrayInputStream(content), PASSWORD.toCharArray());
+    for (String name : Collections.list(keys.aliases())) {
+      if (keys.isKeyEntry(name)) {
+        X509Certificate[] chain =
+            List.of(keys.getCertificateChain(name)).toArray(X509Certificate[]::new);
+        chain[0].checkValidity();
+        return new KeyFile(file, Buffer.buffer(content), keys, chain[chain.length - 1]);
+      }
+    }
+    throw new IOException("it has no private key");
+  }
+
+  private static IllegalArgumentException refusal(Object source, Exception cause) {
+    return new IllegalArgumentException(
+        "The keys in %s cannot be used: %s. `mesh keys` makes such a file: PKCS#12, password %s."
+            .formatted(source, cause, PASSWORD),
+        cause);
+  }
+
+  /**
+   * Accepts a secret as containers get it: on a read-only mount, or with the mode 0444 that Docker
+   * gives it. Only the mount shows that the file is in a container, so the mode alone is logged.
+   */
+  private static void requireSecret(Path file) throws IOException {
     try {
       requirePrivate(file);
-      byte[] content = Files.readAllBytes(file);
-      KeyStore keys = KeyStore.getInstance("PKCS12");
-      keys.load(new ByteArrayInputStream(content), PASSWORD.toCharArray());
-      for (String name : Collections.list(keys.aliases())) {
-        if (keys.isKeyEntry(name)) {
-          X509Certificate[] chain =
-              List.of(keys.getCertificateChain(name)).toArray(X509Certificate[]::new);
-          chain[0].checkValidity();
-          return new KeyFile(
-              file.toAbsolutePath(), Buffer.buffer(content), keys, chain[chain.length - 1]);
-        }
+    } catch (IOException exposed) {
+      if (Files.getFileStore(file).isReadOnly()) {
+        return;
       }
-      throw new IOException("it has no private key");
-    } catch (IOException | GeneralSecurityException unusable) {
-      throw new IllegalArgumentException(
-          "The keys in %s cannot be used: %s. `mesh keys` makes such a file: PKCS#12, password %s."
-              .formatted(file, unusable, PASSWORD),
-          unusable);
+      if (!Files.getPosixFilePermissions(file)
+          .equals(PosixFilePermissions.fromString("r--r--r--"))) {
+        throw exposed;
+      }
+      StderrLogging.logger(KeyFile.class)
+          .warn(
+              "Every user of this machine can read the keys. Outside a container: chmod o= {}",
+              file);
     }
   }
 
@@ -155,8 +217,8 @@ public final class KeyFile {
     }
   }
 
-  /** The path of the file, to pass on to other nodes. */
-  public Path file() {
+  /** The path of the file, to pass on to other nodes; empty if the keys were decoded. */
+  public Optional<Path> file() {
     return file;
   }
 
@@ -203,7 +265,7 @@ public final class KeyFile {
       own.init(keys, PASSWORD.toCharArray());
       return context(own.getKeyManagers(), authority);
     } catch (IOException | GeneralSecurityException unusable) {
-      throw new IllegalArgumentException("The keys in " + file + " cannot be used", unusable);
+      throw new IllegalArgumentException("The keys cannot be used", unusable);
     }
   }
 

@@ -423,6 +423,13 @@ public final class MeshSettings {
       declare("mesh.cluster.port", integer(0, 65_535), "0")
           .means("Port of this node in the cluster.", "0: the port in the cluster configuration.");
 
+  public static final Setting<Integer> CLUSTER_EVENT_BUS_PORT =
+      declare("mesh.cluster.event-bus-port", integer(0, 65_535), "0")
+          .means(
+              "Port of this node's event bus; those of procs stay random.",
+              "0: any free port; with ClusterOptions.arbiter beyond loopback, the cluster's port"
+                  + " plus 10000.");
+
   public static final Setting<List<String>> CLUSTER_MEMBERS =
       declare(
               "mesh.cluster.members",
@@ -444,17 +451,31 @@ public final class MeshSettings {
               "Short: nodes cannot join over a slow network. Long: errors are reported late.");
 
   public static final Setting<String> CLUSTER_INTERFACE =
-      declare("mesh.cluster.interface", word("an address of this machine", "10.0.0.1"), "")
+      declare(
+              "mesh.cluster.interface",
+              word("an address, an interface or a CIDR block", "10.0.0.1"),
+              "")
           .means(
               "Address that this node listens on.",
-              "If not set: the address in the cluster configuration. Not loopback: the"
-                  + " cluster needs keys.");
+              "If not set: that of the configuration or the route. Not loopback: the cluster needs keys.");
+
+  public static final Setting<String> CLUSTER_PUBLIC_ADDRESS =
+      declare("mesh.cluster.public-address", word("a name or an address", "203.0.113.7"), "")
+          .means(
+              "Address at which other nodes reach this one through NAT, on the same two ports.",
+              "If not set: the address that it listens on.");
 
   public static final Setting<String> CLUSTER_KEYS =
       declare("mesh.cluster.keys", path("a file from `mesh keys`", "/etc/mesh/keys.p12"), "")
           .means(
               "Key file for mutual TLS between the nodes.",
               "If not set: ~/.config/mesh/keys.p12; a cluster on loopback needs none.");
+
+  public static final Setting<String> CLUSTER_ENCODED_KEYS =
+      declare("mesh.cluster.encoded-keys", SettingType.secret("a key file in Base64", "MIID…"), "")
+          .means(
+              "Content of the key file, for platforms that pass secrets in variables; it is never shown.",
+              "If mesh.cluster.keys is set too: that file is used.");
 
   public static final Setting<Boolean> CLUSTER_INSECURE =
       declare("mesh.cluster.insecure", bool(), "false")

@@ -66,15 +66,17 @@ public final class ControlPlane implements AutoCloseable {
   private final Thread atExit = new Thread(this::destroy);
   private final HttpClient client;
 
-  private ControlPlane(Path parent, int port) throws IOException, GeneralSecurityException {
+  private ControlPlane(Path parent, int port, String alias)
+      throws IOException, GeneralSecurityException {
     this.directory = Files.createTempDirectory(parent, "kubernetes").toAbsolutePath();
     this.port = port;
     run(
         words(
             """
             openssl req -x509 -newkey rsa:2048 -nodes -keyout key -out ca.crt -subj /CN=test
-            -addext subjectAltName=IP:127.0.0.1,IP:::1
-            """));
+            -addext subjectAltName=IP:127.0.0.1,IP:::1,IP:%s
+            """
+                .formatted(alias)));
     client =
         HttpClient.newBuilder().sslContext(trust()).version(HttpClient.Version.HTTP_1_1).build();
     Runtime.getRuntime().addShutdownHook(atExit);
@@ -87,10 +89,16 @@ public final class ControlPlane implements AutoCloseable {
    */
   public static ControlPlane start(Path parent, IntSupplier freePorts)
       throws IOException, GeneralSecurityException {
+    return start(parent, freePorts, HOST);
+  }
+
+  /** As {@link #start(Path, IntSupplier)}, with a certificate that is also valid for an address. */
+  public static ControlPlane start(Path parent, IntSupplier freePorts, String alias)
+      throws IOException, GeneralSecurityException {
     assumeTrue(
         Files.isExecutable(PROGRAMS.resolve("kube-apiserver")),
         "needs kube-apiserver and etcd in " + PROGRAMS + ", which .ci/run installs");
-    ControlPlane plane = new ControlPlane(parent, freePorts.getAsInt());
+    ControlPlane plane = new ControlPlane(parent, freePorts.getAsInt(), alias);
     try {
       plane.launch(freePorts.getAsInt(), freePorts.getAsInt());
     } catch (IOException | RuntimeException failure) {

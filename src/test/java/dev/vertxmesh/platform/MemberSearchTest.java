@@ -76,7 +76,8 @@ class MemberSearchTest {
       join.getDiscoveryConfig().setDiscoveryServiceProvider(settings -> new Discovery(first));
 
       HazelcastInstance member =
-          MemberExtension.start(config, own -> new OpenToAll(), Optional.empty(), address -> {});
+          MemberExtension.start(
+              config, own -> new OpenToAll(), Optional.empty(), MemberHints.NONE, address -> {});
       try {
         assertThat(member.getCluster().getMembers()).hasSize(2);
         assertThat(of(member).getPossibleAddresses()).containsExactly(first);

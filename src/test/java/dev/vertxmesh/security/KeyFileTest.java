@@ -4,10 +4,12 @@ import static java.nio.file.StandardCopyOption.REPLACE_EXISTING;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import dev.vertxmesh.protocol.LogLines;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
+import java.util.Base64;
 import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -44,9 +46,15 @@ class KeyFileTest {
     assertThat(KeyFile.read(link).context().getProtocol()).isEqualTo("TLSv1.3");
 
     permit(file, "r--r--r--");
+    try (LogLines log = LogLines.of(KeyFile.class)) {
+      assertThat(KeyFile.read(file).file()).as("a secret of Docker").contains(file);
+      assertThat(log.lines()).singleElement().asString().contains("chmod o=");
+    }
+
+    permit(file, "rw-r--r--");
     assertThatThrownBy(() -> KeyFile.read(file)).hasMessageContainingAll("chmod o=", "mesh keys");
     Files.createDirectory(directory.resolve("..data"));
-    assertThat(KeyFile.read(file).file()).as("a Secret with the usual mode").isEqualTo(file);
+    assertThat(KeyFile.read(file).file()).as("a Secret with the usual mode").contains(file);
   }
 
   @Test
@@ -63,6 +71,33 @@ class KeyFileTest {
     assertThat(PosixFilePermissions.toString(Files.getPosixFilePermissions(copy)))
         .isEqualTo("rw-------");
     assertThat(KeyFile.read(file).copyTo(copy)).as("written over").hasSameBinaryContentAs(file);
+  }
+
+  @Test
+  @DisplayName("keys are read from a variable, and never quoted in an error")
+  void decoded() throws IOException {
+    Path file = KeyFile.generate(directory.resolve("keys.p12"));
+    String lines = Base64.getMimeEncoder().encodeToString(Files.readAllBytes(file)) + "\n";
+
+    assertThat(KeyFile.decode(lines).pem()).isEqualTo(KeyFile.read(file).pem());
+    assertThatThrownBy(() -> KeyFile.decode(lines.substring(0, 600)))
+        .hasMessageContaining("mesh.cluster.encoded-keys")
+        .hasMessageNotContaining(lines.substring(0, 20));
+    assertThatThrownBy(() -> KeyFile.read(Path.of(lines)))
+        .hasMessageContaining("mesh.cluster.encoded-keys")
+        .hasMessageNotContaining(lines.substring(0, 20));
+  }
+
+  @Test
+  @DisplayName("the JDK alone makes keys, by the command of the manual")
+  void madeWithKeytool() throws IOException, InterruptedException {
+    ProcessBuilder shell =
+        new ProcessBuilder("sh", "-c", KeyFile.COMMAND).directory(directory.toFile());
+    shell.environment().put("PATH", System.getProperty("java.home") + "/bin:/usr/bin:/bin");
+
+    assertThat(shell.start().waitFor()).isZero();
+    assertThat(KeyFile.read(directory.resolve("keys.p12")).context()).isNotNull();
+    assertThat(Path.of("docs/application/several-machines.md")).content().contains(KeyFile.COMMAND);
   }
 
   @Test

@@ -91,11 +91,11 @@ public record HostAgentOptions(
    * keys if the original is replaced. Blocks.
    */
   public HostAgentOptions withOwnKeys() throws IOException {
-    String keys = settings.get(MeshSettings.CLUSTER_KEYS);
+    Optional<KeyFile> keys = KeyFile.of(settings);
     if (keys.isEmpty()) {
       return this;
     }
-    Path copy = KeyFile.read(Path.of(keys)).copyTo(directory.resolve(name + ".p12"));
+    Path copy = keys.get().copyTo(directory.resolve(name + ".p12"));
     Map<String, String> own = Map.of(MeshSettings.CLUSTER_KEYS.name(), copy.toString());
     return new HostAgentOptions(
         name,

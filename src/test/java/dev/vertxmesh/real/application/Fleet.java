@@ -97,6 +97,11 @@ final class Fleet implements AutoCloseable {
     return set("keys", keys());
   }
 
+  /** Declares the network isolated, so that JVMs without keys log no warning. */
+  void insecure() {
+    properties.add("-Dmesh.cluster.insecure=true");
+  }
+
   /** Gives the JVMs the list of the nodes that were started and not yet deleted. */
   Fleet withNodeList() {
     return set("nodes", directory.resolve("nodes"));

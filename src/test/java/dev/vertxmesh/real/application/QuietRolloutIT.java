@@ -38,6 +38,7 @@ class QuietRolloutIT {
       } else {
         fleet.withNodeList();
       }
+      fleet.insecure();
       List.of("a", "b", "c").forEach(name -> start(fleet, name));
       // The first start of an application is no part of the update.
       Map<Node, Integer> logStarts = new LinkedHashMap<>();

@@ -20,7 +20,7 @@ import ledger.Counter;
 record Release(String name, Path jar, String classPath) {
 
   /** The commit of the latest release. Change it after each release. */
-  private static final String PREVIOUS = "943a3752";
+  private static final String PREVIOUS = "7d65f943";
 
   static Release current() {
     return new Release(

@@ -128,6 +128,7 @@ function member(jvm, cards) {
     jvm.role === "unknown" && { level: "unknown", text: `unknown: ${jvm.reason}` },
     jvm.role === "no-quorum" && { level: "failure", text: jvm.reason },
     jvm.arbiter?.answers === false && { level: "failure", text: `the arbiter does not answer: ${jvm.arbiter.problem}` },
+    ...(jvm.network ?? []).map((text) => ({ level: "failure", text })),
   ]
     .filter(Boolean)
     .map((finding) => ({ ...finding, subject: jvm.jvm }));

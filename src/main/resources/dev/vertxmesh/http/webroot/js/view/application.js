@@ -79,7 +79,7 @@ function jvms(application) {
   `;
 }
 
-function jvmCard({ jvm, pid, role, reason, arbiter, runs, level }) {
+function jvmCard({ jvm, pid, role, reason, arbiter, network, runs, level }) {
   return html`
     <article class="card ${level}" data-jvm=${jvm}>
       <header>
@@ -89,6 +89,7 @@ function jvmCard({ jvm, pid, role, reason, arbiter, runs, level }) {
       </header>
       ${role === "chosen" ? html`<p class="quiet">The arbiter has chosen it. What it runs is unknown here: open its own page.</p>` : nothing}
       ${reason ? html`<p class="quiet">${reason}</p>` : nothing}
+      ${(network ?? []).map((problem) => html`<p class="arbiter failure">${sign("failure")}${problem}</p>`)}
       ${arbiter
         ? html`<p class="arbiter ${arbiter.answers ? "well" : "failure"}">${sign(arbiter.answers ? "well" : "failure")}${arbiter.answers ? "the arbiter answers" : `the arbiter does not answer: ${arbiter.problem}`}</p>`
         : nothing}
