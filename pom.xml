@@ -545,10 +545,12 @@
                 <compileSourceRoot>${project.basedir}/src/bench/java</compileSourceRoot>
                 <compileSourceRoot>${project.basedir}/src/test/java</compileSourceRoot>
               </compileSourceRoots>
-              <!-- The benchmarks share one fixture with the tests. -->
+              <!-- The benchmarks share these fixtures with the tests. -->
               <testIncludes>
                 <testInclude>dev/vertxmesh/bench/**/*.java</testInclude>
+                <testInclude>dev/vertxmesh/FreePorts.java</testInclude>
                 <testInclude>dev/vertxmesh/arbiter/ControlPlane.java</testInclude>
+                <testInclude>dev/vertxmesh/availability/Postgres.java</testInclude>
               </testIncludes>
               <outputDirectory>${bench.classes}</outputDirectory>
               <!-- Among those of the tests they would have all tests compiled anew by each build. -->

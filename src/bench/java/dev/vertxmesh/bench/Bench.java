@@ -51,6 +51,7 @@ public final class Bench {
           OperationsJob.J24,
           new HandoverJob(),
           new FailoverJob(),
+          new CrashJob(),
           new ArbiterJob(),
           new ArbiterLoadJob(),
           new ShardingJob(),

@@ -5,15 +5,14 @@ import java.io.IOException;
 import java.time.Duration;
 
 /**
- * The oldest of three JVMs runs a singleton, and is frozen or killed while the others ask it.
- * Floors: Pekko's cluster singleton, and the high availability of Vert.x. The clusters run one at a
- * time, because together they would starve each other's failover on a small machine.
+ * The oldest of three JVMs runs a singleton, and is frozen while the others ask it. The floor is
+ * Pekko's cluster singleton. The clusters run one at a time, because together they would starve
+ * each other's failover on a small machine.
  */
 final class FailoverJob implements Job {
 
   static final String DEFAULTS = "power loss, default settings (floor: Pekko)";
   static final String TUNED = "power loss, shortest timeouts (floor: Pekko)";
-  static final String KILL = "SIGKILL, default settings (floor: Vert.x -ha)";
 
   private static final Duration INTERVAL = Duration.ofMillis(200);
   private static final String[] SHORTEST_TIMEOUTS = {
@@ -22,7 +21,7 @@ final class FailoverJob implements Job {
     "-Dhazelcast.max.no.heartbeat.seconds=5"
   };
 
-  private enum Fault {
+  enum Fault {
     POWER_LOSS,
     CRASH
   }
@@ -60,13 +59,10 @@ final class FailoverJob implements Job {
     run.figure(
         Figure.of(id(), "power loss, default settings", ours, "s", 1)
             .aimedAt(Goal.J27_GAP.target()));
-
-    double crash = gap(run, Fault.CRASH, Program.SINGLETON);
-    run.figure(Figure.of(id(), KILL, crash, "s", 1).over(gap(run, Fault.CRASH, Program.VERTX_HA)));
   }
 
   /** Returns the longest gap between answers in a new cluster, in seconds. */
-  private static double gap(Run run, Fault fault, Program program, String... jvmOptions)
+  static double gap(Run run, Fault fault, Program program, String... jvmOptions)
       throws IOException, InterruptedException {
     try (Application application = run.application(program, jvmOptions).growTo(3)) {
       Peer holder = application.probeSingleton(INTERVAL);

@@ -105,6 +105,8 @@ enum Goal {
   J27_RATIO(Target.ratioAtMost(0.5)),
   /** That gap after a power loss, with default settings: seconds. */
   J27_GAP(Target.valueAtMost(22)),
+  /** That gap after a SIGKILL on one machine: over that of Vert.x's high availability. */
+  J42(Target.ratioAtMost(1.2)),
   /** Asks by key per second, 256 in flight: over Pekko's cluster sharding. */
   J28_PIPELINED(Target.ratioAtLeast(3)),
   /** Asks by key per second, one at a time: over Pekko's cluster sharding. */

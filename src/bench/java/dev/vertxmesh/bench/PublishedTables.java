@@ -130,7 +130,9 @@ final class PublishedTables {
           comparison(
               "vertx-mesh",
               "Vert.x `-ha`",
-              List.of(new Row("SIGKILL, default settings", "failover", FailoverJob.KILL)));
+              List.of(
+                  new Row("SIGKILL, by vote", "crash", CrashJob.VOTE),
+                  new Row("SIGKILL, with PostgreSQL", "crash", CrashJob.SQL)));
       case "arbiter" ->
           comparison(
               "vertx-mesh",

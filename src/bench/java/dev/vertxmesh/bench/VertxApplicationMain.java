@@ -6,6 +6,8 @@ import dev.vertxmesh.ActorMesh;
 import dev.vertxmesh.KeyedMesh;
 import dev.vertxmesh.Mesh;
 import dev.vertxmesh.MeshContext;
+import dev.vertxmesh.MeshOptions;
+import dev.vertxmesh.arbiter.SqlArbiter;
 import dev.vertxmesh.bench.Application.Program;
 import dev.vertxmesh.platform.Contexts;
 import dev.vertxmesh.quorum.NodeQuorum;
@@ -20,6 +22,7 @@ import io.vertx.core.eventbus.Message;
 import io.vertx.core.json.JsonObject;
 import io.vertx.spi.cluster.hazelcast.ConfigUtil;
 import io.vertx.spi.cluster.hazelcast.HazelcastClusterManager;
+import io.vertx.sqlclient.SqlConnectOptions;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
@@ -98,7 +101,9 @@ public final class VertxApplicationMain {
     return switch (program) {
       case SUPERVISE -> local.start();
       case SINGLETON ->
-          Mesh.create(vertx).singleton("billing", Actor::new).map(mesh -> actors = mesh);
+          Mesh.create(vertx, failover())
+              .singleton("billing", Actor::new)
+              .map(mesh -> actors = mesh);
       case PLAIN_SINGLETON ->
           Mesh.create(vertx).singleton("billing", Plain::new).compose(ActorMesh::running);
       case MANY_SINGLETONS -> singletons.start(Actor::new);
@@ -126,6 +131,15 @@ public final class VertxApplicationMain {
               : Future.succeededFuture();
       default -> Future.failedFuture(program + " has another main class");
     };
+  }
+
+  private static MeshOptions failover() {
+    String database = System.getProperty(CrashJob.DATABASE);
+    return database == null
+        ? new MeshOptions()
+        : new MeshOptions()
+            .application("shop")
+            .arbiter(new SqlArbiter(SqlConnectOptions.fromUri(database)));
   }
 
   private Future<JsonObject> execute(String name, JsonObject args) {
