@@ -34,13 +34,12 @@ spec:
             # while no pod runs: pods with different arbiters would each run the singleton.
             - name: POD_NAME
               valueFrom: {fieldRef: {fieldPath: metadata.name}}
-            - name: CLUSTER_CONFIG
-              value: /opt/shop/cluster.xml
-            - name: CLUSTER_KEYS
+            - name: MESH_CLUSTER_KEYS
               value: /etc/shop/keys.p12
           ports:
             - {name: http, containerPort: 8888}
             - {name: cluster, containerPort: 5701}
+            - {name: event-bus, containerPort: 15701}
           startupProbe:
             httpGet: {path: /health/live, port: http}
             periodSeconds: 2
@@ -74,18 +73,6 @@ spec:
           secret: {secretName: shop-keys, defaultMode: 0440}
         - name: tmp
           emptyDir: {}
----
-# The pods must find each other before they are ready.
-apiVersion: v1
-kind: Service
-metadata:
-  name: shop-cluster
-spec:
-  clusterIP: None
-  publishNotReadyAddresses: true
-  selector: {app: shop}
-  ports:
-    - {name: cluster, port: 5701}
 ---
 apiVersion: v1
 kind: Service

@@ -12,7 +12,6 @@ import dev.vertxmesh.settings.EscapeAction;
 import io.vertx.core.Future;
 import io.vertx.core.Vertx;
 import io.vertx.pgclient.PgConnectOptions;
-import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.function.Function;
@@ -39,30 +38,26 @@ public final class Main {
   private static void start() {
     int port = variable("PORT").map(Integer::parseInt).orElse(8888);
 
-    // Without these variables, the cluster is limited to this machine.
-    ClusterOptions cluster =
-        new ClusterOptions().clusterName("shop").joinDeadline(Duration.ofSeconds(100));
-    variable("CLUSTER_NAME").ifPresent(cluster::clusterName);
-    variable("CLUSTER_CONFIG").map(Path::of).ifPresent(cluster::configFile);
-    variable("CLUSTER_KEYS").map(Path::of).ifPresent(cluster::keys);
+    Optional<PgConnectOptions> postgres = variable("DATABASE_URL").map(PgConnectOptions::fromUri);
+
+    // tag::shop-arbiter[]
+    ClusterOptions cluster = new ClusterOptions().joinDeadline(Duration.ofSeconds(100));
+    if (postgres.isPresent()) {
+      cluster.arbiter("shop", new SqlArbiter(postgres.get()));
+    } else if (variable("KUBERNETES_SERVICE_HOST").isPresent()) {
+      cluster.arbiter("shop", new KubernetesArbiter());
+    } else {
+      cluster.clusterName("shop"); // on this machine only
+    }
     Vertx vertx = ClusteredVertx.start(cluster).await();
+    // end::shop-arbiter[]
     Runtime.getRuntime().addShutdownHook(new Thread(() -> vertx.close().await()));
 
-    Optional<PgConnectOptions> postgres = variable("DATABASE_URL").map(PgConnectOptions::fromUri);
+    Mesh mesh = Mesh.create(vertx, new MeshOptions().application("shop"));
     Database database =
         postgres.isPresent()
             ? PostgresDatabase.open(vertx, postgres.get()).await()
             : new MemoryDatabase(vertx);
-
-    // tag::shop-arbiter[]
-    MeshOptions options = new MeshOptions().application("shop");
-    if (postgres.isPresent()) {
-      options.arbiter(new SqlArbiter(postgres.get()));
-    } else if (variable("KUBERNETES_SERVICE_HOST").isPresent()) {
-      options.arbiter(new KubernetesArbiter());
-    }
-    Mesh mesh = Mesh.create(vertx, options);
-    // end::shop-arbiter[]
 
     // A proxy needs no start order: its calls wait for the name.
     Billing billing = mesh.proxy("billing", Billing.class);

@@ -43,8 +43,7 @@ class SampleManifestTest {
             List.of(
                 objects.get("Deployment shop").at("/spec/selector/matchLabels"),
                 objects.get("PodDisruptionBudget shop").at("/spec/selector/matchLabels"),
-                objects.get("Service shop").at("/spec/selector"),
-                objects.get("Service shop-cluster").at("/spec/selector")))
+                objects.get("Service shop").at("/spec/selector")))
         .containsOnly(pod.requiredAt("/metadata/labels"));
   }
 
@@ -53,28 +52,22 @@ class SampleManifestTest {
     String main = read("src/main/java/shop/Main.java");
     assertThat(variables.keySet())
         .filteredOn(name -> !main.contains("variable(\"" + name + "\")"))
-        .containsExactly("POD_NAME");
+        .containsExactlyInAnyOrder("POD_NAME", "MESH_CLUSTER_KEYS");
     assertThat(main).contains("orElse(" + text(container, "/ports/0/containerPort") + ")");
     assertThat(read("src/main/java/shop/Web.java"))
         .contains(
             text(container, "/startupProbe/httpGet/path") + "\").handler(live)",
             text(container, "/livenessProbe/httpGet/path") + "\").handler(live)",
             text(container, "/readinessProbe/httpGet/path") + "\").handler(ready)");
-    assertThat(value("CLUSTER_KEYS"))
+    assertThat(value("MESH_CLUSTER_KEYS"))
         .startsWith(text(container, "/volumeMounts/0/mountPath") + "/");
   }
 
   @Test
-  void podsFindEachOtherBeforeTheyAreReady() throws IOException {
-    JsonNode service = objects.get("Service shop-cluster");
-    String shipped = ">vertx-mesh.default.svc.cluster.local<";
-    assertThat(text(service, "/spec/clusterIP")).isEqualTo("None");
-    assertThat(text(service, "/spec/publishNotReadyAddresses")).isEqualTo("true");
-    assertThat(Path.of("cluster-config", "kubernetes.xml"))
-        .content()
-        .contains(shipped, ">" + text(service, "/spec/ports/0/port") + "<");
-    assertThat(read("Dockerfile"))
-        .contains(shipped.replace(".", "\\.") + "/>shop-cluster</' " + value("CLUSTER_CONFIG"));
+  void podsFindEachOtherThroughTheArbiter() throws IOException {
+    assertThat(read("src/main/java/shop/Main.java"))
+        .contains("cluster.arbiter(\"shop\", new KubernetesArbiter())");
+    assertThat(container.path("ports").findValuesAsText("containerPort")).contains("5701", "15701");
   }
 
   @Test

@@ -49,10 +49,10 @@ class SampleArbitersIT {
             .replace(">5701<", ">" + FreePorts.firstOf(20) + "<");
     cluster =
         Map.of(
-            "CLUSTER_NAME", "shop-" + UUID.randomUUID(),
-            "CLUSTER_CONFIG",
+            "MESH_CLUSTER_NAME", "shop-" + UUID.randomUUID(),
+            "MESH_CLUSTER_CONFIG",
                 Files.writeString(directory.resolve("cluster.xml"), config).toString(),
-            "CLUSTER_KEYS", KeyFile.generate(directory.resolve("keys.p12")).toString());
+            "MESH_CLUSTER_KEYS", KeyFile.generate(directory.resolve("keys.p12")).toString());
   }
 
   @AfterEach

@@ -2,6 +2,7 @@ package dev.vertxmesh.real.application;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.vertxmesh.availability.Postgres;
 import dev.vertxmesh.real.Lan;
 import dev.vertxmesh.real.RealCluster;
 import io.vertx.core.Vertx;
@@ -13,6 +14,7 @@ import io.vertx.ext.web.client.WebClient;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -85,6 +87,25 @@ class SampleIT {
     awaitReady(third);
     second.kill();
     awaitBilling(third);
+  }
+
+  @Test
+  void onTwoMachinesItNeedsOnlyTheDatabaseAndTheKeys() throws IOException {
+    try (Postgres postgres = Postgres.start();
+        Site site = new Site("sample", 2)) {
+      site.variables.put("DATABASE_URL", SeveralMachinesIT.url(site, postgres));
+      List<Node> shops = new ArrayList<>();
+      for (int index = 0; index < 2; index++) {
+        site.lan.machine(index).open(8888);
+        shops.add(site.run("shop" + index, index, List.of(Node.JAVA, "-Xmx256m", "-jar", JAR)));
+        ports.put(shops.get(index), 8888);
+      }
+      shops.forEach(this::awaitReady);
+
+      long holder = post(shops.get(0), "/payments/30").getLong("pid");
+      assertThat(post(shops.get(1), "/payments/5"))
+          .isEqualTo(JsonObject.of("revenue", 35, "pid", holder));
+    }
   }
 
   private void awaitBilling(Node node) {
