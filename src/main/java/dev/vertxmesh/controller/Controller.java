@@ -540,7 +540,7 @@ final class Controller {
               }
               return other.isPresent() || isResumedLater()
                   ? leave("stored")
-                  : stopMesh().transform(over -> close());
+                  : stopMesh(handover).transform(over -> close());
             });
   }
 
@@ -556,8 +556,16 @@ final class Controller {
             || !node.quorum().unreachableHosts().isEmpty());
   }
 
-  private Future<Void> stopMesh() {
-    Duration limit = stopLimit.orElse(mesh.scope().settings().get(MeshSettings.CLEANUP_TIMEOUT));
+  /**
+   * The last JVM of an application has stopped its agent by now. If it has taken a running mesh
+   * over meanwhile, no report will confirm the stop, so it waits no longer than for a successor.
+   */
+  private Future<Void> stopMesh(ControllerHandover handover) {
+    Duration limit =
+        stopLimit.orElse(
+            mesh.phase() == Phase.RUNNING
+                ? handover.limit().get()
+                : mesh.scope().settings().get(MeshSettings.CLEANUP_TIMEOUT));
     Future<Void> stopped = controlled.stop(StopMesh.NODE_SHUTDOWN, limit);
     return node.scheduler()
         .within(limit, "stopping the mesh", stopped)

@@ -75,6 +75,7 @@ class DiscoveryArbitersIT {
       site.awaitOneCluster(nodes);
       nodes.forEach(node -> assertThat(node.output()).doesNotContain("is merging", "cannot reach"));
       site.terminate(nodes);
+      nodes.forEach(node -> assertThat(node.output()).doesNotContain("took longer than"));
     }
     site.audit.assertNeverTwo();
   }
