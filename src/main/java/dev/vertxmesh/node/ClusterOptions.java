@@ -135,12 +135,6 @@ public final class ClusterOptions {
     return copy;
   }
 
-  /** Whether members are named, and none of them by a name or an address of loopback. */
-  boolean hasRemoteMembers() {
-    List<String> hosts = members.orElse(List.of()).stream().map(MemberNames::hostOf).toList();
-    return !hosts.isEmpty() && hosts.stream().noneMatch(HazelcastConfigs::isLoopback);
-  }
-
   /**
    * Lets the JVMs of an application find each other through its arbiter, which keeps a further
    * record with their addresses. {@code Mesh.create(vertx)} then has this application and arbiter.

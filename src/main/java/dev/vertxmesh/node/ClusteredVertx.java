@@ -185,7 +185,7 @@ public final class ClusteredVertx {
     boolean isChosen =
         asked.networkInterface.isPresent()
             || asked.configFile.isPresent()
-            || (!asked.hasRemoteMembers() && (asked.hasSettings || asked.members.isPresent()));
+            || (!MemberNames.areRemote(asked) && (asked.hasSettings || asked.members.isPresent()));
     if (isChosen || !HazelcastConfigs.isLocal(config)) {
       return;
     }
@@ -194,7 +194,7 @@ public final class ClusteredVertx {
       remedy =
           "Its arbiter is on this machine. To let others join, name the interface for them in "
               + MeshSettings.CLUSTER_INTERFACE;
-    } else if (asked.hasRemoteMembers()) {
+    } else if (MemberNames.areRemote(asked)) {
       remedy =
           "To reach the members " + asked.members.orElseThrow() + ", it needs keys and a route";
     } else {
@@ -403,6 +403,9 @@ public final class ClusteredVertx {
     }
     if (bus.getPort() == 0 && options.port != ClusterOptions.EPHEMERAL_PORT) {
       bus.setPort(options.eventBusPort);
+    }
+    if (bus.getClusterPublicHost() == null) {
+      options.publicAddress.map(MemberNames::hostOf).ifPresent(bus::setClusterPublicHost);
     }
     if (bus.getHost() == null) {
       options

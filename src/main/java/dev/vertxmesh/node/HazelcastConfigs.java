@@ -64,7 +64,7 @@ final class HazelcastConfigs {
       return options.copy().networkInterface(address(options.networkInterface.get()));
     }
     if (options.configFile.isPresent()
-        || !options.hasRemoteMembers()
+        || !MemberNames.areRemote(options)
         || !NodeKeys.allowOtherMachines(options)) {
       return options;
     }

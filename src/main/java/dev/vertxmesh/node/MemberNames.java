@@ -49,6 +49,13 @@ final class MemberNames {
         .toList();
   }
 
+  /** Whether the options name members, and none of them by a name or an address of loopback. */
+  static boolean areRemote(ClusterOptions options) {
+    List<String> members = options.members.orElse(List.of());
+    return !members.isEmpty()
+        && members.stream().map(MemberNames::hostOf).noneMatch(HazelcastConfigs::isLoopback);
+  }
+
   static boolean isName(String member) {
     return hostOf(member).matches("[^:,]*[A-Za-z][^:,]*");
   }

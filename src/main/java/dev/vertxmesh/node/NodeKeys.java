@@ -37,7 +37,7 @@ final class NodeKeys {
       return named;
     }
     if (options.insecure) {
-      StderrLogging.logger(ClusteredVertx.class).warn(BusCheck.OPEN);
+      StderrLogging.logger(NodeKeys.class).warn(BusCheck.OPEN);
       return Optional.empty();
     }
     if (!allowOtherMachines(options)) {

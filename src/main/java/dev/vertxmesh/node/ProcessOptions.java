@@ -28,7 +28,7 @@ import org.slf4j.Logger;
  */
 final class ProcessOptions {
 
-  private static final Logger LOG = StderrLogging.logger(ClusteredVertx.class);
+  private static final Logger LOG = StderrLogging.logger(ProcessOptions.class);
 
   private final ClusterOptions options;
   private final Settings settings;
@@ -62,7 +62,7 @@ final class ProcessOptions {
 
   private ClusterOptions complete() {
     boolean all = options.arbiter.isPresent();
-    boolean seeksOthers = options.configFile.isEmpty() && options.hasRemoteMembers();
+    boolean seeksOthers = options.configFile.isEmpty() && MemberNames.areRemote(options);
     apply(CLUSTER_CONFIG, options.configFile, all, () -> options.configFile = offered.configFile);
     apply(CLUSTER_NAME, options.clusterName, all, () -> options.clusterName = offered.clusterName);
     apply(CLUSTER_MEMBERS, options.members, all, () -> options.members = offered.members);

@@ -26,7 +26,7 @@ class ProcessOptionsTest {
                   "MESH_CLUSTER_EVENT_BUS_PORT", "9000",
                   "MESH_CLUSTER_JOIN_TIMEOUT", "90s")));
 
-  @AutoClose private final LogLines log = LogLines.of(ClusteredVertx.class);
+  @AutoClose private final LogLines log = LogLines.of(ProcessOptions.class);
 
   @Test
   void withAnArbiterTheSettingsFillWhatTheCodeLeavesUnset() {
