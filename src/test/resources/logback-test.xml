@@ -4,7 +4,7 @@
       <pattern>%d{HH:mm:ss.SSS} %-5level [%thread] %logger{24} - %msg%n</pattern>
     </encoder>
   </appender>
-  <logger name="com.hazelcast" level="ERROR"/>
+  <logger name="com.hazelcast" level="${ledger.hazelcast-log:-ERROR}"/>
   <root level="INFO">
     <appender-ref ref="console"/>
   </root>

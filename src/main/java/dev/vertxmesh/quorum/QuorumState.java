@@ -267,6 +267,22 @@ public final class QuorumState {
     return current.lists().size() == 1 && peers.candidates().size() + 1 == roster.listed().size();
   }
 
+  /**
+   * Whether to ignore a voter that answers again just after the timeout. Its quorum has expired,
+   * and Hazelcast may be about to remove it, in which case a new vote would double the wait of its
+   * successors. It is heard again once that wait is over, or as soon as a majority needs it.
+   */
+  boolean ignores(String node) {
+    return rules.ignoresLateVoter()
+        && roster.isVoter(node)
+        && !peers.isReachable(node)
+        && !peers.peer(node).isUnseenFor(Voter.fencedAfter(self.timeout()), peers.now())
+        && lease
+            .lastConfirmation()
+            .filter(time -> time.compareTo(peers.recently()) >= 0)
+            .isPresent();
+  }
+
   /** Whether this host is new, and a majority answers it but has not given it a vote yet. */
   public boolean awaitsAdmission() {
     return !peers.peer(self.node()).wasListed

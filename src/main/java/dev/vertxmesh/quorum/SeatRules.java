@@ -76,6 +76,11 @@ enum SeatRules {
       return isRisky.getAsBoolean();
     }
 
+    @Override
+    boolean ignoresLateVoter() {
+      return true;
+    }
+
     /** A list whose voters are all gone needs no votes, so only a founder may continue it. */
     @Override
     boolean mayChange(Roster current, BooleanSupplier isFounder) {
@@ -113,6 +118,11 @@ enum SeatRules {
 
   boolean mayChange(Roster current, BooleanSupplier isFounder) {
     return true;
+  }
+
+  /** Whether {@link QuorumState#ignores} applies. */
+  boolean ignoresLateVoter() {
+    return false;
   }
 
   /** Whether this voter spreads changes in a large cluster, because it is not settled in it yet. */

@@ -391,7 +391,10 @@ public final class VotingQuorum implements Quorum {
   }
 
   private synchronized void onReply(Heartbeat reply, Duration askedAt) {
-    boolean isRoutine = state().isRoutine(reply) && isStored();
+    if (state().ignores(reply.from().node())) {
+      return;
+    }
+    boolean isRoutine = state.isRoutine(reply) && isStored();
     state.onReply(reply, askedAt);
     if (isRoutine) {
       boolean wasConfirmed = isRosterConfirmed();
@@ -422,6 +425,11 @@ public final class VotingQuorum implements Quorum {
     if (!state().peers().isMember(node)) {
       throw ErrorCode.UNAVAILABLE.because(
           "host %s is not a cluster member on host %s"
+              .formatted(request.from().name(), self.name()));
+    }
+    if (state.ignores(node)) {
+      throw ErrorCode.UNAVAILABLE.because(
+          "host %s has missed the timeout on host %s"
               .formatted(request.from().name(), self.name()));
     }
     Optional<Heartbeat> lastWord = stopped ? role.replyOnceStopped(state) : Optional.empty();

@@ -13,6 +13,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** The guarantees of the manual at the edge of their conditions. */
 @Tag("computing")
@@ -72,6 +73,30 @@ class GuaranteeScenariosTest extends Scenario {
 
   private List<Instant> plannedTimes() {
     return job.runs.stream().map(run -> run.claim().plannedTime()).toList();
+  }
+
+  /** Hazelcast takes a moment to remove a member, and completes that even if it answers again. */
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void freezeThatEndsJustAtTheTimeoutDelaysNoFailover(boolean isRemoved) {
+    use(Setup.LIST);
+    start(3, Duration.ZERO);
+    world.run(MINUTE);
+    OfferedActor old = singleton();
+    Member frozen = old.owner.member;
+    faults.freeze(frozen.jvm, Duration.ofSeconds(15));
+    world.run(Duration.ofSeconds(10));
+    frozen.side.members.forEach(other -> other.heardAt.put(frozen, world.timeline.now()));
+    frozen.heardAt.replaceAll((other, time) -> world.timeline.now());
+    world.run(Duration.ofMillis(5_500));
+    if (isRemoved) {
+      faults.partition(frozen.machine, Network.Block.REJECT, MINUTE);
+    }
+    world.run(Duration.ofMillis(5_500));
+
+    assertThat(check.serving(BILLING))
+        .singleElement()
+        .matches(next -> next != old && !(isRemoved && next.owner == old.owner));
   }
 
   private void awaitRun() {

@@ -3,11 +3,14 @@ package dev.vertxmesh.real.application;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.io.IOException;
+import java.time.Duration;
+import java.time.Instant;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import ledger.Entry;
 import ledger.Entry.Kind;
+import org.awaitility.Awaitility;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.EnabledIf;
@@ -29,6 +32,34 @@ class FaultsIT {
     try (Fleet fleet = new Fleet("defaults", 3, 12)) {
       partitionFreezeAndLoseTheSingleton(fleet);
     }
+  }
+
+  /** The JVM resumes once Hazelcast has decided to remove it, and before it has done so. */
+  @Test
+  void freezeThatEndsJustAtTheTimeoutDelaysNoFailover() throws IOException {
+    try (Fleet fleet = new Fleet("short-freeze", 3, 12)) {
+      fleet.withKeys().set("hazelcast-log", "WARN").start("a");
+      fleet.start("b", "c");
+      Node frozen = awaitThreeVoters(fleet);
+      int mark = fleet.audit.mark();
+      Instant frozenAt = Instant.now();
+      fleet.freeze(frozen);
+      Awaitility.await()
+          .pollInterval(Duration.ofMillis(5))
+          .atMost(Duration.ofMinutes(1))
+          .until(() -> fleet.nodes().stream().allMatch(FaultsIT::hasSuspectedAMember));
+      fleet.thaw(frozen);
+      fleet.awaitSettled();
+
+      Instant restart =
+          Instant.parse(fleet.audit.since(mark, "billing", Kind.STARTED).get(0).time());
+      assertThat(Duration.between(frozenAt, restart)).isLessThan(Duration.ofSeconds(27));
+      fleet.assertNeverTwo();
+    }
+  }
+
+  private static boolean hasSuspectedAMember(Node node) {
+    return node.output().contains("because it has not sent any heartbeats");
   }
 
   private static void partitionFreezeAndLoseTheSingleton(Fleet fleet) {
