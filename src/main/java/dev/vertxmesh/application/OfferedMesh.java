@@ -11,6 +11,7 @@ import dev.vertxmesh.protocol.ControllerMessages.RestartRanks;
 import dev.vertxmesh.protocol.ControllerMessages.SpawnMesh;
 import dev.vertxmesh.protocol.ErrorCode;
 import dev.vertxmesh.protocol.Offer;
+import dev.vertxmesh.protocol.ReplyFailures;
 import dev.vertxmesh.protocol.Term;
 import dev.vertxmesh.reconciler.Desired;
 import dev.vertxmesh.registry.FencedEntry;
@@ -22,6 +23,7 @@ import dev.vertxmesh.settings.UserText;
 import io.vertx.core.Future;
 import io.vertx.core.Promise;
 import java.time.Duration;
+import java.util.List;
 import java.util.Optional;
 import java.util.function.Supplier;
 import org.slf4j.Logger;
@@ -486,14 +488,32 @@ final class OfferedMesh {
             stored ->
                 stored.isEmpty()
                     ? tell(Action.RETIRE, new MeshQuery(spec.mesh()), DELETION_TIMEOUT)
-                        .eventually(() -> removeEntry(job))
+                        .eventually(() -> removeUnlessOffered(job))
                     : Future.succeededFuture())
         .otherwiseEmpty();
   }
 
-  private Future<Void> removeEntry(Optional<FencedEntry> last) {
-    return last.flatMap(
-            entry -> ports.registry().controllers().entries().map(all -> all.remove(entry)))
-        .orElseGet(Future::succeededFuture);
+  /** The controller has asked only the voters, but a JVM that awaits its vote needs the state. */
+  private Future<Void> removeUnlessOffered(Optional<FencedEntry> last) {
+    if (last.isEmpty()) {
+      return Future.succeededFuture();
+    }
+    List<Future<Boolean>> offers =
+        ports.registry().membership().nodes().stream().map(this::mayBeOfferedBy).toList();
+    return Future.all(offers)
+        .compose(
+            asked ->
+                offers.stream().anyMatch(Future::result)
+                    ? Future.succeededFuture()
+                    : ports.registry().controllers().entries().orElseThrow().remove(last.get()));
+  }
+
+  private Future<Boolean> mayBeOfferedBy(String node) {
+    MeshQuery query = new MeshQuery(spec.mesh());
+    return ports
+        .transport()
+        .ask(Addresses.offers(node), Action.GET_OFFER, query, Offer.class, TIMEOUT)
+        .map(theirs -> theirs.terms().type().equals(spec.offerType()))
+        .otherwise(failure -> !ReplyFailures.hasNoConsumer(failure));
   }
 }

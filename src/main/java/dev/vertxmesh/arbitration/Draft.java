@@ -142,6 +142,15 @@ final class Draft {
     return true;
   }
 
+  /** Ends a split whose copy is lost, and notes if entries from an earlier copy take its place. */
+  void abandonSplit() {
+    if (entries.values().stream().anyMatch(split::covers)) {
+      entries.put(DurableEntries.OUTDATED, new Entry(++ceiling, Long.toString(split.upTo())));
+    }
+    edition++;
+    endSplit();
+  }
+
   void endSplit() {
     split = Split.NONE;
   }

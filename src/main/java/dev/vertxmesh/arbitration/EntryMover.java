@@ -24,12 +24,13 @@ import java.util.Optional;
  *       JVMs must have said in their pings that they use the second record.
  *   <li>A JVM edits no entry until it has read a copy that serves the record's {@link Split}.
  *   <li>The entries return to the record for a JVM that does not use the second one, and when the
- *       last member leaves.
+ *       last member that answers leaves.
  *   <li>A standby of release 0.7 or 0.8 sends no pings. It shows itself at its start, when it
  *       writes the record unchanged. Each split also begins with a new edition, which such a
  *       standby takes for a repair: it writes back the entries that it knows.
  *   <li>A JVM that has all entries replaces a lost copy. An active member that lacks them begins a
- *       new edition without a split, to which all JVMs add what they know.
+ *       new edition without a split, to which all JVMs add what they know. It notes the {@linkplain
+ *       DurableEntries#OUTDATED loss}.
  * </ol>
  */
 final class EntryMover {
@@ -193,14 +194,21 @@ final class EntryMover {
     }
     move = move.filter(any -> mayMove(now));
     if (isLost && isActive() && !history.entries.areWhole()) {
-      draft.edition++;
-      draft.endSplit();
+      draft.abandonSplit();
     } else if (isReturning(now)
-        || ((history.needsRepair() || draft.members.isEmpty()) && mayReturn())) {
+        || ((history.needsRepair() || leavesNobody(draft, now)) && mayReturn())) {
       draft.endSplit();
     } else if (move.isPresent() && !draft.split(move.get().copy, move.get().upTo)) {
       move = Optional.empty();
     }
+  }
+
+  /** A member that was killed stays in the record for a while, and will not return the entries. */
+  private boolean leavesNobody(Draft draft, Duration now) {
+    boolean isLeaving = candidate.isLeaving() && history.own().isPresent();
+    return draft.members.stream()
+        .map(Member::node)
+        .allMatch(other -> isLeaving && !other.equals(node) && peers.isOverdue(other, now));
   }
 
   // The second record

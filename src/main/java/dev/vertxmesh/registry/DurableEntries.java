@@ -13,6 +13,12 @@ public interface DurableEntries {
   int MAX_LENGTH = 200_000;
 
   /**
+   * The entry that exists once others were restored from a backup. Its text is a fencing token:
+   * what was written with a token up to that may have been replaced since.
+   */
+  String OUTDATED = "~outdated-1";
+
+  /**
    * Changes entries within this JVM's tenure, and completes on the caller's context with the result
    * of {@code change}. After a failure, the change may or may not have been stored.
    *

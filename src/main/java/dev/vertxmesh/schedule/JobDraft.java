@@ -91,7 +91,10 @@ final class JobDraft {
   }
 
   void setPaused(boolean pause) {
-    if (paused && !pause) {
+    if (pause && isDue()) {
+      skip(next, "the job was paused before it had run the times up to " + now);
+    }
+    if (paused != pause) {
       settle(now);
     }
     paused = pause;

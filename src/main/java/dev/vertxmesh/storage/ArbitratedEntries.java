@@ -110,6 +110,11 @@ record ArbitratedEntries(Map<String, String> texts) {
         .reduce(FencedEntry::merge);
   }
 
+  /** Whether the text of the entry may stem from a backup. */
+  boolean mayBeOutdated(FencedEntry entry) {
+    return entry.token() <= Long.parseLong(texts.getOrDefault(DurableEntries.OUTDATED, "-1"));
+  }
+
   Set<String> names() {
     Set<String> names = plainNames().collect(Collectors.toCollection(HashSet::new));
     texts.keySet().stream()

@@ -342,7 +342,7 @@ final class ReplicatedEntries implements FencedEntries {
             .flatMap(record -> record.get(entry.name()))
             .filter(durable -> !durable.text().isEmpty())
             .isPresent()) {
-      return true;
+      return !arbiter().orElseThrow().mayBeOutdated(entry);
     }
     List<String> nodes = entry.nodes();
     long crashed =

@@ -7,6 +7,7 @@ import dev.vertxmesh.arbiter.ArbiterConfigurationException;
 import dev.vertxmesh.arbitration.ArbiterRecord.Entry;
 import dev.vertxmesh.arbitration.Bench.Jvm;
 import dev.vertxmesh.protocol.Json;
+import dev.vertxmesh.registry.DurableEntries;
 import io.vertx.core.Future;
 import io.vertx.core.Promise;
 import java.util.ArrayList;
@@ -203,7 +204,10 @@ class EntryMoverTest {
     Jvm next = coldStart();
 
     edit(next, texts -> texts.put("job3", "new"));
-    assertThat(next.quorum.known()).isEqualTo(expected);
+    assertThat(next.quorum.known())
+        .containsAllEntriesOf(expected)
+        .containsKey(DurableEntries.OUTDATED)
+        .hasSize(expected.size() + 1);
   }
 
   @Test

@@ -2,6 +2,7 @@ package dev.vertxmesh.simulation;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.vertxmesh.arbiter.Arbiter.Versioned;
 import dev.vertxmesh.model.RunReport;
 import dev.vertxmesh.model.RunReport.Outcome;
 import dev.vertxmesh.protocol.Action;
@@ -491,6 +492,105 @@ class JobScenariosTest extends Scenario {
     application.start(1);
 
     assertPausedAndResumes();
+  }
+
+  @ParameterizedTest
+  @ValueSource(ints = {2, 3})
+  void pauseSurvivesAColdRollbackSoonAfterOneJvmWasKilled(int jvms) {
+    startPaused(jvms, true);
+    application.powerOff(application.up().get(0));
+    world.await(Future.join(application.up().stream().map(application::shutDown).toList()));
+    application.earlierShare = 1;
+    application.start(1);
+
+    assertPausedAndResumes();
+  }
+
+  @ParameterizedTest
+  @CsvSource({"false, false", "false, true", "true, true"})
+  void catchUpRepeatsNothingAfterARestoreOfTheSecondRecord(boolean clustered, boolean isRestored) {
+    application.hasArbiter = true;
+    application.isClustered = clustered;
+    job.catchUp = true;
+    start(2, "* * * * *");
+    world.run(MINUTE.plusSeconds(20));
+    Optional<Versioned> backup = application.arbiter.second.current;
+    world.run(MINUTE.multipliedBy(3));
+    assertThat(application.arbiter.isSplit()).isTrue();
+    application.up().forEach(application::powerOff);
+    if (isRestored) {
+      application.arbiter.replaceSecond(backup);
+    }
+    world.run(Duration.ofMillis(305_000 - world.timeline.now()));
+    application.start(1);
+    world.run(Duration.ofMillis(370_000 - world.timeline.now()));
+
+    assertThat(plannedSeconds())
+        .isEqualTo(
+            isRestored
+                ? List.of(60L, 120L, 180L, 240L, 360L)
+                : List.of(60L, 120L, 180L, 240L, 300L, 360L));
+    assertThat(job.reports(Outcome.SKIPPED)).hasSize(isRestored ? 1 : 0);
+
+    // The next outage loses nothing, and is made up for.
+    application.up().forEach(application::powerOff);
+    world.run(MINUTE.multipliedBy(2));
+    application.start(1);
+    world.run(Duration.ofSeconds(40));
+    assertThat(plannedSeconds()).contains(420L, 480L);
+  }
+
+  @Test
+  void pauseInARestoredSecondRecordStays() {
+    startPaused(1, false);
+    Optional<Versioned> backup = application.arbiter.second.current;
+    world.await(job.command(JobRunner::trigger));
+    world.run(Duration.ofSeconds(20));
+    application.up().forEach(application::powerOff);
+    application.arbiter.replaceSecond(backup);
+    application.start(1);
+    world.run(MINUTE.multipliedBy(2));
+
+    assertThat(plannedSeconds()).hasSize(2);
+  }
+
+  @ParameterizedTest
+  @CsvSource({"false, false", "true, false", "true, true"})
+  void onlyTheLastWithdrawalDeletesThePause(boolean arbiter, boolean hasNewcomer) {
+    application.hasArbiter = arbiter;
+    start(2, "* * * * *");
+    List<ApplicationJvm> old = application.up();
+    nextRun();
+    world.await(job.command(runner -> runner.setPaused(true)));
+    if (hasNewcomer) {
+      ApplicationJvm newcomer = application.launch();
+      world.run(Duration.ofSeconds(2));
+      assertThat(old.get(0).quorum().voters()).doesNotContain(newcomer.member.localNode());
+    }
+    old.forEach(jvm -> world.await(jvm.withdraw(JobWorkload.NAME)));
+
+    if (hasNewcomer) {
+      assertPausedAndResumes();
+    } else {
+      application.start(1);
+      nextRun();
+    }
+  }
+
+  @Test
+  void timesThatAreOverdueAtAPauseAreReportedAsSkipped() {
+    job.catchUp = true;
+    job.work = jvm -> jvm.delay(Duration.ofSeconds(15));
+    start(1, "*/2 * * * * *");
+    Instant first = nextRun().plannedTime();
+    world.run(Duration.ofSeconds(10));
+    world.await(job.command(runner -> runner.setPaused(true)));
+    world.await(job.command(runner -> runner.setPaused(false)));
+
+    assertThat(nextRun().plannedTime()).isAfter(first.plusSeconds(10));
+    assertThat(job.reports(Outcome.SKIPPED))
+        .map(RunReport::plannedTime)
+        .containsExactly(first.plusSeconds(2));
   }
 
   @Test
