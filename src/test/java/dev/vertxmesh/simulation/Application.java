@@ -90,6 +90,9 @@ final class Application {
    */
   Optional<Duration> clockSkew = Optional.empty();
 
+  /** Varies the steps of a random run, without a throw of the dice that choose them. */
+  Dice variantDice = new Dice(0);
+
   Restart restartPolicy = Restart.always().forever();
 
   /** False plants a fault in the JVMs that start from now on. */

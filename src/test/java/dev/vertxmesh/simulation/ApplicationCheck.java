@@ -32,7 +32,7 @@ import java.util.stream.Stream;
 /** Checks the invariants of offered meshes by what their verticles do. */
 final class ApplicationCheck {
 
-  private static final Duration STEP = Duration.ofMillis(250);
+  static final Duration STEP = Duration.ofMillis(250);
   private static final Duration CONVERGENCE_LIMIT = Duration.ofMinutes(5);
 
   /** Longer than a polling round. */

@@ -5,6 +5,7 @@ import dev.vertxmesh.protocol.Action;
 import dev.vertxmesh.protocol.Addresses;
 import dev.vertxmesh.protocol.HostMessages.ForgetHost;
 import dev.vertxmesh.quorum.NodeQuorum;
+import dev.vertxmesh.settings.MeshSettings;
 import dev.vertxmesh.simulation.Violation.Invariant;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -130,7 +131,7 @@ final class ApplicationFaults {
           dice.shuffled(application.up()).stream()
               .skip(dice.random.nextInt(2))
               .forEach(application::delete);
-      case 4 -> faults.freeze(jvm.jvm, duration());
+      case 4 -> freeze(jvm);
       case 5 -> {
         Duration time = duration();
         world.history.step("block the event loop of " + jvm + " for " + time);
@@ -163,7 +164,7 @@ final class ApplicationFaults {
         application.launch();
       }
       case 14 -> {
-        faults.freeze(jvm.jvm, duration());
+        freeze(jvm);
         application.restart(application.feeds);
       }
       case 15 -> {
@@ -175,6 +176,16 @@ final class ApplicationFaults {
       }
       default -> disturbVerticle();
     }
+  }
+
+  /** Some freezes end just as the tenure expires, and Hazelcast removes the member. */
+  private void freeze(ApplicationJvm jvm) {
+    Duration time = duration();
+    if (application.variantDice.chance(0.4)) {
+      long timeout = jvm.settings.get(MeshSettings.QUORUM_TIMEOUT).toMillis();
+      time = lasting(application.variantDice.between(timeout - 2_000, timeout + 1_000));
+    }
+    world.faults.freeze(jvm.jvm, time);
   }
 
   private void disturbVerticle() {

@@ -15,7 +15,7 @@ import java.util.stream.Stream;
 final class ApplicationRuns {
   /** Each is added to a quarter of the runs. Append new ones. */
   private static final List<Function<Application, Workload>> WORKLOADS =
-      List.of(JobWorkload::new, Devices::new);
+      List.of(JobWorkload::random, Devices::new);
 
   enum Kind {
     /** One application on one clock. Its steps share their dice with the network. */
@@ -71,6 +71,7 @@ final class ApplicationRuns {
     this.application = new Application(world);
     this.faults = new ApplicationFaults(application, dice);
     application.arbiter.secondDice = new Dice(Long.reverse(seed));
+    application.variantDice = new Dice(Long.rotateLeft(seed, 30));
   }
 
   void run() {
@@ -176,6 +177,7 @@ final class ApplicationRuns {
   private void runBesideNeighbour(boolean isNamed) {
     Application other = new Application(world, "other-");
     other.clockSkew = application.clockSkew;
+    other.variantDice = application.variantDice;
     other.changeVersion(dice);
     if (isNamed) {
       application.name = "shop";

@@ -21,6 +21,7 @@ import io.vertx.core.json.JsonObject;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
@@ -72,10 +73,31 @@ final class JobWorkload implements Workload {
   private final Map<OfferedActor, JobRunner> runners = new HashMap<>();
 
   private final Map<OfferedActor, Context> contexts = new HashMap<>();
+  private final JobOperator operator;
+  private Optional<Dice> operatorDice = Optional.empty();
+
+  /** The times that have passed during a pause. */
+  private final List<Span> paused = new ArrayList<>();
+
+  /** The time that each instance of a job with {@code catchUp} must call next. */
+  private final Map<OfferedActor, Instant> backlogs = new HashMap<>();
 
   JobWorkload(Application application) {
     this.application = application;
     this.world = application.world;
+    this.operator = new JobOperator(application, this);
+  }
+
+  /** The job of a random run. Most are also paused and withdrawn, and some of those catch up. */
+  static JobWorkload random(Application application) {
+    JobWorkload job = new JobWorkload(application);
+    Dice own = new Dice(application.variantDice.random.nextLong());
+    if (own.chance(0.7)) {
+      job.operatorDice = Optional.of(own);
+      job.catchUp = own.chance(0.4);
+      job.world.history.step("the job is operated, and catchUp is " + job.catchUp);
+    }
+    return job;
   }
 
   @Override
@@ -85,10 +107,16 @@ final class JobWorkload implements Workload {
 
   @Override
   public Future<?> call(ApplicationJvm jvm) {
+    return declare(jvm).compose(offered -> serveStatus(jvm));
+  }
+
+  Future<?> declare(ApplicationJvm jvm) {
     declarations.put(jvm, declaration(timetable, jvm.jvm.instant()));
     timetables.add(timetable);
     jvm.agent.offered.add(NAME);
-    return offer(jvm).compose(offered -> serveStatus(jvm));
+    Future<?> offered = offer(jvm);
+    operator.onDeclared(jvm, offered);
+    return offered;
   }
 
   private static Future<Void> offer(ApplicationJvm jvm) {
@@ -127,7 +155,7 @@ final class JobWorkload implements Workload {
             catchUp,
             actor.owner.jvm::instant,
             declaredAt,
-            (claim, cancelled) -> run(actor, claim));
+            (claim, cancelled) -> run(actor, claim, times));
   }
 
   @Override
@@ -215,6 +243,7 @@ final class JobWorkload implements Workload {
     private final OfferedActor actor;
     private final FencedEntries store;
     private Instant confirmed = Instant.MIN;
+    private boolean wasPaused;
 
     WatchedStore(OfferedActor actor, FencedEntries store) {
       this.actor = actor;
@@ -227,6 +256,7 @@ final class JobWorkload implements Workload {
     }
 
     private void onOpened(Opened found) {
+      backlogs.remove(actor);
       if (found.text().isEmpty()) {
         beginnings.add(
             beginnings.isEmpty()
@@ -235,6 +265,7 @@ final class JobWorkload implements Workload {
         return;
       }
       confirmed = settled(found.text());
+      wasPaused = isPaused(found.text());
       unconfirmed.forEach(
           (earlier, span) -> {
             if (earlier.owner != actor.owner && !(found.handedOver() && !earlier.isLive())) {
@@ -249,12 +280,17 @@ final class JobWorkload implements Workload {
       if (settled.isAfter(confirmed)) {
         unconfirmed.put(actor, new Span(confirmed, settled));
       }
+      if (wasPaused || operator.isCommanding(actor)) {
+        paused.add(new Span(Collections.max(List.of(confirmed, operator.firstPause)), settled));
+        backlogs.remove(actor);
+      }
       return store
           .write(name, token, text)
           .onSuccess(
               stored -> {
                 if (actor.isLive() && actor.mayWork()) {
                   confirmed = settled;
+                  wasPaused = isPaused(text);
                   unconfirmed.remove(actor);
                 }
               });
@@ -278,6 +314,10 @@ final class JobWorkload implements Workload {
     @Override
     public Set<String> recorded() {
       return store.recorded();
+    }
+
+    private static boolean isPaused(String state) {
+      return new JsonObject(state).getBoolean("paused");
     }
 
     private static Instant settled(String state) {
@@ -324,7 +364,7 @@ final class JobWorkload implements Workload {
             .map(RunReport::plannedTime)
             .anyMatch(first -> !first.isBefore(gap.after()) && !first.isAfter(time))
         || isSkippedBeforeALaterRun(time)
-        || lost.stream().anyMatch(span -> span.contains(time))
+        || Stream.concat(lost.stream(), paused.stream()).anyMatch(span -> span.contains(time))
         || beginnings.stream().anyMatch(begun -> !begun.isBefore(time));
   }
 
@@ -339,9 +379,12 @@ final class JobWorkload implements Workload {
                     && reports.get(next).plannedTime().isAfter(time));
   }
 
-  private Future<?> run(OfferedActor actor, RunReport claim) {
+  private Future<?> run(OfferedActor actor, RunReport claim, Timetable times) {
     if (!actor.mayWork()) {
       world.fail(Invariant.JOBS, "a fenced instance starts a run", claim + " in " + actor);
+    }
+    if (!claim.triggered() && claim.attempt() == 1) {
+      checkPlanned(actor, claim, times);
     }
     for (Run earlier : runs) {
       boolean overlaps = !earlier.result().isComplete() && earlier.actor().mayWork();
@@ -349,7 +392,8 @@ final class JobWorkload implements Workload {
           !claim.triggered()
               && !earlier.claim().triggered()
               && claim.plannedTime().equals(earlier.claim().plannedTime())
-              && claim.attempt() <= earlier.claim().attempt();
+              && claim.attempt() <= earlier.claim().attempt()
+              && !operator.wasLastWithdrawnSince(earlier.startedAt());
       if ((overlaps || repeats)
           && !application.check.mayBeApart(earlier.actor(), actor)
           && (overlaps
@@ -370,20 +414,45 @@ final class JobWorkload implements Workload {
     return result;
   }
 
+  private void checkPlanned(OfferedActor actor, RunReport claim, Timetable times) {
+    if (operator.pause.filter(pause -> !mayHaveEnded(pause, actor)).isPresent()) {
+      world.fail(Invariant.JOBS, "a paused job runs", claim + " in " + actor);
+    }
+    if (catchUp) {
+      Instant due = backlogs.put(actor, times.next(claim.plannedTime()));
+      if (due != null && !due.equals(claim.plannedTime())) {
+        world.fail(Invariant.JOBS, "a job does not catch up on " + due, claim + " in " + actor);
+      }
+    }
+  }
+
+  /** A pause is part of the state that has the claims, and is lost only where they are. */
+  private boolean mayHaveEnded(JobOperator.Pause pause, OfferedActor later) {
+    return operator.wasLastWithdrawnSince(pause.requestedAt())
+        || application.check.mayBeApart(pause.actor(), later)
+        || application.check.instances(NAME).stream()
+            .anyMatch(other -> application.check.haveFormedApart(other, pause.actor()))
+        || mayBeLost(pause.actor(), pause.requestedAt(), later, true);
+  }
+
   /**
    * Whether the arbiter or a merge has lost the claim, or the voters may have while their clocks
    * differ.
    */
   private boolean mayBeForgotten(Run earlier, OfferedActor later) {
-    if (earlier.actor().owner == later.owner) {
-      return false;
-    }
-    return (earlier.actor().owner.hasArbiter() && later.owner.hasArbiter())
-        ? application.arbiter.mayHaveLostWritesOf(earlier.actor().owner)
-            || application.arbiter.second.mayHaveLostClaimOf(earlier.startedAt())
-        : application.check.haveFormedApart(earlier.actor(), later)
-            || (earlier.startedAt() < application.check.quorumRegainedAt
-                && !application.clockSkew.orElse(Duration.ZERO).isZero());
+    boolean hasSkew = !application.clockSkew.orElse(Duration.ZERO).isZero();
+    return earlier.actor().owner != later.owner
+        && mayBeLost(earlier.actor(), earlier.startedAt(), later, hasSkew);
+  }
+
+  /** {@code countsVoters} includes that all voters have lost their quorum since the write. */
+  private boolean mayBeLost(
+      OfferedActor writer, long time, OfferedActor later, boolean countsVoters) {
+    return (writer.owner.hasArbiter() && later.owner.hasArbiter())
+        ? application.arbiter.mayHaveLostWritesOf(writer.owner)
+            || application.arbiter.second.mayHaveLostClaimOf(time)
+        : application.check.haveFormedApart(writer, later)
+            || (countsVoters && time < application.check.quorumRegainedAt);
   }
 
   @Override
@@ -394,6 +463,7 @@ final class JobWorkload implements Workload {
     if (dice.chance(0.2) && !application.check.serving(NAME).isEmpty()) {
       command(JobRunner::trigger);
     }
+    operatorDice.ifPresent(operator::step);
   }
 
   OfferedActor holder() {
@@ -412,6 +482,7 @@ final class JobWorkload implements Workload {
   /** A job waits for the times that the fastest clock has claimed, so all clocks are set ahead. */
   @Override
   public void awaitConvergence() {
+    operator.finish();
     long skew = application.clockSkew.orElse(Duration.ZERO).toMillis();
     application.up().forEach(jvm -> jvm.jvm.wallOrigin += skew);
     int before = reports(Outcome.SUCCEEDED).size();
