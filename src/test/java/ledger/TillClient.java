@@ -29,6 +29,10 @@ public final class TillClient extends VerticleBase {
   public static final List<String> ADDRESSES =
       List.of("billing", "feeds", "feeds-0", "feeds-1", "feeds-2", "pump", "valve");
 
+  /** The number of further keys. With any, the singleton gets three quarters of the messages. */
+  static final int METERS = Integer.getInteger("ledger.meters", 0);
+
+  static final String METER = "meter-";
   static final int FEEDS = 3;
   static final String SERVICE = ".service";
 
@@ -76,8 +80,16 @@ public final class TillClient extends VerticleBase {
   }
 
   private void sendNext() {
-    String address = ADDRESSES.get(count % ADDRESSES.size());
-    Way way = Way.values()[count % Way.values().length];
+    int round = METERS > 0 ? count / 8 : count;
+    if (METERS == 0 || count % 8 == 0) {
+      sendNext(ADDRESSES.get(round % ADDRESSES.size()), Way.values()[round % Way.values().length]);
+    } else {
+      String address = count % 8 == 1 ? METER + round * 37 % METERS : "billing";
+      sendNext(address, round % 2 == 0 ? Way.REQUEST : Way.SEND);
+    }
+  }
+
+  private void sendNext(String address, Way way) {
     String id = address + "/" + way + "/" + count++;
     ledger.write(Kind.DONE, SENT, id);
     Future<String> outcome = send(address, way, id);

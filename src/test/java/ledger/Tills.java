@@ -1,5 +1,6 @@
 package ledger;
 
+import dev.vertxmesh.JobRun;
 import dev.vertxmesh.Mesh;
 import dev.vertxmesh.MeshContext;
 import dev.vertxmesh.MeshOptions;
@@ -9,6 +10,7 @@ import io.vertx.core.Promise;
 import io.vertx.core.VerticleBase;
 import io.vertx.core.Vertx;
 import io.vertx.core.eventbus.Message;
+import io.vertx.core.eventbus.MessageConsumer;
 import io.vertx.core.json.JsonObject;
 import io.vertx.pgclient.PgConnectOptions;
 import io.vertx.serviceproxy.ServiceBinder;
@@ -17,7 +19,9 @@ import java.io.BufferedReader;
 import java.io.IOException;
 import java.io.InputStreamReader;
 import java.nio.charset.StandardCharsets;
+import java.time.Duration;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -26,7 +30,9 @@ import ledger.service.TillService;
 
 /**
  * Serves the addresses of {@link TillClient} with a singleton, spread verticles and keys. A line of
- * its input names the {@link Fault} of the verticles that start from then on.
+ * its input names the {@link Fault} of the verticles that start from then on, or is the duration of
+ * their start in milliseconds. With {@link TillClient#METERS}, it also runs those keys and a job,
+ * and its consumers pause for each message.
  */
 public final class Tills {
 
@@ -40,6 +46,7 @@ public final class Tills {
 
   private final Ledger ledger;
   private volatile Fault fault = Fault.NONE;
+  private volatile long startMillis = TillClient.METERS > 0 ? 0 : 300;
   private volatile Promise<Void> cured = Promise.promise();
 
   private Tills(Ledger ledger) {
@@ -62,15 +69,28 @@ public final class Tills {
     Optional.ofNullable(System.getProperty("ledger.arbiter"))
         .ifPresent(uri -> options.arbiter(new SqlArbiter(PgConnectOptions.fromUri(uri))));
     Mesh mesh = Mesh.create(vertx, options);
-    Map<String, JsonObject> devices = Map.of("pump", JsonObject.of(), "valve", JsonObject.of());
+    Map<String, JsonObject> devices =
+        new HashMap<>(Map.of("pump", JsonObject.of(), "valve", JsonObject.of()));
+    for (int meter = 0; meter < TillClient.METERS; meter++) {
+      devices.put(TillClient.METER + meter, JsonObject.of());
+    }
     mesh.singleton("billing", () -> new Till(Optional.empty())).await();
     mesh.spread("feeds", TillClient.FEEDS, () -> new Till(Optional.empty())).await();
     mesh.perKey("devices", () -> Future.succeededFuture(devices), key -> new Till(Optional.of(key)))
         .await();
+    if (TillClient.METERS > 0) {
+      mesh.singleton("archive", () -> new Till(Optional.empty())).await();
+      mesh.schedule("report", Duration.ofSeconds(1), this::report).await();
+    }
     while (!isReady(mesh)) {
       vertx.timer(100).await();
     }
     ledger.write(Kind.DONE, "start", "");
+  }
+
+  private Future<?> report(JobRun run) {
+    ledger.write(Kind.DONE, "report", run.plannedTime().toString());
+    return Future.succeededFuture();
   }
 
   private static boolean isReady(Mesh mesh) {
@@ -80,7 +100,11 @@ public final class Tills {
   private void execute(String command) {
     Promise<Void> earlier = cured;
     cured = Promise.promise();
-    fault = Fault.valueOf(command);
+    if (command.matches("\\d+")) {
+      startMillis = Long.parseLong(command);
+    } else {
+      fault = Fault.valueOf(command);
+    }
     earlier.complete();
     ledger.write(Kind.DONE, command, "");
   }
@@ -101,7 +125,7 @@ public final class Tills {
       Promise<Void> resumed = Promise.promise();
       cured.future().onSuccess(now -> context.runOnContext(turn -> resumed.complete()));
       return switch (fault) {
-        case NONE -> vertx.timer(300).compose(due -> register());
+        case NONE -> vertx.timer(Math.max(1, startMillis)).compose(due -> register());
         case FAILS -> Future.failedFuture("planted");
         case HANGS -> resumed.future().compose(now -> register());
         case LACKS_ADDRESS -> {
@@ -119,7 +143,11 @@ public final class Tills {
       }
       List<Future<?>> registrations = new ArrayList<>();
       for (String address : addresses) {
-        registrations.add(vertx.eventBus().consumer(address, this::onMessage).completion());
+        MessageConsumer<String> consumer = vertx.eventBus().consumer(address);
+        registrations.add(consumer.handler(message -> onMessage(consumer, message)).completion());
+        if (address.startsWith(TillClient.METER)) {
+          continue;
+        }
         registrations.add(
             new ServiceBinder(vertx)
                 .setAddress(address + TillClient.SERVICE)
@@ -129,8 +157,19 @@ public final class Tills {
       return Future.all(registrations);
     }
 
-    private void onMessage(Message<String> message) {
-      book(message.body()).onSuccess(message::reply);
+    private void onMessage(MessageConsumer<String> consumer, Message<String> message) {
+      if (TillClient.METERS == 0) {
+        book(message.body()).onSuccess(message::reply);
+        return;
+      }
+      consumer.pause();
+      write(Kind.WORKED, message.body());
+      vertx.setTimer(
+          2,
+          due -> {
+            message.reply(message.body());
+            consumer.resume();
+          });
     }
 
     @Override

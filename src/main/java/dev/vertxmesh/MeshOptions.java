@@ -117,7 +117,8 @@ public final class MeshOptions {
   }
 
   /**
-   * Sets how long a verticle may take to stop: {@code mesh.actor.stop-timeout}, 10 s by default.
+   * Sets how long a verticle may take to stop: {@code mesh.actor.stop-timeout}, 10 s by default. A
+   * longer time also extends the handover, and so gives slow starts more time.
    */
   public MeshOptions stopTimeout(Duration timeout) {
     return set(MeshSettings.ACTOR_STOP_TIMEOUT.name(), DurationText.format(timeout));

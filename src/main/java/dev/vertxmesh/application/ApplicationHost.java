@@ -2,6 +2,7 @@ package dev.vertxmesh.application;
 
 import dev.vertxmesh.keys.KeySource;
 import dev.vertxmesh.keys.KeySources;
+import dev.vertxmesh.model.LogText;
 import dev.vertxmesh.protocol.Action;
 import dev.vertxmesh.protocol.ActionConsumer.Ack;
 import dev.vertxmesh.protocol.Addresses;
@@ -386,18 +387,34 @@ public final class ApplicationHost {
    */
   public Future<?> leave(ShutdownBudget budget) {
     leaving = true;
+    Scheduler scheduler = ports.scheduler();
+    Duration end = scheduler.now().plus(budget.handover());
     Future<?> handedOver =
-        ports.quorum().prepareHandover().transform(joined -> handOver(budget.moves()));
-    return ports
-        .scheduler()
-        .within(budget.handover(), "the handover", handedOver)
-        .onFailure(
-            failure ->
-                LOG.info(
-                    "host {}: not all ranks were handed over: {}",
-                    record.name(),
-                    ReplyFailures.describe(failure)))
+        ports.quorum().prepareHandover().transform(joined -> handOver(end.minus(scheduler.now())));
+    return scheduler
+        .within(budget.moves(), "the handover", handedOver.otherwiseEmpty())
+        .onFailure(late -> warnOfRemaining(late, budget))
         .otherwiseEmpty();
+  }
+
+  private void warnOfRemaining(Throwable late, ShutdownBudget budget) {
+    List<OfferedMesh> remaining = remaining();
+    if (remaining.isEmpty()) {
+      // All are stopping, and the agent names those that miss their deadline.
+      return;
+    }
+    LOG.warn(
+        "host {}: {}, and has not finished {} of {} names ({}); raise {} to give it more time",
+        record.name(),
+        late.getMessage(),
+        remaining.size(),
+        meshes.size(),
+        LogText.firstOf(remaining.stream().map(mesh -> mesh.spec().mesh()), remaining.size()),
+        Deadlines.handoverSetting(budget.settings()));
+  }
+
+  private List<OfferedMesh> remaining() {
+    return meshes.values().stream().filter(mesh -> !mesh.isWithdrawn()).toList();
   }
 
   private Future<?> handOver(Duration deadline) {
@@ -410,10 +427,8 @@ public final class ApplicationHost {
   }
 
   private Future<?> stopRemaining() {
-    List<OfferedMesh> remaining =
-        meshes.values().stream().filter(mesh -> !mesh.isWithdrawn()).toList();
     return Deadlines.stopInReverse(
-        ports.scheduler(), orderedStopTime, remaining, OfferedMesh::stopHere);
+        ports.scheduler(), orderedStopTime, remaining(), OfferedMesh::stopHere);
   }
 
   /** Moves a few meshes at a time. All have begun once a quarter of the time has passed. */

@@ -136,7 +136,7 @@ final class LocalSupervisor {
 
   /** Stops a verticle, and forgets its supplier and its controller. */
   Future<Void> withdraw(String mesh) {
-    return withdraw(mesh, settings.get(MeshSettings.CLEANUP_TIMEOUT));
+    return withdraw(mesh, new ShutdownBudget(settings).withdrawal());
   }
 
   private Future<Void> withdraw(String mesh, Duration deadline) {

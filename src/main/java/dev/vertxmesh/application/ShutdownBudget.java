@@ -1,5 +1,6 @@
 package dev.vertxmesh.application;
 
+import dev.vertxmesh.runtime.Deadlines;
 import dev.vertxmesh.settings.MeshSettings;
 import dev.vertxmesh.settings.Settings;
 import java.time.Duration;
@@ -12,27 +13,33 @@ import java.util.List;
  */
 public record ShutdownBudget(Settings settings) {
 
-  /** What Kubernetes grants a pod by default. The stages are given in seconds of that. */
-  private static final int GRACE_SECONDS = 30;
-
   /**
-   * The deadline with which controllers plan their moves, so that each rank has its stop timeout.
+   * The deadline of the handover. The controllers plan their moves and stops by it, and plain
+   * messages wait for their successors until then.
    */
-  Duration moves() {
-    return withinCleanup(share(GRACE_SECONDS));
+  Duration handover() {
+    return withinCleanup(share(20));
   }
 
-  /** For moving the ranks, and for stopping those that cannot move in their order. */
-  Duration handover() {
+  /**
+   * The part of the handover for moving the ranks, and for stopping those that cannot move in their
+   * order.
+   */
+  Duration moves() {
     return withinCleanup(share(17));
   }
 
-  /** For stopping together whatever the handover has left. */
+  /** The deadline for the withdrawal of a name, which no other stage follows. */
+  Duration withdrawal() {
+    return withinCleanup(share(30));
+  }
+
+  /** For stopping together whatever the moves have left. */
   Duration lastStop() {
     return withinCleanup(share(4));
   }
 
-  /** For both of those, and for giving up the controllers and the vote. */
+  /** For all of those, and for giving up the controllers and the vote. */
   Duration leaving() {
     return share(24);
   }
@@ -50,16 +57,10 @@ public record ShutdownBudget(Settings settings) {
   }
 
   private Duration withinCleanup(Duration stage) {
-    return Collections.min(List.of(stage, settings.get(MeshSettings.CLEANUP_TIMEOUT)));
+    return Collections.min(List.of(stage, Deadlines.cleanupLimit(settings).orElse(stage)));
   }
 
   private Duration share(int seconds) {
-    Duration total =
-        Collections.max(
-            List.of(
-                Duration.ofSeconds(GRACE_SECONDS),
-                settings.get(MeshSettings.ACTOR_STOP_TIMEOUT).multipliedBy(3),
-                settings.get(MeshSettings.CLEANUP_TIMEOUT)));
-    return total.dividedBy(GRACE_SECONDS).multipliedBy(seconds);
+    return Deadlines.ofShutdown(settings, seconds);
   }
 }

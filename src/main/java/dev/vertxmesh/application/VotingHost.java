@@ -297,7 +297,7 @@ final class VotingHost {
   }
 
   Future<Void> withdraw(String mesh, Withdrawal kind) {
-    return onContext(() -> host.withdraw(mesh, kind, settings.get(MeshSettings.CLEANUP_TIMEOUT)))
+    return onContext(() -> host.withdraw(mesh, kind, budget.withdrawal()))
         .andThen(done -> offers.remove(mesh))
         .mapEmpty();
   }
@@ -339,23 +339,18 @@ final class VotingHost {
   Future<Void> leave() {
     leaving = true;
     offers.onLeaving();
+    long end = System.nanoTime() + budget.handover().toNanos();
     Future<Void> left =
-        onContext(this::handOver)
-            .andThen(migrated -> agent.limitStop(budget.lastStop()))
+        onContext(() -> host.leave(budget))
+            .andThen(
+                migrated ->
+                    agent.limitStop(budget.lastStop(), Duration.ofNanos(end - System.nanoTime())))
             .transform(migrated -> Deployments.undeploy(agentContext))
             .transform(stopped -> agent.health())
             .compose(this::resign);
     return Deadlines.within(vertx, budget.leaving(), "leaving the cluster", left)
         .onFailure(failure -> LOG.warn("host {}: {}", record.name(), failure.getMessage()))
         .andThen(done -> hook.close());
-  }
-
-  /** The addresses that still wait afterwards linger during the last stop. */
-  private Future<?> handOver() {
-    Future<?> ranks = host.leave(budget);
-    Future<?> messages = ranks.compose(migrated -> agent.moved());
-    Duration wait = budget.handover();
-    return Future.join(ranks, Deadlines.within(vertx, wait, "forwarding messages", messages));
   }
 
   /**

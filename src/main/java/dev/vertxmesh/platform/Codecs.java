@@ -1,11 +1,13 @@
 package dev.vertxmesh.platform;
 
+import io.vertx.core.buffer.Buffer;
 import io.vertx.core.eventbus.EventBus;
 import io.vertx.core.eventbus.Message;
 import io.vertx.core.eventbus.MessageCodec;
 import io.vertx.core.eventbus.impl.CodecManager;
 import io.vertx.core.eventbus.impl.EventBusImpl;
 import io.vertx.core.eventbus.impl.MessageImpl;
+import io.vertx.core.eventbus.impl.clustered.ClusteredMessage;
 import java.lang.invoke.VarHandle;
 
 /** The codecs of an event bus, and the private state of its messages. Thread-safe. */
@@ -48,6 +50,14 @@ public final class Codecs {
     // An application's codec may transform into another type, which it cannot encode.
     boolean usable = codec.systemCodecID() >= 0 || sent == null || sent.getClass().isInstance(copy);
     return new Reply(codec, usable ? copy : sent);
+  }
+
+  /** The body that another node would read from the bytes of a message, behind their length. */
+  static Object bodyOf(EventBusImpl bus, Buffer bytes) {
+    ClusteredMessage<?, ?> received = new ClusteredMessage<>(bus);
+    received.readFromWire(
+        bytes.slice(Integer.BYTES, bytes.length()), (CodecManager) MANAGER.get(bus));
+    return received.body();
   }
 
   public Codecs(EventBus bus) {

@@ -10,8 +10,10 @@ import io.vertx.core.eventbus.MessageConsumer;
 import io.vertx.core.eventbus.impl.HandlerRegistration;
 import io.vertx.core.eventbus.impl.MessageConsumerImpl;
 import io.vertx.core.eventbus.impl.MessageImpl;
+import io.vertx.core.eventbus.impl.clustered.ClusteredMessage;
 import io.vertx.core.internal.ContextInternal;
 import io.vertx.core.internal.EventExecutor;
+import io.vertx.core.internal.concurrent.InboundMessageQueue;
 import io.vertx.core.tracing.TracingPolicy;
 import java.lang.invoke.VarHandle;
 import java.lang.reflect.Constructor;
@@ -35,6 +37,9 @@ public final class Diversion {
   private static final Constructor<?> CONSUMER =
       PrivateMembers.constructor(MessageConsumerImpl.class.getName(), ContextInternal.class);
 
+  private static final VarHandle BUFFER =
+      PrivateMembers.field(MessageConsumerImpl.class, "pending");
+
   private static final Consumer<Promise<Void>> KEEP = Promise::complete;
 
   /** Where a stand-in is registered for the event bus and its metrics. Nothing is sent there. */
@@ -51,6 +56,15 @@ public final class Diversion {
 
     /** Called on the sender's thread, because that of the consumer may be blocked or gone. */
     void onSent(Message<?> message);
+  }
+
+  /** Decides about the messages for which a paused consumer has no room, on its thread. */
+  public interface Surplus {
+    /** Whether the consumer buffers the message all the same. */
+    boolean admits(MessageConsumer<?> consumer, Message<?> message);
+
+    /** Called in place of Vert.x's warning. Vert.x still fails a request. */
+    void onDiscarded(MessageConsumer<?> consumer, boolean registered);
   }
 
   private Diversion(MessageConsumer<?> consumer, Sink sink) {
@@ -94,9 +108,25 @@ public final class Diversion {
       return discarded;
     }
     MessageImpl<?, ?> original = (MessageImpl<?, ?>) discarded;
-    Message<?> copy = original.copyBeforeReceive();
+    Message<?> copy =
+        original instanceof ClusteredMessage<?, ?> clustered
+            ? new Copy<>(clustered, isLocalOnly(clustered))
+            : original.copyBeforeReceive();
     original.setReplyAddress(null);
     return copy;
+  }
+
+  static boolean isLocalOnly(Message<?> message) {
+    return message instanceof Copy<?, ?> copy && copy.localOnly;
+  }
+
+  /** Lets the buffer of a consumer grow beyond its size, unless that consumer is diverted. */
+  public static <T> void onOverflow(MessageConsumer<T> consumer, Surplus surplus) {
+    synchronized (consumer) {
+      if ((Object) REMOVAL.get(consumer) != KEEP) {
+        ((MessageConsumerImpl<T>) consumer).discardHandler(new Overflowing<>(consumer, surplus));
+      }
+    }
   }
 
   /** Removes the registration from this node and from the cluster. */
@@ -117,6 +147,53 @@ public final class Diversion {
       return true;
     } catch (RejectedExecutionException closed) {
       return false;
+    }
+  }
+
+  /** A copy of a received message. That of Vert.x loses a body that is already decoded. */
+  static final class Copy<U, V> extends ClusteredMessage<U, V> {
+
+    private final ClusteredMessage<U, V> original;
+    private final boolean localOnly;
+
+    Copy(ClusteredMessage<U, V> original, boolean localOnly) {
+      super(original);
+      this.original = original;
+      this.localOnly = localOnly;
+    }
+
+    @Override
+    public V body() {
+      return original.body();
+    }
+  }
+
+  /** Puts a message that Vert.x is about to discard at the end of the buffer of its consumer. */
+  private static final class Overflowing<T> implements Handler<Message<T>> {
+
+    private final MessageConsumer<T> consumer;
+    private final Surplus surplus;
+    private boolean writing;
+
+    Overflowing(MessageConsumer<T> consumer, Surplus surplus) {
+      this.consumer = consumer;
+      this.surplus = surplus;
+    }
+
+    @Override
+    public void handle(Message<T> message) {
+      // A buffer closes before its consumer is unregistered, and then returns what it gets.
+      boolean registered = !writing && consumer.isRegistered();
+      if (registered && surplus.admits(consumer, message)) {
+        writing = true;
+        try {
+          ((InboundMessageQueue<Message<?>>) BUFFER.get(consumer)).write(rescue(message));
+        } finally {
+          writing = false;
+        }
+      } else {
+        surplus.onDiscarded(consumer, registered);
+      }
     }
   }
 

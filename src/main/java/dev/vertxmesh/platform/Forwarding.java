@@ -10,6 +10,7 @@ import io.vertx.core.eventbus.impl.clustered.ClusteredEventBus;
 import io.vertx.core.eventbus.impl.clustered.ClusteredMessage;
 import java.lang.invoke.VarHandle;
 import java.lang.reflect.Method;
+import java.util.stream.Stream;
 
 /**
  * Sends a received message on to another node, as if its sender had sent it there. The reply goes
@@ -24,9 +25,32 @@ public final class Forwarding {
 
   private Forwarding() {}
 
+  /**
+   * Notes whether the sender of a message, which is on this thread, has set {@code localOnly}.
+   * Vert.x does not store that option, but only then does it deliver without selecting a node.
+   */
+  public static Message<?> withOptions(Message<?> sent) {
+    return sent instanceof ClusteredMessage<?, ?> message
+            && !message.isFromWire()
+            && StackWalker.getInstance().walk(Forwarding::skipsSelection)
+        ? new Diversion.Copy<>(message, true)
+        : sent;
+  }
+
+  private static boolean skipsSelection(Stream<StackWalker.StackFrame> frames) {
+    return frames
+        .filter(frame -> frame.getClassName().equals(ClusteredEventBus.class.getName()))
+        .findFirst()
+        .filter(caller -> caller.getMethodName().equals("sendOrPub"))
+        .isPresent();
+  }
+
   /** Completes once the message is written. After a failure, {@code node} does not have it. */
   public static Future<Void> send(Vertx vertx, Message<?> message, String node) {
     EventBusImpl bus = (EventBusImpl) vertx.eventBus();
+    if (Diversion.isLocalOnly(message)) {
+      return Future.failedFuture("its sender has set localOnly");
+    }
     Buffer bytes;
     try {
       bytes = Registrations.isFromAnotherNode(message) ? received(message) : encode(bus, message);
@@ -54,7 +78,11 @@ public final class Forwarding {
         (ClusteredMessage<?, ?>)
             bus.createMessage(true, false, local.address(), local.headers(), content.body(), codec);
     copy.setReplyAddress(local.replyAddress());
-    return copy.encodeToWire();
+    Buffer bytes = copy.encodeToWire();
+    if (codec != null && content.body() != null && Codecs.bodyOf(bus, bytes) == null) {
+      throw new IllegalArgumentException("the codec " + codec + " does not encode its body");
+    }
+    return bytes;
   }
 
   private static final class Encoded extends ClusteredMessage<Object, Object> {

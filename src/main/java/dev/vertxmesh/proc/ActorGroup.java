@@ -118,7 +118,13 @@ final class ActorGroup implements Recipients, SpawnedActors.Listener {
     this.handover =
         new Handover<>(
             Scheduler.of(agent.vertx()), agent.controller(), () -> onChange(Ranks.none()));
-    this.rooms = new WaitingRooms(agent.context(), agent.controller(), SpawnEndpoints::receiverOf);
+    this.rooms =
+        new WaitingRooms(
+            agent.context(),
+            mesh,
+            agent.settings(),
+            agent.controller(),
+            SpawnEndpoints::receiverOf);
     this.waiters = new StatusWaiters(Scheduler.of(agent.vertx()), name -> report(ranks()));
   }
 
@@ -461,13 +467,9 @@ final class ActorGroup implements Recipients, SpawnedActors.Listener {
         Stop.graceful(Stop.requested(request.reason()), request.deadline()));
   }
 
-  /** Completes, on any thread, when the plain messages of moving ranks have followed them. */
-  Future<?> moved() {
-    return rooms.moved();
-  }
-
-  Future<?> abandonMoves() {
-    return rooms.abandonMoves();
+  /** See {@link WaitingRooms#finishMoves}. */
+  Future<?> finishMoves(Duration patience) {
+    return rooms.finishMoves(patience);
   }
 
   void kill(StopRanks request) {

@@ -473,7 +473,8 @@ final class ActorHost implements ActorGroup.Listener {
     Future<?> discarded = discardInboxes();
     List.copyOf(groups.values()).forEach(group -> group.stopAll(stop));
     Future<?> forwarded =
-        Future.join(groups.values().stream().map(ActorGroup::abandonMoves).toList());
+        Future.join(
+            groups.values().stream().map(group -> group.finishMoves(stop.forMoves())).toList());
     return Future.join(discarded, forwarded, ended()).compose(ended -> reported());
   }
 
@@ -488,10 +489,6 @@ final class ActorHost implements ActorGroup.Listener {
   private Future<?> released() {
     Ranks all = Ranks.range(0, Integer.MAX_VALUE);
     return Future.join(groups.values().stream().map(group -> group.released(all)).toList());
-  }
-
-  Future<?> moved() {
-    return Future.join(groups.values().stream().map(ActorGroup::moved).toList());
   }
 
   /** Discards the inboxes retained for successors. Completes once the losses are reported. */

@@ -115,7 +115,7 @@ public final class ProcAgent extends AgentVerticle {
   private Runnable removeFailureListener = () -> {};
   private Optional<RegistrationKeeper> registration = Optional.empty();
   private volatile Optional<Cause> exitCause = Optional.empty();
-  private volatile Optional<Duration> stopLimit = Optional.empty();
+  private volatile Optional<Function<Cause, Stop>> lastStop = Optional.empty();
   private boolean stopping;
 
   /**
@@ -457,19 +457,12 @@ public final class ProcAgent extends AgentVerticle {
   }
 
   /**
-   * Completes once the plain messages of the ranks that are moving have followed them, or have no
-   * successor to follow. From any thread. This is not a part of the API.
+   * Sets the deadline of the actors that remain when this agent is undeployed, and for how long the
+   * plain messages of moving ranks may still wait for their successors. From any thread. This is
+   * not a part of the API.
    */
-  public Future<?> moved() {
-    return Contexts.on(context, actors::moved);
-  }
-
-  /**
-   * Sets the deadline of the actors that remain when this agent is undeployed. From any thread.
-   * This is not a part of the API.
-   */
-  public void limitStop(Duration deadline) {
-    stopLimit = Optional.of(deadline);
+  public void limitStop(Duration deadline, Duration forMoves) {
+    lastStop = Optional.of(cause -> Stop.last(cause, deadline, forMoves));
   }
 
   // Messages
@@ -699,8 +692,8 @@ public final class ProcAgent extends AgentVerticle {
     actors.close(cause.message());
     Duration cleanupTimeout = options.settings().get(MeshSettings.CLEANUP_TIMEOUT);
     return stopPermanently(
-            stopLimit
-                .map(limit -> Stop.last(cause, limit))
+            lastStop
+                .map(last -> last.apply(cause))
                 .orElseGet(() -> Stop.graceful(cause, cleanupTimeout)))
         .onComplete(done -> leases.stop())
         .eventually(() -> directory.unregister(proc()))

@@ -602,13 +602,28 @@ final class SpawnedActors implements SupervisedActor.Supervisor {
     int interrupted = drain.inFlight(overdue);
     if (interrupted > 0) {
       String text = Vocabulary.interrupted(interrupted);
-      agent.log().warn("interrupted", spawn, overdue, ": " + text + " by the deadline of its stop");
+      warnOfDeadline("interrupted", overdue, ": " + text + " by the deadline of its stop");
       recordStopCause(
           overdue, stopRequests[overdue.first() - first].cause.interrupting(interrupted));
+    }
+    if (interrupted == 0 && failsOver() && answering.intersects(overdue)) {
+      warnOfDeadline(
+          "interrupted",
+          answering.intersect(overdue),
+          ": its open calls were interrupted by the deadline of its stop");
     }
     drain.cancel(overdue);
     answering = answering.minus(overdue);
     undeploy(overdue);
+  }
+
+  private void warnOfDeadline(String kind, Ranks ranks, String text) {
+    String remedy = "; raise %s to give it more time".formatted(MeshSettings.ACTOR_STOP_TIMEOUT);
+    agent.log().warn(kind, spawn, ranks, failsOver() ? text + remedy : text);
+  }
+
+  private boolean failsOver() {
+    return spawn.request().tenure().isPresent();
   }
 
   private void after(Duration delay, Runnable task) {
@@ -638,7 +653,7 @@ final class SpawnedActors implements SupervisedActor.Supervisor {
             (blocker, ranks) -> {
               String message = blocker.isEmpty() ? timeoutMessage : timeoutMessage + ": " + blocker;
               Cause cause = Cause.of(stop.cause().learned(), message);
-              agent.log().warn("stop timeout", spawn, ranks, " " + message);
+              warnOfDeadline("stop timeout", ranks, " " + message);
               markTerminated(
                   ranks,
                   MeshEvent.ended(spawn.subject(ranks), Status.TIMEOUT, cause, Instant.now()));

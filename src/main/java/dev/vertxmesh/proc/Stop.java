@@ -13,23 +13,25 @@ import java.util.List;
  * @param cause the reason for the stop
  * @param deadline how long each actor may take before it is abandoned
  * @param forAnswers the part of the deadline available for answering open asks
+ * @param forMoves how long the plain messages of moving actors may still wait for successors
  * @param isLast whether the deadline also ends the wait for work that a termination has cancelled
  */
-record Stop(Cause cause, Duration deadline, Duration forAnswers, boolean isLast) {
+record Stop(
+    Cause cause, Duration deadline, Duration forAnswers, Duration forMoves, boolean isLast) {
 
   private static final Duration VERTICLE_STOP_TIME = Duration.ofSeconds(5);
 
   static Stop graceful(Cause cause, Duration deadline) {
-    return new Stop(cause, deadline, Deadlines.forAnswers(deadline), false);
+    return new Stop(cause, deadline, Deadlines.forAnswers(deadline), Duration.ZERO, false);
   }
 
   /** The graceful stop of a JVM that has no more time than {@code deadline}. */
-  static Stop last(Cause cause, Duration deadline) {
-    return new Stop(cause, deadline, Deadlines.forAnswers(deadline), true);
+  static Stop last(Cause cause, Duration deadline, Duration forMoves) {
+    return new Stop(cause, deadline, Deadlines.forAnswers(deadline), forMoves, true);
   }
 
   static Stop atOnce(Cause cause, Duration deadline) {
-    return new Stop(cause, deadline, Duration.ZERO, false);
+    return new Stop(cause, deadline, Duration.ZERO, Duration.ZERO, false);
   }
 
   /** Gives requests up to {@code timeout} of a graceful stop, and adds the time for stop(). */
@@ -42,6 +44,7 @@ record Stop(Cause cause, Duration deadline, Duration forAnswers, boolean isLast)
         cause,
         Collections.max(List.of(deadline, requests.plus(VERTICLE_STOP_TIME))),
         requests,
+        forMoves,
         isLast);
   }
 

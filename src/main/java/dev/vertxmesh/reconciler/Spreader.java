@@ -236,8 +236,8 @@ final class Spreader implements Placement {
   }
 
   /**
-   * The next ranks to leave JVMs that are drained. Once half of a drain's time has passed, all its
-   * remaining ranks leave together.
+   * The next ranks to leave JVMs that are drained. Once a drain has time for only one more move,
+   * all its remaining ranks leave together.
    */
   @Override
   public Ranks displaced() {
@@ -264,7 +264,7 @@ final class Spreader implements Placement {
 
   private boolean isUrgent(Member member) {
     Drain drain = draft.observed.drains().get(member.host());
-    return drain != null && draft.isDue((drain.since() + drain.until()) / 2);
+    return drain != null && draft.isDue(drain.lastMovesAt());
   }
 
   /** The next ranks whose move makes the shares more even. */

@@ -1,5 +1,7 @@
 package dev.vertxmesh.runtime;
 
+import dev.vertxmesh.settings.MeshSettings;
+import dev.vertxmesh.settings.Settings;
 import io.vertx.core.Future;
 import io.vertx.core.Promise;
 import io.vertx.core.Vertx;
@@ -7,6 +9,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.Executor;
 import java.util.concurrent.TimeoutException;
 import java.util.function.Function;
@@ -17,7 +20,38 @@ public final class Deadlines {
   private static final int AGENT_RESERVE_DIVISOR = 8;
   private static final Duration JVM_EXIT_TIME = Duration.ofSeconds(10);
 
+  /** What Kubernetes grants a pod by default. */
+  private static final Duration GRACE_PERIOD = Duration.ofSeconds(30);
+
   private Deadlines() {}
+
+  /**
+   * The part of an application's shutdown that is {@code seconds} of the default 30. The whole
+   * grows with the stop timeout and with the cleanup timeout.
+   */
+  public static Duration ofShutdown(Settings settings, long seconds) {
+    Duration whole =
+        Collections.max(
+            List.of(
+                GRACE_PERIOD,
+                settings.get(MeshSettings.ACTOR_STOP_TIMEOUT).multipliedBy(3),
+                settings.get(MeshSettings.CLEANUP_TIMEOUT)));
+    return whole.dividedBy(GRACE_PERIOD.toSeconds()).multipliedBy(seconds);
+  }
+
+  /** The cleanup timeout if it is set, which then limits each wait of a shutdown for verticles. */
+  public static Optional<Duration> cleanupLimit(Settings settings) {
+    return Optional.of(MeshSettings.CLEANUP_TIMEOUT)
+        .filter(setting -> settings.explicit().containsKey(setting.name()))
+        .map(settings::get);
+  }
+
+  /** The name of the setting that gives a handover more time. */
+  public static String handoverSetting(Settings settings) {
+    return cleanupLimit(settings).isPresent()
+        ? MeshSettings.CLEANUP_TIMEOUT.name()
+        : MeshSettings.ACTOR_STOP_TIMEOUT.name();
+  }
 
   /**
    * Returns the result of {@code future}, or a {@link TimeoutException} after {@code limit}. The

@@ -20,7 +20,8 @@ class ShutdownBudgetTest {
   void allStagesFitIntoTheGracePeriodOfAPod() {
     ShutdownBudget budget = budget(Map.of());
 
-    assertThat(budget.handover().plus(budget.lastStop())).isLessThan(budget.leaving());
+    assertThat(budget.moves().plus(budget.lastStop())).isLessThan(budget.leaving());
+    assertThat(budget.handover()).isBetween(budget.moves(), budget.moves().plus(budget.lastStop()));
     assertThat(budget.leaving().plus(budget.supervisedStop(budget.leaving()).multipliedBy(2)))
         .isLessThan(ofSeconds(30));
     assertThat(budget.supervisedStop(ZERO)).isEqualTo(ofSeconds(10));
@@ -32,8 +33,21 @@ class ShutdownBudgetTest {
 
     assertThat(
             List.of(
-                budget.moves(), budget.handover(), budget.lastStop(), budget.supervisedStop(ZERO)))
+                budget.moves(),
+                budget.handover(),
+                budget.withdrawal(),
+                budget.lastStop(),
+                budget.supervisedStop(ZERO)))
         .containsOnly(ofSeconds(2));
+  }
+
+  @Test
+  void stopTimeoutAloneExtendsEveryWaitForVerticles() {
+    ShutdownBudget budget = budget(Map.of("mesh.actor.stop-timeout", "40s"));
+
+    assertThat(List.of(budget.moves(), budget.handover(), budget.withdrawal()))
+        .containsExactly(ofSeconds(68), ofSeconds(80), ofSeconds(120));
+    assertThat(budget.supervisedStop(ZERO)).isEqualTo(ofSeconds(40));
   }
 
   @Test

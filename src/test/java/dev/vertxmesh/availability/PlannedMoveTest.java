@@ -17,6 +17,7 @@ import io.vertx.core.buffer.Buffer;
 import io.vertx.core.eventbus.DeliveryOptions;
 import io.vertx.core.eventbus.Message;
 import io.vertx.core.eventbus.MessageCodec;
+import io.vertx.core.eventbus.MessageConsumer;
 import io.vertx.core.eventbus.ReplyException;
 import io.vertx.core.eventbus.ReplyFailure;
 import io.vertx.core.json.JsonObject;
@@ -150,6 +151,79 @@ class PlannedMoveTest {
     mayStart.complete();
 
     assertNotDelivered(local, "it cannot follow its verticle to another JVM: for this JVM only");
+  }
+
+  @Test
+  void localOnlyRequestStaysInItsJvm() {
+    beginMove(this::consume, own -> mayStart.future().compose(open -> consume(own)));
+    DeliveryOptions options = new DeliveryOptions().setLocalOnly(true);
+
+    Future<Message<Object>> local = first.eventBus().request(name, "could be encoded", options);
+    mayStart.complete();
+
+    assertNotDelivered(local, "its sender has set localOnly");
+  }
+
+  @Test
+  void requestWhoseCodecWritesNothingFails() {
+    beginMove(this::consume, own -> mayStart.future().compose(open -> consume(own)));
+    DeliveryOptions options = new DeliveryOptions().setCodecName(Reversing.NAME);
+
+    Future<Message<Object>> local = first.eventBus().request(name, Reversing.UNWRITTEN, options);
+    awaitSent(first);
+    mayStart.complete();
+
+    assertNotDelivered(local, "the codec reversing does not encode its body");
+  }
+
+  @ParameterizedTest(name = "on an injected Vertx: {0}")
+  @ValueSource(booleans = {false, true})
+  void heldMessagesGoOnAtThePaceOfAPausedConsumer(boolean injected) {
+    beginMove(
+        this::consume,
+        own -> mayStartOn(own).compose(open -> consumeSlowly(injected ? second : own, 1)));
+
+    assertAllHandledInOrderAfterTheStart();
+  }
+
+  @Test
+  void pausedConsumerGetsAllThatHasWaitedForARestart() {
+    Function<Vertx, Future<?>> slowly =
+        own -> mayStartOn(own).compose(open -> consumeSlowly(own, 1));
+    offer(first, name, () -> new Moving(stopped.future().isComplete() ? slowly : this::consume))
+        .restart();
+    stopped.future().await();
+
+    assertAllHandledInOrderAfterTheStart();
+  }
+
+  /** Vert.x buffers 1,000 messages for a paused consumer. */
+  private void assertAllHandledInOrderAfterTheStart() {
+    List<String> numbers = IntStream.range(0, 1_500).mapToObj(String::valueOf).toList();
+    numbers.subList(0, 1_400).forEach(number -> client.eventBus().send(name, number));
+    List<Future<Message<Object>>> requests =
+        numbers.stream().skip(1_400).map(number -> request(client, number)).toList();
+    awaitSent(client);
+    mayStart.complete();
+
+    Future.all(requests).await();
+    assertThat(handled).filteredOn(body -> body.matches("\\d+")).isEqualTo(numbers);
+  }
+
+  @ParameterizedTest(name = "from its own JVM: {0}")
+  @ValueSource(booleans = {false, true})
+  void pausedConsumerLeavesItsBufferToTheSuccessor(boolean local) {
+    offer(first, name, () -> new Moving(own -> consumeSlowly(own, 200)));
+    offer(second, name, () -> new Moving(this::consume));
+    List<String> numbers = IntStream.range(0, 400).mapToObj(String::valueOf).toList();
+    List<Future<Message<Object>>> requests =
+        numbers.stream().map(number -> request(local ? first : client, number)).toList();
+    requests.get(0).await();
+
+    Mesh.create(first).withdraw(name).await();
+
+    assertThat(Future.all(requests).toCompletionStage()).succeedsWithin(PROMPTLY);
+    assertThat(handled).containsExactlyElementsOf(numbers);
   }
 
   @Test
@@ -301,6 +375,29 @@ class PlannedMoveTest {
     return own.eventBus().consumer(name, this::handle).completion();
   }
 
+  /** Continues on the context of the calling verticle, so that a consumer belongs to it. */
+  private Future<Void> mayStartOn(Vertx own) {
+    return Future.fromCompletionStage(
+        mayStart.future().toCompletionStage(), own.getOrCreateContext());
+  }
+
+  /** Pauses for each message, and answers it after that many milliseconds. */
+  private Future<?> consumeSlowly(Vertx own, long millis) {
+    MessageConsumer<Object> consumer = own.eventBus().consumer(name);
+    return consumer
+        .handler(
+            message -> {
+              consumer.pause();
+              own.setTimer(
+                  millis,
+                  due -> {
+                    handle(message);
+                    consumer.resume();
+                  });
+            })
+        .completion();
+  }
+
   private void handle(Message<Object> message) {
     handled.add(message.body().toString());
     switch (message.body().toString()) {
@@ -355,18 +452,22 @@ class PlannedMoveTest {
 
     static final String NAME = "reversing";
     static final String LOCAL = "for this JVM only";
+    static final String UNWRITTEN = "not written";
 
     @Override
     public void encodeToWire(Buffer buffer, String text) {
       if (text.equals(LOCAL)) {
         throw new UnsupportedOperationException(text);
       }
-      buffer.appendString(new StringBuilder(text).reverse().toString());
+      if (!text.equals(UNWRITTEN)) {
+        buffer.appendString(new StringBuilder(text).reverse().toString());
+      }
     }
 
     @Override
     public String decodeFromWire(int position, Buffer buffer) {
-      return new StringBuilder(buffer.getString(position, buffer.length())).reverse().toString();
+      String text = buffer.getString(position, buffer.length());
+      return text.isEmpty() ? null : new StringBuilder(text).reverse().toString();
     }
 
     @Override

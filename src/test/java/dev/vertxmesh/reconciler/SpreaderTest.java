@@ -63,6 +63,20 @@ class SpreaderTest {
     assertThat(mesh.placement()).containsOnly("b");
   }
 
+  @ParameterizedTest
+  @CsvSource({"17500, 10000, 2500", "17500, 2000, 2500", "70000, 40000, 10000"})
+  void lastRanksLeaveWhileThereIsTimeForAStopAndAStart(long timeout, long stop, long lastMoves) {
+    MeshFixture mesh = MeshFixture.spread(16, "a", "b");
+    Observed.Drain drain = Observed.Drain.ofJvm("leaving", mesh.now, timeout, stop);
+    mesh.drains.put("a", drain);
+    mesh.after(lastMoves - 1);
+    assertThat(mesh.stops()).isEqualTo(Ranks.range(0, 2));
+
+    mesh.after(1);
+    assertThat(mesh.stops()).isEqualTo(Ranks.range(0, 8));
+    assertThat(drain.stopDeadline()).isEqualTo(stop);
+  }
+
   @Test
   void rankKeepsServingWhileNoOtherJvmOffersIt() {
     MeshFixture mesh = MeshFixture.spread(1, "a");

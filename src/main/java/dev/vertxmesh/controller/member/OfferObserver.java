@@ -236,15 +236,10 @@ final class OfferObserver implements MemberObserver {
     mesh.requireOwn(request.mesh(), Ranks.none());
     String host = request.host();
     Ranks leaving = ranksOn(host);
-    // The ranks that move last begin to stop when half of the time has passed.
     Duration timeout = Deadlines.forNextLevel(request.deadline());
     long now = mesh.now();
     Drain drain =
-        new Drain(
-            request.reason(),
-            now,
-            now + timeout.toMillis(),
-            Math.min(mesh.policy().stopDeadline(), timeout.toMillis() / 2));
+        Drain.ofJvm(request.reason(), now, timeout.toMillis(), mesh.policy().stopDeadline());
     loop.beginDrain(host, drain);
     return loop.await(
             failures ->

@@ -148,7 +148,7 @@ final class TrackedConsumer {
       gate.ifPresent(own -> own.lifecycle().trackInbox());
     }
     return message -> {
-      if (endpoints.isPresent() && endpoints.get().receiver().passToHeir(consumer, message)) {
+      if (endpoints.isPresent() && endpoints.get().receiver().passesOn(consumer, message)) {
         return Future.succeededFuture();
       }
       Envelope envelope = inbox ? Envelope.of(message) : null;
@@ -180,6 +180,9 @@ final class TrackedConsumer {
         owner -> {
           if (delaysStart) {
             owner.awaitAtStart(consumer.completion());
+          }
+          if (isPlain(consumer)) {
+            owner.receiver().onRegistered(consumer);
           }
           owner.add(this);
         });

@@ -3,16 +3,19 @@ package dev.vertxmesh.proc.restart;
 import dev.vertxmesh.logging.LineLimiter;
 import dev.vertxmesh.logging.StderrLogging;
 import dev.vertxmesh.platform.Diversion;
+import dev.vertxmesh.platform.Forwarding;
 import dev.vertxmesh.platform.Registrations;
 import dev.vertxmesh.platform.Routes;
 import dev.vertxmesh.proc.restart.MessageQueue.Stage;
-import dev.vertxmesh.protocol.HeapSize;
 import io.vertx.core.Future;
 import io.vertx.core.Promise;
 import io.vertx.core.eventbus.Message;
 import io.vertx.core.eventbus.MessageConsumer;
+import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.BooleanSupplier;
 import org.slf4j.Logger;
@@ -43,10 +46,12 @@ final class Backlog extends Held implements Diversion.Sink, Routes.Claim {
   private final MessageQueue queue = new MessageQueue();
   private final AtomicBoolean warned = new AtomicBoolean();
   private final Promise<Void> gone = Promise.promise();
+  private final Set<Message<?>> givenToOwner = ConcurrentHashMap.newKeySet();
   private volatile Diversion diversion;
   private volatile Successor successor;
   private volatile State state = State.WAITING;
   private volatile boolean ownerServesThisJvm;
+  private volatile boolean ownerHadItsTurn;
   private int unclaimedTicks;
 
   private enum State {
@@ -63,7 +68,8 @@ final class Backlog extends Held implements Diversion.Sink, Routes.Claim {
     this.owner = owner;
     this.departure =
         owner.isMoving() && !local
-            ? Optional.of(new Departure(owner.agent(), consumer, this::takeAll, this::passOrDrop))
+            ? Optional.of(
+                new Departure(owner.agent(), consumer, this::takeAll, this::onUndeliverable))
             : Optional.empty();
   }
 
@@ -97,10 +103,35 @@ final class Backlog extends Held implements Diversion.Sink, Routes.Claim {
   }
 
   @Override
-  public void onSent(Message<?> message) {
-    if (!(isOwnerFinishing() && staysWithOwner(message) && Diversion.deliver(consumer, message))) {
+  public void onSent(Message<?> sent) {
+    Message<?> message = isMoving() ? Forwarding.withOptions(sent) : sent;
+    if (!(isOwnerFinishing() && staysWithOwner(message) && giveToOwner(message))) {
       add(message, Stage.SENT);
     }
+  }
+
+  private boolean giveToOwner(Message<?> message) {
+    if (isMoving() && message.isSend()) {
+      givenToOwner.add(message);
+    }
+    return Diversion.deliver(consumer, message);
+  }
+
+  /**
+   * Takes a message that the moving instance has not begun, such as one from the buffer of a paused
+   * consumer. One from this JVM may be local only, so the instance has until the first tick for it.
+   */
+  boolean takesOver(MessageConsumer<?> receiving, Message<?> message) {
+    boolean taken =
+        receiving == consumer
+            && isMoving()
+            && message.isSend()
+            && !givenToOwner.remove(message)
+            && (ownerHadItsTurn || !isFromThisJvm(message));
+    if (taken) {
+      onRefused(message);
+    }
+    return taken;
   }
 
   /**
@@ -125,7 +156,7 @@ final class Backlog extends Held implements Diversion.Sink, Routes.Claim {
     if ((isMoving() && !message.isSend()) || (queues(state) && owner.pass(consumer, message))) {
       return;
     }
-    long bytes = sizeOf(message);
+    long bytes = MessageQueue.sizeOf(message);
     State found;
     boolean queued;
     synchronized (this) {
@@ -150,12 +181,10 @@ final class Backlog extends Held implements Diversion.Sink, Routes.Claim {
     return isClaimed() && state == State.WAITING ? List.of() : queue.takeAll();
   }
 
-  /** A message refers to the body that was sent or to its bytes, and to its own copy. */
-  private static long sizeOf(Message<?> message) {
-    try {
-      return 2 * HeapSize.of(message.body()) + HeapSize.ofHeaders(message.headers().entries());
-    } catch (RuntimeException undecodable) {
-      return 0;
+  private void onUndeliverable(Message<?> message, String reason) {
+    if (!owner.pass(consumer, message)) {
+      owner.room().onUndelivered();
+      drop(message, reason);
     }
   }
 
@@ -314,13 +343,20 @@ final class Backlog extends Held implements Diversion.Sink, Routes.Claim {
   // Limits
 
   @Override
+  Duration limit() {
+    return isMoving() ? owner.room().moveLimit() : LIMIT;
+  }
+
+  @Override
   void onTick() {
     List<Message<?>> expired;
     synchronized (this) {
-      expired = queue.takeExpired();
+      expired = queue.takeExpired(limit());
     }
     expired.forEach(message -> drop(message, "its verticle did not restart in time"));
     if (isMoving()) {
+      expired.forEach(message -> owner.room().onUndelivered());
+      ownerHadItsTurn = true;
       if (++unclaimedTicks == TICKS_BEFORE_RETURN) {
         returnToOwner();
       }

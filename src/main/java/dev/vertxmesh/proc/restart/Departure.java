@@ -139,7 +139,8 @@ final class Departure {
       } else {
         turn = (turn + 1) % nodes.size();
         writes.add(
-            Forwarding.send(agent.owner(), message, nodes.get(turn))
+            Contexts.<Void>future(
+                    agent, Forwarding.send(agent.owner(), message, nodes.get(turn))::onComplete)
                 .onFailure(failure -> onUndeliverable.accept(message, describe(failure))));
       }
     }

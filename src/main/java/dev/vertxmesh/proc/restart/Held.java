@@ -17,7 +17,6 @@ abstract class Held {
   /** How long a running successor has to register the address, or to listen on the port. */
   private static final Duration LIMIT_BESIDE_SUCCESSOR = Duration.ofSeconds(2);
 
-  private static final long MAX_TICKS = LIMIT.dividedBy(TICK);
   private static final long MAX_TICKS_BESIDE_SUCCESSOR = LIMIT_BESIDE_SUCCESSOR.dividedBy(TICK);
 
   private int ticks;
@@ -27,12 +26,16 @@ abstract class Held {
   final synchronized boolean isOverdue(boolean successorRuns) {
     ticks++;
     ticksBesideSuccessor += successorRuns && !isClaimed() ? 1 : 0;
-    return ticks > MAX_TICKS || ticksBesideSuccessor > MAX_TICKS_BESIDE_SUCCESSOR;
+    return ticks > limit().dividedBy(TICK) || ticksBesideSuccessor > MAX_TICKS_BESIDE_SUCCESSOR;
   }
 
   final synchronized void onProgress() {
     ticks = 0;
     ticksBesideSuccessor = 0;
+  }
+
+  Duration limit() {
+    return LIMIT;
   }
 
   /** Whether a successor is taking it over. */

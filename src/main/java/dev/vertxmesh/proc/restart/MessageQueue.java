@@ -1,6 +1,8 @@
 package dev.vertxmesh.proc.restart;
 
+import dev.vertxmesh.protocol.HeapSize;
 import io.vertx.core.eventbus.Message;
+import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;
@@ -36,6 +38,15 @@ final class MessageQueue {
   private int size;
   private long bytes;
 
+  /** A message refers to the body that was sent or to its bytes, and to its own copy. */
+  static long sizeOf(Message<?> message) {
+    try {
+      return 2 * HeapSize.of(message.body()) + HeapSize.ofHeaders(message.headers().entries());
+    } catch (RuntimeException undecodable) {
+      return 0;
+    }
+  }
+
   /** Adds a message, unless the queue is full. */
   boolean offer(Message<?> message, long messageBytes, Stage stage) {
     long needed = messageBytes + OVERHEAD_BYTES;
@@ -55,6 +66,10 @@ final class MessageQueue {
     return true;
   }
 
+  int size() {
+    return size;
+  }
+
   boolean isEmpty() {
     return size == 0;
   }
@@ -71,9 +86,9 @@ final class MessageQueue {
     return takeWhile(any -> true);
   }
 
-  List<Message<?>> takeExpired() {
+  List<Message<?>> takeExpired(Duration limit) {
     long now = System.nanoTime();
-    return takeWhile(entry -> now - entry.since() > Held.LIMIT.toNanos());
+    return takeWhile(entry -> now - entry.since() > limit.toNanos());
   }
 
   List<Message<?>> takeIf(Predicate<Message<?>> test) {

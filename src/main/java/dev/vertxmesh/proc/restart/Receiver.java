@@ -61,6 +61,8 @@ public final class Receiver {
   /** The consumer of the successor that has taken the place of each. */
   private final Map<MessageConsumer<?>, MessageConsumer<?>> heirs = new ConcurrentHashMap<>();
 
+  private final Overflow overflow;
+
   private volatile boolean passingOn;
   private volatile boolean restarting;
   private volatile boolean moving;
@@ -81,6 +83,7 @@ public final class Receiver {
     this.admitsWork = admitsWork;
     this.meshStopped = meshStopped;
     this.owners = owners;
+    this.overflow = new Overflow(agent.owner(), room::hasJustStarted);
     this.running = room.running(spawn.incarnation());
   }
 
@@ -122,6 +125,16 @@ public final class Receiver {
                 ownerOf(old).filter(other -> succeeds(other) && other.isOfStart(old)).isPresent(),
             own -> ownerOf(own).orElse(null) == this)
         .forEach((old, heir) -> ownerOf(old).ifPresent(other -> other.heirs.put(old, heir)));
+  }
+
+  /** Makes room in a new consumer for the messages that have waited for this instance. */
+  public void onRegistered(MessageConsumer<?> consumer) {
+    if (succession.waits()
+        && spawn.incarnation() > 1
+        && room.hasJustStarted(System.nanoTime())
+        && Capability.HELD_MESSAGES.isAvailable()) {
+      Diversion.onOverflow(consumer, overflow);
+    }
   }
 
   public boolean isOfStart(MessageConsumer<?> consumer) {
@@ -250,8 +263,13 @@ public final class Receiver {
     heirs.keySet().forEach(consumer -> Diversion.unlessClosed(consumer::resume));
   }
 
-  /** Returns whether the successor has taken a message that has reached this instance. */
-  public boolean passToHeir(MessageConsumer<?> consumer, Message<?> message) {
+  /** Takes note of a message at a handler, and returns whether it goes to the successor instead. */
+  public boolean passesOn(MessageConsumer<?> consumer, Message<?> message) {
+    overflow.onDelivered(consumer);
+    if (moving) {
+      Backlog backlog = backlogs.get(consumer);
+      return backlog != null && backlog.takesOver(consumer, message);
+    }
     return passingOn
         && heirs.containsKey(consumer)
         && Diversion.deliver(heirs.get(consumer), message);
@@ -269,6 +287,7 @@ public final class Receiver {
    */
   public void onTerminated(List<MessageConsumer<?>> consumers, boolean current) {
     superseded = !current;
+    overflow.clear();
     if (mayWait()) {
       room.vacate(spawn);
       hold(consumers);

@@ -3,6 +3,7 @@ package dev.vertxmesh.proc.restart;
 import dev.vertxmesh.protocol.ProcMessages.SpawnActors;
 import io.vertx.core.Future;
 import io.vertx.core.Promise;
+import java.time.Duration;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -20,7 +21,9 @@ import java.util.stream.Stream;
  */
 final class WaitingRoom {
 
+  private final Duration moveLimit;
   private final Runnable onHeld;
+  private final Runnable onLate;
   private final Set<Held> held = new HashSet<>();
   private final Set<Port> ports = ConcurrentHashMap.newKeySet();
   private final Map<Integer, Datagrams> datagramSockets = new HashMap<>();
@@ -28,22 +31,33 @@ final class WaitingRoom {
   private Optional<SpawnActors> vacatedBy = Optional.empty();
   private volatile Optional<Start> start = Optional.empty();
   private volatile long latestRunning = -1;
+  private volatile long lastStartNanos = System.nanoTime();
 
   private record Start(long incarnation, Promise<Void> running) {}
 
-  WaitingRoom(Runnable onHeld) {
+  /** {@code onLate} is called for each message that is given up before a successor runs. */
+  WaitingRoom(Duration moveLimit, Runnable onHeld, Runnable onLate) {
+    this.moveLimit = moveLimit;
     this.onHeld = onHeld;
+    this.onLate = onLate;
+  }
+
+  /** How long messages wait for a successor in another JVM. */
+  Duration moveLimit() {
+    return moveLimit;
   }
 
   // Instances
 
   void onStarting(long incarnation) {
+    lastStartNanos = System.nanoTime();
     start = Optional.of(new Start(incarnation, Promise.promise()));
   }
 
   void onRunning(long incarnation) {
     vacatedBy = Optional.empty();
     latestRunning = incarnation;
+    lastStartNanos = System.nanoTime();
     finishStart(incarnation).ifPresent(Promise::complete);
   }
 
@@ -78,6 +92,18 @@ final class WaitingRoom {
 
   boolean isSuccessorStarting() {
     return start.isPresent();
+  }
+
+  /** Whether an instance has started so recently that it may still get held messages. */
+  boolean hasJustStarted(long nowNanos) {
+    return nowNanos - lastStartNanos < moveLimit.toNanos();
+  }
+
+  /** Counts a message of a move that is given up. Confined to the agent's context. */
+  void onUndelivered() {
+    if (vacatedBy.isPresent()) {
+      onLate.run();
+    }
   }
 
   boolean isReplaced(long incarnation) {

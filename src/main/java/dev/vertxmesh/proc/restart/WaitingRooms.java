@@ -1,10 +1,14 @@
 package dev.vertxmesh.proc.restart;
 
+import dev.vertxmesh.logging.StderrLogging;
 import dev.vertxmesh.model.Ranks;
+import dev.vertxmesh.platform.Contexts;
 import dev.vertxmesh.proc.lifecycle.ControllerCalls;
 import dev.vertxmesh.proc.lifecycle.Handover;
 import dev.vertxmesh.protocol.ProcMessages.SpawnActors;
 import dev.vertxmesh.protocol.ReplyFailures;
+import dev.vertxmesh.runtime.Deadlines;
+import dev.vertxmesh.settings.Settings;
 import io.vertx.core.Context;
 import io.vertx.core.Future;
 import java.time.Duration;
@@ -20,6 +24,7 @@ import java.util.function.Function;
 import java.util.function.IntFunction;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import org.slf4j.Logger;
 
 /**
  * Keeps the addresses and ports of a mesh's terminated actors for as long as their controller
@@ -32,7 +37,12 @@ public final class WaitingRooms {
   /** The longest that the address of a moved actor stays after its release. */
   static final Duration MAX_LINGER = Duration.ofSeconds(3);
 
+  private static final Logger LOG = StderrLogging.logger(WaitingRooms.class);
+
   private final Context agent;
+  private final String mesh;
+  private final Settings settings;
+  private final Duration moveLimit;
   private final ControllerCalls controller;
   private final Function<Context, Optional<Receiver>> owners;
   private final Map<Integer, WaitingRoom> rooms = new ConcurrentHashMap<>();
@@ -40,12 +50,20 @@ public final class WaitingRooms {
   private final MoveWatch moves;
   private Future<?> query = Future.succeededFuture();
   private long timer = -1;
+  private long lateMessages;
   private volatile boolean closed;
 
   /** {@code owners} finds the instance to which a context belongs. */
   public WaitingRooms(
-      Context agent, ControllerCalls controller, Function<Context, Optional<Receiver>> owners) {
+      Context agent,
+      String mesh,
+      Settings settings,
+      ControllerCalls controller,
+      Function<Context, Optional<Receiver>> owners) {
     this.agent = agent;
+    this.mesh = mesh;
+    this.settings = settings;
+    this.moveLimit = Deadlines.ofShutdown(settings, Held.LIMIT.toSeconds());
     this.controller = controller;
     this.owners = owners;
     this.moves = new MoveWatch(controller, this::awaitingMove);
@@ -56,7 +74,12 @@ public final class WaitingRooms {
       SpawnActors spawn, int rank, Succession succession, BooleanSupplier admitsWork) {
     WaitingRoom room =
         rooms.computeIfAbsent(
-            rank, absent -> new WaitingRoom(() -> agent.runOnContext(turn -> watch(rank))));
+            rank,
+            absent ->
+                new WaitingRoom(
+                    moveLimit,
+                    () -> agent.runOnContext(turn -> watch(rank)),
+                    () -> lateMessages++));
     return new Receiver(agent, room, spawn, succession, admitsWork, () -> closed, owners);
   }
 
@@ -83,14 +106,40 @@ public final class WaitingRooms {
     return holdsPorts ? checkSuccessors(spawn, ranks, rank -> spawn) : Future.succeededFuture();
   }
 
-  /** Completes, on any thread, when the addresses of the actors that are moving have left. */
-  public Future<?> moved() {
-    return Future.join(rooms.values().stream().map(WaitingRoom::moved).toList());
+  /**
+   * Waits for the successors of moving actors for no longer than {@code patience}. Completes when
+   * their addresses have left.
+   */
+  public Future<?> finishMoves(Duration patience) {
+    Future<?> moved = Future.join(rooms.values().stream().map(WaitingRoom::moved).toList());
+    Future<?> waited =
+        patience.toMillis() > 0
+            ? Deadlines.within(agent.owner(), patience, "the moves", moved)
+            : Future.succeededFuture();
+    return onAgent(waited)
+        .transform(
+            over ->
+                onAgent(
+                    Future.join(rooms.values().stream().map(WaitingRoom::abandonMove).toList())))
+        .andThen(left -> reportLate());
   }
 
-  /** Stops waiting for the successors of moving actors, and completes as {@link #moved}. */
-  public Future<?> abandonMoves() {
-    return Future.join(rooms.values().stream().map(WaitingRoom::abandonMove).toList());
+  private Future<?> onAgent(Future<?> step) {
+    return step.isComplete()
+        ? step
+        : Contexts.future(agent, next -> step.onComplete(done -> next.complete()));
+  }
+
+  /** Logs one line for all ranks, because thousands may have moved. */
+  private void reportLate() {
+    if (lateMessages > 0) {
+      LOG.warn(
+          "mesh {}: {} plain messages failed or were discarded, because no successor ran in time; raise {} to wait longer",
+          mesh,
+          lateMessages,
+          Deadlines.handoverSetting(settings));
+      lateMessages = 0;
+    }
   }
 
   /** Releases what waits for a successor on this proc, and holds no more until the next start. */
@@ -122,7 +171,9 @@ public final class WaitingRooms {
   private void onTick() {
     waiting.forEach(rank -> rooms.get(rank).onTick());
     waiting.removeIf(rank -> rooms.get(rank).held().isEmpty());
-    if (!waiting.isEmpty()) {
+    if (waiting.isEmpty()) {
+      reportLate();
+    } else {
       timer = agent.owner().setTimer(Held.TICK.toMillis(), due -> onTick());
     }
     moves.onTick();

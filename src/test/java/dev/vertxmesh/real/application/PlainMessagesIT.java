@@ -1,10 +1,14 @@
 package dev.vertxmesh.real.application;
 
+import static java.util.stream.Collectors.counting;
+import static java.util.stream.Collectors.groupingBy;
+import static java.util.stream.Collectors.toMap;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
+import java.util.Map;
 import ledger.Entry;
 import ledger.Entry.Kind;
 import ledger.Tills.Fault;
@@ -104,6 +108,48 @@ class PlainMessagesIT {
         .map(Entry::text)
         .isNotEmpty()
         .allMatch(failure -> failure.contains("NO_HANDLERS"));
+  }
+
+  /** The second JVM that leaves hands half of the keys to the only one that is left. */
+  @ParameterizedTest(name = "start() takes {0} ms")
+  @ValueSource(ints = {0, 5_000, 10_000})
+  void slowStartsAndPausedConsumersLoseNothing(int startMillis) throws IOException {
+    createFleet("plain-slow", false);
+    traffic = new PlainTraffic(fleet.set("meters", 1_000));
+    traffic.begin(CURRENT, CURRENT, CURRENT);
+    fleet.await(
+        () -> assertThat(metersByNode().values()).hasSize(3).allMatch(count -> count > 330));
+    traffic.awaitServed();
+    fleet.nodes().forEach(node -> fleet.execute(node, String.valueOf(startMillis)));
+    int begin = fleet.audit.mark();
+
+    for (int exit = 0; exit < 2; exit++) {
+      Node leaving = traffic.holder();
+      long signalled = System.nanoTime();
+      fleet.terminate(List.of(leaving));
+      assertThat(Duration.ofNanos(System.nanoTime() - signalled))
+          .isLessThan(Duration.ofSeconds(30));
+      assertThat(leaving.output()).doesNotContain("Discarding", "interrupted");
+      traffic.awaitServed();
+    }
+    int moved = fleet.audit.mark();
+    fleet.awaitEntry(moved, fleet.nodes().get(0), "report", Kind.DONE);
+    traffic.finish();
+
+    int end = fleet.audit.mark();
+    assertThat(metersByNode().values()).containsExactly(1_000L);
+    assertThat(traffic.failures(begin, end)).isEmpty();
+    fleet.await(() -> assertThat(traffic.unhandled(begin, end)).isEmpty());
+    assertThat(fleet.audit.since(0, "report", Kind.DONE)).map(Entry::text).doesNotHaveDuplicates();
+  }
+
+  private Map<String, Long> metersByNode() {
+    return fleet.audit.since(0, Kind.STARTED).stream()
+        .filter(start -> start.subject().startsWith("meter-"))
+        .collect(toMap(Entry::subject, Entry::node, (earlier, later) -> later))
+        .values()
+        .stream()
+        .collect(groupingBy(node -> node, counting()));
   }
 
   private void createFleet(String name, boolean arbiter) throws IOException {
