@@ -58,6 +58,23 @@ public final class MeshOptions {
   }
 
   /**
+   * Sets the version of the application in this JVM: {@code mesh.application.version}. While the
+   * versions of the JVMs differ, one that leaves hands its verticles to the version that has joined
+   * last, so a rolling update or a rollback moves each of them about once.
+   *
+   * @param text one line of up to 256 characters, such as a commit. Versions are only compared for
+   *     equality, and "" stands for none
+   * @throws IllegalArgumentException if the text is null
+   */
+  public MeshOptions version(String text) {
+    if (text == null) {
+      throw new IllegalArgumentException(
+          "the version of the application is missing: pass any text, such as a commit");
+    }
+    return set(MeshSettings.APPLICATION_VERSION.name(), text);
+  }
+
+  /**
    * Lets a store decide which JVMs run the singletons and spread verticles, instead of a vote. Any
    * one surviving JVM is then enough, and Hazelcast is optional: JVMs without a common Hazelcast
    * cluster are one active JVM and its standbys.

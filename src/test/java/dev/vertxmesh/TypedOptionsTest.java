@@ -16,6 +16,7 @@ class TypedOptionsTest {
     MeshOptions options =
         new MeshOptions()
             .nodeName("shop-1")
+            .version("2.0 #3, \"nightly\"")
             .initialNodes(2)
             .quorumTimeout(Duration.ofMillis(7_500))
             .stopTimeout(Duration.ofSeconds(3))
@@ -24,6 +25,7 @@ class TypedOptionsTest {
     Settings settings = new MeshOptions(options.toJson()).resolve(FailoverOptions.NONE);
 
     assertThat(settings.get(MeshSettings.HOST_NAME)).isEqualTo("shop-1");
+    assertThat(settings.get(MeshSettings.APPLICATION_VERSION)).isEqualTo("2.0 #3, \"nightly\"");
     assertThat(settings.get(MeshSettings.QUORUM_INITIAL_HOSTS)).isEqualTo(2);
     assertThat(settings.get(MeshSettings.QUORUM_TIMEOUT)).hasMillis(7_500);
     assertThat(settings.get(MeshSettings.ACTOR_STOP_TIMEOUT)).hasSeconds(3);

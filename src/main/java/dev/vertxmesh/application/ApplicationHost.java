@@ -85,6 +85,7 @@ public final class ApplicationHost {
   private final HostRecord record;
   private final String proc;
   private final String application;
+  private final String version;
   private final Endpoint queries;
   private final RegistrationKeeper keeper;
   private final PeriodicTask reviews;
@@ -103,6 +104,7 @@ public final class ApplicationHost {
   /** Created by the first offer of a mesh with keys. */
   private volatile Optional<KeySources> keys = Optional.empty();
 
+  private Runnable closeMeter = () -> {};
   private Duration listingDue;
   private long sequence;
   private boolean drained;
@@ -114,6 +116,7 @@ public final class ApplicationHost {
     this.record = record;
     this.proc = proc;
     this.application = settings.get(MeshSettings.APPLICATION);
+    this.version = settings.get(MeshSettings.APPLICATION_VERSION);
     Scheduler scheduler = ports.scheduler();
     this.queries =
         ports
@@ -169,6 +172,7 @@ public final class ApplicationHost {
         .open()
         .onSuccess(
             open -> {
+              closeMeter = ports.metrics().application(record.name(), version);
               keeper.start();
               reviews.start();
               watches.add(ports.quorum().watch(this::onQuorumChanged));
@@ -316,7 +320,8 @@ public final class ApplicationHost {
         find(name).map(OfferedMesh::age).orElse(Duration.ZERO),
         termsFor(name),
         Optional.of(application).filter(given -> !given.isEmpty()),
-        ports.quorum().durableEntries().map(any -> true));
+        ports.quorum().durableEntries().map(any -> true),
+        Optional.of(version).filter(given -> !given.isEmpty()));
   }
 
   /**
@@ -446,6 +451,7 @@ public final class ApplicationHost {
   }
 
   public Future<Void> stop() {
+    closeMeter.run();
     reviews.stop();
     keeper.stop();
     watches.forEach(Registration::close);

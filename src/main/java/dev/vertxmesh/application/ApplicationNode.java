@@ -20,6 +20,7 @@ import dev.vertxmesh.registry.MeshRecord;
 import dev.vertxmesh.registry.Registry;
 import dev.vertxmesh.runtime.Journal;
 import dev.vertxmesh.runtime.RegistryCleaner;
+import dev.vertxmesh.settings.MeshSettings;
 import dev.vertxmesh.settings.Settings;
 import dev.vertxmesh.settings.UserText;
 import io.vertx.core.Context;
@@ -290,7 +291,8 @@ public final class ApplicationNode implements Shareable {
         requireCluster();
       }
       FirstOptions.of(vertx).onStart(Part.VOTER, settings, options);
-      JvmReporter.of(vertx).onApplication(options.application());
+      JvmReporter.of(vertx)
+          .onApplication(options.application(), settings.get(MeshSettings.APPLICATION_VERSION));
       host =
           Optional.of(
               (registry.isShared() ? cleaner(settings) : Future.succeededFuture())

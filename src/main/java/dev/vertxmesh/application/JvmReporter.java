@@ -24,6 +24,7 @@ final class JvmReporter implements Shareable {
 
   private final Vertx vertx;
   private volatile String application = "";
+  private volatile String version = "";
   private volatile Optional<ObservedSession> arbiter = Optional.empty();
   private volatile Optional<String> machine = Optional.empty();
 
@@ -55,8 +56,9 @@ final class JvmReporter implements Shareable {
     return new Declared(name, spec.isKeyed() ? "perKey" : call, spec.mesh());
   }
 
-  void onApplication(String name) {
+  void onApplication(String name, String ownVersion) {
     application = name;
+    version = ownVersion;
   }
 
   void onArbiter(ObservedSession session) {
@@ -83,7 +85,8 @@ final class JvmReporter implements Shareable {
         state.calls(),
         Journal.of(vertx).history(query.filter()),
         Optional.of(Journal.of(vertx).revisions()),
-        Optional.of(NetworkProblems.of(vertx).all()));
+        Optional.of(NetworkProblems.of(vertx).all()),
+        version.isEmpty() ? Optional.empty() : Optional.of(version));
   }
 
   private static List<String> unreachable(NodeQuorum quorum) {

@@ -1,5 +1,6 @@
 package dev.vertxmesh.application;
 
+import dev.vertxmesh.compat.Releases;
 import dev.vertxmesh.model.Ranks;
 import dev.vertxmesh.protocol.Action;
 import dev.vertxmesh.protocol.Addresses;
@@ -281,10 +282,18 @@ final class OfferedMesh {
   private Future<Offer.Receipt> announce() {
     Offer current = offer.get();
     acknowledged = Optional.empty();
+    return send(current).onSuccess(done -> acknowledged = Optional.of(current.terms()));
+  }
+
+  private Future<Offer.Receipt> send(Offer current) {
     return ports
         .transport()
         .ask(Addresses.controller(spec.mesh()), Action.OFFER, current, Offer.Receipt.class, TIMEOUT)
-        .onSuccess(done -> acknowledged = Optional.of(current.terms()));
+        .recover(
+            failure ->
+                current.version().isPresent() && Releases.isTooNew(failure)
+                    ? send(current.withoutVersion())
+                    : Future.failedFuture(failure));
   }
 
   private Future<Void> ensureExists(Optional<MeshRecord> listed) {
@@ -481,7 +490,7 @@ final class OfferedMesh {
             .entries()
             .flatMap(entries -> entries.known(spec.mesh()))
             .filter(any -> kind == Withdrawal.FINAL);
-    return tell(Action.OFFER, offer.get(), DELETION_TIMEOUT)
+    return tell(Action.OFFER, offer.get().withoutVersion(), DELETION_TIMEOUT)
         // The controller may have retired already.
         .transform(deleted -> ports.registry().controllers().find(spec.mesh()))
         .compose(

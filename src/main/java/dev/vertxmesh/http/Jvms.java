@@ -167,6 +167,7 @@ record Jvms(Jvm own, List<Jvm> all, Map<String, String> nodeOfProc) {
         .flatMap(JvmReport::network)
         .filter(problems -> !problems.isEmpty())
         .ifPresent(problems -> row.put("network", new JsonArray(problems)));
+    jvm.report().flatMap(JvmReport::version).ifPresent(version -> row.put("version", version));
     return row;
   }
 }

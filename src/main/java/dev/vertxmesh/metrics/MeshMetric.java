@@ -207,6 +207,15 @@ record MeshMetric(
               + " unreachable hosts.",
           Label.HOST);
 
+  static final MeshMetric APPLICATION_VERSION =
+      gauge(
+          "vertx.mesh.application.version",
+          "1 for each JVM of an application that can run singletons, with its"
+              + " `mesh.application.version`.",
+          "If the versions differ for long, a rolling update has halted, or a canary runs.",
+          Label.HOST,
+          Label.VERSION);
+
   static final MeshMetric PROC_MEMORY =
       gaugeOf(
           Unit.BYTES,
@@ -283,6 +292,7 @@ record MeshMetric(
     HOST,
     CLUSTER,
     KEY,
+    VERSION,
     RANK;
 
     String text() {

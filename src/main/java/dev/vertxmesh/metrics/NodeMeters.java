@@ -90,6 +90,13 @@ final class NodeMeters implements AgentMetrics {
   }
 
   @Override
+  public Runnable application(String host, String version) {
+    MeterGroup group = new MeterGroup(registry, Tags.of(Label.HOST.text(), host));
+    group.level(MeshMetric.APPLICATION_VERSION, Label.VERSION.text(), version).set(1);
+    return group::removeAll;
+  }
+
+  @Override
   public JobMetrics job(String name, DoubleSupplier overdueSeconds) {
     MeterGroup group = new MeterGroup(registry, Tags.of(Label.MESH.text(), name));
     group.gauge(MeshMetric.JOB_OVERDUE, overdueSeconds, DoubleSupplier::getAsDouble);

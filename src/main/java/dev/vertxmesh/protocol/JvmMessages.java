@@ -39,6 +39,7 @@ public final class JvmMessages {
    * @param revisions a number for each singleton and job that runs in this JVM, which changes with
    *     each new instance, run or pause. Release 0.8 does not send them
    * @param network what keeps it from reaching other JVMs; absent before release 0.10
+   * @param version that of the application in this JVM, if it has one
    */
   public record JvmReport(
       String name,
@@ -50,7 +51,8 @@ public final class JvmMessages {
       List<Declared> calls,
       History history,
       Optional<Map<String, Long>> revisions,
-      Optional<List<String>> network) {}
+      Optional<List<String>> network,
+      Optional<String> version) {}
 
   /** Whether the arbiter answers the calls of one JVM, or else the problem. */
   public record ArbiterStatus(boolean answers, String problem) {}

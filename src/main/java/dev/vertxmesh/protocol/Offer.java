@@ -14,6 +14,7 @@ import java.util.Optional;
  * @param age for how long the JVM has offered the mesh
  * @param application the name of the JVM's application
  * @param arbiter true if the JVM has an arbiter
+ * @param version the version of the JVM's application; absent up to release 0.9
  */
 public record Offer(
     String host,
@@ -23,7 +24,8 @@ public record Offer(
     @JsonProperty("age-ms") Duration age,
     Terms terms,
     Optional<String> application,
-    Optional<Boolean> arbiter) {
+    Optional<Boolean> arbiter,
+    Optional<String> version) {
 
   /**
    * The part of an offer whose changes the controller must know.
@@ -60,6 +62,7 @@ public record Offer(
 
   public Offer {
     arbiter = Checks.orElse(arbiter, Optional.empty());
+    version = Checks.orElse(version, Optional.empty());
     NameRules.require("host", host);
     NameRules.require("proc", proc);
     node = Checks.line("node", node);
@@ -70,6 +73,13 @@ public record Offer(
 
   /** Leaves out the fields that only voters need, and for which a controller of 0.6 refuses it. */
   public Offer forController() {
-    return new Offer(host, node, proc, sequence, age, terms, Optional.empty(), Optional.empty());
+    return new Offer(
+        host, node, proc, sequence, age, terms, Optional.empty(), Optional.empty(), version);
+  }
+
+  /** Leaves out the version, for which a controller of 0.9 refuses it. */
+  public Offer withoutVersion() {
+    return new Offer(
+        host, node, proc, sequence, age, terms, application, arbiter, Optional.empty());
   }
 }

@@ -174,6 +174,7 @@ public record Observed(
    * @param readySince when it began to accept procs; empty for a host of an earlier release
    * @param heapRoom how many more heaps of this mesh fit into its memory; negative if it is
    *     overcommitted
+   * @param version the version of an application's JVM; "" if it has none
    */
   public record Host(
       Member member,
@@ -183,10 +184,24 @@ public record Observed(
       boolean drained,
       boolean equipped,
       Optional<Long> readySince,
-      long heapRoom) {
+      long heapRoom,
+      String version) {
 
     /** How long an application's JVM must have run before it takes work from older ones. */
     public static final long WARM_UP_MS = 12_000;
+
+    /** A host without a version. */
+    public Host(
+        Member member,
+        int load,
+        int capacity,
+        boolean accepting,
+        boolean drained,
+        boolean equipped,
+        Optional<Long> readySince,
+        long heapRoom) {
+      this(member, load, capacity, accepting, drained, equipped, readySince, heapRoom, "");
+    }
 
     /** A host whose memory does not matter, or is unknown. */
     public Host(

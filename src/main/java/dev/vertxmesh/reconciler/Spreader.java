@@ -27,11 +27,17 @@ import java.util.stream.Stream;
  *
  * <p>A new JVM may be about to crash, which would cost its ranks a whole failover. Until it has
  * warmed up, it gets only the ranks that a JVM hands over, and those that no other JVM can run.
+ *
+ * <p>In a {@link Mixture}, the shares are left uneven: the ranks of a leaving JVM go to the
+ * incoming version, where they can stay, and a new JVM gets only enough others to prove itself.
  */
 final class Spreader implements Placement {
 
   /** A batch is one in this many ranks of the mesh, rounded up. */
   private static final int BATCHES = 8;
+
+  /** In a mixture, the first share of a JVM is one in this many ranks of its even share. */
+  private static final int FIRST_SHARES = 32;
 
   /** How long a JVM must have offered the mesh before serving ranks are rebalanced to it. */
   private static final long SETTLE_TIME = 3_000;
@@ -89,6 +95,32 @@ final class Spreader implements Placement {
         .thenComparingLong(share -> -share.since());
   }
 
+  /**
+   * Orders the JVMs for the ranks that another one hands over. Those of the incoming version come
+   * first, unless they fail, or have twice their share of this mesh or of the others. What exceeds
+   * their even shares goes to the oldest, because after a rollback only that one has ranks that
+   * have not moved yet, for the final rebalancing.
+   */
+  private Comparator<Share> succession(List<Share> shares, Mixture mixture) {
+    int even = divideUp(size(), shares.size());
+    int limit = Math.max(even, 2 * size() / shares.size());
+    int loads = shares.stream().mapToInt(share -> share.host.load()).sum();
+    Predicate<Share> preferred =
+        share ->
+            mixture.isIncoming(share.host)
+                && share.host.equipped()
+                && share.size() < limit
+                && share.host.load() <= 2 * loads / shares.size() + SLACK;
+    return Comparator.comparing((Share share) -> !preferred.test(share))
+        .thenComparingLong(
+            share -> preferred.test(share) && share.size() >= even ? share.since() : Long.MIN_VALUE)
+        .thenComparing(preference(shares));
+  }
+
+  private Optional<Mixture> mixture() {
+    return Mixture.of(draft.observed.hosts().all()).filter(found -> !draft.isDue(found.until()));
+  }
+
   private static int toleratedLoad(Stream<Share> shares) {
     return shares
         .filter(share -> share.host.equipped())
@@ -131,13 +163,19 @@ final class Spreader implements Placement {
         left.intersect(
             draft.ranks(
                 slot -> slot.is(Reason.MIGRATE) || (draft.hasKeys() && slot.is(Reason.SCALE))));
-    distribute(left.minus(handedOver), established(shares));
-    distribute(handedOver, shares);
+    List<Share> established = established(shares);
+    distribute(left.minus(handedOver), established, preference(established));
+    Optional<Mixture> mixture = mixture();
+    if (mixture.isPresent()) {
+      Ranks leaving = draft.slots().ranks(handedOver, slot -> slot.is(Reason.MIGRATE));
+      distribute(leaving, shares, succession(shares, mixture.get()));
+      handedOver = handedOver.minus(leaving);
+    }
+    distribute(handedOver, shares, preference(shares));
     return List.copyOf(destinations.values());
   }
 
-  private void distribute(Ranks ranks, List<Share> shares) {
-    Comparator<Share> preference = preference(shares);
+  private void distribute(Ranks ranks, List<Share> shares, Comparator<Share> preference) {
     Map<Share, Integer> gains = new HashMap<>();
     for (int count = ranks.size(); count > 0; count--) {
       Share next = Collections.min(shares, preference);
@@ -285,16 +323,32 @@ final class Spreader implements Placement {
       return Ranks.none();
     }
     Comparator<Share> preference = preference(shares);
+    Optional<Mixture> mixture = mixture();
+    int jvms = draft.observed.hosts().all().size();
+    int owed = mixture.isEmpty() ? Integer.MAX_VALUE : divideUp(size(), jvms * FIRST_SHARES);
+    // The ranks of an outgoing version have to move anyway.
+    Comparator<Share> donors =
+        Comparator.comparing(
+                (Share share) ->
+                    mixture.isPresent()
+                        && !mixture.get().isIncoming(share.host)
+                        && share.size() > owed)
+            .thenComparing(preference);
     for (int count = 0; count < batch(); count++) {
-      Share from = Collections.max(shares, preference);
+      Share from = Collections.max(shares, donors);
       Share to = Collections.min(shares, preference);
-      if (from.size() - to.size() < 2 || to.kept.intersects(failing) || !hasSettled(to.host)) {
+      if (to.size() >= owed
+          || from.size() - to.size() < 2
+          || to.kept.intersects(failing)
+          || !hasSettled(to.host)) {
         break;
       }
       from.change--;
       to.change++;
     }
-    if (failing.isEmpty() && shares.stream().allMatch(share -> share.change == 0)) {
+    if (mixture.isEmpty()
+        && failing.isEmpty()
+        && shares.stream().allMatch(share -> share.change == 0)) {
       relieve(Collections.max(shares, preference), Collections.min(shares, preference), shares);
     }
     Ranks steady =
@@ -302,8 +356,25 @@ final class Spreader implements Placement {
             .ranks(SlotState::isSteady)
             .minus(keys.lackedByAny(shares.stream().map(share -> share.host).toList()));
     return shares.stream()
-        .map(share -> first(-share.change, share.kept.intersect(steady)))
+        .filter(share -> share.change < 0)
+        .map(share -> surplus(share, share.kept.intersect(steady)))
         .reduce(Ranks.none(), Ranks::union);
+  }
+
+  /**
+   * A JVM with a version gives up its oldest instances, and spares those that an update has moved.
+   */
+  private Ranks surplus(Share share, Ranks movable) {
+    if (share.host.version().isEmpty()) {
+      return first(-share.change, movable);
+    }
+    return Ranks.of(
+        draft.slots().of(movable).stream()
+            .sorted(Comparator.comparingLong(entry -> entry.slot().current().incarnation()))
+            .flatMapToInt(entry -> entry.ranks().stream())
+            .limit(-share.change)
+            .sorted()
+            .toArray());
   }
 
   /**
@@ -336,8 +407,15 @@ final class Spreader implements Placement {
   }
 
   private int batch() {
-    int size = draft.hasKeys() ? draft.desired.wanted().size() : draft.announced.size();
-    return (size + BATCHES - 1) / BATCHES;
+    return divideUp(size(), BATCHES);
+  }
+
+  private int size() {
+    return draft.hasKeys() ? draft.desired.wanted().size() : draft.announced.size();
+  }
+
+  private static int divideUp(int count, int parts) {
+    return (count + parts - 1) / parts;
   }
 
   private Ranks steady(Predicate<Member> where) {

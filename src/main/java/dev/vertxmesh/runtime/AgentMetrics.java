@@ -44,6 +44,11 @@ public interface AgentMetrics extends Shareable {
     return () -> {};
   }
 
+  /** Shows the version of an application's JVM, until the result is run. */
+  default Runnable application(String host, String version) {
+    return () -> {};
+  }
+
   /** Records that an agent has checked its registry entries, and how many it has corrected. */
   default void reconciled(int corrected) {}
 

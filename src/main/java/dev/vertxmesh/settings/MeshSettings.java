@@ -489,6 +489,12 @@ public final class MeshSettings {
               "Name of the application, whose JVMs then have a quorum of their own.",
               "If not set: all such applications in a cluster share one quorum.");
 
+  public static final Setting<String> APPLICATION_VERSION =
+      declare("mesh.application.version", SettingType.line("a version", 256, "1.4.2"), "")
+          .means(
+              "Version of the application in this JVM: any text, such as a commit.",
+              "If not set: a rolling update also moves verticles to JVMs that are about to leave.");
+
   public static final Setting<Duration> QUORUM_TIMEOUT =
       declare("mesh.quorum.timeout", duration(), "15s")
           .means(

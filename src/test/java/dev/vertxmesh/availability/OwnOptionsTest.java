@@ -7,10 +7,12 @@ import dev.vertxmesh.ActorMesh;
 import dev.vertxmesh.Mesh;
 import dev.vertxmesh.MeshOptions;
 import dev.vertxmesh.application.FirstOptions;
+import dev.vertxmesh.arbiter.Arbiter;
 import dev.vertxmesh.availability.WithoutClusterTest.Counter;
 import dev.vertxmesh.protocol.LogLines;
 import io.micrometer.core.instrument.MeterRegistry;
 import io.micrometer.core.instrument.Metrics;
+import io.micrometer.core.instrument.search.Search;
 import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
 import io.vertx.core.Future;
 import io.vertx.core.Vertx;
@@ -55,6 +57,21 @@ class OwnOptionsTest {
     Metrics.addRegistry(registry);
 
     checkMetrics();
+  }
+
+  @Test
+  void metricsShowTheVersionUntilTheJvmLeaves() {
+    vertx = Vertx.vertx();
+    Metrics.addRegistry(registry);
+    MeshOptions options = new MeshOptions().arbiter(Arbiter.alone()).nodeName("a").version("f00d");
+    Mesh mesh = Mesh.create(vertx, options);
+    await(mesh.singleton("billing", Counter::new));
+    Search version = registry.find("vertx.mesh.application.version");
+
+    assertThat(version.tags("host", "a", "version", "f00d").gauge().value()).isEqualTo(1);
+
+    await(mesh.leave());
+    assertThat(version.gauges()).isEmpty();
   }
 
   private void checkMetrics() {

@@ -73,7 +73,8 @@ class MeshRouterTest {
           "/meshes/billing/restart");
 
   private final Vertx vertx = Vertx.vertx();
-  private final Mesh mesh = Mesh.create(vertx, new MeshOptions().arbiter(Arbiter.alone()));
+  private final Mesh mesh =
+      Mesh.create(vertx, new MeshOptions().arbiter(Arbiter.alone()).version("f00d"));
   private final Router router = Router.router(vertx);
   private final HttpClient client = HttpClient.newHttpClient();
   private final AtomicInteger starts = new AtomicInteger();
@@ -148,6 +149,16 @@ class MeshRouterTest {
             .filter(call -> call.getString("name").equals(name))
             .findFirst()
             .orElseThrow();
+  }
+
+  @Test
+  void pageShowsTheVersionOfTheJvm() {
+    mount(ACTIONS);
+    declare();
+
+    JsonObject page = new JsonObject(get(API + "/application").body());
+
+    assertThat(page.getJsonArray("jvms").getJsonObject(0).getString("version")).isEqualTo("f00d");
   }
 
   @Test

@@ -67,6 +67,7 @@ class MeshMetricsTest {
     meters.mesh("scores", true);
     meters.host("alpha", 64, 2, () -> true, MeshMetricsTest::oneWorker);
 
+    meters.application("shop-1", "1.4.2");
     meters.job("purge", () -> 0);
     meters.calls(vertx, "billing").record("Billing.book", AgentMetrics.CallOutcome.SUCCEEDED, 1);
     meters.mesh("devices", true).keys(1, List.of("pump"), false);
@@ -312,6 +313,7 @@ class MeshMetricsTest {
             "outcome",
             "method",
             "key",
+            "version",
             "le");
     assertThat(Label.values()).extracting(Label::text).allMatch(allowed::contains);
     assertThat(scrape().series())

@@ -61,6 +61,12 @@ final class Application {
   /** What {@code MeshOptions.application} sets; empty for an unnamed one. */
   String name = "";
 
+  /** What {@code MeshOptions.version} sets in the JVMs that start from now on; empty for none. */
+  String versionName = "";
+
+  /** The names from which {@link #changeVersion} picks. */
+  List<String> versionNames = List.of();
+
   /** Whether the JVMs that start from now on use the arbiter. */
   boolean hasArbiter;
 
@@ -159,6 +165,9 @@ final class Application {
     if (!name.isEmpty()) {
       own.put(MeshSettings.APPLICATION.name(), name);
     }
+    if (!versionName.isEmpty()) {
+      own.put(MeshSettings.APPLICATION_VERSION.name(), versionName);
+    }
     if (initialNodes > 1) {
       own.put(MeshSettings.QUORUM_INITIAL_HOSTS.name(), String.valueOf(initialNodes));
     }
@@ -188,6 +197,10 @@ final class Application {
   /** The JVMs that are up, without the standbys of an application that has no cluster. */
   List<ApplicationJvm> active() {
     return up().stream().filter(jvm -> isClustered || jvm.tenure() > 0).toList();
+  }
+
+  boolean hasMixedVersions() {
+    return up().stream().map(ApplicationJvm::versionName).distinct().count() > 1;
   }
 
   /** Whether any of its JVMs has run without an arbiter. */
@@ -224,7 +237,8 @@ final class Application {
 
   ApplicationJvm launch(String pod) {
     String node = pod + "-" + jvms.size();
-    world.history.step("start " + node + " with " + version);
+    world.history.step(
+        "start " + node + " with " + version + (versionName.isEmpty() ? "" : " as " + versionName));
     editList(names -> names.add(pod));
     ApplicationJvm jvm = new ApplicationJvm(this, pod, node, version);
     jvms.add(jvm);
@@ -261,6 +275,9 @@ final class Application {
   void changeVersion(Dice dice) {
     version.put(feeds, dice.pick(List.of(2, 5, 9)));
     version.compute(prefix + "extra", (mesh, before) -> dice.chance(0.3) ? 1 : null);
+    if (!versionNames.isEmpty()) {
+      versionName = dice.pick(versionNames);
+    }
   }
 
   /** Lets the workloads take a step, and a little time pass. */

@@ -35,6 +35,9 @@ final class ApplicationCheck {
   static final Duration STEP = Duration.ofMillis(250);
   private static final Duration CONVERGENCE_LIMIT = Duration.ofMinutes(5);
 
+  /** For how long different versions keep the shares uneven. */
+  static final Duration MIXTURE = Duration.ofMinutes(10);
+
   /** Longer than a polling round. */
   private static final Duration REST = Duration.ofSeconds(11);
 
@@ -85,6 +88,9 @@ final class ApplicationCheck {
   private final Set<OfferedActor> forked = new HashSet<>();
 
   private final Map<Token, Sent> sent = new HashMap<>();
+
+  /** The JVMs whose mixture of versions has lasted for long enough to be balanced. */
+  private List<ApplicationJvm> lastingMixture = List.of();
 
   private boolean graceful;
   private int starts;
@@ -461,6 +467,11 @@ final class ApplicationCheck {
         Invariant.CONVERGENCE,
         "the ranks do not match the offers",
         () -> meshes().allMatch(this::matchesOffers));
+    if (application.hasMixedVersions() && !lastingMixture.containsAll(application.up())) {
+      world.coverage.reach(Danger.LASTING_MIXTURE);
+      lastingMixture = application.up();
+      world.run(MIXTURE);
+    }
     await(
         Invariant.AT_REST,
         "the ranks are spread unevenly",

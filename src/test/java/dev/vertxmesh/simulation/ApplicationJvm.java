@@ -267,6 +267,10 @@ final class ApplicationJvm implements SimulatedControllers.Environment {
     return jvm.isAlive() && !leaving;
   }
 
+  String versionName() {
+    return settings.get(MeshSettings.APPLICATION_VERSION);
+  }
+
   boolean hasArbiter() {
     return session.isPresent();
   }

@@ -29,7 +29,8 @@ final class ApplicationRuns {
     APART,
     INITIAL_NODES,
     LAGGING_LIST,
-    MANY_NAMES;
+    MANY_NAMES,
+    VERSIONS;
 
     static Kind of(long seed) {
       return switch (Math.floorMod(-seed, 25)) {
@@ -43,6 +44,7 @@ final class ApplicationRuns {
         case 20, 21 -> INITIAL_NODES;
         case 22, 23 -> LAGGING_LIST;
         case 24 -> MANY_NAMES;
+        case 18, 19 -> VERSIONS;
         default -> ARBITER;
       };
     }
@@ -116,6 +118,7 @@ final class ApplicationRuns {
       case INITIAL_NODES -> runApart(dice.pick(List.of(2, 2, 3)));
       case LAGGING_LIST -> runWithLaggingList();
       case MANY_NAMES -> runManyNames();
+      case VERSIONS -> runWithVersions();
       default -> runAlone(0.2, this::anyFault);
     }
     asks.askFromAll();
@@ -159,6 +162,26 @@ final class ApplicationRuns {
     application.nextNames(dice.random.nextInt(1, 3)).forEach(application::launch);
     world.run(dice.between(0, 15_000));
     world.faults.partition(old, Network.Block.DROP, dice.between(20_000, 150_000));
+  }
+
+  /** The few names recur, as in a rollback, and some JVMs have no version, as in release 0.9. */
+  private void runWithVersions() {
+    if (dice.chance(0.4)) {
+      world.history.step("with an arbiter");
+      application.name = "shop";
+      application.hasArbiter = true;
+    }
+    application.versionNames = List.of("", "a", "b", "c");
+    application.changeVersion(dice);
+    Runnable update =
+        () -> {
+          application.changeVersion(dice);
+          application.launch();
+        };
+    either(
+        0.3,
+        new GracefulChanges(application, dice)::updateVersion,
+        () -> runAlone(0.3, () -> either(0.3, update, this::anyFault)));
   }
 
   /** The first JVM has all controllers, and leaves as the faults begin. */

@@ -20,6 +20,7 @@ enum Danger {
   ASK_WITHOUT_CONTROLLER(Seeds.APPLICATIONS, "an ask turns to the replica of its JVM"),
   LATE_MERGE(Seeds.APPLICATIONS, "the members are still split when the faults have ceased"),
   ARBITER_FAILS_OVER(Seeds.APPLICATIONS, "the arbiter's replica is promoted"),
+  LASTING_MIXTURE(Seeds.APPLICATIONS, "JVMs of different versions run for ten minutes"),
 
   OUTDATED_DISK(Seeds.HOSTS, "a host starts from an outdated disk"),
   EXIT_IN_PARTITION(Seeds.HOSTS, "a host of the majority exits during a partition"),

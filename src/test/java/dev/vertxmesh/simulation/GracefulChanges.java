@@ -4,6 +4,8 @@ import dev.vertxmesh.simulation.Violation.Invariant;
 import io.vertx.core.Future;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
+import java.util.stream.Collectors;
 
 /** Scales, replaces and drains the JVMs of an application at random, which must lose nothing. */
 final class GracefulChanges {
@@ -38,6 +40,35 @@ final class GracefulChanges {
     if (dice.chance(0.2)) {
       stopAndRevive();
     }
+  }
+
+  /** Replaces all JVMs in any order, with one or several more at a time. */
+  void updateVersion() {
+    application.start(dice.random.nextInt(1, 6));
+    check.awaitConvergence();
+    check.awaitBalance();
+    check.expectGraceful();
+    int before = check.instances(application.feeds).size();
+    List<ApplicationJvm> old = dice.shuffled(application.up());
+    int surge = dice.random.nextInt(1, old.size() + 1);
+    application.versionName = "next";
+    application.start(surge);
+    for (int index = 0; index < old.size(); index++) {
+      world.run(dice.between(0, 30_000));
+      application.pause(dice);
+      world.await(application.shutDown(old.get(index)));
+      application.start(index + surge < old.size() ? 1 : 0);
+    }
+    check.awaitConvergence();
+    Map<Integer, Long> starts =
+        check.instances(application.feeds).stream()
+            .skip(before)
+            .collect(Collectors.groupingBy(actor -> actor.rank, Collectors.counting()));
+    if (starts.values().stream().anyMatch(count -> count > 2)) {
+      throw new Violation(Invariant.GRACEFUL, "an update starts a rank more than twice", starts);
+    }
+    check.awaitBalance();
+    check.requireRest();
   }
 
   private void scaleDown() {

@@ -101,7 +101,9 @@ final class Offers {
       return false;
     }
     known.put(offer.node(), new Known(offer, mesh.now() - offer.age().toMillis()));
-    return before == null || !before.offer().terms().equals(offer.terms());
+    return before == null
+        || !before.offer().terms().equals(offer.terms())
+        || !before.offer().version().equals(offer.version());
   }
 
   /**
@@ -139,7 +141,9 @@ final class Offers {
         tenure > 0,
         offer.terms().drained(),
         !census.isAvoided(offer.node()),
-        Optional.of(one.since()));
+        Optional.of(one.since()),
+        Long.MAX_VALUE,
+        offer.version().orElse(""));
   }
 
   /**

@@ -7,6 +7,7 @@ import dev.vertxmesh.protocol.Share;
 import dev.vertxmesh.reconciler.Assignments.Exclusion;
 import dev.vertxmesh.reconciler.Change.Reason;
 import dev.vertxmesh.reconciler.Group;
+import dev.vertxmesh.reconciler.Mixture;
 import dev.vertxmesh.reconciler.Observed.Host;
 import dev.vertxmesh.reconciler.SlotState;
 import java.util.HashMap;
@@ -155,9 +156,11 @@ final class Shares {
         && (slot.candidate().isEmpty() || nodeOf(slot).equals(node));
   }
 
+  /** While versions differ, any rank is enough. */
   private boolean isOwedRanks(Host host, int own) {
     return mesh.policy().rebalances()
         && !host.drained()
+        && (own == 0 || Mixture.of(hosts.get()).filter(one -> mesh.now() < one.until()).isEmpty())
         && hosts.get().stream()
             .anyMatch(
                 other -> ranksOn(other.member().node(), SlotState::isSteady).size() > own + 1);

@@ -79,7 +79,7 @@ function jvms(application) {
   `;
 }
 
-function jvmCard({ jvm, pid, role, reason, arbiter, network, runs, level }) {
+function jvmCard({ jvm, pid, version, role, reason, arbiter, network, runs, level }) {
   return html`
     <article class="card ${level}" data-jvm=${jvm}>
       <header>
@@ -88,6 +88,7 @@ function jvmCard({ jvm, pid, role, reason, arbiter, network, runs, level }) {
         <span class="extent"><small>${pid ? `pid ${pid}` : ""}</small></span>
       </header>
       ${role === "chosen" ? html`<p class="quiet">The arbiter has chosen it. What it runs is unknown here: open its own page.</p>` : nothing}
+      ${version ? html`<p class="quiet version">version ${version}</p>` : nothing}
       ${reason ? html`<p class="quiet">${reason}</p>` : nothing}
       ${(network ?? []).map((problem) => html`<p class="arbiter failure">${sign("failure")}${problem}</p>`)}
       ${arbiter
