@@ -1,6 +1,5 @@
 package dev.vertxmesh.application;
 
-import dev.vertxmesh.compat.Releases;
 import dev.vertxmesh.model.Ranks;
 import dev.vertxmesh.protocol.Action;
 import dev.vertxmesh.protocol.Addresses;
@@ -282,18 +281,21 @@ final class OfferedMesh {
   private Future<Offer.Receipt> announce() {
     Offer current = offer.get();
     acknowledged = Optional.empty();
-    return send(current).onSuccess(done -> acknowledged = Optional.of(current.terms()));
+    String version = current.version().orElse("");
+    return send(current.withoutVersion())
+        .compose(
+            receipt ->
+                receipt.version().orElse(version).equals(version)
+                    ? Future.succeededFuture(receipt)
+                    : send(offer.get()))
+        .onSuccess(done -> acknowledged = Optional.of(current.terms()));
   }
 
   private Future<Offer.Receipt> send(Offer current) {
     return ports
         .transport()
-        .ask(Addresses.controller(spec.mesh()), Action.OFFER, current, Offer.Receipt.class, TIMEOUT)
-        .recover(
-            failure ->
-                current.version().isPresent() && Releases.isTooNew(failure)
-                    ? send(current.withoutVersion())
-                    : Future.failedFuture(failure));
+        .ask(
+            Addresses.controller(spec.mesh()), Action.OFFER, current, Offer.Receipt.class, TIMEOUT);
   }
 
   private Future<Void> ensureExists(Optional<MeshRecord> listed) {

@@ -53,9 +53,12 @@ public record Offer(
    *
    * @param vacant true if the JVM has no rank and gets none, so that it need not ask for a move;
    *     absent up to release 0.7
+   * @param version the version that the controller knows of the JVM, or ""; absent up to release
+   *     0.9, whose controllers refuse an offer that has one
    */
-  public record Receipt(boolean accepted, Optional<Boolean> vacant) {
+  public record Receipt(boolean accepted, Optional<Boolean> vacant, Optional<String> version) {
     public Receipt {
+      version = Checks.orElse(version, Optional.empty());
       vacant = Checks.orElse(vacant, Optional.empty());
     }
   }
@@ -77,7 +80,7 @@ public record Offer(
         host, node, proc, sequence, age, terms, Optional.empty(), Optional.empty(), version);
   }
 
-  /** Leaves out the version, for which a controller of 0.9 refuses it. */
+  /** Leaves out the version, which is sent only if a {@link Receipt} lacks it. */
   public Offer withoutVersion() {
     return new Offer(
         host, node, proc, sequence, age, terms, application, arbiter, Optional.empty());

@@ -36,9 +36,6 @@ final class Spreader implements Placement {
   /** A batch is one in this many ranks of the mesh, rounded up. */
   private static final int BATCHES = 8;
 
-  /** In a mixture, the first share of a JVM is one in this many ranks of its even share. */
-  private static final int FIRST_SHARES = 32;
-
   /** How long a JVM must have offered the mesh before serving ranks are rebalanced to it. */
   private static final long SETTLE_TIME = 3_000;
 
@@ -118,7 +115,8 @@ final class Spreader implements Placement {
   }
 
   private Optional<Mixture> mixture() {
-    return Mixture.of(draft.observed.hosts().all()).filter(found -> !draft.isDue(found.until()));
+    return Mixture.of(draft.observed.hosts().all(), size())
+        .filter(found -> !draft.isDue(found.until()));
   }
 
   private static int toleratedLoad(Stream<Share> shares) {
@@ -324,19 +322,12 @@ final class Spreader implements Placement {
     }
     Comparator<Share> preference = preference(shares);
     Optional<Mixture> mixture = mixture();
-    int jvms = draft.observed.hosts().all().size();
-    int owed = mixture.isEmpty() ? Integer.MAX_VALUE : divideUp(size(), jvms * FIRST_SHARES);
-    // The ranks of an outgoing version have to move anyway.
-    Comparator<Share> donors =
-        Comparator.comparing(
-                (Share share) ->
-                    mixture.isPresent()
-                        && !mixture.get().isIncoming(share.host)
-                        && share.size() > owed)
-            .thenComparing(preference);
+    Predicate<Share> gives =
+        share -> mixture.isEmpty() || mixture.get().canSpare(share.host, share.size());
+    int owed = mixture.map(Mixture::firstShare).orElse(Integer.MAX_VALUE);
     for (int count = 0; count < batch(); count++) {
-      Share from = Collections.max(shares, donors);
       Share to = Collections.min(shares, preference);
+      Share from = shares.stream().filter(gives).max(preference).orElse(to);
       if (to.size() >= owed
           || from.size() - to.size() < 2
           || to.kept.intersects(failing)

@@ -4,7 +4,7 @@ import static dev.vertxmesh.simulation.Application.BILLING;
 import static dev.vertxmesh.simulation.Application.FEEDS;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.vertxmesh.protocol.ErrorCode;
+import dev.vertxmesh.protocol.Action;
 import dev.vertxmesh.protocol.Offer;
 import dev.vertxmesh.simulation.Violation.Invariant;
 import java.time.Duration;
@@ -12,6 +12,8 @@ import java.util.HashMap;
 import java.util.IntSummaryStatistics;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
+import java.util.function.Predicate;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
@@ -245,21 +247,33 @@ class VersionScenariosTest extends Scenario {
   }
 
   @Test
-  void controllerOfAnEarlierReleaseGetsTheOfferWithoutItsVersion() {
-    new Requests(world.network)
-        .refuse(
-            request -> request.body() instanceof Offer offer && offer.version().isPresent(),
-            ErrorCode.BAD_REQUEST,
-            "field 'version' is not known; known here: host");
+  void controllerLearnsTheVersionAlthoughItsQueriesAreLost() {
     start("");
-    ApplicationJvm updated = add(1).get(0);
+    new Requests(world.network).drop(Requests.withAction(Action.GET_OFFER));
+    ApplicationJvm canary = add(1).get(0);
+    world.run(Duration.ofMinutes(1));
 
-    remove(updated);
+    assertThat(keysOn(canary)).isEqualTo(FIRST_SHARE);
+  }
 
-    assertThat(check.instances(devices.mesh))
-        .filteredOn(one -> one.owner == updated)
+  /** Such a controller would refuse the offer, and log a warning. */
+  @Test
+  void controllerOfAnEarlierReleaseIsSentNoVersion() {
+    start("");
+    Requests requests = new Requests(world.network);
+    Predicate<Network.Request> offers = Requests.withAction(Action.OFFER);
+    requests.answer(
+        offers,
+        request ->
+            request
+                .handle()
+                .map(Offer.Receipt.class::cast)
+                .map(receipt -> new Offer.Receipt(true, receipt.vacant(), Optional.empty())));
+
+    remove(add(1).get(0));
+
+    assertThat(requests.received(offers, Offer.class))
         .isNotEmpty()
-        .allMatch(OfferedActor::wasMoved);
-    awaitEvenShares();
+        .allMatch(offer -> offer.version().isEmpty());
   }
 }

@@ -127,7 +127,8 @@ final class OfferObserver implements MemberObserver {
     offers.onOffer(offer);
     boolean vacant =
         offer.terms().tenure() == 0 && mesh.isStored() && ranksOn(offer.host()).isEmpty();
-    Offer.Receipt receipt = new Offer.Receipt(true, Optional.of(vacant));
+    Offer.Receipt receipt =
+        new Offer.Receipt(true, Optional.of(vacant), Optional.of(offers.versionOf(offer.node())));
     return offer.terms().type().isEmpty() && mesh.desired().terminating()
         ? lifecycle.ended().map(receipt)
         : Future.succeededFuture(receipt);

@@ -39,8 +39,12 @@ final class Offers {
   private final Map<String, Future<?>> queries = new HashMap<>();
   private boolean surveyed;
 
-  /** An offer, and when it was first made by the clock of the mesh. */
-  private record Known(Offer offer, long since) {}
+  /**
+   * An offer, and when it was first made by the clock of the mesh.
+   *
+   * @param version that of its JVM, which not every offer repeats
+   */
+  private record Known(Offer offer, long since, String version) {}
 
   Offers(MeshView mesh, Runnable onChange) {
     this.mesh = mesh;
@@ -100,10 +104,15 @@ final class Offers {
     if (before != null && before.offer().sequence() >= offer.sequence()) {
       return false;
     }
-    known.put(offer.node(), new Known(offer, mesh.now() - offer.age().toMillis()));
+    String version = offer.version().orElse(versionOf(offer.node()));
+    known.put(offer.node(), new Known(offer, mesh.now() - offer.age().toMillis(), version));
     return before == null
         || !before.offer().terms().equals(offer.terms())
-        || !before.offer().version().equals(offer.version());
+        || !before.version().equals(version);
+  }
+
+  String versionOf(String node) {
+    return known.containsKey(node) ? known.get(node).version() : "";
   }
 
   /**
@@ -143,7 +152,7 @@ final class Offers {
         !census.isAvoided(offer.node()),
         Optional.of(one.since()),
         Long.MAX_VALUE,
-        offer.version().orElse(""));
+        one.version());
   }
 
   /**

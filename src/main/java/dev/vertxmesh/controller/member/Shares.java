@@ -156,14 +156,18 @@ final class Shares {
         && (slot.candidate().isEmpty() || nodeOf(slot).equals(node));
   }
 
-  /** While versions differ, any rank is enough. */
   private boolean isOwedRanks(Host host, int own) {
-    return mesh.policy().rebalances()
-        && !host.drained()
-        && (own == 0 || Mixture.of(hosts.get()).filter(one -> mesh.now() < one.until()).isEmpty())
-        && hosts.get().stream()
-            .anyMatch(
-                other -> ranksOn(other.member().node(), SlotState::isSteady).size() > own + 1);
+    List<Host> jvms = hosts.get();
+    Optional<Mixture> mixture =
+        Mixture.of(jvms, mesh.desired().wanted().size()).filter(one -> mesh.now() < one.until());
+    Predicate<Host> owes =
+        other -> {
+          int steady = ranksOn(other.member().node(), SlotState::isSteady).size();
+          return mixture.isEmpty()
+              ? steady > own + 1
+              : own < mixture.get().firstShare() && mixture.get().canSpare(other, steady);
+        };
+    return mesh.policy().rebalances() && !host.drained() && jvms.stream().anyMatch(owes);
   }
 
   /** Why the reconciler avoids this JVM. */
