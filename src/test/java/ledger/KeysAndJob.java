@@ -26,12 +26,15 @@ import ledger.Entry.Kind;
 
 /**
  * Runs a verticle for each key of the file {@code table}, asks the first keys, and has a job every
- * 2 s.
+ * 2 s. The property {@code ledger.singletons} adds singletons, and {@code ledger.fault} lets each
+ * start of a verticle {@code fail} or {@code crash} the JVM.
  */
 public final class KeysAndJob {
 
   /** The keys {@code k0} to {@code k7} are asked, whether they exist or not. */
   private static final int ASKED_KEYS = 8;
+
+  private static final String FAULT = System.getProperty("ledger.fault", "");
 
   private final Vertx vertx = PlainVertx.join();
   private final Ledger ledger;
@@ -44,9 +47,16 @@ public final class KeysAndJob {
         new MeshOptions().application("shop").set("mesh.host.name", ledger.node());
     Optional.ofNullable(System.getProperty("ledger.arbiter"))
         .ifPresent(uri -> options.arbiter(new SqlArbiter(PgConnectOptions.fromUri(uri))));
+    String version = System.getProperty("ledger.version", "");
+    if (!version.isEmpty()) {
+      options.version(version);
+    }
     mesh = Mesh.create(vertx, options);
     devices = mesh.perKey("devices", this::readTable, Device::new).await();
     mesh.schedule("purge", Duration.ofSeconds(2), this::work).await();
+    IntStream.range(0, Integer.getInteger("ledger.singletons", 0))
+        .mapToObj(index -> "s" + index)
+        .forEach(name -> mesh.singleton(name, () -> new Device(name)).await());
   }
 
   /** Executes the commands on its input, and halts the JVM when that is closed. */
@@ -133,8 +143,11 @@ public final class KeysAndJob {
 
     @Override
     public Future<?> start() {
-      String value = config().getString("value");
-      if (value.equals("broken")) {
+      String value = config().getString("value", "");
+      if (FAULT.equals("crash")) {
+        Runtime.getRuntime().halt(1);
+      }
+      if (value.equals("broken") || FAULT.equals("fail")) {
         return Future.failedFuture("no route to the device");
       }
       write(Kind.STARTED, value);

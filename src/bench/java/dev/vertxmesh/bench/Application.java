@@ -79,13 +79,18 @@ final class Application implements AutoCloseable {
       throws IOException {
     this.directory = Files.createDirectories(directory);
     this.program = program;
-    this.jvmOptions = jvmOptions;
+    this.jvmOptions = new ArrayList<>(jvmOptions);
     this.environment = environment;
   }
 
   /** The running JVMs, oldest first. */
   List<Peer> jvms() {
     return List.copyOf(jvms);
+  }
+
+  /** Sets a system property of the JVMs that start from now on. */
+  void set(String property, Object value) {
+    jvmOptions.add("-D" + property + "=" + value);
   }
 
   /** Starts one more JVM, and waits until its program has started. */

@@ -62,6 +62,7 @@ public final class Bench {
           new PerKeyJob(),
           new OutageJob(),
           new KeyRestartJob(),
+          new VersionsJob(),
           new ScaleJob(),
           new NamesJob(),
           new TomcatJob(),

@@ -178,7 +178,13 @@ enum Goal {
   /** Each step in the life of 1,000,000 actors: over that of 100,000. */
   J40_GROWTH(Target.ratioAtMost(12)),
   /** Healthy procs that are called unreachable meanwhile. */
-  J40_UNREACHABLE(Target.valueAtMost(0));
+  J40_UNREACHABLE(Target.valueAtMost(0)),
+  /** The starts of a key in a rolling update, or in half of one and its rollback: the mean. */
+  J41_MEAN(Target.valueAtMost(1.1)),
+  /** The most starts of any key. */
+  J41_MOST(Target.valueAtMost(2)),
+  /** The starts of all keys: over those of Pekko's entities. */
+  J41_PEKKO(Target.ratioAtMost(1));
 
   private final Target.Kind kind;
   private final Target.Basis basis;

@@ -2,6 +2,7 @@ package dev.vertxmesh.bench;
 
 import io.vertx.core.Future;
 import io.vertx.core.json.JsonObject;
+import java.util.HashMap;
 import java.util.Map;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
@@ -19,7 +20,14 @@ final class ManyKeys {
   /** Answers {@code running}, and the {@link System#nanoTime} of the {@code latest} start. */
   static final String LEDGER = "keys-ledger";
 
-  private volatile int count;
+  /** Answers how often each key has started in this JVM. */
+  static final String STARTS = "keys-starts";
+
+  /** The system property with the count that a JVM has from its start. */
+  static final String COUNT = "bench.keys";
+
+  private final Map<String, Integer> starts = new HashMap<>();
+  private volatile int count = Integer.getInteger(COUNT, 0);
   private int running;
   private long latest = Long.MIN_VALUE;
 
@@ -39,13 +47,18 @@ final class ManyKeys {
             .collect(Collectors.toMap(key -> key, key -> JsonObject.of("name", key, "port", 502))));
   }
 
-  synchronized void onStart() {
+  synchronized void onStart(String key) {
+    starts.merge(key, 1, Integer::sum);
     running++;
     latest = System.nanoTime();
   }
 
   synchronized void onStop() {
     running--;
+  }
+
+  synchronized Future<JsonObject> starts() {
+    return Future.succeededFuture(new JsonObject(new HashMap<String, Object>(starts)));
   }
 
   synchronized Future<JsonObject> ledger() {

@@ -70,7 +70,10 @@ public final class PekkoApplicationMain {
     } else {
       sharding = ClusterSharding.get(system);
       sharding.init(
-          Entity.of(FEEDS, entity -> program == Program.PEKKO_REMEMBERED ? device() : echo()));
+          Entity.of(
+              FEEDS,
+              entity ->
+                  program == Program.PEKKO_REMEMBERED ? device(entity.getEntityId()) : echo()));
     }
   }
 
@@ -99,10 +102,10 @@ public final class PekkoApplicationMain {
     Runtime.getRuntime().halt(0);
   }
 
-  private Behavior<PekkoMessage> device() {
+  private Behavior<PekkoMessage> device(String key) {
     return Behaviors.setup(
         context -> {
-          manyKeys.onStart();
+          manyKeys.onStart(key);
           return Behaviors.receive(PekkoMessage.class)
               .onAnyMessage(any -> Behaviors.same())
               .onSignal(
@@ -150,6 +153,7 @@ public final class PekkoApplicationMain {
         yield Future.succeededFuture(Application.NOTHING);
       }
       case ManyKeys.LEDGER -> manyKeys.ledger();
+      case ManyKeys.STARTS -> manyKeys.starts();
       case TELL_KEYS -> load(args, false);
       case GapProbe.START -> {
         probe = new GapProbe(() -> askForPid(singleton, GapProbe.TIMEOUT));

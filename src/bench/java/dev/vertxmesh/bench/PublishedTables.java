@@ -149,6 +149,11 @@ final class PublishedTables {
       case "adoption" -> comparison("`mesh.deployVerticle`", "`vertx.deployVerticle`", ADOPTION);
       case "overhead" -> comparison("vertx-mesh", "plain Vert.x", OVERHEAD);
       case "per-key" -> comparison("vertx-mesh", "Pekko", PER_KEY);
+      case "versions" ->
+          comparison(
+              "vertx-mesh",
+              "Pekko",
+              VersionsJob.metrics().map(metric -> new Row(metric, name, metric)).toList());
       case "outage" -> outage();
       case "key-restart" -> comparison("20,000 keys", "10 keys", KEY_RESTART);
       case "scale" -> comparison("1,000,000 actors", "100,000 actors", SCALE);

@@ -36,6 +36,9 @@ public final class VertxApplicationMain {
   /** Runs a full garbage collection. */
   static final String COLLECT = "collect";
 
+  /** Answers {@code ready}: whether the local readiness check passes. */
+  static final String READY = "ready";
+
   private static final String LOOPBACK = "127.0.0.1";
   private static final String ADDRESS = "echo";
   private static final int FEEDS = 12;
@@ -114,7 +117,7 @@ public final class VertxApplicationMain {
               .compose(spread -> typedCalls.start(Mesh.create(vertx)));
       case PER_KEY ->
           Mesh.create(vertx)
-              .perKey("devices", manyKeys::read, key -> new Device())
+              .perKey("devices", manyKeys::read, Device::new)
               .map(mesh -> devices = mesh);
       case THREE_CALLS -> {
         Mesh mesh = Mesh.create(vertx);
@@ -170,6 +173,11 @@ public final class VertxApplicationMain {
       case ManyKeys.DEFINE -> manyKeys.define(args);
       case ManyKeys.START -> devices.refresh().map(Application.NOTHING);
       case ManyKeys.LEDGER -> manyKeys.ledger();
+      case ManyKeys.STARTS -> manyKeys.starts();
+      case READY ->
+          Future.future(Mesh.create(vertx).localReadiness())
+              .transform(
+                  check -> Future.succeededFuture(JsonObject.of("ready", check.succeeded())));
       case COLLECT -> {
         System.gc();
         yield Future.succeededFuture(Application.NOTHING);
@@ -207,9 +215,15 @@ public final class VertxApplicationMain {
   }
 
   private final class Device extends Actor {
+    private final String key;
+
+    Device(String key) {
+      this.key = key;
+    }
+
     @Override
     public Future<?> start() {
-      return super.start().onSuccess(started -> manyKeys.onStart());
+      return super.start().onSuccess(started -> manyKeys.onStart(key));
     }
 
     @Override

@@ -132,14 +132,14 @@ class FrontEndIT {
   @Tag("full")
   @ParameterizedTest(name = "with an arbiter: {0}")
   @ValueSource(booleans = {false, true})
-  void backEndMayRunThePreviousRelease(boolean arbiter) throws IOException {
-    Release previous = Release.previous();
+  void backEndMayRunAnEarlierRelease(boolean arbiter) throws IOException {
+    Release earlier = Release.earlier();
     createFleet("front-end-upgrade", arbiter);
     Node front = startFrontEnd("front");
-    Node old = startBackEnd("old", previous);
+    Node old = startBackEnd("old", earlier);
     awaitAnswers(front);
     assertThat(fleet.audit.since(0, old, "declare", Kind.DONE).get(0).text())
-        .endsWith(previous.jar().toString());
+        .endsWith(earlier.jar().toString());
     assertThat(execute(front, "call devices k9")).startsWith("REFUSED 404 unprocessed");
     withdrawAndDeclare(old, front);
 

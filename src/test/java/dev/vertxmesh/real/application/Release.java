@@ -22,17 +22,28 @@ record Release(String name, Path jar, String classPath) {
   /** The commit of the latest release. Change it after each release. */
   private static final String PREVIOUS = "7d65f943";
 
+  private static final String RELEASE_0_8 = "943a3752";
+
   static Release current() {
     return new Release(
         "current", Path.of(URI.create(Counter.library())), System.getProperty("java.class.path"));
   }
 
-  /** Builds the previous release from the history of this repository, unless that is done. */
   static Release previous() throws IOException {
-    Path home = Path.of("target", "release-" + PREVIOUS).toAbsolutePath();
+    return build("previous", PREVIOUS);
+  }
+
+  /** Release 0.8, which has no second record, holds no plain message, and has no proxy by name. */
+  static Release earlier() throws IOException {
+    return build("earlier", RELEASE_0_8);
+  }
+
+  /** Builds a release from the history of this repository, unless that is done. */
+  private static Release build(String name, String commit) throws IOException {
+    Path home = Path.of("target", "release-" + commit).toAbsolutePath();
     if (!Files.exists(home.resolve("pom.xml"))) {
       Path sources = Files.createDirectories(home).resolve("sources.tar");
-      run(home, "git", "archive", "--output=" + sources, PREVIOUS);
+      run(home, "git", "archive", "--output=" + sources, commit);
       run(home, "tar", "-xf", sources.toString(), "-C", home.toString());
     }
     // The launcher builds the jar if it is missing.
@@ -44,8 +55,7 @@ record Release(String name, Path jar, String classPath) {
     Stream<String> ofTests =
         Stream.of(current.classPath.split(File.pathSeparator))
             .filter(entry -> !Path.of(entry).equals(current.jar));
-    return new Release(
-        "previous", jar, Stream.concat(own, ofTests).collect(joining(File.pathSeparator)));
+    return new Release(name, jar, Stream.concat(own, ofTests).collect(joining(File.pathSeparator)));
   }
 
   private static void run(Path home, String... command) throws IOException {

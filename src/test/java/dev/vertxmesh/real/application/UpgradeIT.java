@@ -71,19 +71,20 @@ class UpgradeIT {
     fleet.assertNothingLost();
   }
 
-  /** A JVM or a controller of the previous release holds no message, and fails it as it did. */
+  /** A JVM or a controller of release 0.8 holds no message, and fails it as it did. */
   @ParameterizedTest(name = "with an arbiter: {0}")
   @ValueSource(booleans = {false, true})
   void plainRequestsAreAnsweredOrRefusedOnce(boolean arbiter) throws IOException {
+    Release earlier = Release.earlier();
     fleet = new Fleet("upgrade-plain", 7, 0);
     if (arbiter) {
       fleet.withArbiter();
     }
     PlainTraffic traffic = new PlainTraffic(fleet);
-    traffic.begin(previous, previous);
+    traffic.begin(earlier, earlier);
     int begin = fleet.audit.mark();
 
-    for (Release release : List.of(CURRENT, previous)) {
+    for (Release release : List.of(CURRENT, earlier)) {
       for (Node old : fleet.nodes()) {
         traffic.start(release);
         fleet.terminate(List.of(old));
@@ -100,9 +101,10 @@ class UpgradeIT {
   @ParameterizedTest(name = "in a cluster: {0}")
   @ValueSource(booleans = {false, true})
   void claimsAndPausesSurviveInBothDirections(boolean clustered) throws IOException {
+    Release earlier = Release.earlier();
     fleet = new Fleet("upgrade-jobs", 5, 0).withArbiter().set("unclustered", !clustered);
     fleet.withQuorumTimeout(Duration.ofSeconds(9));
-    Node first = startJobs(previous);
+    Node first = startJobs(earlier);
     awaitRunOn(first);
     fleet.execute(first, "pause paused");
     int mark = fleet.audit.mark();
@@ -112,7 +114,7 @@ class UpgradeIT {
     awaitRunOn(second);
     awaitPauseInFirstRecord(false);
 
-    Node third = startJobs(previous);
+    Node third = startJobs(earlier);
     awaitPauseInFirstRecord(true);
     if (clustered) {
       fleet.terminate(List.of(second));
