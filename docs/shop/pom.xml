@@ -69,8 +69,9 @@
               <transformers>
                 <transformer implementation="org.apache.maven.plugins.shade.resource.ManifestResourceTransformer">
                   <mainClass>shop.Main</mainClass>
-                  <!-- The parts of the JDK that Hazelcast uses. -->
                   <manifestEntries>
+                    <Implementation-Version>${project.version}</Implementation-Version>
+                    <!-- The parts of the JDK that Hazelcast uses. -->
                     <Add-Exports>java.base/jdk.internal.ref</Add-Exports>
                     <Add-Opens>java.base/java.lang java.base/sun.nio.ch java.management/sun.management jdk.management/com.sun.management.internal</Add-Opens>
                   </manifestEntries>

@@ -13,6 +13,7 @@ import io.vertx.core.Future;
 import io.vertx.core.Vertx;
 import io.vertx.pgclient.PgConnectOptions;
 import java.time.Duration;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.function.Function;
 import org.slf4j.Logger;
@@ -53,7 +54,9 @@ public final class Main {
     // end::shop-arbiter[]
     Runtime.getRuntime().addShutdownHook(new Thread(() -> vertx.close().await()));
 
-    Mesh mesh = Mesh.create(vertx, new MeshOptions().application("shop"));
+    // With the version from the jar, a rolling update moves each verticle once.
+    String version = Objects.toString(Main.class.getPackage().getImplementationVersion(), "");
+    Mesh mesh = Mesh.create(vertx, new MeshOptions().application("shop").version(version));
     Database database =
         postgres.isPresent()
             ? PostgresDatabase.open(vertx, postgres.get()).await()

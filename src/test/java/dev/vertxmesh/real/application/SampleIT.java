@@ -18,6 +18,7 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.UUID;
 import org.awaitility.Awaitility;
 import org.awaitility.core.ThrowingRunnable;
 import org.junit.jupiter.api.AfterEach;
@@ -32,6 +33,8 @@ import org.junit.jupiter.api.condition.EnabledIf;
 class SampleIT {
 
   static final String JAR = "target/it-sample/shop/target/shop.jar";
+
+  private static final String PASSWORD = UUID.randomUUID().toString();
 
   private final Map<Node, Integer> ports = new HashMap<>();
   private Path directory;
@@ -60,6 +63,7 @@ class SampleIT {
     awaitReady(first);
     Node second = start("second", 8002);
     awaitReady(second);
+    assertThat(versions(second)).containsExactly("1", "1");
 
     assertThat(post(second, "/payments/30"))
         .isEqualTo(JsonObject.of("revenue", 30, "pid", first.process().pid()));
@@ -119,7 +123,7 @@ class SampleIT {
             name,
             lan.machine(0),
             directory,
-            Map.of("PORT", String.valueOf(port)),
+            Map.of("PORT", String.valueOf(port), "ADMIN_PASSWORD", PASSWORD),
             List.of(Node.JAVA, "-Xmx256m", "-jar", JAR));
     ports.put(node, port);
     return node;
@@ -127,6 +131,18 @@ class SampleIT {
 
   private void awaitReady(Node node) {
     eventually(() -> assertThat(health(node, "ready")).as(node::tail).startsWith("200"));
+  }
+
+  private List<String> versions(Node node) {
+    HttpResponse<Buffer> page =
+        RealCluster.await(
+            client
+                .get(ports.get(node), node.machine().address(), "/mesh/api/v1/application")
+                .basicAuthentication("ada", PASSWORD)
+                .send());
+    return page.bodyAsJsonObject().getJsonArray("jvms").stream()
+        .map(jvm -> ((JsonObject) jvm).getString("version"))
+        .toList();
   }
 
   private String health(Node node, String check) {
