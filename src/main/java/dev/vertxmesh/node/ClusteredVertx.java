@@ -70,9 +70,6 @@ public final class ClusteredVertx {
 
   private static final int MAX_PORT = 65_535;
 
-  /** The key under which a member stores the path of its key file. */
-  static final String KEYS = MeshSettings.CLUSTER_KEYS.name();
-
   private ClusteredVertx() {}
 
   /**
@@ -254,7 +251,10 @@ public final class ClusteredVertx {
     MemberHints all = hints.and(MemberNames.resolve(config));
     HazelcastInstance member = SecureHazelcast.start(config, keys, Optional.empty(), all);
     keys.ifPresent(
-        used -> member.getUserContext().put(KEYS, used.file().map(Path::toString).orElse("")));
+        used ->
+            member
+                .getUserContext()
+                .put(NodeKeys.SETTING, used.file().map(Path::toString).orElse("")));
     return member;
   }
 
@@ -344,17 +344,18 @@ public final class ClusteredVertx {
 
   /** The settings for the procs of this node, which must use the same keys to connect to it. */
   static Settings withKeys(Vertx vertx, Settings settings) {
-    String used = (String) Registry.hazelcast(vertx).getUserContext().getOrDefault(KEYS, "");
+    String used =
+        (String) Registry.hazelcast(vertx).getUserContext().getOrDefault(NodeKeys.SETTING, "");
     if (used.isEmpty() && !settings.get(MeshSettings.CLUSTER_KEYS).isEmpty()) {
       LOG.warn(
           "{} ({}) has no effect, because this Vertx has joined its cluster without keys. Give a"
               + " Vert.x launcher that setting as a system property; see docs/hosts/security.md",
-          KEYS,
+          NodeKeys.SETTING,
           settings.source(MeshSettings.CLUSTER_KEYS));
     }
     return used.equals(settings.get(MeshSettings.CLUSTER_KEYS))
         ? settings
-        : settings.with(SettingsLayer.commandLine(Map.of(KEYS, used)));
+        : settings.with(SettingsLayer.commandLine(Map.of(NodeKeys.SETTING, used)));
   }
 
   public static String clusterName(Vertx vertx) {

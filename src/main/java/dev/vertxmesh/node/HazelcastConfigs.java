@@ -354,7 +354,7 @@ final class HazelcastConfigs {
     HazelcastInstance member = Registry.hazelcast(vertx);
     List<String> warnings = warnings(member.getConfig());
     if (!isLocal(member.getConfig())
-        && !member.getUserContext().containsKey(ClusteredVertx.KEYS)
+        && !member.getUserContext().containsKey(NodeKeys.SETTING)
         && BusCheck.isFirstWarning(vertx)) {
       warnings.add(BusCheck.OPEN);
     }

@@ -11,6 +11,9 @@ import java.util.Optional;
 /** Chooses the keys of a node. */
 final class NodeKeys {
 
+  /** The name of the setting, under which a member also stores the path of its key file. */
+  static final String SETTING = MeshSettings.CLUSTER_KEYS.name();
+
   private NodeKeys() {}
 
   /** The keys that the options name. */

@@ -2,6 +2,7 @@ package dev.vertxmesh.real.application;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.vertxmesh.runtime.BusCheck;
 import java.io.IOException;
 import java.time.Duration;
 import java.time.Instant;
@@ -24,6 +25,7 @@ class FaultsIT {
   void ranksFailOverWithTheShippedClusterFile() throws IOException {
     try (Fleet fleet = new Fleet("faults", 3, 12)) {
       partitionFreezeAndLoseTheSingleton(fleet.withKeys());
+      fleet.nodes().forEach(node -> assertThat(node.output()).doesNotContain(BusCheck.OPEN));
     }
   }
 
@@ -31,6 +33,7 @@ class FaultsIT {
   void ranksFailOverWithHazelcastsDefaultTimeouts() throws IOException {
     try (Fleet fleet = new Fleet("defaults", 3, 12)) {
       partitionFreezeAndLoseTheSingleton(fleet);
+      fleet.nodes().forEach(node -> assertThat(node.output()).containsOnlyOnce(BusCheck.OPEN));
     }
   }
 
