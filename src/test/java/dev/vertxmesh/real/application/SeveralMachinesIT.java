@@ -233,6 +233,7 @@ class SeveralMachinesIT {
         .as("the next run of the only JVM")
         .isLessThan(10);
 
+    List.of(5702, 15702).forEach(site.lan.machine(0)::open);
     Node beside = site.start("beside", 0);
     site.awaitOneCluster(List.of(next, beside));
     Instant frozen = Instant.now();
