@@ -43,6 +43,9 @@ final class FakeOfferAgent {
   final Map<String, KeySource> keys = new HashMap<>();
   final Endpoint endpoint;
 
+  /** Whether the next start of keys is refused, like one that was decided in an earlier tenure. */
+  boolean refusesNextStart;
+
   private final ApplicationJvm owner;
   private final String id;
   private final Optional<QuorumFence> fence;
@@ -205,6 +208,10 @@ final class FakeOfferAgent {
   }
 
   private Ack start(SpawnActors spawn) {
+    if (refusesNextStart && keys.containsKey(spawn.mesh())) {
+      refusesNextStart = false;
+      throw ErrorCode.UNAVAILABLE.because(id + " has lost quorum");
+    }
     Map<Integer, KeyEntry> entries = keysOf(spawn);
     Optional<QuorumFence.Tenure> tenure = requireTenure(spawn);
     Group group =

@@ -99,6 +99,20 @@ class KeyScenariosTest extends Scenario {
     assertThat(shares()).containsExactly(2L, 2L, 2L);
   }
 
+  @Test
+  void jvmThatHasRefusedItsPartOfAFailoverGetsItLater() {
+    start(3);
+    ApplicationJvm lost = withoutController();
+    ApplicationJvm refusing = application.controllerOf(devices.mesh);
+    refusing.agent.refusesNextStart = true;
+
+    application.powerOff(lost);
+    world.await("the refusal", () -> !refusing.agent.refusesNextStart);
+    rest();
+
+    assertThat(shares()).containsExactly(3L, 3L);
+  }
+
   @ParameterizedTest
   @ValueSource(booleans = {false, true})
   void keyThatHasJustReusedARankIsKnownAfterAFailover(boolean isRemovedAgain) {

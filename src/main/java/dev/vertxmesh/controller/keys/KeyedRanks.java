@@ -142,7 +142,7 @@ public final class KeyedRanks implements KeyRounds.Listener {
         offered.stopDeadline());
   }
 
-  /** The JVMs that should have equal shares. */
+  /** The JVMs that should have equal shares. One that is excluded gets its share afterwards. */
   private Set<Member> sharing() {
     return offers.get().stream()
         .filter(host -> host.accepting() && !host.drained())
@@ -151,7 +151,7 @@ public final class KeyedRanks implements KeyRounds.Listener {
         .filter(
             jvm ->
                 mesh.assignments().exclusions().stream()
-                    .noneMatch(one -> !one.refused() && one.node().equals(jvm.node())))
+                    .noneMatch(one -> one.node().equals(jvm.node())))
         .collect(Collectors.toSet());
   }
 
