@@ -9,7 +9,6 @@
   <version>0.9.0</version>
   <name>vertx-mesh</name>
   <description>Supervised meshes for clustered Vert.x: hosts, JVMs and verticles, each mesh of them watched by a controller.</description>
-  <url>https://vertxmesh.dev</url>
   <licenses>
     <license>
       <name>Apache-2.0</name>
@@ -20,14 +19,8 @@
     <developer>
       <name>The vertx-mesh engineers</name>
       <organization>vertx-mesh</organization>
-      <organizationUrl>https://vertxmesh.dev</organizationUrl>
     </developer>
   </developers>
-  <scm>
-    <connection>scm:git:https://github.com/vertx-mesh/vertx-mesh.git</connection>
-    <developerConnection>scm:git:ssh://git@github.com/vertx-mesh/vertx-mesh.git</developerConnection>
-    <url>https://github.com/vertx-mesh/vertx-mesh</url>
-  </scm>
 
   <properties>
     <skipTests>${maven.test.skip}</skipTests>
