@@ -14,8 +14,17 @@ import java.util.stream.Stream;
 /** The Markdown tables of docs/reference/performance.md, made from stored reports. */
 final class PublishedTables {
 
-  /** One metric of a benchmark, with its description in the manual. */
-  private record Row(String what, String job, String metric) {}
+  /**
+   * One metric of a benchmark, with its description in the manual.
+   *
+   * @param compared false if the floor of the report measures something else
+   */
+  private record Row(String what, String job, String metric, boolean compared) {
+
+    Row(String what, String job, String metric) {
+      this(what, job, metric, true);
+    }
+  }
 
   private static final String NOT_MEASURED = "not measured yet";
 
@@ -23,7 +32,8 @@ final class PublishedTables {
       List.of(
           new Row("SIGTERM", "handover", HandoverJob.GAP),
           new Row("Failed in three such handovers", "handover", HandoverJob.FAILED),
-          new Row("Failed plain requests in three more", "handover", HandoverJob.FAILED_PLAIN),
+          new Row(
+              "Failed plain requests in three more", "handover", HandoverJob.FAILED_PLAIN, false),
           new Row("Power loss, default settings", "failover", FailoverJob.DEFAULTS),
           new Row("Power loss, shortest timeouts", "failover", FailoverJob.TUNED));
 
@@ -141,6 +151,7 @@ final class PublishedTables {
       case "arbiter-load" ->
           values(
               runs.of(name).stream()
+                  .filter(one -> !one.unit().equals("MB")) // The manual has those of real stores.
                   .map(one -> new Row(one.metric(), name, one.metric()))
                   .toList());
       case "sharding" -> throughput(name, "Pekko's ask");
@@ -224,7 +235,9 @@ final class PublishedTables {
   }
 
   private String floor(Row row) {
-    return cell(row, figure -> figure.hasFloor() ? text(figure.floor(), figure.unit()) : "");
+    return cell(
+        row,
+        figure -> row.compared() && figure.hasFloor() ? text(figure.floor(), figure.unit()) : "");
   }
 
   private String cell(Row row, Function<Measured, String> content) {
