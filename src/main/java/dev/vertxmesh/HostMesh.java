@@ -5,8 +5,8 @@ import io.vertx.core.Future;
 import java.util.Optional;
 
 /**
- * A mesh of hosts, which start procs. Stopping it only stops monitoring the hosts; use {@link
- * Mesh#drain} to empty one.
+ * A mesh of hosts, which start procs. Stopping it leaves the hosts running, unless they are
+ * {@linkplain HostSpec#owned owned}; use {@link Mesh#drain} to empty one.
  */
 public final class HostMesh extends MeshHandle<HostMesh> {
 

@@ -5,7 +5,7 @@ import java.util.Optional;
 
 /**
  * The {@linkplain ControllerVerticle controller verticle} of a host mesh. It monitors running
- * hosts, and never stops them.
+ * hosts, and shuts them down only if they are {@linkplain HostSpec#owned owned}.
  */
 public final class HostMeshController extends ControllerVerticle<HostMesh> {
 

@@ -42,6 +42,17 @@ public final class HostSpec extends MeshSpec<HostSpec> {
     return this;
   }
 
+  /**
+   * Makes the mesh own its hosts. When it is stopped, or its controller is undeployed, they stop
+   * their procs gracefully and shut down: {@code mesh up} exits, and an embedded host leaves its
+   * application running. A host that does not confirm this is reported as failed, and delays no
+   * other. A failover, or the loss of the owner, shuts no host down.
+   */
+  public HostSpec owned() {
+    owned = true;
+    return this;
+  }
+
   @Override
   HostSpec self() {
     return this;

@@ -541,7 +541,8 @@ public final class Mesh implements Shareable {
   }
 
   /**
-   * Creates a mesh of running hosts. It monitors them, and never stops them.
+   * Creates a mesh of running hosts. It monitors them, and shuts them down only if they are
+   * {@linkplain HostSpec#owned owned}.
    *
    * @return failed if there are too few hosts, or a named one does not exist
    */

@@ -32,6 +32,7 @@ public abstract sealed class MeshSpec<S extends MeshSpec<S>> permits HostSpec, P
   boolean resident;
   boolean persistent;
   boolean updateExisting;
+  boolean owned;
   Optional<Handler<MeshEvent>> onFailure = Optional.empty();
   String name;
   List<String> members = List.of();
@@ -177,6 +178,7 @@ public abstract sealed class MeshSpec<S extends MeshSpec<S>> permits HostSpec, P
     spec.fastFailover = fastFailover;
     spec.keyMapping = keyMapping;
     spec.actorType = actorType;
+    spec.owned = Optional.of(owned);
     return spec;
   }
 }

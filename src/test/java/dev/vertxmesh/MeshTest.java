@@ -75,6 +75,15 @@ class MeshTest extends MeshFixture {
   }
 
   @Test
+  void hostMeshOwnsItsHostsOnlyOnRequest() {
+    await(mesh.hosts(HostSpec.of("alpha")));
+    await(mesh.hosts(HostSpec.of("alpha").owned()));
+    assertThat(spawner.requests())
+        .extracting(SpawnMesh::owned)
+        .containsExactly(Optional.empty(), Optional.of(true));
+  }
+
+  @Test
   @DisplayName("drains a host, and names the host if it is unreachable")
   void drain() {
     ActionConsumer host =

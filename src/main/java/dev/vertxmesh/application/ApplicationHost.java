@@ -329,6 +329,11 @@ public final class ApplicationHost {
    * is rebalanced.
    */
   private Future<HostStopped> onDrain(StopAll request) {
+    if (request.shutDown().isPresent()) {
+      throw ErrorCode.BAD_REQUEST.because(
+          "%s is the JVM of an application, which cannot be shut down: drain it instead"
+              .formatted(record.name()));
+    }
     drained = true;
     return Future.join(moveOut(request.reason(), request.deadline()).values().stream().toList())
         .map(new HostStopped(1, 1, 0))

@@ -70,7 +70,9 @@ final class UpCommand extends MeshCommand.NodeCommand {
         successor.map(next -> enableReload(node, next)).orElseGet(CompletableFuture::new);
     printBanner(node);
     CompletableFuture<Void> lost = node.lost().toCompletionStage().toCompletableFuture();
-    await.untilDoneOrShutdown(CompletableFuture.anyOf(lost, reload));
+    CompletableFuture<Void> requested =
+        node.shutdownRequested().toCompletionStage().toCompletableFuture();
+    await.untilDoneOrShutdown(CompletableFuture.anyOf(lost, reload, requested));
     if (reload.isDone()) {
       return reload(node, successor.orElseThrow());
     }

@@ -79,7 +79,9 @@ public final class CompatibleClient extends EventBusClient {
       withoutReport.put(address, refusal);
       return Future.failedFuture(refusal);
     }
-    if (message instanceof StopAll stop && stop.serviceTimeouts().isPresent()) {
+    if (message instanceof StopAll stop
+        && stop.serviceTimeouts().isPresent()
+        && stop.shutDown().isEmpty()) {
       StopAll plain = new StopAll(stop.reason(), stop.deadline());
       return ask(address, action, plain, HostStopped.class, timeout);
     }

@@ -450,6 +450,11 @@ final class ControlledMesh implements MeshLifecycle, PlanRunner.Listener {
     return ended();
   }
 
+  /** Makes the next stop count as a user's request. */
+  void onStopRequested() {
+    members.steps().onStopRequested(mesh.assignments().ranks());
+  }
+
   private void announceStop(String reason, boolean byOwner) {
     enterPhase(Phase.STOPPING, reason);
     if (!mesh.isExhausted()) {

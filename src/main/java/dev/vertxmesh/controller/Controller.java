@@ -76,6 +76,10 @@ final class Controller {
   private boolean steppedDown;
   private boolean closing;
   private boolean spawning;
+
+  /** Whether this node runs it for others, so that its undeployment is no request to stop. */
+  private boolean hosted;
+
   private Optional<Duration> stopLimit = Optional.empty();
   private Registration laterMeshes = () -> {};
   private Optional<Long> givenEpoch = Optional.empty();
@@ -101,6 +105,7 @@ final class Controller {
     this.node = node;
     this.meshConfig =
         new ControllerContext.MeshConfig(saved.spec(), settings, Optional.empty(), true);
+    this.hosted = true;
     this.predecessor =
         Optional.of(new Predecessor(mesh, saved, fenced.record().lineage(), fenced.takeovers()));
   }
@@ -111,6 +116,7 @@ final class Controller {
     boolean resident = spec.owner().isEmpty() && owner.isEmpty();
     Controller controller =
         new Controller(node, new ControllerContext.MeshConfig(spec, settings, owner, resident));
+    controller.hosted = owner.isEmpty();
     return node.deploy(controller).map(deployed -> controller.spawned);
   }
 
@@ -566,6 +572,9 @@ final class Controller {
             mesh.phase() == Phase.RUNNING
                 ? handover.limit().get()
                 : mesh.scope().settings().get(MeshSettings.CLEANUP_TIMEOUT));
+    if (!hosted && mesh.phase() == Phase.RUNNING) {
+      controlled.onStopRequested();
+    }
     Future<Void> stopped = controlled.stop(StopMesh.NODE_SHUTDOWN, limit);
     return node.scheduler()
         .within(limit, "stopping the mesh", stopped)

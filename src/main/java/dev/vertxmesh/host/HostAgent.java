@@ -59,6 +59,7 @@ import dev.vertxmesh.settings.Settings;
 import dev.vertxmesh.storage.JarCache;
 import dev.vertxmesh.storage.StateDirectory;
 import io.vertx.core.Future;
+import io.vertx.core.Promise;
 import io.vertx.core.Vertx;
 import io.vertx.core.buffer.Buffer;
 import io.vertx.core.json.JsonObject;
@@ -66,6 +67,7 @@ import io.vertx.core.streams.ReadStream;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
@@ -98,6 +100,7 @@ public final class HostAgent extends AgentVerticle {
   private final UnaryOperator<LaunchPlan> change;
   private final Path machine;
   private final HostReload reload = new HostReload();
+  private final Promise<Void> shutdownRequested = Promise.promise();
   private Optional<Host> host = Optional.empty();
   private int leftovers;
   private boolean isRunning;
@@ -238,6 +241,14 @@ public final class HostAgent extends AgentVerticle {
     return reload.enable(check);
   }
 
+  /**
+   * Completes once this host has stopped its procs for a request to shut down. The caller then
+   * undeploys this agent. Thread-safe.
+   */
+  public Future<Void> shutdownRequested() {
+    return shutdownRequested.future();
+  }
+
   /** The uploaded jars of this host; available once the agent is deployed. */
   public JarCache jars() {
     return host.orElseThrow(() -> new IllegalStateException(NOT_DEPLOYED)).jars;
@@ -332,6 +343,7 @@ public final class HostAgent extends AgentVerticle {
     private final HostRegistration registration;
 
     private Runnable closeMeters = () -> {};
+    private Optional<Future<HostStopped>> procsStopped = Optional.empty();
 
     Host(HostAgentOptions options, HostRegistration.Directory directory) {
       this.options = options;
@@ -401,6 +413,7 @@ public final class HostAgent extends AgentVerticle {
       return requests
           .serve(ActionConsumer.at(vertx, record.address()))
           .maxBodySize(settings.get(MeshSettings.MESSAGE_LIMIT))
+          .on(Action.STOP_HOST, StopAll.class, this::onStopHost)
           .on(Action.FORGET_HOST, ForgetHost.class, this::onForgetHost)
           .on(
               Action.RELOAD_HOST,
@@ -627,8 +640,35 @@ public final class HostAgent extends AgentVerticle {
           options.memory().map(total -> new HostState.Memory(total, procs.heapBytes())));
     }
 
-    /** Stops all procs, and refuses new ones. */
+    private Future<HostStopped> onStopHost(StopAll request) {
+      if (request.shutDown().isEmpty()) {
+        return requests.drain(request);
+      }
+      if (reload.isUnderWay()) {
+        throw ErrorCode.CONFLICT.because("host " + record.name() + " is reloading");
+      }
+      Duration grace =
+          Collections.min(
+              List.of(request.deadline(), settings.get(MeshSettings.PROCESS_EXIT_TIMEOUT)));
+      // The reply goes out first.
+      return stopProcsOnce(new StopAll(request.reason(), grace))
+          .andThen(done -> context.runOnContext(replied -> shutdownRequested.tryComplete()));
+    }
+
     Future<Void> shutDown() {
+      Duration grace = settings.get(MeshSettings.PROCESS_EXIT_TIMEOUT);
+      return stopProcsOnce(new StopAll(SHUTDOWN_REASON, grace)).transform(done -> leave());
+    }
+
+    private Future<HostStopped> stopProcsOnce(StopAll request) {
+      if (procsStopped.isEmpty()) {
+        procsStopped = Optional.of(stopProcs(request));
+      }
+      return procsStopped.get();
+    }
+
+    /** Stops all procs, and refuses new ones. Fails if it had to kill them at its deadline. */
+    private Future<HostStopped> stopProcs(StopAll request) {
       heartbeats.stop();
       keeper.stop();
       logs.stop();
@@ -639,19 +679,11 @@ public final class HostAgent extends AgentVerticle {
 
       stopExtension = requests.stopExtension();
       Duration limit = settings.get(MeshSettings.CLEANUP_TIMEOUT);
-      Duration grace = settings.get(MeshSettings.PROCESS_EXIT_TIMEOUT);
       Future<HostStopped> shutdown =
-          diagnostics
-              .close()
-              .compose(
-                  thawed ->
-                      requests.shutDown(
-                          new StopAll(SHUTDOWN_REASON, grace), limit, handover::stays));
+          diagnostics.close().compose(thawed -> requests.shutDown(request, limit, handover::stays));
       return Deadlines.within(
               vertx, limit.plus(stopExtension), "stopping the procs of " + record.name(), shutdown)
-          .<Void>mapEmpty()
-          .recover(late -> killAll())
-          .transform(done -> leave());
+          .recover(late -> killAll().transform(killed -> Future.failedFuture(late)));
     }
 
     private Future<Void> killAll() {

@@ -29,6 +29,11 @@ final class HostReload {
     return accepted.future();
   }
 
+  /** Whether a reload is being checked, or has been accepted. */
+  boolean isUnderWay() {
+    return busy;
+  }
+
   /** Handles a reload request. Runs on the agent's context. */
   Future<Reloading> onRequest(
       ReloadHost request, Vertx vertx, Procs procs, ReplicaHandover handover) {

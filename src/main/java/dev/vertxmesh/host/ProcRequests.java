@@ -77,7 +77,7 @@ final class ProcRequests {
     this.planner = planner;
   }
 
-  /** Adds the handlers to {@code endpoint}, and returns it. */
+  /** Adds the handlers to {@code endpoint}, except that of {@code stop-host}, and returns it. */
   <E extends Endpoint> E serve(E endpoint) {
     endpoint
         .on(Action.SPAWN_PROCS, SpawnProcs.class, request -> onSpawn(request, this::accept))
@@ -86,7 +86,6 @@ final class ProcRequests {
         .on(Action.REPLACE_PROCS, SpawnProcs.class, this::onReplace)
         .on(Action.STOP_PROCS, StopRanks.class, this::onStopProcs)
         .on(Action.KILL_PROCS, StopRanks.class, this::onKillProcs)
-        .on(Action.STOP_HOST, StopAll.class, this::onStopHost)
         .on(Action.GET_STATES, GetStates.class, this::onGetStates)
         .on(Action.STREAM_STATES, StreamStates.class, this::onStreamStates);
     return endpoint;
@@ -251,7 +250,8 @@ final class ProcRequests {
     return matchingProcs;
   }
 
-  private Future<HostStopped> onStopHost(StopAll request) {
+  /** Migrates procs, stops the rest, and accepts procs again afterwards. */
+  Future<HostStopped> drain(StopAll request) {
     if (stop.isEmpty()) {
       Duration migrationTimeout =
           Deadlines.forAnswers(request.deadline()).plus(LeaveHost.START_ALLOWANCE);

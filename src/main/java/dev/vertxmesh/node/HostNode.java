@@ -61,6 +61,7 @@ public final class HostNode {
   private final NodeApi api;
   private final Promise<Void> lost = Promise.promise();
   private volatile boolean leaving;
+  private Optional<Future<Void>> agentStop = Optional.empty();
 
   private HostNode(Vertx vertx, HostAgent agent, String agentDeployment, NodeApi api) {
     this.vertx = vertx;
@@ -68,6 +69,7 @@ public final class HostNode {
     this.agentDeployment = agentDeployment;
     this.api = api;
     Registry.hazelcast(vertx).getLifecycleService().addLifecycleListener(this::onLifecycle);
+    agent.shutdownRequested().onSuccess(requested -> undeployAgent());
   }
 
   /**
@@ -291,6 +293,14 @@ public final class HostNode {
     return lost.future();
   }
 
+  /**
+   * Completes when the host shuts down on request. Its agent stops by itself, and the rest with
+   * {@link #stop}.
+   */
+  public Future<Void> shutdownRequested() {
+    return agent.shutdownRequested();
+  }
+
   /** As {@link HostAgent#enableReload}; the caller then calls {@link #stop}. */
   public Future<Void> enableReload(Callable<?> check) {
     return agent.enableReload(check);
@@ -313,8 +323,15 @@ public final class HostNode {
     return STOP_LIMIT.plus(agent.stopExtension());
   }
 
+  private synchronized Future<Void> undeployAgent() {
+    if (agentStop.isEmpty()) {
+      agentStop = Optional.of(vertx.undeploy(agentDeployment));
+    }
+    return agentStop.get();
+  }
+
   private Future<Void> stopAgent() {
-    Future<Void> undeployed = vertx.undeploy(agentDeployment);
+    Future<Void> undeployed = undeployAgent();
     return Deadlines.within(vertx, AGENT_STOP_TIMEOUT, "stopping procs", undeployed)
         .recover(
             late ->

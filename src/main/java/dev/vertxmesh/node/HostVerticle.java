@@ -20,7 +20,8 @@ import org.slf4j.Logger;
 /**
  * Runs a host in a Vertx that is already clustered, such as that of an application or a Vert.x
  * launcher. Its configuration holds settings, flat or nested. Undeploying it, closing its Vertx or
- * terminating its JVM migrates its ranks to other hosts, and stops its procs.
+ * terminating its JVM migrates its ranks to other hosts, and stops its procs. So does a request to
+ * shut down, after which this verticle stays deployed and does nothing.
  *
  * <p>The start fails, and leaves nothing behind, if a setting is unknown or invalid, timeouts
  * contradict each other, HTTP writes are enabled without a token, the host's name is taken, or the
@@ -67,7 +68,11 @@ public final class HostVerticle extends VerticleBase {
     // The host is not a child of this verticle, because Vert.x undeploys children before it calls
     // stop().
     return Contexts.deploy(vertx, () -> host, new DeploymentOptions())
-        .onSuccess(deployed -> hook = new ShutdownHook(stop, limit, agent::stopExtension));
+        .onSuccess(
+            deployed -> {
+              hook = new ShutdownHook(stop, limit, agent::stopExtension);
+              agent.shutdownRequested().onSuccess(requested -> stop.run());
+            });
   }
 
   @Override

@@ -243,13 +243,23 @@ public final class AgentMessages {
    * @param moving from a host to its proc: whether the actors migrate to a replacement proc
    * @param serviceTimeouts to a host: the replicas of services get their own stop timeouts instead
    *     of the deadline
+   * @param shutDown to a host: it shuts down after its reply, instead of accepting procs again
    */
   public record StopAll(
       String reason,
       @JsonProperty("deadline-ms") Duration deadline,
       Optional<Boolean> moving,
-      @JsonProperty("service-timeouts") Optional<Boolean> serviceTimeouts)
+      @JsonProperty("service-timeouts") Optional<Boolean> serviceTimeouts,
+      @JsonProperty("shut-down") Optional<Boolean> shutDown)
       implements Order {
+
+    public StopAll(
+        String reason,
+        Duration deadline,
+        Optional<Boolean> moving,
+        Optional<Boolean> serviceTimeouts) {
+      this(reason, deadline, moving, serviceTimeouts, Optional.empty());
+    }
 
     public StopAll(String reason, Duration deadline, Optional<Boolean> moving) {
       this(reason, deadline, moving, Optional.empty());
@@ -262,6 +272,12 @@ public final class AgentMessages {
     public StopAll {
       reason = Checks.line("reason", Checks.orElse(reason, "no reason given"));
       deadline = Checks.require("deadline-ms", deadline);
+      shutDown = shutDown.filter(Boolean::booleanValue);
+    }
+
+    /** Creates the request that shuts a host down. */
+    public static StopAll shuttingDown(String reason, Duration deadline) {
+      return new StopAll(reason, deadline, Optional.empty(), Optional.empty(), Optional.of(true));
     }
   }
 

@@ -404,6 +404,8 @@ public final class ControllerMessages {
    * @param keyMapping how keys select ranks; modulo if absent
    * @param maxWorkerExecuteTime how long a handler on a worker or virtual thread may run
    * @param actorType the class of an actor that the procs are for; they start on hosts that have it
+   * @param owned whether a host mesh shuts its hosts down when it is stopped; absent if not, so
+   *     that earlier releases accept the request
    */
   public record SpawnMesh(
       String mesh,
@@ -435,7 +437,8 @@ public final class ControllerMessages {
       Optional<Boolean> fastFailover,
       Optional<KeyMapping> keyMapping,
       @JsonProperty("max-worker-execute-time-ms") Optional<Duration> maxWorkerExecuteTime,
-      Optional<String> actorType)
+      Optional<String> actorType,
+      Optional<Boolean> owned)
       implements Order {
 
     /**
@@ -466,6 +469,8 @@ public final class ControllerMessages {
       classPath = List.copyOf(Checks.orElse(classPath, List.of()));
       jvmOptions = Checks.line("jvm-options", Checks.orElse(jvmOptions, ""));
       settings = Map.copyOf(Checks.orElse(settings, Map.of()));
+      owned = owned.filter(Boolean::booleanValue);
+      requireApplicable(kind == MeshKind.HOSTS, "hosts", Map.of("owned", owned.isPresent()));
       boolean actors = kind == MeshKind.ACTORS;
       Optional<OfferKind> offered = OfferKind.of(type);
       boolean supervised = offered.equals(Optional.of(OfferKind.SUPERVISED));
@@ -563,6 +568,72 @@ public final class ControllerMessages {
         throw new IllegalArgumentException(
             "field 'inbox' is the maximum queue depth of an actor: 1 or more, for actors only");
       }
+    }
+
+    /** Takes the components of release 0.9. */
+    public SpawnMesh(
+        String mesh,
+        MeshKind kind,
+        Optional<String> on,
+        List<String> members,
+        Integer hosts,
+        Optional<Region> slice,
+        Extent extent,
+        String type,
+        JsonObject config,
+        SpawnActors.Threading threading,
+        List<String> classPath,
+        String jvmOptions,
+        Optional<Duration> lease,
+        Optional<Duration> poll,
+        Optional<Owner> owner,
+        Map<String, String> settings,
+        Optional<Restart> restart,
+        Optional<Restart.Backoff> backoff,
+        Optional<EscapeAction> onEscape,
+        Optional<Boolean> isolate,
+        Optional<Integer> inbox,
+        Optional<UpdateOrder> updateOrder,
+        Optional<Duration> minHealthy,
+        Optional<Integer> replicas,
+        Optional<ServiceDefinition> service,
+        Optional<Boolean> persistent,
+        Optional<Boolean> fastFailover,
+        Optional<KeyMapping> keyMapping,
+        Optional<Duration> maxWorkerExecuteTime,
+        Optional<String> actorType) {
+      this(
+          mesh,
+          kind,
+          on,
+          members,
+          hosts,
+          slice,
+          extent,
+          type,
+          config,
+          threading,
+          classPath,
+          jvmOptions,
+          lease,
+          poll,
+          owner,
+          settings,
+          restart,
+          backoff,
+          onEscape,
+          isolate,
+          inbox,
+          updateOrder,
+          minHealthy,
+          replicas,
+          service,
+          persistent,
+          fastFailover,
+          keyMapping,
+          maxWorkerExecuteTime,
+          actorType,
+          Optional.empty());
     }
 
     /** Takes the components of release 0.6, whose programs can reach this constructor. */
@@ -808,6 +879,7 @@ public final class ControllerMessages {
       copy.fastFailover = fastFailover;
       copy.keyMapping = keyMapping;
       copy.actorType = actorType;
+      copy.owned = owned;
       change.accept(copy);
       return copy.build();
     }
@@ -844,6 +916,7 @@ public final class ControllerMessages {
       public Optional<Boolean> fastFailover = Optional.empty();
       public Optional<KeyMapping> keyMapping = Optional.empty();
       public Optional<String> actorType = Optional.empty();
+      public Optional<Boolean> owned = Optional.empty();
 
       public Builder(String mesh, MeshKind kind) {
         this.mesh = mesh;
@@ -881,7 +954,8 @@ public final class ControllerMessages {
             fastFailover,
             keyMapping,
             maxWorkerExecuteTime,
-            actorType);
+            actorType,
+            owned);
       }
     }
   }

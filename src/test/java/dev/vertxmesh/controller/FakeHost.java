@@ -11,6 +11,7 @@ import dev.vertxmesh.protocol.ActionConsumer;
 import dev.vertxmesh.protocol.Addresses;
 import dev.vertxmesh.protocol.AgentMessages.StopAll;
 import dev.vertxmesh.protocol.AgentMessages.StopRanks;
+import dev.vertxmesh.protocol.ErrorCode;
 import dev.vertxmesh.protocol.HostMessages.SpawnProcs;
 import dev.vertxmesh.protocol.InternalNames;
 import io.vertx.core.Future;
@@ -27,6 +28,7 @@ public final class FakeHost extends FakeAgent {
   private final ProcStart procStart;
   private final List<SpawnProcs> spawns = new ArrayList<>();
   private final List<StopAll> ends = new ArrayList<>();
+  private Optional<String> stopRefusal = Optional.empty();
 
   /** Makes a worker reachable. */
   interface ProcStart {
@@ -64,6 +66,15 @@ public final class FakeHost extends FakeAgent {
     return ends.size();
   }
 
+  /** How often it was asked to shut down. */
+  synchronized int shutdowns() {
+    return (int) ends.stream().filter(request -> request.shutDown().isPresent()).count();
+  }
+
+  synchronized void refusesToStop(String reason) {
+    stopRefusal = Optional.of(reason);
+  }
+
   /** Reports the end of a process that nobody asked for, by the rules of real hosts. */
   public void sawExit(String procMesh, int rank, String proc, int code) {
     Exit exit = new Exit(code);
@@ -96,6 +107,9 @@ public final class FakeHost extends FakeAgent {
   }
 
   private synchronized Future<?> onStopHost(StopAll request) {
+    if (stopRefusal.isPresent()) {
+      throw ErrorCode.CONFLICT.because(stopRefusal.get());
+    }
     ends.add(request);
     return onStop(new StopRanks(itself(), 0, Ranks.of(0), request.reason(), request.deadline()));
   }

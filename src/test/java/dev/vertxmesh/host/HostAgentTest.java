@@ -345,6 +345,23 @@ class HostAgentTest {
   }
 
   @Test
+  @DisplayName(
+      "stop-host with shut-down stops the procs, accepts no more, and asks to be undeployed")
+  void shutDownOnRequest() {
+    host.start();
+    get(host.stopHost(HostStopped.class));
+    host.up(Ranks.range(0, 2));
+    assertThat(host.agent.shutdownRequested().isComplete()).as("after a drain").isFalse();
+    StopAll request = StopAll.shuttingDown("over", Duration.ofMillis(50));
+
+    assertThat(get(host.ask(Action.STOP_HOST, request, HostStopped.class)))
+        .isEqualTo(new HostStopped(2, 2, 0));
+
+    get(host.agent.shutdownRequested());
+    assertThat(get(host.agent.refusal())).get().asString().contains("accepts no new ones");
+  }
+
+  @Test
   @DisplayName("A host that stops its procs finds their controller after a failover")
   void movesOutAfterTakeover() {
     host.start();

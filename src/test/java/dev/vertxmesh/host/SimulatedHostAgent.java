@@ -122,6 +122,7 @@ public final class SimulatedHostAgent {
         transport
             .endpoint(record.address(), Long.MAX_VALUE)
             .on(Action.DESCRIBE_HOST, Object.class, body -> Future.succeededFuture(describe(body)))
+            .on(Action.STOP_HOST, StopAll.class, requests::drain)
             .on(Action.WAIT_STATUS, WaitStatus.class, procs.waiters()::await);
     requests.serve(endpoint);
   }

@@ -135,6 +135,7 @@ public final class MessageExamples {
                 Optional.of(1L),
                 Optional.of(true))),
         new Example("stop-all-moving", new StopAll("it was replaced", DEADLINE, Optional.of(true))),
+        new Example("stop-host-shut-down", StopAll.shuttingDown("the job is done", DEADLINE)),
         new Example("stop-all", new StopAll("maintenance", DEADLINE)),
         new Example(
             "get-states",
@@ -173,6 +174,7 @@ public final class MessageExamples {
     return List.of(
         new Example("spawn-mesh", spawnMesh()),
         new Example("spawn-mesh-hosts", spawnHostMesh()),
+        new Example("spawn-mesh-owned-hosts", spawnOwnedHostMesh()),
         new Example("spawn-mesh-procs", spawnProcMesh()),
         new Example("stop", new StopMesh(MESH, Ranks.of(1), "done", DEADLINE, true)),
         new Example(
@@ -411,6 +413,13 @@ public final class MessageExamples {
         Optional.empty(),
         Optional.empty(),
         Optional.empty());
+  }
+
+  private static SpawnMesh spawnOwnedHostMesh() {
+    SpawnMesh.Builder spec = new SpawnMesh.Builder("machines", MeshKind.HOSTS);
+    spec.members = List.of("alpha", "beta");
+    spec.owned = Optional.of(true);
+    return spec.build();
   }
 
   private static SpawnMesh spawnProcMesh() {

@@ -128,12 +128,14 @@ public record MeshCommands(
     // A mesh that JVMs offer keeps its record, because they would otherwise spawn it again.
     boolean keepsRecord = mesh.policy().direct() && mesh.phase() == Phase.RUNNING;
     if (ranks.equals(mesh.assignments().ranks()) && !keepsRecord) {
+      members.steps().onStopRequested(ranks);
       return succession.stop(stop, request.byOwner());
     }
     if (mesh.phase() == Phase.STARTING) {
       throw refusal(ErrorCode.CONFLICT, "is still starting; stop the whole mesh, or wait");
     }
     requireQuorum();
+    members.steps().onStopRequested(ranks);
     publisher.logLater(Level.INFO, ranks.named() + ": running → stopping: " + stop.reason());
     return edit(desired ->
             desired.stop(

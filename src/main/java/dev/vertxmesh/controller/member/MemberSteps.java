@@ -25,6 +25,12 @@ public interface MemberSteps {
   /** Asks a member to stop an instance; completes with the reports derived from its reply. */
   Future<List<Report>> stop(Placed placed);
 
+  /**
+   * Called before a user's request stops these ranks, as opposed to a stop that follows a failure
+   * or the loss of the owner.
+   */
+  default void onStopRequested(Ranks ranks) {}
+
   /** Whether a successor may send this start again, although it may have been carried out. */
   boolean isRepeatable(Placed placed);
 

@@ -5,7 +5,10 @@ import dev.vertxmesh.controller.port.MeshView;
 import dev.vertxmesh.controller.port.PlanLoop;
 import dev.vertxmesh.controller.port.Reports;
 import dev.vertxmesh.controller.stored.SavedMesh;
+import dev.vertxmesh.model.Cause;
+import dev.vertxmesh.model.Cause.DetectedBy;
 import dev.vertxmesh.model.MeshEvent;
+import dev.vertxmesh.model.MeshEvent.Subject;
 import dev.vertxmesh.model.MeshKind;
 import dev.vertxmesh.model.RankReport;
 import dev.vertxmesh.model.RankReport.ResourceState;
@@ -15,10 +18,12 @@ import dev.vertxmesh.protocol.Action;
 import dev.vertxmesh.protocol.ActionConsumer.Ack;
 import dev.vertxmesh.protocol.AgentMessages.LeaveHost;
 import dev.vertxmesh.protocol.AgentMessages.StateReport;
+import dev.vertxmesh.protocol.AgentMessages.StopAll;
 import dev.vertxmesh.protocol.AgentMessages.StreamStates;
 import dev.vertxmesh.protocol.Endpoint;
 import dev.vertxmesh.protocol.InternalNames;
 import dev.vertxmesh.protocol.MeshState.Place;
+import dev.vertxmesh.protocol.ReplyFailures;
 import dev.vertxmesh.reconciler.Assignments.Placed;
 import dev.vertxmesh.reconciler.Member;
 import dev.vertxmesh.reconciler.Observed.Evidence;
@@ -26,6 +31,8 @@ import dev.vertxmesh.reconciler.Observed.Report;
 import dev.vertxmesh.reconciler.Observed.Target;
 import dev.vertxmesh.reconciler.Shape;
 import dev.vertxmesh.reconciler.Slot;
+import dev.vertxmesh.reconciler.Stop;
+import dev.vertxmesh.runtime.Deadlines;
 import io.vertx.core.Future;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -35,9 +42,9 @@ import java.util.Map;
 import java.util.Optional;
 
 /**
- * The members of a mesh that only watches: hosts, or procs that an application has started. They
- * ran before the mesh, and keep running when it stops. Each is one rank. A host reports its own
- * status, and a proc only has to answer polls.
+ * The members of a mesh that starts none: hosts, or procs that an application has started. They ran
+ * before the mesh, and keep running when it stops, except for owned hosts that a user stops. Each
+ * is one rank. A host reports its own status, and a proc only has to answer polls.
  */
 final class WatchedMembers implements MemberShape, MemberObserver, MemberSteps {
 
@@ -52,6 +59,12 @@ final class WatchedMembers implements MemberShape, MemberObserver, MemberSteps {
    * alone does not order its reports.
    */
   private final Map<String, Long> generations = new HashMap<>();
+
+  /**
+   * The owned hosts that a user has stopped. They are not stored, so that neither a failover nor a
+   * restored record can shut a host down.
+   */
+  private Ranks toShutDown = Ranks.none();
 
   WatchedMembers(MeshView mesh, PlanLoop loop, List<Target> targets) {
     this.mesh = mesh;
@@ -173,9 +186,39 @@ final class WatchedMembers implements MemberShape, MemberObserver, MemberSteps {
 
   @Override
   public Future<List<Report>> stop(Placed placed) {
-    String reason = placed.instance().stop().orElseThrow().reason();
+    Stop stop = placed.instance().stop().orElseThrow();
+    if (toShutDown.containsAll(placed.ranks())) {
+      return shutDown(placed, stop).map(List::of);
+    }
+    String message = "no longer watched: " + stop.reason();
     return Future.succeededFuture(
-        List.of(Reports.stopped(placed, mesh.subjectOf(placed), "no longer watched: " + reason)));
+        List.of(Reports.stopped(placed, mesh.subjectOf(placed), message)));
+  }
+
+  @Override
+  public void onStopRequested(Ranks ranks) {
+    if (scope.spec().owned().isPresent()) {
+      toShutDown = toShutDown.union(ranks);
+    }
+  }
+
+  /** Asks a host to shut down, and reports the outcome before the deadline of the stop. */
+  private Future<Report> shutDown(Placed host, Stop stop) {
+    Duration timeout = Deadlines.forNextLevel(Duration.ofMillis(stop.deadline()));
+    StopAll request = StopAll.shuttingDown(stop.reason(), Deadlines.forAnswers(timeout));
+    String address = scope.addressOf(host.instance().member());
+    Subject subject = mesh.subjectOf(host);
+    return scope
+        .client()
+        .tell(address, Action.STOP_HOST, request, timeout)
+        .map(done -> Reports.stopped(host, subject, "it shuts down: " + stop.reason()))
+        .otherwise(
+            failure -> {
+              String message =
+                  "it has not confirmed its shutdown: " + ReplyFailures.describe(failure);
+              return Reports.failed(
+                  host, subject, Cause.of(DetectedBy.REQUEST, message), Evidence.REPORTED);
+            });
   }
 
   @Override
@@ -197,7 +240,7 @@ final class WatchedMembers implements MemberShape, MemberObserver, MemberSteps {
   public Optional<String> whyNotKillable() {
     String why =
         hosts
-            ? "'%s' is a mesh of hosts, which cannot be killed; stop it, which leaves them running, or drain them, which stops their procs"
+            ? "'%s' is a mesh of hosts, which cannot be killed; stop it, which leaves them running unless it owns them, or drain them, which stops their procs"
             : "the procs of '%s' were started by an application; stop them there, or stop the mesh, which leaves them running";
     return Optional.of(why.formatted(scope.mesh()));
   }
