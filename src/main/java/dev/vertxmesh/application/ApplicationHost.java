@@ -299,15 +299,12 @@ public final class ApplicationHost {
 
   private Offer.Terms termsFor(String name) {
     Optional<OfferedMesh> mesh = find(name).filter(one -> !one.isWithdrawn());
+    Optional<QuorumFence.Tenure> tenure = ports.fence().tenure();
+    boolean accepts = !leaving && mesh.filter(OfferedMesh::isClosed).isEmpty();
     return new Offer.Terms(
         mesh.map(one -> one.spec().offerType()).orElse(""),
         mesh.map(one -> one.spec().extent().ranks()).orElse(1),
-        ports
-            .fence()
-            .tenure()
-            .filter(any -> !leaving && mesh.filter(OfferedMesh::isClosed).isEmpty())
-            .map(QuorumFence.Tenure::number)
-            .orElse(0L),
+        accepts ? tenure.map(QuorumFence.Tenure::number).orElse(0L) : 0L,
         drained);
   }
 

@@ -387,11 +387,12 @@ public final class ApplicationNode implements Shareable {
             .orElse(Future.succeededFuture(List.of()));
     // Later failures of a supervised verticle may be those of a database, which hit all JVMs.
     Future<List<String>> supervised =
-        supervisor
-            .map(Future::result)
-            .filter(any -> !wasReady)
-            .map(part -> part.problems(true))
-            .orElse(Future.succeededFuture(List.of()));
+        wasReady
+            ? Future.succeededFuture(List.of())
+            : supervisor
+                .map(Future::result)
+                .map(part -> part.problems(true))
+                .orElse(Future.succeededFuture(List.of()));
     boolean hasOffers = !accepted.isEmpty();
     return ranks
         .compose(found -> found.isEmpty() ? supervised : ranks)

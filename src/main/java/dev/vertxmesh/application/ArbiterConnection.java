@@ -51,7 +51,8 @@ final class ArbiterConnection {
 
   /** Joins the arbiter's quorum, without waiting for the arbiter. */
   Future<Void> join(Votes votes, String host) {
-    return votes.follow(vertx, host, session, Optional.of(second).filter(any -> shared), shared);
+    return votes.follow(
+        vertx, host, session, shared ? Optional.of(second) : Optional.empty(), shared);
   }
 
   /** Fails if the quorum cannot use the record, as when it may only be read. */

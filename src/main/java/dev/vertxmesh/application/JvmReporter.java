@@ -81,7 +81,7 @@ final class JvmReporter implements Shareable {
         state.role(),
         state.reason(),
         votes ? unreachable(NodeQuorum.of(vertx)) : List.of(),
-        arbiter.filter(any -> votes).map(ObservedSession::status),
+        votes ? arbiter.map(ObservedSession::status) : Optional.empty(),
         state.calls(),
         Journal.of(vertx).history(query.filter()),
         Optional.of(Journal.of(vertx).revisions()),

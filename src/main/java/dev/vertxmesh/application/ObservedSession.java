@@ -40,7 +40,7 @@ final class ObservedSession implements Arbiter.Session {
             .filter(waited -> waited.compareTo(PATIENCE) >= 0)
             .map(waited -> "no answer for " + waited.toSeconds() + " s");
     Optional<String> refusal =
-        writeFailure.filter(any -> nanoTime.getAsLong() - writtenAt < WRITE_MEMORY.toNanos());
+        nanoTime.getAsLong() - writtenAt < WRITE_MEMORY.toNanos() ? writeFailure : Optional.empty();
     Optional<String> problem = readFailure.or(() -> refusal).or(() -> silence);
     return new ArbiterStatus(problem.isEmpty(), problem.orElse(""));
   }

@@ -486,12 +486,13 @@ final class OfferedMesh {
     }
     // Read before the mesh is known to be deleted, this cannot be the entry of a later one.
     Optional<FencedEntry> job =
-        ports
-            .registry()
-            .controllers()
-            .entries()
-            .flatMap(entries -> entries.known(spec.mesh()))
-            .filter(any -> kind == Withdrawal.FINAL);
+        kind == Withdrawal.FINAL
+            ? ports
+                .registry()
+                .controllers()
+                .entries()
+                .flatMap(entries -> entries.known(spec.mesh()))
+            : Optional.empty();
     return tell(Action.OFFER, offer.get().withoutVersion(), DELETION_TIMEOUT)
         // The controller may have retired already.
         .transform(deleted -> ports.registry().controllers().find(spec.mesh()))

@@ -323,7 +323,7 @@ final class VotingHost {
             health ->
                 Stream.concat(
                         health.reasonsToRestart().stream(),
-                        notReady.filter(any -> readiness).stream())
+                        readiness ? notReady.stream() : Stream.<String>empty())
                     .toList());
   }
 

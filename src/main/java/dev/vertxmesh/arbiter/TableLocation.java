@@ -188,11 +188,9 @@ final class TableLocation {
     String user = dialect.grantee(login.account());
     String statements =
         dialect.createTable(name(dialect))
-            + schema
-                .filter(known -> dialect == POSTGRESQL)
-                .map(
-                    known -> "; GRANT USAGE ON SCHEMA " + dialect.identifier(known) + " TO " + user)
-                .orElse("")
+            + (dialect == POSTGRESQL && schema.isPresent()
+                ? "; GRANT USAGE ON SCHEMA " + dialect.identifier(schema.get()) + " TO " + user
+                : "")
             + "; GRANT SELECT, INSERT, UPDATE ON %s TO %s;".formatted(name(dialect), user);
     return (schema.equals(configured) || dialect != POSTGRESQL
             ? ""

@@ -192,7 +192,9 @@ final class EntryMover {
       String why = failure.map(ReplyFailures::describe).orElse("it has not been read");
       draft.refuseEdits("the arbiter's second record is unavailable: " + why);
     }
-    move = move.filter(any -> mayMove(now));
+    if (move.isPresent() && !mayMove(now)) {
+      move = Optional.empty();
+    }
     if (isLost && isActive() && !history.entries.areWhole()) {
       draft.abandonSplit();
     } else if (isReturning(now)
@@ -246,7 +248,7 @@ final class EntryMover {
     Move next = new Move(copy(), budget.restingUpTo());
     budget.spend(next.copy.copies());
     return write(stored, next.copy)
-        .onSuccess(written -> move = Optional.of(next).filter(any -> written));
+        .onSuccess(written -> move = written ? Optional.of(next) : Optional.empty());
   }
 
   private Future<Boolean> replace(Optional<Versioned> stored) {

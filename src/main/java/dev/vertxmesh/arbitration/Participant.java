@@ -280,7 +280,7 @@ public final class Participant {
   private void onPing(Ping ping) {
     Duration now = scheduler.now();
     Optional<Ping> before =
-        peers.latest(ping.node()).filter(any -> peers.receives(ping.node(), now));
+        peers.receives(ping.node(), now) ? peers.latest(ping.node()) : Optional.empty();
     if (stopped || !peers.onPing(ping, now)) {
       return;
     }

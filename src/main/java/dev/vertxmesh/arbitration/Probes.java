@@ -61,7 +61,8 @@ final class Probes {
     if (target != null) {
       target.pending = false;
       target.answers = answered;
-      target.failingSince = Optional.of(target.failingSince.orElse(now)).filter(any -> !answered);
+      target.failingSince =
+          answered ? Optional.empty() : Optional.of(target.failingSince.orElse(now));
       target.lost = hasPassed(timing.timeout(), target.failingSince.orElse(now), now);
     }
   }

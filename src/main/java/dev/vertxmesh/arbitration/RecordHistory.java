@@ -87,7 +87,7 @@ final class RecordHistory {
       return;
     }
     if (wasAway || (isFirst ? !isFresh(found, wallClock) : !follows && !(hasTenure && isListed))) {
-      doubtedAt = Optional.of(now).filter(any -> restorable);
+      doubtedAt = restorable ? Optional.of(now) : Optional.empty();
     } else if (isVouchedFor(found)) {
       doubtedAt = Optional.empty();
     } else {

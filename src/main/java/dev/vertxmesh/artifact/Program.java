@@ -205,8 +205,9 @@ public record Program(
           "%s does not contain its Main-Class %s: %s".formatted(name, declared, remedy));
     }
     Optional<String> startClass =
-        ApplicationJar.attribute(jar, "Start-Class")
-            .filter(any -> declared.startsWith("org.springframework.boot.loader."));
+        declared.startsWith("org.springframework.boot.loader.")
+            ? ApplicationJar.attribute(jar, "Start-Class")
+            : Optional.empty();
     String type = startClass.orElse(declared);
     String resource = startClass.isPresent() ? BootLayout.CLASSES + type : type;
     return new Program(

@@ -181,7 +181,7 @@ public final class AttachedNodes {
         HazelcastMembers.joinerType(member),
         Optional.ofNullable(
             member.getConfig().getProperty(ClusterProperty.PARTITION_COUNT.getName())),
-        Optional.of(groups.getGroupType().name()).filter(type -> groups.isEnabled()));
+        groups.isEnabled() ? Optional.of(groups.getGroupType().name()) : Optional.empty());
   }
 
   private void onChange(MembershipChange change) {

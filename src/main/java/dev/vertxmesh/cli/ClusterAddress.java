@@ -44,7 +44,7 @@ record ClusterAddress(
         given.api.or(() -> fromFile.api),
         certificate.or(() -> environment.certificate).or(() -> fromFile.certificate),
         tokenFile.or(
-            () -> fromFile.tokenFile.filter(any -> shell.apply(TOKEN_VARIABLE).isEmpty())));
+            () -> shell.apply(TOKEN_VARIABLE).isEmpty() ? fromFile.tokenFile : Optional.empty()));
   }
 
   private boolean namesCluster() {

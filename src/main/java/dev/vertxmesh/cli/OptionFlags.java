@@ -100,8 +100,10 @@ abstract class OptionFlags {
   }
 
   private static Object durationOrNone(ServiceOption<?> option, String text) {
-    Optional<?> reset = option.type().reset().filter(any -> text.equals(ServiceOption.NONE));
-    return reset.isPresent() ? reset.get() : duration(option, text);
+    Optional<?> reset = option.type().reset();
+    return reset.isPresent() && text.equals(ServiceOption.NONE)
+        ? reset.get()
+        : duration(option, text);
   }
 
   /**

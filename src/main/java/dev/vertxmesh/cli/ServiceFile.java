@@ -377,9 +377,11 @@ final class ServiceFile {
 
   private static List<String> texts(Entry entry) {
     YamlNode value = entry.value();
+    if (value.isNull()) {
+      return List.of();
+    }
     List<YamlNode> items = value instanceof Items list ? list.items() : List.of(value);
     return items.stream()
-        .filter(item -> !value.isNull())
         .map(
             item -> {
               if (item instanceof Text scalar && !item.isEmpty()) {

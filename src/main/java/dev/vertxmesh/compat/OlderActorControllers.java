@@ -81,8 +81,9 @@ public final class OlderActorControllers {
   private Future<Void> send(String procs, Move move, boolean ended) {
     Member to = move.to();
     Optional<LeaveHost.Successor> successor =
-        Optional.of(new LeaveHost.Successor(to.name(), to.rank(), to.incarnation(), ended))
-            .filter(same -> to.host().equals(move.from().host()));
+        to.host().equals(move.from().host())
+            ? Optional.of(new LeaveHost.Successor(to.name(), to.rank(), to.incarnation(), ended))
+            : Optional.empty();
     LeaveHost leave =
         new LeaveHost(
             procs, move.from().host(), "its proc is replaced", MIGRATION_TIMEOUT, successor);

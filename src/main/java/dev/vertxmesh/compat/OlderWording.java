@@ -32,8 +32,9 @@ public final class OlderWording {
     if (message.startsWith("the update was rolled back")) {
       return Optional.of(RequestOutcome.ROLLED_BACK);
     }
-    return Optional.of(RequestOutcome.PROC_CLOSED)
-        .filter(any -> CLOSED.matcher(message).lookingAt());
+    return CLOSED.matcher(message).lookingAt()
+        ? Optional.of(RequestOutcome.PROC_CLOSED)
+        : Optional.empty();
   }
 
   /** How many requests a stop has interrupted, if any. */

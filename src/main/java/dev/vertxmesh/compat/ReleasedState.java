@@ -210,9 +210,9 @@ public record ReleasedState(
         assignments.slots().ranks(slot -> slot.isPending() && slot.candidate().isEmpty());
     Ranks starting = assignments.slots().ranks(SlotState::isPending).minus(waiting);
     List<Begun> begun =
-        Stream.of(new Begun(waiting, starting, false, Duration.ZERO))
-            .filter(any -> !waiting.union(starting).isEmpty())
-            .toList();
+        waiting.union(starting).isEmpty()
+            ? List.of()
+            : List.of(new Begun(waiting, starting, false, Duration.ZERO));
 
     return new ReleasedState(
         order(specs, desired.rollout(), assignments),

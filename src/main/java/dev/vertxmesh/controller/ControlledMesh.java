@@ -161,10 +161,9 @@ final class ControlledMesh implements MeshLifecycle, PlanRunner.Listener {
             events,
             commands,
             deployments,
-            members
-                .procs()
-                .filter(any -> scope.followsService())
-                .map(procs -> new ServiceFollower(mesh, this, procs, commands)),
+            scope.followsService()
+                ? members.procs().map(procs -> new ServiceFollower(mesh, this, procs, commands))
+                : Optional.empty(),
             hasSteppedDown);
   }
 

@@ -345,7 +345,7 @@ final class Controller {
   private Future<Void> takeOver(Predecessor before) {
     Term term = new Term(before.mesh().epoch(), before.takeovers());
     ControllerContext scope = ControllerContext.of(node, meshConfig, term);
-    scope.quorum().pin(before.mesh().clusterId().filter(any -> before.mesh().failsOver()));
+    scope.quorum().pin(before.mesh().failsOver() ? before.mesh().clusterId() : Optional.empty());
     SavedMesh.State state = before.saved().state();
     HostSurvey survey = new HostSurvey(scope, state.members().hosts());
     return MeshRegistration.takeOver(scope, before.mesh())

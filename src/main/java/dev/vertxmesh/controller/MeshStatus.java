@@ -148,7 +148,9 @@ record MeshStatus(
                         run ->
                             new MeshState.BeforeUpdateRun(
                                 run.generation(),
-                                Optional.of(one.failure()).filter(why -> one.update() == 0))));
+                                one.update() == 0
+                                    ? Optional.of(one.failure())
+                                    : Optional.empty())));
   }
 
   /**
@@ -182,11 +184,12 @@ record MeshStatus(
         isUnstored(version) ? mesh.notStored(failure) : failure,
         mesh.ranks(slot -> slot.current().isAlive() && slot.current().version() == number),
         version.verdict(),
-        members
-            .health()
-            .flatMap(ServiceHealth::watchLeft)
-            .filter(any -> number == mesh.rollout().target()),
-        Optional.of(true).filter(any -> mesh.versions().good(mesh.rollout()).contains(number)));
+        number == mesh.rollout().target()
+            ? members.health().flatMap(ServiceHealth::watchLeft)
+            : Optional.empty(),
+        mesh.versions().good(mesh.rollout()).contains(number)
+            ? Optional.of(true)
+            : Optional.empty());
   }
 
   /**

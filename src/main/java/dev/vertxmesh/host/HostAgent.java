@@ -259,7 +259,7 @@ public final class HostAgent extends AgentVerticle {
     return context == null
         ? notDeployed
         : Contexts.on(
-            context, () -> host.filter(agent -> isRunning).map(question).orElse(notDeployed));
+            context, () -> isRunning ? host.map(question).orElse(notDeployed) : notDeployed);
   }
 
   @Override

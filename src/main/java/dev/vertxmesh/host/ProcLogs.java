@@ -299,11 +299,10 @@ final class ProcLogs {
         return Optional.empty();
       }
       long from =
-          request
-              .since()
-              .filter(age -> request.from() == ReadLog.TAIL && !request.previous())
-              .map(age -> file.after(Ticker.sinceBoot().now().minus(age), request.mostBytes()))
-              .orElse(request.from());
+          request.since().isPresent() && request.from() == ReadLog.TAIL && !request.previous()
+              ? file.after(
+                  Ticker.sinceBoot().now().minus(request.since().get()), request.mostBytes())
+              : request.from();
       return Optional.of(file.read(request.previous(), from, request.mostBytes(), live));
     }
 

@@ -301,7 +301,7 @@ final class ProcRequests {
     procs.markHostStopping();
     List<LaunchedProc> live = procs.live().stream().filter(stays.negate()).toList();
     Function<List<LaunchedProc>, Optional<Duration>> serviceTimeout =
-        meshProcs -> deadlines.longest(meshProcs).filter(any -> useServiceTimeouts);
+        meshProcs -> useServiceTimeouts ? deadlines.longest(meshProcs) : Optional.empty();
     Map<String, Duration> migrations = new LinkedHashMap<>();
     byMesh(live)
         .forEach(

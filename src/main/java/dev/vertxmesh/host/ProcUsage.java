@@ -148,11 +148,12 @@ final class ProcUsage {
         proc.mesh(),
         proc.rank(),
         proc.status(),
-        proc.pid()
-            .filter(pid -> !proc.status().isTerminated())
-            .flatMap(this::residentBytes)
-            .map(OptionalLong::of)
-            .orElse(OptionalLong.empty()));
+        proc.status().isTerminated()
+            ? OptionalLong.empty()
+            : proc.pid()
+                .flatMap(this::residentBytes)
+                .map(OptionalLong::of)
+                .orElse(OptionalLong.empty()));
   }
 
   private Optional<Long> residentBytes(long pid) {

@@ -76,7 +76,7 @@ record ApplicationView(Cluster cluster, KnownCalls known) {
     }
     for (Jvm jvm : jvms.all()) {
       for (Declared call : jvm.report().map(JvmReport::calls).orElse(List.of())) {
-        Optional<Jvm> owner = Optional.of(jvm).filter(any -> !call.mesh().equals(call.name()));
+        Optional<Jvm> owner = call.mesh().equals(call.name()) ? Optional.empty() : Optional.of(jvm);
         byMesh.put(call.mesh(), new CallView(cluster, jvms, call, owner));
       }
     }

@@ -197,12 +197,12 @@ record CallView(Cluster cluster, Jvms jvms, Declared call, Optional<Jvm> owner) 
     if (!state.stalled().isEmpty()) {
       found.add(problem(state.stalled(), "stalled", "its event loop is blocked"));
     }
-    state.desired().stream()
-        .flatMap(desired -> desired.waiting().stream())
-        .filter(any -> found.isEmpty() && keys.isEmpty())
-        .map(waiting -> problem(waiting.ranks(), "waiting", waiting.reason()))
-        .toList()
-        .forEach(found::add);
+    if (found.isEmpty() && keys.isEmpty()) {
+      state.desired().stream()
+          .flatMap(desired -> desired.waiting().stream())
+          .map(waiting -> problem(waiting.ranks(), "waiting", waiting.reason()))
+          .forEach(found::add);
+    }
     return new JsonArray(found.stream().limit(MAX_PROBLEMS).toList());
   }
 

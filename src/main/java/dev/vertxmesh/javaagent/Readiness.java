@@ -92,8 +92,8 @@ final class Readiness {
     listeningTime = serves ? listeningTime.plus(elapsed) : Duration.ZERO;
     boolean settled = quiet.compareTo(MIN_QUIET_TIME) >= 0;
     if (seen.deploying() && listeningTime.compareTo(DEPLOYMENT_WAIT) < 0) {
-      return waiting(
-          seen.unhealthy().filter(any -> serves).orElse("a verticle has not completed its start"));
+      String starting = "a verticle has not completed its start";
+      return waiting(serves ? seen.unhealthy().orElse(starting) : starting);
     }
     if (serves) {
       if (seen.unhealthy().isPresent()) {

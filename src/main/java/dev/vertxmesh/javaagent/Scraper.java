@@ -76,7 +76,7 @@ final class Scraper {
       try {
         request = next;
         metrics = firstAnswer(url);
-        length = Optional.of(streamed).filter(any -> next.isStreamed());
+        length = next.isStreamed() ? Optional.of(streamed) : Optional.empty();
       } finally {
         collected = new ByteArrayOutputStream();
         idle.release();

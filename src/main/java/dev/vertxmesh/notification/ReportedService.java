@@ -82,7 +82,7 @@ record ReportedService(
             .map(version -> new Outcome(version.number(), version.outcome()))
             .toList();
     Optional<Long> run =
-        service.beforeUpdate().filter(any -> !old.isEmpty()).map(BeforeUpdateRun::run);
+        old.isEmpty() ? Optional.empty() : service.beforeUpdate().map(BeforeUpdateRun::run);
     return new ReportedService(old, watchedSince, Optional.empty(), run);
   }
 

@@ -159,10 +159,9 @@ public enum Capability {
               lost.stream()
                   .map(one -> one.promise + " (" + one.title() + ")")
                   .collect(Collectors.joining("; ")),
-              options
-                  .filter(any -> wanted != HEARTBEATS)
-                  .map(opens -> "To restore them, start the JVM with " + opens)
-                  .orElseGet(() -> "It cannot use " + wanted.problem().orElseThrow()));
+              options.isPresent() && wanted != HEARTBEATS
+                  ? "To restore them, start the JVM with " + options.get()
+                  : "It cannot use " + wanted.problem().orElseThrow());
     }
     return AVAILABLE.get(wanted);
   }

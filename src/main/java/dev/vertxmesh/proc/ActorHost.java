@@ -174,10 +174,9 @@ final class ActorHost implements ActorGroup.Listener {
   /** Starts actors beside their predecessors, and completes when they have taken over. */
   Future<Ack> replace(SpawnActors request) {
     SpawnActors spawn =
-        offers
-            .filter(own -> request.staysAvailable())
-            .map(own -> own.require(request).localize(request))
-            .orElse(request);
+        offers.isPresent() && request.staysAvailable()
+            ? offers.get().require(request).localize(request)
+            : request;
     if (offers.isPresent() && !spawn.staysAvailable()) {
       throw ErrorCode.FORBIDDEN.because("offered verticles never run beside their predecessors");
     }

@@ -353,7 +353,7 @@ final class SpawnedActors implements SupervisedActor.Supervisor {
 
   @Override
   public Optional<Recorder> recorder() {
-    return Optional.of(endpoints.recorder()).filter(any -> allRunning.future().succeeded());
+    return allRunning.future().succeeded() ? Optional.of(endpoints.recorder()) : Optional.empty();
   }
 
   @Override

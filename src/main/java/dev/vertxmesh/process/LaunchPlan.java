@@ -154,8 +154,9 @@ public record LaunchPlan(
 
   /** The directory that {@link #OWN_TEMPORARY} names, if the command has that option. */
   Optional<Path> temporaryDirectory(Path cacheDirectory) {
-    return Optional.of(cacheDirectory.resolve(name + CACHE + "-tmp"))
-        .filter(any -> command.contains(OWN_TEMPORARY));
+    return command.contains(OWN_TEMPORARY)
+        ? Optional.of(cacheDirectory.resolve(name + CACHE + "-tmp"))
+        : Optional.empty();
   }
 
   /** Hides a JVM option from the process list, because it may contain a password. */

@@ -726,10 +726,9 @@ public final class ControllerMessages {
 
     /** The name of the service, if this is the stored record of one. */
     public Optional<String> serviceName() {
-      return service
-          .filter(any -> persistent.orElse(false))
-          .map(any -> ServiceMessages.serviceOf(mesh))
-          .filter(name -> !name.equals(mesh));
+      return service.isPresent() && persistent.orElse(false)
+          ? Optional.of(ServiceMessages.serviceOf(mesh)).filter(name -> !name.equals(mesh))
+          : Optional.empty();
     }
 
     /** The arguments with which a service's program runs before this version starts. */
@@ -768,7 +767,7 @@ public final class ControllerMessages {
           updateOrder,
           stopDeadline,
           maxWorkerExecuteTime,
-          Optional.of(true).filter(yes -> describesSingleton(wholeMesh)),
+          describesSingleton(wholeMesh) ? Optional.of(true) : Optional.empty(),
           Optional.empty());
     }
 

@@ -101,7 +101,7 @@ public record Served(long requests, long errors, Optional<Long> messages, long u
         rate(errors, millis),
         messages.map(count -> rate(Math.max(0, requests - count), millis)),
         messages.map(count -> rate(count, millis)),
-        Optional.of(true).filter(any -> unread > 0));
+        unread > 0 ? Optional.of(true) : Optional.empty());
   }
 
   private static double rate(long count, long millis) {

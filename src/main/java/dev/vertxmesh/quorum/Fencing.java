@@ -41,7 +41,8 @@ public final class Fencing {
    */
   Optional<Duration> fencedFor(String node, Optional<Duration> confirmedAt) {
     if (hasExited(node)) {
-      return peers.peer(node).deadAt.filter(any -> isDead(node)).map(peers.now()::minus);
+      Optional<Duration> deadAt = peers.peer(node).deadAt;
+      return deadAt.isPresent() && isDead(node) ? deadAt.map(peers.now()::minus) : Optional.empty();
     }
     boolean isPresent = wasListed(node) ? peers.isReachable(node) : !peers.hasDeparted(node);
     if (isPresent || roster.isListed(node)) {

@@ -140,7 +140,9 @@ public final class LocalRoster {
         former.stream().filter(left -> left.founder().equals(theirs.founder())).findAny();
     known.ifPresent(former::remove);
     roster.ifPresent(this::remember);
-    roster.filter(any -> awaitsOldMajority).ifPresent(abandoned::add);
+    if (awaitsOldMajority) {
+      roster.ifPresent(abandoned::add);
+    }
     peers.reset();
     roster = Optional.empty();
     adopt(known.map(theirs::merge).orElse(theirs));

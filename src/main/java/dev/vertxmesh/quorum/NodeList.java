@@ -307,9 +307,11 @@ public final class NodeList {
   }
 
   private Optional<String> otherApplication() {
+    if (roster.get().isEmpty()) {
+      return Optional.empty();
+    }
     return Stream.concat(unlisted(), roster.listed(strangers::contains).stream())
         .findFirst()
-        .filter(any -> roster.get().isPresent())
         .map(
             host ->
                 "the list of nodes (MeshOptions.nodes) lacks the voter %s, so it does not show who is gone: give each application its own MeshOptions.application"

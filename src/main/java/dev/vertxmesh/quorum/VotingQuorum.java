@@ -504,8 +504,9 @@ public final class VotingQuorum implements Quorum {
       published = answers;
       listeners.forEach((listener, caller) -> caller.execute(listener));
     }
-    left.filter(any -> isStored() && state.roster().hasLeft())
-        .ifPresent(removed -> scheduler.execute(removed::tryComplete));
+    if (left.isPresent() && isStored() && state.roster().hasLeft()) {
+      scheduler.execute(left.get()::tryComplete);
+    }
   }
 
   // The disk

@@ -113,7 +113,7 @@ public record Deployment(
             .filter(failed -> failed.reason() == Reason.SCALE)
             .map(Plan.Failure::cause)
             .findFirst()
-            .or(() -> actors.failure().filter(any -> current));
+            .or(() -> current ? actors.failure() : Optional.empty());
     if (cause.isPresent()) {
       undo(draft, cause.get());
       return at(Stage.FAILED, cause.get());

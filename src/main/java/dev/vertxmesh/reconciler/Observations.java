@@ -528,8 +528,7 @@ final class Observations {
 
   private Slot restarting(Ranks ranks, Slot slot, String message) {
     draft.announce(Kind.RESTARTING, ranks, message);
-    long since =
-        slot.change().filter(any -> slot.is(Reason.FAILURE)).map(Change::since).orElse(draft.now);
+    long since = slot.is(Reason.FAILURE) ? slot.change().orElseThrow().since() : draft.now;
     return slot.begin(Change.of(Reason.FAILURE, message, slot.version(), 0, since));
   }
 

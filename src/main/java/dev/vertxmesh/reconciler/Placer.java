@@ -130,9 +130,9 @@ public final class Placer implements Placement {
     } else {
       chosen = choose(rank, slot, planned, usage);
     }
-    return chosen
-        .filter(any -> draft.observed.hosts().fresh() || slot.is(Reason.SPAWN))
-        .map(Host::member);
+    return draft.observed.hosts().fresh() || slot.is(Reason.SPAWN)
+        ? chosen.map(Host::member)
+        : Optional.empty();
   }
 
   private Optional<Host> choose(int rank, Slot slot, boolean planned, Usage usage) {

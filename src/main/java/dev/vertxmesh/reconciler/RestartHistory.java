@@ -113,7 +113,7 @@ public record RestartHistory(
         delayed,
         hasFailedWithin(window, now) ? consecutive : 0,
         firstCause,
-        input.filter(any -> !recent.isEmpty()));
+        recent.isEmpty() ? Optional.empty() : input);
   }
 
   private RestartHistory with(int attempts, Optional<InputFailures> failures) {

@@ -85,9 +85,11 @@ final class Starts {
    * start in that case, so the current replica is not stopped for it.
    */
   private boolean awaitsLostReplica(Ranks ranks) {
+    if (!draft.hasProcs() || !draft.policy.service()) {
+      return false;
+    }
     Optional<Member> lost =
         draft.leftovers().of(ranks).stream()
-            .filter(leftover -> draft.hasProcs() && draft.policy.service())
             .map(leftover -> leftover.instance().member())
             .filter(draft::isLost)
             .findFirst();
@@ -121,8 +123,9 @@ final class Starts {
             .noQuorum()
             .or(
                 () ->
-                    Optional.of("its agent has not answered since the controller failed over")
-                        .filter(why -> draft.observed.takeover().unverified().intersects(ranks)));
+                    draft.observed.takeover().unverified().intersects(ranks)
+                        ? Optional.of("its agent has not answered since the controller failed over")
+                        : Optional.empty());
     obstacle.ifPresent(why -> draft.await(ranks, why, Obstacle.TEMPORARY));
     return obstacle.isEmpty();
   }

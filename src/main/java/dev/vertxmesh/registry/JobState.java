@@ -60,6 +60,7 @@ public record JobState(
   }
 
   private JobStatus status(String job, String times, boolean stale) {
-    return new JobStatus(job, times, paused, Optional.of(next).filter(any -> !paused), last, stale);
+    return new JobStatus(
+        job, times, paused, paused ? Optional.empty() : Optional.of(next), last, stale);
   }
 }

@@ -178,7 +178,7 @@ final class MemberMap<R> extends RecordMap<R> {
     known.beginRead();
     try {
       List<R> found = decoded(map().values());
-      all = Optional.of(found).filter(these -> complete);
+      all = complete ? Optional.of(found) : Optional.empty();
       return found;
     } finally {
       known.endRead(all);

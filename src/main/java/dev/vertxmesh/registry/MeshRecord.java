@@ -280,9 +280,10 @@ public record MeshRecord(
 
   /** The service that this mesh is a part of. */
   public Optional<String> serviceName() {
-    return isStandalone() || type.equals(ServiceMessages.CLUSTERED_TYPE)
-        ? Optional.of(ServiceMessages.serviceOf(name))
-        : Optional.of(name).filter(own -> isService());
+    if (isStandalone() || type.equals(ServiceMessages.CLUSTERED_TYPE)) {
+      return Optional.of(ServiceMessages.serviceOf(name));
+    }
+    return isService() ? Optional.of(name) : Optional.empty();
   }
 
   /** Whether the mesh has terminated; its entry is then retained for a limited time. */

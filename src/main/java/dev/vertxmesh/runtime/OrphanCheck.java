@@ -433,7 +433,9 @@ final class OrphanCheck {
    * to expire, because it lists the ranks whose stop was not confirmed.
    */
   private void removeOtherRecords() {
-    lastEntry.filter(any -> !mesh.hasEnded()).ifPresent(registry.leases()::remove);
+    if (!mesh.hasEnded()) {
+      lastEntry.ifPresent(registry.leases()::remove);
+    }
     registry
         .procs()
         .get(mesh.kind() == MeshKind.HOSTS ? Set.of() : Set.copyOf(mesh.members()))

@@ -264,7 +264,9 @@ public final class JobRunner {
                       .last()
                       .filter(run -> run.fencingToken() == instance.fencingToken())
                       .isPresent();
-              stored = stored.filter(confirmed -> own).or(() -> Optional.of(state));
+              if (!own || stored.isEmpty()) {
+                stored = Optional.of(state);
+              }
               return found;
             })
         .onComplete(

@@ -83,7 +83,7 @@ public final class Advice {
     return Stream.concat(
         OlderWording.interrupted(end.cause()).stream()
             .map(count -> Vocabulary.interrupted(count) + advice),
-        Stream.of(killed).filter(any -> wasKilled(end)));
+        wasKilled(end) ? Stream.of(killed) : Stream.empty());
   }
 
   /**

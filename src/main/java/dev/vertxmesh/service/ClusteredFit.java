@@ -66,8 +66,10 @@ record ClusteredFit(
         older.isEmpty()
             ? Optional.empty()
             : ModuleCheck.problem(jar).map(why -> older.get().replaceFirst(": [^:]*$", ": ") + why);
-    List<String> warnings =
-        new ArrayList<>(older.filter(any -> broken.isEmpty()).stream().toList());
+    List<String> warnings = new ArrayList<>();
+    if (broken.isEmpty()) {
+      older.ifPresent(warnings::add);
+    }
     try (URLClassLoader loader = Program.loader(jar.classPath())) {
       List<ClassFile> own = ownClasses(jar, verticle, loader);
       ownMain(file).ifPresent(warnings::add);

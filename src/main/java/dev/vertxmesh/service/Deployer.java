@@ -114,12 +114,13 @@ public final class Deployer {
     String name = request.service();
     Optional<MeshRecord> named = live(name, meshes);
     Optional<MeshRecord> procs = live(ServiceMessages.procMesh(name), meshes);
-    Optional<Service> service = Service.of(name, meshes, hosts).filter(any -> procs.isPresent());
+    Optional<Service> service =
+        procs.isPresent() ? Service.of(name, meshes, hosts) : Optional.empty();
     named.filter(mesh -> !mesh.isService()).ifPresent(Deployer::refuse);
     if (request.isDryRun()) {
-      procs
-          .filter(any -> service.isEmpty() && stored.flatMap(SpawnMesh::service).isEmpty())
-          .ifPresent(Deployer::refuse);
+      if (service.isEmpty() && stored.flatMap(SpawnMesh::service).isEmpty()) {
+        procs.ifPresent(Deployer::refuse);
+      }
       return preview(request, service, stored, hosts).map(Optional::of);
     }
     if (procs.isEmpty()) {
@@ -213,7 +214,9 @@ public final class Deployer {
     return inspected.compose(
         resolved -> {
           Optional<ServiceDefinition> withSameJar =
-              current.filter(any -> previous.equals(Optional.of(jar))).flatMap(SpawnMesh::service);
+              previous.equals(Optional.of(jar))
+                  ? current.flatMap(SpawnMesh::service)
+                  : Optional.empty();
           ServiceDefinition definition =
               OlderServiceHosts.storable(
                   resolved.definition(),

@@ -83,7 +83,7 @@ record Target(
 
   /** Returns the specification that supplies the options omitted from a request, if any. */
   static Optional<SpawnMesh> kept(DeployService request, Optional<SpawnMesh> current) {
-    return current.filter(any -> !request.replaces());
+    return request.replaces() ? Optional.empty() : current;
   }
 
   static Optional<String> jarOf(SpawnMesh spec) {
@@ -138,7 +138,7 @@ record Target(
         id,
         current.generation(),
         current.version(),
-        Optional.of(version).filter(any -> updates(current)),
+        updates(current) ? Optional.of(version) : Optional.empty(),
         spec.updateOrder().orElseThrow(),
         replicas());
   }

@@ -116,7 +116,7 @@ public final class VersionResolver {
       type = verticle.filter(name -> !name.equals(ServiceDefinition.NO_VERTICLE)).orElse(UNKNOWN);
     }
     ServiceDefinition definition =
-        request.applyTo(running.filter(any -> !request.replaces()), type);
+        request.applyTo(request.replaces() ? Optional.empty() : running, type);
     return new Resolved(requireAgentAllowed(definition), List.of());
   }
 
@@ -158,7 +158,7 @@ public final class VersionResolver {
     ClusteredFit fit = ClusteredFit.of(file, jar, verticle.get());
     boolean replicated = OptionTable.REPLICAS.orDefault(request) > 1;
     Optional<String> obstacle =
-        fit.brokenModule().or(() -> fit.localCodec().filter(any -> replicated));
+        fit.brokenModule().or(() -> replicated ? fit.localCodec() : Optional.empty());
     if (fit.unsupported().isPresent() || obstacle.isPresent()) {
       return standalone(obstacle.map(why -> "it runs standalone: " + why).stream().toList());
     }
@@ -221,7 +221,9 @@ public final class VersionResolver {
         fit.unsupported()
             .or(
                 () ->
-                    fit.brokenModule().filter(any -> OptionTable.RUNTIME.of(request).isPresent()));
+                    OptionTable.RUNTIME.of(request).isPresent()
+                        ? fit.brokenModule()
+                        : Optional.empty());
     if (refusal.isPresent()) {
       throw ErrorCode.BAD_REQUEST.because(refusal.get() + TRY_STANDALONE);
     }

@@ -132,7 +132,7 @@ final class Tally {
               unanswered,
               latencies,
               overdue,
-              Optional.of(true).filter(any -> declared),
+              declared ? Optional.of(true) : Optional.empty(),
               Optional.of(denied),
               Optional.of(stalled),
               Optional.of(warmUp));

@@ -196,7 +196,7 @@ final class ReplicatedEntries implements FencedEntries {
                 state ->
                     state
                         .written()
-                        .or(() -> Optional.of(state.next()).filter(any -> !state.paused())))
+                        .or(() -> state.paused() ? Optional.empty() : Optional.of(state.next())))
             .orElse(Instant.MAX);
   }
 

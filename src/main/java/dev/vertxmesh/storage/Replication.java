@@ -236,7 +236,8 @@ final class Replication {
     List<String> replicas = hosts.quorum().replicas();
     selective.retainAll(replicas);
     selective.add(hosts.localNode());
-    Optional<StoredMesh> only = fence.filter(any -> selective.containsAll(replicas));
+    Optional<StoredMesh> only =
+        fence.isPresent() && selective.containsAll(replicas) ? fence : Optional.empty();
     // A repeated request must not fetch again what the first answers have brought.
     Supplier<Read> read =
         () ->

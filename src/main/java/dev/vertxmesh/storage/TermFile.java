@@ -125,8 +125,10 @@ final class TermFile implements Terms {
   }
 
   private static Optional<Key> keyOf(StoredMesh mesh) {
+    if (mesh.persistent()) {
+      return Optional.empty();
+    }
     return mesh.listing()
-        .filter(any -> !mesh.persistent())
         .flatMap(MeshRecord::clusterId)
         .map(cluster -> new Key(cluster, mesh.name()));
   }

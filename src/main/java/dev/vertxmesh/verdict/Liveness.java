@@ -111,7 +111,7 @@ public final class Liveness {
           "its heap stays %s %% full after garbage collection: look for a leak, or raise --memory"
               .formatted(Math.round(100 * sample.heap())));
     }
-    return sample.unhealthy().filter(why -> failing >= HEALTH_FAILURE_TIMEOUT);
+    return failing >= HEALTH_FAILURE_TIMEOUT ? sample.unhealthy() : Optional.empty();
   }
 
   private static long conditionDuration(

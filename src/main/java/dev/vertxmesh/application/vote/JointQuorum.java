@@ -76,7 +76,7 @@ final class JointQuorum implements Quorum {
   /** The vote is asked first, because its wait for an unknown node begins with the question. */
   @Override
   public Optional<Duration> fencedFor(String node) {
-    return voting.fencedFor(node).filter(any -> !isMember(node));
+    return isMember(node) ? Optional.empty() : voting.fencedFor(node);
   }
 
   @Override

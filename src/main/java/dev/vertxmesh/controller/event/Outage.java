@@ -98,7 +98,7 @@ public final class Outage {
 
   /** How many ranks are down, since when and why; empty unless there is an outage. */
   public Optional<String> describe() {
-    return progress.filter(any -> down() > 0).map(this::describe);
+    return progress.isPresent() && down() > 0 ? progress.map(this::describe) : Optional.empty();
   }
 
   private String describe(Progress outage) {

@@ -124,11 +124,13 @@ public final class RankEvents {
    * because its rank keeps running.
    */
   private void announceKilled(Placed old) {
+    if (mesh.phase() != Phase.RUNNING) {
+      return;
+    }
     long killed = old.instance().incarnation();
     String message = "the old JVM was killed, because it had not exited within its stop timeout";
     mesh.slots()
         .get(old.ranks().first())
-        .filter(slot -> mesh.phase() == Phase.RUNNING)
         .flatMap(slot -> replacement(slot, killed))
         .map(kind -> new Plan.Announcement(kind, old.ranks(), message, -1, false))
         .ifPresent(one -> announce(one, new NoticeBatch(publisher, owner, 1)));

@@ -144,7 +144,7 @@ public final class ActorCheck {
         .orElseGet(this::meshes)
         .compose(
             meshes -> {
-              known = Optional.of(meshes).filter(current -> changed.isEmpty());
+              known = changed.isEmpty() ? Optional.of(meshes) : Optional.empty();
               return all(meshes.stream().map(this::ask).toList());
             })
         .compose(answers -> gate.check(at).map(health -> combine(asked, health, answers)))

@@ -104,14 +104,14 @@ public final class ProcPublisher {
     Optional<Change> change = slot.change();
     boolean renewed =
         slot.candidate().filter(proc::equals).isPresent() && change.orElseThrow().reason().renews();
+    Optional<Change> started = slot.is(Stage.STARTING) ? Optional.empty() : change;
     Target target =
         new Target(
             member,
             onTrial ? Target.State.TRIAL : Target.State.READY,
             renewed ? proc.incarnation() : slot.renewedAt(),
-            change.filter(any -> !slot.is(Stage.STARTING)).map(Change::message).orElse(""),
-            change
-                .filter(any -> !slot.is(Stage.STARTING))
+            started.map(Change::message).orElse(""),
+            started
                 .map(Change::stopDeadline)
                 .filter(given -> given > 0)
                 .or(() -> mesh.serviceRules().stopDeadline().map(Duration::toMillis))

@@ -236,7 +236,7 @@ public final class ProcWatcher {
     current = true;
     pinned.values().removeIf(pin -> pin.state() == Target.State.READY && isListed(pin.member()));
     missingSince = Optional.empty();
-    orphaned = Optional.of(titleOfProcs() + " has stopped").filter(why -> terminated);
+    orphaned = terminated ? Optional.of(titleOfProcs() + " has stopped") : Optional.empty();
     update();
   }
 
@@ -455,8 +455,9 @@ public final class ProcWatcher {
     if (!scope.resident()) {
       return Future.succeededFuture(true);
     }
-    missingSince =
-        missingSince.filter(any -> mesh.noQuorum().isEmpty()).or(() -> Optional.of(scope.now()));
+    if (missingSince.isEmpty() || mesh.noQuorum().isPresent()) {
+      missingSince = Optional.of(scope.now());
+    }
     return scope.now().minus(missingSince.get()).compareTo(MISSING_GRACE) < 0
         ? Future.succeededFuture(false)
         : scope.registry().controllers().find(procMeshName).map(Optional::isEmpty);

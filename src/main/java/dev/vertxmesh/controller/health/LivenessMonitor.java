@@ -47,7 +47,7 @@ final class LivenessMonitor implements Sampler.Monitor {
 
   @Override
   public Optional<Duration> pause() {
-    return Optional.of(INTERVAL).filter(any -> !service.replicas().isEmpty());
+    return service.replicas().isEmpty() ? Optional.empty() : Optional.of(INTERVAL);
   }
 
   @Override

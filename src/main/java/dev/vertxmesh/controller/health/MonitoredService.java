@@ -79,7 +79,9 @@ record MonitoredService(MeshView mesh, PlanLoop loop, EventPublisher publisher, 
       Slot slot = one.slot();
       boolean tried = slot.is(Stage.MIGRATING) || slot.is(Stage.VERIFYING);
       List<Instance> serving =
-          Stream.concat(Stream.of(slot.current()), slot.replacement().filter(any -> tried).stream())
+          Stream.concat(
+                  Stream.of(slot.current()),
+                  tried ? slot.replacement().stream() : Stream.<Instance>empty())
               .filter(proc -> proc.isServing() && !mesh.isLost(proc.member()))
               .toList();
       for (Instance proc : serving) {

@@ -68,9 +68,11 @@ public final class ServiceHealth {
 
   /** The remaining watch period, during which a regression starts a control replica. */
   public Optional<Duration> watchLeft() {
+    if (!release.isWatching()) {
+      return Optional.empty();
+    }
     return mesh.rollout()
         .watch()
-        .filter(any -> release.isWatching())
         .map(watch -> Duration.ofMillis(Math.max(0, watch.until() - mesh.now())));
   }
 

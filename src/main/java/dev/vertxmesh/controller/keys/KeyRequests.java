@@ -138,7 +138,7 @@ final class KeyRequests {
     return new FoundKeys(
         scope.epoch(),
         version,
-        Optional.of(catalog.table()).filter(table -> !version.equals(query.version())));
+        version.equals(query.version()) ? Optional.empty() : Optional.of(catalog.table()));
   }
 
   private KeyStates states(KeyQuery query) {

@@ -327,7 +327,7 @@ public record MeshCommands(
         request.stopDeadline().map(Duration::toMillis).orElse(0L),
         rules.minHealthy().toMillis(),
         rules.reverts(),
-        Optional.of(comparison).filter(any -> compares));
+        compares ? Optional.of(comparison) : Optional.empty());
   }
 
   private Intent backward(Intent intent, RollMesh request, Rollout.Terms terms) {
@@ -393,7 +393,7 @@ public record MeshCommands(
             : "has halted, " + new RolloutProgress(mesh).describe();
     throw ErrorCode.FAILED.because(
         "the update " + state + ": " + rollout.failure(),
-        Optional.of(RequestOutcome.ROLLED_BACK).filter(any -> rolledBack));
+        rolledBack ? Optional.of(RequestOutcome.ROLLED_BACK) : Optional.empty());
   }
 
   /**

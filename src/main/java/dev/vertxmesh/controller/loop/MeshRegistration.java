@@ -75,7 +75,7 @@ public final class MeshRegistration {
         scope.isService() ? runtime : scope.kind() == Policy.Kind.PROCS ? "" : version.type(),
         phase.text(),
         startedAt,
-        Optional.of(scope.term().takeovers()).filter(count -> scope.resident()),
+        scope.resident() ? Optional.of(scope.term().takeovers()) : Optional.empty(),
         spec.keyMapping(),
         scope.resident() ? scope.quorum().listedCluster() : Optional.empty(),
         scope.resident() ? scope.quorum().application() : Optional.empty());

@@ -14,6 +14,7 @@ import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.stream.Stream;
 
 /**
@@ -82,10 +83,9 @@ final class Remnants {
     }
     ControllerQuorum quorum = scope.memberQuorum();
     Duration wait = HeldLeases.waitAfter(scope.lease());
-    return quorum
-        .fencedFor(node)
-        .filter(any -> quorum.fencesItself(node))
-        .map(wait::minus)
-        .orElseGet(() -> wait.plus(scope.settings().get(MeshSettings.QUORUM_TIMEOUT)));
+    Optional<Duration> fenced = quorum.fencedFor(node);
+    return fenced.isPresent() && quorum.fencesItself(node)
+        ? wait.minus(fenced.get())
+        : wait.plus(scope.settings().get(MeshSettings.QUORUM_TIMEOUT));
   }
 }

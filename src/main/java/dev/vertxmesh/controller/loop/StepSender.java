@@ -353,11 +353,11 @@ public final class StepSender {
             asked -> {
               Optional.ofNullable(batches.remove(incarnation))
                   .ifPresent(batch -> scope.scheduler().cancel(batch.timer()));
+              boolean mayTimeOut = !closed && mesh.canDetectFailures() && mesh.noQuorum().isEmpty();
+              List<Placed> candidates = mayTimeOut ? starting(incarnation) : List.of();
               loop.observe(
-                  starting(incarnation).stream()
+                  candidates.stream()
                       .filter(one -> late.contains(one) && certain.get(late.indexOf(one)).result())
-                      .filter(
-                          one -> !closed && mesh.canDetectFailures() && mesh.noQuorum().isEmpty())
                       .map(one -> timedOut(one, limit))
                       .toList());
             });

@@ -204,7 +204,7 @@ public final class Succession {
                   return withQuorum(() -> putWithFallback(mesh::save));
                 })
             .onFailure(this::warn);
-    queued = Optional.of(written).filter(any -> waits);
+    queued = waits ? Optional.of(written) : Optional.empty();
     return written;
   }
 
@@ -311,14 +311,15 @@ public final class Succession {
    * error, because the stored deployment that the mesh follows must wait instead of failing.
    */
   private Future<Void> notStored(Throwable failure, String outcome) {
+    ErrorCode code =
+        registration.latest().isService()
+            ? ErrorCode.UNAVAILABLE
+            : ErrorCode.of(failure).orElse(ErrorCode.UNAVAILABLE);
     return Future.failedFuture(
-        ErrorCode.of(failure)
-            .filter(any -> !registration.latest().isService())
-            .orElse(ErrorCode.UNAVAILABLE)
-            .because(
-                "%s cannot be stored: %s%s"
-                    .formatted(scope.title(), ReplyFailures.describe(failure), outcome),
-                ErrorCode.outcomeOf(failure)));
+        code.because(
+            "%s cannot be stored: %s%s"
+                .formatted(scope.title(), ReplyFailures.describe(failure), outcome),
+            ErrorCode.outcomeOf(failure)));
   }
 
   /** Whether this controller can never write again: it was superseded, or its mesh was deleted. */

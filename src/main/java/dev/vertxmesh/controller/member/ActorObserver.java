@@ -283,9 +283,10 @@ final class ActorObserver implements MemberObserver {
     if (states.stream().anyMatch(state -> state.incarnation() > proc.incarnation())) {
       return Optional.of(vanished(proc, "its process has exited and was started again"));
     }
-    return Optional.of(
+    return polled
+        ? Optional.of(
             vanished(proc, "it exited some time ago: its host no longer has a record of it"))
-        .filter(state -> polled);
+        : Optional.empty();
   }
 
   private static ResourceState vanished(Member proc, String message) {

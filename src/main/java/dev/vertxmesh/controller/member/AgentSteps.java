@@ -82,7 +82,7 @@ abstract class AgentSteps implements MemberSteps {
   /** Whether the successors of stopping ranks start elsewhere; empty if the agent need not know. */
   Optional<Boolean> moving(Placed placed, Stop stop) {
     if (scope.kind() == Policy.Kind.PROCS) {
-      return Optional.of(true).filter(yes -> stop.moving());
+      return stop.moving() ? Optional.of(true) : Optional.empty();
     }
     Ranks restarting =
         mesh.slots()

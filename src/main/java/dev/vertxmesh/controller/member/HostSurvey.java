@@ -165,7 +165,7 @@ public final class HostSurvey {
                     LOG.debug("{}: cannot list the hosts", scope.mesh(), failure);
                   } else {
                     hosts = found;
-                    takenAt = Optional.of(scope.now()).filter(now -> before == invalidations);
+                    takenAt = before == invalidations ? Optional.of(scope.now()) : Optional.empty();
                   }
                 });
     return pending.map(all -> suitable(all, spec));

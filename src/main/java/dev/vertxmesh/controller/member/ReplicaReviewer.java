@@ -121,9 +121,9 @@ final class ReplicaReviewer {
         mesh.noQuorum()
             .or(
                 () ->
-                    Optional.of("its controller has stopped")
-                        .filter(
-                            why -> mesh.phase() == Phase.ENDED && !mesh.desired().terminating()));
+                    mesh.phase() == Phase.ENDED && !mesh.desired().terminating()
+                        ? Optional.of("its controller has stopped")
+                        : Optional.empty());
     if (obstacle.isPresent()) {
       throw ErrorCode.UNAVAILABLE.because(
           "cannot review the replicas of %s: %s".formatted(service, obstacle.get()));
@@ -171,8 +171,10 @@ final class ReplicaReviewer {
   }
 
   private Optional<Instance> instanceOf(Replica replica) {
+    if (mesh.phase() == Phase.ENDED || replica.epoch() != scope.epoch()) {
+      return Optional.empty();
+    }
     return mesh.assignments().instances().stream()
-        .filter(one -> mesh.phase() != Phase.ENDED && replica.epoch() == scope.epoch())
         .filter(one -> one.ranks().contains(replica.rank()))
         .map(Placed::instance)
         .filter(one -> one.incarnation() == replica.incarnation())

@@ -136,8 +136,9 @@ public record ReportReader(MeshView mesh, PlanLoop loop, RankEvents events) {
         new Instance(member, 0, state.incarnation(), state.status(), Optional.empty());
     Placed placed = new Placed(report.ranks(), instance);
     Optional<MeshEvent> end = Reports.terminationEvent(state, () -> mesh.subjectOf(placed));
-    end.filter(any -> state.status().isTerminated())
-        .ifPresent(event -> events.onTerminated(placed, event));
+    if (state.status().isTerminated()) {
+      end.ifPresent(event -> events.onTerminated(placed, event));
+    }
     Status status = state.status() == Status.NOT_EXIST ? Status.STOPPED : state.status();
     return Optional.of(Reports.of(placed, status, end, evidence));
   }

@@ -172,7 +172,8 @@ final class Shares {
 
   /** Why the reconciler avoids this JVM. */
   private Optional<String> blame(String node) {
-    return exclusion(node).filter(any -> !isProven(node)).map(Exclusion::reason);
+    Optional<String> reason = exclusion(node).map(Exclusion::reason);
+    return reason.isPresent() && !isProven(node) ? reason : Optional.empty();
   }
 
   private Optional<Exclusion> exclusion(String node) {

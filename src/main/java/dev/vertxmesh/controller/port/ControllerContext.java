@@ -242,7 +242,7 @@ public record ControllerContext(
 
   /** The service of which this is the proc mesh or the actor mesh. */
   public Optional<String> service() {
-    return spec.serviceName().or(() -> Optional.of(mesh()).filter(name -> followsService()));
+    return spec.serviceName().or(() -> followsService() ? Optional.of(mesh()) : Optional.empty());
   }
 
   public Vocabulary vocabulary() {

@@ -71,8 +71,10 @@ final class Keepalive {
 
   /** Returns the time until the entry expires, once a write has been confirmed. */
   Optional<Duration> expiresIn() {
+    if (cancellation.isEmpty()) {
+      return Optional.empty();
+    }
     return expiresAt
-        .filter(time -> cancellation.isPresent())
         .map(time -> time.minus(scope.now()))
         .map(left -> left.isNegative() ? Duration.ZERO : left);
   }

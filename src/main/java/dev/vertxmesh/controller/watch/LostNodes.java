@@ -201,7 +201,8 @@ public final class LostNodes {
 
   /** Reports the ranks that the restarted host has adopted, and returns the others. */
   private Placed withoutAdopted(Placed placed, List<Report> reports) {
-    Optional<Placed> adopted = restarted.adopted(placed).filter(any -> placed.instance().isAlive());
+    Optional<Placed> adopted =
+        placed.instance().isAlive() ? restarted.adopted(placed) : Optional.empty();
     adopted.ifPresent(
         one ->
             reports.add(

@@ -142,7 +142,7 @@ public final class MeshWatch implements Poller.Listener, NodeMonitor.Listener {
   private boolean isSuspended() {
     Policy policy = mesh.policy();
     Optional<String> reason =
-        mesh.noQuorum().filter(any -> policy.relocates() && !policy.startFirst());
+        policy.relocates() && !policy.startFirst() ? mesh.noQuorum() : Optional.empty();
     if (reason.isPresent() != suspended) {
       suspended = reason.isPresent();
       publisher.logLater(

@@ -278,9 +278,10 @@ final class NodeMonitor {
 
   private void conclude(String node) {
     if (departures.unanswered(node, health.maySeeDepartures())) {
-      Optional.ofNullable(missedSince.remove(node))
-          .filter(any -> lost.used().anyMatch(node::equals))
-          .ifPresent(since -> lost.add(node, since));
+      Duration since = missedSince.remove(node);
+      if (since != null && lost.used().anyMatch(node::equals)) {
+        lost.add(node, since);
+      }
       listener.onNodeLeft(node);
     }
   }

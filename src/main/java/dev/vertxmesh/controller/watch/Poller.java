@@ -195,8 +195,9 @@ public final class Poller {
     GetStates message =
         new GetStates(
             request.mesh(),
-            Optional.of(scope.renewal().keeping(request.keep()))
-                .filter(own -> request.renews() || fences(request)),
+            request.renews() || fences(request)
+                ? Optional.of(scope.renewal().keeping(request.keep()))
+                : Optional.empty(),
             Optional.of(listener.omittedRanks(request)).filter(ranks -> !ranks.isEmpty()));
     scope
         .client()

@@ -130,8 +130,9 @@ final class RestartedHosts {
                 .mapToInt(HostState.Proc::rank)
                 .filter(placed.ranks()::contains)
                 .toArray());
-    return Optional.of(new Placed(found, placed.instance().on(answer.host())))
-        .filter(any -> !found.isEmpty());
+    return found.isEmpty()
+        ? Optional.empty()
+        : Optional.of(new Placed(found, placed.instance().on(answer.host())));
   }
 
   /** Forgets the answers about all but these nodes. */

@@ -61,7 +61,9 @@ public record BeforeUpdateLauncher(
 
   private static Future<End> ended(LaunchedProcess process, Secrets secrets) {
     Future<Optional<String>> failure =
-        process.ended().map(exit -> Optional.of(exit.toString()).filter(any -> !exit.isClean()));
+        process
+            .ended()
+            .map(exit -> exit.isClean() ? Optional.empty() : Optional.of(exit.toString()));
     return failure
         .compose(known -> process.kill())
         .compose(gone -> process.tail(SEARCHED_LINES))

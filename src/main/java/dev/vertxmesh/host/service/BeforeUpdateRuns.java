@@ -152,8 +152,9 @@ public final class BeforeUpdateRuns {
                   Optional.ofNullable(run.abort.future().result())
                       .or(
                           () ->
-                              Optional.of(timeoutMessage)
-                                  .filter(any -> scheduler.now().toMillis() >= start.deadline()));
+                              scheduler.now().toMillis() >= start.deadline()
+                                  ? Optional.of(timeoutMessage)
+                                  : Optional.empty());
               return end.failure().map(exit -> aborted.orElse(exit) + quote(end.lastLines()));
             })
         .otherwise(failure -> Optional.of(ReplyFailures.describe(failure)))

@@ -144,7 +144,7 @@ final class KeptService {
     return host.scheduler()
         .within(TIMEOUT, "the store", host.directory().isStored(mesh))
         .onSuccess(
-            stored -> drain(replicas.stream().filter(any -> !stored), "its service was stopped"))
+            stored -> drain(stored ? Stream.empty() : replicas.stream(), "its service was stopped"))
         .mapEmpty();
   }
 

@@ -36,7 +36,8 @@ public record StopDeadlines(Settings settings) {
         .map(Deadlines::stopDeadlineFor)
         .or(
             () ->
-                Optional.of(settings.get(MeshSettings.PROC_STOP_MAX_IDLE))
-                    .filter(usual -> plan.request().isStandalone()));
+                plan.request().isStandalone()
+                    ? Optional.of(settings.get(MeshSettings.PROC_STOP_MAX_IDLE))
+                    : Optional.empty());
   }
 }

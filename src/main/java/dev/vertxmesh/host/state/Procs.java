@@ -452,11 +452,12 @@ public final class Procs {
                     proc.process().map(LaunchedProcess::pid),
                     proc.state().state().status(),
                     proc.process().map(LaunchedProcess::startedAt),
-                    proc.usage().filter(used -> !proc.isGone()),
-                    Optional.of(true).filter(yes -> adopted.contains(proc)),
-                    proc.plan().request().version().filter(any -> adopted.contains(proc)),
-                    Optional.of(proc.plan().request().classPath())
-                        .filter(any -> adopted.contains(proc))))
+                    proc.isGone() ? Optional.empty() : proc.usage(),
+                    adopted.contains(proc) ? Optional.of(true) : Optional.empty(),
+                    adopted.contains(proc) ? proc.plan().request().version() : Optional.empty(),
+                    adopted.contains(proc)
+                        ? Optional.of(proc.plan().request().classPath())
+                        : Optional.empty()))
         .toList();
   }
 

@@ -156,7 +156,7 @@ public final class Endpoints {
 
   /** Why the actor has no server, if it has tried to start one. */
   synchronized Optional<Throwable> listenFailure() {
-    return listenFailure.filter(failure -> servers().isEmpty());
+    return listenFailure.isPresent() && servers().isEmpty() ? listenFailure : Optional.empty();
   }
 
   /**

@@ -168,7 +168,7 @@ public final class SpawnEndpoints {
     return probes.values().stream()
         .flatMap(probe -> probe.failure().stream())
         .findFirst()
-        .or(() -> Optional.of(Examiner.WITHDRAWN).filter(any -> withdrawn));
+        .or(() -> withdrawn ? Optional.of(Examiner.WITHDRAWN) : Optional.empty());
   }
 
   /** Requests the metrics path from one of these ranks; empty if the service has none. */

@@ -163,10 +163,11 @@ final class TrackedConsumer {
 
   /** Leaves a message to the successor, or tells its sender that no handler has seen it. */
   private Future<?> refuse(Message<Object> message) {
-    endpoints
-        .filter(any -> isPlain(consumer))
-        .ifPresentOrElse(
-            owner -> owner.receiver().onRefused(consumer, message), () -> Receiver.fail(message));
+    if (endpoints.isPresent() && isPlain(consumer)) {
+      endpoints.get().receiver().onRefused(consumer, message);
+    } else {
+      Receiver.fail(message);
+    }
     return Future.succeededFuture();
   }
 

@@ -164,7 +164,9 @@ final class Backlog extends Held implements Diversion.Sink, Routes.Claim {
       queued = queues(found) && queue.offer(message, bytes, stage);
     }
     if (queued) {
-      departure.filter(any -> found == State.RELEASED).ifPresent(Departure::sendOn);
+      if (found == State.RELEASED) {
+        departure.ifPresent(Departure::sendOn);
+      }
     } else if (queues(found)) {
       drop(message, "too many messages wait for the restart of its verticle");
     } else if (found == State.RELEASED || !Diversion.deliver(successor.consumer(), message)) {

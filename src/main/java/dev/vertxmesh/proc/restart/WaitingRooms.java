@@ -193,13 +193,10 @@ public final class WaitingRooms {
     Map<String, Map<Integer, SpawnActors>> vacant = new HashMap<>();
     for (int rank : waiting) {
       WaitingRoom room = rooms.get(rank);
-      room.vacatedBy()
-          .filter(spawn -> !room.held().stream().allMatch(Held::isMoving))
-          .ifPresent(
-              spawn ->
-                  vacant
-                      .computeIfAbsent(spawn.controller(), absent -> new HashMap<>())
-                      .put(rank, spawn));
+      if (room.vacatedBy().isPresent() && !room.held().stream().allMatch(Held::isMoving)) {
+        SpawnActors spawn = room.vacatedBy().get();
+        vacant.computeIfAbsent(spawn.controller(), absent -> new HashMap<>()).put(rank, spawn);
+      }
     }
     return vacant;
   }

@@ -101,8 +101,9 @@ public final class EventLoopMonitor implements AutoCloseable {
     this.ticker = ticker;
     this.timeout = settings.get(MeshSettings.HANG_TIMEOUT);
     this.explicitTimeout =
-        Optional.of(timeout)
-            .filter(any -> settings.explicit().containsKey(MeshSettings.HANG_TIMEOUT.name()));
+        settings.explicit().containsKey(MeshSettings.HANG_TIMEOUT.name())
+            ? Optional.of(timeout)
+            : Optional.empty();
     this.limits = LocalHealth.Limits.of(settings);
     this.terminatesProc = settings.get(MeshSettings.HANG_ACTION) == HangAction.END_PROC;
     this.proc = proc;

@@ -28,8 +28,10 @@ record DataObjectClass(Method toJson, Constructor<?> fromJson, boolean isBean) {
 
   static Optional<DataObjectClass> of(BeanDescription bean) {
     Class<?> type = bean.getBeanClass();
+    if (Modifier.isAbstract(type.getModifiers())) {
+      return Optional.empty();
+    }
     return ValueClasses.constructor(type, JsonObject.class)
-        .filter(fromJson -> !Modifier.isAbstract(type.getModifiers()))
         .flatMap(
             fromJson ->
                 ValueClasses.method(type, "toJson")

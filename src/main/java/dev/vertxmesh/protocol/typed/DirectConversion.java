@@ -113,14 +113,18 @@ record DirectConversion(UnaryOperator<Object> writer, UnaryOperator<Object> read
     }
     List<DirectConversion> parts = new ArrayList<>();
     for (Method getter : getters) {
-      find(layouts.resolve(type, getter.getGenericReturnType()), layouts, enclosing)
-          .filter(found -> ApplicationTypes.tryOpen(getter))
-          .ifPresent(parts::add);
+      Optional<DirectConversion> part =
+          find(layouts.resolve(type, getter.getGenericReturnType()), layouts, enclosing);
+      if (part.isPresent() && ApplicationTypes.tryOpen(getter)) {
+        parts.add(part.get());
+      }
     }
     enclosing.remove(raw);
+    if (parts.size() != getters.size()) {
+      return Optional.empty();
+    }
     return ValueClasses.constructor(
             raw, getters.stream().map(Method::getReturnType).toArray(Class<?>[]::new))
-        .filter(canonical -> parts.size() == getters.size())
         .map(canonical -> ofRecord(canonical, getters, parts));
   }
 

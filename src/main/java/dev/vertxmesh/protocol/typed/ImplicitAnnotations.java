@@ -62,8 +62,10 @@ final class ImplicitAnnotations extends NopAnnotationIntrospector {
     }
     // Jackson would derive "paid" from isPaid(), and "xpos" from getXPos(). A subclass may be a
     // bean, and needs those names.
+    if (!Modifier.isFinal(member.getDeclaringClass().getModifiers())) {
+      return null;
+    }
     return names.stream()
-        .filter(name -> Modifier.isFinal(member.getDeclaringClass().getModifiers()))
         .filter(name -> member instanceof AnnotatedMethod method && isGetter(method, name))
         .findFirst()
         .orElse(null);

@@ -101,7 +101,8 @@ record PrimaryConstructor(Constructor<?> constructor, List<Field> fields) {
         .findFirst()
         .or(
             () ->
-                (sent.isEmpty() ? typed : sent)
-                    .stream().filter(only -> sent.size() < 2).findFirst());
+                sent.size() < 2
+                    ? (sent.isEmpty() ? typed : sent).stream().findFirst()
+                    : Optional.empty());
   }
 }

@@ -185,8 +185,10 @@ final class TypedModule extends SimpleModule {
 
   private static Optional<KotlinClasses.ValueClass> valueClass(BeanDescription bean) {
     Class<?> type = bean.getBeanClass();
-    return KotlinClasses.valueClass(type)
-        .filter(boxed -> !ValueClasses.hasJacksonAnnotations(type));
+    Optional<KotlinClasses.ValueClass> boxed = KotlinClasses.valueClass(type);
+    return boxed.isPresent() && !ValueClasses.hasJacksonAnnotations(type)
+        ? boxed
+        : Optional.empty();
   }
 
   private static JsonDeserializer<?> valueClassReader(
