@@ -56,7 +56,7 @@ class HouseTest {
   private static final String[] JDK_ONLY = {ROOT + ".model..", ROOT + ".settings.."};
   private static final String RECONCILER = ROOT + ".reconciler..";
   private static final String DECISIONS =
-      "dev\\.vertxmesh\\.(proc|host|controller|subscription|runtime)\\.[^$]*(States|Policy|Leases|Log|Pings)(\\$.*)?";
+      "dev\\.vertxmesh\\.(proc|host|controller|subscription|runtime|orphan)\\.[^$]*(States|Policy|Leases|Log|Pings)(\\$.*)?";
   private static final String JAVA_AGENT = ROOT + ".javaagent";
   private static final String[] LINKED = {
     JAVA_AGENT + ".netty", JAVA_AGENT + ".vertx", ROOT + ".serving.netty"

@@ -2,6 +2,7 @@ package dev.vertxmesh.controller;
 
 import dev.vertxmesh.compat.CompatibleClient;
 import dev.vertxmesh.metrics.ApplicationMeters;
+import dev.vertxmesh.orphan.OrphanCleaner;
 import dev.vertxmesh.platform.Contexts;
 import dev.vertxmesh.platform.Deployments;
 import dev.vertxmesh.platform.StartAttempt;
@@ -12,7 +13,6 @@ import dev.vertxmesh.registry.MeshRegistry;
 import dev.vertxmesh.registry.Registry;
 import dev.vertxmesh.runtime.AgentMetrics;
 import dev.vertxmesh.runtime.LocalHub;
-import dev.vertxmesh.runtime.OrphanCleaner;
 import dev.vertxmesh.runtime.Scheduler;
 import dev.vertxmesh.settings.Settings;
 import io.vertx.core.DeploymentOptions;

@@ -1,5 +1,7 @@
 package dev.vertxmesh.controller;
 
+import dev.vertxmesh.orphan.OrphanCleaner;
+import dev.vertxmesh.orphan.RemnantProbe;
 import dev.vertxmesh.protocol.Action;
 import dev.vertxmesh.protocol.Addresses;
 import dev.vertxmesh.protocol.ControllerMessages.MeshQuery;
@@ -11,8 +13,6 @@ import dev.vertxmesh.registry.MeshRegistry;
 import dev.vertxmesh.registry.Quorum;
 import dev.vertxmesh.runtime.AgentMetrics;
 import dev.vertxmesh.runtime.LocalHub;
-import dev.vertxmesh.runtime.OrphanCleaner;
-import dev.vertxmesh.runtime.RemnantProbe;
 import dev.vertxmesh.runtime.Scheduler;
 import dev.vertxmesh.settings.Settings;
 import io.vertx.core.Future;

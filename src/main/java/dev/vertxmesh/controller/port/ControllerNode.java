@@ -2,6 +2,7 @@ package dev.vertxmesh.controller.port;
 
 import dev.vertxmesh.logging.LineLimiter;
 import dev.vertxmesh.model.MeshEvent;
+import dev.vertxmesh.orphan.OrphanCleaner;
 import dev.vertxmesh.protocol.ControllerMessages.SpawnMesh;
 import dev.vertxmesh.protocol.MeshState;
 import dev.vertxmesh.protocol.Transport;
@@ -9,7 +10,6 @@ import dev.vertxmesh.registry.ControllerQuorum;
 import dev.vertxmesh.registry.MeshRegistry;
 import dev.vertxmesh.runtime.AgentMetrics;
 import dev.vertxmesh.runtime.LocalHub;
-import dev.vertxmesh.runtime.OrphanCleaner;
 import dev.vertxmesh.runtime.Scheduler;
 import dev.vertxmesh.settings.Settings;
 import io.vertx.core.Future;

@@ -1,4 +1,4 @@
-package dev.vertxmesh.runtime;
+package dev.vertxmesh.orphan;
 
 import dev.vertxmesh.logging.StderrLogging;
 import dev.vertxmesh.model.Cause;
@@ -10,6 +10,9 @@ import dev.vertxmesh.model.MeshKind;
 import dev.vertxmesh.model.Notice;
 import dev.vertxmesh.model.Ranks;
 import dev.vertxmesh.model.Status;
+import dev.vertxmesh.orphan.OrphanPolicy.Agents;
+import dev.vertxmesh.orphan.OrphanPolicy.Verdict;
+import dev.vertxmesh.orphan.OrphanRanks.Evidence;
 import dev.vertxmesh.protocol.Action;
 import dev.vertxmesh.protocol.Addresses;
 import dev.vertxmesh.protocol.ControllerMessages.MeshQuery;
@@ -25,9 +28,9 @@ import dev.vertxmesh.registry.MeshRecord;
 import dev.vertxmesh.registry.MeshRegistry;
 import dev.vertxmesh.registry.Orphans;
 import dev.vertxmesh.registry.Remnant;
-import dev.vertxmesh.runtime.OrphanPolicy.Agents;
-import dev.vertxmesh.runtime.OrphanPolicy.Verdict;
-import dev.vertxmesh.runtime.OrphanRanks.Evidence;
+import dev.vertxmesh.runtime.Deadlines;
+import dev.vertxmesh.runtime.HeldLeases;
+import dev.vertxmesh.runtime.Scheduler;
 import dev.vertxmesh.settings.MeshSettings;
 import dev.vertxmesh.settings.Settings;
 import io.vertx.core.Future;

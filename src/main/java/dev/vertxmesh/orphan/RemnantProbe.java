@@ -1,6 +1,7 @@
-package dev.vertxmesh.runtime;
+package dev.vertxmesh.orphan;
 
 import dev.vertxmesh.model.Ranks;
+import dev.vertxmesh.orphan.OrphanPolicy.Agents;
 import dev.vertxmesh.protocol.Action;
 import dev.vertxmesh.protocol.Addresses;
 import dev.vertxmesh.protocol.AgentMessages.GetStates;
@@ -11,7 +12,6 @@ import dev.vertxmesh.protocol.Transport;
 import dev.vertxmesh.registry.HostRecord;
 import dev.vertxmesh.registry.MeshRegistry;
 import dev.vertxmesh.registry.Remnant;
-import dev.vertxmesh.runtime.OrphanPolicy.Agents;
 import io.vertx.core.Future;
 import io.vertx.core.json.JsonObject;
 import java.time.Duration;

@@ -1,5 +1,6 @@
-package dev.vertxmesh.runtime;
+package dev.vertxmesh.orphan;
 
+import dev.vertxmesh.runtime.HeldLeases;
 import java.time.Duration;
 import java.util.Collections;
 import java.util.List;

@@ -1,9 +1,10 @@
-package dev.vertxmesh.runtime;
+package dev.vertxmesh.orphan;
 
 import dev.vertxmesh.model.MeshKind;
 import dev.vertxmesh.model.RankReport;
 import dev.vertxmesh.model.Ranks;
 import dev.vertxmesh.model.Status;
+import dev.vertxmesh.orphan.OrphanPolicy.Agents;
 import dev.vertxmesh.protocol.Addresses;
 import dev.vertxmesh.protocol.AgentMessages.StateReport;
 import dev.vertxmesh.protocol.MeshState;
@@ -15,7 +16,7 @@ import dev.vertxmesh.registry.MeshRegistry;
 import dev.vertxmesh.registry.Orphans;
 import dev.vertxmesh.registry.ProcRecord;
 import dev.vertxmesh.registry.Remnant;
-import dev.vertxmesh.runtime.OrphanPolicy.Agents;
+import dev.vertxmesh.runtime.HeldLeases;
 import io.vertx.core.Future;
 import java.time.Duration;
 import java.util.ArrayList;

@@ -1,4 +1,4 @@
-package dev.vertxmesh.runtime;
+package dev.vertxmesh.orphan;
 
 import dev.vertxmesh.platform.Contexts;
 import dev.vertxmesh.protocol.ControllerMessages.StopMesh;
@@ -14,6 +14,8 @@ import dev.vertxmesh.registry.MeshRegistry;
 import dev.vertxmesh.registry.Orphans;
 import dev.vertxmesh.registry.Registry;
 import dev.vertxmesh.registry.Remnant;
+import dev.vertxmesh.runtime.PeriodicTask;
+import dev.vertxmesh.runtime.Scheduler;
 import dev.vertxmesh.settings.MeshSettings;
 import dev.vertxmesh.settings.Settings;
 import io.vertx.core.Context;

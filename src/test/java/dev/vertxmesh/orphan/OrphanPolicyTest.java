@@ -1,10 +1,10 @@
-package dev.vertxmesh.runtime;
+package dev.vertxmesh.orphan;
 
 import static java.time.Duration.ofSeconds;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.vertxmesh.runtime.OrphanPolicy.Agents;
-import dev.vertxmesh.runtime.OrphanPolicy.Verdict;
+import dev.vertxmesh.orphan.OrphanPolicy.Agents;
+import dev.vertxmesh.orphan.OrphanPolicy.Verdict;
 import java.time.Duration;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
