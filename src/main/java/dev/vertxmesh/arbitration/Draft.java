@@ -16,7 +16,15 @@ import java.util.TreeSet;
 import java.util.function.Function;
 import java.util.stream.Collectors;
 
-/** The next record, while one JVM edits it. */
+/**
+ * A JVM has read the arbiter's record, and wants to renew its own membership, remove a member that
+ * has expired, and claim the run of a job. The arbiter can only replace the whole record, by
+ * compare-and-set, so all these changes must go into one write.
+ *
+ * <p>A draft is that next record, while one JVM edits it. It begins as a copy of the record that
+ * was read, and {@link #build} returns the result. If another JVM has written first, the draft is
+ * discarded, and a new one begins from the newer record.
+ */
 final class Draft {
 
   final ArbiterRecord base;

@@ -16,8 +16,13 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * Moves the entries that are at rest to the {@link SecondRecord}, so that renewals do not carry
- * them, and back. No renewal waits for it.
+ * An application has hundreds of scheduled jobs, most of which run once a day. Each has an entry in
+ * the arbiter's record, and each renewal writes that whole record. The arbiter would thus receive
+ * the same entries every second.
+ *
+ * <p>This class moves the entries that are at rest to the {@link SecondRecord}, so that renewals do
+ * not carry them, and back. The first record then holds a {@link Split}, which says up to which
+ * version the entries are in that copy. No renewal waits for a move. These are the rules:
  *
  * <ol>
  *   <li>The earliest member copies the entries, and then leaves them out of the record. All other

@@ -22,8 +22,19 @@ import java.util.function.Function;
 import java.util.function.Supplier;
 
 /**
- * Runs the rules of a {@link Candidate} on a scheduler, an arbiter and a channel for pings. It is
- * confined to the loop that creates it; other threads use its {@link #quorum}.
+ * Two JVMs of an application offer the same singleton, and the network between them fails. Neither
+ * can tell whether the other has crashed, but only one may run the singleton. They let their
+ * arbiter, such as a database, decide: a JVM runs such verticles only while the arbiter's record
+ * lists it, and its latest renewal there is recent.
+ *
+ * <p>This class does that work for one JVM. At each pulse of its timer, it pings the other JVMs if
+ * that is due, and has the {@link RecordWriter} read and renew the record. It extends the {@link
+ * QuorumFence} for as long as the record allows, and otherwise revokes it, which stops the
+ * verticles.
+ *
+ * <p>The rules are those of {@link Candidate}; this class runs them on a scheduler, an arbiter and
+ * a channel for pings. It is confined to the loop that creates it; other threads use its {@link
+ * #quorum}.
  */
 public final class Participant {
 

@@ -6,8 +6,14 @@ import java.util.TreeSet;
 import java.util.concurrent.ConcurrentHashMap;
 
 /**
- * Keeps the messages for each key in order when one comes back undelivered, and is to be sent
- * again. That blocks its lane until all later messages have come back too. Thread-safe.
+ * A caller sends messages 1, 2 and 3 to a key whose verticle is moving to another JVM. Message 1
+ * comes back undelivered, and is to be sent again, while 2 and 3 are still on their way to the old
+ * JVM. If message 1 went to the new JVM at once, a new message 4 could follow it there, and
+ * overtake 2 and 3.
+ *
+ * <p>This class keeps the messages for each key in order. Each key has a <em>lane</em>, which holds
+ * its messages that have no outcome yet. One that comes back undelivered blocks its lane until all
+ * later messages have come back too. Thread-safe.
  *
  * @param <R> the route of a message
  */

@@ -42,8 +42,13 @@ import java.util.Optional;
 import java.util.function.Function;
 
 /**
- * The actors of this proc. Decides which spawns and controllers it accepts, and how long it keeps
- * the states of a terminated mesh.
+ * A controller asks this proc to start some actors, gets no reply in time, and asks again. Or an
+ * owner has crashed, and spawns its mesh again while the earlier actors still run. In neither case
+ * may two instances of a rank run: the repeated request is only acknowledged, and the earlier
+ * actors stop before the new ones start.
+ *
+ * <p>This class holds the actors of this proc, in one {@link ActorGroup} for each mesh. It decides
+ * which spawns and controllers it accepts, and how long it keeps the states of a terminated mesh.
  */
 final class ActorHost implements ActorGroup.Listener {
 

@@ -39,8 +39,16 @@ import java.util.function.Consumer;
 import java.util.function.Supplier;
 
 /**
- * The rule of an application host that has an arbiter. While a rolling update adds or removes the
- * arbiter, it also holds a {@link RolloutVote}. It must be created on the loop of the quorum.
+ * An application whose JVMs decide by a majority vote gets an arbiter in a rolling update. For a
+ * while, its new JVMs ask the arbiter and its old ones still vote. If each group decided alone,
+ * both would run the same singleton.
+ *
+ * <p>This class decides whether a JVM that has an arbiter has quorum. Usually its {@link
+ * Participant} alone does that. While a rolling update adds or removes the arbiter, the JVM also
+ * holds a {@link RolloutVote}, and needs both. {@link VoterSearch} looks for the JVMs that make
+ * this necessary.
+ *
+ * <p>It must be created on the loop of the quorum.
  */
 final class Arbitration implements ApplicationRule, Participant.Observer {
 

@@ -40,8 +40,13 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Tracks the procs on which an actor mesh runs. It long-polls their {@link ProcListing} while ranks
- * wait or procs are being replaced, and otherwise reads it only when needed.
+ * A proc crashes, and the controller of its proc mesh starts a new one on another host. The actors
+ * of that proc belong to another mesh, whose controller must learn where to start them again. It
+ * must also learn when no proc will come, because the proc mesh has stopped or was scaled down.
+ *
+ * <p>This class tracks the procs on which an actor mesh runs, and gives them to the reconciler as
+ * {@link #targets}. It long-polls their {@link ProcListing} while ranks wait or procs are being
+ * replaced, and otherwise reads it only when needed.
  */
 public final class ProcWatcher {
 
