@@ -76,7 +76,8 @@ final class JointQuorum implements Quorum {
   /** The vote is asked first, because its wait for an unknown node begins with the question. */
   @Override
   public Optional<Duration> fencedFor(String node) {
-    return isMember(node) ? Optional.empty() : voting.fencedFor(node);
+    Optional<Duration> fenced = voting.fencedFor(node);
+    return isMember(node) ? Optional.empty() : fenced;
   }
 
   @Override
