@@ -316,7 +316,11 @@ final class Observations {
   private Slot onCurrent(Ranks ranks, Slot slot, Report report) {
     Instance current = slot.current();
     if (!report.status().isTerminated()) {
-      return slot.with(advance(current, report));
+      Slot advanced = slot.with(advance(current, report));
+      // From here on, a move takes the time of its verticle, and not that of the controller.
+      return slot.isMoving() && draft.policy.direct() && isAcknowledgement(current, report)
+          ? advanced.with(slot.change().orElseThrow().at(Stage.STARTING, draft.now))
+          : advanced;
     }
     trackAsLeftover(ranks, current, report);
     MeshEvent end = report.end().orElseThrow();
@@ -336,6 +340,10 @@ final class Observations {
     draft.recordTermination(
         ranks, current, end, returns ? Next.RESTARTING : Next.FINAL, !(returns && planned));
     return next;
+  }
+
+  private static boolean isAcknowledgement(Instance instance, Report report) {
+    return instance.status() == Status.NOT_EXIST && report.status() == Status.INITIALIZING;
   }
 
   private static Slot retry(Slot slot) {

@@ -219,20 +219,19 @@ public record Observed(
   /** The request of a host to move its procs to other hosts before a deadline. */
   public record Drain(String reason, long since, long until, long stopDeadline) {
 
-    /** The least time that is reserved for the stop of a rank and the start of its successor. */
-    private static final long MIN_MOVE_TIME = 15_000;
-
     /** The drain of an application's JVM. A stop leaves a third of the time to the successor. */
     public static Drain ofJvm(String reason, long now, long timeout, long stopTimeout) {
       return new Drain(reason, now, now + timeout, Math.min(stopTimeout, timeout * 2 / 3));
     }
 
     /**
-     * When the last ranks must begin to leave an application's JVM: after half of the time, or
-     * earlier if a move needs more than the rest.
+     * When all remaining ranks must leave an application's JVM: after half of the time, or as soon
+     * as the batch that is starting has taken so long that the {@code batches} behind it would miss
+     * the deadline at that pace.
      */
-    long lastMovesAt() {
-      return Math.min((since + until) / 2, until - Math.max(MIN_MOVE_TIME, stopDeadline * 3 / 2));
+    long lastMovesAt(long startingSince, int batches) {
+      return Math.min(
+          (since + until) / 2, (until + batches * Math.max(since, startingSince)) / (batches + 1));
     }
   }
 

@@ -2,6 +2,7 @@ package dev.vertxmesh.reconciler;
 
 import dev.vertxmesh.model.Cause;
 import dev.vertxmesh.model.Ranks;
+import dev.vertxmesh.model.Status;
 import dev.vertxmesh.reconciler.Assignments.Exclusion;
 import dev.vertxmesh.reconciler.Change.Reason;
 import dev.vertxmesh.reconciler.Observed.Drain;
@@ -272,8 +273,8 @@ final class Spreader implements Placement {
   }
 
   /**
-   * The next ranks to leave JVMs that are drained. Once a drain has time for only one more move,
-   * all its remaining ranks leave together.
+   * The next ranks to leave JVMs that are drained. If their batches would miss the deadline of a
+   * drain, all its remaining ranks leave together.
    */
   @Override
   public Ranks displaced() {
@@ -293,14 +294,34 @@ final class Spreader implements Placement {
       }
     }
     // Waiting for half of a batch keeps the ranks together, and a slow stop holds up no others.
-    int moving = draft.slots().count(SlotState::isMoving);
-    return first(2 * moving <= batch() ? batch() - moving : 0, displaced)
-        .union(steady(this::isUrgent));
+    Ranks moving = draft.ranks(SlotState::isMoving);
+    Ranks next = first(2 * moving.size() <= batch() ? batch() - moving.size() : 0, displaced);
+    int behind = displaced.size() - next.size();
+    return behind == 0
+        ? next
+        : next.union(urgent(next.isEmpty() ? startingSince(moving) : draft.now, behind));
   }
 
-  private boolean isUrgent(Member member) {
-    Drain drain = draft.observed.drains().get(member.host());
-    return drain != null && draft.isDue(drain.lastMovesAt());
+  /** Since when all moving ranks have been in their start; now, if any of them is not. */
+  private long startingSince(Ranks moving) {
+    return draft.slots().of(moving).stream()
+        .map(Assignments.Assignment::slot)
+        .mapToLong(
+            slot ->
+                slot.current().status() == Status.INITIALIZING
+                    ? slot.change().orElseThrow().stageSince()
+                    : draft.now)
+        .max()
+        .orElse(draft.now);
+  }
+
+  private Ranks urgent(long startingSince, int behind) {
+    int batches = divideUp(behind, batch());
+    return steady(
+        member -> {
+          Drain drain = draft.observed.drains().get(member.host());
+          return drain != null && draft.isDue(drain.lastMovesAt(startingSince, batches));
+        });
   }
 
   /** The next ranks whose move makes the shares more even. */

@@ -64,16 +64,23 @@ class SpreaderTest {
   }
 
   @ParameterizedTest
-  @CsvSource({"17500, 10000, 2500", "17500, 2000, 2500", "70000, 40000, 10000"})
-  void lastRanksLeaveWhileThereIsTimeForAStopAndAStart(long timeout, long stop, long lastMoves) {
+  @CsvSource({"17500, 10000, 4375", "17500, 2000, 4375", "70000, 40000, 17500"})
+  void allRanksLeaveOnceThreeMoreBatchesAtThatPaceWouldBeLate(
+      long timeout, long stop, long lastMoves) {
     MeshFixture mesh = MeshFixture.spread(16, "a", "b");
     Observed.Drain drain = Observed.Drain.ofJvm("leaving", mesh.now, timeout, stop);
     mesh.drains.put("a", drain);
+    mesh.reconcile();
+    mesh.step();
+    mesh.reconcile(
+        mesh.plannedSteps().stream()
+            .map(start -> MeshFixture.report(start, Status.INITIALIZING))
+            .toList());
     mesh.after(lastMoves - 1);
-    assertThat(mesh.stops()).isEqualTo(Ranks.range(0, 2));
+    assertThat(mesh.stops()).isEqualTo(Ranks.none());
 
     mesh.after(1);
-    assertThat(mesh.stops()).isEqualTo(Ranks.range(0, 8));
+    assertThat(mesh.stops()).isEqualTo(Ranks.range(2, 8));
     assertThat(drain.stopDeadline()).isEqualTo(stop);
   }
 
