@@ -66,7 +66,7 @@ public final class ApplicationHost {
    *
    * @param spawner spawns a resident mesh whose controller runs in this JVM
    * @param forgetter declares an unreachable host dead; false if there is none of that name
-   * @param stopper stops the verticles that a mesh has in this JVM
+   * @param stopper stops the verticles that a mesh has in this JVM, and refuses further ones
    * @param desired reads the desired state from the record of a controller
    */
   public record Ports(

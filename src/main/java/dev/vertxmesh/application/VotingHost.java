@@ -202,7 +202,7 @@ final class VotingHost {
                 ApplicationMeters.of(vertx),
                 spec -> MeshSpawnService.spawn(vertx, spec, settings, Optional.empty()),
                 quorum::forget,
-                mesh -> onContext(() -> agent.stopMesh(mesh, "its JVM no longer offers it")),
+                this::stopHere,
                 SavedMesh::desiredOf),
             record,
             proc,
@@ -294,6 +294,12 @@ final class VotingHost {
               ? host.offer(offer.spec(), offer.keys().get().source())
               : host.offer(offer.spec());
         });
+  }
+
+  /** A start that was decided before the withdrawal may still be in transit. */
+  private Future<?> stopHere(String mesh) {
+    offers.remove(mesh);
+    return onContext(() -> agent.stopMesh(mesh, "its JVM no longer offers it"));
   }
 
   Future<Void> withdraw(String mesh, Withdrawal kind) {

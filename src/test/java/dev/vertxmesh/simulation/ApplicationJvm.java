@@ -217,6 +217,7 @@ final class ApplicationJvm implements SimulatedControllers.Environment {
 
   Future<Void> offer(String mesh, int ranks) {
     SpawnMesh spec = spec(mesh, ranks == 1 ? OfferKind.SINGLETON : OfferKind.SPREAD, ranks).build();
+    agent.withdrawn.remove(mesh);
     return jvm.main.call(
         () ->
             ApplicationHost.findMesh(registry, spec, settings.get(MeshSettings.APPLICATION))
@@ -227,6 +228,7 @@ final class ApplicationJvm implements SimulatedControllers.Environment {
     SpawnMesh.Builder spec = spec(mesh, OfferKind.SPREAD, 1);
     spec.extent = Extent.of(OfferKind.KEYS, 1);
     agent.offered.add(mesh);
+    agent.withdrawn.remove(mesh);
     agent.keys.put(mesh, source);
     return jvm.main.call(() -> host.offer(spec.build(), source));
   }

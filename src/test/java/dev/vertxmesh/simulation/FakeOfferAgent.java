@@ -40,6 +40,7 @@ import java.util.stream.Stream;
 final class FakeOfferAgent {
 
   final Set<String> offered = new HashSet<>();
+  final Set<String> withdrawn = new HashSet<>();
   final Map<String, KeySource> keys = new HashMap<>();
   final Endpoint endpoint;
 
@@ -208,6 +209,9 @@ final class FakeOfferAgent {
   }
 
   private Ack start(SpawnActors spawn) {
+    if (withdrawn.contains(spawn.mesh())) {
+      throw ErrorCode.UNAVAILABLE.because(id + " does not offer it");
+    }
     if (refusesNextStart && keys.containsKey(spawn.mesh())) {
       refusesNextStart = false;
       throw ErrorCode.UNAVAILABLE.because(id + " has lost quorum");
@@ -250,6 +254,7 @@ final class FakeOfferAgent {
   }
 
   Future<?> stopMesh(String mesh) {
+    withdrawn.add(mesh);
     Cause cause = Cause.of(DetectedBy.REQUEST, "its JVM no longer offers it");
     return find(mesh).<Future<?>>map(group -> group.stop(cause)).orElseGet(Future::succeededFuture);
   }
