@@ -349,11 +349,15 @@ final class ApplicationCheck {
 
   /** Whether the arbiter lacked the earlier token when the block of the later one came into use. */
   private boolean mayBeReservedWithout(OfferedActor earlier, OfferedActor later) {
-    long token = later.spawn.fencingToken();
-    return Stream.concat(instances(later.spawn.mesh()).stream(), Stream.of(later))
+    return blockOf(later).anyMatch(other -> lostAtStart.get(other).contains(earlier));
+  }
+
+  /** The instances up to this one that may have tokens of its block, in the order of starts. */
+  private Stream<OfferedActor> blockOf(OfferedActor actor) {
+    long token = actor.spawn.fencingToken();
+    return Stream.concat(instances(actor.spawn.mesh()).stream(), Stream.of(actor))
         .filter(other -> token - other.spawn.fencingToken() < TokenCeiling.BLOCK)
-        .filter(other -> other.spawn.fencingToken() <= token)
-        .anyMatch(other -> lostAtStart.get(other).contains(earlier));
+        .filter(other -> other.spawn.fencingToken() <= token);
   }
 
   /**
@@ -366,7 +370,9 @@ final class ApplicationCheck {
     long mostSkew = application.clockSkew.orElse(Duration.ZERO).toMillis();
     long readAt =
         belowCeiling.contains(later) && after.time() - before <= mostSkew ? before : after.time();
-    long clock = after.wallOrigin() + readAt;
+    OfferedActor reader =
+        belowCeiling.contains(later) ? blockOf(later).findFirst().orElseThrow() : later;
+    long clock = sent.get(Token.of(reader.spawn)).wallOrigin() + readAt;
     return earlier.spawn.fencingToken() >= SpawnActors.fencingToken(clock - TOKEN_LAG_MILLIS, 0);
   }
 
