@@ -104,12 +104,17 @@ class OwnedHostsIT {
     return start(List.of(), command, "is up.");
   }
 
-  private TestJvm launchOwner(String name) {
+  /** Returns once the launcher has logged the deployment, which the shipped levels would hide. */
+  private TestJvm launchOwner(String name) throws IOException {
+    String shipped = Files.readString(Path.of("launcher", "logback.xml"));
+    String launcher = "<logger name=\"io.vertx.launcher\" level=\"INFO\"/></configuration>";
+    Path logging = directory.resolve("logback.xml");
+    Files.writeString(logging, shipped.replace("</configuration>", launcher));
     String owned = JsonObject.of("mesh", name, "owned", true).encode();
     return start(
-        List.of("-Dvertx.hazelcast.config=" + config),
+        List.of("-Dvertx.hazelcast.config=" + config, "-Dlogback.configurationFile=" + logging),
         List.of(VertxApplication.class.getName(), "mesh:hosts", "-cluster", "-conf", owned),
-        "all ranks run");
+        "Succeeded in deploying");
   }
 
   /** Joins as a member without data, so the hosts take the registry with them. */
@@ -205,7 +210,7 @@ class OwnedHostsIT {
   }
 
   @Test
-  void launcherShutsItsHostsDownWhenItExitsButNotWhenItIsKilled() {
+  void launcherShutsItsHostsDownWhenItExitsButNotWhenItIsKilled() throws IOException {
     TestJvm host = meshUp("a");
 
     launchOwner("first").kill();
