@@ -474,7 +474,7 @@ public final class MeshSettings {
   public static final Setting<String> CLUSTER_ENCODED_KEYS =
       declare("mesh.cluster.encoded-keys", SettingType.secret("a key file in Base64", "MIID…"), "")
           .means(
-              "Content of the key file, for platforms that pass secrets in variables; it is never shown.",
+              "Content of the key file in Base64, for platforms that mount no files; it is never shown.",
               "If mesh.cluster.keys is set too: that file is used.");
 
   public static final Setting<Boolean> CLUSTER_INSECURE =
