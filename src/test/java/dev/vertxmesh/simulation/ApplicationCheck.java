@@ -7,6 +7,7 @@ import dev.vertxmesh.protocol.AgentMessages.GetStates;
 import dev.vertxmesh.protocol.ControllerMessages.FindRanks;
 import dev.vertxmesh.protocol.ControllerMessages.FoundRanks;
 import dev.vertxmesh.protocol.ErrorCode;
+import dev.vertxmesh.protocol.OfferKind;
 import dev.vertxmesh.protocol.ProcMessages.SpawnActors;
 import dev.vertxmesh.registry.MeshRecord;
 import dev.vertxmesh.registry.TokenCeiling;
@@ -495,13 +496,19 @@ final class ApplicationCheck {
     return starts == before && meshes().allMatch(this::matchesOffers);
   }
 
-  /** How many more ranks one JVM serves than another, counting all names. */
+  /** How many more ranks one JVM serves than another. Keys are balanced only among themselves. */
   private long imbalance() {
+    List<String> names = actors.keySet().stream().filter(mesh -> !hasKeys(mesh)).toList();
     LongSummaryStatistics loads =
         application.active().stream()
-            .mapToLong(jvm -> actors.keySet().stream().mapToLong(mesh -> servedBy(jvm, mesh)).sum())
+            .mapToLong(jvm -> names.stream().mapToLong(mesh -> servedBy(jvm, mesh)).sum())
             .summaryStatistics();
     return loads.getMax() - loads.getMin();
+  }
+
+  private boolean hasKeys(String mesh) {
+    SpawnActors spawn = instances(mesh).get(0).spawn;
+    return OfferKind.isKeyed(spawn.type(), spawn.extent());
   }
 
   /** Lets ranks leave a crowded JVM, as far as the offers allow that. */

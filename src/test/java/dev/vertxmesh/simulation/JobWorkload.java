@@ -22,6 +22,7 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Collections;
+import java.util.Comparator;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
@@ -335,8 +336,11 @@ final class JobWorkload implements Workload {
             .map(Run::claim)
             .filter(claim -> !claim.triggered())
             .map(RunReport::plannedTime)
-            .sorted()
             .collect(Collectors.toCollection(ArrayList::new));
+    // A job that has begun afresh by a slower clock may still be catching up with its earlier runs.
+    Instant last = called.isEmpty() ? Instant.MAX : called.get(called.size() - 1);
+    called.removeIf(time -> catchUp && time.isAfter(last));
+    called.sort(Comparator.naturalOrder());
     // By a clock that is ahead, the declaration may lie within a gap that one report covers.
     if (!called.isEmpty() && !beginnings.isEmpty() && beginnings.get(0).isBefore(called.get(0))) {
       called.add(0, beginnings.get(0));
