@@ -513,6 +513,7 @@ final class ApplicationCheck {
 
   /** Lets ranks leave a crowded JVM, as far as the offers allow that. */
   void awaitBalance() {
+    application.workloads.forEach(Workload::awaitSteps);
     for (int rounds = 0; rounds < 3 && imbalance() >= CROWDED; rounds++) {
       world.run(REST);
       awaitConvergence();

@@ -158,12 +158,16 @@ final class JobOperator {
     return withdrawals.stream().anyMatch(one -> one.endedAt >= time && one.others.isEmpty());
   }
 
-  /** Waits until all JVMs declare the job, and it is not paused. */
-  void finish() {
+  void awaitDeclarations() {
     application.check.await(
         Invariant.JOBS,
         "a withdrawal does not end",
         () -> declarations.keySet().containsAll(application.up()));
+  }
+
+  /** Waits until all JVMs declare the job, and it is not paused. */
+  void finish() {
+    awaitDeclarations();
     if (commands > 0) {
       application.check.await(
           Invariant.JOBS,

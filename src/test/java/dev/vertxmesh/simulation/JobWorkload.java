@@ -483,6 +483,11 @@ final class JobWorkload implements Workload {
     return reports.stream().filter(report -> report.outcome() == outcome).toList();
   }
 
+  @Override
+  public void awaitSteps() {
+    operator.awaitDeclarations();
+  }
+
   /** A job waits for the times that the fastest clock has claimed, so all clocks are set ahead. */
   @Override
   public void awaitConvergence() {

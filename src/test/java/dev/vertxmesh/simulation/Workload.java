@@ -19,6 +19,9 @@ interface Workload {
   /** May make a change of its own, between two changes or faults of the application. */
   default void step(Dice dice) {}
 
+  /** Waits until its own changes are over, because they can crowd a JVM. */
+  default void awaitSteps() {}
+
   /** Waits for its final state, once the faults have ceased and the JVMs have converged. */
   void awaitConvergence();
 }
