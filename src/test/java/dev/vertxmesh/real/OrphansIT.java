@@ -72,7 +72,9 @@ class OrphansIT {
     ownAndCrash("ledger", "host-2");
 
     assertRanInTurn(diary(), 2);
-    assertThat(mesh("meshes")).containsPattern("ledger +actors .* orphaned, \\d+s left");
+    // A host knows the time once it has probed the procs, which may be after the mark.
+    eventually(
+        () -> assertThat(mesh("meshes")).containsPattern("ledger +actors .* orphaned, \\d+s left"));
     assertThat(mesh("describe", "ledger"))
         .containsPattern("1 actor running; orphaned: .* stop within \\d+ s");
     assertThat(mesh("stop", "ledger-procs")).contains("Stopped", "their actors in mesh ledger");
