@@ -23,7 +23,7 @@ public final class KeyedVerticles {
   private static final int MAX_STARTING = 64;
 
   /** If none of those finishes within this time, the next ones start beside them. */
-  private static final Duration PATIENCE = Duration.ofSeconds(1);
+  private static final Duration PATIENCE = Duration.ofMillis(500);
 
   private final KeySource source;
   private final Function<String, ? extends Deployable> factory;
