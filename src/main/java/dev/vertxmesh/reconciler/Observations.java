@@ -318,7 +318,7 @@ final class Observations {
     if (!report.status().isTerminated()) {
       Slot advanced = slot.with(advance(current, report));
       // From here on, a move takes the time of its verticle, and not that of the controller.
-      return slot.isMoving() && draft.policy.direct() && isAcknowledgement(current, report)
+      return slot.isMoving() && slot.is(Stage.STARTING) && isAcknowledgement(current, report)
           ? advanced.with(slot.change().orElseThrow().at(Stage.STARTING, draft.now))
           : advanced;
     }
