@@ -6,7 +6,7 @@
 
   <groupId>dev.vertxmesh</groupId>
   <artifactId>vertx-mesh</artifactId>
-  <version>0.9.0</version>
+  <version>0.10.0</version>
   <name>vertx-mesh</name>
   <description>Supervised meshes for clustered Vert.x: hosts, JVMs and verticles, each mesh of them watched by a controller.</description>
   <licenses>
@@ -939,6 +939,7 @@
                 <relocate from="0.6.0"/>
                 <relocate from="0.7.0"/>
                 <relocate from="0.8.0"/>
+                <relocate from="0.9.0"/>
               </target>
             </configuration>
           </execution>
