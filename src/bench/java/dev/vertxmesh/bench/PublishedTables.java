@@ -315,6 +315,7 @@ final class PublishedTables {
     if (value > 0 && value < 1 && (unit.equals("s") || unit.equals("ms"))) {
       return text(value * 1000, unit.equals("s") ? "ms" : "µs");
     }
-    return Numbers.published(value) + " " + unit.replace("1/s", "a second");
+    String name = value == 1 && unit.equals("starts") ? "start" : unit.replace("1/s", "a second");
+    return Numbers.published(value) + " " + name;
   }
 }
