@@ -485,11 +485,11 @@ class PerKeyTest {
   void startsArePacedAndThoseThatHangLetOthersBegin() {
     Promise<Void> connected = Promise.promise();
     mayStart = connected.future();
-    IntStream.range(0, 150).forEach(number -> put("k" + number));
+    IntStream.range(0, 300).forEach(number -> put("k" + number));
     long begin = System.nanoTime();
 
     Future<Void> refreshed = devices.refresh();
-    await().until(() -> ledger.size() == 150);
+    await().until(() -> ledger.size() == 300);
     connected.complete();
 
     assertThat(Duration.ofNanos(System.nanoTime() - begin)).isGreaterThan(Duration.ofSeconds(2));
