@@ -87,7 +87,7 @@ public final class Lanes<R> {
    * Blocks a lane until the messages from {@code sequence} on have left it. An earlier one does not
    * count, because it may take minutes.
    *
-   * @return false if the lane was cleared meanwhile, so that later messages may have passed
+   * @return false if the lane was overdue meanwhile, so that later messages may have passed
    */
   public boolean block(Lane<R> lane, long sequence) {
     return lane
@@ -104,16 +104,21 @@ public final class Lanes<R> {
     return lane != null && lane.isBlocked();
   }
 
-  /** Clears the blocked lanes that wait for nothing any more, and those that are overdue. */
+  /** Unblocks the lanes that wait for nothing any more, and forgets those that are overdue. */
   public void clear(long now) {
     for (String key : lanes.keySet()) {
-      lanes.computeIfPresent(
-          key,
-          (same, lane) ->
-              now - lane.deadline > 0
-                      || (lane.isBlocked() && lane.open.ceiling(lane.blockedFrom) == null)
-                  ? null
-                  : lane);
+      lanes.computeIfPresent(key, (same, lane) -> now - lane.deadline > 0 ? null : cleared(lane));
     }
+  }
+
+  /** A lane stays while an earlier message is open, because that may still come back in time. */
+  private Lane<R> cleared(Lane<R> lane) {
+    if (lane.open.isEmpty()) {
+      return null;
+    }
+    if (lane.open.ceiling(lane.blockedFrom) == null) {
+      lane.blockedFrom = Long.MAX_VALUE;
+    }
+    return lane;
   }
 }

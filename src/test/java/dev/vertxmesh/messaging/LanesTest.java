@@ -60,10 +60,27 @@ class LanesTest {
 
     comeBack(lane, 2);
     assertThat(isBlockedAt(0)).isFalse();
-    send(2);
+    Lane<String> again = send(2);
 
-    assertThat(lanes.block(lane, 1)).isFalse();
-    assertThat(lanes.isBlocked("pump")).isFalse();
+    comeBack(lane, 1);
+    assertThat(isBlockedAt(0)).isTrue();
+    lanes.leave(again, 2, true);
+
+    assertThat(isBlockedAt(0)).isFalse();
+    assertThat(lane.isOvertaken(1)).isTrue();
+  }
+
+  @Test
+  void earlierMessageThatComesBackLastIsSentAgainWhileTheLaterOnesStillWait() {
+    Lane<String> lane = send(1);
+    send(2);
+    comeBack(lane, 2);
+    assertThat(isBlockedAt(0)).isFalse();
+
+    comeBack(lane, 1);
+
+    assertThat(isBlockedAt(0)).isFalse();
+    assertThat(lane.isOvertaken(1)).isFalse();
   }
 
   @Test
@@ -75,6 +92,7 @@ class LanesTest {
 
     assertThat(isBlockedAt(DEADLINE)).isTrue();
     assertThat(isBlockedAt(DEADLINE + 1)).isFalse();
+    assertThat(lanes.block(lane, 2)).isFalse();
   }
 
   @Test
