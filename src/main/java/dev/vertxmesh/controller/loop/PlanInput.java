@@ -34,6 +34,7 @@ public final class PlanInput implements PlanLoop {
 
   private static final int FEW_RANKS = 32;
   private static final int MAX_REPORTS_PER_PLAN = 500;
+  private static final int MAX_SLOTS_PER_PLAN = 2_000;
   private static final int MAX_PAUSE_MILLIS = 100;
 
   /** Unlike a task, a timer also lets the event loop read its sockets and run its other timers. */
@@ -165,16 +166,28 @@ public final class PlanInput implements PlanLoop {
 
   /** Removes and returns the reports for the next plan. */
   List<Report> takeReports() {
-    List<Report> observed = new ArrayList<>();
-    while (!reports.isEmpty() && observed.size() < MAX_REPORTS_PER_PLAN) {
-      observed.add(reports.remove());
-    }
+    List<Report> observed = take(reports, mesh.slots().entries());
     // A rank may start again only once the plan has all that its member has said about it.
     if (reports.isEmpty()) {
       answered.forEach(this::markVerified);
       answered.clear();
     }
     return observed;
+  }
+
+  /**
+   * Removes the reports for one plan. Once an outage has left many different slots, a report costs
+   * as much as it has ranks.
+   */
+  static List<Report> take(Queue<Report> reports, int slots) {
+    long maxRanks = slots > MAX_SLOTS_PER_PLAN ? MAX_SLOTS_PER_PLAN : Long.MAX_VALUE;
+    List<Report> taken = new ArrayList<>();
+    long ranks = 0;
+    while (!reports.isEmpty() && taken.size() < MAX_REPORTS_PER_PLAN && ranks < maxRanks) {
+      ranks += reports.element().ranks().size();
+      taken.add(reports.remove());
+    }
+    return taken;
   }
 
   @Override
