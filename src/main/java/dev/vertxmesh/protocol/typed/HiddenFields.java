@@ -6,6 +6,7 @@ import com.fasterxml.jackson.databind.BeanDescription;
 import com.fasterxml.jackson.databind.DeserializationConfig;
 import com.fasterxml.jackson.databind.DeserializationContext;
 import com.fasterxml.jackson.databind.JsonDeserializer;
+import com.fasterxml.jackson.databind.JsonMappingException;
 import com.fasterxml.jackson.databind.SerializationConfig;
 import com.fasterxml.jackson.databind.deser.BeanDeserializerBuilder;
 import com.fasterxml.jackson.databind.deser.BeanDeserializerModifier;
@@ -24,7 +25,6 @@ import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
-import java.util.Optional;
 import java.util.function.BiPredicate;
 import java.util.function.Predicate;
 
@@ -150,9 +150,12 @@ record HiddenFields(Layouts layouts, Peer peer) {
       }
     }
 
+    /** An {@code Optional} or its like is empty in the same way as a property of Jackson. */
     @Override
-    public Object getNullValue(DeserializationContext context) {
-      return field.getRawType() == Optional.class ? Optional.empty() : null;
+    public Object getNullValue(DeserializationContext context) throws JsonMappingException {
+      return field.getType().isReferenceType()
+          ? context.findRootValueDeserializer(field.getType()).getNullValue(context)
+          : null;
     }
   }
 }

@@ -18,6 +18,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.OptionalInt;
 import java.util.Random;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Supplier;
@@ -52,6 +53,8 @@ class HiddenFieldsTest extends ValuesTestBase {
     Future<Flags> flags(Flags value);
 
     Future<Account> account(Account value);
+
+    Future<Limits> limits(Limits value);
   }
 
   HiddenFieldsTest() {
@@ -241,6 +244,21 @@ class HiddenFieldsTest extends ValuesTestBase {
         .isEqualTo("{'valid':true,'number':'**42','note':'gold','client':{}}");
     assertThat(copy("card", card)).extracting("code").isNull();
     assertThat(receive("card", "{'isValid':true}")).extracting("isValid").isEqualTo(false);
+  }
+
+  static final class Limits {
+    public String name = "api";
+    OptionalInt rate = OptionalInt.of(1);
+    Optional<String> owner = Optional.of("ada");
+  }
+
+  @Test
+  void emptyOptionalArrivesEmpty() {
+    Limits limits = new Limits();
+    limits.rate = OptionalInt.empty();
+    limits.owner = Optional.empty();
+
+    assertArrives("limits", limits);
   }
 
   static final class Service {

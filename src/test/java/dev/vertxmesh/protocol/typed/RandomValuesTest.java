@@ -55,7 +55,7 @@ class RandomValuesTest {
   private static final int VALUES = 4;
   private static final int FULL_SEEDS = 40;
   private static final long[] FAILED_SEEDS = {
-    1626417077, -566026620, 947818341, 1072396321, -1059528197
+    1626417077, -566026620, 947818341, 1072396321, -1059528197, -99352288, 1256462648
   };
   private static final List<String> RELEASES = List.of("943a3752", "7d65f943");
   private static final String FAILED = "failed: ";
@@ -181,12 +181,21 @@ class RandomValuesTest {
       // The one refusal that no release had for all values: a class none of whose state can travel.
       return;
     } else if (then.equals(describe(value))) {
-      assertThat(now).as(where).containsOnly(then);
+      assertThat(now).as(where).map(RandomValuesTest::flatten).containsOnly(flatten(then));
     } else if (!then.startsWith(FAILED)) {
       assertThat(now.subList(0, 2))
           .as(where)
           .noneMatch(one -> one.startsWith(FAILED) && !one.contains("toString()"));
     }
+  }
+
+  /**
+   * An empty Optional has the same JSON as one that holds another empty one. Releases 0.8 and 0.9
+   * read that differently, so no version can agree with both.
+   */
+  private static String flatten(String description) {
+    String flatter = description.replace("Optional(Optional(null))", "Optional(null)");
+    return flatter.equals(description) ? description : flatten(flatter);
   }
 
   /** A JSON caller can still send what release 0.8 has read as an equal value. */
