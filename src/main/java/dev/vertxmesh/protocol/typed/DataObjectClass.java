@@ -28,15 +28,13 @@ record DataObjectClass(Method toJson, Constructor<?> fromJson, boolean isBean) {
 
   static Optional<DataObjectClass> of(BeanDescription bean) {
     Class<?> type = bean.getBeanClass();
-    if (Modifier.isAbstract(type.getModifiers())) {
+    Optional<Constructor<?>> fromJson = ValueClasses.constructor(type, JsonObject.class);
+    if (fromJson.isEmpty() || Modifier.isAbstract(type.getModifiers())) {
       return Optional.empty();
     }
-    return ValueClasses.constructor(type, JsonObject.class)
-        .flatMap(
-            fromJson ->
-                ValueClasses.method(type, "toJson")
-                    .filter(toJson -> toJson.getReturnType() == JsonObject.class)
-                    .map(toJson -> new DataObjectClass(toJson, fromJson, isBean(bean))));
+    return ValueClasses.method(type, "toJson")
+        .filter(toJson -> toJson.getReturnType() == JsonObject.class)
+        .map(toJson -> new DataObjectClass(toJson, fromJson.get(), isBean(bean)));
   }
 
   private static boolean isBean(BeanDescription bean) {

@@ -113,14 +113,11 @@ record DirectConversion(UnaryOperator<Object> writer, UnaryOperator<Object> read
     }
     List<DirectConversion> parts = new ArrayList<>();
     for (Method getter : getters) {
-      Optional<DirectConversion> part =
-          find(layouts.resolve(type, getter.getGenericReturnType()), layouts, enclosing);
-      if (part.isPresent() && ApplicationTypes.tryOpen(getter)) {
-        parts.add(part.get());
-      }
+      JavaType part = layouts.resolve(type, getter.getGenericReturnType());
+      find(part, layouts, enclosing).ifPresent(parts::add);
     }
     enclosing.remove(raw);
-    if (parts.size() != getters.size()) {
+    if (parts.size() != getters.size() || !getters.stream().allMatch(ApplicationTypes::tryOpen)) {
       return Optional.empty();
     }
     return ValueClasses.constructor(

@@ -55,8 +55,10 @@ final class KotlinClasses {
         .map(field -> ValueClasses.call(() -> field.get(null)));
   }
 
+  /** A value class with annotations of Jackson is left to those. */
   static Optional<ValueClass> valueClass(Class<?> type) {
     return ValueClasses.method(type, "unbox-impl")
+        .filter(unbox -> !ValueClasses.hasJacksonAnnotations(unbox.getDeclaringClass()))
         .map(
             unbox ->
                 new ValueClass(

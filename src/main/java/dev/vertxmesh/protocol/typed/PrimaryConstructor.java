@@ -96,13 +96,9 @@ record PrimaryConstructor(Constructor<?> constructor, List<Field> fields) {
         fields.stream().filter(one -> one.getType() == parameter.getType()).toList();
     List<Field> sent =
         typed.stream().filter(one -> !Modifier.isTransient(one.getModifiers())).toList();
-    return typed.stream()
-        .filter(field -> field.getName().equals(parameter.getName()))
-        .findFirst()
-        .or(
-            () ->
-                sent.size() < 2
-                    ? (sent.isEmpty() ? typed : sent).stream().findFirst()
-                    : Optional.empty());
+    Optional<Field> named =
+        typed.stream().filter(field -> field.getName().equals(parameter.getName())).findFirst();
+    List<Field> candidates = sent.isEmpty() ? typed : sent;
+    return named.isPresent() || sent.size() > 1 ? named : candidates.stream().findFirst();
   }
 }

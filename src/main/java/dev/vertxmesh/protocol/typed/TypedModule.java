@@ -161,7 +161,7 @@ final class TypedModule extends SimpleModule {
   }
 
   private Optional<JsonSerializer<?>> findWriter(BeanDescription bean) {
-    return valueClass(bean)
+    return KotlinClasses.valueClass(bean.getBeanClass())
         .<JsonSerializer<?>>map(boxed -> new Writer(boxed::unwrap))
         .or(
             () ->
@@ -175,20 +175,14 @@ final class TypedModule extends SimpleModule {
     Class<?> type = bean.getBeanClass();
     return KotlinClasses.instance(type)
         .<JsonDeserializer<?>>map(only -> new Reader<>(type, Object.class, ignored -> only))
-        .or(() -> valueClass(bean).map(boxed -> valueClassReader(config, bean, boxed)))
+        .or(
+            () ->
+                KotlinClasses.valueClass(type).map(boxed -> valueClassReader(config, bean, boxed)))
         .or(
             () ->
                 DataObjectClass.of(bean)
                     .filter(data -> !data.isBean())
                     .map(data -> new Reader<>(type, JsonObject.class, data::read)));
-  }
-
-  private static Optional<KotlinClasses.ValueClass> valueClass(BeanDescription bean) {
-    Class<?> type = bean.getBeanClass();
-    Optional<KotlinClasses.ValueClass> boxed = KotlinClasses.valueClass(type);
-    return boxed.isPresent() && !ValueClasses.hasJacksonAnnotations(type)
-        ? boxed
-        : Optional.empty();
   }
 
   private static JsonDeserializer<?> valueClassReader(
