@@ -55,7 +55,7 @@ class RandomValuesTest {
   private static final int VALUES = 4;
   private static final int FULL_SEEDS = 40;
   private static final long[] FAILED_SEEDS = {
-    1626417077, -566026620, 947818341, 1072396321, -1059528197, -99352288, 1256462648
+    1626417077, -566026620, 947818341, 1072396321, -1059528197, -99352288, 1256462648, 2047188502
   };
   private static final List<String> RELEASES = List.of("943a3752", "7d65f943");
   private static final String FAILED = "failed: ";
@@ -132,10 +132,19 @@ class RandomValuesTest {
           Operation take = calls.find("take" + index);
           checkJsonCaller(where, echo, value);
           checkReleasedJson(where, take, value);
-          releases.forEach(old -> checkRelease(where + ", " + old.getName(), old, take, value));
+          if (!hidesOneOf(generator.classesWithoutData(), describe(value))) {
+            releases.forEach(old -> checkRelease(where + ", " + old.getName(), old, take, value));
+          }
         }
       }
     }
+  }
+
+  /** A class none of whose state can travel is refused, and in a hidden field it stays behind. */
+  private static boolean hidesOneOf(List<String> classes, String description) {
+    int hidden = description.indexOf(RandomTypes.HIDDEN);
+    return hidden >= 0
+        && classes.stream().anyMatch(one -> description.indexOf(one + "[", hidden) > 0);
   }
 
   private static void checkArrival(
