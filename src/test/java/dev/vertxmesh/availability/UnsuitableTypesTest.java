@@ -14,6 +14,7 @@ import dev.vertxmesh.protocol.typed.TypedInterface;
 import io.vertx.core.Future;
 import io.vertx.core.Vertx;
 import java.lang.reflect.Proxy;
+import java.util.BitSet;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
@@ -54,6 +55,8 @@ class UnsuitableTypesTest {
     Future<Void> add(Line line);
 
     Future<Quote> quote();
+
+    Future<BitSet> shelves();
 
     Future<Void> accept(List<Quote> quotes);
 
@@ -104,12 +107,16 @@ class UnsuitableTypesTest {
       Shop shop = served.proxy(Shop.class);
 
       assertNotProcessed(shop.add(new Line(new Discount() {})), "Shop.add", "at /discount");
-      assertNotProcessed(shop.quote(), "Shop.quote", "Quote would arrive empty");
+      assertNotProcessed(shop.shelves(), "Shop.shelves", "BitSet would arrive empty");
       assertNotProcessed(shop.accept(List.of(new Quote())), "Shop.accept", "would arrive empty");
       assertThat(called).isEmpty();
 
       results.putAll(
           Map.of("book", new Order(List.of(new Line(null))), "get", "a", "stock", Map.of()));
+      Quote open = new Quote();
+      open.price = null;
+      results.put("quote", open);
+      assertThat(shop.quote().await().price).isNull();
       shop.log("text").await();
       shop.add(new Line(null)).await();
       assertThat(shop.book().await()).isEqualTo(results.get("book"));
@@ -122,11 +129,14 @@ class UnsuitableTypesTest {
               new Order(List.of(new Line(new Discount() {}))),
               "stock",
               Map.of(new Sku("a"), 1L)));
+      results.put("quote", new Quote());
+      assertThatThrownBy(shop.quote()::await)
+          .hasMessageContainingAll("Shop.quote", "Quote would arrive empty");
       assertThatThrownBy(shop.book()::await).hasMessageContainingAll("Shop.book", "seal it");
       assertThatThrownBy(shop.stock()::await)
           .hasMessageContaining("Sku cannot be the key of a map");
       assertThat(log.lines())
-          .hasSize(6)
+          .hasSize(7)
           .anyMatch(
               line ->
                   line.matches("WARN calls of Shop.book .* at /lines/\\*/discount: .* seal it.*"))

@@ -101,7 +101,12 @@ final class FieldWriter extends BeanPropertyWriter {
     try {
       if (slot == null || isWanted(bean, tokens, provider)) {
         provider.setAttribute(UNTYPED, isUntyped ? UNTYPED : outer);
-        super.serializeAsField(bean, tokens, provider);
+        if (slot != null && slot.isVital() && !JsonTokens.isPlain(get(bean), MAX_DEPTH)) {
+          // This stands for a helper, whose getters must not be called. The reader refuses it.
+          tokens.writeBooleanField(getName(), true);
+        } else {
+          super.serializeAsField(bean, tokens, provider);
+        }
       }
     } catch (Exception failure) {
       throw slot == null || failure instanceof Unwritable
@@ -127,7 +132,7 @@ final class FieldWriter extends BeanPropertyWriter {
     } else if (value.getClass() == Object.class) {
       return false;
     } else if (!slot.holdsData()) {
-      return JsonTokens.isPlain(value, MAX_DEPTH);
+      return slot.isVital() || JsonTokens.isPlain(value, MAX_DEPTH);
     } else if (isHidden && isUntyped && !JsonTokens.isPlain(value, MAX_DEPTH)) {
       throw new IllegalArgumentException("it would be replaced by a map");
     }

@@ -25,6 +25,7 @@ import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.function.BiPredicate;
 import java.util.function.Predicate;
 
@@ -55,10 +56,10 @@ record HiddenFields(Layouts layouts, Peer peer) {
               @Override
               public BeanDeserializerBuilder updateBuilder(
                   DeserializationConfig config, BeanDescription bean, BeanDeserializerBuilder own) {
-                if (peer == Peer.PROXY && layouts.losesAllState(bean.getType())) {
+                if (peer == Peer.PROXY && layouts.isAlwaysRefused(bean.getType())) {
                   own.setValueInstantiator(new ValueInstantiator.Base(bean.getType()));
                 } else if (own.getBuildMethod() == null) {
-                  find(bean).forEach(slot -> addReader(config, slot.field(), own));
+                  find(bean).forEach(slot -> addReader(config, slot, own));
                 }
                 return own;
               }
@@ -89,11 +90,14 @@ record HiddenFields(Layouts layouts, Peer peer) {
     boolean isTree = field.getType().isContainerType() && leaf == bean.getBeanClass();
     Predicate<Object> isOwn = owner -> true;
     for (BeanPropertyDefinition twin : bean.findProperties()) {
-      if (twin.hasGetter()
-          && !twin.hasField()
-          && twin.getPrimaryType().equals(field.getType())
-          && !ValueClasses.isOfJdk(leaf)
-          && (twin.hasSetter() || isTree)) {
+      if (!twin.hasGetter() || twin.hasField() || !twin.getPrimaryType().equals(field.getType())) {
+        continue;
+      }
+      if (twin.hasSetter() && field.getType().isReferenceType()) {
+        // As null, the field would replace the nested empty Optional that the setter has got.
+        isOwn = isOwn.and(one -> !holdsEmpty(field.getValue(one)));
+      }
+      if (!ValueClasses.isOfJdk(leaf) && (twin.hasSetter() || isTree)) {
         // Without a setter, an equal list may be a view, which Jackson cannot fill.
         BiPredicate<Object, Object> same = twin.hasSetter() ? Objects::equals : (a, b) -> a == b;
         isOwn = isOwn.and(one -> !same.test(field.getValue(one), twin.getGetter().getValue(one)));
@@ -102,14 +106,20 @@ record HiddenFields(Layouts layouts, Peer peer) {
     return isOwn;
   }
 
+  private static boolean holdsEmpty(Object value) {
+    return value instanceof Optional<?> outer
+        && outer.isPresent()
+        && (outer.get().equals(Optional.empty()) || holdsEmpty(outer.get()));
+  }
+
   /** A proxy sends the field as it is, which a setter of that name might convert again. */
-  private void addReader(
-      DeserializationConfig config, AnnotatedField field, BeanDeserializerBuilder bean) {
+  private void addReader(DeserializationConfig config, Slot slot, BeanDeserializerBuilder bean) {
+    AnnotatedField field = slot.field();
     SimpleBeanPropertyDefinition name = SimpleBeanPropertyDefinition.construct(config, field);
     SettableBeanProperty known = bean.findProperty(name.getFullName());
     FieldProperty plain = new FieldProperty(name, field.getType(), null, null, field);
     if (peer == Peer.PROXY && !(known instanceof CreatorProperty)) {
-      SettableBeanProperty lenient = plain.withValueDeserializer(new Reader(field));
+      SettableBeanProperty lenient = plain.withValueDeserializer(new Reader(slot, known != null));
       bean.addOrReplaceProperty(
           new CustomSetter(lenient, (to, sent) -> set(field, to, sent)), true);
     } else if (known == null) {
@@ -125,13 +135,17 @@ record HiddenFields(Layouts layouts, Peer peer) {
     }
   }
 
-  /** Skips a value that cannot be read, because such a field never fails a call. */
+  /** Skips a value that cannot be read, because only a vital field fails a call. */
   private static final class Reader extends JsonDeserializer<Object> {
 
     private final AnnotatedField field;
+    private final boolean isVital;
+    private final boolean hasSetter;
 
-    Reader(AnnotatedField field) {
-      this.field = field;
+    Reader(Slot slot, boolean hasSetter) {
+      this.field = slot.field();
+      this.isVital = slot.isVital();
+      this.hasSetter = hasSetter;
     }
 
     @Override
@@ -142,6 +156,9 @@ record HiddenFields(Layouts layouts, Peer peer) {
       try {
         return context.readValue(parser, field.getType());
       } catch (IOException | RuntimeException unreadable) {
+        if (isVital) {
+          throw unreadable;
+        }
         LostFields.warn(field.getDeclaringClass(), field.getName());
         while (parser.getParsingContext() != owner && parser.nextToken() != null) {
           parser.skipChildren();
@@ -150,9 +167,14 @@ record HiddenFields(Layouts layouts, Peer peer) {
       }
     }
 
-    /** An {@code Optional} or its like is empty in the same way as a property of Jackson. */
+    /**
+     * As in release 0.9, only a setter gets Jackson's nested empty {@code Optional<Optional<T>>}.
+     */
     @Override
     public Object getNullValue(DeserializationContext context) throws JsonMappingException {
+      if (field.getRawType() == Optional.class && !hasSetter) {
+        return Optional.empty();
+      }
       return field.getType().isReferenceType()
           ? context.findRootValueDeserializer(field.getType()).getNullValue(context)
           : null;

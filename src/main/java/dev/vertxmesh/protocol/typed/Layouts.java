@@ -38,18 +38,30 @@ final class Layouts {
    *
    * @param accessor the method of its name, such as {@code cents()}; without one it is hidden
    * @param holdsData false for a helper such as a mapper or a supplier, which stays behind
+   * @param isVital whether it is such a helper in a class without other state. It then fails the
+   *     call unless it is null or empty
    */
-  record Slot(AnnotatedField field, Optional<AnnotatedMethod> accessor, boolean holdsData) {
+  record Slot(
+      AnnotatedField field,
+      Optional<AnnotatedMethod> accessor,
+      boolean holdsData,
+      boolean isVital) {
 
     /** A collection of helpers travels to a proxy while it is empty. */
     boolean travelsTo(Peer peer) {
       boolean isCollection = field.getType().getContentType() != null && isOpen(field);
-      return peer == Peer.PROXY ? holdsData || isCollection : holdsData && accessor.isPresent();
+      return peer == Peer.PROXY
+          ? holdsData || isCollection || isVital
+          : holdsData && accessor.isPresent();
     }
 
     /** Whether it stays behind, although no constructor may restore it. */
     boolean isLost() {
       return !holdsData && !Modifier.isFinal(field.getModifiers());
+    }
+
+    private Slot asOnlyState() {
+      return new Slot(field, accessor, holdsData, isLost() && isOpen(field));
     }
   }
 
@@ -90,12 +102,14 @@ final class Layouts {
     }
     List<Field> own = ValueClasses.fields(type.getRawClass());
     Set<String> taken = takenNames(bean);
-    return StreamSupport.stream(bean.getClassInfo().fields().spliterator(), false)
-        .filter(field -> own.contains(field.getAnnotated()) && !taken.contains(field.getName()))
-        .filter(field -> !isExcluded(bean, field.getAnnotated()))
-        .map(one -> new Slot(one, accessor(bean, one), isOpen(one) && holdsData(one)))
-        .filter(slot -> slot.accessor().isPresent() || !isCachedHash(slot.field()))
-        .toList();
+    List<Slot> found =
+        StreamSupport.stream(bean.getClassInfo().fields().spliterator(), false)
+            .filter(field -> own.contains(field.getAnnotated()) && !taken.contains(field.getName()))
+            .filter(field -> !isExcluded(bean, field.getAnnotated()))
+            .map(one -> new Slot(one, accessor(bean, one), isOpen(one) && holdsData(one), false))
+            .filter(slot -> slot.accessor().isPresent() || !isCachedHash(slot.field()))
+            .toList();
+    return losesAllState(type, found) ? found.stream().map(Slot::asOnlyState).toList() : found;
   }
 
   /** A hash code may depend on identities, such as that of an enum, which differ between JVMs. */
@@ -184,11 +198,20 @@ final class Layouts {
 
   /** Whether a class has state, none of which would arrive. */
   boolean losesAllState(JavaType type) {
-    return readerOf(type) instanceof BeanDeserializerBase bean
+    return losesAllState(type, of(type));
+  }
+
+  /** Whether it loses all state, and no field can show that an object has none. */
+  boolean isAlwaysRefused(JavaType type) {
+    return losesAllState(type) && of(type).stream().noneMatch(Slot::isVital);
+  }
+
+  private boolean losesAllState(JavaType type, List<Slot> own) {
+    return own.stream().noneMatch(Slot::holdsData)
+        && (own.stream().anyMatch(Slot::isLost) || hasClosedState(type.getRawClass()))
+        && readerOf(type) instanceof BeanDeserializerBase bean
         && bean.getPropertyCount() == 0
-        && !bean.getValueInstantiator().canCreateUsingDelegate()
-        && of(type).stream().noneMatch(Slot::holdsData)
-        && (of(type).stream().anyMatch(Slot::isLost) || hasClosedState(type.getRawClass()));
+        && !bean.getValueInstantiator().canCreateUsingDelegate();
   }
 
   private static boolean hasClosedState(Class<?> type) {

@@ -174,7 +174,8 @@ final class TypeCheck {
     }
     boolean hasCreator = creator.canCreateUsingDefault() || creator.canCreateFromObjectWith();
     if (!hasCreator || layouts.losesAllState(type)) {
-      isHopeless |= type.equals(root) && path.isEmpty();
+      isHopeless |=
+          type.equals(root) && path.isEmpty() && (!hasCreator || layouts.isAlwaysRefused(type));
       report(
           path,
           type,

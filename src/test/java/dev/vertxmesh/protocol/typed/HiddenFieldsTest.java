@@ -21,6 +21,7 @@ import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.Random;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Consumer;
 import java.util.function.Supplier;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -55,6 +56,8 @@ class HiddenFieldsTest extends ValuesTestBase {
     Future<Account> account(Account value);
 
     Future<Limits> limits(Limits value);
+
+    Future<Rule> rule(Rule value);
   }
 
   HiddenFieldsTest() {
@@ -250,6 +253,7 @@ class HiddenFieldsTest extends ValuesTestBase {
     public String name = "api";
     OptionalInt rate = OptionalInt.of(1);
     Optional<String> owner = Optional.of("ada");
+    Optional<Optional<String>> deputy = Optional.of(Optional.of("bob"));
   }
 
   @Test
@@ -257,6 +261,7 @@ class HiddenFieldsTest extends ValuesTestBase {
     Limits limits = new Limits();
     limits.rate = OptionalInt.empty();
     limits.owner = Optional.empty();
+    limits.deputy = Optional.empty();
 
     assertArrives("limits", limits);
   }
@@ -403,5 +408,45 @@ class HiddenFieldsTest extends ValuesTestBase {
     assertArrives("flags", new Flags(1, null));
     assertRefused(
         "flags", new Flags(1, BitSet.valueOf(new long[] {5})), "at /bits", "arrive empty");
+  }
+
+  /** None of its state can travel. */
+  static final class Hooks {
+    Runnable before;
+    Comparable<String> order;
+    List<Runnable> after = List.of();
+  }
+
+  static final class Rule {
+    public Hooks shown;
+    Hooks hidden;
+  }
+
+  @Test
+  void classWithoutDataArrivesWhileItsFieldsAreNullOrEmpty() {
+    Rule rule = new Rule();
+    rule.shown = new Hooks();
+    rule.hidden = new Hooks();
+
+    assertArrives("rule", rule);
+    assertThat(show("rule", rule)).isEqualTo("{'shown':{}}");
+  }
+
+  @Test
+  void classWithoutDataIsRefusedOnceAFieldHoldsSomething() {
+    List<Consumer<Hooks>> changes =
+        List.of(
+            hooks -> hooks.before = () -> {},
+            hooks -> hooks.order = "a",
+            hooks -> hooks.after = List.of(() -> {}));
+    for (Consumer<Hooks> change : changes) {
+      Rule rule = new Rule();
+      rule.hidden = new Hooks();
+      change.accept(rule.hidden);
+      assertThat(copy("rule", rule)).extracting("hidden").isNull();
+
+      rule.shown = rule.hidden;
+      assertRefused("rule", rule, "at /shown", "arrive empty");
+    }
   }
 }

@@ -1,6 +1,5 @@
 package dev.vertxmesh.protocol.typed;
 
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Random;
 import java.util.function.Function;
@@ -40,16 +39,10 @@ final class RandomTypes {
 
   private final Random random;
   private final StringBuilder declarations = new StringBuilder();
-  private final List<String> withoutData = new ArrayList<>();
   private int classes;
 
   RandomTypes(long seed) {
     random = new Random(seed);
-  }
-
-  /** The classes so far that have no getter, and only fields of an abstract type. */
-  List<String> classesWithoutData() {
-    return withoutData;
   }
 
   /** The classes that the types so far need, as members of one class. */
@@ -159,16 +152,11 @@ final class RandomTypes {
   /** A class with a constructor without parameters, private fields, and perhaps a cache. */
   private Type bean(List<Member> members, Function<Member, String> methods) {
     String name = newName();
-    String fields = fields(members, "private", member -> methodsOf(member, methods));
-    if (!fields.contains(" get")
-        && members.stream().allMatch(member -> member.type().name().contains("Comparable"))) {
-      withoutData.add(name);
-    }
     declare(
         "public static class %s { %s %s %s }"
             .formatted(
                 name,
-                fields,
+                fields(members, "private", member -> methodsOf(member, methods)),
                 factory(name, members),
                 oneOf(
                     "",

@@ -132,19 +132,10 @@ class RandomValuesTest {
           Operation take = calls.find("take" + index);
           checkJsonCaller(where, echo, value);
           checkReleasedJson(where, take, value);
-          if (!hidesOneOf(generator.classesWithoutData(), describe(value))) {
-            releases.forEach(old -> checkRelease(where + ", " + old.getName(), old, take, value));
-          }
+          releases.forEach(old -> checkRelease(where + ", " + old.getName(), old, take, value));
         }
       }
     }
-  }
-
-  /** A class none of whose state can travel is refused, and in a hidden field it stays behind. */
-  private static boolean hidesOneOf(List<String> classes, String description) {
-    int hidden = description.indexOf(RandomTypes.HIDDEN);
-    return hidden >= 0
-        && classes.stream().anyMatch(one -> description.indexOf(one + "[", hidden) > 0);
   }
 
   private static void checkArrival(
@@ -173,7 +164,8 @@ class RandomValuesTest {
 
   /**
    * A value that the release delivers equal also arrives so between both versions. Any other call
-   * that it completes succeeds here, unless release 0.8 has made a wrong key of a record's text.
+   * that it completes succeeds here, unless release 0.8 has made a wrong key of a record's text, or
+   * has lost all state of an object.
    */
   private void checkRelease(String where, ReleasedValues old, Operation take, Object value) {
     Method method = take.method();
@@ -186,25 +178,13 @@ class RandomValuesTest {
             outcome(() -> take.decodeArguments(body.get(), Peer.PROXY)[0]),
             outcome(() -> take.decodeArguments(oldBody.get(), Peer.PROXY)[0]),
             outcome(() -> old.decode(method, body.get())));
-    if (now.get(0).contains("would arrive empty")) {
-      // The one refusal that no release had for all values: a class none of whose state can travel.
-      return;
-    } else if (then.equals(describe(value))) {
-      assertThat(now).as(where).map(RandomValuesTest::flatten).containsOnly(flatten(then));
-    } else if (!then.startsWith(FAILED)) {
+    if (then.equals(describe(value))) {
+      assertThat(now).as(where).containsOnly(then);
+    } else if (!then.startsWith(FAILED) && !now.get(0).contains("would arrive empty")) {
       assertThat(now.subList(0, 2))
           .as(where)
           .noneMatch(one -> one.startsWith(FAILED) && !one.contains("toString()"));
     }
-  }
-
-  /**
-   * An empty Optional has the same JSON as one that holds another empty one. Releases 0.8 and 0.9
-   * read that differently, so no version can agree with both.
-   */
-  private static String flatten(String description) {
-    String flatter = description.replace("Optional(Optional(null))", "Optional(null)");
-    return flatter.equals(description) ? description : flatten(flatter);
   }
 
   /** A JSON caller can still send what release 0.8 has read as an equal value. */
