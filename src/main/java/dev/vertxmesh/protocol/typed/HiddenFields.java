@@ -2,6 +2,7 @@ package dev.vertxmesh.protocol.typed;
 
 import com.fasterxml.jackson.core.JsonParser;
 import com.fasterxml.jackson.core.JsonStreamContext;
+import com.fasterxml.jackson.core.JsonToken;
 import com.fasterxml.jackson.databind.BeanDescription;
 import com.fasterxml.jackson.databind.DeserializationConfig;
 import com.fasterxml.jackson.databind.DeserializationContext;
@@ -151,6 +152,10 @@ record HiddenFields(Layouts layouts, Peer peer) {
     @Override
     public Object deserialize(JsonParser parser, DeserializationContext context)
         throws IOException {
+      if (isVital && parser.hasToken(JsonToken.VALUE_TRUE)) {
+        // It stands for a helper, which Jackson would build from it if a constructor allows that.
+        return context.handleUnexpectedToken(field.getType(), parser);
+      }
       JsonStreamContext inner = parser.getParsingContext();
       JsonStreamContext owner = parser.currentToken().isStructStart() ? inner.getParent() : inner;
       try {

@@ -9,6 +9,7 @@ import com.fasterxml.jackson.annotation.JsonSubTypes;
 import com.fasterxml.jackson.annotation.JsonTypeInfo;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import dev.vertxmesh.protocol.LogLines;
+import io.netty.buffer.UnpooledByteBufAllocator;
 import io.vertx.core.Future;
 import java.beans.Transient;
 import java.util.ArrayList;
@@ -415,6 +416,7 @@ class HiddenFieldsTest extends ValuesTestBase {
     Runnable before;
     Comparable<String> order;
     List<Runnable> after = List.of();
+    UnpooledByteBufAllocator buffers;
   }
 
   static final class Rule {
@@ -448,5 +450,14 @@ class HiddenFieldsTest extends ValuesTestBase {
       rule.shown = rule.hidden;
       assertRefused("rule", rule, "at /shown", "arrive empty");
     }
+  }
+
+  @Test
+  void helperIsRefusedAlthoughItsConstructorTakesABoolean() {
+    Rule rule = new Rule();
+    rule.shown = new Hooks();
+    rule.shown.buffers = new UnpooledByteBufAllocator(false);
+
+    assertRefused("rule", rule, "at /shown", "arrive empty");
   }
 }
