@@ -3,6 +3,7 @@ package dev.vertxmesh.messaging;
 import dev.vertxmesh.compat.OlderWording;
 import dev.vertxmesh.model.FailureKind;
 import dev.vertxmesh.model.Ranks;
+import dev.vertxmesh.platform.ClusterManagers;
 import dev.vertxmesh.protocol.Action;
 import dev.vertxmesh.protocol.Action.Headers;
 import dev.vertxmesh.protocol.Addresses;
@@ -23,6 +24,7 @@ import io.vertx.core.eventbus.DeliveryOptions;
 import io.vertx.core.eventbus.EventBus;
 import io.vertx.core.eventbus.Message;
 import io.vertx.core.eventbus.MessageProducer;
+import io.vertx.core.spi.cluster.ClusterManager;
 import io.vertx.core.tracing.TracingPolicy;
 import java.time.Duration;
 import java.util.ArrayDeque;
@@ -155,6 +157,10 @@ final class ProcLink {
         options(Action.OPEN_LINK)
             .addHeader(Headers.MESH, mesh)
             .setSendTimeout(Batches.MAX_IDLE.toMillis());
+    ClusterManager cluster = ClusterManagers.of(outbox.context().owner());
+    if (cluster != null) {
+      options.addHeader(Headers.FROM, cluster.getNodeId());
+    }
     bus()
         .request(Addresses.proc(proc), id, options)
         .onComplete(reply -> nextTurn(() -> onOpened(reply)));

@@ -52,6 +52,8 @@ import dev.vertxmesh.protocol.ProcMessages.ProcState;
 import dev.vertxmesh.protocol.ProcMessages.ProcState.Traffic;
 import dev.vertxmesh.protocol.ProcMessages.ResizeActors;
 import dev.vertxmesh.protocol.ProcMessages.SpawnActors;
+import dev.vertxmesh.registry.Membership.MembershipChange;
+import dev.vertxmesh.registry.Membership.Registration;
 import dev.vertxmesh.runtime.Deadlines;
 import dev.vertxmesh.runtime.HeldLeases.Lease;
 import dev.vertxmesh.runtime.Journal;
@@ -111,6 +113,7 @@ public final class ProcAgent extends AgentVerticle {
   private ActorLogger log;
   private ActorHost actors;
   private InboundLinks links;
+  private Registration departures = () -> {};
   private ActionConsumer consumer;
   private Runnable removeFailureListener = () -> {};
   private Optional<RegistrationKeeper> registration = Optional.empty();
@@ -362,6 +365,7 @@ public final class ProcAgent extends AgentVerticle {
               directory.registry().ifPresent(external -> OrphanCleaner.of(vertx, settings));
               registration = Optional.of(registrationKeeper());
               registration.get().start();
+              departures = directory.watch(this::onMembershipChange);
               LOG.atLevel(routineLevel())
                   .log("proc {}: starting → running: takes actors at {}", proc(), address());
             });
@@ -392,6 +396,12 @@ public final class ProcAgent extends AgentVerticle {
   private Level auditLevel(Action action) {
     boolean perRank = action == Action.SPAWN_ACTORS || action == Action.STOP_ACTORS;
     return perRank && log.isInOutage() ? Level.DEBUG : routineLevel();
+  }
+
+  private void onMembershipChange(MembershipChange change) {
+    if (change.kind() == MembershipChange.Kind.LEFT) {
+      links.onNodeLeft(change.node());
+    }
   }
 
   private RegistrationKeeper registrationKeeper() {
@@ -701,6 +711,7 @@ public final class ProcAgent extends AgentVerticle {
         .onComplete(
             closed -> {
               removeFailureListener.run();
+              departures.close();
               loops.close();
               options.bootstrap().ifPresent(launch -> ended.tryComplete(1));
             });

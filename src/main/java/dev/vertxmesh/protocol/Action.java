@@ -135,7 +135,7 @@ public enum Action {
      */
     public static final String UNTYPED = "mesh-untyped";
 
-    /** The node that sent a command, as claimed by the sender. Used for the audit log. */
+    /** The node that sent a command or opened a link, as claimed by the sender. */
     public static final String FROM = "from";
 
     /** The number of failovers of the sending controller; absent if there were none. */

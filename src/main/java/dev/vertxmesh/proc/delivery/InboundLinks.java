@@ -129,6 +129,13 @@ public final class InboundLinks {
     }
   }
 
+  /** Spares the senders on {@code node} the report of the exit, unless they are heard again. */
+  public void onNodeLeft(String node) {
+    for (Link link : links.values()) {
+      link.senderLeft |= node.equals(link.sender.headers().get(Headers.FROM));
+    }
+  }
+
   /** Closes all links before the proc exits; completes once their senders know, or time out. */
   public Future<Void> close(Duration timeout) {
     exiting = true;
@@ -153,6 +160,7 @@ public final class InboundLinks {
     private long usedAt = System.nanoTime();
     private boolean closed;
     private boolean flushDue;
+    private boolean senderLeft;
 
     Link(long id, String mesh, Message<Object> sender) {
       this.id = id;
@@ -164,6 +172,7 @@ public final class InboundLinks {
     }
 
     void accept(Requests batch) {
+      senderLeft = false;
       closed |= batch.first() != received + 1;
       Route route = null;
       Ranks routed = null;
@@ -253,6 +262,10 @@ public final class InboundLinks {
 
     Future<?> close(Duration timeout) {
       closed = true;
+      if (senderLeft) {
+        // Vert.x would warn that it cannot connect.
+        return Future.succeededFuture();
+      }
       Duration limit =
           flushDue || System.nanoTime() - usedAt < RECENT_USE_NANOS ? timeout : IDLE_SENDER_TIMEOUT;
       DeliveryOptions options =
