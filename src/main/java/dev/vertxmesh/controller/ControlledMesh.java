@@ -326,6 +326,7 @@ final class ControlledMesh implements MeshLifecycle, PlanRunner.Listener {
   Future<Void> resume(String node) {
     publisher.logPhase(
         "on node " + node, Phase.RUNNING.text(), "takeover " + scope.term().takeovers());
+    publisher.onTakeover(node);
     watch.start();
     members
         .observer()

@@ -113,7 +113,11 @@ abstract class ScriptedScenario extends Scenario {
   }
 
   final Inbox inbox() {
-    return new Inbox(world, transport(), "inbox." + inboxes++);
+    return inbox("inbox." + inboxes++);
+  }
+
+  final Inbox inbox(String address) {
+    return new Inbox(world, transport(), address);
   }
 
   final Inbox subscribe(String mesh) {

@@ -61,6 +61,7 @@ public final class EventPublisher {
   private final Supplier<Level> exceptionLevel;
   private Optional<IntFunction<String>> keys = Optional.empty();
   private IntPredicate isNamed = rank -> true;
+  private Optional<String> previousHub = Optional.empty();
   private boolean quiet = true;
   private long restartMinute;
   private int restartLines;
@@ -318,18 +319,32 @@ public final class EventPublisher {
     return restartLines > RESTART_LINES_PER_MINUTE ? Level.DEBUG : level;
   }
 
+  /**
+   * Omits the next heartbeat for the hub on the node of the previous controller. That hub has
+   * missed no notice, and its event bus may be closing, so that Vert.x would warn of the message.
+   */
+  public void onTakeover(String previousNode) {
+    previousHub = Optional.of(Addresses.hub(previousNode));
+  }
+
   /** Sends a heartbeat, unless another notice was sent since the last one. */
   public void heartbeat() {
     if (quiet) {
-      send(log.heartbeat());
+      send(log.heartbeat(), previousHub);
     }
+    previousHub = Optional.empty();
     quiet = true;
   }
 
   private void send(Notice notice) {
+    send(notice, Optional.empty());
+  }
+
+  private void send(Notice notice, Optional<String> omittedAddress) {
     EncodedMessage encoded = new EncodedMessage(notice);
     Map<Boolean, List<Subscriber>> byHub =
         subscribers.all().stream()
+            .filter(subscriber -> omittedAddress.filter(subscriber.address()::equals).isEmpty())
             .collect(Collectors.partitioningBy(subscriber -> subscriber.form() == Form.HUB));
     lastReplies =
         Future.join(
