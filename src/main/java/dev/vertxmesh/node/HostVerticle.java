@@ -15,6 +15,7 @@ import io.vertx.core.DeploymentOptions;
 import io.vertx.core.Future;
 import io.vertx.core.VerticleBase;
 import java.time.Duration;
+import java.util.Optional;
 import org.slf4j.Logger;
 
 /**
@@ -34,7 +35,7 @@ public final class HostVerticle extends VerticleBase {
   private static final Duration LEAVE_TIME = Duration.ofSeconds(15);
 
   private EmbeddedHost host;
-  private ShutdownHook hook;
+  private Optional<ShutdownHook> hook = Optional.empty();
 
   /** A host whose settings come from the process and from {@code config()}. */
   public HostVerticle() {}
@@ -70,13 +71,17 @@ public final class HostVerticle extends VerticleBase {
     return Contexts.deploy(vertx, () -> host, new DeploymentOptions())
         .onSuccess(
             deployed -> {
-              hook = new ShutdownHook(stop, limit, agent::stopExtension);
+              try {
+                hook = Optional.of(new ShutdownHook(stop, limit, agent::stopExtension));
+              } catch (IllegalStateException exiting) {
+                LOG.debug("the JVM began to exit while the host was starting");
+              }
               agent.shutdownRequested().onSuccess(requested -> stop.run());
             });
   }
 
   @Override
   public Future<?> stop() {
-    return host.shutDown().andThen(stopped -> hook.close());
+    return host.shutDown().andThen(stopped -> hook.ifPresent(ShutdownHook::close));
   }
 }

@@ -30,6 +30,7 @@ import java.nio.file.Path;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -103,6 +104,50 @@ class HostVerticleTest {
       api.setAccessible(true);
       assertThatCode(() -> api.newInstance(defaults)).doesNotThrowAnyException();
     }
+  }
+
+  /** Deploys and undeploys a host while its JVM exits, when no shutdown hook can be added. */
+  static final class Exiting {
+
+    private Exiting() {}
+
+    public static void main(String[] arguments) {
+      System.setProperty("hazelcast.shutdownhook.enabled", "false");
+      Vertx vertx = TestCluster.of(1).node(0);
+      JsonObject config =
+          new JsonObject().put("mesh.host.directory", arguments[0]).put("mesh.admin.port", 0);
+      DeploymentOptions options = new DeploymentOptions().setConfig(config);
+      Runnable startAndStop =
+          () -> {
+            await(vertx.undeploy(await(vertx.deployVerticle("mesh:host", options))));
+            System.out.println("the host was undeployed");
+          };
+      Runtime.getRuntime().addShutdownHook(new Thread(startAndStop));
+      System.exit(0);
+    }
+  }
+
+  @Test
+  void hostThatStartsWhileItsJvmExitsStopsWithoutAnError(@TempDir Path directory)
+      throws IOException, InterruptedException {
+    Path log = directory.resolve("output");
+    Process jvm =
+        new ProcessBuilder(
+                Path.of(System.getProperty("java.home"), "bin", "java").toString(),
+                "-cp",
+                System.getProperty("java.class.path"),
+                Exiting.class.getName(),
+                directory.resolve("host").toString())
+            .redirectErrorStream(true)
+            .redirectOutput(log.toFile())
+            .start();
+    try {
+      assertThat(jvm.waitFor(90, TimeUnit.SECONDS)).as("the JVM has exited").isTrue();
+    } finally {
+      jvm.destroyForcibly();
+    }
+
+    assertThat(log).content().contains("the host was undeployed").doesNotContain(" ERROR ");
   }
 
   @Test
