@@ -1,10 +1,14 @@
 package dev.vertxmesh.growth;
 
 import com.fasterxml.jackson.core.util.InternCache;
+import dev.vertxmesh.protocol.Json;
 import io.micrometer.core.instrument.MeterRegistry;
 import java.lang.management.ManagementFactory;
+import java.lang.reflect.Field;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
+import java.util.Queue;
 import java.util.TreeMap;
 import java.util.regex.Pattern;
 import javax.management.JMException;
@@ -28,6 +32,7 @@ public record Footprint(String histogram, int meters) {
   public static Footprint measure(MeterRegistry registry) {
     // Jackson keeps up to 280 names of fields, such as the ids of keys, and then drops them all.
     InternCache.instance.clear();
+    dropSpareMappers();
     try {
       Object histogram =
           ManagementFactory.getPlatformMBeanServer()
@@ -39,6 +44,29 @@ public record Footprint(String histogram, int meters) {
       return new Footprint((String) histogram, registry.getMeters().size());
     } catch (JMException unsupported) {
       throw new IllegalStateException(unsupported);
+    }
+  }
+
+  /**
+   * {@link Json} adds a mapper when threads read at the same moment. That mapper builds its own
+   * deserializer whenever a collision first brings it a type, which can be in any cycle.
+   */
+  private static void dropSpareMappers() {
+    Object readers = field(Json.class, null, "READERS");
+    Queue<?> mappers = (Queue<?>) field(readers.getClass(), readers, "slots");
+    if (mappers.size() > ManagementFactory.getThreadMXBean().getPeakThreadCount()) {
+      throw new AssertionError("There are more mappers than threads: " + mappers.size());
+    }
+    mappers.retainAll(List.of(mappers.element()));
+  }
+
+  private static Object field(Class<?> type, Object owner, String name) {
+    try {
+      Field field = type.getDeclaredField(name);
+      field.setAccessible(true);
+      return field.get(owner);
+    } catch (ReflectiveOperationException missing) {
+      throw new IllegalStateException(missing);
     }
   }
 
