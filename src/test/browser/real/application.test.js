@@ -106,7 +106,8 @@ for (const clustered of [true, false]) {
 
     if (clustered) {
       test("it shows a move, and a frozen JVM as unknown", async () => {
-        const from = await card("billing").locator(".places").innerText();
+        // The page may still show the restart above, during which the singleton has no place.
+        const from = await card("billing").locator(".places span").innerText();
         const to = from === "shop-a" ? "shop-b" : "shop-a";
         await application.get(from, "/leave");
         await showsSoon(card("billing").locator(".places"), to);
