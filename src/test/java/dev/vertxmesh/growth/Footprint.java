@@ -10,6 +10,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.Queue;
 import java.util.TreeMap;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.regex.Pattern;
 import javax.management.JMException;
 import javax.management.ObjectName;
@@ -32,7 +34,7 @@ public record Footprint(String histogram, int meters) {
   public static Footprint measure(MeterRegistry registry) {
     // Jackson keeps up to 280 names of fields, such as the ids of keys, and then drops them all.
     InternCache.instance.clear();
-    dropSpareMappers();
+    shareFirstMapper();
     try {
       Object histogram =
           ManagementFactory.getPlatformMBeanServer()
@@ -48,26 +50,41 @@ public record Footprint(String histogram, int meters) {
   }
 
   /**
-   * {@link Json} adds a mapper when threads read at the same moment. That mapper builds its own
-   * deserializer whenever a collision first brings it a type, which can be in any cycle.
+   * {@link Json} adds a slot with a mapper when threads read at the same moment. That mapper builds
+   * its own deserializer whenever a collision first brings it a type, which can be in any cycle. So
+   * each slot gets the readers of the first. The slots stay, and count if they accumulate.
    */
-  private static void dropSpareMappers() {
-    Object readers = field(Json.class, null, "READERS");
-    Queue<?> mappers = (Queue<?>) field(readers.getClass(), readers, "slots");
-    if (mappers.size() > ManagementFactory.getThreadMXBean().getPeakThreadCount()) {
-      throw new AssertionError("There are more mappers than threads: " + mappers.size());
-    }
-    mappers.retainAll(List.of(mappers.element()));
-  }
-
-  private static Object field(Class<?> type, Object owner, String name) {
+  private static void shareFirstMapper() {
     try {
-      Field field = type.getDeclaredField(name);
-      field.setAccessible(true);
-      return field.get(owner);
+      Object readers = open(Json.class, "READERS").get(null);
+      Queue<?> slots = (Queue<?>) open(readers.getClass(), "slots").get(readers);
+      for (Object slot : slots) {
+        awaitRelease((AtomicBoolean) open(slot.getClass(), "inUse").get(slot));
+        for (String name : List.of("strict", "anyFields", "anyValues")) {
+          Field reader = open(slot.getClass(), name);
+          reader.set(slot, reader.get(slots.element()));
+        }
+      }
     } catch (ReflectiveOperationException missing) {
       throw new IllegalStateException(missing);
     }
+  }
+
+  /** A slot that stays in use is a leaked mapper, however few objects it has now. */
+  private static void awaitRelease(AtomicBoolean inUse) {
+    long deadline = System.nanoTime() + TimeUnit.SECONDS.toNanos(10);
+    while (inUse.get()) {
+      if (System.nanoTime() - deadline > 0) {
+        throw new AssertionError("A JSON mapper was not released within 10 s");
+      }
+      Thread.onSpinWait();
+    }
+  }
+
+  private static Field open(Class<?> type, String name) throws NoSuchFieldException {
+    Field field = type.getDeclaredField(name);
+    field.setAccessible(true);
+    return field;
   }
 
   /**
