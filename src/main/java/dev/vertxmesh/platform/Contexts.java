@@ -127,15 +127,23 @@ public final class Contexts {
 
   /** As {@link #on}, for a method of a verticle. */
   public static Future<Void> call(Context context, Callable<Future<?>> method) {
-    return on(
-        context,
-        () -> {
-          try {
-            return method.call().<Void>mapEmpty();
-          } catch (Exception failure) {
-            return Future.<Void>failedFuture(failure);
-          }
-        });
+    return on(context, () -> outcomeOf(method));
+  }
+
+  /** Calls a method of a verticle on this thread. What it throws fails the future. */
+  public static Future<Void> outcomeOf(Callable<Future<?>> method) {
+    try {
+      return method.call().mapEmpty();
+    } catch (Exception | Error failure) {
+      return Future.failedFuture(failure);
+    }
+  }
+
+  /** Called on {@code context}, runs {@code task} in the same deployment on {@code loop}. */
+  public static <T> Future<T> onLoop(Context context, EventLoop loop, Supplier<Future<T>> task) {
+    return loop == eventLoopOf(context)
+        ? task.get()
+        : on(((ContextInternal) context).toBuilder().withEventLoop(loop).build(), task);
   }
 
   /** As {@code Vertx.setTimer}, for a timer that outlives the verticle of {@code context}. */

@@ -188,8 +188,9 @@ public final class Deployments {
     synchronized Future<Void> stop() {
       if (stopped == null) {
         stopped =
-            Contexts.call(own, () -> verticle.undeploy(own))
-                .eventually(this::close)
+            Contexts.on(
+                    own,
+                    () -> Contexts.outcomeOf(() -> verticle.undeploy(own)).eventually(this::close))
                 .andThen(done -> CloseHooks.remove(anchor, withVertx));
       }
       return stopped;

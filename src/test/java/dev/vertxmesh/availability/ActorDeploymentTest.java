@@ -26,6 +26,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.NullSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
@@ -127,27 +128,50 @@ class ActorDeploymentTest {
     assertThat(events).startsWith("start", "closing").doesNotContain("stop");
   }
 
+  /** The thread that undeploys races with that of the verticle, and rarely loses. */
   @ParameterizedTest
-  @ValueSource(strings = {"plain", "deployed", "supervised"})
-  void closeHookHasTheConfigurationAndTheThreadOfItsVerticle(String way) {
-    Mesh mesh = Mesh.create(vertx);
-    DeploymentOptions options = new DeploymentOptions().setConfig(JsonObject.of("colour", "green"));
-    for (int index = 0; index < 4; index++) {
-      Supplier<Deployable> verticle = () -> new Watching();
-      Future<?> started =
-          switch (way) {
-            case "plain" -> vertx.deployVerticle(verticle, options);
-            case "deployed" -> mesh.deployVerticle(verticle, options);
-            default ->
-                mesh.supervise(ActorSpec.of("web" + index, verticle).deployment(options))
-                    .compose(ActorMesh::running);
-          };
-      started.await();
+  @CsvSource({
+    "plain,",
+    "deployed,",
+    "deployed, own-pool",
+    "supervised,",
+    "supervised, own-pool",
+    "child,"
+  })
+  void closeHookHasTheConfigurationAndTheThreadOfItsVerticle(String way, String pool) {
+    DeploymentOptions options =
+        new DeploymentOptions().setWorkerPoolName(pool).setConfig(JsonObject.of("colour", "green"));
+
+    for (int round = 0; round < 100; round++) {
+      deployFourAndClose(way, options);
     }
 
-    vertx.close().await();
+    assertThat(events).hasSize(400).containsOnly("green on its own thread");
+  }
 
-    assertThat(events).hasSize(4).containsOnly("green on its own thread");
+  private void deployFourAndClose(String way, DeploymentOptions options) {
+    Vertx closing = Vertx.vertx();
+    try {
+      Mesh mesh = Mesh.create(closing);
+      Supplier<Deployable> verticle = () -> new Watching();
+      Supplier<Deployable> parent =
+          () -> context -> context.owner().deployVerticle(verticle, options);
+      for (int index = 0; index < 4; index++) {
+        Future<?> started =
+            switch (way) {
+              case "plain" -> closing.deployVerticle(verticle, options);
+              case "deployed" -> mesh.deployVerticle(verticle, options);
+              case "child" ->
+                  mesh.supervise(ActorSpec.of("web" + index, parent)).compose(ActorMesh::running);
+              default ->
+                  mesh.supervise(ActorSpec.of("web" + index, verticle).deployment(options))
+                      .compose(ActorMesh::running);
+            };
+        started.await();
+      }
+    } finally {
+      closing.close().await();
+    }
   }
 
   private final class Watching extends VerticleBase {

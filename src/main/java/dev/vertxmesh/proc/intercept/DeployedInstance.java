@@ -123,9 +123,7 @@ final class DeployedInstance {
         InjectedChildren.failStarts(own.context());
       }
       Future.join(children.stream().map(this::undeploy).toList())
-          .transform(undeployed -> stopVerticle())
-          .eventually(own::close)
-
+          .transform(undeployed -> stopAndClose())
           // The context may outlive the verticle, and refers to this object.
           .andThen(done -> verticle = null)
           .onComplete(closed);
@@ -134,16 +132,24 @@ final class DeployedInstance {
   }
 
   /** As in Vert.x, only a verticle that has started gets a call of stop(). */
-  private Future<Void> stopVerticle() {
-    Future<Void> stopped =
-        startOutcome.future().succeeded()
-            ? Contexts.call(own.context(), () -> actor.undeploy(own.context()))
-            : Future.succeededFuture();
-    return stopped.andThen(
-        done -> {
-          caller.gate().close();
-          caller.gate().stopWaiting();
-        });
+  private Future<Void> stopAndClose() {
+    if (!startOutcome.future().succeeded()) {
+      return closeAfter(Future.succeededFuture());
+    }
+    Context context = own.context();
+    // If the close were chained here, this thread would run the hooks of a stop that is faster.
+    return Contexts.on(
+        context, () -> closeAfter(Contexts.outcomeOf(() -> actor.undeploy(context))));
+  }
+
+  private Future<Void> closeAfter(Future<Void> stopped) {
+    return stopped
+        .andThen(
+            done -> {
+              caller.gate().close();
+              caller.gate().stopWaiting();
+            })
+        .eventually(own::close);
   }
 
   private Future<?> undeploy(String child) {

@@ -74,7 +74,7 @@ public final class OwnedContext implements Gate.Part, DirectDeployment.Owner, Lo
     EventLoop loop =
         actor.staysAvailable() ? Contexts.eventLoopOf(given) : Contexts.loopBesideEventBus(given);
     OwnedContext own = new OwnedContext(actor, child).build(given, loop);
-    if (!CloseHooks.add(given, done -> own.close().onComplete(done))) {
+    if (!CloseHooks.add(given, done -> Contexts.onLoop(given, loop, own::close).onComplete(done))) {
       own.close();
     }
     return own;
