@@ -7,6 +7,7 @@ import io.vertx.core.Future;
 import io.vertx.core.Vertx;
 import java.time.Duration;
 import java.util.concurrent.Callable;
+import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.function.Consumer;
@@ -29,7 +30,11 @@ record MemberCalls(Vertx vertx) {
    * @param undo reverts a call that succeeds after its caller has received a failure
    */
   <T> Future<T> blocking(String operation, Callable<T> call, Consumer<T> undo) {
-    return bounded(operation, vertx.executeBlocking(call, false), Backend.CALL_DEADLINE, undo);
+    try {
+      return bounded(operation, vertx.executeBlocking(call, false), Backend.CALL_DEADLINE, undo);
+    } catch (RejectedExecutionException vertxIsClosed) {
+      return Future.failedFuture(registryFailure(operation, vertxIsClosed));
+    }
   }
 
   static <T> Future<T> bounded(String operation, Future<T> call, Duration limit, Consumer<T> undo) {
@@ -45,7 +50,8 @@ record MemberCalls(Vertx vertx) {
     String reason = String.valueOf(cause.getMessage());
     if (cause instanceof NoDataMemberInClusterException) {
       reason = "no host is left in the cluster. Start one, then restart whatever depended on it.";
-    } else if (cause instanceof HazelcastInstanceNotActiveException) {
+    } else if (cause instanceof HazelcastInstanceNotActiveException
+        || cause instanceof RejectedExecutionException) {
       reason = "this node has left the cluster.";
     } else if (cause instanceof TimeoutException) {
       reason =
