@@ -69,6 +69,13 @@ final class OrphanCheck {
   private Optional<Stop> stop = Optional.empty();
   private long timer = Scheduler.NO_TIMER;
   private boolean hasEntry;
+
+  /** Whether the entry was read after its owner had left, so that it cannot change any more. */
+  private boolean entryIsFinal;
+
+  /** Whether the mesh was seen in the registry, and not only in a report that may be outdated. */
+  private boolean seen;
+
   private boolean hostSawDeparture;
   private boolean removed;
   private boolean waitIsLogged;
@@ -93,9 +100,15 @@ final class OrphanCheck {
     this.policy = new OrphanPolicy(scheduler.now());
   }
 
-  /** Completes when the check is over. */
+  /**
+   * Completes when the check is over. Another node may clean up meanwhile, which removes the record
+   * and then the entry. Reading them in the opposite order never finds that record without its
+   * entry.
+   */
   Future<Void> start() {
-    scheduler.execute(this::round);
+    Future.future(begun -> scheduler.execute(begun::complete))
+        .compose(begun -> isMember() ? Future.succeededFuture() : readEntry().mapEmpty())
+        .onComplete(read -> round());
     return finished.future();
   }
 
@@ -110,9 +123,10 @@ final class OrphanCheck {
     return decided;
   }
 
-  /** Keeps the contents of an entry beyond its expiry. */
-  void remember(LeaseRecord entry) {
-    lastEntry = Optional.of(entry);
+  /** Notes that the mesh was seen, and keeps the contents of its entry beyond the expiry. */
+  void remember(Optional<LeaseRecord> entry) {
+    seen = true;
+    lastEntry = entry;
   }
 
   /** Has the mesh marked as an orphan, unless its controller answers. */
@@ -132,6 +146,7 @@ final class OrphanCheck {
         || change.node().equals(Members.memberOf(mesh.node()))) {
       hostSawDeparture &= change.kind() == MembershipChange.Kind.LEFT;
       policy = new OrphanPolicy(scheduler.now());
+      entryIsFinal = false;
       ranks.forget();
       skipPause();
     }
@@ -139,9 +154,11 @@ final class OrphanCheck {
 
   /** The instances that may still run, if the owner's node has left. */
   List<Remnant> remnants() {
-    return Orphans.isOrphan(mesh, registry.membership())
-        ? ranks.remnants(evidence(), policy.unansweredFor())
-        : List.of();
+    return isKnownOrphan() ? ranks.remnants(evidence(), policy.unansweredFor()) : List.of();
+  }
+
+  private boolean isKnownOrphan() {
+    return seen && Orphans.isOrphan(mesh, registry.membership());
   }
 
   /** The time until the ranks have stopped; empty if that is not known. From any thread. */
@@ -265,6 +282,7 @@ final class OrphanCheck {
 
   private Future<Verdict> probe(MeshRecord listed) {
     mesh = listed;
+    seen = true;
     removed = false;
     return askController()
         .compose(
@@ -279,8 +297,7 @@ final class OrphanCheck {
    * mesh that runs has already waited for it. A record that was lost with its members is restored.
    */
   private Future<Verdict> probeUnlisted(Optional<MeshRecord> other) {
-    if (!Orphans.isOrphan(mesh, registry.membership())
-        || other.filter(MeshRecord::isRunning).isPresent()) {
+    if (!isKnownOrphan() || other.filter(MeshRecord::isRunning).isPresent()) {
       return Future.succeededFuture(Verdict.NO_ORPHAN);
     }
     release(Optional.empty());
@@ -306,19 +323,25 @@ final class OrphanCheck {
 
   /** Reads the entry. If the map fails, the agents and the clock decide. */
   private Future<?> readEntry() {
+    if (entryIsFinal) {
+      return Future.succeededFuture();
+    }
+    boolean hasLeft = !isMember();
     return scheduler
         .within(RemnantProbe.TIMEOUT, "reading a lease", registry.leases().of(mesh))
         .otherwise(Optional.empty())
         .onSuccess(
             found -> {
               hasEntry = found.isPresent();
-              found.ifPresent(entry -> remember(entry.record()));
+              entryIsFinal = hasEntry && hasLeft;
+              found.ifPresent(entry -> remember(Optional.of(entry.record())));
             });
   }
 
   /**
    * Marks the record if a host has seen the owner leave, or a spawn needs the name. Several nodes
-   * may try; the one that succeeds notifies the subscribers.
+   * may try; the one that succeeds notifies the subscribers, and the others read its mark. A record
+   * that has gone meanwhile is left to the next round.
    */
   private Future<?> markIfDeparted() {
     if (Orphans.isMarked(mesh)
@@ -330,14 +353,16 @@ final class OrphanCheck {
     return registry
         .meshes()
         .put(marked)
-        .onSuccess(
+        .compose(
             first -> {
-              if (first) {
-                LOG.info("mesh {} is orphaned: {}", mesh.name(), departure());
-                notifySubscribers(DetectedBy.MEMBER_LEFT, departure());
+              if (!first) {
+                return registry.meshes().get(mesh.name());
               }
-              mesh = marked;
-            });
+              LOG.info("mesh {} is orphaned: {}", mesh.name(), departure());
+              notifySubscribers(DetectedBy.MEMBER_LEFT, departure());
+              return Future.succeededFuture(Optional.of(marked));
+            })
+        .onSuccess(found -> mesh = found.filter(one -> one.epoch() == mesh.epoch()).orElse(mesh));
   }
 
   private String departure() {

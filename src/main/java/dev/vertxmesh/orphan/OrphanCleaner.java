@@ -191,7 +191,7 @@ public final class OrphanCleaner implements Shareable {
             found ->
                 found
                     .filter(mesh -> mesh.epoch() == expired.epoch() && mesh.takeovers().isEmpty())
-                    .ifPresent(mesh -> suspect(mesh).remember(expired)))
+                    .ifPresent(mesh -> suspect(mesh).remember(Optional.of(expired))))
         .onFailure(failure -> LOG.debug("cannot look up mesh {}", expired.mesh(), failure));
   }
 
@@ -290,7 +290,7 @@ public final class OrphanCleaner implements Shareable {
     OrphanCheck check = checks.get(key);
     if (check == null) {
       check = check(mesh);
-      known(mesh).flatMap(Owned::entry).ifPresent(check::remember);
+      known(mesh).map(Owned::entry).ifPresent(check::remember);
       checks.put(key, check);
       check.start().onComplete(done -> checks.remove(key));
     }

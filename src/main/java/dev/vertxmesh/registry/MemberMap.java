@@ -190,10 +190,10 @@ final class MemberMap<R> extends RecordMap<R> {
     return switch (verb) {
       case GET -> decoded(valuesOf(keys));
       case LIST -> readAll();
-      case CLAIM -> records.stream().filter(record -> write(record, stored -> true)).toList();
+      case CLAIM -> records.stream().filter(record -> write(record, Optional::isEmpty)).toList();
       case PUT ->
           records.stream()
-              .filter(record -> write(record, stored -> !kind.mayReplace().test(stored, record)))
+              .filter(record -> write(record, stored -> kind.mayPut(stored, record)))
               .toList();
       case REMOVE -> records.stream().filter(this::removeNow).toList();
     };
@@ -245,16 +245,16 @@ final class MemberMap<R> extends RecordMap<R> {
   }
 
   /**
-   * Writes the record unless {@code stays} accepts the stored one. Hazelcast retries an operation
-   * if its member leaves, so this very record may already be stored.
+   * Writes the record if {@code allowed} accepts the stored one. Hazelcast retries an operation if
+   * its member leaves, so this very record may already be stored.
    */
-  private boolean write(R record, Predicate<R> stays) {
+  private boolean write(R record, Predicate<Optional<R>> allowed) {
     String key = kind.key().apply(record);
     Object value = encode(record);
     boolean[] own = {false};
     BiFunction<String, Object, Object> choice =
         (same, stored) -> {
-          own[0] = (own[0] && value.equals(stored)) || tryDecode(stored).filter(stays).isEmpty();
+          own[0] = (own[0] && value.equals(stored)) || allowed.test(tryDecode(stored));
           return own[0] ? value : stored;
         };
     try {

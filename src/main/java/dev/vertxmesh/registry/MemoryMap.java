@@ -8,6 +8,7 @@ import java.util.Collection;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.TreeMap;
 import java.util.function.BiPredicate;
 import java.util.function.Consumer;
@@ -37,8 +38,9 @@ final class MemoryMap<R> extends RecordMap<R> {
     return switch (verb) {
       case GET -> find(keys);
       case LIST -> cached();
-      case CLAIM -> records.stream().filter(record -> write(record, (old, own) -> false)).toList();
-      case PUT -> records.stream().filter(record -> write(record, kind.mayReplace())).toList();
+      case CLAIM ->
+          records.stream().filter(record -> write(record, (old, own) -> old.isEmpty())).toList();
+      case PUT -> records.stream().filter(record -> write(record, kind::mayPut)).toList();
       case REMOVE -> records.stream().filter(this::delete).toList();
     };
   }
@@ -53,9 +55,9 @@ final class MemoryMap<R> extends RecordMap<R> {
     return List.copyOf(stored.values());
   }
 
-  private boolean write(R record, BiPredicate<R, R> mayReplace) {
+  private boolean write(R record, BiPredicate<Optional<R>, R> allowed) {
     String key = kind.key().apply(record);
-    if (stored.containsKey(key) && !mayReplace.test(stored.get(key), record)) {
+    if (!allowed.test(Optional.ofNullable(stored.get(key)), record)) {
       return false;
     }
     stored.put(key, record);

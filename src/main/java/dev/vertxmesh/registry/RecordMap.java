@@ -62,13 +62,15 @@ public abstract class RecordMap<R> implements Records<R> {
    *
    * @param sameOwner whether the second record may remove the first, stored one
    * @param mayReplace whether the second record may be written over the first, stored one
+   * @param mayCreate whether a put may write the record under a free key
    */
   record Kind<R>(
       String map,
       Class<R> type,
       Function<R, String> key,
       BiPredicate<R, R> sameOwner,
-      BiPredicate<R, R> mayReplace) {
+      BiPredicate<R, R> mayReplace,
+      Predicate<R> mayCreate) {
 
     static final Kind<HostRecord> HOSTS =
         new Kind<>(
@@ -76,7 +78,8 @@ public abstract class RecordMap<R> implements Records<R> {
             HostRecord.class,
             HostRecord::name,
             (stored, own) -> stored.node().equals(own.node()),
-            (stored, own) -> stored.node().equals(own.node()));
+            (stored, own) -> stored.node().equals(own.node()),
+            any -> true);
 
     static final Kind<ProcRecord> PROCS =
         new Kind<>(
@@ -85,7 +88,8 @@ public abstract class RecordMap<R> implements Records<R> {
             ProcRecord::id,
             (stored, own) ->
                 stored.node().equals(own.node()) && stored.incarnation() == own.incarnation(),
-            (stored, own) -> stored.incarnation() <= own.incarnation());
+            (stored, own) -> stored.incarnation() <= own.incarnation(),
+            any -> true);
 
     static final Kind<MeshRecord> MESHES =
         new Kind<>(
@@ -98,7 +102,9 @@ public abstract class RecordMap<R> implements Records<R> {
                     // Of the nodes that mark an orphan, only the first succeeds.
                     ? stored.node().equals(own.node())
                         && !(Orphans.isMarked(stored) && Orphans.isMarked(own))
-                    : stored.term().compareTo(own.term()) < 0);
+                    : stored.term().compareTo(own.term()) < 0,
+            // A mark that comes after the clean-up must not bring the orphan back.
+            own -> !Orphans.isMarked(own));
 
     static final Kind<ControllerRecord> CONTROLLERS =
         new Kind<>(
@@ -109,7 +115,12 @@ public abstract class RecordMap<R> implements Records<R> {
             (stored, own) ->
                 stored.term().equals(own.term())
                     ? stored.generation() <= own.generation()
-                    : stored.term().compareTo(own.term()) < 0);
+                    : stored.term().compareTo(own.term()) < 0,
+            any -> true);
+
+    boolean mayPut(Optional<R> stored, R record) {
+      return stored.map(old -> mayReplace.test(old, record)).orElse(mayCreate.test(record));
+    }
   }
 
   RecordMap(Kind<R> kind, Vertx vertx) {
@@ -207,7 +218,8 @@ public abstract class RecordMap<R> implements Records<R> {
   }
 
   /**
-   * Writes the record; {@code false} if the stored one is newer, or is another node's host record.
+   * Writes the record; {@code false} if the stored one is newer, or is another node's host record,
+   * or if it marks an orphan that is not listed.
    */
   @Override
   public Future<Boolean> put(R record) {

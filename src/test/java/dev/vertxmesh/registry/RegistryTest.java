@@ -201,6 +201,20 @@ class RegistryTest {
   }
 
   @Test
+  @DisplayName("an orphan is marked once, and only while it is listed; a claim restores it")
+  void marksOfOrphans() {
+    MeshRecord marked = Orphans.marked(mesh("orphan", "n1", 5));
+    await(host.meshes().put(mesh("orphan", "n1", 5)));
+
+    assertThat(await(lite.meshes().put(marked))).isTrue();
+    assertThat(await(host.meshes().put(marked))).isFalse();
+    assertThat(await(host.meshes().remove(marked))).isTrue();
+    assertThat(await(lite.meshes().put(marked))).isFalse();
+    assertThat(await(lite.meshes().get("orphan"))).isEmpty();
+    assertThat(await(lite.meshes().claim(marked))).isTrue();
+  }
+
+  @Test
   @DisplayName("only its owner can remove a record, and unrelated fields need not match")
   void conditionalRemoval() {
     await(host.meshes().put(mesh("mine", "n1", 5)));

@@ -10,15 +10,19 @@ import dev.vertxmesh.model.Status;
 import dev.vertxmesh.protocol.Action;
 import dev.vertxmesh.protocol.Addresses;
 import dev.vertxmesh.protocol.ControllerMessages.MeshQuery;
+import dev.vertxmesh.protocol.Endpoint;
 import dev.vertxmesh.protocol.Json;
 import dev.vertxmesh.protocol.MeshState;
 import dev.vertxmesh.registry.LeaseRecord;
 import dev.vertxmesh.registry.MeshRecord;
 import dev.vertxmesh.simulation.Network.Block;
 import io.vertx.core.Future;
+import io.vertx.core.json.JsonArray;
 import io.vertx.core.json.JsonObject;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
+import java.util.function.Consumer;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -76,6 +80,16 @@ class OwnerScenariosTest extends ScriptedScenario {
 
   private Side majority() {
     return world.host("b").member.side;
+  }
+
+  private void editKeepalives(Consumer<JsonObject> edit) {
+    for (Side.Lease lease : majority().leases.list()) {
+      JsonObject entry = Json.toJson(lease.record());
+      edit.accept(entry);
+      majority()
+          .leases
+          .put(new Side.Lease(Json.readLenient(LeaseRecord.class, entry), lease.expiresAt()));
+    }
   }
 
   @Test
@@ -137,13 +151,7 @@ class OwnerScenariosTest extends ScriptedScenario {
 
   @Test
   void spawnStopsAnOrphanWhoseKeepaliveListsNoRanksAsUpToRelease08() {
-    for (Side.Lease lease : majority().leases.list()) {
-      JsonObject released = Json.toJson(lease.record());
-      released.remove("remnants");
-      majority()
-          .leases
-          .put(new Side.Lease(Json.readLenient(LeaseRecord.class, released), lease.expiresAt()));
-    }
+    editKeepalives(entry -> entry.remove("remnants"));
     owner.crash();
 
     assertReplaced(spawnAgain(), Duration.ZERO, ofSeconds(8));
@@ -160,12 +168,92 @@ class OwnerScenariosTest extends ScriptedScenario {
       world.await("a free name", () -> record(POOL).isEmpty() || spawn.isComplete());
       majority()
           .meshes
-          .put(
+          .claim(
               Json.readLenient(
                   MeshRecord.class, Json.toJson(orphan).put("epoch", orphan.epoch() - earlier)));
     }
 
     assertReplaced(spawn, Duration.ZERO, ofSeconds(20));
+  }
+
+  /** Lets the probes of the shop's controller time out, and returns what ends that. */
+  private Runnable stallProbes() {
+    Endpoint stale = world.host("b").transport(0).endpoint(Addresses.controller(SHOP), 1_000);
+    stale.open();
+    requests.drop(request -> request.body().equals(new MeshQuery(SHOP)));
+    return stale::close;
+  }
+
+  private void stallTheNextProbe(Runnable cause) {
+    List<Object> sent = new ArrayList<>();
+    world.network.onSent = world.network.onSent.andThen((body, answer) -> sent.add(body));
+    Runnable unblock = stallProbes();
+    cause.run();
+    world.await("a probe", () -> sent.contains(new MeshQuery(SHOP)));
+    unblock.run();
+  }
+
+  private void awaitCleanUp() {
+    faults.kill(proc(0));
+    world.await("the clean-up", () -> majority().leases.get(SHOP).isEmpty());
+  }
+
+  @Test
+  void lateCheckDoesNotReviveAnOrphanThatIsCleanedUp() {
+    stallTheNextProbe(owner::crash);
+    awaitCleanUp();
+
+    world.run(ofSeconds(3));
+
+    assertThat(world.network.events(SHOP))
+        .map(MeshEvent::kind)
+        .containsOnlyOnce(Kind.CONTROLLER_LOST);
+    assertReplaced(spawnAgain(), Duration.ZERO, ofSeconds(8));
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {true, false})
+  void spawnDoesNotWaitForAnOrphanThatIsCleanedUpDuringTheFirstProbe(boolean listsItsRanks) {
+    if (!listsItsRanks) {
+      editKeepalives(entry -> entry.put("remnants", JsonArray.of()));
+    }
+    owner.crash();
+    world.run(ofSeconds(30));
+    stallTheNextProbe(() -> world.launch("d"));
+    awaitCleanUp();
+
+    result(world.host("d").spawn(meshes()[0].build()));
+
+    assertReplaced(world.host("d").spawn(meshes()[1].build()), Duration.ZERO, ofSeconds(8));
+  }
+
+  @Test
+  void spawnDoesNotWaitForAnOrphanWhoseMarkIsReportedAfterItsCleanUp() {
+    owner.crash();
+    world.run(ofSeconds(1));
+    MeshRecord orphan = record(SHOP).orElseThrow();
+    awaitCleanUp();
+    world.run(ofSeconds(5));
+
+    world.host("b").member.entryListeners.forEach(listener -> listener.accept(orphan, false));
+
+    assertReplaced(spawnAgain(), Duration.ZERO, ofSeconds(8));
+  }
+
+  @Test
+  void subscribersLearnOfAnOrphanWhoseRecordIsLostJustBeforeItsMark() {
+    Runnable unblock = stallProbes();
+    owner.crash();
+    world.run(ofSeconds(1));
+    majority().meshes.removeIf(any -> true);
+    unblock.run();
+
+    world.run(ofSeconds(10));
+
+    assertThat(registered(SHOP)).isEqualTo("orphaned");
+    assertThat(world.network.events(SHOP))
+        .map(MeshEvent::kind)
+        .containsOnlyOnce(Kind.CONTROLLER_LOST);
   }
 
   @Test

@@ -52,10 +52,11 @@ final class Table<R> {
     R stored = records.get(key.apply(record));
     boolean accepted =
         stored == null
-            || isLater(record, stored)
-            || (isSameOwner(record, stored)
-                && order.compare(record, stored) >= 0
-                && !(isOrphan(record) && isOrphan(stored)));
+            ? !isOrphan(record)
+            : isLater(record, stored)
+                || (isSameOwner(record, stored)
+                    && order.compare(record, stored) >= 0
+                    && !(isOrphan(record) && isOrphan(stored)));
     if (accepted) {
       records.put(key.apply(record), record);
     }
