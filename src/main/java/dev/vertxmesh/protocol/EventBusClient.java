@@ -69,17 +69,21 @@ public class EventBusClient implements Transport {
   }
 
   /**
-   * Repeats an unanswered request once, because a message to a consumer that has just unregistered
-   * is lost silently. The first outcome counts, because a refusal lets the caller turn to a
-   * successor. Use it only for read-only requests that are answered immediately.
+   * Repeats an unanswered request, because a message to a consumer that has just unregistered is
+   * lost silently. It takes two retries to pass a superseded controller, which a merge lists twice.
+   * The first outcome counts, because a refusal lets the caller turn to a successor. Use it only
+   * for read-only requests that are answered immediately.
    */
   private <T> Future<T> askWithRetry(Supplier<Future<T>> send, Duration timeout) {
     Promise<T> answer = Contexts.promise(vertx);
     Runnable attempt = () -> send.get().onComplete(answer::tryComplete, answer::tryFail);
-    long retryTimer =
-        vertx.setTimer(Math.max(1, timeout.dividedBy(3).toMillis()), fired -> attempt.run());
+    long third = Math.max(1, timeout.dividedBy(3).toMillis());
+    List<Long> retryTimers =
+        List.of(
+            vertx.setTimer(third, fired -> attempt.run()),
+            vertx.setTimer(2 * third, fired -> attempt.run()));
     attempt.run();
-    return answer.future().onComplete(done -> vertx.cancelTimer(retryTimer));
+    return answer.future().onComplete(done -> retryTimers.forEach(vertx::cancelTimer));
   }
 
   private static <R> R read(String address, Action action, Class<R> reply, Object body) {

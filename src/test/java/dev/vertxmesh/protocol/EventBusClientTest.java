@@ -30,7 +30,7 @@ class EventBusClientTest {
   }
 
   @Test
-  @DisplayName("a lost query is retried once, but a command is not")
+  @DisplayName("a lost query is retried, but a command is not")
   void lost() {
     vertx
         .eventBus()
@@ -46,6 +46,17 @@ class EventBusClientTest {
     assertThat(ask(Action.GET_STATE, Duration.ofSeconds(6)).await().count()).isEqualTo(3);
     assertThat(ask(Action.STOP, Duration.ofMillis(300)).otherwiseEmpty().await()).isNull();
     assertThat(heard).containsExactly("get-state", "get-state", "stop");
+  }
+
+  @Test
+  @DisplayName("a query reaches a controller whose predecessor is still listed twice")
+  void listedTwice() {
+    vertx.eventBus().consumer("controller", lost -> heard.add("predecessor"));
+    vertx.eventBus().consumer("controller", lost -> heard.add("predecessor"));
+    vertx.eventBus().consumer("controller", query -> query.reply(JsonObject.of("count", 3)));
+
+    assertThat(ask(Action.GET_STATE, Duration.ofSeconds(6)).await().count()).isEqualTo(3);
+    assertThat(heard).containsExactly("predecessor", "predecessor");
   }
 
   @Test
