@@ -419,7 +419,8 @@ final class Replica {
           jars.obtain(jar, files.jar(jar))
               .map(file -> sources.put(jar, file))
               .onFailure(failure -> failures.put(jar, failure));
-      copies.add(required.contains(jar) ? copy : copy.otherwiseEmpty());
+      copies.add(
+          required.contains(jar) ? copy.recover(Replica::refuseForJar) : copy.otherwiseEmpty());
     }
     Promise<Void> obtained = Promise.promise();
     Executor here = scheduler.currentExecutor();
@@ -434,6 +435,14 @@ final class Replica {
                 mesh.persistent()
                     ? noteJars(sources.keySet(), failures)
                     : Future.succeededFuture());
+  }
+
+  /** A write that fails with {@code NOT_FOUND} would tell its controller to stop the mesh. */
+  private static <T> Future<T> refuseForJar(Throwable failure) {
+    return Future.failedFuture(
+        ErrorCode.NOT_FOUND.matches(failure)
+            ? ErrorCode.FAILED.because(failure.getMessage())
+            : failure);
   }
 
   /**

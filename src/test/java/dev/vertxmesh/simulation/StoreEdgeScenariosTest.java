@@ -14,6 +14,7 @@ import dev.vertxmesh.simulation.Network.Block;
 import dev.vertxmesh.simulation.SimulatedDisk.Fault;
 import dev.vertxmesh.simulation.Version.Defect;
 import io.vertx.core.Future;
+import io.vertx.core.json.JsonArray;
 import io.vertx.core.json.JsonObject;
 import java.util.HashSet;
 import java.util.List;
@@ -218,6 +219,26 @@ class StoreEdgeScenariosTest extends Scenario {
     world.start("b");
     service.awaitConvergence();
     assertThat(hostsOf(Deployments.PROCS)).containsExactly("b");
+  }
+
+  @Test
+  void rollToAJarThatNoHostHasLeavesTheMeshRunning() {
+    world.start("a", "b", "c");
+    world.spawn("a", Spec.pool(3).persistent());
+    List<Instance> before = running(POOL);
+    JsonObject roll = JsonObject.of("mesh", POOL, "class-path", JsonArray.of(V2.jar()));
+
+    Future<?> answer =
+        world
+            .host("b")
+            .transport(0)
+            .send(Addresses.controller(POOL), Action.ROLL, roll, ofMinutes(1));
+
+    assertThat(world.await(answer).cause())
+        .hasMessageContainingAll("no host has " + V2.jar(), "Nothing has changed");
+    world.run(ofMinutes(1));
+    assertThat(running(POOL)).hasSize(3).isEqualTo(before);
+    succeeds(operator.roll(POOL, V3));
   }
 
   @Test

@@ -553,7 +553,8 @@ class ReplicationTest {
             stores
                 .await(put(a, StoredMesh.of(listing(), Json.read(ControllerRecord.class, record))))
                 .cause())
-        .hasMessageContaining("no host has app.jar");
+        .hasMessageContaining("no host has app.jar")
+        .matches(ErrorCode.FAILED::matches);
   }
 
   @Test
