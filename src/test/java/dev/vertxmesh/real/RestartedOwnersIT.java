@@ -72,7 +72,15 @@ class RestartedOwnersIT {
     if (client != null) {
       await(client.close());
     }
+    // A proc outlives its killed host for a moment, and then writes to the diary.
+    List<Long> procs =
+        jvms.stream()
+            .flatMap(jvm -> ProcessHandle.of(jvm.pid()).stream())
+            .flatMap(ProcessHandle::descendants)
+            .map(ProcessHandle::pid)
+            .toList();
     jvms.forEach(TestJvm::close);
+    procs.forEach(ProcessList::awaitGone);
     ProcessList.awaitNoneLeft();
   }
 
