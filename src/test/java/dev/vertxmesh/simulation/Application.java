@@ -55,6 +55,9 @@ final class Application {
   /** The applications with which it shares its voters, including itself. */
   final List<Application> electorate = new ArrayList<>(List.of(this));
 
+  /** The applications in its cluster that have voters of their own. */
+  final List<Application> neighbours = new ArrayList<>();
+
   /** What the JVMs that start from now on offer. */
   final Map<String, Integer> version = new TreeMap<>();
 

@@ -251,6 +251,13 @@ final class ApplicationFaults {
         .noneMatch(jvm -> jvm.quorum().holds() && jvm.quorum().clusterIds().contains(cluster));
   }
 
+  /** The manual forbids forgetting a cluster that still runs, with or without quorum. */
+  private boolean isOfALivingNeighbour(String cluster) {
+    return application.neighbours.stream()
+        .flatMap(one -> one.up().stream())
+        .anyMatch(jvm -> jvm.quorum().clusterIds().contains(cluster));
+  }
+
   /**
    * Applies the remedies that the log names, as an operator would, and returns whether none is
    * needed any more.
@@ -268,7 +275,7 @@ final class ApplicationFaults {
               ? jvm.member.side.meshes.list().stream()
                   .filter(mesh -> mesh.isForeignTo(quorum.clusterIds()))
                   .flatMap(mesh -> mesh.clusterId().stream())
-                  .filter(this::isDown)
+                  .filter(cluster -> isDown(cluster) && !isOfALivingNeighbour(cluster))
                   .toList()
               : quorum.unreachableHosts();
       dead.forEach(

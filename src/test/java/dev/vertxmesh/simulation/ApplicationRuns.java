@@ -206,6 +206,8 @@ final class ApplicationRuns {
       application.name = "shop";
       other.name = dice.pick(List.of("", "other"));
       application.hasArbiter = dice.chance(0.3);
+      application.neighbours.add(other);
+      other.neighbours.add(application);
       world.history.step(
           "'shop' %s an arbiter runs beside '%s'"
               .formatted(application.hasArbiter ? "with" : "without", other.name));
