@@ -333,7 +333,7 @@ final class OrphanCheck {
         .onSuccess(
             found -> {
               hasEntry = found.isPresent();
-              entryIsFinal = hasEntry && hasLeft;
+              entryIsFinal = hasEntry && hasLeft && !isMember();
               found.ifPresent(entry -> remember(Optional.of(entry.record())));
             });
   }
