@@ -703,6 +703,7 @@ public final class HostAgent extends AgentVerticle {
       Future<?> reported =
           Future.join(procs.reporter().whenIdle(), logs.stored(), handover.leave());
       return Deadlines.within(vertx, timeout, "reporting the last states", reported)
+          .andThen(done -> procs.reporter().closeAll())
           .transform(done -> deregister())
           .transform(closed -> launcher.close());
     }

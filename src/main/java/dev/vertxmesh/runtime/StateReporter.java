@@ -130,6 +130,11 @@ public final class StateReporter {
     streams.remove(mesh);
   }
 
+  /** Forgets all receivers, so that no report is repeated after its sender has stopped. */
+  public void closeAll() {
+    streams.clear();
+  }
+
   public List<String> receivers(String mesh) {
     return List.copyOf(streams.getOrDefault(mesh, Map.of()).keySet());
   }

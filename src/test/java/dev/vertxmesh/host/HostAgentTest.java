@@ -50,6 +50,7 @@ import java.util.Map;
 import java.util.NoSuchElementException;
 import java.util.Optional;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.UnaryOperator;
 import org.assertj.core.api.ThrowableAssertAlternative;
 import org.junit.jupiter.api.AfterEach;
@@ -428,6 +429,23 @@ class HostAgentTest {
         .contains("its host is stopping", "terminated by TERM");
     assertThat(host.told(0).orElseThrow().status()).isEqualTo(Status.STOPPED);
     assertThat(host.directory.hosts).isEmpty();
+  }
+
+  @Test
+  @DisplayName("An undeployed host does not repeat a report that was not answered")
+  void undeployedHostIsSilent() {
+    host.start("mesh.notice.timeout", "100ms", "mesh.notice.misses", 1000);
+    AtomicInteger reports = new AtomicInteger();
+    host.vertx.eventBus().consumer("listener", unanswered -> reports.incrementAndGet());
+    stream(InternalNames.hostItself(HOST));
+
+    host.undeploy();
+
+    assertThat(reports).hasPositiveValue();
+    await("a second without reports")
+        .during(Duration.ofSeconds(1))
+        .atMost(Duration.ofSeconds(20))
+        .until(() -> reports.getAndSet(0) == 0);
   }
 
   @Test
