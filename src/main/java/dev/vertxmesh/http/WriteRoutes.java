@@ -363,7 +363,7 @@ record WriteRoutes(
         .map(
             state ->
                 warnings(state)
-                    .put("left", state.left().intersect(ranks).toString())
+                    .put("left", state.notStopped().intersect(ranks).toString())
                     .put("forced", state.forced().intersect(ranks).toString()));
   }
 
@@ -458,7 +458,7 @@ record WriteRoutes(
                     : cluster
                         .kill(mesh, running, command.reason(), command.deadline().orElse(DEADLINE))
                         .onSuccess(state -> answer.mergeIn(warnings(state)))
-                        .map(state -> state.left().intersect(running).toString())
+                        .map(state -> state.notStopped().intersect(running).toString())
                         .map(left -> answer.put("left", left)));
   }
 

@@ -1,6 +1,7 @@
 package dev.vertxmesh.protocol;
 
 import com.fasterxml.jackson.annotation.JsonProperty;
+import dev.vertxmesh.model.Cause.DetectedBy;
 import dev.vertxmesh.model.Checks;
 import dev.vertxmesh.model.Extent;
 import dev.vertxmesh.model.KeyMapping;
@@ -456,6 +457,19 @@ public record MeshState(
         .filter(run -> !run.status().isTerminated())
         .forEach(run -> left.addAll(run.ranks()));
     return left.build();
+  }
+
+  /**
+   * The ranks that have not terminated, and the owned hosts that have not confirmed their shutdown.
+   * Those count as failed, but may still run.
+   */
+  public Ranks notStopped() {
+    return kind != MeshKind.HOSTS
+        ? left()
+        : failures.stream()
+            .filter(end -> end.isFailure() && end.cause().learned() == DetectedBy.REQUEST)
+            .map(MeshEvent::ranks)
+            .reduce(left(), Ranks::union);
   }
 
   public Optional<MeshEvent> lastFailure() {

@@ -121,6 +121,7 @@ class OwnedHostsTest {
         .singleElement()
         .asString()
         .contains("host alpha", "has not confirmed its shutdown");
+    assertThat(mesh.state(FARM).notStopped().contains(0)).isTrue();
   }
 
   @Test
@@ -133,6 +134,7 @@ class OwnedHostsTest {
     MeshState stopped = mesh.stop(FARM);
 
     assertThat(stopped.byRank().values()).containsExactly(Status.FAILED, Status.STOPPED);
+    assertThat(stopped.notStopped()).isEqualTo(Ranks.of(0));
     assertThat(subscriber.awaits(Kind.FAILED).cause().message())
         .contains("has not confirmed its shutdown", "it is reloading");
   }

@@ -5,6 +5,7 @@ import dev.vertxmesh.CastResult;
 import dev.vertxmesh.LogStream;
 import dev.vertxmesh.http.Cluster.Followed;
 import dev.vertxmesh.model.Cause;
+import dev.vertxmesh.model.Cause.DetectedBy;
 import dev.vertxmesh.model.Exit;
 import dev.vertxmesh.model.Exit.ExitEvidence;
 import dev.vertxmesh.model.Extent;
@@ -113,6 +114,9 @@ final class FakeCluster extends Cluster {
   volatile List<MeshRecord> meshes = List.of(SCORES);
   volatile Optional<String> unhealthy = Optional.empty();
   volatile List<MeshEvent> past = List.of(killed(1));
+
+  /** The state after a stop, if it is not the usual one. */
+  volatile Optional<MeshState> stopped = Optional.empty();
 
   /** What hosts are answered with, when that is not at once. */
   volatile Optional<Future<List<HostRecord>>> slowly = Optional.empty();
@@ -355,6 +359,34 @@ final class FakeCluster extends Cluster {
     return Future.succeededFuture(orphanExpiry);
   }
 
+  /** The state of a host mesh whose ranks have failed, each as it was detected. */
+  static MeshState failedHosts(DetectedBy... causes) {
+    List<MeshEvent> failures = new ArrayList<>();
+    for (DetectedBy learned : causes) {
+      Subject host = new Subject(Subject.Kind.HOST, "host " + failures.size());
+      MeshEvent end = MeshEvent.ended(host, Status.FAILED, Cause.of(learned, "no answer"), NOON);
+      failures.add(new MeshEvent("farm", Ranks.of(failures.size()), end));
+    }
+    return new MeshState(
+        "farm",
+        MeshKind.HOSTS,
+        7,
+        Extent.of("hosts", causes.length),
+        List.of(),
+        Status.FAILED,
+        "no answer",
+        List.of(new MeshState.StatusRun(Ranks.range(0, causes.length), Status.FAILED)),
+        Ranks.none(),
+        Ranks.none(),
+        Ranks.none(),
+        0,
+        0,
+        failures,
+        0L,
+        Optional.empty(),
+        Optional.empty());
+  }
+
   private static MeshState state(String mesh, Status ofRank1, Ranks forced) {
     return new MeshState(
         mesh,
@@ -488,7 +520,7 @@ final class FakeCluster extends Cluster {
         "stop %s/%s, %s, %s"
             .formatted(
                 name, ranks, reason, deadline.map(Duration::toString).orElse("no deadline")));
-    return Future.succeededFuture(state(name, Status.STOPPED, Ranks.of(1)));
+    return Future.succeededFuture(stopped.orElse(state(name, Status.STOPPED, Ranks.of(1))));
   }
 
   @Override

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.vertxmesh.http.ApiFixture.Answer;
+import dev.vertxmesh.model.Cause.DetectedBy;
 import dev.vertxmesh.model.MeshEvent;
 import dev.vertxmesh.protocol.LogLines;
 import dev.vertxmesh.registry.HostRecord;
@@ -334,6 +335,15 @@ final class HttpApiTest {
       assertThat(log.lines().get(1)).contains("kill of mesh nobody", "failed: ");
       assertThat(log.lines().get(2)).startsWith("INFO cast to mesh scores, rank 0, by ");
     }
+  }
+
+  @Test
+  @DisplayName("a host that has not confirmed its shutdown is left, but not one that was lost")
+  void unconfirmedShutdown() {
+    api.cluster.stopped =
+        Optional.of(FakeCluster.failedHosts(DetectedBy.MEMBER_LEFT, DetectedBy.REQUEST));
+
+    assertThat(api.post("meshes/scores/stop", "{}").json().getString("left")).isEqualTo("1");
   }
 
   @Test
