@@ -9,6 +9,7 @@ import dev.vertxmesh.model.MeshKind;
 import dev.vertxmesh.model.Ranks;
 import dev.vertxmesh.model.Status;
 import dev.vertxmesh.node.TestCluster;
+import dev.vertxmesh.protocol.Addresses;
 import dev.vertxmesh.protocol.Json;
 import dev.vertxmesh.protocol.MeshState;
 import dev.vertxmesh.registry.ControllerRecord;
@@ -94,6 +95,19 @@ class OwnedHostsTest {
     mesh.stop(FARM);
 
     assertThat(List.of(alpha.ends(), beta.ends())).containsOnly(0);
+  }
+
+  @Test
+  void subscribesToAHostEvenIfAPollPrecedesTheStart() {
+    mesh.setting("mesh.supervision.poll-frequency", "1ms");
+
+    for (int round = 0; round < 10; round++) {
+      String name = FARM + round;
+      mesh.spawn(Order.hosts(name).members("alpha"));
+
+      assertThat(alpha.receivers(alpha.itself())).contains(Addresses.controller(name));
+      mesh.stop(name);
+    }
   }
 
   @Test

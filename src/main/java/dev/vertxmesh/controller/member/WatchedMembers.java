@@ -140,7 +140,10 @@ final class WatchedMembers implements MemberShape, MemberObserver, MemberSteps {
   @Override
   public void read(StateReport report, Optional<ReportReader.Poll> poll) {
     for (Placed placed : mesh.assignments().instances()) {
-      if (report.mesh().equals(InternalNames.hostItself(placed.instance().member().name()))) {
+      // A poll must not take the place of the start, which subscribes to the host's reports.
+      boolean early = poll.isPresent() && placed.instance().status() == Status.NOT_EXIST;
+      if (!early
+          && report.mesh().equals(InternalNames.hostItself(placed.instance().member().name()))) {
         loop.observe(read(placed, report));
       }
     }
