@@ -441,7 +441,7 @@ class HostAgentTest {
 
     host.undeploy();
 
-    assertThat(reports).hasPositiveValue();
+    await("the last report").atMost(LIMIT).until(() -> reports.get() > 0);
     await("a second without reports")
         .during(Duration.ofSeconds(1))
         .atMost(Duration.ofSeconds(20))
