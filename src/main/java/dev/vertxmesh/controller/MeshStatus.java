@@ -155,7 +155,7 @@ record MeshStatus(
 
   /**
    * The instances whose stop is unconfirmed, because their host is lost or has missed the stop of
-   * the mesh.
+   * the mesh, and the owned hosts that may still run although their ranks count as failed.
    */
   private List<MeshState.Unconfirmed> unconfirmed() {
     Map<String, Ranks> byHost = new TreeMap<>();
@@ -168,6 +168,9 @@ record MeshStatus(
         byHost.merge(member.host(), placed.ranks(), Ranks::union);
       }
     }
+    Ranks shutdowns = members.steps().unconfirmedShutdowns();
+    shutdowns.minus(mesh.liveRanks()).stream()
+        .forEach(rank -> byHost.put(members.shape().places().get(rank).agent(), Ranks.of(rank)));
     return byHost.entrySet().stream()
         .map(one -> new MeshState.Unconfirmed(one.getKey(), one.getValue()))
         .toList();

@@ -363,8 +363,21 @@ record WriteRoutes(
         .map(
             state ->
                 warnings(state)
-                    .put("left", state.notStopped().intersect(ranks).toString())
+                    .put("left", notStopped(state).intersect(ranks).toString())
                     .put("forced", state.forced().intersect(ranks).toString()));
+  }
+
+  /**
+   * The ranks for which a stop has failed. Procs and actors on an unreachable host stop when their
+   * lease expires, but nothing stops an owned host that has not confirmed its shutdown.
+   */
+  private static Ranks notStopped(MeshState state) {
+    if (state.kind() != MeshKind.HOSTS) {
+      return state.left();
+    }
+    return state.unconfirmed().stream()
+        .map(MeshState.Unconfirmed::ranks)
+        .reduce(state.left(), Ranks::union);
   }
 
   private Future<JsonObject> restart(RankCommand command, MeshRecord mesh) {
@@ -458,7 +471,7 @@ record WriteRoutes(
                     : cluster
                         .kill(mesh, running, command.reason(), command.deadline().orElse(DEADLINE))
                         .onSuccess(state -> answer.mergeIn(warnings(state)))
-                        .map(state -> state.notStopped().intersect(running).toString())
+                        .map(state -> state.left().intersect(running).toString())
                         .map(left -> answer.put("left", left)));
   }
 

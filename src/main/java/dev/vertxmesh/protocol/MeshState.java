@@ -1,7 +1,6 @@
 package dev.vertxmesh.protocol;
 
 import com.fasterxml.jackson.annotation.JsonProperty;
-import dev.vertxmesh.model.Cause.DetectedBy;
 import dev.vertxmesh.model.Checks;
 import dev.vertxmesh.model.Extent;
 import dev.vertxmesh.model.KeyMapping;
@@ -285,7 +284,10 @@ public record MeshState(
    */
   public record BeforeUpdateRun(long run, Optional<String> failure) {}
 
-  /** Ranks whose stopped or replaced instances may still run, because their host is unreachable. */
+  /**
+   * Ranks whose stopped or replaced instances may still run, because their host is unreachable. In
+   * a host mesh, it is an owned host that has not confirmed its shutdown.
+   */
   public record Unconfirmed(String host, Ranks ranks) {}
 
   /** The hosts that have not confirmed the stop of some instances. */
@@ -457,19 +459,6 @@ public record MeshState(
         .filter(run -> !run.status().isTerminated())
         .forEach(run -> left.addAll(run.ranks()));
     return left.build();
-  }
-
-  /**
-   * The ranks that have not terminated, and the owned hosts that have not confirmed their shutdown.
-   * Those count as failed, but may still run.
-   */
-  public Ranks notStopped() {
-    return kind != MeshKind.HOSTS
-        ? left()
-        : failures.stream()
-            .filter(end -> end.isFailure() && end.cause().learned() == DetectedBy.REQUEST)
-            .map(MeshEvent::ranks)
-            .reduce(left(), Ranks::union);
   }
 
   public Optional<MeshEvent> lastFailure() {

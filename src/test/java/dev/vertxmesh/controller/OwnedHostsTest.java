@@ -12,6 +12,7 @@ import dev.vertxmesh.node.TestCluster;
 import dev.vertxmesh.protocol.Addresses;
 import dev.vertxmesh.protocol.Json;
 import dev.vertxmesh.protocol.MeshState;
+import dev.vertxmesh.protocol.MeshState.Unconfirmed;
 import dev.vertxmesh.registry.ControllerRecord;
 import dev.vertxmesh.registry.MeshRecord;
 import io.vertx.core.DeploymentOptions;
@@ -34,6 +35,7 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 class OwnedHostsTest {
 
   private static final String FARM = "farm";
+  private static final Unconfirmed ALPHA_UNCONFIRMED = new Unconfirmed("alpha", Ranks.of(0));
 
   @RegisterExtension final ControllerTestSupport mesh = new ControllerTestSupport();
 
@@ -62,6 +64,7 @@ class OwnedHostsTest {
     MeshState stopped = mesh.stop(FARM);
 
     assertThat(stopped.byRank().values()).containsExactly(Status.STOPPED, Status.STOPPED);
+    assertThat(stopped.unconfirmed()).isEmpty();
     assertThat(shutdowns()).containsExactly(1, 1);
     assertThat(gamma.ends()).isZero();
   }
@@ -135,7 +138,33 @@ class OwnedHostsTest {
         .singleElement()
         .asString()
         .contains("host alpha", "has not confirmed its shutdown");
-    assertThat(mesh.state(FARM).notStopped().contains(0)).isTrue();
+    assertThat(mesh.state(FARM).unconfirmed()).containsExactly(ALPHA_UNCONFIRMED);
+  }
+
+  @Test
+  void lateReportConfirmsTheShutdown() {
+    mesh.spawn(owned());
+    alpha.refusesToStop("it is reloading");
+    assertThat(TestCluster.await(mesh.stopping(FARM, Ranks.of(0), "fewer", true)).unconfirmed())
+        .containsExactly(ALPHA_UNCONFIRMED);
+
+    alpha.says(alpha.itself(), Ranks.of(0), Status.STOPPED);
+
+    await("the confirmation").until(() -> mesh.state(FARM).unconfirmed().isEmpty());
+  }
+
+  @Test
+  void unconfirmedShutdownOutlastsItsEvidence() {
+    mesh.setting("mesh.evidence.max", "1");
+    mesh.spawn(owned());
+    alpha.refusesToStop("it is reloading");
+    beta.refusesToStop("it is reloading too");
+
+    MeshState stopped = mesh.stop(FARM);
+
+    assertThat(stopped.forgotten()).isPositive();
+    assertThat(stopped.unconfirmed())
+        .containsExactly(ALPHA_UNCONFIRMED, new Unconfirmed("beta", Ranks.of(1)));
   }
 
   @Test
@@ -148,7 +177,7 @@ class OwnedHostsTest {
     MeshState stopped = mesh.stop(FARM);
 
     assertThat(stopped.byRank().values()).containsExactly(Status.FAILED, Status.STOPPED);
-    assertThat(stopped.notStopped()).isEqualTo(Ranks.of(0));
+    assertThat(stopped.unconfirmed()).containsExactly(ALPHA_UNCONFIRMED);
     assertThat(subscriber.awaits(Kind.FAILED).cause().message())
         .contains("has not confirmed its shutdown", "it is reloading");
   }

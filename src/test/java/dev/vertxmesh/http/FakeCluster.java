@@ -5,7 +5,6 @@ import dev.vertxmesh.CastResult;
 import dev.vertxmesh.LogStream;
 import dev.vertxmesh.http.Cluster.Followed;
 import dev.vertxmesh.model.Cause;
-import dev.vertxmesh.model.Cause.DetectedBy;
 import dev.vertxmesh.model.Exit;
 import dev.vertxmesh.model.Exit.ExitEvidence;
 import dev.vertxmesh.model.Extent;
@@ -359,31 +358,32 @@ final class FakeCluster extends Cluster {
     return Future.succeededFuture(orphanExpiry);
   }
 
-  /** The state of a host mesh whose ranks have failed, each as it was detected. */
-  static MeshState failedHosts(DetectedBy... causes) {
-    List<MeshEvent> failures = new ArrayList<>();
-    for (DetectedBy learned : causes) {
-      Subject host = new Subject(Subject.Kind.HOST, "host " + failures.size());
-      MeshEvent end = MeshEvent.ended(host, Status.FAILED, Cause.of(learned, "no answer"), NOON);
-      failures.add(new MeshEvent("farm", Ranks.of(failures.size()), end));
-    }
+  /** The state of a mesh with two failed ranks, of which rank 1 may still run. */
+  static MeshState unconfirmed(MeshKind kind) {
+    List<MeshState.Unconfirmed> hosts = List.of(new MeshState.Unconfirmed("beta", Ranks.of(1)));
+    MeshState.DesiredState desired =
+        new MeshState.DesiredState(
+            2, 0, 0, 0, 1, List.of(), List.of(), Optional.empty(), Optional.of(hosts));
     return new MeshState(
         "farm",
-        MeshKind.HOSTS,
+        kind,
         7,
-        Extent.of("hosts", causes.length),
+        Extent.of("hosts", 2),
         List.of(),
         Status.FAILED,
         "no answer",
-        List.of(new MeshState.StatusRun(Ranks.range(0, causes.length), Status.FAILED)),
+        List.of(new MeshState.StatusRun(Ranks.range(0, 2), Status.FAILED)),
         Ranks.none(),
         Ranks.none(),
         Ranks.none(),
         0,
         0,
-        failures,
+        List.of(),
         0L,
         Optional.empty(),
+        Optional.empty(),
+        Optional.empty(),
+        Optional.of(desired),
         Optional.empty());
   }
 

@@ -4,8 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.vertxmesh.http.ApiFixture.Answer;
-import dev.vertxmesh.model.Cause.DetectedBy;
 import dev.vertxmesh.model.MeshEvent;
+import dev.vertxmesh.model.MeshKind;
 import dev.vertxmesh.protocol.LogLines;
 import dev.vertxmesh.registry.HostRecord;
 import dev.vertxmesh.settings.Settings;
@@ -340,10 +340,20 @@ final class HttpApiTest {
   @Test
   @DisplayName("a host that has not confirmed its shutdown is left, but not one that was lost")
   void unconfirmedShutdown() {
-    api.cluster.stopped =
-        Optional.of(FakeCluster.failedHosts(DetectedBy.MEMBER_LEFT, DetectedBy.REQUEST));
+    api.cluster.stopped = Optional.of(FakeCluster.unconfirmed(MeshKind.HOSTS));
 
     assertThat(api.post("meshes/scores/stop", "{}").json().getString("left")).isEqualTo("1");
+  }
+
+  @Test
+  @DisplayName("a proc on an unreachable host is only a warning, because its lease expires")
+  void unconfirmedStop() {
+    api.cluster.stopped = Optional.of(FakeCluster.unconfirmed(MeshKind.PROCS));
+
+    JsonObject answer = api.post("meshes/scores/stop", "{}").json();
+
+    assertThat(answer.getString("left")).isEmpty();
+    assertThat(answer.getJsonArray("unconfirmed")).hasSize(1);
   }
 
   @Test

@@ -31,6 +31,11 @@ public interface MemberSteps {
    */
   default void onStopRequested(Ranks ranks) {}
 
+  /** The owned hosts that were asked to shut down, and are not known to have done so. */
+  default Ranks unconfirmedShutdowns() {
+    return Ranks.none();
+  }
+
   /** Whether a successor may send this start again, although it may have been carried out. */
   boolean isRepeatable(Placed placed);
 

@@ -66,6 +66,8 @@ final class WatchedMembers implements MemberShape, MemberObserver, MemberSteps {
    */
   private Ranks toShutDown = Ranks.none();
 
+  private Ranks unconfirmedShutdowns = Ranks.none();
+
   WatchedMembers(MeshView mesh, PlanLoop loop, List<Target> targets) {
     this.mesh = mesh;
     this.loop = loop;
@@ -88,7 +90,7 @@ final class WatchedMembers implements MemberShape, MemberObserver, MemberSteps {
 
   @Override
   public String agentOf(int rank, Slot slot) {
-    return targets.get(rank).member().name();
+    return nameOf(rank);
   }
 
   @Override
@@ -139,6 +141,7 @@ final class WatchedMembers implements MemberShape, MemberObserver, MemberSteps {
 
   @Override
   public void read(StateReport report, Optional<ReportReader.Poll> poll) {
+    readShutdown(report);
     for (Placed placed : mesh.assignments().instances()) {
       // A poll must not take the place of the start, which subscribes to the host's reports.
       boolean early = poll.isPresent() && placed.instance().status() == Status.NOT_EXIST;
@@ -160,6 +163,19 @@ final class WatchedMembers implements MemberShape, MemberObserver, MemberSteps {
       }
     }
     return reports;
+  }
+
+  /** A host that has missed the deadline stays a failed rank, but may still report its shutdown. */
+  private void readShutdown(StateReport report) {
+    if (report.states().stream().anyMatch(one -> one.state().status() == Status.STOPPED)) {
+      unconfirmedShutdowns.stream()
+          .filter(rank -> report.mesh().equals(InternalNames.hostItself(nameOf(rank))))
+          .forEach(rank -> confirmShutdown(Ranks.of(rank)));
+    }
+  }
+
+  private String nameOf(int rank) {
+    return targets.get(rank).member().name();
   }
 
   // Steps
@@ -211,9 +227,11 @@ final class WatchedMembers implements MemberShape, MemberObserver, MemberSteps {
     StopAll request = StopAll.shuttingDown(stop.reason(), Deadlines.forAnswers(timeout));
     String address = scope.addressOf(host.instance().member());
     Subject subject = mesh.subjectOf(host);
+    unconfirmedShutdowns = unconfirmedShutdowns.union(host.ranks());
     return scope
         .client()
         .tell(address, Action.STOP_HOST, request, timeout)
+        .onSuccess(done -> confirmShutdown(host.ranks()))
         .map(done -> Reports.stopped(host, subject, "it shuts down: " + stop.reason()))
         .otherwise(
             failure -> {
@@ -222,6 +240,15 @@ final class WatchedMembers implements MemberShape, MemberObserver, MemberSteps {
               return Reports.failed(
                   host, subject, Cause.of(DetectedBy.REQUEST, message), Evidence.REPORTED);
             });
+  }
+
+  private void confirmShutdown(Ranks ranks) {
+    unconfirmedShutdowns = unconfirmedShutdowns.minus(ranks);
+  }
+
+  @Override
+  public Ranks unconfirmedShutdowns() {
+    return unconfirmedShutdowns;
   }
 
   @Override
