@@ -281,7 +281,7 @@ final class Round {
 
   private String cause(String node) {
     if (hasNoStore(node)) {
-      return "a host is starting, or runs a version without persistence and needs an upgrade";
+      return "a host is starting or stopping, or needs an upgrade to a version with persistence";
     }
     if (refusal(node).isPresent()) {
       return ReplyFailures.describe(answers.get(node).cause());
