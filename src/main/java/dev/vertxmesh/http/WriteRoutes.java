@@ -368,8 +368,8 @@ record WriteRoutes(
   }
 
   /**
-   * The ranks for which a stop has failed. Procs and actors on an unreachable host stop when their
-   * lease expires, but nothing stops an owned host that has not confirmed its shutdown.
+   * The ranks for which a stop has failed. They include each owned host that has not confirmed its
+   * shutdown, because nothing else will stop it.
    */
   private static Ranks notStopped(MeshState state) {
     if (state.kind() != MeshKind.HOSTS) {

@@ -3,6 +3,7 @@ package dev.vertxmesh.http;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.vertxmesh.http.MonitoringRoutes.Check;
+import dev.vertxmesh.model.MeshKind;
 import dev.vertxmesh.protocol.Json;
 import dev.vertxmesh.protocol.Served;
 import dev.vertxmesh.protocol.TrafficReport;
@@ -212,6 +213,23 @@ final class ContractTest {
             "restart shop/0, restarted over HTTP, no deadline",
             "stop shop/, stopped over HTTP, PT5S",
             "rebalance alpha");
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "stop,    {},              Stopped",
+    "kill,    {},              Killed",
+    "restart, {},              Restarted",
+    "scale,   '{\"size\": 2}', Spawned"
+  })
+  @DisplayName("the schema of an answer includes its warnings")
+  void warnings(String command, String body, String schema) {
+    api.cluster.changed = Optional.of(FakeCluster.unconfirmed(MeshKind.ACTORS).withDroppedCasts(3));
+
+    JsonObject answer = api.post("meshes/scores/" + command, body).json();
+
+    assertThat(answer.fieldNames()).contains("unconfirmed", "dropped-casts");
+    assertFits(answer, schema);
   }
 
   private static void assertGolden(String name, JsonObject answer) throws IOException {

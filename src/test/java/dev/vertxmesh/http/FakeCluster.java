@@ -114,8 +114,8 @@ final class FakeCluster extends Cluster {
   volatile Optional<String> unhealthy = Optional.empty();
   volatile List<MeshEvent> past = List.of(killed(1));
 
-  /** The state after a stop, if it is not the usual one. */
-  volatile Optional<MeshState> stopped = Optional.empty();
+  /** The state after a stop, kill, restart or resize, if it is not the usual one. */
+  volatile Optional<MeshState> changed = Optional.empty();
 
   /** What hosts are answered with, when that is not at once. */
   volatile Optional<Future<List<HostRecord>>> slowly = Optional.empty();
@@ -520,7 +520,7 @@ final class FakeCluster extends Cluster {
         "stop %s/%s, %s, %s"
             .formatted(
                 name, ranks, reason, deadline.map(Duration::toString).orElse("no deadline")));
-    return Future.succeededFuture(stopped.orElse(state(name, Status.STOPPED, Ranks.of(1))));
+    return Future.succeededFuture(changed.orElse(state(name, Status.STOPPED, Ranks.of(1))));
   }
 
   @Override
@@ -529,7 +529,7 @@ final class FakeCluster extends Cluster {
         "restart %s/%s, %s, %s"
             .formatted(
                 name, ranks, reason, deadline.map(Duration::toString).orElse("no deadline")));
-    return Future.succeededFuture(state(name, Status.RUNNING, Ranks.none()));
+    return Future.succeededFuture(changed.orElse(state(name, Status.RUNNING, Ranks.none())));
   }
 
   @Override
@@ -541,13 +541,13 @@ final class FakeCluster extends Cluster {
   @Override
   Future<MeshState> resize(String name, Optional<String> label, int size, String reason) {
     orders.add("resize %s, %d, %s".formatted(name, size, reason));
-    return Future.succeededFuture(state(name, Status.RUNNING, Ranks.none()));
+    return Future.succeededFuture(changed.orElse(state(name, Status.RUNNING, Ranks.none())));
   }
 
   @Override
   Future<MeshState> kill(String name, Ranks ranks, String reason, Duration deadline) {
     orders.add("kill %s/%s, %s, %s".formatted(name, ranks, reason, deadline));
-    return Future.succeededFuture(state(name, Status.FAILED, Ranks.none()));
+    return Future.succeededFuture(changed.orElse(state(name, Status.FAILED, Ranks.none())));
   }
 
   @Override
