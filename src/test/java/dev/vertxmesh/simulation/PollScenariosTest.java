@@ -23,6 +23,7 @@ import dev.vertxmesh.protocol.MeshState.LeaseStatus;
 import io.vertx.core.Future;
 import java.util.List;
 import java.util.Optional;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
@@ -104,6 +105,22 @@ class PollScenariosTest extends ScriptedScenario {
 
     assertThat(leftOutOfTheLastPoll(proc(0), "wide")).isEqualTo(Ranks.of(1));
     assertThat(leftOutOfTheLastPoll(proc(1), "wide")).isEqualTo(Ranks.none());
+  }
+
+  /** The answer would have the stack trace of each failure that has yet to be reported. */
+  @Test
+  void pollsOfALargeMeshInAnOutageOmitMostRanksThatAreStopping() {
+    spawn(actors("wide").each("actors", 600));
+    IntStream.range(0, 300).forEach(rank -> faults.fail(actor("wide", 2 * rank)));
+    awaitPolls(proc(1), "wide", 2);
+    Runnable answerAgain = requests.drop(withAction(Action.STOP_ACTORS));
+
+    Future<MeshState> stopping = stop("wide", "enough");
+    awaitPolls(proc(1), "wide", 2);
+
+    assertThat(leftOutOfTheLastPoll(proc(1), "wide").size()).isGreaterThan(500);
+    answerAgain.run();
+    assertThat(result(stopping).left()).isEqualTo(Ranks.none());
   }
 
   @Test

@@ -13,10 +13,12 @@ import dev.vertxmesh.controller.port.PlanLoop;
 import dev.vertxmesh.controller.stored.SavedMesh.Subscriber;
 import dev.vertxmesh.model.Phase;
 import dev.vertxmesh.model.Ranks;
+import dev.vertxmesh.model.Status;
 import dev.vertxmesh.protocol.AgentMessages.StateReport;
 import dev.vertxmesh.protocol.MeshState.LeaseStatus;
 import dev.vertxmesh.protocol.MeshState.Place;
 import dev.vertxmesh.reconciler.Policy;
+import dev.vertxmesh.reconciler.SlotState;
 import dev.vertxmesh.registry.Remnant;
 import dev.vertxmesh.runtime.LocalHealthMonitor;
 import java.time.Duration;
@@ -32,9 +34,7 @@ import org.slf4j.event.Level;
  */
 public final class MeshWatch implements Poller.Listener, NodeMonitor.Listener {
 
-  /**
-   * With more different slots than this, a poll checks only a part of the ranks that are at rest.
-   */
+  /** With more different slots than this, a poll checks only a part of the ranks. */
   private static final int MAX_POLLED_ENTRIES = 500;
 
   /** The number of those parts, so each rank is checked in one of so many rounds. */
@@ -192,8 +192,9 @@ public final class MeshWatch implements Poller.Listener, NodeMonitor.Listener {
   }
 
   /**
-   * The ranks that serve or await their restart, and whose turn it is not. Agents repeat each
-   * report until it is acknowledged, so a poll of these ranks is only a safeguard.
+   * The ranks that serve, stop or await their restart, and whose turn it is not. Agents repeat each
+   * report until it is acknowledged, so a poll of these ranks is only a safeguard. Its answer is
+   * not split as reports are, and would have the stack trace of each failure that is still queued.
    */
   private Ranks skippedRanks(PollRequest request) {
     if (scope.kind() != Policy.Kind.ACTORS
@@ -204,11 +205,18 @@ public final class MeshWatch implements Poller.Listener, NodeMonitor.Listener {
     int size = mesh.assignments().extent().ranks() / PARTS + 1;
     return mesh.ranks(
             slot ->
-                (slot.isSteady() || (slot.awaitsStart() && !slot.current().isAlive()))
-                    && scope.addressOf(slot.current().member()).equals(request.address()))
+                maySkip(slot) && scope.addressOf(slot.current().member()).equals(request.address()))
         .minus(Ranks.range(polledPart * size, (polledPart + 1) * size))
         .minus(mesh.assignments().leftovers().ranks(any -> true))
         .minus(mesh.unverified());
+  }
+
+  /** A rank that is starting is always polled, because its agent may not know it. */
+  private static boolean maySkip(SlotState slot) {
+    Status status = slot.current().status();
+    return slot.isChanging()
+        ? slot.awaitsStart() && status.isTerminated()
+        : status == Status.RUNNING || status == Status.STOPPING;
   }
 
   @Override
