@@ -52,6 +52,7 @@ class PollerTest implements Poller.Listener {
   private final List<String> heard = new CopyOnWriteArrayList<>();
   private final ListAppender<ILoggingEvent> log = new ListAppender<>();
   private volatile Duration perReading = Duration.ZERO;
+  private volatile Duration freezeInFirstRound = Duration.ZERO;
   private FakeProc proc;
   private LocalHealthMonitor self;
   private Poller poller;
@@ -129,6 +130,17 @@ class PollerTest implements Poller.Listener {
         .singleElement()
         .satisfies(
             line -> assertThat(line.getFormattedMessage()).contains("scores", "2.48 s late"));
+  }
+
+  @Test
+  @DisplayName("a freeze in the middle of a round is counted too")
+  void stallWithinARound() {
+    freezeInFirstRound = Duration.ofMillis(2_500);
+    poller.start();
+
+    awaitRounds(3);
+
+    assertThat(poller.stalls()).isEqualTo(1);
   }
 
   @Test
@@ -230,7 +242,9 @@ class PollerTest implements Poller.Listener {
 
   @Override
   public void onRound(Duration late) {
-    begun.incrementAndGet();
+    if (begun.incrementAndGet() == 1) {
+      clock.updateAndGet(now -> now.plus(freezeInFirstRound));
+    }
   }
 
   @Override

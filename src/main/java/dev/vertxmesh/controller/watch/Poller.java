@@ -43,6 +43,9 @@ public final class Poller {
   /** Incremented to invalidate the replies to earlier polls. */
   private long generation;
 
+  /** Delays count from here, so that they include a freeze in the middle of a round. */
+  private Duration lastRoundBegan = Duration.ZERO;
+
   private long stalls;
 
   public interface Listener {
@@ -80,20 +83,22 @@ public final class Poller {
     this.agents = new PolledAgents(interval, scope.lease());
     this.rounds =
         new PeriodicTask(
-            scope.scheduler(), () -> scope.scheduler().coalesced(interval), this::round);
+            scope.scheduler(),
+            () -> scope.scheduler().coalesced(interval),
+            (due, now) -> round(now));
   }
 
   public void start() {
-    agents.begin(Set.of(), scope.now());
+    lastRoundBegan = scope.now();
+    agents.begin(Set.of(), lastRoundBegan);
     rounds.start();
   }
 
   /** Polls at once, and redirects the agents' reports from the previous controller to this one. */
   public void resume() {
-    Duration now = scope.now();
     start();
     requests.get().forEach(this::resubscribe);
-    round(now, now);
+    round(lastRoundBegan);
   }
 
   public void stop() {
@@ -143,8 +148,9 @@ public final class Poller {
     }
   }
 
-  private void round(Duration due, Duration now) {
-    Duration late = now.minus(due);
+  private void round(Duration now) {
+    Duration late = now.minus(lastRoundBegan).minus(interval);
+    lastRoundBegan = now;
     boolean stalled = late.compareTo(interval) > 0;
     if (stalled) {
       stalls++;
