@@ -142,6 +142,18 @@ class OwnedHostsTest {
   }
 
   @Test
+  void hostThatHasFailedEarlierIsLeftAlone() {
+    mesh.spawn(owned());
+    alpha.says(alpha.itself(), Ranks.of(0), Status.FAILED);
+    await("its failure").until(() -> mesh.statuses(FARM).get(0) == Status.FAILED);
+
+    MeshState stopped = mesh.stop(FARM);
+
+    assertThat(stopped.unconfirmed()).isEmpty();
+    assertThat(shutdowns()).containsExactly(0, 1);
+  }
+
+  @Test
   void lateReportConfirmsTheShutdown() {
     mesh.spawn(owned());
     alpha.refusesToStop("it is reloading");
