@@ -61,7 +61,7 @@ public final class Replica {
     Runtime.getRuntime().halt(0);
   }
 
-  /** The system property {@code ledger.cluster} chooses a way that release 0.9 has too. */
+  /** The system property {@code ledger.cluster} chooses how the JVM finds its cluster. */
   private static Vertx join(String url) {
     String cluster = System.getProperty("ledger.cluster", "");
     if (cluster.isEmpty()) {

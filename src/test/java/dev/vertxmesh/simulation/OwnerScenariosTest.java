@@ -135,7 +135,7 @@ class OwnerScenariosTest extends ScriptedScenario {
   }
 
   @Test
-  void spawnStopsAnOrphanWhoseRecordsAHostOfAnEarlierReleaseHasRemoved() {
+  void spawnStopsAnOrphanWhoseRecordsWereRemoved() {
     owner.crash();
     world.run(ofSeconds(1));
     majority().leases.removeIf(any -> true);
@@ -145,14 +145,6 @@ class OwnerScenariosTest extends ScriptedScenario {
         .forEach(mesh -> result(world.host("c").storage().meshes().remove(mesh)));
     world.run(ofSeconds(10));
     assertThat(majority().meshes.list()).isEmpty();
-
-    assertReplaced(spawnAgain(), Duration.ZERO, ofSeconds(8));
-  }
-
-  @Test
-  void spawnStopsAnOrphanWhoseKeepaliveListsNoRanksAsUpToRelease08() {
-    editKeepalives(entry -> entry.remove("remnants"));
-    owner.crash();
 
     assertReplaced(spawnAgain(), Duration.ZERO, ofSeconds(8));
   }

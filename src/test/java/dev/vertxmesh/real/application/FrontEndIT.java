@@ -132,14 +132,14 @@ class FrontEndIT {
   @Tag("full")
   @ParameterizedTest(name = "with an arbiter: {0}")
   @ValueSource(booleans = {false, true})
-  void backEndMayRunAnEarlierRelease(boolean arbiter) throws IOException {
-    Release earlier = Release.earlier();
+  void backEndMayRunThePreviousRelease(boolean arbiter) throws IOException {
+    Release previous = Release.previous();
     createFleet("front-end-upgrade", arbiter);
     Node front = startFrontEnd("front");
-    Node old = startBackEnd("old", earlier);
+    Node old = startBackEnd("old", previous);
     awaitAnswers(front);
     assertThat(fleet.audit.since(0, old, "declare", Kind.DONE).get(0).text())
-        .endsWith(earlier.jar().toString());
+        .endsWith(previous.jar().toString());
     assertThat(execute(front, "call devices k9")).startsWith("REFUSED 404 unprocessed");
     withdrawAndDeclare(old, front);
 

@@ -20,9 +20,7 @@ import ledger.Counter;
 record Release(String name, Path jar, String classPath) {
 
   /** The commit of the latest release. Change it after each release. */
-  private static final String PREVIOUS = "7d65f943";
-
-  private static final String RELEASE_0_8 = "943a3752";
+  private static final String PREVIOUS = "9a402787";
 
   static Release current() {
     return new Release(
@@ -31,11 +29,6 @@ record Release(String name, Path jar, String classPath) {
 
   static Release previous() throws IOException {
     return build("previous", PREVIOUS);
-  }
-
-  /** Release 0.8, which has no second record, holds no plain message, and has no proxy by name. */
-  static Release earlier() throws IOException {
-    return build("earlier", RELEASE_0_8);
   }
 
   /** Builds a release from the history of this repository, unless that is done. */

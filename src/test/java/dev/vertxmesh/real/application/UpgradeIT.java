@@ -4,21 +4,16 @@ import static java.util.stream.Collectors.toMap;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.vertxmesh.real.Lan;
-import io.vertx.core.json.JsonObject;
 import java.io.IOException;
 import java.net.URI;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.time.Duration;
-import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
-import java.util.stream.Stream;
 import ledger.Entry;
 import ledger.Entry.Kind;
 import ledger.HostedCounter;
-import ledger.JobsOnPostgres;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
@@ -69,120 +64,6 @@ class UpgradeIT {
     }
 
     fleet.assertNothingLost();
-  }
-
-  /** A JVM or a controller of release 0.8 holds no message, and fails it as it did. */
-  @ParameterizedTest(name = "with an arbiter: {0}")
-  @ValueSource(booleans = {false, true})
-  void plainRequestsAreAnsweredOrRefusedOnce(boolean arbiter) throws IOException {
-    Release earlier = Release.earlier();
-    fleet = new Fleet("upgrade-plain", 7, 0);
-    if (arbiter) {
-      fleet.withArbiter();
-    }
-    PlainTraffic traffic = new PlainTraffic(fleet);
-    traffic.begin(earlier, earlier);
-    int begin = fleet.audit.mark();
-
-    for (Release release : List.of(CURRENT, earlier)) {
-      for (Node old : fleet.nodes()) {
-        traffic.start(release);
-        fleet.terminate(List.of(old));
-        traffic.awaitServed();
-      }
-    }
-    traffic.finish();
-
-    assertThat(traffic.failures(begin, fleet.audit.mark()))
-        .map(Entry::text)
-        .allMatch(failure -> failure.contains("NO_HANDLERS"));
-  }
-
-  @ParameterizedTest(name = "in a cluster: {0}")
-  @ValueSource(booleans = {false, true})
-  void claimsAndPausesSurviveInBothDirections(boolean clustered) throws IOException {
-    Release earlier = Release.earlier();
-    fleet = new Fleet("upgrade-jobs", 5, 0).withArbiter().set("unclustered", !clustered);
-    fleet.withQuorumTimeout(Duration.ofSeconds(9));
-    Node first = startJobs(earlier);
-    awaitRunOn(first);
-    fleet.execute(first, "pause paused");
-    int mark = fleet.audit.mark();
-
-    Node second = startJobs(CURRENT);
-    fleet.terminate(List.of(first));
-    awaitRunOn(second);
-    awaitPauseInFirstRecord(false);
-
-    Node third = startJobs(earlier);
-    awaitPauseInFirstRecord(true);
-    if (clustered) {
-      fleet.terminate(List.of(second));
-    } else {
-      // The next attempt to move the jobs begins a new edition, and the standby writes them back.
-      long edition = record().getLong("edition");
-      fleet.await(() -> assertThat(record().getLong("edition")).isGreaterThan(edition));
-      killAfterARun(second);
-    }
-    awaitRunOn(third);
-
-    if (!clustered) {
-      fleet.terminate(List.of(third));
-      Node fourth = startJobs(CURRENT);
-      awaitPauseInFirstRecord(false);
-      killAfterARun(fourth);
-      awaitRunOn(startJobs(CURRENT));
-    }
-
-    assertThat(fleet.audit.since(mark, "paused", Kind.STARTED)).isEmpty();
-    List<Instant> times =
-        fleet.audit.since(0, "tick", Kind.STARTED).stream()
-            .map(run -> Instant.parse(run.text()))
-            .toList();
-    assertThat(times)
-        .isEqualTo(
-            Stream.iterate(times.get(0), time -> time.plusSeconds(6)).limit(times.size()).toList());
-  }
-
-  private Node startJobs(Release release) {
-    Node node =
-        fleet.run(
-            release.name() + "-" + logs++,
-            fleet.nextMachine(),
-            Fleet.java(),
-            "-XX:TieredStopAtLevel=1",
-            "-cp",
-            release.classPath(),
-            JobsOnPostgres.class.getName());
-    fleet.execute(fleet.expect(node), "every paused 1");
-    fleet.execute(node, "every tick 6");
-    return node;
-  }
-
-  private void awaitRunOn(Node node) {
-    fleet.awaitEntry(fleet.audit.mark(), node, "tick", Kind.STOPPED);
-  }
-
-  /** A kill between a claim and its call would lose that run. */
-  private void killAfterARun(Node node) {
-    awaitRunOn(node);
-    awaitRunOn(node);
-    fleet.kill(node);
-  }
-
-  private JsonObject record() {
-    return new JsonObject(
-        fleet
-            .database()
-            .server
-            .sql("SELECT record FROM vertx_mesh_arbiter WHERE application = 'shop'"));
-  }
-
-  private void awaitPauseInFirstRecord(boolean expected) {
-    fleet.await(
-        () ->
-            assertThat(record().getJsonObject("entries").containsKey("paused"))
-                .isEqualTo(expected));
   }
 
   @Test

@@ -37,7 +37,6 @@ class VersionsIT {
   private static final int FIRST_SHARE = 7;
 
   @AutoClose private Fleet fleet;
-  private Release release = Release.current();
   private int launched;
 
   @BeforeEach
@@ -130,25 +129,6 @@ class VersionsIT {
     assertNothingRanTwice();
   }
 
-  /** The controllers begin in the previous release, which ignores versions. */
-  @Test
-  void noKeyMovesBackAndForthBesideThePreviousRelease() throws IOException {
-    release = Release.previous();
-    fleet.set("version", "");
-    int mark = begin();
-    release = Release.current();
-    fleet.set("version", "new");
-    for (Node old : fleet.nodes()) {
-      start(1);
-      fleet.terminate(List.of(old));
-    }
-    awaitEvenShares();
-
-    assertThat(meanStarts("from the previous release", mark)).isLessThan(2);
-    assertThat(starts(mark).values()).allSatisfy(jvms -> assertThat(jvms).doesNotHaveDuplicates());
-    assertNothingLost();
-  }
-
   /** Starts the first JVMs, and returns the end of the ledger once they are at rest. */
   private int begin() {
     start(JVMS);
@@ -163,7 +143,7 @@ class VersionsIT {
         Fleet.java(),
         "-XX:TieredStopAtLevel=1",
         "-cp",
-        release.classPath(),
+        Release.current().classPath(),
         KeysAndJob.class.getName());
   }
 
