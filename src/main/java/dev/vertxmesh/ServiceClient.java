@@ -44,18 +44,12 @@ record ServiceClient(MeshClient client) {
         new Request<>(errorPrefix, Action.DEPLOY, service, Deployed.class, DeployService.TIMEOUT));
   }
 
-  /**
-   * Prefers a host of the latest release, because only it knows what older hosts do not support.
-   */
   private static String chooseHost(String errorPrefix, List<HostRecord> hosts) {
     return hosts.stream()
-        .filter(host -> !host.version().isEmpty() && !host.isApplication())
-        .min(Comparator.comparing(HostRecord::protocol).reversed().thenComparing(HostRecord::name))
+        .filter(host -> !host.isApplication())
         .map(HostRecord::name)
-        .orElseThrow(
-            () ->
-                new MeshException(
-                    errorPrefix + ": no host supports services; start or upgrade one"));
+        .min(Comparator.naturalOrder())
+        .orElseThrow(() -> new MeshException(errorPrefix + ": the cluster has no host; start one"));
   }
 
   /**

@@ -1,6 +1,5 @@
 package dev.vertxmesh;
 
-import dev.vertxmesh.compat.Releases;
 import dev.vertxmesh.model.Restart;
 import dev.vertxmesh.registry.MeshRecord;
 import io.vertx.core.Future;
@@ -29,26 +28,9 @@ record Singleton(MeshClient client, ActorSpec actor, ProcSpec proc) {
 
   Future<MeshClientState> spawnOrFind() {
     Future<Optional<MeshRecord>> listed = client.registry().meshes().get(proc.name);
-    return listed.compose(before -> spawnOrFindProc().compose(state -> spawnOn(state, before)));
-  }
-
-  /**
-   * Spawns or finds the singleton's proc. Retries without the actor type, which hosts of earlier
-   * releases refuse, and then without fast failover, which the oldest also refuse.
-   */
-  private Future<MeshClientState> spawnOrFindProc() {
-    return client
-        .spawnOrFind(proc, Optional.empty())
-        .recover(failure -> repeatWithout(() -> proc.actorType = Optional.empty(), failure))
-        .recover(failure -> repeatWithout(() -> proc.fastFailover = Optional.empty(), failure));
-  }
-
-  private Future<MeshClientState> repeatWithout(Runnable removal, Throwable failure) {
-    if (!Releases.isTooNew(failure.getCause())) {
-      return Future.failedFuture(failure);
-    }
-    removal.run();
-    return client.spawnOrFind(proc, Optional.empty());
+    return listed.compose(
+        before ->
+            client.spawnOrFind(proc, Optional.empty()).compose(state -> spawnOn(state, before)));
   }
 
   private Future<MeshClientState> spawnOn(MeshClientState state, Optional<MeshRecord> before) {

@@ -7,29 +7,44 @@ import dev.vertxmesh.protocol.Action;
 import dev.vertxmesh.protocol.Action.Headers;
 import dev.vertxmesh.protocol.ActionConsumer;
 import dev.vertxmesh.protocol.Addresses;
-import dev.vertxmesh.protocol.ProcMessages.AskReply;
-import dev.vertxmesh.protocol.ProcMessages.CastReply;
+import dev.vertxmesh.protocol.Batches;
+import dev.vertxmesh.protocol.Batches.Request;
+import dev.vertxmesh.protocol.Batches.Requests;
+import dev.vertxmesh.protocol.Batches.Result;
+import dev.vertxmesh.protocol.Batches.Results;
+import dev.vertxmesh.protocol.Outcome;
+import dev.vertxmesh.protocol.Payloads;
 import io.vertx.core.Future;
 import io.vertx.core.Promise;
 import io.vertx.core.Vertx;
+import io.vertx.core.eventbus.DeliveryOptions;
 import io.vertx.core.eventbus.Message;
+import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.stream.Stream;
 
 /** A proc agent whose every actor takes each cast, and replies to an ask with its rank. */
 final class FakeProc implements AutoCloseable {
 
+  private final Vertx vertx;
+  private final Payloads payloads;
   private final ActionConsumer door;
+  private final Map<Long, String> meshOfLink = new ConcurrentHashMap<>();
   private final List<String> taken = new CopyOnWriteArrayList<>();
   private final Promise<Void> firstAsk = Promise.promise();
   private volatile boolean silent;
   private volatile List<MeshEvent> ended = List.of();
 
   private FakeProc(Vertx vertx, String id) {
+    this.vertx = vertx;
+    payloads = new Payloads(vertx);
     door =
         ActionConsumer.at(vertx, Addresses.proc(id))
-            .onMessage(Action.CAST, this::cast)
-            .onMessage(Action.ASK, this::ask);
+            .onRaw(Action.OPEN_LINK, this::openLink)
+            .onRaw(Action.DELIVER, this::deliver);
   }
 
   static FakeProc open(Vertx vertx, String id) {
@@ -63,37 +78,51 @@ final class FakeProc implements AutoCloseable {
     TestCluster.await(door.close());
   }
 
-  private Future<?> cast(Message<Object> message) {
-    note(message);
-    return Future.succeededFuture(
-        new CastReply(ranks(message), Ranks.none(), List.of(), List.of()));
+  private void openLink(Message<Object> message) {
+    meshOfLink.put((Long) message.body(), message.headers().get(Headers.MESH));
+    message.reply(true);
   }
 
-  private Future<?> ask(Message<Object> message) {
-    note(message);
+  private void deliver(Message<Object> message) {
+    Requests batch = (Requests) message.body();
+    List<Result> results = new ArrayList<>();
+    long received = batch.first() - 1;
+    for (Request request : batch.requests()) {
+      received++;
+      for (Outcome outcome : take(meshOfLink.get(batch.link()), request)) {
+        results.add(new Result(received, outcome));
+      }
+    }
+    boolean closed = results.stream().anyMatch(result -> result.outcome().wasReturnedToSender());
+    vertx
+        .eventBus()
+        .send(
+            Addresses.results(),
+            new Results(batch.link(), received, closed, results),
+            new DeliveryOptions().setCodecName(Batches.RESULTS_CODEC).setLocalOnly(true));
+  }
+
+  private List<Outcome> take(String mesh, Request request) {
+    boolean isCast = request.timeoutMillis() == 0;
+    taken.add(
+        "%s %s %s %s"
+            .formatted(
+                isCast ? "cast" : "ask", mesh, request.ranks(), payloads.decode(request.body())));
+    if (isCast) {
+      return List.of(Outcome.of(Outcome.Kind.ACCEPTED, request.ranks()));
+    }
     firstAsk.tryComplete();
     if (silent) {
-      return Promise.promise().future();
+      return List.of();
     }
     Ranks missed = ended.stream().map(MeshEvent::ranks).reduce(Ranks.none(), Ranks::union);
-    List<AskReply.Reply> replies =
-        ranks(message).minus(missed).stream()
-            .mapToObj(rank -> AskReply.Reply.of(rank, "rank " + rank))
-            .toList();
-    return Future.succeededFuture(new AskReply(replies, List.of(), ended, missed));
-  }
-
-  private void note(Message<Object> message) {
-    taken.add(
-        String.join(
-            " ",
-            message.headers().get(Headers.ACTION),
-            message.headers().get(Headers.MESH),
-            message.headers().get(Headers.RANKS),
-            String.valueOf(message.body())));
-  }
-
-  private static Ranks ranks(Message<Object> message) {
-    return Ranks.parse(message.headers().get(Headers.RANKS));
+    return Stream.concat(
+            request.ranks().minus(missed).stream()
+                .mapToObj(
+                    rank -> Outcome.replied(Ranks.of(rank), payloads.encode("rank " + rank, null))),
+            ended.stream()
+                .filter(end -> end.ranks().intersects(request.ranks()))
+                .map(end -> Outcome.ended(end).asReturned()))
+        .toList();
   }
 }

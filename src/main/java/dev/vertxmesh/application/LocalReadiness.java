@@ -1,11 +1,9 @@
 package dev.vertxmesh.application;
 
-import dev.vertxmesh.compat.Releases;
 import dev.vertxmesh.protocol.Action;
 import dev.vertxmesh.protocol.Addresses;
 import dev.vertxmesh.protocol.Share;
 import dev.vertxmesh.registry.Quorum;
-import io.vertx.core.AsyncResult;
 import io.vertx.core.Future;
 import java.time.Duration;
 import java.util.HashMap;
@@ -92,14 +90,7 @@ final class LocalReadiness {
     return ports
         .transport()
         .ask(Addresses.controller(mesh), Action.GET_SHARE, query, Share.class, TIMEOUT)
-        .andThen(answer -> shares.put(mesh, read(answer)));
-  }
-
-  private static Share read(AsyncResult<Share> answer) {
-    if (answer.succeeded()) {
-      return answer.result();
-    }
-    return Releases.isTooNew(answer.cause()) ? Share.STARTED : Share.PENDING;
+        .andThen(answer -> shares.put(mesh, answer.succeeded() ? answer.result() : Share.PENDING));
   }
 
   private Share shareOf(String mesh) {

@@ -57,9 +57,6 @@ final class VotingHost {
   private static final String LEAVING = "this JVM is leaving the cluster";
   private static final int MAX_MACHINE_LENGTH = 63;
 
-  /** The {@link HostRecord#PROTOCOL} from which ordinary hosts ignore offered meshes. */
-  private static final int FIRST_PROTOCOL = 3;
-
   private final Context context;
   private final Vertx vertx;
   private final Registry registry;
@@ -163,13 +160,7 @@ final class VotingHost {
       return Optional.of(
           "this JVM runs mesh:host, and has only one vote. Remove mesh:host, which a supplier does not need, or name the verticle's class");
     }
-    return hosts.stream()
-        .filter(other -> other.protocol() < FIRST_PROTOCOL)
-        .findFirst()
-        .map(
-            older ->
-                "host %s runs a release before 0.6, which cannot share a cluster with applications that vote: upgrade it first"
-                    .formatted(older.name()));
+    return Optional.empty();
   }
 
   /** Opens the session with the arbiter, if there is one. It closes after all other parts. */

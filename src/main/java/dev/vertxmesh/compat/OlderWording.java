@@ -1,9 +1,7 @@
 package dev.vertxmesh.compat;
 
 import dev.vertxmesh.model.Cause;
-import dev.vertxmesh.model.FailureKind;
 import dev.vertxmesh.protocol.ErrorCode;
-import dev.vertxmesh.protocol.Outcome;
 import dev.vertxmesh.protocol.RequestOutcome;
 import java.util.Optional;
 import java.util.regex.Matcher;
@@ -16,7 +14,6 @@ import java.util.regex.Pattern;
 public final class OlderWording {
 
   private static final Pattern CLOSED = Pattern.compile("proc \\S+ takes no actors: ");
-  private static final Pattern BUSY = Pattern.compile("ranks? \\S+ of \\S+ (?:is|are) busy: ");
   private static final Pattern INTERRUPTED =
       Pattern.compile("; (\\d{1,9}) requests? (?:was|were) interrupted$");
 
@@ -48,26 +45,5 @@ public final class OlderWording {
   /** Whether a replacement was given up, so that the old instance stays. */
   public static boolean isAbandoned(Cause cause) {
     return cause.abandoned().orElseGet(() -> cause.message().startsWith("it stays as it was: "));
-  }
-
-  /**
-   * Classifies a proc's refusal of a message. An actor can fail with the same text, so a match
-   * never proves that the message was not processed.
-   */
-  public static FailureKind failure(Outcome refusal) {
-    if (refusal.failure() != FailureKind.OTHER) {
-      return refusal.failure();
-    }
-    if (refusal.wasReturnedToSender()) {
-      return FailureKind.RANK_DOWN;
-    }
-    String text = refusal.problem();
-    if (refusal.code() != Outcome.NO_CODE) {
-      return BUSY.matcher(text).lookingAt() ? FailureKind.BUSY : FailureKind.REFUSED;
-    }
-    if (text.startsWith("did not reply within ")) {
-      return FailureKind.TIMEOUT;
-    }
-    return text.startsWith("does not consume ") ? FailureKind.NO_CONSUMER : FailureKind.OTHER;
   }
 }

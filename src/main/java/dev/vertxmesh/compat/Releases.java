@@ -17,18 +17,4 @@ public final class Releases {
     return ErrorCode.BAD_REQUEST.matches(failure)
         && String.valueOf(failure.getMessage()).contains("; known here: ");
   }
-
-  /**
-   * The address under which a host that sends heartbeats is listed: with a zero before its port. An
-   * extra field would not do, because older hosts remove an entry only if it equals their own
-   * encoding of it.
-   */
-  public static String withHeartbeats(String address) {
-    return address.replaceFirst(":(\\d+)$", ":0$1");
-  }
-
-  /** False for the listed address of a host of the first two releases. */
-  public static boolean sendsHeartbeats(String address) {
-    return address.startsWith(":0", address.lastIndexOf(':'));
-  }
 }

@@ -10,7 +10,6 @@ import dev.vertxmesh.MeshHandle;
 import dev.vertxmesh.application.ApplicationNode;
 import dev.vertxmesh.compat.CompatibleClient;
 import dev.vertxmesh.compat.OlderTrafficHosts;
-import dev.vertxmesh.compat.Releases;
 import dev.vertxmesh.model.JobStatus;
 import dev.vertxmesh.model.MeshEvent;
 import dev.vertxmesh.model.MeshKind;
@@ -164,9 +163,7 @@ class Cluster {
 
   /** Says why a part has given no answer. */
   static String unanswered(String part, Throwable failure) {
-    if (Releases.isTooNew(failure)) {
-      return part + " runs an earlier release, which does not report its state";
-    }
+
     return failure instanceof TimeoutException
             || ReplyFailures.isTimeout(failure)
             || ReplyFailures.hasNoConsumer(failure)
@@ -657,10 +654,7 @@ class Cluster {
         .compose(new ControllerClient(vertx)::roll);
   }
 
-  /**
-   * Runs a command on the service or the mesh of that name. A service is not commanded through a
-   * mesh handle, because an older controller applies a command only to its own mesh.
-   */
+  /** Runs a command on the service or the mesh of that name. */
   private Future<MeshState> command(
       String name,
       Function<Service, Future<MeshState>> ofService,
@@ -806,21 +800,12 @@ class Cluster {
    * stop.
    */
   Future<Reloading> reload(HostRecord host, String reason) {
-    return client
-        .ask(
-            host.address(),
-            Action.RELOAD_HOST,
-            new ReloadHost(reason),
-            Reloading.class,
-            RELOAD_TIMEOUT)
-        .recover(
-            failure ->
-                Future.failedFuture(
-                    Releases.isTooNew(failure)
-                        ? ErrorCode.CONFLICT.because(
-                            "host %s runs a release that cannot reload: restart it instead"
-                                .formatted(host.name()))
-                        : failure));
+    return client.ask(
+        host.address(),
+        Action.RELOAD_HOST,
+        new ReloadHost(reason),
+        Reloading.class,
+        RELOAD_TIMEOUT);
   }
 
   /** Declares an unreachable host or cluster dead, in whichever quorum knows it. */

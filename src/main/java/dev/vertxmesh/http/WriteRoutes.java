@@ -234,10 +234,7 @@ record WriteRoutes(
     return cluster.deploy(deployment).map(Json::toJson);
   }
 
-  /**
-   * Makes all hosts eligible for ranks again. Hosts of earlier releases are skipped: they are
-   * always eligible, and do not support the request.
-   */
+  /** Makes all hosts eligible for ranks again. */
   private Future<JsonObject> rebalance(RoutingContext request) {
     Parameters.ofBody(request);
     request.put(AUDIT_ACTION, "rebalancing");
@@ -245,11 +242,7 @@ record WriteRoutes(
         .hosts()
         .compose(
             hosts ->
-                Future.join(
-                        hosts.stream()
-                            .filter(host -> !host.version().isEmpty())
-                            .map(cluster::rebalance)
-                            .toList())
+                Future.join(hosts.stream().map(cluster::rebalance).toList())
                     .map(new JsonObject().put("hosts", ClusterJson.list(hosts, HostRecord::name))));
   }
 

@@ -1,6 +1,5 @@
 package dev.vertxmesh.messaging;
 
-import dev.vertxmesh.compat.OlderWording;
 import dev.vertxmesh.model.FailureKind;
 import dev.vertxmesh.model.Ranks;
 import dev.vertxmesh.platform.ClusterManagers;
@@ -29,7 +28,6 @@ import io.vertx.core.tracing.TracingPolicy;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
-import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -81,8 +79,7 @@ final class ProcLink {
   private enum State {
     OPENING,
     OPEN,
-    /** The proc is of a release without links. */
-    JSON,
+
     CLOSED
   }
 
@@ -98,7 +95,6 @@ final class ProcLink {
   private final Backlog backlog;
   private final Promise<Void> opened = Promise.promise();
   private final Map<Long, Part> sent = new LinkedHashMap<>();
-  private final Set<Part> sentAsJson = new HashSet<>();
   private final Queue<Unconfirmed> unconfirmed = new ArrayDeque<>();
   private State state = State.OPENING;
   private Optional<LocalProc> local = Optional.empty();
@@ -171,10 +167,8 @@ final class ProcLink {
       return;
     }
     activeAt = System.nanoTime();
-    if (ReplyFailures.hasNoConsumer(reply.cause())) {
-      closeAfter(0, this::onAbsent);
-    } else if (reply.failed()) {
-      state = State.JSON;
+    if (reply.failed()) {
+      closeAfter(0, part -> onNotWritten(part, reply.cause()));
     } else if (reply.result().body() instanceof LocalProc here) {
       state = State.OPEN;
       local = Optional.of(here);
@@ -225,7 +219,7 @@ final class ProcLink {
   }
 
   private boolean hasRoom() {
-    return state == State.JSON || (state == State.OPEN && windowUsed < WINDOW);
+    return state == State.OPEN && windowUsed < WINDOW;
   }
 
   private void send(Part part) {
@@ -240,15 +234,12 @@ final class ProcLink {
       part.settleAll(Outcome.failed(FailureKind.CODEC, failure.getMessage()));
       return;
     }
-    if (state == State.OPEN && part.ranks().size() > MAX_RANKS_PER_REQUEST) {
+    if (part.ranks().size() > MAX_RANKS_PER_REQUEST) {
       Ranks first = Ranks.of(part.ranks().stream().limit(MAX_RANKS_PER_REQUEST).toArray());
       backlog.add(part.split(part.ranks().minus(first)));
     }
     part.onSent();
-    if (state == State.JSON) {
-      sendAsJson(part);
-      return;
-    }
+
     sent.put(++lastRequest, part);
     batch.add(
         new Request(
@@ -315,13 +306,6 @@ final class ProcLink {
             });
   }
 
-  private void sendAsJson(Part part) {
-    activeAt = System.nanoTime();
-    sentAsJson.add(part);
-    JsonRequests.send(outbox, mesh, proc, part)
-        .onComplete(reply -> nextTurn(() -> onJsonReply(part, reply)));
-  }
-
   // Results
 
   void onResults(Results results) {
@@ -363,26 +347,7 @@ final class ProcLink {
     part.settle(returned.at(returned.ranks().intersect(bypassed)).notDelivered());
   }
 
-  private void onJsonReply(Part part, AsyncResult<List<Outcome>> reply) {
-    sentAsJson.remove(part);
-    if (reply.succeeded()) {
-      reply.result().forEach(outcome -> onOutcome(part, outcome));
-      part.settleAll(problem(FailureKind.OTHER, "sent no answer for this rank"));
-    } else if (ReplyFailures.hasNoConsumer(reply.cause())) {
-      part.onUndelivered();
-      onAbsent(part);
-    } else if (ReplyFailures.isTimeout(reply.cause())) {
-      part.settleAll(timedOut());
-    } else {
-      part.settleAll(
-          Outcome.failed(
-              FailureKind.OTHER, "proc " + proc + ": " + ReplyFailures.describe(reply.cause())));
-    }
-  }
-
-  private void onOutcome(Part part, Outcome reported) {
-    Outcome outcome =
-        reported.succeeded() ? reported : reported.withFailure(OlderWording.failure(reported));
+  private void onOutcome(Part part, Outcome outcome) {
     if (outcome.wasReturnedToSender()) {
       Part returned = part.split(outcome.ranks());
       returned.onUndelivered();
@@ -439,7 +404,7 @@ final class ProcLink {
 
   /** The parts that were sent and have no outcome yet. */
   Stream<Part> inFlight() {
-    return Stream.concat(sent.values().stream(), sentAsJson.stream());
+    return sent.values().stream();
   }
 
   /** Lists, at any later time, those of the parts now in flight that this link still has. */
@@ -462,18 +427,13 @@ final class ProcLink {
       return true;
     }
     List<Part> uncertain =
-        Stream.concat(
-                sentAfter(confirmed), sentAsJson.stream().filter(part -> part.call().isCast()))
-            .filter(part -> part.ranks().intersects(ranks))
-            .toList();
+        sentAfter(confirmed).filter(part -> part.ranks().intersects(ranks)).toList();
     if (uncertain.isEmpty() || System.nanoTime() - activeAt > HANDOVER_TIMEOUT) {
       uncertain.forEach(part -> part.settle(timedOut().at(ranks)));
       bypass(ranks);
       return true;
     }
-    if (state != State.JSON) {
-      probe();
-    }
+    probe();
     return false;
   }
 
@@ -514,7 +474,7 @@ final class ProcLink {
   }
 
   boolean isBusy() {
-    return !sent.isEmpty() || !sentAsJson.isEmpty() || !backlog.isEmpty();
+    return !sent.isEmpty() || !backlog.isEmpty();
   }
 
   /** Closes a link that is no longer needed, and returns whether it did. */

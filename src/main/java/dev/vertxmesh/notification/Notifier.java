@@ -195,7 +195,7 @@ public final class Notifier extends VerticleBase {
                 meshes.stream()
                     .flatMap(mesh -> mesh.serviceName().stream())
                     .distinct()
-                    .flatMap(name -> Service.of(name, meshes, List.of()).stream())
+                    .flatMap(name -> Service.of(name, meshes).stream())
                     .filter(service -> service.procs().node().equals(node))
                     .forEach(service -> once(key(service), () -> checkService(service))));
   }

@@ -35,9 +35,6 @@ public final class RemnantProbe {
   private static final Logger LOG = LoggerFactory.getLogger(RemnantProbe.class);
   private static final Ranks ALL_RANKS = Ranks.range(0, Integer.MAX_VALUE);
 
-  /** The {@link HostRecord#PROTOCOL} from which hosts answer a {@link Query}. */
-  private static final int FIRST_PROTOCOL = 4;
-
   /** Every host learns the same, so a few of those that have watched for longest suffice. */
   private static final int ASKED_HOSTS = 3;
 
@@ -78,7 +75,7 @@ public final class RemnantProbe {
             hosts -> {
               List<Future<Answer>> asked =
                   HostRecord.withoutApplications(hosts).stream()
-                      .filter(host -> host.protocol() >= FIRST_PROTOCOL && isPresent(host.node()))
+                      .filter(host -> isPresent(host.node()))
                       .sorted(Comparator.comparing(HostRecord::startedAt))
                       .limit(ASKED_HOSTS)
                       .map(host -> ask(host, new Query(mesh, nodes)))

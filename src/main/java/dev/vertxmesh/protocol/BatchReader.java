@@ -42,15 +42,10 @@ final class BatchReader {
     return new Results(int64(), int64(), flag(), resultList());
   }
 
-  /**
-   * Reads the results, and then the details of failures, which procs of the first five releases do
-   * not send, and the exceptions of failed calls, which those up to 0.8 do not send.
-   */
+  /** Reads the results, and then the details of failures and the exceptions of failed calls. */
   private List<Result> resultList() {
     List<Result> results = list(() -> new Result(int64(), outcome()));
-    if (position < in.length()) {
-      results.replaceAll(result -> result.outcome().succeeded() ? result : withDetails(result));
-    }
+    results.replaceAll(result -> result.outcome().succeeded() ? result : withDetails(result));
     while (position < in.length() && int8() == EXCEPTION) {
       int index = int32();
       Result result = results.get(index);

@@ -27,10 +27,7 @@ record BatchWriter(Buffer out) {
     exceptions(batch.results());
   }
 
-  /**
-   * Writes the details of a failure. They follow all results, where the first five releases do not
-   * read them.
-   */
+  /** Writes the details of a failure. They follow all results. */
   private void failure(Outcome outcome) {
     if (!outcome.succeeded()) {
       text(outcome.failure().name());
@@ -41,8 +38,7 @@ record BatchWriter(Buffer out) {
   }
 
   /**
-   * Writes the exceptions of failed calls, each with the position of its result. They come last,
-   * where releases up to 0.8 do not read them.
+   * Writes the exceptions of failed calls, each with the position of its result. They come last.
    */
   private void exceptions(List<Result> results) {
     for (int index = 0; index < results.size(); index++) {
@@ -76,7 +72,6 @@ record BatchWriter(Buffer out) {
       case ENDED -> bytes(Json.toBuffer(outcome.end().orElseThrow()));
       case REFUSED -> {
         out.appendInt(outcome.code());
-        // The first five releases treat a refusal without a message as a success.
         text(outcome.describe());
       }
       case ACCEPTED, NO_CONSUMER -> {}

@@ -5,11 +5,10 @@ import dev.vertxmesh.model.Ranks;
 import dev.vertxmesh.protocol.Outcome.Kind;
 import dev.vertxmesh.protocol.ProcMessages.AskReply;
 import dev.vertxmesh.protocol.ProcMessages.CastReply;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Stream;
 
-/** Converts between outcomes and the JSON replies to the actions {@code ask} and {@code cast}. */
+/** Converts outcomes to the JSON replies to the actions {@code ask} and {@code cast}. */
 public final class JsonOutcomes {
 
   private JsonOutcomes() {}
@@ -39,32 +38,6 @@ public final class JsonOutcomes {
         ranks(only(Kind.NO_CONSUMER, outcomes)),
         refusals(outcomes),
         ends(outcomes));
-  }
-
-  public static List<Outcome> of(AskReply reply) {
-    List<Outcome> outcomes = new ArrayList<>();
-    reply.replies().forEach(one -> outcomes.add(Outcome.replied(one.ranks(), one.body())));
-    Stream.concat(
-            reply.refused().stream().map(Outcome::refused),
-            reply.ended().stream().map(Outcome::ended))
-        .forEach(
-            failure -> {
-              outcomes.add(failure.at(failure.ranks().minus(reply.missed())));
-              outcomes.add(failure.at(failure.ranks().intersect(reply.missed())).asReturned());
-            });
-    return outcomes;
-  }
-
-  public static List<Outcome> of(CastReply reply) {
-    List<Outcome> outcomes = new ArrayList<>();
-    outcomes.add(Outcome.of(Kind.ACCEPTED, reply.accepted()));
-    outcomes.add(Outcome.of(Kind.NO_CONSUMER, reply.withoutConsumer()));
-    for (AskReply.Refused refusal : reply.refused()) {
-      Outcome refused = Outcome.refused(refusal);
-      outcomes.add(refusal.code() == ErrorCode.CONFLICT.code() ? refused.asReturned() : refused);
-    }
-    reply.ended().forEach(end -> outcomes.add(Outcome.ended(end).asReturned()));
-    return outcomes;
   }
 
   private static AskReply.Reply reply(Outcome outcome) {

@@ -3,15 +3,12 @@ package dev.vertxmesh.protocol;
 import dev.vertxmesh.model.Checks;
 import java.time.Duration;
 import java.util.List;
-import java.util.Optional;
 
 /**
  * Host → controller of a service's procs: which of these replicas are still needed? The lease of a
  * start-first replica never expires, so its host has to ask.
- *
- * @param host the name of that host, which only controllers up to release 0.8 read
  */
-public record ReplicaReview(String mesh, List<Replica> replicas, Optional<String> host) {
+public record ReplicaReview(String mesh, List<Replica> replicas) {
 
   /**
    * The lease of a start-first replica, which must not expire: the longest duration that a message
@@ -22,7 +19,6 @@ public record ReplicaReview(String mesh, List<Replica> replicas, Optional<String
   public ReplicaReview {
     mesh = Checks.require("mesh", mesh);
     replicas = List.copyOf(Checks.orElse(replicas, List.of()));
-    host = Checks.orElse(host, Optional.empty());
   }
 
   /**

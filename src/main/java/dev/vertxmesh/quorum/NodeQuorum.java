@@ -1,11 +1,8 @@
 package dev.vertxmesh.quorum;
 
-import dev.vertxmesh.compat.QuorumUpgrade;
-import dev.vertxmesh.compat.Releases;
 import dev.vertxmesh.protocol.EventBusClient;
 import dev.vertxmesh.protocol.QuorumLease;
 import dev.vertxmesh.protocol.Transport;
-import dev.vertxmesh.quorum.Roster.Liveness;
 import dev.vertxmesh.registry.DurableEntries;
 import dev.vertxmesh.registry.Majority;
 import dev.vertxmesh.registry.Majority.Verdict;
@@ -40,9 +37,8 @@ import java.util.function.Consumer;
 import java.util.function.Supplier;
 
 /**
- * The quorum of a Vert.x instance. A host uses {@link VotingQuorum}. The older rule, {@link
- * Majority}, applies on other nodes, and while the cluster has a host that supports only that rule.
- * The JVM of an application has an {@link ApplicationRule}, and never follows the older rule.
+ * The quorum of a Vert.x instance. A host uses {@link VotingQuorum}. The JVM of an application has
+ * an {@link ApplicationRule}, and a node that does not vote follows {@link Majority}.
  */
 public final class NodeQuorum implements Quorum, Shareable {
 
@@ -272,7 +268,7 @@ public final class NodeQuorum implements Quorum, Shareable {
       return application.get().quorum();
     }
     Optional<Vote> own = vote();
-    return own.isEmpty() || majority.verdict().hasOlderHosts() ? majority : own.get().voting;
+    return own.isEmpty() ? majority : own.get().voting;
   }
 
   @Override
@@ -352,9 +348,7 @@ public final class NodeQuorum implements Quorum, Shareable {
 
   @Override
   public boolean fencesItself(String node) {
-    return rule().fencesItself(node)
-        && (application.isPresent()
-            || vote().filter(own -> own.upgrade.isComplete(scheduler.now())).isPresent());
+    return rule().fencesItself(node);
   }
 
   @Override
@@ -416,7 +410,7 @@ public final class NodeQuorum implements Quorum, Shareable {
                 }));
   }
 
-  /** The participation of this host in both the voting quorum and the older majority rule. */
+  /** The participation of this host in the voting quorum, and its entry for {@link Majority}. */
   private final class Vote {
 
     private final VoterStore store;
@@ -426,7 +420,6 @@ public final class NodeQuorum implements Quorum, Shareable {
     private final VotingQuorum voting;
     private final Consumer<QuorumLease> leases;
     private final List<Registration> watches = new ArrayList<>();
-    private final QuorumUpgrade upgrade = new QuorumUpgrade(scheduler.now());
     private volatile Optional<Duration> expiresAt = Optional.empty();
     private volatile boolean kept;
     private Future<?> pendingRefresh = Future.succeededFuture();
@@ -442,9 +435,7 @@ public final class NodeQuorum implements Quorum, Shareable {
       this.self = self;
       this.isLoopback = HostLock.isLoopback(self.machine());
       this.leases = leases;
-      this.entry =
-          new Majority.Voter(
-              self.name(), self.node(), Releases.withHeartbeats(address), self.startedAt());
+      this.entry = Majority.Voter.of(self.name(), self.node(), address, self.startedAt());
       this.voting =
           new VotingQuorum(
               self,
@@ -509,40 +500,22 @@ public final class NodeQuorum implements Quorum, Shareable {
       known.present().forEach(host -> present.add(host.node()));
       boolean isCurrent =
           known.unreachable().isEmpty() && present.equals(new HashSet<>(ports.hosts().get()));
-      if (pendingRefresh.isComplete() && (known.hasOlderHosts() || !isCurrent)) {
+      if (pendingRefresh.isComplete() && !isCurrent) {
         pendingRefresh = refreshVerdict();
       }
     }
 
     private Future<?> refreshVerdict() {
-      return (voting().isPresent() ? majority.refreshVerdict() : majority.review())
-          .onSuccess(this::onVerdict);
+      return majority.refreshVerdict().onSuccess(this::onVerdict);
     }
 
     private void onVerdict(Verdict verdict) {
-      voting.useReplica(hasReplica && !verdict.hasOlderHosts());
-      upgrade.observe(verdict.hasOlderHosts(), scheduler.now());
-      if (verdict.hasOlderHosts()) {
-        followOlderRule(verdict);
-      } else {
-        verdict.unreachable().stream()
-            .filter(lost -> voting.fencedFor(lost.node()).isPresent())
-            .forEach(majority::leave);
-      }
+      verdict.unreachable().stream()
+          .filter(lost -> voting.fencedFor(lost.node()).isPresent())
+          .forEach(majority::leave);
       if (!verdict.equals(notified)) {
         notified = verdict;
         notifyListeners();
-      }
-    }
-
-    private void followOlderRule(Verdict verdict) {
-      if (verdict.holds()) {
-        leases.accept(new QuorumLease(scheduler.now().plus(self.timeout()), List.of()));
-        // Hosts that are dead by the older rule must not block the quorum after the upgrade.
-        voting.unreachable().stream()
-            .map(Voter::node)
-            .filter(node -> verdict.all().noneMatch(voter -> voter.node().equals(node)))
-            .forEach(node -> voting.declare(node, Liveness.FORGOTTEN));
       }
     }
   }

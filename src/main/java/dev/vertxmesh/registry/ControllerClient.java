@@ -1,7 +1,6 @@
 package dev.vertxmesh.registry;
 
 import dev.vertxmesh.compat.CompatibleClient;
-import dev.vertxmesh.compat.Releases;
 import dev.vertxmesh.protocol.Action;
 import dev.vertxmesh.protocol.Addresses;
 import dev.vertxmesh.protocol.ControllerMessages.MeshQuery;
@@ -81,15 +80,9 @@ public final class ControllerClient {
         address -> client.ask(address, Action.SPAWN_MESH, request, MeshState.class, timeout);
     return registry
         .whilePresent(node, request.mesh(), ask.apply(Addresses.spawn(node)))
-        // An older host may refuse new fields. If this node is a host, it understands them.
         .recover(
             failure ->
-                Releases.isTooNew(failure)
-                    ? ask.apply(Addresses.spawn(registry.membership().localNode()))
-                    : Future.failedFuture(failure))
-        .recover(
-            failure ->
-                ReplyFailures.hasNoConsumer(failure) || Releases.isTooNew(failure)
+                ReplyFailures.hasNoConsumer(failure)
                     ? ask.apply(Addresses.spawn())
                     : Future.failedFuture(failure));
   }

@@ -129,9 +129,4 @@ public record HostRecord(
   public static List<HostRecord> withoutApplications(List<HostRecord> hosts) {
     return hosts.stream().filter(host -> !host.isApplication()).toList();
   }
-
-  /** Whether it runs one of the releases that report no protocol number. */
-  public boolean isOlder() {
-    return protocol == 0;
-  }
 }

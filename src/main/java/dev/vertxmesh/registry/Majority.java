@@ -2,7 +2,6 @@ package dev.vertxmesh.registry;
 
 import com.hazelcast.core.HazelcastJsonValue;
 import com.hazelcast.replicatedmap.ReplicatedMap;
-import dev.vertxmesh.compat.Releases;
 import dev.vertxmesh.protocol.Json;
 import dev.vertxmesh.registry.Membership.Registration;
 import io.vertx.core.Future;
@@ -21,12 +20,11 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
-import java.util.stream.Stream;
 
 /**
- * The quorum rule of earlier releases, whose hosts send no heartbeats. A node has quorum if a
+ * The quorum of a node that does not vote, and so receives no heartbeats. It has quorum if a
  * majority of the listed hosts are cluster members, and a host whose machine refuses connections
- * counts as dead. Newer hosts list themselves too, so that older hosts count them.
+ * counts as dead.
  */
 public final class Majority implements Quorum, Shareable {
 
@@ -35,7 +33,7 @@ public final class Majority implements Quorum, Shareable {
 
   private final Members members;
   private final Listing listing;
-  private volatile Verdict verdict = new Verdict(true, List.of(), List.of(), false);
+  private volatile Verdict verdict = new Verdict(true, List.of(), List.of());
 
   /**
    * A host that counts for the quorum until it leaves gracefully, or is known to be dead.
@@ -44,20 +42,23 @@ public final class Majority implements Quorum, Shareable {
    * @param address where its member listens, as {@code host:port}
    * @param since when it started, by its own clock
    */
-  public record Voter(String name, String node, String address, Instant since) {}
+  public record Voter(String name, String node, String address, Instant since) {
+
+    /**
+     * Writes a zero before the port. Release 0.10 takes it as the sign that a host sends
+     * heartbeats.
+     */
+    public static Voter of(String name, String node, String address, Instant since) {
+      return new Voter(name, node, address.replaceFirst(":(\\d+)$", ":0$1"), since);
+    }
+  }
 
   /**
    * One host's view of the quorum.
    *
    * @param unreachable the hosts that left unexpectedly, and may still be running
-   * @param hasOlderHosts whether a host that knows only this rule may be running
    */
-  public record Verdict(
-      boolean holds, List<Voter> present, List<Voter> unreachable, boolean hasOlderHosts) {
-
-    public Stream<Voter> all() {
-      return Stream.concat(present.stream(), unreachable.stream());
-    }
+  public record Verdict(boolean holds, List<Voter> present, List<Voter> unreachable) {
 
     /** A human-readable reason; "" if all hosts are reachable. */
     public String reason() {
@@ -111,9 +112,8 @@ public final class Majority implements Quorum, Shareable {
             .filter(voter -> isPresent.test(voter.node()))
             .isPresent();
     boolean holds = more > 0 || (more == 0 && (oldest || voters.isEmpty()));
-    boolean hasOlderHosts =
-        !voters.stream().map(Voter::address).allMatch(Releases::sendsHeartbeats);
-    return new Verdict(holds, sides.get(true), sides.get(false), hasOlderHosts);
+
+    return new Verdict(holds, sides.get(true), sides.get(false));
   }
 
   /** The verdict of the last {@link #review}. */

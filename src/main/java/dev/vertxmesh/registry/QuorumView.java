@@ -22,8 +22,8 @@ public interface QuorumView {
   }
 
   /**
-   * Identifies the voter lists that this host has stored; "" while it is storing them. Absent while
-   * the cluster follows the rule of the first two releases, whose hosts have no replica.
+   * Identifies the voter lists that this host has stored; "" while it is storing them. Absent on a
+   * node that does not vote.
    */
   default Optional<String> roster() {
     return Optional.empty();

@@ -1,7 +1,5 @@
 package dev.vertxmesh.service;
 
-import dev.vertxmesh.compat.OlderServiceHosts;
-import dev.vertxmesh.compat.Releases;
 import dev.vertxmesh.model.MeshEvent;
 import dev.vertxmesh.model.Ranks;
 import dev.vertxmesh.model.Vocabulary;
@@ -114,8 +112,7 @@ public final class Deployer {
     String name = request.service();
     Optional<MeshRecord> named = live(name, meshes);
     Optional<MeshRecord> procs = live(ServiceMessages.procMesh(name), meshes);
-    Optional<Service> service =
-        procs.isPresent() ? Service.of(name, meshes, hosts) : Optional.empty();
+    Optional<Service> service = procs.isPresent() ? Service.of(name, meshes) : Optional.empty();
     named.filter(mesh -> !mesh.isService()).ifPresent(Deployer::refuse);
     if (request.isDryRun()) {
       if (service.isEmpty() && stored.flatMap(SpawnMesh::service).isEmpty()) {
@@ -130,20 +127,13 @@ public final class Deployer {
       return named.isPresent() ? removeActors(named.get()) : create(request, hosts);
     }
     if (service.isEmpty()) {
-      // Only a controller of an earlier release lists a service's procs without marking them as
-      // such.
+      // An old record does not mark the procs of a service as such.
       if (stored.flatMap(SpawnMesh::service).isEmpty()) {
         refuse(procs.get());
       }
       return removeLeftoverMesh(procs.get());
     }
-    if (!procs.get().isRunning()) {
-      return retry();
-    }
-    if (service.get().follows()) {
-      return update(request, service.get(), hosts);
-    }
-    return stored.isEmpty() ? retry() : handOver(request, service.get(), stored, hosts);
+    return procs.get().isRunning() ? update(request, service.get(), hosts) : retry();
   }
 
   private static Optional<MeshRecord> live(String name, List<MeshRecord> meshes) {
@@ -174,9 +164,9 @@ public final class Deployer {
   }
 
   /**
-   * Stops a mesh that a command of an earlier release has left behind without the other mesh of its
-   * service. The stop does not wait for an unreachable controller: the mesh may belong to another
-   * cluster's service, which a delayed stop would terminate after the merge.
+   * Stops a mesh that was left behind without the other mesh of its service. The stop does not wait
+   * for an unreachable controller: the mesh may belong to another cluster's service, which a
+   * delayed stop would terminate after the merge.
    */
   private Future<Optional<Deployed>> removeLeftoverMesh(MeshRecord mesh) {
     StopMesh stop =
@@ -217,11 +207,7 @@ public final class Deployer {
               previous.equals(Optional.of(jar))
                   ? current.flatMap(SpawnMesh::service)
                   : Optional.empty();
-          ServiceDefinition definition =
-              OlderServiceHosts.storable(
-                  resolved.definition(),
-                  withSameJar,
-                  hosts.stream().map(HostRecord::protocol).toList());
+          ServiceDefinition definition = resolved.definition().replacing(withSameJar);
           Target target =
               Target.of(request, current, jar, new Resolved(definition, resolved.warnings()));
           HostSupport.require(target.spec(), hosts);
@@ -266,7 +252,7 @@ public final class Deployer {
       Optional<SpawnMesh> stored,
       List<HostRecord> hosts) {
     Future<Optional<ServiceState>> state =
-        service.filter(one -> one.follows() && one.procs().isRunning()).isPresent()
+        service.filter(one -> one.procs().isRunning()).isPresent()
             ? services
                 .query(service.get().procs().name(), Optional.empty(), Duration.ZERO)
                 .map(found -> Optional.of(found).filter(one -> !one.stopped()))
@@ -275,22 +261,6 @@ public final class Deployer {
         current ->
             resolve(request, current.map(ServiceState::spec), hosts)
                 .map(target -> target.preview(current)));
-  }
-
-  /**
-   * Forwards the deployment to the host of the controller, because a controller of an earlier
-   * release does not support deployments.
-   */
-  private Future<Optional<Deployed>> handOver(
-      DeployService request, Service service, Optional<SpawnMesh> stored, List<HostRecord> hosts) {
-    if (request.replaces()) {
-      throw ErrorCode.CONFLICT.because(
-          "service %s is controlled by host %s of an earlier release, which cannot apply mesh.yaml: upgrade it first"
-              .formatted(request.service(), service.releasedHost().get().name()));
-    }
-    return resolve(request, stored, hosts)
-        .compose(target -> services.deployOn(service.releasedHost().get(), request))
-        .map(Optional::of);
   }
 
   // The first deployment
@@ -354,15 +324,7 @@ public final class Deployer {
                     ? retry()
                     : resolve(request, Optional.of(state.spec()), hosts)
                         .compose(target -> update(service, state, target)),
-            retryIf(Deployer::hasGone));
-  }
-
-  /**
-   * Whether the failure means that the mesh has stopped, or that a host of an earlier release has
-   * taken it over.
-   */
-  private static boolean hasGone(Throwable failure) {
-    return Releases.isTooNew(failure) || ErrorCode.NOT_FOUND.matches(failure);
+            retryIf(ErrorCode.NOT_FOUND::matches));
   }
 
   private Future<Optional<Deployed>> update(Service service, ServiceState seen, Target target) {
@@ -385,8 +347,7 @@ public final class Deployer {
                                     .map(after -> Advice.since(before, after))
                                     .compose(
                                         newIncidents ->
-                                            conclude(seen, target, state.get(), newIncidents)))
-                    .recover(retryIf(Releases::isTooNew)));
+                                            conclude(seen, target, state.get(), newIncidents))));
   }
 
   /**

@@ -1,6 +1,5 @@
 package dev.vertxmesh.service;
 
-import dev.vertxmesh.compat.OlderServiceHosts;
 import dev.vertxmesh.protocol.ControllerMessages.SpawnMesh;
 import dev.vertxmesh.protocol.ErrorCode;
 import dev.vertxmesh.protocol.service.JavaRequirement;
@@ -8,8 +7,6 @@ import dev.vertxmesh.protocol.service.ServiceDefinition;
 import dev.vertxmesh.registry.HostRecord;
 import dev.vertxmesh.settings.MeshSettings;
 import java.util.List;
-import java.util.Map;
-import java.util.TreeMap;
 import java.util.stream.Collectors;
 
 /** Checks that the hosts can run a version of a service, before a deployment or a rollback. */
@@ -17,15 +14,10 @@ public final class HostSupport {
 
   private HostSupport() {}
 
-  /**
-   * Refuses a version if any host does not support one of its options, or no host has its Java
-   * version.
-   */
+  /** Refuses a version if no host has the Java that it needs. */
   public static void require(SpawnMesh version, List<HostRecord> hosts) {
     String service = version.serviceName().orElseThrow();
-    Map<String, Integer> protocols = new TreeMap<>();
-    hosts.forEach(host -> protocols.put(host.name(), host.protocol()));
-    OlderServiceHosts.requireSupport(service, ServiceDescription.options(version), protocols);
+
     version
         .service()
         .flatMap(ServiceDefinition::java)

@@ -8,24 +8,20 @@ import dev.vertxmesh.protocol.Json;
 import dev.vertxmesh.protocol.OfferKind;
 import dev.vertxmesh.protocol.ServiceMessages;
 import dev.vertxmesh.protocol.service.ServiceDefinition;
-import dev.vertxmesh.registry.HostRecord;
 import dev.vertxmesh.registry.MeshRecord;
 import io.vertx.core.json.JsonObject;
 import java.util.List;
 import java.util.Optional;
-import java.util.stream.Stream;
 
 /**
  * The meshes of a service, as the registry lists them.
  *
  * @param actors present if it is clustered, or changes its runtime
- * @param releasedHost a host of an earlier release that controls one of them
  */
-public record Service(
-    String name, MeshRecord procs, Optional<MeshRecord> actors, Optional<HostRecord> releasedHost) {
+public record Service(String name, MeshRecord procs, Optional<MeshRecord> actors) {
 
   /** Finds the service of that name among {@code meshes}, even if it has recently stopped. */
-  public static Optional<Service> of(String name, List<MeshRecord> meshes, List<HostRecord> hosts) {
+  public static Optional<Service> of(String name, List<MeshRecord> meshes) {
     Optional<MeshRecord> found = named(ServiceMessages.procMesh(name), meshes);
     if (found.isEmpty()) {
       return Optional.empty();
@@ -38,11 +34,7 @@ public record Service(
     if (actors.isEmpty() && (hidden || procs.serviceName().isEmpty())) {
       return Optional.empty();
     }
-    List<String> nodes =
-        Stream.concat(Stream.of(procs), actors.stream()).map(MeshRecord::node).toList();
-    Optional<HostRecord> released =
-        hosts.stream().filter(host -> host.isOlder() && nodes.contains(host.node())).findFirst();
-    return Optional.of(new Service(name, procs, actors, released));
+    return Optional.of(new Service(name, procs, actors));
   }
 
   /**
@@ -50,7 +42,7 @@ public record Service(
    * otherwise the mesh of that name.
    */
   public static Optional<MeshRecord> resolve(String name, List<MeshRecord> meshes) {
-    return of(name, meshes, List.of())
+    return of(name, meshes)
         .map(Service::replicas)
         .or(() -> named(name, meshes))
         .or(() -> onlySupervised(name, meshes));
@@ -74,14 +66,6 @@ public record Service(
     return actors
         .filter(own -> !procs.isStandalone() && (!own.hasEnded() || procs.hasEnded()))
         .orElse(procs);
-  }
-
-  /**
-   * Whether the controllers keep the actor mesh in step with the procs. Controllers of earlier
-   * releases do not.
-   */
-  public boolean follows() {
-    return releasedHost.isEmpty();
   }
 
   /** The same rolling update or rollback, addressed to the proc mesh. */

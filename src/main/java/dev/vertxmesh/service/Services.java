@@ -1,7 +1,6 @@
 package dev.vertxmesh.service;
 
 import dev.vertxmesh.compat.CompatibleClient;
-import dev.vertxmesh.compat.OlderServiceHosts;
 import dev.vertxmesh.model.MeshEvent;
 import dev.vertxmesh.model.MeshKind;
 import dev.vertxmesh.model.Ranks;
@@ -14,16 +13,12 @@ import dev.vertxmesh.protocol.ControllerMessages.RollMesh;
 import dev.vertxmesh.protocol.ControllerMessages.ScaleMesh;
 import dev.vertxmesh.protocol.ControllerMessages.StopMesh;
 import dev.vertxmesh.protocol.ErrorCode;
-import dev.vertxmesh.protocol.Json;
 import dev.vertxmesh.protocol.MeshState;
 import dev.vertxmesh.protocol.ReplyFailures;
 import dev.vertxmesh.protocol.ServiceControl.ServiceQuery;
 import dev.vertxmesh.protocol.ServiceControl.ServiceState;
 import dev.vertxmesh.protocol.ServiceMessages;
-import dev.vertxmesh.protocol.ServiceMessages.DeployService;
-import dev.vertxmesh.protocol.ServiceMessages.Deployed;
 import dev.vertxmesh.protocol.Transport;
-import dev.vertxmesh.registry.HostRecord;
 import dev.vertxmesh.registry.MeshRecord;
 import dev.vertxmesh.registry.MeshRegistry;
 import dev.vertxmesh.registry.Registry;
@@ -32,7 +27,6 @@ import io.vertx.core.AsyncResult;
 import io.vertx.core.Future;
 import io.vertx.core.Promise;
 import io.vertx.core.Vertx;
-import io.vertx.core.json.JsonObject;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
@@ -68,17 +62,10 @@ public record Services(Scheduler scheduler, Transport transport, MeshRegistry re
         .get(Set.of(name, ServiceMessages.procMesh(name)))
         .recover(
             failure ->
-                Service.of(name, registry.meshes().cached(), List.of()).isPresent()
+                Service.of(name, registry.meshes().cached()).isPresent()
                     ? Future.succeededFuture(registry.meshes().cached())
                     : Future.failedFuture(failure))
-        .compose(
-            meshes ->
-                Service.of(name, meshes, List.of()).isEmpty()
-                    ? Future.succeededFuture(Optional.empty())
-                    : registry
-                        .hosts()
-                        .listOrCached()
-                        .map(hosts -> Service.of(name, meshes, hosts)));
+        .map(meshes -> Service.of(name, meshes));
   }
 
   /** The state of the replicas, in whichever mesh has them now. */
@@ -125,10 +112,7 @@ public record Services(Scheduler scheduler, Transport transport, MeshRegistry re
       return stop.apply(procs, ranks);
     }
     MeshRecord actors = service.actors().get();
-    if (!service.follows()) {
-      return stop.apply(actors, ranks)
-          .compose(first -> stop.apply(procs, ranks).map(second -> worse(second, first, ranks)));
-    }
+
     // After all procs have stopped, stop the actor mesh too, to confirm that it is removed.
     return stop.apply(procs, ranks)
         .compose(
@@ -171,9 +155,7 @@ public record Services(Scheduler scheduler, Transport transport, MeshRegistry re
         .compose(
             procs -> {
               Ranks started = ranks.isEmpty() ? procs.running() : ranks.intersect(procs.running());
-              if (!service.follows()) {
-                return startActors(service, started, reason, deadline);
-              }
+
               Duration spent = scheduler.now().minus(begun);
               return awaitStarted(
                   service,
@@ -197,20 +179,6 @@ public record Services(Scheduler scheduler, Transport transport, MeshRegistry re
     return command(mesh, Action.RESTART, request, deadline);
   }
 
-  /**
-   * Restarts the actors that are not running. Under a controller of an earlier release, they do not
-   * start with their procs.
-   */
-  private Future<MeshState> startActors(
-      Service service, Ranks ranks, String reason, Optional<Duration> deadline) {
-    return stateOf(service.replicas())
-        .compose(
-            state ->
-                state.running().containsAll(ranks)
-                    ? Future.succeededFuture(state)
-                    : restart(service.replicas(), ranks.minus(state.running()), reason, deadline));
-  }
-
   // Rolling update and scaling
 
   /** Runs a rolling update or a rollback, and completes with the state of the proc mesh. */
@@ -231,18 +199,8 @@ public record Services(Scheduler scheduler, Transport transport, MeshRegistry re
     }
     ScaleMesh request =
         new ScaleMesh(service.procs().name(), dimension, replicas, reason, deadline.orElse(null));
-    JsonObject deployment = JsonObject.of("service", service.name(), "replicas", replicas);
-    Future<?> scaled =
-        service.follows()
-            ? command(service.procs(), Action.SCALE, request, deadline)
-            : deployOn(service.releasedHost().get(), Json.read(DeployService.class, deployment));
-    return scaled.compose(done -> state(service.name()));
-  }
-
-  Future<Deployed> deployOn(HostRecord older, DeployService deployment) {
-    DeployService request = OlderServiceHosts.readable(deployment);
-    return transport.ask(
-        older.address(), Action.DEPLOY, request, Deployed.class, DeployService.TIMEOUT);
+    return command(service.procs(), Action.SCALE, request, deadline)
+        .compose(done -> state(service.name()));
   }
 
   // Incidents

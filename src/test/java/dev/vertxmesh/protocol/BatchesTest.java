@@ -2,7 +2,6 @@ package dev.vertxmesh.protocol;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.vertxmesh.compat.OlderWording;
 import dev.vertxmesh.model.Cause.ExceptionInfo;
 import dev.vertxmesh.model.FailureKind;
 import dev.vertxmesh.model.MeshEvent;
@@ -16,10 +15,8 @@ import java.util.Optional;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.CsvSource;
 
-@DisplayName("failures on a link, between nodes of different releases")
+@DisplayName("failures on a link")
 class BatchesTest {
 
   private static final Ranks RANK = Ranks.of(0);
@@ -38,8 +35,8 @@ class BatchesTest {
     return new BatchReader(wire, 0).results().results().get(0).outcome();
   }
 
-  /** A batch with one refusal, as release 0.5 writes and reads it. */
-  private static Buffer released(int code, String text) {
+  /** A batch with one refusal, up to the details of its failure. */
+  private static Buffer refusal(int code, String text) {
     Buffer wire = Buffer.buffer().appendLong(7).appendLong(1).appendByte((byte) 0);
     wire.appendInt(1).appendLong(1).appendByte((byte) 3).appendByte((byte) 0);
     wire.appendInt(1).appendInt(0).appendInt(1);
@@ -64,15 +61,14 @@ class BatchesTest {
   }
 
   @Test
-  @DisplayName(
-      "refusals to a sender of an earlier release use the old format and always have a message")
-  void earlierSender() {
+  @DisplayName("a refusal always has a message")
+  void refusalWithoutText() {
     assertThat(write(batch(Outcome.refused(RANK, FailureKind.REFUSED, 404, ""))).getBytes())
-        .startsWith(released(404, "the actor refused the message with code 404").getBytes());
+        .startsWith(refusal(404, "the actor refused the message with code 404").getBytes());
   }
 
   @Test
-  @DisplayName("the exception of a failed call follows all that release 0.8 reads")
+  @DisplayName("the exception of a failed call comes last")
   void exceptionOfACall() {
     Outcome refused = Outcome.refused(RANK, FailureKind.REFUSED, 500, "no");
     FailureDetails details =
@@ -85,30 +81,11 @@ class BatchesTest {
     assertThat(new BatchReader(write(batch).appendString("later"), 0).results()).isEqualTo(batch);
   }
 
-  @ParameterizedTest
-  @CsvSource({
-    "404, '', REFUSED",
-    "503, the database is busy, REFUSED",
-    "503, rank 0 of scores is busy: 5 messages are already queued, BUSY",
-    "-1, did not reply within 20 ms, TIMEOUT",
-    "-1, does not consume what it is sent, NO_CONSUMER",
-    "-1, java.lang.IllegalStateException, OTHER"
-  })
-  @DisplayName(
-      "a message refused by an older proc counts as possibly processed, whatever the refusal says")
-  void earlierProc(int code, String text, FailureKind kind) {
-    Outcome outcome = readOne(released(code, text));
-    assertThat(OlderWording.failure(outcome)).isEqualTo(kind);
-    assertThat(outcome.code()).isEqualTo(code);
-    assertThat(outcome.describe()).isNotEmpty();
-    assertThat(outcome.mayHaveBeenProcessed()).isTrue();
-  }
-
   @Test
   @DisplayName("an unknown failure kind from a later release is read as OTHER")
   void laterProc() {
     Buffer wire =
-        released(-1, "no").appendInt(5).appendString("LATER").appendBytes(new byte[] {1, 0});
+        refusal(-1, "no").appendInt(5).appendString("LATER").appendBytes(new byte[] {1, 0});
     assertThat(readOne(wire))
         .isEqualTo(Outcome.failed(FailureKind.OTHER, "no").at(RANK).notDelivered());
   }

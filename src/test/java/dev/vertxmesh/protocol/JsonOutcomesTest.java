@@ -6,6 +6,7 @@ import dev.vertxmesh.model.FailureKind;
 import dev.vertxmesh.model.MeshEvent;
 import dev.vertxmesh.model.Ranks;
 import dev.vertxmesh.protocol.ProcMessages.AskReply;
+import dev.vertxmesh.protocol.ProcMessages.CastReply;
 import dev.vertxmesh.subscription.FakeController;
 import java.util.List;
 import org.junit.jupiter.api.DisplayName;
@@ -32,13 +33,18 @@ class JsonOutcomesTest {
             STOPPING,
             ended(3),
             ended(4).asReturned());
-    assertThat(JsonOutcomes.of(JsonOutcomes.toAskReply(outcomes)))
-        .filteredOn(outcome -> !outcome.ranks().isEmpty())
-        .isEqualTo(outcomes);
+    AskReply reply = JsonOutcomes.toAskReply(outcomes);
+    assertThat(reply.replies()).containsExactly(AskReply.Reply.of(0, "yes"));
+    assertThat(reply.refused())
+        .containsExactly(
+            new AskReply.Refused(Ranks.of(1), 409, "the actor's own", FailureKind.REFUSED, true),
+            AskReply.Refused.stopping("scores", Ranks.of(2)));
+    assertThat(reply.ended()).map(MeshEvent::ranks).containsExactly(Ranks.of(3), Ranks.of(4));
+    assertThat(reply.missed()).isEqualTo(Ranks.of(2, 4));
   }
 
   @Test
-  @DisplayName("a cast that a stopping or terminated rank missed may be sent again")
+  @DisplayName("the JSON reply to a cast says for each rank whether it was accepted")
   void cast() {
     List<Outcome> outcomes =
         List.of(
@@ -47,6 +53,13 @@ class JsonOutcomesTest {
             STOPPING,
             Outcome.refused(AskReply.Refused.busy("scores", Ranks.of(3), 5)),
             ended(4).asReturned());
-    assertThat(JsonOutcomes.of(JsonOutcomes.toCastReply(outcomes))).isEqualTo(outcomes);
+    CastReply reply = JsonOutcomes.toCastReply(outcomes);
+    assertThat(reply.accepted()).isEqualTo(Ranks.of(0));
+    assertThat(reply.withoutConsumer()).isEqualTo(Ranks.of(1));
+    assertThat(reply.refused())
+        .containsExactly(
+            AskReply.Refused.stopping("scores", Ranks.of(2)),
+            AskReply.Refused.busy("scores", Ranks.of(3), 5));
+    assertThat(reply.ended()).map(MeshEvent::ranks).containsExactly(Ranks.of(4));
   }
 }

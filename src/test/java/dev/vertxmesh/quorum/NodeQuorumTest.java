@@ -46,19 +46,12 @@ class NodeQuorumTest {
         }
       };
 
-  /** The hosts that the older rule counts, by name. */
+  /** The hosts that nodes without a vote count, by name. */
   private final Map<String, Majority.Voter> listing = new TreeMap<>();
 
   private void start(String nodes) {
     new Voters(SeatRules.ON_DISK).all(nodes).stream().map(Host::new).toList().forEach(Host::join);
     time.run(3);
-  }
-
-  /** Adds a member that sends no heartbeats. */
-  private void startOlderHost(String node) {
-    Voter older = new Host(new Voters(SeatRules.ON_DISK).voter(node)).self;
-    listing.put(node, new Majority.Voter(node, node, node + ":5701", older.startedAt()));
-    time.run(2);
   }
 
   private NodeQuorum quorum(String node) {
@@ -97,46 +90,13 @@ class NodeQuorumTest {
   }
 
   @Test
-  void votesGiveNoLeaseWhileOlderHostsMayHaveTheMajority() {
+  void listedAddressHasTheZeroThatRelease010Expects() {
     start("a");
-    startOlderHost("x");
-    startOlderHost("y");
-    time.run(20);
-    assertThat(hosts.get("a").lease).isGreaterThan(time.now());
-    List<Boolean> notified = new ArrayList<>();
-    quorum("a").watch(() -> notified.add(quorum("a").holds()));
-    cutOff("a", 17);
-    assertThat(notified).containsOnly(false);
-    assertThat(hosts.get("a").lease).isLessThanOrEqualTo(time.now());
-    assertThat(quorum("a").unreachableHosts()).containsExactly("x", "y");
+    assertThat(listing.get("a").address()).endsWith(":05701");
   }
 
   @Test
-  void hostsAreTrustedToFenceThemselvesOnlyTwoMinutesAfterAnUpgrade() {
-    start("ab");
-    startOlderHost("x");
-    hosts.remove("x");
-    listing.remove("x");
-    time.run(119);
-    assertThat(quorum("a").fencesItself("b")).isFalse();
-    time.run(1);
-    assertThat(quorum("a").fencesItself("b")).isTrue();
-  }
-
-  @Test
-  void upgradeForgetsOnlyTheVotersThatAreDeadByTheOlderRule() {
-    start("abcd");
-    VotingQuorum voting = Rosters.voting(quorum("a"));
-    startOlderHost("x");
-    cutOff("c", 0);
-    cutOff("d", 2);
-    assertThat(quorum("a").forget("d").result()).isTrue();
-    time.run(1);
-    assertThat(Voters.nodes("abcd")).filteredOn(voting::isForgotten).containsExactly("d");
-  }
-
-  @Test
-  void hostIsCountedByOlderHostsAgainAfterAMerge() {
+  void hostIsListedAgainAfterAMerge() {
     start("a");
     listing.clear();
     MembershipChange merge = new MembershipChange(MembershipChange.Kind.MERGED, "a", true, 1);

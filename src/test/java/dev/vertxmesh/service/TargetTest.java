@@ -1,27 +1,20 @@
 package dev.vertxmesh.service;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.assertj.core.api.Assertions.assertThatCode;
-import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import dev.vertxmesh.compat.OlderServiceHosts;
 import dev.vertxmesh.protocol.ControllerMessages.RollMesh;
 import dev.vertxmesh.protocol.ControllerMessages.SpawnMesh;
 import dev.vertxmesh.protocol.Json;
 import dev.vertxmesh.protocol.ServiceControl.ServiceState;
 import dev.vertxmesh.protocol.ServiceMessages.DeployService;
 import dev.vertxmesh.protocol.service.ServiceDefinition;
-import dev.vertxmesh.registry.HostRecord;
 import dev.vertxmesh.service.VersionResolver.Resolved;
 import io.vertx.core.json.JsonObject;
 import java.time.Duration;
-import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
 import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.CsvSource;
 
 class TargetTest {
 
@@ -67,15 +60,11 @@ class TargetTest {
   }
 
   @Test
-  void requiredJavaIsNotSentToOlderHostsAndTriggersNoUpdate() {
+  void requiredJavaAloneTriggersNoUpdate() {
     ServiceDefinition old = running.service().orElseThrow();
     ServiceDefinition inspected = old.compiledFor(21);
-    assertThat(OlderServiceHosts.storable(inspected, Optional.empty(), List.of(2, 1)))
-        .isEqualTo(old);
-    assertThat(OlderServiceHosts.storable(inspected, Optional.of(old), List.of(2))).isEqualTo(old);
-    assertThat(OlderServiceHosts.storable(inspected, Optional.empty(), List.of(2)).java())
-        .get()
-        .hasToString("Java 21 or newer");
+    assertThat(inspected.replacing(Optional.of(old))).isEqualTo(old);
+    assertThat(inspected.replacing(Optional.empty()).java()).get().hasToString("Java 21 or newer");
     assertThat(Json.read(ServiceDefinition.class, Json.toJson(inspected))).isEqualTo(inspected);
   }
 
@@ -158,67 +147,6 @@ class TargetTest {
         .doesNotContain("hunter2");
   }
 
-  @ParameterizedTest
-  @CsvSource(
-      delimiter = '|',
-      textBlock =
-          """
-          (standalone) | "replicas": 1                | the standalone runtime
-          Shop         | "jvm-options": ["-Xss1m"]    | --jvm-option
-          Shop         | "before-update": ["migrate"] | --before-update
-          Shop         | "workdir": "/srv"            | --workdir
-          Shop         | "update-order": "stop-first" | --update-order stop-first
-          Shop         | "start-timeout-ms": 1000     | --start-timeout
-          Shop         | "stop-timeout-ms": 1000      | --stop-timeout
-          """)
-  void optionsUnknownToAnOlderHostAreRefused(String type, String field, String option) {
-    HostRecord current = host("alpha", HostRecord.PROTOCOL);
-    List<HostRecord> mixed = List.of(current, host("beta", 0));
-    Target target = target(type, Optional.empty(), field);
-    assertThatCode(() -> HostSupport.require(target.spec(), List.of(current)))
-        .doesNotThrowAnyException();
-    assertThatThrownBy(() -> HostSupport.require(target.spec(), mixed))
-        .hasMessageContainingAll("needs " + option + ",", "upgrade beta first");
-    Target plain = target("Shop", Optional.empty(), "\"memory\": \"64m\"");
-    assertThatCode(() -> HostSupport.require(plain.spec(), mixed)).doesNotThrowAnyException();
-  }
-
-  @Test
-  void hostWithProtocolTwoKnowsOnlyTheFullAgent() {
-    List<HostRecord> hosts = List.of(host("beta", 2));
-    SpawnMesh full = standalone(Optional.empty(), "\"agent-mode\": \"full\"").spec();
-    SpawnMesh minimal = standalone(Optional.empty(), "\"agent-mode\": \"minimal\"").spec();
-
-    assertThatCode(() -> HostSupport.require(full, hosts)).doesNotThrowAnyException();
-    assertThatThrownBy(() -> HostSupport.require(minimal, hosts))
-        .hasMessageContainingAll("--agent-mode", "upgrade beta first");
-  }
-
-  @Test
-  void hostWithProtocolOneSupportsStopTimeoutButNotWarmUp() {
-    HostRecord fourth = host("beta", 1);
-    Target known = target("Shop", Optional.empty(), "\"stop-timeout-ms\": 1000");
-    Target later = target("Shop", Optional.empty(), "\"warm-up-ms\": 1000");
-
-    assertThat(fourth.isOlder()).as("it applies mesh.yaml and runs before-update").isFalse();
-    assertThatCode(() -> HostSupport.require(known.spec(), List.of(fourth)))
-        .doesNotThrowAnyException();
-    assertThatThrownBy(() -> HostSupport.require(later.spec(), List.of(fourth)))
-        .hasMessageContainingAll("--warm-up", "upgrade beta first");
-  }
-
-  @ParameterizedTest
-  @CsvSource({"health, http://shop.example/up, --health with a URL", "metrics, /m, --metrics"})
-  void aHostWithProtocolOneKnowsOnlyAHealthPath(String field, String value, String needed) {
-    List<HostRecord> hosts = List.of(host("beta", 1));
-    Target path = target("Shop", Optional.empty(), "\"health\": \"/up\"");
-    Target later = target("Shop", Optional.empty(), "\"%s\": \"%s\"".formatted(field, value));
-
-    assertThatCode(() -> HostSupport.require(path.spec(), hosts)).doesNotThrowAnyException();
-    assertThatThrownBy(() -> HostSupport.require(later.spec(), hosts))
-        .hasMessageContainingAll("needs " + needed + ",", "upgrade beta first");
-  }
-
   @Test
   void aHealthUrlIsStoredSoThatEarlierReleasesReadItsPath() {
     ServiceDefinition service =
@@ -230,10 +158,6 @@ class TargetTest {
 
     assertThat(stored.getString("health")).isEqualTo("/up");
     assertThat(Json.read(ServiceDefinition.class, stored)).isEqualTo(service);
-  }
-
-  private static HostRecord host(String name, int protocol) {
-    return new HostRecord(name, name, "mesh.host." + name, 1, Instant.EPOCH, "", 8, "1", protocol);
   }
 
   private ServiceState state(boolean uniform) {

@@ -350,7 +350,7 @@ class OutdatedDiskScenariosTest extends Scenario {
         .ask(
             Addresses.controller(proc.mesh),
             Action.REVIEW_REPLICAS,
-            new ReplicaReview(proc.mesh, List.of(replica), Optional.empty()),
+            new ReplicaReview(proc.mesh, List.of(replica)),
             Verdict.class,
             ofSeconds(1));
   }

@@ -7,9 +7,7 @@ import dev.vertxmesh.model.Extent;
 import dev.vertxmesh.model.MeshKind;
 import dev.vertxmesh.quorum.Rosters;
 import dev.vertxmesh.quorum.VotingQuorum;
-import dev.vertxmesh.registry.Majority;
 import dev.vertxmesh.registry.MeshRecord;
-import dev.vertxmesh.registry.Quorum;
 import dev.vertxmesh.settings.MeshSettings;
 import dev.vertxmesh.settings.SettingsLayer;
 import dev.vertxmesh.simulation.Network.Block;
@@ -603,35 +601,6 @@ class QuorumScenariosTest {
         .forEach(at("a")::forget);
     // A host that was lost repeatedly waits for up to two minutes.
     run(150);
-  }
-
-  @Test
-  @DisplayName(
-      "the old quorum rule applies while a 0.2 host is present, and fast failover"
-          + " resumes 2 min after it leaves")
-  void olderHost() {
-    start("a", "b");
-    Quorum quorum = world.host("a").quorum();
-    Map<String, Majority.Voter> listed = world.host("a").member.side.voters;
-    listed.put("old", new Majority.Voter("old", "old1", "old:5701", Instant.EPOCH));
-    world.cluster.join(new Member("old1", world.machine("old"), new Jvm(world.timeline, "old1")));
-    run(30);
-    assertThat(quorum.voters()).contains("old1");
-    assertThat(quorum.roster()).isEmpty();
-    assertThat(quorum.fencesItself(node("b"))).isFalse();
-
-    partition(Block.DROP, "old");
-    run(60);
-    assertThat(quorum.reason()).isEqualTo("1 of 3 hosts are unreachable (old)");
-    assertThat(world.host("a").quorumUntil).isGreaterThan(world.host("a").jvm.now());
-
-    world.host("a").forget("old");
-    run(100);
-    assertConverged();
-    assertThat(quorum.roster()).isPresent();
-    assertThat(quorum.fencesItself(node("b"))).isFalse();
-    run(30);
-    assertThat(quorum.fencesItself(node("b"))).isTrue();
   }
 
   @ParameterizedTest

@@ -40,7 +40,7 @@ final class Side {
           any -> "",
           any -> 0);
 
-  /** The hosts by the rule of the first two releases. Every member has a copy. */
+  /** The hosts as nodes without a vote see them. Every member has a copy. */
   final Map<String, Majority.Voter> voters = new TreeMap<>();
 
   private List<String> nodes = List.of();

@@ -1,6 +1,5 @@
 package dev.vertxmesh.controller.follow;
 
-import dev.vertxmesh.compat.Releases;
 import dev.vertxmesh.controller.event.MeshMeters;
 import dev.vertxmesh.controller.port.ControllerContext;
 import dev.vertxmesh.controller.port.MeshLifecycle;
@@ -76,7 +75,6 @@ public final class ServiceActors {
   private long sequence;
   private long timer = Scheduler.NO_TIMER;
   private boolean comparing;
-  private boolean hasOlderController;
   private boolean closed;
 
   private record Wanted(long generation, boolean exists, int replicas, Ranks stopped) {}
@@ -94,12 +92,9 @@ public final class ServiceActors {
     return followers;
   }
 
-  /**
-   * Whether the given actor mesh is scaled together with the procs. It is not if its controller is
-   * of an earlier release.
-   */
+  /** Whether the given actor mesh is scaled together with the procs. */
   public boolean leads(MeshRecord actors) {
-    return actors.name().equals(name) && !hasOlderController;
+    return actors.name().equals(name);
   }
 
   public void onPlan() {
@@ -304,12 +299,7 @@ public final class ServiceActors {
     return scope
         .client()
         .ask(Addresses.controller(name), Action.FOLLOW_SERVICE, request, Followed.class, TIMEOUT)
-        .map(Followed::reached)
-        .andThen(
-            answer -> hasOlderController = answer.failed() && Releases.isTooNew(answer.cause()))
-        .recover(
-            failure ->
-                hasOlderController ? Future.succeededFuture(true) : Future.failedFuture(failure));
+        .map(Followed::reached);
   }
 
   /**
@@ -323,7 +313,7 @@ public final class ServiceActors {
       return Future.succeededFuture(true);
     }
     if (desired.deployments().isEmpty()) {
-      // Earlier releases leave the procs running when a service is stopped through the event bus.
+      // An old record has no deployment. If it has no actor mesh either, the service was stopped.
       return Future.succeededFuture(false);
     }
     return hasEnded

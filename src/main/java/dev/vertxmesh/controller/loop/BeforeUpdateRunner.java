@@ -169,7 +169,6 @@ public final class BeforeUpdateRunner {
             .toList();
     String own = scope.registry().membership().localNode();
     return hosts.stream()
-        .filter(host -> !host.isOlder())
         .sorted(
             Comparator.comparing(
                     (HostRecord host) ->

@@ -109,9 +109,8 @@ public final class ServiceFollower {
   }
 
   /**
-   * Forwards a command to the service. This controller runs the command itself if the controller of
-   * the procs is of an earlier release, or if the command is a stop and the procs have already
-   * stopped.
+   * Forwards a command to the service. This controller runs the command itself if it is a stop and
+   * the procs have already stopped.
    */
   public Future<MeshState> forward(
       boolean stops,
@@ -125,7 +124,6 @@ public final class ServiceFollower {
         .compose(
             found ->
                 found
-                    .filter(Service::follows)
                     .filter(
                         service -> !stops || !(procs.isOrphaned() || service.procs().hasEnded()))
                     .map(service -> verb.apply(services, service))

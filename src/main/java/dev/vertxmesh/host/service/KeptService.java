@@ -1,6 +1,5 @@
 package dev.vertxmesh.host.service;
 
-import dev.vertxmesh.compat.Releases;
 import dev.vertxmesh.host.state.LaunchedProc;
 import dev.vertxmesh.host.state.ProcPlan;
 import dev.vertxmesh.protocol.Action;
@@ -42,9 +41,6 @@ final class KeptService {
   private Duration nextReview;
   private Optional<Duration> unsupervisedSince = Optional.empty();
 
-  /** When the controller was found to run an earlier release, which does not support reviews. */
-  private Optional<Duration> legacyControllerSince = Optional.empty();
-
   private boolean reviewing;
 
   KeptService(ReplicaKeeper.Ports host, String mesh) {
@@ -62,14 +58,9 @@ final class KeptService {
     return since.filter(begin -> now().minus(begin).compareTo(time) >= 0).isPresent();
   }
 
-  /**
-   * Whether this service needs no more supervision: no replica is left, or the remaining ones
-   * depend on the leases of an older controller.
-   */
+  /** Whether this service needs no more supervision: no replica is left. */
   boolean isOver() {
-    return standIns.failed().isEmpty()
-        && host.procs().of(mesh).stream()
-            .noneMatch(proc -> legacyControllerSince.isEmpty() || proc.plan().isStandIn());
+    return standIns.failed().isEmpty() && host.procs().of(mesh).isEmpty();
   }
 
   void round() {
@@ -98,8 +89,7 @@ final class KeptService {
 
   private void review(List<LaunchedProc> replicas) {
     ReplicaReview review =
-        new ReplicaReview(
-            mesh, replicas.stream().map(KeptService::describe).toList(), Optional.of(host.name()));
+        new ReplicaReview(mesh, replicas.stream().map(KeptService::describe).toList());
     reviewing = true;
     Future<Verdict> answer =
         host.client()
@@ -121,7 +111,6 @@ final class KeptService {
 
   private void onVerdict(List<LaunchedProc> replicas, Verdict verdict) {
     unsupervisedSince = Optional.empty();
-    legacyControllerSince = Optional.empty();
     boolean managed = replicas.stream().allMatch(proc -> verdict.assigned().contains(proc.id()));
     nextReview = managed ? now().plus(ROUTINE_INTERVAL) : now();
     replicas.stream()
@@ -133,10 +122,7 @@ final class KeptService {
   }
 
   private Future<Void> onNoVerdict(List<LaunchedProc> replicas, Throwable failure) {
-    if (Releases.isTooNew(failure)) {
-      onLegacyController(replicas);
-      return Future.succeededFuture();
-    }
+
     onUnsupervised();
     if (!ReplyFailures.hasNoConsumer(failure) || !hasLasted(unsupervisedSince, GRACE_PERIOD)) {
       return Future.succeededFuture();
@@ -146,29 +132,6 @@ final class KeptService {
         .onSuccess(
             stored -> drain(stored ? Stream.empty() : replicas.stream(), "its service was stopped"))
         .mapEmpty();
-  }
-
-  /**
-   * Handles a controller of an earlier release. It restarts failed ranks too, but cannot report
-   * when they are ready, so stand-ins are drained after their start limit.
-   */
-  private void onLegacyController(List<LaunchedProc> replicas) {
-    unsupervisedSince = Optional.empty();
-    legacyControllerSince = legacyControllerSince.or(() -> Optional.of(now()));
-    nextReview = now().plus(ROUTINE_INTERVAL);
-    standIns.failed().forEach(standIns::dismiss);
-    drain(
-        replicas.stream()
-            .filter(
-                proc ->
-                    proc.plan().isStandIn() && hasLasted(legacyControllerSince, startLimit(proc))),
-        "its controller has replaced it");
-  }
-
-  private Duration startLimit(LaunchedProc proc) {
-    return proc.plan()
-        .startTimeout()
-        .orElseGet(() -> host.settings().get(MeshSettings.PROC_SPAWN_MAX_IDLE));
   }
 
   private void drain(Stream<LaunchedProc> unwanted, String reason) {

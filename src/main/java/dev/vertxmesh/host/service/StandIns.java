@@ -48,7 +48,7 @@ final class StandIns {
   private final String service;
   private final Map<Integer, Rank> ranks = new TreeMap<>();
 
-  /** Start-first replicas that a controller of an earlier release has started. */
+  /** Start-first replicas whose records are too old to say so. */
   private final Set<LaunchedProc> kept = new HashSet<>();
 
   /** Replicas that are not to be restarted. */

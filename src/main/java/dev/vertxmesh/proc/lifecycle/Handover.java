@@ -1,6 +1,5 @@
 package dev.vertxmesh.proc.lifecycle;
 
-import dev.vertxmesh.compat.Releases;
 import dev.vertxmesh.model.MeshEvent;
 import dev.vertxmesh.model.Ranks;
 import dev.vertxmesh.proc.lifecycle.Lifecycle.Unprocessed;
@@ -141,7 +140,7 @@ public final class Handover<M extends InboxMessage> {
       entry.answeredAt = scheduler.now();
       unexpected = entry.ranks().minus(expected.result());
     } else {
-      unexpected = mayAnswerLater(entry, expected.cause()) ? Ranks.none() : entry.ranks();
+      unexpected = mayAnswerLater(entry) ? Ranks.none() : entry.ranks();
     }
     if (due.isEmpty()) {
       timer = scheduler.after(INTERVAL, this::checkDue);
@@ -165,13 +164,8 @@ public final class Handover<M extends InboxMessage> {
         .toList();
   }
 
-  /**
-   * Whether to keep waiting for the controller. A controller of an earlier release does not support
-   * the query.
-   */
-  private boolean mayAnswerLater(Kept entry, Throwable failure) {
-    return !Releases.isTooNew(failure)
-        && scheduler.now().minus(entry.answeredAt).compareTo(CONTROLLER_TIMEOUT) < 0;
+  private boolean mayAnswerLater(Kept entry) {
+    return scheduler.now().minus(entry.answeredAt).compareTo(CONTROLLER_TIMEOUT) < 0;
   }
 
   private Future<?> discard(Kept entry, Ranks unwanted, boolean mayResend) {

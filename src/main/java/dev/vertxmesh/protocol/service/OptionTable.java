@@ -16,8 +16,7 @@ import java.util.Map;
 
 /**
  * The options of a service. The flags of {@code mesh deploy}, the keys of mesh.yaml, the fields of
- * requests and stored definitions, descriptions, dry runs, the refusal for older hosts and both
- * schemas derive from these rows.
+ * requests and stored definitions, descriptions, dry runs and both schemas derive from these rows.
  */
 public final class OptionTable {
 
@@ -29,8 +28,7 @@ public final class OptionTable {
               ValueType.of(Syntax.TEXT, ServiceRuntime.class),
               "standalone runs the application's own main; clustered runs its verticle on the cluster's event bus.")
           .flags("--standalone", "--clustered")
-          .scope(Scope.FIELD)
-          .protocol(1);
+          .scope(Scope.FIELD);
 
   public static final ServiceOption<String> VERTICLE =
       row(
@@ -47,15 +45,13 @@ public final class OptionTable {
               "Standalone: the jar within a directory or archive, or the class.")
           .label("jar|class")
           .check(Checks::line)
-          .scope(Scope.FIELD)
-          .protocol(1);
+          .scope(Scope.FIELD);
 
   public static final ServiceOption<List<String>> ARGUMENTS =
       row("arguments", ValueType.WORDS, "Standalone: the program arguments.")
           .flags("--")
           .check(OptionChecks::words)
-          .scope(Scope.FIELD)
-          .protocol(1);
+          .scope(Scope.FIELD);
 
   public static final ServiceOption<Integer> REPLICAS =
       row("replicas", ValueType.NUMBER, "JVMs, spread over the hosts.")
@@ -88,8 +84,7 @@ public final class OptionTable {
               "Small files for the working directory, such as application.yaml or a key store.")
           .label("[name=]path")
           .check(ServiceFiles::check)
-          .shown(Shown.NAMES)
-          .protocol(2);
+          .shown(Shown.NAMES);
 
   public static final ServiceOption<Integer> JAVA =
       row(
@@ -97,8 +92,7 @@ public final class OptionTable {
               ValueType.NUMBER.resetBy(0),
               "The version of Java, such as 25. Without it, that of the host, or a newer one if the jar needs it.")
           .label("version")
-          .check((field, version) -> Checks.atLeast(JavaRequirement.OLDEST, field, version))
-          .protocol(2);
+          .check((field, version) -> Checks.atLeast(JavaRequirement.OLDEST, field, version));
 
   public static final ServiceOption<String> MEMORY =
       row("memory", ValueType.TEXT, "The maximum heap of each JVM, such as 512m.")
@@ -110,14 +104,12 @@ public final class OptionTable {
           .flags("--jvm-option")
           .label("option")
           .check(OptionChecks::jvmOptions)
-          .shown(Shown.NAMES)
-          .protocol(1);
+          .shown(Shown.NAMES);
 
   public static final ServiceOption<String> WORKDIR =
       row("workdir", ValueType.TEXT, "The working directory, an absolute path on each host.")
           .label("path")
-          .check(OptionChecks::absolutePath)
-          .protocol(1);
+          .check(OptionChecks::absolutePath);
 
   public static final ServiceOption<String> HEALTH =
       row(
@@ -133,8 +125,7 @@ public final class OptionTable {
               ValueType.TEXT,
               "The HTTP path or URL of the application's own metrics. Each replica becomes a Prometheus target.")
           .label("path|url")
-          .check(OptionChecks::probeUrl)
-          .protocol(2);
+          .check(OptionChecks::probeUrl);
 
   /** A definition has this option only if it is "minimal". */
   public static final ServiceOption<String> AGENT_MODE =
@@ -144,8 +135,7 @@ public final class OptionTable {
               "Standalone: full, or minimal if the Java agent disturbs the application. It then only manages the lifecycle and shares ports, and traffic is not measured.")
           .label("mode")
           .byDefault("full")
-          .check(OptionChecks::agentMode)
-          .protocol(3);
+          .check(OptionChecks::agentMode);
 
   public static final ServiceOption<List<String>> BEFORE_UPDATE =
       row(
@@ -153,8 +143,7 @@ public final class OptionTable {
               ValueType.WORDS,
               "Runs the new jar once with these arguments before each new version starts, as for a migration. If that fails, nothing is deployed.")
           .label("word")
-          .check(OptionChecks::words)
-          .protocol(1);
+          .check(OptionChecks::words);
 
   public static final ServiceOption<Duration> BEFORE_UPDATE_TIMEOUT =
       timeout("before-update-timeout", "How long before-update may take")
@@ -167,8 +156,7 @@ public final class OptionTable {
               "start-first, or stop-first if two versions cannot overlap.")
           .label("order")
           .byDefault(UpdateOrder.START_FIRST)
-          .scope(Scope.FIELD)
-          .protocol(1);
+          .scope(Scope.FIELD);
 
   public static final ServiceOption<Duration> START_TIMEOUT =
       timeout("start-timeout", "How long a replica may take to become ready");
@@ -177,10 +165,10 @@ public final class OptionTable {
       timeout("stop-timeout", "How long a replica may take to finish its requests");
 
   public static final ServiceOption<Duration> HANG_TIMEOUT =
-      timeout("hang-timeout", "How long a replica may freeze or block an event loop").protocol(2);
+      timeout("hang-timeout", "How long a replica may freeze or block an event loop");
 
   public static final ServiceOption<Duration> WARM_UP =
-      timeout("warm-up", "How long a new replica may be slower than the old version").protocol(2);
+      timeout("warm-up", "How long a new replica may be slower than the old version");
 
   public static final ServiceOption<Duration> MIN_HEALTHY =
       row(
@@ -198,8 +186,7 @@ public final class OptionTable {
               "Routes ('GET /items/:id' or /items/:id), event-bus addresses and ports that this update does not compare with the old version. An asterisk matches any text; the prefix errors:, 4xx: or latency: accepts only that kind of change.")
           .label("route")
           .check(OptionChecks::accepted)
-          .scope(Scope.DEPLOYMENT)
-          .protocol(1);
+          .scope(Scope.DEPLOYMENT);
 
   public static final ServiceOption<Duration> WATCH =
       row(
@@ -208,8 +195,7 @@ public final class OptionTable {
               "How long the new version is watched after this update; 0s for not at all.")
           .label("duration")
           .byDefault(Duration.ofMinutes(2))
-          .scope(Scope.DEPLOYMENT)
-          .protocol(1);
+          .scope(Scope.DEPLOYMENT);
 
   private OptionTable() {}
 
@@ -222,8 +208,7 @@ public final class OptionTable {
   private static ServiceOption<Duration> timeout(String key, String help) {
     return row(key, ValueType.TIMEOUT, help + ", from 1s to 30m.")
         .label("duration")
-        .check(OptionChecks::timeout)
-        .protocol(1);
+        .check(OptionChecks::timeout);
   }
 
   /** All options, in the order in which they are shown. */

@@ -87,6 +87,14 @@ public record ServiceDefinition(
         Optional.of(java).filter(one -> one > JavaRequirement.OLDEST));
   }
 
+  /**
+   * Returns what to store in place of {@code stored}, which has the same jar. An old definition
+   * does not name the jar's Java, and that difference alone is no update.
+   */
+  public ServiceDefinition replacing(Optional<ServiceDefinition> stored) {
+    return stored.filter(compiledFor(0)::equals).orElse(this);
+  }
+
   /** The Java that its hosts must have; absent if any will do. */
   public Optional<JavaRequirement> java() {
     return OptionTable.JAVA

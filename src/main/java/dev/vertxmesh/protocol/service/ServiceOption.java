@@ -119,7 +119,6 @@ public final class ServiceOption<T> {
   private BiFunction<String, T, T> check = (name, value) -> value;
   private Scope scope = Scope.VERSION;
   private Shown shown = Shown.VALUE;
-  private int protocol;
 
   ServiceOption(String key, ValueType<T> type, String help) {
     this.key = key;
@@ -225,16 +224,6 @@ public final class ServiceOption<T> {
 
   ServiceOption<T> shown(Shown part) {
     shown = part;
-    return this;
-  }
-
-  /** The minimum host protocol number that supports this option. */
-  public int protocol() {
-    return protocol;
-  }
-
-  ServiceOption<T> protocol(int lowest) {
-    protocol = lowest;
     return this;
   }
 
