@@ -1,5 +1,7 @@
 package dev.vertxmesh.http;
 
+import dev.vertxmesh.logging.StderrLogging;
+import java.util.stream.Stream;
 import io.vertx.core.Handler;
 import io.vertx.core.http.HttpHeaders;
 import io.vertx.ext.auth.User;
@@ -29,7 +31,7 @@ import org.slf4j.LoggerFactory;
  */
 final class Guard {
 
-  private static final Logger LOG = LoggerFactory.getLogger(Guard.class);
+  private static final Logger LOG = StderrLogging.logger(Guard.class);
   private static final StackWalker STACK =
       StackWalker.getInstance(StackWalker.Option.RETAIN_CLASS_REFERENCE);
 
@@ -39,10 +41,20 @@ final class Guard {
   /** The key of whether a request had a user before the guard. */
   private static final String HAD_USER = "dev.vertxmesh.had-user";
 
-  private final Handler<RoutingContext> handler;
-  private final AtomicBoolean hasWarned = new AtomicBoolean();
+  private static final String ADMITS_ALL =
+      "this guard would admit everybody who is logged in to the application, because it takes the"
+          + " user from the session. Add the login handler to the application's own route, and pass"
+          + " an AuthorizationHandler that requires a role as the guard";
 
+  private final Handler<RoutingContext> handler;
+  private final AtomicBoolean hasLogged = new AtomicBoolean();
+
+  /** Throws an IllegalArgumentException for a login handler that reads no credentials. */
   Guard(Handler<RoutingContext> handler) {
+    if (isAuthenticationOfVertx(handler.getClass())
+        && takesUserFromSession((AuthenticationHandler) handler)) {
+      throw new IllegalArgumentException(ADMITS_ALL);
+    }
     this.handler = handler;
   }
 
@@ -53,18 +65,10 @@ final class Guard {
 
   /** Adds the routes of the guard. Later routes get only the requests that it admits. */
   void mount(Router router) {
-    if (!isAuthenticationOfVertx(handler.getClass())) {
-      router.route().handler(this::judge).handler(this::review);
-    } else if (takesUserFromSession((AuthenticationHandler) handler)) {
-      router.route().handler(handler).handler(this::admitWithWarning);
-    } else {
+    if (isAuthenticationOfVertx(handler.getClass())) {
       router.route().handler(this::checkCredentials).handler(Guard::rememberLogin);
-    }
-    if (handler instanceof OAuth2AuthHandler login && redirectsToLogin(login)) {
-      LOG.warn(
-          "the guard of the page is an OAuth2AuthHandler, whose callback may then run before the"
-              + " SessionHandler, so that a login fails with 404. Add it to the application's own"
-              + " route, and pass an AuthorizationHandler as the guard");
+    } else {
+      router.route().handler(this::judge).handler(this::review);
     }
   }
 
@@ -117,14 +121,19 @@ final class Guard {
             : List.of();
     if (passedBy.isEmpty()) {
       rememberLogin(request);
-    } else if (passedBy.stream().anyMatch(OAuth2AuthHandler.class::isAssignableFrom)) {
-      admitWithWarning(request);
+    } else if (passedBy.stream().anyMatch(Guard::mayTakeUserFromSession)) {
+      refuseGuard(request);
     } else {
       judgeAlone(
           request,
           alone -> new GuardView(alone, request, Guard::isAuthenticationOfVertx).create(),
-          alone -> refuseUnlessFormLogin(request, alone));
+          alone -> refuseRequestOrGuard(request, alone));
     }
+  }
+
+  private static boolean mayTakeUserFromSession(Class<?> type) {
+    return Stream.of(OAuth2AuthHandler.class, WebAuthn4JHandler.class, OtpAuthHandler.class)
+        .anyMatch(login -> login.isAssignableFrom(type));
   }
 
   /** The authentication handlers on the stack, between {@link #judge} and {@link #review}. */
@@ -180,11 +189,11 @@ final class Guard {
   }
 
   /** A {@code RedirectAuthHandler} is known by its complaint that the context has no session. */
-  private void refuseUnlessFormLogin(RoutingContext request, RoutingContext alone) {
+  private void refuseRequestOrGuard(RoutingContext request, RoutingContext alone) {
     if (alone.statusCode() == 500
         && alone.failure() != null
         && String.valueOf(alone.failure().getMessage()).startsWith("No session - did you forget")) {
-      admitWithWarning(request);
+      refuseGuard(request);
     } else {
       refuse(request, alone);
     }
@@ -213,14 +222,11 @@ final class Guard {
     return "dev.vertxmesh.login:" + request.mountPoint();
   }
 
-  private void admitWithWarning(RoutingContext request) {
-    if (request.user() != null && !hasWarned.getAndSet(true)) {
-      LOG.warn(
-          "the page at {} admits everybody who is logged in to the application, because its guard"
-              + " takes the user from the session. Add that handler to the application's own route,"
-              + " and pass an AuthorizationHandler that requires a role as the guard",
-          request.mountPoint());
+  /** A login handler inside the application's own guard shows only once it has passed a user. */
+  private void refuseGuard(RoutingContext request) {
+    if (!hasLogged.getAndSet(true)) {
+      LOG.error("the page at {} refuses its requests: {}", request.mountPoint(), ADMITS_ALL);
     }
-    request.next();
+    request.fail(403, new IllegalStateException(ADMITS_ALL));
   }
 }

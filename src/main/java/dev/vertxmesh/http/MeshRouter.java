@@ -44,15 +44,16 @@ public final class MeshRouter {
    *
    * <p>Authenticate on the application's own route, and require a role in the guard. A guard that
    * reads credentials, such as a {@code BasicAuthHandler}, works too: it ignores a user whom
-   * another handler has authenticated. A {@code RedirectAuthHandler} as the guard admits everybody
-   * who is logged in. So does an {@code OAuth2AuthHandler}, whose callback also needs it on the
-   * application's route.
+   * another handler has authenticated.
    *
    * @param guard runs before every route, and admits a request by calling {@code next()}
+   * @throws IllegalArgumentException if the guard is a login that takes its user from the session,
+   *     such as a form or OAuth2, and would admit everybody who is logged in
    */
   public static Router create(Mesh mesh, Handler<RoutingContext> guard, MeshRouterOptions options) {
     Objects.requireNonNull(
         guard, "the page needs a guard, such as an AuthorizationHandler: it shows exceptions");
+    Guard checked = new Guard(guard);
     Context context = Contexts.detached(mesh.vertx());
     Vertx vertx = context.owner();
     Cluster cluster = new Cluster(vertx, mesh);
@@ -67,7 +68,7 @@ public final class MeshRouter {
     Router router = Router.router(vertx);
     // A body that arrives while an asynchronous guard decides would be lost.
     router.post().handler(BodyHandler.create(false).setBodyLimit(MAX_BODY_BYTES));
-    new Guard(guard).mount(router);
+    checked.mount(router);
     // Added third, because the position of the guard decides that of an OAuth2 callback.
     router.post("/api/*").order(-1).handler(WriteRoutes::ignoreContentType);
     // The routes keep state, and several servers may share one router.

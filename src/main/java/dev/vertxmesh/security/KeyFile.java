@@ -144,25 +144,14 @@ public final class KeyFile {
         cause);
   }
 
-  /**
-   * Accepts a secret as containers get it: on a read-only mount, or with the mode 0444 that Docker
-   * gives it. Only the mount shows that the file is in a container, so the mode alone is logged.
-   */
+  /** Accepts a secret as containers get it, on a read-only mount, whatever its mode. */
   private static void requireSecret(Path file) throws IOException {
     try {
       requirePrivate(file);
     } catch (IOException exposed) {
-      if (Files.getFileStore(file).isReadOnly()) {
-        return;
-      }
-      if (!Files.getPosixFilePermissions(file)
-          .equals(PosixFilePermissions.fromString("r--r--r--"))) {
+      if (!Files.getFileStore(file).isReadOnly()) {
         throw exposed;
       }
-      StderrLogging.logger(KeyFile.class)
-          .warn(
-              "Every user of this machine can read the keys. Outside a container: chmod o= {}",
-              file);
     }
   }
 

@@ -1,5 +1,6 @@
 package dev.vertxmesh.http;
 
+import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -239,32 +240,33 @@ class GuardTest {
     assertThat(get("/me").body()).isEqualTo("carl");
   }
 
-  @ParameterizedTest
-  @ValueSource(strings = {"plain", "any", "wrapped"})
-  void formLoginAdmitsTheSessionsUserWithOneWarning(String kind) {
-    mount(
-        "/mesh/",
-        switch (kind) {
-          case "plain" -> form;
-          case "any" -> ChainAuthHandler.any().add(basic).add(form);
-          default -> request -> form.handle(request.put("area", "operations"));
-        });
+  @Test
+  void formLoginIsRefusedAsAGuard() {
+    for (AuthenticationHandler login : List.of(form, ChainAuthHandler.any().add(basic).add(form))) {
+      assertThatIllegalArgumentException()
+          .isThrownBy(() -> mount("/mesh/", login))
+          .withMessageContainingAll("everybody who is logged in", "AuthorizationHandler");
+    }
+  }
+
+  @Test
+  void guardThatLeavesTheDecisionToAFormLoginAdmitsNobody() {
+    mount("/mesh/", request -> form.handle(request.put("area", "operations")));
+
     assertThat(get("/mesh/").headers().firstValue("Location")).contains("/form");
-    assertThat(warnings.list).isEmpty();
+    get("/login/carl");
 
-    get("/login/ada");
-
-    assertThat(get("/mesh/").body()).isEqualTo("ada");
-    assertThat(get("/mesh/").body()).isEqualTo("ada");
+    assertThat(get("/mesh/").statusCode()).isEqualTo(403);
+    assertThat(get("/mesh/").statusCode()).isEqualTo(403);
     assertThat(warnings.list)
         .singleElement()
         .extracting(ILoggingEvent::getFormattedMessage)
         .asString()
-        .contains("/mesh/", "admits everybody who is logged in");
+        .contains("/mesh/", "AuthorizationHandler");
   }
 
   @Test
-  void oauth2TakesTheSessionsUserOnlyIfItHasACallback() {
+  void oauth2NeverAdmitsTheSessionsUser() {
     String site = "http://127.0.0.1:" + port;
     OAuth2Auth provider =
         OAuth2Auth.create(
@@ -272,18 +274,17 @@ class GuardTest {
     AuthenticationHandler login =
         OAuth2AuthHandler.create(vertx, provider, site + "/callback")
             .setupCallback(shop.route("/callback"));
-    mount("/plain/", login);
+    assertThatIllegalArgumentException()
+        .isThrownBy(() -> mount("/plain/", login))
+        .withMessageContaining("AuthorizationHandler");
     mount("/wrapped/", request -> login.handle(request.put("area", "operations")));
     mount("/bearer/", OAuth2AuthHandler.create(vertx, provider));
-    assertThat(warnings.list).singleElement().asString().contains("a login fails with 404");
-    assertThat(get("/plain/").statusCode()).isEqualTo(302);
 
     get("/login/ada");
 
-    assertThat(get("/plain/").body()).isEqualTo("ada");
-    assertThat(get("/wrapped/").body()).isEqualTo("ada");
+    assertThat(get("/wrapped/").statusCode()).isEqualTo(403);
     assertThat(get("/bearer/").statusCode()).isEqualTo(401);
-    assertThat(warnings.list).hasSize(3);
+    assertThat(warnings.list).hasSize(1);
   }
 
   @ParameterizedTest

@@ -1,5 +1,6 @@
 package dev.vertxmesh.security;
 
+import java.util.List;
 import static java.nio.file.StandardCopyOption.REPLACE_EXISTING;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
@@ -45,14 +46,10 @@ class KeyFileTest {
     Path link = Files.createSymbolicLink(directory.resolve("link"), file);
     assertThat(KeyFile.read(link).context().getProtocol()).isEqualTo("TLSv1.3");
 
-    permit(file, "r--r--r--");
-    try (LogLines log = LogLines.of(KeyFile.class)) {
-      assertThat(KeyFile.read(file).file()).as("a secret of Docker").contains(file);
-      assertThat(log.lines()).singleElement().asString().contains("chmod o=");
+    for (String mode : List.of("r--r--r--", "rw-r--r--")) {
+      permit(file, mode);
+      assertThatThrownBy(() -> KeyFile.read(file)).hasMessageContainingAll("chmod o=", "mesh keys");
     }
-
-    permit(file, "rw-r--r--");
-    assertThatThrownBy(() -> KeyFile.read(file)).hasMessageContainingAll("chmod o=", "mesh keys");
     Files.createDirectory(directory.resolve("..data"));
     assertThat(KeyFile.read(file).file()).as("a Secret with the usual mode").contains(file);
   }
