@@ -57,6 +57,12 @@ public final class PlainVertx {
     config.setProperty("hazelcast.logging.type", "slf4j");
     config.setProperty("hazelcast.phone.home.enabled", "false");
     config.setProperty("hazelcast.wait.seconds.before.join", "0");
+    if (!Boolean.getBoolean("ledger.default-timeouts")) {
+      // The manual's settings for a fast failover.
+      config.setProperty("hazelcast.heartbeat.interval.seconds", "1");
+      config.setProperty(
+          "hazelcast.max.no.heartbeat.seconds", System.getProperty("ledger.silence", "15"));
+    }
     config.getNetworkConfig().getInterfaces().clear().setEnabled(true).addInterface(ADDRESS);
     JoinConfig join = config.getNetworkConfig().getJoin();
     join.getAutoDetectionConfig().setEnabled(false);

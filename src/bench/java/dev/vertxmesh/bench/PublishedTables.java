@@ -34,7 +34,7 @@ final class PublishedTables {
           new Row("Failed in three such handovers", "handover", HandoverJob.FAILED),
           new Row(
               "Failed plain requests in three more", "handover", HandoverJob.FAILED_PLAIN, false),
-          new Row("Power loss, default settings", "failover", FailoverJob.DEFAULTS),
+          new Row("Power loss, timeouts of 15 s", "failover", FailoverJob.DEFAULTS),
           new Row("Power loss, shortest timeouts", "failover", FailoverJob.TUNED));
 
   private static final List<Row> ADOPTION =

@@ -26,6 +26,7 @@ import io.vertx.sqlclient.SqlConnectOptions;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
+import java.util.Map;
 
 /**
  * A JVM of an {@link Application} on Vert.x. It builds its own {@code Vertx}, on the default
@@ -92,6 +93,9 @@ public final class VertxApplicationMain {
             .setClusterName(cluster)
             .setProperty("hazelcast.phone.home.enabled", "false")
             .setProperty("hazelcast.socket.bind.any", "false");
+    // Those of ClusteredVertx, unless a benchmark sets others.
+    Map.of("hazelcast.heartbeat.interval.seconds", "1", "hazelcast.max.no.heartbeat.seconds", "15")
+        .forEach((name, value) -> config.setProperty(name, System.getProperty(name, value)));
     config.getNetworkConfig().setPort(0).getInterfaces().setEnabled(true).addInterface(LOOPBACK);
     JoinConfig join = config.getNetworkConfig().getJoin();
     join.getAutoDetectionConfig().setEnabled(false);

@@ -208,7 +208,6 @@ public final class Participant {
             peers.nodes(),
             new ArrayList<>(),
             new ArrayList<>(),
-            new ArrayList<>(),
             !hasPassed(SPLIT_MEMORY, incompleteAt, now));
     for (String other : peers.nodes()) {
       Optional<String> identity = peers.identity(other);
@@ -216,8 +215,6 @@ public final class Participant {
         found.strangers().add(other);
       } else if (candidate.hasTerminated(identity.get())) {
         found.terminated().add(other);
-      } else if (peers.isSilentFor(timing.timeout(), other, now)) {
-        found.silent().add(other);
       }
     }
     return found;

@@ -1,7 +1,6 @@
 package dev.vertxmesh.http;
 
 import dev.vertxmesh.logging.StderrLogging;
-import java.util.stream.Stream;
 import io.vertx.core.Handler;
 import io.vertx.core.http.HttpHeaders;
 import io.vertx.ext.auth.User;
@@ -18,8 +17,8 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.UnaryOperator;
+import java.util.stream.Stream;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Runs the guard of an application's page. The authentication handlers of Vert.x pass any request

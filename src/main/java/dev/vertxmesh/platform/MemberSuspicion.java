@@ -5,16 +5,12 @@ import com.hazelcast.instance.EndpointQualifier;
 import com.hazelcast.instance.impl.Node;
 import com.hazelcast.internal.cluster.impl.ClusterServiceImpl;
 import com.hazelcast.internal.nio.Connection;
-import com.hazelcast.spi.impl.eventservice.impl.EventServiceImpl;
-import com.hazelcast.spi.impl.eventservice.impl.EventServiceSegment;
 import com.hazelcast.spi.properties.ClusterProperty;
 import com.hazelcast.spi.properties.HazelcastProperty;
-import com.hazelcast.topic.impl.TopicService;
 import io.vertx.core.Vertx;
 import java.lang.reflect.Constructor;
 import java.time.Duration;
 import java.util.HashSet;
-import java.util.Optional;
 import java.util.Set;
 
 /**
@@ -45,12 +41,10 @@ public final class MemberSuspicion {
     this.search = (Runnable) PrivateMembers.create(SEARCH, node);
   }
 
-  /** Hazelcast's heartbeat timeout; empty if it is left at its default. */
-  public Optional<Duration> configuredTimeout() {
-    HazelcastProperty timeout = ClusterProperty.MAX_NO_HEARTBEAT_SECONDS;
-    return isSet(timeout)
-        ? Optional.of(Duration.ofMillis(node.getProperties().getMillis(timeout)))
-        : Optional.empty();
+  /** The silence after which Hazelcast removes a member. */
+  public Duration heartbeatTimeout() {
+    return Duration.ofMillis(
+        node.getProperties().getMillis(ClusterProperty.MAX_NO_HEARTBEAT_SECONDS));
   }
 
   private boolean isSet(HazelcastProperty property) {
@@ -58,35 +52,16 @@ public final class MemberSuspicion {
   }
 
   /**
-   * Suspects the member with this node id, if Hazelcast has had no heartbeat from it for {@code
-   * silence}. The master removes a member that it suspects, and is replaced once all others suspect
-   * it.
-   *
-   * @return whether it was suspected
+   * Suspects the member with this node id, whose process has terminated. The master removes a
+   * member that it suspects, and is replaced once all others suspect it.
    */
-  public boolean suspect(String nodeId, Duration silence) {
+  public void suspect(String nodeId) {
     ClusterServiceImpl cluster = node.getClusterService();
     for (Member member : cluster.getMembers()) {
-      long last = cluster.getClusterHeartbeatManager().getLastHeartbeatTime(member);
-      if (nodeId.equals(member.getAttribute(nodeAttribute))
-          && cluster.getClusterTime() - last >= silence.toMillis()) {
-        execute(
-            EXECUTOR,
-            () -> cluster.suspectMember(member, "no heartbeat within mesh.quorum.timeout", true));
-        return true;
+      if (nodeId.equals(member.getAttribute(nodeAttribute))) {
+        execute(EXECUTOR, () -> cluster.suspectMember(member, "its process has terminated", true));
       }
     }
-    return false;
-  }
-
-  /** Whether any member listens on a {@link MemberChannel} at an address with this prefix. */
-  public boolean hasListener(String prefix) {
-    EventServiceSegment<?> topics =
-        ((EventServiceImpl) node.getNodeEngine().getEventService())
-            .getSegment(TopicService.SERVICE_NAME, false);
-    return topics != null
-        && topics.getRegistrations().entrySet().stream()
-            .anyMatch(topic -> topic.getKey().startsWith(prefix) && !topic.getValue().isEmpty());
   }
 
   /**

@@ -1,6 +1,5 @@
 package dev.vertxmesh.security;
 
-import dev.vertxmesh.logging.StderrLogging;
 import dev.vertxmesh.process.ProcessLauncher;
 import dev.vertxmesh.settings.MeshSettings;
 import dev.vertxmesh.settings.Settings;

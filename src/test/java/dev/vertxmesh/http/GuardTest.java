@@ -1,8 +1,8 @@
 package dev.vertxmesh.http;
 
-import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
 
 import ch.qos.logback.classic.Level;
 import ch.qos.logback.classic.Logger;

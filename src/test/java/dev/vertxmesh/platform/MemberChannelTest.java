@@ -6,7 +6,6 @@ import static org.awaitility.Awaitility.await;
 import com.hazelcast.map.IMap;
 import com.hazelcast.map.listener.EntryAddedListener;
 import dev.vertxmesh.node.TestCluster;
-import dev.vertxmesh.registry.Membership;
 import dev.vertxmesh.registry.Registry;
 import java.time.Duration;
 import java.util.Set;
@@ -25,9 +24,6 @@ class MemberChannelTest {
     try (TestCluster cluster = TestCluster.of(2)) {
       Set<String> texts = ConcurrentHashMap.newKeySet();
       new MemberChannel(cluster.node(0)).listen("beats@shop", texts::add).join();
-      MemberSuspicion other = new MemberSuspicion(cluster.node(1), Membership.NODE_ATTRIBUTE);
-      assertThat(other.hasListener("beats")).isTrue();
-      assertThat(other.hasListener("others")).isFalse();
 
       Set<Integer> entries = ConcurrentHashMap.newKeySet();
       CompletableFuture<Void> released = new CompletableFuture<>();

@@ -1,7 +1,6 @@
 package dev.vertxmesh.application.vote;
 
 import dev.vertxmesh.platform.MemberSuspicion;
-import dev.vertxmesh.protocol.Addresses;
 import dev.vertxmesh.quorum.FailureDetector;
 import dev.vertxmesh.quorum.QuorumState;
 import dev.vertxmesh.quorum.Voter;
@@ -14,9 +13,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Applies the quorum timeout to a Hazelcast member that the application has configured. A failover
- * needs the registry, which stalls until Hazelcast has removed the lost member: by default after a
- * minute, and a merge then takes up to five. Explicit settings are respected.
+ * Helps Hazelcast to follow a failover, which needs the registry. A JVM that has terminated is
+ * removed at once, and a cluster that has split merges sooner. A silent member is left to
+ * Hazelcast's own timeout, because an earlier removal would split the application's maps and locks.
  */
 final class MemberTimeouts {
 
@@ -34,43 +33,26 @@ final class MemberTimeouts {
 
   private final MemberSuspicion hazelcast;
   private final Duration timeout;
-  private final boolean suspects;
   private Duration now = FailureDetector.NEVER;
   private Duration awakeSince = FailureDetector.NEVER;
   private Duration searchedAt = FailureDetector.NEVER;
   private Duration sweptAt = FailureDetector.NEVER;
-  private Duration strangerLostAt = FailureDetector.NEVER;
   private List<String> members = List.of();
 
   /** When the former members were lost, by node. */
   private final Map<String, Duration> lostAt = new HashMap<>();
 
-  private final Map<String, Duration> silentSince = new HashMap<>();
-  private boolean warned;
-
   MemberTimeouts(MemberSuspicion hazelcast, Duration timeout) {
     this.hazelcast = hazelcast;
     this.timeout = timeout;
-    this.suspects = hazelcast.configuredTimeout().isEmpty();
-    if (suspects) {
+    if (hazelcast.heartbeatTimeout().compareTo(Voter.fencedAfter(timeout)) > 0) {
       LOG.info(
-          "for a fast failover, Hazelcast drops a JVM of this application after {} s of silence instead of 60 s. Its locks are then released, and its writes to maps may be lost. To turn that off, set hazelcast.max.no.heartbeat.seconds=60",
-          timeout.toSeconds());
+          "a failover after a power loss waits {} s for Hazelcast. For a faster one, set"
+              + " hazelcast.max.no.heartbeat.seconds={} on every member. A partition of that length"
+              + " then also splits the application's own maps and locks",
+          hazelcast.heartbeatTimeout().toSeconds(),
+          timeout.plusMillis(999).toSeconds());
     }
-    hazelcast
-        .configuredTimeout()
-        .filter(configured -> configured.compareTo(Voter.fencedAfter(timeout)) > 0)
-        .ifPresent(
-            configured ->
-                LOG.info(
-                    "a failover after a power loss waits {} s for Hazelcast. {}",
-                    configured.toSeconds(),
-                    remedy()));
-  }
-
-  private String remedy() {
-    return "Set hazelcast.max.no.heartbeat.seconds=%s on every member"
-        .formatted(timeout.plusMillis(999).toSeconds());
   }
 
   void onTick(QuorumState state) {
@@ -81,9 +63,6 @@ final class MemberTimeouts {
         new Neighbours(
             others,
             others.stream().filter(peers::abstains).toList(),
-            others.stream()
-                .filter(node -> !peers.abstains(node) && !peers.isReachable(node))
-                .toList(),
             List.of(),
             !state.lease().holds() || peers.missesVoter(SEARCH_PERIOD)));
   }
@@ -94,19 +73,14 @@ final class MemberTimeouts {
     }
     now = time;
     // A JVM that has terminated has no locks or writes to lose, whatever the configuration.
-    neighbours.terminated().forEach(node -> hazelcast.suspect(node, Duration.ZERO));
-    silentSince.keySet().retainAll(neighbours.silent());
-    if (suspects && hasPassed(awakeSince.plus(timeout))) {
-      neighbours.silent().forEach(this::suspect);
-      neighbours.strangers().forEach(this::suspectStranger);
-    }
+    neighbours.terminated().forEach(hazelcast::suspect);
     reconnectReturned(neighbours.all());
     if (hasPassed(sweptAt.plus(ANSWER_TIME))) {
       sweptAt = now;
       hazelcast.closeUnansweredConnections();
     }
     if (hasPassed(FailureDetector.latest(searchedAt, awakeSince).plus(SEARCH_INTERVAL))
-        && (neighbours.mayBeSplit() || !hasPassed(strangerLostAt.plus(SEARCH_PERIOD)))) {
+        && neighbours.mayBeSplit()) {
       searchedAt = now;
       hazelcast.searchForOtherClusters();
     }
@@ -114,14 +88,6 @@ final class MemberTimeouts {
 
   private boolean hasPassed(Duration time) {
     return now.compareTo(time) >= 0;
-  }
-
-  /** Suspects the voters of other applications too, because all members must agree on a removal. */
-  private void suspectStranger(String node) {
-    if (hazelcast.hasListener(Addresses.applicationQuorum(node))
-        && hazelcast.suspect(node, timeout)) {
-      strangerLostAt = now;
-    }
   }
 
   private void reconnectReturned(List<String> present) {
@@ -136,16 +102,5 @@ final class MemberTimeouts {
       }
     }
     lostAt.values().removeIf(time -> hasPassed(time.plus(TCP_RETRY_PERIOD)));
-  }
-
-  private void suspect(String node) {
-    hazelcast.suspect(node, timeout);
-    if (!warned && hasPassed(silentSince.computeIfAbsent(node, first -> now).plus(timeout))) {
-      warned = true;
-      LOG.warn(
-          "node {} is unreachable, but Hazelcast has not removed it, which delays failovers. {}",
-          node,
-          remedy());
-    }
   }
 }

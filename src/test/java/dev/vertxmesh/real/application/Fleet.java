@@ -139,7 +139,7 @@ final class Fleet implements AutoCloseable {
 
   Fleet withQuorumTimeout(Duration timeout) {
     properties.add("-Dmesh.quorum.timeout=" + timeout.toMillis() + "ms");
-    return this;
+    return set("silence", timeout.toSeconds());
   }
 
   /** Shifts the wall clock of the JVMs that start from now on. Skips the test without faketime. */

@@ -157,6 +157,7 @@ class FrontEndIT {
   @ValueSource(booleans = {false, true})
   void frontEndsThatAreScaledFrozenOrKilledMoveNothing(boolean arbiter) throws IOException {
     createFleet("front-end-faults", arbiter);
+    fleet.set("default-timeouts", true);
     // The first JVM is the master of Hazelcast.
     Node faulty = startFrontEnd("faulty");
     Node first = startBackEnd("first", Release.current());

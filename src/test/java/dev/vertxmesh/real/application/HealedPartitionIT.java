@@ -35,7 +35,6 @@ class HealedPartitionIT {
       fleet.awaitEntry(healed, isolated, "billing", Kind.ANSWERED);
 
       assertThat(Duration.ofNanos(System.nanoTime() - readyAt)).isLessThan(Duration.ofSeconds(6));
-      assertThat(isolated.output()).containsOnlyOnce("hazelcast.max.no.heartbeat.seconds=60");
       fleet.audit.assertNeverTwo();
     }
   }
