@@ -62,8 +62,6 @@
     <picocli.version>4.7.7</picocli.version>
     <slf4j.version>2.0.20</slf4j.version>
     <bench.classes>${project.build.directory}/bench-classes</bench.classes>
-    <relocation.pom>${relocated.releases}/dev/vertxmesh/vertx-mesh/0.1.0-SNAPSHOT/vertx-mesh-0.1.0-SNAPSHOT.pom</relocation.pom>
-    <relocated.releases>${project.build.directory}/relocated-releases</relocated.releases>
     <!-- The phase of the sources and Javadoc jars: "mvn package" and the launcher do not wait for them. -->
     <attachments.phase>pre-integration-test</attachments.phase>
     <!-- The profiles below change these. .github/CONTRIBUTING.md explains the tags. -->
@@ -747,31 +745,6 @@
       <plugin>
         <artifactId>maven-install-plugin</artifactId>
         <version>3.1.4</version>
-        <executions>
-          <execution>
-            <id>relocation</id>
-            <phase>install</phase>
-            <goals>
-              <goal>install-file</goal>
-            </goals>
-            <configuration>
-              <file>${relocation.pom}</file>
-              <pomFile>${relocation.pom}</pomFile>
-            </configuration>
-          </execution>
-          <execution>
-            <id>relocation-for-tests</id>
-            <phase>pre-integration-test</phase>
-            <goals>
-              <goal>install-file</goal>
-            </goals>
-            <configuration>
-              <file>${relocation.pom}</file>
-              <pomFile>${relocation.pom}</pomFile>
-              <localRepositoryPath>${project.build.directory}/it-repository</localRepositoryPath>
-            </configuration>
-          </execution>
-        </executions>
       </plugin>
       <plugin>
         <artifactId>maven-surefire-plugin</artifactId>
@@ -910,69 +883,6 @@
             <configuration>
               <target>
                 <chmod file="${project.build.directory}/vertx-mesh.jar" perm="644"/>
-              </target>
-            </configuration>
-          </execution>
-          <execution>
-            <id>relocation</id>
-            <phase>package</phase>
-            <goals>
-              <goal>run</goal>
-            </goals>
-            <configuration>
-              <target>
-                <macrodef name="relocate">
-                  <attribute name="from"/>
-                  <sequential>
-                    <copy todir="${relocated.releases}/dev/vertxmesh/vertx-mesh/@{from}" overwrite="true">
-                      <fileset dir="${project.basedir}/src/dist" includes="relocation.*"/>
-                      <globmapper from="relocation.*" to="vertx-mesh-@{from}.*"/>
-                      <filterset>
-                        <filter token="earlier" value="@{from}"/>
-                        <filter token="version" value="${project.version}"/>
-                      </filterset>
-                    </copy>
-                  </sequential>
-                </macrodef>
-                <relocate from="0.1.0-SNAPSHOT"/>
-                <relocate from="0.5.0"/>
-                <relocate from="0.6.0"/>
-                <relocate from="0.7.0"/>
-                <relocate from="0.8.0"/>
-                <relocate from="0.9.0"/>
-              </target>
-            </configuration>
-          </execution>
-          <!-- The install plugin would overwrite a release that is installed already. -->
-          <execution>
-            <id>relocated-releases</id>
-            <phase>install</phase>
-            <goals>
-              <goal>run</goal>
-            </goals>
-            <configuration>
-              <target>
-                <copy todir="${settings.localRepository}">
-                  <fileset dir="${relocated.releases}">
-                    <present present="srconly" targetdir="${settings.localRepository}"/>
-                  </fileset>
-                </copy>
-              </target>
-            </configuration>
-          </execution>
-          <execution>
-            <id>relocated-releases-for-tests</id>
-            <phase>pre-integration-test</phase>
-            <goals>
-              <goal>run</goal>
-            </goals>
-            <configuration>
-              <target>
-                <copy todir="${project.build.directory}/it-repository">
-                  <fileset dir="${relocated.releases}">
-                    <present present="srconly" targetdir="${project.build.directory}/it-repository"/>
-                  </fileset>
-                </copy>
               </target>
             </configuration>
           </execution>

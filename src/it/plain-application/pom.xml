@@ -10,7 +10,6 @@
   <version>1</version>
 
   <properties>
-    <declared.version>@project.version@</declared.version>
     <maven.compiler.release>17</maven.compiler.release>
     <project.build.sourceEncoding>UTF-8</project.build.sourceEncoding>
   </properties>
@@ -20,7 +19,7 @@
       <dependency>
         <groupId>@project.groupId@</groupId>
         <artifactId>@project.artifactId@</artifactId>
-        <version>${declared.version}</version>
+        <version>@project.version@</version>
         <type>pom</type>
         <scope>import</scope>
       </dependency>
@@ -39,7 +38,7 @@
     <dependency>
       <groupId>@project.groupId@</groupId>
       <artifactId>@project.artifactId@</artifactId>
-      <version>${declared.version}</version>
+      <version>@project.version@</version>
     </dependency>
   </dependencies>
 

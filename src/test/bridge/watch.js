@@ -7,7 +7,7 @@ const bus = new EventBus(url);
 
 function print(notice) {
   for (const { ranks, event } of notice.failures) {
-    console.log(`${mesh}[${ranks}] ${event["exact-kind"] ?? event.kind}: ${event.cause.message}`);
+    console.log(`${mesh}[${ranks}] ${event.kind}: ${event.cause.message}`);
   }
 }
 

@@ -6,7 +6,6 @@ import dev.vertxmesh.model.MeshKind;
 import dev.vertxmesh.model.Region;
 import dev.vertxmesh.model.Restart;
 import dev.vertxmesh.protocol.ControllerMessages.SpawnMesh;
-import dev.vertxmesh.protocol.ProcMessages.SpawnActors;
 import dev.vertxmesh.settings.EscapeAction;
 import io.vertx.core.Deployable;
 import io.vertx.core.DeploymentOptions;
@@ -102,16 +101,6 @@ public final class ActorSpec extends MeshSpec<ActorSpec> {
   public ActorSpec threading(Threading model) {
     threading = model.toProtocol();
     return this;
-  }
-
-  /**
-   * As {@link #threading(Threading)}.
-   *
-   * @deprecated use {@link dev.vertxmesh.Threading}
-   */
-  @Deprecated(since = "0.2")
-  public ActorSpec threading(SpawnActors.Threading model) {
-    return threading(Threading.valueOf(model.name()));
   }
 
   /**

@@ -38,17 +38,6 @@ public record Answer(
     Optional<FailureKind> kind,
     boolean mayHaveBeenProcessed) {
 
-  /** Creates a reply if {@code problem} is empty, and otherwise a failure of unknown kind. */
-  public Answer(Object body, String problem, int code, Optional<MeshEvent> cause) {
-    this(
-        body,
-        problem,
-        code,
-        cause,
-        problem.isEmpty() ? Optional.empty() : Optional.of(FailureKind.OTHER),
-        true);
-  }
-
   static Answer of(Outcome outcome, Payloads payloads) {
     try {
       Object body =

@@ -31,13 +31,7 @@ public record CastResult(Ranks accepted, List<Missed> missed) {
       String problem,
       Optional<MeshEvent> cause,
       FailureKind kind,
-      boolean mayHaveBeenProcessed) {
-
-    /** Creates a failure of unknown kind. */
-    public Missed(Ranks ranks, String problem, Optional<MeshEvent> cause) {
-      this(ranks, problem, cause, FailureKind.OTHER, true);
-    }
-  }
+      boolean mayHaveBeenProcessed) {}
 
   public CastResult {
     missed = List.copyOf(missed);

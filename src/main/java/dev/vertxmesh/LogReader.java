@@ -4,7 +4,6 @@ import dev.vertxmesh.MeshClient.Request;
 import dev.vertxmesh.platform.Contexts;
 import dev.vertxmesh.protocol.Action;
 import dev.vertxmesh.protocol.ErrorCode;
-import dev.vertxmesh.protocol.HostMessages;
 import dev.vertxmesh.protocol.HostMessages.LogPart;
 import dev.vertxmesh.protocol.HostMessages.ReadLog;
 import dev.vertxmesh.protocol.ReplyFailures;
@@ -85,30 +84,10 @@ public final class LogReader {
   }
 
   /**
-   * As {@link #tail(LogStream, int)}.
-   *
-   * @deprecated use {@link dev.vertxmesh.LogStream}
-   */
-  @Deprecated(since = "0.2")
-  public Future<List<String>> tail(HostMessages.LogStream stream, int lines) {
-    return tail(LogStream.valueOf(stream.name()), lines);
-  }
-
-  /**
    * The last lines of the older copy, as {@link #tail(LogStream, int)}; none if there is no copy.
    */
   public Future<List<String>> previous(LogStream stream, int lines) {
     return last(stream, true, lines);
-  }
-
-  /**
-   * As {@link #previous(LogStream, int)}.
-   *
-   * @deprecated use {@link dev.vertxmesh.LogStream}
-   */
-  @Deprecated(since = "0.2")
-  public Future<List<String>> previous(HostMessages.LogStream stream, int lines) {
-    return previous(LogStream.valueOf(stream.name()), lines);
   }
 
   /**
@@ -125,16 +104,6 @@ public final class LogReader {
             client.vertx(), from -> client.call(() -> read(request(stream, false, from))), handler);
     following.read(existing -> LineSplitter.last(lines, existing));
     return following;
-  }
-
-  /**
-   * As {@link #follow(LogStream, int, Handler)}.
-   *
-   * @deprecated use {@link dev.vertxmesh.LogStream}
-   */
-  @Deprecated(since = "0.2")
-  public LogFollowing follow(HostMessages.LogStream stream, int lines, Handler<String> handler) {
-    return follow(LogStream.valueOf(stream.name()), lines, handler);
   }
 
   private ReadLog request(LogStream stream, boolean previous, long from) {

@@ -1,6 +1,5 @@
 package dev.vertxmesh;
 
-import dev.vertxmesh.compat.CompatibleClient;
 import dev.vertxmesh.controller.MeshSpawnService;
 import dev.vertxmesh.controller.SpawnedMesh;
 import dev.vertxmesh.logging.LineLimiter;
@@ -116,7 +115,7 @@ final class MeshClient {
     this.vertx = vertx;
     this.settings = settings;
     this.registry = Registry.of(vertx);
-    this.eventBus = new CompatibleClient(vertx);
+    this.eventBus = new EventBusClient(vertx);
     this.spawner = spawner;
     this.names = new NamedMesh.Names(this);
     if (registry.isShared()) {

@@ -26,13 +26,13 @@
  *
  * <h2>Public API</h2>
  *
- * <p>The API consists of this package and every type in its signatures: the values in {@link
- * dev.vertxmesh.model}, the registry records and {@link dev.vertxmesh.settings.Settings}. It also
- * includes {@link dev.vertxmesh.arbiter}, {@link dev.vertxmesh.http.MeshRouter}, {@link
+ * <p>The API is what the manual shows, with the types in its signatures: this package, the values
+ * in {@link dev.vertxmesh.model}, the registry records and {@link dev.vertxmesh.settings.Settings}.
+ * It also includes {@link dev.vertxmesh.arbiter}, {@link dev.vertxmesh.http.MeshRouter}, {@link
  * dev.vertxmesh.node.ClientNode}, {@link dev.vertxmesh.node.ClusteredVertx}, {@link
  * dev.vertxmesh.node.HostVerticle}, {@link dev.vertxmesh.proc.ProcAgent}, {@link
- * dev.vertxmesh.metrics.MeshMetrics} and {@link dev.vertxmesh.testing.TestMesh}. A program that was
- * compiled against a release runs with every later one of the same major version. Enums may gain
- * constants: give a {@code switch} a default. Internal packages may change with any version.
+ * dev.vertxmesh.metrics.MeshMetrics} and {@link dev.vertxmesh.testing.TestMesh}. The library
+ * constructs the records that it returns, and they may gain components. Enums may gain constants:
+ * give a {@code switch} a default. Internal packages may change with any version.
  */
 package dev.vertxmesh;

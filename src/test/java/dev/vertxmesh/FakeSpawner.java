@@ -250,6 +250,10 @@ final class FakeSpawner implements MeshClient.Spawner, AutoCloseable {
         2,
         request.type(),
         "running",
-        Instant.now());
+        Instant.now(),
+        Optional.empty(),
+        Optional.empty(),
+        Optional.empty(),
+        Optional.empty());
   }
 }

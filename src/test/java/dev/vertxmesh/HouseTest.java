@@ -100,6 +100,9 @@ class HouseTest {
   private static final List<String> SHORTEN_OWN_TEXT =
       List.of("model/Vocabulary", "verdict/Verdict");
 
+  /** A refusal on the event bus has only a code and a text, by which this class knows one kind. */
+  private static final List<String> READ_REFUSALS = List.of("protocol/ReplyFailures");
+
   @ArchTest
   static final ArchRule AGENTS_DO_NOT_KNOW_EACH_OTHER =
       slices()
@@ -498,17 +501,18 @@ class HouseTest {
   }
 
   @Test
-  @DisplayName("only compat makes decisions based on the text of our messages")
+  @DisplayName("no decision is based on the text of our messages")
   void nothingIsDecidedByOurOwnWording() throws IOException {
     Path root = SOURCES.resolve(ROOT.replace('.', '/'));
     assertThat(
             sources().entrySet().stream()
                 .filter(source -> searchesForWords(source.getValue()))
-                .map(source -> root.relativize(source.getKey()).toString().replace(".java", ""))
-                .filter(name -> !name.startsWith("compat/")))
+                .map(source -> root.relativize(source.getKey()).toString().replace(".java", "")))
         .as("give the message a typed field, or list the class if it reads foreign text")
         .containsExactlyInAnyOrderElementsOf(
-            Stream.concat(READ_FOREIGN_TEXT.stream(), SHORTEN_OWN_TEXT.stream()).toList());
+            Stream.of(READ_FOREIGN_TEXT, SHORTEN_OWN_TEXT, READ_REFUSALS)
+                .flatMap(List::stream)
+                .toList());
   }
 
   /** Whether it matches text against a literal or a constant with two words in a row. */

@@ -13,7 +13,6 @@ import dev.vertxmesh.protocol.ErrorCode;
 import dev.vertxmesh.protocol.HostMessages;
 import dev.vertxmesh.protocol.HostMessages.LogPart;
 import dev.vertxmesh.protocol.HostMessages.ReadLog;
-import dev.vertxmesh.protocol.ProcMessages.SpawnActors;
 import dev.vertxmesh.registry.ProcRecord;
 import dev.vertxmesh.registry.Registry;
 import io.vertx.core.Future;
@@ -94,20 +93,6 @@ class LogReaderTest extends MeshFixture {
             new ReadLog("p0", HostMessages.LogStream.OUT, true, -1L, ReadLog.MOST_BYTES));
     assertThatThrownBy(() -> await(log.tail(LogStream.OUT, 0)))
         .isInstanceOf(IllegalArgumentException.class);
-  }
-
-  @Test
-  @SuppressWarnings("deprecation")
-  @DisplayName("Programs that use the constants at their release 0.1 location still work")
-  void oldConstants() {
-    parts.add(new LogPart("one\n", 4, 4, false));
-    LogReader log = mesh.logs("p0");
-    assertThat(await(log.tail(HostMessages.LogStream.ERR, 1))).containsExactly("one");
-    assertThat(await(log.previous(HostMessages.LogStream.ERR, 1))).containsExactly("one");
-    await(log.follow(HostMessages.LogStream.ERR, 1, line -> {}).ended());
-    assertThat(asked).hasSize(3).allMatch(one -> one.stream() == HostMessages.LogStream.ERR);
-    ActorSpec worker = ActorSpec.of("scores", "T").threading(SpawnActors.Threading.WORKER);
-    assertThat(worker.threading).isEqualTo(SpawnActors.Threading.WORKER);
   }
 
   @Test

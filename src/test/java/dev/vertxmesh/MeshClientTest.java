@@ -4,6 +4,7 @@ import static dev.vertxmesh.node.TestCluster.await;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import dev.vertxmesh.artifact.Build;
 import dev.vertxmesh.model.Extent;
 import dev.vertxmesh.model.MeshKind;
 import dev.vertxmesh.model.ValueMesh;
@@ -138,12 +139,24 @@ class MeshClientTest {
         "X",
         "running",
         Instant.now(),
-        takeovers);
+        takeovers,
+        Optional.empty(),
+        Optional.empty(),
+        Optional.empty());
   }
 
   private static HostRecord host(Vertx node) {
     return new HostRecord(
-        "beta", nodeOf(node), "mesh.host.beta", 1, Instant.now(), "a machine", 64);
+        "beta",
+        nodeOf(node),
+        "mesh.host.beta",
+        1,
+        Instant.now(),
+        "a machine",
+        64,
+        Build.version(),
+        HostRecord.PROTOCOL,
+        List.of());
   }
 
   private static ProcRecord proc() {

@@ -3,12 +3,14 @@ package dev.vertxmesh;
 import static dev.vertxmesh.node.TestCluster.await;
 
 import dev.vertxmesh.application.FailoverOptions;
+import dev.vertxmesh.artifact.Build;
 import dev.vertxmesh.node.TestCluster;
 import dev.vertxmesh.registry.HostRecord;
 import dev.vertxmesh.registry.MeshRecord;
 import dev.vertxmesh.registry.Registry;
 import io.vertx.core.Vertx;
 import java.time.Instant;
+import java.util.List;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
@@ -43,7 +45,10 @@ abstract class MeshFixture {
                     1,
                     Instant.now(),
                     "a machine",
-                    64)));
+                    64,
+                    Build.version(),
+                    HostRecord.PROTOCOL,
+                    List.of())));
   }
 
   @AfterAll

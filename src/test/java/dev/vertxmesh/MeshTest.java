@@ -4,7 +4,6 @@ import static dev.vertxmesh.node.TestCluster.await;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import com.fasterxml.jackson.annotation.JsonProperty;
 import dev.vertxmesh.application.FailoverOptions;
 import dev.vertxmesh.model.Extent;
 import dev.vertxmesh.model.MeshEvent;
@@ -98,23 +97,6 @@ class MeshTest extends MeshFixture {
     assertFails(
         mesh.drain("gamma", "repairs", Duration.ofSeconds(1)),
         "host 'gamma' was not drained: nothing is registered at its address");
-    await(host.close());
-  }
-
-  /** The body of stop-host, as earlier releases read it. */
-  record ReleasedStopAll(String reason, @JsonProperty("deadline-ms") Duration deadline) {}
-
-  @Test
-  @DisplayName("a drain request to a host of an earlier release omits the service timeouts")
-  void drainOlderHost() {
-    ActionConsumer host =
-        ActionConsumer.at(vertx, Addresses.host("p0"))
-            .on(
-                Action.STOP_HOST,
-                ReleasedStopAll.class,
-                stop -> Future.succeededFuture(new HostStopped(1, 1, 0)));
-    await(host.open());
-    assertThat(await(mesh.drain("p0", "repairs"))).isEqualTo(new HostStopped(1, 1, 0));
     await(host.close());
   }
 
@@ -377,6 +359,10 @@ class MeshTest extends MeshFixture {
         2,
         "Type",
         "running",
-        Instant.EPOCH);
+        Instant.EPOCH,
+        Optional.empty(),
+        Optional.empty(),
+        Optional.empty(),
+        Optional.empty());
   }
 }

@@ -50,7 +50,7 @@ final class RankStatesSamples {
       Ranks ranks = Ranks.range(RANKS / procs * proc, RANKS / procs * (proc + 1));
       slots.add(new Assignment(ranks, Slot.of(1, instance, Slot.Outcome.NONE)));
     }
-    return Assignments.adopted(SHAPE, slots, Ranks.none(), 1);
+    return new Assignments.Listed(SHAPE, SHAPE.extent(), slots, List.of(), List.of(), 1).indexed();
   }
 
   /** Every second rank has another state than its neighbours. */

@@ -1,5 +1,2 @@
-/**
- * Internal: classes that keep their released names. New code that agents share belongs in {@link
- * dev.vertxmesh.runtime}.
- */
+/** Internal: the former names of what copies of {@code logback.xml} refer to. */
 package dev.vertxmesh.agent;

@@ -198,12 +198,7 @@ public final class ApplicationHost {
     }
     OfferedMesh mesh =
         new OfferedMesh(
-            ports,
-            pacer,
-            spec,
-            application,
-            () -> offerFor(name).forController(),
-            () -> termsFor(name));
+            ports, pacer, spec, application, () -> offerFor(name), () -> termsFor(name));
     Optional<OfferedMesh> earlier = Optional.ofNullable(meshes.put(name, mesh));
     earlier.ifPresent(OfferedMesh::close);
     ports.quorum().onOffered(meshes.keySet());

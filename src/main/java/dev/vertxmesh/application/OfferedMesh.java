@@ -281,21 +281,10 @@ final class OfferedMesh {
   private Future<Offer.Receipt> announce() {
     Offer current = offer.get();
     acknowledged = Optional.empty();
-    String version = current.version().orElse("");
-    return send(current.withoutVersion())
-        .compose(
-            receipt ->
-                receipt.version().orElse(version).equals(version)
-                    ? Future.succeededFuture(receipt)
-                    : send(offer.get()))
-        .onSuccess(done -> acknowledged = Optional.of(current.terms()));
-  }
-
-  private Future<Offer.Receipt> send(Offer current) {
     return ports
         .transport()
-        .ask(
-            Addresses.controller(spec.mesh()), Action.OFFER, current, Offer.Receipt.class, TIMEOUT);
+        .ask(Addresses.controller(spec.mesh()), Action.OFFER, current, Offer.Receipt.class, TIMEOUT)
+        .onSuccess(done -> acknowledged = Optional.of(current.terms()));
   }
 
   private Future<Void> ensureExists(Optional<MeshRecord> listed) {
@@ -402,8 +391,7 @@ final class OfferedMesh {
       moved.complete();
       return;
     }
-    LeaveHost request =
-        new LeaveHost(spec.mesh(), offer.get().host(), reason, left, Optional.empty());
+    LeaveHost request = new LeaveHost(spec.mesh(), offer.get().host(), reason, left);
     announce()
         .compose(
             receipt ->
@@ -493,7 +481,7 @@ final class OfferedMesh {
                 .entries()
                 .flatMap(entries -> entries.known(spec.mesh()))
             : Optional.empty();
-    return tell(Action.OFFER, offer.get().withoutVersion(), DELETION_TIMEOUT)
+    return tell(Action.OFFER, offer.get(), DELETION_TIMEOUT)
         // The controller may have retired already.
         .transform(deleted -> ports.registry().controllers().find(spec.mesh()))
         .compose(

@@ -145,7 +145,6 @@ final class Draft {
     if (!isCopied || upTo <= split.upTo() || upTo > ceiling) {
       return false;
     }
-    edition += split.exists() ? 0 : 1;
     split = next;
     return true;
   }
@@ -192,20 +191,10 @@ final class Draft {
         stored());
   }
 
-  /**
-   * What an earlier release has written back stays in the record. So does the entry of a split that
-   * has ended, which release 0.7 would otherwise keep restoring.
-   */
   private Map<String, Entry> stored() {
     Split before = base.split();
     Map<String, Entry> stored = new TreeMap<>(entries);
-    stored
-        .entrySet()
-        .removeIf(
-            entry ->
-                split.covers(entry.getValue())
-                    && (split.upTo() != before.upTo()
-                        || !base.entries().containsKey(entry.getKey())));
+    stored.values().removeIf(split::covers);
     Entry old = base.entries().get(Split.ENTRY);
     if (!split.equals(before)) {
       long version = Math.max(ceiling, old == null ? 0 : old.version() + 1);

@@ -28,11 +28,9 @@ import java.util.Optional;
  *   <li>The earliest member copies the entries, and then leaves them out of the record. All other
  *       JVMs must have said in their pings that they use the second record.
  *   <li>A JVM edits no entry until it has read a copy that serves the record's {@link Split}.
- *   <li>The entries return to the record for a JVM that does not use the second one, and when the
- *       last member that answers leaves.
- *   <li>A standby of release 0.7 or 0.8 sends no pings. It shows itself at its start, when it
- *       writes the record unchanged. Each split also begins with a new edition, which such a
- *       standby takes for a repair: it writes back the entries that it knows.
+ *   <li>The entries return to the record for a JVM that does not use the second one.
+ *   <li>A standby sends no pings. One that is refused the second record asks for the entries by
+ *       writing the first one unchanged.
  *   <li>A JVM that has all entries replaces a lost copy. An active member that lacks them begins a
  *       new edition without a split, to which all JVMs add what they know. It notes the {@linkplain
  *       DurableEntries#OUTDATED loss}.
@@ -65,7 +63,7 @@ final class EntryMover {
   private boolean calling;
   private boolean isNewOccasion;
   private boolean isLost;
-  private boolean hasEarlierStandby;
+  private boolean hasRefusedStandby;
 
   /** Whenever this changes, a JVM reads the second record, because it may soon depend on it. */
   private record Occasion(String roster, long upTo, boolean active, boolean missesMember) {}
@@ -110,13 +108,13 @@ final class EntryMover {
   /** Whether this JVM is about to return the entries for another one, which must not join first. */
   boolean isReturning(Duration now) {
     return history.record().split().exists()
-        && (hasEarlierStandby
+        && (hasRefusedStandby
             || !usesSecondRecord()
             || peers.received(now).anyMatch(ping -> !ping.usesSecondRecord()))
         && mayReturn();
   }
 
-  /** An earlier release that has run beside a split may have added more than there is room for. */
+  /** Release 0.7 or 0.8 may have stored more beside a split than there is room for. */
   private boolean mayReturn() {
     return history.entries.areWhole() && Draft.hasRoomFor(history.entries.all());
   }
@@ -161,9 +159,10 @@ final class EntryMover {
     }
     ArbiterRecord record = history.record();
     Split split = record.split();
-    boolean isFound = isRewritten || record.carried().values().stream().anyMatch(split::covers);
-    hasEarlierStandby = split.exists() && (hasEarlierStandby || isFound);
-    if (isFound || (occasion.upTo > 0 && !split.exists() && occasion.active && candidate.holds())) {
+
+    hasRefusedStandby = split.exists() && (hasRefusedStandby || isRewritten);
+    if (isRewritten
+        || (occasion.upTo > 0 && !split.exists() && occasion.active && candidate.holds())) {
       pausedAt = now;
     }
     Occasion next =
@@ -202,20 +201,11 @@ final class EntryMover {
     }
     if (isLost && isActive() && !history.entries.areWhole()) {
       draft.abandonSplit();
-    } else if (isReturning(now)
-        || ((history.needsRepair() || leavesNobody(draft, now)) && mayReturn())) {
+    } else if (isReturning(now) || (history.needsRepair() && mayReturn())) {
       draft.endSplit();
     } else if (move.isPresent() && !draft.split(move.get().copy, move.get().upTo)) {
       move = Optional.empty();
     }
-  }
-
-  /** A member that was killed stays in the record for a while, and will not return the entries. */
-  private boolean leavesNobody(Draft draft, Duration now) {
-    boolean isLeaving = candidate.isLeaving() && history.own().isPresent();
-    return draft.members.stream()
-        .map(Member::node)
-        .allMatch(other -> isLeaving && !other.equals(node) && peers.isOverdue(other, now));
   }
 
   // The second record

@@ -14,7 +14,7 @@ import java.util.Optional;
  * @param news the serial number of the sender's latest write that the receiver should read at once
  * @param ceiling the ceiling in the sender's latest record
  * @param renewal the sender's latest renewal that any writer may enter
- * @param second whether the sender can use the second record; absent before release 0.9
+ * @param second whether the sender can use the second record
  */
 public record Ping(
     String node,

@@ -9,8 +9,7 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * Which entries the record leaves to the {@link SecondRecord}. It is stored as an entry itself,
- * because releases 0.7 and 0.8 keep unknown entries, and drop unknown fields.
+ * Which entries the record leaves to the {@link SecondRecord}. It is stored as an entry itself.
  *
  * @param upTo the entries up to this version are in the second record; 0 if none are
  * @param removed the entries that were removed since, and that the second record may still have

@@ -62,14 +62,8 @@ final class AttachMessages {
    *
    * @param node its id: that of its host, a slash and a number
    * @param publicHost the name by which other machines reach this one, if that differs
-   * @param servesData whether the host serves clustered maps, counters and locks; older ones do not
    */
-  record Joined(
-      String node,
-      Optional<String> publicHost,
-      CommonConfig config,
-      View view,
-      Optional<Boolean> servesData) {}
+  record Joined(String node, Optional<String> publicHost, CommonConfig config, View view) {}
 
   /**
    * The Hazelcast configuration that all members must share. Hazelcast refuses a joining member

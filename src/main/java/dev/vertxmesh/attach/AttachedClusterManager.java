@@ -349,10 +349,6 @@ public final class AttachedClusterManager implements ClusterManager, Membership.
 
   // Clustered maps, locks and counters
 
-  private boolean hostServesData() {
-    return joined.servesData().orElse(false);
-  }
-
   @Override
   public <K, V> void getAsyncMap(String name, Completable<AsyncMap<K, V>> promise) {
     Future<AsyncMap<K, V>> attached =
@@ -363,8 +359,8 @@ public final class AttachedClusterManager implements ClusterManager, Membership.
   }
 
   private Future<Boolean> hostServesMap(String name) {
-    if (!hostServesData() || servedMaps.containsKey(name)) {
-      return Future.succeededFuture(servedMaps.getOrDefault(name, false));
+    if (servedMaps.containsKey(name)) {
+      return Future.succeededFuture(servedMaps.get(name));
     }
     return sharedData
         .call(Operation.OPEN_MAP, name, Payload.EMPTY)
@@ -389,10 +385,7 @@ public final class AttachedClusterManager implements ClusterManager, Membership.
    */
   @Override
   public void getLockWithTimeout(String name, long timeout, Completable<Lock> promise) {
-    if (!hostServesData()) {
-      fromMember(member -> member.getLockWithTimeout(name, timeout)).onComplete(promise);
-      return;
-    }
+
     HeldLock lock = new HeldLock(vertx.getOrCreateContext());
     ask(new Request(lock.call, RequestType.LOCK, name, timeout, Optional.empty()))
         .compose(granted -> lock.hold(name))
@@ -401,13 +394,10 @@ public final class AttachedClusterManager implements ClusterManager, Membership.
 
   @Override
   public void getCounter(String name, Completable<Counter> promise) {
-    Future<Counter> counter =
-        hostServesData()
-            ? sharedData
-                .call(Operation.OPEN_COUNTER, name, Payload.EMPTY)
-                .map(new AttachedCounter(sharedData, name))
-            : fromMember(member -> member.createCounter(name));
-    counter.onComplete(promise);
+    sharedData
+        .call(Operation.OPEN_COUNTER, name, Payload.EMPTY)
+        .<Counter>map(new AttachedCounter(sharedData, name))
+        .onComplete(promise);
   }
 
   private MapSerializer createSerializer() {

@@ -302,8 +302,7 @@ public final class AttachedNodes {
           node,
           Optional.ofNullable(manager.clusterPublicHost()),
           commonConfig(Registry.hazelcast(vertx)),
-          registry.membership().view(),
-          Optional.of(true));
+          registry.membership().view());
     }
 
     private Future<Void> listen(Place own) {

@@ -3,7 +3,6 @@ package dev.vertxmesh.cli;
 import static dev.vertxmesh.cli.ClusterAddress.TOKEN_VARIABLE;
 import static dev.vertxmesh.protocol.Json.readLenient;
 
-import dev.vertxmesh.compat.OlderWording;
 import dev.vertxmesh.http.ApiSocket;
 import dev.vertxmesh.protocol.HostMessages.HostState.Memory;
 import dev.vertxmesh.protocol.RequestOutcome;
@@ -486,9 +485,6 @@ final class ClusterSession {
           default -> ExitCode.FAILED;
         };
     String message = error.getString("message", body.toString());
-    return new CliException(code, message)
-        .with(
-            RequestOutcome.named(error.getString("outcome"))
-                .or(() -> OlderWording.outcome(message)));
+    return new CliException(code, message).with(RequestOutcome.named(error.getString("outcome")));
   }
 }

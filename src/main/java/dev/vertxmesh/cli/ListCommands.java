@@ -163,8 +163,7 @@ final class ListCommands {
       ExitCode code =
           print(session().list("hosts"), HostsCommand::showVersion, emptyMessage, columns);
       JsonObject cluster = session().get("looking for unreachable hosts", "cluster");
-      // Hosts of release 0.1 omit this field.
-      JsonArray unreachable = cluster.getJsonArray("silent", new JsonArray());
+      JsonArray unreachable = cluster.getJsonArray("silent");
       if (!unreachable.isEmpty()) {
         console.remark(
             "Unreachable: %s. The hosts above %s."

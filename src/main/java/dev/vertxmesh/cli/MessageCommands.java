@@ -88,14 +88,9 @@ final class MessageCommands {
       return rows.isEmpty() ? ExitCode.OK : ExitCode.FAILED;
     }
 
-    /**
-     * Formats the kind and code of a failed message. A host of an earlier release reports no kind,
-     * so its result is empty.
-     */
+    /** Formats the kind and code of a failed message. */
     private static String details(JsonObject row) {
-      if (!row.containsKey("kind")) {
-        return "";
-      }
+
       int code = row.getInteger("code", Outcome.NO_CODE);
       return " (%s%s; %s)"
           .formatted(

@@ -59,8 +59,7 @@ final class ServiceOptions extends OptionFlags {
     @Override
     public boolean preprocess(
         Stack<String> words, CommandSpec command, ArgSpec option, Map<String, Object> info) {
-      // The next argument is at the end of the stack. A leading -- only ends the options, as in
-      // earlier releases.
+      // The next argument is at the end of the stack. A leading -- only ends the options.
       int separator = words.lastIndexOf("--");
       if (separator >= 0 && separator < words.size() - 1) {
         List<String> given = new ArrayList<>(words.subList(0, separator));

@@ -264,8 +264,8 @@ final class Failover {
   }
 
   /**
-   * The voters that do not offer a mesh with keys, unless none does. They may run release 0.6,
-   * which cannot control it.
+   * The voters that do not offer a mesh with keys, unless none does. All voters must choose the
+   * same successor, and those of release 0.10 pass these over.
    */
   private Future<Set<String>> unfitFor(SpawnMesh spec) {
     if (!spec.isKeyed()) {

@@ -1,11 +1,11 @@
 package dev.vertxmesh.controller;
 
-import dev.vertxmesh.agent.AgentVerticle;
 import dev.vertxmesh.controller.port.ControllerContext;
 import dev.vertxmesh.logging.StderrLogging;
 import dev.vertxmesh.model.MeshKind;
 import dev.vertxmesh.platform.Deployments;
 import dev.vertxmesh.protocol.ControllerMessages.SpawnMesh;
+import dev.vertxmesh.runtime.AgentVerticle;
 import io.vertx.core.Future;
 import java.util.Optional;
 import org.slf4j.Logger;

@@ -1,11 +1,11 @@
 package dev.vertxmesh.controller;
 
-import dev.vertxmesh.compat.CompatibleClient;
 import dev.vertxmesh.metrics.ApplicationMeters;
 import dev.vertxmesh.orphan.OrphanCleaner;
 import dev.vertxmesh.platform.Contexts;
 import dev.vertxmesh.platform.Deployments;
 import dev.vertxmesh.platform.StartAttempt;
+import dev.vertxmesh.protocol.EventBusClient;
 import dev.vertxmesh.protocol.Transport;
 import dev.vertxmesh.quorum.NodeQuorum;
 import dev.vertxmesh.registry.ControllerQuorum;
@@ -57,7 +57,7 @@ record VertxNode(
 
   @Override
   public Transport transport(long takeovers) {
-    return new CompatibleClient(vertx, takeovers);
+    return new EventBusClient(vertx, takeovers);
   }
 
   @Override

@@ -1,6 +1,5 @@
 package dev.vertxmesh.host;
 
-import dev.vertxmesh.agent.AgentVerticle;
 import dev.vertxmesh.artifact.Build;
 import dev.vertxmesh.host.service.BeforeUpdateLauncher;
 import dev.vertxmesh.host.service.BeforeUpdateRuns;
@@ -51,6 +50,7 @@ import dev.vertxmesh.protocol.ServiceMessages.UploadJar;
 import dev.vertxmesh.protocol.Transport;
 import dev.vertxmesh.registry.HostRecord;
 import dev.vertxmesh.runtime.AgentMetrics;
+import dev.vertxmesh.runtime.AgentVerticle;
 import dev.vertxmesh.runtime.Deadlines;
 import dev.vertxmesh.runtime.PeriodicTask;
 import dev.vertxmesh.runtime.Scheduler;
@@ -386,10 +386,9 @@ public final class HostAgent extends AgentVerticle {
       this.runner =
           new ProcRunner(
               vertx, archives, handover, directory, procs, heartbeats, diagnostics, logs, settings);
-      ProcReplacer replacer =
-          new ProcReplacer(scheduler, transport, directory, procs, runner, settings);
+      ProcMigrator migrator = new ProcMigrator(scheduler, transport, directory, procs);
       this.requests =
-          new ProcRequests(scheduler, record, procs, runner, replacer, this::plan, settings);
+          new ProcRequests(scheduler, record, procs, runner, migrator, this::plan, settings);
       this.keeper =
           new ReplicaKeeper(
               new ReplicaKeeper.Ports(

@@ -49,7 +49,7 @@ final class ProcRequests {
   private final HostRecord record;
   private final Procs procs;
   private final ProcLauncher runner;
-  private final ProcReplacer replacer;
+  private final ProcMigrator migrator;
   private final Function<SpawnProcs, Future<List<ProcPlan>>> planner;
   private final StopDeadlines deadlines;
   private final PendingSpawns pending = new PendingSpawns();
@@ -64,7 +64,7 @@ final class ProcRequests {
       HostRecord record,
       Procs procs,
       ProcLauncher runner,
-      ProcReplacer replacer,
+      ProcMigrator migrator,
       Function<SpawnProcs, Future<List<ProcPlan>>> planner,
       Settings settings) {
     this.deadlines = new StopDeadlines(settings);
@@ -73,7 +73,7 @@ final class ProcRequests {
     this.record = record;
     this.procs = procs;
     this.runner = runner;
-    this.replacer = replacer;
+    this.migrator = migrator;
     this.planner = planner;
   }
 
@@ -83,7 +83,6 @@ final class ProcRequests {
         .on(Action.SPAWN_PROCS, SpawnProcs.class, request -> onSpawn(request, this::accept))
         .on(Action.SPAWN_BESIDE, SpawnProcs.class, request -> onSpawn(request, this::acceptBeside))
         .on(Action.REBALANCE, MeshQuery.class, request -> onRebalance())
-        .on(Action.REPLACE_PROCS, SpawnProcs.class, this::onReplace)
         .on(Action.STOP_PROCS, StopRanks.class, this::onStopProcs)
         .on(Action.KILL_PROCS, StopRanks.class, this::onKillProcs)
         .on(Action.GET_STATES, GetStates.class, this::onGetStates)
@@ -145,22 +144,6 @@ final class ProcRequests {
               procs.requireEpoch(request.mesh(), request.epoch());
               start.accept(request, plans);
               return Ack.YES;
-            });
-  }
-
-  /**
-   * Handles {@code replace-procs}, with which controllers of earlier releases delegate a whole
-   * replacement to the host.
-   */
-  private Future<Ack> onReplace(SpawnProcs request) {
-    refuseWhileStopping();
-    procs.requireEpoch(request.mesh(), request.epoch());
-    return planner
-        .apply(request)
-        .compose(
-            plans -> {
-              refuseWhileStopping();
-              return Future.join(plans.stream().map(replacer::replace).toList()).map(Ack.YES);
             });
   }
 
@@ -318,7 +301,7 @@ final class ProcRequests {
         record.name(),
         request.reason(),
         live.size());
-    return replacer
+    return migrator
         .moveOut(migrations, request.reason(), migrationTimeout)
         .compose(
             refusals -> {

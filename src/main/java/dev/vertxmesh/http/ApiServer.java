@@ -75,7 +75,6 @@ public class ApiServer extends VerticleBase {
   private AccessCheck access;
   private WriteRoutes writes;
   private EventStream events;
-  private Optional<Runnable> stopRelay = Optional.empty();
   private ClientConnections connections;
   final SseResponse.Streams streams = SseResponse.Streams.ofServer();
   private volatile Optional<KeyFile> keys = Optional.empty();
@@ -211,7 +210,6 @@ public class ApiServer extends VerticleBase {
         });
     JsonResponses responses =
         new JsonResponses(settings.get(AdminSettings.CONCURRENCY), "questions", timeout);
-    stopRelay = servedHost.map(any -> cluster.relayTraffic());
     TrafficRecorder traffic = new TrafficRecorder(cluster);
     reads =
         new ReadRoutes(cluster, new MeshDetails(vertx, cluster), traffic, host, responses, streams);
@@ -439,7 +437,6 @@ public class ApiServer extends VerticleBase {
   /** Gives responses in flight one second, so that idle connections do not delay the shutdown. */
   private Future<?> stopServers() {
     streams.close();
-    stopRelay.ifPresent(Runnable::run);
     return Future.join(
             servers.stream()
                 .map(server -> server.shutdown(SHUTDOWN_GRACE.toMillis(), TimeUnit.MILLISECONDS))

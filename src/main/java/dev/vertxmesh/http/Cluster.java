@@ -8,8 +8,6 @@ import dev.vertxmesh.LogStream;
 import dev.vertxmesh.Mesh;
 import dev.vertxmesh.MeshHandle;
 import dev.vertxmesh.application.ApplicationNode;
-import dev.vertxmesh.compat.CompatibleClient;
-import dev.vertxmesh.compat.OlderTrafficHosts;
 import dev.vertxmesh.model.JobStatus;
 import dev.vertxmesh.model.MeshEvent;
 import dev.vertxmesh.model.MeshKind;
@@ -25,7 +23,6 @@ import dev.vertxmesh.protocol.ControllerMessages.EventsQuery;
 import dev.vertxmesh.protocol.ControllerMessages.MeshQuery;
 import dev.vertxmesh.protocol.ControllerMessages.RollMesh;
 import dev.vertxmesh.protocol.ControllerMessages.SpawnMesh;
-import dev.vertxmesh.protocol.Endpoint;
 import dev.vertxmesh.protocol.ErrorCode;
 import dev.vertxmesh.protocol.EventBusClient;
 import dev.vertxmesh.protocol.HostMessages.Drill;
@@ -86,8 +83,6 @@ import java.util.function.Function;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /** Looks up the parts of the cluster by the names in requests. Tests replace it. */
 class Cluster {
@@ -98,10 +93,10 @@ class Cluster {
   /** How long an application's page waits for one answer, before it shows that as unknown. */
   static final Duration PAGE_TIMEOUT = Duration.ofSeconds(1);
 
-  private static final Logger LOG = LoggerFactory.getLogger(Cluster.class);
   private static final Duration EVENTS_TIMEOUT = Duration.ofSeconds(10);
   private static final Duration RELOAD_TIMEOUT = Duration.ofMinutes(5);
   private static final Duration PROC_TIMEOUT = Duration.ofSeconds(1);
+  private static final Duration TRAFFIC_TIMEOUT = Duration.ofSeconds(2);
   private static final Duration DETAIL_TIMEOUT = Duration.ofSeconds(3);
   private static final Duration EXITS_TIMEOUT = Duration.ofSeconds(5);
   private static final Duration COMMAND_TIMEOUT = Duration.ofMinutes(2);
@@ -110,7 +105,6 @@ class Cluster {
   private final Vertx vertx;
   private final Mesh mesh;
   private final EventBusClient client;
-  private final OlderTrafficHosts traffic;
 
   /** A stream that a client follows; {@code ended} fails if its source was lost. */
   record Followed(Future<Void> ended, Runnable cancel) {}
@@ -118,8 +112,7 @@ class Cluster {
   Cluster(Vertx vertx, Mesh mesh) {
     this.vertx = vertx;
     this.mesh = mesh;
-    this.client = new CompatibleClient(vertx);
-    this.traffic = new OlderTrafficHosts(client);
+    this.client = new EventBusClient(vertx);
   }
 
   String name() {
@@ -461,24 +454,14 @@ class Cluster {
         .orElse(0);
   }
 
-  /**
-   * Relays traffic requests from hosts of earlier releases. Returns an action that stops the relay.
-   */
-  Runnable relayTraffic() {
-    Endpoint relay = traffic.relay(Registry.of(vertx).membership().localNode());
-    relay.open().onFailure(failure -> LOG.debug("cannot register the traffic relay", failure));
-    return () ->
-        relay
-            .close()
-            .onFailure(failure -> LOG.debug("cannot unregister the traffic relay", failure));
-  }
-
   /** Asks the controller of the mesh {@code procs}. */
   Future<TrafficReport> askTraffic(String procs, Query query) {
-    return Registry.of(vertx)
-        .meshes()
-        .get(procs)
-        .compose(found -> traffic.ask(found.orElseThrow().node(), query));
+    return client.ask(
+        Addresses.controller(procs),
+        Action.GET_TRAFFIC,
+        query,
+        TrafficReport.class,
+        TRAFFIC_TIMEOUT);
   }
 
   /**
@@ -596,7 +579,7 @@ class Cluster {
     return since.map(log::since).orElse(log);
   }
 
-  /** The exits that a host remembers; one of an earlier release remembers none. */
+  /** The exits that a host remembers. */
   Future<List<ReplicaExit>> exits(HostRecord host, ListExits request) {
     if (host.isApplication()) {
       return Future.succeededFuture(List.of());

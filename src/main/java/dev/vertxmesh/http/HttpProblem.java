@@ -1,7 +1,6 @@
 package dev.vertxmesh.http;
 
 import dev.vertxmesh.MeshException;
-import dev.vertxmesh.compat.OlderWording;
 import dev.vertxmesh.protocol.ErrorCode;
 import dev.vertxmesh.protocol.ReplyFailures;
 import dev.vertxmesh.settings.UserText;
@@ -123,7 +122,7 @@ final class HttpProblem extends RuntimeException {
 
   JsonObject json() {
     JsonObject error = new JsonObject().put("code", kind.code).put("message", getMessage());
-    OlderWording.outcome(this).ifPresent(outcome -> error.put("outcome", UserText.of(outcome)));
+    ErrorCode.outcomeOf(this).ifPresent(outcome -> error.put("outcome", UserText.of(outcome)));
     return new JsonObject().put("error", error);
   }
 }

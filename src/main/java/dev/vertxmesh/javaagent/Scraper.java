@@ -10,7 +10,6 @@ import dev.vertxmesh.protocol.ReplicaMessages.Scrape;
 import dev.vertxmesh.protocol.ReplicaMessages.Scraped;
 import dev.vertxmesh.protocol.ReplicaMessages.ScrapedPiece;
 import java.io.BufferedOutputStream;
-import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.net.Socket;
@@ -52,14 +51,8 @@ final class Scraper {
    */
   private Optional<Listener> source = Optional.empty();
 
-  /** The request that is being answered. */
-  private Scrape request;
-
   /** How many characters of the current response have been streamed. */
   private int streamed;
-
-  /** The current response, for a host before 0.6, which takes no stream. */
-  private ByteArrayOutputStream collected = new ByteArrayOutputStream();
 
   /** {@code flush} waits until the host has read what was sent, and returns whether it has. */
   Scraper(Replica replica, Consumer<Note> send, Predicate<Duration> flush) {
@@ -74,11 +67,9 @@ final class Scraper {
     Optional<Integer> length = Optional.empty();
     if (idle.tryAcquire()) {
       try {
-        request = next;
         metrics = firstAnswer(url);
-        length = next.isStreamed() ? Optional.of(streamed) : Optional.empty();
+        length = Optional.of(streamed);
       } finally {
-        collected = new ByteArrayOutputStream();
         idle.release();
       }
     }
@@ -98,8 +89,7 @@ final class Scraper {
                 .get((int) ApplicationMetrics.TIMEOUT.toMillis());
         if (response.status() == OK) {
           source = Optional.of(listener);
-          return ApplicationMetrics.of(
-              response.contentType(), collected.toString(StandardCharsets.UTF_8));
+          return ApplicationMetrics.of(response.contentType(), "");
         }
         problems.add("port " + listener.port() + ": status " + response.status());
       } catch (IOException failure) {
@@ -116,8 +106,7 @@ final class Scraper {
 
   private ProbeResponse read(Socket socket, Prober prober) throws IOException {
     streamed = 0;
-    collected = new ByteArrayOutputStream();
-    try (OutputStream body = request.isStreamed() ? compressing(new Relay(prober)) : collected) {
+    try (OutputStream body = compressing(new Relay(prober))) {
       return ProbeResponse.read(socket, ApplicationMetrics.MAX_BYTES, body);
     }
   }

@@ -161,7 +161,6 @@ final class ActorGroup implements Recipients, SpawnedActors.Listener {
       states.replaceAll(RankReport::moving);
     }
     return new StateReport(mesh, agent.proc(), Optional.of(epoch), true, states)
-        .withHost(agent.host())
         .withUnreleased(collect(ranks, SpawnedActors::blockingRanks));
   }
 

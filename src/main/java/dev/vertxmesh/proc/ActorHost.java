@@ -118,7 +118,7 @@ final class ActorHost implements ActorGroup.Listener {
   StateReport report(String mesh, Ranks known) {
     return find(mesh)
         .map(group -> group.report(group.ranks().minus(known)))
-        .orElseGet(() -> StateReport.unknown(mesh, agent.proc()).withHost(agent.host()));
+        .orElseGet(() -> StateReport.unknown(mesh, agent.proc()));
   }
 
   /** Whether any actor has failed in this JVM, which makes its exit code 1. */
@@ -259,8 +259,8 @@ final class ActorHost implements ActorGroup.Listener {
   }
 
   /**
-   * Waits until the previous instances have released their ranks. A controller of a new epoch, or
-   * of an earlier release, does not wait for that itself.
+   * Waits until the previous instances have released their ranks. A controller of a new epoch does
+   * not wait for that itself.
    */
   private Future<Void> predecessorsReleased(SpawnActors spawn) {
     return find(spawn.mesh())

@@ -18,7 +18,6 @@ import java.util.function.Consumer;
  * @param forActors the Vertx that actors get
  * @param context owns the state of the agent
  * @param queue runs tasks on that context
- * @param host the host that has launched this proc, if any
  * @param loops watches the event loops that carry actors
  * @param fatalError completed with a description of the error that has made this JVM unreliable
  * @param lateReleases counts the instances that were released after their stop deadlines
@@ -31,7 +30,6 @@ record AgentContext(
     AgentQueue queue,
     Settings settings,
     String proc,
-    Optional<String> host,
     EventBusClient client,
     EventLoopMonitor loops,
     ActorLogger log,

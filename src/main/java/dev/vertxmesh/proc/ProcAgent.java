@@ -1,6 +1,5 @@
 package dev.vertxmesh.proc;
 
-import dev.vertxmesh.agent.AgentVerticle;
 import dev.vertxmesh.logging.LineLimiter;
 import dev.vertxmesh.logging.StderrLogging;
 import dev.vertxmesh.metrics.ProcMetrics;
@@ -54,6 +53,7 @@ import dev.vertxmesh.protocol.ProcMessages.ResizeActors;
 import dev.vertxmesh.protocol.ProcMessages.SpawnActors;
 import dev.vertxmesh.registry.Membership.MembershipChange;
 import dev.vertxmesh.registry.Membership.Registration;
+import dev.vertxmesh.runtime.AgentVerticle;
 import dev.vertxmesh.runtime.Deadlines;
 import dev.vertxmesh.runtime.HeldLeases.Lease;
 import dev.vertxmesh.runtime.Journal;
@@ -268,7 +268,6 @@ public final class ProcAgent extends AgentVerticle {
             new AgentQueue(context),
             settings,
             proc(),
-            options.bootstrap().map(ProcBootstrap::host),
             client,
             loops,
             log,

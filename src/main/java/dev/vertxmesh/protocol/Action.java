@@ -12,7 +12,6 @@ public enum Action {
   // to host agents
   SPAWN_PROCS,
   SPAWN_BESIDE,
-  REPLACE_PROCS,
   STOP_PROCS,
   KILL_PROCS,
   STOP_HOST,

@@ -58,7 +58,6 @@ public final class ActionConsumer implements Endpoint {
           Action.STREAM_STATES,
           Action.SPAWN_PROCS,
           Action.SPAWN_BESIDE,
-          Action.REPLACE_PROCS,
           Action.LIST_PROCS,
           Action.FOLLOW_PROCS,
           Action.FOLLOW_SERVICE,

@@ -19,7 +19,6 @@ public final class Addresses {
           hub(""),
           registry(""),
           store(""),
-          traffic(""),
           events(""),
           job(""),
           runs(""));
@@ -122,13 +121,6 @@ public final class Addresses {
     return ROOT + "store." + node;
   }
 
-  /**
-   * The address at which release 0.4 asks for the traffic of the services that this node controls.
-   */
-  public static String traffic(String node) {
-    return ROOT + "traffic." + node;
-  }
-
   /** Whether the address belongs to a host, or to a proc other than the given one. */
   public static boolean isForOthers(String proc, String address) {
     return address.startsWith(spawn())
@@ -137,7 +129,6 @@ public final class Addresses {
         || address.startsWith(registry(""))
         || address.startsWith(quorum(""))
         || address.startsWith(offers(""))
-        || address.startsWith(traffic(""))
         || (address.startsWith(proc("")) && !address.equals(proc(proc)));
   }
 

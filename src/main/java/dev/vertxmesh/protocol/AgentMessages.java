@@ -66,7 +66,7 @@ public final class AgentMessages {
         return new Renewal(controller, epoch, lease, startFirst);
       }
 
-      /** The lease that an agent grants. Agents of earlier releases use {@link #lease}. */
+      /** The lease that an agent grants. */
       public Duration effectiveLease() {
         return keep.orElse(false) ? ReplicaReview.KEPT_LEASE : lease;
       }
@@ -96,7 +96,6 @@ public final class AgentMessages {
    *     {@code states}; absent if there are none
    * @param unreleased from a proc, those stop-first ranks in {@code states} that have terminated,
    *     but are not undeployed yet; absent if there are none
-   * @param host from a proc, the host that has launched it, for controllers up to release 0.8
    */
   public record StateReport(
       String mesh,
@@ -105,8 +104,7 @@ public final class AgentMessages {
       boolean known,
       List<RankReport> states,
       Optional<List<RankReport>> others,
-      Optional<Ranks> unreleased,
-      Optional<String> host) {
+      Optional<Ranks> unreleased) {
 
     public StateReport {
       NameRules.require("mesh", mesh);
@@ -122,7 +120,7 @@ public final class AgentMessages {
         boolean known,
         List<RankReport> states,
         Optional<List<RankReport>> others) {
-      this(mesh, agent, epoch, known, states, others, Optional.empty(), Optional.empty());
+      this(mesh, agent, epoch, known, states, others, Optional.empty());
     }
 
     /** A report with one instance for each rank. */
@@ -163,18 +161,13 @@ public final class AgentMessages {
           known,
           without(states, ranks),
           others.map(all -> without(all, ranks)),
-          unreleased,
-          host);
+          unreleased);
     }
 
     public StateReport withUnreleased(Ranks ranks) {
       return ranks.isEmpty()
           ? this
-          : new StateReport(mesh, agent, epoch, known, states, others, Optional.of(ranks), host);
-    }
-
-    public StateReport withHost(Optional<String> name) {
-      return new StateReport(mesh, agent, epoch, known, states, others, unreleased, name);
+          : new StateReport(mesh, agent, epoch, known, states, others, Optional.of(ranks));
     }
 
     private static List<RankReport> without(List<RankReport> reports, Ranks ranks) {
@@ -196,29 +189,9 @@ public final class AgentMessages {
    *
    * @param mesh the mesh of procs
    * @param deadline the time after which the host stops the remaining procs
-   * @param successor the proc to migrate to if only one proc is replaced; absent if all procs stop.
-   *     If a rank fails to start there, all are moved back and the request fails
    */
   public record LeaveHost(
-      String mesh,
-      String host,
-      String reason,
-      @JsonProperty("deadline-ms") Duration deadline,
-      Optional<Successor> successor) {
-
-    /**
-     * A proc that takes the place of another one on the same host.
-     *
-     * @param rank the rank of both procs
-     * @param ended whether the old proc has already exited, so that it cannot be asked to stop its
-     *     actors
-     */
-    public record Successor(String proc, int rank, long incarnation, boolean ended) {
-
-      public Successor {
-        NameRules.require("proc", proc);
-      }
-    }
+      String mesh, String host, String reason, @JsonProperty("deadline-ms") Duration deadline) {
 
     /** The time that a drain adds to its deadline for the start of new procs. */
     public static final Duration START_ALLOWANCE = Duration.ofSeconds(20);

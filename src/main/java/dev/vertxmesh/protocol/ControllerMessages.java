@@ -391,7 +391,7 @@ public final class ControllerMessages {
    * @param backoff the back-off of {@code restart}, which is a field of its own in JSON
    * @param onEscape what an uncaught exception does to its actor; the setting of the procs if
    *     absent
-   * @param isolate completes {@code onEscape} in JSON; see {@link IsolateField}
+   * @param isolate is only read, and then empty; see {@link IsolateField}
    * @param inbox the capacity of each actor's inbox
    * @param updateOrder stop-first if absent; start-first suits procs only if all their actors are
    *     start-first
@@ -465,7 +465,7 @@ public final class ControllerMessages {
       config = Checks.orElse(config, new JsonObject());
       threading = Checks.orElse(threading, SpawnActors.Threading.EVENT_LOOP);
       onEscape = IsolateField.action(onEscape, isolate);
-      isolate = IsolateField.of(onEscape);
+      isolate = Optional.empty();
       classPath = List.copyOf(Checks.orElse(classPath, List.of()));
       jvmOptions = Checks.line("jvm-options", Checks.orElse(jvmOptions, ""));
       settings = Map.copyOf(Checks.orElse(settings, Map.of()));
@@ -568,135 +568,6 @@ public final class ControllerMessages {
         throw new IllegalArgumentException(
             "field 'inbox' is the maximum queue depth of an actor: 1 or more, for actors only");
       }
-    }
-
-    /** Takes the components of release 0.9. */
-    public SpawnMesh(
-        String mesh,
-        MeshKind kind,
-        Optional<String> on,
-        List<String> members,
-        Integer hosts,
-        Optional<Region> slice,
-        Extent extent,
-        String type,
-        JsonObject config,
-        SpawnActors.Threading threading,
-        List<String> classPath,
-        String jvmOptions,
-        Optional<Duration> lease,
-        Optional<Duration> poll,
-        Optional<Owner> owner,
-        Map<String, String> settings,
-        Optional<Restart> restart,
-        Optional<Restart.Backoff> backoff,
-        Optional<EscapeAction> onEscape,
-        Optional<Boolean> isolate,
-        Optional<Integer> inbox,
-        Optional<UpdateOrder> updateOrder,
-        Optional<Duration> minHealthy,
-        Optional<Integer> replicas,
-        Optional<ServiceDefinition> service,
-        Optional<Boolean> persistent,
-        Optional<Boolean> fastFailover,
-        Optional<KeyMapping> keyMapping,
-        Optional<Duration> maxWorkerExecuteTime,
-        Optional<String> actorType) {
-      this(
-          mesh,
-          kind,
-          on,
-          members,
-          hosts,
-          slice,
-          extent,
-          type,
-          config,
-          threading,
-          classPath,
-          jvmOptions,
-          lease,
-          poll,
-          owner,
-          settings,
-          restart,
-          backoff,
-          onEscape,
-          isolate,
-          inbox,
-          updateOrder,
-          minHealthy,
-          replicas,
-          service,
-          persistent,
-          fastFailover,
-          keyMapping,
-          maxWorkerExecuteTime,
-          actorType,
-          Optional.empty());
-    }
-
-    /** Takes the components of release 0.6, whose programs can reach this constructor. */
-    public SpawnMesh(
-        String mesh,
-        MeshKind kind,
-        Optional<String> on,
-        List<String> members,
-        Integer hosts,
-        Optional<Region> slice,
-        Extent extent,
-        String type,
-        JsonObject config,
-        SpawnActors.Threading threading,
-        List<String> classPath,
-        String jvmOptions,
-        Optional<Duration> lease,
-        Optional<Duration> poll,
-        Optional<Owner> owner,
-        Map<String, String> settings,
-        Optional<Restart> restart,
-        Optional<EscapeAction> onEscape,
-        Optional<Integer> inbox,
-        Optional<UpdateOrder> updateOrder,
-        Optional<Duration> minHealthy,
-        Optional<Integer> replicas,
-        Optional<ServiceDefinition> service,
-        Optional<Boolean> persistent,
-        Optional<Boolean> fastFailover,
-        Optional<KeyMapping> keyMapping,
-        Optional<Duration> maxWorkerExecuteTime,
-        Optional<String> actorType) {
-      this(
-          mesh,
-          kind,
-          on,
-          members,
-          hosts,
-          slice,
-          extent,
-          type,
-          config,
-          threading,
-          classPath,
-          jvmOptions,
-          lease,
-          poll,
-          owner,
-          settings,
-          restart,
-          Optional.empty(),
-          onEscape,
-          Optional.empty(),
-          inbox,
-          updateOrder,
-          minHealthy,
-          replicas,
-          service,
-          persistent,
-          fastFailover,
-          keyMapping,
-          maxWorkerExecuteTime,
-          actorType);
     }
 
     /** Whether a new instance of a rank becomes ready before the old one stops. */

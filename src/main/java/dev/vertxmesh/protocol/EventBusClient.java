@@ -24,7 +24,7 @@ import java.util.function.Consumer;
 import java.util.function.Supplier;
 
 /** Sends requests to agents, controllers and subscribers. Every request has its own timeout. */
-public class EventBusClient implements Transport {
+public final class EventBusClient implements Transport {
 
   private static final Set<Action> WITH_OUTCOMES =
       EnumSet.of(

@@ -58,18 +58,6 @@ final class JsonModule {
 
   private static final Duration MAX_DURATION = Duration.ofDays(365);
 
-  /**
-   * Maps each event kind that the first release lacks to the closest one that it knows. The older
-   * kind is sent as {@code kind}, and the new one as {@code exact-kind}.
-   */
-  private static final Map<MeshEvent.Kind, MeshEvent.Kind> OLDER_KINDS =
-      Map.of(
-          MeshEvent.Kind.MOVING, MeshEvent.Kind.RESTARTING,
-          MeshEvent.Kind.MOVED, MeshEvent.Kind.RESTARTED,
-          MeshEvent.Kind.RESIZED, MeshEvent.Kind.ANSWERS_AGAIN,
-          MeshEvent.Kind.THREW, MeshEvent.Kind.ANSWERS_AGAIN,
-          MeshEvent.Kind.OTHER, MeshEvent.Kind.ANSWERS_AGAIN);
-
   private JsonModule() {}
 
   static Module module() {
@@ -123,13 +111,18 @@ final class JsonModule {
     }
   }
 
-  /** The JSON form of an event. Reports from procs and hosts omit the mesh and the ranks. */
+  /**
+   * The JSON form of an event. Reports from procs and hosts omit the mesh and the ranks.
+   *
+   * @param exactKind up to release 0.10, the kind of some events, whose {@code kind} is then only a
+   *     similar one
+   */
   private record EventJson(
       String mesh,
       Ranks ranks,
       MeshEvent event,
       MeshEvent.Kind kind,
-      String exactKind,
+      MeshEvent.Kind exactKind,
       Subject subject,
       Status status,
       Cause cause,
@@ -154,13 +147,13 @@ final class JsonModule {
             event.next().orElse(null),
             event.keys().isEmpty() ? null : event.keys());
       }
-      MeshEvent.Kind kind = event.kind();
+
       return new EventJson(
           null,
           null,
           null,
-          OLDER_KINDS.getOrDefault(kind, kind),
-          OLDER_KINDS.containsKey(kind) ? UserText.of(kind) : null,
+          event.kind(),
+          null,
           event.subject(),
           event.status(),
           event.cause(),
@@ -183,20 +176,12 @@ final class JsonModule {
       }
       MeshEvent reported =
           new MeshEvent(
-              exactKindOr(Checks.require("kind", kind)),
+              Checks.orElse(exactKind, Checks.require("kind", kind)),
               Checks.require("subject", subject),
               Checks.require("status", status),
               Checks.require("cause", cause),
               Checks.require("occurred-at", occurredAt));
       return next == null ? reported : reported.followedBy(next);
-    }
-
-    /** The exact kind, unless it is newer than this node. */
-    private MeshEvent.Kind exactKindOr(MeshEvent.Kind nearest) {
-      return OLDER_KINDS.keySet().stream()
-          .filter(newer -> UserText.of(newer).equals(exactKind))
-          .findFirst()
-          .orElse(nearest);
     }
   }
 
@@ -280,8 +265,7 @@ final class JsonModule {
     registerEnum(module, ControllerMessages.Form.class, null);
     registerEnum(module, SpawnActors.Threading.class, null);
     registerEnum(module, EscapeAction.class, null);
-    module.addSerializer(
-        EscapeAction.class, writer((value, out) -> out.writeString(IsolateField.olderText(value))));
+
     registerEnum(module, UpdateOrder.class, null);
     registerEnum(module, ServiceRuntime.class, null);
     registerEnum(module, KeyMapping.class, null);

@@ -212,64 +212,6 @@ public record MeshState(
       Optional<List<Unconfirmed>> unconfirmed,
       Optional<BeforeUpdateRun> beforeUpdate) {
 
-    /** Describes a mesh whose ranks are not known to be unhealthy. */
-    public DesiredState(
-        long generation,
-        int ranks,
-        int ready,
-        int updated,
-        int version,
-        List<Waiting> waiting,
-        List<VersionSummary> versions) {
-      this(generation, ranks, ready, updated, version, waiting, versions, Optional.empty());
-    }
-
-    /** Describes a mesh all of whose hosts have confirmed its stops. */
-    public DesiredState(
-        long generation,
-        int ranks,
-        int ready,
-        int updated,
-        int version,
-        List<Waiting> waiting,
-        List<VersionSummary> versions,
-        Optional<List<Waiting>> unhealthy) {
-      this(
-          generation,
-          ranks,
-          ready,
-          updated,
-          version,
-          waiting,
-          versions,
-          unhealthy,
-          Optional.empty());
-    }
-
-    /** Describes a mesh that has run no before-update. */
-    public DesiredState(
-        long generation,
-        int ranks,
-        int ready,
-        int updated,
-        int version,
-        List<Waiting> waiting,
-        List<VersionSummary> versions,
-        Optional<List<Waiting>> unhealthy,
-        Optional<List<Unconfirmed>> unconfirmed) {
-      this(
-          generation,
-          ranks,
-          ready,
-          updated,
-          version,
-          waiting,
-          versions,
-          unhealthy,
-          unconfirmed,
-          Optional.empty());
-    }
-
     public DesiredState {
       waiting = List.copyOf(Checks.orElse(waiting, List.of()));
       versions = List.copyOf(Checks.orElse(versions, List.of()));
@@ -319,40 +261,7 @@ public record MeshState(
       Ranks ranks,
       Optional<Verdict> verdict,
       @JsonProperty("watch-ms") Optional<Duration> watch,
-      Optional<Boolean> good) {
-
-    /** Describes a version that is not known to be good. */
-    public VersionSummary(
-        int number,
-        String description,
-        Instant createdAt,
-        String outcome,
-        String cause,
-        Ranks ranks,
-        Optional<Verdict> verdict,
-        Optional<Duration> watch) {
-      this(number, description, createdAt, outcome, cause, ranks, verdict, watch, Optional.empty());
-    }
-
-    /** Describes a version without a verdict. */
-    public VersionSummary(
-        int number,
-        String description,
-        Instant createdAt,
-        String outcome,
-        String cause,
-        Ranks ranks) {
-      this(
-          number,
-          description,
-          createdAt,
-          outcome,
-          cause,
-          ranks,
-          Optional.empty(),
-          Optional.empty());
-    }
-  }
+      Optional<Boolean> good) {}
 
   /** Creates the state of a mesh without a rolling update. */
   public MeshState(
@@ -477,11 +386,6 @@ public record MeshState(
       @JsonProperty("lease-ms") Duration lease,
       List<Left> left,
       @JsonProperty("expires-in-ms") Optional<Duration> expiresIn) {
-
-    /** Creates the status of a mesh without a keepalive. */
-    public LeaseStatus(Duration lease, List<Left> left) {
-      this(lease, left, Optional.empty());
-    }
 
     /**
      * The remaining lease of one agent.

@@ -14,7 +14,7 @@ import java.util.Optional;
  * @param age for how long the JVM has offered the mesh
  * @param application the name of the JVM's application
  * @param arbiter true if the JVM has an arbiter
- * @param version the version of the JVM's application; absent up to release 0.9
+ * @param version the version of the JVM's application
  */
 public record Offer(
     String host,
@@ -51,10 +51,9 @@ public record Offer(
   /**
    * The controller's reply.
    *
-   * @param vacant true if the JVM has no rank and gets none, so that it need not ask for a move;
-   *     absent up to release 0.7
-   * @param version the version that the controller knows of the JVM, or ""; absent up to release
-   *     0.9, whose controllers refuse an offer that has one
+   * @param vacant true if the JVM has no rank and gets none, so that it need not ask for a move
+   * @param version the version that the controller knows of the JVM, or "". A JVM of release 0.10
+   *     sends its version only if this is another one
    */
   public record Receipt(boolean accepted, Optional<Boolean> vacant, Optional<String> version) {
     public Receipt {
@@ -72,17 +71,5 @@ public record Offer(
     age = Checks.require("age-ms", age);
     terms = Checks.require("terms", terms);
     application = Checks.orElse(application, Optional.empty());
-  }
-
-  /** Leaves out the fields that only voters need, and for which a controller of 0.6 refuses it. */
-  public Offer forController() {
-    return new Offer(
-        host, node, proc, sequence, age, terms, Optional.empty(), Optional.empty(), version);
-  }
-
-  /** Leaves out the version, which is sent only if a {@link Receipt} lacks it. */
-  public Offer withoutVersion() {
-    return new Offer(
-        host, node, proc, sequence, age, terms, application, arbiter, Optional.empty());
   }
 }

@@ -9,7 +9,6 @@ import com.fasterxml.jackson.databind.JsonMappingException;
 import com.fasterxml.jackson.databind.exc.MismatchedInputException;
 import com.fasterxml.jackson.databind.exc.UnrecognizedPropertyException;
 import com.fasterxml.jackson.databind.type.TypeFactory;
-import dev.vertxmesh.model.ProbeUrl;
 import dev.vertxmesh.protocol.ServiceMessages.DeployService;
 import dev.vertxmesh.protocol.service.OptionChecks;
 import dev.vertxmesh.protocol.service.OptionTable;
@@ -39,10 +38,7 @@ final class OptionsJson {
           "replace", Boolean.class,
           "dry-run", Boolean.class);
 
-  /**
-   * The field that stores a health URL. Release 0.4 and earlier could not read a definition with a
-   * URL in the field "health".
-   */
+  /** Where releases up to 0.10 store a health URL. The field "health" then has only its path. */
   private static final String HEALTH_URL = "health-url";
 
   private static final Map<String, Class<?>> DEFINITION_FIELDS =
@@ -167,11 +163,7 @@ final class OptionsJson {
   static Map<String, Object> of(ServiceDefinition definition) {
     Map<String, Object> json = new LinkedHashMap<>(Map.of("verticle", definition.verticle()));
     definition.options().forEach((option, value) -> json.put(option.field(), value));
-    OptionTable.HEALTH
-        .of(definition)
-        .flatMap(ProbeUrl::parse)
-        .filter(url -> url.authority().isPresent())
-        .ifPresent(url -> json.put(HEALTH_URL, json.put(OptionTable.HEALTH.field(), url.path())));
+
     definition.standalone().ifPresent(program -> json.put("standalone", program));
     definition.compiledFor().ifPresent(java -> json.put("compiled-for", java));
     return json;

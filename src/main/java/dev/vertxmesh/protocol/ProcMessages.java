@@ -181,8 +181,7 @@ public final class ProcMessages {
   /**
    * Anyone → proc agent: report the queue depths and the traffic of your actors.
    *
-   * <p>The last two fields are sent only if they are set. An agent of an earlier release refuses
-   * them; {@code CompatibleClient} then asks it again without them, and gets no evidence.
+   * <p>The last two fields are sent only if they are set.
    *
    * @param evidence whether {@link ProcState.Traffic#evidence} is wanted
    * @param shed the fraction, from 0 to 1, of open HTTP connections to close after their next
@@ -384,7 +383,7 @@ public final class ProcMessages {
    * @param ranks the consecutive ranks of the mesh to deploy on this proc
    * @param config its {@code config()}, without the entry {@code "mesh"}
    * @param onEscape what an uncaught exception does to its actor; the proc's setting if absent
-   * @param isolate completes {@code onEscape} in JSON; see {@link IsolateField}
+   * @param isolate is only read, and then empty; see {@link IsolateField}
    * @param inbox the capacity of each actor's inbox; {@value #LARGEST_INBOX} if absent
    * @param updateOrder stop-first if absent
    * @param stopDeadline for {@code replace-actors}: how long the predecessors may take to stop; the
@@ -434,85 +433,7 @@ public final class ProcMessages {
       config = Checks.orElse(config, new JsonObject());
       threading = Checks.orElse(threading, Threading.EVENT_LOOP);
       onEscape = IsolateField.action(onEscape, isolate);
-      isolate = IsolateField.of(onEscape);
-    }
-
-    /** Takes the components of release 0.6, whose programs can reach this constructor. */
-    public SpawnActors(
-        String mesh,
-        long epoch,
-        String controller,
-        Duration lease,
-        Extent extent,
-        Ranks ranks,
-        long incarnation,
-        String type,
-        JsonObject config,
-        Threading threading,
-        Optional<EscapeAction> onEscape,
-        Optional<Integer> inbox,
-        Optional<UpdateOrder> updateOrder,
-        Optional<Duration> stopDeadline,
-        Optional<Duration> maxWorkerExecuteTime,
-        Optional<Boolean> singleton,
-        Optional<Long> tenure) {
-      this(
-          mesh,
-          epoch,
-          controller,
-          lease,
-          extent,
-          ranks,
-          incarnation,
-          type,
-          config,
-          threading,
-          onEscape,
-          Optional.empty(),
-          inbox,
-          updateOrder,
-          stopDeadline,
-          maxWorkerExecuteTime,
-          singleton,
-          tenure);
-    }
-
-    /** Creates a request for actors that are not a singleton. */
-    public SpawnActors(
-        String mesh,
-        long epoch,
-        String controller,
-        Duration lease,
-        Extent extent,
-        Ranks ranks,
-        long incarnation,
-        String type,
-        JsonObject config,
-        Threading threading,
-        Optional<EscapeAction> onEscape,
-        Optional<Integer> inbox,
-        Optional<UpdateOrder> updateOrder,
-        Optional<Duration> stopDeadline,
-        Optional<Duration> maxWorkerExecuteTime) {
-      this(
-          mesh,
-          epoch,
-          controller,
-          lease,
-          extent,
-          ranks,
-          incarnation,
-          type,
-          config,
-          threading,
-          onEscape,
-          Optional.empty(),
-          inbox,
-          updateOrder,
-          stopDeadline,
-          maxWorkerExecuteTime,
-          Optional.empty(),
-          Optional.empty());
+      isolate = Optional.empty();
     }
 
     /** The same request, valid only in the given tenure of its receiver. */

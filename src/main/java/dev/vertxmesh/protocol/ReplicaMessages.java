@@ -224,16 +224,15 @@ public final class ReplicaMessages {
   /** Agent → host: a thread dump and a class histogram. */
   public record Examined(long question, String threads, String histogram) implements Note {}
 
-  /** Host → agent: asks for {@link Scraped}, with the value of the option {@code metrics}. */
+  /**
+   * Host → agent: asks for {@link Scraped}, with the value of the option {@code metrics}.
+   *
+   * @param stream always true; without it, an agent of release 0.10 sends no pieces
+   */
   public record Scrape(long question, String url, Optional<Boolean> stream) implements Note {
 
     public Scrape(long question, String url) {
       this(question, url, Optional.of(true));
-    }
-
-    /** Whether the host reads {@link ScrapedPiece}; those before 0.6 do not. */
-    public boolean isStreamed() {
-      return stream.orElse(false);
     }
   }
 

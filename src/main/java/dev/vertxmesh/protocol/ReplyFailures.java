@@ -18,6 +18,12 @@ public final class ReplyFailures {
     return failure instanceof ReplyException reply && reply.failureType() == ReplyFailure.TIMEOUT;
   }
 
+  /** Whether the receiver does not know the action, or one of the fields. */
+  public static boolean isUnknownRequest(Throwable failure) {
+    return ErrorCode.BAD_REQUEST.matches(failure)
+        && String.valueOf(failure.getMessage()).contains("; known here: ");
+  }
+
   /** A readable message for {@code failure}, without reply addresses. */
   public static String describe(Throwable failure) {
     if (hasNoConsumer(failure)) {

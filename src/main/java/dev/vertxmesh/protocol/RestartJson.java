@@ -4,10 +4,7 @@ import dev.vertxmesh.model.Restart;
 import dev.vertxmesh.model.Restart.Backoff;
 import java.util.Optional;
 
-/**
- * Writes the back-off of a restart policy as a field beside the policy's text. Release 0.6 ignores
- * an unknown field in a record, but would replace the whole policy because of an unknown word.
- */
+/** Writes the back-off of a restart policy as a field beside the policy's text. */
 final class RestartJson {
 
   private RestartJson() {}

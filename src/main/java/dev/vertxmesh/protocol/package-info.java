@@ -9,24 +9,22 @@
  *
  * <h2>How a message changes</h2>
  *
- * <p>A cluster has nodes of several versions, back to the first release. So no field is ever
- * renamed, removed, or given another type or meaning, and a new one is optional: without it a
- * message means what it meant before.
+ * <p>During a rolling upgrade, a cluster also has nodes of the previous release. So no field that
+ * those need is renamed, removed, or given another type or meaning, and a new one is optional:
+ * without it a message means what it meant before.
  *
  * <ul>
  *   <li><b>Replies, reports, notices and registry records</b> may gain fields at any time: every
  *       version ignores those that it does not know.
  *   <li><b>Requests and commands</b> carry a new field only if they need it: {@code null} or an
- *       empty {@code Optional} is left out. The first release refuses an unknown field, and names
+ *       empty {@code Optional} is left out. A node refuses an unknown field of a request, and names
  *       it. <b>Commands from controllers</b> (listed in {@link
  *       dev.vertxmesh.protocol.ActionConsumer}) are read tolerantly: unknown fields are ignored.
  *       New behaviour that agents must implement therefore needs a new {@link
  *       dev.vertxmesh.protocol.Action}, which older agents refuse.
  *   <li><b>Enumerated values</b> (constants of enums, and texts such as that of a restart policy):
- *       the first release refuses a whole message for one that it does not know, even a reply or a
- *       report. So put new information in new fields. Only events get new kinds: {@link
- *       dev.vertxmesh.protocol.JsonModule} has the nearest older kind for each, and older readers
- *       get that.
+ *       a request with an unknown one is refused. In a reply or a report, it is read as the default
+ *       that {@link dev.vertxmesh.protocol.JsonModule} names.
  *   <li>A host and the procs that it starts have the same jar: messages that only they exchange may
  *       change with each version.
  * </ul>

@@ -41,22 +41,4 @@ public record Heartbeat(
     digest = Objects.requireNonNullElse(digest, "");
     roster = Objects.requireNonNullElse(roster, Optional.empty());
   }
-
-  /**
-   * Returns a copy without the newer fields, because hosts of the third release refuse a request
-   * with unknown fields.
-   */
-  Heartbeat asRequest() {
-    return new Heartbeat(
-        from,
-        digest,
-        roster,
-        quorum,
-        settles,
-        unreachable,
-        unsynced,
-        Optional.empty(),
-        Optional.empty(),
-        Optional.empty());
-  }
 }

@@ -82,7 +82,7 @@ final class LastVotes {
     return last;
   }
 
-  /** A reply without an age, as from release 0.6, counts as a vote at its arrival. */
+  /** A reply without an age counts as a vote at its arrival. */
   static Duration lastVote(Peer sender, String node) {
     return sender.repliedAt.minusMillis(sender.voteAgesMs().getOrDefault(node, 0L));
   }

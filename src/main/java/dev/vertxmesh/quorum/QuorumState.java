@@ -168,7 +168,7 @@ public final class QuorumState {
   // Steps; the roster must be on disk before each of them
 
   Heartbeat request(String node) {
-    return heartbeat(node, roster.propagatesChanges(), Optional.empty()).asRequest();
+    return heartbeat(node, roster.propagatesChanges(), Optional.empty());
   }
 
   Heartbeat reply(String node) {

@@ -62,28 +62,13 @@ public record Assignments(
             : Slot.of(1, Instance.NONE, Slot.Outcome.NONE)
                 .with(Change.of(Reason.SPAWN, "", 1, 0, 0));
     Ranks all = Ranks.range(0, shape.extent().ranks());
-    return adopted(shape, List.of(new Assignment(all, slot)), Ranks.none(), 0);
-  }
-
-  /** Builds the assignments of a running mesh whose previous controller did not store any. */
-  public static Assignments adopted(
-      Shape shape, List<Assignment> slots, Ranks restarting, long incarnation) {
-    List<Assignment> all = new ArrayList<>();
-    for (Assignment one : slots) {
-      Slot slot = one.slot();
-      Instance current = slot.current();
-      Change restart =
-          Change.of(Reason.FAILURE, "it is restarted", slot.version(), 0, 0)
-              .replacing(current.incarnation() - (current.isStarting() ? 1 : 0));
-      Ranks pending =
-          current.isAlive() && !current.isStarting()
-              ? Ranks.none()
-              : one.ranks().intersect(restarting);
-      all.add(new Assignment(pending, slot.with(restart)));
-      all.add(new Assignment(one.ranks().minus(pending), slot));
-    }
     return new Assignments(
-        shape, shape.extent(), Slots.of(all), Leftovers.NONE, List.of(), incarnation);
+        shape,
+        shape.extent(),
+        Slots.of(List.of(new Assignment(all, slot))),
+        Leftovers.NONE,
+        List.of(),
+        0);
   }
 
   /** Returns a copy whose new incarnations are above {@code last}. */

@@ -1,6 +1,5 @@
 package dev.vertxmesh.registry;
 
-import dev.vertxmesh.compat.CompatibleClient;
 import dev.vertxmesh.protocol.Action;
 import dev.vertxmesh.protocol.Addresses;
 import dev.vertxmesh.protocol.ControllerMessages.MeshQuery;
@@ -38,7 +37,7 @@ public final class ControllerClient {
 
   public ControllerClient(Vertx vertx) {
     this.vertx = vertx;
-    this.client = new CompatibleClient(vertx);
+    this.client = new EventBusClient(vertx);
   }
 
   /** Sends a request that the controller answers with the mesh's state. */

@@ -1,6 +1,5 @@
 package dev.vertxmesh.registry;
 
-import dev.vertxmesh.compat.UnlistedJars;
 import dev.vertxmesh.model.Checks;
 import dev.vertxmesh.model.NameRules;
 import dev.vertxmesh.protocol.ControllerMessages.SpawnMesh;
@@ -19,7 +18,7 @@ import java.util.Objects;
  * @param takeovers as in the {@link MeshRecord}
  * @param order the specification of the mesh
  * @param state the controller's state, in the controller's own format
- * @param generation rises with every write; 0 in records of the second release
+ * @param generation rises with every write
  */
 public record ControllerRecord(
     String mesh, long epoch, long takeovers, SpawnMesh order, JsonObject state, Long generation) {
@@ -39,8 +38,8 @@ public record ControllerRecord(
   }
 
   /**
-   * Encodes the list of jars as a part of the state. It is kept there because hosts of every
-   * release pass the state on unchanged.
+   * Encodes the list of jars as a part of the state. It is kept there because hosts pass the state
+   * on unchanged.
    */
   public static JsonObject listing(List<String> jars) {
     return JsonObject.of(
@@ -61,7 +60,7 @@ public record ControllerRecord(
     return JsonObject.of(LINEAGE, Json.toJson(lineage).put("version", LINEAGE_VERSION));
   }
 
-  /** The lineage of this record. Controllers of earlier releases do not write one. */
+  /** The lineage of this record. One that was stored before release 0.5 has none. */
   public Lineage lineage() {
     return state.getValue(LINEAGE) instanceof JsonObject lineage
             && LINEAGE_VERSION.equals(lineage.getValue("version"))

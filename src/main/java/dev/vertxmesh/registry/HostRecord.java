@@ -79,45 +79,6 @@ public record HostRecord(
         Optional.empty());
   }
 
-  /** Describes a host of an unknown version. */
-  public HostRecord(
-      String name,
-      String node,
-      String address,
-      long pid,
-      Instant startedAt,
-      String machine,
-      int maxProcs) {
-    this(name, node, address, pid, startedAt, machine, maxProcs, "");
-  }
-
-  /** Describes a host that announces no protocol. */
-  public HostRecord(
-      String name,
-      String node,
-      String address,
-      long pid,
-      Instant startedAt,
-      String machine,
-      int maxProcs,
-      String version) {
-    this(name, node, address, pid, startedAt, machine, maxProcs, version, 0);
-  }
-
-  /** Describes a host that does not report its versions of Java. */
-  public HostRecord(
-      String name,
-      String node,
-      String address,
-      long pid,
-      Instant startedAt,
-      String machine,
-      int maxProcs,
-      String version,
-      Integer protocol) {
-    this(name, node, address, pid, startedAt, machine, maxProcs, version, protocol, List.of());
-  }
-
   /**
    * Whether it is an application's JVM, which runs only the verticles that it offers, and no procs.
    */

@@ -71,138 +71,6 @@ public record MeshRecord(
     application = Objects.requireNonNullElse(application, Optional.empty());
   }
 
-  /** A record that belongs to no named application. */
-  public MeshRecord(
-      String name,
-      MeshKind kind,
-      long epoch,
-      String node,
-      String owner,
-      Extent extent,
-      String on,
-      List<String> members,
-      int perMember,
-      String type,
-      String status,
-      Instant startedAt,
-      Optional<Long> takeovers,
-      Optional<KeyMapping> keyMapping,
-      Optional<String> clusterId) {
-    this(
-        name,
-        kind,
-        epoch,
-        node,
-        owner,
-        extent,
-        on,
-        members,
-        perMember,
-        type,
-        status,
-        startedAt,
-        takeovers,
-        keyMapping,
-        clusterId,
-        Optional.empty());
-  }
-
-  /** A record without a cluster id. */
-  public MeshRecord(
-      String name,
-      MeshKind kind,
-      long epoch,
-      String node,
-      String owner,
-      Extent extent,
-      String on,
-      List<String> members,
-      int perMember,
-      String type,
-      String status,
-      Instant startedAt,
-      Optional<Long> takeovers,
-      Optional<KeyMapping> keyMapping) {
-    this(
-        name,
-        kind,
-        epoch,
-        node,
-        owner,
-        extent,
-        on,
-        members,
-        perMember,
-        type,
-        status,
-        startedAt,
-        takeovers,
-        keyMapping,
-        Optional.empty());
-  }
-
-  /** A record with the default key mapping. */
-  public MeshRecord(
-      String name,
-      MeshKind kind,
-      long epoch,
-      String node,
-      String owner,
-      Extent extent,
-      String on,
-      List<String> members,
-      int perMember,
-      String type,
-      String status,
-      Instant startedAt,
-      Optional<Long> takeovers) {
-    this(
-        name,
-        kind,
-        epoch,
-        node,
-        owner,
-        extent,
-        on,
-        members,
-        perMember,
-        type,
-        status,
-        startedAt,
-        takeovers,
-        Optional.empty());
-  }
-
-  /** Creates the record of a mesh whose controller does not fail over. */
-  public MeshRecord(
-      String name,
-      MeshKind kind,
-      long epoch,
-      String node,
-      String owner,
-      Extent extent,
-      String on,
-      List<String> members,
-      int perMember,
-      String type,
-      String status,
-      Instant startedAt) {
-    this(
-        name,
-        kind,
-        epoch,
-        node,
-        owner,
-        extent,
-        on,
-        members,
-        perMember,
-        type,
-        status,
-        startedAt,
-        Optional.empty());
-  }
-
   /** The rank of {@code key} in a view of {@code ranks} ranks of this mesh. */
   public int rankOf(String key, int ranks) {
     return keyMapping.orElse(KeyMapping.MODULO).rankOf(key, ranks);
@@ -223,16 +91,6 @@ public record MeshRecord(
    */
   public boolean failsOver() {
     return offerKind().filter(OfferKind::failsOver).isPresent();
-  }
-
-  /**
-   * As {@link #failsOver()}.
-   *
-   * @deprecated use {@link #failsOver()}
-   */
-  @Deprecated(since = "0.9")
-  public boolean outlivesEpochs() {
-    return failsOver();
   }
 
   /** Whether a handle of {@code earlier} also refers to this mesh. */
@@ -260,7 +118,9 @@ public record MeshRecord(
         Phase.STARTING.text(),
         Instant.EPOCH,
         Optional.of(0L),
-        spec.keyMapping());
+        spec.keyMapping(),
+        Optional.empty(),
+        Optional.empty());
   }
 
   /** Whether this is a {@linkplain #awaited placeholder}. */

@@ -1,6 +1,7 @@
 package dev.vertxmesh.registry;
 
 import dev.vertxmesh.protocol.InternalNames;
+import java.util.Optional;
 
 /** Recognizes and marks the records of meshes whose ranks have outlived their owner's node. */
 public final class Orphans {
@@ -46,6 +47,8 @@ public final class Orphans {
         STATUS,
         mesh.startedAt(),
         mesh.takeovers(),
-        mesh.keyMapping());
+        mesh.keyMapping(),
+        Optional.empty(),
+        Optional.empty());
   }
 }

@@ -1,6 +1,5 @@
 package dev.vertxmesh.service;
 
-import dev.vertxmesh.compat.OlderWording;
 import dev.vertxmesh.model.Cause;
 import dev.vertxmesh.model.Cause.ExceptionInfo;
 import dev.vertxmesh.model.MeshEvent;
@@ -32,7 +31,7 @@ public final class Advice {
 
   /** Whether {@code end} is a failure, or a stop that has interrupted work. */
   public static boolean isIncident(MeshEvent end) {
-    return end.isFailure() || wasKilled(end) || OlderWording.interrupted(end.cause()).isPresent();
+    return end.isFailure() || wasKilled(end) || end.cause().interrupted().isPresent();
   }
 
   /** Whether the JVM had not exited at its stop timeout, as with a long shutdown hook. */
@@ -81,8 +80,7 @@ public final class Advice {
             + end.ranks()
             + " was killed, because it had not exited in time: raise --stop-timeout if its shutdown needs longer";
     return Stream.concat(
-        OlderWording.interrupted(end.cause()).stream()
-            .map(count -> Vocabulary.interrupted(count) + advice),
+        end.cause().interrupted().stream().map(count -> Vocabulary.interrupted(count) + advice),
         wasKilled(end) ? Stream.of(killed) : Stream.empty());
   }
 

@@ -1,6 +1,5 @@
 package dev.vertxmesh.service;
 
-import dev.vertxmesh.compat.OlderWording;
 import dev.vertxmesh.model.LogText;
 import dev.vertxmesh.model.MeshEvent;
 import dev.vertxmesh.model.MeshEvent.Subject;
@@ -25,7 +24,7 @@ public record ServiceText(String service) {
     String who = event.isMeshWide() ? "the service" : Vocabulary.SERVICE.named(event.ranks());
     String cause =
         LogText.truncate(event.cause().message().lines().findFirst().orElse(""), MAX_CAUSE_LENGTH);
-    boolean abandoned = OlderWording.isAbandoned(event.cause());
+    boolean abandoned = event.cause().abandoned().orElse(false);
     boolean several = event.ranks().size() > 1;
     String is = several ? " are " : " is ";
     String what =

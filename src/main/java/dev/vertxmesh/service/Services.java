@@ -1,6 +1,5 @@
 package dev.vertxmesh.service;
 
-import dev.vertxmesh.compat.CompatibleClient;
 import dev.vertxmesh.model.MeshEvent;
 import dev.vertxmesh.model.MeshKind;
 import dev.vertxmesh.model.Ranks;
@@ -13,6 +12,7 @@ import dev.vertxmesh.protocol.ControllerMessages.RollMesh;
 import dev.vertxmesh.protocol.ControllerMessages.ScaleMesh;
 import dev.vertxmesh.protocol.ControllerMessages.StopMesh;
 import dev.vertxmesh.protocol.ErrorCode;
+import dev.vertxmesh.protocol.EventBusClient;
 import dev.vertxmesh.protocol.MeshState;
 import dev.vertxmesh.protocol.ReplyFailures;
 import dev.vertxmesh.protocol.ServiceControl.ServiceQuery;
@@ -52,7 +52,7 @@ public record Services(Scheduler scheduler, Transport transport, MeshRegistry re
 
   /** The services of a clustered Vert.x instance. */
   public static Services of(Vertx vertx) {
-    return new Services(Scheduler.of(vertx), new CompatibleClient(vertx), Registry.of(vertx));
+    return new Services(Scheduler.of(vertx), new EventBusClient(vertx), Registry.of(vertx));
   }
 
   /** Finds a service by its name, even if it has recently stopped. */

@@ -2,20 +2,14 @@ package dev.vertxmesh.serving;
 
 import dev.vertxmesh.process.UserDirectory;
 import java.io.IOException;
-import java.net.BindException;
-import java.net.InetSocketAddress;
-import java.net.StandardSocketOptions;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
 import java.nio.channels.FileLock;
-import java.nio.channels.SocketChannel;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
-import java.util.ArrayList;
 import java.util.HashMap;
-import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.UUID;
@@ -31,9 +25,6 @@ import java.util.concurrent.atomic.AtomicInteger;
  * mesh's name, so it expires with its process. The file contains the name of the last group to book
  * the port; the name is valid only while that group's byte is locked. File locks belong to the JVM,
  * hence the static state. Booking and releasing block.
- *
- * <p>Releases before 0.6 have one file for all namespaces. It is locked too if possible, so that
- * their replicas and ours see each other.
  */
 public final class PortBookings {
 
@@ -46,7 +37,7 @@ public final class PortBookings {
 
   private static final Path NAMESPACE = Path.of("/proc/self/ns/net");
 
-  private record Booking(String group, List<FileChannel> files, AtomicInteger sockets) {}
+  private record Booking(String group, FileChannel file, AtomicInteger sockets) {}
 
   private PortBookings() {}
 
@@ -85,7 +76,7 @@ public final class PortBookings {
 
   public static synchronized void release(int port) {
     if (BOOKINGS.get(port).sockets().decrementAndGet() == 0) {
-      BOOKINGS.remove(port).files().forEach(PortBookings::close);
+      close(BOOKINGS.remove(port).file());
     }
   }
 
@@ -100,18 +91,16 @@ public final class PortBookings {
   private static Optional<Booking> acquire(Path temporary, int port, String group)
       throws IOException {
     Path directory = UserDirectory.make(UserDirectory.claim(temporary).resolve(".ports"));
-    List<FileChannel> files = new ArrayList<>();
+    FileChannel file = open(directory.resolve(port + ".net" + namespace() + ".lock"));
     boolean locked = false;
-    try {
-      files.add(open(directory.resolve(port + ".net" + namespace() + ".lock")));
-      files.add(open(directory.resolve(port + ".lock")));
-      locked = lockBoth(files.get(0), files.get(1), port, group);
-      return locked
-          ? Optional.of(new Booking(group, files, new AtomicInteger()))
-          : Optional.empty();
+    // Byte 0 of the second file is a mutex between processes.
+    try (FileChannel mutex = open(directory.resolve(port + ".lock"))) {
+      mutex.lock(0, 1, false);
+      locked = lock(file, port, group);
+      return locked ? Optional.of(new Booking(group, file, new AtomicInteger())) : Optional.empty();
     } finally {
       if (!locked) {
-        files.forEach(PortBookings::close);
+        close(file);
       }
     }
   }
@@ -134,29 +123,6 @@ public final class PortBookings {
     return 2
         + (UUID.nameUUIDFromBytes(group.getBytes(StandardCharsets.UTF_8)).getMostSignificantBits()
             >>> 2);
-  }
-
-  /**
-   * Books the port in the file of this namespace. Another group in the common file is in another
-   * namespace if {@code group} already has the port here, or nobody listens on it. Byte 0 of that
-   * file serves as a mutex between processes.
-   */
-  private static boolean lockBoth(FileChannel own, FileChannel common, int port, String group)
-      throws IOException {
-    FileLock mutex = common.lock(0, 1, false);
-    try (mutex) {
-      boolean admitted = lock(common, port, group) || isLocked(own, group) || isUnused(port);
-      return admitted && lock(own, port, group);
-    }
-  }
-
-  private static boolean isUnused(int port) throws IOException {
-    try (SocketChannel spare = SocketChannel.open()) {
-      spare.setOption(StandardSocketOptions.SO_REUSEADDR, true).bind(new InetSocketAddress(port));
-      return true;
-    } catch (BindException taken) {
-      return false;
-    }
   }
 
   /** Locks the position of {@code group} if no other is locked. */

@@ -25,11 +25,6 @@ public record PrefixSetting(
   private static final Pattern OPTION_WITH_SEPARATE_VALUE =
       Pattern.compile("(?<!\\S)(--[a-z-]+)\\s+(?=[^-\\s])");
 
-  /** Creates a family whose values are used verbatim. */
-  public PrefixSetting(String prefix, String meaning, String extremes) {
-    this(prefix, meaning, extremes, UnaryOperator.identity());
-  }
-
   static String classPath(String text) {
     return Arrays.stream(UserText.value(text).split(File.pathSeparator, -1))
         .map(UserText::path)

@@ -15,7 +15,7 @@ import java.util.function.Supplier;
 
 /**
  * The view of a host, which also publishes the controllers' records. Those flow the other way too,
- * because controllers of earlier releases, and those outside of hosts, write to the registry alone.
+ * because controllers outside of hosts write to the registry alone.
  */
 final class HostRegistryView extends RegistryView {
 
@@ -114,7 +114,6 @@ final class HostRegistryView extends RegistryView {
    */
   private boolean isCopy(MeshRecord listing, ControllerRecord record) {
     return !record.isPersistent()
-        && !replication.hasOlderHosts()
         && listing.clusterId().filter(quorum.clusterIds()::contains).isPresent()
         && replica.revision(record.mesh()).epoch() == record.epoch();
   }

@@ -235,17 +235,16 @@ public final class MeshStore implements ControllerStore {
 
   /**
    * Copies a confirmed record to the registry. Waiting for that costs a round trip, so it is done
-   * only for the first record, which applications need in order to find the mesh, and while hosts
-   * of earlier releases are present.
+   * only for the first record, which applications need in order to find the mesh.
    */
   private Future<Boolean> publish(ControllerRecord record, boolean isFirst) {
     Future<Boolean> published = registry.publish(record);
-    return isFirst || replication.hasOlderHosts() ? published : Future.succeededFuture(true);
+    return isFirst ? published : Future.succeededFuture(true);
   }
 
   /**
-   * Whether the mesh is written to the replicas instead of the registry alone. Hosts of the first
-   * two releases have no replica, and take over from the registry.
+   * Whether the mesh is written to the replicas instead of the registry alone. A host that has
+   * given up its vote has no roster.
    */
   private boolean isReplicated(StoredMesh mesh) {
     return mesh.persistent() || quorum.roster().isPresent();

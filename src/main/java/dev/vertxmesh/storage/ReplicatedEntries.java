@@ -1,6 +1,5 @@
 package dev.vertxmesh.storage;
 
-import dev.vertxmesh.compat.Releases;
 import dev.vertxmesh.protocol.Action;
 import dev.vertxmesh.protocol.Addresses;
 import dev.vertxmesh.protocol.ErrorCode;
@@ -60,9 +59,6 @@ final class ReplicatedEntries implements FencedEntries {
   /** The names that this JVM and a separate cluster have both written, in an unknown order. */
   private final Set<String> contested = new HashSet<>();
 
-  /** The JVMs of release 0.6. They keep no entries, and must not keep a job from running. */
-  private final Set<String> older = new HashSet<>();
-
   /** The entries that had expired at the last check. Their meshes may have been about to start. */
   private Set<FencedEntry> expired = Set.of();
 
@@ -88,9 +84,7 @@ final class ReplicatedEntries implements FencedEntries {
                     holders -> {
                       FencedEntry latest = requireUnfenced(fence);
                       return new Opened(
-                          latest.text(),
-                          isComplete(latest, holders),
-                          isHandedOver(latest, holders));
+                          latest.text(), isComplete(latest), isHandedOver(latest, holders));
                     }));
   }
 
@@ -187,7 +181,7 @@ final class ReplicatedEntries implements FencedEntries {
         .flatMap(name -> known(name).stream());
   }
 
-  /** Release 0.7 stores no time, but a job that it runs never falls far behind its next one. */
+  /** An entry of release 0.7 has no time, but a running job never falls far behind its next one. */
   private static Instant lastUse(FencedEntry entry) {
     return entry.text().isEmpty()
         ? Instant.MIN
@@ -296,7 +290,6 @@ final class ReplicatedEntries implements FencedEntries {
 
   /** Stores the entry on a majority, and returns the nodes that hold it. */
   private Future<Set<String>> replicate(FencedEntry entry, Duration grace) {
-    older.retainAll(quorum.replicas());
     Set<String> holders = new HashSet<>();
     Function<String, Future<Answer>> ask =
         node ->
@@ -317,26 +310,16 @@ final class ReplicatedEntries implements FencedEntries {
     if (node.equals(hosts.localNode())) {
       return onStore(entry);
     }
-    if (older.contains(node)) {
-      return Future.succeededFuture(answer(List.of()));
-    }
-    return transport
-        .ask(Addresses.applicationStore(node), Action.STORE_ENTRY, entry, Answer.class, TIMEOUT)
-        .recover(
-            failure -> {
-              if (!Releases.isTooNew(failure)) {
-                return Future.failedFuture(failure);
-              }
-              older.add(node);
-              return ask(node, entry);
-            });
+
+    return transport.ask(
+        Addresses.applicationStore(node), Action.STORE_ENTRY, entry, Answer.class, TIMEOUT);
   }
 
   /**
    * Whether no later text can have been confirmed. Majorities need not overlap if voters were
-   * declared dead, have formed separate clusters, or keep no entries.
+   * declared dead, or have formed separate clusters.
    */
-  private boolean isComplete(FencedEntry entry, Set<String> holders) {
+  private boolean isComplete(FencedEntry entry) {
     if (arbiterDecidesAlone()
         && arbiter()
             .flatMap(record -> record.get(entry.name()))
@@ -349,8 +332,7 @@ final class ReplicatedEntries implements FencedEntries {
         nodes.stream().filter(node -> quorum.isDead(node) && !quorum.hasStopped(node)).count();
     return !contested.contains(entry.name())
         && nodes.stream().noneMatch(quorum::isForgotten)
-        && crashed * 2 <= nodes.size()
-        && (older.isEmpty() || nodes.stream().limit(1).allMatch(holders::contains));
+        && crashed * 2 <= nodes.size();
   }
 
   private boolean isHandedOver(FencedEntry entry, Set<String> holders) {

@@ -1,6 +1,5 @@
 package dev.vertxmesh.storage;
 
-import dev.vertxmesh.compat.OlderReplicas;
 import dev.vertxmesh.protocol.Action;
 import dev.vertxmesh.protocol.EncodedMessage;
 import dev.vertxmesh.protocol.Endpoint;
@@ -51,16 +50,12 @@ final class Replication {
   private final Transport transport;
   private final ReadPolicy policy;
   private final Round.Hosts hosts;
-  private final OlderReplicas older = new OlderReplicas();
 
   private Future<?> reading = Future.succeededFuture();
   private Optional<Promise<Optional<String>>> nextRead = Optional.empty();
 
   /** The meshes whose file was damaged on a host that has answered the last read. */
   private final Set<String> damaged = new HashSet<>();
-
-  /** The hosts whose answers are {@link Answer#selective}. */
-  private final Set<String> selective = new HashSet<>();
 
   /** A {@link StoredMesh} to store; on the disk unless {@code durability} says otherwise. */
   record Write(
@@ -233,16 +228,11 @@ final class Replication {
 
   private Future<Optional<String>> read(
       String failure, Optional<StoredMesh> fence, Durability durability) {
-    List<String> replicas = hosts.quorum().replicas();
-    selective.retainAll(replicas);
-    selective.add(hosts.localNode());
-    Optional<StoredMesh> only =
-        fence.isPresent() && selective.containsAll(replicas) ? fence : Optional.empty();
     // A repeated request must not fetch again what the first answers have brought.
     Supplier<Read> read =
         () ->
             new Read(
-                revisionsOf(concernedBy(only)),
+                revisionsOf(concernedBy(fence)),
                 fence,
                 durability,
                 Optional.of(fence.isEmpty() && hosts.quorum().awaitsCatchUp()));
@@ -294,22 +284,6 @@ final class Replication {
   }
 
   private Future<Answer> ask(String node, Action action, Object request, Duration timeout) {
-    return transport
-        .ask(policy.addressOf().apply(node), action, request, Answer.class, timeout)
-        .onSuccess(
-            answer -> {
-              older.onAnswer(node, answer.roster());
-              if (answer.selective().orElse(false)) {
-                selective.add(node);
-              }
-            });
-  }
-
-  /**
-   * Whether the cluster has a host of an earlier release, which would take over from the registry's
-   * records.
-   */
-  boolean hasOlderHosts() {
-    return older.areAmong(hosts.quorum().replicas(), hosts.quorum().roster());
+    return transport.ask(policy.addressOf().apply(node), action, request, Answer.class, timeout);
   }
 }

@@ -81,14 +81,14 @@ final class Round {
   /**
    * The reply of a replica.
    *
-   * @param roster its {@link StoreQuorum#roster()}; absent from hosts of the third release
+   * @param roster its {@link StoreQuorum#roster()}
    * @param meshes the meshes that are newer than the caller's, if it has asked for them
    * @param damaged the meshes whose file was damaged, so that the replica may have lost a confirmed
    *     revision
-   * @param selective whether it answers a claim with the claimed mesh alone. Up to release 0.6, it
-   *     sends every mesh whose revision the request omits
-   * @param entries the fenced entries that the caller has asked for; none up to release 0.6
-   * @param terms the stored terms, if the caller has asked for them; none up to release 0.7
+   * @param selective whether it answers a claim with the claimed mesh alone. Only release 0.10
+   *     reads it
+   * @param entries the fenced entries that the caller has asked for
+   * @param terms the stored terms, if the caller has asked for them
    */
   record Answer(
       Optional<String> roster,

@@ -34,8 +34,8 @@ final class Bench extends ManualScheduler {
   boolean restorable = true;
   boolean clustered = true;
 
-  /** Whether the JVMs that start from now on know only one record, as release 0.8 does. */
-  boolean earlier;
+  /** Whether the JVMs that start from now on are refused the second record. */
+  boolean refusesSecond;
 
   private long versions;
   private Duration suspended = Duration.ZERO;
@@ -85,15 +85,16 @@ final class Bench extends ManualScheduler {
     /** What it reads instead of the second record, as from a replica. */
     Optional<Optional<Versioned>> secondReplica = Optional.empty();
 
-    private final boolean isEarlier = earlier;
     private final QuorumFence fence = new QuorumFence(() -> now().minus(suspended));
     private boolean crashed;
     private Consumer<Ping> receiver = ping -> {};
 
     Jvm(String node) {
       this.node = node;
-      Optional<Arbiter.Session> other =
-          Optional.<Arbiter.Session>of(new SecondSession()).filter(any -> !isEarlier);
+      Optional<Arbiter.Session> other = Optional.of(new SecondSession());
+      if (refusesSecond) {
+        secondAccess = () -> Future.failedFuture(new ArbiterConfigurationException("forbidden"));
+      }
       Participant.Ports ports =
           new Participant.Ports(
               Bench.this, this, other, restorable, this, this::probe, this::nodes, fence);
@@ -166,13 +167,7 @@ final class Bench extends ManualScheduler {
 
     @Override
     public Future<Optional<Versioned>> read() {
-      return remotely(
-          () -> stored.map(all -> new Versioned(all.version(), rename(all.text(), 1, 0))));
-    }
-
-    /** An earlier release sees the entry of the split as one of many. */
-    private String rename(String text, int from, int to) {
-      return isEarlier ? text.replace("~second-" + from, "~second-" + to) : text;
+      return remotely(() -> stored);
     }
 
     @Override
@@ -186,7 +181,7 @@ final class Bench extends ManualScheduler {
             if (!stored.map(Versioned::version).equals(expected)) {
               return Optional.empty();
             }
-            stored = Optional.of(new Versioned("v" + ++versions, rename(text, 0, 1)));
+            stored = Optional.of(new Versioned("v" + ++versions, text));
             if (losesAnswers) {
               throw new IllegalStateException("the connection was reset");
             }

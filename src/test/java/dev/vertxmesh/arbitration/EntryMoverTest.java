@@ -286,33 +286,28 @@ class EntryMoverTest {
   }
 
   @Test
-  void lastMemberThatLeavesReturnsTheEntries() {
-    List<Jvm> all = startSplit(2);
-    all.get(0).participant.leave();
+  void entriesOutlastAShutdownOfAllMembers() {
+    startSplit(2).forEach(jvm -> jvm.participant.leave());
     bench.run(2);
-    assertThat(bench.record().carried()).isEmpty();
 
-    all.get(1).participant.leave();
-    bench.run(1);
-
-    assertRecordHasAll();
+    assertThat(coldStart().quorum.known()).isEqualTo(expected);
   }
 
   @ParameterizedTest
   @ValueSource(ints = {1, 4})
   @Tag("computing")
-  void entriesStayWhileAnEarlierReleaseIsAMember(int count) {
+  void entriesStayWhileARefusedJvmIsAMember(int count) {
     startSplit(count);
-    bench.earlier = true;
-    Jvm old = bench.launch();
+    bench.refusesSecond = true;
+    Jvm refused = bench.launch();
     bench.run(3);
     for (int second = 0; second < 70; second++) {
       assertRecordHasAll();
       bench.run(1);
     }
-    assertThat(old.tenure()).isOne();
+    assertThat(refused.tenure()).isOne();
 
-    old.participant.leave();
+    refused.participant.leave();
     bench.run(15);
     assertThat(bench.record().carried()).isEmpty();
   }
@@ -320,11 +315,11 @@ class EntryMoverTest {
   @ParameterizedTest
   @ValueSource(booleans = {false, true})
   @Tag("computing")
-  void standbyOfAnEarlierReleaseHasAllEntriesAtAnyMoment(boolean startsFirst) {
+  void refusedStandbyHasAllEntriesAtAnyMoment(boolean startsFirst) {
     bench.clustered = false;
     Jvm active = startsFirst ? bench.start(1).get(0) : startSplit(1).get(0);
-    bench.earlier = true;
-    Jvm old = bench.launch();
+    bench.refusesSecond = true;
+    Jvm refused = bench.launch();
     bench.run(3);
     addJobs(active, 30);
     bench.run(1);
@@ -332,12 +327,12 @@ class EntryMoverTest {
     int secondsWithSplit = 0;
     for (int second = 0; second < 130; second++) {
       bench.run(1);
-      assertThat(old.quorum.known()).containsAllEntriesOf(expected);
+      assertThat(refused.quorum.known()).containsAllEntriesOf(expected);
       secondsWithSplit += bench.record().carried().isEmpty() ? 1 : 0;
     }
-    assertThat(secondsWithSplit).isLessThanOrEqualTo(3);
+    assertThat(secondsWithSplit).as("three moves, each undone within 3 s").isLessThanOrEqualTo(9);
 
-    old.crash();
+    refused.crash();
     bench.run(70);
     assertThat(bench.record().carried()).isEmpty();
     assertThat(active.tenure()).isOne();
@@ -412,10 +407,10 @@ class EntryMoverTest {
   }
 
   @Test
-  void earlierReleaseIsNotAdmittedUntilTheEntriesHaveReturned() {
+  void refusedJvmIsNotAdmittedUntilTheEntriesHaveReturned() {
     startSplit(1);
     bench.refusesUpdates = true;
-    bench.earlier = true;
+    bench.refusesSecond = true;
     List<Ping> pings = new ArrayList<>();
     bench.launch().listen(pings::add);
     bench.run(4);
@@ -437,7 +432,7 @@ class EntryMoverTest {
   }
 
   @Test
-  void moveIsGivenUpIfAnEarlierReleaseStartsMeanwhile() {
+  void moveIsGivenUpIfARefusedJvmStartsMeanwhile() {
     Jvm jvm = bench.start(1).get(0);
     Promise<Void> access = Promise.promise();
     jvm.secondAccess = access::future;
@@ -445,27 +440,26 @@ class EntryMoverTest {
     for (int second = 0; second < 10 && bench.secondCalls == 0; second++) {
       bench.run(1);
     }
-    long edition = bench.record().edition();
-    bench.earlier = true;
+    bench.refusesSecond = true;
     bench.launch();
     bench.run(1);
     access.complete();
     bench.run(2);
 
     assertThat(bench.secondWrites).isOne();
-    assertThat(bench.record().edition()).as("each split begins an edition").isEqualTo(edition);
+    assertRecordHasAll();
   }
 
   @Test
-  void noMoveBeginsBesideAMemberOfAnEarlierRelease() {
+  void noMoveBeginsBesideARefusedMember() {
     Jvm jvm = bench.launch();
-    bench.earlier = true;
+    bench.refusesSecond = true;
     bench.start(1);
     bench.run(61);
     addJobs(jvm, 20);
-    bench.run(10);
+    bench.run(80);
 
     assertThat(bench.record().nodes()).containsExactly("jvm0", "jvm1");
-    assertThat(bench.secondWrites).isZero();
+    assertThat(bench.secondWrites).as("the move at which it learns of the refusal").isOne();
   }
 }

@@ -24,12 +24,7 @@ class KnownEntriesTest {
   }
 
   @Test
-  void splitBeginsAnEditionToWhichEarlierReleasesAddWhatTheyKnow() {
-    assertThat(split.edition()).isEqualTo(first.edition() + 1);
-  }
-
-  @Test
-  void endOfASplitOutranksTheEntryThatAnEarlierReleaseWouldWriteBack() {
+  void endOfASplitOutranksItsBeginning() {
     ArbiterRecord ended = SampleRecords.next(split, Draft::endSplit);
 
     assertThat(ended.entries().get(Split.ENTRY).version())

@@ -9,6 +9,7 @@ import com.hazelcast.config.Config;
 import com.hazelcast.config.PartitionGroupConfig.MemberGroupType;
 import com.hazelcast.map.IMap;
 import com.hazelcast.multimap.MultiMap;
+import dev.vertxmesh.artifact.Build;
 import dev.vertxmesh.attach.AttachMessages.Answer;
 import dev.vertxmesh.attach.AttachMessages.Change;
 import dev.vertxmesh.attach.AttachMessages.Notification;
@@ -414,7 +415,11 @@ class AttachedClusterManagerTest {
             1,
             "",
             "running",
-            Instant.EPOCH);
+            Instant.EPOCH,
+            Optional.empty(),
+            Optional.empty(),
+            Optional.empty(),
+            Optional.empty());
     assertThat(await(registry.meshes().claim(record))).isTrue();
     assertThat(await(registry.meshes().claim(record))).isFalse();
     assertThat(await(Registry.of(other).meshes().get("m"))).contains(record);
@@ -447,7 +452,18 @@ class AttachedClusterManagerTest {
     answer(proc, "mesh.proc.p", "mine");
     assertThat(ask(other, "mesh.proc.p")).isEqualTo("mine");
 
-    HostRecord record = new HostRecord("h", "n", "a", 1, Instant.EPOCH, "m", 1);
+    HostRecord record =
+        new HostRecord(
+            "h",
+            "n",
+            "a",
+            1,
+            Instant.EPOCH,
+            "m",
+            1,
+            Build.version(),
+            HostRecord.PROTOCOL,
+            List.of());
     assertThat(await(Registry.of(host).hosts().claim(record))).isTrue();
     assertThat(await(Registry.of(proc).hosts().list())).containsExactly(record);
     assertThatThrownBy(() -> await(Registry.of(proc).hosts().remove(record)))

@@ -438,17 +438,4 @@ class SharedDataTest {
     ((VertxInternal) proc).clusterManager().getAsyncMap("cached", cached);
     assertThat(await(cached.future())).isNotInstanceOf(AttachedMap.class);
   }
-
-  @Test
-  @DisplayName("a proc of an older host becomes a lite member, once")
-  void olderHost() {
-    Vertx older = attach(text -> text.replace("\"serves-data\"", "\"unknown\""));
-    await(map(proc).put("a", "b"));
-    assertThat(await(map(older).get("a"))).isEqualTo("b");
-    assertThat(await(older.sharedData().getCounter(name).compose(Counter::incrementAndGet)))
-        .isOne();
-    await(lock(older));
-    assertExcluded(proc);
-    assertThat(members()).isEqualTo(3);
-  }
 }

@@ -180,7 +180,15 @@ class DeployCommandTest {
   @Test
   @DisplayName("deploy prints the before-update output, and warns that a rollback does not undo it")
   void theOutputOfBeforeUpdateIsPrintedAndOutlastsARollback() {
-    api.answer("services", problem("internal_error", "the update was rolled back: it crashed"))
+    JsonObject rolledBack =
+        JsonObject.of(
+            "code",
+            "internal_error",
+            "message",
+            "the update was rolled back: it crashed",
+            "outcome",
+            "rolled-back");
+    api.answer("services", JsonObject.of("error", rolledBack).encode())
         .answer(
             "meshes/shop/before-update",
             """

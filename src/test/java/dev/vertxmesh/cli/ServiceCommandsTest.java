@@ -59,13 +59,32 @@ final class ServiceCommandsTest {
     Ranks ranks = outcome.equals("current") ? Ranks.range(0, 2) : Ranks.none();
     String description = jar + "@0123456789abcdef, standalone";
     return new VersionSummary(
-        number, description, Instant.EPOCH, outcome, "", ranks, verdict, Optional.empty());
+        number,
+        description,
+        Instant.EPOCH,
+        outcome,
+        "",
+        ranks,
+        verdict,
+        Optional.empty(),
+        Optional.empty());
   }
 
   private void versions(VersionSummary... versions) {
     Optional<List<Waiting>> unhealthy =
         Optional.of(List.of(new Waiting(Ranks.of(0), "/health answers 503")));
-    DesiredState desired = new DesiredState(1, 2, 1, 1, 1, List.of(), List.of(versions), unhealthy);
+    DesiredState desired =
+        new DesiredState(
+            1,
+            2,
+            1,
+            1,
+            1,
+            List.of(),
+            List.of(versions),
+            unhealthy,
+            Optional.empty(),
+            Optional.empty());
     shop.put("desired", dev.vertxmesh.protocol.Json.toJson(desired));
     api.answer("meshes/shop", shop.encode());
   }
@@ -76,12 +95,21 @@ final class ServiceCommandsTest {
         version(1, before, "current", Optional.empty()),
         version(2, "shop-0.jar", "rolled back", Optional.empty()),
         version(3, after, "rolled back", Optional.of(worse)));
-    refuse("services", "the update was rolled back: the new version is worse");
+    refuse(
+        "services",
+        JsonObject.of(
+            "message",
+            "the update was rolled back: the new version is worse",
+            "outcome",
+            "rolled-back"));
   }
 
   private void refuse(String path, String message) {
-    JsonObject error = JsonObject.of("code", "internal_error", "message", message);
-    api.answer(path, JsonObject.of("error", error).encode());
+    refuse(path, JsonObject.of("message", message));
+  }
+
+  private void refuse(String path, JsonObject error) {
+    api.answer(path, JsonObject.of("error", error.put("code", "internal_error")).encode());
   }
 
   @Test

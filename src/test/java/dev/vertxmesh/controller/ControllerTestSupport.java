@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.hazelcast.config.Config;
 import com.hazelcast.core.HazelcastInstance;
 import dev.vertxmesh.Wiretap;
+import dev.vertxmesh.artifact.Build;
 import dev.vertxmesh.model.Extent;
 import dev.vertxmesh.model.MeshKind;
 import dev.vertxmesh.model.Ranks;
@@ -195,7 +196,17 @@ public final class ControllerTestSupport implements BeforeEachCallback, AfterEac
     FakeHost host = new FakeHost(node, name, this::startWorker);
     open(host);
     HostRecord record =
-        new HostRecord(name, nodeOf(node), Addresses.host(name), 1, START, "rack", 8);
+        new HostRecord(
+            name,
+            nodeOf(node),
+            Addresses.host(name),
+            1,
+            START,
+            "rack",
+            8,
+            Build.version(),
+            HostRecord.PROTOCOL,
+            List.of());
     hostRecords.add(record);
     assertThat(TestCluster.await(registry.hosts().claim(record))).isTrue();
     return host;
@@ -270,7 +281,11 @@ public final class ControllerTestSupport implements BeforeEachCallback, AfterEac
             1,
             "",
             "running",
-            START);
+            START,
+            Optional.empty(),
+            Optional.empty(),
+            Optional.empty(),
+            Optional.empty());
     meshRecords.add(record);
     assertThat(TestCluster.await(registry.meshes().claim(record))).isTrue();
   }

@@ -7,6 +7,7 @@ import dev.vertxmesh.node.TestCluster;
 import dev.vertxmesh.protocol.Addresses;
 import dev.vertxmesh.registry.MeshRecord;
 import java.util.List;
+import java.util.Optional;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Tag;
@@ -85,6 +86,10 @@ class KnownTest {
         entry.perMember(),
         entry.type(),
         entry.status(),
-        entry.startedAt());
+        entry.startedAt(),
+        Optional.empty(),
+        Optional.empty(),
+        Optional.empty(),
+        Optional.empty());
   }
 }

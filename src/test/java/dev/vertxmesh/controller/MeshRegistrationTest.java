@@ -3,6 +3,7 @@ package dev.vertxmesh.controller;
 import static dev.vertxmesh.node.TestCluster.await;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.vertxmesh.artifact.Build;
 import dev.vertxmesh.controller.loop.MeshRegistration;
 import dev.vertxmesh.controller.member.ShapeFinder;
 import dev.vertxmesh.controller.port.ControllerContext;
@@ -16,6 +17,7 @@ import dev.vertxmesh.registry.Registry;
 import io.vertx.core.Vertx;
 import io.vertx.core.json.JsonObject;
 import java.time.Instant;
+import java.util.List;
 import java.util.Optional;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.DisplayName;
@@ -51,6 +53,16 @@ class MeshRegistrationTest {
   }
 
   private static HostRecord alpha() {
-    return new HostRecord("alpha", "node", "mesh.host.alpha", 1, Instant.now(), "a machine", 1);
+    return new HostRecord(
+        "alpha",
+        "node",
+        "mesh.host.alpha",
+        1,
+        Instant.now(),
+        "a machine",
+        1,
+        Build.version(),
+        HostRecord.PROTOCOL,
+        List.of());
   }
 }

@@ -11,6 +11,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
 import dev.vertxmesh.Wiretap;
+import dev.vertxmesh.artifact.Build;
 import dev.vertxmesh.host.state.HostAgentOptions;
 import dev.vertxmesh.model.Extent;
 import dev.vertxmesh.model.RankReport;
@@ -176,7 +177,16 @@ class HostAgentTest {
       host.directory.hosts.put(
           name,
           new HostRecord(
-              name, "other", "a", neighbour, here.startedAt(), here.machine(), here.maxProcs()));
+              name,
+              "other",
+              "a",
+              neighbour,
+              here.startedAt(),
+              here.machine(),
+              here.maxProcs(),
+              Build.version(),
+              HostRecord.PROTOCOL,
+              List.of()));
     }
     JsonObject config = new JsonObject().put("mesh.host.directory", home.toString());
     HostAgent third = another();

@@ -103,10 +103,9 @@ public final class SimulatedHostAgent {
     this.settings = settings;
     this.procs = new Procs(scheduler, transport, record.name(), settings);
     this.launcher = new SimulatedLauncher(host, procs, settings);
-    ProcReplacer replacer =
-        new ProcReplacer(scheduler, transport, directory(host), procs, launcher, settings);
+    ProcMigrator migrator = new ProcMigrator(scheduler, transport, directory(host), procs);
     this.requests =
-        new ProcRequests(scheduler, record, procs, launcher, replacer, launcher::plan, settings);
+        new ProcRequests(scheduler, record, procs, launcher, migrator, launcher::plan, settings);
     this.keeper =
         new ReplicaKeeper(
             new ReplicaKeeper.Ports(

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.vertxmesh.Mesh;
+import dev.vertxmesh.artifact.Build;
 import dev.vertxmesh.model.Extent;
 import dev.vertxmesh.model.MeshKind;
 import dev.vertxmesh.model.Status;
@@ -16,7 +17,6 @@ import dev.vertxmesh.protocol.ControllerMessages.EventPage;
 import dev.vertxmesh.protocol.ControllerMessages.EventsQuery;
 import dev.vertxmesh.protocol.ControllerMessages.RollMesh;
 import dev.vertxmesh.protocol.ErrorCode;
-import dev.vertxmesh.protocol.EventBusClient;
 import dev.vertxmesh.protocol.HostMessages.ForgetHost;
 import dev.vertxmesh.protocol.HostMessages.HostState;
 import dev.vertxmesh.protocol.Json;
@@ -38,7 +38,6 @@ import io.vertx.core.Future;
 import io.vertx.core.Vertx;
 import io.vertx.core.json.JsonArray;
 import io.vertx.core.json.JsonObject;
-import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
@@ -91,7 +90,17 @@ class ClusterTest {
       Registry registry = Registry.of(vertx);
       String node = registry.membership().localNode();
       HostRecord host =
-          new HostRecord("alpha", node, Addresses.host("alpha"), 1, Instant.EPOCH, "", 0);
+          new HostRecord(
+              "alpha",
+              node,
+              Addresses.host("alpha"),
+              1,
+              Instant.EPOCH,
+              "",
+              0,
+              Build.version(),
+              HostRecord.PROTOCOL,
+              List.of());
       await(registry.hosts().claim(host));
       JsonArray hosted = new JsonArray();
       for (String id : List.of("running", "stopping", "stopped", "reused")) {
@@ -129,7 +138,10 @@ class ClusterTest {
                     1,
                     Instant.EPOCH,
                     "",
-                    0))
+                    0,
+                    Build.version(),
+                    HostRecord.PROTOCOL,
+                    List.of()))
             .put("application", name.equals("application"))
             .put("stopping", false);
     await(registry.hosts().claim(Json.readLenient(HostRecord.class, host)));
@@ -186,15 +198,10 @@ class ClusterTest {
   }
 
   @Test
-  @DisplayName(
-      "the controller of a service reports its traffic, also to a host of an earlier release")
+  @DisplayName("the controller of a service reports its traffic")
   void asksForTraffic() {
     try (TestCluster nodes = TestCluster.of(1)) {
       Vertx vertx = nodes.node(0);
-      Registry registry = Registry.of(vertx);
-      String node = registry.membership().localNode();
-      JsonObject procs = Json.toJson(FakeCluster.STANDALONE_SHOP).put("node", node);
-      await(registry.meshes().put(Json.readLenient(MeshRecord.class, procs)));
       TrafficReport report = new TrafficReport(5000, List.of(), Optional.empty());
       await(
           ActionConsumer.at(vertx, Addresses.controller("shop-procs"))
@@ -207,23 +214,6 @@ class ClusterTest {
       TrafficReport.Query query = new TrafficReport.Query("shop", 5);
 
       assertThat(await(cluster.askTraffic("shop-procs", query))).isEqualTo(report);
-
-      cluster.relayTraffic();
-      EventBusClient earlier = new EventBusClient(vertx);
-      Duration patience = Duration.ofMinutes(1);
-      Awaitility.await()
-          .atMost(patience)
-          .ignoreExceptions()
-          .until(
-              () ->
-                  await(
-                      earlier.ask(
-                          Addresses.traffic(node),
-                          Action.GET_TRAFFIC,
-                          query,
-                          TrafficReport.class,
-                          patience)),
-              report::equals);
     }
   }
 
@@ -342,6 +332,9 @@ class ClusterTest {
         "com.acme.Score",
         "running",
         Instant.EPOCH,
-        Optional.of(1L));
+        Optional.of(1L),
+        Optional.empty(),
+        Optional.empty(),
+        Optional.empty());
   }
 }

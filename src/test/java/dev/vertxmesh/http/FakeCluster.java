@@ -145,7 +145,16 @@ final class FakeCluster extends Cluster {
 
   static HostRecord host(String name, long pid) {
     return new HostRecord(
-        name, "node-1", "mesh.host." + name, pid, NOON, "box", 64, "0.1.0+3fa9c2d1");
+        name,
+        "node-1",
+        "mesh.host." + name,
+        pid,
+        NOON,
+        "box",
+        64,
+        "0.1.0+3fa9c2d1",
+        HostRecord.PROTOCOL,
+        List.of());
   }
 
   private static MeshRecord mesh(String name, MeshKind kind, String on, String type) {
@@ -161,7 +170,11 @@ final class FakeCluster extends Cluster {
         1,
         type,
         "running",
-        NOON);
+        NOON,
+        Optional.empty(),
+        Optional.empty(),
+        Optional.empty(),
+        Optional.empty());
   }
 
   static MeshEvent killed(int rank) {
@@ -247,11 +260,6 @@ final class FakeCluster extends Cluster {
   @Override
   long epochOf(String service) {
     return 1;
-  }
-
-  @Override
-  Runnable relayTraffic() {
-    return () -> {};
   }
 
   @Override
@@ -363,7 +371,16 @@ final class FakeCluster extends Cluster {
     List<MeshState.Unconfirmed> hosts = List.of(new MeshState.Unconfirmed("beta", Ranks.of(1)));
     MeshState.DesiredState desired =
         new MeshState.DesiredState(
-            2, 0, 0, 0, 1, List.of(), List.of(), Optional.empty(), Optional.of(hosts));
+            2,
+            0,
+            0,
+            0,
+            1,
+            List.of(),
+            List.of(),
+            Optional.empty(),
+            Optional.of(hosts),
+            Optional.empty());
     return new MeshState(
         "farm",
         kind,
@@ -553,7 +570,8 @@ final class FakeCluster extends Cluster {
   @Override
   Future<List<Answer>> ask(String name, Ranks ranks, Object body, Duration timeout) {
     orders.add("ask %s/%s, %s, %s".formatted(name, ranks, body, timeout));
-    Answer bytes = new Answer(Buffer.buffer("ok"), "", -1, Optional.empty());
+    Answer bytes =
+        new Answer(Buffer.buffer("ok"), "", -1, Optional.empty(), Optional.empty(), true);
     Answer missing =
         new Answer(
             null, "it has ended", -1, Optional.empty(), Optional.of(FailureKind.RANK_DOWN), false);

@@ -199,17 +199,6 @@ class PlainApplicationTest {
         .isLessThan(15);
   }
 
-  @Test
-  @DisplayName("A host before 0.6 receives a scrape as plain text")
-  void scrapeForAnEarlierHost() throws Exception {
-    String metrics = "orders{city=\"Łódź🙂\"} 3\n".repeat(2_000);
-    Files.writeString(directory.resolve("body"), metrics);
-    Jvm jvm = start("channel").ready();
-
-    assertThat(jvm.scrape(new ReplicaMessages.Scrape(1, "/metrics", Optional.empty())))
-        .isEqualTo(ApplicationMetrics.of("", metrics));
-  }
-
   @ParameterizedTest
   @ValueSource(booleans = {false, true})
   @DisplayName("A minimal agent shares the port and waits for clients, but touches no traffic")

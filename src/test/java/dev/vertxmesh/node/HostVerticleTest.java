@@ -11,6 +11,7 @@ import ch.qos.logback.core.read.ListAppender;
 import dev.vertxmesh.Mesh;
 import dev.vertxmesh.MeshOptions;
 import dev.vertxmesh.ProcSpec;
+import dev.vertxmesh.artifact.Build;
 import dev.vertxmesh.registry.HostRecord;
 import dev.vertxmesh.registry.ProcRecord;
 import dev.vertxmesh.registry.Registry;
@@ -63,7 +64,18 @@ class HostVerticleTest {
       Vertx vertx = cluster.node(0);
       Vertx other = cluster.node(1);
       Registry registry = Registry.of(vertx);
-      HostRecord before = new HostRecord("alpha", "gone", "a", 1, Instant.EPOCH, "m", 1);
+      HostRecord before =
+          new HostRecord(
+              "alpha",
+              "gone",
+              "a",
+              1,
+              Instant.EPOCH,
+              "m",
+              1,
+              Build.version(),
+              HostRecord.PROTOCOL,
+              List.of());
       ProcRecord proc = new ProcRecord("p", "m", 0, 1, "alpha", "gone/1", "a", 1, Instant.EPOCH);
       assertThat(await(registry.hosts().claim(before))).isTrue();
       assertThat(await(registry.procs().put(proc))).isTrue();

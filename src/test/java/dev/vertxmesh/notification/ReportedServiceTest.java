@@ -295,6 +295,7 @@ class ReportedServiceTest {
               why,
               Ranks.none(),
               verdict,
+              Optional.empty(),
               Optional.empty()));
     }
     int open = Math.max(outcomes.indexOf("rolling"), outcomes.indexOf("failed"));

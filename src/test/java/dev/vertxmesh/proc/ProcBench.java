@@ -194,8 +194,11 @@ public final class ProcBench implements AutoCloseable {
         Threading.EVENT_LOOP,
         Optional.of(EscapeAction.REPORT),
         Optional.empty(),
+        Optional.empty(),
         Optional.of(UpdateOrder.START_FIRST),
         Optional.of(PATIENCE.multipliedBy(5)),
+        Optional.empty(),
+        Optional.empty(),
         Optional.empty());
   }
 
@@ -268,6 +271,9 @@ public final class ProcBench implements AutoCloseable {
         Optional.empty(),
         Optional.empty(),
         Optional.empty(),
+        Optional.empty(),
+        Optional.empty(),
+        Optional.empty(),
         Optional.empty());
   }
 
@@ -284,7 +290,10 @@ public final class ProcBench implements AutoCloseable {
         spawn.config(),
         spawn.threading(),
         spawn.onEscape(),
+        Optional.empty(),
         spawn.inbox(),
+        Optional.empty(),
+        Optional.empty(),
         Optional.empty(),
         Optional.empty(),
         Optional.empty());

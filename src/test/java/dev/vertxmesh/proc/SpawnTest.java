@@ -224,7 +224,10 @@ class SpawnTest {
         spawn.config(),
         spawn.threading(),
         spawn.onEscape(),
+        Optional.empty(),
         spawn.inbox(),
+        Optional.empty(),
+        Optional.empty(),
         Optional.empty(),
         Optional.empty(),
         Optional.empty());

@@ -184,6 +184,9 @@ class ActionConsumerTest {
               Optional.empty(),
               Optional.empty(),
               Optional.empty(),
+              Optional.empty(),
+              Optional.empty(),
+              Optional.empty(),
               Optional.empty());
       DeliveryOptions options =
           new DeliveryOptions()

@@ -106,18 +106,20 @@ class JsonTest {
                 Optional.empty(),
                 Optional.empty(),
                 Optional.empty(),
+                Optional.empty(),
+                Optional.empty(),
+                Optional.empty(),
                 Optional.empty()));
     assertThat(body.fieldNames())
-        .as("the first release refuses them")
+        .as("absent fields are left out")
         .doesNotContain("on-escape", "inbox");
     assertThat(Json.read(SpawnActors.class, body).config())
         .isEqualTo(new JsonObject(config.encode()));
   }
 
   @Test
-  @DisplayName(
-      "an event kind that the first release lacks is sent as the closest kind that it knows")
-  void nearestKind() {
+  @DisplayName("the exact kind of an event of release 0.10 becomes its kind")
+  void exactKind() {
     JsonObject notice = Json.toJson(MessageExamples.of("notice"));
     notice
         .getJsonArray("failures")
@@ -126,7 +128,9 @@ class JsonTest {
         .put("exact-kind", "threw");
     Notice read = Json.readLenient(Notice.class, notice);
     assertThat(read.failures().get(0).kind()).isEqualTo(MeshEvent.Kind.THREW);
-    assertThat(Json.toJson(read).encode()).contains("\"answers-again\",\"exact-kind\":\"threw\"");
+    assertThat(Json.toJson(read).encode())
+        .contains("\"kind\":\"threw\"")
+        .doesNotContain("exact-kind");
   }
 
   @Test
@@ -227,6 +231,9 @@ class JsonTest {
             "T",
             config,
             null,
+            Optional.empty(),
+            Optional.empty(),
+            Optional.empty(),
             Optional.empty(),
             Optional.empty(),
             Optional.empty(),

@@ -187,14 +187,7 @@ public final class MessageExamples {
         new Example("reload-host", new ReloadHost("new version")),
         new Example("reloading", new Reloading(List.of("shop-procs-0-1"))),
         new Example("take-over", new MeshQuery("workers")),
-        new Example(
-            "leave-host",
-            new LeaveHost(
-                "workers",
-                "beta",
-                "its successor takes over",
-                DEADLINE,
-                Optional.of(new LeaveHost.Successor("workers.2.e2.2", 2, 2, false)))),
+        new Example("leave-host", new LeaveHost("workers", "beta", "new kernel", DEADLINE)),
         new Example(
             "roll",
             new RollMesh(
@@ -341,7 +334,10 @@ public final class MessageExamples {
         new JsonObject().put("model", "small").putNull("seed"),
         SpawnActors.Threading.WORKER,
         Optional.of(EscapeAction.REPORT),
+        Optional.empty(),
         Optional.of(1000),
+        Optional.empty(),
+        Optional.empty(),
         Optional.empty(),
         Optional.empty(),
         Optional.empty());
@@ -370,6 +366,7 @@ public final class MessageExamples {
         Optional.of(EscapeAction.REPORT),
         Optional.empty(),
         Optional.of(1000),
+        Optional.empty(),
         Optional.empty(),
         Optional.empty(),
         Optional.empty(),
@@ -412,6 +409,7 @@ public final class MessageExamples {
         Optional.empty(),
         Optional.empty(),
         Optional.empty(),
+        Optional.empty(),
         Optional.empty());
   }
 
@@ -440,6 +438,7 @@ public final class MessageExamples {
         Optional.empty(),
         Optional.empty(),
         Map.of("mesh.hang-timeout", "2s"),
+        Optional.empty(),
         Optional.empty(),
         Optional.empty(),
         Optional.empty(),
@@ -568,7 +567,8 @@ public final class MessageExamples {
                 Duration.ofSeconds(60),
                 List.of(
                     new LeaseStatus.Left("workers.0.e3", Duration.ofSeconds(52)),
-                    new LeaseStatus.Left("workers.1.e3", Duration.ofSeconds(31))))),
+                    new LeaseStatus.Left("workers.1.e3", Duration.ofSeconds(31))),
+                Optional.empty())),
         Optional.of(new MeshState.Restarts(Restart.onFailure(), 1, Ranks.of(2))),
         Optional.of(
             new MeshState.Roll(

@@ -33,7 +33,7 @@ class SpawnMeshTest {
   }
 
   @Test
-  void isolateIsWrittenSoThatEarlierReleasesReadItAsReport() {
+  void isolateIsAlsoReadFromAFieldOfItsOwn() {
     JsonObject request =
         JsonObject.of(
             "mesh", "m", "kind", "actors", "on", "p", "type", "T", "on-escape", "isolate");
@@ -44,7 +44,9 @@ class SpawnMeshTest {
     assertThat(actors.onEscape()).contains(EscapeAction.ISOLATE);
     for (Object message : List.of(mesh, actors)) {
       JsonObject written = Json.toJson(message);
-      assertThat(written.getString("on-escape")).isEqualTo("report");
+      assertThat(written.getString("on-escape")).isEqualTo("isolate");
+      assertThat(Json.read(message.getClass(), written)).isEqualTo(message);
+      written.put("on-escape", "report").put("isolate", true);
       assertThat(Json.read(message.getClass(), written)).isEqualTo(message);
     }
   }
@@ -68,7 +70,7 @@ class SpawnMeshTest {
   }
 
   @Test
-  void backoffIsWrittenBesideAPolicyThatEarlierReleasesCanRead() {
+  void backoffIsWrittenBesideThePolicy() {
     String text = "always 9/1m backoff=100ms..10s";
     JsonObject written =
         Json.toJson(

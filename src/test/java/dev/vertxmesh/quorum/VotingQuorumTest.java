@@ -359,7 +359,8 @@ class VotingQuorumTest {
         Instant.EPOCH,
         takeovers,
         Optional.empty(),
-        Optional.of(cluster));
+        Optional.of(cluster),
+        Optional.empty());
   }
 
   @Test

@@ -8,7 +8,6 @@ import dev.vertxmesh.reconciler.Assignments.Placed;
 import dev.vertxmesh.reconciler.Observed.Evidence;
 import dev.vertxmesh.reconciler.Observed.Report;
 import dev.vertxmesh.reconciler.Observed.Takeover;
-import java.util.List;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -165,20 +164,5 @@ class StopFirstTest {
     mesh.takeover = new Takeover(RANK, 100);
     mesh.observe(RANK, instance("a", 2), Status.RUNNING, Evidence.CURRENT);
     assertThat(mesh.stops()).isEqualTo(RANK);
-  }
-
-  @ParameterizedTest
-  @CsvSource({"FAILED, true, 8", "FAILED, false, 1", "INITIALIZING, true, 1", "RUNNING, true, 1"})
-  void restartByAnEarlierReleaseIsContinuedOnlyForARankThatIsDown(
-      Status status, boolean isRestarting, long incarnation) {
-    Slot slot = Slot.of(1, old.with(status), Slot.Outcome.NONE);
-    mesh.assignments =
-        Assignments.adopted(
-            mesh.desired.shape(),
-            List.of(new Assignments.Assignment(RANK, slot)),
-            isRestarting ? RANK : Ranks.none(),
-            7);
-    mesh.settle();
-    assertThat(mesh.incarnations()).containsExactly(incarnation);
   }
 }

@@ -8,6 +8,7 @@ import com.hazelcast.core.HazelcastInstance;
 import com.hazelcast.core.HazelcastJsonValue;
 import com.hazelcast.map.EntryProcessor;
 import com.hazelcast.map.IMap;
+import dev.vertxmesh.artifact.Build;
 import dev.vertxmesh.model.Extent;
 import dev.vertxmesh.model.MeshKind;
 import dev.vertxmesh.node.TestCluster;
@@ -24,6 +25,7 @@ import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
@@ -59,7 +61,17 @@ class RegistryTest {
   }
 
   static HostRecord host(String name, String node) {
-    return new HostRecord(name, node, "mesh.host." + name, 42, START, "rack 1", 8);
+    return new HostRecord(
+        name,
+        node,
+        "mesh.host." + name,
+        42,
+        START,
+        "rack 1",
+        8,
+        Build.version(),
+        HostRecord.PROTOCOL,
+        List.of());
   }
 
   static ProcRecord proc(String id, String node, long incarnation) {
@@ -79,7 +91,11 @@ class RegistryTest {
         4,
         "com.example.Trainer",
         "running",
-        START);
+        START,
+        Optional.empty(),
+        Optional.empty(),
+        Optional.empty(),
+        Optional.empty());
   }
 
   @Test
@@ -227,7 +243,18 @@ class RegistryTest {
     assertThat(await(lite.procs().remove(proc("mine", "n1", 4)))).isFalse();
     assertThat(await(lite.hosts().remove(host("absent", "n2")))).isFalse();
 
-    HostRecord changed = new HostRecord("mine", "n1", "elsewhere", 1, START, "", 1);
+    HostRecord changed =
+        new HostRecord(
+            "mine",
+            "n1",
+            "elsewhere",
+            1,
+            START,
+            "",
+            1,
+            Build.version(),
+            HostRecord.PROTOCOL,
+            List.of());
     assertThat(await(lite.hosts().remove(changed))).isTrue();
     assertThat(await(lite.meshes().remove(mesh("mine", "n1", 5)))).isTrue();
     assertThat(await(lite.procs().remove(proc("mine", "n1", 5)))).isTrue();

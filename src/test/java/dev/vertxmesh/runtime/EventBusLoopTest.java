@@ -5,7 +5,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatNoException;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import dev.vertxmesh.agent.AgentVerticle;
 import dev.vertxmesh.node.TestCluster;
 import dev.vertxmesh.platform.Contexts;
 import io.netty.channel.EventLoop;

@@ -83,10 +83,10 @@ class AdviceTest {
 
   @Test
   void warnsOnlyOfRequestsInterruptedByThisDeployment() {
-    MeshEvent earlier = stop("it was stopped; " + Vocabulary.interrupted(1));
-    MeshEvent recent = stop("it was replaced; " + Vocabulary.interrupted(3));
+    MeshEvent earlier = stop("it was stopped", 1);
+    MeshEvent recent = stop("it was replaced", 3);
     assertThat(List.of(earlier, recent)).allMatch(Advice::isIncident);
-    assertThat(Advice.isIncident(stop("it was replaced"))).isFalse();
+    assertThat(Advice.isIncident(stop("it was replaced", 0))).isFalse();
     assertThat(Advice.interruptions(Advice.since(List.of(earlier), List.of(earlier, recent))))
         .singleElement()
         .asString()
@@ -107,8 +107,8 @@ class AdviceTest {
     assertThat(Advice.sharedAddresses("mail", addresses)).isEmpty();
   }
 
-  private static MeshEvent stop(String message) {
-    return end(Status.STOPPED, Cause.of(DetectedBy.REQUEST, message));
+  private static MeshEvent stop(String message, int interrupted) {
+    return end(Status.STOPPED, Cause.of(DetectedBy.REQUEST, message).interrupting(interrupted));
   }
 
   private static MeshEvent end(Status status, Cause cause) {

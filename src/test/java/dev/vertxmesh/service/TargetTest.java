@@ -148,7 +148,7 @@ class TargetTest {
   }
 
   @Test
-  void aHealthUrlIsStoredSoThatEarlierReleasesReadItsPath() {
+  void aHealthUrlIsAlsoReadFromAFieldOfItsOwn() {
     ServiceDefinition service =
         target("Shop", Optional.empty(), "\"health\": \"http://a:1/up\"")
             .spec()
@@ -156,7 +156,9 @@ class TargetTest {
             .orElseThrow();
     JsonObject stored = Json.toJson(service);
 
-    assertThat(stored.getString("health")).isEqualTo("/up");
+    assertThat(stored.getString("health")).isEqualTo("http://a:1/up");
+    assertThat(Json.read(ServiceDefinition.class, stored)).isEqualTo(service);
+    stored.put("health", "/up").put("health-url", "http://a:1/up");
     assertThat(Json.read(ServiceDefinition.class, stored)).isEqualTo(service);
   }
 

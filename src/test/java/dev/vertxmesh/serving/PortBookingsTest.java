@@ -9,11 +9,9 @@ import java.io.IOException;
 import java.io.OutputStream;
 import java.net.InetAddress;
 import java.net.ServerSocket;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Tag;
@@ -64,24 +62,6 @@ class PortBookingsTest {
 
     try (ServerSocket ofBlog = new ServerSocket(port, 1, InetAddress.getLoopbackAddress())) {
       assertThat(PortBookings.book(temporary, ofBlog.getLocalPort(), "blog")).isTrue();
-      PortBookings.release(port);
-    }
-  }
-
-  @Test
-  @Tag("slow")
-  void respectsABookingThatIsOnlyInTheFileOfEarlierReleases(@TempDir Path temporary)
-      throws Exception {
-    try (ServerSocket ofShop = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
-      int port = ofShop.getLocalPort();
-      assertThat(hasBooked(start(List.of(), temporary, port, "shop"))).isTrue();
-      try (Stream<Path> files = Files.walk(temporary)) {
-        Files.delete(
-            files.filter(file -> file.toString().contains(port + ".net")).findAny().orElseThrow());
-      }
-
-      assertThat(PortBookings.book(temporary, port, "blog")).isFalse();
-      assertThat(PortBookings.book(temporary, port, "shop")).isTrue();
       PortBookings.release(port);
     }
   }

@@ -73,8 +73,8 @@ final class Application {
   /** Whether the JVMs that start from now on use the arbiter. */
   boolean hasArbiter;
 
-  /** The share of the JVMs that start from now on that know only one record of the arbiter. */
-  double earlierShare;
+  /** Whether the JVMs that start from now on can use only the first record of the arbiter. */
+  boolean lacksSecondRecord;
 
   /** False if the JVMs that start from now on have no cluster manager. */
   boolean isClustered = true;

@@ -62,9 +62,6 @@ final class ApplicationJvm implements SimulatedControllers.Environment {
   /** The number of ranks that it offers for each mesh; 1 stands for a singleton. */
   final Map<String, Integer> offers;
 
-  /** Whether it knows only one record of the arbiter, as releases 0.7 and 0.8 do. */
-  final boolean isOfEarlierRelease;
-
   boolean failsStarts;
 
   /** How much longer than usual its verticles take to start. */
@@ -96,10 +93,7 @@ final class ApplicationJvm implements SimulatedControllers.Environment {
     application.setClocks(jvm);
     this.member = new Member(node, world.machine(pod), jvm);
     this.fence = new QuorumFence(jvm);
-    this.isOfEarlierRelease = application.arbiter.secondDice.chance(application.earlierShare);
-    if (isOfEarlierRelease) {
-      world.history.step(node + " is of an earlier release");
-    }
+
     this.session =
         application.hasArbiter ? Optional.of(application.arbiter.open(this)) : Optional.empty();
     this.registry = new RegistryClient(world.timeline, world.cluster, member, this::store);
@@ -203,7 +197,7 @@ final class ApplicationJvm implements SimulatedControllers.Environment {
   }
 
   private Optional<Arbiter.Session> secondSession() {
-    return isOfEarlierRelease
+    return application.lacksSecondRecord
         ? Optional.empty()
         : Optional.of(application.arbiter.openSecond(this));
   }

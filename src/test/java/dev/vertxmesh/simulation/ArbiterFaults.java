@@ -38,7 +38,7 @@ final class ArbiterFaults {
     application.hasArbiter = true;
     application.isClustered = dice.chance(0.7);
     world.history.step(application.isClustered ? "with a cluster" : "without a cluster");
-    application.earlierShare = arbiter.secondDice.pick(List.of(0.0, 0.0, 0.4));
+
     int replicas = dice.pick(List.of(1, 2, 2, 3, 3, 5));
     if (application.isClustered && dice.chance(0.15)) {
       new GracefulChanges(application, dice).run();

@@ -9,14 +9,11 @@ import dev.vertxmesh.model.MeshEvent.Subject;
 import dev.vertxmesh.model.Ranks;
 import dev.vertxmesh.model.Status;
 import dev.vertxmesh.protocol.Action;
-import dev.vertxmesh.protocol.Addresses;
 import dev.vertxmesh.protocol.AgentMessages.StopRanks;
 import dev.vertxmesh.protocol.ErrorCode;
-import dev.vertxmesh.protocol.HostMessages.SpawnProcs;
 import dev.vertxmesh.protocol.MeshState;
 import dev.vertxmesh.protocol.ProcMessages.SpawnActors;
 import io.vertx.core.Future;
-import io.vertx.core.Promise;
 import io.vertx.core.json.JsonObject;
 import java.util.IntSummaryStatistics;
 import java.util.List;
@@ -148,32 +145,6 @@ class ChangeScenariosTest extends ScriptedScenario {
         .last()
         .returns(Ranks.of(0), SpawnActors::ranks)
         .returns(V1.name(), SpawnActors::type);
-  }
-
-  @Test
-  void procThatCrashesWhileAnOlderHostReplacesItFailsTheRollAndIsRestarted() {
-    world.start("a");
-    Host host = world.host("a");
-    world.network.find(Addresses.host("a"), host.member).get(0).remove(Action.SPAWN_BESIDE);
-    spawn(Spec.pool(1));
-    Promise<Void> replaced = Promise.promise();
-    requests.answer(withAction(Action.REPLACE_PROCS), request -> replaced.future());
-    Future<MeshState> roll = roll(POOL, JsonObject.of("jvm-options", "big"));
-    world.await(
-        "the replacement",
-        () -> !requests.received(withAction(Action.REPLACE_PROCS), SpawnProcs.class).isEmpty());
-    assertThat(state(POOL).roll().orElseThrow().message())
-        .isEqualTo("rolling: 0 of 1 ranks have class path v1, JVM options big; updating rank 0");
-
-    faults.kill(proc(0));
-    settle();
-    replaced.fail(ErrorCode.FAILED.because("it ended while its successor started"));
-
-    assertThat(failure(roll)).hasMessageContaining("ended while its successor started");
-    world.await("the restart", () -> world.instances.runs(POOL, 0));
-    assertThat(requests.received(withAction(Action.SPAWN_BESIDE).negate(), SpawnProcs.class))
-        .map(SpawnProcs::jvmOptions)
-        .containsExactly("", "big", "");
   }
 
   @Test

@@ -164,7 +164,10 @@ class DisklessVoterScenariosTest {
             type,
             "running",
             Instant.EPOCH,
-            Optional.of(0L));
+            Optional.of(0L),
+            Optional.empty(),
+            Optional.empty(),
+            Optional.empty());
     SpawnMesh spec =
         Json.read(
             SpawnMesh.class, JsonObject.of("mesh", "billing", "kind", "actors", "type", type));

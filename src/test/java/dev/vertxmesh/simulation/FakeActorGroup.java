@@ -214,7 +214,6 @@ final class FakeActorGroup {
             .filter(rank -> wanted.test(rank) && current.get(rank).blocksSuccessor())
             .toArray();
     return new StateReport(mesh, proc.id, Optional.of(epoch), true, RankReport.together(states))
-        .withHost(Optional.of(proc.instance.machine().name))
         .withUnreleased(Ranks.of(blocking));
   }
 

@@ -25,6 +25,7 @@ import dev.vertxmesh.protocol.ProcMessages.ExamineProc;
 import dev.vertxmesh.protocol.ProcMessages.ProcState;
 import dev.vertxmesh.protocol.ProcMessages.ProcState.Traffic;
 import dev.vertxmesh.protocol.ProcMessages.SpawnActors;
+import dev.vertxmesh.protocol.RequestOutcome;
 import dev.vertxmesh.runtime.HeldLeases.Lease;
 import dev.vertxmesh.runtime.LeaseMonitor;
 import dev.vertxmesh.runtime.PendingSpawns;
@@ -131,7 +132,9 @@ final class FakeProcAgent {
   /** Checks that the spawn may be accepted, and renews the lease if its ranks are here already. */
   private boolean isRepeated(SpawnActors spawn) {
     if (stopping) {
-      throw ErrorCode.CONFLICT.because("proc " + proc.id + " takes no actors: it is stopping");
+      throw ErrorCode.CONFLICT.because(
+          "proc " + proc.id + " takes no actors: it is stopping",
+          Optional.of(RequestOutcome.PROC_CLOSED));
     }
     requireEpoch(spawn.mesh(), spawn.epoch());
     Optional<FakeActorGroup> present =
@@ -218,10 +221,7 @@ final class FakeProcAgent {
     }
     return find(mesh)
         .map(group -> group.report(rank -> !known.contains(rank)))
-        .orElseGet(
-            () ->
-                StateReport.unknown(mesh, proc.id)
-                    .withHost(Optional.of(proc.instance.machine().name)));
+        .orElseGet(() -> StateReport.unknown(mesh, proc.id));
   }
 
   private Future<ProcState> describe(DescribeProc question) {

@@ -18,7 +18,6 @@ import dev.vertxmesh.protocol.HostMessages.SpawnProcs;
 import dev.vertxmesh.protocol.MeshState;
 import io.vertx.core.Future;
 import java.util.List;
-import java.util.Optional;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Test;
@@ -41,7 +40,7 @@ class HostLossScenariosTest extends ScriptedScenario {
   }
 
   private Future<?> leaveBeta(String mesh) {
-    LeaveHost request = new LeaveHost(POOL, "b", "new kernel", ofMinutes(1), Optional.empty());
+    LeaveHost request = new LeaveHost(POOL, "b", "new kernel", ofMinutes(1));
     return ask(mesh, Action.LEAVE_HOST, request, Object.class);
   }
 

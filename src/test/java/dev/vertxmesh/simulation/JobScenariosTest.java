@@ -6,7 +6,6 @@ import dev.vertxmesh.arbiter.Arbiter.Versioned;
 import dev.vertxmesh.model.RunReport;
 import dev.vertxmesh.model.RunReport.Outcome;
 import dev.vertxmesh.protocol.Action;
-import dev.vertxmesh.protocol.Addresses;
 import dev.vertxmesh.protocol.ErrorCode;
 import dev.vertxmesh.protocol.Json;
 import dev.vertxmesh.registry.FencedEntries;
@@ -359,30 +358,6 @@ class JobScenariosTest extends Scenario {
   }
 
   @Test
-  void jobRunsAndMovesAmongAMajorityThatKeepsNoEntries() {
-    application.start(3);
-    List<String> older =
-        application.up().stream()
-            .map(jvm -> Addresses.applicationStore(jvm.member.localNode()))
-            .toList();
-    world.network.onReceived =
-        request ->
-            (request.action() == Action.STORE_ENTRY && older.contains(request.address()))
-                ? Future.failedFuture(
-                    ErrorCode.BAD_REQUEST.because(
-                        "the message asks for 'store-entry'; known here: store-mesh, sync-meshes"))
-                : request.handle();
-    start(2, "*/2 * * * * *");
-    nextRun();
-    world.await(application.shutDown(job.holder().owner));
-    nextRun();
-
-    assertThat(job.reports)
-        .map(RunReport::outcome)
-        .containsOnly(Outcome.RUNNING, Outcome.SUCCEEDED);
-  }
-
-  @Test
   void fenceFromAnotherClusterOnlyDelaysTheJob() {
     start(1, "* * * * *");
     FencedEntries store = job.holder().owner.storage().controllers().entries().orElseThrow();
@@ -463,10 +438,10 @@ class JobScenariosTest extends Scenario {
 
   @ParameterizedTest
   @CsvSource({"false, false", "false, true", "true, false", "true, true"})
-  void pauseSurvivesARollbackToAnEarlierRelease(boolean clustered, boolean crashes) {
+  void pauseReachesAJvmThatLacksTheSecondRecord(boolean clustered, boolean crashes) {
     startPaused(2, clustered);
     List<ApplicationJvm> later = application.up();
-    application.earlierShare = 1;
+    application.lacksSecondRecord = true;
     application.start(1);
     world.run(Duration.ofSeconds(3));
 
@@ -489,18 +464,6 @@ class JobScenariosTest extends Scenario {
     world.run(Duration.ofSeconds(17));
 
     application.up().forEach(application::powerOff);
-    application.start(1);
-
-    assertPausedAndResumes();
-  }
-
-  @ParameterizedTest
-  @ValueSource(ints = {2, 3})
-  void pauseSurvivesAColdRollbackSoonAfterOneJvmWasKilled(int jvms) {
-    startPaused(jvms, true);
-    application.powerOff(application.up().get(0));
-    world.await(Future.join(application.up().stream().map(application::shutDown).toList()));
-    application.earlierShare = 1;
     application.start(1);
 
     assertPausedAndResumes();

@@ -438,7 +438,10 @@ class QuorumScenariosTest {
         "",
         "running",
         Instant.EPOCH,
-        takeovers);
+        takeovers,
+        Optional.empty(),
+        Optional.empty(),
+        Optional.empty());
   }
 
   @Test

@@ -336,26 +336,17 @@ final class SimulatedArbiter {
                     client, found.map(Versioned::version).map(Integer::valueOf).orElse(0));
                 ceilingsSeen.put(client, ceilingOf(found));
                 second.onRead(client, found);
-              })
-          .onComplete(done -> second.onContact(client, done.succeeded() && server() == primary))
-          .map(found -> found.map(this::asUnderstood));
-    }
-
-    private Versioned asUnderstood(Versioned record) {
-      return client.isOfEarlierRelease
-          ? new Versioned(record.version(), SimulatedSecondRecord.disguise(record.text()))
-          : record;
+              });
     }
 
     @Override
     public Future<Optional<String>> compareAndSet(Optional<String> expectedVersion, String text) {
       return call(
-              true,
-              () ->
-                  current.map(Versioned::version).equals(expectedVersion)
-                      ? Optional.of(write(SimulatedSecondRecord.reveal(text)))
-                      : Optional.<String>empty())
-          .onFailure(failure -> second.onContact(client, false));
+          true,
+          () ->
+              current.map(Versioned::version).equals(expectedVersion)
+                  ? Optional.of(write(text))
+                  : Optional.<String>empty());
     }
 
     private String write(String text) {

@@ -51,11 +51,6 @@ final class SimulatedEndpoint implements Endpoint {
     return this;
   }
 
-  /** Rejects {@code action} from now on, as an earlier release does. */
-  void remove(Action action) {
-    routes.remove(action);
-  }
-
   @Override
   public Future<Void> open() {
     open = true;

@@ -22,9 +22,6 @@ final class SimulatedSecondRecord {
   private static final Pattern SPLIT =
       Pattern.compile("\"~second-1\":\\{\"version\":\\d+,\"text\":\"(\\d+)");
 
-  /** The time within which the JVMs notice one of an earlier release. */
-  private static final long NOTICE_MILLIS = 5_000;
-
   /** Every state that the record has had, oldest first. */
   final List<Versioned> backups = new ArrayList<>();
 
@@ -33,28 +30,13 @@ final class SimulatedSecondRecord {
   private final World world;
   private final Map<ApplicationJvm, Set<Long>> versionsSeen = new HashMap<>();
 
-  /** Since when each JVM has reached the primary without a break, and when it last did. */
-  private final Map<ApplicationJvm, Contact> contacts = new HashMap<>();
-
   private final Set<Long> versions = new HashSet<>(Set.of(0L));
   private long latest;
-  private long reviewedAt = Long.MIN_VALUE;
   private long lostAt = Long.MIN_VALUE;
   private boolean wasReplaced;
 
-  private record Contact(long since, long last) {}
-
   SimulatedSecondRecord(World world) {
     this.world = world;
-  }
-
-  /** An earlier release sees the entry of the split as one of many, whose name it does not know. */
-  static String disguise(String text) {
-    return text.replace("\"~second-1\"", "\"~second-0\"");
-  }
-
-  static String reveal(String text) {
-    return text.replace("\"~second-0\"", "\"~second-1\"");
   }
 
   static boolean isSplit(Optional<Versioned> first) {
@@ -90,13 +72,6 @@ final class SimulatedSecondRecord {
     seenBy(client).add(number(ENTRY, record));
   }
 
-  void onContact(ApplicationJvm client, boolean isSound) {
-    long now = world.timeline.now();
-    Contact before = contacts.get(client);
-    boolean continues = isSound && before != null && now - before.last() < 2_000;
-    contacts.put(client, new Contact(continues ? before.since() : now, now));
-  }
-
   /** Judges a write of the first record. */
   void onWrite(ApplicationJvm client, Optional<Versioned> before, Optional<Versioned> after) {
     long written = number(ENTRY, after);
@@ -108,18 +83,11 @@ final class SimulatedSecondRecord {
       latest = written;
     }
     seenBy(client).add(written);
-    if (!client.isOfEarlierRelease && (seenBy(client).contains(latest) || !isSplit(after))) {
-      reviewedAt = world.timeline.now();
-    }
   }
 
   private void onChangeOfUnreadEntry(
       ApplicationJvm client, Optional<Versioned> before, long stored) {
-    boolean isColdStart =
-        client.isOfEarlierRelease
-            && isSplit(before)
-            && contacts.get(client).since() + NOTICE_MILLIS > reviewedAt;
-    if (isColdStart || (wasReplaced && stored != latest && !isKnownToAMember(before))) {
+    if (wasReplaced && stored != latest && !isKnownToAMember(before)) {
       lostAt = world.timeline.now();
     } else if (stored == latest) {
       world.fail(Invariant.JOBS, "a JVM changes an entry that it has not read", client);
@@ -128,7 +96,7 @@ final class SimulatedSecondRecord {
 
   private boolean isKnownToAMember(Optional<Versioned> first) {
     return versionsSeen.entrySet().stream()
-        .filter(seen -> !seen.getKey().isOfEarlierRelease && seen.getValue().contains(latest))
+        .filter(seen -> seen.getValue().contains(latest))
         .anyMatch(
             seen -> first.filter(text -> SimulatedArbiter.lists(text, seen.getKey())).isPresent());
   }
@@ -139,7 +107,7 @@ final class SimulatedSecondRecord {
 
   /**
    * Whether a job may have continued without a claim of that time: because this record has lost it
-   * and no member knew it, or at a cold start of an earlier release.
+   * and no member knew it.
    */
   boolean mayHaveLostClaimOf(long time) {
     return time <= lostAt;

@@ -5,15 +5,12 @@ import static dev.vertxmesh.simulation.Application.FEEDS;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.vertxmesh.protocol.Action;
-import dev.vertxmesh.protocol.Offer;
 import dev.vertxmesh.simulation.Violation.Invariant;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.IntSummaryStatistics;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
-import java.util.function.Predicate;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
@@ -254,26 +251,5 @@ class VersionScenariosTest extends Scenario {
     world.run(Duration.ofMinutes(1));
 
     assertThat(keysOn(canary)).isEqualTo(FIRST_SHARE);
-  }
-
-  /** Such a controller would refuse the offer, and log a warning. */
-  @Test
-  void controllerOfAnEarlierReleaseIsSentNoVersion() {
-    start("");
-    Requests requests = new Requests(world.network);
-    Predicate<Network.Request> offers = Requests.withAction(Action.OFFER);
-    requests.answer(
-        offers,
-        request ->
-            request
-                .handle()
-                .map(Offer.Receipt.class::cast)
-                .map(receipt -> new Offer.Receipt(true, receipt.vacant(), Optional.empty())));
-
-    remove(add(1).get(0));
-
-    assertThat(requests.received(offers, Offer.class))
-        .isNotEmpty()
-        .allMatch(offer -> offer.version().isEmpty());
   }
 }

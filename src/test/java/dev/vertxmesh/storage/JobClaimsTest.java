@@ -115,16 +115,6 @@ class JobClaimsTest {
   }
 
   @Test
-  void claimMayBeLostWithItsWriterWhileAJvmKeepsNoEntries() {
-    b.reject(Action.STORE_ENTRY);
-    stores.result(claim());
-    assertThat(open(c).complete()).isTrue();
-
-    a.isCutOff = true;
-    assertThat(open(c).complete()).isFalse();
-  }
-
-  @Test
   void claimsOfSeparateClustersAreUncertainUntilTheNextWrite() {
     stores.result(claim());
     FencedEntry foreign = new FencedEntry("job", 2, 2, 1, "foreign", List.of("x"));

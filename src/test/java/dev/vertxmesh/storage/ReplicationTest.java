@@ -518,15 +518,6 @@ class ReplicationTest {
   }
 
   @Test
-  void registryCanRefuseAnyRecordWhileAHostOfAnEarlierReleaseMayTakeOverFromIt() {
-    confirm(1);
-    a.quorum.hasRoster = false;
-    a.controllers.refusesWrites = true;
-
-    assertThat(stores.result(put(a, revision(7, 0, 2)))).isFalse();
-  }
-
-  @Test
   void remnantsReachAHostThatHasTheirTombstoneOnlyFromTheRegistry() {
     persistent = false;
     confirm(1);

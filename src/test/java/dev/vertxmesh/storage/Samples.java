@@ -57,7 +57,8 @@ final class Samples {
         Instant.EPOCH,
         Optional.of(0L),
         Optional.empty(),
-        cluster);
+        cluster,
+        Optional.empty());
   }
 
   static ControllerRecord controller(

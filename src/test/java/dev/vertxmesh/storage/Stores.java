@@ -129,13 +129,6 @@ final class Stores extends ManualScheduler {
       return host(name, disk);
     }
 
-    /** Answers like a release that does not know the action. */
-    void reject(Action action) {
-      handlers.put(
-          action,
-          any -> Future.failedFuture(ErrorCode.BAD_REQUEST.because(action + "; known here: ")));
-    }
-
     @Override
     public <R> Future<R> ask(
         String target, Action action, Object message, Class<R> reply, Duration timeout) {

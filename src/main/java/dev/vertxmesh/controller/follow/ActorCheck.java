@@ -1,7 +1,5 @@
 package dev.vertxmesh.controller.follow;
 
-import dev.vertxmesh.compat.OlderActorControllers;
-import dev.vertxmesh.compat.Releases;
 import dev.vertxmesh.controller.health.HealthGate;
 import dev.vertxmesh.controller.port.ControllerContext;
 import dev.vertxmesh.controller.port.MeshView;
@@ -46,7 +44,6 @@ public final class ActorCheck {
   private final ProcPublisher publisher;
   private final HealthGate gate;
   private final ControllerContext scope;
-  private final OlderActorControllers older;
   private Optional<List<MeshRecord>> known = Optional.empty();
   private Check result = Check.NONE;
 
@@ -63,7 +60,6 @@ public final class ActorCheck {
     this.publisher = new ProcPublisher(mesh, loop);
     this.gate = gate;
     this.scope = mesh.scope();
-    this.older = new OlderActorControllers(scope.client(), scope.stateTimeout());
   }
 
   /** The actor meshes on these procs. */
@@ -193,9 +189,6 @@ public final class ActorCheck {
             TIMEOUT)
         .recover(
             failure -> {
-              if (Releases.isTooNew(failure)) {
-                return older.follow(actors.name(), publisher.listing(), mesh.assignments());
-              }
               boolean returns = actors.takeovers().isPresent() && actors.isRunning();
               boolean starts = Phase.STARTING.is(actors.status());
               return ReplyFailures.hasNoConsumer(failure) && !returns && !starts

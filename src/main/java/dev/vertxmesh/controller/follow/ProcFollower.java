@@ -1,6 +1,5 @@
 package dev.vertxmesh.controller.follow;
 
-import dev.vertxmesh.compat.UnlistedProcs;
 import dev.vertxmesh.controller.event.EventPublisher;
 import dev.vertxmesh.controller.port.ControllerContext;
 import dev.vertxmesh.controller.port.MeshView;
@@ -35,12 +34,11 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.function.Predicate;
 import java.util.stream.Stream;
 
 /**
- * Reports the migration progress of an actor mesh to whoever is replacing its procs: the proc mesh
- * or a host. Runs in the controller of the actor mesh.
+ * Reports the migration progress of an actor mesh to the proc mesh that replaces its procs, or a
+ * host that is drained. Runs in the controller of the actor mesh.
  */
 public final class ProcFollower {
 
@@ -264,11 +262,7 @@ public final class ProcFollower {
     if (mesh.phase() != Phase.RUNNING || !scope.spec().on().equals(Optional.of(request.mesh()))) {
       return Future.succeededFuture(Ack.YES);
     }
-    if (request.successor().isPresent()) {
-      return UnlistedProcs.successor(request, procs.targets())
-          .map(successor -> follow(request, successor))
-          .orElseGet(() -> Future.succeededFuture(Ack.YES));
-    }
+
     long now = mesh.now();
     loop.beginDrain(
         request.host(),
@@ -285,42 +279,5 @@ public final class ProcFollower {
     return procs.targets().stream()
         .filter(target -> target.isUsable() && !target.member().host().equals(host))
         .noneMatch(target -> busy.contains(target.member().rank()));
-  }
-
-  /**
-   * Moves actors to the proc that the request names. A host of an earlier release replaces a proc
-   * by itself, and names the new proc before any listing has it.
-   */
-  private Future<Ack> follow(LeaveHost request, Target successor) {
-    Member proc = successor.member();
-    Predicate<Fault> concerned = fault -> fault.ranks().contains(proc.rank());
-    return warmUp(Stream.of(proc))
-        .compose(
-            warm -> {
-              procs.pin(successor);
-              return loop.await(
-                  any -> !busy().contains(proc.rank()) || rejections().stream().anyMatch(concerned),
-                  request.deadline());
-            })
-        .compose(
-            over -> {
-              Optional<Fault> fault = rejections().stream().filter(concerned).findFirst();
-              if (fault.isPresent() || !over) {
-                throw ErrorCode.FAILED.because(
-                    fault
-                        .map(Fault::cause)
-                        .orElse(
-                            scope
-                                .vocabulary()
-                                .choose(
-                                    "its actors did not move in time",
-                                    "the new JVM did not take over in time")));
-              }
-              if (procs.isPinned(proc)) {
-                procs.pin(successor.with(Target.State.READY, request.reason()));
-              }
-              return publisher.delivered();
-            })
-        .map(Ack.YES);
   }
 }

@@ -1,7 +1,5 @@
 package dev.vertxmesh.controller.follow;
 
-import dev.vertxmesh.compat.Releases;
-import dev.vertxmesh.compat.UnlistedProcs;
 import dev.vertxmesh.controller.port.ControllerContext;
 import dev.vertxmesh.controller.port.MeshView;
 import dev.vertxmesh.controller.port.PlanLoop;
@@ -27,10 +25,8 @@ import dev.vertxmesh.runtime.Scheduler;
 import io.vertx.core.Future;
 import java.time.Duration;
 import java.util.ArrayList;
-import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.IntFunction;
@@ -67,9 +63,6 @@ public final class ProcWatcher {
   private final MemberLookup lookup;
   private final String procMeshName;
   private final Set<Member> exiting = new HashSet<>();
-
-  /** By proc rank, the procs that a host of an earlier release has announced and not listed yet. */
-  private final Map<Integer, Target> pinned = new HashMap<>();
 
   private final long epoch;
   private final boolean waitsForProcsToRejoin;
@@ -164,10 +157,6 @@ public final class ProcWatcher {
     return service.filter(ProcListing.Service::stopped).isPresent();
   }
 
-  public boolean isPinned(Member proc) {
-    return pinned.containsKey(proc.rank()) && pinned.get(proc.rank()).member().equals(proc);
-  }
-
   /** Whether the proc mesh has replaced {@code proc}, and knows that nothing runs on its node. */
   public boolean hasExited(Member proc) {
     return current
@@ -181,15 +170,8 @@ public final class ProcWatcher {
 
   /** Records a host's report that {@code proc} is stopping or has exited. */
   public void exits(Member proc) {
-    if (isPinned(proc)) {
-      pinned.remove(proc.rank());
-    }
-    exiting.add(proc);
-    update();
-  }
 
-  void pin(Target target) {
-    pinned.put(target.member().rank(), target);
+    exiting.add(proc);
     update();
   }
 
@@ -197,8 +179,7 @@ public final class ProcWatcher {
     targets = listed().stream().map(this::effective).toList();
   }
 
-  private Target effective(Target listed) {
-    Target target = pinned.getOrDefault(listed.member().rank(), listed);
+  private Target effective(Target target) {
     Member proc = target.member();
     boolean down = exiting.contains(proc) || mesh.isLost(proc);
     if (orphaned.isPresent() && (down || !target.isUsable())) {
@@ -239,7 +220,7 @@ public final class ProcWatcher {
     }
     procs = List.copyOf(next);
     current = true;
-    pinned.values().removeIf(pin -> pin.state() == Target.State.READY && isListed(pin.member()));
+
     missingSince = Optional.empty();
     orphaned = terminated ? Optional.of(titleOfProcs() + " has stopped") : Optional.empty();
     update();
@@ -252,12 +233,6 @@ public final class ProcWatcher {
                 Target.State.ENDED,
                 scope.vocabulary().choose("its proc mesh", "the service") + " was scaled down"),
         proc.nodes());
-  }
-
-  private boolean isListed(Member proc) {
-    return listed().stream()
-        .map(Target::member)
-        .anyMatch(one -> one.rank() == proc.rank() && one.incarnation() >= proc.incarnation());
   }
 
   private void orphan(String why) {
@@ -390,7 +365,7 @@ public final class ProcWatcher {
             })
         .recover(
             failure -> {
-              unlisted = Releases.isTooNew(failure);
+              unlisted = ReplyFailures.isUnknownRequest(failure);
               return unlisted ? askForState().map(false) : Future.failedFuture(failure);
             });
   }
@@ -468,7 +443,7 @@ public final class ProcWatcher {
         : scope.registry().controllers().find(procMeshName).map(Optional::isEmpty);
   }
 
-  // Controllers that have no listing: those of earlier releases, and of procs that are only watched
+  // Controllers that have no listing, because they only watch their procs
 
   private Future<?> askForState() {
     MeshQuery query = new MeshQuery(procMeshName);

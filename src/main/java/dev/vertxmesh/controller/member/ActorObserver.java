@@ -277,7 +277,7 @@ final class ActorObserver implements MemberObserver {
             .toList();
     Optional<ResourceState> own =
         states.stream().filter(state -> state.incarnation() == proc.incarnation()).findFirst();
-    if (own.isPresent() || procs.isPinned(proc)) {
+    if (own.isPresent()) {
       return own;
     }
     if (states.stream().anyMatch(state -> state.incarnation() > proc.incarnation())) {

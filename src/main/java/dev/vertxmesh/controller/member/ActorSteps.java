@@ -1,6 +1,5 @@
 package dev.vertxmesh.controller.member;
 
-import dev.vertxmesh.compat.OlderWording;
 import dev.vertxmesh.controller.follow.ProcWatcher;
 import dev.vertxmesh.controller.port.MeshView;
 import dev.vertxmesh.controller.port.Reports;
@@ -119,7 +118,7 @@ class ActorSteps extends AgentSteps {
 
     boolean leaves =
         ReplyFailures.hasNoConsumer(failure)
-            || OlderWording.outcome(failure).equals(Optional.of(RequestOutcome.PROC_CLOSED));
+            || ErrorCode.outcomeOf(failure).equals(Optional.of(RequestOutcome.PROC_CLOSED));
     return leaves
             && (!proc.host().isEmpty()
                 || procs.filter(ProcWatcher::waitsForProcsToRejoin).isPresent())

@@ -42,7 +42,7 @@ final class Offers {
   /**
    * An offer, and when it was first made by the clock of the mesh.
    *
-   * @param version that of its JVM, which not every offer repeats
+   * @param version that of its JVM, which an offer of release 0.10 may omit
    */
   private record Known(Offer offer, long since, String version) {}
 

@@ -1,6 +1,5 @@
 package dev.vertxmesh.controller.member;
 
-import dev.vertxmesh.compat.OlderProcHosts;
 import dev.vertxmesh.controller.follow.ServiceActors;
 import dev.vertxmesh.controller.port.MeshView;
 import dev.vertxmesh.controller.port.Reports;
@@ -10,13 +9,11 @@ import dev.vertxmesh.model.Status;
 import dev.vertxmesh.protocol.Action;
 import dev.vertxmesh.protocol.ErrorCode;
 import dev.vertxmesh.protocol.HostMessages.SpawnProcs;
-import dev.vertxmesh.protocol.Transport;
 import dev.vertxmesh.reconciler.Assignments.Placed;
 import dev.vertxmesh.reconciler.Instance;
 import dev.vertxmesh.reconciler.Member;
 import dev.vertxmesh.reconciler.Observed.Evidence;
 import dev.vertxmesh.reconciler.Observed.Report;
-import dev.vertxmesh.reconciler.Slot;
 import dev.vertxmesh.settings.MeshSettings;
 import io.vertx.core.Future;
 import java.time.Duration;
@@ -67,17 +64,11 @@ final class ProcSteps extends AgentSteps {
             : leased;
     String host = scope.addressOf(proc.member());
     List<Report> accepted = List.of(Reports.of(placed, Status.INITIALIZING));
-    Optional<Slot> replaced = replacedBy(placed);
-    Transport client = scope.client();
-    if (replaced.isEmpty()) {
-      return client.tell(host, Action.SPAWN_PROCS, request, attemptTimeout()).map(accepted);
-    }
-    boolean sameHost = replaced.get().current().member().equals(proc.member());
-    return OlderProcHosts.spawnBeside(client, host, request, sameHost, attemptTimeout())
-        .map(accepted);
+    Action action = replacedBy(placed).isEmpty() ? Action.SPAWN_PROCS : Action.SPAWN_BESIDE;
+    return scope.client().tell(host, action, request, attemptTimeout()).map(accepted);
   }
 
-  /** A host of an earlier release must get each replacement in a request of its own. */
+  /** After the first start, each proc has a request of its own, because it may replace another. */
   @Override
   public List<Ranks> startedTogether(Ranks ranks) {
     return mesh.phase() == Phase.STARTING

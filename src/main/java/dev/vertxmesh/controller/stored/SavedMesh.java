@@ -1,6 +1,5 @@
 package dev.vertxmesh.controller.stored;
 
-import dev.vertxmesh.compat.ReleasedState;
 import dev.vertxmesh.model.Ranks;
 import dev.vertxmesh.protocol.ControllerMessages.Form;
 import dev.vertxmesh.protocol.ControllerMessages.SpawnMesh;
@@ -18,20 +17,18 @@ import dev.vertxmesh.registry.ControllerRecord;
 import dev.vertxmesh.registry.Lineage;
 import io.vertx.core.json.JsonObject;
 import java.util.List;
-import java.util.Optional;
 import java.util.stream.Stream;
 
 /**
  * The state that a controller saves for its successor, which learns the rest from the agents.
  *
- * <p>It is stored in {@link Format2}. Format 1 is written beside that, so that a host of an earlier
- * release can still take over.
+ * <p>It is stored in {@link Format2}.
  */
 public record SavedMesh(State state, List<Subscriber> subscribers, SavedLog events) {
 
   private static final int FORMAT = 2;
 
-  /** Format 2 with a table of keys. Release 0.6 would drop that table, and refuses this number. */
+  /** Format 2 with a table of keys. */
   private static final int KEYED_FORMAT = 3;
 
   /** The state of a mesh without its events; {@code revision} rises with each write. */
@@ -86,23 +83,13 @@ public record SavedMesh(State state, List<Subscriber> subscribers, SavedLog even
 
   public static SavedMesh of(ControllerRecord record) {
     JsonObject json = record.state();
-    int format = json.getInteger("format", 1);
+    int format = json.getInteger("format", FORMAT);
     if (format > KEYED_FORMAT) {
       throw ErrorCode.UNAVAILABLE.because(
           "mesh '%s' is stored in format %s, and this host reads up to %s: upgrade it"
               .formatted(record.mesh(), format, KEYED_FORMAT));
     }
-    SavedMesh saved = RecordMapper.copy(Json.readLenient(Format2.class, json), SavedMesh.class);
-    if (format >= FORMAT) {
-      return saved;
-    }
-    ReleasedState.Content old = ReleasedState.read(json);
-    long reserved = old.assignments().incarnation();
-    Plan plan =
-        new Plan(Versions.of(old.versions()), old.desired(), old.assignments(), reserved, 0);
-    Members members = new Members(old.hosts(), old.targets(), old.procEpoch());
-    State state = new State(record.generation(), plan, members, List.of(), false);
-    return new SavedMesh(state, saved.subscribers, saved.events);
+    return RecordMapper.copy(Json.readLenient(Format2.class, json), SavedMesh.class);
   }
 
   public SpawnMesh spec() {
@@ -121,17 +108,7 @@ public record SavedMesh(State state, List<Subscriber> subscribers, SavedLog even
   private ControllerRecord toRecord(Term term, JsonObject lineage) {
     Plan plan = state.plan;
     SpawnMesh spec = spec();
-    // No release that needs format 1 takes over an offered mesh.
-    Optional<ReleasedState> released =
-        spec.offerKind().isPresent()
-            ? Optional.empty()
-            : Optional.of(
-                ReleasedState.of(
-                    number -> plan.versions.spec(number, plan.desired.shape()),
-                    plan.desired,
-                    plan.assignments,
-                    state.members.procEpoch,
-                    state.exhausted));
+
     JsonObject format = JsonObject.of("format", spec.isKeyed() ? KEYED_FORMAT : FORMAT);
     long lastToken = SpawnActors.fencingToken(term.epoch(), plan.reserved);
     JsonObject forStore =
@@ -141,12 +118,7 @@ public record SavedMesh(State state, List<Subscriber> subscribers, SavedLog even
     JsonObject json =
         Json.deferred(
             new JsonObject().mergeIn(format).mergeIn(forStore),
-            () -> {
-              Format2 current = RecordMapper.copy(this, Format2.class);
-              return released.isPresent()
-                  ? List.of(current, format, released.get(), forStore)
-                  : List.of(current, format, forStore);
-            });
+            () -> List.of(RecordMapper.copy(this, Format2.class), format, forStore));
     return new ControllerRecord(
         spec.mesh(), term.epoch(), term.takeovers(), spec, json, state.revision);
   }

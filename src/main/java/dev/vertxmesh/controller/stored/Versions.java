@@ -11,7 +11,6 @@ import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.UnaryOperator;
@@ -67,15 +66,7 @@ public record Versions(List<Version> all) {
   }
 
   public static Versions of(SpawnMesh spec) {
-    return of(Map.of(1, spec));
-  }
-
-  static Versions of(Map<Integer, SpawnMesh> specs) {
-    return new Versions(
-        specs.keySet().stream()
-            .sorted()
-            .map(number -> new Version(number, specs.get(number), Instant.now(), ""))
-            .toList());
+    return new Versions(List.of(new Version(1, spec, Instant.now(), "")));
   }
 
   public Version get(int number) {

@@ -263,7 +263,7 @@ public final class Procs {
   }
 
   /** Makes the proc the latest of its rank. */
-  public void promote(LaunchedProc proc) {
+  private void promote(LaunchedProc proc) {
     ProcPlan plan = proc.plan();
     latestByRank
         .computeIfAbsent(plan.mesh(), first -> new LinkedHashMap<>())

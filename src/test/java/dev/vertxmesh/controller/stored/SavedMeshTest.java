@@ -3,7 +3,6 @@ package dev.vertxmesh.controller.stored;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import dev.vertxmesh.compat.ReleasedState;
 import dev.vertxmesh.controller.stored.SavedMesh.Subscriber;
 import dev.vertxmesh.model.Cause;
 import dev.vertxmesh.model.Cause.DetectedBy;
@@ -63,8 +62,6 @@ import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.ValueSource;
 
 /** The golden files are records that clusters may hold, so they never change. */
 @DisplayName("the stored state of a controller")
@@ -119,9 +116,13 @@ class SavedMeshTest {
     ControllerRecord written = full().toRecord(TERM);
     written.state().remove("jars");
     written.state().remove("tokens");
+    // Up to release 0.10, a record also has these fields of format 1.
+    ControllerRecord expected = golden("controller-2/every-field.json");
+    List.of("order", "running", "where", "states", "restarts", "released")
+        .forEach(expected.state()::remove);
 
     assertThat(SavedMesh.of(golden)).isEqualTo(full());
-    assertThat(Json.toBuffer(written)).hasToString(Json.toBuffer(golden).toString());
+    assertThat(Json.toBuffer(written)).hasToString(Json.toBuffer(expected).toString());
   }
 
   @Test
@@ -182,11 +183,10 @@ class SavedMeshTest {
         .containsExactly(Rollout.State.RUNNING, Rollout.State.HALTED, Rollout.State.COMPLETE);
   }
 
-  @ParameterizedTest
-  @ValueSource(classes = {Format2.class, ReleasedState.class})
+  @Test
   @DisplayName("no type of the reconciler reaches the stored JSON")
-  void reconcilerIsNotStored(Class<?> format) {
-    assertThat(reachableFrom(format))
+  void reconcilerIsNotStored() {
+    assertThat(reachableFrom(Format2.class))
         .contains(SpawnMesh.class, Status.class)
         .noneMatch(type -> type.getPackageName().equals(Reconciler.class.getPackageName()));
   }

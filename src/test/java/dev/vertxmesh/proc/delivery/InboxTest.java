@@ -131,7 +131,10 @@ class InboxTest {
         spawn.config(),
         spawn.threading(),
         spawn.onEscape(),
+        Optional.empty(),
         Optional.of(3),
+        Optional.empty(),
+        Optional.empty(),
         Optional.empty(),
         Optional.empty(),
         Optional.empty());

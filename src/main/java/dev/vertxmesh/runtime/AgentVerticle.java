@@ -1,4 +1,4 @@
-package dev.vertxmesh.agent;
+package dev.vertxmesh.runtime;
 
 import dev.vertxmesh.platform.Contexts;
 import dev.vertxmesh.platform.Platform;

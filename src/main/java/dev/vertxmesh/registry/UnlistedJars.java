@@ -1,4 +1,4 @@
-package dev.vertxmesh.compat;
+package dev.vertxmesh.registry;
 
 import dev.vertxmesh.model.MeshKind;
 import dev.vertxmesh.protocol.InternalNames;
@@ -11,13 +11,13 @@ import java.util.regex.Pattern;
  * Finds the uploaded jars of an older record that does not list them, by searching its state for
  * jar names.
  */
-public final class UnlistedJars {
+final class UnlistedJars {
 
   private static final Pattern WORD = Pattern.compile("[\\w.@-]+");
 
   private UnlistedJars() {}
 
-  public static List<String> of(MeshKind kind, JsonObject state) {
+  static List<String> of(MeshKind kind, JsonObject state) {
     return WORD.matcher(kind == MeshKind.PROCS ? state.encode() : "")
         .results()
         .map(MatchResult::group)

@@ -1,9 +1,8 @@
-package dev.vertxmesh.compat;
+package dev.vertxmesh.registry;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.vertxmesh.protocol.Json;
-import dev.vertxmesh.registry.ControllerRecord;
 import io.vertx.core.json.JsonObject;
 import java.io.IOException;
 import java.nio.file.Files;
