@@ -35,7 +35,6 @@ enum Danger {
   SPAWN_SUPERSEDED(Seeds.PINS, "a mesh is superseded before any of its ranks has started"),
   TOKEN_LOST(Seeds.PINS, "a token falls, because the earlier one is lost"),
   CLAIM_LOST(Seeds.PINS, "a job repeats a time in one cluster, because its claim is lost"),
-  SERVICE_CREATED_ANEW(Seeds.PINS, "a service is deployed through a disk that predates it"),
   STOP_OUTLASTS_SUCCESSOR(
       Seeds.PINS, "a replacement fails while the stop of its predecessor is under way");
 

@@ -216,7 +216,6 @@ final class Deployments {
   void diverge(Host outdated, Version version) {
     inForce(one -> one.version).forEach(beforeDivergence::add);
     createdAnew = Optional.of(version).filter(any -> !outdated.machine.disk.has(SECRET));
-    world.coverage.reachIf(Danger.SERVICE_CREATED_ANEW, createdAnew.isPresent());
     Deployment deployment = deploy(outdated, Optional.of(version), Optional.empty());
     world.timeline.runUntil(deployment::isOver, Duration.ofMinutes(1));
   }

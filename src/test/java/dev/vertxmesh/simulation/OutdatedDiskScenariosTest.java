@@ -508,6 +508,25 @@ class OutdatedDiskScenariosTest extends Scenario {
   }
 
   @Test
+  void serviceThatIsCreatedAnewThroughADiskThatPredatesItConverges() {
+    world.start("a");
+    Snapshot empty = disk.snapshot();
+    deploy("a", V1);
+    growUpdateAndCutPower();
+    disk.restore(empty);
+    world.losses.onOutdatedDisk();
+    world.start("a");
+
+    service.diverge(world.host("a"), V3);
+    assertThat(versions()).containsOnly(V3);
+    world.start("b", "c");
+    service.awaitConvergence();
+
+    assertThat(versions()).containsOnly(V3);
+    assertUpdateIsKept();
+  }
+
+  @Test
   void newerStateIsKeptWhenAnOutdatedHostStopsTheService() {
     Snapshot alone = deployAlone();
     growUpdateAndCutPower();
