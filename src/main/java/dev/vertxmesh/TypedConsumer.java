@@ -64,6 +64,10 @@ final class TypedConsumer implements Handler<Message<Object>> {
     }
   }
 
+  private Secrets secrets() {
+    return actor.map(Caller::secrets).orElse(Secrets.NONE);
+  }
+
   /** The exception that a further call or a stage has wrapped, or else {@code failure}. */
   private static Throwable unwrap(Throwable failure) {
     Throwable outer = withoutStage(failure);
@@ -133,7 +137,7 @@ final class TypedConsumer implements Handler<Message<Object>> {
     private RuntimeException escape(Throwable thrown) {
       boolean printable = GuardedThrowables.isPrintable(thrown);
       if (printable) {
-        explain(unwrap(thrown));
+        explain(unwrap(thrown), secrets());
       }
       observation.end(CallOutcome.FAILED, printable ? thrown : null);
       if (thrown instanceof Error error) {
@@ -169,22 +173,23 @@ final class TypedConsumer implements Handler<Message<Object>> {
       if (code == Outcome.NO_CODE && !declared) {
         actor.ifPresent(own -> own.reportFailedCall(operation.toString(), failure));
       }
-      explain(cause);
+      Secrets secrets = secrets();
+      explain(cause, secrets);
       boolean intended = declared || (code != Outcome.NO_CODE && code != FAILED);
       observation.end(intended ? CallOutcome.REFUSED : CallOutcome.FAILED, cause);
       // A ReplyException keeps even the -1 of a timeout.
       message.fail(
-          code != Outcome.NO_CODE || failure instanceof ReplyException ? code : FAILED, text);
+          code != Outcome.NO_CODE || failure instanceof ReplyException ? code : FAILED,
+          secrets.mask(text));
     }
 
-    private void explain(Throwable cause) {
-      Secrets secrets = actor.map(Caller::secrets).orElse(Secrets.NONE);
+    private void explain(Throwable cause, Secrets secrets) {
       Envelope.explain(
           message,
           new FailureDetails(
               RemoteFailure.describe(cause, secrets),
               caller == Peer.PROXY
-                  ? exceptions.encode(operation.method(), cause)
+                  ? exceptions.encode(operation.method(), cause, secrets)
                   : Optional.empty()));
     }
   }

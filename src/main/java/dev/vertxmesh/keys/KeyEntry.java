@@ -55,8 +55,8 @@ public final class KeyEntry {
     return KeyValues.areSame(value, other);
   }
 
-  Optional<String> incomparableField() {
-    return KeyValues.incomparableField(value);
+  Optional<String> fieldWithoutValue() {
+    return KeyValues.fieldWithoutValue(value);
   }
 
   /** The parts of the value that the message of an exception must not show. */

@@ -75,6 +75,17 @@ record KeyRead(long number, Map<String, KeyEntry> entries, KeySet keys) {
               .formatted(key, value == null ? "null" : "not a JsonObject"));
     }
     KeyEntry known = entries.get(key);
+    KeyEntry entry = copy(key, json, known, since);
+    Optional<String> lost = entry == known ? Optional.empty() : entry.fieldWithoutValue();
+    if (lost.isPresent()) {
+      throw new IllegalArgumentException(
+          "the field '%s' of key '%s' has only the name of a Java class: cast that column to text in the query"
+              .formatted(lost.get(), key));
+    }
+    return entry;
+  }
+
+  private static KeyEntry copy(String key, JsonObject json, KeyEntry known, long since) {
     try {
       return known == null ? new KeyEntry(key, json, since) : known.with(json);
     } catch (RuntimeException | StackOverflowError mayQuoteTheValue) {

@@ -129,13 +129,13 @@ public final class KeyRouter {
     Integer rank = currentRank(read, entry, id);
     DeliveryOptions addressed = withKey(options, id);
     if (rank != null && !waiting.has(key)) {
-      return deliver(action, rank, body, addressed, recalled);
+      return deliver(action, key, rank, body, addressed, recalled);
     }
     // The verticle of the key knows its rank, even while it drains because the key was removed.
     Optional<LocalActor> self =
         LocalActor.of(Vertx.currentContext(), mesh.name()).filter(actor -> actor.servesKey(id));
     if (self.isPresent()) {
-      return deliver(action, self.get().rank(), body, addressed, recalled);
+      return deliver(action, key, self.get().rank(), body, addressed, recalled);
     }
     return waiting.hold(
         waiting.letter(action, key, WaitingMessages.snapshot(body), addressed),
@@ -171,14 +171,19 @@ public final class KeyRouter {
   }
 
   private Future<Outcome> deliver(
-      Action action, int rank, Object body, DeliveryOptions options, BooleanSupplier recalled) {
+      Action action,
+      String key,
+      int rank,
+      Object body,
+      DeliveryOptions options,
+      BooleanSupplier recalled) {
     return mesh.send(action, rank, body, options, recalled)
         .map(
             outcome -> {
               if (outcome.failure() == FailureKind.RANK_DOWN) {
                 waiting.lookUp();
               }
-              return outcome;
+              return outcome.succeeded() ? outcome : outcome.forKey(key, rank);
             });
   }
 
@@ -188,7 +193,8 @@ public final class KeyRouter {
     }
     Integer rank = copy.ranks().get(idOf(letter));
     return rank != null
-        ? deliver(letter.action(), rank, letter.body(), letter.remainingOptions(), recalled)
+        ? deliver(
+            letter.action(), letter.key(), rank, letter.body(), letter.remainingOptions(), recalled)
         : Future.succeededFuture(
             Outcome.refused(
                     Ranks.none(),

@@ -81,7 +81,6 @@ public final class KeySource {
   private KeySet previous = KeySet.EMPTY;
   private Future<?> firstRead = Future.succeededFuture();
   private long queueTimer = Scheduler.NO_TIMER;
-  private boolean warnedOfValue;
   private final Promise<Void> closed = Promise.promise();
   private long begun;
   private long timer = Scheduler.NO_TIMER;
@@ -230,25 +229,7 @@ public final class KeySource {
     if (!read.keys().digest().equals(latest.keys().digest())) {
       previous = latest.keys();
     }
-    warnOfIncomparableValue(read);
     latest = read;
-  }
-
-  private void warnOfIncomparableValue(KeyRead read) {
-    for (KeyEntry entry : read.entries().values()) {
-      if (!warnedOfValue && entry != latest.entries().get(entry.key())) {
-        entry.incomparableField().ifPresent(field -> warnOfField(entry.key(), field));
-      }
-    }
-  }
-
-  private void warnOfField(String key, String field) {
-    warnedOfValue = true;
-    LOG.warn(
-        "{}: the field '{}' of key '{}' has only the name of a Java class, so its changes restart nothing. Cast that column to text in the query",
-        name,
-        LogText.escape(field),
-        LogText.escape(key));
   }
 
   private void onFailed(String why) {

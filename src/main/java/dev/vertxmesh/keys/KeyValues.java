@@ -28,7 +28,7 @@ final class KeyValues {
     return Json.decodeValue(Json.encode(bean));
   }
 
-  /** Compares numbers exactly, and ignores the parts that {@link #incomparableField} names. */
+  /** Compares two values as JSON, and numbers exactly. */
   static boolean areSame(Object one, Object other) {
     if (one == null || other == null) {
       return one == other;
@@ -46,14 +46,10 @@ final class KeyValues {
           && IntStream.range(0, first.size())
               .allMatch(index -> areSame(first.getValue(index), second.getValue(index)));
     }
-    if (one.equals(other)) {
-      return true;
-    }
-    if (one instanceof Number first && other instanceof Number second) {
-      return areSameNumber(first.toString(), second.toString());
-    }
-    Optional<String> type = identifiedClass(one);
-    return type.isPresent() && type.equals(identifiedClass(other));
+    return one.equals(other)
+        || (one instanceof Number
+            && other instanceof Number
+            && areSameNumber(one.toString(), other.toString()));
   }
 
   private static boolean isJson(Object part) {
@@ -73,7 +69,7 @@ final class KeyValues {
   }
 
   /** The first field that has only the identity of an object, as {@code Row.toJson} can give it. */
-  static Optional<String> incomparableField(JsonObject value) {
+  static Optional<String> fieldWithoutValue(JsonObject value) {
     return value.fieldNames().stream()
         .filter(field -> hasIdentity(value.getValue(field)))
         .findFirst();
@@ -81,24 +77,23 @@ final class KeyValues {
 
   private static boolean hasIdentity(Object part) {
     if (part instanceof JsonObject object) {
-      return incomparableField(object).isPresent();
+      return fieldWithoutValue(object).isPresent();
     }
     return part instanceof JsonArray array
         ? array.stream().anyMatch(KeyValues::hasIdentity)
-        : identifiedClass(part).isPresent();
+        : isIdentity(part);
   }
 
   /** A password may look like an identity too, so the class must exist. */
-  private static Optional<String> identifiedClass(Object part) {
+  private static boolean isIdentity(Object part) {
     if (!(part instanceof String text) || text.indexOf('@') < 0) {
-      return Optional.empty();
+      return false;
     }
     ClassLoader loader =
         Objects.requireNonNullElse(
             Thread.currentThread().getContextClassLoader(), KeyValues.class.getClassLoader());
-    return Optional.of(IDENTITY.matcher(text))
-        .filter(Matcher::matches)
-        .map(identity -> identity.group(1))
-        .filter(type -> loader.getResource(type.replace('.', '/') + ".class") != null);
+    Matcher identity = IDENTITY.matcher(text);
+    return identity.matches()
+        && loader.getResource(identity.group(1).replace('.', '/') + ".class") != null;
   }
 }

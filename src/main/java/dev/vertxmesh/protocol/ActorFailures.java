@@ -1,6 +1,7 @@
 package dev.vertxmesh.protocol;
 
 import dev.vertxmesh.model.Cause.ExceptionInfo;
+import dev.vertxmesh.model.Secrets;
 import io.vertx.core.Vertx;
 import io.vertx.core.eventbus.ReplyException;
 import io.vertx.core.eventbus.ReplyFailure;
@@ -43,8 +44,11 @@ public final class ActorFailures implements Shareable {
 
     private static final long serialVersionUID = 1L;
 
-    public Thrown(Throwable escaped) {
-      super(ReplyFailure.RECIPIENT_FAILURE, Outcome.NO_CODE, ExceptionInfo.of(escaped).toString());
+    public Thrown(Throwable escaped, Secrets secrets) {
+      super(
+          ReplyFailure.RECIPIENT_FAILURE,
+          Outcome.NO_CODE,
+          secrets.mask(ExceptionInfo.of(escaped).toString()));
     }
   }
 }

@@ -2,10 +2,15 @@ package dev.vertxmesh.protocol;
 
 import dev.vertxmesh.model.Cause.DetectedBy;
 import dev.vertxmesh.model.FailureKind;
+import dev.vertxmesh.model.LogText;
 import dev.vertxmesh.model.MeshEvent;
+import dev.vertxmesh.model.MeshEvent.Subject;
 import dev.vertxmesh.model.Ranks;
 import dev.vertxmesh.protocol.ProcMessages.AskReply;
+import java.util.Map;
 import java.util.Optional;
+import java.util.regex.Matcher;
+import java.util.stream.Stream;
 
 /**
  * The outcome of a cast or an ask for some ranks.
@@ -122,6 +127,36 @@ public record Outcome(
 
   public Outcome at(Ranks others) {
     return new Outcome(kind, others, body, failure, code, problem, end, reach, epoch, details);
+  }
+
+  /** Returns a copy for the caller of one key, which names none that have terminated with it. */
+  public Outcome forKey(String key, int rank) {
+    Optional<MeshEvent> own = end.map(event -> forKey(event, key, rank));
+    return new Outcome(kind, ranks, body, failure, code, problem, own, reach, epoch, details);
+  }
+
+  private static MeshEvent forKey(MeshEvent end, String key, int rank) {
+    Subject all = end.subject();
+    Subject subject =
+        all.kind() == Subject.Kind.ACTOR
+            ? new Subject(
+                all.kind(),
+                all.name()
+                    .replaceFirst(
+                        "(?s)\\[.*",
+                        Matcher.quoteReplacement("[" + LogText.firstOf(Stream.of(key), 1) + "]")))
+            : all;
+    return new MeshEvent(
+        end.mesh(),
+        Ranks.of(rank),
+        end.kind(),
+        subject,
+        end.status(),
+        end.cause(),
+        end.time(),
+        end.incarnation(),
+        end.next(),
+        Map.of(rank, key));
   }
 
   public Outcome withFailure(FailureKind other) {

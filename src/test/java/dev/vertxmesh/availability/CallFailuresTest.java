@@ -15,6 +15,11 @@ import dev.vertxmesh.MeshOptions;
 import dev.vertxmesh.arbiter.Arbiter;
 import dev.vertxmesh.model.Cause;
 import dev.vertxmesh.model.FailureKind;
+import dev.vertxmesh.model.MeshEvent;
+import dev.vertxmesh.model.MeshEvent.Subject;
+import dev.vertxmesh.model.Ranks;
+import dev.vertxmesh.model.Status;
+import dev.vertxmesh.protocol.Outcome;
 import dev.vertxmesh.runtime.Journal;
 import dev.vertxmesh.settings.EscapeAction;
 import io.vertx.core.Deployable;
@@ -25,6 +30,7 @@ import io.vertx.core.eventbus.DeliveryOptions;
 import io.vertx.core.eventbus.ReplyException;
 import io.vertx.core.eventbus.ReplyFailure;
 import io.vertx.core.json.JsonObject;
+import java.time.Instant;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
@@ -232,6 +238,66 @@ class CallFailuresTest {
     assertOutOfTea(failure(first.reserve("tea")));
     assertShowsTheBug(failure(first.reserve(null)));
     assertThat(loggedCalls()).singleElement().asString().contains("last has failed");
+  }
+
+  @Test
+  void noTextOfAFailureHasTheValueOfItsKey() {
+    String password = "hunter2hunter2";
+    Map<String, JsonObject> keys = Map.of("pump", JsonObject.of("password", password));
+    Stock leaking =
+        way -> {
+          RuntimeException failure =
+              way.contains("declared")
+                  ? new OutOfStock(password)
+                  : new IllegalStateException(password);
+          if (way.startsWith("throws")) {
+            throw failure;
+          } else if (way.equals("later")) {
+            Vertx.currentContext()
+                .runOnContext(
+                    later -> {
+                      throw failure;
+                    });
+            return Promise.<Void>promise().future();
+          }
+          return Future.failedFuture(failure);
+        };
+    Stock stock =
+        mesh.perKey("devices", () -> Future.succeededFuture(keys), key -> serving(leaking))
+            .await()
+            .proxy(Stock.class, "pump");
+
+    for (String way : List.of("fails", "fails declared", "throws", "throws declared", "later")) {
+      MeshException failure = failure(stock.reserve(way));
+
+      assertThat(failure.getCause() instanceof OutOfStock)
+          .as(way)
+          .isEqualTo(way.contains("declared"));
+      assertThat(List.of(failure.getMessage(), failure.getCause().getMessage()))
+          .as(way)
+          .allSatisfy(
+              text -> assertThat(text).contains("(masked:password)").doesNotContain(password));
+    }
+  }
+
+  @Test
+  void failureOfSeveralKeysNamesOnlyThatOfTheCaller() {
+    Subject both = new Subject(Subject.Kind.ACTOR, "tenants[acme, globex]");
+    MeshEvent stop =
+        MeshEvent.ended(
+            both,
+            Status.STOPPED,
+            Cause.of(Cause.DetectedBy.REQUEST, "asked to stop"),
+            Instant.EPOCH);
+    Outcome shared =
+        Outcome.ended(
+            new MeshEvent("tenants", Ranks.of(0, 1), stop).withKeys(List.of("acme", "globex")));
+
+    Outcome own = shared.forKey("globex", 1);
+
+    assertThat(own.describe())
+        .isEqualTo("tenants, key globex: tenants[globex] stopped: asked to stop");
+    assertThat(own.end().orElseThrow().keysByRank()).containsOnlyKeys(1);
   }
 
   @Test

@@ -227,8 +227,6 @@ class PerKeyTest {
 
   private static JsonObject row(String balance, String password) {
     return JsonObject.of(
-        "address",
-        new Inet().toString(),
         "balance",
         Numeric.parse(balance),
         "limit",
@@ -240,10 +238,20 @@ class PerKeyTest {
   }
 
   @Test
+  void columnThatHasLostItsValueFailsTheRead() {
+    for (Object lost : List.of(new Inet().toString(), List.of(new Inet().toString()))) {
+      table.put("a", JsonObject.of("address", lost));
+
+      assertThatThrownBy(() -> devices.refresh().await())
+          .hasMessageContainingAll("the field 'address' of key 'a'", "cast that column to text");
+    }
+    assertThat(ledger).isEmpty();
+  }
+
+  @Test
   void onlyAChangedValueRestartsItsKey() {
     table.put("a", row("1.00000000000000001", "john.Smith@1"));
     devices.refresh().await();
-    assertThat(logged()).contains("the field 'address' of key 'a'");
     ledger.clear();
 
     table.put("a", row("1.000000000000000010", "john.Smith@1"));

@@ -2,6 +2,7 @@ package dev.vertxmesh.proc.intercept;
 
 import dev.vertxmesh.model.Cause;
 import dev.vertxmesh.model.Cause.DetectedBy;
+import dev.vertxmesh.model.Secrets;
 import dev.vertxmesh.platform.Capability;
 import dev.vertxmesh.platform.Consumers;
 import dev.vertxmesh.platform.Contexts;
@@ -243,7 +244,7 @@ final class TrackedConsumer {
         unit.onAnswer();
       }
       Contexts.reportException(Vertx.currentContext(), escaped);
-      message.reply(new ActorFailures.Thrown(escaped));
+      message.reply(replyTo(escaped));
       return Future.failedFuture(escaped);
     }
   }
@@ -254,7 +255,13 @@ final class TrackedConsumer {
         .flatMap(actor -> Cause.thrown(DetectedBy.ESCAPE, failure).masked(actor.secrets()).thrown())
         .ifPresent(
             thrown -> Envelope.explain(message, new FailureDetails(thrown, Optional.empty())));
-    message.reply(new ActorFailures.Thrown(failure));
+    message.reply(replyTo(failure));
+  }
+
+  /** The exception may have closed the context of its actor. */
+  private static ActorFailures.Thrown replyTo(Throwable escaped) {
+    Optional<Caller> actor = OwnedContext.of(Vertx.currentContext()).map(OwnedContext::actor);
+    return new ActorFailures.Thrown(escaped, actor.map(Caller::secrets).orElse(Secrets.NONE));
   }
 
   /** A request that counts until its first reply. */

@@ -1,6 +1,7 @@
 package dev.vertxmesh.protocol.typed;
 
 import dev.vertxmesh.model.LogText;
+import dev.vertxmesh.model.Secrets;
 import dev.vertxmesh.protocol.FailureDetails;
 import dev.vertxmesh.protocol.RemoteFailure;
 import java.lang.reflect.Method;
@@ -90,10 +91,10 @@ public final class DeclaredExceptions {
   }
 
   /** The {@linkplain FailureDetails#value value} of a declared exception that can be sent. */
-  public Optional<String> encode(Method method, Throwable failure) {
+  public Optional<String> encode(Method method, Throwable failure, Secrets secrets) {
     Declaration declared = new Declaration(method.getName(), failure.getClass().getName());
     try {
-      return converterOf(declared).map(converter -> converter.encode(failure));
+      return converterOf(declared).map(converter -> converter.encode(failure, secrets));
     } catch (RuntimeException refused) {
       warn(declared, refused);
       return Optional.empty();

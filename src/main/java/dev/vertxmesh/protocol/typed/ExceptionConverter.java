@@ -1,8 +1,10 @@
 package dev.vertxmesh.protocol.typed;
 
 import com.fasterxml.jackson.databind.util.ClassUtil;
+import dev.vertxmesh.model.Secrets;
 import dev.vertxmesh.platform.ExceptionAccess;
 import dev.vertxmesh.protocol.RemoteFailure;
+import io.vertx.core.json.JsonArray;
 import io.vertx.core.json.JsonObject;
 import java.lang.invoke.VarHandle;
 import java.lang.reflect.Constructor;
@@ -88,14 +90,31 @@ final class ExceptionConverter {
     }
   }
 
-  String encode(Throwable exception) {
+  /**
+   * Masks the credentials in its fields too, because a constructor may put those into the message.
+   */
+  String encode(Throwable exception, Secrets secrets) {
     JsonObject fields = new JsonObject();
     for (Part part : parts) {
       if (part.json() != null) {
-        fields.put(part.name(), part.json().encode(part.of(exception), Peer.PROXY));
+        fields.put(
+            part.name(), masked(part.json().encode(part.of(exception), Peer.PROXY), secrets));
       }
     }
-    return new JsonObject().put(MESSAGE, exception.getMessage()).put(FIELDS, fields).encode();
+    String message = exception.getMessage();
+    return JsonObject.of(MESSAGE, message == null ? null : secrets.mask(message), FIELDS, fields)
+        .encode();
+  }
+
+  private static Object masked(Object json, Secrets secrets) {
+    if (json instanceof JsonObject object) {
+      JsonObject copy = new JsonObject();
+      object.forEach(field -> copy.put(field.getKey(), masked(field.getValue(), secrets)));
+      return copy;
+    } else if (json instanceof JsonArray array) {
+      return new JsonArray(array.stream().map(item -> masked(item, secrets)).toList());
+    }
+    return json instanceof String text ? secrets.maskCredentials(text) : json;
   }
 
   /** Rebuilds an exception, with the stack and the cause of its substitute. */

@@ -207,7 +207,8 @@ class DeclaredExceptionsTest {
               bank.decode(
                   pay,
                   new FailureDetails(
-                      RemoteFailure.describe(sent, Secrets.NONE), bank.encode(pay, sent))))
+                      RemoteFailure.describe(sent, Secrets.NONE),
+                      bank.encode(pay, sent, Secrets.NONE))))
           .hasMessage("late")
           .extracting("from", "to", "password", "days")
           .containsExactly("a", "b", null, 3);
@@ -217,7 +218,8 @@ class DeclaredExceptionsTest {
   private static FailureDetails send(Throwable failure) {
     FailureDetails details =
         new FailureDetails(
-            RemoteFailure.describe(failure, Secrets.NONE), DECLARED.encode(ORDER, failure));
+            RemoteFailure.describe(failure, Secrets.NONE),
+            DECLARED.encode(ORDER, failure, Secrets.NONE));
     return Json.readLenient(FailureDetails.class, Json.toBuffer(details));
   }
 
@@ -244,7 +246,8 @@ class DeclaredExceptionsTest {
     Throwable received = receive(sent);
 
     assertThat(received).isExactlyInstanceOf(sent.getClass()).hasMessage(sent.getMessage());
-    assertThat(DECLARED.encode(ORDER, received)).isEqualTo(DECLARED.encode(ORDER, sent));
+    assertThat(DECLARED.encode(ORDER, received, Secrets.NONE))
+        .isEqualTo(DECLARED.encode(ORDER, sent, Secrets.NONE));
     assertThat(Stream.of(received.getStackTrace()).map(String::valueOf))
         .containsExactlyElementsOf(send(sent).thrown().stack());
   }

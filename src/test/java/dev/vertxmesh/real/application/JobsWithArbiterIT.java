@@ -96,7 +96,7 @@ class JobsWithArbiterIT {
   @Test
   void standbyRefreshesAndNeitherALockNorATimeoutTakesThePool() {
     fleet.set("unclustered", true);
-    sql("CREATE TABLE devices (id text, address inet, price numeric)");
+    sql("CREATE TABLE devices (id text, address text, price numeric)");
     sql("INSERT INTO devices VALUES ('pump', '192.0.2.1', 'NaN')");
     Node active = start("a", "keys", "chain", "blocking");
     fleet.awaitEntry(0, active, "pump", Kind.STARTED);
@@ -118,7 +118,9 @@ class JobsWithArbiterIT {
     assertThat(command(active, "refresh")).isEmpty();
 
     assertThat(started()).containsOnlyOnce("pump", "valve");
-    assertThat(active.output()).contains("the field 'address' of key 'pump'");
+
+    sql("ALTER TABLE devices ALTER address TYPE inet USING address::inet");
+    assertThat(command(active, "refresh")).contains("the field 'address'", "cast that column");
     assertRunsTakeTurns("chain");
     assertRunsTakeTurns("blocking");
   }
