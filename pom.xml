@@ -35,7 +35,6 @@
     <errorprone.version>2.42.0</errorprone.version>
     <archunit.version>1.4.1</archunit.version>
     <hdrhistogram.version>2.2.2</hdrhistogram.version>
-    <cron-utils.version>9.2.1</cron-utils.version>
     <fabric8.version>7.9.0</fabric8.version>
     <asm.version>9.10.1</asm.version>
     <hikari.version>6.3.0</hikari.version>
@@ -220,11 +219,6 @@
       <groupId>org.ow2.asm</groupId>
       <artifactId>asm</artifactId>
       <version>${asm.version}</version>
-    </dependency>
-    <dependency>
-      <groupId>com.cronutils</groupId>
-      <artifactId>cron-utils</artifactId>
-      <version>${cron-utils.version}</version>
     </dependency>
     <!-- For SqlArbiter. It comes with the application's driver, and stays off the class path of hosts. -->
     <dependency>

@@ -29,7 +29,6 @@ open module dev.vertxmesh {
   requires org.slf4j;
 
   // An application may exclude these, or has them only if it uses them.
-  requires static com.cronutils;
   requires static com.hazelcast.core;
   requires static io.opentelemetry.api;
   requires static io.opentelemetry.context;

@@ -17,7 +17,7 @@ import org.junit.jupiter.api.Test;
 class ExcludedDependenciesTest {
 
   private static final Pattern EXCLUDED =
-      Pattern.compile("hazelcast|micrometer|prometheus|cron-utils|lit-html");
+      Pattern.compile("hazelcast|micrometer|prometheus|lit-html");
 
   @Test
   void classesThatApplicationsUseNeedNothingThatTheManualLetsThemExclude() throws IOException {

@@ -1,20 +1,14 @@
 package dev.vertxmesh.schedule;
 
-import com.cronutils.model.field.CronFieldName;
-import com.cronutils.model.field.constraint.FieldConstraints;
-import com.cronutils.model.field.constraint.FieldConstraintsBuilder;
-import com.cronutils.model.field.expression.visitor.ValidationFieldExpressionVisitor;
-import com.cronutils.model.time.generator.FieldValueGeneratorFactory;
-import com.cronutils.parser.CronParserField;
 import dev.vertxmesh.model.LogText;
 import java.util.BitSet;
-import java.util.Collections;
 import java.util.List;
 import java.util.Locale;
+import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.IntStream;
 
-/** A field of a cron expression. cron-utils parses it, checks its range, and lists its values. */
+/** A field of a cron expression. */
 enum CronField {
   SECOND(0, 59),
   MINUTE(0, 59),
@@ -27,8 +21,9 @@ enum CronField {
       List.of("jan", "feb", "mar", "apr", "may", "jun", "jul", "aug", "sep", "oct", "nov", "dec");
   private static final List<String> DAYS = List.of("sun", "mon", "tue", "wed", "thu", "fri", "sat");
 
-  /** What crontab(5) allows between two commas. The library also takes other dialects. */
-  private static final Pattern ITEM = Pattern.compile("(\\*|\\d+(-\\d+)?)(/\\d+)?");
+  /** What crontab(5) allows between two commas. */
+  private static final Pattern ITEM =
+      Pattern.compile("(?:\\*|(?<first>\\d+)(?:-(?<last>\\d+))?)(?:/(?<step>\\d+))?");
 
   private final int min;
   private final int max;
@@ -72,7 +67,7 @@ enum CronField {
     };
   }
 
-  /** Replaces names, because the library has only one number for Sunday. */
+  /** Replaces names by numbers. Sunday is 7 at the end of a range. */
   private String withNumbers(String item) {
     String numbers = item;
     for (int index = 0; index < names().size(); index++) {
@@ -83,32 +78,22 @@ enum CronField {
     return this == DAY_OF_WEEK ? numbers.replaceFirst("(?<=[1-7])-0\\b", "-7") : numbers;
   }
 
-  private List<Integer> expand(String item) {
-    if (!ITEM.matcher(item).matches()) {
+  private IntStream expand(String item) {
+    Matcher parts = ITEM.matcher(item);
+    if (!parts.matches()) {
       throw new IllegalArgumentException("it is neither a value nor a range");
     }
-    // The library does not always count a step from the start of its range.
-    String[] parts = item.split("/", -1);
-    int step = parts.length == 1 ? 1 : Integer.parseInt(parts[1]);
-    if (step < 1 || step > max - min + 1) {
-      throw new IllegalArgumentException("its step is out of range");
+    boolean isSingle = parts.group("first") != null && parts.group("step") == null;
+    int first = number(parts, "first", min);
+    int last = number(parts, "last", isSingle ? first : max);
+    int step = number(parts, "step", 1);
+    if (first < min || first > last || last > max || step < 1 || step > max - min + 1) {
+      throw new IllegalArgumentException("it is out of range");
     }
-    List<Integer> range = range(item.matches("\\d+/\\d+") ? parts[0] + "-" + max : parts[0]);
-    int first = Collections.min(range);
-    return range.stream().filter(value -> (value - first) % step == 0).toList();
+    return IntStream.iterate(first, value -> value <= last, value -> value + step);
   }
 
-  private List<Integer> range(String text) {
-    FieldConstraints constraints =
-        FieldConstraintsBuilder.instance()
-            .withValidRange(min, max)
-            .withStrictRange()
-            .createConstraintsInstance();
-    var field = new CronParserField(CronFieldName.valueOf(name()), constraints).parse(text);
-    field.getExpression().accept(new ValidationFieldExpressionVisitor(constraints));
-    return IntStream.rangeClosed(min, max)
-        .filter(FieldValueGeneratorFactory.forCronField(field)::isMatch)
-        .boxed()
-        .toList();
+  private static int number(Matcher parts, String name, int absent) {
+    return parts.group(name) == null ? absent : Integer.parseInt(parts.group(name));
   }
 }
