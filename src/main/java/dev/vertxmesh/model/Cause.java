@@ -421,29 +421,12 @@ public record Cause(
               .filter(Objects::nonNull)
               .toList();
       List<String> frames =
-          stack.stream()
-              .limit(Math.min(MAX_FRAMES, lengthWithoutEventLoop(stack)))
+          PlatformFrames.trim(stack).stream()
+              .limit(MAX_FRAMES)
               .map(StackTraceElement::toString)
               .toList();
       return new ExceptionInfo(
           throwable.getClass().getName(), messageOf(throwable), frames, causes);
-    }
-
-    /** The length of the stack without the event loop's frames at its bottom. */
-    private static int lengthWithoutEventLoop(List<StackTraceElement> stack) {
-      for (int length = stack.size(); length > 0; length--) {
-        if (!isOfEventLoop(stack.get(length - 1).getClassName())) {
-          return length;
-        }
-      }
-      return stack.size();
-    }
-
-    private static boolean isOfEventLoop(String type) {
-      return type.startsWith("io.netty.")
-          || type.startsWith("io.vertx.core.")
-          || type.startsWith("java.")
-          || type.startsWith("dev.vertxmesh.proc.intercept.SupervisedVertx");
     }
 
     private static String messageOf(Throwable throwable) {

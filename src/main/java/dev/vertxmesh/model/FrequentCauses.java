@@ -19,6 +19,9 @@ public final class FrequentCauses {
   private static final int MAX_NAMED = 3;
   private static final int MAX_CHARACTERS = 200;
 
+  /** Further texts or classes count as other causes, so that a long outage takes no more memory. */
+  private static final int MAX_TALLIES = 1_000;
+
   private final Map<String, Tally> byText = new LinkedHashMap<>();
   private final Map<String, Tally> byClass = new LinkedHashMap<>();
   private long total;
@@ -41,9 +44,15 @@ public final class FrequentCauses {
         message.length() <= MAX_CHARACTERS ? message : message.substring(0, MAX_CHARACTERS) + "…";
     String text = withoutIds(example);
     Tally tally = new Tally(example, count, false);
-    byText.merge(text, tally, Tally::plus);
-    byClass.merge(cause.thrown().map(Cause.ExceptionInfo::type).orElse(text), tally, Tally::plus);
+    count(byText, text, tally);
+    count(byClass, cause.thrown().map(Cause.ExceptionInfo::type).orElse(text), tally);
     total += count;
+  }
+
+  private static void count(Map<String, Tally> tallies, String key, Tally tally) {
+    if (tallies.size() < MAX_TALLIES || tallies.containsKey(key)) {
+      tallies.merge(key, tally, Tally::plus);
+    }
   }
 
   /** How many failures were added. */

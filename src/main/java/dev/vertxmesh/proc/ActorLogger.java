@@ -200,7 +200,7 @@ final class ActorLogger {
     // Hundreds of singletons may share one cause, but the keys of another name have their own.
     Object origin = List.of(spawn.isSingleton() ? "" : mesh, Location.of(cause));
     boolean hadBegun = isInOutage();
-    Verdict verdict = outage.get().onException(mesh, rank, down, origin, cause.message());
+    Verdict verdict = outage.get().onException(mesh, rank, down, origin, cause);
     if (!hadBegun && isInOutage()) {
       LOG.warn(LocalOutage.BEGINNING);
       // The outage has counted what they have omitted.

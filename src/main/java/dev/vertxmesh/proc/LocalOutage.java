@@ -1,5 +1,6 @@
 package dev.vertxmesh.proc;
 
+import dev.vertxmesh.model.Cause;
 import dev.vertxmesh.model.FrequentCauses;
 import dev.vertxmesh.model.LogText;
 import dev.vertxmesh.model.Ranks;
@@ -8,14 +9,12 @@ import java.time.Duration;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
 import java.util.BitSet;
-import java.util.Comparator;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.LongSupplier;
-import java.util.stream.Collectors;
 
 /**
  * Recognizes that many verticles of an agent fail together, and describes them as one incident. It
@@ -34,9 +33,7 @@ final class LocalOutage {
   /** A verticle that has moved or was removed never starts here, so the wait needs a limit. */
   private static final Duration MAX_QUIET = Duration.ofMinutes(2);
 
-  private static final int MAX_CAUSES = 10;
-  private static final int LISTED_CAUSES = 3;
-  private static final int MAX_CAUSE_LENGTH = 200;
+  private static final int MAX_ORIGINS = 10;
 
   /** What the log does with an exception. */
   enum Verdict {
@@ -49,13 +46,12 @@ final class LocalOutage {
 
   private record Verticle(String mesh, int rank) {}
 
-  private record Tally(String example, long count) {}
-
   private final Instant since;
   private final LongSupplier nanos;
   private final long first;
   private final Map<String, BitSet> downByMesh = new HashMap<>();
-  private final Map<Object, Tally> causes = new HashMap<>();
+  private final FrequentCauses causes = new FrequentCauses();
+  private final Set<Object> origins = new HashSet<>();
 
   /** The verticles that have begun to fail since the last tick, until they make an outage. */
   private final Set<Verticle> fresh = new HashSet<>();
@@ -64,7 +60,6 @@ final class LocalOutage {
   private boolean over;
   private boolean wasSpreading;
   private long latest;
-  private long failures;
   private long summarized;
   private int downAtTick;
   private int ticks;
@@ -87,7 +82,7 @@ final class LocalOutage {
    * @param origin is equal for exceptions with the same cause, whatever their texts
    * @param down whether the verticle does not work until {@link #onRecovered}
    */
-  Verdict onException(String mesh, int rank, boolean down, Object origin, String text) {
+  Verdict onException(String mesh, int rank, boolean down, Object origin, Cause cause) {
     boolean wasDown = downByMesh.containsKey(mesh) && downByMesh.get(mesh).get(rank);
     if (!wasDown && !isSpreading()) {
       fresh.add(new Verticle(mesh, rank));
@@ -99,10 +94,10 @@ final class LocalOutage {
     if (down) {
       downByMesh.computeIfAbsent(mesh, absent -> new BitSet()).set(rank);
     }
-    failures++;
+    causes.add(cause, 1);
     quietTicks = 0;
     latest = nanos.getAsLong();
-    boolean isNew = tally(origin, text);
+    boolean isNew = origins.size() < MAX_ORIGINS && origins.add(origin);
     if (!begun) {
       return Verdict.SINGLE;
     }
@@ -111,18 +106,6 @@ final class LocalOutage {
 
   private boolean isSpreading() {
     return fresh.size() >= FrequentCauses.OUTAGE;
-  }
-
-  /** Returns whether the cause is new, and there was room for it. */
-  private boolean tally(Object origin, String text) {
-    Tally known = causes.get(origin);
-    if (known != null) {
-      causes.put(origin, new Tally(known.example(), known.count() + 1));
-    } else if (causes.size() < MAX_CAUSES) {
-      causes.put(origin, new Tally(LogText.escape(LogText.truncate(text, MAX_CAUSE_LENGTH)), 1));
-      return true;
-    }
-    return false;
   }
 
   /** Notes that ranks work, and returns whether all of them were down in this outage. */
@@ -147,10 +130,10 @@ final class LocalOutage {
     wasSpreading = isSpreading();
     fresh.clear();
     over = !begun || (settled && !wasSpreading) || ++quietTicks > MAX_QUIET.dividedBy(TICK);
-    if (over || Integer.bitCount(++ticks) > 1 || failures == summarized) {
+    if (over || Integer.bitCount(++ticks) > 1 || causes.total() == summarized) {
       return Optional.empty();
     }
-    summarized = failures;
+    summarized = causes.total();
     return Optional.of("The outage since %s continues: %s. %s".formatted(since, down(), causes()));
   }
 
@@ -176,10 +159,6 @@ final class LocalOutage {
   }
 
   private String causes() {
-    return causes.values().stream()
-        .sorted(Comparator.comparingLong(Tally::count).reversed())
-        .limit(LISTED_CAUSES)
-        .map(cause -> cause.count() + " like \"" + cause.example() + "\"")
-        .collect(Collectors.joining("; ", "Of " + failures + " failures, most are: ", ""));
+    return "Its %s failures: %s".formatted(causes.total(), causes);
   }
 }

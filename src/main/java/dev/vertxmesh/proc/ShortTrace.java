@@ -1,6 +1,6 @@
 package dev.vertxmesh.proc;
 
-import java.util.Arrays;
+import dev.vertxmesh.model.PlatformFrames;
 import java.util.List;
 
 /**
@@ -10,22 +10,14 @@ import java.util.List;
 final class ShortTrace extends Exception {
 
   private static final long serialVersionUID = 1L;
-  private static final List<String> PLATFORM =
-      List.of(
-          "java.", "io.netty.", "io.vertx.core.", "dev.vertxmesh.proc.", "dev.vertxmesh.platform.");
 
   private final String headline;
 
   ShortTrace(Throwable thrown) {
     super(thrown.getCause() == null ? null : new ShortTrace(thrown.getCause()));
     this.headline = thrown.toString();
-    StackTraceElement[] frames = thrown.getStackTrace();
-    int length = frames.length;
-    while (length > 0
-        && PLATFORM.stream().anyMatch(frames[length - 1].getClassName()::startsWith)) {
-      length--;
-    }
-    setStackTrace(length == 0 ? frames : Arrays.copyOf(frames, length));
+    setStackTrace(
+        PlatformFrames.trim(List.of(thrown.getStackTrace())).toArray(StackTraceElement[]::new));
   }
 
   @Override

@@ -1,6 +1,7 @@
 package dev.vertxmesh.runtime;
 
 import dev.vertxmesh.model.Cause;
+import dev.vertxmesh.model.PlatformFrames;
 import dev.vertxmesh.model.RunReport;
 import dev.vertxmesh.protocol.ErrorCode;
 import dev.vertxmesh.protocol.JvmMessages.DescribeJvm;
@@ -36,9 +37,6 @@ public final class Journal implements Shareable {
   private static final int RUNS_PER_REPORT = 1_000;
   private static final int EXCEPTIONS_PER_REPORT = 100;
 
-  private static final List<String> EVENT_LOOP_PACKAGES =
-      List.of("io.netty.", "io.vertx.core.", "dev.vertxmesh.proc.", "java.base/");
-
   private final Map<String, List<Thrown>> exceptions = new LinkedHashMap<>();
   private final Map<String, List<RunReport>> runs = new LinkedHashMap<>();
   private final Map<String, Long> revisions = new HashMap<>();
@@ -71,9 +69,7 @@ public final class Journal implements Shareable {
 
   /** The frames of Netty differ between the first request of a connection and later ones. */
   private static List<String> ownFrames(Cause.ExceptionInfo thrown) {
-    return thrown.stack().stream()
-        .filter(frame -> EVENT_LOOP_PACKAGES.stream().noneMatch(frame::startsWith))
-        .toList();
+    return thrown.stack().stream().filter(frame -> !PlatformFrames.contains(frame)).toList();
   }
 
   /** Records a run that has finished. One that is running is known from the status of its job. */

@@ -45,6 +45,16 @@ class FrequentCausesTest {
   }
 
   @Test
+  void textsBeyondTheFirstThousandCountAsOtherCauses() {
+    for (int index = 0; index < 1_000; index++) {
+      add("x" + (char) (0x4e00 + index), 1);
+    }
+    add("late", 5);
+
+    assertThat(causes.toString()).doesNotContain("late").endsWith("1002 with other causes");
+  }
+
+  @Test
   void longMessageStaysOneShortLine() {
     add("first\nsecond" + "x".repeat(5_000), 1);
 

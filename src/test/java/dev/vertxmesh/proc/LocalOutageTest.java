@@ -2,6 +2,8 @@ package dev.vertxmesh.proc;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.vertxmesh.model.Cause;
+import dev.vertxmesh.model.Cause.DetectedBy;
 import dev.vertxmesh.model.FrequentCauses;
 import dev.vertxmesh.model.Ranks;
 import dev.vertxmesh.proc.LocalOutage.Verdict;
@@ -37,7 +39,7 @@ class LocalOutageTest {
         .filteredOn(Verdict.COUNTED::equals)
         .hasSize(1_000 - FEW);
     assertThat(fail("devices", 300, "refused")).containsOnlyOnce(Verdict.NEW_CAUSE);
-    String causes = "Of 1300 failures, most are: 1000 like \"lost 0\"; 300 like \"refused 0\"";
+    String causes = "Its 1300 failures: 1000 like lost 0; 300 like refused 0";
 
     assertThat(tick())
         .contains(
@@ -103,7 +105,10 @@ class LocalOutageTest {
 
   private List<Verdict> fail(String mesh, int ranks, String origin) {
     return IntStream.range(0, ranks)
-        .mapToObj(rank -> outage.onException(mesh, rank, true, origin, origin + " " + rank))
+        .mapToObj(
+            rank ->
+                outage.onException(
+                    mesh, rank, true, origin, Cause.of(DetectedBy.ESCAPE, origin + " " + rank)))
         .toList();
   }
 
