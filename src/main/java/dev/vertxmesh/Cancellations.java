@@ -9,8 +9,8 @@ import java.util.WeakHashMap;
 import java.util.function.Function;
 
 /**
- * Holds the future behind {@link JobRun#cancelled}. It cannot be a component of that released
- * record, because programs match the record with patterns, and map it to JSON. Thread-safe.
+ * Holds the future behind {@link JobRun#cancelled}. It cannot be a component of that record,
+ * because programs match the record with patterns, and map it to JSON. Thread-safe.
  */
 final class Cancellations {
 

@@ -63,7 +63,7 @@ public final class LogReader {
 
   /**
    * Returns a reader that masks the secrets of the proc's service. Its calls fail once the host has
-   * forgotten the proc. A host of an earlier release masks nothing.
+   * forgotten the proc.
    */
   public LogReader masked() {
     return new LogReader(client, proc, since, true);

@@ -11,7 +11,7 @@ import java.util.function.Predicate;
 /** The replicas of a service that have exited, oldest first, as recorded by the hosts. */
 record ExitedReplicas(List<JsonObject> all) {
 
-  /** Fetches the exited replicas of a service. Hosts of earlier releases do not record them. */
+  /** Fetches the exited replicas of a service. */
   static ExitedReplicas of(String service, ClusterSession session, Console console) {
     JsonObject found;
     try {

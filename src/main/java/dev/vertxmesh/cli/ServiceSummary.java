@@ -46,8 +46,7 @@ final class ServiceSummary {
             .put("ports", traffic.getJsonArray("ports", new JsonArray()))
             .put("addresses", traffic.getJsonArray("addresses", new JsonArray()));
     RATES.keySet().forEach(rate -> row.put(rate, traffic.getValue(rate)));
-    // Hosts of earlier releases report only the sum of requests and messages.
-    row.put("http-rate", traffic.getValue("http-rate", traffic.getValue("request-rate")));
+
     if (traffic.getBoolean("not-measured", false)) {
       row.put("not-measured", true);
     }

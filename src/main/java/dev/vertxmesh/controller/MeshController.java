@@ -48,7 +48,7 @@ public final class MeshController extends AgentVerticle {
     return node.requireNoService(configured.spec());
   }
 
-  /** The controller classes refuse these fields. Here, released programs may have them. */
+  /** The controller classes refuse these fields. The verticle factory only warns of them. */
   private void warnOfContradictions(SpawnMesh spec) {
     if (kind.isPresent() && kind.get() != spec.kind()) {
       LOG.warn(

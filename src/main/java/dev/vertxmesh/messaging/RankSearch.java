@@ -214,8 +214,8 @@ final class RankSearch {
 
   /**
    * Whether {@link #after} belongs to another mesh of this name, each of which counts incarnations
-   * from 1. Earlier releases and JSON replies state no epoch. It is then assumed unless the ranks
-   * are restarting: if that is wrong, the proc only returns the messages once more.
+   * from 1. If an epoch is not stated, that is assumed unless the ranks are restarting: if that is
+   * wrong, the proc only returns the messages once more.
    */
   private boolean isOtherMesh(FoundRanks found) {
     return (reason.epoch().isPresent() && found.epoch().isPresent())

@@ -18,9 +18,8 @@ import java.util.Optional;
  * @param status the state of the ranks after it
  * @param time when it was detected, by the wall clock of the node that detected it
  * @param incarnation the incarnation that it concerns; 0 if unknown or not applicable
- * @param next what follows a failure or stop; empty for other events, and from a controller of the
- *     first release. A host reports {@link Next#MOVING} for procs that it stops on its own
- *     initiative
+ * @param next what follows a failure or stop; empty for other events. A host reports {@link
+ *     Next#MOVING} for procs that it stops on its own initiative
  * @param keysByRank the keys that the ranks had at that time; see {@link #keys}
  */
 public record MeshEvent(

@@ -309,7 +309,7 @@ final class OrphanCheck {
                     : Future.succeededFuture(verdict));
   }
 
-  /** Returns whether a controller answers, even with a refusal. All releases know this request. */
+  /** Returns whether a controller answers, even with a refusal. */
   private Future<Boolean> askController() {
     return transport
         .tell(

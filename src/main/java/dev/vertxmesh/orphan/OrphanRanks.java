@@ -44,7 +44,7 @@ final class OrphanRanks {
   /**
    * What is recorded about a mesh.
    *
-   * @param listed the remnants in its keepalive; absent if it has none, or release 0.8 wrote it
+   * @param listed the remnants in its keepalive; absent if it has none
    * @param isCurrent whether the keepalive was read after the controller had fallen silent
    */
   record Evidence(

@@ -95,7 +95,7 @@ public final class MemberChannel {
     Object event =
         PrivateMembers.create(
             EVENT, address, node.getNodeEngine().toData(text), node.getThisAddress());
-    // The key varies, because on release 0.6 it selects one of the event threads.
+    // The key varies, because without the bypass it selects one of the event threads.
     events.publishEvent(
         SERVICE, receivers, event, FIRST_KEY + ThreadLocalRandom.current().nextInt(KEYS));
     return true;

@@ -35,8 +35,8 @@ public final class LaunchTicket {
   }
 
   /**
-   * Returns false if another JVM has redeemed the ticket that the environment names. Hosts of
-   * earlier releases name none. Call it once in a JVM. Blocks.
+   * Returns false if another JVM has redeemed the ticket that the environment names. Call it once
+   * in a JVM. Blocks.
    */
   public static boolean redeem(Map<String, String> environment) {
     String ticket = environment.get(VARIABLE);

@@ -130,7 +130,7 @@ public enum Action {
 
     /**
      * Marks an ask or a cast that has an {@value #ACTION}, but does not come from a typed proxy.
-     * The proxies have no mark, because those of release 0.9 send none.
+     * The proxies have no mark, because those of release 0.10 send none.
      */
     public static final String UNTYPED = "mesh-untyped";
 

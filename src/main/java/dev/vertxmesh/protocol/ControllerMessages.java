@@ -81,7 +81,7 @@ public final class ControllerMessages {
    * @param ended the termination events of the ranks that do not run, including what happens next
    * @param coming the ranks that will run in a new incarnation
    * @param noQuorum why the controller cannot restart ranks now; absent if it can
-   * @param epoch of the mesh; absent before release 0.6
+   * @param epoch of the mesh
    */
   public record FoundRanks(
       List<Running> running,
@@ -404,8 +404,7 @@ public final class ControllerMessages {
    * @param keyMapping how keys select ranks; modulo if absent
    * @param maxWorkerExecuteTime how long a handler on a worker or virtual thread may run
    * @param actorType the class of an actor that the procs are for; they start on hosts that have it
-   * @param owned whether a host mesh shuts its hosts down when it is stopped; absent if not, so
-   *     that earlier releases accept the request
+   * @param owned whether a host mesh shuts its hosts down when it is stopped; absent if not
    */
   public record SpawnMesh(
       String mesh,
@@ -644,7 +643,7 @@ public final class ControllerMessages {
 
     /**
      * Whether this specifies a cluster singleton. That is inferred rather than stored in a field,
-     * so that the singletons of earlier releases count too.
+     * so that the singletons that earlier releases have stored count too.
      */
     private boolean describesSingleton(Extent wholeMesh) {
       return wholeMesh.ranks() == 1
@@ -697,7 +696,7 @@ public final class ControllerMessages {
 
     /**
      * Returns the copy that is stored, without the actor type. Only the first placement needs that
-     * field, and older hosts do not know it.
+     * field.
      */
     public SpawnMesh withoutActorType() {
       return edit(copy -> copy.actorType = Optional.empty());

@@ -5,7 +5,7 @@ import java.util.Optional;
 
 /**
  * The exception behind a failed call. It travels beside the code and the text, which are all that
- * JSON clients and callers up to release 0.8 get.
+ * JSON clients get.
  *
  * @param value the JSON text of its message and its fields, if the method declares its class
  */

@@ -47,10 +47,10 @@ public final class HostMessages {
    *     running those that could fail over; true by default
    * @param silent the hosts that left unexpectedly and may still be running
    * @param drained whether it was drained since its start or the last rebalancing
-   * @param readyFor how long it has been accepting procs; absent from hosts of earlier releases
+   * @param readyFor how long it has been accepting procs
    * @param clusterIds the clusters whose meshes it takes over, its own first; empty for any
    * @param hasClasses whether its own class path has all the classes that the request has named
-   * @param memory absent if it is unknown, and from hosts of earlier releases
+   * @param memory absent if it is unknown
    */
   public record HostState(
       String name,
@@ -384,9 +384,9 @@ public final class HostMessages {
    *     jars, whose classes come before all others
    * @param jvmOptions name of an entry of JVM options in the host's own configuration; "" for none
    * @param keep for a service, whether the procs are start-first: their lease never expires, and
-   *     their host restarts them without a controller. Absent from controllers of earlier releases
+   *     their host restarts them without a controller
    * @param standIn the number of such a restart; only the host itself sets it
-   * @param version the number of a service's version; absent from controllers of earlier releases
+   * @param version the number of a service's version
    */
   public record SpawnProcs(
       String mesh,
@@ -454,10 +454,7 @@ public final class HostMessages {
       return with(lease, ranks, Optional.of(startFirst), standIn, Optional.of(number));
     }
 
-    /**
-     * Returns this request with the lease that a host grants. Hosts of earlier releases use the
-     * requested lease.
-     */
+    /** Returns this request with the lease that a host grants. */
     public SpawnProcs withEffectiveLease() {
       return keeps() ? with(ReplicaReview.KEPT_LEASE, ranks, keep, standIn, version) : this;
     }

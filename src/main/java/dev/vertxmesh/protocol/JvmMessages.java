@@ -37,8 +37,8 @@ public final class JvmMessages {
    * @param unreachable the voters that it does not reach; for a standby, the active JVMs
    * @param arbiter absent if it has none
    * @param revisions a number for each singleton and job that runs in this JVM, which changes with
-   *     each new instance, run or pause. Release 0.8 does not send them
-   * @param network what keeps it from reaching other JVMs; absent before release 0.10
+   *     each new instance, run or pause
+   * @param network what keeps it from reaching other JVMs
    * @param version that of the application in this JVM, if it has one
    */
   public record JvmReport(

@@ -22,7 +22,7 @@ public enum OfferKind {
 
   /**
    * The dimension of a spread or supervised mesh with a verticle for each key. Such a mesh has no
-   * type of its own, because the voters of release 0.6 would refuse to store it.
+   * type of its own.
    */
   public static final String KEYS = "keys";
 

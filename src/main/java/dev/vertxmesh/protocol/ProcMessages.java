@@ -98,7 +98,7 @@ public final class ProcMessages {
      *
      * @param code the failure code that the actor gave; -1 for none; that of {@link
      *     ErrorCode#CONFLICT} if they are stopping
-     * @param kind {@code OTHER} if absent, as in the first five releases
+     * @param kind {@code OTHER} if absent
      * @param mayHaveBeenProcessed true if absent
      */
     public record Refused(

@@ -42,7 +42,7 @@ public record Voter(
     return new Voter(DISKLESS_SEAT + node, name, node, machine, "", timeout.toMillis(), startedAt);
   }
 
-  /** Adds the name of an application to the seat, which release 0.6 passes on unchanged. */
+  /** Adds the name of an application to the seat. */
   public Voter of(String application) {
     return application.isEmpty()
         ? this

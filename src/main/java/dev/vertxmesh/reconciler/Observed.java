@@ -171,7 +171,7 @@ public record Observed(
    * @param drained whether it was drained, and is only a last resort
    * @param equipped whether it is known to have the class path entries of the mesh; for an
    *     application's JVM, whether no mesh is known to avoid it
-   * @param readySince when it began to accept procs; empty for a host of an earlier release
+   * @param readySince when it began to accept procs; empty if it has not said so
    * @param heapRoom how many more heaps of this mesh fit into its memory; negative if it is
    *     overcommitted
    * @param version the version of an application's JVM; "" if it has none

@@ -269,8 +269,8 @@ public final class Placer implements Placement {
   }
 
   /**
-   * Finds a host to which the rank should be rebalanced. There is none while a host of an earlier
-   * release is present, because the rules of that release then apply.
+   * Finds a host to which the rank should be rebalanced. There is none while a host has not said
+   * since when it is ready.
    */
   private Optional<Host> betterHost(int rank, Slot slot, Usage usage) {
     Member currentHost = slot.current().member();

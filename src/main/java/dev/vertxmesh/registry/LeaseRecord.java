@@ -13,7 +13,7 @@ import java.util.Optional;
  * @param format the version of this record; an entry of a later format counts as missing
  * @param lease the time to live of the entry
  * @param subscribers the addresses on other nodes that are notified if the mesh is orphaned
- * @param remnants the instances that would outlive the controller; absent up to release 0.8
+ * @param remnants the instances that would outlive the controller
  */
 public record LeaseRecord(
     int format,

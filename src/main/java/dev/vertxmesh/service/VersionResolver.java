@@ -22,7 +22,7 @@ import java.util.Optional;
 /**
  * Inspects an uploaded application, and decides what the replicas of its service run. A service
  * keeps its runtime until a request names the other runtime. A new service is clustered if its jar
- * runs correctly that way, because scripts of earlier releases rely on the shared event bus.
+ * runs correctly that way.
  */
 public final class VersionResolver {
 
@@ -213,7 +213,7 @@ public final class VersionResolver {
 
   /**
    * Checks that the jar can run clustered. A broken module may be unused, so it causes a refusal
-   * only if the request names the runtime, which earlier releases never do.
+   * only if the request names the runtime.
    */
   private Resolved clustered(ApplicationJar jar, String verticle, ClusteredFit fit)
       throws IOException {

@@ -94,7 +94,8 @@ public final class Setting<T> {
   }
 
   /**
-   * Parses the text verbatim first, for compatibility, and only then without quotes and comments.
+   * Parses the text verbatim first, as existing files rely on, and only then without quotes and
+   * comments.
    */
   private T parseUncached(String text, String source) {
     Function<String, T> parser = declared.type().parser();

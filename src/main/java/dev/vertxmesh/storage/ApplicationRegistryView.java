@@ -9,7 +9,7 @@ import java.util.function.Predicate;
 
 /**
  * The view of an application, which only lists its meshes. It keeps the controllers' records out of
- * the registry, from which a host of an earlier release would take them over.
+ * the registry.
  */
 final class ApplicationRegistryView extends RegistryView {
 
@@ -42,7 +42,7 @@ final class ApplicationRegistryView extends RegistryView {
     return List.of(listings.watch(this::onListing, removed -> {}));
   }
 
-  /** A host of an earlier release may have removed the listing that a failover now needs. */
+  /** The registry may have lost the listing that a failover now needs. */
   @Override
   void onClusterChanged(Sweeps repairs) {
     repairs.runNow();

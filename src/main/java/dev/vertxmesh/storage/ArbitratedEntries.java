@@ -16,8 +16,8 @@ import java.util.stream.Stream;
 
 /**
  * The copies of the fenced entries among the texts of an arbiter's record. Each is JSON under its
- * own name, as release 0.7 reads it, as far as that release had room. The others are {@linkplain
- * PackedEntry packed} into a few pages, which that release leaves alone.
+ * own name, as far as there is room. The others are {@linkplain PackedEntry packed} into a few
+ * pages.
  *
  * @param texts those of the record; {@link #merge} and {@link #remove} change them
  */
@@ -25,12 +25,12 @@ record ArbitratedEntries(Map<String, String> texts) {
 
   private static final int FORMAT = 1;
 
-  /** Release 0.7 adds nothing to entries that are longer. */
+  /** The length up to which the record takes further plain entries. */
   private static final int PLAIN_ROOM = 150_000;
 
   /**
-   * Release 0.7 cannot run this many jobs. Beyond it all entries are packed, because each read and
-   * write carries the whole record.
+   * Beyond this many jobs all entries are packed, because each read and write carries the whole
+   * record.
    */
   private static final int MAX_PLAIN_JOBS = 300;
 
@@ -101,7 +101,7 @@ record ArbitratedEntries(Map<String, String> texts) {
     }
   }
 
-  /** Release 0.7 may have added a plain copy of a packed entry. */
+  /** Release 0.7 may have stored a plain copy of a packed entry. */
   Optional<FencedEntry> get(String name) {
     return Stream.concat(
             Stream.ofNullable(texts.get(name)).flatMap(text -> decode(text).stream()),

@@ -23,7 +23,7 @@ import java.util.stream.Stream;
  * @param controller absent in a tombstone
  * @param claim the term of a successor that has not written yet; earlier terms are refused
  * @param remnants the instances that deleted meshes of this name may have left running, as of this
- *     revision; absent if there are none, so that such a file is the same as in earlier releases
+ *     revision; absent if there are none
  * @param lineage only in a tombstone: the command history of the last record, if it is known
  * @param deletedIn only in the tombstone of an interrupted spawn: the term, as a number of
  *     takeovers, that has deleted it. An outdated disk may have hidden that the spawn succeeded, so
@@ -169,8 +169,8 @@ record StoredMesh(
   }
 
   /**
-   * Whether both have the same revision, but only this one has remnants. The registry, and hosts of
-   * earlier releases, pass a revision on without them.
+   * Whether both have the same revision, but only this one has remnants. The registry passes a
+   * revision on without them.
    */
   private boolean addsRemnantsTo(StoredMesh other) {
     return revision().equals(other.revision()) && !remnants.isEmpty() && other.remnants.isEmpty();

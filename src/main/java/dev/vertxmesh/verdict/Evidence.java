@@ -113,7 +113,7 @@ public record Evidence(
           Optional.empty());
     }
 
-    /** A route as replicas of earlier releases report it. */
+    /** A route without the optional figures. */
     public Route(
         String name,
         long requests,

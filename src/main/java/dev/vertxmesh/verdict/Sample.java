@@ -11,8 +11,7 @@ import java.util.Optional;
  * @param unhealthy why its health path fails
  * @param heap the share of its heap that is in use after a collection
  * @param blockedMillis for how long an event loop has been held
- * @param totals its traffic since its start; absent if it was not requested, or if the replica runs
- *     on a host of an earlier release
+ * @param totals its traffic since its start; absent if it was not requested
  */
 public record Sample(
     String replica,

@@ -399,11 +399,13 @@ final class ClientCommandsTest {
   @Test
   @DisplayName("cast reports which ranks accepted the message and which did not")
   void cast() {
-    String missed = "[{\"ranks\": \"2-3\", \"problem\": \"they ended\"}]";
+    String missed =
+        "[{\"ranks\": \"2-3\", \"problem\": \"they ended\", \"kind\": \"rank-down\", \"may-have-been-processed\": false}]";
     api.answer("meshes/scores/cast", "{\"delivered\": \"0\", \"missed\": " + missed + "}");
     assertThat(api.run("cast", "scores", "hello")).isEqualTo(1);
     assertThat(api.stdout()).isEqualTo("Delivered to rank 0.\n");
-    assertThat(api.stderr()).isEqualTo("mesh: ranks 2-3 did not receive it: they ended\n");
+    assertThat(api.stderr())
+        .isEqualTo("mesh: ranks 2-3 did not receive it: they ended (rank-down; not processed)\n");
   }
 
   @Test
@@ -598,7 +600,9 @@ final class ClientCommandsTest {
       channel.bind(UnixDomainSocketAddress.of(frozen));
       vertx
           .createHttpServer()
-          .requestHandler(request -> request.response().end("{\"hosts\": [{\"host\": \"beta\"}]}"))
+          .requestHandler(
+              request ->
+                  request.response().end("{\"hosts\": [{\"host\": \"beta\"}], \"silent\": []}"))
           .listen(SocketAddress.domainSocketAddress(well.toString()))
           .await(1, TimeUnit.MINUTES);
       assertThat(api.runAlone("hosts", "--names", "--cluster", cluster)).isZero();

@@ -79,9 +79,6 @@ final class ReleaseMonitor implements Sampler.Monitor {
     private Optional<Regression> regression = Optional.empty();
     private long noControlBefore = Long.MIN_VALUE;
 
-    /** Whether a replica on a host of an earlier release has reported no evidence. */
-    private boolean lacksEvidence;
-
     Release(MonitoredService service) {
       Rollout.Terms terms = service.rollout().terms();
       this.update = terms.id();
@@ -130,7 +127,6 @@ final class ReleaseMonitor implements Sampler.Monitor {
   boolean compares() {
     int target = service.rollout().target();
     return isUpdating()
-        && !release().lacksEvidence
         && service.replicas().stream().anyMatch(replica -> replica.version() != target);
   }
 
@@ -229,7 +225,7 @@ final class ReleaseMonitor implements Sampler.Monitor {
               }
               List<Sample> samples =
                   Stream.concat(old.result().stream(), fresh.result().stream()).toList();
-              current.lacksEvidence |= samples.stream().anyMatch(one -> one.totals().isEmpty());
+
               current.shed = trial.observe(old.result(), fresh.result(), sampler.time());
               List<String> answered = samples.stream().map(Sample::replica).toList();
               List<Replica> judged =

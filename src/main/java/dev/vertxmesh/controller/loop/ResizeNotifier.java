@@ -53,10 +53,7 @@ public final class ResizeNotifier {
         : Stream.empty();
   }
 
-  /**
-   * Sends the request, and retries until the proc answers. A refusal is not retried: it comes from
-   * a proc of an earlier release, which has no resize handlers.
-   */
+  /** Sends the request, and retries until the proc answers. A refusal is not retried. */
   private Future<?> send(Member proc, ResizeActors request) {
     Duration timeout = scope.settings().get(MeshSettings.NOTICE_TIMEOUT);
     return scope

@@ -90,8 +90,7 @@ public final class HostSurvey {
   /**
    * Requires a host to have the classes of the actors, because embedded hosts differ in their
    * classes while their application is updated. There is no requirement if no host has the classes,
-   * which may then come from a verticle factory. A host of an earlier release does not report its
-   * classes, and is excluded only by a spawn that names its actor type.
+   * which may then come from a verticle factory.
    */
   private Optional<Requirement> classRequirement(SpawnMesh spec) {
     Set<String> metBy =

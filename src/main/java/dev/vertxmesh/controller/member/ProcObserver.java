@@ -112,8 +112,7 @@ record ProcObserver(
                 polls.add(
                     PollRequest.ofHost(host.name(), mesh.scope().mesh(), ranks, timeout)
                         .keeping(service.map(any -> mesh.policy().startFirst()))));
-    // Renew slow starts too: a lease begins when the JVM starts, and a host of an earlier release
-    // reports that late.
+    // Renew slow starts too: a lease begins when the JVM starts, and its report may be late.
     long overdue = mesh.now() - mesh.scope().lease().toMillis() / 3;
     for (Assignment one : mesh.slots().all()) {
       Slot slot = one.slot();

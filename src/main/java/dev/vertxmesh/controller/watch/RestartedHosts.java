@@ -105,7 +105,7 @@ final class RestartedHosts {
   /**
    * Whether {@code proc} is adopted, and has the version of {@code instance}. A host that has
    * started from an outdated disk, and has been reloaded since, has adopted the replicas of the old
-   * state. Hosts of earlier releases report no version.
+   * state. An old record of a replica has no version.
    */
   private boolean isAdoptionOf(Instance instance, HostState.Proc proc) {
     return proc.adopted().orElse(false)

@@ -38,7 +38,7 @@ public final class OptionChecks {
 
   private OptionChecks() {}
 
-  /** The default is not stored, so that hosts of earlier releases can read the definition. */
+  /** The default is not stored, so naming it changes no definition. */
   static String agentMode(String field, String mode) {
     return switch (Checks.line(field, mode)) {
       case "minimal" -> mode;

@@ -50,10 +50,7 @@ public record ServiceDefinition(
     }
   }
 
-  /**
-   * The verticle of a standalone service. No jar contains it, so a host of an earlier release
-   * refuses the replica instead of starting an empty proc.
-   */
+  /** The verticle of a standalone service. No jar contains it. */
   public static final String NO_VERTICLE = "(standalone)";
 
   /** The actor type that makes a proc deploy the service of its bootstrap message. */

@@ -45,7 +45,7 @@ class TrafficHistoryTest {
         Optional.empty());
   }
 
-  private static Traffic ofEarlierRelease(long requests) {
+  private static Traffic withoutEvidence(long requests) {
     return new Traffic(
         "shop",
         List.of(80),
@@ -142,12 +142,12 @@ class TrafficHistoryTest {
   }
 
   @Test
-  @DisplayName("replicas of earlier releases contribute request rates, but no route statistics")
-  void replicasOfEarlierReleasesCountWithoutEvidence() {
-    sample(0, Map.of("old", ofEarlierRelease(5000)));
-    sample(5, Map.of("old", ofEarlierRelease(5100), "unknown", ofEarlierRelease(9000)));
+  @DisplayName("replicas without evidence contribute request rates, but no route statistics")
+  void replicasCountWithoutEvidence() {
+    sample(0, Map.of("old", withoutEvidence(5000)));
+    sample(5, Map.of("old", withoutEvidence(5100), "unknown", withoutEvidence(9000)));
     assertThat(history.report(0, now).evidence()).isEmpty();
-    sample(10, Map.of("old", ofEarlierRelease(5200), "new", upFor(5)));
+    sample(10, Map.of("old", withoutEvidence(5200), "new", upFor(5)));
     assertThat(points())
         .extracting(Point::requestRate, Point::httpRate)
         .containsExactly(tuple(20.0, Optional.empty()), tuple(40.0, Optional.empty()));

@@ -17,7 +17,7 @@ export const MARKS = {
   throwing: { name: "throwing", label: "throwing", glyph: "△", level: "trouble", meaning: "uncaught exceptions" },
 };
 
-/** The service of each mesh that is part of one. Earlier releases mark only the actor mesh. */
+/** The service of each mesh that is part of one. An old record marks only the actor mesh. */
 export function serviceNames({ meshes }) {
   const names = new Map();
   for (const mesh of meshes.values()) {

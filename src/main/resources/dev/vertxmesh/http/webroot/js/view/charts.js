@@ -13,7 +13,7 @@ const field = (name) => (point) => point[name];
 /** Where traffic was not measured, a zero is a gap. */
 const known = (value) => (point) => (point["not-measured"] && !value(point) ? undefined : value(point));
 
-/** Replicas of earlier releases report only the sum of both rates. */
+/** A point without evidence has only the sum of both rates. */
 const HTTP = { label: "HTTP", style: "first", filled: true, value: known((point) => point["http-rate"] ?? point["request-rate"]) };
 const MESSAGES = { label: "messages", style: "second", value: field("message-rate") };
 const ERRORS = { label: "failed", style: "errors", filled: true, value: known(field("error-rate")) };
