@@ -331,6 +331,16 @@ final class HostFixture implements AutoCloseable {
     }
 
     @Override
+    public Future<Void> requireNoOlderHost() {
+      return Future.succeededFuture();
+    }
+
+    @Override
+    public Registration refuseOlderHosts(HostRecord own) {
+      return () -> {};
+    }
+
+    @Override
     public Future<Boolean> claim(HostRecord host) {
       return Future.succeededFuture(hosts.putIfAbsent(host.name(), host) == null);
     }

@@ -12,12 +12,19 @@ import dev.vertxmesh.Mesh;
 import dev.vertxmesh.MeshOptions;
 import dev.vertxmesh.ProcSpec;
 import dev.vertxmesh.artifact.Build;
+import dev.vertxmesh.protocol.Action;
+import dev.vertxmesh.protocol.ActionConsumer;
+import dev.vertxmesh.protocol.Addresses;
+import dev.vertxmesh.protocol.AgentMessages.StopAll;
 import dev.vertxmesh.registry.HostRecord;
 import dev.vertxmesh.registry.ProcRecord;
 import dev.vertxmesh.registry.Registry;
 import dev.vertxmesh.security.KeyFile;
 import dev.vertxmesh.settings.Settings;
 import io.vertx.core.DeploymentOptions;
+import io.vertx.core.Future;
+import io.vertx.core.Promise;
+import io.vertx.core.VerticleBase;
 import io.vertx.core.Vertx;
 import io.vertx.core.VertxOptions;
 import io.vertx.core.json.JsonObject;
@@ -95,6 +102,52 @@ class HostVerticleTest {
       assertThat(await(registry.hosts().list()))
           .extracting(HostRecord::node)
           .containsExactly(registry.membership().localNode());
+    }
+  }
+
+  @Test
+  @DisplayName("a host drains one from before 0.10 that joins later, and starts beside none")
+  void olderHost(@TempDir Path directory) {
+    try (TestCluster cluster = TestCluster.of(2)) {
+      Vertx vertx = cluster.node(0);
+      Vertx other = cluster.node(1);
+      JsonObject config =
+          JsonObject.of("mesh.host.directory", directory.toString(), "mesh.admin.port", 0);
+      DeploymentOptions options = new DeploymentOptions().setConfig(config);
+      String host = await(vertx.deployVerticle("mesh:host", options));
+      Registry registry = Registry.of(other);
+      HostRecord older =
+          new HostRecord(
+              "old",
+              registry.membership().localNode(),
+              Addresses.host("old"),
+              1,
+              Instant.now(),
+              "m",
+              1,
+              "0.9.0+1a2b3c4d",
+              4,
+              List.of());
+      String refusal = "host old on m runs vertx-mesh 0.9.0+1a2b3c4d, which cannot share a cluster";
+      Promise<StopAll> drain = Promise.promise();
+
+      await(registry.hosts().claim(older));
+      await(
+          ActionConsumer.at(other, older.address())
+              .on(
+                  Action.STOP_HOST,
+                  StopAll.class,
+                  stop -> Future.succeededFuture(drain.tryComplete(stop)))
+              .open());
+
+      assertThat(await(drain.future()).reason()).startsWith(refusal);
+      await(vertx.undeploy(host));
+      assertThatThrownBy(() -> await(vertx.deployVerticle("mesh:host", options)))
+          .hasMessageContainingAll(refusal, "upgrade it to 0.10.0 first");
+      assertThatThrownBy(
+              () -> await(Mesh.create(vertx).singleton("one", () -> new VerticleBase() {})))
+          .hasMessageContaining(refusal);
+      assertThat(await(registry.hosts().list())).containsExactly(older);
     }
   }
 

@@ -38,6 +38,7 @@ public final class HostRegistration {
   private final HostRecord record;
   private final ActionConsumer consumer;
   private final RegistrationKeeper keeper;
+  private Registration olderHosts = () -> {};
 
   public HostRegistration(
       Vertx vertx,
@@ -53,9 +54,14 @@ public final class HostRegistration {
             vertx, settings, "host " + record.name(), consumer, this::reconcile, directory::watch);
   }
 
-  /** Claims the name and listens; fails, and leaves nothing behind, if the name is taken. */
+  /**
+   * Claims the name and listens; fails, and leaves nothing behind, if the name is taken, or the
+   * cluster has {@link OlderHosts}.
+   */
   public Future<Void> begin() {
-    return claim()
+    return directory
+        .requireNoOlderHost()
+        .compose(none -> claim())
         .compose(
             claimed ->
                 consumer
@@ -65,12 +71,17 @@ public final class HostRegistration {
                             directory
                                 .remove(record)
                                 .transform(removed -> Future.failedFuture(failure))))
-        .onSuccess(open -> keeper.start());
+        .onSuccess(
+            open -> {
+              keeper.start();
+              olderHosts = directory.refuseOlderHosts(record);
+            });
   }
 
   /** Removes the record, so that the cluster knows that the host has left, and stops listening. */
   public Future<Void> deregister() {
     keeper.stop();
+    olderHosts.close();
     directory
         .close()
         .onFailure(
@@ -158,6 +169,14 @@ public final class HostRegistration {
     /** Whether no other machine can reach this node. */
     public boolean isLoopback() {
       return registry().membership().isLoopback();
+    }
+
+    public Future<Void> requireNoOlderHost() {
+      return new OlderHosts(vertx).requireNone();
+    }
+
+    public Registration refuseOlderHosts(HostRecord own) {
+      return new OlderHosts(vertx).refuseLater(own);
     }
 
     /** Writes the record if its name is free; false if it is taken. */
