@@ -98,17 +98,17 @@ class JsonMistakesTest {
   }
 
   @Test
-  void persistentMeshRunsWithAWarning() {
-    deploy("mesh:actors", actors("kept").put("persistent", true));
-    assertThat(warnings()).singleElement().asString().contains("kept is not stored", "persistent");
+  void persistentMeshIsRefused() {
+    assertThatThrownBy(() -> deploy("mesh:actors", actors("kept").put("persistent", true)))
+        .hasMessageContainingAll("'kept'", "cannot be persistent", "mesh spawn --persistent");
   }
 
   @Test
-  void anotherKindRunsWithAWarning() {
-    deploy(
-        "mesh:actors",
-        JsonObject.of("mesh", "odd", "kind", "procs", "members", JsonArray.of(proc)));
-    assertThat(warnings()).singleElement().asString().contains("odd", "'kind'", "mesh:procs");
+  void anotherKindIsRefused() {
+    JsonObject config =
+        JsonObject.of("mesh", "odd", "kind", "procs", "members", JsonArray.of(proc));
+    assertThatThrownBy(() -> deploy("mesh:actors", config))
+        .hasMessageContainingAll("odd", "'kind'", "mesh:procs");
   }
 
   @Test

@@ -1,14 +1,12 @@
 package dev.vertxmesh.controller;
 
 import dev.vertxmesh.controller.port.ControllerContext;
-import dev.vertxmesh.logging.StderrLogging;
 import dev.vertxmesh.model.MeshKind;
 import dev.vertxmesh.platform.Deployments;
 import dev.vertxmesh.protocol.ControllerMessages.SpawnMesh;
 import dev.vertxmesh.runtime.AgentVerticle;
 import io.vertx.core.Future;
 import java.util.Optional;
-import org.slf4j.Logger;
 
 /**
  * The controller of a mesh as a verticle. Deploying it spawns the mesh, and completes once every
@@ -16,8 +14,6 @@ import org.slf4j.Logger;
  * late subscribers for a while.
  */
 public final class MeshController extends AgentVerticle {
-
-  private static final Logger LOG = StderrLogging.logger(MeshController.class);
 
   private Optional<MeshKind> kind = Optional.empty();
   private Controller controller;
@@ -42,26 +38,23 @@ public final class MeshController extends AgentVerticle {
 
   private Future<?> configure() {
     ControllerContext.MeshConfig configured = ControllerContext.MeshConfig.from(kind, config());
-    warnOfContradictions(configured.spec());
+    requireConsistent(configured.spec());
     VertxNode node = new VertxNode(vertx);
     controller = new Controller(node, configured);
     return node.requireNoService(configured.spec());
   }
 
-  /** The controller classes refuse these fields. The verticle factory only warns of them. */
-  private void warnOfContradictions(SpawnMesh spec) {
+  /** Refuses the fields that a controller verticle cannot obey. */
+  private void requireConsistent(SpawnMesh spec) {
     if (kind.isPresent() && kind.get() != spec.kind()) {
-      LOG.warn(
-          "mesh {} is a mesh of {}, although mesh:{} controls it: remove 'kind' from the configuration, or deploy mesh:{}",
-          spec.mesh(),
-          spec.kind().text(),
-          kind.get().text(),
-          spec.kind().text());
+      throw new IllegalArgumentException(
+          "mesh:%s cannot control '%s', which is a mesh of %s: remove 'kind' from the configuration, or deploy mesh:%3$s"
+              .formatted(kind.get().text(), spec.mesh(), spec.kind().text()));
     }
     if (spec.persistent().orElse(false)) {
-      LOG.warn(
-          "mesh {} is not stored, because it stops with its controller verticle: remove 'persistent' from the configuration, or spawn it with `mesh spawn --persistent`",
-          spec.mesh());
+      throw new IllegalArgumentException(
+          "mesh '%s' stops with its controller verticle, so it cannot be persistent: remove 'persistent' from the configuration, or spawn it with `mesh spawn --persistent`"
+              .formatted(spec.mesh()));
     }
   }
 
