@@ -130,7 +130,8 @@ public final class MeshContext {
   /**
    * A number that is higher for each new instance of this rank: after a restart, after a failover,
    * and in a later mesh of the same name. Store it with each write to a database, and reject writes
-   * with a lower one. Then an earlier instance that was only frozen cannot overwrite anything.
+   * with a lower one. Then an earlier instance that was only frozen cannot overwrite anything. The
+   * token that a key of {@code spread} meets does not fall either, even if the count changes.
    */
   public long fencingToken() {
     return address.incarnation();

@@ -276,7 +276,7 @@ public final class ActorMessenger {
       return;
     }
     for (int routed = 0; routed < maxCalls && !calls.isEmpty(); routed++) {
-      begin(calls.remove(), routes::route);
+      begin(calls.remove(), routes::add);
     }
     routes.flush();
     if (!calls.isEmpty()) {

@@ -12,6 +12,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
@@ -47,6 +48,7 @@ final class Call {
   private BooleanSupplier recalled = () -> false;
   private boolean complete;
   private int openRanks;
+  private boolean toOneRank;
 
   /**
    * Creates a call.
@@ -81,10 +83,22 @@ final class Call {
 
   Part begin(Ranks ranks) {
     openRanks = ranks.size();
+    toOneRank = openRanks == 1;
     if (ranks.isEmpty()) {
       complete(null);
     }
     return new Part(this, ranks);
+  }
+
+  /** The rank that a call to one rank selects now. That of a key depends on the mesh's size. */
+  Optional<Ranks> currentRank() {
+    try {
+      return toOneRank
+          ? Optional.of(target.get()).filter(now -> now.size() == 1)
+          : Optional.empty();
+    } catch (IllegalArgumentException removed) {
+      return Optional.empty();
+    }
   }
 
   void add(Outcome outcome) {

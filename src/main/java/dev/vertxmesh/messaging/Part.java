@@ -42,6 +42,13 @@ final class Part {
     sent = false;
   }
 
+  /** Follows a key that a new size of the mesh has given another rank. */
+  void followKey() {
+    if (!isEmpty()) {
+      ranks = call.currentRank().orElse(ranks);
+    }
+  }
+
   /** Moves the ranks that are also in {@code selected} to a new part. */
   Part split(Ranks selected) {
     Part part = new Part(call, remove(selected));

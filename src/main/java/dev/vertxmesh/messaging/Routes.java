@@ -10,6 +10,7 @@ import dev.vertxmesh.protocol.Outcome;
 import io.vertx.core.Future;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -42,15 +43,46 @@ final class Routes implements ProcLink.Listener, RankSearch.Listener {
 
   private final List<RankSearch> searches = new CopyOnWriteArrayList<>();
 
+  /** The size of the mesh by which the unsent messages have chosen their ranks. */
+  private int size;
+
   Routes(Outbox outbox, Destination mesh, Shortcuts shortcuts) {
     this.shortcuts = shortcuts;
     this.outbox = outbox;
     this.mesh = mesh;
+    this.size = mesh.size();
     this.selfCalls = new SelfCalls(outbox.context(), mesh.name());
+  }
+
+  /** Routes a new call. */
+  void add(Part part) {
+    followResize();
+    dispatch(part);
   }
 
   @Override
   public void route(Part part) {
+    part.followKey();
+    add(part);
+  }
+
+  /**
+   * Routes the unsent messages again once the mesh has another size. A key must not reach its
+   * former rank, which may have been removed, or may restart with a token above that of its new
+   * one.
+   */
+  private void followResize() {
+    if (size != mesh.size()) {
+      size = mesh.size();
+      List<Part> unsent = new ArrayList<>();
+      links.forEach(link -> unsent.addAll(link.backlog().takeAll()));
+      searches.forEach(search -> unsent.addAll(search.backlog().takeAll()));
+      unsent.sort(Comparator.comparingLong(part -> part.call().sequence()));
+      unsent.forEach(this::route);
+    }
+  }
+
+  private void dispatch(Part part) {
     Optional<Outcome> refusal =
         part.call().isRecalled() ? Optional.of(Call.RECALLED) : RankSearch.refusalOnStandby(mesh);
     if (refusal.isPresent()) {
@@ -77,7 +109,7 @@ final class Routes implements ProcLink.Listener, RankSearch.Listener {
                 ? unplaced
                 : procs.values().stream().reduce(Ranks.range(0, mesh.size()), Ranks::minus);
         suspend(Outcome.failed(FailureKind.RANK_DOWN, "no JVM runs it").at(sought), "", false);
-        route(part);
+        dispatch(part);
       }
     }
   }
@@ -234,7 +266,9 @@ final class Routes implements ProcLink.Listener, RankSearch.Listener {
     } else if (event.kind() == MeshEvent.Kind.MOVED) {
       onMoved(event.ranks(), event.incarnation());
     } else if (event.kind() == MeshEvent.Kind.RESIZED) {
+      followResize();
       forget(removed());
+      flush();
     } else if (event.kind() == MeshEvent.Kind.ENDED) {
       onMeshEnded();
     }
@@ -377,6 +411,7 @@ final class Routes implements ProcLink.Listener, RankSearch.Listener {
 
   /** Expires messages and idle links, and repeats lost queries. */
   void tick(long now) {
+    followResize();
     links.forEach(link -> link.tick(now));
     links.removeIf(link -> link.retire(now));
     current.values().removeIf(ProcLink::isClosed);

@@ -38,6 +38,11 @@ interface Placement {
     return Ranks.none();
   }
 
+  /** Whether a new count is a {@link Recount}, which restarts all ranks. */
+  default boolean recounts() {
+    return false;
+  }
+
   /** Arranges another attempt after {@code member} has refused a start. */
   Slot onRefused(Slot slot, Member member, Cause cause);
 

@@ -32,6 +32,7 @@ public final class Reconciler {
   private final Starts starts;
   private final Progress progress;
   private final KeptReplicas kept;
+  private final Recount recount;
 
   private Reconciler(Draft draft) {
     this.draft = draft;
@@ -39,6 +40,7 @@ public final class Reconciler {
     this.starts = new Starts(draft, placement);
     this.progress = new Progress(draft);
     this.kept = new KeptReplicas(draft);
+    this.recount = new Recount(draft, placement);
   }
 
   /** Returns the next plan. Changes none of its arguments. */
@@ -65,7 +67,11 @@ public final class Reconciler {
       updateOutdated();
       startControl();
       rebalance();
-      starts.launch();
+      begin(recount.early(), Reason.REQUEST, Recount.REASON, 0);
+      starts.stopPredecessors();
+      if (!recount.holdsStarts()) {
+        starts.launch();
+      }
       complete();
     }
     Deployment.advance(draft);
@@ -92,7 +98,7 @@ public final class Reconciler {
     if (draft.hasKeys()) {
       // Senders find a rank by its key, whatever the size.
       draft.announced = shape;
-    } else if (shape.size() < draft.announced.size()) {
+    } else if (shape.size() < draft.announced.size() && !recount.isUnderWay()) {
       announce(shape);
     }
     draft.update(
@@ -117,7 +123,9 @@ public final class Reconciler {
                 ? Desired.KEY_REMOVED
                 : draft.wording("the mesh", "the service") + " was scaled down",
             draft.policy.stopDeadline());
-    stop(draft.all().minus(draft.desired.wanted()), surplus, Outcome.REMOVED);
+    Ranks removed = draft.all().minus(recount.wanted());
+    stop(removed, surplus, Outcome.REMOVED);
+    draft.desired = draft.desired.withoutRestarts(removed);
     for (StopRequest request : draft.desired.stops()) {
       stop(request.ranks().minus(draft.desired.vacant()), request.stop(), Outcome.STOPPED);
     }
@@ -161,7 +169,7 @@ public final class Reconciler {
                   request.ranks(),
                   slot ->
                       (slot.isIdle() && (!slot.isChanging() || slot.is(Reason.FAILURE)))
-                          || isStartingKey(slot));
+                          || isInterruptible(slot));
       Ranks old =
           draft.slots().select(idle, slot -> slot.current().incarnation() <= request.upTo());
       Ranks due = withinBudget(old, restartBudget());
@@ -173,9 +181,12 @@ public final class Reconciler {
     }
   }
 
-  /** The start of a key is interrupted, because it may hang on the value that was corrected. */
-  private boolean isStartingKey(SlotState slot) {
-    return draft.hasKeys() && slot.current().isStarting();
+  /**
+   * The start of a key is interrupted, because it may hang on the value that was corrected. So is
+   * one that all other ranks would have to wait for.
+   */
+  private boolean isInterruptible(SlotState slot) {
+    return (draft.hasKeys() || recount.isUnderWay()) && slot.current().isStarting();
   }
 
   /** Begins a change in which each of the ranks keeps its version. */
@@ -405,7 +416,7 @@ public final class Reconciler {
   }
 
   private void rebalance() {
-    if (draft.policy.rebalances()) {
+    if (draft.policy.rebalances() && !recount.isUnderWay()) {
       begin(
           placement.misplaced(),
           Reason.REBALANCE,
@@ -435,6 +446,13 @@ public final class Reconciler {
       assignVersion(version, slot -> true);
     }
     Shape shape = draft.desired.shape();
+    if (recount.isUnderWay()) {
+      if (recount.isOver()) {
+        announce(shape);
+        draft.wakeAt(draft.now);
+      }
+      return;
+    }
     if (!shape.equals(draft.announced) && !draft.slots().anyMatch(slot -> slot.is(Reason.SCALE))) {
       announce(shape);
     }

@@ -228,6 +228,11 @@ final class Spreader implements Placement {
   }
 
   @Override
+  public boolean recounts() {
+    return !draft.hasKeys();
+  }
+
+  @Override
   public Slot onRefused(Slot slot, Member jvm, Cause cause) {
     draft.exclude(jvm, cause.message(), draft.policy.retryDelay(), true);
     return slot;

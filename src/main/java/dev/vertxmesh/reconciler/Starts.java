@@ -130,8 +130,8 @@ final class Starts {
     return obstacle.isEmpty();
   }
 
-  /** Stops the old instances of changes that do not overlap, and starts the new ones. */
-  void launch() {
+  /** Stops the old instances of changes that do not overlap. */
+  void stopPredecessors() {
     draft.update(
         slot -> slot.awaitsStart() && slot.current().isAlive() && slot.current().stop().isEmpty(),
         (ranks, slot) -> {
@@ -141,6 +141,10 @@ final class Starts {
           draft.durable = true;
           return slot.with(slot.current().stopped(Stop.replaced(reason, deadline(draft, change))));
         });
+  }
+
+  /** Starts the new instances of those changes. */
+  void launch() {
     Ranks due =
         draft
             .ranks(slot -> slot.awaitsStart() && !slot.current().isAlive())

@@ -26,6 +26,7 @@ import dev.vertxmesh.reconciler.Observed.Hosts;
 import dev.vertxmesh.reconciler.Plan;
 import dev.vertxmesh.reconciler.Plan.Obstacle;
 import dev.vertxmesh.reconciler.Plan.Waiting;
+import dev.vertxmesh.reconciler.Recount;
 import dev.vertxmesh.reconciler.Shape;
 import dev.vertxmesh.reconciler.SlotState;
 import dev.vertxmesh.runtime.Deadlines;
@@ -224,7 +225,7 @@ final class OfferObserver implements MemberObserver {
         && !resizing) {
       resizing = true;
       Shape shape = OfferedShape.of(Extent.of(OfferKind.DIMENSION, count));
-      loop.edit(intent -> intent.with(intent.desired().scale(shape)))
+      loop.edit(intent -> intent.with(Recount.request(intent.desired(), mesh.assignments(), shape)))
           .onComplete(
               stored -> resizing = false,
               failure ->
