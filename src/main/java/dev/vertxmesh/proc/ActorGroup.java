@@ -13,6 +13,7 @@ import dev.vertxmesh.proc.delivery.Recipients;
 import dev.vertxmesh.proc.intercept.ActorType;
 import dev.vertxmesh.proc.intercept.SpawnEndpoints;
 import dev.vertxmesh.proc.lifecycle.Handover;
+import dev.vertxmesh.proc.lifecycle.InboxMessage;
 import dev.vertxmesh.proc.lifecycle.Lifecycle;
 import dev.vertxmesh.proc.lifecycle.Lifecycle.Unprocessed;
 import dev.vertxmesh.proc.restart.WaitingRooms;
@@ -22,6 +23,8 @@ import dev.vertxmesh.protocol.AgentMessages.StopRanks;
 import dev.vertxmesh.protocol.AgentMessages.WaitStatus;
 import dev.vertxmesh.protocol.ApplicationMetrics;
 import dev.vertxmesh.protocol.ErrorCode;
+import dev.vertxmesh.protocol.LifecycleMessages.CastPage;
+import dev.vertxmesh.protocol.LifecycleMessages.FetchCasts;
 import dev.vertxmesh.protocol.LocalActor.DrainingInbox;
 import dev.vertxmesh.protocol.ProcMessages.DescribeProc;
 import dev.vertxmesh.protocol.ProcMessages.ProcState.Traffic;
@@ -67,14 +70,11 @@ final class ActorGroup implements Recipients, SpawnedActors.Listener {
   private final StateReporter reporter;
   private final StatusWaiters waiters;
   private final WaitingRooms rooms;
-  private final Handover<Envelope> handover;
+  private final Handover handover;
   private final Map<Promise<Void>, Ranks> awaitingRelease = new LinkedHashMap<>();
 
   /** The ranks that were released in this event-loop turn, by the address of their controller. */
   private final Map<String, Ranks.Builder> releases = new LinkedHashMap<>();
-
-  /** Whether all actors were stopped, so that no inbox waits for a successor. */
-  private boolean closed;
 
   private Optional<Ranks.Builder> changes = Optional.empty();
   private int inbox = SpawnActors.LARGEST_INBOX;
@@ -116,8 +116,7 @@ final class ActorGroup implements Recipients, SpawnedActors.Listener {
             (name, ranks) -> report(ranks));
     reporter.beforeWaitingReport(this::reportPendingChanges);
     this.handover =
-        new Handover<>(
-            Scheduler.of(agent.vertx()), agent.controller(), () -> onChange(Ranks.none()));
+        new Handover(Scheduler.of(agent.vertx()), agent.controller(), () -> onChange(Ranks.none()));
     this.rooms =
         new WaitingRooms(
             agent.context(),
@@ -161,7 +160,8 @@ final class ActorGroup implements Recipients, SpawnedActors.Listener {
       states.replaceAll(RankReport::moving);
     }
     return new StateReport(mesh, agent.proc(), Optional.of(epoch), true, states)
-        .withUnreleased(collect(ranks, SpawnedActors::blockingRanks));
+        .withUnreleased(collect(ranks, SpawnedActors::blockingRanks))
+        .withCasts(handover.withCasts().intersect(ranks));
   }
 
   /**
@@ -366,7 +366,7 @@ final class ActorGroup implements Recipients, SpawnedActors.Listener {
 
   private void promote(SpawnedActors successor, SpawnActors request) {
     spawns.promote(successor);
-    closed = false;
+    successor.inherit(handover.onStart(request));
     inbox = request.inbox().orElse(SpawnActors.LARGEST_INBOX);
     settled = false;
     waiters.changed(mesh);
@@ -471,6 +471,15 @@ final class ActorGroup implements Recipients, SpawnedActors.Listener {
     return rooms.finishMoves(patience);
   }
 
+  /** Completes once the casts of terminated actors were fetched, or reported as dropped. */
+  Future<?> finishHandover() {
+    return handover.emptied().compose(empty -> handover.close());
+  }
+
+  CastPage onFetch(FetchCasts request) {
+    return handover.onFetch(request);
+  }
+
   void kill(StopRanks request) {
     matchingSpawns(request)
         .forEach(spawn -> spawn.kill(request.ranks(), Stop.killed(request.reason())));
@@ -486,13 +495,15 @@ final class ActorGroup implements Recipients, SpawnedActors.Listener {
    * Discards the inboxes retained for successors, and retains none for ranks that terminate later.
    */
   Future<?> discardInboxes() {
-    closed = true;
-    return Future.join(rooms.close(), handover.discardAll());
+    return Future.join(rooms.close(), handover.close());
   }
 
-  void stopAll(Stop stop) {
-    discardInboxes();
+  /** Completes once the addresses and ports that waited for successors here are released. */
+  Future<?> stopAll(Stop stop) {
+    Future<?> released = rooms.close();
+    handover.closeAfter(stop.forMoves());
     stop(spawns.all(), Ranks.range(0, Integer.MAX_VALUE), stop);
+    return released;
   }
 
   private void stop(List<SpawnedActors> chosen, Ranks ranks, Stop stop) {
@@ -581,6 +592,9 @@ final class ActorGroup implements Recipients, SpawnedActors.Listener {
     if (!replaced.equals(ended)) {
       listener.onEnd(end.withRanks(ended.minus(replaced)));
     }
+    if (!spawn.inherited().isComplete()) {
+      spawn.gates().holdUntil(ended, spawn.inherited());
+    }
     Map<Integer, Unprocessed<Envelope>> inboxes =
         listener.router().onEnd(end, rank -> spawn.gate(rank).lifecycle());
     if (!inboxes.isEmpty()) {
@@ -588,7 +602,7 @@ final class ActorGroup implements Recipients, SpawnedActors.Listener {
           .gates()
           .holdUntil(
               Handover.ranksOf(inboxes),
-              handover.accept(spawn.spawn().request(), end, inboxes, replaced, !closed));
+              handover.accept(spawn.spawn().request(), end, inboxes, replaced));
     }
   }
 
@@ -601,10 +615,11 @@ final class ActorGroup implements Recipients, SpawnedActors.Listener {
     }
   }
 
-  private void redeliver(int rank, List<Envelope> inherited) {
+  private void redeliver(int rank, List<InboxMessage> inherited) {
     Spawn spawn = spawnOf(rank).spawn();
     Ranks ranks = Ranks.of(rank);
-    String reason = "its start() has registered no consumer for the inbox of its predecessor";
+    String reason =
+        "its start() has registered no consumer or no codec for the inbox of its predecessor";
     listener
         .router()
         .redeliver(mesh, this, rank, inherited)

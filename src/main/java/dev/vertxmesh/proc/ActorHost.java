@@ -17,6 +17,8 @@ import dev.vertxmesh.protocol.AgentMessages.StopRanks;
 import dev.vertxmesh.protocol.AgentMessages.WaitStatus;
 import dev.vertxmesh.protocol.ControllerMessages.SpawnMesh;
 import dev.vertxmesh.protocol.ErrorCode;
+import dev.vertxmesh.protocol.LifecycleMessages.CastPage;
+import dev.vertxmesh.protocol.LifecycleMessages.FetchCasts;
 import dev.vertxmesh.protocol.ProcMessages.DescribeProc;
 import dev.vertxmesh.protocol.ProcMessages.ProcState.Traffic;
 import dev.vertxmesh.protocol.ProcMessages.SpawnActors;
@@ -163,6 +165,13 @@ final class ActorHost implements ActorGroup.Listener {
   @Override
   public boolean isMigrating() {
     return migrating;
+  }
+
+  CastPage onFetch(FetchCasts request) {
+    return find(request.mesh())
+        .filter(group -> group.epoch() == request.epoch())
+        .map(group -> group.onFetch(request))
+        .orElse(CastPage.LAST);
   }
 
   // Spawning
@@ -474,12 +483,14 @@ final class ActorHost implements ActorGroup.Listener {
    *     passed
    */
   Future<Void> stopAll(Stop stop) {
-    Future<?> discarded = discardInboxes();
-    List.copyOf(groups.values()).forEach(group -> group.stopAll(stop));
-    Future<?> forwarded =
-        Future.join(
-            groups.values().stream().map(group -> group.finishMoves(stop.forMoves())).toList());
-    return Future.join(discarded, forwarded, ended()).compose(ended -> reported());
+    Future<?> released = forAllGroups(group -> group.stopAll(stop));
+    Future<?> forwarded = forAllGroups(group -> group.finishMoves(stop.forMoves()));
+    Future<?> handedOver = ended().compose(ended -> forAllGroups(ActorGroup::finishHandover));
+    return Future.join(released, forwarded, handedOver).compose(ended -> reported());
+  }
+
+  private Future<?> forAllGroups(Function<ActorGroup, Future<?>> step) {
+    return Future.join(List.copyOf(groups.values()).stream().map(step).toList());
   }
 
   private Future<Void> ended() {
@@ -492,12 +503,12 @@ final class ActorHost implements ActorGroup.Listener {
   /** Unlike {@link #ended}, waits for a singleton that is stuck. */
   private Future<?> released() {
     Ranks all = Ranks.range(0, Integer.MAX_VALUE);
-    return Future.join(groups.values().stream().map(group -> group.released(all)).toList());
+    return forAllGroups(group -> group.released(all));
   }
 
   /** Discards the inboxes retained for successors. Completes once the losses are reported. */
   Future<?> discardInboxes() {
-    return Future.join(groups.values().stream().map(ActorGroup::discardInboxes).toList());
+    return forAllGroups(ActorGroup::discardInboxes);
   }
 
   private void checkEnd() {

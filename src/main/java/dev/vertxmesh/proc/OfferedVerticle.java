@@ -78,7 +78,8 @@ public record OfferedVerticle(
         request.stopDeadline(),
         spec.maxWorkerExecuteTime(),
         request.singleton(),
-        request.tenure());
+        request.tenure(),
+        request.predecessors());
   }
 
   ActorType typeFor(SpawnActors request, Optional<Tenure> tenure) {

@@ -43,6 +43,7 @@ import dev.vertxmesh.protocol.HostMessages.HangReport;
 import dev.vertxmesh.protocol.InternalMessages;
 import dev.vertxmesh.protocol.Json;
 import dev.vertxmesh.protocol.JvmMessages.DescribeJvm;
+import dev.vertxmesh.protocol.LifecycleMessages.FetchCasts;
 import dev.vertxmesh.protocol.ProcMessages.DescribeProc;
 import dev.vertxmesh.protocol.ProcMessages.Examination;
 import dev.vertxmesh.protocol.ProcMessages.ExamineProc;
@@ -334,6 +335,10 @@ public final class ProcAgent extends AgentVerticle {
                 Action.RESIZE_ACTORS,
                 ResizeActors.class,
                 resize -> ResizeHandlers.of(vertx).call(resize).map(Ack.YES))
+            .on(
+                Action.FETCH_CASTS,
+                FetchCasts.class,
+                fetch -> Future.succeededFuture(actors.onFetch(fetch)))
             .on(Action.STOP_ALL, StopAll.class, stop -> acknowledge(() -> onStopAll(stop)))
             .on(Action.DUMP_THREADS, DumpThreads.class, this::onDumpThreads)
             .on(Action.DESCRIBE_PROC, DescribeProc.class, this::describe)
@@ -467,8 +472,8 @@ public final class ProcAgent extends AgentVerticle {
 
   /**
    * Sets the deadline of the actors that remain when this agent is undeployed, and for how long the
-   * plain messages of moving ranks may still wait for their successors. From any thread. This is
-   * not a part of the API.
+   * casts and plain messages of moving ranks may still wait for their successors. From any thread.
+   * This is not a part of the API.
    */
   public void limitStop(Duration deadline, Duration forMoves) {
     lastStop = Optional.of(cause -> Stop.last(cause, deadline, forMoves));

@@ -75,6 +75,7 @@ final class SpawnedActors implements SupervisedActor.Supervisor {
   private StopRequest[] stopRequests = NO_STOPS;
   private Ranks current = Ranks.none();
   private EscapeReporter escapes;
+  private Future<?> inherited = Future.succeededFuture();
 
   /** The ranks that are stopping and have not answered all asks. */
   private Ranks answering = Ranks.none();
@@ -241,6 +242,15 @@ final class SpawnedActors implements SupervisedActor.Supervisor {
 
   // Starting
 
+  /** These actors count as starting until the casts of their predecessors have been fetched. */
+  void inherit(Future<?> fetched) {
+    inherited = fetched;
+  }
+
+  Future<?> inherited() {
+    return inherited;
+  }
+
   /** Completes when all ranks run; fails with the cause if one terminates before that. */
   Future<Void> deploy() {
     rooms.onStarting(spawn.request());
@@ -302,7 +312,8 @@ final class SpawnedActors implements SupervisedActor.Supervisor {
         unwanted.add(rank);
         continue;
       }
-      Future<?> ready = endpoints.ready(rank, !spawn.staysAvailable());
+      Future<?> healthy = endpoints.ready(rank, !spawn.staysAvailable());
+      Future<?> ready = inherited.isComplete() ? healthy : Future.all(healthy, inherited);
       if (ready.succeeded() || startedAhead) {
         running.add(rank);
       }

@@ -13,7 +13,8 @@ import java.util.List;
  * @param cause the reason for the stop
  * @param deadline how long each actor may take before it is abandoned
  * @param forAnswers the part of the deadline available for answering open asks
- * @param forMoves how long the plain messages of moving actors may still wait for successors
+ * @param forMoves how long the casts and plain messages of moving actors may still wait for
+ *     successors
  * @param isLast whether the deadline also ends the wait for work that a termination has cancelled
  */
 record Stop(

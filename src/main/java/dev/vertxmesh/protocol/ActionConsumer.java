@@ -50,7 +50,8 @@ public final class ActionConsumer implements Endpoint {
           Action.REPORT, Action.NOTICE, Action.STORE_MESH, Action.SYNC_MESHES, Action.STORE_ENTRY);
 
   /**
-   * Commands that only controllers send. They are read tolerantly, because the sender may be newer.
+   * Commands that only controllers and agents send. They are read tolerantly, because the sender
+   * may be newer.
    */
   private static final Set<Action> CONTROLLER_COMMANDS =
       EnumSet.of(
@@ -67,6 +68,7 @@ public final class ActionConsumer implements Endpoint {
           Action.KILL_PROCS,
           Action.SPAWN_ACTORS,
           Action.RESIZE_ACTORS,
+          Action.FETCH_CASTS,
           Action.STOP_ACTORS,
           Action.KILL_ACTORS);
 

@@ -96,6 +96,8 @@ public final class AgentMessages {
    *     {@code states}; absent if there are none
    * @param unreleased from a proc, those stop-first ranks in {@code states} that have terminated,
    *     but are not undeployed yet; absent if there are none
+   * @param casts from a proc, those terminated ranks in {@code states} whose casts it holds for
+   *     their successors; absent if there are none
    */
   public record StateReport(
       String mesh,
@@ -104,7 +106,8 @@ public final class AgentMessages {
       boolean known,
       List<RankReport> states,
       Optional<List<RankReport>> others,
-      Optional<Ranks> unreleased) {
+      Optional<Ranks> unreleased,
+      Optional<Ranks> casts) {
 
     public StateReport {
       NameRules.require("mesh", mesh);
@@ -120,7 +123,7 @@ public final class AgentMessages {
         boolean known,
         List<RankReport> states,
         Optional<List<RankReport>> others) {
-      this(mesh, agent, epoch, known, states, others, Optional.empty());
+      this(mesh, agent, epoch, known, states, others, Optional.empty(), Optional.empty());
     }
 
     /** A report with one instance for each rank. */
@@ -161,13 +164,21 @@ public final class AgentMessages {
           known,
           without(states, ranks),
           others.map(all -> without(all, ranks)),
-          unreleased);
+          unreleased,
+          casts);
     }
 
     public StateReport withUnreleased(Ranks ranks) {
       return ranks.isEmpty()
           ? this
-          : new StateReport(mesh, agent, epoch, known, states, others, Optional.of(ranks));
+          : new StateReport(mesh, agent, epoch, known, states, others, Optional.of(ranks), casts);
+    }
+
+    public StateReport withCasts(Ranks ranks) {
+      return ranks.isEmpty()
+          ? this
+          : new StateReport(
+              mesh, agent, epoch, known, states, others, unreleased, Optional.of(ranks));
     }
 
     private static List<RankReport> without(List<RankReport> reports, Ranks ranks) {

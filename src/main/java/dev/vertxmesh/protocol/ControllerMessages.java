@@ -320,7 +320,8 @@ public final class ControllerMessages {
   }
 
   /**
-   * Anyone → controller: stop the mesh, or some of its ranks. Answered when they have stopped.
+   * Anyone → controller: stop the mesh, or some of its ranks. Answered when they have stopped, and
+   * refused if any may still run at the deadline.
    *
    * @param byOwner whether the owner sends it, which then gets no notice; false unless given
    */
@@ -340,6 +341,14 @@ public final class ControllerMessages {
       ranks = Checks.orElse(ranks, Ranks.none());
       byOwner = Checks.orElse(byOwner, false);
       reason = Checks.line("reason", Checks.orElse(reason, "no reason given"));
+    }
+
+    /** The failure of this stop; {@code remaining} says which ranks of that mesh may still run. */
+    public RuntimeException unfinished(String title, String remaining, List<MeshEvent> causes) {
+      return ErrorCode.FAILED.because(
+          "the stop of %s has not completed: %s. It stays in force: repeat it, or check the state of the mesh"
+              .formatted(title, remaining),
+          causes);
     }
   }
 
@@ -638,6 +647,7 @@ public final class ControllerMessages {
           stopDeadline,
           maxWorkerExecuteTime,
           describesSingleton(wholeMesh) ? Optional.of(true) : Optional.empty(),
+          Optional.empty(),
           Optional.empty());
     }
 
@@ -652,6 +662,11 @@ public final class ControllerMessages {
           && restart
               .filter(policy -> policy.when() == Restart.When.ALWAYS && policy.isForever())
               .isPresent();
+    }
+
+    /** Whether no instance is ever abandoned, as {@link SpawnActors#runsSingleton} says. */
+    public boolean runsSingletons(Extent wholeMesh) {
+      return OfferKind.of(type).map(OfferKind::failsOver).orElse(describesSingleton(wholeMesh));
     }
 
     /** The same mesh with another update order. */

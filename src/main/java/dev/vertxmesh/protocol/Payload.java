@@ -23,4 +23,9 @@ public record Payload(
   Payload(byte codecId, String codecName, Buffer bytes, Optional<Object> original) {
     this(codecId, codecName, bytes, original, Optional.empty());
   }
+
+  /** Whether a user's codec has encoded it, which may decode it to another type. */
+  public boolean hasUserCodec() {
+    return codecId == USER_CODEC;
+  }
 }

@@ -12,6 +12,7 @@ import dev.vertxmesh.model.NameRules;
 import dev.vertxmesh.model.Ranks;
 import dev.vertxmesh.model.Secrets;
 import dev.vertxmesh.model.UpdateOrder;
+import dev.vertxmesh.protocol.LifecycleMessages.Predecessor;
 import dev.vertxmesh.protocol.service.ServiceDefinition;
 import dev.vertxmesh.settings.EscapeAction;
 import dev.vertxmesh.verdict.Evidence;
@@ -392,6 +393,7 @@ public final class ProcMessages {
    * @param singleton true for a cluster singleton, which is never abandoned
    * @param tenure for offered ranks that fail over: the period of the JVM's quorum in which they
    *     may start
+   * @param predecessors the other procs from which these ranks first fetch casts; absent if none
    */
   public record SpawnActors(
       String mesh,
@@ -411,7 +413,8 @@ public final class ProcMessages {
       @JsonProperty("stop-deadline-ms") Optional<Duration> stopDeadline,
       @JsonProperty("max-worker-execute-time-ms") Optional<Duration> maxWorkerExecuteTime,
       Optional<Boolean> singleton,
-      Optional<Long> tenure)
+      Optional<Long> tenure,
+      Optional<List<Predecessor>> predecessors)
       implements Order {
 
     /** The default inbox capacity, which a healthy application never reaches. */
@@ -438,15 +441,23 @@ public final class ProcMessages {
 
     /** The same request, valid only in the given tenure of its receiver. */
     public SpawnActors inTenure(long number) {
-      return with(config, Optional.of(number));
+      return with(config, Optional.of(number), predecessors);
     }
 
     /** The same request with another configuration. */
     public SpawnActors withConfig(JsonObject other) {
-      return with(other, tenure);
+      return with(other, tenure, predecessors);
     }
 
-    private SpawnActors with(JsonObject nextConfig, Optional<Long> nextTenure) {
+    /** The same request for ranks whose casts those procs hold. */
+    public SpawnActors after(List<Predecessor> holders) {
+      return holders.isEmpty() ? this : with(config, tenure, Optional.of(holders));
+    }
+
+    private SpawnActors with(
+        JsonObject nextConfig,
+        Optional<Long> nextTenure,
+        Optional<List<Predecessor>> nextPredecessors) {
       return new SpawnActors(
           mesh,
           epoch,
@@ -465,7 +476,8 @@ public final class ProcMessages {
           stopDeadline,
           maxWorkerExecuteTime,
           singleton,
-          nextTenure);
+          nextTenure,
+          nextPredecessors);
     }
 
     /**

@@ -199,6 +199,7 @@ public final class ProcBench implements AutoCloseable {
         Optional.of(PATIENCE.multipliedBy(5)),
         Optional.empty(),
         Optional.empty(),
+        Optional.empty(),
         Optional.empty());
   }
 
@@ -274,6 +275,7 @@ public final class ProcBench implements AutoCloseable {
         Optional.empty(),
         Optional.empty(),
         Optional.empty(),
+        Optional.empty(),
         Optional.empty());
   }
 
@@ -292,6 +294,7 @@ public final class ProcBench implements AutoCloseable {
         spawn.onEscape(),
         Optional.empty(),
         spawn.inbox(),
+        Optional.empty(),
         Optional.empty(),
         Optional.empty(),
         Optional.empty(),

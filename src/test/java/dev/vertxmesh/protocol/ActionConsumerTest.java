@@ -187,6 +187,7 @@ class ActionConsumerTest {
               Optional.empty(),
               Optional.empty(),
               Optional.empty(),
+              Optional.empty(),
               Optional.empty());
       DeliveryOptions options =
           new DeliveryOptions()

@@ -109,6 +109,7 @@ class JsonTest {
                 Optional.empty(),
                 Optional.empty(),
                 Optional.empty(),
+                Optional.empty(),
                 Optional.empty()));
     assertThat(body.fieldNames())
         .as("absent fields are left out")
@@ -231,6 +232,7 @@ class JsonTest {
             "T",
             config,
             null,
+            Optional.empty(),
             Optional.empty(),
             Optional.empty(),
             Optional.empty(),

@@ -4,6 +4,7 @@ import static dev.vertxmesh.real.RealCluster.await;
 import static dev.vertxmesh.real.RealCluster.eventually;
 import static dev.vertxmesh.real.SharedCluster.HOSTS;
 import static dev.vertxmesh.real.SharedCluster.MESH;
+import static dev.vertxmesh.real.SharedCluster.VERTX;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.vertxmesh.ActorMesh;
@@ -79,11 +80,17 @@ class LifecycleIT {
       switch (words[1]) {
         case "throw" -> throw new IllegalStateException("planted");
         case "slow-stop" -> stopMillis = 200;
-        case "slow" -> work();
+        case "slow" -> workUnlessHurried();
         case "endless" -> vertx.executeBlocking(this::workForever, false);
         default -> {}
       }
       message.reply(ProcessHandle.current().pid());
+    }
+
+    private void workUnlessHurried() {
+      if (!Files.exists(Path.of(config().getString("directory"), "hurry"))) {
+        work();
+      }
     }
 
     private static void work() {
@@ -210,22 +217,27 @@ class LifecycleIT {
   }
 
   @Test
-  void rollingUpdateOfProcsCountsUnprocessedCastsAsDropped() throws IOException {
+  void castsFollowAnActorThatMigratesToItsNextProc() throws IOException {
     ProcMesh procs = await(MESH.spawn(1, ProcSpec.named("backlog-procs")));
     try {
       ActorMesh actors = spawn(procs, spec("backlog").threading(Threading.WORKER));
-      int casts = 10_000;
+      int casts = 2_000;
       await(
           Future.all(
               IntStream.range(0, casts)
                   .mapToObj(number -> actors.cast(0, number + " slow", PATIENT))
                   .toList()));
 
-      MeshState answer = await(procs.roll(new RollOptions()));
+      Future<MeshState> roll = procs.roll(new RollOptions());
+      while (!roll.isComplete()) {
+        await(actors.cast(0, casts++ + " ", PATIENT).compose(sent -> VERTX.timer(10)));
+      }
 
-      int lost = casts - processed(1).cardinality();
-      assertThat(answer.droppedCasts()).contains((long) lost);
-      eventually(() -> assertThat(reportedAsDropped).hasValue(lost));
+      assertThat(await(roll).droppedCasts()).isEmpty();
+      assertThat(processed(1).cardinality()).as("processed until the move").isLessThan(2_000);
+      Files.createFile(directory.resolve("hurry"));
+      await(actors.ask(0, casts + " ", Long.class, PATIENT));
+      assertThat(processed(1).cardinality()).isEqualTo(casts + 1);
     } finally {
       await(procs.stop("the test is over"));
     }

@@ -60,6 +60,8 @@ final class ApplicationCheck {
   /** The meshes whose stop was confirmed, and that must not start again. */
   final Set<String> stopped = new HashSet<>();
 
+  final KeyTokenCheck keys;
+
   private final World world;
   private final Application application;
   private final Map<String, List<OfferedActor>> actors = new TreeMap<>();
@@ -108,6 +110,7 @@ final class ApplicationCheck {
   ApplicationCheck(World world, Application application) {
     this.world = world;
     this.application = application;
+    this.keys = new KeyTokenCheck(world, application);
     world.network.onSent = world.network.onSent.andThen(this::onSent);
   }
 

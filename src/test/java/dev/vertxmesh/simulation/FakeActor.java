@@ -13,8 +13,8 @@ import dev.vertxmesh.protocol.ErrorCode;
 import dev.vertxmesh.protocol.ProcMessages.SpawnActors;
 import dev.vertxmesh.protocol.service.ServiceDefinition;
 import dev.vertxmesh.settings.MeshSettings;
+import dev.vertxmesh.simulation.CastLedger.Cast;
 import dev.vertxmesh.simulation.Version.Defect;
-import dev.vertxmesh.simulation.WorkCheck.Cast;
 import dev.vertxmesh.verdict.Evidence;
 import dev.vertxmesh.verdict.Evidence.Route;
 import dev.vertxmesh.verdict.Latencies;
@@ -66,7 +66,8 @@ final class FakeActor {
   private long counted;
   private long failedByFault;
 
-  FakeActor(Proc proc, SpawnActors spawn, int rank, Consumer<FakeActor> onChange) {
+  FakeActor(
+      Proc proc, SpawnActors spawn, int rank, Future<?> inherited, Consumer<FakeActor> onChange) {
     Version version =
         spawn.type().equals(ServiceDefinition.ACTOR_TYPE)
             ? proc.instance.version
@@ -80,9 +81,12 @@ final class FakeActor {
     this.ranks = Ranks.of(rank);
     this.onChange = onChange;
     proc.world.intents().forEach(intent -> intent.onStart(spawn));
+    holdUntil(inherited);
     lifecycle.trackInbox();
     instance.enter(Status.INITIALIZING);
-    proc.jvm.after(timeline.between(5, 200).plus(proc.world.faults.startDelay), this::onDeployed);
+    proc.jvm.after(
+        timeline.between(5, 200).plus(proc.world.faults.startDelay),
+        () -> inherited.onComplete(done -> onDeployed()));
   }
 
   /** Completes when it runs; fails if it terminates before that. */
@@ -100,7 +104,8 @@ final class FakeActor {
   }
 
   void holdUntil(Future<?> handover) {
-    handedOver = handover.onComplete(done -> checkRelease());
+    handedOver = Future.join(handedOver, handover);
+    handedOver.onComplete(done -> checkRelease());
   }
 
   RankReport report() {
@@ -159,7 +164,7 @@ final class FakeActor {
   /** Queues so many casts, of 100 ms each. */
   void flood(int casts) {
     for (int cast = 0; cast < casts && instance.isRunning(); cast++) {
-      deliver(proc.world.work.castTo(instance));
+      deliver(proc.world.casts.confirm(spawn.mesh(), proc.jvm));
     }
   }
 

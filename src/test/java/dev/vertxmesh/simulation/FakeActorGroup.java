@@ -7,12 +7,14 @@ import dev.vertxmesh.proc.lifecycle.Lifecycle.Unprocessed;
 import dev.vertxmesh.protocol.AgentMessages.StateReport;
 import dev.vertxmesh.protocol.AgentMessages.StopRanks;
 import dev.vertxmesh.protocol.ErrorCode;
+import dev.vertxmesh.protocol.LifecycleMessages.CastPage;
+import dev.vertxmesh.protocol.LifecycleMessages.FetchCasts;
 import dev.vertxmesh.protocol.ProcMessages.ProcState.Traffic;
 import dev.vertxmesh.protocol.ProcMessages.SpawnActors;
 import dev.vertxmesh.runtime.StateReporter;
 import dev.vertxmesh.settings.MeshSettings;
 import dev.vertxmesh.settings.Settings;
-import dev.vertxmesh.simulation.WorkCheck.Cast;
+import dev.vertxmesh.simulation.CastLedger.Cast;
 import dev.vertxmesh.verdict.Evidence;
 import io.vertx.core.Future;
 import java.time.Duration;
@@ -36,7 +38,7 @@ final class FakeActorGroup {
   private final StateReporter reporter;
   private final List<FakeActor> live = new ArrayList<>();
   private final List<FakeActor> unreleased = new ArrayList<>();
-  private final Handover<Cast> handover;
+  private final Handover handover;
   private final List<Replacement> replacements = new ArrayList<>();
 
   /** The actors that are reported, by rank. */
@@ -46,7 +48,6 @@ final class FakeActorGroup {
   private boolean reportDue;
   private boolean settled;
   private boolean failed;
-  private boolean closed;
 
   private record Replacement(Ranks ranks, long incarnation, Future<Void> outcome) {}
 
@@ -57,7 +58,7 @@ final class FakeActorGroup {
     this.mesh = mesh;
     this.epoch = epoch;
     this.onSettled = onSettled;
-    this.handover = new Handover<>(proc.jvm, proc.agent.controller, this::reportSoon);
+    this.handover = new Handover(proc.jvm, proc.agent.controller, this::reportSoon);
     this.reporter =
         new StateReporter(
             proc.transport,
@@ -119,14 +120,14 @@ final class FakeActorGroup {
   }
 
   private List<FakeActor> deploy(SpawnActors spawn) {
+    Future<?> inherited = handover.onStart(spawn);
     List<FakeActor> actors =
         spawn.ranks().stream()
-            .mapToObj(rank -> new FakeActor(proc, spawn, rank, this::onChange))
+            .mapToObj(rank -> new FakeActor(proc, spawn, rank, inherited, this::onChange))
             .toList();
     live.addAll(actors);
     unreleased.addAll(actors);
     actors.forEach(actor -> actor.released().onSuccess(done -> unreleased.remove(actor)));
-    closed = false;
     settled = false;
     return actors;
   }
@@ -173,6 +174,10 @@ final class FakeActorGroup {
     actors.forEach(actor -> actor.stop(ActorStop.graceful(reason, deadline)));
   }
 
+  CastPage onFetch(FetchCasts request) {
+    return handover.onFetch(request);
+  }
+
   // Stopping
 
   void stop(StopRanks request) {
@@ -182,11 +187,10 @@ final class FakeActorGroup {
 
   /** Completes when all actors are released, and their inboxes are accounted for. */
   Future<?> stopAll(ActorStop stop) {
-    closed = true;
     List<FakeActor> actors = List.copyOf(unreleased);
     actors.forEach(actor -> actor.stop(stop));
     return Future.join(
-        handover.discardAll(), Future.join(actors.stream().map(FakeActor::released).toList()));
+        handover.close(), Future.join(actors.stream().map(FakeActor::released).toList()));
   }
 
   void kill(StopRanks request) {
@@ -214,7 +218,8 @@ final class FakeActorGroup {
             .filter(rank -> wanted.test(rank) && current.get(rank).blocksSuccessor())
             .toArray();
     return new StateReport(mesh, proc.id, Optional.of(epoch), true, RankReport.together(states))
-        .withUnreleased(Ranks.of(blocking));
+        .withUnreleased(Ranks.of(blocking))
+        .withCasts(Ranks.of(handover.withCasts().stream().filter(wanted).toArray()));
   }
 
   Traffic traffic(boolean withEvidence) {
@@ -260,7 +265,9 @@ final class FakeActorGroup {
       if (instance.isRunning()) {
         handover.handOver(
             Ranks.of(instance.rank),
-            (rank, inbox) -> inbox.forEach(cast -> actor.deliver(new Cast(cast.number))));
+            (rank, inbox) ->
+                inbox.forEach(
+                    cast -> actor.deliver(proc.world.casts.inherit(cast, mesh, proc.jvm))));
       }
     }
     reportSoon();
@@ -276,8 +283,7 @@ final class FakeActorGroup {
               actor.spawn,
               actor.report().state().event().orElseThrow(),
               Map.of(rank, rest),
-              replaced,
-              !closed));
+              replaced));
     }
   }
 

@@ -2,10 +2,14 @@ package dev.vertxmesh.simulation;
 
 import dev.vertxmesh.keys.KeyEntry;
 import dev.vertxmesh.keys.KeySource;
+import dev.vertxmesh.logging.LineLimiter;
 import dev.vertxmesh.model.Cause;
 import dev.vertxmesh.model.Cause.DetectedBy;
 import dev.vertxmesh.model.RankReport;
 import dev.vertxmesh.model.Ranks;
+import dev.vertxmesh.model.Status;
+import dev.vertxmesh.proc.lifecycle.ControllerCalls;
+import dev.vertxmesh.proc.lifecycle.Handover;
 import dev.vertxmesh.protocol.Action;
 import dev.vertxmesh.protocol.ActionConsumer.Ack;
 import dev.vertxmesh.protocol.Addresses;
@@ -15,6 +19,8 @@ import dev.vertxmesh.protocol.AgentMessages.StopRanks;
 import dev.vertxmesh.protocol.AgentMessages.StreamStates;
 import dev.vertxmesh.protocol.Endpoint;
 import dev.vertxmesh.protocol.ErrorCode;
+import dev.vertxmesh.protocol.LifecycleMessages.CastPage;
+import dev.vertxmesh.protocol.LifecycleMessages.FetchCasts;
 import dev.vertxmesh.protocol.ProcMessages.SpawnActors;
 import dev.vertxmesh.protocol.RequestOutcome;
 import dev.vertxmesh.runtime.PendingSpawns;
@@ -68,6 +74,16 @@ final class FakeOfferAgent {
             settings.get(MeshSettings.NOTICE_TIMEOUT),
             settings.get(MeshSettings.NOTICE_MISSES),
             (name, ranks) -> report(ranks::contains));
+    private final Handover handover =
+        new Handover(
+            owner.jvm,
+            new ControllerCalls(
+                owner.transport(0),
+                settings.get(MeshSettings.NOTICE_TIMEOUT),
+                id,
+                Optional.empty(),
+                new LineLimiter(() -> owner.jvm.now().toNanos())),
+            () -> {});
     private Ranks changed = Ranks.none();
     private long removal = Scheduler.NO_TIMER;
 
@@ -92,10 +108,21 @@ final class FakeOfferAgent {
               Optional.of(epoch),
               true,
               RankReport.together(actors(ranks).map(OfferedActor::report)))
-          .withUnreleased(Ranks.of(unreleased));
+          .withUnreleased(Ranks.of(unreleased))
+          .withCasts(Ranks.of(handover.withCasts().stream().filter(ranks).toArray()));
     }
 
     void onChange(int rank) {
+      OfferedActor actor = actors.get(rank);
+      if (!actor.isLive()) {
+        actor.leaveInbox(handover);
+      } else if (actor.report().state().status() == Status.RUNNING) {
+        handover.handOver(
+            Ranks.of(rank),
+            (same, casts) ->
+                casts.forEach(
+                    cast -> actor.deliver(owner.world.casts.inherit(cast, mesh, owner.jvm))));
+      }
       if (changed.isEmpty()) {
         owner.jvm.execute(this::reportChanges);
       }
@@ -118,8 +145,9 @@ final class FakeOfferAgent {
     }
 
     Future<?> stop(Cause cause) {
+      handover.close();
       actors.values().forEach(actor -> actor.stop(ActorStop.atOnce(cause)));
-      return released(actors.values().stream());
+      return released(actors.values().stream()).compose(all -> handover.emptied());
     }
   }
 
@@ -141,6 +169,7 @@ final class FakeOfferAgent {
             .on(Action.SPAWN_ACTORS, SpawnActors.class, this::onSpawn)
             .on(Action.STOP_ACTORS, StopRanks.class, this::onStop)
             .on(Action.KILL_ACTORS, StopRanks.class, this::onStop)
+            .on(Action.FETCH_CASTS, FetchCasts.class, this::onFetch)
             .on(Action.GET_STATES, GetStates.class, this::onGetStates)
             .on(Action.STREAM_STATES, StreamStates.class, this::onStreamStates);
   }
@@ -231,8 +260,10 @@ final class FakeOfferAgent {
     group.retain();
     group.reporter.open(spawn.mesh(), spawn.controller());
     tenure.filter(own -> own.number() != watchedTenure).ifPresent(this::stopAtExpiry);
+    Future<?> inherited = group.handover.onStart(spawn);
     for (int rank : spawn.ranks().stream().toArray()) {
-      OfferedActor actor = new OfferedActor(owner, spawn, rank, tenure, () -> group.onChange(rank));
+      OfferedActor actor =
+          new OfferedActor(owner, spawn, rank, tenure, inherited, () -> group.onChange(rank));
       actor.key = Optional.ofNullable(entries.get(rank));
       group.actors.put(rank, actor);
       onStart.accept(actor);
@@ -271,6 +302,14 @@ final class FakeOfferAgent {
         .filter(actor -> stop.covers(actor.spawn.epoch(), actor.spawn.incarnation()))
         .forEach(actor -> actor.stop(ActorStop.graceful(stop.reason(), stop.deadline())));
     return Future.succeededFuture();
+  }
+
+  private Future<CastPage> onFetch(FetchCasts request) {
+    return Future.succeededFuture(
+        find(request.mesh())
+            .filter(group -> group.epoch == request.epoch())
+            .map(group -> group.handover.onFetch(request))
+            .orElse(CastPage.LAST));
   }
 
   private Future<StateReport> onGetStates(GetStates query) {
@@ -313,6 +352,7 @@ final class FakeOfferAgent {
                                 groups.values().stream()
                                     .map(group -> group.reporter.whenIdle())
                                     .toList()))))
+        .andThen(reported -> owner.world.casts.onGracefulExit(owner.jvm))
         .transform(reported -> endpoint.close());
   }
 }

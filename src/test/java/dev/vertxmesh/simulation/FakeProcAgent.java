@@ -19,6 +19,8 @@ import dev.vertxmesh.protocol.AgentMessages.StreamStates;
 import dev.vertxmesh.protocol.Endpoint;
 import dev.vertxmesh.protocol.ErrorCode;
 import dev.vertxmesh.protocol.HostMessages.SpawnProcs;
+import dev.vertxmesh.protocol.LifecycleMessages.CastPage;
+import dev.vertxmesh.protocol.LifecycleMessages.FetchCasts;
 import dev.vertxmesh.protocol.ProcMessages.DescribeProc;
 import dev.vertxmesh.protocol.ProcMessages.Examination;
 import dev.vertxmesh.protocol.ProcMessages.ExamineProc;
@@ -76,6 +78,7 @@ final class FakeProcAgent {
             .on(Action.REPLACE_ACTORS, SpawnActors.class, spawn -> accept(spawn, this::replace))
             .on(Action.STOP_ACTORS, StopRanks.class, stop -> obey(stop, FakeActorGroup::stop))
             .on(Action.KILL_ACTORS, StopRanks.class, kill -> obey(kill, FakeActorGroup::kill))
+            .on(Action.FETCH_CASTS, FetchCasts.class, this::onFetch)
             .on(Action.STOP_ALL, StopAll.class, this::onStopAll)
             .on(Action.GET_STATES, GetStates.class, this::onGetStates)
             .on(Action.STREAM_STATES, StreamStates.class, this::onStreamStates)
@@ -188,6 +191,14 @@ final class FakeProcAgent {
     }
   }
 
+  private Future<CastPage> onFetch(FetchCasts request) {
+    return Future.succeededFuture(
+        find(request.mesh())
+            .filter(group -> group.epoch == request.epoch())
+            .map(group -> group.onFetch(request))
+            .orElse(CastPage.LAST));
+  }
+
   // Reporting
 
   private Future<StateReport> onGetStates(GetStates query) {
@@ -285,7 +296,7 @@ final class FakeProcAgent {
                 proc.jvm.after(
                     proc.world.timeline.between(20, 300),
                     () -> {
-                      proc.world.work.onGracefulExit(proc);
+                      proc.world.casts.onGracefulExit(proc.jvm);
                       proc.exit(requested && !hasFailedActors() ? 0 : 1);
                     }));
   }

@@ -85,9 +85,9 @@ class LifecycleScenariosTest extends Scenario {
     actor(0).flood(50);
 
     faults.fail(actor(0));
-    world.await("the inbox", world.work::isSettled);
+    world.await("the inbox", world.casts::isSettled);
 
-    assertThat(world.work.processed()).isEqualTo(50);
+    assertThat(world.casts.processed()).isEqualTo(50);
   }
 
   @Test
@@ -96,21 +96,33 @@ class LifecycleScenariosTest extends Scenario {
     actor(0).flood(300);
 
     succeeds(operator.roll(SHOP, V2));
-    world.await("the inbox", world.work::isSettled);
+    world.await("the inbox", world.casts::isSettled);
 
-    assertThat(world.work.processed()).isEqualTo(300);
+    assertThat(world.casts.processed()).isEqualTo(300);
   }
 
   @Test
-  void updateOfProcsCountsDroppedCastsInAnEventAndInItsAnswer() {
+  void castsFollowAnActorToItsNextProc() {
     deploy(Spec.pool(1));
     actor(0).flood(1_000);
 
     Command roll = operator.roll(POOL, V2);
     succeeds(roll);
+    world.await("the inbox", world.casts::isSettled);
 
-    int lost = 1_000 - world.work.processed();
-    assertThat(roll.state().droppedCasts()).contains((long) lost);
+    assertThat(world.casts.processed()).isEqualTo(1_000);
+    assertThat(roll.state().droppedCasts()).isEmpty();
+  }
+
+  @Test
+  void startFirstUpdateCountsDroppedCastsInAnEvent() {
+    deploy(Spec.pool(1), Spec.actors(SHOP).startFirst());
+    actor(0).flood(1_000);
+
+    succeeds(operator.roll(POOL, V2));
+    world.await("the inbox", world.casts::isSettled);
+
+    int lost = 1_000 - world.casts.processed();
     assertThat(events(Kind.OTHER))
         .map(event -> event.cause().dropped().orElse(0))
         .containsExactly(lost);
@@ -127,7 +139,7 @@ class LifecycleScenariosTest extends Scenario {
     assertThat(world.network.events(SHOP))
         .map(MeshEvent::kind)
         .containsExactly(Kind.FAILED, Kind.OTHER, Kind.ENDED);
-    assertThat(world.work.dropped()).isEqualTo(49);
+    assertThat(world.casts.dropped()).isEqualTo(49);
   }
 
   @Test
@@ -140,7 +152,7 @@ class LifecycleScenariosTest extends Scenario {
 
     succeeds(operator.stop(SHOP, 0));
 
-    assertThat(world.work.dropped()).isEqualTo(49);
+    assertThat(world.casts.dropped()).isEqualTo(49);
   }
 
   private List<MeshEvent> events(Kind kind) {

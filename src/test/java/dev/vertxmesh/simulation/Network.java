@@ -13,6 +13,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.function.BiConsumer;
+import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.Supplier;
 
@@ -66,6 +67,10 @@ final class Network {
   private final Map<String, List<SimulatedEndpoint>> endpoints = new HashMap<>();
   private final List<Action> toLose = new ArrayList<>();
   private final Map<Action, Duration> toRepeat = new EnumMap<>(Action.class);
+
+  /** Gets each event that a controller publishes. */
+  Consumer<MeshEvent> onEvent = event -> {};
+
   private final List<Published> events = new ArrayList<>();
 
   Network(Timeline timeline, History history) {
@@ -171,6 +176,7 @@ final class Network {
   void publish(Object message) {
     if (message instanceof Notice notice) {
       notice.failures().forEach(event -> events.add(new Published(event, timeline.now())));
+      notice.failures().forEach(onEvent);
     } else if (message instanceof Notices notices) {
       notices.notices().forEach(this::publish);
     }

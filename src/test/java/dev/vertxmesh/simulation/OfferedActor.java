@@ -9,15 +9,20 @@ import dev.vertxmesh.model.RankReport;
 import dev.vertxmesh.model.Ranks;
 import dev.vertxmesh.model.Status;
 import dev.vertxmesh.proc.ActorStates;
-import dev.vertxmesh.proc.lifecycle.InboxMessage;
+import dev.vertxmesh.proc.lifecycle.Handover;
 import dev.vertxmesh.proc.lifecycle.Lifecycle;
+import dev.vertxmesh.proc.lifecycle.Lifecycle.Unprocessed;
 import dev.vertxmesh.protocol.ProcMessages.SpawnActors;
 import dev.vertxmesh.runtime.QuorumFence;
 import dev.vertxmesh.settings.MeshSettings;
+import dev.vertxmesh.simulation.CastLedger.Cast;
 import io.vertx.core.Future;
 import io.vertx.core.Promise;
 import java.time.Duration;
+import java.util.ArrayDeque;
+import java.util.Map;
 import java.util.Optional;
+import java.util.Queue;
 import java.util.function.Supplier;
 
 /**
@@ -25,6 +30,8 @@ import java.util.function.Supplier;
  * QuorumFence} decide whether it works.
  */
 final class OfferedActor {
+
+  private static final Duration TIME_PER_CAST = Duration.ofMillis(100);
 
   final ApplicationJvm owner;
   final SpawnActors spawn;
@@ -37,7 +44,10 @@ final class OfferedActor {
   Optional<Supplier<Future<?>>> stopMethod = Optional.empty();
 
   final Optional<QuorumFence.Tenure> tenure;
-  private final Lifecycle<InboxMessage> lifecycle;
+  private final Lifecycle<Cast> lifecycle;
+  private final Queue<Cast> inbox = new ArrayDeque<>();
+  private final Promise<Void> drained = Promise.promise();
+  private Future<?> handedOver;
   private final ActorStates states;
   private final Timeline timeline;
   private final Runnable onChange;
@@ -52,6 +62,7 @@ final class OfferedActor {
       SpawnActors spawn,
       int rank,
       Optional<QuorumFence.Tenure> tenure,
+      Future<?> inherited,
       Runnable onChange) {
     this.owner = owner;
     this.spawn = spawn;
@@ -61,7 +72,11 @@ final class OfferedActor {
     this.lifecycle = new Lifecycle<>(spawn.runsSingleton());
     this.states = new ActorStates(rank, 1, spawn.incarnation());
     this.timeline = owner.world.timeline;
-    owner.jvm.after(timeline.between(1, 5).plus(owner.startTime), this::onDeployed);
+    this.handedOver = inherited;
+    lifecycle.trackInbox();
+    owner.jvm.after(
+        timeline.between(1, 5).plus(owner.startTime),
+        () -> inherited.onComplete(done -> onDeployed()));
     tenure.ifPresent(
         own -> {
           own.expired().onSuccess(expired -> onFenced());
@@ -88,6 +103,7 @@ final class OfferedActor {
       fail(DetectedBy.START);
     } else if (status == Status.INITIALIZING) {
       move(Status.RUNNING);
+      owner.application.check.keys.onRunning(this);
       owner.failsAfter.ifPresent(time -> owner.jvm.after(time, () -> fail(DetectedBy.ESCAPE)));
     }
   }
@@ -131,6 +147,43 @@ final class OfferedActor {
     return states.report(Ranks.of(rank)).get(0);
   }
 
+  /** Queues so many casts, of 100 ms each. */
+  void flood(int casts) {
+    for (int cast = 0; cast < casts; cast++) {
+      deliver(owner.world.casts.confirm(spawn.mesh(), owner.jvm));
+    }
+  }
+
+  void deliver(Cast cast) {
+    lifecycle.enqueue(cast);
+    inbox.add(cast);
+    if (inbox.size() == 1) {
+      owner.jvm.after(TIME_PER_CAST, this::processCast);
+    }
+  }
+
+  private void processCast() {
+    Cast next = inbox.remove();
+    if (!mayWork() || !lifecycle.begin(next)) {
+      return;
+    }
+    owner.world.casts.onBegun(next, rank, true);
+    if (!inbox.isEmpty()) {
+      owner.jvm.after(TIME_PER_CAST, this::processCast);
+    } else if (stopCause.isPresent()) {
+      drained.complete();
+    }
+  }
+
+  /** Passes the casts that it has not begun to {@code handover}, once it has terminated. */
+  void leaveInbox(Handover handover) {
+    Unprocessed<Cast> rest = lifecycle.reclaimInbox();
+    if (!rest.isEmpty()) {
+      MeshEvent end = report().state().event().orElseThrow();
+      handedOver = handover.accept(spawn, end, Map.of(rank, rest), Ranks.none());
+    }
+  }
+
   /** Occupies its thread, which delays its undeployment. */
   void occupy(Duration time) {
     busyUntil = timeline.now() + time.toMillis();
@@ -152,11 +205,19 @@ final class OfferedActor {
       stopCause = Optional.of(stop.cause());
       move(Status.STOPPING);
       owner.jvm.after(stop.deadline(), () -> end(Status.TIMEOUT, stop.cause()));
-      undeploy(stop.deadline());
+      if (inbox.isEmpty()) {
+        undeploy(stop.deadline());
+      } else {
+        owner
+            .jvm
+            .within(stop.forAnswers(), "its inbox", drained.future())
+            .onComplete(done -> undeploy(stop.deadline()));
+      }
     }
   }
 
   private void undeploy(Duration deadline) {
+    lifecycle.closeInbox();
     stopMethod.ifPresentOrElse(
         stop -> owner.jvm.within(deadline, "stop()", stop.get()).onComplete(stopped -> release()),
         this::release);
@@ -168,9 +229,12 @@ final class OfferedActor {
         () -> {
           lifecycle.onUndeployed(false);
           stopCause.ifPresent(cause -> end(Status.STOPPED, cause));
-          onChange.run();
-          owner.application.check.onReleased(this);
-          released.tryComplete();
+          handedOver.onComplete(
+              done -> {
+                onChange.run();
+                owner.application.check.onReleased(this);
+                released.tryComplete();
+              });
         });
   }
 

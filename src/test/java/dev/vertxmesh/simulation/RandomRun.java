@@ -86,7 +86,7 @@ final class RandomRun {
     faults.recover(DISK_LOSS);
     world.await("idle actors", () -> world.actors().stream().allMatch(FakeActor::isIdle));
     Convergence.await(world);
-    world.await("every cast to be processed or counted", world.work::isSettled);
+    world.await("every cast to be processed or counted", world.casts::isSettled);
 
     boolean anyFailed = false;
     for (Intent intent : world.intents()) {

@@ -35,6 +35,7 @@ final class World {
   final Snapshots snapshots = new Snapshots(this);
   final Rollbacks rollbacks = new Rollbacks(this);
   final WorkCheck work = new WorkCheck(this);
+  final CastLedger casts = new CastLedger(this);
   final Timeline timeline;
   final History history;
   final Network network;
@@ -73,7 +74,7 @@ final class World {
     BudgetCheck budgets = new BudgetCheck(this);
     network.onSent = starts::onSent;
     network.onSent =
-        network.onSent.andThen(budgets::onSent).andThen(rollbacks::onSent).andThen(work::onSent);
+        network.onSent.andThen(budgets::onSent).andThen(rollbacks::onSent).andThen(casts::onSent);
     instances.watch(rollbacks::onChange);
     check(starts::onChange);
     check(budgets::onChange);

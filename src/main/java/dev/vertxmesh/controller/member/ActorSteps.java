@@ -28,11 +28,17 @@ class ActorSteps extends AgentSteps {
   /** Empty for an offered mesh, which has no proc mesh. */
   private final Optional<ProcWatcher> procs;
 
+  private final Predecessors predecessors;
   private final Consumer<Member> beforeStart;
 
-  ActorSteps(MeshView mesh, Optional<ProcWatcher> procs, Consumer<Member> beforeStart) {
+  ActorSteps(
+      MeshView mesh,
+      Optional<ProcWatcher> procs,
+      Predecessors predecessors,
+      Consumer<Member> beforeStart) {
     super(mesh);
     this.procs = procs;
+    this.predecessors = predecessors;
     this.beforeStart = beforeStart;
   }
 
@@ -65,7 +71,7 @@ class ActorSteps extends AgentSteps {
                 placed.ranks(),
                 actor.incarnation(),
                 stopDeadline);
-    return start(request, placed);
+    return start(request.after(predecessors.of(placed)), placed);
   }
 
   Future<List<Report>> start(SpawnActors request, Placed placed) {

@@ -36,7 +36,7 @@ public record MeshMembers(
     Optional<ServiceHealth> health =
         service.map(any -> new ServiceHealth(mesh, loop, parts.publisher(), parts.events()));
     HealthGate gate = new HealthGate(mesh, health, state.baselines());
-    ReportReader reader = new ReportReader(mesh, loop, parts.events());
+    ReportReader reader = new ReportReader(mesh, loop, parts.events(), new Predecessors(mesh));
     if (mesh.scope().isOffered()) {
       return offered(parts, reader, saved.targets(), gate);
     }
@@ -70,7 +70,8 @@ public record MeshMembers(
         ProcWatcher procs = new ProcWatcher(mesh, loop, saved.procEpoch(), saved.targets());
         ProcFollower follower = new ProcFollower(mesh, loop, parts.publisher(), procs);
         ActorObserver observer = new ActorObserver(parts, reader, procs, follower, gate);
-        ActorSteps steps = new ActorSteps(mesh, Optional.of(procs), observer::watch);
+        ActorSteps steps =
+            new ActorSteps(mesh, Optional.of(procs), reader.predecessors(), observer::watch);
         yield new MeshMembers(
             new ActorShape(mesh, procs), observer, steps, gate, health, Optional.of(procs));
       }
@@ -90,11 +91,15 @@ public record MeshMembers(
                 Optional.empty(),
                 Optional.empty());
     if (mesh.scope().failsOver()) {
-      return members.apply(new OfferObserver(parts, reader), PlacedActorSteps.fenced(mesh));
+      return members.apply(
+          new OfferObserver(parts, reader), PlacedActorSteps.fenced(mesh, reader.predecessors()));
     }
     SupervisedObserver supervised = new SupervisedObserver(mesh, parts.loop(), reader, targets);
     return mesh.scope().spec().isKeyed()
-        ? members.apply(new LocalKeysObserver(parts, supervised), PlacedActorSteps.local(mesh))
-        : members.apply(supervised, new ActorSteps(mesh, Optional.empty(), proc -> {}));
+        ? members.apply(
+            new LocalKeysObserver(parts, supervised),
+            PlacedActorSteps.local(mesh, reader.predecessors()))
+        : members.apply(
+            supervised, new ActorSteps(mesh, Optional.empty(), reader.predecessors(), proc -> {}));
   }
 }

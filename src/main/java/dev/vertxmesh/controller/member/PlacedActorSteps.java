@@ -21,19 +21,23 @@ final class PlacedActorSteps extends ActorSteps {
 
   private final BiFunction<SpawnActors, Member, SpawnActors> addressTo;
 
-  private PlacedActorSteps(MeshView mesh, BiFunction<SpawnActors, Member, SpawnActors> addressTo) {
-    super(mesh, Optional.empty(), jvm -> {});
+  private PlacedActorSteps(
+      MeshView mesh,
+      Predecessors predecessors,
+      BiFunction<SpawnActors, Member, SpawnActors> addressTo) {
+    super(mesh, Optional.empty(), predecessors, jvm -> {});
     this.addressTo = addressTo;
   }
 
   /** Each start is valid only in the tenure in which its JVM has made its offer. */
-  static PlacedActorSteps fenced(MeshView mesh) {
-    return new PlacedActorSteps(mesh, (request, jvm) -> request.inTenure(jvm.incarnation()));
+  static PlacedActorSteps fenced(MeshView mesh, Predecessors predecessors) {
+    return new PlacedActorSteps(
+        mesh, predecessors, (request, jvm) -> request.inTenure(jvm.incarnation()));
   }
 
   /** The starts go to the controller's own JVM, which needs no quorum. */
-  static PlacedActorSteps local(MeshView mesh) {
-    return new PlacedActorSteps(mesh, (request, jvm) -> request);
+  static PlacedActorSteps local(MeshView mesh, Predecessors predecessors) {
+    return new PlacedActorSteps(mesh, predecessors, (request, jvm) -> request);
   }
 
   @Override

@@ -31,7 +31,8 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /** Converts the state reports of a host or a proc into observations for the reconciler. */
-public record ReportReader(MeshView mesh, PlanLoop loop, RankEvents events) {
+public record ReportReader(
+    MeshView mesh, PlanLoop loop, RankEvents events, Predecessors predecessors) {
 
   /**
    * A snapshot of the controller's state when a poll was sent. An instance that had been accepted
@@ -58,6 +59,7 @@ public record ReportReader(MeshView mesh, PlanLoop loop, RankEvents events) {
       return;
     }
     Member member = found.get();
+    predecessors.read(member, report);
     boolean current = poll.filter(one -> one.terminations() == mesh.terminations()).isPresent();
     List<Report> reports = new ArrayList<>(superseded(member, report));
     Ranks unreleased = report.unreleased().orElseGet(Ranks::none);

@@ -14,8 +14,8 @@ import java.util.function.BiFunction;
 import java.util.function.Supplier;
 
 /**
- * Answers a proc that holds the inboxes of terminated actors, and asks which of those actors will
- * be restarted on it.
+ * Answers a proc that holds the inboxes of terminated actors, and asks where those actors will be
+ * restarted.
  */
 record SuccessorFinder(MeshView mesh, PlanLoop loop, BiFunction<String, Ranks, Ranks> belongingOn) {
 
@@ -48,10 +48,14 @@ record SuccessorFinder(MeshView mesh, PlanLoop loop, BiFunction<String, Ranks, R
 
   Future<Successors> find(FindSuccessors query) {
     if (!query.mesh().equals(mesh.scope().mesh()) || query.epoch() != mesh.scope().epoch()) {
-      return Future.succeededFuture(new Successors(Ranks.none()));
+      return Future.succeededFuture(new Successors(Ranks.none(), Ranks.none()));
     }
     return loop.await(any -> !isUnreported(query), REPORT_TIMEOUT)
-        .map(reported -> new Successors(expectedOn(query.proc(), query.ranks())));
+        .map(
+            reported -> {
+              Ranks here = expectedOn(query.proc(), query.ranks());
+              return new Successors(here, mesh.pending().intersect(query.ranks()).minus(here));
+            });
   }
 
   private boolean isUnreported(FindSuccessors query) {

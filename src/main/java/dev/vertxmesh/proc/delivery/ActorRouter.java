@@ -8,6 +8,7 @@ import dev.vertxmesh.model.RankReport;
 import dev.vertxmesh.model.Ranks;
 import dev.vertxmesh.model.Status;
 import dev.vertxmesh.platform.Contexts;
+import dev.vertxmesh.proc.lifecycle.InboxMessage;
 import dev.vertxmesh.proc.lifecycle.Lifecycle;
 import dev.vertxmesh.proc.lifecycle.Lifecycle.Unprocessed;
 import dev.vertxmesh.protocol.AgentMessages.StateReport;
@@ -217,10 +218,10 @@ public final class ActorRouter {
   /**
    * Delivers a predecessor's unprocessed messages to its successor.
    *
-   * @return how many casts are lost, because the successor does not consume its inbox
+   * @return how many casts are lost, because the successor lacks a consumer or their codec
    */
   public Future<Integer> redeliver(
-      String mesh, Recipients recipients, int rank, List<Envelope> inherited) {
+      String mesh, Recipients recipients, int rank, List<InboxMessage> inherited) {
     Inbox inbox = inboxOf(mesh, recipients, rank, false);
     List<Future<Boolean>> sent = inherited.stream().map(inbox::inherit).toList();
     return Future.all(sent).map(all -> (int) sent.stream().filter(one -> !one.result()).count());

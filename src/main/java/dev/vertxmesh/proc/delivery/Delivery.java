@@ -6,6 +6,7 @@ import dev.vertxmesh.platform.Codecs;
 import dev.vertxmesh.protocol.FailureDetails;
 import dev.vertxmesh.protocol.HeapSize;
 import dev.vertxmesh.protocol.Outcome;
+import dev.vertxmesh.protocol.Payload;
 import io.vertx.core.Future;
 import io.vertx.core.Promise;
 import java.util.LinkedHashMap;
@@ -56,6 +57,16 @@ abstract class Delivery {
    * A copy of a reply in the form that the sender gets; throws if it cannot be sent. Thread-safe.
    */
   abstract Object bodyOf(Codecs.Reply reply);
+
+  /** The body as it was sent, if only its sender's codec can encode it; otherwise null. */
+  Payload encodedByUser() {
+    return null;
+  }
+
+  /** Identifies the node of its sender; empty for this node. */
+  String sender() {
+    return "";
+  }
 
   /** Passes an outcome to the sender. */
   abstract void report(Outcome outcome);

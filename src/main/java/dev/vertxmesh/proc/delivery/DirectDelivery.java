@@ -35,6 +35,11 @@ final class DirectDelivery extends Delivery {
   }
 
   @Override
+  Payload encodedByUser() {
+    return body instanceof Payload payload && payload.hasUserCodec() ? payload : null;
+  }
+
+  @Override
   Object bodyOf(Codecs.Reply reply) {
     return payloads.copyReply(reply);
   }

@@ -8,7 +8,9 @@ import dev.vertxmesh.platform.LocalMessage;
 import dev.vertxmesh.proc.lifecycle.InboxMessage;
 import dev.vertxmesh.protocol.Action.Headers;
 import dev.vertxmesh.protocol.FailureDetails;
+import dev.vertxmesh.protocol.LifecycleMessages.MovedCast;
 import dev.vertxmesh.protocol.Outcome;
+import dev.vertxmesh.protocol.Payload;
 import io.vertx.core.MultiMap;
 import io.vertx.core.eventbus.Message;
 import java.util.List;
@@ -26,6 +28,10 @@ public final class Envelope extends InboxMessage implements LocalMessage.Request
   private final Object body;
   private final List<Map.Entry<String, String>> headers;
   private final long bytes;
+  private final String sender;
+
+  /** Null unless it is a cast whose decoded body cannot be encoded again. */
+  private final Payload encoded;
 
   /** Null for a cast, which is confirmed at once, and must not keep its encoded body in memory. */
   private final Delivery ask;
@@ -60,7 +66,9 @@ public final class Envelope extends InboxMessage implements LocalMessage.Request
     this.inbox = inbox;
     this.body = delivery.copyBody();
     this.headers = delivery.headers();
-    this.bytes = delivery.bytes();
+    this.encoded = delivery.isAsk() ? null : delivery.encodedByUser();
+    this.bytes = delivery.bytes() + (encoded == null ? 0 : encoded.bytes().length());
+    this.sender = delivery.sender();
     this.ask = delivery.isAsk() ? delivery : null;
     this.deadlineNanos =
         ask == null ? 0 : System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(ask.timeoutMillis());
@@ -71,7 +79,9 @@ public final class Envelope extends InboxMessage implements LocalMessage.Request
     this.inbox = successor;
     this.body = inherited.body;
     this.headers = inherited.headers;
+    this.encoded = inherited.encoded;
     this.bytes = inherited.bytes;
+    this.sender = inherited.sender;
     this.ask = inherited.ask;
     this.deadlineNanos = inherited.deadlineNanos;
   }
@@ -139,6 +149,22 @@ public final class Envelope extends InboxMessage implements LocalMessage.Request
   @Override
   protected boolean isCast() {
     return ask == null;
+  }
+
+  @Override
+  protected String sender() {
+    return sender;
+  }
+
+  @Override
+  protected Optional<MovedCast> encode(int rank) {
+    try {
+      return Optional.of(encoded == null ? inbox.payloads().encode(body, null) : encoded)
+          .filter(payload -> payload.unencodable().isEmpty())
+          .map(payload -> MovedCast.of(rank, headers, payload));
+    } catch (IllegalArgumentException noCodec) {
+      return Optional.empty();
+    }
   }
 
   @Override

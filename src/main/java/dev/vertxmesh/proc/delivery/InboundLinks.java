@@ -34,6 +34,7 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 
 /** A proc's side of the links that {@link Batches} describes. Belongs to the agent's event loop. */
 public final class InboundLinks {
@@ -153,6 +154,9 @@ public final class InboundLinks {
     /** Replies to this message reach the sender's node without a lookup in the cluster. */
     private final Message<Object> sender;
 
+    /** The id of the sender's node; empty for this one. */
+    private final String node;
+
     private List<Result> results = new ArrayList<>();
     private int bytes;
     private long received;
@@ -166,6 +170,10 @@ public final class InboundLinks {
       this.id = id;
       this.mesh = mesh;
       this.sender = sender;
+      this.node =
+          isRemote(sender)
+              ? Objects.requireNonNullElse(sender.headers().get(Headers.FROM), "")
+              : "";
       if (Capability.CODECS.isAvailable()) {
         Codecs.setReplyAddress(sender, Addresses.results());
       }
@@ -305,6 +313,16 @@ public final class InboundLinks {
     @Override
     Object body() {
       return payloads.decode(body);
+    }
+
+    @Override
+    Payload encodedByUser() {
+      return body.hasUserCodec() ? body : null;
+    }
+
+    @Override
+    String sender() {
+      return link.node;
     }
 
     @Override

@@ -7,6 +7,8 @@ import dev.vertxmesh.platform.Codecs;
 import dev.vertxmesh.platform.Consumers;
 import dev.vertxmesh.platform.DirectMessage;
 import dev.vertxmesh.platform.Registrations;
+import dev.vertxmesh.proc.lifecycle.FetchedCast;
+import dev.vertxmesh.proc.lifecycle.InboxMessage;
 import dev.vertxmesh.proc.lifecycle.Lifecycle;
 import dev.vertxmesh.proc.lifecycle.Lifecycle.Unprocessed;
 import dev.vertxmesh.protocol.ActorAddress;
@@ -15,6 +17,7 @@ import dev.vertxmesh.protocol.Batches;
 import dev.vertxmesh.protocol.ErrorCode;
 import dev.vertxmesh.protocol.HeapSize;
 import dev.vertxmesh.protocol.InternalMessages;
+import dev.vertxmesh.protocol.LifecycleMessages.MovedCast;
 import dev.vertxmesh.protocol.LocalProc.LocalInbox;
 import dev.vertxmesh.protocol.Outcome;
 import dev.vertxmesh.protocol.Outcome.Kind;
@@ -98,6 +101,10 @@ final class Inbox implements LocalInbox {
     return rank;
   }
 
+  Payloads payloads() {
+    return shared.payloads();
+  }
+
   /** A starting actor may still register its consumer and its codecs, so failures are not final. */
   void setStarting(boolean now) {
     starting = now;
@@ -139,14 +146,30 @@ final class Inbox implements LocalInbox {
   /**
    * Sends a predecessor's message, regardless of the limits. Completes with false if it is lost.
    */
-  synchronized Future<Boolean> inherit(Envelope inherited) {
+  synchronized Future<Boolean> inherit(InboxMessage message) {
+    Envelope inherited;
+    try {
+      inherited =
+          message instanceof FetchedCast fetched
+              ? decode(fetched.cast())
+              : new Envelope(this, (Envelope) message);
+    } catch (IllegalArgumentException undecodable) {
+      return Future.succeededFuture(false);
+    }
     if (isForAnotherKey(inherited)) {
       if (!inherited.isCast()) {
         inherited.ask().add(wrongKey(inherited));
       }
       return Future.succeededFuture(!inherited.isCast());
     }
-    return post(new Envelope(this, inherited), consumers());
+    return post(inherited, consumers());
+  }
+
+  private Envelope decode(MovedCast cast) {
+    return new Envelope(
+        this,
+        new DirectDelivery(
+            payloads(), cast.payload(), cast.body().length(), cast.headerEntries(), 0, none -> {}));
   }
 
   /** A message may be older than the key of this rank, or its sender's table may be. */

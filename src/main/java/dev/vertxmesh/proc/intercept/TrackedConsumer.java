@@ -6,6 +6,7 @@ import dev.vertxmesh.model.Secrets;
 import dev.vertxmesh.platform.Capability;
 import dev.vertxmesh.platform.Consumers;
 import dev.vertxmesh.platform.Contexts;
+import dev.vertxmesh.platform.Diversion;
 import dev.vertxmesh.platform.LocalMessage;
 import dev.vertxmesh.platform.Registrations;
 import dev.vertxmesh.platform.Routes;
@@ -145,8 +146,11 @@ final class TrackedConsumer {
   private Function<Message<Object>, Future<?>> supervise(
       Function<Message<Object>, Future<?>> processor) {
     boolean inbox = ActorAddress.isInbox(consumer.address());
-    if (inbox) {
-      gate.ifPresent(own -> own.lifecycle().trackInbox());
+    if (inbox && gate.isPresent()) {
+      gate.get().lifecycle().trackInbox();
+      if (Capability.HELD_MESSAGES.isAvailable()) {
+        Diversion.onOverflow(consumer, new InboxBuffer(gate.get().lifecycle()));
+      }
     }
     return message -> {
       if (endpoints.isPresent() && endpoints.get().receiver().passesOn(consumer, message)) {

@@ -10,12 +10,17 @@ import dev.vertxmesh.model.MeshEvent.Subject;
 import dev.vertxmesh.model.Ranks;
 import dev.vertxmesh.model.Status;
 import dev.vertxmesh.protocol.Action;
+import dev.vertxmesh.protocol.Addresses;
 import dev.vertxmesh.protocol.ControllerMessages.FindRanks;
 import dev.vertxmesh.protocol.ControllerMessages.FoundRanks;
+import dev.vertxmesh.protocol.LifecycleMessages.CastPage;
+import dev.vertxmesh.protocol.LifecycleMessages.FetchCasts;
 import dev.vertxmesh.protocol.LifecycleMessages.FindSuccessors;
 import dev.vertxmesh.protocol.LifecycleMessages.Incident;
+import dev.vertxmesh.protocol.LifecycleMessages.Predecessor;
 import dev.vertxmesh.protocol.LifecycleMessages.Successors;
 import dev.vertxmesh.protocol.ProcMessages.SpawnActors;
+import dev.vertxmesh.protocol.ReplyFailures;
 import dev.vertxmesh.protocol.Transport;
 import io.vertx.core.Future;
 import java.time.Duration;
@@ -28,7 +33,7 @@ import java.util.stream.Stream;
 import org.slf4j.Logger;
 
 /**
- * A proc agent's queries and reports to controllers about terminated instances.
+ * A proc agent's queries and reports about terminated instances, to their controllers and procs.
  *
  * @param procController the address of the controller of this proc; empty for an external proc
  */
@@ -41,13 +46,30 @@ public record ControllerCalls(
 
   private static final Logger LOG = StderrLogging.logger(ControllerCalls.class);
 
-  /** Returns those of {@code ranks} whose next instances are expected on this proc. */
-  public Future<Ranks> findSuccessors(SpawnActors spawn, Ranks ranks) {
+  /** Asks where the next instances of {@code ranks} are expected. */
+  public Future<Successors> findSuccessors(SpawnActors spawn, Ranks ranks) {
     FindSuccessors query =
         new FindSuccessors(spawn.mesh(), spawn.epoch(), proc, ranks, spawn.incarnation());
-    return transport
-        .ask(spawn.controller(), Action.FIND_SUCCESSORS, query, Successors.class, timeout)
-        .map(Successors::here);
+    return transport.ask(
+        spawn.controller(), Action.FIND_SUCCESSORS, query, Successors.class, timeout);
+  }
+
+  Future<CastPage> fetchCasts(SpawnActors spawn, Predecessor from, int page) {
+    FetchCasts query =
+        new FetchCasts(spawn.mesh(), spawn.epoch(), from.ranks(), spawn.incarnation(), page);
+    return transport.ask(
+        Addresses.proc(from.proc()), Action.FETCH_CASTS, query, CastPage.class, timeout);
+  }
+
+  /** A proc that has crashed cannot count the casts that it held. */
+  void warnOfLostCasts(SpawnActors spawn, Predecessor from, Throwable failure) {
+    lines.log(
+        "lost casts",
+        LOG.atWarn(),
+        () ->
+            "%s[%s] may have lost casts, because proc %s did not hand them over: %s"
+                .formatted(
+                    spawn.mesh(), from.ranks(), from.proc(), ReplyFailures.describe(failure)));
   }
 
   /**

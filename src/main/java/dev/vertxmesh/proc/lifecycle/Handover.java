@@ -1,17 +1,31 @@
 package dev.vertxmesh.proc.lifecycle;
 
+import dev.vertxmesh.model.Cause;
+import dev.vertxmesh.model.Cause.DetectedBy;
 import dev.vertxmesh.model.MeshEvent;
+import dev.vertxmesh.model.MeshEvent.Subject;
 import dev.vertxmesh.model.Ranks;
+import dev.vertxmesh.model.Status;
 import dev.vertxmesh.proc.lifecycle.Lifecycle.Unprocessed;
+import dev.vertxmesh.protocol.LifecycleMessages.CastPage;
+import dev.vertxmesh.protocol.LifecycleMessages.FetchCasts;
+import dev.vertxmesh.protocol.LifecycleMessages.MovedCast;
+import dev.vertxmesh.protocol.LifecycleMessages.Predecessor;
+import dev.vertxmesh.protocol.LifecycleMessages.Successors;
 import dev.vertxmesh.protocol.ProcMessages.SpawnActors;
 import dev.vertxmesh.runtime.Scheduler;
 import io.vertx.core.AsyncResult;
 import io.vertx.core.Future;
+import io.vertx.core.Promise;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.BiConsumer;
@@ -19,12 +33,11 @@ import java.util.stream.Collectors;
 
 /**
  * Retains the unprocessed messages of a mesh's terminated actors, for as long as their controller
- * expects successors on this proc. Otherwise it returns the asks to their senders, and reports the
- * number of casts that it drops. Confined to the agent's context.
- *
- * @param <M> the messages of an inbox
+ * expects successors. One on this proc inherits them all. One on another proc fetches the casts
+ * before it takes any other message, and the asks return to their senders. Casts that no successor
+ * gets are dropped, and their number is reported. Confined to the agent's context.
  */
-public final class Handover<M extends InboxMessage> {
+public final class Handover {
 
   private static final Duration INTERVAL = Duration.ofMillis(250);
 
@@ -35,19 +48,33 @@ public final class Handover<M extends InboxMessage> {
   private final ControllerCalls controller;
   private final Runnable onDiscarded;
   private final Map<Integer, List<Kept>> keptByRank = new TreeMap<>();
+  private final Map<Taker, Transfer> transfers = new LinkedHashMap<>();
+  private final Set<Fetch> fetches = new LinkedHashSet<>();
+  private final List<Promise<Void>> awaitingEmpty = new ArrayList<>();
 
   /** The entries that wait for the next query, which asks for all of them. */
   private final Set<Kept> due = new LinkedHashSet<>();
 
   private Ranks ranks = Ranks.none();
+  private Ranks withCasts = Ranks.none();
+  private Ranks fetching = Ranks.none();
+  private int unreportedLosses;
+  private boolean closed;
   private long timer = Scheduler.NO_TIMER;
+  private long closeTimer = Scheduler.NO_TIMER;
 
-  /** The inboxes of ranks that terminated together. */
+  /** The instances that fetch their casts together. */
+  private record Taker(long incarnation, Ranks ranks) {}
+
+  /** The inboxes of ranks that terminated, or were fetched, together. */
   private final class Kept {
     private final SpawnActors spawn;
     private final MeshEvent end;
-    private final Map<Integer, List<M>> inboxes = new TreeMap<>();
+    private final Map<Integer, List<InboxMessage>> inboxes = new TreeMap<>();
     private Duration answeredAt = scheduler.now();
+
+    /** The ranks whose asks have returned to their senders. */
+    private Ranks leaving = Ranks.none();
 
     Kept(SpawnActors spawn, MeshEvent end) {
       this.spawn = spawn;
@@ -59,7 +86,7 @@ public final class Handover<M extends InboxMessage> {
     }
   }
 
-  /** Calls {@code onDiscarded} after it has discarded inboxes. */
+  /** Calls {@code onDiscarded} after inboxes have left it for another proc, or for good. */
   public Handover(Scheduler scheduler, ControllerCalls controller, Runnable onDiscarded) {
     this.scheduler = scheduler;
     this.controller = controller;
@@ -70,52 +97,221 @@ public final class Handover<M extends InboxMessage> {
    * Takes the inboxes of ranks that have terminated with {@code end}.
    *
    * @param replaced the ranks whose successors have already received later messages
-   * @param mayKeep false if this proc starts no successors
    * @return completed once each message waits for a successor, or its loss was reported
    */
   public Future<?> accept(
       SpawnActors spawn,
       MeshEvent end,
-      Map<Integer, Unprocessed<M>> inboxes,
-      Ranks replaced,
-      boolean mayKeep) {
+      Map<Integer, ? extends Unprocessed<? extends InboxMessage>> inboxes,
+      Ranks replaced) {
     Kept entry = new Kept(spawn, end);
     inboxes.forEach(
         (rank, unprocessed) -> entry.inboxes.put(rank, new ArrayList<>(unprocessed.messages())));
-    inboxes
-        .keySet()
-        .forEach(rank -> keptByRank.computeIfAbsent(rank, first -> new ArrayList<>()).add(entry));
-    ranks = ranks.union(entry.ranks());
+    keep(entry);
     int overtaken = inboxes.values().stream().mapToInt(Unprocessed::overtakenCasts).sum();
     return Future.join(
         controller.reportDropped(spawn, end.withRanks(entry.ranks()), overtaken),
         discard(entry, replaced, false),
-        mayKeep ? checkSuccessors(List.of(entry)) : discard(entry, entry.ranks(), true));
+        closed ? discard(entry, entry.ranks(), true) : checkSuccessors(List.of(entry)));
+  }
+
+  private void keep(Kept entry) {
+    Ranks.Builder casts = Ranks.builder();
+    entry.inboxes.forEach(
+        (rank, inbox) -> {
+          keptByRank.computeIfAbsent(rank, first -> new ArrayList<>()).add(entry);
+          if (inbox.stream().anyMatch(InboxMessage::isCast)) {
+            casts.add(rank);
+          }
+        });
+    ranks = ranks.union(entry.ranks());
+    withCasts = withCasts.union(casts.build());
   }
 
   public boolean isEmpty() {
-    return ranks.isEmpty();
+    return ranks.isEmpty() && transfers.isEmpty() && fetches.isEmpty();
   }
 
   /** The ranks whose successors must get no other message before {@link #handOver}. */
   public Ranks ranks() {
-    return ranks;
+    return ranks.union(fetching);
+  }
+
+  /** The ranks whose successors on other procs have casts to fetch. */
+  public Ranks withCasts() {
+    return withCasts;
   }
 
   /** Passes the inboxes of {@code running} to {@code successors}, by rank. */
-  public void handOver(Ranks running, BiConsumer<Integer, List<M>> successors) {
-    keptFor(running).forEach(entry -> remove(entry, running).forEach(successors));
+  public void handOver(Ranks running, BiConsumer<Integer, List<InboxMessage>> successors) {
+    keptFor(running).forEach(entry -> release(remove(entry, running)).forEach(successors));
+    checkEmpty();
   }
 
-  /** Discards all inboxes, because no successor starts here. Completes once that is reported. */
-  public Future<?> discardAll() {
+  // Moves
+
+  /**
+   * Fetches the casts that the predecessors of {@code spawn} have left on other procs. Until that
+   * has completed, its instances must neither count as running, nor release their ranks.
+   */
+  public Future<?> onStart(SpawnActors spawn) {
+    closed = false;
+    scheduler.cancel(closeTimer);
+    closeTimer = Scheduler.NO_TIMER;
     return Future.join(
-        keptFor(ranks).stream().map(entry -> discard(entry, entry.ranks(), true)).toList());
+        spawn.predecessors().orElse(List.of()).stream().map(one -> fetch(spawn, one)).toList());
+  }
+
+  private Future<?> fetch(SpawnActors spawn, Predecessor predecessor) {
+    // These ranks have been elsewhere since they left anything here.
+    keptFor(predecessor.ranks()).forEach(entry -> discard(entry, predecessor.ranks(), false));
+    Fetch fetch = new Fetch(controller, spawn, predecessor);
+    fetches.add(fetch);
+    fetching = fetching.union(predecessor.ranks());
+    return fetch
+        .start()
+        .map(
+            casts -> {
+              fetches.remove(fetch);
+              fetching = fetching.minus(predecessor.ranks());
+              keepFetched(spawn, predecessor.ranks(), casts);
+              checkEmpty();
+              return casts.size();
+            });
+  }
+
+  private void keepFetched(SpawnActors spawn, Ranks moved, List<MovedCast> casts) {
+    if (casts.isEmpty()) {
+      return;
+    }
+    Subject subject = new Subject(Subject.Kind.ACTOR, spawn.mesh() + "[" + moved + "]");
+    Cause cause = Cause.of(DetectedBy.POLL, "it has not started after its move");
+    MeshEvent end = MeshEvent.ended(subject, Status.STOPPED, cause, Instant.now());
+    Kept entry = new Kept(spawn, new MeshEvent(spawn.mesh(), moved, end));
+    for (MovedCast cast : casts) {
+      entry
+          .inboxes
+          .computeIfAbsent(cast.rank(), first -> new ArrayList<>())
+          .add(new FetchedCast(cast));
+    }
+    keep(entry);
+    checkLater(entry);
+  }
+
+  /** Answers a successor on another proc. Its first request takes the casts of its ranks. */
+  public CastPage onFetch(FetchCasts request) {
+    Taker taker = new Taker(request.incarnation(), request.ranks());
+    if (request.page() == 0 && !transfers.containsKey(taker)) {
+      beginTransfer(taker);
+    }
+    return Optional.ofNullable(transfers.get(taker))
+        .map(transfer -> transfer.page(request.page()))
+        .orElse(CastPage.LAST);
+  }
+
+  private void beginTransfer(Taker taker) {
+    List<Kept> entries =
+        keptFor(taker.ranks()).stream()
+            .filter(entry -> entry.spawn.incarnation() < taker.incarnation())
+            .toList();
+    if (entries.isEmpty()) {
+      return;
+    }
+    Map<Integer, List<InboxMessage>> casts = new TreeMap<>();
+    for (Kept entry : entries) {
+      returnAsks(entry, taker.ranks());
+      remove(entry, taker.ranks())
+          .forEach(
+              (rank, inbox) ->
+                  casts.computeIfAbsent(rank, first -> new ArrayList<>()).addAll(inbox));
+    }
+    Duration patience = controller.timeout().multipliedBy(Fetch.ATTEMPTS + 1);
+    Transfer transfer = new Transfer(scheduler, patience, casts);
+    transfers.put(taker, transfer);
+    transfer
+        .done()
+        .onSuccess(
+            lost -> {
+              transfers.remove(taker);
+              reportDropped(entries.get(0), ranksOf(casts), lost);
+            });
   }
 
   /**
-   * Asks the controller which successors will start here, and discards the other inboxes. Repeats
-   * periodically, because a restart can be cancelled or moved at any time.
+   * Leaves only the casts in the inboxes of ranks that move. An ask would reach the successor after
+   * those, so it fails as not delivered if a cast of its own sender follows it.
+   */
+  private void returnAsks(Kept entry, Ranks moving) {
+    Ranks affected = entry.ranks().intersect(moving).minus(entry.leaving);
+    entry.leaving = entry.leaving.union(affected);
+    for (int rank : affected.stream().toArray()) {
+      List<InboxMessage> inbox = entry.inboxes.get(rank);
+      inbox.removeIf(Handover::expire);
+      Map<String, Integer> lastCasts = new HashMap<>();
+      for (int index = 0; index < inbox.size(); index++) {
+        if (inbox.get(index).isCast()) {
+          lastCasts.put(inbox.get(index).sender(), index);
+        }
+      }
+      MeshEvent end = entry.end.withRanks(Ranks.of(rank));
+      for (int index = 0; index < inbox.size(); index++) {
+        InboxMessage message = inbox.get(index);
+        if (!message.isCast()) {
+          message.setQueued(false);
+          boolean isOvertaken = lastCasts.getOrDefault(message.sender(), -1) > index;
+          message.refuse(end, entry.spawn.epoch(), !isOvertaken);
+        }
+      }
+      inbox.removeIf(message -> !message.isCast());
+    }
+  }
+
+  // Closing
+
+  /**
+   * Discards all inboxes, and those of ranks that terminate before the next start, because no
+   * successor starts here. Completes once that is reported.
+   */
+  public Future<?> close() {
+    closed = true;
+    scheduler.cancel(closeTimer);
+    closeTimer = Scheduler.NO_TIMER;
+    List.copyOf(fetches).forEach(Fetch::finish);
+    List.copyOf(transfers.values()).forEach(Transfer::finish);
+    keptFor(ranks).forEach(entry -> discard(entry, entry.ranks(), true));
+    return emptied();
+  }
+
+  /** Lets successors on other procs fetch their casts for that long, and then closes. */
+  public void closeAfter(Duration patience) {
+    if (patience.toMillis() <= 0) {
+      close();
+    } else if (!closed && closeTimer == Scheduler.NO_TIMER) {
+      closeTimer = scheduler.after(patience, this::close);
+    }
+  }
+
+  /** Completes once no message is left here, and all losses were reported. */
+  public Future<?> emptied() {
+    Promise<Void> empty = Promise.promise();
+    awaitingEmpty.add(empty);
+    checkEmpty();
+    return empty.future();
+  }
+
+  private void checkEmpty() {
+    if (!awaitingEmpty.isEmpty() && isEmpty() && unreportedLosses == 0) {
+      List<Promise<Void>> waiting = List.copyOf(awaitingEmpty);
+      awaitingEmpty.clear();
+      waiting.forEach(Promise::complete);
+    }
+  }
+
+  // Successors
+
+  /**
+   * Asks the controller where successors will start, and discards the inboxes of the other ranks.
+   * Repeats periodically, because a restart can be cancelled or moved at any time.
    */
   private Future<?> checkSuccessors(List<Kept> entries) {
     Ranks.Builder asked = Ranks.builder();
@@ -134,19 +330,25 @@ public final class Handover<M extends InboxMessage> {
             answer -> Future.join(entries.stream().map(entry -> onAnswer(entry, answer)).toList()));
   }
 
-  private Future<?> onAnswer(Kept entry, AsyncResult<Ranks> expected) {
+  private Future<?> onAnswer(Kept entry, AsyncResult<Successors> answer) {
     Ranks unexpected;
-    if (expected.succeeded()) {
+    if (answer.succeeded()) {
       entry.answeredAt = scheduler.now();
-      unexpected = entry.ranks().minus(expected.result());
+      Ranks following = answer.result().elsewhere().intersect(withCasts);
+      returnAsks(entry, following);
+      unexpected = entry.ranks().minus(answer.result().here()).minus(following);
     } else {
       unexpected = mayAnswerLater(entry) ? Ranks.none() : entry.ranks();
     }
+    checkLater(entry);
+    return discard(entry, unexpected, true);
+  }
+
+  private void checkLater(Kept entry) {
     if (due.isEmpty()) {
       timer = scheduler.after(INTERVAL, this::checkDue);
     }
     due.add(entry);
-    return discard(entry, unexpected, true);
   }
 
   private void checkDue() {
@@ -169,15 +371,15 @@ public final class Handover<M extends InboxMessage> {
   }
 
   private Future<?> discard(Kept entry, Ranks unwanted, boolean mayResend) {
-    Map<Integer, List<M>> inboxes = remove(entry, unwanted);
+    Map<Integer, List<InboxMessage>> inboxes = release(remove(entry, unwanted));
     if (inboxes.isEmpty()) {
       return Future.succeededFuture();
     }
     Ranks.Builder affected = Ranks.builder();
     int casts = 0;
-    for (Map.Entry<Integer, List<M>> inbox : inboxes.entrySet()) {
+    for (Map.Entry<Integer, List<InboxMessage>> inbox : inboxes.entrySet()) {
       MeshEvent end = entry.end.withRanks(Ranks.of(inbox.getKey()));
-      for (M message : inbox.getValue()) {
+      for (InboxMessage message : inbox.getValue()) {
         if (message.isCast()) {
           affected.add(inbox.getKey());
           casts++;
@@ -186,26 +388,43 @@ public final class Handover<M extends InboxMessage> {
         }
       }
     }
-    return controller
-        .reportDropped(entry.spawn, entry.end.withRanks(affected.build()), casts)
-        .onComplete(reported -> onDiscarded.run());
+    return reportDropped(entry, affected.build(), casts);
   }
 
-  private Map<Integer, List<M>> remove(Kept entry, Ranks unwanted) {
-    Map<Integer, List<M>> removed = new TreeMap<>();
+  private Future<?> reportDropped(Kept entry, Ranks affected, int casts) {
+    unreportedLosses++;
+    return controller
+        .reportDropped(entry.spawn, entry.end.withRanks(affected), casts)
+        .onComplete(
+            reported -> {
+              unreportedLosses--;
+              onDiscarded.run();
+              checkEmpty();
+            });
+  }
+
+  private Map<Integer, List<InboxMessage>> remove(Kept entry, Ranks unwanted) {
+    Map<Integer, List<InboxMessage>> removed = new TreeMap<>();
     for (int rank : entry.ranks().intersect(unwanted).stream().toArray()) {
       removed.put(rank, entry.inboxes.remove(rank));
       keptByRank.get(rank).remove(entry);
       if (keptByRank.remove(rank, List.of())) {
         ranks = ranks.minus(Ranks.of(rank));
+        withCasts = withCasts.minus(Ranks.of(rank));
       }
     }
-    removed.values().forEach(inbox -> inbox.removeIf(Handover::expire));
-    removed.values().forEach(inbox -> inbox.forEach(message -> message.setQueued(false)));
     if (entry.inboxes.isEmpty() && due.remove(entry) && due.isEmpty()) {
       scheduler.cancel(timer);
     }
     return removed;
+  }
+
+  /** Omits the asks that have timed out, and frees the memory that all messages count for. */
+  private static Map<Integer, List<InboxMessage>> release(
+      Map<Integer, List<InboxMessage>> inboxes) {
+    inboxes.values().forEach(inbox -> inbox.removeIf(Handover::expire));
+    inboxes.values().forEach(inbox -> inbox.forEach(message -> message.setQueued(false)));
+    return inboxes;
   }
 
   private static boolean expire(InboxMessage message) {

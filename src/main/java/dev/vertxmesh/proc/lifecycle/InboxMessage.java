@@ -1,6 +1,8 @@
 package dev.vertxmesh.proc.lifecycle;
 
 import dev.vertxmesh.model.MeshEvent;
+import dev.vertxmesh.protocol.LifecycleMessages.MovedCast;
+import java.util.Optional;
 
 /** A cast or an ask in the inbox of one instance. */
 public abstract class InboxMessage {
@@ -21,6 +23,14 @@ public abstract class InboxMessage {
 
   /** Whether it is a cast, whose sender has a confirmation already. */
   protected abstract boolean isCast();
+
+  /** Identifies the node that has sent it. Only the messages of one sender have an order. */
+  protected String sender() {
+    return "";
+  }
+
+  /** Encodes a cast for a successor on another proc; empty if its body cannot leave this JVM. */
+  protected abstract Optional<MovedCast> encode(int rank);
 
   /** Called when the message has entered a queue, and when it has left the last one. */
   protected void setQueued(boolean queued) {}

@@ -5,6 +5,7 @@ import dev.vertxmesh.model.Ranks;
 import dev.vertxmesh.platform.Contexts;
 import dev.vertxmesh.proc.lifecycle.ControllerCalls;
 import dev.vertxmesh.proc.lifecycle.Handover;
+import dev.vertxmesh.protocol.LifecycleMessages.Successors;
 import dev.vertxmesh.protocol.ProcMessages.SpawnActors;
 import dev.vertxmesh.protocol.ReplyFailures;
 import dev.vertxmesh.runtime.Deadlines;
@@ -210,6 +211,7 @@ public final class WaitingRooms {
       SpawnActors spawn, Ranks ranks, IntFunction<SpawnActors> vacatedBy) {
     return controller
         .findSuccessors(spawn, ranks)
+        .map(Successors::here)
         .otherwise(failure -> ReplyFailures.isTimeout(failure) ? ranks : Ranks.none())
         .compose(
             expected ->

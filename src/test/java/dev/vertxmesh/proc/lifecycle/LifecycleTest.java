@@ -4,7 +4,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.vertxmesh.model.MeshEvent;
 import dev.vertxmesh.proc.lifecycle.Lifecycle.Unprocessed;
+import dev.vertxmesh.protocol.LifecycleMessages.MovedCast;
 import java.util.List;
+import java.util.Optional;
 import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Test;
 
@@ -20,6 +22,11 @@ class LifecycleTest {
     @Override
     protected boolean isCast() {
       return true;
+    }
+
+    @Override
+    protected Optional<MovedCast> encode(int rank) {
+      return Optional.empty();
     }
 
     @Override
