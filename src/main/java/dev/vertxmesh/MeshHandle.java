@@ -191,9 +191,9 @@ public abstract sealed class MeshHandle<M extends MeshHandle<M>>
    * actor is abandoned, and a process receives SIGTERM and then SIGKILL. Stopping is idempotent.
    *
    * @param deadline a short one interrupts requests; with a long one, a stuck rank delays the stop
-   * @return the state of the whole mesh, once every rank has stopped or the deadline has passed.
-   *     {@link MeshState#left()} lists the ranks that have not stopped, and {@link
-   *     MeshState#forced()} those that were terminated
+   * @return the state of the whole mesh, once none of these ranks runs; {@link MeshState#forced()}
+   *     lists those that were terminated. It fails if one may still run, because it is busy, was
+   *     abandoned or is unreachable. The stop then stays in force, and can be repeated
    */
   public Future<MeshState> stop(String reason, Duration deadline) {
     return terminate(

@@ -92,7 +92,8 @@ final class StopCommands {
         "Shuts down a service, a mesh or some of its replicas gracefully.",
         "A service that is stopped as a whole is removed; `mesh scale NAME 0` keeps it.",
         "Actors accept no new messages, and finish those in flight for at most three quarters of",
-        "the deadline. At the deadline actors are abandoned; procs get SIGTERM, then SIGKILL."
+        "the deadline. At the deadline actors are abandoned; procs get SIGTERM, then SIGKILL.",
+        "It fails if a rank may still run."
       },
       footer = {
         "  ${COMMAND-FULL-NAME} shop",

@@ -106,7 +106,9 @@ record MeshRequests(
             kill
                 ? services.kill(service, request.ranks(), request.reason(), deadline)
                 : services.stop(service, request.ranks(), request.reason(), deadline),
-        () -> confirmed(commands.stop(request, kill)));
+        () ->
+            confirmed(commands.stop(request, kill))
+                .map(new StopOutcome(mesh, request, kill)::require));
   }
 
   /** Forwards a command for the actors of a service to the service itself. */

@@ -356,21 +356,8 @@ record WriteRoutes(
         .map(
             state ->
                 warnings(state)
-                    .put("left", notStopped(state).intersect(ranks).toString())
+                    .put("left", state.left().intersect(ranks).toString())
                     .put("forced", state.forced().intersect(ranks).toString()));
-  }
-
-  /**
-   * The ranks for which a stop has failed. They include each owned host that has not confirmed its
-   * shutdown, because nothing else will stop it.
-   */
-  private static Ranks notStopped(MeshState state) {
-    if (state.kind() != MeshKind.HOSTS) {
-      return state.left();
-    }
-    return state.unconfirmed().stream()
-        .map(MeshState.Unconfirmed::ranks)
-        .reduce(state.left(), Ranks::union);
   }
 
   private Future<JsonObject> restart(RankCommand command, MeshRecord mesh) {

@@ -170,7 +170,7 @@ final class OrphanCheck {
     return ranks.describe(mesh);
   }
 
-  /** Stops all ranks, and returns their state once they have stopped, or else at the deadline. */
+  /** Stops all ranks, and returns their state once they have stopped. Fails at the deadline. */
   Future<MeshState> stop(StopMesh request, boolean kill) {
     Duration limit =
         Objects.requireNonNullElse(request.deadline(), settings.get(MeshSettings.CLEANUP_TIMEOUT));
@@ -182,7 +182,17 @@ final class OrphanCheck {
               skipPause();
               return scheduler.within(limit, "the stop", finished.future()).otherwiseEmpty();
             })
-        .compose(over -> describe());
+        .compose(over -> describe())
+        .map(
+            state -> {
+              if (!state.left().isEmpty()) {
+                throw request.unfinished(
+                    "mesh '" + mesh.name() + "'",
+                    state.left().named() + " had not stopped",
+                    List.of());
+              }
+              return state;
+            });
   }
 
   private Future<?> requireWhole(Ranks named) {

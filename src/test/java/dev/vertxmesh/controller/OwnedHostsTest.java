@@ -131,7 +131,8 @@ class OwnedHostsTest {
     mesh.spawn(owned());
     alpha.goesMute();
 
-    TestCluster.await(mesh.stopping(FARM, Ranks.of(0), "fewer", true));
+    assertThatThrownBy(() -> TestCluster.await(mesh.stopping(FARM, Ranks.of(0), "fewer", true)))
+        .hasMessageContaining("host alpha has not confirmed its shutdown");
 
     await("its failure").until(() -> mesh.statuses(FARM).get(0) == Status.FAILED);
     assertThat(mesh.state(FARM).failures())
@@ -157,12 +158,13 @@ class OwnedHostsTest {
   void lateReportConfirmsTheShutdown() {
     mesh.spawn(owned());
     alpha.refusesToStop("it is reloading");
-    assertThat(TestCluster.await(mesh.stopping(FARM, Ranks.of(0), "fewer", true)).unconfirmed())
-        .containsExactly(ALPHA_UNCONFIRMED);
+    assertThatThrownBy(() -> TestCluster.await(mesh.stopping(FARM, Ranks.of(0), "fewer", true)))
+        .hasMessageContaining("host alpha has not confirmed its shutdown");
 
     alpha.says(alpha.itself(), Ranks.of(0), Status.STOPPED);
 
     await("the confirmation").until(() -> mesh.state(FARM).unconfirmed().isEmpty());
+    TestCluster.await(mesh.stopping(FARM, Ranks.of(0), "fewer", true));
   }
 
   @Test
@@ -172,8 +174,9 @@ class OwnedHostsTest {
     alpha.refusesToStop("it is reloading");
     beta.refusesToStop("it is reloading too");
 
-    MeshState stopped = mesh.stop(FARM);
+    assertThatThrownBy(() -> mesh.stop(FARM)).hasMessageContainingAll("host alpha", "host beta");
 
+    MeshState stopped = mesh.state(FARM);
     assertThat(stopped.forgotten()).isPositive();
     assertThat(stopped.unconfirmed())
         .containsExactly(ALPHA_UNCONFIRMED, new Unconfirmed("beta", Ranks.of(1)));
@@ -186,8 +189,9 @@ class OwnedHostsTest {
     subscriber.subscribesTo(FARM);
     alpha.refusesToStop("it is reloading");
 
-    MeshState stopped = mesh.stop(FARM);
+    assertThatThrownBy(() -> mesh.stop(FARM)).hasMessageContaining("host alpha has not confirmed");
 
+    MeshState stopped = mesh.state(FARM);
     assertThat(stopped.byRank().values()).containsExactly(Status.FAILED, Status.STOPPED);
     assertThat(stopped.unconfirmed()).containsExactly(ALPHA_UNCONFIRMED);
     assertThat(subscriber.awaits(Kind.FAILED).cause().message())

@@ -338,14 +338,6 @@ final class HttpApiTest {
   }
 
   @Test
-  @DisplayName("a host that has not confirmed its shutdown is left, but not one that was lost")
-  void unconfirmedShutdown() {
-    api.cluster.changed = Optional.of(FakeCluster.unconfirmed(MeshKind.HOSTS));
-
-    assertThat(api.post("meshes/scores/stop", "{}").json().getString("left")).isEqualTo("1");
-  }
-
-  @Test
   @DisplayName("a proc on an unreachable host is a warning, and is not left")
   void unconfirmedStop() {
     api.cluster.changed = Optional.of(FakeCluster.unconfirmed(MeshKind.PROCS));

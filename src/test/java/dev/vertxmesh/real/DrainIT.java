@@ -7,6 +7,7 @@ import static dev.vertxmesh.real.SharedCluster.MESH;
 import static dev.vertxmesh.real.SharedCluster.PROCS;
 import static dev.vertxmesh.real.SharedCluster.VERTX;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.vertxmesh.ActorMesh;
 import dev.vertxmesh.ActorSpec;
@@ -72,13 +73,15 @@ class DrainIT {
   }
 
   @Test
-  @DisplayName("blocked and frozen ranks are stopped by force, and the answer reports that")
+  @DisplayName("a blocked actor fails its stop, and a frozen proc is stopped by force")
   void forced() {
     ProcMesh procs = await(HOSTS.spawn(ProcSpec.named("stuck-procs")));
     ActorMesh actors =
         await(procs.spawn(ActorSpec.of("stuck", Obedient.class).perProc(Extent.of("actors", 2))));
     await(actors.at("hosts", 0).at("actors", 0).cast("block"));
-    MeshState ofActors = await(actors.stop("enough", Duration.ofSeconds(3)));
+    assertThatThrownBy(() -> await(actors.stop("enough", Duration.ofSeconds(3))))
+        .hasMessageContainingAll("has not completed", "may still run");
+    MeshState ofActors = await(actors.state());
     assertThat(ofActors.left()).isEqualTo(Ranks.none());
     assertThat(ofActors.forced().contains(0)).isTrue();
     assertThat(ofActors.forced().intersects(Ranks.range(2, 4))).isFalse();

@@ -69,8 +69,12 @@ final class Command {
     return outcome.isPresent();
   }
 
+  /** A stop that reports unreachable ranks is still stored, and must hold like a confirmed one. */
   boolean hasFailed() {
-    return outcome.filter(AsyncResult::failed).isPresent();
+    return outcome
+        .map(AsyncResult::cause)
+        .filter(cause -> !String.valueOf(cause.getMessage()).contains("It stays in force"))
+        .isPresent();
   }
 
   /** Whether its answer says that it has had no effect. */

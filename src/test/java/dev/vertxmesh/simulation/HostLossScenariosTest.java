@@ -64,7 +64,7 @@ class HostLossScenariosTest extends ScriptedScenario {
   }
 
   @Test
-  void stopDoesNotWaitForAHostThatIsLost() {
+  void stopFailsWithoutWaitingForAHostThatIsLost() {
     spawn(poolOnTwoHosts());
     spawn(actors(SHOP));
     requests.ignore(to(beta).and(withAction(Action.STOP_PROCS)));
@@ -74,8 +74,10 @@ class HostLossScenariosTest extends ScriptedScenario {
 
     faults.crash(beta);
 
-    assertThat(result(ofAll).byRank().values()).containsExactly(Status.STOPPED, Status.FAILED);
-    assertThat(result(ofRank).lastFailure().orElseThrow().event())
+    assertThat(failure(ofAll)).hasMessageContaining("rank 1 may still run on b");
+    assertThat(failure(ofRank)).hasMessageContaining("rank 1 may still run on b");
+    assertThat(statuses(POOL)).containsExactly(Status.STOPPED, Status.FAILED);
+    assertThat(state(POOL).lastFailure().orElseThrow().event())
         .hasToString("host b failed: it left the cluster unexpectedly");
   }
 

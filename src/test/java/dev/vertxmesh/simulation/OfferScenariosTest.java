@@ -17,7 +17,9 @@ import dev.vertxmesh.protocol.ControllerMessages.FoundRanks;
 import dev.vertxmesh.protocol.ControllerMessages.MeshQuery;
 import dev.vertxmesh.protocol.ControllerMessages.RollMesh;
 import dev.vertxmesh.protocol.ControllerMessages.ScaleMesh;
+import dev.vertxmesh.protocol.ControllerMessages.StopMesh;
 import dev.vertxmesh.protocol.Json;
+import dev.vertxmesh.protocol.MeshState;
 import dev.vertxmesh.registry.MeshRecord;
 import dev.vertxmesh.settings.MeshSettings;
 import io.vertx.core.Future;
@@ -25,6 +27,7 @@ import io.vertx.core.json.JsonObject;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Supplier;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
@@ -62,6 +65,27 @@ class OfferScenariosTest extends Scenario {
 
   private static void fail(OfferedActor actor) {
     actor.owner.jvm.execute(() -> actor.fail(DetectedBy.ESCAPE));
+  }
+
+  @Test
+  void stopFailsWhileTheJvmOfARankIsCutOff() {
+    start(3);
+    ApplicationJvm controller = application.controllerOf(FEEDS);
+    ApplicationJvm away =
+        application.up().stream().filter(jvm -> jvm != controller).findFirst().orElseThrow();
+    StopMesh request = new StopMesh(FEEDS, Ranks.none(), "migration", Duration.ofSeconds(5), false);
+    Supplier<Future<MeshState>> stop =
+        () ->
+            controller.request(Addresses.controller(FEEDS), Action.STOP, request, MeshState.class);
+    faults.partition(away.member.machine, Network.Block.DROP, Duration.ofMinutes(5));
+
+    assertThat(world.await(stop.get()).cause())
+        .hasMessageContaining("had not confirmed the stop on " + away);
+    assertThat(check.serving(FEEDS)).isNotEmpty();
+
+    world.run(Duration.ofSeconds(30));
+    assertThat(world.await(stop.get()).succeeded()).isTrue();
+    assertThat(check.instances(FEEDS)).noneMatch(OfferedActor::mayWork);
   }
 
   @Test

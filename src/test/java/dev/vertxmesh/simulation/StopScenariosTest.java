@@ -111,13 +111,14 @@ class StopScenariosTest extends ScriptedScenario {
   }
 
   @Test
-  @DisplayName("a second stop returns at its own deadline, listing the ranks that still run")
-  void secondStopIsAnsweredAtItsOwnDeadlineWithTheRanksThatAreLeft() {
+  @DisplayName("a second stop fails at its own deadline, naming the ranks that still run")
+  void secondStopFailsAtItsOwnDeadlineWithTheRanksThatAreLeft() {
     rankOneIgnoresStops();
     Future<MeshState> first = stopByAnother("enough", ofMinutes(10));
     subscriber.await(StopScenariosTest::isStop);
 
-    assertThat(result(stopByAnother("enough", ofMillis(100))).left()).isEqualTo(Ranks.of(1));
+    assertThat(failure(stopByAnother("enough", ofMillis(100))))
+        .hasMessageContaining("has not completed: rank 1 had not confirmed the stop");
 
     assertThat(first.isComplete()).isFalse();
     rankOneStops();
@@ -188,8 +189,9 @@ class StopScenariosTest extends ScriptedScenario {
   }
 
   @Test
-  void stopReturnsTheRemainingRanksAtItsDeadline() {
-    assertThat(result(stopThatWaitsForRankOne()).left()).isEqualTo(Ranks.of(1));
+  void stopFailsWithTheRemainingRanksAtItsDeadline() {
+    assertThat(failure(stopThatWaitsForRankOne()))
+        .hasMessageContaining("rank 1 had not confirmed the stop on " + proc(1).id);
 
     assertThat(subscriber.await(Kind.ENDED).cause().message())
         .isEqualTo("rank 1 did not stop in time");
@@ -251,16 +253,16 @@ class StopScenariosTest extends ScriptedScenario {
   }
 
   @Test
-  void stopOfAnUnresponsiveRankReturnsAtTheDeadline() {
+  void stopOfAnUnresponsiveRankFailsAtTheDeadline() {
     rankOneIgnoresStops();
 
-    assertThat(result(stop(SHOP, "enough", 1)).left()).isEqualTo(Ranks.range(0, 2));
+    assertThat(failure(stop(SHOP, "enough", 1))).hasMessageContaining("completed: rank 1 had not");
 
     assertThat(statuses(SHOP)).containsExactly(Status.RUNNING, Status.RUNNING);
   }
 
   @Test
-  void stopReplyListsForciblyTerminatedRanks() {
+  void stopThatAbandonsAnActorFails() {
     Future<MeshState> stop = stopThatWaitsForRankOne();
     Subject actor = new Subject(Subject.Kind.ACTOR, "shop[1]");
     MeshEvent end =
@@ -273,8 +275,9 @@ class StopScenariosTest extends ScriptedScenario {
         to(proc(1)).and(pollsOf(SHOP)),
         poll -> Future.succeededFuture(statesOf(proc(1), new RankReport(Ranks.of(1), state))));
 
-    assertThat(result(stop).forced()).isEqualTo(Ranks.of(1));
-    assertThat(stop.result().left()).isEqualTo(Ranks.none());
+    assertThat(failure(stop)).hasMessageContainingAll("rank 1", "may still run", "abandoned");
+    assertThat(state(SHOP).forced()).isEqualTo(Ranks.of(1));
+    assertThat(state(SHOP).left()).isEqualTo(Ranks.none());
   }
 
   @Test

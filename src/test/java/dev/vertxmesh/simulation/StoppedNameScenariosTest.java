@@ -42,16 +42,24 @@ class StoppedNameScenariosTest extends ScriptedScenario {
   }
 
   private MeshState throughB(String mesh, Action action, JsonObject body) {
-    return result(
-        world
-            .host("b")
-            .transport(0)
-            .ask(
-                Addresses.controller(mesh),
-                action,
-                body.put("mesh", mesh),
-                MeshState.class,
-                ofMinutes(1)));
+    return result(askThroughB(mesh, action, body));
+  }
+
+  private Future<MeshState> askThroughB(String mesh, Action action, JsonObject body) {
+    return world
+        .host("b")
+        .transport(0)
+        .ask(
+            Addresses.controller(mesh),
+            action,
+            body.put("mesh", mesh),
+            MeshState.class,
+            ofMinutes(1));
+  }
+
+  private void stopWhileRankRunsOnA(String mesh) {
+    assertThat(failure(askThroughB(mesh, Action.STOP, new JsonObject())))
+        .hasMessageContainingAll("rank 0 may still run on", "unreachable");
   }
 
   private MeshState stopThroughB(String mesh) {
@@ -149,7 +157,7 @@ class StoppedNameScenariosTest extends ScriptedScenario {
     spawnOnA(pool.with("lease-ms", 150_000));
     forbidOverlap(POOL);
     cutOffA(ofMinutes(10));
-    stopThroughB(POOL);
+    stopWhileRankRunsOnA(POOL);
     world.host("b").spawn(pool.build());
     world.run(ofSeconds(5));
 
@@ -169,7 +177,7 @@ class StoppedNameScenariosTest extends ScriptedScenario {
   void startFirstMeshStartsAtOnceAndTheNextMeshInheritsTheWait() {
     spawnOnA(Spec.pool(1));
     cutOffA(ofMinutes(10));
-    stopThroughB(POOL);
+    stopWhileRankRunsOnA(POOL);
 
     assertThat(timeToSpawn("b", Spec.pool(1).startFirst())).isLessThan(ofSeconds(10));
     stopThroughB(POOL);
@@ -191,7 +199,7 @@ class StoppedNameScenariosTest extends ScriptedScenario {
   void timeSinceTheStopShortensTheWait() {
     spawnOnA(Spec.pool(1));
     cutOffA(ofMinutes(10));
-    stopThroughB(POOL);
+    stopWhileRankRunsOnA(POOL);
     world.run(ofMinutes(2));
 
     assertThat(timeToSpawn("b", Spec.pool(1))).isLessThan(ofSeconds(10));
@@ -202,7 +210,7 @@ class StoppedNameScenariosTest extends ScriptedScenario {
     spawnOnA(Spec.pool(1).startFirst());
     forbidOverlap(POOL);
     cutOffA(ofMinutes(3));
-    stopThroughB(POOL);
+    stopWhileRankRunsOnA(POOL);
 
     assertThat(timeToSpawn("b", Spec.pool(1))).isBetween(ofMinutes(2), ofMinutes(4));
   }
@@ -212,7 +220,7 @@ class StoppedNameScenariosTest extends ScriptedScenario {
     spawnOnA(Spec.pool(1).startFirst());
     faults.powerOff(world.host("a"));
     world.run(ofSeconds(40));
-    stopThroughB(POOL);
+    stopWhileRankRunsOnA(POOL);
     Future<MeshState> again = world.host("b").spawn(Spec.pool(1).build());
     world.run(ofMinutes(3));
     assertThat(again.isComplete()).isFalse();
@@ -230,7 +238,7 @@ class StoppedNameScenariosTest extends ScriptedScenario {
     spawnOnA(Spec.pool(1));
     forbidOverlap(POOL);
     cutOffA(ofMinutes(10));
-    stopThroughB(POOL);
+    stopWhileRankRunsOnA(POOL);
     Future<MeshState> again = world.host("b").spawn(Spec.pool(1).build());
     world.run(ofSeconds(5));
 
@@ -251,8 +259,10 @@ class StoppedNameScenariosTest extends ScriptedScenario {
     faults.partition(world.machine("a"), Block.DROP, ofMinutes(10));
 
     JsonObject atOnce = JsonObject.of("deadline-ms", 500);
-    throughB(SHOP, Action.STOP, atOnce);
-    throughB(POOL, Action.STOP, atOnce);
+    for (String mesh : List.of(SHOP, POOL)) {
+      assertThat(failure(askThroughB(mesh, Action.STOP, atOnce)))
+          .hasMessageContaining("rank 0 had not confirmed the stop");
+    }
     assertThat(hostsOf(SHOP)).containsExactly("a");
     timeToSpawn("b", proc);
     timeToSpawn("b", Spec.actors(SHOP));
@@ -266,7 +276,7 @@ class StoppedNameScenariosTest extends ScriptedScenario {
     spawn(Spec.actors(SHOP));
     forbidOverlap(SHOP);
     cutOffA(ofMinutes(10));
-    stopThroughB(SHOP);
+    stopWhileRankRunsOnA(SHOP);
     timeToSpawn("b", Spec.procs("other", 1));
 
     assertThat(timeToSpawn("b", Spec.actors(SHOP).with("on", "other")))
