@@ -126,14 +126,16 @@ public final class Mesh implements Shareable {
 
   /**
    * As {@link #create(Vertx)}, with settings that also apply to later calls without any. Verticles
-   * in this JVM keep the options of the first call of their kind, and a warning names those that
-   * come too late.
+   * in this JVM keep the options of the first call of their kind, so a later call that needs others
+   * fails.
    *
    * @throws IllegalArgumentException if a setting is unknown or invalid
+   * @throws IllegalStateException if this JVM already runs singletons, spread verticles, keys or
+   *     jobs with another arbiter, list of nodes, application or quorum
    */
   public static Mesh create(Vertx vertx, MeshOptions options) {
     Mesh mesh = separate(vertx, options);
-    FirstOptions.of(vertx).compare(mesh.client.settings(), mesh.failover);
+    FirstOptions.of(vertx).declare(mesh.client.settings(), mesh.failover);
     sharedInstances(vertx).put("", mesh);
     return mesh;
   }

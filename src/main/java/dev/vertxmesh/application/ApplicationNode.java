@@ -18,6 +18,7 @@ import dev.vertxmesh.quorum.NodeQuorum;
 import dev.vertxmesh.registry.Members;
 import dev.vertxmesh.registry.MeshRecord;
 import dev.vertxmesh.registry.Registry;
+import dev.vertxmesh.runtime.ClusterSettings;
 import dev.vertxmesh.runtime.Journal;
 import dev.vertxmesh.runtime.RegistryCleaner;
 import dev.vertxmesh.settings.MeshSettings;
@@ -275,7 +276,7 @@ public final class ApplicationNode implements Shareable {
               new LocalSupervisor(vertx, supervisorId(registry.membership().localNode()), settings)
                   .start());
     }
-    FirstOptions.of(vertx).compare(Part.SUPERVISOR, settings, FailoverOptions.NONE);
+    FirstOptions.of(vertx).requireSame(Part.SUPERVISOR, settings, FailoverOptions.NONE);
     return supervisor.get();
   }
 
@@ -284,6 +285,7 @@ public final class ApplicationNode implements Shareable {
       return Future.failedFuture(
           "this JVM has left the cluster's voters, and cannot join them again");
     }
+    ClusterSettings.requireApplied(vertx, settings, ClusterSettings.in(settings));
     // A JVM joins a quorum only once, so a failure after that is final.
     if (host.isEmpty()
         || (host.get().failed() && Votes.arbitration(NodeQuorum.of(vertx)).isEmpty())) {
@@ -299,7 +301,7 @@ public final class ApplicationNode implements Shareable {
                   .compose(cleaned -> new VotingHost(context, settings, options).start(this::leave))
                   .onFailure(failure -> FirstOptions.of(vertx).onFailure(Part.VOTER)));
     }
-    FirstOptions.of(vertx).compare(Part.VOTER, settings, options);
+    FirstOptions.of(vertx).requireSame(Part.VOTER, settings, options);
     return host.get();
   }
 

@@ -70,7 +70,7 @@ public final class DeployedVerticles implements Shareable {
     }
     DeployedVerticles all =
         instances(vertx).computeIfAbsent("", first -> new DeployedVerticles(vertx, settings));
-    FirstOptions.of(vertx).compare(Part.DEPLOYMENTS, settings, FailoverOptions.NONE);
+    FirstOptions.of(vertx).requireSame(Part.DEPLOYMENTS, settings, FailoverOptions.NONE);
     return ChildVerticle.track(
         new DeployedMesh(all.context, settings, all.agent, all.new MeshNode(), verticles)
             .deploy(all.loops));

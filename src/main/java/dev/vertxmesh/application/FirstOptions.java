@@ -1,19 +1,18 @@
 package dev.vertxmesh.application;
 
-import dev.vertxmesh.logging.StderrLogging;
+import dev.vertxmesh.settings.MeshSettings;
+import dev.vertxmesh.settings.Setting;
 import dev.vertxmesh.settings.Settings;
 import io.vertx.core.Vertx;
 import io.vertx.core.shareddata.Shareable;
 import java.util.ArrayList;
 import java.util.EnumMap;
-import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
-import java.util.Set;
 
 /**
- * The options with which the parts of an application's node have started. Warns once of each later
- * option that cannot reach them. Thread-safe.
+ * The options with which the parts of an application's node have started. Refuses each later option
+ * that cannot reach them. Thread-safe.
  */
 public final class FirstOptions implements Shareable {
 
@@ -30,10 +29,21 @@ public final class FirstOptions implements Shareable {
     }
   }
 
-  private record Options(Map<String, String> settings, FailoverOptions failover) {}
+  /** The settings by which the JVMs decide among themselves, which only the voter uses. */
+  private static final List<Setting<?>> OF_THE_VOTE =
+      List.of(
+          MeshSettings.APPLICATION,
+          MeshSettings.APPLICATION_VERSION,
+          MeshSettings.HOST_NAME,
+          MeshSettings.QUORUM_TIMEOUT,
+          MeshSettings.QUORUM_INITIAL_HOSTS);
+
+  private record Options(Settings settings, FailoverOptions failover) {}
 
   private final Map<Part, Options> started = new EnumMap<>(Part.class);
-  private final Set<String> warnings = new HashSet<>();
+
+  /** The latest options of {@code Mesh.create} that name an arbiter or the nodes. */
+  private FailoverOptions declared = FailoverOptions.NONE;
 
   private FirstOptions() {}
 
@@ -44,54 +54,86 @@ public final class FirstOptions implements Shareable {
         .computeIfAbsent("", absent -> new FirstOptions());
   }
 
+  /** Throws an IllegalStateException if the voter would start without its declared options. */
   synchronized void onStart(Part part, Settings settings, FailoverOptions failover) {
-    started.put(part, new Options(settings.explicit(), failover));
+    if (part == Part.VOTER && !lacking(failover, declared).isEmpty()) {
+      throw new IllegalStateException(
+          ("this Mesh lacks the %s of another Mesh.create on this Vertx. Make the call on that"
+                  + " Mesh, or pass all options to one Mesh.create")
+              .formatted(String.join(", ", lacking(failover, declared))));
+    }
+    started.put(part, new Options(settings, failover));
   }
 
   /** Forgets the options of a part that has failed to start. */
   synchronized void onFailure(Part part) {
     started.remove(part);
-  }
-
-  /** Warns if any part runs with other options. */
-  public synchronized void compare(Settings settings, FailoverOptions failover) {
-    for (Part part : started.keySet()) {
-      compare(part, settings, failover);
-    }
+    declared = FailoverOptions.NONE;
   }
 
   /**
-   * Warns if a part that has started runs with other options. Values may be secret, and are not
-   * shown.
+   * Takes the options of {@code Mesh.create}.
+   *
+   * @throws IllegalStateException if the voter has started, and decides by others
    */
-  synchronized void compare(Part part, Settings settings, FailoverOptions failover) {
+  public synchronized void declare(Settings settings, FailoverOptions failover) {
+    require(Part.VOTER, OF_THE_VOTE, settings, failover);
+    if (failover.arbiter().isPresent() || failover.nodes().isPresent()) {
+      declared = failover;
+    }
+  }
+
+  /** Throws an IllegalStateException if the part of a call has started with other options. */
+  synchronized void requireSame(Part part, Settings settings, FailoverOptions failover) {
+    require(
+        part,
+        MeshSettings.all().stream().filter(setting -> isUsedBy(part, setting)).toList(),
+        settings,
+        failover);
+  }
+
+  /**
+   * The timeout of asks applies to each {@code Mesh}, and the cluster was joined before any part.
+   */
+  private static boolean isUsedBy(Part part, Setting<?> setting) {
+    return setting != MeshSettings.ASK_TIMEOUT
+        && !setting.name().startsWith("mesh.cluster.")
+        && (part == Part.VOTER || !OF_THE_VOTE.contains(setting));
+  }
+
+  /** Values may be secret, and are not shown. */
+  private void require(
+      Part part, List<Setting<?>> used, Settings settings, FailoverOptions failover) {
     Options first = started.get(part);
     if (first == null) {
       return;
     }
-    List<String> ignored = new ArrayList<>();
-    for (Map.Entry<String, String> setting : settings.explicit().entrySet()) {
-      if (!setting.getValue().equals(first.settings().get(setting.getKey()))) {
-        ignored.add(setting.getKey());
+    List<String> late = lacking(first.failover(), failover);
+    for (Setting<?> setting : used) {
+      if (!settings.source(setting).equals(Settings.DEFAULT)
+          && !settings.get(setting).equals(first.settings().get(setting))) {
+        late.add(setting.name());
       }
     }
-    if (part == Part.VOTER
-        && failover.nodes().isPresent()
-        && !failover.nodes().equals(first.failover().nodes())) {
-      ignored.add("MeshOptions.nodes");
+    if (!late.isEmpty()) {
+      throw new IllegalStateException(
+          ("the first call of %s on this Vertx was made without this %s, which cannot change"
+                  + " afterwards. Pass all options to one Mesh.create before that call, and get the"
+                  + " same Mesh elsewhere with Mesh.create(vertx)")
+              .formatted(part.calls, String.join(", ", late)));
     }
-    if (part == Part.VOTER
-        && failover.arbiter().isPresent()
-        && !failover.arbiter().equals(first.failover().arbiter())) {
-      ignored.add("MeshOptions.arbiter");
+  }
+
+  /** The options of {@code wanted} that {@code used} does not have. */
+  private static List<String> lacking(FailoverOptions used, FailoverOptions wanted) {
+    List<String> names = new ArrayList<>();
+    if (wanted.nodes().isPresent() && !wanted.nodes().equals(used.nodes())) {
+      names.add("MeshOptions.nodes");
     }
-    if (!ignored.isEmpty() && warnings.add(part + " " + ignored)) {
-      StderrLogging.logger(FirstOptions.class)
-          .warn(
-              "the verticles of {} keep the options of the first such call on this Vertx, and ignore the"
-                  + " later {}. Pass all options to one Mesh.create, before that call",
-              part.calls,
-              String.join(", ", ignored));
+    boolean areAlone = used.arbiter().isPresent() && !used.isShared() && !wanted.isShared();
+    if (wanted.arbiter().isPresent() && !wanted.arbiter().equals(used.arbiter()) && !areAlone) {
+      names.add("MeshOptions.arbiter");
     }
+    return names;
   }
 }

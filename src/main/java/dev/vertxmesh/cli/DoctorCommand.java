@@ -5,7 +5,6 @@ import dev.vertxmesh.cli.Console.Colour;
 import dev.vertxmesh.node.HostNode;
 import dev.vertxmesh.node.UnresponsivePorts;
 import dev.vertxmesh.protocol.HostMessages.HostState.Memory;
-import dev.vertxmesh.quorum.InitialHosts;
 import dev.vertxmesh.service.MemoryAdvice;
 import dev.vertxmesh.settings.MeshSettings;
 import dev.vertxmesh.settings.Settings;
@@ -181,18 +180,10 @@ final class DoctorCommand extends MeshCommand.NodeCommand {
         : check("memory", () -> String.join("; ", warnings) + ".").put("warning", true);
   }
 
-  /**
-   * Checks {@code mesh.quorum.initial-hosts}. The default causes at most a warning, because it
-   * suits a cluster that starts with one host.
-   */
   static JsonObject quorum(Settings settings) {
-    Optional<String> advice = InitialHosts.advice(settings);
-    String value =
-        MeshSettings.QUORUM_INITIAL_HOSTS
-            + " is "
-            + settings.get(MeshSettings.QUORUM_INITIAL_HOSTS);
-    JsonObject finding = check("quorum", () -> advice.orElse(value));
-    return advice.isPresent() ? finding.put("warning", true) : finding;
+    return check(
+        "quorum",
+        () -> MeshSettings.QUORUM_INITIAL_HOSTS + " is " + HostNode.initialHosts(settings));
   }
 
   /**

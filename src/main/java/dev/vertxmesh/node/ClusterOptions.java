@@ -19,9 +19,8 @@ import java.util.Optional;
  * new ClusterOptions().arbiter("shop", new SqlArbiter(database)).keys(Path.of("keys.p12"))
  * }</pre>
  *
- * <p>With an {@link #arbiter}, what is not set here comes from the settings {@code mesh.cluster.*}
- * of the process, and then from the configuration file. Without one, a setting is ignored with a
- * warning if it would move the node to another cluster.
+ * <p>What is not set here comes from the settings {@code mesh.cluster.*} of the process, and then
+ * from the configuration file.
  */
 public final class ClusterOptions {
 
@@ -48,8 +47,11 @@ public final class ClusterOptions {
   Duration joinDeadline = Duration.ofSeconds(20);
   boolean hasJoinDeadline;
 
-  /** Whether these options were made from settings, so that none of the process is added. */
-  boolean hasSettings;
+  /** The settings from which these options were made, so that none of the process is added. */
+  Optional<Settings> settings = Optional.empty();
+
+  /** Whether the node is a host, or joins hosts. */
+  boolean isOfHosts;
 
   /** Present if the quorum timeout is shorter than its default. */
   Optional<Duration> shortQuorumTimeout = Optional.empty();
@@ -89,7 +91,8 @@ public final class ClusterOptions {
     ClusterOptions options = new ClusterOptions();
     options.configFile = nonEmpty(settings.get(MeshSettings.CLUSTER_CONFIG)).map(Path::of);
     options.clusterName = nonEmpty(settings.get(MeshSettings.CLUSTER_NAME));
-    options.hasSettings = true;
+    options.settings = Optional.of(settings);
+    options.isOfHosts = true;
     options.networkInterface = nonEmpty(settings.get(MeshSettings.CLUSTER_INTERFACE));
     options.encodedKeys = nonEmpty(settings.get(MeshSettings.CLUSTER_ENCODED_KEYS));
     options.keys = nonEmpty(settings.get(MeshSettings.CLUSTER_KEYS)).map(Path::of);
@@ -130,7 +133,8 @@ public final class ClusterOptions {
     copy.eventLoopPoolSize = eventLoopPoolSize;
     copy.joinDeadline = joinDeadline;
     copy.hasJoinDeadline = hasJoinDeadline;
-    copy.hasSettings = hasSettings;
+    copy.settings = settings;
+    copy.isOfHosts = isOfHosts;
     copy.shortQuorumTimeout = shortQuorumTimeout;
     return copy;
   }
@@ -194,6 +198,7 @@ public final class ClusterOptions {
    * The members to join, {@code host} or {@code host:port}, in place of the file's join section;
    * with an empty list this node starts a new cluster. A DNS name stands for all its addresses.
    * Without a file or an interface, a node that has keys listens where it reaches these members.
+   * The start fails if they are on other machines, and this node would listen only on loopback.
    */
   public ClusterOptions members(List<String> addresses) {
     members = Optional.of(List.copyOf(addresses));

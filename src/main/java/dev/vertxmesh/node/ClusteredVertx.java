@@ -25,7 +25,6 @@ import dev.vertxmesh.runtime.PeriodicTask.Ticker;
 import dev.vertxmesh.security.KeyFile;
 import dev.vertxmesh.settings.MeshSettings;
 import dev.vertxmesh.settings.Settings;
-import dev.vertxmesh.settings.SettingsLayer;
 import io.vertx.core.Completable;
 import io.vertx.core.Future;
 import io.vertx.core.Promise;
@@ -43,7 +42,6 @@ import java.lang.management.ManagementFactory;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
@@ -89,7 +87,8 @@ public final class ClusteredVertx {
         .compose(
             begun -> {
               Platform.requireVertxAndHazelcast();
-              ClusterOptions options = given.hasSettings ? given : ProcessOptions.complete(given);
+              ClusterOptions options =
+                  given.settings.isPresent() ? given : ProcessOptions.complete(given);
               return options.arbiter.isPresent()
                   ? discover(options)
                   : join(options, options, metrics, Optional.empty());
@@ -120,6 +119,7 @@ public final class ClusteredVertx {
       Optional<Discovery> discovery) {
     ClusterOptions options = HazelcastConfigs.withAddress(routed);
     Config config = HazelcastConfigs.load(options);
+    MemberNames.requireReachable(options, config);
     if (!HazelcastConfigs.isLocal(config) && !NodeKeys.allowOtherMachines(options)) {
       // The other JVMs then log that one without keys has tried to join.
       discovery.ifPresent(known -> UnresponsivePorts.among(known.addresses(), ""));
@@ -149,6 +149,7 @@ public final class ClusteredVertx {
                     })
                 .compose(vertx -> requireHost(vertx, config))
                 .map(vertx -> equip(vertx, options, discovery))
+                .onSuccess(vertx -> ProcessOptions.onJoin(vertx, asked))
                 .onSuccess(vertx -> handOver(vertx, joined))
                 .onFailure(
                     cause -> {
@@ -182,7 +183,8 @@ public final class ClusteredVertx {
     boolean isChosen =
         asked.networkInterface.isPresent()
             || asked.configFile.isPresent()
-            || (!MemberNames.areRemote(asked) && (asked.hasSettings || asked.members.isPresent()));
+            || asked.members.isPresent()
+            || asked.isOfHosts;
     if (isChosen || !HazelcastConfigs.isLocal(config)) {
       return;
     }
@@ -191,9 +193,6 @@ public final class ClusteredVertx {
       remedy =
           "Its arbiter is on this machine. To let others join, name the interface for them in "
               + MeshSettings.CLUSTER_INTERFACE;
-    } else if (MemberNames.areRemote(asked)) {
-      remedy =
-          "To reach the members " + asked.members.orElseThrow() + ", it needs keys and a route";
     } else {
       remedy = "For several machines, add ClusterOptions.arbiter and keys";
     }
@@ -248,6 +247,7 @@ public final class ClusteredVertx {
   /** Blocks until the member has joined. */
   static HazelcastInstance startMember(Config config, Optional<KeyFile> keys, MemberHints hints) {
     SlowNames.ask(config, Interfaces::all, Ticker.system());
+    InitialHosts.count(config);
     MemberHints all = hints.and(MemberNames.resolve(config));
     HazelcastInstance member = SecureHazelcast.start(config, keys, Optional.empty(), all);
     keys.ifPresent(
@@ -266,7 +266,7 @@ public final class ClusteredVertx {
             () -> {
               try {
                 done.complete(work.call());
-              } catch (Exception failure) {
+              } catch (Exception | Error failure) {
                 done.fail(failure);
               }
             });
@@ -342,22 +342,6 @@ public final class ClusteredVertx {
     return Registry.of(vertx).membership().dataAddresses();
   }
 
-  /** The settings for the procs of this node, which must use the same keys to connect to it. */
-  static Settings withKeys(Vertx vertx, Settings settings) {
-    String used =
-        (String) Registry.hazelcast(vertx).getUserContext().getOrDefault(NodeKeys.SETTING, "");
-    if (used.isEmpty() && !settings.get(MeshSettings.CLUSTER_KEYS).isEmpty()) {
-      LOG.warn(
-          "{} ({}) has no effect, because this Vertx has joined its cluster without keys. Give a"
-              + " Vert.x launcher that setting as a system property; see docs/hosts/security.md",
-          NodeKeys.SETTING,
-          settings.source(MeshSettings.CLUSTER_KEYS));
-    }
-    return used.equals(settings.get(MeshSettings.CLUSTER_KEYS))
-        ? settings
-        : settings.with(SettingsLayer.commandLine(Map.of(NodeKeys.SETTING, used)));
-  }
-
   public static String clusterName(Vertx vertx) {
     return Registry.hazelcast(vertx).getConfig().getClusterName();
   }
@@ -374,7 +358,9 @@ public final class ClusteredVertx {
     VertxOptions vertx = vertxOptions(options);
     VertxBuilder builder = Vertx.builder().withClusterManager(manager);
     keys.ifPresent(known -> known.secure(vertx.getEventBusOptions()));
-    builder.withTransport(new EventBusTransport(keys.isEmpty()));
+    // A proc listens where its host does, whose options it does not know.
+    boolean isOpen = options.insecure || manager instanceof AttachedClusterManager;
+    builder.withTransport(new EventBusTransport(BusAccess.of(keys.isPresent(), isOpen)));
     metrics.apply(vertx).ifPresent(builder::withMetrics);
     if (options.tracing) {
       try {

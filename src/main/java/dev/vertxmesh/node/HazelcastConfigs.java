@@ -22,6 +22,7 @@ import java.net.InetAddress;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.UUID;
 import java.util.regex.Pattern;
@@ -213,7 +214,10 @@ final class HazelcastConfigs {
   static boolean isLocal(Config config) {
     return hasInterface(config)
         && interfacesOf(config).getInterfaces().stream().allMatch(HazelcastConfigs::isLoopback)
-        && !new HazelcastProperties(config).getBoolean(ClusterProperty.SOCKET_BIND_ANY);
+        && isLoopback(
+            Objects.requireNonNullElse(
+                config.getProperty("hazelcast.local.localAddress"), "localhost"))
+        && !new HazelcastProperties(config).getBoolean(ClusterProperty.SOCKET_SERVER_BIND_ANY);
   }
 
   static boolean isLoopback(String host) {
@@ -255,7 +259,7 @@ final class HazelcastConfigs {
     return search.compareTo(MAX_SEARCH_TIME) < 0 ? search : MAX_SEARCH_TIME;
   }
 
-  private static JoinConfig joinOf(Config config) {
+  static JoinConfig joinOf(Config config) {
     AdvancedNetworkConfig advanced = config.getAdvancedNetworkConfig();
     return advanced.isEnabled() ? advanced.getJoin() : config.getNetworkConfig().getJoin();
   }
@@ -347,8 +351,8 @@ final class HazelcastConfigs {
           + " another file from there.";
 
   /**
-   * Returns a warning for each unsafe default of a running cluster, and a remedy. Vert.x launchers
-   * build the configuration before any setting of the mesh is read, so agents can only warn.
+   * Returns a warning for each unsuitable default of a running cluster, and a remedy. Without keys,
+   * such a cluster runs a host only if it was declared insecure.
    */
   public static List<String> warnings(Vertx vertx) {
     HazelcastInstance member = Registry.hazelcast(vertx);

@@ -1,6 +1,7 @@
 package dev.vertxmesh.node;
 
 import com.hazelcast.config.Config;
+import com.hazelcast.core.HazelcastInstance;
 import com.hazelcast.core.LifecycleEvent;
 import com.hazelcast.core.LifecycleEvent.LifecycleState;
 import com.hazelcast.spi.properties.ClusterProperty;
@@ -26,6 +27,7 @@ import dev.vertxmesh.runtime.Deadlines;
 import dev.vertxmesh.runtime.RegistryCleaner;
 import dev.vertxmesh.settings.MeshSettings;
 import dev.vertxmesh.settings.Settings;
+import dev.vertxmesh.settings.SettingsLayer;
 import dev.vertxmesh.storage.StateDirectory;
 import dev.vertxmesh.storage.StoreVerticle;
 import io.vertx.core.Future;
@@ -35,7 +37,9 @@ import java.io.IOException;
 import java.net.URI;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.UUID;
 import java.util.concurrent.Callable;
@@ -95,7 +99,9 @@ public final class HostNode {
             begin -> {
               requireValid(settings);
               ClusterOptions options = ClusterOptions.host(settings);
-              requireTakeover(settings, HazelcastConfigs.load(options));
+              Config config = HazelcastConfigs.load(options);
+              MemberNames.requireReachable(options, config);
+              requireTakeover(settings, config);
               String cluster = "mesh-doctor-" + UUID.randomUUID();
               return ClusteredVertx.start(options.clusterName(cluster).members(List.of()));
             })
@@ -110,6 +116,13 @@ public final class HostNode {
   public static int clusterProperty(Settings settings, String name, int byDefault) {
     Config config = HazelcastConfigs.load(ClusterOptions.host(settings));
     return new HazelcastProperties(config).getInteger(new HazelcastProperty(name, byDefault));
+  }
+
+  /** How many hosts a host with these settings waits for at its start. Blocks. */
+  public static int initialHosts(Settings settings) {
+    Config config = HazelcastConfigs.load(ClusterOptions.host(settings));
+    InitialHosts.count(config);
+    return InitialHosts.of(settings, config);
   }
 
   /** Runs {@link StateDirectory#strayState} for a host with these settings. Blocks. */
@@ -217,9 +230,10 @@ public final class HostNode {
    */
   private static Future<HostNode> deploy(
       Vertx vertx, Settings settings, NodeApi api, int leftovers) {
-    HostAgent agent = new HostAgent(ClusteredVertx.withKeys(vertx, settings), leftovers);
+    HostAgent agent = new HostAgent(ofMember(vertx, settings), leftovers);
     Promise<HostNode> started = Promise.promise();
-    deploy(vertx, agent, settings, api)
+    Future.succeededFuture()
+        .compose(begun -> deploy(vertx, agent, settings, api))
         .onSuccess(deployed -> vertx.executeBlocking(HostNode::prepareDeployments, false))
         .onSuccess(deployed -> started.complete(new HostNode(vertx, agent, deployed, api)))
         .onFailure(
@@ -230,10 +244,29 @@ public final class HostNode {
   }
 
   /**
+   * Adds what follows from the member of a host: its initial hosts, and the keys that its procs
+   * must use to connect to it.
+   */
+  static Settings ofMember(Vertx vertx, Settings settings) {
+    HazelcastInstance member = Registry.hazelcast(vertx);
+    Map<String, String> more = new HashMap<>();
+    String keys = (String) member.getUserContext().getOrDefault(NodeKeys.SETTING, "");
+    if (!keys.equals(settings.get(MeshSettings.CLUSTER_KEYS))) {
+      more.put(NodeKeys.SETTING, keys);
+    }
+    int initialHosts = InitialHosts.of(settings, member.getConfig());
+    if (initialHosts != settings.get(MeshSettings.QUORUM_INITIAL_HOSTS)) {
+      more.put(MeshSettings.QUORUM_INITIAL_HOSTS.name(), String.valueOf(initialHosts));
+    }
+    return settings.with(SettingsLayer.commandLine(more));
+  }
+
+  /**
    * Deploys the verticles of a host in order, and returns the deployment of the agent. The cleaner
    * is first: the name of a host that has died must be free when it starts again.
    */
   static Future<String> deploy(Vertx vertx, HostAgent agent, Settings settings, NodeApi api) {
+    HostAccess.requireClosed(vertx, settings);
     HazelcastConfigs.warnings(vertx).forEach(LOG::warn);
     api.install(vertx);
     NodeQuorum.of(vertx).expectReplica();

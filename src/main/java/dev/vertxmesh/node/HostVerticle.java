@@ -8,6 +8,7 @@ import dev.vertxmesh.platform.Contexts;
 import dev.vertxmesh.platform.Platform;
 import dev.vertxmesh.protocol.Json;
 import dev.vertxmesh.registry.Registry;
+import dev.vertxmesh.runtime.ClusterSettings;
 import dev.vertxmesh.runtime.ShutdownHook;
 import dev.vertxmesh.settings.MeshSettings;
 import dev.vertxmesh.settings.Settings;
@@ -26,8 +27,8 @@ import org.slf4j.Logger;
  *
  * <p>The start fails, and leaves nothing behind, if a setting is unknown or invalid, timeouts
  * contradict each other, HTTP writes are enabled without a token, the host's name is taken, or the
- * Vertx is not a data member of a Hazelcast cluster. Unsafe cluster defaults are logged as
- * warnings.
+ * Vertx is not a data member of a Hazelcast cluster. It also fails if other users or machines can
+ * connect to that Vertx: join with {@link ClusteredVertx}.
  */
 public final class HostVerticle extends VerticleBase {
 
@@ -61,7 +62,18 @@ public final class HostVerticle extends VerticleBase {
       throw new IllegalStateException(
           "mesh:host cannot run in a JVM that has called Mesh.singleton or Mesh.spread with a supplier, because a JVM has only one vote. Run the host in a JVM of its own, with `mesh up`");
     }
-    HostAgent agent = new HostAgent(ClusteredVertx.withKeys(vertx, settings), 0);
+    // Beyond loopback, the interface is also that of the procs.
+    ClusterSettings.requireApplied(
+        vertx,
+        settings,
+        ClusterSettings.in(settings).stream()
+            .filter(
+                setting ->
+                    setting != MeshSettings.CLUSTER_INTERFACE
+                        || (registry.membership().isLoopback()
+                            && !HazelcastConfigs.isLoopback(settings.text(setting))))
+            .toList());
+    HostAgent agent = new HostAgent(HostNode.ofMember(vertx, settings), 0);
     Duration limit = settings.get(MeshSettings.CLEANUP_TIMEOUT).plus(LEAVE_TIME);
     host = new EmbeddedHost(agent, settings);
     // The hook does not undeploy this verticle, because a launcher does that at the same time.

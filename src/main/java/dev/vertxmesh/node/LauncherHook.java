@@ -4,14 +4,15 @@ import dev.vertxmesh.platform.VertxStartHook;
 import io.vertx.core.VertxOptions;
 import io.vertx.core.spi.VertxServiceProvider;
 import io.vertx.core.spi.cluster.ClusterManager;
+import io.vertx.core.spi.transport.Transport;
 import io.vertx.spi.cluster.hazelcast.HazelcastClusterManager;
 import java.util.Optional;
 import java.util.ServiceLoader;
 
 /**
- * Lets a Vert.x launcher join over mutual TLS, if the process has {@code mesh.cluster.keys}. It
- * runs for every Vertx that has this jar on its class path, so it reads no other setting unless
- * that one is set.
+ * Lets a Vert.x launcher join as {@link ClusteredVertx} does, if its process has settings for the
+ * cluster, or its Hazelcast file is limited to loopback. It runs for every Vertx that has this jar
+ * on its class path, and leaves any other one as it is.
  */
 public final class LauncherHook extends VertxStartHook {
 
@@ -24,14 +25,25 @@ public final class LauncherHook extends VertxStartHook {
   @Override
   protected Optional<ClusterManager> replace(
       Optional<ClusterManager> chosen, VertxOptions options) {
-    if (hasKeys() && hasHazelcast() && chosen.map(LauncherHook::isUnconfigured).orElse(true)) {
-      return Optional.of(KeyedClusterManager.create(options.getEventBusOptions()));
+    if ((hasKeys() || buildsCluster())
+        && hasHazelcast()
+        && chosen.map(LauncherHook::isUnconfigured).orElse(true)
+        && LauncherClusterManager.isNeeded()) {
+      return Optional.of(LauncherClusterManager.create(options.getEventBusOptions(), chosen));
     }
     return chosen.isEmpty() && hidesOtherProviders() && hasHazelcast()
         ? Optional.of(new HazelcastClusterManager())
         : Optional.empty();
   }
 
+  @Override
+  protected Optional<Transport> transport(ClusterManager manager, Transport used) {
+    return manager instanceof LauncherClusterManager own && !hasKeys()
+        ? Optional.of(own.access().guard(used))
+        : Optional.empty();
+  }
+
+  /** Keys also apply where a framework builds the Vertx by other means than the builder. */
   private static boolean hasKeys() {
     return isSet("mesh.cluster.keys", "MESH_CLUSTER_KEYS")
         || isSet("mesh.cluster.encoded-keys", "MESH_CLUSTER_ENCODED_KEYS");

@@ -3,6 +3,7 @@ package dev.vertxmesh.node;
 import com.hazelcast.config.Config;
 import com.hazelcast.config.TcpIpConfig;
 import dev.vertxmesh.machine.Interfaces;
+import dev.vertxmesh.settings.MeshSettings;
 import java.net.InetAddress;
 import java.util.List;
 import java.util.function.Supplier;
@@ -49,11 +50,47 @@ final class MemberNames {
         .toList();
   }
 
-  /** Whether the options name members, and none of them by a name or an address of loopback. */
+  /** Whether the options name a member by another name or address than those of loopback. */
   static boolean areRemote(ClusterOptions options) {
-    List<String> members = options.members.orElse(List.of());
-    return !members.isEmpty()
-        && members.stream().map(MemberNames::hostOf).noneMatch(HazelcastConfigs::isLoopback);
+    return !machines(options.members.orElse(List.of())).isEmpty();
+  }
+
+  /** The names and addresses of the listed machines, except those of loopback. */
+  static List<String> machines(Config config) {
+    TcpIpConfig tcp = HazelcastConfigs.joinOf(config).getTcpIpConfig();
+    return machines(tcp.isEnabled() ? tcp.getMembers() : List.of());
+  }
+
+  private static List<String> machines(List<String> members) {
+    return members.stream()
+        .flatMap(member -> Stream.of(member.strip().split("[,; ]+")))
+        .map(MemberNames::hostOf)
+        .filter(host -> !HazelcastConfigs.isLoopback(host))
+        .distinct()
+        .toList();
+  }
+
+  /**
+   * Throws an IllegalArgumentException if a node would stay on loopback, apart from its members.
+   */
+  static void requireReachable(ClusterOptions options, Config config) {
+    List<String> machines = machines(config);
+    if (machines.isEmpty() || !HazelcastConfigs.isLocal(config)) {
+      return;
+    }
+    String cause;
+    if (options.networkInterface.isPresent() || options.configFile.isPresent()) {
+      cause = "its interface is loopback. Name another one in " + MeshSettings.CLUSTER_INTERFACE;
+    } else if (NodeKeys.allowOtherMachines(options)) {
+      cause =
+          "none of them has an address that a network of this machine leads to. Check the names, or"
+              + " name the interface in "
+              + MeshSettings.CLUSTER_INTERFACE;
+    } else {
+      cause = "it has no keys. " + NodeKeys.remedy();
+    }
+    throw new IllegalArgumentException(
+        "This node cannot reach the members %s, because %s".formatted(machines, cause));
   }
 
   static boolean isName(String member) {

@@ -45,15 +45,18 @@ final class NodeKeys {
     }
     if (!allowOtherMachines(options)) {
       throw new IllegalArgumentException(
-          ("Other machines can reach this node, and it has no keys. Create a key file with"
-                  + " `mesh keys`, or with `%s`. Copy it to each machine, as %s or at the path in"
-                  + " %s. On an isolated network, %s = true turns this check off.")
-              .formatted(
-                  KeyFile.COMMAND,
-                  KeyFile.defaultPath(),
-                  MeshSettings.CLUSTER_KEYS,
-                  MeshSettings.CLUSTER_INSECURE));
+          "Other machines can reach this node, and it has no keys. " + remedy());
     }
     return Optional.of(KeyFile.read(KeyFile.defaultPath()));
+  }
+
+  static String remedy() {
+    return ("Create a key file with `mesh keys`, or with `%s`. Copy it to each machine, as %s or at"
+            + " the path in %s. On an isolated network, %s = true turns this check off.")
+        .formatted(
+            KeyFile.COMMAND,
+            KeyFile.defaultPath(),
+            MeshSettings.CLUSTER_KEYS,
+            MeshSettings.CLUSTER_INSECURE);
   }
 }

@@ -1,127 +1,57 @@
 package dev.vertxmesh.node;
 
-import static dev.vertxmesh.settings.MeshSettings.CLUSTER_CONFIG;
-import static dev.vertxmesh.settings.MeshSettings.CLUSTER_ENCODED_KEYS;
-import static dev.vertxmesh.settings.MeshSettings.CLUSTER_INSECURE;
-import static dev.vertxmesh.settings.MeshSettings.CLUSTER_INTERFACE;
-import static dev.vertxmesh.settings.MeshSettings.CLUSTER_JOIN_TIMEOUT;
-import static dev.vertxmesh.settings.MeshSettings.CLUSTER_KEYS;
-import static dev.vertxmesh.settings.MeshSettings.CLUSTER_MEMBERS;
-import static dev.vertxmesh.settings.MeshSettings.CLUSTER_NAME;
-import static dev.vertxmesh.settings.MeshSettings.CLUSTER_PORT;
-
-import dev.vertxmesh.logging.StderrLogging;
+import dev.vertxmesh.runtime.ClusterSettings;
+import dev.vertxmesh.settings.MeshSettings;
 import dev.vertxmesh.settings.Setting;
 import dev.vertxmesh.settings.Settings;
-import java.util.ArrayList;
-import java.util.List;
+import io.vertx.core.Vertx;
 import java.util.Map;
 import java.util.Optional;
-import org.slf4j.Logger;
 
-/**
- * Completes the options of an application with the settings of its process.
- *
- * <p>Release 0.9 has ignored those settings, and a program that started with it must still join the
- * same cluster. Without an arbiter, a setting that would change the cluster therefore applies only
- * where the node could not reach its cluster otherwise. A warning names the others.
- */
+/** Completes the options of an application with the settings of its process. */
 final class ProcessOptions {
 
-  private static final Logger LOG = StderrLogging.logger(ProcessOptions.class);
+  private ProcessOptions() {}
 
-  private final ClusterOptions options;
-  private final Settings settings;
-  private final ClusterOptions offered;
-  private final List<Setting<?>> ignored = new ArrayList<>();
-
-  private ProcessOptions(ClusterOptions given, Settings settings) {
-    this.options = given.copy();
-    this.settings = settings;
-    this.offered = ClusterOptions.host(settings);
-  }
-
-  /** Returns a copy of the options, with the settings that apply. */
+  /** Returns a copy of the options, in which the settings fill what the code leaves unset. */
   static ClusterOptions complete(ClusterOptions given) {
-    Settings settings;
-    try {
-      settings = Settings.fromProcess(Optional.empty(), Map.of());
-    } catch (IllegalArgumentException invalid) {
-      if (given.arbiter.isPresent()) {
-        throw invalid;
-      }
-      LOG.warn("This node joins its cluster without any setting: {}", invalid.getMessage());
-      return given.copy();
-    }
-    return complete(given, settings);
+    return complete(given, Settings.fromProcess(Optional.empty(), Map.of()));
   }
 
   static ClusterOptions complete(ClusterOptions given, Settings settings) {
-    return new ProcessOptions(given, settings).complete();
-  }
-
-  private ClusterOptions complete() {
-    boolean all = options.arbiter.isPresent();
-    boolean seeksOthers = options.configFile.isEmpty() && MemberNames.areRemote(options);
-    apply(CLUSTER_CONFIG, options.configFile, all, () -> options.configFile = offered.configFile);
-    apply(CLUSTER_NAME, options.clusterName, all, () -> options.clusterName = offered.clusterName);
-    apply(CLUSTER_MEMBERS, options.members, all, () -> options.members = offered.members);
-    if (options.port == 0) {
-      apply(CLUSTER_PORT, Optional.empty(), all, () -> options.port = offered.port);
-    }
-    if (!NodeKeys.allowOtherMachines(options) || all) {
-      boolean needed = all || seeksOthers || isExposed();
-      apply(CLUSTER_KEYS, options.keys, needed, () -> options.keys = offered.keys);
-      apply(
-          CLUSTER_ENCODED_KEYS,
-          options.keys,
-          needed,
-          () -> options.encodedKeys = offered.encodedKeys);
-      apply(CLUSTER_INSECURE, options.keys, true, () -> options.insecure |= offered.insecure);
-    } else {
-      List.of(CLUSTER_KEYS, CLUSTER_ENCODED_KEYS)
-          .forEach(keys -> apply(keys, options.keys, false, () -> {}));
-    }
-    apply(
-        CLUSTER_INTERFACE,
-        options.networkInterface,
-        all || (seeksOthers && NodeKeys.allowOtherMachines(options)),
-        () -> options.networkInterface = offered.networkInterface);
-    if (!options.hasJoinDeadline && isSet(CLUSTER_JOIN_TIMEOUT)) {
-      options.joinDeadline = offered.joinDeadline;
-    }
+    ClusterOptions offered = ClusterOptions.host(settings);
+    ClusterOptions options = given.copy();
+    options.settings = offered.settings;
+    options.configFile = given.configFile.or(() -> offered.configFile);
+    options.clusterName = given.clusterName.or(() -> offered.clusterName);
+    options.members = given.members.or(() -> offered.members);
+    options.networkInterface = given.networkInterface.or(() -> offered.networkInterface);
+    options.port = given.port == 0 ? offered.port : given.port;
     options.eventBusPort = offered.eventBusPort;
     options.publicAddress = offered.publicAddress;
-    if (!ignored.isEmpty()) {
-      LOG.warn(
-          "This node ignores {}, which would move it to another cluster. Set that in its"
-              + " ClusterOptions, or add ClusterOptions.arbiter, with which all settings apply",
-          String.join(", ", ignored.stream().map(this::describe).toList()));
+    options.keys = given.keys.or(() -> offered.keys);
+    options.encodedKeys = offered.encodedKeys;
+    options.insecure |= offered.insecure;
+    if (!given.hasJoinDeadline
+        && !settings.source(MeshSettings.CLUSTER_JOIN_TIMEOUT).equals(Settings.DEFAULT)) {
+      options.joinDeadline = offered.joinDeadline;
     }
     return options;
   }
 
-  private boolean isExposed() {
-    return (isSet(CLUSTER_KEYS) || isSet(CLUSTER_ENCODED_KEYS))
-        && !HazelcastConfigs.isLocal(HazelcastConfigs.load(options));
-  }
-
-  /** Applies a setting that the code leaves unset, or notes that it has no effect. */
-  private void apply(Setting<?> setting, Optional<?> inCode, boolean allowed, Runnable take) {
-    if (inCode.isEmpty() && isSet(setting)) {
-      if (allowed) {
-        take.run();
-      } else {
-        ignored.add(setting);
-      }
-    }
-  }
-
-  private boolean isSet(Setting<?> setting) {
-    return !settings.source(setting).equals(Settings.DEFAULT) && !settings.text(setting).isEmpty();
-  }
-
-  private String describe(Setting<?> setting) {
-    return setting + " (" + settings.source(setting) + ")";
+  /** Notes the settings with which {@code vertx} has joined, and the options that replace some. */
+  static void onJoin(Vertx vertx, ClusterOptions options) {
+    Settings settings = options.settings.orElseThrow();
+    ClusterSettings.in(settings)
+        .forEach(setting -> ClusterSettings.onJoin(vertx, setting, settings.get(setting)));
+    Map.<Setting<?>, Optional<?>>of(
+            MeshSettings.CLUSTER_CONFIG, options.configFile,
+            MeshSettings.CLUSTER_MEMBERS, options.members,
+            MeshSettings.CLUSTER_INTERFACE, options.networkInterface,
+            MeshSettings.CLUSTER_PORT, Optional.of(options.port),
+            MeshSettings.CLUSTER_KEYS, options.keys)
+        .forEach(
+            (setting, value) ->
+                value.ifPresent(used -> ClusterSettings.onJoin(vertx, setting, used)));
   }
 }

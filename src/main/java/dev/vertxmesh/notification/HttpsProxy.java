@@ -8,13 +8,10 @@ import java.util.Optional;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /** Reads {@code HTTPS_PROXY} and {@code NO_PROXY}, which the JDK ignores. */
 final class HttpsProxy {
 
-  private static final Logger LOG = LoggerFactory.getLogger(HttpsProxy.class);
   private static final Pattern ADDRESS =
       Pattern.compile("(?i)(?:http://)?([\\w.-]+|\\[[\\p{XDigit}:]+])(?::(\\d{1,5}))?/?");
   private static final int DEFAULT_PORT = 80;
@@ -22,7 +19,10 @@ final class HttpsProxy {
 
   private HttpsProxy() {}
 
-  /** The proxy through which {@code url} is reached, if any. */
+  /**
+   * The proxy through which {@code url} is reached, if any. One that cannot be used is not
+   * bypassed.
+   */
   static Optional<InetSocketAddress> of(URI url, Map<String, String> environment) {
     String proxy = variable("HTTPS_PROXY", environment);
     if (proxy.isEmpty()
@@ -37,8 +37,9 @@ final class HttpsProxy {
         return Optional.of(InetSocketAddress.createUnresolved(address.group(1), port));
       }
     }
-    LOG.warn("The webhook ignores HTTPS_PROXY: write it as http://host:port, without a user.");
-    return Optional.empty();
+    throw new IllegalArgumentException(
+        "The webhook cannot use HTTPS_PROXY. Write it as http://host:port, without a user, or list"
+            + " the domain of the webhook in NO_PROXY.");
   }
 
   private static String variable(String name, Map<String, String> environment) {

@@ -11,9 +11,11 @@ import io.vertx.core.Promise;
 import io.vertx.core.Vertx;
 import io.vertx.core.internal.ContextInternal;
 import io.vertx.core.internal.VertxInternal;
+import io.vertx.spi.cluster.hazelcast.HazelcastClusterManager;
 import io.vertx.spi.cluster.hazelcast.impl.ConversionUtils;
 import io.vertx.spi.cluster.hazelcast.impl.HazelcastObjectProviderImpl;
 import io.vertx.spi.cluster.hazelcast.spi.HazelcastObjectProvider;
+import java.lang.invoke.VarHandle;
 import java.lang.reflect.Method;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executors;
@@ -49,6 +51,26 @@ public final class HazelcastMembers {
   /** The deserialized value of an entry that is merged after a network partition. */
   public static Object valueOf(MergingValue<?> entry) {
     return PrivateMembers.call(MERGING_VALUE, entry);
+  }
+
+  /**
+   * Lets a cluster manager that never joins answer for {@code member}: with its node id, its nodes
+   * and its instance. Does nothing if the module of vertx-hazelcast is closed.
+   */
+  public static void showMember(HazelcastClusterManager manager, HazelcastInstance member) {
+    Class<?> type = HazelcastClusterManager.class;
+    manager.setConfig(member.getConfig());
+    if (type.getModule().isOpen(type.getPackageName(), HazelcastMembers.class.getModule())) {
+      ManagerFields.MEMBER.set(manager, member);
+      ManagerFields.NODE.set(
+          manager, member.getCluster().getLocalMember().getAttribute("__vertx.nodeId"));
+    }
+  }
+
+  private static final class ManagerFields {
+    static final VarHandle MEMBER =
+        PrivateMembers.field(HazelcastClusterManager.class, "hazelcast");
+    static final VarHandle NODE = PrivateMembers.field(HazelcastClusterManager.class, "nodeId");
   }
 
   static Node nodeOf(HazelcastInstance member) {

@@ -4,13 +4,11 @@ import io.vertx.core.VertxOptions;
 import io.vertx.core.internal.VertxBootstrap;
 import io.vertx.core.spi.VertxServiceProvider;
 import io.vertx.core.spi.cluster.ClusterManager;
+import io.vertx.core.spi.transport.Transport;
 import java.util.Objects;
 import java.util.Optional;
 
-/**
- * A service provider that can choose the cluster manager of each Vertx before it is built. It
- * cannot know whether that Vertx will be clustered.
- */
+/** A service provider that can choose the cluster manager of each Vertx before it is built. */
 public abstract class VertxStartHook implements VertxServiceProvider {
 
   protected VertxStartHook() {
@@ -26,7 +24,28 @@ public abstract class VertxStartHook implements VertxServiceProvider {
   @Override
   public final void init(VertxBootstrap bootstrap) {
     replace(Optional.ofNullable(bootstrap.clusterManager()), bootstrap.options())
-        .ifPresent(bootstrap::clusterManager);
+        .ifPresent(
+            manager -> {
+              Transport chosen = bootstrap.transport();
+              // Vert.x would fall back to NIO later, without what is added here.
+              Transport used =
+                  chosen != null && chosen.isAvailable()
+                      ? chosen
+                      : io.vertx.core.transport.Transport.NIO.implementation();
+              bootstrap.clusterManager(manager);
+              transport(manager, used).ifPresent(bootstrap::transport);
+            });
+  }
+
+  /** Whether the Vertx will be clustered. Vert.x reveals that only by the method that builds it. */
+  protected static boolean buildsCluster() {
+    return StackWalker.getInstance()
+        .walk(
+            frames ->
+                frames.anyMatch(
+                    frame ->
+                        frame.getClassName().startsWith("io.vertx.core.")
+                            && frame.getMethodName().equals("buildClustered")));
   }
 
   /**
@@ -37,4 +56,7 @@ public abstract class VertxStartHook implements VertxServiceProvider {
    */
   protected abstract Optional<ClusterManager> replace(
       Optional<ClusterManager> chosen, VertxOptions options);
+
+  /** Returns the transport for a manager from {@link #replace}, or nothing to keep {@code used}. */
+  protected abstract Optional<Transport> transport(ClusterManager manager, Transport used);
 }

@@ -403,10 +403,13 @@ public final class ProcessLauncher {
     }
   }
 
-  /** Removes the secret settings, so that a process does not inherit them. */
+  /**
+   * Removes the secret settings, and those of the host's cluster, so that a process does not
+   * inherit them. A standalone service may have a cluster of its own.
+   */
   static void removeSecrets(Map<String, String> environment) {
     MeshSettings.all().stream()
-        .filter(Setting::isSecret)
+        .filter(setting -> setting.isSecret() || setting.name().startsWith("mesh.cluster."))
         .map(Setting::environmentName)
         .forEach(environment::remove);
   }

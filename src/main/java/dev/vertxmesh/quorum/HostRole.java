@@ -23,7 +23,6 @@ final class HostRole extends VoterRole {
     super(self, settings.get(MeshSettings.QUORUM_INITIAL_HOSTS));
     this.store = store;
     this.exitGrace = settings.get(MeshSettings.LIFELINE_CLOSE_GRACE).plus(KILL_TIME);
-    InitialHosts.advice(settings).ifPresent(LOG::warn);
   }
 
   @Override

@@ -87,8 +87,8 @@ public final class BusCheck {
         && !EventBusTls.isEnabled(vertx)
         && isFirstWarning(vertx)) {
       LOG.warn(
-          "{} Set MESH_CLUSTER_KEYS, without which a launcher also ignores the other"
-              + " mesh.cluster settings. On an isolated network, {} = true turns this warning"
+          "{} Join with ClusteredVertx and keys, or give a launcher MESH_CLUSTER_KEYS."
+              + " On an isolated network, {} = true turns this warning"
               + " off. See docs/application/several-machines.md",
           OPEN,
           MeshSettings.CLUSTER_INSECURE);

@@ -85,10 +85,30 @@ public final class PeerUser {
     }
   }
 
+  /** Whether this system reports the user of a connection. */
+  public static boolean isKnown() {
+    return ROW.isPresent();
+  }
+
+  /** Whether the client is on this machine, and a process of this user, at whichever address. */
+  public static CompletionStage<Boolean> hasConnectedLocally(
+      InetSocketAddress own, InetSocketAddress client) {
+    return isKnown()
+        ? sockets().thenApply(sockets -> isListed(sockets, own, client))
+        : CompletableFuture.completedFuture(
+            client.getAddress().isLoopbackAddress()
+                || client.getAddress().equals(own.getAddress()));
+  }
+
+  private static boolean isListed(
+      Set<String> sockets, InetSocketAddress own, InetSocketAddress client) {
+    return sockets.contains(text(client) + " " + text(own) + ESTABLISHED);
+  }
+
   /** Whether the client that has connected is a process of this user. */
   public static CompletionStage<Boolean> hasConnected(
       InetSocketAddress own, InetSocketAddress client) {
-    return isOwn(own, sockets -> sockets.contains(text(client) + " " + text(own) + ESTABLISHED));
+    return isOwn(own, sockets -> isListed(sockets, own, client));
   }
 
   /** Whether a process of this user listens there. Blocks. */

@@ -133,7 +133,8 @@ public final class SettingsLayer {
 
   /**
    * Reads the environment, ignoring empty variables. An unknown {@code MESH_} variable only causes
-   * a warning, because Kubernetes adds such variables for each service.
+   * a warning, because Kubernetes adds such variables for each service. A misspelt setting of the
+   * cluster is an error, because the node would join another cluster without it.
    */
   public static SettingsLayer environment(Map<String, String> variables) {
     Map<String, String> texts = new TreeMap<>();
@@ -145,7 +146,9 @@ public final class SettingsLayer {
           || IGNORED_NAMES.contains(variable)) {
         continue;
       }
-      Optional<String> key = keyOf(variable);
+      String dotted = variable.toLowerCase(Locale.ROOT).replace('_', '.');
+      Optional<String> key =
+          keyOf(variable).or(() -> Optional.of(dotted).filter(SettingsLayer::resemblesCluster));
       if (variable.endsWith("_PORT") && SERVICE_ADDRESS.matcher(text).matches()) {
         String warning =
             "Environment variable %s = \"%s\" is the address of a service, not a setting; ignored.";
@@ -153,8 +156,7 @@ public final class SettingsLayer {
       } else if (key.isPresent()) {
         texts.put(key.get(), text);
       } else {
-        String nearest =
-            Setting.environmentName(nearest(variable.toLowerCase(Locale.ROOT).replace('_', '.')));
+        String nearest = Setting.environmentName(nearest(dotted));
         warnings.add(
             unknownNameWarning(
                 "Environment variable " + variable, nearest.replace("<ENTRY>", "<entry>")));
@@ -265,6 +267,12 @@ public final class SettingsLayer {
   /** Whether the key differs from a setting's in at most a quarter of its characters. */
   private static boolean isMistyped(String unknown) {
     return 4 * UserText.distance(truncate(unknown), closest(unknown)) <= unknown.length();
+  }
+
+  private static boolean resemblesCluster(String unknown) {
+    String closest = closest(unknown);
+    return closest.startsWith("mesh.cluster.")
+        && UserText.distance(truncate(unknown), closest) <= 2;
   }
 
   /** The known key nearest to an unknown one by edit distance. */

@@ -2,14 +2,13 @@ package dev.vertxmesh.availability;
 
 import static dev.vertxmesh.node.TestCluster.await;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.vertxmesh.ActorMesh;
 import dev.vertxmesh.Mesh;
 import dev.vertxmesh.MeshOptions;
-import dev.vertxmesh.application.FirstOptions;
 import dev.vertxmesh.arbiter.Arbiter;
 import dev.vertxmesh.availability.WithoutClusterTest.Counter;
-import dev.vertxmesh.protocol.LogLines;
 import io.micrometer.core.instrument.MeterRegistry;
 import io.micrometer.core.instrument.Metrics;
 import io.micrometer.core.instrument.search.Search;
@@ -19,6 +18,8 @@ import io.vertx.core.Vertx;
 import io.vertx.core.VertxOptions;
 import io.vertx.micrometer.MicrometerMetricsFactory;
 import io.vertx.micrometer.MicrometerMetricsOptions;
+import java.time.Duration;
+import java.util.Map;
 import java.util.Set;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.AfterEach;
@@ -103,34 +104,71 @@ class OwnOptionsTest {
   }
 
   @Test
-  void settingsThatComeTooLateAreNamedOnce() {
+  void settingThatComesTooLateFailsTheCallThatWouldIgnoreIt() {
     vertx = Vertx.vertx();
-    MeshOptions first = new MeshOptions().set("mesh.ask.timeout", "41s");
-    try (LogLines log = LogLines.of(FirstOptions.class)) {
-      Mesh other = Mesh.create(vertx, new MeshOptions().set("mesh.ask.timeout", "42s"));
-      await(Mesh.create(vertx, first).supervise("orders", Counter::new));
-      await(Mesh.create(vertx, first).deployVerticle(Counter::new));
-      assertThat(log.lines()).isEmpty();
+    await(Mesh.create(vertx).supervise("orders", Counter::new));
+    await(Mesh.create(vertx).deployVerticle(Counter::new));
 
-      await(other.supervise("reports", Counter::new));
-      await(other.supervise("invoices", Counter::new));
-      await(other.deployVerticle(Counter::new));
+    MeshOptions options =
+        new MeshOptions()
+            .arbiter(Arbiter.alone())
+            .application("shop")
+            .askTimeout(Duration.ofSeconds(42));
+    await(Mesh.create(vertx, options).supervise("reports", Counter::new));
+    await(Mesh.create(vertx).deployVerticle(Counter::new));
 
-      assertThat(log.lines())
-          .satisfiesExactly(
-              line -> assertThat(line).contains("WARN", "supervise", "mesh.ask.timeout"),
-              line -> assertThat(line).contains("WARN", "deployVerticle", "mesh.ask.timeout"));
-    }
+    Mesh patient = Mesh.create(vertx, options.stopTimeout(Duration.ofSeconds(42)));
+    await(patient.singleton("billing", Counter::new));
+    assertThatThrownBy(() -> await(patient.supervise("invoices", Counter::new)))
+        .hasMessageContainingAll("supervise", "mesh.actor.stop-timeout", "one Mesh.create");
+    assertThatThrownBy(() -> await(patient.deployVerticle(Counter::new)))
+        .hasMessageContainingAll("deployVerticle", "mesh.actor.stop-timeout");
+    await(Mesh.separate(vertx, new MeshOptions()).supervise("invoices", Counter::new));
   }
 
   @Test
-  void listOfNodesThatComesTooLateIsNamed() {
+  void optionsOfTheVoteThatComeTooLateAreRefused() {
     vertx = OwnVertx.clustered();
-    await(Mesh.create(vertx).singleton("billing", Counter::new));
-    try (LogLines log = LogLines.of(FirstOptions.class)) {
-      Mesh.create(vertx, new MeshOptions().nodes(() -> Future.succeededFuture(Set.of("alpha"))));
+    Mesh first = Mesh.create(vertx);
+    await(first.singleton("billing", Counter::new));
 
-      assertThat(log.lines()).singleElement().asString().contains("WARN", "MeshOptions.nodes");
-    }
+    Map.of(
+            "MeshOptions.nodes",
+            new MeshOptions().nodes(() -> Future.succeededFuture(Set.of("alpha"))),
+            "MeshOptions.arbiter",
+            new MeshOptions().arbiter(Arbiter.alone()),
+            "mesh.application",
+            new MeshOptions().application("shop"))
+        .forEach(
+            (name, late) -> {
+              assertThatThrownBy(() -> Mesh.create(vertx, late)).hasMessageContaining(name);
+              assertThatThrownBy(
+                      () -> await(Mesh.separate(vertx, late).singleton("mail", Counter::new)))
+                  .hasMessageContaining(name);
+            });
+    assertThat(Mesh.create(vertx)).isSameAs(first);
+    await(first.singleton("mail", Counter::new));
+  }
+
+  @Test
+  void earlierMeshDoesNotVoteWithoutTheArbiterOfALaterOne() {
+    vertx = OwnVertx.clustered();
+    Mesh earlier = Mesh.create(vertx);
+    Mesh later = Mesh.create(vertx, new MeshOptions().arbiter(Arbiter.alone()));
+
+    assertThatThrownBy(() -> await(earlier.singleton("billing", Counter::new)))
+        .hasMessageContainingAll("MeshOptions.arbiter", "another Mesh.create");
+    await(later.singleton("billing", Counter::new));
+  }
+
+  @Test
+  void settingOfTheClusterThatTheOwnManagerHasMissedFailsOnlyTheCallsThatFailOver() {
+    vertx = OwnVertx.clustered();
+    Mesh mesh = Mesh.create(vertx, new MeshOptions().set("mesh.cluster.members", "192.0.2.1"));
+
+    assertThatThrownBy(() -> await(mesh.singleton("billing", Counter::new)))
+        .hasMessageContainingAll("mesh.cluster.members", "ClusteredVertx");
+    await(mesh.supervise("orders", Counter::new));
+    await(mesh.deployVerticle(Counter::new));
   }
 }

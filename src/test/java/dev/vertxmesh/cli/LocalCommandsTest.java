@@ -14,6 +14,7 @@ import java.lang.reflect.Field;
 import java.lang.reflect.Modifier;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.HashMap;
 import java.util.Map;
 import java.util.UUID;
 import java.util.stream.Stream;
@@ -170,17 +171,24 @@ final class LocalCommandsTest {
   }
 
   @ParameterizedTest
-  @CsvSource({"a b, 1, ", "a b c, 1, 2", "a b c d e, 1, 3", "a b c, 2, "})
-  void doctorAdvisesInitialHostsForThreeOrMoreMembers(String members, String set, String advised) {
-    Map<String, String> given =
-        Map.of("mesh.cluster.members", members.replace(' ', ','), "mesh.quorum.initial-hosts", set);
+  @CsvSource({
+    "127.0.0.1:5701 127.0.0.1:5702 localhost, , 1",
+    "192.0.2.1:5701 192.0.2.1:5702 192.0.2.1:5703, , 1",
+    "192.0.2.1 192.0.2.2, , 2",
+    "192.0.2.1 192.0.2.2:5701 192.0.2.3, , 2",
+    "a.invalid b.invalid c.invalid d.invalid e.invalid, , 3",
+    "192.0.2.1 192.0.2.2 192.0.2.3, 1, 1"
+  })
+  void initialHostsDefaultToAMajorityOfTheListedMachines(String members, String set, int hosts) {
+    Map<String, String> given = new HashMap<>();
+    given.put("mesh.cluster.members", members.replace(' ', ','));
+    given.put("mesh.cluster.interface", "192.0.2.1");
+    if (set != null) {
+      given.put("mesh.quorum.initial-hosts", set);
+    }
 
-    String finding = DoctorCommand.quorum(Settings.of(SettingsLayer.commandLine(given))).encode();
-
-    assertThat(finding)
-        .contains("\"ok\":true")
-        .contains(advised == null ? "initial-hosts is " + set : "initial-hosts=" + advised);
-    assertThat(finding.contains("warning")).isEqualTo(advised != null);
+    assertThat(DoctorCommand.quorum(Settings.of(SettingsLayer.commandLine(given))).encode())
+        .contains("\"ok\":true", "initial-hosts is " + hosts);
   }
 
   @Test

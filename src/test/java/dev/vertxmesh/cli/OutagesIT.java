@@ -266,6 +266,7 @@ final class OutagesIT {
               "mesh.cluster.insecure=true",
               "mesh.host.jar-limit=1MB",
               "mesh.quorum.timeout=8s",
+              "mesh.quorum.initial-hosts=1",
               "mesh.orphan-timeout=" + lease.toSeconds() + "s",
               "mesh.supervision.poll-frequency=2s",
               "mesh.registry.reconcile-interval=2s",

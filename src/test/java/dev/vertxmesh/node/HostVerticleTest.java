@@ -234,6 +234,21 @@ class HostVerticleTest {
   }
 
   @Test
+  void settingsOfTheClusterInTheConfigurationComeTooLate() {
+    try (TestCluster cluster = TestCluster.of(1)) {
+      for (String setting : List.of("keys=keys.p12", "name=other", "interface=192.0.2.1")) {
+        String[] parts = ("mesh.cluster." + setting).split("=", -1);
+        DeploymentOptions host =
+            new DeploymentOptions().setConfig(JsonObject.of(parts[0], parts[1]));
+
+        assertThatThrownBy(() -> await(cluster.node(0).deployVerticle("mesh:host", host)))
+            .hasMessageContainingAll(
+                "has joined its cluster without " + parts[0], "system property");
+      }
+    }
+  }
+
+  @Test
   void liteMemberIsRefusedWithTheRemedy() {
     try (TestCluster cluster = TestCluster.of(1, 1)) {
       assertThatThrownBy(() -> await(cluster.node(1).deployVerticle("mesh:host")))
@@ -243,7 +258,7 @@ class HostVerticleTest {
   }
 
   @Test
-  void procsAreRefusedIfTheApplicationSecuresItsEventBusItself(@TempDir Path directory)
+  void ownHazelcastRunsOnlyAnInsecureHostAndOwnTlsNoProcs(@TempDir Path directory)
       throws IOException {
     VertxOptions options = new VertxOptions();
     KeyFile.read(KeyFile.generate(directory.resolve("own.p12")))
@@ -260,7 +275,13 @@ class HostVerticleTest {
       try {
         JsonObject config =
             JsonObject.of("mesh.host.directory", directory.toString(), "mesh.admin.enabled", false);
-        await(vertx.deployVerticle("mesh:host", new DeploymentOptions().setConfig(config)));
+        DeploymentOptions host = new DeploymentOptions().setConfig(config);
+        assertThatThrownBy(() -> await(vertx.deployVerticle("mesh:host", host)))
+            .hasMessageContainingAll("every user of this machine", "ClusteredVertx.start");
+        assertThat(vertx.deploymentIDs()).isEmpty();
+
+        config.put("mesh.cluster.insecure", true);
+        await(vertx.deployVerticle("mesh:host", host));
 
         assertThatThrownBy(() -> await(Mesh.create(vertx).spawn(1, ProcSpec.named("pool"))))
             .hasMessageContainingAll("EventBusOptions.setSsl", "mesh.cluster.keys");

@@ -6,7 +6,10 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.hazelcast.config.Config;
 import dev.vertxmesh.FreePorts;
+import dev.vertxmesh.Mesh;
+import dev.vertxmesh.registry.Registry;
 import dev.vertxmesh.security.KeyFile;
+import io.vertx.core.VerticleBase;
 import io.vertx.core.Vertx;
 import io.vertx.core.VertxOptions;
 import io.vertx.core.http.ClientAuth;
@@ -22,6 +25,7 @@ import java.util.Enumeration;
 import java.util.List;
 import java.util.Optional;
 import java.util.Properties;
+import java.util.UUID;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.DisplayName;
@@ -52,7 +56,7 @@ class LauncherHookTest {
   }
 
   @Test
-  void nothingChangesWithoutKeys() {
+  void nothingChangesForAVertxThatIsNotClustered() {
     System.setProperty("mesh.cluster.port", "not even a number");
     VertxBootstrap bootstrap = VertxBootstrap.create().init();
 
@@ -84,7 +88,7 @@ class LauncherHookTest {
     for (ClusterManager earlier : new ClusterManager[] {null, new HazelcastClusterManager()}) {
       VertxBootstrap bootstrap = VertxBootstrap.create().clusterManager(earlier).init();
 
-      assertThat(bootstrap.clusterManager()).isInstanceOf(KeyedClusterManager.class);
+      assertThat(bootstrap.clusterManager()).isInstanceOf(LauncherClusterManager.class);
       assertThat(bootstrap.options().getEventBusOptions())
           .matches(bus -> bus.isSsl() && !bus.isTrustAll())
           .matches(bus -> bus.getClientAuth() == ClientAuth.REQUIRED);
@@ -101,6 +105,38 @@ class LauncherHookTest {
       assertThat(bootstrap.clusterManager()).isSameAs(own);
       assertThat(bootstrap.options().getEventBusOptions().isSsl()).isFalse();
     }
+  }
+
+  @Test
+  void settingsApplyWithoutKeysAndAKeptManagerAnswers() {
+    String name = "test-" + UUID.randomUUID();
+    int port = FreePorts.one();
+    System.setProperty("mesh.cluster.name", name);
+    System.setProperty("mesh.cluster.port", String.valueOf(port));
+    System.setProperty("mesh.cluster.members", "127.0.0.1:" + port);
+    HazelcastClusterManager kept = new HazelcastClusterManager();
+
+    Vertx vertx = await(Vertx.builder().withClusterManager(kept).buildClustered());
+    try {
+      assertThat(ClusteredVertx.clusterName(vertx)).isEqualTo(name);
+      assertThat(ClusteredVertx.memberAddresses(vertx)).containsExactly("127.0.0.1:" + port);
+      assertThat(kept.getHazelcastInstance()).isSameAs(Registry.hazelcast(vertx));
+      assertThat(kept.getNodes()).containsExactly(kept.getNodeId());
+      await(Mesh.create(vertx).singleton("billing", () -> new VerticleBase() {}));
+    } finally {
+      await(vertx.close());
+    }
+  }
+
+  @Test
+  void settingsThatCannotBeObeyedWithoutKeysFailTheJoin() {
+    System.setProperty("mesh.cluster.name", "test-" + UUID.randomUUID());
+    assertThatThrownBy(() -> await(Vertx.builder().buildClustered()))
+        .hasMessageContainingAll("Other machines can reach this node", "mesh.cluster.keys");
+
+    System.setProperty("mesh.cluster.members", "192.0.2.1");
+    assertThatThrownBy(() -> await(Vertx.builder().buildClustered()))
+        .hasMessageContainingAll("cannot reach the members [192.0.2.1]", "no keys");
   }
 
   @Test
@@ -132,7 +168,7 @@ class LauncherHookTest {
 
   private static void assertJoinFails(String message) {
     VertxBootstrap bootstrap = VertxBootstrap.create().init();
-    assertThat(bootstrap.clusterManager()).isInstanceOf(KeyedClusterManager.class);
+    assertThat(bootstrap.clusterManager()).isInstanceOf(LauncherClusterManager.class);
     assertThatThrownBy(() -> await(bootstrap.clusteredVertx())).hasMessageContaining(message);
   }
 }

@@ -1,18 +1,20 @@
 package dev.vertxmesh.node;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.hazelcast.config.Config;
 import dev.vertxmesh.arbiter.Arbiter;
-import dev.vertxmesh.protocol.LogLines;
 import dev.vertxmesh.settings.Settings;
 import dev.vertxmesh.settings.SettingsLayer;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
-import org.junit.jupiter.api.AutoClose;
+import java.util.Optional;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 class ProcessOptionsTest {
 
@@ -26,8 +28,6 @@ class ProcessOptionsTest {
                   "MESH_CLUSTER_EVENT_BUS_PORT", "9000",
                   "MESH_CLUSTER_JOIN_TIMEOUT", "90s")));
 
-  @AutoClose private final LogLines log = LogLines.of(ProcessOptions.class);
-
   @Test
   void withAnArbiterTheSettingsFillWhatTheCodeLeavesUnset() {
     ClusterOptions given = new ClusterOptions().arbiter("shop", Arbiter.alone()).clusterName("own");
@@ -40,30 +40,43 @@ class ProcessOptionsTest {
     assertThat(options.eventBusPort).isEqualTo(9000);
     assertThat(options.joinDeadline).isEqualTo(Duration.ofSeconds(90));
     assertThat(given.keys).as("the caller's options").isEmpty();
-    assertThat(log.lines()).isEmpty();
   }
 
   @Test
-  void programOfTheLastReleaseStaysInItsClusterAndIsWarned() {
+  void withoutAnArbiterTheSettingsApplyToo() {
     ClusterOptions options = ProcessOptions.complete(new ClusterOptions(), SETTINGS);
 
     Config config = HazelcastConfigs.load(options);
-    assertThat(config.getClusterName()).startsWith("vertx-mesh-");
-    assertThat(HazelcastConfigs.isLocal(config)).isTrue();
-    assertThat(options.keys).isEmpty();
-    assertThat(log.lines())
-        .singleElement()
-        .asString()
-        .contains("MESH_CLUSTER_NAME", "MESH_CLUSTER_INTERFACE", "MESH_CLUSTER_KEYS");
+    assertThat(config.getClusterName()).isEqualTo("staging");
+    assertThat(HazelcastConfigs.boundAddress(config)).contains("192.0.2.1");
+    assertThat(options.keys).contains(Path.of("/run/secrets/keys.p12"));
   }
 
-  @Test
-  void keysApplyToANodeThatCouldNotStartWithoutThem() {
-    ClusterOptions given = new ClusterOptions().clusterName("shop").networkInterface("192.0.2.7");
+  @ParameterizedTest
+  @CsvSource({
+    "192.0.2.2:5701, , false, it has no keys",
+    "127.0.0.1 192.0.2.2, , false, it has no keys",
+    "192.0.2.2, 127.0.0.1, true, its interface is loopback",
+    "shop.invalid, , true, Check the names"
+  })
+  void nodeThatWouldStayApartFromItsMembersDoesNotStart(
+      String members, String networkInterface, boolean insecure, String cause) {
+    ClusterOptions options =
+        new ClusterOptions().members(List.of(members.split(" "))).insecure(insecure);
+    options.networkInterface = Optional.ofNullable(networkInterface);
 
-    assertThat(ProcessOptions.complete(given, SETTINGS).keys).isPresent();
-    assertThat(log.lines()).isEmpty();
-    assertThat(ProcessOptions.complete(given.insecure(true), SETTINGS).keys).isEmpty();
+    assertThatThrownBy(() -> TestCluster.await(ClusteredVertx.start(options)))
+        .isInstanceOf(IllegalArgumentException.class)
+        .hasMessageContainingAll("cannot reach the members", cause);
+  }
+
+  @ParameterizedTest
+  @CsvSource({"hazelcast.socket.server.bind.any, true", "hazelcast.local.localAddress, 192.0.2.1"})
+  void propertyThatOverridesTheInterfaceLeavesLoopback(String name, String value) {
+    Config config = HazelcastConfigs.load(new ClusterOptions());
+    assertThat(HazelcastConfigs.isLocal(config)).isTrue();
+
+    assertThat(HazelcastConfigs.isLocal(config.setProperty(name, value))).isFalse();
   }
 
   @Test

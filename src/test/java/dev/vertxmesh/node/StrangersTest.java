@@ -164,7 +164,7 @@ class StrangersTest {
   @SuppressWarnings("LockOnNonEnclosingClassLiteral")
   @DisplayName("a client that exits before it is identified is not reported as another user")
   void endedAtOnce() throws IOException {
-    try (LogLines log = LogLines.of(EventBusTransport.class)) {
+    try (LogLines log = LogLines.of(BusAccess.class)) {
       synchronized (PeerUser.class) {
         new Socket(InetAddress.getLoopbackAddress(), busPort(local)).close();
       }

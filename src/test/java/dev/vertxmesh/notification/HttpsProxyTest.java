@@ -1,11 +1,13 @@
 package dev.vertxmesh.notification;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import java.net.URI;
 import java.util.Map;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 class HttpsProxyTest {
 
@@ -22,8 +24,7 @@ class HttpsProxyTest {
           https://127.0.0.1    | proxy:3128           | ''            | direct
           http://chat.example  | proxy:3128           | ''            | direct
           https://chat.example | ''                   | ''            | direct
-          https://chat.example | proxy:99999          | ''            | direct
-          https://chat.example | http://me:pw@proxy:1 | ''            | direct
+          https://chat.example | http://me:pw@proxy:1 | chat.example  | direct
           """)
   void choosesAProxyOrADirectConnectionFromTheEnvironment(
       URI url, String proxy, String exempt, String route) {
@@ -32,5 +33,14 @@ class HttpsProxyTest {
                 .map(address -> address.getHostString() + ":" + address.getPort())
                 .orElse("direct"))
         .isEqualTo(route);
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"proxy:99999", "http://me:pw@proxy:1"})
+  void proxyThatCannotBeUsedIsRefused(String proxy) {
+    assertThatThrownBy(
+            () -> HttpsProxy.of(URI.create("https://chat.example"), Map.of("HTTPS_PROXY", proxy)))
+        .hasMessageContainingAll("HTTPS_PROXY", "NO_PROXY")
+        .hasMessageNotContaining(proxy);
   }
 }

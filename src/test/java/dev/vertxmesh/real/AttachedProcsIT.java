@@ -118,6 +118,7 @@ class AttachedProcsIT {
           new JsonObject()
               .put("mesh.host.name", "alpha")
               .put("mesh.host.directory", directory.toString())
+              .put("mesh.cluster.insecure", true)
               .put("mesh.admin.enabled", false);
       String host =
           await(

@@ -66,6 +66,7 @@ class EmbeddedHostsIT {
 
   private String deployHost(Vertx vertx, String name) {
     JsonObject config = new JsonObject(new HashMap<>(settingsOf(name)));
+    config.remove("mesh.cluster.members");
     return await(vertx.deployVerticle("mesh:host", new DeploymentOptions().setConfig(config)));
   }
 

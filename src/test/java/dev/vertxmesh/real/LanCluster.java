@@ -56,6 +56,8 @@ final class LanCluster implements AutoCloseable {
                 .mapToObj(index -> lan.machine(index).address() + ":" + PORT)
                 .toList()));
     settings.put("mesh.quorum.timeout", "6s");
+    // Tests let a host with an empty disk form a cluster of its own.
+    settings.put("mesh.quorum.initial-hosts", "1");
     settings.put("mesh.spawn.allow", "dev.vertxmesh.");
     settings.put("mesh.registry.reconcile-interval", "2s");
   }

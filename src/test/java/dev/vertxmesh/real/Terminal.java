@@ -33,6 +33,7 @@ final class Terminal implements AutoCloseable {
   private static final String ADMIN_PORT = "MESH_ADMIN_PORT";
   private static final String CLUSTER_NAME = "MESH_CLUSTER_NAME";
   private static final String CLUSTER_PORT = "MESH_CLUSTER_PORT";
+  private static final String CLUSTER_MEMBERS = "MESH_CLUSTER_MEMBERS";
   private static final int CLUSTER_PORTS = 20;
   private static final String SAMPLE_PORT = "PORT";
   private static final Duration PATIENCE = Duration.ofMinutes(5);
@@ -87,7 +88,7 @@ final class Terminal implements AutoCloseable {
             "how-to-" + UUID.randomUUID(),
             CLUSTER_PORT,
             clusterPort,
-            "MESH_CLUSTER_MEMBERS",
+            CLUSTER_MEMBERS,
             "127.0.0.1:" + clusterPort,
             "MESH_HOST_DIRECTORY",
             folder.resolve("h").toString(),
@@ -155,6 +156,10 @@ final class Terminal implements AutoCloseable {
     }
     ProcessBuilder bash = new ProcessBuilder("bash", "-euo", "pipefail", "-c", text);
     bash.environment().putAll(environment);
+    if (typed.contains("-Dvertx.hazelcast.config")) {
+      // The isolated file has a range of ports, which several launchers share.
+      bash.environment().keySet().removeAll(List.of(CLUSTER_PORT, CLUSTER_MEMBERS));
+    }
     try {
       Process process = bash.redirectErrorStream(true).redirectOutput(log.toFile()).start();
       Script script = new Script(block.text(), process, log);

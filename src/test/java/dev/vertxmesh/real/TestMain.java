@@ -119,6 +119,8 @@ public final class TestMain {
                     () -> assertThat(ClusteredVertx.memberAddresses(vertx)).contains(member)));
     Runtime.getRuntime().addShutdownHook(new Thread(() -> await(vertx.close())));
     JsonObject config = new JsonObject(new HashMap<>(settings)).put("mesh.admin.enabled", "false");
+    config.remove("mesh.cluster.members");
+    config.remove("mesh.cluster.port");
     for (String role : List.of("host", "proc")) {
       if (settings.containsKey("mesh." + role + ".name")) {
         await(vertx.deployVerticle("mesh:" + role, new DeploymentOptions().setConfig(config)));

@@ -60,6 +60,7 @@ class SettingsSourcesTest {
   @ParameterizedTest
   @CsvSource({
     "MESH_SERVICE_HOST,MESH_",
+    "MESH_CLUSTER_SERVICE_PORT,MESH_",
     "MESH_ORPHAN_TIMOUT,MESH_ORPHAN_TIMEOUT",
     "MESH_SUPERVISION_POLL_FREQUENCE,MESH_SUPERVISION_POLL_FREQUENCY",
     "MESH_HOST_CLASSPATH_,MESH_HOST_CLASSPATH_<entry>",
@@ -74,6 +75,13 @@ class SettingsSourcesTest {
         .asString()
         .startsWith("Environment variable " + variable + " matches no setting; ignored.")
         .contains("The nearest known one is " + nearest);
+  }
+
+  @ParameterizedTest
+  @CsvSource({"MESH_CLUSTER_MEMBER,mesh.cluster.members", "MESH_CLUSTER_KEY,mesh.cluster.keys"})
+  void misspeltVariableOfTheClusterIsAnError(String variable, String meant) {
+    assertThatThrownBy(() -> Settings.of(SettingsLayer.environment(Map.of(variable, "10.0.0.1"))))
+        .hasMessageContainingAll(variable, "The nearest known one is " + meant);
   }
 
   @Test

@@ -44,7 +44,8 @@ public final class Application {
     try {
       Promise<MeshEvent> failure = Promise.promise();
       int port = freePort();
-      JsonObject config = new JsonObject().put("mesh.admin.port", port);
+      // The application's own Hazelcast admits every user of this machine.
+      JsonObject config = JsonObject.of("mesh.admin.port", port, "mesh.cluster.insecure", true);
       vertx.deployVerticle("mesh:host", new DeploymentOptions().setConfig(config)).await();
       Mesh mesh = Mesh.create(vertx);
       ProcMesh procs = mesh.spawn(1, ProcSpec.named("workers")).await();

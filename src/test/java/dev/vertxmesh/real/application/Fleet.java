@@ -224,6 +224,9 @@ final class Fleet implements AutoCloseable {
             clusterName,
             "MESH_CLUSTER_MEMBERS",
             members,
+            // Not every machine has a host.
+            "MESH_QUORUM_INITIAL_HOSTS",
+            "1",
             "MESH_CLUSTER_INTERFACE",
             machine.address(),
             "MESH_CLUSTER_KEYS",

@@ -279,7 +279,6 @@ class SeveralMachinesIT {
 
     Node local = site.boot("local", 2, "-Dledger.cluster=loopback");
     site.awaitLine(local, "limited to this machine", "ClusterOptions.arbiter");
-    site.awaitLine(local, "ignores mesh.cluster.keys");
     assertWarning(local, local, "WARN", "is a standby", "127.0.0.1:5701");
     site.audit.assertNeverTwo();
   }
