@@ -10,6 +10,10 @@ import io.vertx.core.http.ClientAuth;
 import io.vertx.core.net.PfxOptions;
 import io.vertx.spi.cluster.hazelcast.ConfigUtil;
 import io.vertx.spi.cluster.hazelcast.HazelcastClusterManager;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.util.List;
 import java.util.UUID;
 
@@ -18,9 +22,18 @@ public final class PlainVertx {
 
   static final String CLUSTER = System.getProperty("ledger.cluster");
   static final String ADDRESS = System.getProperty("ledger.address");
-  static final List<String> MEMBERS = List.of(System.getProperty("ledger.members").split(","));
+  static final List<String> MEMBERS = members(System.getProperty("ledger.members"));
 
   private PlainVertx() {}
+
+  /** Takes the members, or the path of a file that has them. */
+  private static List<String> members(String text) {
+    try {
+      return text.startsWith("/") ? Files.readAllLines(Path.of(text)) : List.of(text.split(","));
+    } catch (IOException failure) {
+      throw new UncheckedIOException(failure);
+    }
+  }
 
   /** Blocks until this JVM has joined. */
   public static Vertx join() {
@@ -66,8 +79,12 @@ public final class PlainVertx {
     config.getNetworkConfig().getInterfaces().clear().setEnabled(true).addInterface(ADDRESS);
     JoinConfig join = config.getNetworkConfig().getJoin();
     join.getAutoDetectionConfig().setEnabled(false);
-    join.getMulticastConfig().setEnabled(false);
-    join.getTcpIpConfig().setEnabled(true).setMembers(MEMBERS).setConnectionTimeoutSeconds(30);
+    String discovery = System.getProperty("ledger.discovery", "members");
+    join.getMulticastConfig().setEnabled(discovery.equals("multicast"));
+    join.getKubernetesConfig().setEnabled(discovery.equals("kubernetes"));
+    if (discovery.equals("members")) {
+      join.getTcpIpConfig().setEnabled(true).setMembers(MEMBERS).setConnectionTimeoutSeconds(30);
+    }
     return config;
   }
 }

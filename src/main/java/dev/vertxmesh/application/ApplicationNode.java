@@ -298,7 +298,10 @@ public final class ApplicationNode implements Shareable {
       host =
           Optional.of(
               (registry.isShared() ? cleaner(settings) : Future.succeededFuture())
-                  .compose(cleaned -> new VotingHost(context, settings, options).start(this::leave))
+                  .compose(
+                      cleaned ->
+                          new VotingHost(context, settings, options, () -> leaving.isPresent())
+                              .start(this::leave))
                   .onFailure(failure -> FirstOptions.of(vertx).onFailure(Part.VOTER)));
     }
     FirstOptions.of(vertx).requireSame(Part.VOTER, settings, options);

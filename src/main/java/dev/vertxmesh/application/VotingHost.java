@@ -42,6 +42,7 @@ import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.slf4j.Logger;
@@ -64,6 +65,7 @@ final class VotingHost {
   private final Settings settings;
   private final ShutdownBudget budget;
   private final FailoverOptions options;
+  private final BooleanSupplier isStartCancelled;
   private final QuorumFence fence = new QuorumFence(Ticker.sinceBootCached());
   private final OfferedVerticles offers = new OfferedVerticles(Optional.of(fence));
 
@@ -78,7 +80,11 @@ final class VotingHost {
   private ShutdownHook hook;
   private volatile boolean leaving;
 
-  VotingHost(Context context, Settings settings, FailoverOptions options) {
+  VotingHost(
+      Context context,
+      Settings settings,
+      FailoverOptions options,
+      BooleanSupplier isStartCancelled) {
     this.context = context;
     this.vertx = context.owner();
     this.registry = Registry.of(vertx);
@@ -86,6 +92,7 @@ final class VotingHost {
     this.settings = settings;
     this.budget = new ShutdownBudget(settings);
     this.options = options;
+    this.isStartCancelled = isStartCancelled;
   }
 
   /** Starts all parts, or none. {@code onExit} is called when the JVM or Hazelcast shuts down. */
@@ -258,7 +265,7 @@ final class VotingHost {
     Future<Void> joining =
         arbiter.isPresent()
             ? arbiter.get().join(votes, record.name())
-            : votes.join(vertx, record.name());
+            : votes.join(vertx, record.name(), isStartCancelled);
     return joining
         .compose(joined -> deploy(StoreVerticle.inMemory(vertx, settings, record.name(), quorum)))
         .andThen(done -> stopActions.push(quorum::leave))

@@ -135,6 +135,15 @@ public final class Interfaces {
     }
   }
 
+  /** Whether an address is one of this machine. */
+  public static boolean isOwn(InetAddress address) {
+    try {
+      return address.isLoopbackAddress() || NetworkInterface.getByInetAddress(address) != null;
+    } catch (SocketException unknown) {
+      throw new UncheckedIOException(unknown);
+    }
+  }
+
   /** All addresses of a name, or none if it is unknown. */
   public static List<InetAddress> all(String name) {
     try {

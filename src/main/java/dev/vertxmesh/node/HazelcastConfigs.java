@@ -13,6 +13,7 @@ import com.hazelcast.spi.properties.ClusterProperty;
 import com.hazelcast.spi.properties.HazelcastProperties;
 import com.hazelcast.spi.properties.HazelcastProperty;
 import dev.vertxmesh.machine.Interfaces;
+import dev.vertxmesh.platform.MemberDiscovery;
 import dev.vertxmesh.registry.Membership;
 import dev.vertxmesh.registry.Registry;
 import dev.vertxmesh.runtime.BusCheck;
@@ -143,6 +144,7 @@ final class HazelcastConfigs {
           // Hazelcast would bind its outgoing connections to the public address.
           config.setProperty(ClusterProperty.SOCKET_CLIENT_BIND_ANY.getName(), "true");
         });
+    MemberDiscovery.rememberMembers(config);
     applyPort(options.port, config);
     endpoint.ifPresent(
         members ->

@@ -6,6 +6,8 @@ import com.hazelcast.instance.impl.Node;
 import com.hazelcast.internal.serialization.Data;
 import com.hazelcast.spi.impl.eventservice.EventRegistration;
 import com.hazelcast.spi.impl.eventservice.EventService;
+import com.hazelcast.spi.impl.eventservice.impl.EventServiceImpl;
+import com.hazelcast.spi.impl.eventservice.impl.EventServiceSegment;
 import com.hazelcast.topic.MessageListener;
 import com.hazelcast.topic.impl.TopicService;
 import io.vertx.core.Vertx;
@@ -84,6 +86,23 @@ public final class MemberChannel {
                 listener.run();
               }
             });
+  }
+
+  public boolean hasListener(String address) {
+    return !events.getRegistrations(SERVICE, address).isEmpty();
+  }
+
+  /** Whether any member listens at an address with this prefix. */
+  public boolean hasListenerUnder(String prefix) {
+    return hasListenerUnder(node, prefix);
+  }
+
+  static boolean hasListenerUnder(Node node, String prefix) {
+    EventServiceSegment<?> topics =
+        ((EventServiceImpl) node.getNodeEngine().getEventService()).getSegment(SERVICE, false);
+    return topics != null
+        && topics.getRegistrations().entrySet().stream()
+            .anyMatch(topic -> topic.getKey().startsWith(prefix) && !topic.getValue().isEmpty());
   }
 
   /** Sends a text, and returns false if no member listens at {@code address}. */

@@ -40,6 +40,7 @@ public final class Platform {
           "HazelcastMembers",
           "MapFormat",
           "MemberChannel",
+          "MemberDiscovery",
           "MemberExtension",
           "MemberSearch",
           "MemberSuspicion",

@@ -1,18 +1,16 @@
 package dev.vertxmesh.quorum;
 
-import dev.vertxmesh.settings.MeshSettings;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
-import java.util.TreeSet;
 import java.util.stream.Stream;
 
 /**
- * What a host without a disk concludes from the application's list of the nodes that exist. The
- * list may fail, hang or lag. It is trusted only while it is recent, and names this host.
+ * What a host without a disk concludes from the list of the nodes that exist. The list may fail,
+ * hang or lag. It is trusted only while it is recent, and names this host.
  */
 public final class NodeList {
 
@@ -40,12 +38,13 @@ public final class NodeList {
 
   private boolean inMinority;
   private boolean expected;
-  private Set<String> names = Set.of();
+  private Duration expectedAt = FailureDetector.NEVER;
+  private Listing listing = NameListing.EMPTY;
   private Optional<String> failure = Optional.empty();
   private int hostsMet;
   private Request latest = new Request(FailureDetector.NEVER, -1);
 
-  /** The request that has returned {@link #names}. */
+  /** The request that has returned {@link #listing}. */
   private Request answered = latest;
 
   /** The time of the latest request that has succeeded or failed. */
@@ -65,9 +64,20 @@ public final class NodeList {
 
   // Inputs
 
-  /** Notes that the application supplies a list. */
-  public void expect() {
-    expected = true;
+  /** Notes that there is a list, of the same kind as {@code unread}. */
+  public void expect(Listing unread) {
+    if (!expected) {
+      expected = true;
+      expectedAt = peers.now();
+      listing = unread;
+    }
+  }
+
+  /** Outdates a list that says who has joined from its addresses. */
+  public void onMembersChanged() {
+    if (listing.isDiscovered()) {
+      onNewHost();
+    }
   }
 
   /** Outdates the list, in which the name of the new host may stand for an earlier run. */
@@ -97,20 +107,20 @@ public final class NodeList {
     return true;
   }
 
-  public void onAnswer(Set<String> existing) {
-    if (existing.isEmpty()) {
+  public void onAnswer(Listing existing) {
+    if (existing.size() == 0) {
       onFailure("it is empty");
       return;
     }
     pending = false;
     completedAt = latest.time();
     failure = Optional.empty();
-    repetitions = existing.equals(names) ? repetitions : 0;
-    names = existing;
+    repetitions = existing.equals(listing) ? repetitions : 0;
+    listing = existing;
     answered = latest;
     named.removeIf(node -> !peers.isMember(node) && !roster.isListed(node));
     Stream.concat(roster.listed().stream(), answering())
-        .filter(host -> names.contains(host.name()))
+        .filter(listing::includes)
         .forEach(host -> named.add(host.node()));
     noteStrangers();
   }
@@ -137,20 +147,23 @@ public final class NodeList {
 
   /**
    * Decides whether this host, which has no quorum, must wait for most of its own list. Another
-   * application may have founded this cluster, or forgotten voters, by a list that lacks them.
+   * application may have founded this cluster, or forgotten voters, by a list that lacks them. A
+   * list from Hazelcast is the same for all applications.
    */
   void reviewMinority() {
+    if (listing.isDiscovered()) {
+      return;
+    }
     // A roster arrives before its sender has answered, so its voters and known members count too.
     Stream<Voter> members =
         peers.candidates().stream().flatMap(peer -> peer.reply.stream()).map(Heartbeat::from);
     boolean hasNeighbours =
         unlisted().findAny().isPresent()
-            || (names.contains(self.name())
+            || (listing.includes(self)
                 && sharesVoters()
                 && Stream.concat(roster.listed().stream(), members)
-                    .anyMatch(
-                        host -> !named.contains(host.node()) && !names.contains(host.name())));
-    inMinority = (inMinority || hasNeighbours) && 2 * missing().size() >= names.size();
+                    .anyMatch(host -> !named.contains(host.node()) && !listing.includes(host)));
+    inMinority = (inMinority || hasNeighbours) && 2 * missing().size() >= listing.size();
   }
 
   // Conclusions
@@ -160,7 +173,7 @@ public final class NodeList {
   }
 
   public boolean contains(String name) {
-    return names.contains(name);
+    return listing.hasName(name);
   }
 
   /** Whether the voter list may have the JVMs of other applications. */
@@ -172,10 +185,9 @@ public final class NodeList {
 
   /** The hosts that answer although the list lacks them, and may belong to another application. */
   private Stream<Voter> unlisted() {
-    return names.contains(self.name()) && sharesVoters()
+    return listing.includes(self) && sharesVoters()
         ? answering()
-            .filter(
-                host -> !names.contains(host.name()) && peers.peer(host.node()).deadAt.isEmpty())
+            .filter(host -> !listing.includes(host) && peers.peer(host.node()).deadAt.isEmpty())
         : Stream.empty();
   }
 
@@ -194,7 +206,7 @@ public final class NodeList {
   boolean areAllPresent() {
     return isRecent()
         && answered.hostsMet() == hostsMet
-        && names.contains(self.name())
+        && listing.includes(self)
         && missing().isEmpty();
   }
 
@@ -203,16 +215,7 @@ public final class NodeList {
   }
 
   private Set<String> missing() {
-    Set<String> missing = new TreeSet<>(names);
-    missing.remove(self.name());
-    for (String node : peers.otherMembers()) {
-      Peer peer = peers.peer(node);
-      boolean hasLeft = peer.abstains && peer.deadAt.isPresent();
-      if (hasLeft || (peers.answers(node) && roster.hasVote(node))) {
-        peer.reply.ifPresent(reply -> missing.remove(reply.from().name()));
-      }
-    }
-    return missing;
+    return listing.missing(self, peers, roster, expectedAt);
   }
 
   /** This host, and the others that answer it. */
@@ -224,12 +227,9 @@ public final class NodeList {
 
   /** Whether the node of {@code voter} no longer exists, or has restarted. */
   boolean isAbsent(Voter voter) {
-    return names.contains(self.name())
+    return listing.includes(self)
         && !strangers.contains(voter.node())
-        && (!names.contains(voter.name())
-            || answering()
-                .anyMatch(
-                    host -> host.name().equals(voter.name()) && !host.node().equals(voter.node())));
+        && (!listing.includes(voter) || listing.hasReplaced(voter, answering()));
   }
 
   /**
@@ -251,7 +251,10 @@ public final class NodeList {
   boolean forbidsQuorum() {
     return inMinority
         || mayBeForgotten()
-        || (expected && sharesVoters() && completedAt.equals(FailureDetector.NEVER));
+        || (expected
+            && !listing.isDiscovered()
+            && sharesVoters()
+            && completedAt.equals(FailureDetector.NEVER));
   }
 
   /** Whether other hosts may be forgetting this one, or may have done so while it was frozen. */
@@ -267,26 +270,24 @@ public final class NodeList {
 
   /** Whether the list has dropped this host, which is cut off from the voters that remain in it. */
   private boolean isDropped() {
-    return !names.contains(self.name())
+    return !listing.includes(self)
         && named.contains(self.node())
-        && answering().map(Voter::name).noneMatch(names::contains)
+        && answering().noneMatch(listing::includes)
         && peers.knownNodes().stream()
             .map(peers::peer)
             .filter(peer -> peer.wasListed && peer.deadAt.isEmpty())
             .flatMap(peer -> peer.reply.stream())
-            .anyMatch(reply -> names.contains(reply.from().name()));
+            .anyMatch(reply -> listing.includes(reply.from()));
   }
 
   /** Why the list cannot be used, if that needs the attention of a person. */
   public Optional<String> defect() {
     if (failure.isPresent()) {
-      return Optional.of("the list of nodes (MeshOptions.nodes) cannot be used: " + failure.get());
+      return Optional.of(listing.title() + " cannot be used: " + failure.get());
     }
-    return names.isEmpty() || names.contains(self.name())
+    return listing.size() == 0 || listing.includes(self)
         ? Optional.empty()
-        : Optional.of(
-            "the list of nodes (MeshOptions.nodes) lacks '%s', the name of this JVM: list nodes before they are ready, or set %s"
-                .formatted(self.name(), MeshSettings.HOST_NAME));
+        : Optional.of(listing.title() + " lacks " + listing.describeOmission(self));
   }
 
   /** Why this host can neither found a cluster nor forget a voter. */
@@ -295,14 +296,14 @@ public final class NodeList {
       return defect();
     }
     if (!isRecent()) {
-      return Optional.of("the list of nodes (MeshOptions.nodes) has not answered yet");
+      return Optional.of(listing.title() + " has not answered yet");
     }
     return Optional.of(missing())
         .filter(missing -> !missing.isEmpty())
         .map(
             missing ->
-                "waiting for the listed nodes %s: each must join this cluster and call singleton or spread, or leave the list (MeshOptions.nodes)"
-                    .formatted(String.join(", ", missing)))
+                "waiting for the listed nodes %s: each must %s"
+                    .formatted(String.join(", ", missing), listing.demand()))
         .or(this::otherApplication);
   }
 
@@ -314,7 +315,7 @@ public final class NodeList {
         .findFirst()
         .map(
             host ->
-                "the list of nodes (MeshOptions.nodes) lacks the voter %s, so it does not show who is gone: give each application its own MeshOptions.application"
-                    .formatted(host.name()));
+                "%s lacks the voter %s, so it does not show who is gone: give each application its own MeshOptions.application"
+                    .formatted(listing.title(), host.name()));
   }
 }

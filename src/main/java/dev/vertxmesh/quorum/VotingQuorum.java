@@ -179,6 +179,11 @@ public final class VotingQuorum implements Quorum {
     return role.onStopped(state(), isRemoved, heartbeats).transform(done -> heartbeats.close());
   }
 
+  /** Has a list of nodes that depends on the members read again, at the next step. */
+  public synchronized void onMembersChanged() {
+    state.nodes().onMembersChanged();
+  }
+
   /** Reacts to a host that has joined or left, or to a merge. */
   public synchronized void onMembership(boolean addressesForgotten) {
     if (addressesForgotten) {

@@ -99,9 +99,9 @@ class DeparturesTest {
     NodeList nodes = host("c").nodes();
     list.ifPresent(
         names -> {
-          nodes.expect();
+          nodes.expect(NameListing.EMPTY);
           nodes.beginRequest(false);
-          nodes.onAnswer(names);
+          nodes.onAnswer(new NameListing(names));
         });
     ask("a");
     ask("b");
@@ -112,9 +112,9 @@ class DeparturesTest {
   void rosterOfNeighboursGivesAMinorityNoQuorumBeforeTheyAnswer() {
     members = List.of("a", "d");
     NodeList nodes = host("d").nodes();
-    nodes.expect();
+    nodes.expect(NameListing.EMPTY);
     nodes.beginRequest(false);
-    nodes.onAnswer(Set.of("d", "e", "f"));
+    nodes.onAnswer(new NameListing(Set.of("d", "e", "f")));
 
     host("d").roster().adopt(Roster.foundedBy(voter("d"), List.of(voter("d"), voter("a"))));
     host("d").advance();

@@ -53,11 +53,11 @@ class NodeListTest {
 
   @Test
   void listIsTrustedForOneTimeoutFromItsRequest() {
-    listOf("a").expect();
+    listOf("a").expect(NameListing.EMPTY);
     assertThat(listOf("a").beginRequest(false)).isTrue();
     jvms.pause(14);
     assertThat(listOf("a").beginRequest(false)).isFalse();
-    listOf("a").onAnswer(Set.of("a"));
+    listOf("a").onAnswer(new NameListing(Set.of("a")));
     assertThat(listOf("a").areAllPresent()).isTrue();
 
     jvms.pause(1);
@@ -181,9 +181,9 @@ class NodeListTest {
     Voter self = jvms.voter("a").of("shop");
     QuorumState state = QuorumState.inMemory(self, 1, jvms.now);
     state.roster().adopt(Roster.foundedBy(self, List.of(self, jvms.voter("b").of(other))));
-    state.nodes().expect();
+    state.nodes().expect(NameListing.EMPTY);
     state.nodes().beginRequest(false);
-    state.nodes().onAnswer(Set.of("a", "x", "y"));
+    state.nodes().onAnswer(new NameListing(Set.of("a", "x", "y")));
     state.advance();
     assertThat(state.lease().holds()).isEqualTo(holds);
   }
@@ -196,7 +196,7 @@ class NodeListTest {
     jvms.ask("a", "b");
     jvms.pause(6);
     listOf("a").beginRequest(false);
-    listOf("a").onAnswer(Set.of("a", "x", "y"));
+    listOf("a").onAnswer(new NameListing(Set.of("a", "x", "y")));
     jvms.host("a").advance();
     assertThat(jvms.withQuorum()).isEmpty();
   }
@@ -241,7 +241,7 @@ class NodeListTest {
     for (int round = 0; round < 6; round++) {
       jvms.pause(10);
       listOf("b").beginRequest(false);
-      listOf("b").onAnswer(Set.of("b"));
+      listOf("b").onAnswer(new NameListing(Set.of("b")));
       jvms.host("b").advance();
     }
     assertThat(jvms.roster("b").facts()).isEmpty();
@@ -278,7 +278,7 @@ class NodeListTest {
   @Test
   void listContainsOnlyTheNamesOfItsLatestAnswer() {
     found("ab", "ab");
-    listOf("a").onAnswer(Set.of("a"));
+    listOf("a").onAnswer(new NameListing(Set.of("a")));
 
     assertThat(Voters.nodes("abc")).filteredOn(listOf("a")::contains).containsExactly("a");
   }

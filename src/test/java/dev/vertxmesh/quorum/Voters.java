@@ -90,7 +90,7 @@ final class Voters {
   /** Sets the list of nodes that these JVMs read from now on. */
   void list(String readers, String names) {
     for (String node : nodes(readers)) {
-      host(node).nodes().expect();
+      host(node).nodes().expect(NameListing.EMPTY);
       nodeLists.put(node, Set.copyOf(nodes(names)));
     }
   }
@@ -112,7 +112,7 @@ final class Voters {
     for (String node : members.keySet()) {
       QuorumState host = host(node);
       if (host.nodes().beginRequest(host.lease().holds())) {
-        host.nodes().onAnswer(nodeLists.get(node));
+        host.nodes().onAnswer(new NameListing(nodeLists.get(node)));
       }
       host.peers().otherMembers().forEach(other -> host.onReply(replyTo(node, other), now));
       host.advance();

@@ -445,7 +445,7 @@ class VotingQuorumTest {
             new VotingQuorum.Observer() {
               @Override
               public void onTick(QuorumState state) {
-                state.nodes().expect();
+                state.nodes().expect(NameListing.EMPTY);
               }
             });
     time.run(4);

@@ -79,7 +79,11 @@ final class Application {
   /** False if the JVMs that start from now on have no cluster manager. */
   boolean isClustered = true;
 
+  /** Whether it sets {@code MeshOptions.nodes}. Otherwise its voters get Hazelcast's list. */
   boolean hasNodeList = true;
+
+  /** The machines of the listed members that never vote. */
+  final List<String> frontEnds = new ArrayList<>();
 
   /** By how much the list lags that a new JVM reads. */
   Supplier<Duration> listLag = () -> Duration.ZERO;
@@ -130,7 +134,8 @@ final class Application {
     this.check = new ApplicationCheck(world, this);
   }
 
-  Optional<Supplier<Future<Set<String>>>> nodeList(ApplicationJvm reader) {
+  /** What the JVM reads of the list of nodes, wherever that comes from. */
+  Supplier<Set<String>> nodeList(ApplicationJvm reader) {
     Duration lag = listLag.get();
     if (!lag.isZero()) {
       world.history.step("the list of " + reader + " lags by " + lag);
@@ -138,9 +143,24 @@ final class Application {
     boolean isRestart = jvms.stream().anyMatch(jvm -> jvm != reader && jvm.pod.equals(reader.pod));
     long earliest = isRestart && !listMayPredateRestart ? world.timeline.now() : Long.MIN_VALUE;
     LongSupplier time = () -> Math.max(earliest, world.timeline.now() - lag.toMillis());
-    return hasNodeList && isClustered
-        ? Optional.of(() -> Future.succeededFuture(readList(reader, time.getAsLong())))
-        : Optional.empty();
+    return () -> readList(reader, time.getAsLong());
+  }
+
+  Set<String> listed() {
+    return nodes.lastEntry().getValue();
+  }
+
+  boolean hasBegunToVote(String node) {
+    return jvms.stream()
+        .anyMatch(
+            jvm ->
+                jvm.member.localNode().equals(node) && jvm.quorum().applicationRule().isPresent());
+  }
+
+  /** Whether some of its JVMs have no list: they use multicast, or have an arbiter instead. */
+  boolean mayStartApart() {
+    return !hasNodeList
+        && (world.usesMulticast || jvms.stream().anyMatch(ApplicationJvm::hasArbiter));
   }
 
   private Set<String> readList(ApplicationJvm reader, long time) {
@@ -158,7 +178,7 @@ final class Application {
   }
 
   void editList(Consumer<Set<String>> edit) {
-    Set<String> names = new TreeSet<>(nodes.lastEntry().getValue());
+    Set<String> names = new TreeSet<>(listed());
     edit.accept(names);
     nodes.put(world.timeline.now(), Set.copyOf(names));
   }

@@ -135,7 +135,7 @@ final class ApplicationCheck {
     if (tenures.isEmpty()) {
       quorumRegainedAt = world.timeline.now();
       beforeLossOfQuorum.addAll(clusters.keySet());
-    } else if (!application.hasNodeList && !application.hasArbiter) {
+    } else if (application.mayStartApart() && !application.hasArbiter) {
       noteClustersWithoutQuorum();
     }
     application.up().stream()
@@ -247,7 +247,7 @@ final class ApplicationCheck {
         world.coverage.reach(Danger.RANK_IN_TWO_CLUSTERS);
         world.coverage.reachIf(
             Danger.EPOCH_IN_TWO_CLUSTERS,
-            !application.hasNodeList && earlier.spawn.epoch() == later.spawn.epoch());
+            application.mayStartApart() && earlier.spawn.epoch() == later.spawn.epoch());
       } else if (!world.coverage.reachIf(
               Danger.STOP_OUTLASTS_MERGE, stopsOutsideTheVote(earlier, later))
           && !application.arbiter.hides(earlier.owner, later.owner)) {
@@ -283,7 +283,7 @@ final class ApplicationCheck {
   }
 
   private boolean mayBeApart(OfferedActor earlier, OfferedActor later, List<String> merged) {
-    return !application.hasNodeList
+    return application.mayStartApart()
         && !haveArbiter(earlier, later)
         && !clusters.get(earlier).equals(clusters.get(later))
         && !merged.containsAll(clusters.get(earlier).stream().toList());
@@ -327,7 +327,7 @@ final class ApplicationCheck {
 
   /** Whether the JVMs of a cluster that has formed separately still have quorum. */
   boolean hasSecondCluster() {
-    return !application.hasNodeList
+    return application.mayStartApart()
         && application.up().stream()
                 .filter(jvm -> jvm.tenure() > 0)
                 .map(jvm -> jvm.quorum().clusterIds().stream().findFirst())

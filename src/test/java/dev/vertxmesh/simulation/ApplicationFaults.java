@@ -220,7 +220,7 @@ final class ApplicationFaults {
 
   void recover() {
     awaitEnd();
-    if ((!application.hasNodeList && application.hasHadVoters())
+    if ((application.mayStartApart() && application.hasHadVoters())
         || application.electorate.size() > 1) {
       check.await(
           Invariant.CONVERGENCE, "forgetting does not restore quorum", this::forgetDeadHosts);

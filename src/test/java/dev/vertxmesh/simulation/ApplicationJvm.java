@@ -17,6 +17,7 @@ import dev.vertxmesh.protocol.Endpoint;
 import dev.vertxmesh.protocol.OfferKind;
 import dev.vertxmesh.protocol.Transport;
 import dev.vertxmesh.quorum.NodeQuorum;
+import dev.vertxmesh.quorum.NodeSource;
 import dev.vertxmesh.quorum.Voter;
 import dev.vertxmesh.registry.ControllerStore;
 import dev.vertxmesh.registry.HostRecord;
@@ -33,7 +34,9 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.TreeMap;
+import java.util.function.Supplier;
 
 /**
  * One run of an application: the shipped embedded host, quorum, store and controllers on a
@@ -174,7 +177,17 @@ final class ApplicationJvm implements SimulatedControllers.Environment {
             pod,
             settings.get(MeshSettings.QUORUM_TIMEOUT),
             jvm.instant());
-    Votes votes = new Votes(settings, application.nodeList(this), fence);
+    Supplier<Set<String>> pods = application.nodeList(this);
+    boolean hasOwnList = application.hasNodeList && application.isClustered;
+    Votes votes =
+        new Votes(
+            settings,
+            hasOwnList ? Optional.of(() -> Future.succeededFuture(pods.get())) : Optional.empty(),
+            fence);
+    Supplier<Future<Optional<NodeSource>>> discovered =
+        hasOwnList || world.usesMulticast
+            ? () -> Future.succeededFuture(Optional.empty())
+            : new ListedMembers(this, pods)::admit;
     Future<Void> done =
         Future.all(agent.endpoint.open(), endpoint.open())
             .compose(
@@ -183,7 +196,9 @@ final class ApplicationJvm implements SimulatedControllers.Environment {
                         () ->
                             session.isPresent()
                                 ? votes.follow(quorum, voter, session.get(), secondSession())
-                                : votes.join(quorum, voter)))
+                                : discovered
+                                    .get()
+                                    .compose(list -> votes.join(quorum, voter, list))))
             .compose(joined -> store.start())
             .compose(stored -> controllers.start())
             .compose(ready -> host.start());

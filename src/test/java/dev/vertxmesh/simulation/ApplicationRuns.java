@@ -49,12 +49,13 @@ final class ApplicationRuns {
       };
     }
 
-    /** The share of its runs that have a list of nodes. */
+    /** The share of its runs that set {@code MeshOptions.nodes}. */
     double listShare() {
       return switch (this) {
         case ARBITER, INITIAL_NODES -> 0.15;
         case APART -> 0.4;
-        case NEIGHBOURS, LAGGING_LIST -> 1;
+        case LAGGING_LIST -> 0.5;
+        case NEIGHBOURS -> 1;
         default -> 0.7;
       };
     }
@@ -79,12 +80,13 @@ final class ApplicationRuns {
   void run() {
     application.hasNodeList = dice.chance(kind.listShare());
     world.history.step(
-        kind + (application.hasNodeList ? ", with" : ", without") + " a list of nodes");
+        kind + (application.hasNodeList ? ", with" : ", without") + " MeshOptions.nodes");
     application.changeVersion(dice);
     if (dice.chance(0.15)) {
-      world.startApplication();
+      application.frontEnds.add(world.startApplication().name);
     } else if (dice.chance(0.1)) {
       world.start("host");
+      application.frontEnds.add("host");
     }
     if (kind == Kind.PLAIN) {
       runAlone(0.4, faults::changeOrFault);

@@ -8,12 +8,12 @@ import java.util.stream.Stream;
  * prove nothing about it.
  */
 enum Danger {
-  RANK_IN_TWO_CLUSTERS(Seeds.APPLICATIONS, "two clusters run the same rank"),
   LISTED_GROUP_APART(
       Seeds.APPLICATIONS, "new JVMs with a list of nodes are cut off from a running rank"),
   TOO_FEW_APART(
       Seeds.APPLICATIONS, "fewer new JVMs than initialNodes are cut off from a running rank"),
-  ENOUGH_APART(Seeds.APPLICATIONS, "as many new JVMs as initialNodes form a second cluster"),
+  DEFAULT_GROUP_APART(
+      Seeds.APPLICATIONS, "new JVMs with Hazelcast's list are cut off from a running rank"),
   LIST_LACKS_VOTER(
       Seeds.APPLICATIONS, "a JVM without quorum reads a list that lacks a JVM with quorum"),
   MANY_CONTROLLERS_LEAVE(Seeds.APPLICATIONS, "a JVM leaves with more than 16 controllers"),
@@ -26,6 +26,7 @@ enum Danger {
   EXIT_IN_PARTITION(Seeds.HOSTS, "a host of the majority exits during a partition"),
   MOST_DISKS_LOST(Seeds.HOSTS, "half of the disks of a voter list are lost"),
 
+  RANK_IN_TWO_CLUSTERS(Seeds.PINS, "two clusters run the same rank"),
   EPOCH_IN_TWO_CLUSTERS(Seeds.PINS, "two clusters run the same rank with the same epoch"),
   VOTER_DROPPED_IN_MERGE(
       Seeds.PINS, "a JVM gets quorum by a pending list that lacks a serving voter"),

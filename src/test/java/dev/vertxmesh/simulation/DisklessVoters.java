@@ -92,7 +92,7 @@ final class DisklessVoters {
       jvm.every(CHECK_INTERVAL, this::check);
       return new Votes(
               world.settings, hasList ? Optional.of(() -> list.get()) : Optional.empty(), fence)
-          .join(quorum, voter)
+          .join(quorum, voter, Optional.empty())
           .compose(joined -> store.start());
     }
 

@@ -27,7 +27,8 @@ class GuaranteeScenariosTest extends Scenario {
   private final JobWorkload job = new JobWorkload(application);
 
   enum Setup {
-    VOTE_WITHOUT_LIST,
+    MULTICAST,
+    LISTED_MEMBERS,
     LIST,
     ARBITER,
     STANDBYS
@@ -36,6 +37,7 @@ class GuaranteeScenariosTest extends Scenario {
   private void use(Setup setup) {
     application.name = "shop";
     application.hasNodeList = setup == Setup.LIST;
+    world.usesMulticast = setup == Setup.MULTICAST;
     application.hasArbiter = setup == Setup.ARBITER || setup == Setup.STANDBYS;
     application.isClustered = setup != Setup.STANDBYS;
     application.version.put(application.feeds, 2);
@@ -107,7 +109,7 @@ class GuaranteeScenariosTest extends Scenario {
   // One instance
 
   @ParameterizedTest
-  @EnumSource(names = {"LIST", "ARBITER"})
+  @EnumSource(names = {"LISTED_MEMBERS", "LIST", "ARBITER"})
   void replacementsForAllJvmsWaitWhileThoseRunBeyondAPartition(Setup setup) {
     use(setup);
     start(3, Duration.ZERO);
@@ -168,7 +170,7 @@ class GuaranteeScenariosTest extends Scenario {
   // Failover
 
   @ParameterizedTest
-  @EnumSource(names = {"VOTE_WITHOUT_LIST", "ARBITER"})
+  @EnumSource(names = {"MULTICAST", "LISTED_MEMBERS", "ARBITER"})
   void onlySurvivorThatHasMadeTheCallTakesOver(Setup setup) {
     use(setup);
     start(2, Duration.ZERO);
@@ -251,7 +253,7 @@ class GuaranteeScenariosTest extends Scenario {
   }
 
   @ParameterizedTest
-  @EnumSource(names = {"VOTE_WITHOUT_LIST", "LIST", "ARBITER"})
+  @EnumSource(names = {"MULTICAST", "LISTED_MEMBERS", "LIST", "ARBITER"})
   void onlyAListOrAnArbiterKeepsAJvmThatStartsApartFromRepeatingATime(Setup setup) {
     use(setup);
     startJob(3, Duration.ZERO);
@@ -263,13 +265,13 @@ class GuaranteeScenariosTest extends Scenario {
 
     assertThat(plannedTimes().stream().distinct().count() < job.runs.size())
         .as("a repeated time among %s", plannedTimes())
-        .isEqualTo(setup == Setup.VOTE_WITHOUT_LIST);
+        .isEqualTo(setup == Setup.MULTICAST);
   }
 
   /** This is a documented limit. */
   @Test
   void mergeOfClustersThatHaveFormedApartForgetsTheClaimsOfOne() {
-    use(Setup.VOTE_WITHOUT_LIST);
+    use(Setup.MULTICAST);
     startJob(1, Duration.ZERO);
     ApplicationJvm first = job.holder().owner;
     launchApart(MINUTE, "apart");
@@ -289,7 +291,7 @@ class GuaranteeScenariosTest extends Scenario {
   }
 
   @ParameterizedTest
-  @EnumSource(names = {"LIST", "ARBITER"})
+  @EnumSource(names = {"LISTED_MEMBERS", "LIST", "ARBITER"})
   void mergeDoesNotUndoAPauseThatTheEarlierHolderHasMissed(Setup setup) {
     use(setup);
     startJob(3, MINUTE);

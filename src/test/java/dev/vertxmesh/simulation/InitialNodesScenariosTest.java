@@ -22,11 +22,11 @@ class InitialNodesScenariosTest extends Scenario {
   }
 
   @Test
-  void twoJvmsThatStartApartRunASecondSingletonUntilTheMerge() {
+  void twoJvmsThatStartApartRunNothingUntilTheMerge() {
     application.hasNodeList = false;
 
     replaceBehindAPartition(2);
-    assertThat(application.check.serving(BILLING)).hasSize(2);
+    assertThat(application.check.serving(BILLING)).hasSize(1);
 
     world.network.heal();
     application.check.awaitConvergence();

@@ -462,6 +462,7 @@ class OfferScenariosTest extends Scenario {
   @ValueSource(booleans = {true, false})
   void separatelyFormedClustersKeepOneSingletonAfterTheirMerge(boolean laterIsLarger) {
     application.hasNodeList = false;
+    world.usesMulticast = true;
     List<Machine> machines = Stream.of("pod0", "pod1", "pod2").map(world::machine).toList();
     int first = laterIsLarger ? 1 : 2;
     faults.partition(machines.subList(0, first), Network.Block.DROP, Duration.ofSeconds(20));
@@ -560,6 +561,7 @@ class OfferScenariosTest extends Scenario {
   @Test
   void meshWhoseJvmHasPassedThroughAClusterWithoutQuorumContinuesInTheNext() {
     application.hasNodeList = false;
+    world.usesMulticast = true;
     List<Machine> machines = application.nextNames(4).stream().map(world::machine).toList();
     faults.separate(machines.subList(0, 1), Network.Block.DROP);
     faults.separate(machines.subList(1, 3), Network.Block.DROP);

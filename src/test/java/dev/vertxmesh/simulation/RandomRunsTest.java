@@ -17,20 +17,30 @@ import org.junit.jupiter.params.provider.FieldSource;
 class RandomRunsTest {
 
   /** A seed that has failed, and the state in which it did. */
-  private record Pin(String seed, Danger state) {}
+  private record Pin(String seed, Danger state, boolean usesMulticast) {
+    Pin(String seed, Danger state) {
+      this(seed, state, false);
+    }
+
+    /** Replay it with {@code -Dsimulation.multicast=true}. */
+    static Pin withMulticast(String seed, Danger state) {
+      return new Pin(seed, state, true);
+    }
+  }
 
   /** Prefer a scenario: any change in the messages of the product can lead a seed elsewhere. */
   private static final List<Pin> PINS =
       List.of(
-          new Pin("-994712942:PLATFORM", Danger.ASK_WITHOUT_CONTROLLER),
-          new Pin("-410700354:APART", Danger.STOP_OUTLASTS_MERGE),
-          new Pin("-97023995:INITIAL_NODES", Danger.SPAWN_SUPERSEDED),
-          new Pin("-97005264:APART", Danger.LIVING_CLUSTER_ABSORBED),
-          new Pin("-97003771:INITIAL_NODES", Danger.VOTER_DROPPED_IN_MERGE),
-          new Pin("-95001733:PLAIN", Danger.EPOCH_IN_TWO_CLUSTERS),
-          new Pin("-94001862:PLATFORM", Danger.CLAIM_LOST),
-          new Pin("-92002431:PLATFORM", Danger.LATE_MERGE),
-          new Pin("-91007981:PLATFORM", Danger.TOKEN_LOST),
+          Pin.withMulticast("-994712942:PLATFORM", Danger.ASK_WITHOUT_CONTROLLER),
+          Pin.withMulticast("-410700354:APART", Danger.STOP_OUTLASTS_MERGE),
+          Pin.withMulticast("-97023995:INITIAL_NODES", Danger.SPAWN_SUPERSEDED),
+          Pin.withMulticast("-97005264:APART", Danger.LIVING_CLUSTER_ABSORBED),
+          Pin.withMulticast("-97003771:INITIAL_NODES", Danger.VOTER_DROPPED_IN_MERGE),
+          Pin.withMulticast("-95001733:PLAIN", Danger.RANK_IN_TWO_CLUSTERS),
+          Pin.withMulticast("-95001733:PLAIN", Danger.EPOCH_IN_TWO_CLUSTERS),
+          Pin.withMulticast("-94001862:PLATFORM", Danger.CLAIM_LOST),
+          Pin.withMulticast("-92002431:PLATFORM", Danger.LATE_MERGE),
+          Pin.withMulticast("-91007981:PLATFORM", Danger.TOKEN_LOST),
           new Pin("-177:ARBITER", Danger.ARBITER_FAILS_OVER),
           new Pin("6830", Danger.OUTDATED_DISK),
           new Pin("8797", Danger.OUTDATED_DISK),
@@ -75,6 +85,7 @@ class RandomRunsTest {
   @Tag("computing")
   void pinnedSeedReachesItsState(Pin pin) {
     RandomRun run = new RandomRun(Seed.parse(pin.seed()), false);
+    run.world.usesMulticast = pin.usesMulticast();
 
     assertThat(SimulationLog.muted(run::run)).as("-Dsimulation.seed=%s", pin.seed()).isEmpty();
     assertThat(run.world.coverage.runsThatReached(pin.state()))

@@ -41,6 +41,7 @@ class ReplacedMeshScenariosTest extends Scenario {
   @CsvSource({"1, false", "1, true", "0, false"})
   void nothingStartsAfterAMergeUntilTheOtherInstanceHasStopped(int difference, boolean handover) {
     application.hasNodeList = false;
+    world.usesMulticast = true;
     application.version.remove(FEEDS);
     List<Machine> machines =
         Stream.of("pod0", "pod1", "pod2", "pod3", "pod4").map(world::machine).toList();

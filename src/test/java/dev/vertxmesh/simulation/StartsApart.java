@@ -54,13 +54,9 @@ final class StartsApart {
           Invariant.SINGLE_INSTANCE, "fewer JVMs than initialNodes have quorum", group);
     }
     if (serving.stream().anyMatch(actor -> !group.contains(actor.owner))) {
-      if (application.hasNodeList) {
-        world.coverage.reach(Danger.LISTED_GROUP_APART);
-      } else if (areTooFew) {
-        world.coverage.reach(Danger.TOO_FEW_APART);
-      } else if (hasQuorum && application.initialNodes > 1) {
-        world.coverage.reach(Danger.ENOUGH_APART);
-      }
+      world.coverage.reach(
+          application.hasNodeList ? Danger.LISTED_GROUP_APART : Danger.DEFAULT_GROUP_APART);
+      world.coverage.reachIf(Danger.TOO_FEW_APART, areTooFew);
     }
   }
 }

@@ -25,6 +25,7 @@ class TokenScenariosTest extends Scenario {
   @EnumSource
   void nextTokenExceedsThatOfAJvmWhichRanAloneAndDied(NextStart next) {
     application.hasNodeList = false;
+    world.usesMulticast = true;
     application.start(3);
     world.run(Duration.ofMinutes(1));
     OfferedActor own = application.check.serving(BILLING).get(0);

@@ -56,6 +56,12 @@ final class World {
   /** Whether the hosts share a machine, where they see each other's locks and files. */
   boolean oneMachine;
 
+  /**
+   * Whether Hazelcast gives applications no list of nodes. Their JVMs then stand for those of one
+   * machine, or for installations that meet after their start.
+   */
+  boolean usesMulticast = Boolean.getBoolean("simulation.multicast");
+
   private boolean reliable;
   private int runs;
 

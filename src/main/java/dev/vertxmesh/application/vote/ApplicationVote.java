@@ -4,7 +4,9 @@ import dev.vertxmesh.protocol.ReplyFailures;
 import dev.vertxmesh.quorum.ApplicationRule;
 import dev.vertxmesh.quorum.FailureDetector;
 import dev.vertxmesh.quorum.Heartbeats;
+import dev.vertxmesh.quorum.Listing;
 import dev.vertxmesh.quorum.NodeQuorum;
+import dev.vertxmesh.quorum.NodeSource;
 import dev.vertxmesh.quorum.QuorumState;
 import dev.vertxmesh.quorum.Voter;
 import dev.vertxmesh.quorum.VotingQuorum;
@@ -22,7 +24,6 @@ import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.Executor;
@@ -45,7 +46,7 @@ final class ApplicationVote implements ApplicationRule, VotingQuorum.Observer {
   private final NodeQuorum.Ports ports;
   private final Scheduler scheduler;
   private final Executor loop;
-  private final Optional<Supplier<Future<Set<String>>>> nodes;
+  private final Optional<NodeSource> nodes;
   private final QuorumFence fence;
   private final Consumer<QuorumState> ticks;
   private final LocalProcesses processes;
@@ -70,7 +71,7 @@ final class ApplicationVote implements ApplicationRule, VotingQuorum.Observer {
       NodeQuorum.Ports ports,
       Heartbeats heartbeats,
       Settings settings,
-      Optional<Supplier<Future<Set<String>>>> nodes,
+      Optional<NodeSource> nodes,
       QuorumFence fence,
       Consumer<QuorumState> ticks) {
     this.application = settings.get(MeshSettings.APPLICATION);
@@ -143,8 +144,11 @@ final class ApplicationVote implements ApplicationRule, VotingQuorum.Observer {
   }
 
   private void onMembership(MembershipChange change) {
-    if (change.data() && left.isEmpty()) {
-      voting.onMembership(change.addressesForgotten());
+    if (left.isEmpty()) {
+      voting.onMembersChanged();
+      if (change.data()) {
+        voting.onMembership(change.addressesForgotten());
+      }
     }
   }
 
@@ -264,25 +268,17 @@ final class ApplicationVote implements ApplicationRule, VotingQuorum.Observer {
 
   private void expectList(QuorumState state) {
     if (nodes.isPresent() && (!foundsWithoutList || state.roster().get().isPresent())) {
-      state.nodes().expect();
+      state.nodes().expect(nodes.get().unread());
     }
   }
 
   private void readNodes() {
-    Future<Set<String>> names =
-        Scheduler.call(loop, loop, nodes.orElseThrow()).map(ApplicationVote::copyOf);
+    Future<Listing> listing = Scheduler.call(loop, loop, nodes.orElseThrow().reader());
     scheduler
-        .within(self.timeout(), "it", names)
+        .within(self.timeout(), "it", listing)
         .onComplete(
             found -> voting.update(state -> state.nodes().onAnswer(found)),
             failure ->
                 voting.update(state -> state.nodes().onFailure(ReplyFailures.describe(failure))));
-  }
-
-  private static Set<String> copyOf(Set<String> names) {
-    if (names == null || names.stream().anyMatch(Objects::isNull)) {
-      throw new IllegalArgumentException("it is null, or contains null");
-    }
-    return Set.copyOf(names);
   }
 }

@@ -8,6 +8,7 @@ import dev.vertxmesh.protocol.ReplyFailures;
 import dev.vertxmesh.quorum.FailureDetector;
 import dev.vertxmesh.quorum.Heartbeat;
 import dev.vertxmesh.quorum.Heartbeats;
+import dev.vertxmesh.quorum.NodeSource;
 import dev.vertxmesh.quorum.VotingQuorum;
 import dev.vertxmesh.runtime.QuorumFence;
 import dev.vertxmesh.settings.MeshSettings;
@@ -102,7 +103,7 @@ final class RolloutVote {
             setup.ports(),
             new Filter(setup.links().heartbeats()),
             isNew ? setup.settings() : withoutInitialHosts(setup.settings()),
-            setup.nodes(),
+            setup.nodes().map(NodeSource::ofNames),
             ownFence,
             state -> {});
     if (!isNew) {

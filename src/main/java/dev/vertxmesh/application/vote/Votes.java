@@ -8,6 +8,7 @@ import dev.vertxmesh.platform.MemberSuspicion;
 import dev.vertxmesh.quorum.ApplicationRule;
 import dev.vertxmesh.quorum.Heartbeats;
 import dev.vertxmesh.quorum.NodeQuorum;
+import dev.vertxmesh.quorum.NodeSource;
 import dev.vertxmesh.quorum.Voter;
 import dev.vertxmesh.registry.Membership;
 import dev.vertxmesh.registry.Registry;
@@ -23,18 +24,15 @@ import java.time.Instant;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.BooleanSupplier;
 import java.util.function.Function;
 import java.util.function.Supplier;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Gives the JVM of an application its quorum, by a vote or from an arbiter. No call waits for the
  * quorum. Changes of the members wait for the in-memory store, which must be started next.
  */
 public final class Votes {
-
-  private static final Logger LOG = LoggerFactory.getLogger(Votes.class);
 
   private final Settings settings;
   private final Optional<Supplier<Future<Set<String>>>> nodes;
@@ -56,12 +54,20 @@ public final class Votes {
         .map(rule -> ((Arbitration) rule).arbiter());
   }
 
-  /** Makes this JVM a voter, on a thread of its own. */
-  public Future<Void> join(Vertx vertx, String host) {
+  /**
+   * Makes this JVM a voter, on a thread of its own. Without a list from the application, it takes
+   * that of Hazelcast, and may wait to appear there until it {@code isLeaving}.
+   */
+  public Future<Void> join(Vertx vertx, String host, BooleanSupplier isLeaving) {
+    return nodes.isPresent()
+        ? vote(vertx, host, nodesOnWorker(vertx).map(NodeSource::ofNames))
+        : new DiscoveredNodes(vertx, settings, isLeaving).admit(list -> vote(vertx, host, list));
+  }
+
+  private Future<Void> vote(Vertx vertx, String host, Optional<NodeSource> list) {
     return onOwnThread(
         vertx,
         thread -> {
-          warnIfUnlisted(vertx);
           Voter self = voter(vertx, host);
           MemberChannel channel = new MemberChannel(vertx);
           MemberTimeouts timeouts =
@@ -73,7 +79,7 @@ public final class Votes {
                   NodeQuorum.Ports.of(vertx, thread),
                   new MemberHeartbeats(channel, thread, self.node()),
                   settings,
-                  nodesOnWorker(vertx),
+                  list,
                   fence,
                   timeouts::onTick);
           channel.onShutdown(() -> thread.execute(vote::leave));
@@ -82,12 +88,12 @@ public final class Votes {
   }
 
   /** Makes a node a voter, on its ports and the caller's context. */
-  public Future<Void> join(NodeQuorum quorum, Voter self) {
+  public Future<Void> join(NodeQuorum quorum, Voter self, Optional<NodeSource> discovered) {
+    Optional<NodeSource> list = nodes.map(NodeSource::ofNames).or(() -> discovered);
     NodeQuorum.Ports ports = quorum.ports();
     Heartbeats heartbeats = Heartbeats.OverTransport.ofApplication(ports.transport(), self);
     return quorum.join(
-        new ApplicationVote(self, ports, heartbeats, settings, nodes, fence, state -> {}),
-        () -> {});
+        new ApplicationVote(self, ports, heartbeats, settings, list, fence, state -> {}), () -> {});
   }
 
   /**
@@ -137,17 +143,6 @@ public final class Votes {
         thread::execute,
         thread.currentExecutor(),
         () -> quorum.join(rule.apply(thread), thread::retire));
-  }
-
-  /** Not for an event loop, because the address of the member may be a name to resolve. */
-  private void warnIfUnlisted(Vertx vertx) {
-    if (nodes.isEmpty() && !Registry.of(vertx).membership().isLoopback()) {
-      LOG.warn(
-          "this JVM has neither a list of nodes nor an arbiter, so singletons, spread verticles, keys"
-              + " and jobs can run twice if JVMs start during a network partition. Set"
-              + " MeshOptions.nodes or MeshOptions.arbiter; initialNodes is not enough. See"
-              + " docs/application/failover.md");
-    }
   }
 
   private Voter voter(Vertx vertx, String host) {

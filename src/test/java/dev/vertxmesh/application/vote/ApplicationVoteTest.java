@@ -35,7 +35,7 @@ class ApplicationVoteTest {
     QuorumFence fence = new QuorumFence(Ticker.system());
     await(
         new Votes(SETTINGS, Optional.of(() -> Future.succeededFuture(Set.of("a", "b"))), fence)
-            .join(vertx, name));
+            .join(vertx, name, () -> false));
     await(
         vertx.deployVerticle(StoreVerticle.inMemory(vertx, SETTINGS, name, NodeQuorum.of(vertx))));
     return fence;

@@ -70,10 +70,8 @@ final class Fleet implements AutoCloseable {
         IntStream.range(0, machines)
             .mapToObj(index -> lan.machine(index).address() + ":5701")
             .collect(joining(","));
-    set("directory", directory)
-        .set("cluster", clusterName)
-        .set("members", members)
-        .set("ranks", ranks);
+    set("directory", directory).set("cluster", clusterName).set("ranks", ranks);
+    listMachinesInUse();
   }
 
   static Path newDirectory(String name) throws IOException {
@@ -83,8 +81,26 @@ final class Fleet implements AutoCloseable {
 
   /** Sets an option of the JVMs that start from now on. */
   Fleet set(String option, Object value) {
-    properties.add("-Dledger." + option + "=" + value);
+    return property("ledger." + option, value);
+  }
+
+  /** Sets a system property of the JVMs that start from now on. */
+  Fleet property(String name, Object value) {
+    properties.add("-D" + name + "=" + value);
     return this;
+  }
+
+  /**
+   * Gives each JVM the machines that are in use at its start as its members, because a new cluster
+   * of voters waits for all of them.
+   */
+  private Fleet listMachinesInUse() {
+    return set("members", directory.resolve("members"));
+  }
+
+  /** The address at which the machines reach this JVM. */
+  String here() {
+    return lan.here();
   }
 
   Path keys() throws IOException {
@@ -104,18 +120,18 @@ final class Fleet implements AutoCloseable {
 
   /** Gives the JVMs the list of the nodes that were started and not yet deleted. */
   Fleet withNodeList() {
-    return set("nodes", directory.resolve("nodes"));
+    return set("nodes", directory.resolve("nodes")).set("members", members);
   }
 
   /** Gives the JVMs that start from now on a PostgreSQL server as their arbiter. */
   Fleet withArbiter() {
     database = database.or(() -> Optional.of(new Database(lan.here())));
-    return set("arbiter", database().uri());
+    return set("arbiter", database().uri()).set("members", members);
   }
 
   /** Lets the JVMs that start from now on vote. */
   Fleet withoutArbiter() {
-    return set("arbiter", "");
+    return set("arbiter", "").listMachinesInUse();
   }
 
   /** Lets the JVMs that start from now on run that release, hosts and commands included. */
@@ -200,7 +216,15 @@ final class Fleet implements AutoCloseable {
   /** Runs a program with the system properties of an application. */
   Node run(String name, Lan.Machine machine, List<String> program, String... arguments) {
     listed.add(name);
-    publishNodeList();
+    publish("nodes", listed);
+    Stream<Lan.Machine> inUse =
+        started.stream().filter(node -> node.process().isAlive()).map(Node::machine);
+    publish(
+        "members",
+        Stream.concat(inUse, Stream.of(machine))
+            .map(one -> one.address() + ":5701")
+            .distinct()
+            .toList());
     List<String> command = new ArrayList<>(program);
     command.addAll(properties);
     command.addAll(List.of("-Dledger.node=" + name, "-Dledger.address=" + machine.address()));
@@ -311,13 +335,13 @@ final class Fleet implements AutoCloseable {
   void delete(Node node) {
     exclude(node);
     listed.remove(node.name());
-    publishNodeList();
+    publish("nodes", listed);
   }
 
-  private void publishNodeList() {
+  private void publish(String file, Collection<String> lines) {
     try {
-      Path draft = Files.write(directory.resolve("nodes.part"), listed);
-      Files.move(draft, directory.resolve("nodes"), StandardCopyOption.ATOMIC_MOVE);
+      Path draft = Files.write(directory.resolve(file + ".part"), lines);
+      Files.move(draft, directory.resolve(file), StandardCopyOption.ATOMIC_MOVE);
     } catch (IOException failure) {
       throw new UncheckedIOException(failure);
     }

@@ -1,0 +1,233 @@
+package dev.vertxmesh.application.vote;
+
+import dev.vertxmesh.application.vote.MemberAddresses.Place;
+import dev.vertxmesh.machine.Interfaces;
+import dev.vertxmesh.platform.MemberChannel;
+import dev.vertxmesh.platform.MemberDiscovery;
+import dev.vertxmesh.platform.MemberDiscovery.Endpoint;
+import dev.vertxmesh.protocol.Addresses;
+import dev.vertxmesh.protocol.ErrorCode;
+import dev.vertxmesh.quorum.ListedAddress;
+import dev.vertxmesh.quorum.NodeSource;
+import dev.vertxmesh.registry.Membership;
+import dev.vertxmesh.registry.Membership.Member;
+import dev.vertxmesh.registry.Registry;
+import dev.vertxmesh.runtime.Scheduler;
+import dev.vertxmesh.settings.MeshSettings;
+import dev.vertxmesh.settings.Settings;
+import io.vertx.core.Future;
+import io.vertx.core.Vertx;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.Executor;
+import java.util.function.BooleanSupplier;
+import java.util.function.Function;
+import java.util.function.Supplier;
+import java.util.stream.Collectors;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Takes the list of nodes from the way in which Hazelcast finds its members, and refuses the vote
+ * of a JVM that the others could overlook: one that the list lacks, or, without a list, one on a
+ * second machine.
+ */
+final class DiscoveredNodes {
+
+  private static final Logger LOG = LoggerFactory.getLogger(DiscoveredNodes.class);
+
+  /** CoreDNS and then Java each cache an answer for 30 s. */
+  private static final Duration LISTING_DELAY = Duration.ofSeconds(70);
+
+  private static final Duration RETRY_INTERVAL = Duration.ofMillis(500);
+  private static final String FIRST_VOTE_LOCK = "mesh.first-vote";
+
+  private static final String POD_REMEDY =
+      "On Kubernetes, the service must select this pod, and have publishNotReadyAddresses: true";
+
+  /** A look-up may hang, and the application may occupy all of its worker threads. */
+  private static final Executor OWN_THREAD =
+      task -> {
+        Thread thread = new Thread(task, "vertx-mesh-members");
+        thread.setDaemon(true);
+        thread.start();
+      };
+
+  private final Vertx vertx;
+  private final Scheduler scheduler;
+  private final Executor caller;
+  private final Membership membership;
+  private final MemberDiscovery discovery;
+  private final MemberChannel channel;
+  private final MemberAddresses addresses;
+  private final String application;
+  private final Duration timeout;
+  private final BooleanSupplier isLeaving;
+  private Future<List<ListedAddress>> reading = Future.succeededFuture();
+
+  DiscoveredNodes(Vertx vertx, Settings settings, BooleanSupplier isLeaving) {
+    this.vertx = vertx;
+    this.scheduler = Scheduler.of(vertx);
+    this.caller = scheduler.currentExecutor();
+    this.membership = Registry.of(vertx).membership();
+    this.discovery = new MemberDiscovery(vertx);
+    this.channel = new MemberChannel(vertx);
+    this.addresses =
+        new MemberAddresses(
+            Endpoint.parse(membership.localAddress()), Interfaces::all, Interfaces::isOwn);
+    this.application = settings.get(MeshSettings.APPLICATION);
+    this.timeout = settings.get(MeshSettings.QUORUM_TIMEOUT);
+    this.isLeaving = isLeaving;
+  }
+
+  /** Calls {@code vote} with the list, if there is one, or fails if this JVM must not vote. */
+  Future<Void> admit(Function<Optional<NodeSource>, Future<Void>> vote) {
+    return blocking(this::hasList)
+        .compose(
+            hasList ->
+                hasList
+                    ? awaitListing(
+                            scheduler.now().plus(isFixed() ? Duration.ZERO : LISTING_DELAY), true)
+                        .compose(
+                            listed -> vote.apply(Optional.of(NodeSource.ofAddresses(this::read))))
+                    : onOneMachine(() -> vote.apply(Optional.empty())));
+  }
+
+  private <T> Future<T> blocking(Supplier<T> work) {
+    return Scheduler.call(OWN_THREAD, caller, () -> Future.succeededFuture(work.get()));
+  }
+
+  // With a list
+
+  private List<Endpoint> listed() {
+    return discovery.listed().orElse(List.of()).stream()
+        .filter(entry -> !addresses.isLoopback(entry))
+        .toList();
+  }
+
+  /** Whether the configuration names another machine, or something that may come to mean one. */
+  private boolean hasList() {
+    return discovery.usesKubernetes()
+        || listed().stream().anyMatch(entry -> entry.isName() || !addresses.isOnThisMachine(entry));
+  }
+
+  private boolean isFixed() {
+    return !discovery.usesKubernetes() && listed().stream().noneMatch(Endpoint::isName);
+  }
+
+  private List<Place> places() {
+    return addresses.resolve(discovery.usesKubernetes() ? discovery.pods() : listed());
+  }
+
+  /**
+   * Waits until the list has this JVM. One that cannot be read refuses nobody: a partition may be
+   * the cause, and no cluster is founded without it.
+   */
+  private Future<Void> awaitListing(Duration deadline, boolean isFirst) {
+    return scheduler
+        .within(timeout, "the list of members", blocking(this::omission))
+        .otherwise(Optional.empty())
+        .compose(
+            omission -> {
+              if (omission.isEmpty()) {
+                return Future.succeededFuture();
+              }
+              if (isLeaving.getAsBoolean() || scheduler.now().compareTo(deadline) >= 0) {
+                throw unlisted(omission.get());
+              }
+              if (isFirst) {
+                LOG.info(
+                    "waiting for up to {} s, because {}",
+                    LISTING_DELAY.toSeconds(),
+                    omission.get());
+              }
+              return scheduler.delay(RETRY_INTERVAL).compose(due -> awaitListing(deadline, false));
+            });
+  }
+
+  private Optional<String> omission() {
+    List<Place> places = places();
+    return addresses.includesSelf(places)
+            || places.stream().allMatch(place -> place.address().isEmpty())
+        ? Optional.empty()
+        : Optional.of(
+            "this JVM, at %s, is not on Hazelcast's list of members: %s"
+                .formatted(membership.localAddress(), describe(places)));
+  }
+
+  private RuntimeException unlisted(String omission) {
+    return ErrorCode.CONFLICT.because(
+        "%s. The others could run a singleton a second time. List every JVM that calls singleton, spread, perKey or schedule, itself included; or set MeshOptions.nodes or MeshOptions.arbiter%s"
+            .formatted(omission, isFixed() ? "" : ". " + POD_REMEDY));
+  }
+
+  /** Shares a reading that is still under way, so that a look-up that hangs takes one thread. */
+  private synchronized Future<List<ListedAddress>> read() {
+    if (reading.isComplete()) {
+      reading = Scheduler.call(OWN_THREAD, Runnable::run, () -> Future.succeededFuture(match()));
+    }
+    return reading;
+  }
+
+  /** An outage of the DNS must not look as if the list had dropped this JVM. */
+  private List<ListedAddress> match() {
+    List<Place> places = places();
+    if (places.isEmpty()) {
+      throw new IllegalStateException("Kubernetes names no pod, or does not answer. " + POD_REMEDY);
+    }
+    List<Place> unknown = places.stream().filter(place -> place.address().isEmpty()).toList();
+    if (!unknown.isEmpty() && !addresses.includesSelf(places)) {
+      throw new IllegalStateException("it has " + describe(unknown));
+    }
+    return addresses.match(
+        places,
+        membership.view().members(),
+        node -> channel.hasListenerUnder(Addresses.applicationQuorum(node)));
+  }
+
+  private static String describe(List<?> places) {
+    return places.stream().map(Object::toString).collect(Collectors.joining(", "));
+  }
+
+  // Without a list
+
+  /** The lock decides between two machines that call at the same time. */
+  private Future<Void> onOneMachine(Supplier<Future<Void>> vote) {
+    return blocking(this::remoteMembers)
+        .compose(
+            remote ->
+                remote.isEmpty()
+                    ? vote.get()
+                    : vertx
+                        .sharedData()
+                        .withLock(
+                            FIRST_VOTE_LOCK,
+                            timeout.multipliedBy(2).toMillis(),
+                            () ->
+                                blocking(this::remoteMembers)
+                                    .compose(now -> refuseVoters(now, vote))));
+  }
+
+  private List<Member> remoteMembers() {
+    return membership.view().members().stream()
+        .filter(member -> !member.node().equals(membership.localNode()))
+        .filter(member -> !addresses.isOnThisMachine(Endpoint.parse(member.address())))
+        .toList();
+  }
+
+  private Future<Void> refuseVoters(List<Member> remote, Supplier<Future<Void>> vote) {
+    List<String> voters =
+        remote.stream()
+            .filter(
+                one -> channel.hasListener(Addresses.applicationQuorum(one.node(), application)))
+            .map(Member::address)
+            .toList();
+    return voters.isEmpty()
+        ? vote.get()
+        : Future.failedFuture(
+            ErrorCode.CONFLICT.because(
+                "this application already runs on another machine (%s), but Hazelcast's configuration does not name the machines, as with multicast. A JVM that starts behind a network partition would run each singleton a second time. Either list the members (by address, by one DNS name, or with Kubernetes discovery), or set MeshOptions.arbiter, or set MeshOptions.nodes. See docs/application/failover.md"
+                    .formatted(describe(voters))));
+  }
+}
