@@ -44,7 +44,7 @@ final class DiscoveredNodes {
   private static final String FIRST_VOTE_LOCK = "mesh.first-vote";
 
   private static final String POD_REMEDY =
-      "On Kubernetes, the service must select this pod, and have publishNotReadyAddresses: true";
+      "On Kubernetes, the service must be headless, select this pod, and have publishNotReadyAddresses: true";
 
   /** A look-up may hang, and the application may occupy all of its worker threads. */
   private static final Executor OWN_THREAD =

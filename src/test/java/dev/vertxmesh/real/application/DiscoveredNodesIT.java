@@ -194,6 +194,32 @@ class DiscoveredNodesIT {
   }
 
   @Test
+  @Tag("full")
+  void jvmWaitsForANameThatIsUnknownOrLacksIt() throws Exception {
+    createFleet("late-name", 2);
+    use(Discovery.KUBERNETES_DNS, List.of());
+    fleet.property("sun.net.inetaddr.negative.ttl", 1);
+
+    Node first = fleet.launch("a");
+    awaitLine(first, "Hazelcast's list of members cannot be used", "publishNotReadyAddresses");
+    assertThat(fleet.audit.since(0, "billing", Kind.STARTED)).isEmpty();
+    publish(List.of(first.machine()));
+    settle();
+
+    Node second = fleet.launch("b");
+    awaitLine(second, "waiting for up to", "is not on Hazelcast's list of members");
+    publish(List.of(first.machine(), second.machine()));
+    settle();
+
+    int outage = fleet.audit.mark();
+    publish(List.of());
+    awaitLine(second, "Hazelcast's list of members cannot be used");
+    fleet.awaitSettled();
+    assertThat(fleet.audit.since(outage, "billing", Kind.STARTED, Kind.STOPPED)).isEmpty();
+    fleet.audit.assertNeverTwo();
+  }
+
+  @Test
   void multicastServesOneMachine() throws IOException {
     createFleet("multicast", 2);
     fleet.set("discovery", "multicast");
@@ -225,7 +251,7 @@ class DiscoveredNodesIT {
     List<Lan.Machine> machines = Stream.generate(fleet::nextMachine).limit(3).toList();
     // A range without ports.
     fleet.set("members", machines.get(0).address() + "-" + machines.get(2).number());
-    String classPath = System.getProperty("java.class.path");
+    String classPath = ThreeCallsIT.withoutOurJar();
     Node front =
         fleet.run(
             "front", machines.get(0), Fleet.java(), "-cp", classPath, PlainClient.class.getName());

@@ -65,7 +65,7 @@ class ThreeCallsIT {
                 .contains(holder.name()));
   }
 
-  private static String withoutOurJar() {
+  static String withoutOurJar() {
     return Stream.of(System.getProperty("java.class.path").split(File.pathSeparator))
         .filter(entry -> !entry.endsWith("/vertx-mesh.jar") && !entry.endsWith("/classes"))
         .collect(Collectors.joining(File.pathSeparator));
