@@ -65,7 +65,7 @@
     <join>
       <auto-detection enabled="false"/>
       <multicast enabled="false"/>
-      <!-- EDIT: two or three hosts that are usually up; every member finds the rest through them. Give names or
+      <!-- EDIT: every machine of the cluster, and no other: a new cluster waits for them. Give names or
            addresses, with a port (192.168.1.10:5701) or without (5701 to 5720 are tried). The same list everywhere. -->
       <tcp-ip enabled="true" connection-timeout-seconds="3">
         <member>192.168.1.10</member>

@@ -2,7 +2,6 @@ package examples;
 
 // tag::shop-node[]
 import dev.vertxmesh.Mesh;
-import dev.vertxmesh.MeshOptions;
 import dev.vertxmesh.node.ClusterOptions;
 import dev.vertxmesh.node.ClusteredVertx;
 import io.vertx.core.Vertx;
@@ -12,8 +11,7 @@ final class ShopNode {
     Vertx vertx = ClusteredVertx.start(new ClusterOptions().clusterName("shop")).await();
     Runtime.getRuntime().addShutdownHook(new Thread(() -> vertx.close().await()));
 
-    // Two of the three JVMs must meet before any of them runs a singleton.
-    Mesh mesh = Mesh.create(vertx, new MeshOptions().initialNodes(2));
+    Mesh mesh = Mesh.create(vertx);
     mesh.singleton("throttle", Throttle::new).await();
   }
 }

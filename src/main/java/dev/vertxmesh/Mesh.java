@@ -257,10 +257,9 @@ public final class Mesh implements Shareable {
 
   /**
    * Runs a job once in the application for each planned time, on a {@linkplain #singleton(String,
-   * Supplier) singleton} of that name. With an arbiter or a {@linkplain MeshOptions#nodes list of
-   * nodes}, runs never overlap. Without either, JVMs that start apart each run the job. Missed
-   * times collapse into one late run. A run that fails is reported, and is not repeated. A second
-   * call with the same name replaces the job in this JVM.
+   * Supplier) singleton} of that name. Runs never overlap. Missed times collapse into one late run.
+   * A run that fails is reported, and is not repeated. A second call with the same name replaces
+   * the job in this JVM.
    *
    * <pre>{@code
    * mesh.schedule("purge", "0 3 * * *", run -> purge(run.plannedTime()));
@@ -594,10 +593,10 @@ public final class Mesh implements Shareable {
    * whenever it fails, and moves to another of them when its JVM leaves or is lost. That needs
    * quorum: a majority of the application's JVMs, or an {@linkplain MeshOptions#arbiter arbiter}.
    *
-   * <p>With an arbiter or a {@linkplain MeshOptions#nodes list of nodes}, two instances never both
-   * receive messages or timers. Otherwise, JVMs that start where they cannot reach the others run
-   * their own. A callback that is under way can still write, so protect external writes with {@link
-   * MeshContext#fencingToken}.
+   * <p>Two instances never both receive messages or timers. Without an arbiter, a new cluster
+   * therefore waits for all members that Hazelcast is configured to find, and the call fails in a
+   * JVM that is not among them, or on a second machine if none are named. A callback that is under
+   * way can still write, so protect external writes with {@link MeshContext#fencingToken}.
    *
    * @param verticle as in {@link #supervise(String, Supplier)}
    * @return completed once this JVM is registered, even without quorum; messages through the handle

@@ -92,10 +92,10 @@ public final class MeshOptions {
   }
 
   /**
-   * Supplies the names of the application's JVMs that exist, such as the pods of a Kubernetes
-   * Deployment. With them, {@link Mesh#singleton(String, Supplier)} and {@link Mesh#spread} recover
-   * by themselves after most JVMs were killed, and JVMs that start during a partition run no second
-   * instance. Beyond loopback, a JVM without this list or an {@link #arbiter} logs a warning.
+   * Supplies the names of the application's JVMs that exist, in place of the addresses at which
+   * Hazelcast looks for members. On several machines, {@link Mesh#singleton(String, Supplier)} and
+   * {@link Mesh#spread} need this or an {@link #arbiter} if Hazelcast names no members, as with
+   * multicast.
    *
    * <p>A JVM's name is its {@link #nodeName}, or else the name of its machine. List every JVM that
    * makes those calls and may still run, even if it is unreachable, not ready or terminating, and
@@ -117,9 +117,7 @@ public final class MeshOptions {
 
   /**
    * Sets how many JVMs must find each other before any of them runs a singleton: {@code
-   * mesh.quorum.initial-hosts}, 1 by default. That keeps a smaller group from starting on its own.
-   * As many new JVMs that cannot reach the old ones still run the singleton a second time. Only an
-   * {@link #arbiter} or a list of {@link #nodes} prevents that, and needs no count.
+   * mesh.quorum.initial-hosts}, 1 by default. It applies in addition to the list of {@link #nodes}.
    */
   public MeshOptions initialNodes(int count) {
     return set(MeshSettings.QUORUM_INITIAL_HOSTS.name(), String.valueOf(count));

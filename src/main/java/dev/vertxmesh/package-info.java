@@ -16,9 +16,8 @@
  * </ul>
  *
  * <p>The first two work on any {@code Vertx}. The others fail over between JVMs, and need a
- * Hazelcast cluster or an {@link dev.vertxmesh.arbiter.Arbiter}. A single instance is guaranteed
- * only with an arbiter or a {@linkplain dev.vertxmesh.MeshOptions#nodes list of nodes}. Calls do
- * not block, and their futures complete on the caller's context.
+ * Hazelcast cluster or an {@link dev.vertxmesh.arbiter.Arbiter}. Calls do not block, and their
+ * futures complete on the caller's context.
  *
  * <p>In a cluster with hosts, {@code Mesh} also deploys finished jars as services, and spawns and
  * finds meshes of hosts, procs (JVMs) and actors (verticles). A mesh's handle sends messages,

@@ -94,12 +94,7 @@ public final class MemberChannel {
 
   /** Whether any member listens at an address with this prefix. */
   public boolean hasListenerUnder(String prefix) {
-    return hasListenerUnder(node, prefix);
-  }
-
-  static boolean hasListenerUnder(Node node, String prefix) {
-    EventServiceSegment<?> topics =
-        ((EventServiceImpl) node.getNodeEngine().getEventService()).getSegment(SERVICE, false);
+    EventServiceSegment<?> topics = ((EventServiceImpl) events).getSegment(SERVICE, false);
     return topics != null
         && topics.getRegistrations().entrySet().stream()
             .anyMatch(topic -> topic.getKey().startsWith(prefix) && !topic.getValue().isEmpty());

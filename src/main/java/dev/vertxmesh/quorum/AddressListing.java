@@ -41,13 +41,8 @@ final class AddressListing extends Listing {
     return addressesOf(voter).findAny().isPresent();
   }
 
-  /** A voter does not tell its port, so one that is no member may be at any of its machine. */
   private Stream<ListedAddress> addressesOf(Voter voter) {
-    return addresses.stream()
-        .filter(
-            address ->
-                address.nodes().contains(voter.node())
-                    || address.machines().contains(voter.machine()));
+    return addresses.stream().filter(address -> address.mayHave(voter.node(), voter.machine()));
   }
 
   @Override
@@ -106,6 +101,11 @@ final class AddressListing extends Listing {
   @Override
   String demand() {
     return "join this cluster, or leave Hazelcast's list of members";
+  }
+
+  @Override
+  String remedyForUnlistedVoter() {
+    return "give all JVMs the same, complete list";
   }
 
   @Override

@@ -12,4 +12,10 @@ import java.util.Set;
  * @param voters those of them that vote, or follow an arbiter, for any application
  */
 public record ListedAddress(
-    String name, Set<String> machines, boolean hasMember, Set<String> nodes, Set<String> voters) {}
+    String name, Set<String> machines, boolean hasMember, Set<String> nodes, Set<String> voters) {
+
+  /** A voter does not report its port, so one that is no member may be at any of its machine. */
+  boolean mayHave(String node, String machine) {
+    return nodes.contains(node) || machines.contains(machine);
+  }
+}

@@ -39,4 +39,6 @@ public abstract sealed class Listing permits NameListing, AddressListing {
 
   /** What each missing entry has to do. */
   abstract String demand();
+
+  abstract String remedyForUnlistedVoter();
 }

@@ -78,6 +78,11 @@ final class NameListing extends Listing {
   }
 
   @Override
+  String remedyForUnlistedVoter() {
+    return "give each application its own MeshOptions.application";
+  }
+
+  @Override
   public boolean equals(Object other) {
     return other instanceof NameListing listing && names.equals(listing.names);
   }

@@ -172,6 +172,11 @@ public final class NodeList {
     return expected;
   }
 
+  /** Whether Hazelcast looks for a member that may be in another cluster. */
+  public boolean missesMember() {
+    return listing.isDiscovered() && !missing().isEmpty();
+  }
+
   public boolean contains(String name) {
     return listing.hasName(name);
   }
@@ -315,7 +320,7 @@ public final class NodeList {
         .findFirst()
         .map(
             host ->
-                "%s lacks the voter %s, so it does not show who is gone: give each application its own MeshOptions.application"
-                    .formatted(listing.title(), host.name()));
+                "%s lacks the voter %s, so it does not show who is gone: %s"
+                    .formatted(listing.title(), host.name(), listing.remedyForUnlistedVoter()));
   }
 }

@@ -127,13 +127,6 @@ class ApplicationLogTest {
   }
 
   @Test
-  void asksForNoListOfNodesOnLoopback() {
-    mesh.singleton("local", Billing::new).compose(ActorMesh::running).await();
-
-    assertThat(lines("can run twice")).isEmpty();
-  }
-
-  @Test
   void countsARepeatedExceptionAndStillShowsADifferentOne() {
     ActorMesh actor =
         mesh.supervise(ActorSpec.of("flooded", Billing::new).onEscape(EscapeAction.REPORT)).await();

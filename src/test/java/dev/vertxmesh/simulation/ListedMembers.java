@@ -2,9 +2,12 @@ package dev.vertxmesh.simulation;
 
 import dev.vertxmesh.quorum.ListedAddress;
 import dev.vertxmesh.quorum.NodeSource;
+import dev.vertxmesh.quorum.UnlistedVoters;
+import dev.vertxmesh.settings.MeshSettings;
 import io.vertx.core.Future;
 import java.time.Duration;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
@@ -21,16 +24,19 @@ final class ListedMembers {
   private final ApplicationJvm reader;
   private final Application application;
   private final Supplier<Set<String>> pods;
+  private final UnlistedVoters unlistedVoters;
 
   /** {@code pods} supplies those of the reader's application, and may lag. */
   ListedMembers(ApplicationJvm reader, Supplier<Set<String>> pods) {
     this.reader = reader;
     this.application = reader.application;
     this.pods = pods;
+    this.unlistedVoters = new UnlistedVoters(reader.settings.get(MeshSettings.QUORUM_TIMEOUT));
   }
 
   /** Completes once the list has the JVM, which must not vote before. */
   Future<Optional<NodeSource>> admit() {
+    read();
     return pods.get().contains(reader.pod)
         ? Future.succeededFuture(
             Optional.of(NodeSource.ofAddresses(() -> Future.succeededFuture(read()))))
@@ -43,24 +49,32 @@ final class ListedMembers {
     applications()
         .filter(other -> other != application)
         .forEach(other -> machines.addAll(other.listed()));
-    return machines.stream().map(this::at).toList();
+    Map<String, String> voters =
+        members()
+            .filter(
+                member -> applications().anyMatch(any -> any.hasBegunToVote(member.localNode())))
+            .collect(Collectors.toMap(Member::localNode, member -> member.machine.name));
+    List<ListedAddress> list =
+        machines.stream().map(machine -> at(machine, voters.keySet())).toList();
+    return unlistedVoters.addTo(list, voters, reader.jvm.now());
   }
 
   private Stream<Application> applications() {
     return Stream.concat(application.electorate.stream(), application.neighbours.stream());
   }
 
-  private ListedAddress at(String machine) {
+  private Stream<Member> members() {
+    return reader.member.side.members.stream()
+        .filter(member -> reader.member.isPresent(member.localNode()));
+  }
+
+  private ListedAddress at(String machine, Set<String> allVoters) {
     Set<String> nodes =
-        reader.member.side.members.stream()
+        members()
             .filter(member -> member.machine.name.equals(machine))
             .map(Member::localNode)
-            .filter(reader.member::isPresent)
             .collect(Collectors.toSet());
-    Set<String> voters =
-        nodes.stream()
-            .filter(node -> applications().anyMatch(any -> any.hasBegunToVote(node)))
-            .collect(Collectors.toSet());
+    Set<String> voters = nodes.stream().filter(allVoters::contains).collect(Collectors.toSet());
     return new ListedAddress(machine, Set.of(machine), !nodes.isEmpty(), nodes, voters);
   }
 }

@@ -108,6 +108,24 @@ class ListedMembersScenariosTest extends Scenario {
     assertThat(check.serving(BILLING)).hasSize(1);
   }
 
+  @Test
+  void jvmWhoseListLagsWaitsForAVoterThatItHasMet() {
+    application.listLag = () -> ofSeconds(60);
+    ApplicationJvm lagging = application.launch();
+    world.run(ofSeconds(50));
+    application.listLag = () -> ofSeconds(0);
+    ApplicationJvm founder = application.launch();
+    world.run(ofSeconds(3));
+    assertThat(holder()).isSameAs(founder);
+
+    faults.separate(List.of(lagging.member.machine), Network.Block.REJECT);
+    world.run(ofMinutes(3));
+
+    assertThat(check.instances(BILLING)).hasSize(1);
+    world.network.heal();
+    check.awaitConvergence();
+  }
+
   /** Release 0.10 has no list, as with multicast. */
   @Test
   void rollingUpdateFromJvmsWithoutAListLosesNothing() {

@@ -9,6 +9,7 @@ import dev.vertxmesh.protocol.Addresses;
 import dev.vertxmesh.protocol.ErrorCode;
 import dev.vertxmesh.quorum.ListedAddress;
 import dev.vertxmesh.quorum.NodeSource;
+import dev.vertxmesh.quorum.UnlistedVoters;
 import dev.vertxmesh.registry.Membership;
 import dev.vertxmesh.registry.Membership.Member;
 import dev.vertxmesh.registry.Registry;
@@ -18,7 +19,9 @@ import dev.vertxmesh.settings.Settings;
 import io.vertx.core.Future;
 import io.vertx.core.Vertx;
 import java.time.Duration;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.Executor;
 import java.util.function.BooleanSupplier;
@@ -64,6 +67,7 @@ final class DiscoveredNodes {
   private final String application;
   private final Duration timeout;
   private final BooleanSupplier isLeaving;
+  private final UnlistedVoters unlistedVoters;
   private Future<List<ListedAddress>> reading = Future.succeededFuture();
 
   DiscoveredNodes(Vertx vertx, Settings settings, BooleanSupplier isLeaving) {
@@ -79,6 +83,7 @@ final class DiscoveredNodes {
     this.application = settings.get(MeshSettings.APPLICATION);
     this.timeout = settings.get(MeshSettings.QUORUM_TIMEOUT);
     this.isLeaving = isLeaving;
+    this.unlistedVoters = new UnlistedVoters(timeout);
   }
 
   /** Calls {@code vote} with the list, if there is one, or fails if this JVM must not vote. */
@@ -148,6 +153,8 @@ final class DiscoveredNodes {
 
   private Optional<String> omission() {
     List<Place> places = places();
+    // The voters that this JVM meets while it waits must be remembered too.
+    match(places);
     return addresses.includesSelf(places)
             || places.stream().allMatch(place -> place.address().isEmpty())
         ? Optional.empty()
@@ -165,13 +172,13 @@ final class DiscoveredNodes {
   /** Shares a reading that is still under way, so that a look-up that hangs takes one thread. */
   private synchronized Future<List<ListedAddress>> read() {
     if (reading.isComplete()) {
-      reading = Scheduler.call(OWN_THREAD, Runnable::run, () -> Future.succeededFuture(match()));
+      reading = Scheduler.call(OWN_THREAD, Runnable::run, () -> Future.succeededFuture(readNow()));
     }
     return reading;
   }
 
   /** An outage of the DNS must not look as if the list had dropped this JVM. */
-  private List<ListedAddress> match() {
+  private List<ListedAddress> readNow() {
     List<Place> places = places();
     if (places.isEmpty()) {
       throw new IllegalStateException("Kubernetes names no pod, or does not answer. " + POD_REMEDY);
@@ -180,10 +187,20 @@ final class DiscoveredNodes {
     if (!unknown.isEmpty() && !addresses.includesSelf(places)) {
       throw new IllegalStateException("it has " + describe(unknown));
     }
-    return addresses.match(
-        places,
-        membership.view().members(),
-        node -> channel.hasListenerUnder(Addresses.applicationQuorum(node)));
+    return match(places);
+  }
+
+  private List<ListedAddress> match(List<Place> places) {
+    List<Member> members = membership.view().members();
+    Map<String, String> voters = new HashMap<>();
+    for (Member member : members) {
+      if (!member.node().isEmpty()
+          && channel.hasListenerUnder(Addresses.applicationQuorum(member.node()))) {
+        voters.put(member.node(), Endpoint.parse(member.address()).host());
+      }
+    }
+    return unlistedVoters.addTo(
+        addresses.match(places, members, voters::containsKey), voters, scheduler.now());
   }
 
   private static String describe(List<?> places) {

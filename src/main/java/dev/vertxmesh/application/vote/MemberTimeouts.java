@@ -64,7 +64,9 @@ final class MemberTimeouts {
             others,
             others.stream().filter(peers::abstains).toList(),
             List.of(),
-            !state.lease().holds() || peers.missesVoter(SEARCH_PERIOD)));
+            !state.lease().holds()
+                || peers.missesVoter(SEARCH_PERIOD)
+                || state.nodes().missesMember()));
   }
 
   void apply(Duration time, Neighbours neighbours) {
