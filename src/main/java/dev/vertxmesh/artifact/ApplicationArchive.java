@@ -15,6 +15,7 @@ import java.security.DigestInputStream;
 import java.security.MessageDigest;
 import java.security.NoSuchAlgorithmException;
 import java.time.LocalDateTime;
+import java.util.ArrayList;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.regex.Matcher;
@@ -26,7 +27,7 @@ import java.util.zip.ZipOutputStream;
 /** Turns a directory or a tar archive into the zip file that hosts accept, and names it. */
 public final class ApplicationArchive {
 
-  static final String SUFFIX = ".zip";
+  public static final String SUFFIX = ".zip";
 
   private static final int HASH_DIGITS = 16;
   private static final int MAX_NAME_LENGTH = 100;
@@ -49,6 +50,7 @@ public final class ApplicationArchive {
     Path path = source.toAbsolutePath().normalize();
     String name = String.valueOf(path.getFileName());
     if (Files.isDirectory(path)) {
+      requireNoLinksToData(path.toRealPath(), source);
       return zip(path, scratch.resolve(name + SUFFIX), source);
     }
     Matcher tar = TAR.matcher(name);
@@ -93,15 +95,40 @@ public final class ApplicationArchive {
     }
   }
 
+  /**
+   * Refuses a link that leads outside a directory, because a host would get a copy, and what the
+   * application writes there would never reach the target. A linked jar is only read.
+   */
+  private static void requireNoLinksToData(Path directory, Path source) throws IOException {
+    for (Path link : linksOutside(directory)) {
+      if (!(link.toString().endsWith(".jar") && Files.isRegularFile(link))) {
+        throw new IllegalArgumentException(
+            "%s is a link to %s, outside the deployed directory, and hosts would get a copy of it. For data, remove the link: what the service writes to its working directory is kept. For files that it only reads, copy them into the directory"
+                .formatted(
+                    source.resolve(directory.relativize(link)), Files.readSymbolicLink(link)));
+      }
+    }
+  }
+
+  /** The links in a directory that lead outside it, or nowhere. */
+  private static List<Path> linksOutside(Path directory) throws IOException {
+    List<Path> outside = new ArrayList<>();
+    for (Path link : list(directory).stream().filter(Files::isSymbolicLink).toList()) {
+      if (!Files.exists(link) || !link.toRealPath().startsWith(directory.toRealPath())) {
+        outside.add(link);
+      }
+    }
+    return outside;
+  }
+
   private static void extract(Path archive, Path directory) throws IOException {
     Tar.extract(archive, directory);
     // A link of the archive must not bring other files of this machine into the upload.
-    for (Path link : list(directory).stream().filter(Files::isSymbolicLink).toList()) {
-      if (!Files.exists(link) || !link.toRealPath().startsWith(directory.toRealPath())) {
-        throw new IllegalArgumentException(
-            "%s has a link that leads outside it: %s"
-                .formatted(archive.getFileName(), directory.relativize(link)));
-      }
+    List<Path> outside = linksOutside(directory);
+    if (!outside.isEmpty()) {
+      throw new IllegalArgumentException(
+          "%s has a link that leads outside it: %s"
+              .formatted(archive.getFileName(), directory.relativize(outside.get(0))));
     }
   }
 

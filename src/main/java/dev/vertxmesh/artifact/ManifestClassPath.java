@@ -8,10 +8,11 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.FileVisitOption;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.ArrayList;
 import java.util.HashSet;
+import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 import java.util.zip.ZipEntry;
@@ -128,18 +129,18 @@ final class ManifestClassPath {
       if (index == null) {
         return List.of();
       }
-      List<ZipEntry> entries = new ArrayList<>();
+      Map<Path, ZipEntry> entries = new LinkedHashMap<>();
       try (InputStream in = zip.getInputStream(index)) {
         new String(in.readNBytes(MAX_INDEX_BYTES), StandardCharsets.UTF_8)
             .lines()
             .filter(name -> !directory.resolve(name).normalize().equals(jar.normalize()))
             .map(zip::getEntry)
             .filter(Objects::nonNull)
-            .forEach(entries::add);
+            .forEach(entry -> entries.put(Path.of(entry.getName()), entry));
       }
       Path marker = directory.resolve(jar.getFileName() + Unpacker.MARKER_SUFFIX);
       Unpacker.unpackOnce(zip, entries, directory, marker);
-      return entries.stream()
+      return entries.values().stream()
           .map(ZipEntry::getName)
           .filter(name -> name.endsWith(".jar"))
           .map(directory::resolve)

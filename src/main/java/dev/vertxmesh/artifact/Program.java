@@ -10,7 +10,9 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -29,6 +31,9 @@ import java.util.zip.ZipFile;
 public record Program(
     List<String> words, String mainClass, Optional<Path> home, boolean hasVertxLauncher) {
 
+  /** The file that marks a directory into which an archive has been unpacked completely. */
+  public static final String UNPACKED = ".mesh-unpacked";
+
   private static final String JAR = ".jar";
   private static final String MAIN_CLASS = "Main-Class";
   private static final String QUALIFIED_NAME =
@@ -45,18 +50,18 @@ public record Program(
   private static final String AGENT_MODULE = "--add-modules=java.instrument";
 
   /**
-   * Finds the program in an upload. An archive is unpacked beside it, once for each {@code user},
-   * because its files are that user's working directory. Blocks.
+   * Finds the program in an upload. Blocks.
    *
    * @param main a jar within the archive, a class, or {@code module/class}; otherwise a manifest
    *     must name the class
+   * @param home where the upload is unpacked, if it is an archive
    * @throws IllegalArgumentException if there is no such program, saying what to do
    */
-  public static Program of(Path upload, Optional<String> main, String user) throws IOException {
+  public static Program of(Path upload, Optional<String> main, Path home) throws IOException {
     String name = String.valueOf(upload.getFileName());
     try {
       if (isArchive(upload)) {
-        return unpack(upload, upload.resolveSibling(user + ".files"), main);
+        return inArchive(upload, home, unpack(upload, home), main);
       }
       ManifestClassPath.unpack(upload, upload.getParent());
       if (main.filter(jar -> jar.endsWith(JAR) && !jar.equals(name)).isPresent()) {
@@ -93,42 +98,69 @@ public record Program(
   }
 
   /**
-   * Unpacks an archive and finds its program. Jars that the application has written to its
-   * directory are not part of the program.
+   * Unpacks an archive without its top directory, and returns its jars. Jars that the application
+   * has written to its directory are not among them. Blocks.
    */
-  private static Program unpack(Path upload, Path directory, Optional<String> main)
-      throws IOException {
-    try (ZipFile zip = new ZipFile(upload.toFile())) {
-      Path marker = directory.resolveSibling(directory.getFileName() + Unpacker.MARKER_SUFFIX);
-      Unpacker.unpackOnce(zip, zip.stream().toList(), directory, marker);
-      Path home = directory.resolve(topDirectory(zip).orElse("")).normalize();
-      List<Path> jars =
-          zip.stream()
-              .map(entry -> directory.resolve(entry.getName()).normalize())
-              .filter(file -> file.startsWith(home) && isJar(file))
-              .distinct()
-              .sorted()
-              .toList();
-      return inArchive(String.valueOf(upload.getFileName()), home, jars, main);
+  public static List<Path> unpack(Path archive, Path home) throws IOException {
+    try (ZipFile zip = new ZipFile(archive.toFile())) {
+      Map<Path, ZipEntry> entries = entries(zip);
+      Unpacker.unpackOnce(zip, entries, home, home.resolve(UNPACKED));
+      return entries.keySet().stream().map(home::resolve).filter(Program::isJar).sorted().toList();
     }
   }
 
+  /** The CRC-32 of each file that {@link #unpack} writes, in hexadecimal. Blocks. */
+  public static Map<String, String> checksums(Path archive) throws IOException {
+    try (ZipFile zip = new ZipFile(archive.toFile())) {
+      return entries(zip).entrySet().stream()
+          .filter(entry -> !entry.getValue().isDirectory())
+          .collect(
+              Collectors.toMap(
+                  entry -> entry.getKey().toString(),
+                  entry -> Long.toHexString(entry.getValue().getCrc())));
+    }
+  }
+
+  /** The entries by their place below the top directory. The host's own names are left out. */
+  private static Map<Path, ZipEntry> entries(ZipFile zip) throws IOException {
+    Unpacker.requireSafe(zip, zip.stream().toList());
+    String top = topDirectory(zip);
+    Map<Path, ZipEntry> entries = new LinkedHashMap<>();
+    zip.stream()
+        .filter(entry -> entry.getName().startsWith(top))
+        .forEach(entry -> entries.putIfAbsent(below(top, entry.getName()), entry));
+    entries.keySet().removeIf(name -> name.toString().startsWith(".mesh-"));
+    return entries;
+  }
+
+  private static Path below(String top, String name) {
+    return Path.of(top).normalize().relativize(Path.of(name).normalize());
+  }
+
   /**
-   * Returns the single top-level directory, if any, in which Gradle and Maven distributions wrap
-   * their files.
+   * Returns the single top-level directory in which Gradle and Maven distributions wrap their
+   * files, with its slash; empty if there is none. Blocks.
    */
-  private static Optional<String> topDirectory(ZipFile zip) {
+  public static String topDirectory(Path archive) throws IOException {
+    try (ZipFile zip = new ZipFile(archive.toFile())) {
+      return topDirectory(zip);
+    }
+  }
+
+  private static String topDirectory(ZipFile zip) {
     List<String> names =
         zip.stream().map(ZipEntry::getName).filter(name -> !name.startsWith("__MACOSX/")).toList();
     return names.stream()
         .filter(name -> name.endsWith(JAR) && name.contains("/"))
         .map(name -> name.substring(0, name.indexOf('/') + 1))
         .findFirst()
-        .filter(top -> !top.equals("lib/") && names.stream().allMatch(n -> n.startsWith(top)));
+        .filter(top -> !top.equals("lib/") && names.stream().allMatch(n -> n.startsWith(top)))
+        .orElse("");
   }
 
-  private static Program inArchive(String name, Path home, List<Path> jars, Optional<String> main)
+  private static Program inArchive(Path upload, Path home, List<Path> jars, Optional<String> main)
       throws IOException {
+    String name = String.valueOf(upload.getFileName());
     if (main.isPresent() && !main.get().endsWith(JAR)) {
       if (main.get().contains("/")) {
         return ofClass(name, main.get(), jars, Optional.of(home));
@@ -145,9 +177,10 @@ public record Program(
         executable.add(jar);
       }
     }
+    String top = topDirectory(upload);
     List<Path> chosen =
         main.isPresent()
-            ? jars.stream().filter(jar -> isNamed(jar, main.get(), home)).toList()
+            ? jars.stream().filter(jar -> isNamed(home.relativize(jar), main.get(), top)).toList()
             : executable.stream().filter(jar -> jar.getParent().equals(home)).toList();
     if (chosen.size() != 1) {
       throw new IllegalArgumentException(
@@ -174,9 +207,8 @@ public record Program(
     }
   }
 
-  private static boolean isNamed(Path jar, String name, Path home) {
-    return Stream.of(home, home.getParent())
-        .anyMatch(base -> base.resolve(name).normalize().equals(jar));
+  private static boolean isNamed(Path jar, String name, String top) {
+    return List.of(jar, Path.of(top).resolve(jar).normalize()).contains(Path.of(name).normalize());
   }
 
   private static String suggest(List<Path> executable, Path home) {

@@ -32,6 +32,9 @@ final class Unpacker {
   /** An archive may unpack to this many bytes, plus {@link #MAX_RATIO} times its own size. */
   private static final long BASE_BYTES = 16L << 20;
 
+  /** Begins the name of an incomplete file, so that it is not taken for the application's data. */
+  private static final String PART = ".mesh-part";
+
   private static final int MAX_RATIO = 10;
   private static final int CONCURRENT_SYNCS = 16;
 
@@ -73,12 +76,12 @@ final class Unpacker {
    * <p>The empty file {@code marker} records completion. It is never touched again, so a tmp
    * cleaner removes it no later than any other file, and the missing files are then restored.
    *
+   * @param entries each by its place in the directory
    * @throws ZipException as {@link #unpack}
    */
   static synchronized void unpackOnce(
-      ZipFile zip, List<? extends ZipEntry> entries, Path directory, Path marker)
-      throws IOException {
-    requireSafe(zip, entries);
+      ZipFile zip, Map<Path, ZipEntry> entries, Path directory, Path marker) throws IOException {
+    requireSafe(zip, entries.values());
     if (!Files.isDirectory(directory)) {
       Files.deleteIfExists(marker);
       Files.createDirectories(directory);
@@ -86,15 +89,19 @@ final class Unpacker {
     boolean complete = Files.exists(marker);
     Map<Path, Path> parts = new LinkedHashMap<>();
     try {
-      for (ZipEntry entry : entries) {
-        Path target = directory.resolve(entry.getName());
+      for (Map.Entry<Path, ZipEntry> named : entries.entrySet()) {
+        Path target = directory.resolve(named.getKey());
+        ZipEntry entry = named.getValue();
         if ((complete && !entry.getName().endsWith(".jar")) || !isVacant(target)) {
           continue;
         }
         if (entry.isDirectory()) {
           Files.createDirectories(target);
         } else {
-          Path part = Files.createTempFile(Files.createDirectories(target.getParent()), "part", "");
+          Path parent = target.getParent();
+          Path part =
+              Files.createTempFile(
+                  Files.isDirectory(parent) ? parent : Files.createDirectories(parent), PART, "");
           parts.put(part, target);
           copy(zip, entry, part);
         }
@@ -148,8 +155,7 @@ final class Unpacker {
     }
   }
 
-  private static void requireSafe(ZipFile zip, List<? extends ZipEntry> entries)
-      throws IOException {
+  static void requireSafe(ZipFile zip, Collection<? extends ZipEntry> entries) throws IOException {
     long limit = BASE_BYTES + MAX_RATIO * Files.size(Path.of(zip.getName()));
     if (entries.size() > MAX_FILES) {
       throw new ZipException("it has more than " + MAX_FILES + " files to unpack");

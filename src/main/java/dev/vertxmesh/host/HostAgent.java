@@ -44,7 +44,6 @@ import dev.vertxmesh.protocol.HostMessages.SpawnProcs;
 import dev.vertxmesh.protocol.Json;
 import dev.vertxmesh.protocol.ProcMessages.DescribeProc;
 import dev.vertxmesh.protocol.ProcMessages.ProcState;
-import dev.vertxmesh.protocol.ServiceMessages;
 import dev.vertxmesh.protocol.ServiceMessages.DeployService;
 import dev.vertxmesh.protocol.ServiceMessages.UploadJar;
 import dev.vertxmesh.protocol.Transport;
@@ -75,7 +74,6 @@ import java.util.concurrent.Callable;
 import java.util.function.Function;
 import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
-import java.util.stream.Collectors;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -328,6 +326,7 @@ public final class HostAgent extends AgentVerticle {
     private final Procs procs;
     private final ProcessLauncher launcher;
     private final ClassArchives archives;
+    private final WorkingDirectories workingDirectories;
     private final LaunchPlanner planner;
     private final UploadedJars jars;
     private final ReplicaHandover handover;
@@ -375,12 +374,13 @@ public final class HostAgent extends AgentVerticle {
       this.fileRemoval =
           new PeriodicTask(
               scheduler, () -> WorkingDirectories.GRACE, (due, now) -> removeUnusedFiles());
-      this.planner = new LaunchPlanner(options, directory::joinInfo, change);
+      Path state = StateDirectory.of(settings, directory.joinInfo().clusterName(), record.name());
+      this.workingDirectories = new WorkingDirectories(state, options.services(), options.jars());
+      this.planner = new LaunchPlanner(options, workingDirectories, directory::joinInfo, change);
       this.jars = new UploadedJars(vertx, options, directory.isLoopback(), directory::hosts, procs);
       this.heartbeats = new HeartbeatMonitor(vertx, procs, settings);
       this.diagnostics = new ProcDiagnostics(vertx, procs, settings.get(MeshSettings.HOST_DRILLS));
       this.usage = new ProcUsage(vertx, procs, machine);
-      Path state = StateDirectory.of(settings, directory.joinInfo().clusterName(), record.name());
       this.logs = new ProcLogs(vertx, procs, options.logs(), state.resolve("exits"), settings);
       this.handover = new ReplicaHandover(vertx, options, launcher, procs, state);
       this.runner =
@@ -439,8 +439,10 @@ public final class HostAgent extends AgentVerticle {
       return directory
           .find(record.name())
           .compose(other -> handover.adoptAll(other.isPresent(), runner::adopt))
+          .andThen(adopted -> workingDirectories.adopt(usedDirectories()))
           .compose(adopted -> register())
           .onSuccess(joined -> handover.confirmAdoptions())
+          .compose(joined -> moveData(workingDirectories::open))
           .recover(
               failure ->
                   handover.abandonAdoptions().transform(left -> Future.failedFuture(failure)));
@@ -577,23 +579,24 @@ public final class HostAgent extends AgentVerticle {
               });
     }
 
+    /** A failure stops only the starts of services, each of which tries again. */
+    private Future<Void> moveData(Callable<?> move) {
+      return vertx
+          .executeBlocking(move, false)
+          .onFailure(failure -> LOG.error("the data of services could not be moved", failure))
+          .<Void>mapEmpty()
+          .otherwiseEmpty();
+    }
+
+    private Set<String> usedDirectories() {
+      return WorkingDirectories.usedBy(
+          procs.live().stream().map(proc -> proc.plan().request()).toList());
+    }
+
     private void removeUnusedFiles() {
-      Set<String> used =
-          procs.live().stream()
-              .map(proc -> proc.plan().request())
-              .filter(request -> request.service().isPresent())
-              .map(
-                  request ->
-                      WorkingDirectories.name(
-                          ServiceMessages.serviceOf(request.mesh()), request.service().get()))
-              .collect(Collectors.toSet());
+      Set<String> used = usedDirectories();
       vertx
-          .executeBlocking(
-              () -> {
-                WorkingDirectories.removeUnused(options.services(), used, Instant.now());
-                return null;
-              },
-              false)
+          .executeBlocking(() -> workingDirectories.removeUnused(used, Instant.now()), false)
           .onFailure(failure -> LOG.warn("the files of old versions were not removed", failure));
     }
 
@@ -703,6 +706,11 @@ public final class HostAgent extends AgentVerticle {
           Future.join(procs.reporter().whenIdle(), logs.stored(), handover.leave());
       return Deadlines.within(vertx, timeout, "reporting the last states", reported)
           .andThen(done -> procs.reporter().closeAll())
+          .transform(
+              done ->
+                  usedDirectories().isEmpty()
+                      ? moveData(workingDirectories::close)
+                      : Future.succeededFuture())
           .transform(done -> deregister())
           .transform(closed -> launcher.close());
     }

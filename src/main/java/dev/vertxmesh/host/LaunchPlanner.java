@@ -74,13 +74,18 @@ final class LaunchPlanner {
           MeshSettings.SPAWN_ALLOW.name());
 
   private volatile HostAgentOptions options;
+  private final WorkingDirectories directories;
   private final Supplier<JoinInfo> joinInfo;
   private final UnaryOperator<LaunchPlan> change;
   private final Map<String, ClassPathVersion.Hash> hashes = new ConcurrentHashMap<>();
 
   LaunchPlanner(
-      HostAgentOptions options, Supplier<JoinInfo> joinInfo, UnaryOperator<LaunchPlan> change) {
+      HostAgentOptions options,
+      WorkingDirectories directories,
+      Supplier<JoinInfo> joinInfo,
+      UnaryOperator<LaunchPlan> change) {
     this.options = options;
+    this.directories = directories;
     this.joinInfo = joinInfo;
     this.change = change;
   }
@@ -145,16 +150,18 @@ final class LaunchPlanner {
           uploaded.stream()
               .findFirst()
               .orElseThrow(() -> ErrorCode.BAD_REQUEST.because("a standalone service needs a jar"));
+      Path home = prepare(request, Optional.of(upload));
       StandaloneLaunch launch =
           StandaloneLaunch.prepare(
               options,
               cluster.clusterName(),
               request,
               upload,
+              home,
               flags,
               expectedPorts,
               readyTimeout(request));
-      Optional<Path> directory = workdir.or(() -> Optional.of(launch.directory()));
+      Optional<Path> directory = Optional.of(workdir.orElse(home));
       Map<String, String> agent = Map.of(AgentOptions.VARIABLE, launch.agent().encode());
       return plans(
           request,
@@ -166,11 +173,7 @@ final class LaunchPlanner {
     List<String> command = command(request, versions, uploaded, flags);
     Optional<Path> directory =
         request.service().flatMap(OptionTable.FILES::of).isPresent()
-            ? Optional.of(
-                WorkingDirectories.prepare(
-                    options.services(),
-                    ServiceMessages.serviceOf(request.mesh()),
-                    request.service().get()))
+            ? Optional.of(prepare(request, Optional.empty()))
             : workdir;
     if (directory.isPresent()) {
       settings.computeIfPresent(
@@ -185,6 +188,11 @@ final class LaunchPlanner {
                 .with(List.of(), directory));
   }
 
+  private Path prepare(SpawnProcs request, Optional<Path> program) throws IOException {
+    return directories.prepare(
+        ServiceMessages.serviceOf(request.mesh()), request.service().orElseThrow(), program);
+  }
+
   /**
    * Plans the launch of a service's program with its before-update arguments. Blocks.
    *
@@ -193,15 +201,11 @@ final class LaunchPlanner {
   LaunchPlan beforeUpdate(String mesh, String run, Start start, Duration deadline)
       throws IOException {
     ServiceDefinition service = start.service();
-    Program program =
-        Program.of(
-            UploadedJars.find(options, start.jar()),
-            service.standalone().flatMap(Standalone::main),
-            WorkingDirectories.name(mesh, service));
     Optional<Path> workdir = OptionTable.WORKDIR.of(service).map(Path::of);
     workdir.ifPresent(this::requireDirectory);
-    Path defaultDirectory =
-        StandaloneLaunch.directory(options, program, ServiceMessages.serviceOf(mesh), service);
+    Path upload = UploadedJars.find(options, start.jar());
+    Path home = directories.prepare(ServiceMessages.serviceOf(mesh), service, Optional.of(upload));
+    Program program = Program.of(upload, service.standalone().flatMap(Standalone::main), home);
     Map<String, String> environment = new HashMap<>(service.env());
     environment.put("MESH_SERVICE", ServiceMessages.serviceOf(mesh));
     environment.put(AgentOptions.VARIABLE, AgentOptions.ofTask(deadline).encode());
@@ -211,8 +215,7 @@ final class LaunchPlanner {
         .withEnvironment(environment)
         .with(Duration.ZERO, 0)
         .with(
-            OptionTable.BEFORE_UPDATE.of(service).orElseThrow(),
-            Optional.of(workdir.orElse(defaultDirectory)));
+            OptionTable.BEFORE_UPDATE.of(service).orElseThrow(), Optional.of(workdir.orElse(home)));
   }
 
   /** Returns the JVM options of the named entry, if any, followed by those of the service. */

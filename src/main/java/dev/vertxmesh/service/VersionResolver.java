@@ -4,7 +4,6 @@ import dev.vertxmesh.artifact.ApplicationJar;
 import dev.vertxmesh.artifact.ClassVersion;
 import dev.vertxmesh.artifact.Program;
 import dev.vertxmesh.protocol.ErrorCode;
-import dev.vertxmesh.protocol.ServiceMessages;
 import dev.vertxmesh.protocol.ServiceMessages.DeployService;
 import dev.vertxmesh.protocol.SpawnPermission;
 import dev.vertxmesh.protocol.service.OptionTable;
@@ -251,7 +250,7 @@ public final class VersionResolver {
         Program.of(
             file,
             definition.standalone().orElseThrow().main(),
-            ServiceMessages.procMesh(request.service()));
+            file.resolveSibling(file.getFileName() + ".contents"));
     SpawnPermission.require(program.mainClass(), settings.get(MeshSettings.SPAWN_ALLOW), false);
     if (!program.hasVertxLauncher()
         && (!definition.config().isEmpty() || definition.instances() > 1)) {

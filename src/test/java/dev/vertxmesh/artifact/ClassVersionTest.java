@@ -18,7 +18,7 @@ class ClassVersionTest {
 
   private int versionOf(String... entries) throws IOException {
     Path jar = Jars.write(folder.resolve("shop.jar"), entries);
-    return ClassVersion.of(Program.of(jar, Optional.empty(), "shop"));
+    return ClassVersion.of(Program.of(jar, Optional.empty(), jar.resolveSibling("home")));
   }
 
   @Test
@@ -54,6 +54,9 @@ class ClassVersionTest {
   @Test
   void readsTheVersionFromTheModulePath() throws IOException {
     Path jar = Jars.write(folder.resolve("shop.jar"), compiled("a/Shop", 25));
-    assertThat(ClassVersion.of(Program.of(jar, Optional.of("shop/a.Shop"), "shop"))).isEqualTo(25);
+    assertThat(
+            ClassVersion.of(
+                Program.of(jar, Optional.of("shop/a.Shop"), jar.resolveSibling("home"))))
+        .isEqualTo(25);
   }
 }

@@ -37,7 +37,8 @@ class ProgramTest {
   }
 
   private static Program program(Path upload, String main) throws IOException {
-    return Program.of(upload, Optional.of(main).filter(name -> !name.isEmpty()), "shop-procs");
+    return Program.of(
+        upload, Optional.of(main).filter(name -> !name.isEmpty()), upload.resolveSibling("home"));
   }
 
   private Path pack(Path source) throws IOException {
@@ -102,8 +103,6 @@ class ProgramTest {
     assertThat(program.words()).containsExactly("-jar", home.resolve("run.jar").toString());
     assertThat(home.resolve("conf/é.json")).hasContent("{}");
     assertThat(home.resolve("logs")).isEmptyDirectory();
-    assertThat(Program.of(pack(built), Optional.empty(), "staging-procs").home().orElseThrow())
-        .isNotEqualTo(home);
     Path alone = Files.copy(run, uploads.resolve("run.jar"));
     assertThatThrownBy(() -> program(alone, "")).hasMessageContaining("deploy the directory");
   }
@@ -118,7 +117,7 @@ class ProgramTest {
     Program program = program(upload, "shop.Main");
     Path home = program.home().orElseThrow();
     assertThat(upload).hasFileName("shop-1.0.zip");
-    assertThat(home).hasFileName("shop 1.0");
+    assertThat(home.resolve("lib/shop.jar")).exists();
     assertThat(program.words())
         .containsExactly("-cp", "%s:%1$s/lib/shop.jar:%1$s/lib/a.jar".formatted(home), "shop.Main");
     assertThat(program(upload, "lib/shop.jar").words())
@@ -181,7 +180,7 @@ class ProgramTest {
     Files.delete(home.resolve("data/deleted"));
     UserDirectory.delete(home.resolve("import"));
     Files.writeString(home.resolve("import"), "a file by now");
-    Files.delete(uploads.resolve("shop-procs.files.unpacked"));
+    Files.delete(home.resolve(Program.UNPACKED));
 
     program(upload, "");
 
@@ -233,6 +232,30 @@ class ProgramTest {
     Path linked = tar();
     assertThatThrownBy(() -> pack(linked)).hasMessageContaining("leads outside");
     assertThat(uploads).isEmptyDirectory();
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"../../shared/uploads", "../../shared/shop.db", "/only/on/the/hosts"})
+  void aLinkThatWouldBecomeACopyOfDataIsRefused(String target) throws IOException {
+    Files.createDirectories(folder.resolve("shared/uploads"));
+    Files.createFile(folder.resolve("shared/shop.db"));
+    Jars.write(built.resolve("shop.jar"), EXECUTABLE, MAIN);
+    Files.createSymbolicLink(built.resolve("uploads"), Path.of(target));
+    Path current = Files.createSymbolicLink(folder.resolve("current"), built);
+
+    assertThatThrownBy(() -> pack(current))
+        .hasMessageContainingAll("current/uploads is a link to " + target, "remove the link");
+    assertThat(uploads).isEmptyDirectory();
+  }
+
+  @Test
+  void linkedJarsAndLinksWithinTheDirectoryAreCopied() throws IOException {
+    Path jar = Jars.write(folder.resolve("repository/shop-1.jar"), EXECUTABLE, MAIN);
+    Files.createSymbolicLink(built.resolve("shop.jar"), jar);
+    Files.writeString(built.resolve("production.conf"), "eu");
+    Files.createSymbolicLink(built.resolve("shop.conf"), Path.of("production.conf"));
+
+    assertThat(program(pack(built), "").home().orElseThrow().resolve("shop.conf")).hasContent("eu");
   }
 
   @ParameterizedTest

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import dev.vertxmesh.host.service.WorkingDirectories;
 import dev.vertxmesh.host.state.HostAgentOptions;
 import dev.vertxmesh.host.state.JoinInfo;
 import dev.vertxmesh.host.state.ProcPlan;
@@ -307,8 +308,12 @@ class LaunchPlannerTest {
   }
 
   private static LaunchPlanner planner(Settings settings, JsonObject config) {
+    HostAgentOptions options = options(settings, config);
     return new LaunchPlanner(
-        options(settings, config), () -> new JoinInfo("", ""), UnaryOperator.identity());
+        options,
+        new WorkingDirectories(hostDirectory.resolve("state"), options.services(), options.jars()),
+        () -> new JoinInfo("", ""),
+        UnaryOperator.identity());
   }
 
   private static HostAgentOptions options(JsonObject config) {

@@ -1,5 +1,6 @@
 package dev.vertxmesh.host.service;
 
+import dev.vertxmesh.artifact.Program;
 import dev.vertxmesh.host.state.UploadedJars;
 import dev.vertxmesh.javaagent.JavaAgent;
 import dev.vertxmesh.process.LaunchPlan;
@@ -28,12 +29,15 @@ import java.util.zip.CheckedOutputStream;
 /**
  * The class archive of a standalone replica. A replica that has none lists the classes that it
  * loads, and {@code java -Xshare:dump} archives them without running any. The files are kept in the
- * folder of the upload, and are removed with it. Methods that touch them block.
+ * folder of the upload, or where that is unpacked, and are removed with it. Methods that touch them
+ * block.
  *
  * @param key a hash of the JDK, the jars and the JVM options that an archive depends on
  * @param options those options, and the class path
  */
 public record ReplicaArchive(LaunchPlan plan, Path directory, String key, List<String> options) {
+
+  static final String FOLDER = ".mesh-archives";
 
   private static final List<String> VARIABLES =
       List.of("JAVA_TOOL_OPTIONS", "JDK_JAVA_OPTIONS", "_JAVA_OPTIONS");
@@ -81,13 +85,16 @@ public record ReplicaArchive(LaunchPlan plan, Path directory, String key, List<S
     String classPath = command.get(program + 1);
     List<Path> files = new ArrayList<>();
     Stream.of(classPath.split(File.pathSeparator)).map(Path::of).forEach(files::add);
-    Optional<Path> upload =
+    Optional<Path> owner =
         Stream.iterate(files.get(0), Objects::nonNull, Path::getParent)
-            .filter(UploadedJars::isUploaded)
+            .filter(
+                path ->
+                    UploadedJars.isUploaded(path)
+                        || Files.exists(path.resolveSibling(Program.UNPACKED)))
             .findFirst();
     files.add(LaunchPlan.release(command.get(0)).resolveSibling("lib/server/classes.jsa"));
     if (agent.isEmpty()
-        || upload.isEmpty()
+        || owner.isEmpty()
         || given.stream().anyMatch(CONFLICTING.asPredicate())
         || !files.stream().allMatch(Files::isRegularFile)) {
       return Optional.empty();
@@ -97,7 +104,7 @@ public record ReplicaArchive(LaunchPlan plan, Path directory, String key, List<S
     List<String> options = new ArrayList<>(given);
     options.removeIf(LAYOUT.asMatchPredicate().negate());
     options.addAll(List.of("-Xbootclasspath/a:" + boot, "-cp", classPath));
-    Path directory = UserDirectory.make(upload.get().resolveSibling(".archives"));
+    Path directory = UserDirectory.make(owner.get().resolveSibling(FOLDER));
     return Optional.of(new ReplicaArchive(plan, directory, key(options, files), options));
   }
 

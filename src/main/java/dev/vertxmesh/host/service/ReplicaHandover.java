@@ -6,14 +6,12 @@ import dev.vertxmesh.host.state.HostAgentOptions;
 import dev.vertxmesh.host.state.LaunchedProc;
 import dev.vertxmesh.host.state.ProcPlan;
 import dev.vertxmesh.host.state.Procs;
-import dev.vertxmesh.host.state.UploadedJars;
 import dev.vertxmesh.process.LaunchPlan;
 import dev.vertxmesh.process.LaunchedProcess;
 import dev.vertxmesh.process.OrphanReaper;
 import dev.vertxmesh.process.ProcessIdentity;
 import dev.vertxmesh.process.ProcessLauncher;
 import dev.vertxmesh.protocol.HostMessages.SpawnProcs;
-import dev.vertxmesh.protocol.InternalNames;
 import dev.vertxmesh.protocol.service.OptionTable;
 import dev.vertxmesh.runtime.Deadlines;
 import dev.vertxmesh.settings.MeshSettings;
@@ -193,19 +191,12 @@ public final class ReplicaHandover {
         .otherwiseEmpty();
   }
 
-  /**
-   * Rebuilds the plan of an adopted replica. Its command is never run, and only lists the jars so
-   * that they are not removed.
-   */
+  /** Rebuilds the plan of an adopted replica. Its command is never run. */
   private ProcPlan plan(String id, Stored stored) {
     SpawnProcs request = stored.request();
-    List<String> command = new ArrayList<>(List.of("java"));
-    request.classPath().stream()
-        .filter(InternalNames::isUploadedJar)
-        .forEach(jar -> command.add(UploadedJars.find(options, jar).toString()));
     boolean hasStartTimeout = request.service().flatMap(OptionTable.START_TIMEOUT::of).isPresent();
     LaunchPlan launch =
-        LaunchPlan.of(id, options.logs(), command)
+        LaunchPlan.of(id, options.logs(), List.of("java"))
             .with(
                 hasStartTimeout
                     ? Duration.ZERO

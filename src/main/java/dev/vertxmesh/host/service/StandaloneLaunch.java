@@ -28,11 +28,8 @@ import java.util.UUID;
 /**
  * How the replicas of a standalone service start: by the application's own {@code main}, with the
  * Java agent.
- *
- * @param directory their working directory, unless the service names one
  */
-public record StandaloneLaunch(
-    List<String> command, List<String> arguments, Path directory, AgentOptions agent) {
+public record StandaloneLaunch(List<String> command, List<String> arguments, AgentOptions agent) {
 
   /**
    * Matches the standard proc options that also apply to standalone replicas. The others configure
@@ -47,6 +44,7 @@ public record StandaloneLaunch(
   /**
    * Prepares the files of a spawn. Blocks.
    *
+   * @param directory the prepared working directory of this version
    * @param jvmOptions those of the spawn and the service
    * @param expectedPorts the ports of other replicas of the service
    * @param readyTimeout the start timeout unless the service has its own; zero for none
@@ -56,6 +54,7 @@ public record StandaloneLaunch(
       String cluster,
       SpawnProcs request,
       Path upload,
+      Path directory,
       List<String> jvmOptions,
       List<Integer> expectedPorts,
       Duration readyTimeout)
@@ -63,8 +62,7 @@ public record StandaloneLaunch(
     Settings settings = host.settings();
     ServiceDefinition service = request.service().orElseThrow();
     Standalone standalone = service.standalone().orElseThrow();
-    Program program =
-        Program.of(upload, standalone.main(), WorkingDirectories.name(request.mesh(), service));
+    Program program = Program.of(upload, standalone.main(), directory);
     List<String> command = command(host, service, program, jvmOptions);
 
     List<String> arguments = new ArrayList<>(standalone.arguments());
@@ -76,7 +74,6 @@ public record StandaloneLaunch(
     }
 
     String name = ServiceMessages.serviceOf(request.mesh());
-    Path directory = directory(host, program, name, service);
     Duration start = OptionTable.START_TIMEOUT.of(service).orElse(readyTimeout);
     Duration hang =
         OptionTable.HANG_TIMEOUT.of(service).orElse(settings.get(MeshSettings.HANG_TIMEOUT));
@@ -101,7 +98,7 @@ public record StandaloneLaunch(
                 : Duration.ZERO,
             settings.get(MeshSettings.HOST_LOG_LIMIT),
             OptionTable.AGENT_MODE.of(service).isPresent());
-    return new StandaloneLaunch(command, arguments, directory, agent);
+    return new StandaloneLaunch(command, arguments, agent);
   }
 
   /**
@@ -132,14 +129,6 @@ public record StandaloneLaunch(
     command.addAll(jvmOptions);
     command.addAll(program.words());
     return command;
-  }
-
-  public static Path directory(
-      HostAgentOptions host, Program program, String name, ServiceDefinition service)
-      throws IOException {
-    return program.home().isPresent()
-        ? WorkingDirectories.ship(service, program.home().get())
-        : WorkingDirectories.prepare(host.services(), name, service);
   }
 
   /**

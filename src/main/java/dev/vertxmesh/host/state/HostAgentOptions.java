@@ -144,11 +144,11 @@ public record HostAgentOptions(
   }
 
   /** The directory for jars that users have sent to this host. */
-  Path jars() {
+  public Path jars() {
     return directory.resolve("jars").resolve(name);
   }
 
-  /** Holds the working directory of each standalone service. */
+  /** Where releases up to 0.10 kept the working directories of services. */
   public Path services() {
     return directory.resolve("services").resolve(name);
   }

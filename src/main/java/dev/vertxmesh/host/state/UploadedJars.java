@@ -24,7 +24,6 @@ import io.vertx.core.Vertx;
 import io.vertx.core.buffer.Buffer;
 import io.vertx.core.file.OpenOptions;
 import io.vertx.core.streams.ReadStream;
-import java.io.File;
 import java.io.IOException;
 import java.nio.file.FileSystemException;
 import java.nio.file.Files;
@@ -35,6 +34,7 @@ import java.time.Duration;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -43,7 +43,6 @@ import java.util.function.Function;
 import java.util.function.LongFunction;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
-import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import java.util.zip.ZipException;
 import java.util.zip.ZipFile;
@@ -389,14 +388,9 @@ public final class UploadedJars implements JarCache {
 
   /** Deletes unused jars, except the most recently used. Runs on the agent's context. */
   private void deleteUnused() {
-    String commands =
-        procs.live().stream()
-            .map(proc -> proc.plan().launch().command().toString())
-            .collect(Collectors.joining());
-    Predicate<Path> isUsed =
-        folder ->
-            commands.contains(folder + File.separator)
-                || retained.contains(folder.getFileName().toString());
+    Set<String> used = new HashSet<>(retained);
+    procs.live().forEach(proc -> used.addAll(proc.plan().request().classPath()));
+    Predicate<Path> isUsed = folder -> used.contains(folder.getFileName().toString());
     vertx
         .executeBlocking(() -> deleteUnused(options.jars(), isUsed), false)
         .onFailure(failure -> LOG.warn("old jars were not removed", failure));

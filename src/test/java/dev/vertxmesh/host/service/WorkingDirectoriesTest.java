@@ -3,19 +3,26 @@ package dev.vertxmesh.host.service;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.vertxmesh.artifact.Jars;
+import dev.vertxmesh.process.UserDirectory;
 import dev.vertxmesh.protocol.service.OptionTable;
 import dev.vertxmesh.protocol.service.ServiceDefinition;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
+import java.nio.file.StandardOpenOption;
 import java.nio.file.attribute.FileTime;
 import java.nio.file.attribute.PosixFilePermissions;
+import java.time.Duration;
 import java.time.Instant;
 import java.util.Base64;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -26,7 +33,15 @@ class WorkingDirectoriesTest {
 
   private static final String FILE = "conf/app.yaml";
 
-  @TempDir private Path root;
+  @TempDir private Path folder;
+  private WorkingDirectories directories;
+
+  @BeforeEach
+  void startHost() {
+    directories =
+        new WorkingDirectories(
+            folder.resolve("state"), folder.resolve("services"), folder.resolve("jars"));
+  }
 
   /** A version with that content in its file, or without a file. */
   private static ServiceDefinition version(String content) {
@@ -38,7 +53,31 @@ class WorkingDirectoriesTest {
   }
 
   private Path prepare(String content) throws IOException {
-    return WorkingDirectories.prepare(root, "shop", version(content));
+    return directories.prepare("shop", version(content), Optional.empty());
+  }
+
+  /** Prepares a version that is an archive with these entries, as {@link Jars#write} takes them. */
+  private Path archive(int number, String... entries) throws IOException {
+    return directories.prepare("shop", version(""), Optional.of(upload(number, entries)));
+  }
+
+  private Path upload(int number, String... entries) throws IOException {
+    return Jars.write(
+        folder.resolve("jars/shop.zip@%016d/shop.zip".formatted(number)),
+        Stream.concat(Stream.of("lib/shop.jar=" + number), Stream.of(entries))
+            .toArray(String[]::new));
+  }
+
+  private static Path append(Path file, String text) throws IOException {
+    if (!Files.isDirectory(file.getParent())) {
+      Files.createDirectories(file.getParent());
+    }
+    return Files.writeString(file, text, StandardOpenOption.CREATE, StandardOpenOption.APPEND);
+  }
+
+  private void removeAllBut(Path used) throws IOException {
+    directories.removeUnused(
+        Set.of(used.getFileName().toString()), Instant.now().plus(Duration.ofDays(1)));
   }
 
   @Test
@@ -63,7 +102,7 @@ class WorkingDirectoriesTest {
       assertThat(prepare(content).resolve("data/orders")).hasContent("2");
       assertThat(prepare(content).resolve("conf/node.id")).hasContent("7");
     }
-    assertThat(WorkingDirectories.prepare(root, "sho", version(""))).isEmptyDirectory();
+    assertThat(directories.prepare("sho", version(""), Optional.empty())).isEmptyDirectory();
   }
 
   @Test
@@ -76,14 +115,117 @@ class WorkingDirectoriesTest {
 
   @Test
   void shippedFileReplacesAnArchivedFileButNotOneWrittenByTheApplication() throws IOException {
-    Files.createDirectory(root.resolve("conf"));
-    Path file = Files.writeString(root.resolve(FILE), "packaged");
-    WorkingDirectories.ship(version("one"), root);
+    Optional<Path> upload = Optional.of(upload(1, FILE + "=packaged"));
+    Path file = directories.prepare("shop", version("one"), upload).resolve(FILE);
+    assertThat(file).hasContent("one");
+    removeAllBut(prepare(""));
+    assertThat(file).doesNotExist();
+    directories.prepare("shop", version("one"), upload);
     assertThat(file).hasContent("one");
 
     Files.writeString(file, "written");
-    WorkingDirectories.ship(version("one"), root);
+    directories.prepare("shop", version("one"), upload);
     assertThat(file).hasContent("written");
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"other", "data/", "data/.gitkeep", "data/orders=", "data/seed=NUMBER"})
+  void dataFollowsUpdatesAndRollbacksOfAnArchive(String entry) throws IOException {
+    String expected = "";
+    for (int number : new int[] {1, 2, 3, 2, 1, 4, 3}) {
+      Path home = archive(number, entry.replace("NUMBER", "" + number), "conf/a=" + number);
+      removeAllBut(home);
+      assertThat(home.resolve("conf/a")).hasContent("" + number);
+      assertThat(home.resolve("lib/shop.jar")).hasContent("" + number);
+      expected += number;
+      assertThat(append(home.resolve("data/orders"), "" + number)).hasContent(expected);
+    }
+    assertThat(prepare("").resolve("data/orders")).hasContent(expected);
+    assertThat(prepare("").resolve("lib")).doesNotExist();
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"other", "data/", "data/.gitkeep"})
+  void versionsThatRunSideBySideShareADirectory(String entry) throws IOException {
+    Path old = archive(1, entry);
+    append(old.resolve("data/first"), "1");
+    Path next = archive(2, entry);
+    append(old.resolve("data/second"), "2");
+    assertThat(next.resolve("data/second")).hasContent("2");
+  }
+
+  @Test
+  void directoriesThatTwoVersionsHaveCreatedAreMerged() throws IOException {
+    Path old = archive(1);
+    append(archive(2).resolve("uploads/b"), "b");
+    append(old.resolve("uploads/a"), "a");
+    for (int number : new int[] {3, 2, 1}) {
+      assertThat(archive(number).resolve("uploads").toFile().list()).containsOnly("a", "b");
+    }
+  }
+
+  @Test
+  void whatTheServiceHasWrittenIsNotReplacedByADeployedFile() throws IOException {
+    append(archive(1, "shop.db=empty").resolve("shop.db"), ", and an order");
+    assertThat(archive(2, "shop.db=from a laptop").resolve("shop.db"))
+        .hasContent("empty, and an order");
+  }
+
+  @Test
+  void filesOfAnEarlierArchiveDoNotReachTheNext() throws IOException {
+    append(archive(1, "web/old.html", "lib/old.jar").resolve("web/upload"), "x");
+    Path next = archive(2);
+    assertThat(next.resolve("web").toFile().list()).containsOnly("upload");
+    assertThat(next.resolve("lib").toFile().list()).containsOnly("shop.jar");
+  }
+
+  @Test
+  void versionsWithoutDataLeaveNothingBehind() throws IOException {
+    Path first = archive(1, "conf/a");
+    append(first.resolve("data/orders"), "1");
+    archive(2, "conf/a");
+    Path last = archive(3, "conf/a");
+    removeAllBut(last);
+
+    assertThat(UserDirectory.list(last.getParent())).containsOnly(first, last);
+    assertThat(first.toFile().list((any, name) -> !name.startsWith("."))).containsOnly("data");
+  }
+
+  @Test
+  void whatWasDeletedOrRenamedDoesNotReturn() throws IOException {
+    Path first = archive(1);
+    for (String name : List.of("job", "inbox", "app.log", "cache/entry")) {
+      append(first.resolve(name), name);
+    }
+    saveByRenaming(first.resolve("saved"), 1);
+    Path second = archive(2);
+    Files.delete(second.resolve("job"));
+    Files.delete(second.resolve("cache"));
+    Files.createDirectory(second.resolve("cache"));
+    Files.move(second.resolve("inbox"), Files.createDirectory(second.resolve("done")).resolve("1"));
+    Files.move(second.resolve("app.log"), second.resolve("app.log.1"));
+    append(second.resolve("app.log"), "new");
+    saveByRenaming(second.resolve("saved"), 2);
+    Files.delete(archive(3).resolve("saved"));
+
+    for (int number : new int[] {4, 2, 1, 3}) {
+      Path home = archive(number);
+      assertThat(home.toFile().list((any, name) -> !name.startsWith(".")))
+          .containsOnly("lib", "cache", "done", "app.log", "app.log.1");
+      assertThat(home.resolve("cache")).isEmptyDirectory();
+      assertThat(home.resolve("done/1")).hasContent("inbox");
+      assertThat(home.resolve("app.log")).hasContent("new");
+      assertThat(home.resolve("app.log.1")).hasContent("app.log");
+    }
+  }
+
+  @Test
+  void theStateDirectoryCanBeRestoredInAnotherPlace() throws IOException {
+    append(archive(1).resolve("data/orders"), "1");
+    archive(2);
+    Path moved = Files.move(folder.resolve("state"), folder.resolve("restored"));
+    directories = new WorkingDirectories(moved, folder.resolve("services"), folder.resolve("jars"));
+    assertThat(archive(2).resolve("data/orders")).hasContent("1");
   }
 
   @Test
@@ -91,11 +233,11 @@ class WorkingDirectoriesTest {
     Path unused = prepare("one").resolve(FILE);
     Path changed = Files.writeString(prepare("two").resolve(FILE), "written");
     Path used = prepare("three").resolve(FILE);
-    Set<String> names = Set.of(WorkingDirectories.name("shop", version("three")));
-    WorkingDirectories.removeUnused(root, names, Instant.now());
+    Set<String> names = Set.of(WorkingDirectories.name("shop", version("three"), Optional.empty()));
+    directories.removeUnused(names, Instant.now());
     assertThat(unused).exists();
 
-    WorkingDirectories.removeUnused(root, names, Instant.now().plus(WorkingDirectories.GRACE));
+    directories.removeUnused(names, Instant.now().plus(WorkingDirectories.GRACE));
 
     assertThat(unused).doesNotExist();
     assertThat(changed).hasContent("written");

@@ -1,0 +1,114 @@
+package dev.vertxmesh.host.service;
+
+import static java.nio.file.LinkOption.NOFOLLOW_LINKS;
+import static java.nio.file.StandardCopyOption.ATOMIC_MOVE;
+import static java.nio.file.StandardCopyOption.COPY_ATTRIBUTES;
+
+import dev.vertxmesh.process.UserDirectory;
+import dev.vertxmesh.storage.AtomicFiles;
+import java.io.IOException;
+import java.nio.file.AtomicMoveNotSupportedException;
+import java.nio.file.Files;
+import java.nio.file.NoSuchFileException;
+import java.nio.file.Path;
+
+/**
+ * Moves a directory, and leaves a link in its place for the processes that know the old path. One
+ * of the two places has all files at any time, and a move that was interrupted is completed by the
+ * next one. Every method blocks.
+ */
+record DirectoryMove(Path from, Path to) {
+
+  /** Travels with the directory, and is removed once the links to its old place are corrected. */
+  private static final String UNFINISHED = ".mesh-moving";
+
+  /**
+   * Moves the directory, unless that is done.
+   *
+   * @param isInUse whether a process may write to it. Such a directory cannot move to another file
+   *     system. It then stays, and is only copied; the next move uses that copy if the original is
+   *     lost by then
+   */
+  void run(boolean isInUse) throws IOException {
+    Path copy = to.resolveSibling(".mesh-copy-" + to.getFileName());
+    Path original = from.resolveSibling(from.getFileName() + ".mesh-moved");
+    if (isPending()) {
+      UserDirectory.make(to.getParent());
+      Files.write(from.resolve(UNFINISHED), new byte[0]);
+      try {
+        Files.move(from, to, ATOMIC_MOVE);
+      } catch (AtomicMoveNotSupportedException otherFileSystem) {
+        copyTo(copy);
+        if (isInUse) {
+          return;
+        }
+        Files.move(from, original, ATOMIC_MOVE);
+        AtomicFiles.sync(from.getParent());
+      }
+    }
+    if (Files.exists(copy) && !Files.exists(to)) {
+      Files.move(copy, to, ATOMIC_MOVE);
+    }
+    if (Files.exists(to.resolve(UNFINISHED))) {
+      finish();
+    }
+    WorkingDirectory.delete(copy);
+    WorkingDirectory.delete(original);
+  }
+
+  /** Whether the directory is still in its old place. */
+  boolean isPending() {
+    return Files.isDirectory(from, NOFOLLOW_LINKS);
+  }
+
+  private void finish() throws IOException {
+    if (Files.isDirectory(from.getParent()) && !Files.exists(from, NOFOLLOW_LINKS)) {
+      Files.createSymbolicLink(from, to);
+    }
+    AtomicFiles.sync(to.getParent());
+    for (var link : WorkingDirectory.linksBelow(to).entrySet()) {
+      if (link.getValue().startsWith(from)) {
+        WorkingDirectory.link(link.getKey(), to.resolve(from.relativize(link.getValue())));
+      }
+    }
+    Files.delete(to.resolve(UNFINISHED));
+  }
+
+  /** Replaces {@code copy} once the new copy is complete and on the disk. */
+  private void copyTo(Path copy) throws IOException {
+    Path part = to.resolveSibling(".mesh-part-" + to.getFileName());
+    WorkingDirectory.delete(part);
+    try {
+      copy(from, part);
+      WorkingDirectory.delete(copy);
+      Files.move(part, copy, ATOMIC_MOVE);
+      AtomicFiles.sync(to.getParent());
+    } finally {
+      WorkingDirectory.delete(part);
+    }
+  }
+
+  /** Leaves out sockets and pipes, which hold no data. */
+  private static void copy(Path source, Path target) throws IOException {
+    try {
+      if (Files.isSymbolicLink(source)) {
+        Files.copy(source, target, NOFOLLOW_LINKS);
+      } else if (Files.isRegularFile(source)) {
+        AtomicFiles.sync(Files.copy(source, target, COPY_ATTRIBUTES));
+      } else if (Files.isDirectory(source)) {
+        Files.createDirectory(target);
+        for (Path entry : UserDirectory.list(source)) {
+          copy(entry, target.resolve(entry.getFileName()));
+        }
+        Files.setLastModifiedTime(target, Files.getLastModifiedTime(source));
+        AtomicFiles.sync(target);
+        Files.setPosixFilePermissions(target, Files.getPosixFilePermissions(source));
+      }
+    } catch (NoSuchFileException missing) {
+      // A running replica may delete or rename a file at any time.
+      if (Files.exists(source, NOFOLLOW_LINKS)) {
+        throw missing;
+      }
+    }
+  }
+}

@@ -1,0 +1,197 @@
+package dev.vertxmesh.host.service;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.vertxmesh.artifact.Jars;
+import dev.vertxmesh.process.UserDirectory;
+import dev.vertxmesh.protocol.service.ServiceDefinition;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.attribute.FileTime;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** The directories of 0.10 move to the state directory, on one file system and across two. */
+class EarlierLayoutTest {
+
+  private static final ServiceDefinition PLAIN =
+      new ServiceDefinition("Shop", Optional.empty(), Map.of());
+
+  @TempDir private Path folder;
+  private Path temporary;
+
+  /** Writes what 0.10 leaves of a jar whose data is in the directory of an earlier version. */
+  private void install(boolean isInMemory) throws IOException {
+    temporary = Files.createTempDirectory(isInMemory ? Path.of("/dev/shm") : folder, "host");
+    write(services().resolve("till@1a/data/orders"), "3 orders");
+    Files.createSymbolicLink(
+        Files.createDirectory(services().resolve("till")).resolve("data"),
+        services().resolve("till@1a/data"));
+  }
+
+  @AfterEach
+  void reboot() throws IOException {
+    WorkingDirectory.delete(temporary);
+  }
+
+  private Path services() {
+    return temporary.resolve("services");
+  }
+
+  private WorkingDirectories start(String... adopted) throws IOException {
+    WorkingDirectories directories =
+        new WorkingDirectories(folder.resolve("state"), services(), temporary.resolve("jars"));
+    directories.adopt(Set.of(adopted));
+    directories.open();
+    return directories;
+  }
+
+  private Path orders() throws IOException {
+    return start().prepare("till", PLAIN, Optional.empty()).resolve("data/orders");
+  }
+
+  private static Path write(Path file, String text) throws IOException {
+    Files.createDirectories(file.getParent());
+    return Files.writeString(file, text);
+  }
+
+  private Path upload(int number) throws IOException {
+    return Jars.write(
+        temporary.resolve("jars/shop.zip@%016d/shop.zip".formatted(number)),
+        "shop/shop.jar",
+        "shop/conf=" + number);
+  }
+
+  /** Unpacks an archive as 0.10 did, and has it write its data at that second. */
+  private Path ranArchive(int number, int second) throws IOException {
+    Path home = upload(number).resolveSibling("shop-procs.files/shop");
+    write(home.resolve("shop.jar"), "shop/shop.jar");
+    write(home.resolve("conf"), "" + number);
+    write(home.getParent().resolveSibling("shop-procs.files.unpacked"), "");
+    Files.setLastModifiedTime(
+        write(home.resolve("data/of-" + number), "written"), FileTime.fromMillis(second * 1000L));
+    return home;
+  }
+
+  private List<String> data(WorkingDirectories directories, int number) throws IOException {
+    Path home = directories.prepare("shop", PLAIN, Optional.of(upload(number)));
+    assertThat(home.resolve("conf")).hasContent("" + number);
+    return List.of(home.resolve("data").toFile().list());
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void dataMovesOnceAndSurvivesAReboot(boolean isInMemory) throws IOException {
+    install(isInMemory);
+    ranArchive(1, 1);
+    start();
+    Files.writeString(orders(), "4 orders");
+    assertThat(services().resolve("till/data/orders")).hasContent("4 orders");
+    assertThat(orders()).hasContent("4 orders");
+
+    reboot();
+    assertThat(orders()).hasContent("4 orders");
+    assertThat(data(start(), 2)).containsOnly("of-1");
+  }
+
+  @ParameterizedTest
+  @CsvSource({"adopted, of-2", "restarted, of-2", "updated, of-3"})
+  void theDataOfOneArchiveContinuesAndThatOfTheOthersIsKept(String how, String expected)
+      throws IOException {
+    install(false);
+    ranArchive(1, 1);
+    ranArchive(2, 2);
+    ranArchive(3, 3);
+    String second = WorkingDirectories.withArchive("shop", "shop.zip@%016d".formatted(2));
+    WorkingDirectories directories = how.equals("adopted") ? start(second) : start();
+
+    for (int number : new int[] {how.equals("restarted") ? 2 : 4, 1, 3, 2}) {
+      assertThat(data(directories, number)).containsOnly(expected);
+    }
+    try (Stream<Path> all = Files.walk(folder.resolve("state"))) {
+      assertThat(all.filter(Files::isRegularFile).map(file -> file.getFileName().toString()))
+          .contains("of-1", "of-2", "of-3");
+    }
+  }
+
+  @Test
+  void aRunningReplicaKeepsWritingByItsOldPath() throws IOException {
+    install(false);
+    Path home = ranArchive(1, 1);
+    start("till", WorkingDirectories.withArchive("shop", "shop.zip@%016d".formatted(1)));
+    Files.writeString(services().resolve("till/data/orders"), "4 orders");
+    Files.writeString(home.resolve("data/later"), "written");
+
+    reboot();
+    assertThat(orders()).hasContent("4 orders");
+    assertThat(data(start(), 1)).containsOnly("of-1", "later");
+  }
+
+  @ParameterizedTest
+  @CsvSource({"stop, 4 orders", "crash, 4 orders", "power loss, 3 orders"})
+  void dataThatIsInUseLeavesItsFileSystemLater(String end, String expected) throws IOException {
+    install(true);
+    WorkingDirectories directories = start("till");
+    Files.writeString(services().resolve("till/data/orders"), "4 orders");
+    assertThat(directories.prepare("till", PLAIN, Optional.empty()).resolve("data/orders"))
+        .hasContent("4 orders");
+
+    if (end.equals("stop")) {
+      directories.close();
+    } else if (end.equals("crash")) {
+      start();
+    }
+    reboot();
+    assertThat(orders()).hasContent(expected);
+  }
+
+  /** Each case leaves the files as a host does that is killed after that step. */
+  @ParameterizedTest
+  @ValueSource(strings = {"copying", "copied", "retired", "published", "deleting", "renamed"})
+  void anInterruptedMoveIsCompleted(String step) throws IOException {
+    install(!step.equals("renamed"));
+    Path root = Files.createDirectory(folder.resolve("state")).resolve("services.1");
+    Path original = temporary.resolve("services.mesh-moved");
+    if (step.equals("renamed")) {
+      write(services().resolve(".mesh-moving"), "");
+      Files.move(services(), root);
+    } else if (step.equals("copying")) {
+      write(root.resolveSibling(".mesh-part-services.1/till@1a/data/orders"), "3 or");
+    } else {
+      start("till");
+    }
+    if (List.of("retired", "published", "deleting").contains(step)) {
+      Files.move(services(), original);
+    }
+    if (List.of("published", "deleting").contains(step)) {
+      Files.move(root.resolveSibling(".mesh-copy-services.1"), root);
+    }
+    if (step.equals("deleting")) {
+      UserDirectory.delete(original.resolve("till@1a"));
+    }
+
+    start();
+    assertThat(services().resolve("till/data/orders")).hasContent("3 orders");
+    assertThat(original).doesNotExist();
+    assertThat(UserDirectory.list(root.getParent())).containsOnly(root);
+    reboot();
+    assertThat(root.resolve("till/data/orders")).hasContent("3 orders");
+  }
+
+  @Test
+  void dataStaysInUseWhereItIsIfTheStateDirectoryCannotBeWritten() throws IOException {
+    install(false);
+    Files.createFile(folder.resolve("state"));
+    assertThat(orders()).startsWithRaw(services()).hasContent("3 orders");
+  }
+}
