@@ -90,6 +90,21 @@ public record Program(
         && ApplicationJar.attribute(upload, MAIN_CLASS).isEmpty();
   }
 
+  /**
+   * Whether {@code java -jar} finds the main class of a jar, and the Vert.x that it uses. A thin
+   * jar may rely on the libraries of the host. Blocks.
+   */
+  public static boolean isComplete(Path jar) throws IOException {
+    List<Path> classPath = new ArrayList<>(List.of(jar));
+    classPath.addAll(ApplicationJar.open(jar).classPath());
+    Optional<String> main = ApplicationJar.attribute(jar, MAIN_CLASS);
+    Optional<String> code = main.isPresent() ? read(main.get(), classPath) : Optional.empty();
+    return code.isPresent()
+        && (main.get().startsWith("io.vertx.")
+            || !code.get().contains("io/vertx/")
+            || read("io.vertx.core.Vertx", classPath).isPresent());
+  }
+
   /** Whether a class is, extends or calls a launcher of Vert.x. Blocks. */
   public static boolean isVertxLauncher(String type, List<Path> classPath) throws IOException {
     return read(type, classPath)

@@ -8,6 +8,7 @@ import dev.vertxmesh.protocol.ServiceMessages.DeployService;
 import dev.vertxmesh.protocol.service.OptionTable;
 import dev.vertxmesh.protocol.service.ServiceDefinition;
 import dev.vertxmesh.protocol.service.ServiceOption.Scope;
+import dev.vertxmesh.service.Advice;
 import dev.vertxmesh.service.MemoryAdvice;
 import io.vertx.core.json.JsonArray;
 import io.vertx.core.json.JsonObject;
@@ -142,11 +143,10 @@ final class DeployCommand extends ClientCommand {
       throw CliException.usage(
           "%s has no service '%s', only %s.".formatted(file, name, names(all)));
     }
-    chosen.stream()
-        .flatMap(one -> one.warnings().stream())
-        .forEach(warning -> console.remark("Warning: " + warning + "."));
-    List<DeployService> requests = chosen.stream().map(one -> toRequest(one.request())).toList();
+    // An invalid option is refused before a host is asked.
+    chosen.forEach(one -> toRequest(one.request().copy()));
     Rollout rollout = new Rollout(console, await, connect());
+    List<DeployService> requests = chosen.stream().map(one -> toRequest(rollout, one)).toList();
     List<JsonObject> results = new ArrayList<>();
     try {
       for (int at = 0; at < chosen.size(); at++) {
@@ -167,6 +167,28 @@ final class DeployCommand extends ClientCommand {
       warnOfCombinedMemory(rollout.session(), requests);
     }
     printResults(results, List.of());
+  }
+
+  /** Refuses to make a clustered service standalone only because the file names no runtime. */
+  private DeployService toRequest(Rollout rollout, ServiceFile.Service service) {
+    JsonObject request = service.request().copy();
+    if (!service.hasRuntime()) {
+      String runtime = OptionTable.RUNTIME.field();
+      JsonObject running = new JsonObject();
+      try {
+        running = rollout.session().getQuietly(ClusterSession.path("meshes", service.name()));
+      } catch (CliException unknown) {
+        if (unknown.exitCode() != ExitCode.NOT_FOUND) {
+          // The host waits for the controller, and then makes the same check.
+          request.remove(runtime);
+        }
+      }
+      if ("clustered"
+          .equals(running.getJsonObject("service", JsonObject.of()).getString(runtime))) {
+        throw CliException.usage(file + ": " + Advice.runtimeIsMissing(service.name()) + ".");
+      }
+    }
+    return toRequest(request);
   }
 
   /** Checks the services of a file together, because a host previews each one by itself. */

@@ -19,6 +19,16 @@ final class EnvFile {
   private static final Pattern ESCAPE = Pattern.compile("\\\\([nrt\"\\\\$])");
   private static final Map<String, String> ESCAPED = Map.of("n", "\n", "r", "\r", "t", "\t");
 
+  /**
+   * What a shell, Compose or CI would replace, as far as it is unlikely to be part of a password, a
+   * hash or a pattern.
+   */
+  private static final Pattern REFERENCE =
+      Pattern.compile(
+          "(?<!\\\\)\\$\\{(\\{|[A-Z_][A-Z\\d_]*[-:?+}])"
+              + "|(?<![\\w$\\\\])\\$[A-Z_][A-Z\\d_]+\\b"
+              + "|^\\$([A-Z]|\\{\\w+})$");
+
   private final String text;
   private final Matcher matcher;
   private int position;
@@ -31,6 +41,11 @@ final class EnvFile {
   /** Returns the variables; the last assignment of a name wins, and nothing is expanded. */
   static Map<String, String> parse(String content) {
     return new EnvFile(content).variables();
+  }
+
+  /** Whether a value looks as if its author expects a variable in it to be expanded. */
+  static boolean hasReference(String value) {
+    return REFERENCE.matcher(value).find();
   }
 
   private Map<String, String> variables() {
@@ -47,6 +62,7 @@ final class EnvFile {
 
   private String value() {
     if (accept(DOUBLE_QUOTED)) {
+      requireNoReference();
       return ESCAPE
           .matcher(matcher.group(1))
           .replaceAll(
@@ -55,6 +71,7 @@ final class EnvFile {
     }
     if (!accept(SINGLE_QUOTED)) {
       expect(UNQUOTED, "enclose the value in a pair of straight quotes, \" or '");
+      requireNoReference();
     }
     return matcher.group(1);
   }
@@ -67,8 +84,20 @@ final class EnvFile {
 
   private void expect(Pattern pattern, String problem) {
     if (!accept(pattern)) {
-      long line = 1 + text.chars().limit(position).filter(letter -> letter == '\n').count();
-      throw new IllegalArgumentException("line " + line + ": " + problem);
+      throw problem(position, problem);
     }
+  }
+
+  private void requireNoReference() {
+    if (hasReference(matcher.group(1))) {
+      throw problem(
+          matcher.start(),
+          "the value refers to a variable with $, which is not expanded: write the value itself, or enclose it in single quotes to pass this text");
+    }
+  }
+
+  private IllegalArgumentException problem(int at, String problem) {
+    long line = 1 + text.chars().limit(at).filter(letter -> letter == '\n').count();
+    return new IllegalArgumentException("line " + line + ": " + problem);
   }
 }

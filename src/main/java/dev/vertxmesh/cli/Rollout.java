@@ -66,7 +66,10 @@ record Rollout(Console console, Await await, ClusterSession session) {
       throw CliException.usage(invalid.getMessage() + ".", invalid);
     } catch (IOException unreadable) {
       throw new UncheckedIOException(
-          "cannot pack " + application + ": " + unreadable.getMessage(), unreadable);
+          "cannot pack %s in %s: %s"
+              .formatted(
+                  application, System.getProperty("java.io.tmpdir"), unreadable.getMessage()),
+          unreadable);
     }
   }
 

@@ -61,8 +61,12 @@ final class ServiceFile {
           "volumes", "remove it, because a replica can use the files of its host",
           "depends_on", "remove it, because services are deployed in the order of this file");
 
-  /** A service of the file: its application, and the request that lacks only the uploaded jar. */
-  record Service(Path jar, JsonObject request, List<String> warnings) {
+  /**
+   * A service of the file: its application, and the request that lacks only the uploaded jar.
+   *
+   * @param hasRuntime whether the file names the runtime of that request
+   */
+  record Service(Path jar, JsonObject request, boolean hasRuntime) {
 
     String name() {
       return request.getString("service");
@@ -267,12 +271,7 @@ final class ServiceFile {
       throw jar.problem(
           application + " is not a readable file or directory. Build the application first");
     }
-    List<String> warnings =
-        Stream.ofNullable(given.get(OptionTable.ENV.key()))
-            .flatMap(env -> declared(env).stream())
-            .flatMap(variable -> warning(variable).stream())
-            .toList();
-    return new Service(application, request, warnings);
+    return new Service(application, request, given.containsKey(OptionTable.RUNTIME.key()));
   }
 
   /**
@@ -476,37 +475,29 @@ final class ServiceFile {
       check(
           new Entry(new Text(name.line(), "env", true), value),
           JsonObject.of("service", "any", "env", JsonObject.of(name.text(), value.text())));
-      Optional<String> text = value.isNull() ? shell.apply(name.text()) : Optional.of(value.text());
-      // A file with the word null has always been accepted, so that only gets a warning.
-      if (text.isEmpty() && value.isEmpty()) {
-        throw name.problem(
-            name.text()
-                + " has no value, and is not set in this shell: export it, or write \"\" for an empty one");
-      }
-      variables.put(name.text(), text.orElse(""));
+      variables.put(name.text(), value.isNull() ? fromShell(name) : literal(name, value));
     }
     return variables;
   }
 
-  /** Warns of a value that is valid, but is seldom what its author meant. */
-  private Optional<String> warning(Entry variable) {
-    String name = variable.key().text();
-    String where = "%s, line %s: %s".formatted(file, variable.key().line(), name);
-    if (variable.value().isNull() && shell.apply(name).orElse("").isEmpty()) {
-      return Optional.of(
-          where
-              + " is empty, because this shell has no value for it: set it there, or write \"\""
-              + " if that is intended");
+  /** An empty variable is refused too, because that is what CI makes of a secret that it lacks. */
+  private String fromShell(Text name) {
+    Optional<String> value = shell.apply(name.text());
+    if (value.orElse("").isEmpty()) {
+      throw name.problem(
+          "%s has no value, and is %s in this shell: export its value, or write \"\" for an empty one"
+              .formatted(name.text(), value.isPresent() ? "empty" : "not set"));
     }
-    if (variable.value() instanceof Text value
-        && value.text().matches("(?s).*\\$\\{[A-Z_][A-Z\\d_]*[}:].*|\\$[A-Z_]+")) {
-      return Optional.of(
-          where
-              + " is passed on as typed, with its $: write '"
-              + name
-              + ":' without a value to take it from the shell");
+    return value.get();
+  }
+
+  private static String literal(Text name, Text value) {
+    if (EnvFile.hasReference(value.text())) {
+      throw name.problem(
+          "the value of %s refers to a variable with $, which is not expanded: write '%1$s:' without a value to take %1$s from the shell, or put %1$s='…' with single quotes into an env-file to pass the text itself"
+              .formatted(name.text()));
     }
-    return Optional.empty();
+    return value.text();
   }
 
   private static List<Entry> declared(Entry env) {

@@ -115,9 +115,10 @@ final class ServiceOptions extends OptionFlags {
     for (String assignment : env) {
       String[] parts = assignment.split("=", 2);
       String value = parts.length == 2 ? parts[1] : System.getenv(parts[0]);
-      if (value == null) {
+      if (value == null || (value.isEmpty() && parts.length == 1)) {
         throw CliException.usage(
-            "--env " + parts[0] + " is not set in this shell: export it, or write NAME=value.");
+            "--env %s is %s in this shell: export its value, or write NAME=value, or NAME= for an empty one."
+                .formatted(parts[0], value == null ? "not set" : "empty"));
       }
       variables.put(parts[0], value);
     }

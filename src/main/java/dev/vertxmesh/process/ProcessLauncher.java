@@ -13,7 +13,6 @@ import java.io.File;
 import java.io.IOException;
 import java.io.Writer;
 import java.lang.ProcessBuilder.Redirect;
-import java.nio.charset.Charset;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -311,11 +310,12 @@ public final class ProcessLauncher {
               .redirectOutput(Redirect.appendTo(out.file().toFile()))
               .redirectError(Redirect.appendTo(err.file().toFile()));
       removeSecrets(builder.environment());
-      builder.environment().putAll(plan.environment());
+      List<String> locale = Locales.merge(builder.environment(), plan.environment());
+      // They follow the program, so that the plan's own options take precedence.
+      builder.command().addAll(setsid.isPresent() ? 2 : 1, locale);
       builder.environment().put(ControlSocket.SOCKET_VARIABLE, planned.socket());
       builder.environment().put(ControlSocket.TOKEN_VARIABLE, planned.token());
       ticket.issue(builder.environment());
-      useUnicode(builder.environment());
       memory.begin();
       boolean recorded = record.test(planned);
       Process process = builder.start();
@@ -388,18 +388,6 @@ public final class ProcessLauncher {
       writer.write(input);
     } catch (IOException ended) {
       LOG.debug("process {} did not read its options", process.pid(), ended);
-    }
-  }
-
-  /**
-   * Selects a UTF-8 locale if the native encoding is ASCII. In the C locale (cron, systemd, minimal
-   * images) or a locale that is not installed, a JVM cannot open files with non-ASCII names, and
-   * prints question marks.
-   */
-  private static void useUnicode(Map<String, String> environment) {
-    Charset own = Charset.forName(System.getProperty("native.encoding"));
-    if (own.equals(StandardCharsets.US_ASCII)) {
-      environment.put("LC_ALL", "C.UTF-8");
     }
   }
 

@@ -3,6 +3,7 @@ package dev.vertxmesh.process;
 import java.io.IOException;
 import java.io.InterruptedIOException;
 import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
 import java.nio.file.Path;
 
 /** Runs the operating system's {@code tar}. */
@@ -21,6 +22,9 @@ public final class Tar {
     String output = new String(tar.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
     try {
       if (tar.waitFor() != 0) {
+        if (Files.getFileStore(directory).getUsableSpace() == 0) {
+          throw new IOException("No space left on device");
+        }
         throw new IllegalArgumentException(
             "%s is not a usable archive (%s): build it again"
                 .formatted(archive.getFileName(), output.strip().lines().findFirst().orElse("")));

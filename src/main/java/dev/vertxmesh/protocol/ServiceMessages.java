@@ -85,6 +85,7 @@ public final class ServiceMessages {
       options = OptionTable.checked(options);
       Map<ServiceOption<?>, Object> given = options;
       OptionTable.JVM_OPTIONS.of(() -> given).ifPresent(OptionChecks::requireSeparate);
+      OptionTable.ENV.of(() -> given).ifPresent(OptionChecks::requireNoScriptOptions);
       unsetEnv = List.copyOf(unsetEnv);
     }
 

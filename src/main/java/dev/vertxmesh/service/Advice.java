@@ -29,6 +29,12 @@ public final class Advice {
 
   private Advice() {}
 
+  /** Why a complete description of a clustered service is refused if it names no runtime. */
+  public static String runtimeIsMissing(String service) {
+    return "service %s is clustered, and would leave the event bus of the cluster: give it `runtime: clustered` to keep it there, or `runtime: standalone` to move it"
+        .formatted(service);
+  }
+
   /** Whether {@code end} is a failure, or a stop that has interrupted work. */
   public static boolean isIncident(MeshEvent end) {
     return end.isFailure() || wasKilled(end) || end.cause().interrupted().isPresent();

@@ -3,6 +3,7 @@ package dev.vertxmesh.service;
 import dev.vertxmesh.model.UpdateOrder;
 import dev.vertxmesh.protocol.ControllerMessages.RollMesh;
 import dev.vertxmesh.protocol.ControllerMessages.SpawnMesh;
+import dev.vertxmesh.protocol.ErrorCode;
 import dev.vertxmesh.protocol.InternalNames;
 import dev.vertxmesh.protocol.ServiceControl.ApplyService;
 import dev.vertxmesh.protocol.ServiceControl.ServiceState;
@@ -61,15 +62,13 @@ record Target(
         current
             .map(old -> old.deployed(version, order).withReplicas(replicas))
             .orElseGet(() -> Service.procSpec(version, order, replicas));
-    List<String> warnings = new ArrayList<>(resolved.warnings());
-    if (request.replaces()
+    if (OptionTable.RUNTIME.of(request).isEmpty()
         && spec.isStandalone()
         && current.filter(old -> !old.isStandalone()).isPresent()) {
-      warnings.add(
-          "service %s was clustered, and leaves the event bus of the cluster as a standalone service: add `runtime: clustered` to mesh.yaml to keep it there"
-              .formatted(request.service()));
+      throw ErrorCode.BAD_REQUEST.because(Advice.runtimeIsMissing(request.service()));
     }
-    return new Target(request.service(), version, spec, request.jar().isPresent(), warnings);
+    return new Target(
+        request.service(), version, spec, request.jar().isPresent(), resolved.warnings());
   }
 
   Target withWarning(String warning) {

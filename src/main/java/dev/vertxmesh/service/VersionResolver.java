@@ -20,8 +20,8 @@ import java.util.Optional;
 
 /**
  * Inspects an uploaded application, and decides what the replicas of its service run. A service
- * keeps its runtime until a request names the other runtime. A new service is clustered if its jar
- * runs correctly that way.
+ * keeps its runtime until a request names the other runtime. A new service is standalone if its jar
+ * can run by itself, because clustered services receive each other's messages.
  */
 public final class VersionResolver {
 
@@ -66,16 +66,13 @@ public final class VersionResolver {
       Settings settings)
       throws IOException {
     VersionResolver resolver = new VersionResolver(request, file, current, settings);
-    Optional<Boolean> standalone =
+    Optional<Boolean> chosen =
         OptionTable.RUNTIME
             .of(request)
             .map(runtime -> runtime == ServiceRuntime.STANDALONE)
             .or(() -> current.map(definition -> definition.standalone().isPresent()));
-    if (standalone.isEmpty()) {
-      return resolver.requireProgram(resolver.choose());
-    }
-    return standalone.get()
-        ? resolver.standalone(List.of())
+    return (chosen.isPresent() ? chosen.get() : resolver.runsByItself())
+        ? resolver.standalone()
         : resolver.requireProgram(resolver.clustered(previous));
   }
 
@@ -140,28 +137,17 @@ public final class VersionResolver {
     return definition;
   }
 
-  private Resolved choose() throws IOException {
+  /** Whether a service that has no runtime yet is standalone. */
+  private boolean runsByItself() throws IOException {
     if (OptionTable.VERTICLE.of(request).isPresent()) {
-      return clustered(Optional.empty());
+      return false;
     }
-    Optional<String> verticle = ApplicationJar.attribute(file, "Main-Verticle");
-    boolean executable =
-        Program.isArchive(file) || ApplicationJar.attribute(file, "Main-Class").isPresent();
-    if (hasCommandLine() || limitsAgent(request) || (executable && verticle.isEmpty())) {
-      return standalone(List.of());
+    if (hasCommandLine() || limitsAgent(request) || Program.isArchive(file)) {
+      return true;
     }
-    if (!executable) {
-      return clustered(Optional.empty());
-    }
-    ApplicationJar jar = ApplicationJar.open(file);
-    ClusteredFit fit = ClusteredFit.of(file, jar, verticle.get());
-    boolean replicated = OptionTable.REPLICAS.orDefault(request) > 1;
-    Optional<String> obstacle =
-        fit.brokenModule().or(() -> replicated ? fit.localCodec() : Optional.empty());
-    if (fit.unsupported().isPresent() || obstacle.isPresent()) {
-      return standalone(obstacle.map(why -> "it runs standalone: " + why).stream().toList());
-    }
-    return clustered(jar, verticle.get(), fit);
+    return ApplicationJar.attribute(file, "Main-Verticle").isPresent()
+        ? Program.isComplete(file)
+        : ApplicationJar.attribute(file, "Main-Class").isPresent();
   }
 
   private boolean hasCommandLine() {
@@ -239,7 +225,7 @@ public final class VersionResolver {
 
   // Standalone
 
-  private Resolved standalone(List<String> warnings) throws IOException {
+  private Resolved standalone() throws IOException {
     if (OptionTable.VERTICLE.of(request).isPresent()) {
       throw ErrorCode.BAD_REQUEST.because(
           "--verticle needs --clustered: a standalone service runs its main class, to which arguments after -- can name a verticle");
@@ -257,10 +243,10 @@ public final class VersionResolver {
       throw ErrorCode.BAD_REQUEST.because(
           ("--conf and --instances apply only to Vert.x launchers, and %s is not one:"
                   + " pass arguments after --, or variables with --env; --conf '{}' --instances"
-                  + " 1 removes them")
+                  + " 1 removes them, and --clustered deploys its Main-Verticle instead")
               .formatted(program.mainClass()));
     }
-    return new Resolved(compiledFor(ClassVersion.of(program), definition), warnings);
+    return new Resolved(compiledFor(ClassVersion.of(program), definition), List.of());
   }
 
   private ServiceDefinition compiledFor(int java, ServiceDefinition definition) {

@@ -143,6 +143,19 @@ class DeployCommandTest {
   }
 
   @Test
+  void aFileWithoutARuntimeDoesNotTakeAServiceOffItsEventBus() throws IOException {
+    api.answer("meshes/mail", "{\"service\": {\"runtime\": \"clustered\"}}");
+    assertThat(api.run("deploy", serviceFile(""))).isEqualTo(2);
+    assertThat(api.stderr()).contains("service mail is clustered", "`runtime: clustered`");
+    assertThat(api.requests).isEmpty();
+    assertThat(api.run("deploy", serviceFile(", runtime: standalone"))).as(api::stderr).isZero();
+
+    api.answer("meshes/mail", problem("service_unavailable", "its controller does not answer"));
+    assertThat(api.run("deploy", serviceFile(""))).as(api::stderr).isZero();
+    assertThat(api.requests).last().asString().contains("mail").doesNotContain("runtime");
+  }
+
+  @Test
   void aFailureStillPrintsTheResultOfEachServiceAsJson() throws IOException {
     api.answer("services", problem("internal_error", "no database"));
 

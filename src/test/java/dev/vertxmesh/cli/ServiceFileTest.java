@@ -112,7 +112,7 @@ class ServiceFileTest {
     List<ServiceFile.Service> services = read(ALL);
     assertThat(ALL).contains(ServiceFile.SERVICE_KEYS.stream().map(key -> key + ":").toList());
     assertThat(services).extracting(ServiceFile.Service::name).containsExactly("shop", "mail");
-    assertThat(services.get(0).warnings()).isEmpty();
+    assertThat(services).extracting(ServiceFile.Service::hasRuntime).containsExactly(false, true);
     assertThat(services.get(0).jar()).isEqualTo(folder.resolve("shop.jar"));
     assertThat(new JsonObject(services.get(0).request().encode()))
         .isEqualTo(
@@ -169,27 +169,49 @@ class ServiceFileTest {
   }
 
   @ParameterizedTest
-  @CsvSource({
-    "A, '${hunter2}${A}', '${hunter2}${A}', without a value",
-    "A, $A, $A, without a value",
-    "A, null, '', is empty",
-    "UNSET_SECRET, '', '', is empty"
-  })
-  void aSuspiciousVariableGetsAWarning(String name, String typed, String value, String warning)
-      throws IOException {
-    Files.writeString(file, SHOP + "    env:\n      " + name + ": " + typed);
+  @ValueSource(
+      strings = {
+        "${A}",
+        "\"${A}\"",
+        "'${A:-hunter2}'",
+        "${A-hunter2}",
+        "${jwt_secret}",
+        "$A",
+        "$S3_KEY",
+        "$HOME/hunter2",
+        "pg://shop:$DB_PASSWORD@hunter2",
+        "${{ secrets.A }}"
+      })
+  void aReferenceToAVariableIsRefusedWithBothMeanings(String typed) {
+    assertThatThrownBy(() -> read(SHOP + "    env:\n      A: " + typed))
+        .hasMessageContainingAll("line 5: ", "'A:' without a value", "A='…'")
+        .hasMessageNotContaining("hunter2");
+  }
 
-    ServiceFile.Service shop =
-        new ServiceFile(file, asked -> Optional.of("").filter(any -> asked.equals("UNSET_SECRET")))
-            .services()
-            .get(0);
+  @ParameterizedTest
+  @ValueSource(strings = {"$2a$10$N9QO/8u", "pa$$WORD", "5$", "^a$", "${server.port}", "$Secret"})
+  void otherDollarSignsArePassedOn(String text) throws IOException {
+    assertThat(read(SHOP + "    env:\n      A: " + text).get(0).request().getJsonObject("env"))
+        .isEqualTo(JsonObject.of("A", text));
+  }
 
-    assertThat(shop.request().getJsonObject("env")).isEqualTo(JsonObject.of(name, value));
-    assertThat(shop.warnings())
-        .singleElement()
-        .asString()
-        .contains("line 5: " + name, warning)
-        .doesNotContain("hunter2");
+  @Test
+  void anEnvFilePassesAReferenceOnlyIfItIsMarkedAsText() throws IOException {
+    Path env = Files.writeString(folder.resolve("a.env"), "A='${A}'\nB=\"\\${B}\"\n");
+    assertThat(read(SHOP + "    env-file: a.env").get(0).request().getJsonObject("env"))
+        .isEqualTo(JsonObject.of("A", "${A}", "B", "${B}"));
+    for (String line : List.of("A=${A}", "A=\"${A}\"")) {
+      Files.writeString(env, "# secrets\n" + line);
+      assertThatThrownBy(this::read).hasMessageContainingAll("a.env: line 2: ", "single quotes");
+    }
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"{A: }", "{A: null}", "[A]"})
+  void aVariableThatTheShellLeavesEmptyIsRefused(String env) throws IOException {
+    Files.writeString(file, SHOP + "    env: " + env);
+    assertThatThrownBy(() -> new ServiceFile(file, name -> Optional.of("")).services())
+        .hasMessageContainingAll("line 4: A has no value, and is empty", "write \"\"");
   }
 
   @Test
@@ -246,6 +268,8 @@ class ServiceFileTest {
           env: A=hunter2              | NAME: value
           env: {A=hunter2}            | invalid name
           env: {UNSET: }              | not set in this shell
+          env: {A: null}              | not set in this shell
+          env: {JAVA_OPTS: -Dhunter2} | give its options as jvm-options
           env: {A: *hunter2}          | no anchor has that name
           env: {A: !hunter2 x}        | tags are not supported
           env: {A: {hunter2}}         | put it in quotes

@@ -128,6 +128,22 @@ class ProcessLauncherTest {
   }
 
   @Test
+  @DisplayName("A JVM has the language of its own locale, whether that is installed or not")
+  void ownLocale() {
+    LaunchPlan plan = plan("property", "property", "user.language");
+    assertThat(get(launch(plan.withEnvironment(Map.of("LANG", "ko_KR.UTF-8"))).ready()))
+        .isEqualTo("ko");
+  }
+
+  @Test
+  @DisplayName("The inherited LC_ALL does not override the locale of a process")
+  void inheritedLocale() throws IOException {
+    Map<String, String> environment = new HashMap<>(Map.of("LC_ALL", "C.UTF-8", "LC_TIME", "C"));
+    assertThat(Locales.merge(environment, Map.of("LANG", "C.utf8"))).isEmpty();
+    assertThat(environment).isEqualTo(Map.of("LANG", "C.utf8"));
+  }
+
+  @Test
   @DisplayName("An overlong socket path falls back to the user's directory in /tmp")
   void longPath() {
     launcher = new ProcessLauncher(vertx, directory.resolve("d".repeat(100)), ROOT);

@@ -1,6 +1,7 @@
 package dev.vertxmesh.service;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.vertxmesh.protocol.ControllerMessages.RollMesh;
 import dev.vertxmesh.protocol.ControllerMessages.SpawnMesh;
@@ -81,15 +82,16 @@ class TargetTest {
   }
 
   @Test
-  void warnsIfAServiceFileMakesAClusteredServiceStandalone() {
+  void aClusteredServiceBecomesStandaloneOnlyOnRequest() {
     Optional<SpawnMesh> clustered =
         Optional.of(target("com.acme.Shop", Optional.empty(), "").spec());
     String replace = "\"replace\": true";
 
-    assertThat(standalone(clustered, replace).warnings())
-        .singleElement()
-        .asString()
-        .contains("`runtime: clustered`");
+    assertThatThrownBy(() -> standalone(clustered, replace))
+        .hasMessageContainingAll("`runtime: clustered`", "`runtime: standalone`");
+    assertThat(
+            standalone(clustered, replace + ", \"runtime\": \"standalone\"").spec().isStandalone())
+        .isTrue();
     assertThat(standalone(Optional.of(running), replace).warnings()).isEmpty();
     assertThat(target("com.acme.Shop", clustered, replace).warnings()).isEmpty();
   }

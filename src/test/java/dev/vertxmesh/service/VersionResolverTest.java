@@ -37,6 +37,8 @@ class VersionResolverTest {
   private static final String LAUNCHER = "io.vertx.launcher.application.VertxApplication";
   private static final String VERSION = "META-INF/vertx/vertx-version.txt=";
 
+  private static final String CLUSTERED = "'runtime': 'clustered'";
+
   @TempDir private Path folder;
   private Optional<ServiceDefinition> current = Optional.empty();
   private Map<String, String> settings = Map.of();
@@ -88,15 +90,23 @@ class VersionResolverTest {
   }
 
   @Test
-  void firstDeploymentDefaultsToTheClusteredRuntimeIfCompatible() throws IOException {
-    assertThat(resolve(generated(), "").definition().verticle()).isEqualTo(VERTICLE);
+  void aNewServiceIsStandaloneIfItsJarCanRunByItself() throws IOException {
+    assertThat(isStandalone(generated(), "")).isTrue();
     assertThat(resolve(generated(), "").warnings()).isEmpty();
-    assertThat(isStandalone(generated(VERSION + "5.0.10"), "")).isFalse();
-    assertThat(isStandalone(generated(), "'runtime': 'standalone'")).isTrue();
-    assertThat(isStandalone(generated(), "'arguments': ['-worker']")).isTrue();
-    assertThat(isStandalone(generated(VERSION + "4.5.21"), "")).isTrue();
-    assertThat(isStandalone(generated(VERSION + "5.99.0"), "")).isTrue();
     assertThat(isStandalone(withOwnMain(), "")).isTrue();
+    assertThat(isStandalone(thin(verticleThatCalls("isClustered")), "")).isTrue();
+    assertThat(isStandalone(generated(), "'verticle': '" + VERTICLE + "'")).isFalse();
+    assertThat(isStandalone(generated(VERSION + "5.0.10"), CLUSTERED)).isFalse();
+  }
+
+  @Test
+  void aNewServiceIsClusteredIfItsJarNeedsTheLibrariesOfTheHost() throws IOException {
+    String own = "shop/Main.class=io/vertx/core/Vertx";
+    for (String main : List.of("Other: none", "Main-Class: " + LAUNCHER, "Main-Class: shop.Main")) {
+      String manifest = manifest(main, "Main-Verticle: " + VERTICLE);
+      Path jar = Jars.write(folder.resolve("shop.jar"), manifest, classOf(VERTICLE), own);
+      assertThat(resolve(jar, "").definition().verticle()).isEqualTo(VERTICLE);
+    }
   }
 
   @Test
@@ -106,7 +116,7 @@ class VersionResolverTest {
         .containsExactly("--port", "80");
 
     current = Optional.of(resolve(generated(), "'runtime': 'clustered'").definition());
-    assertThat(current.get().verticle()).isEqualTo(VERTICLE);
+    assertThat(resolve(generated(), "").definition().verticle()).isEqualTo(VERTICLE);
     assertThatThrownBy(() -> resolve(generated(VERSION + "4.5.21"), ""))
         .hasMessageContainingAll("Vert.x 4.5.21", "--standalone");
     assertThatThrownBy(() -> resolve(generated(), "'arguments': ['x']"))
@@ -134,8 +144,8 @@ class VersionResolverTest {
   void incompatibleVertxModuleIsReportedByName() throws IOException {
     String older = VERSION + "5.0.7";
     String inherited = module("io/vertx/config/Retriever", "isMetricsEnabled", "()Z");
-    assertThat(isStandalone(generated(older, inherited), "")).isFalse();
-    current = Optional.of(resolve(generated(), "").definition());
+    assertThat(isStandalone(generated(older, inherited), CLUSTERED)).isFalse();
+    current = Optional.of(resolve(generated(), CLUSTERED).definition());
 
     Path jar = generated(older, inherited, module("io/vertx/mssqlclient/impl/Pool", "gone", "()V"));
     assertThat(resolve(jar, "").warnings())
@@ -184,28 +194,25 @@ class VersionResolverTest {
 
   @Test
   void aThinJarStaysClusteredIfItLinksAgainstTheHost() throws IOException {
-    for (String fields : List.of("", "'runtime': 'clustered'")) {
-      Resolved resolved = resolve(thin(verticleThatCalls("isClustered")), fields);
-      assertThat(resolved.definition().standalone()).isEmpty();
-      assertThat(resolved.warnings()).singleElement().asString().contains("Class-Path");
+    Resolved resolved = resolve(thin(verticleThatCalls("isClustered")), CLUSTERED);
+    assertThat(resolved.definition().standalone()).isEmpty();
+    assertThat(resolved.warnings()).singleElement().asString().contains("Class-Path");
+    for (String verticle : List.of(verticleThatCalls("gone"), verticleThatPassesItsPromise())) {
+      assertThatThrownBy(() -> resolve(thin(verticle), CLUSTERED))
+          .hasMessageContaining("--standalone");
     }
-    assertThat(isStandalone(thin(verticleThatCalls("gone")), "")).isTrue();
-    assertThat(isStandalone(thin(verticleThatPassesItsPromise()), "")).isTrue();
   }
 
   @Test
-  void aLocalOnlyCodecSelectsStandaloneForSeveralReplicas() throws IOException {
-    Path jar = generated(entry(LocalCodec.class));
-    assertThat(isStandalone(jar, "'replicas': 2")).isTrue();
-    assertThat(isStandalone(jar, "")).isFalse();
-    assertThat(resolve(jar, "'replicas': 2, 'runtime': 'clustered'").warnings())
+  void theClusteredRuntimeWarnsOfALocalOnlyCodec() throws IOException {
+    assertThat(resolve(generated(entry(LocalCodec.class)), CLUSTERED).warnings())
         .singleElement()
         .asString()
         .contains("LocalCodec", "--standalone");
-    assertThat(isStandalone(generated(entry(WireCodec.class)), "'replicas': 2")).isFalse();
+    assertThat(resolve(generated(entry(WireCodec.class)), CLUSTERED).warnings()).isEmpty();
     assertThat(
-            isStandalone(generated(entry(LocalCodec.class), entry(Local.class)), "'replicas': 2"))
-        .isFalse();
+            resolve(generated(entry(LocalCodec.class), entry(Local.class)), CLUSTERED).warnings())
+        .isEmpty();
   }
 
   @Test
@@ -216,7 +223,7 @@ class VersionResolverTest {
             manifest("Main-Class: shop.Main", "Main-Verticle: " + VERTICLE),
             classOf(VERTICLE),
             "log4j2.xml");
-    assertThat(String.join("\n", resolve(jar, "").warnings()))
+    assertThat(String.join("\n", resolve(jar, CLUSTERED).warnings()))
         .contains("shop.Main is not run", "VertxOptions", "log4j2.xml");
   }
 

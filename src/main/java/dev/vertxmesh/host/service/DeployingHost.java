@@ -59,6 +59,7 @@ public record DeployingHost(Vertx vertx, HostAgentOptions options, UploadedJars 
                                 .filter(Files::exists),
                             current,
                             options.settings()),
-                    false));
+                    false))
+        .recover(failure -> Future.failedFuture(jars.explain(jar, failure)));
   }
 }

@@ -56,6 +56,21 @@ record DirectoryMove(Path from, Path to) {
     WorkingDirectory.delete(original);
   }
 
+  /**
+   * Makes the new place a link too if the old one is an operator's link, as to another volume. The
+   * files then stay where they are.
+   */
+  void followLink() throws IOException {
+    if (Files.isSymbolicLink(from)
+        && Files.isDirectory(from)
+        && !Files.readSymbolicLink(from).endsWith(to.getFileName())
+        && !Files.exists(to, NOFOLLOW_LINKS)) {
+      Files.write(from.resolve(UNFINISHED), new byte[0]);
+      UserDirectory.make(to.getParent());
+      Files.createSymbolicLink(to, from.toRealPath());
+    }
+  }
+
   /** Whether the directory is still in its old place. */
   boolean isPending() {
     return Files.isDirectory(from, NOFOLLOW_LINKS);

@@ -49,6 +49,7 @@ record EarlierLayout(Path services, Path jars, Path root) {
    */
   Path move(Set<String> running) throws IOException {
     DirectoryMove move = new DirectoryMove(services, root);
+    move.followLink();
     if (move.isPending() && Files.exists(root)) {
       Path kept = root.resolve(KEPT).resolve("services-" + System.currentTimeMillis());
       LOG.warn("{} was written again after its move, and is kept as {}", services, kept);

@@ -17,6 +17,7 @@ import java.nio.file.attribute.FileTime;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
@@ -121,7 +122,17 @@ public final class WorkingDirectories {
   public synchronized Path prepare(
       String service, ServiceDefinition definition, Optional<Path> upload) throws IOException {
     Optional<String> uploadName = upload.map(file -> file.getParent().getFileName().toString());
-    Path directory = UserDirectory.make(open()).resolve(name(service, definition, uploadName));
+    Path directory = open().resolve(name(service, definition, uploadName));
+    try {
+      return prepare(service, definition, upload, directory);
+    } catch (IOException failure) {
+      throw new IOException("cannot prepare " + directory + ": " + failure.getMessage(), failure);
+    }
+  }
+
+  private Path prepare(
+      String service, ServiceDefinition definition, Optional<Path> upload, Path directory)
+      throws IOException {
     EarlierLayout.choose(versions(service), Set.of(directory.getFileName().toString()));
     UserDirectory.make(directory);
     // The files come first, because they take the place of those in the archive.
@@ -151,9 +162,10 @@ public final class WorkingDirectories {
 
   /** The directories of a service, the most recently used first. */
   static List<Path> versions(Path root, String service) throws IOException {
-    return UserDirectory.latestFirst(root).stream()
+    return UserDirectory.list(root).stream()
         .filter(path -> serviceOf(path.getFileName().toString()).equals(service))
         .filter(Files::isDirectory)
+        .sorted(Comparator.comparing(path -> -path.toFile().lastModified()))
         .toList();
   }
 

@@ -20,8 +20,11 @@ import dev.vertxmesh.storage.AtomicFiles;
 import dev.vertxmesh.storage.JarCache;
 import io.vertx.core.Context;
 import io.vertx.core.Future;
+import io.vertx.core.Promise;
 import io.vertx.core.Vertx;
+import io.vertx.core.VertxException;
 import io.vertx.core.buffer.Buffer;
+import io.vertx.core.file.AsyncFile;
 import io.vertx.core.file.OpenOptions;
 import io.vertx.core.streams.ReadStream;
 import java.io.IOException;
@@ -39,6 +42,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Function;
 import java.util.function.LongFunction;
 import java.util.function.Predicate;
@@ -128,8 +132,26 @@ public final class UploadedJars implements JarCache {
                 vertx
                     .fileSystem()
                     .open(jar.toString(), new OpenOptions())
-                    .compose(out -> content.get().pipeTo(out)))
+                    .compose(out -> receive(content.get(), out)))
         .compose(name -> replicate(name).map(name));
+  }
+
+  /**
+   * Writes a stream to a file. A pipe would miss the failure of its last writes. After a failure
+   * the rest is discarded, because a sender reads the answer only when it has sent everything.
+   */
+  private static Future<Void> receive(ReadStream<Buffer> in, AsyncFile out) {
+    Promise<Void> received = Promise.promise();
+    AtomicReference<Future<Void>> written = new AtomicReference<>(Future.succeededFuture());
+    in.exceptionHandler(received::tryFail).endHandler(end -> received.tryComplete());
+    in.handler(
+        part -> {
+          in.pause();
+          written.set(written.get().compose(earlier -> out.write(part)));
+          written.get().onComplete(done -> in.resume());
+        });
+    in.resume();
+    return received.future().compose(all -> written.get()).eventually(out::close);
   }
 
   /**
@@ -219,7 +241,23 @@ public final class UploadedJars implements JarCache {
                 fill.apply(jar)
                     .compose(whole -> vertx.executeBlocking(() -> keep(jar, modified), false))
                     .onFailure(failure -> vertx.executeBlocking(() -> delete(jar), false)))
+        .recover(failure -> Future.failedFuture(explain(file, failure)))
         .onSuccess(name -> context.runOnContext(turn -> deleteUnused()));
+  }
+
+  /** Adds the place to a failure of the disk. */
+  public Throwable explain(String file, Throwable failure) {
+    Throwable cause = failure instanceof VertxException ? failure.getCause() : failure;
+    return cause instanceof IOException
+        ? ErrorCode.FAILED.because(
+            "host %s cannot store %s in %s (%s): free space there, or change %s"
+                .formatted(
+                    options.name(),
+                    file,
+                    options.jars(),
+                    cause.getMessage(),
+                    MeshSettings.HOST_DIRECTORY))
+        : failure;
   }
 
   /** Refuses unless this host accepts code from users: a jar, or a JVM's environment. */

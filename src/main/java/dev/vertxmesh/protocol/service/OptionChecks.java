@@ -33,6 +33,8 @@ public final class OptionChecks {
   private static final Pattern CHOOSES_PROGRAM =
       Pattern.compile("-(jar|cp|classpath|m|-module|-class-path)(=.*)?");
   private static final Pattern VARIABLE = Pattern.compile("[A-Za-z_][A-Za-z0-9_.-]*");
+  private static final Pattern SCRIPT_OPTIONS =
+      Pattern.compile("(JAVA|JVM|VERTX)_(OPTS|OPTIONS|ARGS|OPTS_APPEND)");
   private static final Pattern MEMORY =
       Pattern.compile("(?i)(\\d{1,6}(?:\\.\\d{1,2})?) ?([mg])i?b?");
 
@@ -87,6 +89,20 @@ public final class OptionChecks {
     if (jvmOptions.stream().anyMatch(option -> option.matches("-X(m[snx]|ss|X:[+-])\\w+\\s+-.*"))) {
       throw new IllegalArgumentException(
           "field 'jvm-options' has several options in one item: give each separately");
+    }
+  }
+
+  /**
+   * Rejects the variables from which start scripts take JVM options, because no script runs. Only
+   * requests are checked, because a stored version with such a variable must remain readable.
+   */
+  public static void requireNoScriptOptions(Map<String, String> env) {
+    for (String name : env.keySet()) {
+      if (SCRIPT_OPTIONS.matcher(name).matches()) {
+        throw new IllegalArgumentException(
+            "field 'env' sets %s, which only start scripts read, so the JVM would ignore it: give its options as jvm-options (--jvm-option), and the heap as memory"
+                .formatted(name));
+      }
     }
   }
 

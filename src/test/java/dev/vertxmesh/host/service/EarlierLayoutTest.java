@@ -6,9 +6,13 @@ import dev.vertxmesh.artifact.Jars;
 import dev.vertxmesh.process.UserDirectory;
 import dev.vertxmesh.protocol.service.ServiceDefinition;
 import java.io.IOException;
+import java.net.StandardProtocolFamily;
+import java.net.UnixDomainSocketAddress;
+import java.nio.channels.ServerSocketChannel;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.FileTime;
+import java.nio.file.attribute.PosixFilePermissions;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -186,6 +190,39 @@ class EarlierLayoutTest {
     assertThat(UserDirectory.list(root.getParent())).containsOnly(root);
     reboot();
     assertThat(root.resolve("till/data/orders")).hasContent("3 orders");
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void linksSocketsAndModesOfTheApplicationDoNotDisturbTheMove(boolean isInMemory)
+      throws IOException {
+    install(isInMemory);
+    Path data = services().resolve("till@1a/data");
+    Files.createSymbolicLink(data.resolve("latest"), data.resolve("orders"));
+    Files.createSymbolicLink(data.resolve("unmounted"), Path.of("/no/such/volume"));
+    Files.createSymbolicLink(data.resolve("loop"), Path.of("."));
+    Files.setPosixFilePermissions(
+        data.resolve("orders"), PosixFilePermissions.fromString("rwx------"));
+    try (ServerSocketChannel socket = ServerSocketChannel.open(StandardProtocolFamily.UNIX)) {
+      socket.bind(UnixDomainSocketAddress.of(data.resolve("socket")));
+    }
+    start();
+    reboot();
+
+    assertThat(orders().resolveSibling("latest")).hasContent("3 orders").isExecutable();
+    assertThat(orders().resolveSibling("unmounted")).isSymbolicLink();
+  }
+
+  @Test
+  void dataStaysOnAVolumeThatAnOperatorHasLinked() throws IOException {
+    install(false);
+    Path volume = Files.move(services(), folder.resolve("volume"));
+    Files.createSymbolicLink(services(), volume);
+    start();
+    reboot();
+
+    assertThat(orders()).hasContent("3 orders");
+    assertThat(orders().toRealPath()).startsWith(volume);
   }
 
   @Test

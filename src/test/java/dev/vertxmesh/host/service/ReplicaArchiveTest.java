@@ -123,7 +123,7 @@ class ReplicaArchiveTest {
     for (int heap = 1; heap <= 5; heap++) {
       assertThat(write(archive("-Xmx" + heap + "g")).toFile().setLastModified(heap)).isTrue();
     }
-    assertThat(jar.resolveSibling(".archives").toFile().list()).hasSize(3);
+    assertThat(jar.resolveSibling(ReplicaArchive.FOLDER).toFile().list()).hasSize(3);
     assertThat(archive("-Xmx5g").using()).isPresent();
   }
 

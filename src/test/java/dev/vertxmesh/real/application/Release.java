@@ -17,7 +17,7 @@ import ledger.Counter;
  *
  * @param classPath its jar and libraries, followed by what the verticles of the tests need
  */
-record Release(String name, Path jar, String classPath) {
+public record Release(String name, Path jar, String classPath) {
 
   /** The commit of the latest release. Change it after each release. */
   private static final String PREVIOUS = "9a402787";
@@ -27,8 +27,12 @@ record Release(String name, Path jar, String classPath) {
         "current", Path.of(URI.create(Counter.library())), System.getProperty("java.class.path"));
   }
 
-  static Release previous() throws IOException {
+  public static Release previous() throws IOException {
     return build("previous", PREVIOUS);
+  }
+
+  public String launcher() {
+    return jar.getParent().resolveSibling("launcher/mesh").toString();
   }
 
   /** Builds a release from the history of this repository, unless that is done. */
