@@ -79,13 +79,21 @@ final class SharedData {
           Files.delete(newName.get());
         }
         Files.move(target, newName.get(), ATOMIC_MOVE);
-      } else if (!isReplaced) {
+        hasChanged = true;
+      } else if (!isReplaced && !isWrittenSince(link, target)) {
         WorkingDirectory.supersede(target);
+        hasChanged = true;
       }
-      hasChanged |= newName.isPresent() || !isReplaced;
     }
     version.recordLinks(Set.of());
     return hasChanged;
+  }
+
+  /** Whether another version has certainly written to the target since that link was deleted. */
+  private static boolean isWrittenSince(Path link, Path target) throws IOException {
+    return Files.exists(link.getParent())
+        && !Files.isSymbolicLink(target)
+        && isOlder(link.getParent().toRealPath(), target);
   }
 
   private static Optional<Path> linkTo(Path target, Collection<Path> entries) throws IOException {

@@ -220,6 +220,17 @@ class WorkingDirectoriesTest {
   }
 
   @Test
+  void aFileStaysIfItIsWrittenAgainAfterAnotherVersionHasDeletedIt() throws IOException {
+    Path queue = append(archive(1).resolve("queue"), "1");
+    Path failed = archive(2);
+    Files.delete(failed.resolve("queue"));
+    Files.setLastModifiedTime(failed, FileTime.from(Instant.now().minusSeconds(60)));
+    append(queue, "2");
+
+    assertThat(archive(3).resolve("queue")).hasContent("12");
+  }
+
+  @Test
   void theStateDirectoryCanBeRestoredInAnotherPlace() throws IOException {
     append(archive(1).resolve("data/orders"), "1");
     archive(2);
