@@ -8,8 +8,6 @@ import io.vertx.core.Future;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Decides which table has an application's record. An unqualified name depends on the user, its
@@ -19,8 +17,6 @@ import org.slf4j.LoggerFactory;
 final class TableLocation {
 
   static final String TABLE = "vertx_mesh_arbiter";
-
-  private static final Logger LOG = LoggerFactory.getLogger(Arbiter.class);
 
   /** Every user may read the catalog, also about the schemas of others. */
   private static final String ALL_TABLES =
@@ -47,8 +43,9 @@ final class TableLocation {
 
   private record Candidate(String schema, boolean readable) {}
 
-  TableLocation(String application, Optional<String> configured) {
-    this.application = application;
+  /** A further record, whose name has a suffix after a tab, is kept with its application's. */
+  TableLocation(String record, Optional<String> configured) {
+    this.application = record.split("\t", -1)[0];
     this.configured = configured;
     this.schema = configured;
   }
@@ -167,17 +164,6 @@ final class TableLocation {
                   TABLE,
                   application,
                   holders.isEmpty() ? "none that this user may read" : holders));
-    }
-    List<String> hidden =
-        tables.stream().filter(table -> !table.readable()).map(Candidate::schema).toList();
-    if (!hidden.isEmpty()) {
-      LOG.warn(
-          "The arbiter uses the table in the schema {}, and may not read those in {}. If a JVM of"
-              + " '{}' uses one of them, its singletons run twice. Name the same schema in all JVMs"
-              + " with the arbiter's method schema(..)",
-          holders.get(0),
-          hidden,
-          application);
     }
     return holders.get(0);
   }

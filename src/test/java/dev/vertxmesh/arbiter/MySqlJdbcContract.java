@@ -95,7 +95,8 @@ abstract class MySqlJdbcContract extends MySqlContract {
   @ParameterizedTest
   @MethodSource("uses")
   void aUsedConnectionLeadsToTheSameTableAndIsReturnedAsItWas(Use use) throws SQLException {
-    shared.assertHarmless(use, STATE);
+    dropTable();
+    shared.assertHarmless(use, STATE, session -> create(open(), "[1]"));
     assertThat(databasesWithTable()).containsExactly("shop");
   }
 
@@ -177,14 +178,15 @@ abstract class MySqlJdbcContract extends MySqlContract {
   }
 
   @Test
-  void withoutAConfiguredDatabaseNoSecondTableIsCreated() {
+  void withoutARecordASwitchedConnectionIsRefused() {
     dropTable();
     SqlConnectOptions nowhere = options().setDatabase("");
     assertMisconfigured(connect(nowhere).read()).hasMessageContaining("has no database");
-    assertThat(shared.open(pools.create(nowhere, 1, "", "USE tenant")).read().await()).isEmpty();
-    assertMisconfigured(shared.open(pools.create(nowhere, 1, "", "USE shop")).read())
-        .hasMessageContaining("schema(..)");
-    assertThat(databasesWithTable()).containsExactly("tenant");
+    for (SqlConnectOptions options : List.of(nowhere, options())) {
+      assertMisconfigured(shared.open(pools.create(options, 1, "", "USE tenant")).read())
+          .hasMessageContainingAll("'tenant'", "is in none", "schema(..)");
+    }
+    assertThat(databasesWithTable()).isEmpty();
   }
 
   @Test

@@ -160,6 +160,8 @@ abstract class PostgresContract extends SqlContract {
     Session running = open();
     assertThat(running.read().await()).contains(record);
     assertThat(connect(red).read().await()).contains(record);
+    Session addresses = open(arbiter(red, PATIENT), application + "\taddresses");
+    assertThat(addresses.read().await()).as("a further record, in the same table").isEmpty();
 
     sql("INSERT INTO blue.vertx_mesh_arbiter TABLE red.vertx_mesh_arbiter");
     assertMisconfigured(open().read()).hasMessageContaining("is in [blue, red]");

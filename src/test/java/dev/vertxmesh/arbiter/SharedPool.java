@@ -14,6 +14,7 @@ import java.sql.SQLException;
 import java.sql.Statement;
 import java.time.Duration;
 import java.util.Optional;
+import java.util.function.Function;
 import javax.sql.DataSource;
 
 /** The checks of an arbiter that shares a pool with its application, on any database. */
@@ -68,12 +69,17 @@ record SharedPool(SqlContract test, Pools pools) {
   /** The first JVM gets the used connection, and leaves it as it was. The second one agrees. */
   void assertHarmless(Use use, String selectState) throws SQLException {
     test.dropTable();
+    assertHarmless(use, selectState, session -> ArbiterContract.create(session, "[1]"));
+  }
+
+  /** {@code creator} stores the first record, and returns its version. */
+  void assertHarmless(Use use, String selectState, Function<Session, String> creator)
+      throws SQLException {
     DataSource pool = after(use);
     String state = select(pool, selectState);
     Session session = open(pool);
 
-    String version =
-        replace(session, ArbiterContract.create(session, "[1]"), "[\"é🙂\"]").orElseThrow();
+    String version = replace(session, creator.apply(session), "[\"é🙂\"]").orElseThrow();
 
     Versioned record = new Versioned(version, "[\"é🙂\"]");
     assertThat(session.read().await()).contains(record);
