@@ -75,7 +75,9 @@ public final class Replica {
       options.members(List.of(cluster.substring("members ".length())));
     }
     Vertx vertx = cluster.equals("none") ? Vertx.vertx() : ClusteredVertx.start(options).await();
-    Mesh.create(vertx, new MeshOptions().application("shop").arbiter(arbiter(url)));
+    if (!Boolean.getBoolean("ledger.front-end")) {
+      Mesh.create(vertx, new MeshOptions().application("shop").arbiter(arbiter(url)));
+    }
     return vertx;
   }
 
@@ -84,7 +86,9 @@ public final class Replica {
       return new KubernetesArbiter();
     }
     if (!url.startsWith("jdbc:")) {
-      return new SqlArbiter(SqlConnectOptions.fromUri(url));
+      SqlArbiter arbiter = new SqlArbiter(SqlConnectOptions.fromUri(url));
+      String schema = System.getProperty("ledger.schema");
+      return schema == null ? arbiter : arbiter.schema(schema);
     }
     HikariDataSource pool = new HikariDataSource();
     pool.setJdbcUrl(url);
@@ -100,6 +104,12 @@ public final class Replica {
           .await();
     }
     callAll();
+    vertx.setPeriodic(
+        500,
+        due ->
+            Future.future(mesh.localReadiness())
+                .onSuccess(ready -> ledger.write(Kind.HEALTHY, "ready", ""))
+                .onFailure(cause -> ledger.write(Kind.UNHEALTHY, "ready", cause.getMessage())));
   }
 
   private static Future<Map<String, JsonObject>> keys() {

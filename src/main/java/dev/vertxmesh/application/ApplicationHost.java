@@ -45,6 +45,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.BooleanSupplier;
 import java.util.function.Function;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -68,6 +69,7 @@ public final class ApplicationHost {
    * @param forgetter declares an unreachable host dead; false if there is none of that name
    * @param stopper stops the verticles that a mesh has in this JVM, and refuses further ones
    * @param desired reads the desired state from the record of a controller
+   * @param seeksCluster whether this JVM is meant to join the active JVMs, and not to stand by
    */
   public record Ports(
       Scheduler scheduler,
@@ -79,7 +81,8 @@ public final class ApplicationHost {
       Function<SpawnMesh, Future<?>> spawner,
       Function<String, Future<Boolean>> forgetter,
       Function<String, Future<?>> stopper,
-      Function<ControllerRecord, Desired> desired) {}
+      Function<ControllerRecord, Desired> desired,
+      BooleanSupplier seeksCluster) {}
 
   private final Ports ports;
   private final HostRecord record;

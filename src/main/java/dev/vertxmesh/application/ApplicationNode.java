@@ -19,6 +19,7 @@ import dev.vertxmesh.registry.Members;
 import dev.vertxmesh.registry.MeshRecord;
 import dev.vertxmesh.registry.Registry;
 import dev.vertxmesh.runtime.ClusterSettings;
+import dev.vertxmesh.runtime.JoinStatus;
 import dev.vertxmesh.runtime.Journal;
 import dev.vertxmesh.runtime.RegistryCleaner;
 import dev.vertxmesh.settings.MeshSettings;
@@ -389,7 +390,8 @@ public final class ApplicationNode implements Shareable {
     Future<List<String>> ranks =
         host.map(Future::result)
             .map(part -> part.localProblem().map(problem -> problem.stream().toList()))
-            .orElse(Future.succeededFuture(List.of()));
+            .orElseGet(
+                () -> Future.succeededFuture(JoinStatus.of(vertx).problem().stream().toList()));
     // Later failures of a supervised verticle may be those of a database, which hit all JVMs.
     Future<List<String>> supervised =
         wasReady

@@ -98,6 +98,9 @@ final class LocalReadiness {
   }
 
   private Optional<String> verdict() {
+    if (!voted && quorum.isStandby() && ports.seeksCluster().getAsBoolean()) {
+      return Optional.of("this JVM has never joined the others: " + quorum.reason());
+    }
     Optional<String> starting = started || quorum.isStandby() ? Optional.empty() : starting();
     started |= starting.isEmpty() && !meshes.isEmpty();
     return meshes.stream()

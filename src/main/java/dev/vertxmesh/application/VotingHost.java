@@ -25,6 +25,7 @@ import dev.vertxmesh.quorum.NodeQuorum;
 import dev.vertxmesh.registry.HostRecord;
 import dev.vertxmesh.registry.Registry;
 import dev.vertxmesh.runtime.Deadlines;
+import dev.vertxmesh.runtime.JoinStatus;
 import dev.vertxmesh.runtime.PeriodicTask.Ticker;
 import dev.vertxmesh.runtime.QuorumFence;
 import dev.vertxmesh.runtime.Scheduler;
@@ -201,7 +202,8 @@ final class VotingHost {
                 spec -> MeshSpawnService.spawn(vertx, spec, settings, Optional.empty()),
                 quorum::forget,
                 this::stopHere,
-                SavedMesh::desiredOf),
+                SavedMesh::desiredOf,
+                () -> registry.isShared() && JoinStatus.of(vertx).mayMissCluster()),
             record,
             proc,
             settings);

@@ -17,8 +17,6 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.atomic.AtomicBoolean;
-import java.util.regex.Matcher;
-import java.util.regex.Pattern;
 import javax.sql.DataSource;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -50,14 +48,6 @@ final class JdbcLink extends SqlLink {
       " VARIABLES WHERE Value = 'ON'"
           + " AND Variable_name IN ('transaction_read_only', 'tx_read_only', 'innodb_read_only')";
 
-  /** The hosts of a URL, and its database unless that has characters that the drivers decode. */
-  private static final Pattern URL =
-      Pattern.compile("//(?<hosts>(?:[^/?(]++|\\([^)]*\\))*)(?:/(?<database>[^?%+]+)(?:\\?|$))?");
-
-  /** The first of those hosts, in a plain list or in MySQL's form with {@code host=}. */
-  private static final Pattern FIRST_HOST =
-      Pattern.compile("(?:^(?:[^@,]*@)?(?!address=)|host=)(\\[[^]]+]|[\\w.-]+)");
-
   private final DataSource source;
   private final ExecutorService thread = Executors.newSingleThreadExecutor(JdbcLink::daemon);
 
@@ -67,9 +57,8 @@ final class JdbcLink extends SqlLink {
   // Only that thread writes these fields.
   private volatile Connection connection;
   private volatile Optional<String> home = Optional.empty();
-  private volatile Optional<String> serverName = Optional.empty();
+  private volatile List<String> serverNames = List.of();
   private SqlDialect dialect;
-  private boolean hasSeveralHosts;
   private boolean hadAutoCommit = true;
   private Optional<String> reset = Optional.empty();
   private String prefix = "";
@@ -99,13 +88,9 @@ final class JdbcLink extends SqlLink {
     connection = source.getConnection();
     hadAutoCommit = connection.getAutoCommit();
     dialect = dialectOf(connection.getMetaData().getDatabaseProductName());
-    Matcher url = URL.matcher(String.valueOf(connection.getMetaData().getURL()));
-    if (url.find()) {
-      hasSeveralHosts = url.group("hosts").contains(",");
-      serverName =
-          FIRST_HOST.matcher(url.group("hosts")).results().findFirst().map(host -> host.group(1));
-      home = Optional.ofNullable(url.group("database"));
-    }
+    JdbcUrl url = JdbcUrl.parse(String.valueOf(connection.getMetaData().getURL()));
+    serverNames = url.hosts();
+    home = url.database();
     if (dialect == SqlDialect.MYSQL) {
       home = KnownPools.catalog(source).or(() -> home);
       execute("ROLLBACK AND NO CHAIN NO RELEASE");
@@ -128,8 +113,8 @@ final class JdbcLink extends SqlLink {
   }
 
   @Override
-  Optional<String> serverName() {
-    return serverName;
+  List<String> serverNames() {
+    return serverNames;
   }
 
   @Override
@@ -231,7 +216,7 @@ final class JdbcLink extends SqlLink {
    * driver makes when it fails over.
    */
   private boolean isMeantToBeReadOnly() throws SQLException {
-    return !hasSeveralHosts
+    return serverNames.size() <= 1
         && connection.isReadOnly()
         && !(dialect == SqlDialect.MYSQL && isReadOnly("GLOBAL"));
   }

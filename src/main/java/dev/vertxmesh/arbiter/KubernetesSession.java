@@ -5,6 +5,7 @@ import dev.vertxmesh.machine.Client;
 import io.vertx.core.Future;
 import io.vertx.core.Vertx;
 import java.time.Duration;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
@@ -59,8 +60,8 @@ final class KubernetesSession implements Arbiter.Session, Client {
   }
 
   @Override
-  public Optional<String> serverName() {
-    return serverName;
+  public List<String> serverNames() {
+    return serverName.stream().toList();
   }
 
   @Override

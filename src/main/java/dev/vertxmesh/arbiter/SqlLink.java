@@ -42,8 +42,8 @@ abstract class SqlLink extends VerticleBase {
 
   abstract Future<SqlDialect> connect();
 
-  /** The name or address of the server, once it is known. */
-  abstract Optional<String> serverName();
+  /** The names or addresses of the servers, once they are known. */
+  abstract List<String> serverNames();
 
   /** Whether the application may have used the connection before, and changed its state. */
   boolean isBorrowed() {

@@ -8,6 +8,7 @@ import dev.vertxmesh.machine.ExitProofs;
 import io.vertx.core.AsyncResult;
 import io.vertx.core.Future;
 import io.vertx.core.Vertx;
+import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
@@ -30,8 +31,9 @@ final class SqlSession implements Arbiter.Session, Client {
   /** Whether a call for another row has failed, after which the server may be another one. */
   private final AtomicBoolean interrupted = new AtomicBoolean();
 
+  private final ExitProofs.Hold hold = new ExitProofs.Hold();
   private final Future<Optional<ExitProofs>> proofs;
-  private volatile Optional<String> serverName = Optional.empty();
+  private volatile List<String> serverNames = List.of();
 
   SqlSession(
       SessionThread thread,
@@ -41,7 +43,7 @@ final class SqlSession implements Arbiter.Session, Client {
       Optional<String> schema) {
     this.application = application;
     this.thread = thread;
-    proofs = thread.call(vertx -> Future.succeededFuture(ExitProofs.ofJvm()));
+    proofs = thread.call(vertx -> Future.succeededFuture(hold.acquire()));
     location = new TableLocation(application, schema);
     table =
         new Reconnecting<>(
@@ -68,7 +70,7 @@ final class SqlSession implements Arbiter.Session, Client {
                 thread
                     .withinDeadlines(SLOWEST_LOGIN, vertx, link.logIn())
                     .onFailure(failure -> link.discard(thread)))
-        .andThen(done -> serverName = link.serverName().or(() -> serverName))
+        .onSuccess(login -> serverNames = link.serverNames())
         .map(login -> new SqlTable(link, login, location))
         .recover(failure -> Future.failedFuture(LoginFailures.explain(failure)));
   }
@@ -104,8 +106,8 @@ final class SqlSession implements Arbiter.Session, Client {
   }
 
   @Override
-  public Optional<String> serverName() {
-    return serverName;
+  public List<String> serverNames() {
+    return serverNames;
   }
 
   @Override
@@ -153,6 +155,6 @@ final class SqlSession implements Arbiter.Session, Client {
 
   @Override
   public Future<Void> close() {
-    return thread.close();
+    return thread.close().andThen(closed -> hold.release());
   }
 }

@@ -61,8 +61,8 @@ final class VertxLink extends SqlLink {
   }
 
   @Override
-  Optional<String> serverName() {
-    return serverName;
+  List<String> serverNames() {
+    return serverName.stream().toList();
   }
 
   /** Only a pool opens a connection for any driver. Its queries would reconnect unnoticed. */

@@ -1,10 +1,10 @@
 package dev.vertxmesh.machine;
 
-import java.util.Optional;
+import java.util.List;
 
 /** A client of a server, whose route shows in which network this machine works. */
 public interface Client {
 
-  /** The name or address of the server. It may be unknown until a call has succeeded. */
-  Optional<String> serverName();
+  /** The names or addresses of the servers. They may be unknown until a call has succeeded. */
+  List<String> serverNames();
 }

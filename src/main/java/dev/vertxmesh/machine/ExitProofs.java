@@ -6,19 +6,26 @@ import static java.nio.file.StandardOpenOption.READ;
 import static java.nio.file.StandardOpenOption.WRITE;
 
 import java.io.IOException;
+import java.lang.management.ManagementFactory;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
 import java.nio.channels.FileLock;
+import java.nio.channels.OverlappingFileLockException;
 import java.nio.file.DirectoryIteratorException;
 import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.HashSet;
+import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.UUID;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * Proves that a JVM on the same kernel has exited, also to one that has started afterwards.
@@ -27,8 +34,13 @@ import java.util.regex.Pattern;
  * same snapshot, with the same boot id and process namespace. Each JVM therefore locks an empty
  * file in the kernel's memory for as long as it runs. A clone lacks that file, and a hidden or
  * frozen process keeps its lock. The name of the file is the identity of the JVM.
+ *
+ * <p>A free lock is no proof either, because a JVM loses it if any of its code reads the file. Only
+ * the exit of a process of the same user and group is proved, which {@code hidepid} never hides.
  */
 public final class ExitProofs {
+
+  private static final Logger LOG = LoggerFactory.getLogger(ExitProofs.class);
 
   private static final String FORMAT = "vertx-mesh-1";
 
@@ -36,9 +48,9 @@ public final class ExitProofs {
   private static final Duration RETENTION = Duration.ofMinutes(10);
 
   private static Optional<ExitProofs> own = Optional.empty();
+  private static final Set<Hold> HOLDS = new HashSet<>();
 
   private final Path directory;
-  private final String kernel;
   private final Pattern identities;
   private final String identity;
 
@@ -48,19 +60,44 @@ public final class ExitProofs {
   /** {@code kernel} names the boot and the process namespace. */
   ExitProofs(Path directory, String kernel) throws IOException {
     this.directory = directory;
-    this.kernel = FORMAT + "." + kernel;
-    this.identities = Pattern.compile(Pattern.quote(this.kernel) + "\\.([0-9]{1,10})\\.[0-9a-f]+");
+    String prefix = FORMAT + "." + kernel;
+    this.identities = Pattern.compile(Pattern.quote(prefix) + "\\.([0-9]{1,10})\\.[0-9a-f]+");
     this.identity =
         "%s.%s.%x"
             .formatted(
-                this.kernel,
-                ProcessHandle.current().pid(),
-                UUID.randomUUID().getMostSignificantBits());
+                prefix, ProcessHandle.current().pid(), UUID.randomUUID().getMostSignificantBits());
     this.lock = FileChannel.open(directory.resolve(identity), CREATE_NEW, WRITE).lock();
   }
 
-  /** Marks this JVM as running. Empty where that is impossible, as outside of Linux. Blocks. */
-  public static synchronized Optional<ExitProofs> ofJvm() {
+  /** One user of the JVM's mark, which exists from the first acquisition to the last release. */
+  public static final class Hold {
+
+    private boolean released;
+
+    /** Marks this JVM as running. Empty where that is impossible, as outside of Linux. Blocks. */
+    public Optional<ExitProofs> acquire() {
+      synchronized (HOLDS) {
+        if (released) {
+          return Optional.empty();
+        }
+        HOLDS.add(this);
+        return ofJvm();
+      }
+    }
+
+    /** Ends this hold, also one that has not been acquired yet. */
+    public void release() {
+      synchronized (HOLDS) {
+        released = true;
+        if (HOLDS.remove(this) && HOLDS.isEmpty()) {
+          own.ifPresent(ExitProofs::close);
+          own = Optional.empty();
+        }
+      }
+    }
+  }
+
+  private static Optional<ExitProofs> ofJvm() {
     try {
       if (own.isEmpty()) {
         String boot = Files.readString(Path.of("/proc/sys/kernel/random/boot_id"));
@@ -75,6 +112,16 @@ public final class ExitProofs {
     }
   }
 
+  /** Deletes the file before it is unlocked, so that it proves nothing any more. */
+  void close() {
+    FileChannel channel = lock.channel();
+    try (channel) {
+      Files.deleteIfExists(directory.resolve(identity));
+    } catch (IOException kept) {
+      LOG.debug("a later JVM deletes the file {}", identity, kept);
+    }
+  }
+
   /** The name by which other JVMs know this one. */
   public Optional<String> identity() {
     return lock.isValid() ? Optional.of(identity) : Optional.empty();
@@ -86,34 +133,51 @@ public final class ExitProofs {
     if (!parts.matches()) {
       return false;
     }
-    // The process is looked for first, because a JVM loses its lock if it opens its own file.
     long pid = Long.parseLong(parts.group(1));
     return pid != ProcessHandle.current().pid()
         && (Processes.isMissing(pid) || Processes.isZombie(pid))
-        && isUnlocked(directory.resolve(other));
+        && isAbandoned(directory.resolve(other));
   }
 
-  /** A JVM cannot test a lock on two threads at once. */
-  private synchronized boolean isUnlocked(Path file) {
-    if (!Files.isRegularFile(file, NOFOLLOW_LINKS)) {
-      return false;
-    }
-    try (FileChannel channel = FileChannel.open(file, READ, NOFOLLOW_LINKS)) {
-      return channel.tryLock(0, Long.MAX_VALUE, true) != null;
-    } catch (IOException unknown) {
+  /** Whether a file of this user is unlocked. A JVM cannot test a lock on two threads at once. */
+  private synchronized boolean isAbandoned(Path file) {
+    try {
+      if (!Files.isRegularFile(file, NOFOLLOW_LINKS)
+          || !owner(file).equals(owner(directory.resolve(identity)))) {
+        return false;
+      }
+      try (FileChannel channel = FileChannel.open(file, READ, NOFOLLOW_LINKS)) {
+        return channel.tryLock(0, Long.MAX_VALUE, true) != null;
+      }
+    } catch (IOException | OverlappingFileLockException unknown) {
       return false;
     }
   }
 
-  /** Dates the files of JVMs that have exited by writing to them, and later deletes them. */
+  private static Map<String, Object> owner(Path file) throws IOException {
+    return Files.readAttributes(file, "unix:uid,gid", NOFOLLOW_LINKS);
+  }
+
+  /**
+   * Dates the files that prove an exit by writing to them, and later deletes them. Those of earlier
+   * containers prove nothing here, and are deleted at once.
+   */
   void sweep(Instant now) throws IOException {
-    try (DirectoryStream<Path> files = Files.newDirectoryStream(directory, kernel + ".*")) {
+    try (DirectoryStream<Path> files = Files.newDirectoryStream(directory, FORMAT + ".*")) {
       for (Path file : files) {
-        if (Files.isWritable(file) && hasExited(file.getFileName().toString())) {
+        String name = file.getFileName().toString();
+        if (hasExited(name)) {
           retire(file, now);
+        } else if (!name.equals(identity) && predatesJvm(file) && isAbandoned(file)) {
+          Files.deleteIfExists(file);
         }
       }
     }
+  }
+
+  /** A newer file may be that of a JVM that is about to lock it. */
+  private static boolean predatesJvm(Path file) {
+    return file.toFile().lastModified() < ManagementFactory.getRuntimeMXBean().getStartTime();
   }
 
   private static void retire(Path file, Instant now) throws IOException {

@@ -16,9 +16,11 @@ import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Function;
 import java.util.function.Predicate;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
 /**
@@ -29,6 +31,12 @@ public final class Interfaces {
 
   private static final String LITERAL = "[0-9a-fA-F]*:.*|[0-9.*-]+";
   private static final Pattern BLOCK = Pattern.compile("([0-9a-fA-F:.]+)/([0-9]{1,3})");
+
+  /** The bridges of Docker, which lead to no other machine. */
+  private static final Pattern DOCKER = Pattern.compile("docker(0|_gwbridge)|br-[0-9a-f]{12}");
+
+  /** How many addresses next to one of this machine are tried, to find one that it lacks. */
+  private static final int NEIGHBOURS = 7;
 
   /** A route does not depend on the port. */
   private static final int ANY_PORT = 9;
@@ -115,6 +123,78 @@ public final class Interfaces {
                     sources.isEmpty()
                         ? !own.address().isLoopbackAddress()
                         : sources.contains(own.address()));
+  }
+
+  /**
+   * Returns the addresses on which a client of these servers may listen for other clients. That is
+   * where the route to the first usable server begins. If no route shows a network that the others
+   * share, it is any address that leads to other machines.
+   *
+   * @param beyondLoopback whether there may be other clients although the server is on loopback, as
+   *     a local proxy is
+   */
+  public static List<String> facing(List<String> servers, boolean beyondLoopback) {
+    List<List<InetAddress>> addresses = servers.stream().map(Interfaces::all).toList();
+    return ofMachine().facing(addresses, beyondLoopback, Interfaces::source).stream()
+        .map(Interfaces::text)
+        .toList();
+  }
+
+  List<InetAddress> facing(
+      List<List<InetAddress>> servers,
+      boolean beyondLoopback,
+      Function<InetAddress, Optional<InetAddress>> route) {
+    Predicate<InetAddress> isUsable =
+        source -> !source.isLinkLocalAddress() && !(beyondLoopback && source.isLoopbackAddress());
+    for (List<InetAddress> server : servers) {
+      List<InetAddress> sources =
+          server.stream()
+              .flatMap(address -> route.apply(asSeenByOthers(address)).stream())
+              .filter(isUsable)
+              .toList();
+      if (!sources.isEmpty()) {
+        return sources;
+      }
+    }
+    List<InetAddress> ofServers = servers.stream().flatMap(List::stream).toList();
+    List<InetAddress> others =
+        all.stream()
+            .filter(own -> !DOCKER.matcher(own.device()).matches())
+            .map(Candidate::address)
+            .filter(address -> !address.isLoopbackAddress() && !ofServers.contains(address))
+            .toList();
+    return others.isEmpty()
+        ? ofServers.stream().flatMap(address -> route.apply(address).stream()).limit(1).toList()
+        : others;
+  }
+
+  /**
+   * Replaces an address of this machine by one next to it. A server's address may move to another
+   * machine, whereas the route to its network begins at an address that stays.
+   */
+  private InetAddress asSeenByOthers(InetAddress server) {
+    if (server.isLoopbackAddress() || !isCandidate(server)) {
+      return server;
+    }
+    return IntStream.rangeClosed(1, NEIGHBOURS)
+        .mapToObj(bits -> flip(server, bits))
+        .filter(neighbour -> !isCandidate(neighbour))
+        .findFirst()
+        .orElse(server);
+  }
+
+  private boolean isCandidate(InetAddress address) {
+    return all.stream().anyMatch(own -> own.address().equals(address));
+  }
+
+  private static InetAddress flip(InetAddress address, int lastBits) {
+    byte[] bytes = address.getAddress();
+    bytes[bytes.length - 1] ^= (byte) lastBits;
+    try {
+      return InetAddress.getByAddress(bytes);
+    } catch (UnknownHostException wrongLength) {
+      throw new IllegalStateException(wrongLength);
+    }
   }
 
   /** The addresses from which the routes to these servers begin. No packet is sent. */

@@ -10,11 +10,12 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
 
 /**
  * The rules for the arbiter's record of addresses, as one JVM applies them in each round.
  *
- * <p>An address is a hint, and decides nothing. Whoever writes renews the entries of its whole
+ * <p>An address is only a hint of where to ask. Whoever writes renews the entries of its whole
  * cluster, and removes those of others that it has not seen renewed. Time is counted in the rounds
  * that have read the record, so neither a clock nor an outage makes an entry expire.
  */
@@ -27,6 +28,9 @@ final class AddressBook {
 
   /** A JVM that still renews its entry after so many rounds is not about to merge. */
   private static final int PATIENCE = 3;
+
+  /** A JVM renews its entry in the round after it sees a newcomer, which may miss one reading. */
+  private static final int REPLY_ROUNDS = 2;
 
   /** Bounds the record if no JVM runs for long enough to see an entry expire. */
   private static final int MAX_STRANGERS = 64;
@@ -68,6 +72,10 @@ final class AddressBook {
 
   private final Map<String, Seen> seen = new HashMap<>();
   private final Map<String, Entry> unreachable = new HashMap<>();
+  private final Set<String> renewed = ConcurrentHashMap.newKeySet();
+
+  /** The renewals in the latest record, if that lists this JVM. */
+  private Map<String, Long> renewals = Map.of();
 
   /**
    * Reads a record. One that is damaged counts as empty, so the JVMs write it again.
@@ -92,6 +100,34 @@ final class AddressBook {
 
   static String format(List<Entry> entries) {
     return Json.toText(new Stored(FORMAT, entries));
+  }
+
+  /**
+   * Notes a record that this JVM has read or written. An entry shows that its JVM has this store
+   * only once it is renewed between two records that list this JVM, which no copy of another store
+   * does.
+   */
+  void onRecord(List<Entry> listed, String node) {
+    Map<String, Long> now = new HashMap<>();
+    listed.forEach(entry -> now.put(entry.node(), entry.renewal()));
+    renewed.retainAll(now.keySet());
+    if (!now.containsKey(node)) {
+      now.clear();
+    }
+    now.keySet().stream()
+        .filter(other -> now.get(other) > renewals.getOrDefault(other, Long.MAX_VALUE))
+        .forEach(renewed::add);
+    renewals = now;
+  }
+
+  /** Whether that JVM has shown that it writes to this store. Any thread may ask. */
+  boolean isRenewed(Entry entry) {
+    return renewed.contains(entry.node());
+  }
+
+  /** Whether that JVM would have renewed its entry by now, if it ran and had this store. */
+  boolean isAbandoned(Entry entry) {
+    return !isRenewed(entry) && idle(entry) >= REPLY_ROUNDS;
   }
 
   /** Begins a round. {@code members} are the nodes of this cluster, including this one. */

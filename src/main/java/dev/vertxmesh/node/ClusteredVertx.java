@@ -20,6 +20,7 @@ import dev.vertxmesh.proc.delivery.InboxBudget;
 import dev.vertxmesh.registry.Registry;
 import dev.vertxmesh.runtime.BusCheck;
 import dev.vertxmesh.runtime.Deadlines;
+import dev.vertxmesh.runtime.JoinStatus;
 import dev.vertxmesh.runtime.NetworkProblems;
 import dev.vertxmesh.runtime.PeriodicTask.Ticker;
 import dev.vertxmesh.security.KeyFile;
@@ -102,13 +103,19 @@ public final class ClusteredVertx {
     Discovery discovery = new Discovery(arbiter, options.application);
     return discovery
         .awaitArbiter()
-        .map(server -> failover.isShared() ? server.stream().toList() : List.of("localhost"))
-        .map(servers -> HazelcastConfigs.towards(servers, options))
+        .map(
+            servers ->
+                failover.isShared()
+                    ? Interfaces.facing(
+                        servers, options.keys.isPresent() || options.encodedKeys.isPresent())
+                    : List.of("localhost"))
+        .map(candidates -> HazelcastConfigs.towards(candidates, options))
         .compose(routed -> join(options, routed, Optional.empty(), Optional.of(discovery)))
         .recover(
             failure ->
                 inBackground(Executors.callable(discovery::close))
-                    .transform(closed -> Future.failedFuture(failure)));
+                    .transform(closed -> discovery.registration())
+                    .compose(registered -> Future.failedFuture(failure)));
   }
 
   /** {@code asked} are the options before an interface was chosen for them. */
@@ -136,7 +143,9 @@ public final class ClusteredVertx {
           try {
             HazelcastInstance member = startMember(config, keys, hints);
             // An address from the arbiter may be stale, and belong to another cluster by now.
-            (discovery.isPresent() ? Future.succeededFuture() : requireSameKeys(member, config))
+            discovery
+                .map(Discovery::registration)
+                .orElseGet(() -> requireSameKeys(member, config))
                 .compose(
                     same -> {
                       ClusterManager manager =
@@ -222,7 +231,9 @@ public final class ClusteredVertx {
     }
     if (discovery.isPresent()) {
       new FailoverOptions(options.application, Optional.empty(), options.arbiter).setDefault(vertx);
-      discovery.get().follow(Registry.hazelcast(vertx), NetworkProblems.of(vertx));
+      discovery
+          .get()
+          .follow(Registry.hazelcast(vertx), NetworkProblems.of(vertx), JoinStatus.of(vertx));
       BusCheck.start(vertx, Settings.defaults());
     }
     return vertx;

@@ -3,6 +3,7 @@ package dev.vertxmesh.node;
 import static java.util.concurrent.TimeUnit.MILLISECONDS;
 
 import com.hazelcast.config.Config;
+import com.hazelcast.config.TcpIpConfig;
 import com.hazelcast.core.HazelcastInstance;
 import com.hazelcast.core.LifecycleEvent.LifecycleState;
 import dev.vertxmesh.arbiter.Arbiter;
@@ -11,9 +12,11 @@ import dev.vertxmesh.arbiter.ArbiterConfigurationException;
 import dev.vertxmesh.logging.StderrLogging;
 import dev.vertxmesh.machine.Client;
 import dev.vertxmesh.node.AddressBook.Entry;
+import dev.vertxmesh.platform.MemberDirectory;
 import dev.vertxmesh.platform.MemberHints;
 import dev.vertxmesh.protocol.ReplyFailures;
 import dev.vertxmesh.registry.Membership;
+import dev.vertxmesh.runtime.JoinStatus;
 import dev.vertxmesh.runtime.NetworkProblems;
 import dev.vertxmesh.settings.MeshSettings;
 import io.vertx.core.Future;
@@ -27,6 +30,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.Executors;
 import java.util.concurrent.ScheduledExecutorService;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Function;
 import org.slf4j.Logger;
 
@@ -36,7 +40,8 @@ import org.slf4j.Logger;
  * <p>Three JVMs start at once, and know only their database. Each adds its address to a record
  * before it joins, by compare-and-set, so of any two the later one finds the earlier. Afterwards
  * each reads the record every 5 s, which lets Hazelcast merge clusters that have formed apart. The
- * session is its own, so that no failure here touches the quorum.
+ * session is its own, so that no failure here touches the quorum. The record is the member's {@link
+ * MemberDirectory}, by which it tells its own installation from others.
  */
 final class Discovery {
 
@@ -65,6 +70,12 @@ final class Discovery {
   private volatile List<Entry> listed = List.of();
 
   private volatile Optional<Entry> own = Optional.empty();
+  private volatile Future<Void> registration = Future.succeededFuture();
+
+  /** A reading that has been asked for, and has not begun. */
+  private final AtomicReference<CompletableFuture<Void>> nextReading = new AtomicReference<>();
+
+  private volatile Seniors seniors = new Seniors(List.of());
   private Optional<Long> warnedAt = Optional.empty();
   private List<Entry> reported = List.of();
 
@@ -75,15 +86,15 @@ final class Discovery {
   /**
    * Waits without a limit until the record has been read, and fails only if a person has to act.
    *
-   * @return the name of the arbiter's server, if it has one
+   * @return the names of the arbiter's servers
    */
-  Future<Optional<String>> awaitArbiter() {
-    Promise<Optional<String>> answered = Promise.promise();
+  Future<List<String>> awaitArbiter() {
+    Promise<List<String>> answered = Promise.promise();
     thread.execute(() -> tryArbiter(answered));
     return answered.future();
   }
 
-  private void tryArbiter(Promise<Optional<String>> answered) {
+  private void tryArbiter(Promise<List<String>> answered) {
     try {
       read();
     } catch (ArbiterConfigurationException wrong) {
@@ -95,7 +106,7 @@ final class Discovery {
       return;
     }
     warnedAt = Optional.empty();
-    answered.complete(session instanceof Client client ? client.serverName() : Optional.empty());
+    answered.complete(session instanceof Client client ? client.serverNames() : List.of());
   }
 
   /** The addresses of the other JVMs. */
@@ -107,24 +118,91 @@ final class Discovery {
   MemberHints hints(Config config, boolean secured) {
     String node = config.getMemberAttributeConfig().getAttribute(Membership.NODE_ATTRIBUTE);
     String cluster = config.getClusterName();
-    return new MemberHints(
-        address -> register(new Entry(node, address, cluster, secured, 0)), this::addresses);
+    return new MemberHints(List::of, Optional.of(new Directory(node, cluster, secured)));
   }
 
-  /** Blocks. A member also joins again for a merge, and is listed by then. */
-  private void register(Entry entry) {
-    if (own.isEmpty()) {
-      own = Optional.of(entry);
-      try {
-        update(read(), entries -> book.edit(entries, entry, Set.of(entry.node())));
-      } catch (RuntimeException outage) {
-        warn("this JVM has not published its address yet, and may start apart: {}", outage);
+  /** Fails if the arbiter has refused the entry of this JVM, and a person has to act. */
+  Future<Void> registration() {
+    return registration;
+  }
+
+  /** The record, as the member sees it. */
+  private final class Directory implements MemberDirectory {
+
+    private final String node;
+    private final String cluster;
+    private final boolean secured;
+
+    Directory(String node, String cluster, boolean secured) {
+      this.node = node;
+      this.cluster = cluster;
+      this.secured = secured;
+    }
+
+    @Override
+    public String id() {
+      return node;
+    }
+
+    /** A member also joins again for a merge, and is listed by then. */
+    @Override
+    public void register(String address) {
+      if (own.isEmpty()) {
+        Entry entry = new Entry(node, address, cluster, secured, 0);
+        CompletableFuture.runAsync(() -> publish(entry), thread).join();
       }
+    }
+
+    /** Those who ask before a reading begins share it, so an outage builds no queue. */
+    @Override
+    public CompletableFuture<Void> refresh() {
+      CompletableFuture<Void> reading = new CompletableFuture<>();
+      CompletableFuture<Void> waiting = nextReading.compareAndExchange(null, reading);
+      if (waiting != null) {
+        return waiting;
+      }
+      Runnable begin =
+          () -> {
+            nextReading.set(null);
+            read();
+          };
+      var unused =
+          CompletableFuture.completedFuture(null)
+              .thenRunAsync(begin, thread)
+              .whenComplete((done, outage) -> reading.complete(null));
+      return reading;
+    }
+
+    @Override
+    public boolean lists(String id) {
+      return listed.stream().anyMatch(entry -> entry.node().equals(id));
+    }
+
+    @Override
+    public List<String> addresses() {
+      return Discovery.this.addresses();
+    }
+
+    @Override
+    public List<String> renewedAddresses() {
+      return listed.stream().filter(book::isRenewed).map(Entry::address).toList();
     }
   }
 
+  private void publish(Entry entry) {
+    own = Optional.of(entry);
+    try {
+      update(read(), entries -> book.edit(entries, entry, Set.of(entry.node())));
+    } catch (ArbiterConfigurationException wrong) {
+      registration = Future.failedFuture(wrong);
+    } catch (RuntimeException outage) {
+      warn("this JVM starts apart, and joins the others once its arbiter answers: {}", outage);
+    }
+    seniors = new Seniors(listed.stream().filter(one -> !one.node().equals(entry.node())).toList());
+  }
+
   /** Runs the rounds until the member shuts down. */
-  void follow(HazelcastInstance member, NetworkProblems problems) {
+  void follow(HazelcastInstance member, NetworkProblems problems, JoinStatus status) {
     member
         .getLifecycleService()
         .addLifecycleListener(
@@ -133,21 +211,36 @@ final class Discovery {
                 close();
               }
             });
+    review(member, status);
     var unused =
         thread.scheduleWithFixedDelay(
-            () -> runRound(member, problems), 0, ROUND.toMillis(), MILLISECONDS);
+            () -> runRound(member, problems, status), 0, ROUND.toMillis(), MILLISECONDS);
   }
 
-  private void runRound(HazelcastInstance member, NetworkProblems problems) {
+  private Set<String> nodesOf(HazelcastInstance member) {
+    // During a merge, a member does not even list itself.
+    Set<String> nodes = new HashSet<>(Set.of(own.orElseThrow().node()));
+    member
+        .getCluster()
+        .getMembers()
+        .forEach(one -> nodes.add(one.getAttribute(Membership.NODE_ATTRIBUTE)));
+    return nodes;
+  }
+
+  private void review(HazelcastInstance member, JoinStatus status) {
+    List<Entry> running = listed.stream().filter(entry -> !book.isAbandoned(entry)).toList();
+    List<String> awaited = seniors.awaited(running, nodesOf(member));
+    TcpIpConfig tcp = member.getConfig().getNetworkConfig().getJoin().getTcpIpConfig();
+    boolean namesOthers = !tcp.isEnabled() || !tcp.getMembers().isEmpty();
+    status.set(awaited, namesOthers || !book.unreachable().isEmpty());
+  }
+
+  private void runRound(HazelcastInstance member, NetworkProblems problems, JoinStatus status) {
     try {
       Optional<String> version = read();
-      // During a merge, a member does not even list itself.
-      Set<String> nodes = new HashSet<>(Set.of(own.orElseThrow().node()));
-      member
-          .getCluster()
-          .getMembers()
-          .forEach(one -> nodes.add(one.getAttribute(Membership.NODE_ATTRIBUTE)));
+      Set<String> nodes = nodesOf(member);
       book.observe(listed, nodes);
+      review(member, status);
       List<Entry> apart = book.unreachable();
       reported.stream()
           .map(Entry::node)
@@ -188,8 +281,13 @@ final class Discovery {
   /** Returns the version of the record. */
   private Optional<String> read() {
     Optional<Versioned> stored = await(session.read());
-    listed = stored.map(record -> AddressBook.parse(record.text())).orElse(List.of());
+    onRecord(stored.map(record -> AddressBook.parse(record.text())).orElse(List.of()));
     return stored.map(Versioned::version);
+  }
+
+  private void onRecord(List<Entry> entries) {
+    own.ifPresent(self -> book.onRecord(entries, self.node()));
+    listed = entries;
   }
 
   private void update(Optional<String> known, Function<List<Entry>, Optional<List<Entry>>> edit) {
@@ -200,6 +298,7 @@ final class Discovery {
         return;
       }
       if (await(session.compareAndSet(version, AddressBook.format(next.get()))).isPresent()) {
+        onRecord(next.get());
         book.onWritten(next.get(), own.orElseThrow().node());
         return;
       }

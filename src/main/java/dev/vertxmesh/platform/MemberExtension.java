@@ -17,7 +17,9 @@ import com.hazelcast.internal.networking.ChannelInitializer;
 import com.hazelcast.internal.networking.HandlerStatus;
 import com.hazelcast.internal.networking.InboundHandler;
 import com.hazelcast.internal.networking.OutboundHandler;
+import com.hazelcast.internal.server.ServerConnection;
 import com.hazelcast.internal.server.ServerContext;
+import com.hazelcast.internal.server.tcp.PacketDecoder;
 import com.hazelcast.nio.MemberSocketInterceptor;
 import com.hazelcast.spi.impl.executionservice.ExecutionService;
 import java.io.EOFException;
@@ -45,10 +47,12 @@ public final class MemberExtension extends DefaultNodeExtension {
   }
 
   private final Admission admission;
+  private final Introductions introductions;
 
-  private MemberExtension(Node node, Admission admission) {
+  private MemberExtension(Node node, Admission admission, MemberHints hints) {
     super(node);
     this.admission = admission;
+    this.introductions = new Introductions(node, hints.directory());
   }
 
   /**
@@ -63,13 +67,14 @@ public final class MemberExtension extends DefaultNodeExtension {
       Optional<String> joiner,
       MemberHints hints,
       Consumer<InetSocketAddress> onListening) {
+    Introductions.announce(config, hints.directory());
     return HazelcastInstanceFactory.newHazelcastInstance(
         config,
         config.getInstanceName(),
         new DefaultNodeContext() {
           @Override
           public NodeExtension createNodeExtension(Node node) {
-            return new MemberExtension(node, admission.apply(node.hazelcastInstance));
+            return new MemberExtension(node, admission.apply(node.hazelcastInstance), hints);
           }
 
           @Override
@@ -97,6 +102,14 @@ public final class MemberExtension extends DefaultNodeExtension {
   @Override
   public MemberSocketInterceptor getSocketInterceptor(EndpointQualifier endpoint) {
     return admission;
+  }
+
+  @Override
+  public InboundHandler<?, ?>[] createInboundHandlers(
+      EndpointQualifier endpoint, ServerConnection connection, ServerContext context) {
+    return new InboundHandler<?, ?>[] {
+      new PacketDecoder(connection, introductions.receiver(connection))
+    };
   }
 
   @Override

@@ -1,23 +1,23 @@
 package dev.vertxmesh.platform;
 
 import java.util.List;
-import java.util.function.Consumer;
+import java.util.Optional;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 
 /**
- * Addresses at which a member looks for others, beyond those of its configuration. They may be
- * stale, so a start does not wait for one that does not answer.
+ * Where a member looks for others, beyond the addresses of its configuration. Hints may be stale,
+ * so a start does not wait for one that does not answer.
  *
- * @param beforeJoin receives the member's own address once it answers there, and may block
- * @param addresses supplies the current ones, as {@code host:port}
+ * @param addresses supplies what the configured names stand for now, as {@code host:port}
+ * @param directory the store in which the member registers
  */
-public record MemberHints(Consumer<String> beforeJoin, Supplier<List<String>> addresses) {
+public record MemberHints(Supplier<List<String>> addresses, Optional<MemberDirectory> directory) {
 
-  public static final MemberHints NONE = new MemberHints(own -> {}, List::of);
+  public static final MemberHints NONE = new MemberHints(List::of, Optional.empty());
 
   public MemberHints and(Supplier<List<String>> more) {
     return new MemberHints(
-        beforeJoin, () -> Stream.concat(addresses.get().stream(), more.get().stream()).toList());
+        () -> Stream.concat(addresses.get().stream(), more.get().stream()).toList(), directory);
   }
 }

@@ -18,27 +18,38 @@ import com.hazelcast.internal.server.ServerConnection;
 import com.hazelcast.internal.server.ServerConnectionManager;
 import com.hazelcast.internal.util.AddressUtil;
 import com.hazelcast.internal.util.AddressUtil.AddressHolder;
+import dev.vertxmesh.platform.Introductions.Verdict;
 import java.lang.reflect.Method;
 import java.net.UnknownHostException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collection;
+import java.util.Collections;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
+import java.util.UUID;
+import java.util.WeakHashMap;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.concurrent.locks.LockSupport;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Hazelcast's TCP/IP joiner, with three changes. It also looks at the addresses of its {@link
- * MemberHints}. It probes all addresses in parallel when it searches for a split cluster to merge
- * with: Hazelcast waits for 5 s at each unused port, which also delays a member that is leaving.
- * And it merges only if the merge is likely to last: it must reach all members of the other side,
- * and its {@link MergeBackoff} must have elapsed.
+ * Hazelcast's TCP/IP joiner, with four changes. It also looks at the addresses of its {@link
+ * MemberHints}. It joins no cluster of another store, which {@link Introductions} find out. It
+ * probes all addresses in parallel when it searches for a split cluster to merge with: Hazelcast
+ * waits for 5 s at each unused port, which also delays a member that is leaving. And it merges only
+ * if the merge is likely to last: it must reach all members of the other side, and its {@link
+ * MergeBackoff} must have elapsed.
  */
 final class MemberSearch extends TcpIpJoiner implements MembershipListener, LifecycleListener {
 
@@ -55,6 +66,11 @@ final class MemberSearch extends TcpIpJoiner implements MembershipListener, Life
 
   private static final long HANDSHAKE_POLL_MILLISECONDS = 20;
 
+  /** A member that sees a newcomer in its directory renews its own entry within 5 s. */
+  private static final long RENEWAL_MILLISECONDS = 7000;
+
+  private static final long RENEWAL_POLL_MILLISECONDS = 250;
+
   private static final Method DISCOVER =
       PrivateMembers.method(DiscoveryJoiner.class, "getPossibleAddresses", 0);
   private static final Method DISCOVER_AT_START =
@@ -64,7 +80,21 @@ final class MemberSearch extends TcpIpJoiner implements MembershipListener, Life
   private final Optional<DiscoveryJoiner> discovery;
   private final MemberHints hints;
   private final MergeBackoff backoff = new MergeBackoff();
+  private final Introductions introductions;
   private boolean mergeDeferred;
+
+  /** The addresses of the configuration, at the latest search. */
+  private volatile Set<Address> configured = Set.of();
+
+  /** The addresses whose members have written to this member's directory, at that search. */
+  private volatile Set<Address> renewed = Set.of();
+
+  /** The members that have been removed, while their addresses are searched. */
+  private final Map<Address, UUID> lost = new ConcurrentHashMap<>();
+
+  /** The connections to strangers that have been logged. */
+  private final Set<ServerConnection> logged =
+      Collections.newSetFromMap(Collections.synchronizedMap(new WeakHashMap<>()));
 
   /**
    * Creates the joiner of a starting member. It must be registered as a membership listener.
@@ -77,6 +107,7 @@ final class MemberSearch extends TcpIpJoiner implements MembershipListener, Life
     this.hints = hints;
     this.type = type;
     this.discovery = discovery;
+    this.introductions = new Introductions(node, hints.directory());
   }
 
   @Override
@@ -84,29 +115,141 @@ final class MemberSearch extends TcpIpJoiner implements MembershipListener, Life
     Collection<Address> addresses =
         discovery.isPresent() ? discover(DISCOVER) : super.getPossibleAddresses();
     addresses.addAll(hintsBeyond(addresses));
+    lost.keySet().retainAll(addresses);
     return addresses;
   }
 
   @Override
-  protected Collection<Address> getPossibleAddressesForInitialJoin() {
+  public void doJoin() {
     Address own = node.getThisAddress();
-    hints
-        .beforeJoin()
-        .accept((own.isIPv6() ? "[%s]:%s" : "%s:%s").formatted(own.getHost(), own.getPort()));
+    String text = (own.isIPv6() ? "[%s]:%s" : "%s:%s").formatted(own.getHost(), own.getPort());
+    hints.directory().ifPresent(directory -> directory.register(text));
+    super.doJoin();
+  }
+
+  @Override
+  protected Collection<Address> getPossibleAddressesForInitialJoin() {
     Collection<Address> addresses =
         discovery.isPresent() ? discover(DISCOVER_AT_START) : super.getPossibleAddresses();
     List<Address> hinted = hintsBeyond(addresses);
+    if (hints.directory().isPresent()) {
+      addresses.addAll(hinted);
+      addresses.removeAll(unreachable(addresses, HINT_MILLISECONDS));
+      return ofSameStore(addresses, hints.directory().get());
+    }
     hinted.removeAll(unreachable(hinted, HINT_MILLISECONDS));
     addresses.addAll(hinted);
     return addresses;
   }
 
+  /** Also notes which addresses are configured. {@code known} includes those of former members. */
   private List<Address> hintsBeyond(Collection<Address> known) {
-    return hints.addresses().get().stream()
-        .flatMap(text -> parse(text).stream())
+    Set<Address> named = parse(hints.addresses().get());
+    Stream<Address> listed =
+        known.stream()
+            .filter(one -> configured.contains(one) || !getKnownMemberAddresses().containsKey(one));
+    configured = Stream.concat(listed, named.stream()).collect(Collectors.toSet());
+    renewed = parse(hints.directory().map(MemberDirectory::renewedAddresses).orElse(List.of()));
+    Set<Address> registered =
+        parse(hints.directory().map(MemberDirectory::addresses).orElse(List.of()));
+    return Stream.concat(named.stream(), registered.stream())
         .filter(address -> !known.contains(address) && !address.equals(node.getThisAddress()))
         .distinct()
         .collect(Collectors.toCollection(ArrayList::new));
+  }
+
+  /** Returns the addresses at which a starting member may join, in a list that may be modified. */
+  private List<Address> ofSameStore(Collection<Address> reachable, MemberDirectory directory) {
+    List<Address> accepted = new ArrayList<>();
+    List<Address> unidentified = new ArrayList<>();
+    introduce(reachable)
+        .forEach(
+            (address, verdict) -> {
+              boolean isUndecided = verdict == Verdict.NO_STORE || verdict == Verdict.UNIDENTIFIED;
+              if (verdict == Verdict.SAME_STORE || (isUndecided && configured.contains(address))) {
+                accepted.add(address);
+              } else if (verdict == Verdict.UNIDENTIFIED) {
+                unidentified.add(address);
+              }
+            });
+    if (accepted.isEmpty() && !unidentified.isEmpty()) {
+      accepted.addAll(awaitRenewal(unidentified, directory));
+    }
+    return accepted;
+  }
+
+  /** A member that cannot answer an introduction shows its store by writing to it. */
+  private List<Address> awaitRenewal(List<Address> members, MemberDirectory directory) {
+    long deadlineNanos = System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(RENEWAL_MILLISECONDS);
+    while (true) {
+      directory.refresh().join();
+      renewed = parse(directory.renewedAddresses());
+      List<Address> proved = members.stream().filter(renewed::contains).toList();
+      if (!proved.isEmpty()
+          || System.nanoTime() - deadlineNanos >= 0
+          || Thread.currentThread().isInterrupted()) {
+        return proved;
+      }
+      LockSupport.parkNanos(TimeUnit.MILLISECONDS.toNanos(RENEWAL_POLL_MILLISECONDS));
+    }
+  }
+
+  /** Asks all in parallel, and logs those of another store. */
+  private Map<Address, Verdict> introduce(Collection<Address> others) {
+    Map<Address, CompletableFuture<Verdict>> asked = new LinkedHashMap<>();
+    others.forEach(address -> asked.put(address, introductions.introduce(address)));
+    Map<Address, Verdict> verdicts = new LinkedHashMap<>();
+    asked.forEach((address, verdict) -> verdicts.put(address, verdict.join()));
+    others.stream()
+        .filter(address -> verdicts.get(address) == Verdict.OTHER_STORE)
+        .flatMap(address -> connection(address).stream())
+        .forEach(
+            connection ->
+                logOnce(
+                    connection,
+                    "the two have not seen each other in one store. If both belong to one"
+                        + " installation, give them the same arbiter"));
+    return verdicts;
+  }
+
+  /** Whether a cluster that has not introduced itself may merge with this one. Does not block. */
+  boolean acceptsUnidentified(ServerConnection connection, SplitBrainJoinMessage cluster) {
+    boolean isAccepted =
+        cluster.getDataMemberCount() == 0
+            || isExpected(connection)
+            || cluster.getMemberAddresses().stream().anyMatch(renewed::contains);
+    if (!isAccepted) {
+      logOnce(
+          connection,
+          "nothing shows yet that it has the same arbiter. If it is a front end, restart it,"
+              + " upgrade its vertx-mesh, or list it in ClusterOptions.members");
+    }
+    return isAccepted;
+  }
+
+  /** An address that a member has left is no evidence, because anybody may have taken it. */
+  private boolean isExpected(ServerConnection connection) {
+    UUID peer = connection.getRemoteUuid();
+    return peer != null
+        && (lost.containsValue(peer)
+            || Stream.concat(configured.stream(), renewed.stream())
+                .flatMap(address -> connection(address).stream())
+                .anyMatch(known -> peer.equals(known.getRemoteUuid())));
+  }
+
+  private void logOnce(ServerConnection stranger, String reason) {
+    if (logged.add(stranger)) {
+      LOG.warn("this JVM stays apart from the one at {}: {}", stranger.getRemoteAddress(), reason);
+    }
+  }
+
+  private Optional<ServerConnection> connection(Address address) {
+    return Optional.ofNullable(
+        node.getServer().getConnectionManager(EndpointQualifier.MEMBER).get(address));
+  }
+
+  private static Set<Address> parse(List<String> addresses) {
+    return addresses.stream().flatMap(text -> parse(text).stream()).collect(Collectors.toSet());
   }
 
   private static Optional<Address> parse(String text) {
@@ -152,6 +295,7 @@ final class MemberSearch extends TcpIpJoiner implements MembershipListener, Life
   @Override
   public void memberRemoved(MembershipEvent event) {
     onMemberRemoved(event.getMember());
+    lost.put(event.getMember().getAddress(), event.getMember().getUuid());
     if (!event.getMember().isLiteMember()) {
       backoff.onMemberLost(now());
     }
@@ -243,15 +387,30 @@ final class MemberSearch extends TcpIpJoiner implements MembershipListener, Life
     }
   }
 
-  /** The merge candidates: the nodes that are reachable, or have connected to this member. */
+  /**
+   * The merge candidates: the nodes that are reachable, or have connected to this member, and have
+   * no other store.
+   */
   @Override
   public Collection<Address> getFilteredPossibleAddresses() {
-    return connectTo(super.getFilteredPossibleAddresses()).getConnections().stream()
-        .filter(this::isOutsideCluster)
-        .map(ServerConnection::getRemoteAddress)
-        .filter(address -> address != null && !isBlacklisted(address))
-        .distinct()
-        .toList();
+    List<Address> outside =
+        connectTo(super.getFilteredPossibleAddresses()).getConnections().stream()
+            .filter(this::isOutsideCluster)
+            .map(ServerConnection::getRemoteAddress)
+            .filter(address -> address != null && !isBlacklisted(address))
+            .distinct()
+            .toList();
+    Map<Address, Verdict> verdicts = introduce(outside);
+    return outside.stream().filter(address -> mayMerge(address, verdicts.get(address))).toList();
+  }
+
+  private boolean mayMerge(Address address, Verdict verdict) {
+    return switch (verdict) {
+      case SAME_STORE, NO_STORE -> true;
+      case UNIDENTIFIED ->
+          !introductions.hasStore() || connection(address).filter(this::isExpected).isPresent();
+      case OTHER_STORE, UNREACHABLE -> false;
+    };
   }
 
   private ServerConnectionManager connectTo(Collection<Address> addresses) {

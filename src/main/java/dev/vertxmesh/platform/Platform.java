@@ -38,6 +38,7 @@ public final class Platform {
           "ClusterLocks",
           "EventBusMaps",
           "HazelcastMembers",
+          "Introductions",
           "MapFormat",
           "MemberChannel",
           "MemberDiscovery",

@@ -184,6 +184,13 @@ public final class Postgres implements AutoCloseable {
     return run("psql", "-XqAt", "-h", HOST, "-U", NAME, "-c", statements).strip();
   }
 
+  /** Creates a database from a {@code pg_dump} of the usual one. */
+  public void copyTo(String database) {
+    run("pg_dump", "-h", HOST, "-U", NAME, "--file=dump.sql");
+    sql("CREATE DATABASE " + database);
+    run("psql", "-Xq", "-h", HOST, "-U", NAME, "--file=dump.sql", database);
+  }
+
   /** The state of each client's connection, such as "idle" or "idle in transaction". */
   public List<String> connections() {
     return selectFromClients("state");

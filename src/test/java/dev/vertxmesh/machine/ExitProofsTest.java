@@ -9,6 +9,7 @@ import java.io.IOException;
 import java.nio.channels.FileChannel;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.attribute.FileTime;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -17,6 +18,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 import org.junit.jupiter.api.io.TempDir;
 
 @Tag("slow")
@@ -76,6 +78,52 @@ class ExitProofsTest {
     assertThat(new ExitProofs(memoryOfClone, KERNEL).hasExited(identity)).isFalse();
     assertThat(new ExitProofs(memory, "boot.2").hasExited(identity)).isFalse();
     assertThat(new ExitProofs(memory, KERNEL).hasExited(identity)).isTrue();
+  }
+
+  @Test
+  @EnabledIfSystemProperty(named = "user.name", matches = "root")
+  void freeLockOfAnotherUserProvesNothing() throws IOException {
+    ExitProofs proofs = new ExitProofs(memory, KERNEL);
+    killOther();
+    Files.setAttribute(memory.resolve(HIDDEN), "unix:uid", 4711);
+    Files.setAttribute(memory.resolve(identity), "unix:gid", 4711);
+
+    assertThat(List.of(identity, HIDDEN)).noneMatch(proofs::hasExited);
+  }
+
+  @Test
+  void filesOfEarlierContainersAreDeletedOnceTheyAreUnlocked() throws IOException {
+    ExitProofs proofs = new ExitProofs(memory, "boot.2");
+    long pid = ProcessHandle.current().pid();
+    Path withSameIds = Files.createFile(memory.resolve("vertx-mesh-1.boot.2." + pid + ".ab"));
+    for (Path file : List.of(withSameIds, memory.resolve(identity), memory.resolve(HIDDEN))) {
+      Files.setLastModifiedTime(file, FileTime.from(Instant.EPOCH));
+    }
+
+    proofs.sweep(Instant.now());
+    assertThat(withSameIds).doesNotExist();
+    assertThat(memory.resolve(identity)).exists();
+
+    killOther();
+    proofs.sweep(Instant.now());
+    proofs.close();
+    assertThat(memory).isEmptyDirectory();
+    assertThat(proofs.identity()).isEmpty();
+  }
+
+  @Test
+  void markOutlastsAllHoldsButTheLast() {
+    ExitProofs.Hold first = new ExitProofs.Hold();
+    ExitProofs.Hold second = new ExitProofs.Hold();
+    String mark = first.acquire().flatMap(ExitProofs::identity).orElseThrow();
+    ExitProofs proofs = second.acquire().orElseThrow();
+
+    first.release();
+    first.release();
+
+    assertThat(proofs.identity()).contains(mark);
+    assertThat(first.acquire()).isEmpty();
+    second.release();
   }
 
   @Test

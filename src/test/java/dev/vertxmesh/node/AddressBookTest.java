@@ -97,6 +97,25 @@ class AddressBookTest {
   }
 
   @Test
+  void onlyARenewalBesideTheOwnEntryShowsThatAJvmHasThisStore() {
+    AddressBook book = new AddressBook();
+    Entry own = new Entry("own", "own:5701", "shop", true, 1);
+    Entry dumped = new Entry("other", "other:5701", "shop", true, 5);
+    Entry dumpedLater = dumped.renewed();
+
+    book.onRecord(List.of(dumped), "own");
+    book.onRecord(List.of(dumped, own), "own");
+    book.onRecord(List.of(dumpedLater), "own");
+    book.onRecord(List.of(dumpedLater, own), "own");
+    book.onRecord(List.of(own), "own");
+    book.onRecord(List.of(dumpedLater, own), "own");
+    assertThat(book.isRenewed(dumped)).as("after restores of dumps and backups").isFalse();
+
+    book.onRecord(List.of(own, dumpedLater.renewed()), "own");
+    assertThat(book.isRenewed(dumped)).isTrue();
+  }
+
+  @Test
   void crashLoopLeavesABoundedRecord() {
     for (int run = 0; run < 500; run++) {
       runRound("run" + run, Set.of("run" + run));

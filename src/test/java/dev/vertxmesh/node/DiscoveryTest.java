@@ -4,6 +4,7 @@ import static dev.vertxmesh.node.TestCluster.await;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import com.hazelcast.instance.impl.HazelcastInstanceProxy;
 import dev.vertxmesh.ActorMesh;
 import dev.vertxmesh.FreePorts;
 import dev.vertxmesh.Mesh;
@@ -13,6 +14,7 @@ import dev.vertxmesh.arbiter.ArbiterConfigurationException;
 import dev.vertxmesh.arbiter.KubernetesArbiter;
 import dev.vertxmesh.http.MeshRouter;
 import dev.vertxmesh.platform.ClusterManagers;
+import dev.vertxmesh.registry.Registry;
 import dev.vertxmesh.security.KeyFile;
 import io.vertx.core.Future;
 import io.vertx.core.Vertx;
@@ -30,6 +32,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.UUID;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.stream.Stream;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
@@ -118,6 +121,107 @@ class DiscoveryTest {
               assertThat(page.getJsonArray("jvms").encode())
                   .contains("\"network\"", ClusteredVertx.memberAddresses(other).get(0), "keys");
             });
+  }
+
+  private Vertx startFrontEnd(int backEndPort) {
+    ClusterOptions options = new ClusterOptions().clusterName(application).ephemeralPort();
+    return await(start(options.eventLoopPoolSize(2).members(List.of("127.0.0.1:" + backEndPort))));
+  }
+
+  private static List<String> members(Vertx node) {
+    return ClusteredVertx.memberAddresses(node);
+  }
+
+  private static Future<Void> readiness(Vertx node) {
+    return Future.future(Mesh.create(node).localReadiness());
+  }
+
+  /** Runs the search for other clusters, which is otherwise due every few seconds. */
+  private static void search(Vertx node) {
+    HazelcastInstanceProxy member = (HazelcastInstanceProxy) Registry.hazelcast(node);
+    member.getOriginal().node.getJoiner().searchForOtherClusters();
+  }
+
+  private static void assertStayApart(Vertx... masters) {
+    List<Integer> sizes = Stream.of(masters).map(master -> members(master).size()).toList();
+    Awaitility.await()
+        .during(Duration.ofSeconds(2))
+        .atMost(Duration.ofMinutes(1))
+        .pollInSameThread()
+        .untilAsserted(
+            () -> {
+              Stream.of(masters).forEach(DiscoveryTest::search);
+              assertThat(masters).extracting(master -> members(master).size()).isEqualTo(sizes);
+            });
+  }
+
+  @Test
+  void jvmOfACopiedStoreNeitherJoinsNorMerges() {
+    Vertx production = await(start(options()));
+    Arbiter copy = Arbiter.alone();
+    String record = application + "\taddresses";
+    String dump = await(arbiter.open(record).read()).orElseThrow().text();
+    await(copy.open(record).compareAndSet(Optional.empty(), dump));
+
+    Vertx staging = await(start(options().arbiter(application, copy)));
+    Vertx more = await(start(options().arbiter(application, copy)));
+
+    assertThat(members(more)).isEqualTo(members(staging)).hasSize(2);
+    assertThat(members(production)).hasSize(1);
+    assertStayApart(production, staging);
+  }
+
+  @Test
+  @Tag("full")
+  void frontEndThatLeadsItsClusterKeepsOutTheNextOwnerOfAPort() {
+    int port = FreePorts.one();
+    Vertx front = startFrontEnd(port);
+    Vertx leaving = await(start(options().port(port).members(members(front))));
+    await(start(options()));
+    assertThat(members(front)).hasSize(3);
+    await(leaving.close());
+    Awaitility.await().atMost(Duration.ofMinutes(1)).until(() -> members(front).size() == 2);
+
+    Vertx staging = await(start(options().arbiter(application, Arbiter.alone()).port(port)));
+
+    assertThat(members(staging)).hasSize(1);
+    assertStayApart(front, staging);
+  }
+
+  @Test
+  @Tag("full")
+  void frontEndThatHasStartedFirstMerges() {
+    int port = FreePorts.one();
+    Vertx front = startFrontEnd(port);
+    Vertx back = await(start(options().port(port)));
+
+    Awaitility.await()
+        .atMost(Duration.ofMinutes(1))
+        .until(() -> members(front).size() == 2 && members(back).size() == 2);
+  }
+
+  @Test
+  @Tag("full")
+  void jvmWithOtherKeysIsNotReadyWhetherItCallsOrServes(@TempDir Path directory)
+      throws IOException {
+    Vertx old = await(start(options().keys(KeyFile.generate(directory.resolve("old.p12")))));
+    await(await(billing(old, "old")).running());
+    Vertx next = await(start(options().keys(KeyFile.generate(directory.resolve("next.p12")))));
+
+    assertThatThrownBy(() -> await(readiness(next))).hasMessageContaining(members(old).get(0));
+    await(billing(next, "next"));
+    Awaitility.await()
+        .atMost(Duration.ofMinutes(1))
+        .untilAsserted(
+            () ->
+                assertThatThrownBy(() -> await(readiness(next)))
+                    .hasMessageContaining("has never joined"));
+
+    await(old.close());
+    Awaitility.await()
+        .atMost(Duration.ofMinutes(1))
+        .ignoreExceptions()
+        .untilAsserted(() -> await(readiness(next)));
   }
 
   @Test

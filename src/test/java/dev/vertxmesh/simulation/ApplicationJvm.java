@@ -154,7 +154,8 @@ final class ApplicationJvm implements SimulatedControllers.Environment {
                 controllers::spawn,
                 quorum::forget,
                 agent::stopMesh,
-                SavedMesh::desiredOf),
+                SavedMesh::desiredOf,
+                () -> application.isClustered),
             record,
             node,
             settings);

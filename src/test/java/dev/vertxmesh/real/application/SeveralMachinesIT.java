@@ -208,6 +208,7 @@ class SeveralMachinesIT {
 
     Node first = site.boot("first", 2);
     site.awaitLine(first, "this JVM is a standby");
+    Site.await(() -> assertThat(site.audit.problem(first, "ready")).isEmpty());
     site.terminate(List.of(active));
     Node second = site.boot("second", 3);
     Site.await(

@@ -18,6 +18,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.IntSupplier;
 import ledger.Entry.Kind;
 import ledger.Replica;
 import org.awaitility.Awaitility;
@@ -57,9 +58,14 @@ final class Site implements AutoCloseable {
 
   /** Lets the machines reach a server on loopback, and returns its port at {@link Lan#here}. */
   int expose(int port) {
+    return expose(() -> port);
+  }
+
+  /** As {@link #expose(int)}, for a server that fails over. */
+  int expose(IntSupplier port) {
     return vertx
         .createNetServer()
-        .connectHandler(machine -> forward(machine.pause(), port))
+        .connectHandler(machine -> forward(machine.pause(), port.getAsInt()))
         .listen(0, lan.here())
         .await()
         .actualPort();
@@ -113,6 +119,10 @@ final class Site implements AutoCloseable {
   }
 
   void awaitAnswers(Node caller, List<Node> servers) {
+    awaitAnswers(audit, caller, servers);
+  }
+
+  static void awaitAnswers(Audit audit, Node caller, List<Node> servers) {
     int mark = audit.mark();
     String all = servers.stream().map(Node::name).sorted().collect(joining(" "));
     await(
