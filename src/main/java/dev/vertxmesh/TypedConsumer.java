@@ -1,7 +1,6 @@
 package dev.vertxmesh;
 
 import dev.vertxmesh.CallMonitor.Observation;
-import dev.vertxmesh.model.FailureKind;
 import dev.vertxmesh.model.GuardedThrowables;
 import dev.vertxmesh.model.Secrets;
 import dev.vertxmesh.proc.delivery.Envelope;
@@ -34,6 +33,16 @@ final class TypedConsumer implements Handler<Message<Object>> {
   private static final int BAD_ARGUMENTS = 400;
   private static final int FAILED = 500;
   private static final int UNKNOWN_METHOD = 501;
+
+  /** The failure of a call whose result cannot travel. A proxy recognizes it by its class. */
+  static final class UnsendableResult extends RuntimeException {
+
+    private static final long serialVersionUID = 1L;
+
+    UnsendableResult(String problem) {
+      super(problem);
+    }
+  }
 
   private final TypedInterface methods;
   private final DeclaredExceptions exceptions;
@@ -158,7 +167,7 @@ final class TypedConsumer implements Handler<Message<Object>> {
       try {
         reply = operation.encodeResult(result, caller);
       } catch (IllegalArgumentException refused) {
-        refuse(new MeshException(FailureKind.CODEC, refused.getMessage()));
+        refuse(new UnsendableResult(refused.getMessage()));
         return;
       }
       observation.end(CallOutcome.SUCCEEDED, null);

@@ -1,5 +1,6 @@
 package dev.vertxmesh;
 
+import dev.vertxmesh.TypedConsumer.UnsendableResult;
 import dev.vertxmesh.messaging.Outbox;
 import dev.vertxmesh.model.FailureKind;
 import dev.vertxmesh.platform.MessageSpans;
@@ -141,6 +142,12 @@ final class TypedProxy implements InvocationHandler {
     Answer answer = Answer.of(outcome, origin.outbox.payloads());
     if (!answer.succeeded()) {
       MeshException failure = answer.failure();
+      if (outcome
+          .details()
+          .filter(details -> details.thrown().type().equals(UnsendableResult.class.getName()))
+          .isPresent()) {
+        throw codecFailure(failure, true);
+      }
       causeOf(operation, outcome).ifPresent(failure::initCause);
       throw failure;
     }

@@ -40,22 +40,9 @@ public final class ExceptionAccess {
 
   /**
    * A constructor that creates an exception from its finished message, and runs no code of its
-   * class. The JDK offers it to serialization libraries. It is empty in a JVM without the module
-   * {@code jdk.unsupported}.
+   * class.
    */
   public static Optional<Constructor<?>> bareConstructor(Class<?> type) {
-    try {
-      Class<?> factory = Class.forName("sun.reflect.ReflectionFactory");
-      return Optional.of(
-          (Constructor<?>)
-              factory
-                  .getMethod("newConstructorForSerialization", Class.class, Constructor.class)
-                  .invoke(
-                      factory.getMethod("getReflectionFactory").invoke(null),
-                      type,
-                      Throwable.class.getConstructor(String.class)));
-    } catch (ReflectiveOperationException absent) {
-      return Optional.empty();
-    }
+    return ApplicationTypes.bareConstructor(type, Throwable.class, String.class);
   }
 }

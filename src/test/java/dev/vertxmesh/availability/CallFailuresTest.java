@@ -8,6 +8,7 @@ import ch.qos.logback.classic.spi.ILoggingEvent;
 import ch.qos.logback.classic.spi.ThrowableProxyUtil;
 import ch.qos.logback.core.read.ListAppender;
 import dev.vertxmesh.ActorSpec;
+import dev.vertxmesh.KeyedMesh;
 import dev.vertxmesh.Mesh;
 import dev.vertxmesh.MeshContext;
 import dev.vertxmesh.MeshException;
@@ -15,11 +16,6 @@ import dev.vertxmesh.MeshOptions;
 import dev.vertxmesh.arbiter.Arbiter;
 import dev.vertxmesh.model.Cause;
 import dev.vertxmesh.model.FailureKind;
-import dev.vertxmesh.model.MeshEvent;
-import dev.vertxmesh.model.MeshEvent.Subject;
-import dev.vertxmesh.model.Ranks;
-import dev.vertxmesh.model.Status;
-import dev.vertxmesh.protocol.Outcome;
 import dev.vertxmesh.runtime.Journal;
 import dev.vertxmesh.settings.EscapeAction;
 import io.vertx.core.Deployable;
@@ -30,7 +26,6 @@ import io.vertx.core.eventbus.DeliveryOptions;
 import io.vertx.core.eventbus.ReplyException;
 import io.vertx.core.eventbus.ReplyFailure;
 import io.vertx.core.json.JsonObject;
-import java.time.Instant;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
@@ -282,22 +277,24 @@ class CallFailuresTest {
 
   @Test
   void failureOfSeveralKeysNamesOnlyThatOfTheCaller() {
-    Subject both = new Subject(Subject.Kind.ACTOR, "tenants[acme, globex]");
-    MeshEvent stop =
-        MeshEvent.ended(
-            both,
-            Status.STOPPED,
-            Cause.of(Cause.DetectedBy.REQUEST, "asked to stop"),
-            Instant.EPOCH);
-    Outcome shared =
-        Outcome.ended(
-            new MeshEvent("tenants", Ranks.of(0, 1), stop).withKeys(List.of("acme", "globex")));
+    Map<String, JsonObject> keys = Map.of("acme", new JsonObject(), "globex", new JsonObject());
+    KeyedMesh tenants =
+        mesh.perKey(
+                "tenants",
+                () -> Future.succeededFuture(keys),
+                key -> serving(item -> Future.succeededFuture()))
+            .await();
+    tenants.running().await();
+    tenants.stop("maintenance").await();
 
-    Outcome own = shared.forKey("globex", 1);
+    MeshException stopped = failure(tenants.proxy(Stock.class, "acme").reserve("tea"));
 
-    assertThat(own.describe())
-        .isEqualTo("tenants, key globex: tenants[globex] stopped: asked to stop");
-    assertThat(own.end().orElseThrow().keysByRank()).containsOnlyKeys(1);
+    assertThat(stopped)
+        .hasMessageContainingAll("acme", "maintenance")
+        .hasMessageNotContaining("globex");
+    assertThat(stopped.events())
+        .singleElement()
+        .satisfies(event -> assertThat(event.keysByRank().values()).containsExactly("acme"));
   }
 
   @Test

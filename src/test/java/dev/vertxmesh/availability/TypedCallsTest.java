@@ -323,6 +323,19 @@ class TypedCallsTest {
             "package shown; public " + api.formatted("Value"),
             "shown/Value",
             "package shown; public record Value(int count) {}",
+            "shown/Beans",
+"""
+package shown;
+public interface Beans {
+  io.vertx.core.Future<Bean> bean();
+  io.vertx.core.Future<Hiding> hiding();
+  class Bean {
+    private int count = 3;
+    public int getCount() { return count; }
+    public void setCount(int other) { count = other; }
+  }
+  class Hiding extends Bean { private int version = 1; }
+}""",
             "shown/Leak",
             "package shown; public " + api.formatted("hidden.Value").replace("Api", "Leak"),
             "opened/Api",
@@ -351,6 +364,14 @@ class TypedCallsTest {
       Object value = ((Future<?>) call.method().invoke(served.proxy(type))).await();
       assertThat(call.encodeResult(value, Peer.JSON)).isEqualTo(JsonObject.of("count", 3));
     }
+    TypedInterface beans = TypedInterface.of(module.loadClass("shown.Beans"));
+    Object bean = beans.find("bean").decodeResult(JsonObject.of("count", 4));
+    Object hiding = module.loadClass("shown.Beans$Hiding").getConstructor().newInstance();
+    assertThat(beans.find("bean").encodeResult(bean, Peer.PROXY))
+        .isEqualTo(JsonObject.of("count", 4));
+    assertThatIllegalArgumentException()
+        .isThrownBy(() -> beans.find("hiding").encodeResult(hiding, Peer.PROXY))
+        .withMessageContainingAll("the field version", "opens shown;");
     for (String name : List.of("hidden.Api", "shown.Leak")) {
       assertThatIllegalArgumentException()
           .isThrownBy(() -> served.proxy(module.loadClass(name)))

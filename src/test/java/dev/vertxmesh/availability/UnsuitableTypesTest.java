@@ -42,9 +42,15 @@ class UnsuitableTypesTest {
 
   record Sku(String code) {}
 
-  /** None of its state can travel. */
+  /** Only its value shows whether it can travel. */
   static final class Quote {
     LongSupplier price = () -> 1200;
+
+    static Quote of(long cents) {
+      Quote quote = new Quote();
+      quote.price = () -> cents;
+      return quote;
+    }
   }
 
   interface Shop {
@@ -108,7 +114,7 @@ class UnsuitableTypesTest {
 
       assertNotProcessed(shop.add(new Line(new Discount() {})), "Shop.add", "at /discount");
       assertNotProcessed(shop.shelves(), "Shop.shelves", "BitSet would arrive empty");
-      assertNotProcessed(shop.accept(List.of(new Quote())), "Shop.accept", "would arrive empty");
+      assertNotProcessed(shop.accept(List.of(Quote.of(5))), "Shop.accept", "would stay behind");
       assertThat(called).isEmpty();
 
       results.putAll(
@@ -129,14 +135,16 @@ class UnsuitableTypesTest {
               new Order(List.of(new Line(new Discount() {}))),
               "stock",
               Map.of(new Sku("a"), 1L)));
-      results.put("quote", new Quote());
-      assertThatThrownBy(shop.quote()::await)
-          .hasMessageContainingAll("Shop.quote", "Quote would arrive empty");
+      results.put("quote", Quote.of(5));
+      MeshException lost = catchThrowableOfType(MeshException.class, shop.quote()::await);
+      assertThat(lost).hasMessageContainingAll("Shop.quote", "the field price");
+      assertThat(lost.kind()).isEqualTo(FailureKind.CODEC);
+      assertThat(lost.mayHaveBeenProcessed()).isTrue();
       assertThatThrownBy(shop.book()::await).hasMessageContainingAll("Shop.book", "seal it");
       assertThatThrownBy(shop.stock()::await)
           .hasMessageContaining("Sku cannot be the key of a map");
       assertThat(log.lines())
-          .hasSize(7)
+          .hasSize(5)
           .anyMatch(
               line ->
                   line.matches("WARN calls of Shop.book .* at /lines/\\*/discount: .* seal it.*"))

@@ -2,10 +2,8 @@ package dev.vertxmesh.protocol.typed;
 
 import com.fasterxml.jackson.databind.JavaType;
 import com.fasterxml.jackson.databind.util.ClassUtil;
-import dev.vertxmesh.platform.ApplicationTypes;
 import io.vertx.core.json.JsonArray;
 import io.vertx.core.json.JsonObject;
-import java.lang.reflect.Constructor;
 import java.lang.reflect.Method;
 import java.lang.reflect.RecordComponent;
 import java.util.ArrayList;
@@ -60,12 +58,12 @@ record DirectConversion(UnaryOperator<Object> writer, UnaryOperator<Object> read
     return Map.copyOf(all);
   }
 
-  static DirectConversion of(JavaType type, Layouts layouts) {
+  static DirectConversion of(JavaType type, Layouts layouts, Peer peer) {
     if (type.hasRawClass(Void.class) || type.getRawClass().getName().equals("kotlin.Unit")) {
       Object nothing = KotlinClasses.instance(type.getRawClass()).orElse(null);
       return new DirectConversion(value -> null, json -> nothing);
     }
-    return find(type, layouts, new HashSet<>()).orElse(NONE);
+    return find(type, layouts, peer, new HashSet<>()).orElse(NONE);
   }
 
   private static DirectConversion of(UnaryOperator<Object> write, UnaryOperator<Object> read) {
@@ -94,10 +92,10 @@ record DirectConversion(UnaryOperator<Object> writer, UnaryOperator<Object> read
 
   /** Leaves a recursive record to Jackson, and one with a further getter. */
   private static Optional<DirectConversion> find(
-      JavaType type, Layouts layouts, Set<Class<?>> enclosing) {
+      JavaType type, Layouts layouts, Peer peer, Set<Class<?>> enclosing) {
     Class<?> raw = type.getRawClass();
     if (raw == List.class) {
-      return find(type.getContentType(), layouts, enclosing).map(DirectConversion::inList);
+      return find(type.getContentType(), layouts, peer, enclosing).map(DirectConversion::inList);
     } else if (!(raw.isEnum() || raw.isRecord()) || ValueClasses.hasJacksonAnnotations(raw)) {
       return Optional.ofNullable(SCALARS.get(raw));
     } else if (raw.isEnum()) {
@@ -114,48 +112,51 @@ record DirectConversion(UnaryOperator<Object> writer, UnaryOperator<Object> read
     List<DirectConversion> parts = new ArrayList<>();
     for (Method getter : getters) {
       JavaType part = layouts.resolve(type, getter.getGenericReturnType());
-      find(part, layouts, enclosing).ifPresent(parts::add);
+      find(part, layouts, peer, enclosing).ifPresent(parts::add);
     }
     enclosing.remove(raw);
-    if (parts.size() != getters.size() || !getters.stream().allMatch(ApplicationTypes::tryOpen)) {
-      return Optional.empty();
-    }
-    return ValueClasses.constructor(
-            raw, getters.stream().map(Method::getReturnType).toArray(Class<?>[]::new))
-        .map(canonical -> ofRecord(canonical, getters, parts));
+    return RecordState.of(raw)
+        .filter(record -> parts.size() == getters.size())
+        .map(record -> ofRecord(record, peer, parts.toArray(DirectConversion[]::new)));
   }
 
   private static DirectConversion ofRecord(
-      Constructor<?> canonical, List<Method> getters, List<DirectConversion> parts) {
+      RecordState record, Peer peer, DirectConversion[] parts) {
+    String[] names = record.accessors().stream().map(Method::getName).toArray(String[]::new);
     return of(
         value -> {
-          Map<String, Object> json = new LinkedHashMap<>();
-          for (int index = 0; index < parts.size(); index++) {
-            Method getter = getters.get(index);
-            Object part = ValueClasses.call(() -> getter.invoke(value));
-            json.put(getter.getName(), parts.get(index).writer.apply(part));
+          Object[] values = peer == Peer.PROXY ? record.arguments(value) : record.shown(value);
+          Map<String, Object> json = new LinkedHashMap<>(2 * names.length);
+          for (int index = 0; index < names.length; index++) {
+            json.put(names[index], parts[index].writer.apply(values[index]));
           }
           return new JsonObject(json);
         },
         json -> {
           JsonObject fields = (JsonObject) json;
-          Object[] values = new Object[parts.size()];
-          Arrays.setAll(
-              values, at -> parts.get(at).reader.apply(fields.getValue(getters.get(at).getName())));
-          return ValueClasses.call(() -> canonical.newInstance(values));
+          Object[] values = new Object[names.length];
+          for (int index = 0; index < names.length; index++) {
+            values[index] = parts[index].reader.apply(JsonTokens.get(fields, names[index]));
+          }
+          return ValueClasses.call(() -> record.canonical().newInstance(values));
         });
   }
 
   private DirectConversion inList() {
     return of(
-        value -> new JsonArray(convert((List<?>) value, writer)),
-        json -> convert((JsonArray) json, reader));
-  }
-
-  private static List<Object> convert(Iterable<?> items, UnaryOperator<Object> each) {
-    List<Object> converted = new ArrayList<>();
-    items.forEach(item -> converted.add(each.apply(item)));
-    return converted;
+        value -> {
+          List<Object> json = new ArrayList<>(((List<?>) value).size());
+          ((List<?>) value).forEach(item -> json.add(writer.apply(item)));
+          return new JsonArray(json);
+        },
+        json -> {
+          JsonArray array = (JsonArray) json;
+          List<Object> items = new ArrayList<>(array.size());
+          for (int index = 0; index < array.size(); index++) {
+            items.add(reader.apply(JsonTokens.get(array, index)));
+          }
+          return items;
+        });
   }
 
   private static DirectConversion text(UnaryOperator<Object> show, Function<String, ?> parse) {

@@ -4,7 +4,6 @@ import com.fasterxml.jackson.annotation.JsonCreator;
 import com.fasterxml.jackson.annotation.JsonSubTypes;
 import com.fasterxml.jackson.annotation.JsonTypeInfo;
 import com.fasterxml.jackson.databind.JavaType;
-import com.fasterxml.jackson.databind.PropertyName;
 import com.fasterxml.jackson.databind.annotation.JsonDeserialize;
 import com.fasterxml.jackson.databind.annotation.JsonSerialize;
 import com.fasterxml.jackson.databind.cfg.MapperConfig;
@@ -19,7 +18,6 @@ import com.fasterxml.jackson.databind.introspect.NopAnnotationIntrospector;
 import com.fasterxml.jackson.databind.jsontype.NamedType;
 import com.fasterxml.jackson.databind.jsontype.TypeResolverBuilder;
 import com.fasterxml.jackson.databind.jsontype.impl.StdTypeResolverBuilder;
-import dev.vertxmesh.platform.ApplicationTypes;
 import java.lang.reflect.Modifier;
 import java.util.Arrays;
 import java.util.List;
@@ -38,6 +36,12 @@ final class ImplicitAnnotations extends NopAnnotationIntrospector {
 
   private final transient Map<Class<?>, Optional<PrimaryConstructor>> constructors =
       new ConcurrentHashMap<>();
+
+  private final Peer peer;
+
+  ImplicitAnnotations(Peer peer) {
+    this.peer = peer;
+  }
 
   private Optional<PrimaryConstructor> primary(AnnotatedMember member) {
     return constructors.computeIfAbsent(member.getDeclaringClass(), PrimaryConstructor::of);
@@ -71,21 +75,12 @@ final class ImplicitAnnotations extends NopAnnotationIntrospector {
         .orElse(null);
   }
 
-  private static boolean isGetter(AnnotatedMethod method, String property) {
+  /** For a JSON caller, an accessor such as {@code cents()} does not become a getter. */
+  private boolean isGetter(AnnotatedMethod method, String property) {
     String name = KotlinClasses.sourceName(method.getName());
     return method.getParameterCount() == 0
-        && (name.equals(property) || name.equalsIgnoreCase("get" + property));
-  }
-
-  /** Writes each field that the constructor needs, also if it has no getter, unless excluded. */
-  @Override
-  public PropertyName findNameForSerialization(Annotated member) {
-    return member instanceof AnnotatedField field
-            && isNeeded(field)
-            && !ValueClasses.isExcluded(field.getDeclaringClass(), field.getAnnotated())
-            && ApplicationTypes.tryOpen(field.getAnnotated())
-        ? PropertyName.USE_DEFAULT
-        : null;
+        && ((name.equals(property) && (peer == Peer.PROXY || name.matches("is[^a-z].*")))
+            || name.equalsIgnoreCase("get" + property));
   }
 
   /** The parameter for a transient field gets no value. Kotlin might refuse null for it. */
@@ -126,7 +121,7 @@ final class ImplicitAnnotations extends NopAnnotationIntrospector {
     return findPropertyTypeResolver(config, property, container.getContentType());
   }
 
-  private static boolean hasOwnConversion(Annotated element) {
+  static boolean hasOwnConversion(Annotated element) {
     return element.hasAnnotation(JsonSerialize.class)
         || element.hasAnnotation(JsonDeserialize.class)
         || (element instanceof AnnotatedClass type
@@ -152,7 +147,7 @@ final class ImplicitAnnotations extends NopAnnotationIntrospector {
         .anyMatch(other -> other != type && other.getSimpleName().equals(type.getSimpleName()));
   }
 
-  private static Stream<Class<?>> permitted(Class<?> type) {
+  static Stream<Class<?>> permitted(Class<?> type) {
     Stream<Class<?>> self = isSealed(type) ? Stream.empty() : Stream.of(type);
     return type.isSealed() && !type.isEnum()
         ? Stream.concat(
@@ -161,7 +156,7 @@ final class ImplicitAnnotations extends NopAnnotationIntrospector {
         : self;
   }
 
-  private static boolean isSealed(Class<?> type) {
+  static boolean isSealed(Class<?> type) {
     return type.isSealed()
         && Modifier.isAbstract(type.getModifiers())
         && !type.isEnum()

@@ -79,15 +79,17 @@ final class JsonTokens {
       tokens.writeNumber(fraction.doubleValue());
     } else if (json instanceof JsonObject object) {
       tokens.writeStartObject();
-      for (Map.Entry<String, Object> field : object) {
+      for (Map.Entry<String, Object> field : object.getMap().entrySet()) {
         tokens.writeFieldName(field.getKey());
-        write(tokens, field.getValue());
+        write(
+            tokens,
+            isUnwrapped(field.getValue()) ? field.getValue() : object.getValue(field.getKey()));
       }
       tokens.writeEndObject();
     } else if (json instanceof JsonArray array) {
       tokens.writeStartArray();
-      for (Object item : array) {
-        write(tokens, item);
+      for (int index = 0; index < array.size(); index++) {
+        write(tokens, get(array, index));
       }
       tokens.writeEndArray();
     } else if (json instanceof Boolean flag) {
@@ -97,6 +99,25 @@ final class JsonTokens {
     } else {
       tokens.writeObject(json);
     }
+  }
+
+  /** As {@link JsonObject#getValue}, which is slow to find that a value needs no wrapper. */
+  static Object get(JsonObject object, String field) {
+    Object raw = object.getMap().get(field);
+    return isUnwrapped(raw) ? raw : object.getValue(field);
+  }
+
+  static Object get(JsonArray array, int index) {
+    Object raw = array.getList().get(index);
+    return isUnwrapped(raw) ? raw : array.getValue(index);
+  }
+
+  private static boolean isUnwrapped(Object raw) {
+    return raw instanceof String
+        || raw instanceof Number
+        || raw instanceof Boolean
+        || raw instanceof JsonObject
+        || raw instanceof JsonArray;
   }
 
   /** Whether a value consists only of the JDK's own values, within so many levels. */

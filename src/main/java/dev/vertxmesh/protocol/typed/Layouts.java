@@ -2,8 +2,16 @@ package dev.vertxmesh.protocol.typed;
 
 import com.fasterxml.jackson.annotation.JsonAutoDetect;
 import com.fasterxml.jackson.annotation.JsonFormat;
+import com.fasterxml.jackson.annotation.JsonIdentityInfo;
 import com.fasterxml.jackson.annotation.JsonIgnoreProperties;
+import com.fasterxml.jackson.annotation.JsonMerge;
+import com.fasterxml.jackson.annotation.JsonProperty;
+import com.fasterxml.jackson.annotation.JsonRawValue;
+import com.fasterxml.jackson.annotation.JsonSetter;
 import com.fasterxml.jackson.annotation.JsonTypeInfo;
+import com.fasterxml.jackson.annotation.JsonUnwrapped;
+import com.fasterxml.jackson.databind.AnnotationIntrospector;
+import com.fasterxml.jackson.databind.AnnotationIntrospector.ReferenceProperty;
 import com.fasterxml.jackson.databind.BeanDescription;
 import com.fasterxml.jackson.databind.DeserializationContext;
 import com.fasterxml.jackson.databind.JavaType;
@@ -11,70 +19,86 @@ import com.fasterxml.jackson.databind.JsonDeserializer;
 import com.fasterxml.jackson.databind.JsonMappingException;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.databind.SerializationConfig;
+import com.fasterxml.jackson.databind.annotation.JsonDeserialize;
+import com.fasterxml.jackson.databind.annotation.JsonSerialize;
 import com.fasterxml.jackson.databind.deser.AbstractDeserializer;
 import com.fasterxml.jackson.databind.deser.BeanDeserializerBase;
 import com.fasterxml.jackson.databind.deser.DefaultDeserializationContext;
+import com.fasterxml.jackson.databind.deser.SettableBeanProperty;
 import com.fasterxml.jackson.databind.deser.impl.UnsupportedTypeDeserializer;
 import com.fasterxml.jackson.databind.introspect.AnnotatedField;
+import com.fasterxml.jackson.databind.introspect.AnnotatedMember;
 import com.fasterxml.jackson.databind.introspect.AnnotatedMethod;
 import com.fasterxml.jackson.databind.introspect.BeanPropertyDefinition;
+import dev.vertxmesh.platform.ApplicationTypes;
+import dev.vertxmesh.protocol.typed.Slot.Kind;
+import java.lang.annotation.Annotation;
+import java.lang.reflect.AccessibleObject;
+import java.lang.reflect.Constructor;
 import java.lang.reflect.Field;
 import java.lang.reflect.Modifier;
 import java.lang.reflect.Type;
+import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.HashSet;
+import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
 import java.util.stream.StreamSupport;
 
-/** Decides once for each class which fields travel besides Jackson's properties. Thread-safe. */
+/** Decides once for each class which fields are its state, and how each travels. Thread-safe. */
 final class Layouts {
 
   /**
-   * A field that Jackson does not write, and that the application has not excluded.
+   * The state of a class.
    *
-   * @param accessor the method of its name, such as {@code cents()}; without one it is hidden
-   * @param holdsData false for a helper such as a mapper or a supplier, which stays behind
-   * @param isVital whether it is such a helper in a class without other state. It then fails the
-   *     call unless it is null or empty
+   * @param type the class, or the one that a generated proxy stands for
+   * @param isComplete whether all its fields travel, so that none depends on its own code
    */
-  record Slot(
-      AnnotatedField field,
-      Optional<AnnotatedMethod> accessor,
-      boolean holdsData,
-      boolean isVital) {
+  record Layout(JavaType type, List<Slot> slots, boolean isComplete) {
 
-    /** A collection of helpers travels to a proxy while it is empty. */
-    boolean travelsTo(Peer peer) {
-      boolean isCollection = field.getType().getContentType() != null && isOpen(field);
-      return peer == Peer.PROXY
-          ? holdsData || isCollection || isVital
-          : holdsData && accessor.isPresent();
-    }
-
-    /** Whether it stays behind, although no constructor may restore it. */
-    boolean isLost() {
-      return !holdsData && !Modifier.isFinal(field.getModifiers());
-    }
-
-    private Slot asOnlyState() {
-      return new Slot(field, accessor, holdsData, isLost() && isOpen(field));
+    /** Creates an instance without running any of its code, if that loses nothing. */
+    Optional<Constructor<?>> bareConstructor() {
+      return isComplete
+          ? ApplicationTypes.bareConstructor(type.getRawClass(), Object.class)
+          : Optional.empty();
     }
   }
+
+  /** The annotations by which the application decides how a property is converted. */
+  private static final List<Class<? extends Annotation>> CONVERSIONS =
+      List.of(
+          JsonSerialize.class,
+          JsonDeserialize.class,
+          JsonFormat.class,
+          JsonTypeInfo.class,
+          JsonIdentityInfo.class,
+          JsonRawValue.class,
+          JsonUnwrapped.class,
+          JsonMerge.class,
+          JsonSetter.class);
 
   private final ObjectMapper mapper;
-  private final Map<JavaType, List<Slot>> slots = new ConcurrentHashMap<>();
+  private final SerializationConfig config;
+  private final AnnotationIntrospector annotations;
+  private final Map<JavaType, Layout> layouts = new ConcurrentHashMap<>();
 
-  /** The mapper must not have {@link HiddenFields}, which asks this class. */
+  /** The mapper must not have the modules that ask this class. */
   Layouts(ObjectMapper mapper) {
     this.mapper = mapper;
+    this.config = mapper.getSerializationConfig();
+    this.annotations = config.getAnnotationIntrospector();
   }
 
-  List<Slot> of(JavaType type) {
-    return slots.computeIfAbsent(type, this::inspect);
+  Layout of(JavaType type) {
+    return GeneratedProxies.isGenerated(type.getRawClass())
+        ? of(type.getSuperClass())
+        : layouts.computeIfAbsent(type, key -> new Inspection(key).layout());
   }
 
   /** The type of a member that {@code owner} itself declares. */
@@ -83,7 +107,7 @@ final class Layouts {
   }
 
   BeanDescription describe(JavaType type) {
-    return mapper.getSerializationConfig().introspect(type);
+    return config.introspect(type);
   }
 
   DeserializationContext newReading() {
@@ -91,88 +115,229 @@ final class Layouts {
         .createDummyInstance(mapper.getDeserializationConfig());
   }
 
-  private List<Slot> inspect(JavaType type) {
-    BeanDescription bean = describe(type);
-    if (ValueClasses.isOfJdk(type.getRawClass())
-        || type.isRecordType()
-        || bean.getClassAnnotations().has(JsonAutoDetect.class)
-        || bean.getClassAnnotations().has(JsonFormat.class)
-        || bean.findAnySetterAccessor() != null) {
+  static boolean hasOwnConversion(AnnotatedMember property) {
+    return CONVERSIONS.stream().anyMatch(property::hasAnnotation);
+  }
+
+  /** Matches the fields of one class with the properties that Jackson has found in it. */
+  private final class Inspection {
+
+    private final JavaType type;
+    private final BeanDescription bean;
+    private final List<BeanPropertyDefinition> shown;
+
+    /** Null unless Jackson builds a value from its properties. */
+    private final BeanDeserializerBase reader;
+
+    private final Set<String> names = new HashSet<>();
+
+    Inspection(JavaType type) {
+      this.type = type;
+      this.bean = describe(type);
+      this.shown =
+          bean.findProperties().stream().filter(BeanPropertyDefinition::couldSerialize).toList();
+      JsonDeserializer<?> found = readerOf(type);
+      this.reader =
+          (DataObjectClass.of(bean).isPresent() && found != null ? found.getDelegatee() : found)
+                      instanceof BeanDeserializerBase properties
+                  && !properties.getValueInstantiator().canCreateUsingDelegate()
+              ? properties
+              : null;
+      shown.forEach(property -> names.add(property.getName()));
+      Optional.ofNullable(bean.getObjectIdInfo())
+          .ifPresent(id -> names.add(id.getPropertyName().getSimpleName()));
+    }
+
+    Layout layout() {
+      Class<?> raw = type.getRawClass();
+      boolean selectsFields =
+          bean.getClassAnnotations().has(JsonAutoDetect.class)
+              || bean.getClassAnnotations().has(JsonFormat.class);
+      List<Slot> slots = new ArrayList<>();
+      for (AnnotatedField field : fieldsOf(type)) {
+        boolean isShadowed = ValueClasses.isShadowed(raw, field.getAnnotated());
+        Optional<BeanPropertyDefinition> property =
+            shown.stream().filter(one -> !isShadowed && isOf(one, field)).findFirst();
+        if (!isExcluded(bean, field) && !isMetadata(field)) {
+          property
+              .map(one -> shown(field, one))
+              .orElseGet(() -> hidden(field, isShadowed))
+              .filter(slot -> !selectsFields || !slot.isHidden() || slot.parameter() != null)
+              .ifPresent(slots::add);
+        }
+      }
+      long data = slots.stream().filter(slot -> slot.kind() == Kind.DATA).count();
+      boolean isComplete =
+          reader != null
+              && !type.isAbstract()
+              && ValueClasses.jdkSuperclass(raw) == Object.class
+              && data == ValueClasses.allFields(raw).size();
+      return new Layout(type, List.copyOf(slots), isComplete);
+    }
+
+    private static boolean isOf(BeanPropertyDefinition property, AnnotatedField field) {
+      return property.hasField()
+          ? property.getField().equals(field)
+          : property.getInternalName().equals(field.getName());
+    }
+
+    /** Whether Jackson itself writes its name, or what it holds. */
+    private boolean isMetadata(AnnotatedField field) {
+      JsonTypeInfo typed = bean.getClassAnnotations().get(JsonTypeInfo.class);
+      return (typed != null
+              && typed.property().equals(field.getName())
+              && !names.contains(field.getName()))
+          || (bean.findAnySetterAccessor() != null && field.getType().isMapLikeType());
+    }
+
+    private Optional<Slot> shown(AnnotatedField field, BeanPropertyDefinition property) {
+      SettableBeanProperty setter = reader == null ? null : reader.findProperty(property.getName());
+      // The id of @JsonIdentityInfo has no member.
+      if (setter == null
+          || setter.getMember() == null
+          || hasOwnConversion(property.getAccessor())
+          || !open(field)) {
+        return Optional.empty();
+      }
+      ApplicationTypes.tryOpen((AccessibleObject) property.getAccessor().getMember());
+      JavaType parameter = setter.getMember().equals(field) ? null : setter.getType();
+      return Optional.of(
+          new Slot(
+              field,
+              property.getName(),
+              kindOf(field),
+              property.getAccessor(),
+              parameter,
+              accessor(field)));
+    }
+
+    private Optional<Slot> hidden(AnnotatedField field, boolean isShadowed) {
+      SettableBeanProperty needed = isShadowed ? null : parameterOf(field);
+      if (needed != null && needed.getType().equals(field.getType()) && open(field)) {
+        Kind kind = bean.findPOJOBuilder() == null ? Kind.DATA : Kind.UNSENT;
+        return Optional.of(
+            new Slot(field, needed.getName(), kind, null, needed.getType(), accessor(field)));
+      }
+      boolean isTaken = isShadowed || needed != null || names.contains(field.getName());
+      String name =
+          isTaken ? field.getDeclaringClass().getName() + "." + field.getName() : field.getName();
+      AnnotatedMethod accessor = isTaken ? null : accessor(field);
+      boolean isHash =
+          accessor == null
+              && field.getRawType() == int.class
+              && name.matches("(?i)(cached)?hash(code)?");
+      Kind kind = !open(field) ? Kind.CLOSED : kindOf(field);
+      if (isHash) {
+        return Optional.of(new Slot(field, name, Kind.HASH, null, null, null))
+            .filter(slot -> kind == Kind.DATA);
+      }
+      // A conversion of the application's own decides what it needs.
+      return Optional.of(new Slot(field, name, kind, null, null, accessor))
+          .filter(slot -> !type.isRecordType() && (reader != null || kind == Kind.DATA));
+    }
+
+    private SettableBeanProperty parameterOf(AnnotatedField field) {
+      Iterator<SettableBeanProperty> all =
+          reader == null ? List.<SettableBeanProperty>of().iterator() : reader.creatorProperties();
+      while (all.hasNext()) {
+        SettableBeanProperty one = all.next();
+        if (!names.contains(one.getName())
+            && (one.getName().equals(field.getName())
+                || field.getName().equals(annotations.findImplicitPropertyName(one.getMember())))) {
+          return one;
+        }
+      }
+      return null;
+    }
+
+    private Kind kindOf(AnnotatedField field) {
+      boolean cannotBeEmpty =
+          field.getType().getContentType() != null && readerOf(field.getType()) == null;
+      if (cannotBeEmpty || bean.findAnySetterAccessor() != null || bean.findPOJOBuilder() != null) {
+        return Kind.UNSENT;
+      }
+      return holdsData(field.getType(), field.getDeclaringClass(), new HashSet<>())
+          ? Kind.DATA
+          : Kind.HELPER;
+    }
+
+    /** A method that is less visible than its class is internal to it. */
+    private AnnotatedMethod accessor(AnnotatedField field) {
+      AnnotatedMethod method = bean.findMethod(field.getName(), null);
+      Class<?> result = method == null ? void.class : method.getRawType();
+      if (result == void.class
+          || (result != Optional.class && !ValueClasses.isRelated(result, field.getRawType()))) {
+        return null;
+      }
+      boolean isVisible =
+          Modifier.isPublic(method.getDeclaringClass().getModifiers())
+              ? method.isPublic()
+              : !Modifier.isPrivate(method.getModifiers());
+      return isVisible ? method : null;
+    }
+  }
+
+  /** The fields of a class in Jackson's order, also those that a subclass shadows. */
+  List<AnnotatedField> fieldsOf(JavaType type) {
+    if (type == null || ValueClasses.isOfJdk(type.getRawClass())) {
       return List.of();
     }
-    List<Field> own = ValueClasses.fields(type.getRawClass());
-    Set<String> taken = takenNames(bean);
-    List<Slot> found =
-        StreamSupport.stream(bean.getClassInfo().fields().spliterator(), false)
-            .filter(field -> own.contains(field.getAnnotated()) && !taken.contains(field.getName()))
-            .filter(field -> !isExcluded(bean, field.getAnnotated()))
-            .map(one -> new Slot(one, accessor(bean, one), isOpen(one) && holdsData(one), false))
-            .filter(slot -> slot.accessor().isPresent() || !isCachedHash(slot.field()))
-            .toList();
-    return losesAllState(type, found) ? found.stream().map(Slot::asOnlyState).toList() : found;
+    Stream<AnnotatedField> own =
+        stream(describe(type).getClassInfo().fields())
+            .filter(field -> field.getDeclaringClass() == type.getRawClass());
+    return Stream.concat(fieldsOf(type.getSuperClass()).stream(), own).toList();
   }
 
-  /** A hash code may depend on identities, such as that of an enum, which differ between JVMs. */
-  private static boolean isCachedHash(AnnotatedField field) {
-    return field.getRawType() == int.class && field.getName().matches("(?i)(cached)?hash(code)?");
+  private static <T> Stream<T> stream(Iterable<T> members) {
+    return StreamSupport.stream(members.spliterator(), false);
   }
 
-  /** The fields that Jackson writes, and the other names in their JSON. */
-  private static Set<String> takenNames(BeanDescription bean) {
-    Set<String> names = new HashSet<>();
-    for (BeanPropertyDefinition property : bean.findProperties()) {
-      if (property.couldSerialize()) {
-        names.addAll(List.of(property.getName(), property.getInternalName()));
-      }
-    }
-    Optional.ofNullable(bean.getClassAnnotations().get(JsonTypeInfo.class))
-        .ifPresent(typed -> names.add(typed.property()));
-    Optional.ofNullable(bean.getObjectIdInfo())
-        .ifPresent(id -> names.add(id.getPropertyName().getSimpleName()));
-    return names;
-  }
-
-  /** Whether a field is excluded by its own declaration, or by a list on its class. */
-  boolean isExcluded(BeanDescription bean, Field field) {
-    SerializationConfig config = mapper.getSerializationConfig();
-    Class<?> type = bean.getBeanClass();
-    JsonIgnoreProperties.Value ignored =
-        config.getDefaultPropertyIgnorals(type, bean.getClassInfo());
-    Set<String> included =
-        config.getDefaultPropertyInclusions(type, bean.getClassInfo()).getIncluded();
-    return ValueClasses.isExcluded(type, field)
-        || (ignored != null && ignored.getIgnored().contains(field.getName()))
-        || (included != null && !included.contains(field.getName()));
-  }
-
-  /**
-   * A method that is less visible than its class is internal to it. One such as {@code isPaid()}
-   * already is the getter of another property.
-   */
-  private static Optional<AnnotatedMethod> accessor(BeanDescription bean, AnnotatedField field) {
-    AnnotatedMethod method = bean.findMethod(field.getName(), null);
-    Class<?> shown = method == null ? void.class : method.getRawType();
-    boolean isAccessor =
-        shown != void.class
-            && isVisible(method)
-            && (shown == Optional.class || ValueClasses.isRelated(shown, field.getRawType()))
-            && bean.findProperties().stream().noneMatch(one -> method.equals(one.getGetter()));
-    return isAccessor ? Optional.of(method) : Optional.empty();
-  }
-
-  private static boolean isVisible(AnnotatedMethod method) {
-    return Modifier.isPublic(method.getDeclaringClass().getModifiers())
-        ? method.isPublic()
-        : !Modifier.isPrivate(method.getModifiers());
-  }
-
-  private static boolean isOpen(AnnotatedField field) {
+  private static boolean open(AnnotatedField field) {
     Class<?> owner = field.getDeclaringClass();
-    return owner.getModule().isOpen(owner.getPackageName(), ObjectMapper.class.getModule());
+    return owner.getModule().isOpen(owner.getPackageName(), ObjectMapper.class.getModule())
+        && ApplicationTypes.tryOpen(field.getAnnotated());
   }
 
-  private boolean holdsData(AnnotatedField field) {
-    return holdsData(field.getType(), field.getDeclaringClass(), new HashSet<>());
+  boolean isExcluded(JavaType owner, Field field) {
+    BeanDescription bean = describe(owner);
+    return ValueClasses.isTransient(field)
+        || fieldsOf(owner).stream()
+            .anyMatch(one -> one.getAnnotated().equals(field) && isExcluded(bean, one));
+  }
+
+  /** Whether a field never travels, because of its declaration or of Jackson's annotations. */
+  private boolean isExcluded(BeanDescription bean, AnnotatedField field) {
+    JsonIgnoreProperties.Value ignored =
+        config.getDefaultPropertyIgnorals(bean.getBeanClass(), bean.getClassInfo());
+    Set<String> included =
+        config.getDefaultPropertyInclusions(bean.getBeanClass(), bean.getClassInfo()).getIncluded();
+    Pattern methods = Pattern.compile("(?i)(get|is|set)?" + Pattern.quote(field.getName()));
+    return ValueClasses.isTransient(field.getAnnotated())
+        || (ignored != null && ignored.getIgnored().contains(field.getName()))
+        || (included != null && !included.contains(field.getName()))
+        || Boolean.TRUE.equals(
+            annotations.isIgnorableType(
+                config.introspectClassAnnotations(field.getType()).getClassInfo()))
+        || isIgnored(field)
+        || stream(bean.getClassInfo().memberMethods())
+            .anyMatch(method -> methods.matcher(method.getName()).matches() && isIgnored(method))
+        || bean.getConstructors().stream()
+            .flatMap(
+                maker ->
+                    Stream.iterate(0, at -> at < maker.getParameterCount(), at -> at + 1)
+                        .map(maker::getParameter))
+            .anyMatch(
+                parameter ->
+                    field.getName().equals(annotations.findImplicitPropertyName(parameter))
+                        && isIgnored(parameter));
+  }
+
+  private boolean isIgnored(AnnotatedMember member) {
+    ReferenceProperty reference = annotations.findReferenceType(member);
+    return annotations.hasIgnoreMarker(member)
+        || annotations.findPropertyAccess(member) == JsonProperty.Access.WRITE_ONLY
+        || annotations.findInjectableValue(member) != null
+        || (reference != null && reference.isBackReference());
   }
 
   /** Tells data from a helper. A class of another library is data only if all its fields are. */
@@ -180,7 +345,9 @@ final class Layouts {
     JavaType leaf = ValueClasses.leaf(type);
     Class<?> raw = leaf.getRawClass();
     JsonDeserializer<?> reader = readerOf(type) == null ? null : readerOf(leaf);
-    if (!(reader instanceof BeanDeserializerBase bean)) {
+    if (reader != null && hasSubtypes(leaf)) {
+      return true;
+    } else if (!(reader instanceof BeanDeserializerBase bean)) {
       return reader != null
           && raw != Class.class
           && !(reader instanceof AbstractDeserializer)
@@ -188,27 +355,24 @@ final class Layouts {
     } else if (!bean.getValueInstantiator().canInstantiate() || hasClosedState(raw)) {
       return false;
     }
-    return raw.getProtectionDomain() == owner.getProtectionDomain()
+    return ValueClasses.isOfSameProject(raw, owner)
         || raw.isRecord()
         || !seen.add(raw)
-        || ValueClasses.fields(raw).stream()
-            .filter(field -> !ValueClasses.isExcluded(raw, field))
-            .allMatch(field -> holdsData(resolve(leaf, field.getGenericType()), owner, seen));
+        || fieldsOf(leaf).stream()
+            .allMatch(
+                field ->
+                    isExcluded(describe(leaf), field) || holdsData(field.getType(), owner, seen));
   }
 
-  /** Whether a class has state, none of which would arrive. */
+  private boolean hasSubtypes(JavaType type) {
+    return annotations.findTypeResolver(
+            config, config.introspectClassAnnotations(type).getClassInfo(), type)
+        != null;
+  }
+
+  /** Whether it is a class of the JDK, such as {@code BitSet}, none of whose state would arrive. */
   boolean losesAllState(JavaType type) {
-    return losesAllState(type, of(type));
-  }
-
-  /** Whether it loses all state, and no field can show that an object has none. */
-  boolean isAlwaysRefused(JavaType type) {
-    return losesAllState(type) && of(type).stream().noneMatch(Slot::isVital);
-  }
-
-  private boolean losesAllState(JavaType type, List<Slot> own) {
-    return own.stream().noneMatch(Slot::holdsData)
-        && (own.stream().anyMatch(Slot::isLost) || hasClosedState(type.getRawClass()))
+    return hasClosedState(type.getRawClass())
         && readerOf(type) instanceof BeanDeserializerBase bean
         && bean.getPropertyCount() == 0
         && !bean.getValueInstantiator().canCreateUsingDelegate();
@@ -217,14 +381,16 @@ final class Layouts {
   private static boolean hasClosedState(Class<?> type) {
     return ValueClasses.isOfJdk(type)
         && !ValueClasses.isLock(type)
-        && Arrays.stream(type.getDeclaredFields())
+        && ValueClasses.hierarchy(type)
+            .takeWhile(owner -> owner == type || !Modifier.isPublic(owner.getModifiers()))
+            .flatMap(owner -> Arrays.stream(owner.getDeclaredFields()))
             .anyMatch(field -> (field.getModifiers() & (Modifier.STATIC | Modifier.PUBLIC)) == 0);
   }
 
   /** Null if Jackson cannot read the type. */
   private JsonDeserializer<?> readerOf(JavaType type) {
     try {
-      return newReading().findRootValueDeserializer(type);
+      return newReading().findContextualValueDeserializer(type, null);
     } catch (JsonMappingException | RuntimeException | LinkageError unreadable) {
       return null;
     }

@@ -17,9 +17,11 @@ import java.util.Set;
 import java.util.stream.Stream;
 
 /**
- * The constructor that lets a class be treated like a record.
+ * The constructor by which Jackson creates a class that has none without parameters. It decides no
+ * state: {@link StateReaders} sets the fields afterwards, and {@link JsonCallers} refuses what a
+ * parameter of another name would convert.
  *
- * @param fields the field that each parameter sets
+ * @param fields the field whose value each parameter gets
  */
 record PrimaryConstructor(Constructor<?> constructor, List<Field> fields) {
 
@@ -52,6 +54,10 @@ record PrimaryConstructor(Constructor<?> constructor, List<Field> fields) {
 
   List<String> names() {
     return fields.stream().map(Field::getName).toList();
+  }
+
+  boolean hasParameter(String name) {
+    return Arrays.stream(constructor.getParameters()).anyMatch(one -> one.getName().equals(name));
   }
 
   private boolean isComplete() {

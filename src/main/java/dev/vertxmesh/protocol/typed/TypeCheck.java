@@ -19,12 +19,12 @@ import com.fasterxml.jackson.databind.introspect.AnnotatedMember;
 import com.fasterxml.jackson.databind.introspect.BeanPropertyDefinition;
 import com.fasterxml.jackson.databind.jsontype.NamedType;
 import com.fasterxml.jackson.databind.jsontype.TypeDeserializer;
-import dev.vertxmesh.protocol.typed.Layouts.Slot;
+import dev.vertxmesh.protocol.typed.Slot.Kind;
+import java.util.Date;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
-import java.util.function.Predicate;
 
 /**
  * Walks through a declared type, and finds the parts of which no value can arrive. It asks Jackson
@@ -32,7 +32,7 @@ import java.util.function.Predicate;
  */
 final class TypeCheck {
 
-  /** Begins the path of a part that has another way to travel, or that may stay behind. */
+  /** Begins the path of a part that has another way to travel. */
   private static final String OPTIONAL = "?";
 
   private static final String UNKNOWN_VARIABLE =
@@ -139,7 +139,12 @@ final class TypeCheck {
     if (DataObjectClass.of(bean).isPresent()) {
       hasDataObjects = true;
       if (reader.getDelegatee() instanceof BeanDeserializerBase properties) {
-        needsToJson |= layouts.of(type).stream().anyMatch(Slot::isLost);
+        needsToJson |=
+            layouts.of(type).slots().stream()
+                .anyMatch(
+                    slot ->
+                        slot.kind() == Kind.CLOSED
+                            || (slot.isHidden() && slot.kind() == Kind.HELPER && !slot.isFinal()));
         visitBean(properties, bean, OPTIONAL);
       }
     } else if (reader instanceof AbstractDeserializer) {
@@ -151,16 +156,6 @@ final class TypeCheck {
     } else if (type.getContentType() != null
         && bean.getClassInfo().getAnnotation(JsonDeserialize.class) == null) {
       visit(type.getContentType(), type.isReferenceType() ? path : path + "/*");
-      // The fields that a class adds to a list or a map of the JDK have no place in its JSON.
-      warnOf(type, slot -> !slot.field().getType().isContainerType());
-    }
-  }
-
-  private void warnOf(JavaType type, Predicate<Slot> isLost) {
-    List<String> lost =
-        layouts.of(type).stream().filter(isLost).map(slot -> slot.field().getName()).toList();
-    if (!lost.isEmpty()) {
-      LostFields.warn(type.getRawClass(), String.join(", ", lost));
     }
   }
 
@@ -172,10 +167,12 @@ final class TypeCheck {
         || bean.getClassAnnotations().has(JsonSerialize.class)) {
       return;
     }
-    boolean hasCreator = creator.canCreateUsingDefault() || creator.canCreateFromObjectWith();
+    boolean hasCreator =
+        creator.canCreateUsingDefault()
+            || creator.canCreateFromObjectWith()
+            || layouts.of(type).bareConstructor().isPresent();
     if (!hasCreator || layouts.losesAllState(type)) {
-      isHopeless |=
-          type.equals(root) && path.isEmpty() && (!hasCreator || layouts.isAlwaysRefused(type));
+      isHopeless |= type.equals(root) && path.isEmpty();
       report(
           path,
           type,
@@ -184,16 +181,17 @@ final class TypeCheck {
               : "cannot be created: make it a record, add a constructor without parameters, or name the parameters of its constructor like its fields and compile with -parameters");
       return;
     }
-    warnOf(type, slot -> !slot.holdsData() && DataObjectClass.of(bean).isEmpty());
     for (BeanPropertyDefinition written : bean.findProperties()) {
       SettableBeanProperty property = reader.findProperty(written.getName());
       if (property != null && written.couldSerialize()) {
         visitProperty(property, path + "/" + property.getName());
       }
     }
-    layouts.of(type).stream()
-        .filter(Slot::holdsData)
-        .forEach(slot -> visit(slot.field().getType(), OPTIONAL));
+    for (Slot slot : layouts.of(type).slots()) {
+      if (slot.kind() == Kind.DATA) {
+        visit(slot.field().getType(), slot.isHidden() ? path + "/" + slot.name() : OPTIONAL);
+      }
+    }
   }
 
   private void visitProperty(SettableBeanProperty property, String path) {
@@ -216,6 +214,7 @@ final class TypeCheck {
   private void checkKey(JavaType key, String path) throws JsonMappingException {
     if (!ValueClasses.hasOwnText(key.getRawClass())
         || key.hasRawClass(Class.class)
+        || key.getRawClass().getSuperclass() == Date.class
         || reading.findKeyDeserializer(key, null) == null) {
       report(
           path,

@@ -26,6 +26,7 @@ import io.vertx.core.json.JsonArray;
 import io.vertx.core.json.JsonObject;
 import java.io.IOException;
 import java.math.BigDecimal;
+import java.sql.Timestamp;
 import java.time.DateTimeException;
 import java.time.Duration;
 import java.time.Instant;
@@ -90,12 +91,16 @@ final class TypedModule extends SimpleModule {
         bytes -> JsonTokens.toBase64(bytes.getBytes()),
         text -> Buffer.buffer(JsonTokens.fromBase64(text)));
     addAbstractTypeMapping(Set.class, LinkedHashSet.class);
+    if (peer == Peer.PROXY) {
+      addSerializer(Timestamp.class, new Timestamps.Writer());
+      addDeserializer(Timestamp.class, new Timestamps.Reader());
+    }
   }
 
   @Override
   public void setupModule(SetupContext context) {
     super.setupModule(context);
-    context.appendAnnotationIntrospector(new ImplicitAnnotations());
+    context.appendAnnotationIntrospector(new ImplicitAnnotations(peer));
     context.addBeanDeserializerModifier(new GetterCollections(peer));
     context.addValueInstantiators((config, bean, creator) -> alsoFromText(config, creator));
     context.addSerializers(

@@ -6,9 +6,11 @@ import com.fasterxml.jackson.databind.DeserializationFeature;
 import com.fasterxml.jackson.databind.JavaType;
 import com.fasterxml.jackson.databind.JsonMappingException;
 import com.fasterxml.jackson.databind.ObjectMapper;
+import com.fasterxml.jackson.databind.ObjectReader;
 import com.fasterxml.jackson.databind.ObjectWriter;
 import com.fasterxml.jackson.databind.SerializationFeature;
 import com.fasterxml.jackson.databind.json.JsonMapper;
+import com.fasterxml.jackson.databind.module.SimpleModule;
 import com.fasterxml.jackson.databind.util.TokenBuffer;
 import com.fasterxml.jackson.datatype.jdk8.Jdk8Module;
 import dev.vertxmesh.platform.ApplicationTypes;
@@ -17,9 +19,14 @@ import java.lang.reflect.Method;
 import java.lang.reflect.RecordComponent;
 import java.lang.reflect.Type;
 import java.util.HashSet;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Consumer;
 import java.util.stream.Collectors;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * Converts the arguments and results of one interface to and from the values of Vert.x's JSON,
@@ -27,28 +34,47 @@ import java.util.stream.Collectors;
  * Jackson 2 and 3. Its caches go with the interface, and so keep no class loader alive.
  *
  * <p>The class of a value and the {@link Peer} decide how it travels: by a {@link DirectConversion}
- * if there is one, and otherwise by Jackson, with the fields that {@link Layouts} adds.
+ * if there is one, and otherwise by Jackson, for a proxy with the state that {@link Layouts} finds.
  */
 final class TypedValues {
 
+  private static final Logger LOG = LoggerFactory.getLogger(TypedValues.class);
+
   /** The steps of a path that an error shows. That of a cycle has thousands. */
-  private static final int MAX_PATH = 32;
+  private static final int MAX_PATH = 16;
 
   private final DeclaredClasses declared = new DeclaredClasses();
-  private final ObjectMapper mapper = newMapper(Peer.JSON, false);
+  private final ObjectMapper mapper = newMapper(Peer.PROXY, false);
   private final Layouts layouts = new Layouts(mapper);
-  private final Form forJson = new Form(Peer.JSON);
-  private final Form forProxy = new Form(Peer.PROXY);
+  private final Form usual = new Form(false);
+
+  /** Writes every data object with {@code toJson()}. */
+  private final Form byToJson = new Form(true);
+
   private final Set<Class<?>> checkedRecords = new HashSet<>();
+  private final Set<Field> lostFields = new HashSet<>();
 
-  /** The mappers for one peer. The second writes every data object with {@code toJson()}. */
+  /** The mappers for both peers. */
   private final class Form {
-    final ObjectMapper usual;
-    final ObjectMapper toJson;
+    final ObjectMapper forJson;
+    final ObjectMapper forProxy;
+    final Losses losses = new Losses(layouts, this::copy);
 
-    Form(Peer peer) {
-      usual = newMapper(peer, false).registerModule(new HiddenFields(layouts, peer).module());
-      toJson = newMapper(peer, true).registerModule(new HiddenFields(layouts, peer).module());
+    Form(boolean prefersToJson) {
+      forJson = newMapper(Peer.JSON, prefersToJson);
+      forJson.registerModule(new JsonCallers(layouts, forJson.getSerializationConfig()).module());
+      forProxy =
+          newMapper(Peer.PROXY, prefersToJson)
+              .registerModule(
+                  new SimpleModule(Slot.class.getName())
+                      .setSerializerModifier(
+                          new StateWriters(losses, forJson::getSerializerProviderInstance))
+                      .setDeserializerModifier(new StateReaders(layouts)));
+    }
+
+    private Object copy(JavaType type, Object value) {
+      Object json = write(forProxy.writerFor(type).withAttribute(FieldWriter.TRIAL, true), value);
+      return read(forProxy, forProxy.readerFor(type), json, "");
     }
   }
 
@@ -70,12 +96,22 @@ final class TypedValues {
 
     private final JavaType type;
     private final TypeCheck check;
-    private final DirectConversion direct;
+    private final DirectConversion forProxy;
+    private final DirectConversion forJson;
+    private final Consumer<Object> losses;
+    private final boolean isUntyped;
+    private final String remedy;
+    private final Map<ObjectMapper, ObjectWriter> writers = new ConcurrentHashMap<>();
+    private final Map<ObjectMapper, ObjectReader> readers = new ConcurrentHashMap<>();
 
     private Converter(JavaType type) {
       this.type = type;
       this.check = new TypeCheck(declared, layouts, type);
-      this.direct = DirectConversion.of(type, layouts);
+      this.forProxy = DirectConversion.of(type, layouts, Peer.PROXY);
+      this.forJson = DirectConversion.of(type, layouts, Peer.JSON);
+      this.losses = usual.losses.checkOf(type);
+      this.isUntyped = ValueClasses.isUntyped(type);
+      this.remedy = check.problem().map("; "::concat).orElse("");
     }
 
     TypeCheck check() {
@@ -89,15 +125,16 @@ final class TypedValues {
       return json;
     }
 
-    Object encode(Object value, Peer peer) {
-      Object json = direct.write(value);
+    Object encode(Object given, Peer peer) {
+      Object json = (peer == Peer.PROXY ? forProxy : forJson).write(given);
       if (json != DirectConversion.UNUSUAL) {
         return json;
       }
-      Form form = peer == Peer.JSON || ValueClasses.isUntyped(type) ? forJson : forProxy;
+      Object value = peer == Peer.PROXY && given != null ? checked(given) : given;
       try {
-        boolean needsToJson = peer == Peer.PROXY && check.needsToJson();
-        json = write((needsToJson ? form.toJson : form.usual).writerFor(type), value);
+        json =
+            write(
+                writer(peer == Peer.PROXY && check.needsToJson() ? byToJson : usual, peer), value);
         if (peer == Peer.PROXY && check.hasDataObjects()) {
           // Only an attempt shows whether the setters of a data object take its values back.
           decode(json, peer);
@@ -107,24 +144,38 @@ final class TypedValues {
         if (!check.hasDataObjects()) {
           throw refused;
         }
-        return write(form.toJson.writerFor(type), value);
+        return write(writer(byToJson, peer), value);
       }
     }
 
+    private Object checked(Object given) {
+      try {
+        Object value = GeneratedProxies.unwrap(given);
+        losses.accept(value);
+        return value;
+      } catch (IllegalArgumentException refused) {
+        throw refused;
+      } catch (RuntimeException | LinkageError | StackOverflowError thrown) {
+        throw explain(thrown, "");
+      }
+    }
+
+    private ObjectWriter writer(Form form, Peer peer) {
+      return writers.computeIfAbsent(
+          peer == Peer.JSON || isUntyped ? form.forJson : form.forProxy,
+          one -> one.writerFor(type));
+    }
+
     Object decode(Object json, Peer peer) {
-      Object value = direct.read(json);
+      Object value = forJson.read(json);
       if (value != DirectConversion.UNUSUAL) {
         return value;
       } else if (json == null && type.isPrimitive()) {
         throw new IllegalArgumentException("null is no " + type.getRawClass());
       }
-      ObjectMapper reading = (peer == Peer.JSON ? forJson : forProxy).usual;
-      try (TokenBuffer tokens = new TokenBuffer(reading, false)) {
-        JsonTokens.write(tokens, json);
-        return reading.readValue(tokens.asParser(), type);
-      } catch (Exception | LinkageError | StackOverflowError refused) {
-        throw explain(refused, check.problem().map("; "::concat).orElse(""));
-      }
+      ObjectMapper reading = peer == Peer.JSON ? usual.forJson : usual.forProxy;
+      return read(
+          reading, readers.computeIfAbsent(reading, one -> one.readerFor(type)), json, remedy);
     }
   }
 
@@ -147,13 +198,18 @@ final class TypedValues {
   /** The converter of a field of an exception; empty if that field stays behind. */
   Optional<Converter> converter(Class<?> exception, Field field) {
     JavaType type = mapper.constructType(field.getGenericType());
-    boolean isExcluded =
-        layouts.isExcluded(layouts.describe(mapper.constructType(exception)), field);
-    if (!isExcluded && !layouts.holdsData(type, exception, new HashSet<>())) {
-      LostFields.warn(exception, field.getName());
+    if (layouts.isExcluded(mapper.constructType(exception), field)) {
+      return Optional.empty();
+    } else if (!layouts.holdsData(type, exception, new HashSet<>())) {
+      if (lostFields.add(field)) {
+        LOG.warn(
+            "callers get {} without its field {}: make that transient, or give it a type that can travel",
+            exception.getTypeName(),
+            field.getName());
+      }
       return Optional.empty();
     }
-    return isExcluded ? Optional.empty() : Optional.of(converter(type));
+    return Optional.of(converter(type));
   }
 
   private void requireAccess(JavaType type) {
@@ -169,16 +225,21 @@ final class TypedValues {
     }
   }
 
-  /** A field that Jackson does not see never fails a call, but stays behind. */
   private Object write(ObjectWriter writer, Object value) {
-    try (TokenBuffer tokens = new TokenBuffer(forJson.usual, false)) {
+    try (TokenBuffer tokens = new TokenBuffer(usual.forJson, false)) {
       writer.writeValue(tokens, value);
       return JsonTokens.read(tokens.asParserOnFirstToken());
-    } catch (FieldWriter.Unwritable lost) {
-      LostFields.warn(lost.field.getDeclaringClass(), lost.field.getName());
-      return write(writer.withAttribute(lost.field, true), value);
     } catch (Exception | LinkageError | StackOverflowError refused) {
       throw explain(refused, "");
+    }
+  }
+
+  private static Object read(ObjectMapper codec, ObjectReader reader, Object json, String remedy) {
+    try (TokenBuffer tokens = new TokenBuffer(codec, false)) {
+      JsonTokens.write(tokens, json);
+      return Assignments.decode(() -> reader.readValue(tokens.asParser()));
+    } catch (Exception | LinkageError | StackOverflowError refused) {
+      throw explain(refused, remedy);
     }
   }
 
@@ -188,9 +249,13 @@ final class TypedValues {
         refused instanceof JsonProcessingException known
             ? known.getOriginalMessage()
             : refused.toString();
+    if (refused instanceof StackOverflowError || refused.getCause() instanceof StackOverflowError) {
+      problem = FieldWriter.ENDLESS;
+    }
     String path =
         refused instanceof JsonMappingException mapping
             ? mapping.getPath().stream()
+                .filter(at -> !"".equals(at.getFieldName()))
                 .limit(MAX_PATH)
                 .map(
                     at -> at.getFieldName() == null ? "/" + at.getIndex() : "/" + at.getFieldName())

@@ -2,11 +2,6 @@ package dev.vertxmesh.protocol.typed;
 
 import com.fasterxml.jackson.annotation.JacksonAnnotation;
 import com.fasterxml.jackson.annotation.JacksonAnnotationsInside;
-import com.fasterxml.jackson.annotation.JacksonInject;
-import com.fasterxml.jackson.annotation.JsonBackReference;
-import com.fasterxml.jackson.annotation.JsonIgnore;
-import com.fasterxml.jackson.annotation.JsonIgnoreType;
-import com.fasterxml.jackson.annotation.JsonProperty;
 import com.fasterxml.jackson.databind.JavaType;
 import com.fasterxml.jackson.databind.type.ResolvedRecursiveType;
 import com.fasterxml.jackson.databind.util.ClassUtil;
@@ -17,19 +12,27 @@ import java.lang.reflect.AnnotatedElement;
 import java.lang.reflect.Constructor;
 import java.lang.reflect.Field;
 import java.lang.reflect.InvocationTargetException;
-import java.lang.reflect.Member;
 import java.lang.reflect.Method;
 import java.lang.reflect.Modifier;
 import java.util.Arrays;
 import java.util.List;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.Callable;
 import java.util.concurrent.locks.Lock;
-import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
 /** Reflection on the classes whose values travel in typed calls. */
 final class ValueClasses {
+
+  /** The beginning of a package, such as {@code com.example} or {@code shop}. */
+  private static final ClassValue<String> PROJECTS =
+      new ClassValue<>() {
+        @Override
+        protected String computeValue(Class<?> type) {
+          return type.getPackageName().replaceFirst("^((?:\\w{2,3}\\.)?\\w*).*", "$1");
+        }
+      };
 
   private ValueClasses() {}
 
@@ -39,12 +42,52 @@ final class ValueClasses {
   }
 
   /** The instance fields that a class declares or inherits, except from classes of the JDK. */
-  static List<Field> fields(Class<?> type) {
-    return Stream.<Class<?>>iterate(
-            type, owner -> owner != null && !isOfJdk(owner), Class::getSuperclass)
+  static List<Field> allFields(Class<?> type) {
+    return hierarchy(type)
+        .takeWhile(owner -> !isOfJdk(owner))
         .flatMap(owner -> Arrays.stream(owner.getDeclaredFields()))
-        .filter(field -> !Modifier.isStatic(field.getModifiers()) && !field.isSynthetic())
+        .filter(field -> !Modifier.isStatic(field.getModifiers()))
         .toList();
+  }
+
+  /** Those of {@link #allFields} that its source declares. */
+  static List<Field> fields(Class<?> type) {
+    return allFields(type).stream().filter(field -> !field.isSynthetic()).toList();
+  }
+
+  static Stream<Class<?>> hierarchy(Class<?> type) {
+    return Stream.iterate(type, Objects::nonNull, Class::getSuperclass);
+  }
+
+  static Class<?> jdkSuperclass(Class<?> type) {
+    return hierarchy(type).filter(ValueClasses::isOfJdk).findFirst().orElse(Object.class);
+  }
+
+  /** Whether a subclass has another field of the same name. */
+  static boolean isShadowed(Class<?> type, Field field) {
+    return fields(type).stream()
+        .takeWhile(one -> !one.equals(field))
+        .anyMatch(one -> one.getName().equals(field.getName()));
+  }
+
+  static boolean overrides(Method method, Class<?> parent) {
+    return !Modifier.isStatic(method.getModifiers())
+        && Stream.concat(
+                Arrays.stream(parent.getMethods()),
+                hierarchy(parent).flatMap(owner -> Arrays.stream(owner.getDeclaredMethods())))
+            .anyMatch(
+                one ->
+                    one.getName().equals(method.getName())
+                        && Arrays.equals(one.getParameterTypes(), method.getParameterTypes()));
+  }
+
+  static boolean hasEquals(Class<?> type) {
+    return call(() -> type.getMethod("equals", Object.class)).getDeclaringClass() != Object.class;
+  }
+
+  /** Whether both packages begin with the same domain. A fat jar does not tell libraries apart. */
+  static boolean isOfSameProject(Class<?> one, Class<?> other) {
+    return !isOfJdk(one) && PROJECTS.get(one).equals(PROJECTS.get(other));
   }
 
   /** The accessible constructor with these parameters. */
@@ -86,33 +129,12 @@ final class ValueClasses {
     return type.getPackageName().equals(Lock.class.getPackageName());
   }
 
-  /**
-   * Whether a field must never travel: by an annotation on it or on one of its methods, or because
-   * it is transient, a lock, generated, or the cache of Kotlin's {@code by lazy}.
-   */
-  static boolean isExcluded(Class<?> type, Field field) {
-    Pattern names = Pattern.compile("(?i)(get|is|set)?" + Pattern.quote(field.getName()));
+  /** Whether a field is transient, a lock, generated, or the cache of Kotlin's {@code by lazy}. */
+  static boolean isTransient(Field field) {
     return Modifier.isTransient(field.getModifiers())
         || isLock(field.getType())
         || field.getName().startsWith("$")
-        || field.getType().getName().equals("kotlin.Lazy")
-        || field.getType().isAnnotationPresent(JsonIgnoreType.class)
-        || elements(type)
-            .filter(
-                one -> one instanceof Member member && names.matcher(member.getName()).matches())
-            .flatMap(member -> Arrays.stream(member.getAnnotations()))
-            .anyMatch(ValueClasses::excludes);
-  }
-
-  private static boolean excludes(Annotation one) {
-    Class<?> type = one.annotationType();
-    return (one instanceof JsonIgnore ignore && ignore.value())
-        || (one instanceof JsonProperty own && own.access() == JsonProperty.Access.WRITE_ONLY)
-        || one instanceof JsonBackReference
-        || one instanceof JacksonInject
-        || type.getName().equals("java.beans.Transient")
-        || (type.isAnnotationPresent(JacksonAnnotationsInside.class)
-            && type.isAnnotationPresent(JsonIgnore.class));
+        || field.getType().getName().equals("kotlin.Lazy");
   }
 
   /** Whether the text of a key can rebuild it. The generated one of a record is final. */

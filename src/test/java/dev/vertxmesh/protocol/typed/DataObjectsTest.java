@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.vertxmesh.protocol.typed.Travel.Route;
 import io.vertx.core.DeploymentOptions;
 import io.vertx.core.Future;
+import io.vertx.core.MultiMap;
 import io.vertx.core.ThreadingModel;
 import io.vertx.core.VertxOptions;
 import io.vertx.core.buffer.Buffer;
@@ -25,6 +26,8 @@ class DataObjectsTest extends ValuesTestBase {
     Future<Customer> customer(Customer value);
 
     Future<Lossy> lossy(Lossy value);
+
+    Future<Request> request(Request value);
 
     Future<DeploymentOptions> deployment(DeploymentOptions value);
 
@@ -84,6 +87,35 @@ class DataObjectsTest extends ValuesTestBase {
   @Test
   void beanKeepsTheJsonOfItsGetters() {
     assertArrives("customer", new Customer(JsonObject.of("first_name", "a")), "{'firstName':'a'}");
+  }
+
+  static final class Request {
+    private final MultiMap headers = MultiMap.caseInsensitiveMultiMap();
+    public String path;
+
+    Request() {}
+
+    Request(JsonObject json) {
+      path = json.getString("path");
+      json.getJsonObject("headers").forEach(one -> headers.add(one.getKey(), "" + one.getValue()));
+    }
+
+    JsonObject toJson() {
+      JsonObject all = new JsonObject();
+      headers.forEach(all::put);
+      return JsonObject.of("path", path, "headers", all);
+    }
+  }
+
+  @Test
+  void beanKeepsWhatOnlyItsToJsonHas() {
+    Request request = new Request();
+    for (String tenant : List.of("", "acme", "globex")) {
+      if (!tenant.isEmpty()) {
+        request.headers.set("tenant", tenant);
+      }
+      assertThat(((Request) copy("request", request)).toJson()).isEqualTo(request.toJson());
+    }
   }
 
   static final class Lossy {

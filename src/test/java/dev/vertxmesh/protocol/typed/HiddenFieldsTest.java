@@ -1,14 +1,15 @@
 package dev.vertxmesh.protocol.typed;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
 
 import com.fasterxml.jackson.annotation.JsonIgnore;
 import com.fasterxml.jackson.annotation.JsonIgnoreProperties;
+import com.fasterxml.jackson.annotation.JsonIgnoreType;
 import com.fasterxml.jackson.annotation.JsonProperty;
 import com.fasterxml.jackson.annotation.JsonSubTypes;
 import com.fasterxml.jackson.annotation.JsonTypeInfo;
 import com.fasterxml.jackson.databind.ObjectMapper;
-import dev.vertxmesh.protocol.LogLines;
 import io.netty.buffer.UnpooledByteBufAllocator;
 import io.vertx.core.Future;
 import java.beans.Transient;
@@ -22,12 +23,13 @@ import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.Random;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.atomic.LongAdder;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
-/** A hidden field travels between a proxy and its verticle, to nobody else, and fails no call. */
+/** A hidden field travels between a proxy and its verticle, and to nobody else. */
 @Timeout(60)
 class HiddenFieldsTest extends ValuesTestBase {
 
@@ -59,6 +61,12 @@ class HiddenFieldsTest extends ValuesTestBase {
     Future<Limits> limits(Limits value);
 
     Future<Rule> rule(Rule value);
+
+    Future<Member> member(Member value);
+
+    Future<Signup> signup(Signup value);
+
+    Future<Device> device(Device value);
   }
 
   HiddenFieldsTest() {
@@ -207,7 +215,7 @@ class HiddenFieldsTest extends ValuesTestBase {
     private String number;
     private String note;
     private String code;
-    private boolean isValid;
+    boolean isValid;
 
     @JsonIgnoreProperties("host")
     private Client client;
@@ -225,17 +233,13 @@ class HiddenFieldsTest extends ValuesTestBase {
       return code;
     }
 
-    public boolean isValid() {
-      return isValid;
-    }
-
     Client client() {
       return client;
     }
   }
 
   @Test
-  void jsonCallerSeesWhatAnAccessorShows() {
+  void classWithoutPropertiesShowsItsAccessors() {
     Card card = new Card();
     card.number = "4242";
     card.note = "gold";
@@ -244,10 +248,82 @@ class HiddenFieldsTest extends ValuesTestBase {
     assertArrives("card", card);
 
     card.code = "hush";
-    assertThat(show("card", card))
-        .isEqualTo("{'valid':true,'number':'**42','note':'gold','client':{}}");
+    assertThat(show("card", card)).isEqualTo("{'number':'**42','note':'gold','client':{}}");
     assertThat(copy("card", card)).extracting("code").isNull();
     assertThat(receive("card", "{'isValid':true}")).extracting("isValid").isEqualTo(false);
+  }
+
+  @JsonIgnoreType
+  interface Confidential {}
+
+  record ApiKey(String text) implements Confidential {}
+
+  public static final class Member {
+    private String name = "ada";
+    private String password = "hush";
+
+    public String getName() {
+      return name;
+    }
+
+    public String password() {
+      return password;
+    }
+  }
+
+  public static final class Signup {
+    private final String name;
+    private final String password;
+    private final String pin;
+
+    Signup(String name, String password, String pin) {
+      this.name = name;
+      this.password = password;
+      this.pin = pin;
+    }
+
+    public String getName() {
+      return name;
+    }
+
+    public String password() {
+      return password;
+    }
+
+    boolean hasPin(String other) {
+      return pin.equals(other);
+    }
+  }
+
+  public static final class Device {
+    private int port = 502;
+    private ApiKey key;
+
+    public int port() {
+      return port;
+    }
+
+    public ApiKey key() {
+      return key;
+    }
+  }
+
+  @Test
+  void classWithAPropertyShowsNoAccessorAndNoArgumentOfItsConstructor() {
+    assertThat(show("member", new Member())).isEqualTo("{'name':'ada'}");
+    assertThat(receive("member", "{'password':'a'}")).extracting("password").isEqualTo("hush");
+    assertThat(show("signup", new Signup("ada", "hush", "hush"))).isEqualTo("{'name':'ada'}");
+    assertArrives("signup", new Signup("ada", "hush", "1234"));
+    assertThat(((Signup) receive("signup", "{'pin':'1'}")).hasPin("1")).isTrue();
+  }
+
+  @Test
+  void typeThatInheritsItsExclusionTravelsToNobody() {
+    Device device = new Device();
+    device.key = new ApiKey("hush");
+
+    assertThat(show("device", device)).isEqualTo("{'port':502}");
+    assertThat(((Device) copy("device", device)).key()).isNull();
   }
 
   static final class Limits {
@@ -274,6 +350,8 @@ class HiddenFieldsTest extends ValuesTestBase {
     final Object lock = new Object();
     final Map<String, Object> cache = new HashMap<>();
     final Map<String, Long> counts = new ConcurrentHashMap<>();
+    final LongAdder total = new LongAdder();
+    Class<?> kind = String.class;
     Supplier<String> source;
     Holder holder;
     long calls;
@@ -282,45 +360,37 @@ class HiddenFieldsTest extends ValuesTestBase {
   record Holder(Runnable task, List<String> notes) {}
 
   @Test
-  void helperStaysBehind() {
+  void helperThatTheReceiverFillsIsNoLoss() {
     Service service = new Service();
-    service.source = () -> "a";
     service.cache.put("ada", new Client());
-    service.holder = new Holder(() -> {}, List.of("a"));
     service.calls = 3;
 
     Service copy = (Service) copy("service", service);
 
-    assertThat(copy).extracting("calls", "source", "holder").containsExactly(3L, null, null);
-    assertThat(copy.cache).isEmpty();
+    assertThat(copy.calls).isEqualTo(3);
+    assertThat(copy.cache).isEqualTo(Map.of("ada", Map.of("host", "pay")));
+    assertThat(copy.mapper).isNotNull().isNotSameAs(service.mapper);
     assertThat(copy.lock).isExactlyInstanceOf(Object.class);
     assertThat(copy.counts).isInstanceOf(ConcurrentHashMap.class);
   }
 
-  static final class Priced {
-    public long cents;
-    Supplier<Long> rate;
-    final ObjectMapper mapper = new ObjectMapper();
-    transient Supplier<Long> cache;
-  }
-
-  interface First {
-    Future<Priced> echo(Priced value);
-  }
-
-  interface Second extends First {}
-
   @Test
-  void oneWarningForAClassNamesTheFieldsAndTheRemedy() {
-    try (LogLines log = LogLines.of(LostFields.class)) {
-      TypedInterface.of(First.class);
-      TypedInterface.of(Second.class);
+  void anyOtherHelperIsRefused() {
+    Service service = new Service();
+    service.source = () -> "a";
+    assertRefused("service", service, "the field source", "Supplier cannot travel", "transient");
 
-      assertThat(log.lines())
-          .singleElement()
-          .asString()
-          .contains("Priced behind: rate, mapper.", "transient");
-    }
+    service.source = null;
+    service.holder = new Holder(() -> {}, List.of("a"));
+    assertRefused("service", service, "/holder/task");
+
+    service.holder = null;
+    service.kind = Long.class;
+    assertRefused("service", service, "the field kind");
+
+    service.kind = String.class;
+    service.total.increment();
+    assertRefused("service", service, "the field total");
   }
 
   static final class Folder {
@@ -351,16 +421,13 @@ class HiddenFieldsTest extends ValuesTestBase {
   }
 
   @Test
-  void fieldThatClosesACycleOrIsTooDeepStaysBehind() {
+  void fieldThatClosesACycleOrIsTooDeepIsRefused() {
     Folder root = new Folder();
     root.add().add();
 
-    Folder copy = (Folder) copy("folder", root);
-
-    assertThat(copy.folders.get(0).folders).hasSize(1);
-    assertThat(copy.folders.get(0).parent).isNull();
+    assertRefused("folder", root, "/folders/0/parent", "cycle", "transient");
     assertArrives("link", Link.chain(20));
-    assertThat(((Link) copy("link", Link.chain(5_000))).next).isNull();
+    assertRefused("link", Link.chain(5_000), "/next/next", "too many levels");
   }
 
   /** Its fields are not named like its properties. */
@@ -381,7 +448,7 @@ class HiddenFieldsTest extends ValuesTestBase {
     Tree tree = new Tree();
     tree.setChildren(List.of(new Tree()));
 
-    assertArrives("tree", tree, "{'children':[{'children':[]}]}");
+    assertArrives("tree", tree, "{'children':[{'children':[],'mChildren':[]}]}");
   }
 
   @JsonTypeInfo(use = JsonTypeInfo.Id.NAME, property = "type")
@@ -445,10 +512,10 @@ class HiddenFieldsTest extends ValuesTestBase {
       Rule rule = new Rule();
       rule.hidden = new Hooks();
       change.accept(rule.hidden);
-      assertThat(copy("rule", rule)).extracting("hidden").isNull();
+      assertRefused("rule", rule, "at /hidden", "would stay behind");
 
       rule.shown = rule.hidden;
-      assertRefused("rule", rule, "at /shown", "arrive empty");
+      assertRefused("rule", rule, "at /shown", "would stay behind");
     }
   }
 
@@ -458,6 +525,9 @@ class HiddenFieldsTest extends ValuesTestBase {
     rule.shown = new Hooks();
     rule.shown.buffers = new UnpooledByteBufAllocator(false);
 
-    assertRefused("rule", rule, "at /shown", "arrive empty");
+    assertRefused("rule", rule, "at /shown", "would stay behind");
+    assertThatIllegalArgumentException()
+        .as("the mark of a helper in release 0.10")
+        .isThrownBy(() -> fromProxy("rule", "{'shown':{'buffers':true}}"));
   }
 }

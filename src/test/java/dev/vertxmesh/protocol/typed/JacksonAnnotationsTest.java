@@ -9,6 +9,7 @@ import com.fasterxml.jackson.annotation.JsonFormat;
 import com.fasterxml.jackson.annotation.JsonIdentityInfo;
 import com.fasterxml.jackson.annotation.JsonInclude;
 import com.fasterxml.jackson.annotation.JsonManagedReference;
+import com.fasterxml.jackson.annotation.JsonProperty;
 import com.fasterxml.jackson.annotation.JsonUnwrapped;
 import com.fasterxml.jackson.annotation.ObjectIdGenerators;
 import com.fasterxml.jackson.core.JsonGenerator;
@@ -26,6 +27,7 @@ import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.Stream;
@@ -42,6 +44,10 @@ class JacksonAnnotationsTest extends ValuesTestBase {
     Future<Parcel> parcel(Parcel value);
 
     Future<Open> open(Open value);
+
+    Future<Pet> pet(Pet value);
+
+    Future<Employee> employee(Employee value);
 
     Future<List<Student>> students(List<Student> value);
 
@@ -137,6 +143,91 @@ class JacksonAnnotationsTest extends ValuesTestBase {
     open.put("a", 1);
 
     assertArrives("open", open, "{'a':1}");
+  }
+
+  /** A model as a generator writes it from a schema. */
+  @JsonInclude(JsonInclude.Include.NON_NULL)
+  static final class Pet {
+    @JsonProperty("pet_name")
+    private String petName;
+
+    private Boolean _default;
+    private List<Pet> friends;
+    private Map<String, Object> additionalProperties = new LinkedHashMap<>();
+    int revision;
+
+    @JsonProperty("pet_name")
+    public Optional<String> getPetName() {
+      return Optional.ofNullable(petName);
+    }
+
+    @JsonProperty("default")
+    public Boolean getDefault() {
+      return _default;
+    }
+
+    @JsonProperty("default")
+    public void setDefault(Boolean value) {
+      _default = value;
+    }
+
+    public List<Pet> getFriends() {
+      friends = friends == null ? new ArrayList<>() : friends;
+      return friends;
+    }
+
+    @JsonAnyGetter
+    public Map<String, Object> getAdditionalProperties() {
+      return additionalProperties;
+    }
+
+    @JsonAnySetter
+    public void setAdditionalProperty(String name, Object value) {
+      additionalProperties.put(name, value);
+    }
+  }
+
+  @Test
+  void generatedModelArrivesUnlessItHasStateBesideItsSchema() {
+    Pet pet = new Pet();
+    pet.petName = "rex";
+    pet.setDefault(true);
+    pet.getFriends().add(new Pet());
+    pet.setAdditionalProperty("age", 3);
+    assertThat(pet.getFriends().get(0).getFriends()).isEmpty();
+    assertArrives("pet", pet);
+
+    pet.setAdditionalProperty("age", 3L);
+    assertThat(((Pet) copy("pet", pet)).getAdditionalProperties()).isEqualTo(Map.of("age", 3));
+    pet.revision = 1;
+    assertRefused("pet", pet, "the field revision");
+  }
+
+  @JsonIdentityInfo(generator = ObjectIdGenerators.PropertyGenerator.class, property = "id")
+  static final class Employee {
+    public int id;
+    private Employee manager;
+
+    public Employee getManager() {
+      return manager;
+    }
+
+    public void setManager(Employee other) {
+      manager = other;
+    }
+  }
+
+  @Test
+  void cycleOfObjectsWithIdsArrives() {
+    Employee ada = new Employee();
+    ada.id = 1;
+    ada.setManager(new Employee());
+    ada.getManager().setManager(ada);
+
+    Employee copy = (Employee) copy("employee", ada);
+
+    assertThat(copy.id).isOne();
+    assertThat(copy.getManager().getManager()).isSameAs(copy);
   }
 
   @JsonIdentityInfo(generator = ObjectIdGenerators.IntSequenceGenerator.class)

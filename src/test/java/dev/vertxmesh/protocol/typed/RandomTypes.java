@@ -35,14 +35,24 @@ final class RandomTypes {
   /** The value of each field that nobody may see. */
   static final String EXCLUDED = "excluded";
 
+  /** The name of each field whose value arrives as its JSON. */
+  static final String UNTYPED = "untyped";
+
   private static final int DEPTH = 3;
 
   private final Random random;
   private final StringBuilder declarations = new StringBuilder();
+  private final boolean namesParameters;
   private int classes;
 
   RandomTypes(long seed) {
     random = new Random(seed);
+    namesParameters = seed % 3 != 0;
+  }
+
+  /** Whether the source is to be compiled with {@code -parameters}. */
+  boolean namesParameters() {
+    return namesParameters;
   }
 
   /** The classes that the types so far need, as members of one class. */
@@ -51,6 +61,16 @@ final class RandomTypes {
         + """
         static final byte[] NO_BYTES = {};
         public record Box<T>(T content, List<T> more) {}
+        public record Anything(Object untyped) {}
+        public static class Amount {
+          private Number untyped;
+          static Amount of(Number number) { Amount made = new Amount(); made.untyped = number; return made; }
+        }
+        public interface Discount { Discount NONE = new Percent(0); }
+        public static class Percent implements Discount {
+          private final int percent;
+          Percent(int percent) { this.percent = percent; }
+        }
         @SafeVarargs static <T> List<T> list(T... items) { return Arrays.asList(items); }
         static <K, V> Map<K, V> map(List<K> keys, List<V> values) {
           Map<K, V> map = new LinkedHashMap<>();
@@ -69,7 +89,7 @@ final class RandomTypes {
       return random.nextInt(12) == 0 ? doubtfulScalar() : scalar();
     }
     int below = depth - 1;
-    return switch (random.nextInt(16)) {
+    return switch (random.nextInt(26)) {
       case 0, 1, 2 -> record(members(below), "");
       case 3 -> bean(members(below), this::property);
       case 4 -> bean(members(below), member -> accessor(member));
@@ -81,6 +101,13 @@ final class RandomTypes {
       case 10 -> box(type(below));
       case 11, 12 -> map(key(below), type(below));
       case 13 -> optional(type(below));
+      case 14, 15 -> converting(member(below));
+      case 16 -> convertingRecord(member(below));
+      case 17 -> overridden(member(below));
+      case 18 -> withInterface(member(below));
+      case 19, 20 -> withFinalCollection(type(below));
+      case 21 -> withTwin(type(below));
+      case 22 -> bean(withProperty(hide(members(below), 1)), this::property, true);
       default -> collection(type(below));
     };
   }
@@ -104,13 +131,28 @@ final class RandomTypes {
   }
 
   private Type doubtfulScalar() {
-    Type type =
-        oneOf(
-            of("Object", "\"a\"", "1", "1L", "0.1f", "list(1L)", "Set.of(1)", "Instant.EPOCH"),
-            of("Number", "1", "1L", "0.5", "BigDecimal.TEN"),
-            of("Optional<String>", "Optional.<String>empty()", "null"),
-            of("Comparable<String>", "\"a\"", "null"),
-            of("Date", "new Date(5)", "java.sql.Timestamp.from(Instant.ofEpochSecond(5, 1))"));
+    return oneOf(
+        of(
+            "Anything",
+            "new Anything(3L)",
+            "new Anything(Set.of(1))",
+            "new Anything(Map.of(\"id\", 3L))",
+            "new Anything(Instant.EPOCH)"),
+        of("Amount", "Amount.of(1)", "Amount.of(1L)", "Amount.of(0.5)"),
+        of("Optional<String>", "Optional.<String>empty()", "null"),
+        of(
+            "java.sql.Timestamp",
+            "new java.sql.Timestamp(5)",
+            "java.sql.Timestamp.from(Instant.ofEpochSecond(5, 1))"),
+        doubtful(of("Comparable<String>", "\"a\"", "null")),
+        doubtful(
+            of(
+                "SortedSet<Integer>",
+                "new TreeSet<>(list(2, 1))",
+                "new TreeSet<>(list(2, 1)).descendingSet()")));
+  }
+
+  private static Type doubtful(Type type) {
     return new Type(type.name(), type.values(), false);
   }
 
@@ -151,12 +193,24 @@ final class RandomTypes {
 
   /** A class with a constructor without parameters, private fields, and perhaps a cache. */
   private Type bean(List<Member> members, Function<Member, String> methods) {
+    return bean(members, methods, false);
+  }
+
+  private List<Member> withProperty(List<Member> members) {
+    return Stream.concat(members.stream(), Stream.of(new Member("shown", scalar()))).toList();
+  }
+
+  /** Beside a property, an accessor does not reveal a hidden field. */
+  private Type bean(List<Member> members, Function<Member, String> methods, boolean withAccessors) {
     String name = newName();
     declare(
         "public static class %s { %s %s %s }"
             .formatted(
                 name,
-                fields(members, "private", member -> methodsOf(member, methods)),
+                fields(
+                    members,
+                    "private",
+                    member -> methodsOf(member, methods) + (withAccessors ? accessor(member) : "")),
                 factory(name, members),
                 oneOf(
                     "",
@@ -183,7 +237,160 @@ final class RandomTypes {
                 fields(members, "private final", member -> oneOf(getter(member), accessor(member))),
                 join(members, Member::declaration),
                 assignments("this", members)));
-    return created(name, "new " + name, members);
+    return needsNames(created(name, "new " + name, members));
+  }
+
+  /** Without the names of its parameters, a class may lack a constructor that Jackson can call. */
+  private Type needsNames(Type type) {
+    return namesParameters ? type : doubtful(type);
+  }
+
+  /** A class whose constructor, setter or getter converts a number. */
+  private Type converting(Type part) {
+    String name = newName();
+    String constructor =
+        "public %s(long %s, %s part) { this.cents = 100 * %2$s; this.part = part; }";
+    String getter =
+        oneOf(
+            "",
+            "public long getCents() { return cents; }",
+            "public long getCents() { return cents / 100; }",
+            "public long cents() { return -cents; }");
+    String setters =
+        """
+        private long changes;
+        public long getChanges() { return changes; }
+        public void setChanges(long changes) { this.changes = changes; }
+        public void setCents(%s euros) { cents = 100 * (long) euros; changes++; }
+        """
+            .formatted(oneOf("long", "double"));
+    List<Member> members =
+        List.of(new Member("cents", of("long", "0", "12", "-7")), new Member("part", part));
+    if (random.nextBoolean()) {
+      declare(
+          "public static class %s { %s %s %s %s }"
+              .formatted(
+                  name,
+                  setters,
+                  fields(members, "private", none -> ""),
+                  getter,
+                  factory(name, members)));
+      return created(name, name + ".of", members);
+    }
+    String parameter = oneOf("cents", "euros");
+    declare(
+        "public static %s class %s { %s %s %s }"
+            .formatted(
+                oneOf("", "final"),
+                name,
+                fields(members, "private final", none -> ""),
+                getter,
+                constructor.formatted(name, parameter, part.name())));
+    Type type = created(name, "new " + name, members);
+    return part.name().equals("long") && parameter.equals("euros")
+        ? doubtful(type)
+        : needsNames(type);
+  }
+
+  private Type convertingRecord(Type part) {
+    String name = newName();
+    String scaling = "public " + name + " { cents *= 100; }";
+    String body =
+        oneOf(
+            scaling,
+            scaling + " public long cents() { return cents / 100; }",
+            "public " + name + " { cents = Math.abs(cents); }",
+            "public long cents() { return -cents; }");
+    declare("public record %s(long cents, %s part) { %s }".formatted(name, part.name(), body));
+    Type type =
+        created(
+            name,
+            "new " + name,
+            List.of(new Member("cents", of("long", "0", "12", "-7")), new Member("part", part)));
+    return body.equals(scaling) ? doubtful(type) : type;
+  }
+
+  /** A sealed class whose subclass negates an accessor or a getter, or shadows a field. */
+  private Type overridden(Type part) {
+    String name = newName();
+    String method = oneOf("cents", "getCents");
+    List<Member> members =
+        List.of(new Member("cents", of("long", "0", "1200")), new Member("part", part));
+    declare(
+        "public abstract static sealed class %s { %s public long %s() { return cents; } }"
+            .formatted(name, fields(members, "", none -> ""), method));
+    declare(
+        "public static final class %sSub extends %1$s { %s public long %s() { return -super.%3$s(); } %s }"
+            .formatted(
+                name,
+                oneOf("", "private String cents = \"own\";"),
+                method,
+                "static %s of(%s) { %1$s made = new %1$sSub(); %s return made; }"
+                    .formatted(
+                        name, join(members, Member::declaration), assignments("made", members))));
+    return created(name, name + "Sub.of", members);
+  }
+
+  private Type withInterface(Type part) {
+    String name = newName();
+    List<Member> members =
+        List.of(
+            new Member("discount", of("Discount", "null", "Discount.NONE", "new Percent(20)")),
+            new Member("part", part));
+    declare(
+        "public static class %s { private Discount discount %s; private %s part; %s }"
+            .formatted(name, oneOf("", "= Discount.NONE"), part.name(), factory(name, members)));
+    return doubtful(created(name, name + ".of", members));
+  }
+
+  private Type withFinalCollection(Type item) {
+    String name = newName();
+    String sorted = oneOf("Set", "SortedSet", "TreeSet") + "<String>";
+    declare(
+        """
+        public static class %1$s {
+          private final List<%2$s> items = new ArrayList<>();
+          private final %3$s tags = new TreeSet<>(Comparator.<String>reverseOrder());
+          %4$s
+          static %1$s of(List<%2$s> items, String... tags) {
+            %1$s made = new %1$s(); made.items.addAll(items); made.tags.addAll(list(tags)); return made;
+          }
+        }"""
+            .formatted(
+                name,
+                item.name(),
+                sorted,
+                oneOf(
+                    "",
+                    "public %s getTags() { return tags; }".formatted(sorted),
+                    "public List<%s> getItems() { return Collections.unmodifiableList(items); }"
+                        .formatted(item.name()))));
+    return new Type(
+        name,
+        () ->
+            "%s.of(%s%s)"
+                .formatted(name, list(item, random.nextInt(3)), oneOf("", ", \"a\", \"b\"")),
+        item.travels());
+  }
+
+  /** A property whose field has another name, and a further field that may hold the same value. */
+  private Type withTwin(Type part) {
+    String name = newName();
+    declare(
+        """
+        public static class %1$s {
+          private %2$s mBilling, shipping;
+          public %2$s getBilling() { return mBilling; }
+          public void setBilling(%2$s billing) { mBilling = billing; }
+          static %1$s of(%2$s billing, %2$s shipping, boolean same) {
+            %1$s made = new %1$s(); made.mBilling = billing; made.shipping = same ? billing : shipping; return made;
+          }
+        }"""
+            .formatted(name, part.name()));
+    return new Type(
+        name,
+        () -> "%s.of(%s, %s, %s)".formatted(name, part.value(), part.value(), random.nextBoolean()),
+        part.travels());
   }
 
   private Type subclassed(int depth) {
@@ -222,7 +429,7 @@ final class RandomTypes {
         "Optional<" + content.name() + ">",
         () ->
             "Optional.<%s>ofNullable(%s)".formatted(content.name(), oneOf(content.value(), "null")),
-        content.travels() && !content.name().startsWith("Optional"));
+        content.travels());
   }
 
   private Type collection(Type item) {
@@ -245,7 +452,7 @@ final class RandomTypes {
         of("Long", "1L", "Long.MAX_VALUE"),
         of("DayOfWeek", "DayOfWeek.MONDAY", "DayOfWeek.FRIDAY"),
         of("Instant", "Instant.EPOCH", "Instant.MAX"),
-        new Type(any.name(), any.values(), false));
+        doubtful(any));
   }
 
   private Type map(Type key, Type value) {

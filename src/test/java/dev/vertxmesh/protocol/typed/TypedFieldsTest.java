@@ -21,7 +21,7 @@ import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.LongSupplier;
 import org.junit.jupiter.api.Test;
 
-/** The fields of a class travel, unless they are helpers or excluded. */
+/** The fields of a class travel, unless they are excluded. */
 class TypedFieldsTest extends ValuesTestBase {
 
   interface Calls {
@@ -45,8 +45,6 @@ class TypedFieldsTest extends ValuesTestBase {
 
     Future<Code> code(Code value);
 
-    Future<Scaled> scaled(Scaled value);
-
     Future<Page> page(Page value);
 
     Future<Task> task(Task value);
@@ -54,6 +52,8 @@ class TypedFieldsTest extends ValuesTestBase {
     Future<Point> point(Point value);
 
     Future<Label> label(Label value);
+
+    Future<Iterable<Money>> sums(Iterable<Money> value);
   }
 
   TypedFieldsTest() {
@@ -118,22 +118,28 @@ class TypedFieldsTest extends ValuesTestBase {
         "account", account, "{'id':0,'limit':{'cents':5},'rating':0,'balance':1200,'stars':0}");
     account.stars = 5;
     assertArrives("account", account);
-    assertThat(show("account", account))
-        .isEqualTo("{'id':0,'limit':{'cents':5},'rating':5,'balance':1200}");
+    assertThat(show("account", account)).isEqualTo("{'id':0,'limit':{'cents':5},'rating':5}");
     assertThat(receive("money", "{'cents':7}")).extracting("cents").isEqualTo(7L);
   }
 
   @Test
-  void subclassArrivesAsTheDeclaredClass() {
+  void subclassIsRefusedUnlessItAddsNothing() {
     Account account = new Account();
     account.limit = new Taxed();
-    account.limit.cents = 5;
+    Money free =
+        new Money() {
+          @Override
+          long cents() {
+            return 0;
+          }
+        };
 
-    assertThat(copy("money", account.limit))
-        .isExactlyInstanceOf(Money.class)
-        .extracting("cents")
-        .isEqualTo(5L);
-    assertThat(copy("account", account)).extracting("limit.cents").isEqualTo(5L);
+    assertRefused("money", account.limit, "Taxed is a subclass", "sealed");
+    assertRefused("account", account, "at /limit", "Taxed is a subclass");
+    assertRefused("money", free, "is a subclass");
+    assertRefused("sums", List.of(account.limit), "is a subclass");
+    assertThat(copy("money", new Money() {})).isExactlyInstanceOf(Money.class);
+    assertThat(show("account", account)).contains("'rate':19");
   }
 
   static final class Named {
@@ -197,7 +203,10 @@ class TypedFieldsTest extends ValuesTestBase {
 
     assertThat(show("named", named)).isEqualTo("{'name':'ada'}");
     assertArrives("named", named, "{'name':'ada'}");
-    assertArrives("lazy", lazy, "{'name':'ada','length':3,'cachedUpper':'ADA','cachedLength':3}");
+    assertArrives(
+        "lazy",
+        lazy,
+        "{'name':'ada','length':3,'cachedUpper':'ADA','cachedLength':3,'source':null}");
   }
 
   static final class Counter {
@@ -205,14 +214,14 @@ class TypedFieldsTest extends ValuesTestBase {
   }
 
   @Test
-  void dataWithoutAnAccessorArrivesAndAHelperStaysBehind() {
+  void dataWithoutAnAccessorArrivesAndAHelperIsRefused() {
     Counter counter = new Counter();
     counter.count.set(1200);
     Lazy lazy = new Lazy();
     lazy.source = () -> 1;
 
     assertArrives("counter", counter, "{'count':1200}");
-    assertThat(copy("lazy", lazy)).extracting("name", "source").containsExactly("ada", null);
+    assertRefused("lazy", lazy, "the field source");
   }
 
   static final class Receipt {
@@ -231,7 +240,7 @@ class TypedFieldsTest extends ValuesTestBase {
 
   @Test
   void classWithOnlyAConstructorArrives() {
-    assertArrives("receipt", new Receipt(3, 1200), "{'tax':3,'cents':1200}");
+    assertArrives("receipt", new Receipt(3, 1200), "{'cents':1200,'tax':3}");
   }
 
   static final class Cart {
@@ -325,17 +334,6 @@ class TypedFieldsTest extends ValuesTestBase {
     assertArrives("code", new Code("a"), "'a'");
   }
 
-  record Scaled(long cents) {
-    Scaled {
-      cents *= 100;
-    }
-  }
-
-  @Test
-  void constructorRunsAgainInTheReceiver() {
-    assertThat(copy("scaled", new Scaled(12))).isEqualTo(new Scaled(1200));
-  }
-
   static final class Page extends ArrayList<String> {
     private static final long serialVersionUID = 1L;
 
@@ -343,12 +341,12 @@ class TypedFieldsTest extends ValuesTestBase {
   }
 
   @Test
-  void collectionArrivesWithoutItsFurtherFields() {
+  void collectionIsRefusedOnceAFurtherFieldHoldsSomething() {
     Page page = new Page();
     page.add("a");
     assertArrives("page", page, "['a']");
 
     page.total = 1200;
-    assertThat(((Page) copy("page", page)).total).isZero();
+    assertRefused("page", page, "the field total", "record");
   }
 }

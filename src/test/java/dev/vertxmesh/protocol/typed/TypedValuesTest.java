@@ -159,7 +159,7 @@ class TypedValuesTest extends ValuesTestBase {
     SortedSet<Integer> descending = new TreeSet<>(Comparator.reverseOrder());
     descending.addAll(List.of(1, 2));
 
-    assertThat(copy("sorted", descending)).hasToString("[1, 2]");
+    assertRefused("sorted", descending, "another order");
     assertThat(copy("optional", null)).isEqualTo(Optional.of(Optional.empty()));
     assertArrives("optional", Optional.of(Optional.empty()), "null");
     assertArrives("sorted", new TreeSet<>(List.of(1, 2)), "[1,2]");

@@ -64,6 +64,12 @@ abstract class ValuesTestBase {
     return Json.encode(operation(method).encodeResult(value, Peer.JSON)).replace('"', '\'');
   }
 
+  /** What the method receives from a proxy that has sent this JSON. */
+  Object fromProxy(String method, String json) {
+    JsonArray body = new JsonArray("[" + json.replace('\'', '"') + "]");
+    return operation(method).decodeArguments(body, Peer.PROXY)[0];
+  }
+
   /** What the method receives from a JSON caller. */
   Object receive(String method, String json) {
     JsonArray body = new JsonArray("[" + json.replace('\'', '"') + "]");

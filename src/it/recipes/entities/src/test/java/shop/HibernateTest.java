@@ -47,6 +47,8 @@ class HibernateTest {
     Future<Purchase> purchase(Purchase value);
 
     Future<Customer> customer(Customer value);
+
+    Future<List<Customer>> customers(List<Customer> value);
   }
 
   @Entity(name = "Customer")
@@ -58,6 +60,9 @@ class HibernateTest {
     @Version private int version;
     @ElementCollection private List<String> notes = new ArrayList<>();
     private long credit;
+
+    @ManyToOne(fetch = FetchType.LAZY)
+    private Customer referrer;
 
     public long credit() {
       return credit;
@@ -97,13 +102,16 @@ class HibernateTest {
     ada.setPassword("hush");
     ada.notes.add("gold");
     ada.credit = 1200;
+    ada.referrer = new Customer();
+    ada.referrer.setId(1);
     Purchase purchase = new Purchase();
     purchase.setPlaced(PLACED);
     purchase.setCustomer(ada);
     Line line = new Line();
     line.setPurchase(purchase);
     purchase.getLines().add(line);
-    DATABASE.inTransaction(session -> List.of(ada, purchase).forEach(session::persist));
+    DATABASE.inTransaction(
+        session -> List.of(ada.referrer, ada, purchase).forEach(session::persist));
     DATABASE.inTransaction(session -> session.find(Customer.class, 0L).notes.add("early"));
   }
 
@@ -125,25 +133,37 @@ class HibernateTest {
     Purchase copy = shop.proxy().purchase(loaded).await();
 
     assertThat(copy.getPlaced()).isEqualTo(PLACED);
-    assertThat(copy.getCustomer()).extracting("name", "credit").containsExactly("ada", 1200L);
+    assertThat(copy.getCustomer())
+        .extracting("name", "credit", "password")
+        .containsExactly("ada", 1200L, "hush");
     assertThat(shop.proxy().customer(loaded.getCustomer()).await().credit()).isEqualTo(1200);
     assertThat(copy.getLines()).singleElement().extracting(Line::getPurchase).isSameAs(copy);
   }
 
   @Test
-  void proxyGetsTheVersionAndACollectionThatIsNotLoadedStaysBehind() {
+  void proxyGetsTheVersionAndWhatIsNotLoadedStaysBehind() {
     Customer loaded = DATABASE.fromTransaction(session -> session.find(Customer.class, 0L));
 
     Customer copy = shop.proxy().customer(loaded).await();
 
     assertThat(copy)
-        .extracting("version", "password", "notes")
-        .containsExactly(1, "hush", List.of());
+        .extracting("version", "password", "notes", "referrer")
+        .containsExactly(1, "hush", List.of(), null);
+  }
+
+  @Test
+  void listOfProxiesArrivesWithWhatTheirMethodsShow() {
+    List<Customer> proxies = List.of(loadPurchase().getCustomer());
+
+    assertThat(shop.proxy().customers(proxies).await())
+        .singleElement()
+        .extracting("name", "credit")
+        .containsExactly("ada", 1200L);
   }
 
   @Test
   void jsonCallerGetsNoPrivateField() {
     assertThat(shop.show("purchase", loadPurchase()).getJsonObject("customer").fieldNames())
-        .containsExactlyInAnyOrder("id", "name", "credit");
+        .containsExactlyInAnyOrder("id", "name");
   }
 }

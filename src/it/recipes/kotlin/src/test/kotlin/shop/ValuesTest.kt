@@ -27,6 +27,10 @@ class Wallet(private val cents: Long, val isOpen: Boolean) {
   fun describe() = "$cents $isOpen $withdrawals"
 }
 
+class Price(euros: Long) {
+  val cents = 100 * euros
+}
+
 @JvmInline value class UserId(val text: String)
 
 @JvmInline value class Cents(private val amount: Long)
@@ -53,6 +57,8 @@ interface Values {
   fun secret(value: Secret) = echo(value)
 
   fun wallet(value: Wallet) = echo(value)
+
+  fun price(value: Price) = echo(value)
 
   fun rental(value: Rental) = echo(value)
 
@@ -91,6 +97,11 @@ class ValuesTest {
     assertThat(values.secret(secret).await()).isEqualTo(secret)
     assertThat(values.wallet(Wallet(1200, true).withdraw()).await().describe())
       .isEqualTo("1200 true 1")
+  }
+
+  @Test
+  fun constructorDoesNotConvertTwice() {
+    assertThat(values.price(Price(12)).await().cents).isEqualTo(1200)
   }
 
   @Test
