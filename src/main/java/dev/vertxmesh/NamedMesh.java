@@ -207,8 +207,9 @@ final class NamedMesh implements WaitingMessages.LookUp {
   private Future<Outcome> holdAgain(
       MeshClientState mesh, Letter letter, Lane<Route> lane, Outcome refusal) {
     if (!refusal.problem().equals(ActorMessenger.RECALLED.problem())) {
-      problem = refusal;
-      lastRefusal = Optional.of(new Refusal(mesh.epoch(), refusal.describe()));
+      Outcome shared = mesh.isKeyed() ? refusal.withoutKeys() : refusal;
+      problem = shared;
+      lastRefusal = Optional.of(new Refusal(mesh.epoch(), shared.describe()));
     }
     Future<Outcome> held =
         waiting.hold(

@@ -7,10 +7,8 @@ import dev.vertxmesh.model.MeshEvent;
 import dev.vertxmesh.model.MeshEvent.Subject;
 import dev.vertxmesh.model.Ranks;
 import dev.vertxmesh.protocol.ProcMessages.AskReply;
-import java.util.Map;
+import java.util.List;
 import java.util.Optional;
-import java.util.regex.Matcher;
-import java.util.stream.Stream;
 
 /**
  * The outcome of a cast or an ask for some ranks.
@@ -131,32 +129,38 @@ public record Outcome(
 
   /** Returns a copy for the caller of one key, which names none that have terminated with it. */
   public Outcome forKey(String key, int rank) {
-    Optional<MeshEvent> own = end.map(event -> forKey(event, key, rank));
-    return new Outcome(kind, ranks, body, failure, code, problem, own, reach, epoch, details);
+    return naming(Ranks.of(rank), List.of(key), "[" + LogText.escape(key) + "]");
   }
 
-  private static MeshEvent forKey(MeshEvent end, String key, int rank) {
-    Subject all = end.subject();
-    Subject subject =
-        all.kind() == Subject.Kind.ACTOR
-            ? new Subject(
-                all.kind(),
-                all.name()
-                    .replaceFirst(
-                        "(?s)\\[.*",
-                        Matcher.quoteReplacement("[" + LogText.firstOf(Stream.of(key), 1) + "]")))
-            : all;
-    return new MeshEvent(
-        end.mesh(),
-        Ranks.of(rank),
-        end.kind(),
-        subject,
-        end.status(),
-        end.cause(),
-        end.time(),
-        end.incarnation(),
-        end.next(),
-        Map.of(rank, key));
+  /** Returns a copy that the caller of any key may get. */
+  public Outcome withoutKeys() {
+    return naming(Ranks.none(), List.of(), "");
+  }
+
+  /** The name of an actor has its keys in brackets. */
+  private Outcome naming(Ranks own, List<String> keys, String brackets) {
+    Optional<MeshEvent> named =
+        end.map(
+            event -> {
+              Subject all = event.subject();
+              int start = all.kind() == Subject.Kind.ACTOR ? all.name().indexOf('[') : -1;
+              Subject subject =
+                  start < 0
+                      ? all
+                      : new Subject(all.kind(), all.name().substring(0, start) + brackets);
+              return new MeshEvent(
+                      event.mesh(),
+                      own,
+                      event.kind(),
+                      subject,
+                      event.status(),
+                      event.cause(),
+                      event.time(),
+                      event.incarnation(),
+                      event.next())
+                  .withKeys(keys);
+            });
+    return new Outcome(kind, ranks, body, failure, code, problem, named, reach, epoch, details);
   }
 
   public Outcome withFailure(FailureKind other) {

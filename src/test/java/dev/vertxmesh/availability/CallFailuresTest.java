@@ -295,6 +295,12 @@ class CallFailuresTest {
     assertThat(stopped.events())
         .singleElement()
         .satisfies(event -> assertThat(event.keysByRank().values()).containsExactly("acme"));
+
+    DeliveryOptions brief = new DeliveryOptions().setSendTimeout(500);
+    Future<Void> first = mesh.proxy("tenants", Stock.class, "acme", brief).reserve("tea");
+    Future<Void> second = mesh.proxy("tenants", Stock.class, "globex", brief).reserve("tea");
+    assertThat(failure(first)).hasMessageNotContaining("globex");
+    assertThat(failure(second)).hasMessageNotContaining("acme");
   }
 
   @Test

@@ -354,7 +354,7 @@ class FieldWriter extends BeanPropertyWriter {
       return slot.kind() == Kind.HASH
           ? (Integer) value != 0 && (Integer) value == bean.hashCode()
           : !getType().isFinal()
-              && (value.getClass() == Object.class || GeneratedProxies.isUnloaded(value));
+              && (value.getClass() == Object.class || !GeneratedProxies.load(value));
     }
 
     private boolean isEmpty(Object value) {
@@ -372,6 +372,14 @@ class FieldWriter extends BeanPropertyWriter {
               .formatted(ValueClasses.leaf(getType()).getRawClass().getTypeName());
     }
 
+    private static Object firstBean(Object value) {
+      return Losses.contentOf(value)
+          .filter(Objects::nonNull)
+          .findFirst()
+          .map(Hidden::firstBean)
+          .orElse(value);
+    }
+
     /** If both carried the same beans, the JSON would double at each level. */
     private boolean isRepeated(Object bean, Object value, SerializerProvider provider) {
       if (Boolean.FALSE.equals(isFilledByTwin)
@@ -379,7 +387,13 @@ class FieldWriter extends BeanPropertyWriter {
               .noneMatch(twin -> Likeness.areAlike(bean, value, twin.getValue(bean)))) {
         return false;
       } else if (isFilledByTwin == null && provider.getAttribute(TRIAL) == null) {
-        isFilledByTwin = isFilled(bean, provider, own -> Likeness.areAlike(bean, value, own));
+        Object copy = owner.losses().copier().apply(owner.type(), bean);
+        // A default of the field may be alike too, but is not the object that was read.
+        Object own = firstBean(slot.get(copy));
+        isFilledByTwin =
+            own != null
+                && Likeness.areAlike(bean, value, slot.get(copy))
+                && twins.stream().anyMatch(twin -> firstBean(twin.getValue(copy)) == own);
       }
       return !Boolean.FALSE.equals(isFilledByTwin);
     }

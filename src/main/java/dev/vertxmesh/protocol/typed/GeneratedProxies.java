@@ -45,37 +45,38 @@ final class GeneratedProxies {
     return type;
   }
 
-  /**
-   * The entity behind a proxy of Hibernate, or else the value itself.
-   *
-   * @throws IllegalArgumentException if it can no longer be loaded
-   */
+  /** The entity that a proxy of Hibernate has loaded, or else the value itself. */
   static Object unwrap(Object value) {
-    Optional<Method> getter = KINDS.get(value.getClass()).initializer();
-    if (getter.isEmpty()) {
-      return value;
-    }
-    Method method = getter.get();
+    boolean isLoaded =
+        KINDS.get(value.getClass()).initializer().isPresent()
+            && !(Boolean) askInitializer(value, "isUninitialized");
+    return isLoaded ? askInitializer(value, "getImplementation") : value;
+  }
+
+  private static Object askInitializer(Object proxy, String method) {
+    Method getter = KINDS.get(proxy.getClass()).initializer().orElseThrow();
     return ValueClasses.call(
-        () -> method.getReturnType().getMethod("getImplementation").invoke(method.invoke(value)));
+        () -> getter.getReturnType().getMethod(method).invoke(getter.invoke(proxy)));
   }
 
   static boolean isOfHibernate(Object collection) {
     return collection.getClass().getName().startsWith("org.hibernate.");
   }
 
-  /** Whether it is a lazy entity or collection that its closed session has never loaded. */
-  static boolean isUnloaded(Object value) {
+  /** Loads a lazy entity or collection; false if its session has closed without doing so. */
+  static boolean load(Object value) {
     try {
+      if (KINDS.get(value.getClass()).initializer().isPresent()) {
+        return askInitializer(value, "getImplementation") != null;
+      }
       Collection<?> parts = isOfHibernate(value) ? Likeness.partsOf(value) : null;
-      // Both calls load it, or throw.
-      return (parts == null ? unwrap(value) : parts.iterator()) == null;
+      return parts == null || parts.iterator() != null;
     } catch (RuntimeException failure) {
       Throwable cause = failure.getCause() == null ? failure : failure.getCause();
       if (!cause.getClass().getName().equals("org.hibernate.LazyInitializationException")) {
         throw failure;
       }
-      return true;
+      return false;
     }
   }
 }

@@ -69,7 +69,7 @@ record Losses(Layouts layouts, BiFunction<JavaType, Object, Object> copier) {
     return first == NONE ? second : second == NONE ? first : first.andThen(second);
   }
 
-  private static Stream<?> contentOf(Object container) {
+  static Stream<?> contentOf(Object container) {
     if (container instanceof Optional<?> optional) {
       return optional.stream();
     } else if (container instanceof AtomicReference<?> reference) {

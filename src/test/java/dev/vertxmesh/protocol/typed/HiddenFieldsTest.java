@@ -62,6 +62,8 @@ class HiddenFieldsTest extends ValuesTestBase {
 
     Future<Rule> rule(Rule value);
 
+    Future<Parcel> parcel(Parcel value);
+
     Future<Member> member(Member value);
 
     Future<Signup> signup(Signup value);
@@ -449,6 +451,29 @@ class HiddenFieldsTest extends ValuesTestBase {
     tree.setChildren(List.of(new Tree()));
 
     assertArrives("tree", tree, "{'children':[{'children':[],'mChildren':[]}]}");
+  }
+
+  static final class Parcel {
+    private Client mSender = new Client();
+    Client payer = new Client();
+
+    public Client getSender() {
+      return mSender;
+    }
+
+    public void setSender(Client sender) {
+      mSender = sender;
+    }
+  }
+
+  @Test
+  void fieldThatEqualsAnotherPropertyArrives() {
+    Parcel parcel = new Parcel();
+    assertArrives("parcel", parcel);
+
+    parcel.getSender().host = "shop";
+    parcel.payer = parcel.getSender();
+    assertArrives("parcel", parcel);
   }
 
   @JsonTypeInfo(use = JsonTypeInfo.Id.NAME, property = "type")

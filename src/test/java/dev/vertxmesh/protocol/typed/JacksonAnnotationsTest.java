@@ -5,7 +5,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.fasterxml.jackson.annotation.JsonAnyGetter;
 import com.fasterxml.jackson.annotation.JsonAnySetter;
 import com.fasterxml.jackson.annotation.JsonBackReference;
+import com.fasterxml.jackson.annotation.JsonCreator;
 import com.fasterxml.jackson.annotation.JsonFormat;
+import com.fasterxml.jackson.annotation.JsonGetter;
 import com.fasterxml.jackson.annotation.JsonIdentityInfo;
 import com.fasterxml.jackson.annotation.JsonInclude;
 import com.fasterxml.jackson.annotation.JsonManagedReference;
@@ -22,6 +24,7 @@ import io.vertx.core.Future;
 import java.io.IOException;
 import java.time.Instant;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.Date;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
@@ -29,6 +32,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.SortedSet;
+import java.util.TreeSet;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
@@ -44,6 +49,8 @@ class JacksonAnnotationsTest extends ValuesTestBase {
     Future<Parcel> parcel(Parcel value);
 
     Future<Open> open(Open value);
+
+    Future<Tags> tags(Tags value);
 
     Future<Pet> pet(Pet value);
 
@@ -143,6 +150,41 @@ class JacksonAnnotationsTest extends ValuesTestBase {
     open.put("a", 1);
 
     assertArrives("open", open, "{'a':1}");
+  }
+
+  /** Jackson alone loses its order, repeats its elements, and cannot set its derived list. */
+  static final class Tags {
+    @JsonProperty final SortedSet<String> sorted = new TreeSet<>(Comparator.reverseOrder());
+    private final List<String> all;
+
+    @JsonCreator
+    Tags(@JsonProperty("all") List<String> all) {
+      this.all = all;
+    }
+
+    public List<String> getAll() {
+      return all;
+    }
+
+    @JsonGetter
+    List<String> getSame() {
+      return all;
+    }
+
+    public List<String> getCopy() {
+      return new ArrayList<>(all);
+    }
+  }
+
+  @Test
+  void collectionsWithoutSettersArriveOnceAndInOrder() {
+    Tags tags = new Tags(List.of("a"));
+    tags.sorted.addAll(List.of("a", "b"));
+
+    Tags copy = (Tags) copy("tags", tags);
+
+    assertThat(copy.getAll()).containsExactly("a");
+    assertThat(copy.sorted).containsExactly("b", "a");
   }
 
   /** A model as a generator writes it from a schema. */

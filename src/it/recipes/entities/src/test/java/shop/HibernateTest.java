@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.annotation.JsonBackReference;
 import com.fasterxml.jackson.annotation.JsonIgnoreProperties;
+import com.fasterxml.jackson.annotation.JsonIncludeProperties;
 import com.fasterxml.jackson.annotation.JsonManagedReference;
 import io.vertx.core.Future;
 import jakarta.persistence.CascadeType;
@@ -47,6 +48,8 @@ class HibernateTest {
     Future<Purchase> purchase(Purchase value);
 
     Future<Customer> customer(Customer value);
+
+    Future<Reference> reference(Reference value);
 
     Future<List<Customer>> customers(List<Customer> value);
   }
@@ -159,6 +162,15 @@ class HibernateTest {
         .singleElement()
         .extracting("name", "credit")
         .containsExactly("ada", 1200L);
+  }
+
+  record Reference(@JsonIncludeProperties("id") Customer customer) {}
+
+  @Test
+  void idOfAProxyArrivesWithoutLoadingIt() {
+    Customer lazy = DATABASE.fromTransaction(session -> session.getReference(Customer.class, 1L));
+
+    assertThat(shop.proxy().reference(new Reference(lazy)).await().customer().getId()).isOne();
   }
 
   @Test
