@@ -79,9 +79,10 @@ public final class ControllerClient {
         address -> client.ask(address, Action.SPAWN_MESH, request, MeshState.class, timeout);
     return registry
         .whilePresent(node, request.mesh(), ask.apply(Addresses.spawn(node)))
+        // The JVM of an application has that address too, but spawns nothing for others.
         .recover(
             failure ->
-                ReplyFailures.hasNoConsumer(failure)
+                ReplyFailures.hasNoConsumer(failure) || ReplyFailures.isUnknownRequest(failure)
                     ? ask.apply(Addresses.spawn())
                     : Future.failedFuture(failure));
   }
