@@ -80,7 +80,8 @@ class LifecycleIT {
       switch (words[1]) {
         case "throw" -> throw new IllegalStateException("planted");
         case "slow-stop" -> stopMillis = 200;
-        case "slow" -> workUnlessHurried();
+        case "slow" -> work();
+        case "backlog" -> workUnlessHurried();
         case "endless" -> vertx.executeBlocking(this::workForever, false);
         default -> {}
       }
@@ -89,7 +90,7 @@ class LifecycleIT {
 
     private void workUnlessHurried() {
       if (!Files.exists(Path.of(config().getString("directory"), "hurry"))) {
-        work();
+        LockSupport.parkNanos(Duration.ofMillis(200).toNanos());
       }
     }
 
@@ -225,7 +226,7 @@ class LifecycleIT {
       await(
           Future.all(
               IntStream.range(0, casts)
-                  .mapToObj(number -> actors.cast(0, number + " slow", PATIENT))
+                  .mapToObj(number -> actors.cast(0, number + " backlog", PATIENT))
                   .toList()));
 
       Future<MeshState> roll = procs.roll(new RollOptions());
