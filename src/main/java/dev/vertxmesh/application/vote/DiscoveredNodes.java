@@ -49,6 +49,9 @@ final class DiscoveredNodes {
   private static final String POD_REMEDY =
       "On Kubernetes, the service must be headless, select this pod, and have publishNotReadyAddresses: true";
 
+  private static final String SHARED_NAME_REMEDY =
+      "Hazelcast has taken the name of all members for its own address, and so joins nobody: pass that name to ClusterOptions.members, or as service-dns to Hazelcast's Kubernetes discovery";
+
   /** A look-up may hang, and the application may occupy all of its worker threads. */
   private static final Executor OWN_THREAD =
       task -> {
@@ -159,8 +162,11 @@ final class DiscoveredNodes {
             || places.stream().allMatch(place -> place.address().isEmpty())
         ? Optional.empty()
         : Optional.of(
-            "this JVM, at %s, is not on Hazelcast's list of members: %s"
-                .formatted(membership.localAddress(), describe(places)));
+            "this JVM, at %s, is not on Hazelcast's list of members: %s%s"
+                .formatted(
+                    membership.localAddress(),
+                    describe(places),
+                    addresses.hasSharedName() ? ". " + SHARED_NAME_REMEDY : ""));
   }
 
   private RuntimeException unlisted(String omission) {

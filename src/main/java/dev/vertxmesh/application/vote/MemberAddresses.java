@@ -91,6 +91,11 @@ final class MemberAddresses {
     return all.stream().anyMatch(wanted) ? all.stream().filter(wanted).toList() : all;
   }
 
+  /** Whether this member calls itself by a name that stands for several machines. */
+  boolean hasSharedName() {
+    return addressesOf(self.host()).size() > 1;
+  }
+
   boolean includesSelf(List<Place> places) {
     return areAllHere(places) || places.stream().anyMatch(place -> isAt(self, place));
   }

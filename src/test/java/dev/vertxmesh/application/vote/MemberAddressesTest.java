@@ -72,6 +72,7 @@ class MemberAddressesTest {
     addresses = at(self);
 
     assertThat(addresses.includesSelf(places(list))).isEqualTo(isListed);
+    assertThat(addresses.hasSharedName()).isEqualTo(self.startsWith("shop:"));
   }
 
   @Test
