@@ -38,8 +38,8 @@ public final class Recount {
 
   boolean isUnderWay() {
     return placement.recounts()
-        && !draft.desired.terminating()
-        && draft.announced.size() != draft.desired.shape().size();
+        && draft.announced.size() != draft.desired.shape().size()
+        && !draft.desired.isStopped();
   }
 
   /** The ranks that must run. Senders reach surplus ones until they know the new count. */
@@ -51,7 +51,9 @@ public final class Recount {
 
   /** The ranks that must restart, because they have started ahead of others. */
   Ranks early() {
-    return isUnderWay() && awaitsStops() ? draft.ranks(Recount::isActive) : Ranks.none();
+    return isUnderWay() && awaitsStops()
+        ? draft.ranks(slot -> isActive(slot) && !slot.awaitsStart())
+        : Ranks.none();
   }
 
   /** Whether a start would have to do without some ranks, or give them different tokens. */

@@ -83,6 +83,20 @@ class CountScenariosTest extends Scenario {
   }
 
   @Test
+  void stopInTheMiddleOfAShrinkingStartsNoSurplusRank() {
+    start(12);
+    check.serving(FEEDS).get(0).occupy(ofSeconds(4));
+    int instances = check.instances(FEEDS).size();
+    offer(8);
+    world.run(ofSeconds(1));
+
+    assertThat(world.await(application.stop(FEEDS)).succeeded()).isTrue();
+    world.run(ofSeconds(30));
+
+    assertThat(check.instances(FEEDS)).hasSize(instances).noneMatch(OfferedActor::mayWork);
+  }
+
+  @Test
   void rankThatDoesNotStopHoldsTheOthersOnlyUntilItsDeadline() {
     start(12);
     check.serving(FEEDS).get(0).occupy(ofMinutes(1));
