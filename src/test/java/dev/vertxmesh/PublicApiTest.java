@@ -13,6 +13,7 @@ import dev.vertxmesh.node.ClusterOptions;
 import dev.vertxmesh.node.ClusteredVertx;
 import dev.vertxmesh.node.HostVerticle;
 import dev.vertxmesh.proc.ProcAgent;
+import dev.vertxmesh.protocol.ProcMessages.SpawnActors;
 import dev.vertxmesh.testing.TestMesh;
 import java.io.IOException;
 import java.lang.reflect.Executable;
@@ -60,6 +61,8 @@ class PublicApiTest {
           MeshMetrics.class,
           MeshRouter.class,
           ProcAgent.class,
+          // The manual names Threading without its package, and this enum has that name too.
+          SpawnActors.Threading.class,
           SqlArbiter.class,
           TestMesh.class);
 
