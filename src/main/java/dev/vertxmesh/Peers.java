@@ -11,7 +11,7 @@ import java.util.concurrent.ThreadLocalRandom;
 
 /**
  * Tells the calls of typed proxies from other messages with the header {@code action}. A proxy of
- * release 0.9 sends no mark, so the library marks the other asks, which their senders cannot undo.
+ * release 0.10 sends no mark, so the library marks the other asks, which their senders cannot undo.
  */
 final class Peers {
 

@@ -135,7 +135,7 @@ public final class ExitProofs {
     }
     long pid = Long.parseLong(parts.group(1));
     return pid != ProcessHandle.current().pid()
-        && (Processes.isMissing(pid) || Processes.isZombie(pid))
+        && Processes.isGone(pid)
         && isAbandoned(directory.resolve(other));
   }
 

@@ -22,13 +22,18 @@ public final class Processes {
     }
   }
 
-  /** Whether no such process is visible. That alone proves nothing, because it may be hidden. */
-  public static boolean isMissing(long pid) {
-    return Files.notExists(PROC.resolve(Long.toString(pid)));
+  /**
+   * Whether the process is a zombie, or is not visible. That alone proves no exit, because it may
+   * be hidden.
+   */
+  public static boolean isGone(long pid) {
+    // Only Linux has /proc. There, the JDK also misses a process if it has no file descriptor left.
+    return (Files.notExists(PROC.resolve(Long.toString(pid))) && ProcessHandle.of(pid).isEmpty())
+        || isZombie(pid);
   }
 
   /** The state is that of the first thread, which the others may outlive. */
-  public static boolean isZombie(long pid) {
+  private static boolean isZombie(long pid) {
     try {
       return Files.readAllLines(PROC.resolve(pid + "/status"), StandardCharsets.ISO_8859_1)
           .containsAll(List.of("State:\tZ (zombie)", "Threads:\t1"));

@@ -60,13 +60,7 @@ final class LocalProcesses {
   boolean hasExited(Voter voter) {
     return processes
         .getOrDefault(voter, Optional.empty())
-        .filter(LocalProcesses::hasExited)
+        .filter(process -> Processes.isGone(process.pid()))
         .isPresent();
-  }
-
-  private static boolean hasExited(ProcessHandle process) {
-    // On Linux, isAlive is also false when this JVM has run out of file descriptors.
-    return (!process.isAlive() && Processes.isMissing(process.pid()))
-        || Processes.isZombie(process.pid());
   }
 }

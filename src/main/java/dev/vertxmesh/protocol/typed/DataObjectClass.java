@@ -20,9 +20,9 @@ import java.util.function.Function;
  * A data object of Vert.x: a class with {@code toJson()} and a constructor for a {@code
  * JsonObject}.
  *
- * @param isBean whether Jackson can also treat it as a bean. Its JSON is then that of the bean, as
- *     for a JVM of 0.8. Only a value that cannot travel that way is sent as an array with the
- *     result of {@code toJson()}, which such a JVM refuses instead of misreading it.
+ * @param isBean whether Jackson can also treat it as a bean. Its JSON is then that of the bean.
+ *     Only a value that cannot travel that way is sent as an array with the result of {@code
+ *     toJson()}.
  */
 record DataObjectClass(Method toJson, Constructor<?> fromJson, boolean isBean) {
 
