@@ -155,7 +155,7 @@ class FieldWriter extends BeanPropertyWriter {
   /** Whether the receiver fills the field with something suitable by itself. */
   final boolean isFilled(Object bean, SerializerProvider provider, Predicate<Object> isSuitable) {
     Object known = filled;
-    if (provider.getAttribute(TRIAL) != null || (known != null && isSuitable.test(known))) {
+    if ((known != null && isSuitable.test(known)) || provider.getAttribute(TRIAL) != null) {
       return true;
     }
     Object copy = owner.losses().copier().apply(owner.type(), bean);
@@ -360,7 +360,7 @@ class FieldWriter extends BeanPropertyWriter {
     private boolean isEmpty(Object value) {
       Collection<?> parts = getType().isContainerType() ? Likeness.partsOf(value) : null;
       return parts == null
-          ? Likeness.areAlike(this, value, null)
+          ? value == null || (getType().isReferenceType() && Likeness.areAlike(this, value, null))
           : (value instanceof Map<?, ?> map ? map.values() : parts)
               .stream().allMatch(Objects::isNull);
     }

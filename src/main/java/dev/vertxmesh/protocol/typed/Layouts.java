@@ -355,13 +355,12 @@ final class Layouts {
     } else if (!bean.getValueInstantiator().canInstantiate() || hasClosedState(raw)) {
       return false;
     }
-    return ValueClasses.isOfSameProject(raw, owner)
-        || raw.isRecord()
-        || !seen.add(raw)
-        || fieldsOf(leaf).stream()
-            .allMatch(
-                field ->
-                    isExcluded(describe(leaf), field) || holdsData(field.getType(), owner, seen));
+    if (ValueClasses.isOfSameProject(raw, owner) || raw.isRecord() || !seen.add(raw)) {
+      return true;
+    }
+    BeanDescription library = describe(leaf);
+    return fieldsOf(leaf).stream()
+        .allMatch(field -> isExcluded(library, field) || holdsData(field.getType(), owner, seen));
   }
 
   private boolean hasSubtypes(JavaType type) {

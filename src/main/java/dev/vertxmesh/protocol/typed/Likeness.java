@@ -25,6 +25,23 @@ import java.util.concurrent.atomic.AtomicReference;
  */
 final class Likeness {
 
+  /** What a class offers for a comparison. */
+  private record Means(boolean hasEquals, boolean hasText, List<Field> state) {}
+
+  private static final ClassValue<Means> MEANS =
+      new ClassValue<>() {
+        @Override
+        protected Means computeValue(Class<?> type) {
+          return new Means(
+              overrides(type, "equals", Object.class),
+              overrides(type, "toString"),
+              ValueClasses.allFields(type).stream()
+                  .filter(
+                      field -> !ValueClasses.isTransient(field) && ApplicationTypes.tryOpen(field))
+                  .toList());
+        }
+      };
+
   private final Object owner;
 
   /** The objects whose fields have been compared. A helper may refer back to its owner. */
@@ -43,11 +60,11 @@ final class Likeness {
   static boolean isOpaque(Object owner, Object helper) {
     Class<?> type = helper.getClass();
     return ValueClasses.isOfSameProject(type, owner.getClass())
-        ? !(helper instanceof Enum<?>) && ValueClasses.allFields(type).isEmpty()
+        ? !(helper instanceof Enum<?>) && MEANS.get(type).state().isEmpty()
         : !isText(helper)
             && content(helper) == helper
             && partsOf(helper) == null
-            && !ValueClasses.hasEquals(type);
+            && !MEANS.get(type).hasEquals();
   }
 
   /** Whether it is a function of the JDK or of a library, which hides what it is composed of. */
@@ -96,26 +113,33 @@ final class Likeness {
     if (type.isArray() || first instanceof Enum<?>) {
       return false;
     } else if (!ValueClasses.isOfSameProject(type, owner.getClass())) {
-      // A text with an identity, such as that of Object, says nothing.
-      String text = first.toString();
-      return !ValueClasses.hasEquals(type)
+      Means means = MEANS.get(type);
+      return !means.hasEquals()
           && !isFunction(first)
-          && (text.contains("@") || text.equals(second.toString()));
+          && (!means.hasText() || haveSameText(first, second));
     }
     seen = seen == null ? Collections.newSetFromMap(new IdentityHashMap<>()) : seen;
     if (first == owner || !seen.add(first)) {
       return true;
     }
-    for (Field field : ValueClasses.allFields(type)) {
-      if (!ValueClasses.isTransient(field)
-          && ApplicationTypes.tryOpen(field)
-          && !test(
-              ValueClasses.call(() -> field.get(first)),
-              ValueClasses.call(() -> field.get(second)))) {
+    for (Field field : MEANS.get(type).state()) {
+      if (!test(
+          ValueClasses.call(() -> field.get(first)), ValueClasses.call(() -> field.get(second)))) {
         return false;
       }
     }
     return true;
+  }
+
+  /** A text with an identity says nothing. */
+  private static boolean haveSameText(Object first, Object second) {
+    String text = first.toString();
+    return text.contains("@") || text.equals(second.toString());
+  }
+
+  private static boolean overrides(Class<?> type, String method, Class<?>... parameters) {
+    return ValueClasses.call(() -> type.getMethod(method, parameters)).getDeclaringClass()
+        != Object.class;
   }
 
   private static boolean isText(Object value) {

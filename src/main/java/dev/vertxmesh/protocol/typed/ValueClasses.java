@@ -81,10 +81,6 @@ final class ValueClasses {
                         && Arrays.equals(one.getParameterTypes(), method.getParameterTypes()));
   }
 
-  static boolean hasEquals(Class<?> type) {
-    return call(() -> type.getMethod("equals", Object.class)).getDeclaringClass() != Object.class;
-  }
-
   /** Whether both packages begin with the same domain. A fat jar does not tell libraries apart. */
   static boolean isOfSameProject(Class<?> one, Class<?> other) {
     return !isOfJdk(one) && PROJECTS.get(one).equals(PROJECTS.get(other));
