@@ -151,6 +151,7 @@ public final class Interfaces {
           server.stream()
               .flatMap(address -> route.apply(asSeenByOthers(address)).stream())
               .filter(isUsable)
+              .flatMap(source -> server.contains(source) ? onSameDevice(source) : Stream.of(source))
               .toList();
       if (!sources.isEmpty()) {
         return sources;
@@ -181,6 +182,18 @@ public final class Interfaces {
         .filter(neighbour -> !isCandidate(neighbour))
         .findFirst()
         .orElse(server);
+  }
+
+  /** Any of these may be the one that stays, if one of them is a server's. */
+  private Stream<InetAddress> onSameDevice(InetAddress address) {
+    List<String> devices =
+        all.stream().filter(own -> own.address().equals(address)).map(Candidate::device).toList();
+    return address.isLoopbackAddress() || devices.isEmpty()
+        ? Stream.of(address)
+        : all.stream()
+            .filter(own -> devices.contains(own.device()))
+            .map(Candidate::address)
+            .filter(other -> other.getClass() == address.getClass());
   }
 
   private boolean isCandidate(InetAddress address) {

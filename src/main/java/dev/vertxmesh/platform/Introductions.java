@@ -43,6 +43,9 @@ final class Introductions {
   private static final String LISTED = "+";
   private static final String UNLISTED = "-";
 
+  /** The answer to an asker without a store. The id of the answerer's master follows. */
+  private static final String MASTER = "@";
+
   /** An answer may need a reading of the store, in a JVM that is starting. */
   private static final long ANSWER_MILLISECONDS = 5000;
 
@@ -54,9 +57,11 @@ final class Introductions {
     SAME_STORE,
     /** Also if a store cannot be read, or a registration has not been written yet. */
     OTHER_STORE,
-    /** One of the two clusters has no member with a directory, as with front ends. */
+    /** None of its members has a directory, as with front ends. */
     NO_STORE,
-    /** It does not know the question, as plain Hazelcast and release 0.10 do not. */
+    /** It has a store, and this cluster has none. */
+    BACK_END,
+    /** It is plain Hazelcast or release 0.10, or a front end that does not expect this member. */
     UNIDENTIFIED,
     UNREACHABLE
   }
@@ -104,22 +109,29 @@ final class Introductions {
             .allMatch(member -> member.isLiteMember() || isIdentified(member));
   }
 
-  /** Introduces this cluster to the member at that address. The result never fails. */
-  CompletableFuture<Verdict> introduce(Address other) {
+  /**
+   * Introduces this cluster to the member at that address. The result never fails.
+   *
+   * @param onMaster receives the id of a back end's master
+   */
+  CompletableFuture<Verdict> introduce(Address other, Consumer<String> onMaster) {
     if (!knowsOwnCluster()) {
       return completedFuture(Verdict.UNIDENTIFIED);
     }
     return ask(other, registration().orElse(NONE))
-        .thenCompose(this::judge)
+        .thenCompose(answer -> judge(answer, onMaster))
         .exceptionally(unanswered -> Verdict.UNREACHABLE)
         .completeOnTimeout(Verdict.UNREACHABLE, ANSWER_MILLISECONDS, MILLISECONDS);
   }
 
-  private CompletableFuture<Verdict> judge(Object answer) {
+  private CompletableFuture<Verdict> judge(Object answer, Consumer<String> onMaster) {
     if (!(answer instanceof String theirs)) {
       return completedFuture(Verdict.UNIDENTIFIED);
-    } else if (theirs.equals(NONE) || !hasStore()) {
+    } else if (theirs.equals(NONE)) {
       return completedFuture(Verdict.NO_STORE);
+    } else if (theirs.startsWith(MASTER)) {
+      onMaster.accept(theirs.substring(MASTER.length()));
+      return completedFuture(Verdict.BACK_END);
     } else if (!theirs.startsWith(LISTED)) {
       return completedFuture(Verdict.OTHER_STORE);
     }
@@ -150,11 +162,14 @@ final class Introductions {
           .map(member -> ask(member.getAddress(), registration).thenApply(String::valueOf))
           .orElse(completedFuture(NONE));
     }
+    if (registration.equals(NONE)) {
+      // The oldest member is the master, and there is none during a merge.
+      Optional<Member> master = node.getClusterService().getMembers().stream().findFirst();
+      return completedFuture(MASTER + master.map(one -> one.getUuid().toString()).orElse(""));
+    }
     MemberDirectory store = directory.get();
     CompletableFuture<Void> current =
-        registration.equals(NONE) || store.lists(registration)
-            ? completedFuture(null)
-            : store.refresh();
+        store.lists(registration) ? completedFuture(null) : store.refresh();
     return current.thenApply(read -> (store.lists(registration) ? LISTED : UNLISTED) + store.id());
   }
 
@@ -208,9 +223,15 @@ final class Introductions {
       if (!service.startsWith(QUESTION) || !knowsOwnCluster()) {
         return false;
       }
+      String asker = service.substring(QUESTION.length());
+      if (!asker.equals(NONE)
+          && !hasStore()
+          && !(node.getJoiner() instanceof MemberSearch search && search.isExpected(connection))) {
+        return false;
+      }
       introduced = true;
       var unused =
-          answer(service.substring(QUESTION.length()))
+          answer(asker)
               .exceptionally(unanswered -> UNLISTED)
               .thenAccept(text -> reply(claim, Optional.of(text)));
       return true;

@@ -92,6 +92,9 @@ final class MemberSearch extends TcpIpJoiner implements MembershipListener, Life
   /** The members that have been removed, while their addresses are searched. */
   private final Map<Address, UUID> lost = new ConcurrentHashMap<>();
 
+  /** The ids of the masters of the back ends at the configured addresses, at that search. */
+  private volatile Set<String> masters = Set.of();
+
   /** The connections to strangers that have been logged. */
   private final Set<ServerConnection> logged =
       Collections.newSetFromMap(Collections.synchronizedMap(new WeakHashMap<>()));
@@ -145,9 +148,9 @@ final class MemberSearch extends TcpIpJoiner implements MembershipListener, Life
   /** Also notes which addresses are configured. {@code known} includes those of former members. */
   private List<Address> hintsBeyond(Collection<Address> known) {
     Set<Address> named = parse(hints.addresses().get());
+    Set<Address> met = discovery.isPresent() ? Set.of() : getKnownMemberAddresses().keySet();
     Stream<Address> listed =
-        known.stream()
-            .filter(one -> configured.contains(one) || !getKnownMemberAddresses().containsKey(one));
+        known.stream().filter(one -> configured.contains(one) || !met.contains(one));
     configured = Stream.concat(listed, named.stream()).collect(Collectors.toSet());
     renewed = parse(hints.directory().map(MemberDirectory::renewedAddresses).orElse(List.of()));
     Set<Address> registered =
@@ -197,9 +200,14 @@ final class MemberSearch extends TcpIpJoiner implements MembershipListener, Life
   /** Asks all in parallel, and logs those of another store. */
   private Map<Address, Verdict> introduce(Collection<Address> others) {
     Map<Address, CompletableFuture<Verdict>> asked = new LinkedHashMap<>();
-    others.forEach(address -> asked.put(address, introductions.introduce(address)));
+    Set<String> named = ConcurrentHashMap.newKeySet();
+    for (Address address : others) {
+      boolean isConfigured = connection(address).filter(one -> isAt(one, configured)).isPresent();
+      asked.put(address, introductions.introduce(address, isConfigured ? named::add : id -> {}));
+    }
     Map<Address, Verdict> verdicts = new LinkedHashMap<>();
     asked.forEach((address, verdict) -> verdicts.put(address, verdict.join()));
+    masters = named;
     others.stream()
         .filter(address -> verdicts.get(address) == Verdict.OTHER_STORE)
         .flatMap(address -> connection(address).stream())
@@ -228,13 +236,21 @@ final class MemberSearch extends TcpIpJoiner implements MembershipListener, Life
   }
 
   /** An address that a member has left is no evidence, because anybody may have taken it. */
-  private boolean isExpected(ServerConnection connection) {
+  boolean isExpected(ServerConnection connection) {
     UUID peer = connection.getRemoteUuid();
     return peer != null
         && (lost.containsValue(peer)
-            || Stream.concat(configured.stream(), renewed.stream())
-                .flatMap(address -> connection(address).stream())
-                .anyMatch(known -> peer.equals(known.getRemoteUuid())));
+            || masters.contains(peer.toString())
+            || isAt(connection, configured)
+            || isAt(connection, renewed));
+  }
+
+  /** Compares the members, because one may have several addresses. */
+  private boolean isAt(ServerConnection connection, Set<Address> addresses) {
+    return addresses.stream()
+        .flatMap(address -> connection(address).stream())
+        .map(ServerConnection::getRemoteUuid)
+        .anyMatch(peer -> peer != null && peer.equals(connection.getRemoteUuid()));
   }
 
   private void logOnce(ServerConnection stranger, String reason) {
@@ -407,6 +423,7 @@ final class MemberSearch extends TcpIpJoiner implements MembershipListener, Life
   private boolean mayMerge(Address address, Verdict verdict) {
     return switch (verdict) {
       case SAME_STORE, NO_STORE -> true;
+      case BACK_END -> connection(address).filter(this::isExpected).isPresent();
       case UNIDENTIFIED ->
           !introductions.hasStore() || connection(address).filter(this::isExpected).isPresent();
       case OTHER_STORE, UNREACHABLE -> false;

@@ -94,6 +94,7 @@ class InterfacesTest {
     "this machine, eth0=10.0.0.7 eth1=10.0.1.7, 10.0.0.7, true, 10.0.0.7",
     "a floating address, eth0=10.0.0.7 eth0=10.0.0.6 eth1=10.0.1.7, 10.0.0.6, true, 10.0.0.7",
     "a floating address without a network, eth0=10.0.0.7 lo=10.9.9.9, 10.9.9.9, true, 10.0.0.7",
+    "a floating network, eth0=10.0.0.7 eth0=10.0.1.7, 10.0.0.7, true, 10.0.0.7 10.0.1.7",
     "a list, eth0=10.0.0.7 eth1=10.0.1.7, unknown 10.5.5.5 10.0.0.9, true, 10.0.0.7"
   })
   void clientListensWhereTheOtherClientsReachIt(

@@ -190,6 +190,26 @@ class DiscoveryTest {
 
   @Test
   @Tag("full")
+  void frontEndWithoutItsBackEndFollowsOnlyTheAddressThatItLists() {
+    int listed = FreePorts.one();
+    int unlisted = FreePorts.one();
+    List<Vertx> backEnd =
+        List.of(await(start(options().port(listed))), await(start(options().port(unlisted))));
+    Vertx front = startFrontEnd(listed);
+    assertThat(members(front)).hasSize(3);
+    backEnd.forEach(node -> await(node.close()));
+    Awaitility.await().atMost(Duration.ofMinutes(1)).until(() -> members(front).size() == 1);
+
+    Vertx master = await(start(options().port(unlisted)));
+    assertStayApart(front, master);
+    assertThat(members(front)).hasSize(1);
+
+    await(start(options().port(listed)));
+    Awaitility.await().atMost(Duration.ofMinutes(1)).until(() -> members(front).size() == 3);
+  }
+
+  @Test
+  @Tag("full")
   void frontEndThatHasStartedFirstMerges() {
     int port = FreePorts.one();
     Vertx front = startFrontEnd(port);
