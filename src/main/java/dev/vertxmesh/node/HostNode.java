@@ -150,7 +150,11 @@ public final class HostNode {
    */
   public static void requireValidSuccessor(Settings settings, int format) {
     requireValid(settings);
-    requireTakeover(settings, HazelcastConfigs.load(ClusterOptions.host(settings)));
+    ClusterOptions options = ClusterOptions.host(settings);
+    Config config = HazelcastConfigs.load(options);
+    MemberNames.requireReachable(options, config);
+    NodeKeys.named(options);
+    requireTakeover(settings, config);
     if (format != ReplicaRecords.FORMAT) {
       throw new IllegalArgumentException(
           "this version cannot adopt replicas that are recorded in format %s: restart the host instead"
