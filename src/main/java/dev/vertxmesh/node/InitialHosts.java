@@ -2,6 +2,7 @@ package dev.vertxmesh.node;
 
 import com.hazelcast.config.Config;
 import dev.vertxmesh.machine.Interfaces;
+import dev.vertxmesh.platform.MemberDiscovery;
 import dev.vertxmesh.settings.MeshSettings;
 import dev.vertxmesh.settings.Settings;
 import java.net.Inet4Address;
@@ -15,7 +16,7 @@ import java.util.stream.Collectors;
  */
 final class InitialHosts {
 
-  /** The user-context entry with the number of machines, counted before names were resolved. */
+  /** The user-context entry with the number of machines, whose count may need DNS. */
   private static final String MACHINES = "mesh.cluster.machines";
 
   private InitialHosts() {}
@@ -24,9 +25,17 @@ final class InitialHosts {
    * Counts the listed machines. A name is one machine, unless it stands for all of them. Blocks.
    */
   static void count(Config config) {
-    List<String> listed = MemberNames.machines(config);
+    List<String> listed = listed(config);
     boolean isOneName = listed.size() == 1 && MemberNames.isName(listed.get(0));
     config.getUserContext().put(MACHINES, isOneName ? behind(listed.get(0)) : listed.size());
+  }
+
+  private static List<String> listed(Config config) {
+    return MemberDiscovery.listed(config).orElse(List.of()).stream()
+        .map(MemberDiscovery.Endpoint::host)
+        .filter(host -> !HazelcastConfigs.isLoopback(host))
+        .distinct()
+        .toList();
   }
 
   /** A machine may have an address of each family. */
@@ -46,8 +55,7 @@ final class InitialHosts {
     if (!settings.source(MeshSettings.QUORUM_INITIAL_HOSTS).equals(Settings.DEFAULT)) {
       return settings.get(MeshSettings.QUORUM_INITIAL_HOSTS);
     }
-    int machines =
-        (int) config.getUserContext().getOrDefault(MACHINES, MemberNames.machines(config).size());
+    int machines = (int) config.getUserContext().getOrDefault(MACHINES, listed(config).size());
     return machines / 2 + 1;
   }
 }

@@ -67,7 +67,7 @@ public final class MemberDiscovery {
     return listed(node.getConfig());
   }
 
-  static Optional<List<Endpoint>> listed(Config config) {
+  public static Optional<List<Endpoint>> listed(Config config) {
     TcpIpConfig tcp = joinOf(config).getTcpIpConfig();
     List<String> members =
         config.getUserContext().get(AS_GIVEN) instanceof Members given
