@@ -480,7 +480,7 @@ public final class MeshSettings {
   public static final Setting<Boolean> CLUSTER_INSECURE =
       declare("mesh.cluster.insecure", bool(), "false")
           .means(
-              "Whether a node without keys may accept other machines, and a host may run on the application's own Hazelcast.",
+              "Whether a node needs no keys beyond loopback, and a host may run on a Hazelcast of your own.",
               "true: whoever reaches its ports can run programs on all machines of the cluster.");
 
   public static final Setting<String> APPLICATION =
@@ -504,7 +504,7 @@ public final class MeshSettings {
   public static final Setting<Integer> QUORUM_INITIAL_HOSTS =
       declare("mesh.quorum.initial-hosts", integer(1, 1000), "1")
           .means(
-              "How many hosts must agree on the voter list before a starting host has quorum. Unless it is set, a host takes a majority of the listed machines.",
+              "How many hosts must meet before they have quorum. If unset, a majority of the listed machines.",
               "Low: partitioned hosts with empty disks form their own cluster. High: quorum waits for them.");
 
   // Tracing
