@@ -10,6 +10,7 @@ import dev.vertxmesh.metrics.ApplicationMeters;
 import dev.vertxmesh.model.MeshKind;
 import dev.vertxmesh.model.NameRules;
 import dev.vertxmesh.model.Ranks;
+import dev.vertxmesh.model.Vocabulary;
 import dev.vertxmesh.platform.ClusterManagers;
 import dev.vertxmesh.platform.Contexts;
 import dev.vertxmesh.platform.Platform;
@@ -724,23 +725,24 @@ public final class Mesh implements Shareable {
   }
 
   /**
-   * Stops a service of {@link #deploy(ServiceSpec)} gracefully, and removes it from the cluster. To
-   * undo {@link #deployVerticle(Supplier)}, pass its id to {@link Vertx#undeploy} instead; for the
-   * calls that take a name, use {@link #withdraw}.
+   * Stops a service of {@link #deploy(ServiceSpec)} gracefully, and removes it from the cluster. It
+   * fails if a replica may still run, as on an unreachable host. To undo {@link
+   * #deployVerticle(Supplier)}, pass its id to {@link Vertx#undeploy} instead; for the calls that
+   * take a name, use {@link #withdraw}.
    */
   public Future<Void> undeploy(String service, String reason) {
     return client
         .callCluster(() -> service(service).compose(found -> stop(found, reason)))
         .compose(
             procs ->
-                procs.left().isEmpty()
+                Services.notStopped(procs).isEmpty()
                     ? Future.succeededFuture()
                     : Future.failedFuture(
                         new MeshException(
-                            procs.left().named()
-                                + " of "
-                                + procs.mesh()
-                                + " did not stop in time")));
+                            "service '%s' is removed, but %s may still run: its host has not confirmed the stop"
+                                .formatted(
+                                    service,
+                                    Vocabulary.SERVICE.named(Services.notStopped(procs))))));
   }
 
   private Future<Service> service(String name) {

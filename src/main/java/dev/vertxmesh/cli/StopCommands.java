@@ -42,7 +42,14 @@ final class StopCommands {
 
     /** Stops or kills ranks, and fails if any of them is still running. */
     JsonObject terminate(ClusterSession session, Target selection, String operation) {
-      return sendCommand(session, "stopping ", selection, operation, "left", "had not stopped");
+      return sendCommand(
+          session,
+          "stopping ",
+          selection,
+          operation,
+          "left",
+          "had not stopped",
+          "The stop stays in force.");
     }
 
     /** Sends a command, and fails if any rank has missed the deadline. */
@@ -52,7 +59,8 @@ final class StopCommands {
         Target selection,
         String operation,
         String overdueField,
-        String problem) {
+        String problem,
+        String advice) {
       String path = selection.path() + "/" + operation;
       JsonObject body = withReasonAndDeadline(selection.body());
       boolean ownTimeouts = selection.isService() && !isGiven("--deadline");
@@ -74,9 +82,7 @@ final class StopCommands {
         Target overdue = selection.with(Ranks.parse(ranks));
         String when = ownTimeouts ? "in time" : "after " + deadline.toMillis() + " ms";
         throw new CliException(
-            ExitCode.FAILED,
-            "%s %s %s. `mesh describe %s` shows more."
-                .formatted(overdue, problem, when, selection.mesh()));
+            ExitCode.FAILED, "%s %s %s. %s".formatted(overdue, problem, when, advice));
       }
       return new JsonObject().put("mesh", selection.mesh()).mergeIn(result);
     }
@@ -190,8 +196,9 @@ final class StopCommands {
       Target selection = Target.parse(target);
       ClusterSession session = session();
       selection = selection.among(session.list("meshes"));
+      String advice = "`mesh describe %s` shows more.".formatted(selection.mesh());
       JsonObject result =
-          sendCommand(session, "restarting ", selection, "restart", "away", "did not run");
+          sendCommand(session, "restarting ", selection, "restart", "away", "did not run", advice);
       return answer(result, "Restarted " + selection + ".");
     }
   }

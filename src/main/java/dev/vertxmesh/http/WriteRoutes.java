@@ -15,6 +15,7 @@ import dev.vertxmesh.protocol.ServiceMessages.DeployService;
 import dev.vertxmesh.registry.HostRecord;
 import dev.vertxmesh.registry.MeshRecord;
 import dev.vertxmesh.registry.ProcRecord;
+import dev.vertxmesh.service.Services;
 import dev.vertxmesh.settings.UserText;
 import io.vertx.core.Future;
 import io.vertx.core.Handler;
@@ -356,7 +357,7 @@ record WriteRoutes(
         .map(
             state ->
                 warnings(state)
-                    .put("left", state.left().intersect(ranks).toString())
+                    .put("left", Services.notStopped(state).intersect(ranks).toString())
                     .put("forced", state.forced().intersect(ranks).toString()));
   }
 

@@ -99,6 +99,13 @@ public record Services(Scheduler scheduler, Transport transport, MeshRegistry re
     return terminate(service, Action.KILL, ranks, reason, deadline);
   }
 
+  /** The ranks that may still run after a stop: also those on a host that is unreachable. */
+  public static Ranks notStopped(MeshState state) {
+    return state.unconfirmed().stream()
+        .map(MeshState.Unconfirmed::ranks)
+        .reduce(state.left(), Ranks::union);
+  }
+
   private Future<MeshState> terminate(
       Service service, Action action, Ranks ranks, String reason, Optional<Duration> deadline) {
     BiFunction<MeshRecord, Ranks, Future<MeshState>> stop =

@@ -438,16 +438,17 @@ final class ClientCommandsTest {
   }
 
   @Test
-  void stopListsHostsThatHaveNotConfirmed() {
+  void stopFailsAndListsHostsThatHaveNotConfirmed() {
     JsonArray hosts = JsonArray.of(JsonObject.of("host", "beta", "ranks", "1"));
     api.answer(
         "meshes/scores/stop",
-        JsonObject.of("left", "", "forced", "", "unconfirmed", hosts).encode());
+        JsonObject.of("left", "1", "forced", "", "unconfirmed", hosts).encode());
 
-    assertThat(api.run("stop", "scores")).isZero();
+    assertThat(api.run("stop", "scores")).isOne();
 
     assertThat(api.stderr())
-        .contains("host beta has not confirmed the stop, and may still run rank 1.");
+        .contains("host beta has not confirmed the stop, and may still run rank 1.")
+        .contains("The stop stays in force.");
   }
 
   @Test

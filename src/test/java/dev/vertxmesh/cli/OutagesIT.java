@@ -150,7 +150,7 @@ final class OutagesIT {
     cutOff(a);
     awaitVoters(b, c);
 
-    assertThat(b.mesh("stop", "shop"))
+    assertThat(b.mesh(1, "stop", "shop"))
         .contains("host a has not confirmed the stop")
         .containsOnlyOnce("has not confirmed");
     assertThat(List.of(b, c)).flatMap(Host::replicas).isEmpty();
@@ -177,7 +177,7 @@ final class OutagesIT {
 
     cutOff(a);
     awaitVoters(b, c);
-    b.mesh("stop", "shop");
+    b.mesh(1, "stop", "shop");
     b.mesh("deploy", jar, "--update-order=stop-first", lock, "--env=WORD=second");
 
     assertThat(folder.resolve("twice")).as("the mark of a replica beside another").doesNotExist();
@@ -324,10 +324,14 @@ final class OutagesIT {
 
     /** Returns all that a command on this machine prints, which must succeed. */
     String mesh(String... arguments) {
+      return mesh(0, arguments);
+    }
+
+    String mesh(int exitCode, String... arguments) {
       try (MeshProcess command = cluster.launch(launcher(), arguments)) {
         assertThat(command.exitCode())
             .as(() -> command.answers() + command.remarks() + log())
-            .isZero();
+            .isEqualTo(exitCode);
         return command.answers() + command.remarks();
       }
     }

@@ -338,13 +338,13 @@ final class HttpApiTest {
   }
 
   @Test
-  @DisplayName("a proc on an unreachable host is a warning, and is not left")
+  @DisplayName("a proc on an unreachable host is left, and its host is named")
   void unconfirmedStop() {
     api.cluster.changed = Optional.of(FakeCluster.unconfirmed(MeshKind.PROCS));
 
     JsonObject answer = api.post("meshes/scores/stop", "{}").json();
 
-    assertThat(answer.getString("left")).isEmpty();
+    assertThat(answer.getString("left")).isEqualTo("1");
     assertThat(answer.getJsonArray("unconfirmed")).hasSize(1);
   }
 
