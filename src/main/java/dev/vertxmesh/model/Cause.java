@@ -421,7 +421,7 @@ public record Cause(
               .filter(Objects::nonNull)
               .toList();
       List<String> frames =
-          PlatformFrames.trim(stack).stream()
+          PlatformFrames.trim(stack, PlatformFrames::isOfEventLoop).stream()
               .limit(MAX_FRAMES)
               .map(StackTraceElement::toString)
               .toList();

@@ -1,25 +1,37 @@
 package dev.vertxmesh.model;
 
 import java.util.List;
+import java.util.function.Predicate;
 
-/** Internal: recognizes the stack frames through which the platform calls an application. */
+/**
+ * Internal: recognizes the stack frames through which the platform calls an application, by their
+ * text or the name of their class.
+ */
 public final class PlatformFrames {
 
-  private static final List<String> PREFIXES =
+  private static final List<String> EVENT_LOOP =
       List.of(
-          "java.", "io.netty.", "io.vertx.core.", "dev.vertxmesh.proc.", "dev.vertxmesh.platform.");
+          "java.", "io.netty.", "io.vertx.core.", "dev.vertxmesh.proc.intercept.SupervisedVertx");
+
+  private static final List<String> SUPERVISION =
+      List.of("dev.vertxmesh.proc.", "dev.vertxmesh.platform.");
 
   private PlatformFrames() {}
 
-  /** Takes the text of a frame, or the name of its class. */
-  public static boolean contains(String frame) {
-    return PREFIXES.stream().anyMatch(frame::startsWith);
+  /** A cause keeps the frames of the supervision, because the fault may be in those. */
+  static boolean isOfEventLoop(String frame) {
+    return EVENT_LOOP.stream().anyMatch(frame::startsWith);
   }
 
-  /** Removes those at the bottom of a stack, unless it has no others. */
-  public static List<StackTraceElement> trim(List<StackTraceElement> stack) {
+  public static boolean contains(String frame) {
+    return isOfEventLoop(frame) || SUPERVISION.stream().anyMatch(frame::startsWith);
+  }
+
+  /** Removes the matching frames at the bottom of a stack, unless it has no others. */
+  public static List<StackTraceElement> trim(
+      List<StackTraceElement> stack, Predicate<String> matches) {
     int length = stack.size();
-    while (length > 0 && contains(stack.get(length - 1).getClassName())) {
+    while (length > 0 && matches.test(stack.get(length - 1).getClassName())) {
       length--;
     }
     return length == 0 ? stack : stack.subList(0, length);

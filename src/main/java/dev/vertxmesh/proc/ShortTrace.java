@@ -17,7 +17,8 @@ final class ShortTrace extends Exception {
     super(thrown.getCause() == null ? null : new ShortTrace(thrown.getCause()));
     this.headline = thrown.toString();
     setStackTrace(
-        PlatformFrames.trim(List.of(thrown.getStackTrace())).toArray(StackTraceElement[]::new));
+        PlatformFrames.trim(List.of(thrown.getStackTrace()), PlatformFrames::contains)
+            .toArray(StackTraceElement[]::new));
   }
 
   @Override
