@@ -32,8 +32,12 @@ class MariaDbArbiterTest extends MySqlContract {
   @Test
   void sharesTheTableWithAPoolWhoseConnectionIsInAnotherDatabase() throws SQLException {
     sql("CREATE DATABASE tenant; GRANT ALL ON tenant.* TO shop");
+    dropTable();
     new SharedPool(this, pools)
-        .assertHarmless(connection -> connection.setCatalog("tenant"), "SELECT DATABASE()");
+        .assertHarmless(
+            connection -> connection.setCatalog("tenant"),
+            "SELECT DATABASE()",
+            session -> create(open(), "[1]"));
   }
 
   @Test
