@@ -43,6 +43,7 @@ class MaintenanceIT {
   private final ReceivedEvents subscriber = new ReceivedEvents();
   private final List<String> problems = new CopyOnWriteArrayList<>();
   private volatile boolean asking = true;
+  private volatile boolean isKilled;
 
   @BeforeEach
   void spawn() {
@@ -100,7 +101,18 @@ class MaintenanceIT {
   @AfterEach
   void stop() {
     asking = false;
-    await(procs.stop("the test is over"));
+    // A controller that is killed just after a drain may not have stored that the old proc is gone.
+    await(
+        procs
+            .stop("the test is over")
+            .otherwise(
+                failure -> {
+                  assertThat(isKilled).as("%s", failure).isTrue();
+                  assertThat(failure)
+                      .hasMessageContaining(
+                          "completed: rank 1 may still run on leaver, which is unreachable. ");
+                  return null;
+                }));
     await(MESH.findHosts("camp").compose(camp -> camp.stop("the test is over")));
   }
 
@@ -141,6 +153,7 @@ class MaintenanceIT {
     await(MESH.drain("leaver", "new kernel", LONG));
     subscriber.await(Kind.MOVED);
     leaver.kill();
+    isKilled = true;
     assertMoved();
     long actor = ProcessList.of(MESH, "nomads").get(0).pid();
     asking = false;

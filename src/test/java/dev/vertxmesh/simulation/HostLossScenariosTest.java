@@ -79,6 +79,7 @@ class HostLossScenariosTest extends ScriptedScenario {
     assertThat(statuses(POOL)).containsExactly(Status.STOPPED, Status.FAILED);
     assertThat(state(POOL).lastFailure().orElseThrow().event())
         .hasToString("host b failed: it left the cluster unexpectedly");
+    assertThat(failure(stop(POOL, "again"))).hasMessageContaining("rank 1 may still run on b");
   }
 
   @Test
