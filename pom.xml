@@ -495,7 +495,7 @@
         <includes>
           <include>proc.jvmopts</include>
         </includes>
-        <targetPath>dev/vertxmesh/process</targetPath>
+        <targetPath>dev/vertxmesh/runtime/process</targetPath>
       </resource>
     </resources>
     <plugins>
@@ -712,7 +712,7 @@
             <include>dev/vertxmesh/settings/Settings.java</include>
             <include>dev/vertxmesh/settings/SettingsLayer.java</include>
             <include>dev/vertxmesh/subscription/Subscription.java</include>
-            <include>dev/vertxmesh/verdict/Verdict.java</include>
+            <include>dev/vertxmesh/model/verdict/Verdict.java</include>
           </sourceFileIncludes>
           <!-- Internal types are read from the jar. If Javadoc 17 finds their sources, it crashes at a type that is nested in a record. -->
           <additionalOptions>
@@ -1237,7 +1237,7 @@
       <!-- Mutation tests of the packages that decide, against their own tests. .ci/run calls it. -->
       <id>mutations</id>
       <properties>
-        <mutations.packages>dev.vertxmesh.reconciler.*,dev.vertxmesh.quorum.*,dev.vertxmesh.arbitration.*,dev.vertxmesh.storage.*</mutations.packages>
+        <mutations.packages>dev.vertxmesh.model.reconciler.*,dev.vertxmesh.runtime.quorum.*,dev.vertxmesh.runtime.arbitration.*,dev.vertxmesh.runtime.storage.*</mutations.packages>
         <mutations.classes>${mutations.packages}</mutations.classes>
         <mutations.threshold>81</mutations.threshold>
       </properties>

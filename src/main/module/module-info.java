@@ -44,6 +44,7 @@ open module dev.vertxmesh {
   exports dev.vertxmesh.http;
   exports dev.vertxmesh.metrics;
   exports dev.vertxmesh.model;
+  exports dev.vertxmesh.model.verdict;
   exports dev.vertxmesh.node;
   exports dev.vertxmesh.proc;
   exports dev.vertxmesh.protocol;
@@ -51,7 +52,6 @@ open module dev.vertxmesh {
   exports dev.vertxmesh.settings;
   exports dev.vertxmesh.subscription;
   exports dev.vertxmesh.testing;
-  exports dev.vertxmesh.verdict;
 
   uses io.vertx.core.spi.VertxServiceProvider;
 

@@ -1,11 +1,11 @@
 package dev.vertxmesh;
 
-import dev.vertxmesh.keys.WaitingMessages;
 import dev.vertxmesh.model.Ranks;
 import dev.vertxmesh.model.Region;
 import dev.vertxmesh.model.ValueMesh;
 import dev.vertxmesh.protocol.Action;
 import dev.vertxmesh.protocol.Outcome;
+import dev.vertxmesh.runtime.keys.WaitingMessages;
 import io.vertx.core.Future;
 import io.vertx.core.eventbus.DeliveryOptions;
 import io.vertx.core.json.JsonArray;

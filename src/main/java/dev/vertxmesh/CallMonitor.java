@@ -1,12 +1,12 @@
 package dev.vertxmesh;
 
+import dev.vertxmesh.application.client.typed.TypedInterface.Operation;
 import dev.vertxmesh.metrics.ApplicationMeters;
 import dev.vertxmesh.model.Secrets;
 import dev.vertxmesh.platform.CloseHooks;
 import dev.vertxmesh.platform.MessageSpans;
 import dev.vertxmesh.proc.intercept.Caller;
 import dev.vertxmesh.protocol.RemoteFailure;
-import dev.vertxmesh.protocol.typed.TypedInterface.Operation;
 import dev.vertxmesh.runtime.AgentMetrics.CallMetrics;
 import dev.vertxmesh.runtime.AgentMetrics.CallOutcome;
 import io.vertx.core.Context;

@@ -1,11 +1,11 @@
 package dev.vertxmesh;
 
+import dev.vertxmesh.application.schedule.Cron;
+import dev.vertxmesh.application.schedule.DeclaredJob;
+import dev.vertxmesh.application.schedule.Job;
+import dev.vertxmesh.application.schedule.Timetable;
 import dev.vertxmesh.registry.FencedEntries;
 import dev.vertxmesh.registry.MeshRecord;
-import dev.vertxmesh.schedule.Cron;
-import dev.vertxmesh.schedule.DeclaredJob;
-import dev.vertxmesh.schedule.Job;
-import dev.vertxmesh.schedule.Timetable;
 import dev.vertxmesh.settings.EscapeAction;
 import io.vertx.core.Future;
 import io.vertx.core.Vertx;

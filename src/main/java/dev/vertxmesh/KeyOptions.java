@@ -1,7 +1,7 @@
 package dev.vertxmesh;
 
-import dev.vertxmesh.keys.KeySource;
 import dev.vertxmesh.model.Restart;
+import dev.vertxmesh.runtime.keys.KeySource;
 import dev.vertxmesh.settings.DurationText;
 import dev.vertxmesh.settings.EscapeAction;
 import io.vertx.core.DeploymentOptions;

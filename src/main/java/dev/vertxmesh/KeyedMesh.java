@@ -1,6 +1,5 @@
 package dev.vertxmesh;
 
-import dev.vertxmesh.keys.KeySource;
 import dev.vertxmesh.model.FailureKind;
 import dev.vertxmesh.model.KeyState;
 import dev.vertxmesh.model.MeshEvent;
@@ -10,6 +9,7 @@ import dev.vertxmesh.protocol.ControllerMessages.MeshQuery;
 import dev.vertxmesh.protocol.KeyMessages.KeyQuery;
 import dev.vertxmesh.protocol.KeyMessages.KeyStates;
 import dev.vertxmesh.protocol.KeyMessages.RestartKey;
+import dev.vertxmesh.runtime.keys.KeySource;
 import dev.vertxmesh.subscription.Subscription;
 import io.vertx.core.Future;
 import io.vertx.core.Handler;

@@ -5,7 +5,7 @@ import dev.vertxmesh.application.ApplicationNode;
 import dev.vertxmesh.application.DeployedVerticles;
 import dev.vertxmesh.application.FailoverOptions;
 import dev.vertxmesh.application.FirstOptions;
-import dev.vertxmesh.keys.KeySource;
+import dev.vertxmesh.application.schedule.DeclaredJob;
 import dev.vertxmesh.metrics.ApplicationMeters;
 import dev.vertxmesh.model.MeshKind;
 import dev.vertxmesh.model.NameRules;
@@ -35,7 +35,7 @@ import dev.vertxmesh.registry.MeshRecord;
 import dev.vertxmesh.registry.ProcRecord;
 import dev.vertxmesh.registry.RecordMap;
 import dev.vertxmesh.runtime.BusCheck;
-import dev.vertxmesh.schedule.DeclaredJob;
+import dev.vertxmesh.runtime.keys.KeySource;
 import dev.vertxmesh.service.Service;
 import dev.vertxmesh.service.Services;
 import dev.vertxmesh.settings.MeshSettings;
@@ -307,7 +307,7 @@ public final class Mesh implements Shareable {
   }
 
   private LocalMap<String, DeclaredJob> jobs() {
-    return client.vertx().sharedData().getLocalMap("dev.vertxmesh.schedule");
+    return client.vertx().sharedData().getLocalMap("dev.vertxmesh.application.schedule");
   }
 
   /**

@@ -1,14 +1,13 @@
 package dev.vertxmesh;
 
+import dev.vertxmesh.application.client.messaging.Outbox;
 import dev.vertxmesh.controller.MeshSpawnService;
 import dev.vertxmesh.controller.SpawnedMesh;
 import dev.vertxmesh.logging.LineLimiter;
 import dev.vertxmesh.logging.StderrLogging;
-import dev.vertxmesh.messaging.Outbox;
 import dev.vertxmesh.model.FailureKind;
 import dev.vertxmesh.model.MeshEvent;
 import dev.vertxmesh.model.Region;
-import dev.vertxmesh.orphan.OrphanCleaner;
 import dev.vertxmesh.platform.Contexts;
 import dev.vertxmesh.protocol.Action;
 import dev.vertxmesh.protocol.Addresses;
@@ -26,6 +25,7 @@ import dev.vertxmesh.registry.Membership;
 import dev.vertxmesh.registry.Membership.MembershipChange;
 import dev.vertxmesh.registry.MeshRecord;
 import dev.vertxmesh.registry.Registry;
+import dev.vertxmesh.runtime.orphan.OrphanCleaner;
 import dev.vertxmesh.service.Services;
 import dev.vertxmesh.settings.MeshSettings;
 import dev.vertxmesh.settings.Settings;

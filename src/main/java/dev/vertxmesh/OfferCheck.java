@@ -1,8 +1,6 @@
 package dev.vertxmesh;
 
 import dev.vertxmesh.application.ApplicationNode;
-import dev.vertxmesh.keys.KeySource;
-import dev.vertxmesh.keys.KeyedVerticles;
 import dev.vertxmesh.model.Extent;
 import dev.vertxmesh.model.Restart;
 import dev.vertxmesh.model.UpdateOrder;
@@ -12,6 +10,8 @@ import dev.vertxmesh.protocol.ControllerMessages.SpawnMesh;
 import dev.vertxmesh.protocol.InternalNames;
 import dev.vertxmesh.protocol.OfferKind;
 import dev.vertxmesh.runtime.Scheduler;
+import dev.vertxmesh.runtime.keys.KeySource;
+import dev.vertxmesh.runtime.keys.KeyedVerticles;
 import io.vertx.core.Context;
 import io.vertx.core.Deployable;
 import io.vertx.core.DeploymentOptions;

@@ -1,9 +1,9 @@
 package dev.vertxmesh;
 
+import dev.vertxmesh.application.client.typed.Peer;
 import dev.vertxmesh.platform.Capability;
 import dev.vertxmesh.proc.delivery.Envelope;
 import dev.vertxmesh.protocol.Action.Headers;
-import dev.vertxmesh.protocol.typed.Peer;
 import io.vertx.core.MultiMap;
 import io.vertx.core.eventbus.DeliveryOptions;
 import io.vertx.core.eventbus.Message;

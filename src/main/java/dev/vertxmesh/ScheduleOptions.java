@@ -1,9 +1,9 @@
 package dev.vertxmesh;
 
+import dev.vertxmesh.application.schedule.Job;
+import dev.vertxmesh.application.schedule.Timetable;
 import dev.vertxmesh.model.LogText;
 import dev.vertxmesh.protocol.InternalNames;
-import dev.vertxmesh.schedule.Job;
-import dev.vertxmesh.schedule.Timetable;
 import dev.vertxmesh.settings.DurationText;
 import io.vertx.core.Future;
 import java.time.DateTimeException;

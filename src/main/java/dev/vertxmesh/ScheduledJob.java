@@ -1,13 +1,13 @@
 package dev.vertxmesh;
 
+import dev.vertxmesh.application.schedule.DeclaredJob;
+import dev.vertxmesh.application.schedule.Timetable;
 import dev.vertxmesh.model.JobStatus;
 import dev.vertxmesh.model.MeshEvent;
 import dev.vertxmesh.model.RunReport;
 import dev.vertxmesh.protocol.Action;
 import dev.vertxmesh.protocol.Addresses;
 import dev.vertxmesh.protocol.Json;
-import dev.vertxmesh.schedule.DeclaredJob;
-import dev.vertxmesh.schedule.Timetable;
 import dev.vertxmesh.subscription.Subscription;
 import io.vertx.core.Future;
 import io.vertx.core.Handler;

@@ -1,7 +1,6 @@
 package dev.vertxmesh;
 
 import dev.vertxmesh.MeshClient.Request;
-import dev.vertxmesh.artifact.ApplicationArchive;
 import dev.vertxmesh.protocol.Action;
 import dev.vertxmesh.protocol.ActionConsumer;
 import dev.vertxmesh.protocol.HostMessages.JarPart;
@@ -11,6 +10,7 @@ import dev.vertxmesh.protocol.ServiceMessages.JarOffset;
 import dev.vertxmesh.protocol.ServiceMessages.UploadJar;
 import dev.vertxmesh.protocol.ServiceMessages.Uploaded;
 import dev.vertxmesh.registry.HostRecord;
+import dev.vertxmesh.service.artifact.ApplicationArchive;
 import io.vertx.core.Future;
 import io.vertx.core.Vertx;
 import java.io.IOException;

@@ -1,6 +1,10 @@
 package dev.vertxmesh;
 
 import dev.vertxmesh.CallMonitor.Observation;
+import dev.vertxmesh.application.client.typed.DeclaredExceptions;
+import dev.vertxmesh.application.client.typed.Peer;
+import dev.vertxmesh.application.client.typed.TypedInterface;
+import dev.vertxmesh.application.client.typed.TypedInterface.Operation;
 import dev.vertxmesh.model.GuardedThrowables;
 import dev.vertxmesh.model.Secrets;
 import dev.vertxmesh.proc.delivery.Envelope;
@@ -9,10 +13,6 @@ import dev.vertxmesh.protocol.Action.Headers;
 import dev.vertxmesh.protocol.FailureDetails;
 import dev.vertxmesh.protocol.Outcome;
 import dev.vertxmesh.protocol.RemoteFailure;
-import dev.vertxmesh.protocol.typed.DeclaredExceptions;
-import dev.vertxmesh.protocol.typed.Peer;
-import dev.vertxmesh.protocol.typed.TypedInterface;
-import dev.vertxmesh.protocol.typed.TypedInterface.Operation;
 import dev.vertxmesh.runtime.AgentMetrics.CallOutcome;
 import io.vertx.core.Completable;
 import io.vertx.core.Context;

@@ -1,15 +1,15 @@
 package dev.vertxmesh;
 
 import dev.vertxmesh.TypedConsumer.UnsendableResult;
-import dev.vertxmesh.messaging.Outbox;
+import dev.vertxmesh.application.client.messaging.Outbox;
+import dev.vertxmesh.application.client.typed.DeclaredExceptions;
+import dev.vertxmesh.application.client.typed.TypedInterface;
+import dev.vertxmesh.application.client.typed.TypedInterface.Operation;
 import dev.vertxmesh.model.FailureKind;
 import dev.vertxmesh.platform.MessageSpans;
 import dev.vertxmesh.protocol.Action.Headers;
 import dev.vertxmesh.protocol.Outcome;
 import dev.vertxmesh.protocol.RemoteFailure;
-import dev.vertxmesh.protocol.typed.DeclaredExceptions;
-import dev.vertxmesh.protocol.typed.TypedInterface;
-import dev.vertxmesh.protocol.typed.TypedInterface.Operation;
 import io.vertx.core.Future;
 import io.vertx.core.MultiMap;
 import io.vertx.core.eventbus.DeliveryOptions;

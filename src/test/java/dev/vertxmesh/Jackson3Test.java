@@ -3,7 +3,7 @@ package dev.vertxmesh;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.vertxmesh.availability.Samples;
-import dev.vertxmesh.process.Jdks;
+import dev.vertxmesh.runtime.process.Jdks;
 import io.vertx.core.Deployable;
 import io.vertx.core.Vertx;
 import io.vertx.core.json.EncodeException;

@@ -4,7 +4,6 @@ import static dev.vertxmesh.node.TestCluster.await;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import dev.vertxmesh.artifact.Build;
 import dev.vertxmesh.model.Extent;
 import dev.vertxmesh.model.MeshKind;
 import dev.vertxmesh.model.ValueMesh;
@@ -15,6 +14,7 @@ import dev.vertxmesh.registry.HostRecord;
 import dev.vertxmesh.registry.MeshRecord;
 import dev.vertxmesh.registry.ProcRecord;
 import dev.vertxmesh.registry.Registry;
+import dev.vertxmesh.service.artifact.Build;
 import io.vertx.core.Future;
 import io.vertx.core.Promise;
 import io.vertx.core.Vertx;

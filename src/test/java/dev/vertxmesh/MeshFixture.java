@@ -3,11 +3,11 @@ package dev.vertxmesh;
 import static dev.vertxmesh.node.TestCluster.await;
 
 import dev.vertxmesh.application.FailoverOptions;
-import dev.vertxmesh.artifact.Build;
 import dev.vertxmesh.node.TestCluster;
 import dev.vertxmesh.registry.HostRecord;
 import dev.vertxmesh.registry.MeshRecord;
 import dev.vertxmesh.registry.Registry;
+import dev.vertxmesh.service.artifact.Build;
 import io.vertx.core.Vertx;
 import java.time.Instant;
 import java.util.List;

@@ -1,6 +1,6 @@
 package dev.vertxmesh.bench;
 
-import dev.vertxmesh.security.KeyFile;
+import dev.vertxmesh.runtime.security.KeyFile;
 import java.io.IOException;
 import java.util.List;
 

@@ -3,13 +3,13 @@ package dev.vertxmesh.bench;
 import static org.awaitility.Awaitility.await;
 
 import dev.vertxmesh.arbiter.Arbiter;
-import dev.vertxmesh.arbitration.ArbiterQuorum;
-import dev.vertxmesh.arbitration.Participant;
-import dev.vertxmesh.arbitration.Ping;
-import dev.vertxmesh.arbitration.PingChannel;
 import dev.vertxmesh.platform.Contexts;
 import dev.vertxmesh.runtime.QuorumFence;
 import dev.vertxmesh.runtime.Scheduler;
+import dev.vertxmesh.runtime.arbitration.ArbiterQuorum;
+import dev.vertxmesh.runtime.arbitration.Participant;
+import dev.vertxmesh.runtime.arbitration.Ping;
+import dev.vertxmesh.runtime.arbitration.PingChannel;
 import dev.vertxmesh.settings.Settings;
 import io.vertx.core.Context;
 import io.vertx.core.Future;

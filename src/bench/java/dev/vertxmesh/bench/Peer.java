@@ -1,6 +1,6 @@
 package dev.vertxmesh.bench;
 
-import dev.vertxmesh.process.LaunchPlan;
+import dev.vertxmesh.runtime.process.LaunchPlan;
 import io.vertx.core.json.JsonObject;
 import java.io.BufferedReader;
 import java.io.IOException;

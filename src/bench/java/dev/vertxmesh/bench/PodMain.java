@@ -6,7 +6,7 @@ import dev.vertxmesh.MeshContext;
 import dev.vertxmesh.MeshOptions;
 import dev.vertxmesh.arbiter.ControlPlane;
 import dev.vertxmesh.arbiter.KubernetesArbiter;
-import dev.vertxmesh.quorum.NodeQuorum;
+import dev.vertxmesh.runtime.quorum.NodeQuorum;
 import io.fabric8.kubernetes.client.Config;
 import io.fabric8.kubernetes.client.KubernetesClientBuilder;
 import io.fabric8.kubernetes.client.extended.leaderelection.LeaderCallbacks;

@@ -2,7 +2,7 @@ package dev.vertxmesh.bench;
 
 import static org.awaitility.Awaitility.await;
 
-import dev.vertxmesh.process.UserDirectory;
+import dev.vertxmesh.runtime.process.UserDirectory;
 import java.io.IOException;
 import java.lang.ProcessBuilder.Redirect;
 import java.net.InetAddress;

@@ -10,7 +10,7 @@ import dev.vertxmesh.MeshOptions;
 import dev.vertxmesh.arbiter.SqlArbiter;
 import dev.vertxmesh.bench.Application.Program;
 import dev.vertxmesh.platform.Contexts;
-import dev.vertxmesh.quorum.NodeQuorum;
+import dev.vertxmesh.runtime.quorum.NodeQuorum;
 import io.vertx.core.Context;
 import io.vertx.core.DeploymentOptions;
 import io.vertx.core.Future;

@@ -1,8 +1,7 @@
 package dev.vertxmesh.application;
 
-import dev.vertxmesh.keys.KeySource;
-import dev.vertxmesh.keys.KeySources;
 import dev.vertxmesh.model.LogText;
+import dev.vertxmesh.model.reconciler.Desired;
 import dev.vertxmesh.protocol.Action;
 import dev.vertxmesh.protocol.ActionConsumer.Ack;
 import dev.vertxmesh.protocol.Addresses;
@@ -20,7 +19,6 @@ import dev.vertxmesh.protocol.Offer;
 import dev.vertxmesh.protocol.ReplyFailures;
 import dev.vertxmesh.protocol.ServiceMessages;
 import dev.vertxmesh.protocol.Transport;
-import dev.vertxmesh.reconciler.Desired;
 import dev.vertxmesh.registry.ControllerRecord;
 import dev.vertxmesh.registry.HostRecord;
 import dev.vertxmesh.registry.Membership.Registration;
@@ -34,6 +32,8 @@ import dev.vertxmesh.runtime.PeriodicTask;
 import dev.vertxmesh.runtime.QuorumFence;
 import dev.vertxmesh.runtime.RegistrationKeeper;
 import dev.vertxmesh.runtime.Scheduler;
+import dev.vertxmesh.runtime.keys.KeySource;
+import dev.vertxmesh.runtime.keys.KeySources;
 import dev.vertxmesh.settings.MeshSettings;
 import dev.vertxmesh.settings.Settings;
 import io.vertx.core.Future;

@@ -1,7 +1,6 @@
 package dev.vertxmesh.application;
 
 import dev.vertxmesh.application.vote.Votes;
-import dev.vertxmesh.arbitration.ArbiterQuorum;
 import dev.vertxmesh.host.state.HostAgentOptions;
 import dev.vertxmesh.protocol.ControllerMessages.SpawnMesh;
 import dev.vertxmesh.protocol.JvmMessages.Declared;
@@ -9,10 +8,11 @@ import dev.vertxmesh.protocol.JvmMessages.DescribeJvm;
 import dev.vertxmesh.protocol.JvmMessages.JvmReport;
 import dev.vertxmesh.protocol.JvmMessages.Role;
 import dev.vertxmesh.protocol.OfferKind;
-import dev.vertxmesh.quorum.NodeQuorum;
 import dev.vertxmesh.registry.Registry;
 import dev.vertxmesh.runtime.Journal;
 import dev.vertxmesh.runtime.NetworkProblems;
+import dev.vertxmesh.runtime.arbitration.ArbiterQuorum;
+import dev.vertxmesh.runtime.quorum.NodeQuorum;
 import io.vertx.core.Future;
 import io.vertx.core.Vertx;
 import io.vertx.core.shareddata.Shareable;

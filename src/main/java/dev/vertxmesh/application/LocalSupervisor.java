@@ -1,8 +1,6 @@
 package dev.vertxmesh.application;
 
 import dev.vertxmesh.controller.OwnedController;
-import dev.vertxmesh.keys.KeySource;
-import dev.vertxmesh.keys.KeySources;
 import dev.vertxmesh.model.MeshEvent;
 import dev.vertxmesh.platform.Contexts;
 import dev.vertxmesh.platform.Deployments;
@@ -16,6 +14,8 @@ import dev.vertxmesh.registry.MeshRecord;
 import dev.vertxmesh.registry.Registry;
 import dev.vertxmesh.runtime.Deadlines;
 import dev.vertxmesh.runtime.Scheduler;
+import dev.vertxmesh.runtime.keys.KeySource;
+import dev.vertxmesh.runtime.keys.KeySources;
 import dev.vertxmesh.settings.MeshSettings;
 import dev.vertxmesh.settings.Settings;
 import io.vertx.core.Future;

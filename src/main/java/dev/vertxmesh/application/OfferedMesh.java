@@ -1,6 +1,7 @@
 package dev.vertxmesh.application;
 
 import dev.vertxmesh.model.Ranks;
+import dev.vertxmesh.model.reconciler.Desired;
 import dev.vertxmesh.protocol.Action;
 import dev.vertxmesh.protocol.Addresses;
 import dev.vertxmesh.protocol.AgentMessages.GetStates;
@@ -13,7 +14,6 @@ import dev.vertxmesh.protocol.ErrorCode;
 import dev.vertxmesh.protocol.Offer;
 import dev.vertxmesh.protocol.ReplyFailures;
 import dev.vertxmesh.protocol.Term;
-import dev.vertxmesh.reconciler.Desired;
 import dev.vertxmesh.registry.FencedEntry;
 import dev.vertxmesh.registry.Membership.Registration;
 import dev.vertxmesh.registry.MeshRecord;

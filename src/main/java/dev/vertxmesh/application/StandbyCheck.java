@@ -1,8 +1,8 @@
 package dev.vertxmesh.application;
 
-import dev.vertxmesh.quorum.NodeQuorum;
 import dev.vertxmesh.registry.Registry;
 import dev.vertxmesh.runtime.NetworkProblems;
+import dev.vertxmesh.runtime.quorum.NodeQuorum;
 import io.vertx.core.Vertx;
 import java.time.Duration;
 

@@ -1,13 +1,13 @@
 package dev.vertxmesh.application;
 
 import dev.vertxmesh.controller.stored.SavedMesh;
+import dev.vertxmesh.model.reconciler.Assignments.Assignment;
+import dev.vertxmesh.model.reconciler.Instance;
+import dev.vertxmesh.model.reconciler.Slots;
 import dev.vertxmesh.protocol.ControllerMessages.FindRanks;
 import dev.vertxmesh.protocol.ControllerMessages.FoundRanks.Running;
 import dev.vertxmesh.protocol.ReplyFailures;
 import dev.vertxmesh.protocol.Term;
-import dev.vertxmesh.reconciler.Assignments.Assignment;
-import dev.vertxmesh.reconciler.Instance;
-import dev.vertxmesh.reconciler.Slots;
 import dev.vertxmesh.registry.ControllerRecord;
 import dev.vertxmesh.registry.ControllerStore;
 import dev.vertxmesh.registry.Quorum;

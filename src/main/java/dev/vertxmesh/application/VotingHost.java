@@ -1,7 +1,6 @@
 package dev.vertxmesh.application;
 
 import dev.vertxmesh.application.vote.Votes;
-import dev.vertxmesh.artifact.Build;
 import dev.vertxmesh.controller.MeshSpawnService;
 import dev.vertxmesh.controller.stored.SavedMesh;
 import dev.vertxmesh.host.state.HostAgentOptions;
@@ -21,7 +20,6 @@ import dev.vertxmesh.protocol.ActionConsumer;
 import dev.vertxmesh.protocol.Addresses;
 import dev.vertxmesh.protocol.EventBusClient;
 import dev.vertxmesh.protocol.OfferKind;
-import dev.vertxmesh.quorum.NodeQuorum;
 import dev.vertxmesh.registry.HostRecord;
 import dev.vertxmesh.registry.Registry;
 import dev.vertxmesh.runtime.Deadlines;
@@ -30,9 +28,11 @@ import dev.vertxmesh.runtime.PeriodicTask.Ticker;
 import dev.vertxmesh.runtime.QuorumFence;
 import dev.vertxmesh.runtime.Scheduler;
 import dev.vertxmesh.runtime.ShutdownHook;
+import dev.vertxmesh.runtime.quorum.NodeQuorum;
+import dev.vertxmesh.runtime.storage.StoreVerticle;
+import dev.vertxmesh.service.artifact.Build;
 import dev.vertxmesh.settings.MeshSettings;
 import dev.vertxmesh.settings.Settings;
-import dev.vertxmesh.storage.StoreVerticle;
 import io.vertx.core.Context;
 import io.vertx.core.Deployable;
 import io.vertx.core.Future;

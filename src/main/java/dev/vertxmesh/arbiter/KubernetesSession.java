@@ -1,7 +1,7 @@
 package dev.vertxmesh.arbiter;
 
 import dev.vertxmesh.arbiter.Arbiter.Versioned;
-import dev.vertxmesh.machine.Client;
+import dev.vertxmesh.platform.machine.Client;
 import io.vertx.core.Future;
 import io.vertx.core.Vertx;
 import java.time.Duration;

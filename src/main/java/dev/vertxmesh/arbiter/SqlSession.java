@@ -3,8 +3,8 @@ package dev.vertxmesh.arbiter;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import dev.vertxmesh.arbiter.Arbiter.Versioned;
-import dev.vertxmesh.machine.Client;
-import dev.vertxmesh.machine.ExitProofs;
+import dev.vertxmesh.platform.machine.Client;
+import dev.vertxmesh.platform.machine.ExitProofs;
 import io.vertx.core.AsyncResult;
 import io.vertx.core.Future;
 import io.vertx.core.Vertx;

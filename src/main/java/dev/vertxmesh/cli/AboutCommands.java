@@ -1,7 +1,7 @@
 package dev.vertxmesh.cli;
 
-import dev.vertxmesh.artifact.Build;
 import dev.vertxmesh.node.ClusteredVertx;
+import dev.vertxmesh.service.artifact.Build;
 import dev.vertxmesh.settings.Settings;
 import io.vertx.core.Vertx;
 import io.vertx.core.json.JsonObject;

@@ -4,9 +4,9 @@ import static dev.vertxmesh.cli.DemoCommand.millisSince;
 import static dev.vertxmesh.cli.DemoCommand.require;
 
 import dev.vertxmesh.cli.Console.Colour;
-import dev.vertxmesh.process.LaunchPlan;
-import dev.vertxmesh.process.LaunchedProcess;
-import dev.vertxmesh.process.ProcessLauncher;
+import dev.vertxmesh.runtime.process.LaunchPlan;
+import dev.vertxmesh.runtime.process.LaunchedProcess;
+import dev.vertxmesh.runtime.process.ProcessLauncher;
 import io.vertx.core.Future;
 import io.vertx.core.Vertx;
 import io.vertx.core.http.HttpClient;

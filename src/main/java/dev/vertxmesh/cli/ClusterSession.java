@@ -6,7 +6,7 @@ import static dev.vertxmesh.protocol.Json.readLenient;
 import dev.vertxmesh.http.ApiSocket;
 import dev.vertxmesh.protocol.HostMessages.HostState.Memory;
 import dev.vertxmesh.protocol.RequestOutcome;
-import dev.vertxmesh.security.KeyFile;
+import dev.vertxmesh.runtime.security.KeyFile;
 import dev.vertxmesh.settings.UserText;
 import io.vertx.core.json.DecodeException;
 import io.vertx.core.json.JsonObject;

@@ -6,7 +6,7 @@ import static dev.vertxmesh.settings.MeshSettings.ORPHAN_TIMEOUT;
 import static dev.vertxmesh.settings.MeshSettings.QUORUM_TIMEOUT;
 import static dev.vertxmesh.settings.MeshSettings.SUPERVISION_POLL_FREQUENCY;
 
-import dev.vertxmesh.quorum.Voter;
+import dev.vertxmesh.runtime.quorum.Voter;
 import dev.vertxmesh.settings.DurationText;
 import dev.vertxmesh.settings.Setting;
 import dev.vertxmesh.settings.Settings;

@@ -1,6 +1,6 @@
 package dev.vertxmesh.cli;
 
-import dev.vertxmesh.security.KeyFile;
+import dev.vertxmesh.runtime.security.KeyFile;
 import dev.vertxmesh.settings.AdminSettings;
 import java.io.IOException;
 import java.nio.file.FileAlreadyExistsException;

@@ -5,7 +5,7 @@ import dev.vertxmesh.MeshOptions;
 import dev.vertxmesh.model.MeshEvent;
 import dev.vertxmesh.node.ClusteredVertx;
 import dev.vertxmesh.node.HostNode;
-import dev.vertxmesh.process.UserDirectory;
+import dev.vertxmesh.runtime.process.UserDirectory;
 import dev.vertxmesh.settings.MeshSettings;
 import dev.vertxmesh.settings.Settings;
 import dev.vertxmesh.settings.SettingsLayer;

@@ -1,7 +1,7 @@
 package dev.vertxmesh.cli;
 
-import dev.vertxmesh.artifact.ApplicationJar;
-import dev.vertxmesh.process.UserDirectory;
+import dev.vertxmesh.runtime.process.UserDirectory;
+import dev.vertxmesh.service.artifact.ApplicationJar;
 import io.vertx.core.json.JsonObject;
 import java.io.IOException;
 import java.io.UncheckedIOException;

@@ -1,10 +1,10 @@
 package dev.vertxmesh.cli;
 
-import dev.vertxmesh.artifact.ApplicationArchive;
 import dev.vertxmesh.model.LogText;
 import dev.vertxmesh.model.Vocabulary;
-import dev.vertxmesh.process.UserDirectory;
 import dev.vertxmesh.protocol.ServiceMessages.DeployService;
+import dev.vertxmesh.runtime.process.UserDirectory;
+import dev.vertxmesh.service.artifact.ApplicationArchive;
 import io.vertx.core.json.JsonArray;
 import io.vertx.core.json.JsonObject;
 import java.io.IOException;

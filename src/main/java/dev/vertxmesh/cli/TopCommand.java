@@ -1,7 +1,7 @@
 package dev.vertxmesh.cli;
 
-import dev.vertxmesh.process.ProcessLauncher;
 import dev.vertxmesh.protocol.ServiceMessages;
+import dev.vertxmesh.runtime.process.ProcessLauncher;
 import io.vertx.core.json.JsonObject;
 import java.io.IOException;
 import java.util.ArrayList;

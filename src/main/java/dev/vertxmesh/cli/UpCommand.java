@@ -2,7 +2,7 @@ package dev.vertxmesh.cli;
 
 import dev.vertxmesh.node.ClusteredVertx;
 import dev.vertxmesh.node.HostNode;
-import dev.vertxmesh.process.Successor;
+import dev.vertxmesh.runtime.process.Successor;
 import dev.vertxmesh.service.Services;
 import dev.vertxmesh.settings.MeshSettings;
 import dev.vertxmesh.settings.Settings;

@@ -1,7 +1,7 @@
 package dev.vertxmesh.cli;
 
 import dev.vertxmesh.model.LogText;
-import dev.vertxmesh.verdict.Verdict.Finding;
+import dev.vertxmesh.model.verdict.Verdict.Finding;
 import io.vertx.core.json.JsonArray;
 import io.vertx.core.json.JsonObject;
 import java.util.ArrayList;

@@ -2,8 +2,6 @@ package dev.vertxmesh.controller;
 
 import dev.vertxmesh.controller.port.ControllerContext;
 import dev.vertxmesh.model.MeshEvent;
-import dev.vertxmesh.orphan.OrphanCleaner;
-import dev.vertxmesh.orphan.RemnantProbe;
 import dev.vertxmesh.protocol.Action;
 import dev.vertxmesh.protocol.ActionConsumer;
 import dev.vertxmesh.protocol.Addresses;
@@ -17,6 +15,8 @@ import dev.vertxmesh.registry.ControllerRecord;
 import dev.vertxmesh.registry.Membership.MembershipChange;
 import dev.vertxmesh.registry.Membership.Registration;
 import dev.vertxmesh.registry.Registry;
+import dev.vertxmesh.runtime.orphan.OrphanCleaner;
+import dev.vertxmesh.runtime.orphan.RemnantProbe;
 import dev.vertxmesh.settings.MeshSettings;
 import dev.vertxmesh.settings.Settings;
 import io.vertx.core.Future;

@@ -1,6 +1,6 @@
 package dev.vertxmesh.controller;
 
-import dev.vertxmesh.reconciler.Observed.Host;
+import dev.vertxmesh.model.reconciler.Observed.Host;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;

@@ -4,7 +4,7 @@ import dev.vertxmesh.controller.loop.CurrentMesh;
 import dev.vertxmesh.controller.loop.StartupBarrier;
 import dev.vertxmesh.controller.member.MemberSteps;
 import dev.vertxmesh.controller.port.PlanLoop;
-import dev.vertxmesh.reconciler.Change.Reason;
+import dev.vertxmesh.model.reconciler.Change.Reason;
 import io.vertx.core.Future;
 import java.util.Optional;
 

@@ -1,19 +1,19 @@
 package dev.vertxmesh.controller;
 
 import dev.vertxmesh.metrics.ApplicationMeters;
-import dev.vertxmesh.orphan.OrphanCleaner;
 import dev.vertxmesh.platform.Contexts;
 import dev.vertxmesh.platform.Deployments;
 import dev.vertxmesh.platform.StartAttempt;
 import dev.vertxmesh.protocol.EventBusClient;
 import dev.vertxmesh.protocol.Transport;
-import dev.vertxmesh.quorum.NodeQuorum;
 import dev.vertxmesh.registry.ControllerQuorum;
 import dev.vertxmesh.registry.MeshRegistry;
 import dev.vertxmesh.registry.Registry;
 import dev.vertxmesh.runtime.AgentMetrics;
 import dev.vertxmesh.runtime.LocalHub;
 import dev.vertxmesh.runtime.Scheduler;
+import dev.vertxmesh.runtime.orphan.OrphanCleaner;
+import dev.vertxmesh.runtime.quorum.NodeQuorum;
 import dev.vertxmesh.settings.Settings;
 import io.vertx.core.DeploymentOptions;
 import io.vertx.core.Future;

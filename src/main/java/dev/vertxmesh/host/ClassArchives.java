@@ -1,13 +1,9 @@
 package dev.vertxmesh.host;
 
-import dev.vertxmesh.attach.AttachedNodes.Attachment;
+import dev.vertxmesh.host.attach.AttachedNodes.Attachment;
 import dev.vertxmesh.host.service.ReplicaArchive;
 import dev.vertxmesh.host.state.UploadedJars;
 import dev.vertxmesh.model.Exit;
-import dev.vertxmesh.process.LaunchPlan;
-import dev.vertxmesh.process.LaunchedProcess;
-import dev.vertxmesh.process.ProcessLauncher;
-import dev.vertxmesh.process.UserDirectory;
 import dev.vertxmesh.protocol.Action;
 import dev.vertxmesh.protocol.Action.Headers;
 import dev.vertxmesh.protocol.ActorAddress;
@@ -15,8 +11,12 @@ import dev.vertxmesh.protocol.ControlMessage;
 import dev.vertxmesh.protocol.ControlMessage.Verb;
 import dev.vertxmesh.protocol.Json;
 import dev.vertxmesh.protocol.ProcMessages.ProcBootstrap;
+import dev.vertxmesh.runtime.process.LaunchPlan;
+import dev.vertxmesh.runtime.process.LaunchedProcess;
+import dev.vertxmesh.runtime.process.ProcessLauncher;
+import dev.vertxmesh.runtime.process.UserDirectory;
+import dev.vertxmesh.runtime.storage.AtomicFiles;
 import dev.vertxmesh.settings.MeshSettings;
-import dev.vertxmesh.storage.AtomicFiles;
 import io.vertx.core.Future;
 import io.vertx.core.Handler;
 import io.vertx.core.VerticleBase;

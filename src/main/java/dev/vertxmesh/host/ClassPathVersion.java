@@ -1,7 +1,7 @@
 package dev.vertxmesh.host;
 
-import dev.vertxmesh.artifact.ApplicationArchive;
-import dev.vertxmesh.process.UserDirectory;
+import dev.vertxmesh.runtime.process.UserDirectory;
+import dev.vertxmesh.service.artifact.ApplicationArchive;
 import java.io.File;
 import java.io.IOException;
 import java.nio.file.Files;

@@ -1,8 +1,5 @@
 package dev.vertxmesh.host;
 
-import dev.vertxmesh.artifact.ApplicationJar;
-import dev.vertxmesh.artifact.ClassVersion;
-import dev.vertxmesh.artifact.Program;
 import dev.vertxmesh.host.service.StandaloneLaunch;
 import dev.vertxmesh.host.service.WorkingDirectories;
 import dev.vertxmesh.host.state.HostAgentOptions;
@@ -10,7 +7,6 @@ import dev.vertxmesh.host.state.JoinInfo;
 import dev.vertxmesh.host.state.ProcPlan;
 import dev.vertxmesh.host.state.UploadedJars;
 import dev.vertxmesh.model.NameRules;
-import dev.vertxmesh.process.LaunchPlan;
 import dev.vertxmesh.protocol.BeforeUpdateMessages.Start;
 import dev.vertxmesh.protocol.ErrorCode;
 import dev.vertxmesh.protocol.HostMessages.SpawnProcs;
@@ -22,6 +18,10 @@ import dev.vertxmesh.protocol.ServiceMessages;
 import dev.vertxmesh.protocol.service.OptionTable;
 import dev.vertxmesh.protocol.service.ServiceDefinition;
 import dev.vertxmesh.protocol.service.ServiceDefinition.Standalone;
+import dev.vertxmesh.runtime.process.LaunchPlan;
+import dev.vertxmesh.service.artifact.ApplicationJar;
+import dev.vertxmesh.service.artifact.ClassVersion;
+import dev.vertxmesh.service.artifact.Program;
 import dev.vertxmesh.settings.MeshSettings;
 import dev.vertxmesh.settings.PrefixSetting;
 import dev.vertxmesh.settings.Setting;

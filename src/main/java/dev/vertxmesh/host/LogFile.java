@@ -1,7 +1,7 @@
 package dev.vertxmesh.host;
 
-import dev.vertxmesh.process.LogRotation;
 import dev.vertxmesh.protocol.HostMessages.LogPart;
+import dev.vertxmesh.runtime.process.LogRotation;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.nio.ByteBuffer;

@@ -2,8 +2,6 @@ package dev.vertxmesh.host;
 
 import dev.vertxmesh.host.state.LaunchedProc;
 import dev.vertxmesh.host.state.Procs;
-import dev.vertxmesh.process.LaunchedProcess;
-import dev.vertxmesh.process.ProcessGroup.Signal;
 import dev.vertxmesh.protocol.AgentMessages.DumpThreads;
 import dev.vertxmesh.protocol.AgentMessages.ThreadDump;
 import dev.vertxmesh.protocol.ControlMessage;
@@ -11,6 +9,8 @@ import dev.vertxmesh.protocol.ControlMessage.ThreadDumpPart;
 import dev.vertxmesh.protocol.ErrorCode;
 import dev.vertxmesh.protocol.HostMessages.Drill;
 import dev.vertxmesh.runtime.Deadlines;
+import dev.vertxmesh.runtime.process.LaunchedProcess;
+import dev.vertxmesh.runtime.process.ProcessGroup.Signal;
 import dev.vertxmesh.settings.MeshSettings;
 import io.vertx.core.Future;
 import io.vertx.core.Promise;

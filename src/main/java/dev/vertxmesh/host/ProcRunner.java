@@ -1,6 +1,6 @@
 package dev.vertxmesh.host;
 
-import dev.vertxmesh.attach.AttachedNodes.Attachment;
+import dev.vertxmesh.host.attach.AttachedNodes.Attachment;
 import dev.vertxmesh.host.service.ReplicaHandover;
 import dev.vertxmesh.host.service.StandaloneReplica;
 import dev.vertxmesh.host.state.HostRegistration;
@@ -9,7 +9,6 @@ import dev.vertxmesh.host.state.ProcLauncher;
 import dev.vertxmesh.host.state.ProcPlan;
 import dev.vertxmesh.host.state.Procs;
 import dev.vertxmesh.host.state.Replica;
-import dev.vertxmesh.process.LaunchedProcess;
 import dev.vertxmesh.protocol.Action;
 import dev.vertxmesh.protocol.Addresses;
 import dev.vertxmesh.protocol.AgentMessages.GetStates;
@@ -24,6 +23,7 @@ import dev.vertxmesh.registry.ProcRecord;
 import dev.vertxmesh.runtime.Deadlines;
 import dev.vertxmesh.runtime.PeriodicTask.Ticker;
 import dev.vertxmesh.runtime.Scheduler;
+import dev.vertxmesh.runtime.process.LaunchedProcess;
 import dev.vertxmesh.settings.MeshSettings;
 import dev.vertxmesh.settings.Settings;
 import io.vertx.core.Future;

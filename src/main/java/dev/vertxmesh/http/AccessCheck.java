@@ -1,8 +1,8 @@
 package dev.vertxmesh.http;
 
 import dev.vertxmesh.http.HttpProblem.Kind;
-import dev.vertxmesh.security.KeyFile;
-import dev.vertxmesh.security.PeerUser;
+import dev.vertxmesh.runtime.security.KeyFile;
+import dev.vertxmesh.runtime.security.PeerUser;
 import dev.vertxmesh.settings.AdminSettings;
 import dev.vertxmesh.settings.Settings;
 import dev.vertxmesh.settings.UserText;

@@ -5,7 +5,7 @@ import dev.vertxmesh.MeshOptions;
 import dev.vertxmesh.http.HttpProblem.Kind;
 import dev.vertxmesh.platform.Contexts;
 import dev.vertxmesh.protocol.Json;
-import dev.vertxmesh.security.KeyFile;
+import dev.vertxmesh.runtime.security.KeyFile;
 import dev.vertxmesh.settings.AdminSettings;
 import dev.vertxmesh.settings.Settings;
 import io.netty.util.NetUtil;

@@ -1,6 +1,6 @@
 package dev.vertxmesh.http;
 
-import dev.vertxmesh.process.UserDirectory;
+import dev.vertxmesh.runtime.process.UserDirectory;
 import java.io.IOException;
 import java.net.ConnectException;
 import java.net.StandardProtocolFamily;

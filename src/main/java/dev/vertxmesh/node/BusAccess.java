@@ -1,7 +1,7 @@
 package dev.vertxmesh.node;
 
 import dev.vertxmesh.proc.intercept.Proxies;
-import dev.vertxmesh.security.PeerUser;
+import dev.vertxmesh.runtime.security.PeerUser;
 import io.netty.bootstrap.ServerBootstrap;
 import io.netty.buffer.ByteBuf;
 import io.netty.channel.Channel;

@@ -5,7 +5,7 @@ import com.hazelcast.config.XmlConfigBuilder;
 import com.hazelcast.config.YamlConfigBuilder;
 import com.hazelcast.core.HazelcastException;
 import dev.vertxmesh.model.LogText;
-import dev.vertxmesh.process.UserDirectory;
+import dev.vertxmesh.runtime.process.UserDirectory;
 import dev.vertxmesh.settings.UserText;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;

@@ -2,7 +2,7 @@ package dev.vertxmesh.node;
 
 import com.hazelcast.core.HazelcastInstance;
 import dev.vertxmesh.registry.Registry;
-import dev.vertxmesh.security.PeerUser;
+import dev.vertxmesh.runtime.security.PeerUser;
 import dev.vertxmesh.settings.MeshSettings;
 import dev.vertxmesh.settings.Settings;
 import io.vertx.core.Vertx;

@@ -1,8 +1,8 @@
 package dev.vertxmesh.node;
 
 import com.hazelcast.config.Config;
-import dev.vertxmesh.machine.Interfaces;
 import dev.vertxmesh.platform.MemberDiscovery;
+import dev.vertxmesh.platform.machine.Interfaces;
 import dev.vertxmesh.settings.MeshSettings;
 import dev.vertxmesh.settings.Settings;
 import java.net.Inet4Address;

@@ -8,7 +8,7 @@ import dev.vertxmesh.platform.HazelcastMembers;
 import dev.vertxmesh.platform.MemberHints;
 import dev.vertxmesh.platform.Platform;
 import dev.vertxmesh.runtime.ClusterSettings;
-import dev.vertxmesh.security.KeyFile;
+import dev.vertxmesh.runtime.security.KeyFile;
 import dev.vertxmesh.settings.MeshSettings;
 import dev.vertxmesh.settings.Settings;
 import io.vertx.core.Completable;

@@ -2,7 +2,7 @@ package dev.vertxmesh.node;
 
 import com.hazelcast.config.Config;
 import com.hazelcast.config.TcpIpConfig;
-import dev.vertxmesh.machine.Interfaces;
+import dev.vertxmesh.platform.machine.Interfaces;
 import dev.vertxmesh.settings.MeshSettings;
 import java.net.InetAddress;
 import java.util.List;

@@ -3,7 +3,7 @@ package dev.vertxmesh.node;
 import com.hazelcast.config.Config;
 import dev.vertxmesh.logging.StderrLogging;
 import dev.vertxmesh.runtime.BusCheck;
-import dev.vertxmesh.security.KeyFile;
+import dev.vertxmesh.runtime.security.KeyFile;
 import dev.vertxmesh.settings.MeshSettings;
 import java.nio.file.Files;
 import java.util.Optional;

@@ -33,7 +33,7 @@ import dev.vertxmesh.runtime.Journal;
 import dev.vertxmesh.runtime.Scheduler;
 import dev.vertxmesh.runtime.StateReporter;
 import dev.vertxmesh.runtime.StatusWaiters;
-import dev.vertxmesh.serving.Recorder;
+import dev.vertxmesh.service.serving.Recorder;
 import dev.vertxmesh.settings.MeshSettings;
 import io.vertx.core.Future;
 import io.vertx.core.Promise;

@@ -1,10 +1,10 @@
 package dev.vertxmesh.proc;
 
-import dev.vertxmesh.keys.KeyedVerticles;
 import dev.vertxmesh.proc.intercept.ActorType;
 import dev.vertxmesh.protocol.ControllerMessages.SpawnMesh;
 import dev.vertxmesh.protocol.ProcMessages.SpawnActors;
 import dev.vertxmesh.runtime.QuorumFence.Tenure;
+import dev.vertxmesh.runtime.keys.KeyedVerticles;
 import io.vertx.core.Deployable;
 import io.vertx.core.DeploymentOptions;
 import io.vertx.core.json.JsonObject;

@@ -1,6 +1,5 @@
 package dev.vertxmesh.proc;
 
-import dev.vertxmesh.keys.KeyedVerticles;
 import dev.vertxmesh.model.Cause;
 import dev.vertxmesh.model.MeshEvent.Subject;
 import dev.vertxmesh.model.Ranks;
@@ -12,6 +11,7 @@ import dev.vertxmesh.protocol.OfferKind;
 import dev.vertxmesh.protocol.ProcMessages.SpawnActors;
 import dev.vertxmesh.protocol.service.ServiceDefinition;
 import dev.vertxmesh.runtime.Journal;
+import dev.vertxmesh.runtime.keys.KeyedVerticles;
 import io.vertx.core.Deployable;
 import io.vertx.core.DeploymentOptions;
 import io.vertx.core.ThreadingModel;

@@ -24,7 +24,7 @@ import dev.vertxmesh.protocol.LocalActor.DrainingInbox;
 import dev.vertxmesh.protocol.service.OptionTable;
 import dev.vertxmesh.protocol.service.ServiceSecrets;
 import dev.vertxmesh.runtime.Traces;
-import dev.vertxmesh.serving.Recorder;
+import dev.vertxmesh.service.serving.Recorder;
 import dev.vertxmesh.settings.EscapeAction;
 import dev.vertxmesh.settings.MeshSettings;
 import io.vertx.core.Context;

@@ -21,7 +21,7 @@ import dev.vertxmesh.protocol.RemoteFailure;
 import dev.vertxmesh.protocol.service.ServiceDefinition;
 import dev.vertxmesh.runtime.AgentMetrics;
 import dev.vertxmesh.runtime.Traces;
-import dev.vertxmesh.serving.Recorder;
+import dev.vertxmesh.service.serving.Recorder;
 import dev.vertxmesh.settings.EscapeAction;
 import dev.vertxmesh.settings.MeshSettings;
 import io.vertx.core.Context;

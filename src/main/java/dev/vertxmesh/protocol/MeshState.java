@@ -11,7 +11,7 @@ import dev.vertxmesh.model.Ranks;
 import dev.vertxmesh.model.Restart;
 import dev.vertxmesh.model.Status;
 import dev.vertxmesh.model.ValueMesh;
-import dev.vertxmesh.verdict.Verdict;
+import dev.vertxmesh.model.verdict.Verdict;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;

@@ -2,8 +2,8 @@ package dev.vertxmesh.protocol;
 
 import com.fasterxml.jackson.annotation.JsonProperty;
 import dev.vertxmesh.model.Ranks;
-import dev.vertxmesh.reconciler.Observed.Fault;
-import dev.vertxmesh.reconciler.Observed.Target;
+import dev.vertxmesh.model.reconciler.Observed.Fault;
+import dev.vertxmesh.model.reconciler.Observed.Target;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;

@@ -1,8 +1,8 @@
 package dev.vertxmesh.protocol;
 
 import dev.vertxmesh.model.Cause;
+import dev.vertxmesh.model.verdict.Evidence;
 import dev.vertxmesh.protocol.ControlMessage.Verb;
-import dev.vertxmesh.verdict.Evidence;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;

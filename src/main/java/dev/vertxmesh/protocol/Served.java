@@ -1,8 +1,8 @@
 package dev.vertxmesh.protocol;
 
+import dev.vertxmesh.model.verdict.Evidence;
+import dev.vertxmesh.model.verdict.Evidence.Route;
 import dev.vertxmesh.protocol.ProcMessages.ProcState.Traffic;
-import dev.vertxmesh.verdict.Evidence;
-import dev.vertxmesh.verdict.Evidence.Route;
 import java.util.List;
 import java.util.Optional;
 

@@ -1,11 +1,11 @@
 package dev.vertxmesh.protocol;
 
+import dev.vertxmesh.model.verdict.Evidence;
+import dev.vertxmesh.model.verdict.Evidence.Hold;
+import dev.vertxmesh.model.verdict.Evidence.Route;
+import dev.vertxmesh.model.verdict.Evidence.Thrown;
+import dev.vertxmesh.model.verdict.Latencies;
 import dev.vertxmesh.protocol.Served.Rates;
-import dev.vertxmesh.verdict.Evidence;
-import dev.vertxmesh.verdict.Evidence.Hold;
-import dev.vertxmesh.verdict.Evidence.Route;
-import dev.vertxmesh.verdict.Evidence.Thrown;
-import dev.vertxmesh.verdict.Latencies;
 import java.time.Instant;
 import java.util.Comparator;
 import java.util.List;

@@ -1,7 +1,7 @@
 package dev.vertxmesh.service;
 
-import dev.vertxmesh.artifact.ApplicationJar;
-import dev.vertxmesh.artifact.Program;
+import dev.vertxmesh.service.artifact.ApplicationJar;
+import dev.vertxmesh.service.artifact.Program;
 import java.io.IOException;
 import java.net.URLClassLoader;
 import java.nio.file.Path;

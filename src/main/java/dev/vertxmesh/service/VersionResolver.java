@@ -1,8 +1,5 @@
 package dev.vertxmesh.service;
 
-import dev.vertxmesh.artifact.ApplicationJar;
-import dev.vertxmesh.artifact.ClassVersion;
-import dev.vertxmesh.artifact.Program;
 import dev.vertxmesh.protocol.ErrorCode;
 import dev.vertxmesh.protocol.ServiceMessages.DeployService;
 import dev.vertxmesh.protocol.SpawnPermission;
@@ -10,6 +7,9 @@ import dev.vertxmesh.protocol.service.OptionTable;
 import dev.vertxmesh.protocol.service.ServiceDefinition;
 import dev.vertxmesh.protocol.service.ServiceOption;
 import dev.vertxmesh.protocol.service.ServiceRuntime;
+import dev.vertxmesh.service.artifact.ApplicationJar;
+import dev.vertxmesh.service.artifact.ClassVersion;
+import dev.vertxmesh.service.artifact.Program;
 import dev.vertxmesh.settings.MeshSettings;
 import dev.vertxmesh.settings.Settings;
 import java.io.IOException;

@@ -15,7 +15,7 @@ import dev.vertxmesh.Threading;
 import dev.vertxmesh.arbiter.Arbiter;
 import dev.vertxmesh.model.FailureKind;
 import dev.vertxmesh.model.Status;
-import dev.vertxmesh.quorum.NodeQuorum;
+import dev.vertxmesh.runtime.quorum.NodeQuorum;
 import dev.vertxmesh.settings.EscapeAction;
 import io.vertx.core.Context;
 import io.vertx.core.Future;

@@ -11,7 +11,7 @@ import dev.vertxmesh.MeshException;
 import dev.vertxmesh.model.FailureKind;
 import dev.vertxmesh.platform.Contexts;
 import dev.vertxmesh.proc.delivery.InboxBudget;
-import dev.vertxmesh.quorum.NodeQuorum;
+import dev.vertxmesh.runtime.quorum.NodeQuorum;
 import io.vertx.core.Context;
 import io.vertx.core.Future;
 import io.vertx.core.Handler;

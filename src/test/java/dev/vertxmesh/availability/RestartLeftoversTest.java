@@ -12,7 +12,7 @@ import dev.vertxmesh.MeshOptions;
 import dev.vertxmesh.availability.Scripted.Instance;
 import dev.vertxmesh.availability.Scripted.Way;
 import dev.vertxmesh.platform.Contexts;
-import dev.vertxmesh.security.KeyFile;
+import dev.vertxmesh.runtime.security.KeyFile;
 import io.vertx.core.Context;
 import io.vertx.core.Deployable;
 import io.vertx.core.Future;

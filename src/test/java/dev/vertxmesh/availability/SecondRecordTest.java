@@ -10,7 +10,7 @@ import dev.vertxmesh.Mesh;
 import dev.vertxmesh.MeshOptions;
 import dev.vertxmesh.ScheduledJob;
 import dev.vertxmesh.arbiter.Arbiter;
-import dev.vertxmesh.arbitration.ArbiterQuorum;
+import dev.vertxmesh.runtime.arbitration.ArbiterQuorum;
 import io.vertx.core.Future;
 import io.vertx.core.Vertx;
 import java.time.Duration;

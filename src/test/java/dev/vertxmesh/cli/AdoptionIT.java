@@ -3,9 +3,9 @@ package dev.vertxmesh.cli;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.vertxmesh.FreePorts;
-import dev.vertxmesh.notification.MockEndpoint;
-import dev.vertxmesh.process.UserDirectory;
+import dev.vertxmesh.host.notification.MockEndpoint;
 import dev.vertxmesh.protocol.HostMessages.SpawnProcs;
+import dev.vertxmesh.runtime.process.UserDirectory;
 import io.vertx.core.json.JsonArray;
 import io.vertx.core.json.JsonObject;
 import java.io.IOException;

@@ -3,7 +3,7 @@ package dev.vertxmesh.cli;
 import static dev.vertxmesh.real.RealCluster.eventually;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.vertxmesh.notification.MockEndpoint;
+import dev.vertxmesh.host.notification.MockEndpoint;
 import io.vertx.core.json.JsonObject;
 import java.io.IOException;
 import java.nio.file.Files;

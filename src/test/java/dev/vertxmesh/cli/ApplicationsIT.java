@@ -7,8 +7,8 @@ import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import dev.vertxmesh.FreePorts;
 import dev.vertxmesh.cli.Callers.Caller;
-import dev.vertxmesh.process.Jdks;
 import dev.vertxmesh.real.Lan;
+import dev.vertxmesh.runtime.process.Jdks;
 import io.vertx.core.Future;
 import io.vertx.core.http.HttpClientOptions;
 import io.vertx.core.http.HttpVersion;

@@ -3,8 +3,8 @@ package dev.vertxmesh.cli;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.vertxmesh.http.ApiSocket;
-import dev.vertxmesh.process.UserDirectory;
-import dev.vertxmesh.security.KeyFile;
+import dev.vertxmesh.runtime.process.UserDirectory;
+import dev.vertxmesh.runtime.security.KeyFile;
 import io.vertx.core.Vertx;
 import io.vertx.core.json.JsonArray;
 import io.vertx.core.json.JsonObject;

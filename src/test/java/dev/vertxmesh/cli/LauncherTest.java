@@ -2,7 +2,7 @@ package dev.vertxmesh.cli;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.vertxmesh.process.UserDirectory;
+import dev.vertxmesh.runtime.process.UserDirectory;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;

@@ -5,9 +5,9 @@ import static org.awaitility.Awaitility.await;
 
 import dev.vertxmesh.FreePorts;
 import dev.vertxmesh.node.ClientNode;
-import dev.vertxmesh.process.UserDirectory;
 import dev.vertxmesh.real.ProcessList;
 import dev.vertxmesh.real.RealCluster;
+import dev.vertxmesh.runtime.process.UserDirectory;
 import dev.vertxmesh.settings.Settings;
 import java.io.IOException;
 import java.io.PrintWriter;

@@ -2,9 +2,9 @@ package dev.vertxmesh.cli;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.vertxmesh.model.verdict.Verdict;
 import dev.vertxmesh.protocol.Json;
 import dev.vertxmesh.protocol.Served;
-import dev.vertxmesh.verdict.Verdict;
 import io.vertx.core.json.JsonObject;
 import java.util.List;
 import java.util.Optional;

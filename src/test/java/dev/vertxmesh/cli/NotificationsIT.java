@@ -3,8 +3,8 @@ package dev.vertxmesh.cli;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.vertxmesh.Mesh;
+import dev.vertxmesh.host.notification.MockEndpoint;
 import dev.vertxmesh.node.ClientNode;
-import dev.vertxmesh.notification.MockEndpoint;
 import dev.vertxmesh.real.RealCluster;
 import dev.vertxmesh.registry.HostRecord;
 import io.vertx.core.json.JsonObject;

@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import dev.vertxmesh.FreePorts;
-import dev.vertxmesh.artifact.Jars;
+import dev.vertxmesh.service.artifact.Jars;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.ServerSocket;

@@ -3,8 +3,8 @@ package dev.vertxmesh.cli;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-import dev.vertxmesh.process.Jdks;
 import dev.vertxmesh.real.RealCluster;
+import dev.vertxmesh.runtime.process.Jdks;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

@@ -3,12 +3,12 @@ package dev.vertxmesh.cli;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.vertxmesh.model.Ranks;
+import dev.vertxmesh.model.verdict.Verdict;
+import dev.vertxmesh.model.verdict.Verdict.Finding;
+import dev.vertxmesh.model.verdict.Verdict.Result;
 import dev.vertxmesh.protocol.MeshState.DesiredState;
 import dev.vertxmesh.protocol.MeshState.VersionSummary;
 import dev.vertxmesh.protocol.MeshState.Waiting;
-import dev.vertxmesh.verdict.Verdict;
-import dev.vertxmesh.verdict.Verdict.Finding;
-import dev.vertxmesh.verdict.Verdict.Result;
 import io.vertx.core.json.JsonArray;
 import io.vertx.core.json.JsonObject;
 import java.io.IOException;

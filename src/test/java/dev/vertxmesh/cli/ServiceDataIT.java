@@ -4,10 +4,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import dev.vertxmesh.FreePorts;
-import dev.vertxmesh.process.UserDirectory;
 import dev.vertxmesh.real.ClassArchive;
 import dev.vertxmesh.real.RealCluster;
 import dev.vertxmesh.real.application.Release;
+import dev.vertxmesh.runtime.process.UserDirectory;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

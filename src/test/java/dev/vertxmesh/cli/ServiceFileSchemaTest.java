@@ -2,8 +2,8 @@ package dev.vertxmesh.cli;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.vertxmesh.process.UserDirectory;
 import dev.vertxmesh.protocol.service.OptionTable;
+import dev.vertxmesh.runtime.process.UserDirectory;
 import dev.vertxmesh.settings.UserText;
 import io.vertx.core.json.JsonObject;
 import io.vertx.json.schema.Draft;

@@ -2,7 +2,7 @@ package dev.vertxmesh.cli;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.vertxmesh.process.ControlSocket;
+import dev.vertxmesh.runtime.process.ControlSocket;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

@@ -1,7 +1,5 @@
 package dev.vertxmesh.controller;
 
-import dev.vertxmesh.orphan.OrphanCleaner;
-import dev.vertxmesh.orphan.RemnantProbe;
 import dev.vertxmesh.protocol.Action;
 import dev.vertxmesh.protocol.Addresses;
 import dev.vertxmesh.protocol.ControllerMessages.MeshQuery;
@@ -14,6 +12,8 @@ import dev.vertxmesh.registry.Quorum;
 import dev.vertxmesh.runtime.AgentMetrics;
 import dev.vertxmesh.runtime.LocalHub;
 import dev.vertxmesh.runtime.Scheduler;
+import dev.vertxmesh.runtime.orphan.OrphanCleaner;
+import dev.vertxmesh.runtime.orphan.RemnantProbe;
 import dev.vertxmesh.settings.Settings;
 import io.vertx.core.Future;
 import java.util.LinkedHashMap;

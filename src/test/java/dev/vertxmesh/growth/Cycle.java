@@ -144,7 +144,8 @@ public enum Cycle {
    * A voter remembers each JVM that has left, with its last reply, for a day. Its roster names the
    * last 32.
    */
-  static final String DEPARTED_VOTERS = "dev.vertxmesh.quorum.(Peer|Heartbeat|Voter|Roster.Fact)";
+  static final String DEPARTED_VOTERS =
+      "dev.vertxmesh.runtime.quorum.(Peer|Heartbeat|Voter|Roster.Fact)";
 
   /** The objects of the last 1,000 stops, which an agent keeps to refuse a start that is late. */
   private static final String STOPS =

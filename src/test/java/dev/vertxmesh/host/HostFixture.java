@@ -2,7 +2,7 @@ package dev.vertxmesh.host;
 
 import static org.awaitility.Awaitility.await;
 
-import dev.vertxmesh.attach.AttachedNodes.Attachment;
+import dev.vertxmesh.host.attach.AttachedNodes.Attachment;
 import dev.vertxmesh.host.state.HostAgentOptions;
 import dev.vertxmesh.host.state.HostRegistration;
 import dev.vertxmesh.host.state.JoinInfo;
@@ -12,8 +12,6 @@ import dev.vertxmesh.model.RankReport;
 import dev.vertxmesh.model.RankReport.ResourceState;
 import dev.vertxmesh.model.Ranks;
 import dev.vertxmesh.model.Status;
-import dev.vertxmesh.process.LaunchPlan;
-import dev.vertxmesh.process.ProcessGroup;
 import dev.vertxmesh.protocol.Action;
 import dev.vertxmesh.protocol.ActionConsumer;
 import dev.vertxmesh.protocol.ActionConsumer.Ack;
@@ -30,6 +28,8 @@ import dev.vertxmesh.registry.HostRecord;
 import dev.vertxmesh.registry.Membership.MembershipChange;
 import dev.vertxmesh.registry.Membership.Registration;
 import dev.vertxmesh.registry.ProcRecord;
+import dev.vertxmesh.runtime.process.LaunchPlan;
+import dev.vertxmesh.runtime.process.ProcessGroup;
 import dev.vertxmesh.settings.Settings;
 import io.vertx.core.DeploymentOptions;
 import io.vertx.core.Future;

@@ -1,9 +1,9 @@
 package dev.vertxmesh.host;
 
-import dev.vertxmesh.process.ControlSocket;
-import dev.vertxmesh.process.ProcessGroup;
 import dev.vertxmesh.protocol.ControlMessage;
 import dev.vertxmesh.protocol.ControlMessage.Verb;
+import dev.vertxmesh.runtime.process.ControlSocket;
+import dev.vertxmesh.runtime.process.ProcessGroup;
 import java.io.BufferedReader;
 import java.io.InputStreamReader;
 import java.net.InetAddress;

@@ -3,8 +3,8 @@ package dev.vertxmesh.http;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
-import dev.vertxmesh.process.Relay;
-import dev.vertxmesh.security.KeyFile;
+import dev.vertxmesh.runtime.process.Relay;
+import dev.vertxmesh.runtime.security.KeyFile;
 import dev.vertxmesh.settings.SettingsLayer;
 import io.vertx.core.http.HttpMethod;
 import io.vertx.core.http.RequestOptions;

@@ -15,7 +15,7 @@ import dev.vertxmesh.arbiter.KubernetesArbiter;
 import dev.vertxmesh.http.MeshRouter;
 import dev.vertxmesh.platform.ClusterManagers;
 import dev.vertxmesh.registry.Registry;
-import dev.vertxmesh.security.KeyFile;
+import dev.vertxmesh.runtime.security.KeyFile;
 import io.vertx.core.Future;
 import io.vertx.core.Vertx;
 import io.vertx.core.VertxOptions;

@@ -8,7 +8,7 @@ import com.hazelcast.config.Config;
 import dev.vertxmesh.FreePorts;
 import dev.vertxmesh.Mesh;
 import dev.vertxmesh.registry.Registry;
-import dev.vertxmesh.security.KeyFile;
+import dev.vertxmesh.runtime.security.KeyFile;
 import io.vertx.core.VerticleBase;
 import io.vertx.core.Vertx;
 import io.vertx.core.VertxOptions;

@@ -4,7 +4,7 @@ import com.hazelcast.config.Config;
 import com.hazelcast.config.NetworkConfig;
 import com.hazelcast.core.Hazelcast;
 import com.hazelcast.core.HazelcastInstance;
-import dev.vertxmesh.attach.AttachedNodes;
+import dev.vertxmesh.host.attach.AttachedNodes;
 import dev.vertxmesh.proc.ProcMain;
 import dev.vertxmesh.settings.Settings;
 import dev.vertxmesh.settings.SettingsLayer;

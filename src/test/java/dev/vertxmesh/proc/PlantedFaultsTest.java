@@ -4,8 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.vertxmesh.proc.PlantedFaults.Fault;
 import dev.vertxmesh.proc.PlantedFaults.Row;
-import dev.vertxmesh.process.Jdks;
 import dev.vertxmesh.protocol.ProcMessages.SpawnActors.Threading;
+import dev.vertxmesh.runtime.process.Jdks;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

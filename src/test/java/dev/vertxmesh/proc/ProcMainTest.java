@@ -3,8 +3,6 @@ package dev.vertxmesh.proc;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.vertxmesh.model.Extent;
-import dev.vertxmesh.process.ControlSocket;
-import dev.vertxmesh.process.LaunchTicket;
 import dev.vertxmesh.protocol.Action;
 import dev.vertxmesh.protocol.ActionConsumer.Ack;
 import dev.vertxmesh.protocol.AgentMessages.StopAll;
@@ -13,6 +11,8 @@ import dev.vertxmesh.protocol.ControlMessage.Verb;
 import dev.vertxmesh.protocol.EventBusClient;
 import dev.vertxmesh.protocol.LogLines;
 import dev.vertxmesh.protocol.ProcMessages.ProcBootstrap;
+import dev.vertxmesh.runtime.process.ControlSocket;
+import dev.vertxmesh.runtime.process.LaunchTicket;
 import dev.vertxmesh.settings.Settings;
 import dev.vertxmesh.settings.SettingsLayer;
 import io.vertx.core.Future;

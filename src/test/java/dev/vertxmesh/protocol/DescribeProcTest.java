@@ -3,10 +3,10 @@ package dev.vertxmesh.protocol;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import dev.vertxmesh.model.verdict.Evidence;
+import dev.vertxmesh.model.verdict.Latencies;
 import dev.vertxmesh.protocol.ProcMessages.DescribeProc;
 import dev.vertxmesh.protocol.ProcMessages.ProcState.Traffic;
-import dev.vertxmesh.verdict.Evidence;
-import dev.vertxmesh.verdict.Latencies;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;

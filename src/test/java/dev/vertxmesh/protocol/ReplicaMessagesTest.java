@@ -5,6 +5,8 @@ import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException
 
 import dev.vertxmesh.model.Cause;
 import dev.vertxmesh.model.Cause.DetectedBy;
+import dev.vertxmesh.model.verdict.Evidence.Route;
+import dev.vertxmesh.model.verdict.Latencies;
 import dev.vertxmesh.protocol.ControlMessage.ThreadDumpPart;
 import dev.vertxmesh.protocol.ControlMessage.Verb;
 import dev.vertxmesh.protocol.ReplicaMessages.Exited;
@@ -12,8 +14,6 @@ import dev.vertxmesh.protocol.ReplicaMessages.Note;
 import dev.vertxmesh.protocol.ReplicaMessages.Resumed;
 import dev.vertxmesh.protocol.ReplicaMessages.StartFailed;
 import dev.vertxmesh.protocol.ReplicaMessages.Stop;
-import dev.vertxmesh.verdict.Evidence.Route;
-import dev.vertxmesh.verdict.Latencies;
 import java.io.IOException;
 import java.lang.reflect.Field;
 import java.lang.reflect.ParameterizedType;

@@ -10,7 +10,7 @@ import dev.vertxmesh.node.ClientNode;
 import dev.vertxmesh.node.ClusterOptions;
 import dev.vertxmesh.node.ClusteredVertx;
 import dev.vertxmesh.registry.Registry;
-import dev.vertxmesh.security.KeyFile;
+import dev.vertxmesh.runtime.security.KeyFile;
 import dev.vertxmesh.settings.Settings;
 import dev.vertxmesh.settings.SettingsLayer;
 import io.vertx.core.Vertx;

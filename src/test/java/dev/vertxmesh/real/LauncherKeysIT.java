@@ -10,7 +10,7 @@ import dev.vertxmesh.Answer;
 import dev.vertxmesh.Mesh;
 import dev.vertxmesh.model.ValueMesh;
 import dev.vertxmesh.node.ClientNode;
-import dev.vertxmesh.security.KeyFile;
+import dev.vertxmesh.runtime.security.KeyFile;
 import dev.vertxmesh.settings.Settings;
 import dev.vertxmesh.settings.SettingsLayer;
 import io.vertx.core.json.JsonObject;

@@ -20,7 +20,7 @@ import dev.vertxmesh.protocol.Json;
 import dev.vertxmesh.real.RealActors.Obedient;
 import dev.vertxmesh.registry.LeaseRecord;
 import dev.vertxmesh.registry.Registry;
-import dev.vertxmesh.security.KeyFile;
+import dev.vertxmesh.runtime.security.KeyFile;
 import dev.vertxmesh.settings.Settings;
 import dev.vertxmesh.settings.SettingsLayer;
 import io.vertx.core.DeploymentOptions;

@@ -1,18 +1,18 @@
 package dev.vertxmesh.service;
 
-import static dev.vertxmesh.artifact.Jars.entry;
-import static dev.vertxmesh.artifact.Jars.manifest;
+import static dev.vertxmesh.service.artifact.Jars.entry;
+import static dev.vertxmesh.service.artifact.Jars.manifest;
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import dev.vertxmesh.artifact.ApplicationArchive;
-import dev.vertxmesh.artifact.Jars;
 import dev.vertxmesh.protocol.Json;
 import dev.vertxmesh.protocol.ServiceMessages.DeployService;
 import dev.vertxmesh.protocol.service.OptionTable;
 import dev.vertxmesh.protocol.service.ServiceDefinition;
 import dev.vertxmesh.service.VersionResolver.Resolved;
+import dev.vertxmesh.service.artifact.ApplicationArchive;
+import dev.vertxmesh.service.artifact.Jars;
 import dev.vertxmesh.settings.Settings;
 import dev.vertxmesh.settings.SettingsLayer;
 import io.vertx.core.Vertx;

@@ -4,7 +4,7 @@ import dev.vertxmesh.model.Cause.DetectedBy;
 import dev.vertxmesh.protocol.Action;
 import dev.vertxmesh.protocol.Addresses;
 import dev.vertxmesh.protocol.HostMessages.ForgetHost;
-import dev.vertxmesh.quorum.NodeQuorum;
+import dev.vertxmesh.runtime.quorum.NodeQuorum;
 import dev.vertxmesh.settings.MeshSettings;
 import dev.vertxmesh.simulation.Violation.Invariant;
 import java.time.Duration;

@@ -1,12 +1,12 @@
 package dev.vertxmesh.simulation;
 
-import dev.vertxmesh.keys.KeySource;
 import dev.vertxmesh.model.Cause;
+import dev.vertxmesh.model.reconciler.Desired;
 import dev.vertxmesh.protocol.Action;
 import dev.vertxmesh.protocol.ActionConsumer.Ack;
 import dev.vertxmesh.protocol.Addresses;
 import dev.vertxmesh.protocol.ControllerMessages.MeshQuery;
-import dev.vertxmesh.reconciler.Desired;
+import dev.vertxmesh.runtime.keys.KeySource;
 import dev.vertxmesh.simulation.Violation.Invariant;
 import io.vertx.core.AsyncResult;
 import io.vertx.core.Future;

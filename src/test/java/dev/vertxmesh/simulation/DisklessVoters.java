@@ -2,14 +2,14 @@ package dev.vertxmesh.simulation;
 
 import dev.vertxmesh.application.vote.Votes;
 import dev.vertxmesh.protocol.Transport;
-import dev.vertxmesh.quorum.NodeQuorum;
-import dev.vertxmesh.quorum.Voter;
 import dev.vertxmesh.registry.ControllerStore;
 import dev.vertxmesh.registry.Majority;
 import dev.vertxmesh.runtime.QuorumFence;
+import dev.vertxmesh.runtime.quorum.NodeQuorum;
+import dev.vertxmesh.runtime.quorum.Voter;
+import dev.vertxmesh.runtime.storage.MeshStore;
 import dev.vertxmesh.settings.MeshSettings;
 import dev.vertxmesh.simulation.Violation.Invariant;
-import dev.vertxmesh.storage.MeshStore;
 import io.vertx.core.Future;
 import java.time.Duration;
 import java.util.List;

@@ -2,6 +2,7 @@ package dev.vertxmesh.simulation;
 
 import dev.vertxmesh.model.RankReport;
 import dev.vertxmesh.model.Ranks;
+import dev.vertxmesh.model.verdict.Evidence;
 import dev.vertxmesh.proc.lifecycle.Handover;
 import dev.vertxmesh.proc.lifecycle.Lifecycle.Unprocessed;
 import dev.vertxmesh.protocol.AgentMessages.StateReport;
@@ -15,7 +16,6 @@ import dev.vertxmesh.runtime.StateReporter;
 import dev.vertxmesh.settings.MeshSettings;
 import dev.vertxmesh.settings.Settings;
 import dev.vertxmesh.simulation.CastLedger.Cast;
-import dev.vertxmesh.verdict.Evidence;
 import io.vertx.core.Future;
 import java.time.Duration;
 import java.util.ArrayList;

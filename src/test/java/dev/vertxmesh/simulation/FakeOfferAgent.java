@@ -1,7 +1,5 @@
 package dev.vertxmesh.simulation;
 
-import dev.vertxmesh.keys.KeyEntry;
-import dev.vertxmesh.keys.KeySource;
 import dev.vertxmesh.logging.LineLimiter;
 import dev.vertxmesh.model.Cause;
 import dev.vertxmesh.model.Cause.DetectedBy;
@@ -27,6 +25,8 @@ import dev.vertxmesh.runtime.PendingSpawns;
 import dev.vertxmesh.runtime.QuorumFence;
 import dev.vertxmesh.runtime.Scheduler;
 import dev.vertxmesh.runtime.StateReporter;
+import dev.vertxmesh.runtime.keys.KeyEntry;
+import dev.vertxmesh.runtime.keys.KeySource;
 import dev.vertxmesh.settings.MeshSettings;
 import dev.vertxmesh.settings.Settings;
 import dev.vertxmesh.simulation.Violation.Invariant;

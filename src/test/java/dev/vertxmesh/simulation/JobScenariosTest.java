@@ -2,6 +2,8 @@ package dev.vertxmesh.simulation;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.vertxmesh.application.schedule.Cron;
+import dev.vertxmesh.application.schedule.JobRunner;
 import dev.vertxmesh.arbiter.Arbiter.Versioned;
 import dev.vertxmesh.model.RunReport;
 import dev.vertxmesh.model.RunReport.Outcome;
@@ -11,8 +13,6 @@ import dev.vertxmesh.protocol.Json;
 import dev.vertxmesh.registry.FencedEntries;
 import dev.vertxmesh.registry.FencedEntry;
 import dev.vertxmesh.registry.JobState;
-import dev.vertxmesh.schedule.Cron;
-import dev.vertxmesh.schedule.JobRunner;
 import io.vertx.core.Future;
 import io.vertx.core.Promise;
 import java.time.Duration;

@@ -1,5 +1,8 @@
 package dev.vertxmesh.simulation;
 
+import dev.vertxmesh.application.schedule.Job;
+import dev.vertxmesh.application.schedule.JobRunner;
+import dev.vertxmesh.application.schedule.Timetable;
 import dev.vertxmesh.model.Cause;
 import dev.vertxmesh.model.Cause.DetectedBy;
 import dev.vertxmesh.model.JobStatus;
@@ -12,9 +15,6 @@ import dev.vertxmesh.protocol.ErrorCode;
 import dev.vertxmesh.registry.FencedEntries;
 import dev.vertxmesh.registry.FencedEntry;
 import dev.vertxmesh.runtime.QuorumFence;
-import dev.vertxmesh.schedule.Job;
-import dev.vertxmesh.schedule.JobRunner;
-import dev.vertxmesh.schedule.Timetable;
 import dev.vertxmesh.simulation.Violation.Invariant;
 import io.vertx.core.Future;
 import io.vertx.core.json.JsonObject;

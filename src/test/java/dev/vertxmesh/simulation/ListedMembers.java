@@ -1,8 +1,8 @@
 package dev.vertxmesh.simulation;
 
-import dev.vertxmesh.quorum.ListedAddress;
-import dev.vertxmesh.quorum.NodeSource;
-import dev.vertxmesh.quorum.UnlistedVoters;
+import dev.vertxmesh.runtime.quorum.ListedAddress;
+import dev.vertxmesh.runtime.quorum.NodeSource;
+import dev.vertxmesh.runtime.quorum.UnlistedVoters;
 import dev.vertxmesh.settings.MeshSettings;
 import io.vertx.core.Future;
 import java.time.Duration;

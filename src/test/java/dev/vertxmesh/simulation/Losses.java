@@ -1,6 +1,6 @@
 package dev.vertxmesh.simulation;
 
-import dev.vertxmesh.quorum.Rosters;
+import dev.vertxmesh.runtime.quorum.Rosters;
 import java.nio.file.Path;
 import java.util.HashSet;
 import java.util.List;

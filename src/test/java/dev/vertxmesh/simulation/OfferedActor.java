@@ -1,6 +1,5 @@
 package dev.vertxmesh.simulation;
 
-import dev.vertxmesh.keys.KeyEntry;
 import dev.vertxmesh.model.Cause;
 import dev.vertxmesh.model.Cause.DetectedBy;
 import dev.vertxmesh.model.MeshEvent;
@@ -14,6 +13,7 @@ import dev.vertxmesh.proc.lifecycle.Lifecycle;
 import dev.vertxmesh.proc.lifecycle.Lifecycle.Unprocessed;
 import dev.vertxmesh.protocol.ProcMessages.SpawnActors;
 import dev.vertxmesh.runtime.QuorumFence;
+import dev.vertxmesh.runtime.keys.KeyEntry;
 import dev.vertxmesh.settings.MeshSettings;
 import dev.vertxmesh.simulation.CastLedger.Cast;
 import io.vertx.core.Future;

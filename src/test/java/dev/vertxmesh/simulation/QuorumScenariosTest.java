@@ -5,9 +5,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.vertxmesh.model.Extent;
 import dev.vertxmesh.model.MeshKind;
-import dev.vertxmesh.quorum.Rosters;
-import dev.vertxmesh.quorum.VotingQuorum;
 import dev.vertxmesh.registry.MeshRecord;
+import dev.vertxmesh.runtime.quorum.Rosters;
+import dev.vertxmesh.runtime.quorum.VotingQuorum;
 import dev.vertxmesh.settings.MeshSettings;
 import dev.vertxmesh.settings.SettingsLayer;
 import dev.vertxmesh.simulation.Network.Block;

@@ -1,10 +1,10 @@
 package dev.vertxmesh.simulation;
 
-import dev.vertxmesh.quorum.Roster;
-import dev.vertxmesh.quorum.Voter;
-import dev.vertxmesh.quorum.VoterStore;
-import dev.vertxmesh.storage.Disk;
-import dev.vertxmesh.storage.StoredFiles;
+import dev.vertxmesh.runtime.quorum.Roster;
+import dev.vertxmesh.runtime.quorum.Voter;
+import dev.vertxmesh.runtime.quorum.VoterStore;
+import dev.vertxmesh.runtime.storage.Disk;
+import dev.vertxmesh.runtime.storage.StoredFiles;
 import io.vertx.core.Future;
 import io.vertx.core.Promise;
 import java.io.IOException;

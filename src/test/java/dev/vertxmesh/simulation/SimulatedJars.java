@@ -2,7 +2,7 @@ package dev.vertxmesh.simulation;
 
 import dev.vertxmesh.protocol.ErrorCode;
 import dev.vertxmesh.protocol.InternalNames;
-import dev.vertxmesh.storage.JarCache;
+import dev.vertxmesh.runtime.storage.JarCache;
 import io.vertx.core.Future;
 import java.nio.file.Path;
 import java.time.Duration;

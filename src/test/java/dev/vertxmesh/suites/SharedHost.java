@@ -2,10 +2,10 @@ package dev.vertxmesh.suites;
 
 import com.hazelcast.core.HazelcastInstance;
 import com.hazelcast.map.IMap;
-import dev.vertxmesh.attach.AttachedClusterManager;
-import dev.vertxmesh.attach.AttachedClusterManager.LiteMembers;
-import dev.vertxmesh.attach.AttachedNodes;
-import dev.vertxmesh.attach.AttachedNodes.Attachment;
+import dev.vertxmesh.host.attach.AttachedClusterManager;
+import dev.vertxmesh.host.attach.AttachedClusterManager.LiteMembers;
+import dev.vertxmesh.host.attach.AttachedNodes;
+import dev.vertxmesh.host.attach.AttachedNodes.Attachment;
 import dev.vertxmesh.node.TestCluster;
 import dev.vertxmesh.registry.Membership;
 import dev.vertxmesh.registry.Registry;

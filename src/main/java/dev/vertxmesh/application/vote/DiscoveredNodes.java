@@ -1,19 +1,19 @@
 package dev.vertxmesh.application.vote;
 
 import dev.vertxmesh.application.vote.MemberAddresses.Place;
-import dev.vertxmesh.machine.Interfaces;
 import dev.vertxmesh.platform.MemberChannel;
 import dev.vertxmesh.platform.MemberDiscovery;
 import dev.vertxmesh.platform.MemberDiscovery.Endpoint;
+import dev.vertxmesh.platform.machine.Interfaces;
 import dev.vertxmesh.protocol.Addresses;
 import dev.vertxmesh.protocol.ErrorCode;
-import dev.vertxmesh.quorum.ListedAddress;
-import dev.vertxmesh.quorum.NodeSource;
-import dev.vertxmesh.quorum.UnlistedVoters;
 import dev.vertxmesh.registry.Membership;
 import dev.vertxmesh.registry.Membership.Member;
 import dev.vertxmesh.registry.Registry;
 import dev.vertxmesh.runtime.Scheduler;
+import dev.vertxmesh.runtime.quorum.ListedAddress;
+import dev.vertxmesh.runtime.quorum.NodeSource;
+import dev.vertxmesh.runtime.quorum.UnlistedVoters;
 import dev.vertxmesh.settings.MeshSettings;
 import dev.vertxmesh.settings.Settings;
 import io.vertx.core.Future;

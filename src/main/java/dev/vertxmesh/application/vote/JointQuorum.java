@@ -1,11 +1,11 @@
 package dev.vertxmesh.application.vote;
 
-import dev.vertxmesh.arbitration.ArbiterQuorum;
-import dev.vertxmesh.quorum.VotingQuorum;
 import dev.vertxmesh.registry.DurableEntries;
 import dev.vertxmesh.registry.Members;
 import dev.vertxmesh.registry.Membership.Registration;
 import dev.vertxmesh.registry.Quorum;
+import dev.vertxmesh.runtime.arbitration.ArbiterQuorum;
+import dev.vertxmesh.runtime.quorum.VotingQuorum;
 import io.vertx.core.Future;
 import java.time.Duration;
 import java.util.Collection;

@@ -1,7 +1,7 @@
 package dev.vertxmesh.application.vote;
 
-import dev.vertxmesh.machine.Processes;
-import dev.vertxmesh.quorum.Voter;
+import dev.vertxmesh.platform.machine.Processes;
+import dev.vertxmesh.runtime.quorum.Voter;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;

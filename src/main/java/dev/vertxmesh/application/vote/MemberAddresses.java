@@ -1,8 +1,8 @@
 package dev.vertxmesh.application.vote;
 
 import dev.vertxmesh.platform.MemberDiscovery.Endpoint;
-import dev.vertxmesh.quorum.ListedAddress;
 import dev.vertxmesh.registry.Membership.Member;
+import dev.vertxmesh.runtime.quorum.ListedAddress;
 import java.net.InetAddress;
 import java.util.ArrayList;
 import java.util.List;

@@ -1,10 +1,10 @@
 package dev.vertxmesh.application.vote;
 
 import dev.vertxmesh.platform.MemberSuspicion;
-import dev.vertxmesh.quorum.FailureDetector;
-import dev.vertxmesh.quorum.QuorumState;
-import dev.vertxmesh.quorum.Voter;
 import dev.vertxmesh.registry.Neighbours;
+import dev.vertxmesh.runtime.quorum.FailureDetector;
+import dev.vertxmesh.runtime.quorum.QuorumState;
+import dev.vertxmesh.runtime.quorum.Voter;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;

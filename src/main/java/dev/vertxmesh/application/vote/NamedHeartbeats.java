@@ -1,11 +1,11 @@
 package dev.vertxmesh.application.vote;
 
 import dev.vertxmesh.protocol.ReplyFailures;
-import dev.vertxmesh.quorum.FailureDetector;
-import dev.vertxmesh.quorum.Heartbeat;
-import dev.vertxmesh.quorum.Heartbeats;
-import dev.vertxmesh.quorum.QuorumState;
-import dev.vertxmesh.quorum.Voter;
+import dev.vertxmesh.runtime.quorum.FailureDetector;
+import dev.vertxmesh.runtime.quorum.Heartbeat;
+import dev.vertxmesh.runtime.quorum.Heartbeats;
+import dev.vertxmesh.runtime.quorum.QuorumState;
+import dev.vertxmesh.runtime.quorum.Voter;
 import io.vertx.core.Future;
 import java.time.Duration;
 import java.util.HashSet;

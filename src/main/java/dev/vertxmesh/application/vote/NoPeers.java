@@ -1,9 +1,9 @@
 package dev.vertxmesh.application.vote;
 
-import dev.vertxmesh.arbitration.Ping;
-import dev.vertxmesh.arbitration.PingChannel;
-import dev.vertxmesh.quorum.Heartbeat;
-import dev.vertxmesh.quorum.Heartbeats;
+import dev.vertxmesh.runtime.arbitration.Ping;
+import dev.vertxmesh.runtime.arbitration.PingChannel;
+import dev.vertxmesh.runtime.quorum.Heartbeat;
+import dev.vertxmesh.runtime.quorum.Heartbeats;
 import io.vertx.core.Future;
 import io.vertx.core.eventbus.ReplyException;
 import io.vertx.core.eventbus.ReplyFailure;

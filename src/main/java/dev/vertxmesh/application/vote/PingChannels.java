@@ -1,7 +1,5 @@
 package dev.vertxmesh.application.vote;
 
-import dev.vertxmesh.arbitration.Ping;
-import dev.vertxmesh.arbitration.PingChannel;
 import dev.vertxmesh.platform.MemberChannel;
 import dev.vertxmesh.protocol.Action;
 import dev.vertxmesh.protocol.ActionConsumer.Ack;
@@ -10,6 +8,8 @@ import dev.vertxmesh.protocol.Endpoint;
 import dev.vertxmesh.protocol.Json;
 import dev.vertxmesh.protocol.Transport;
 import dev.vertxmesh.runtime.Scheduler;
+import dev.vertxmesh.runtime.arbitration.Ping;
+import dev.vertxmesh.runtime.arbitration.PingChannel;
 import io.vertx.core.Future;
 import io.vertx.core.Promise;
 import java.time.Duration;

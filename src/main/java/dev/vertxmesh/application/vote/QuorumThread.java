@@ -1,9 +1,9 @@
 package dev.vertxmesh.application.vote;
 
-import dev.vertxmesh.quorum.FailureDetector;
 import dev.vertxmesh.runtime.PeriodicTask;
 import dev.vertxmesh.runtime.PeriodicTask.Ticker;
 import dev.vertxmesh.runtime.Scheduler;
+import dev.vertxmesh.runtime.quorum.FailureDetector;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.Map;

@@ -1,16 +1,16 @@
 package dev.vertxmesh.application.vote;
 
-import dev.vertxmesh.arbitration.ArbiterQuorum;
-import dev.vertxmesh.arbitration.Standing;
-import dev.vertxmesh.arbitration.VoteStatus;
 import dev.vertxmesh.protocol.ErrorCode;
 import dev.vertxmesh.protocol.ReplyFailures;
-import dev.vertxmesh.quorum.FailureDetector;
-import dev.vertxmesh.quorum.Heartbeat;
-import dev.vertxmesh.quorum.Heartbeats;
-import dev.vertxmesh.quorum.NodeSource;
-import dev.vertxmesh.quorum.VotingQuorum;
 import dev.vertxmesh.runtime.QuorumFence;
+import dev.vertxmesh.runtime.arbitration.ArbiterQuorum;
+import dev.vertxmesh.runtime.arbitration.Standing;
+import dev.vertxmesh.runtime.arbitration.VoteStatus;
+import dev.vertxmesh.runtime.quorum.FailureDetector;
+import dev.vertxmesh.runtime.quorum.Heartbeat;
+import dev.vertxmesh.runtime.quorum.Heartbeats;
+import dev.vertxmesh.runtime.quorum.NodeSource;
+import dev.vertxmesh.runtime.quorum.VotingQuorum;
 import dev.vertxmesh.settings.MeshSettings;
 import dev.vertxmesh.settings.Settings;
 import dev.vertxmesh.settings.SettingsLayer;

@@ -1,10 +1,10 @@
 package dev.vertxmesh.application.vote;
 
 import dev.vertxmesh.protocol.Offer;
-import dev.vertxmesh.quorum.FailureDetector;
-import dev.vertxmesh.quorum.NodeQuorum;
-import dev.vertxmesh.quorum.Voter;
 import dev.vertxmesh.registry.MeshRecord;
+import dev.vertxmesh.runtime.quorum.FailureDetector;
+import dev.vertxmesh.runtime.quorum.NodeQuorum;
+import dev.vertxmesh.runtime.quorum.Voter;
 import dev.vertxmesh.settings.MeshSettings;
 import dev.vertxmesh.settings.Settings;
 import java.time.Duration;

@@ -1,19 +1,19 @@
 package dev.vertxmesh.application.vote;
 
 import dev.vertxmesh.arbiter.Arbiter;
-import dev.vertxmesh.arbitration.ArbiterQuorum;
 import dev.vertxmesh.platform.Contexts;
 import dev.vertxmesh.platform.MemberChannel;
 import dev.vertxmesh.platform.MemberSuspicion;
-import dev.vertxmesh.quorum.ApplicationRule;
-import dev.vertxmesh.quorum.Heartbeats;
-import dev.vertxmesh.quorum.NodeQuorum;
-import dev.vertxmesh.quorum.NodeSource;
-import dev.vertxmesh.quorum.Voter;
 import dev.vertxmesh.registry.Membership;
 import dev.vertxmesh.registry.Registry;
 import dev.vertxmesh.runtime.QuorumFence;
 import dev.vertxmesh.runtime.Scheduler;
+import dev.vertxmesh.runtime.arbitration.ArbiterQuorum;
+import dev.vertxmesh.runtime.quorum.ApplicationRule;
+import dev.vertxmesh.runtime.quorum.Heartbeats;
+import dev.vertxmesh.runtime.quorum.NodeQuorum;
+import dev.vertxmesh.runtime.quorum.NodeSource;
+import dev.vertxmesh.runtime.quorum.Voter;
 import dev.vertxmesh.settings.MeshSettings;
 import dev.vertxmesh.settings.Settings;
 import io.vertx.core.Context;

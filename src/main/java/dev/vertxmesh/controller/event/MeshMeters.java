@@ -2,9 +2,9 @@ package dev.vertxmesh.controller.event;
 
 import dev.vertxmesh.controller.port.MeshView;
 import dev.vertxmesh.model.Status;
-import dev.vertxmesh.reconciler.Group;
-import dev.vertxmesh.reconciler.Slot.Outcome;
-import dev.vertxmesh.reconciler.SlotState;
+import dev.vertxmesh.model.reconciler.Group;
+import dev.vertxmesh.model.reconciler.Slot.Outcome;
+import dev.vertxmesh.model.reconciler.SlotState;
 import dev.vertxmesh.runtime.AgentMetrics.ControllerMetrics;
 import java.util.EnumMap;
 import java.util.Map;

@@ -5,7 +5,7 @@ import dev.vertxmesh.model.Cause;
 import dev.vertxmesh.model.Cause.DetectedBy;
 import dev.vertxmesh.model.FrequentCauses;
 import dev.vertxmesh.model.Phase;
-import dev.vertxmesh.reconciler.SlotState;
+import dev.vertxmesh.model.reconciler.SlotState;
 import dev.vertxmesh.settings.DurationText;
 import java.time.Duration;
 import java.time.Instant;

@@ -2,10 +2,10 @@ package dev.vertxmesh.controller.follow;
 
 import dev.vertxmesh.model.Status;
 import dev.vertxmesh.model.ValueMesh;
+import dev.vertxmesh.model.reconciler.Member;
+import dev.vertxmesh.model.reconciler.Observed.Target;
+import dev.vertxmesh.model.reconciler.Observed.Target.State;
 import dev.vertxmesh.protocol.MeshState;
-import dev.vertxmesh.reconciler.Member;
-import dev.vertxmesh.reconciler.Observed.Target;
-import dev.vertxmesh.reconciler.Observed.Target.State;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.IntFunction;

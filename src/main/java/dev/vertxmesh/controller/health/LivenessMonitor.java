@@ -2,12 +2,12 @@ package dev.vertxmesh.controller.health;
 
 import dev.vertxmesh.controller.health.MonitoredService.Replica;
 import dev.vertxmesh.model.Ranks;
+import dev.vertxmesh.model.verdict.Liveness;
+import dev.vertxmesh.model.verdict.Liveness.Replacement;
+import dev.vertxmesh.model.verdict.Sample;
 import dev.vertxmesh.protocol.MeshState;
 import dev.vertxmesh.protocol.ProcMessages.DescribeProc;
 import dev.vertxmesh.protocol.service.OptionTable;
-import dev.vertxmesh.verdict.Liveness;
-import dev.vertxmesh.verdict.Liveness.Replacement;
-import dev.vertxmesh.verdict.Sample;
 import io.vertx.core.Future;
 import java.time.Duration;
 import java.util.List;

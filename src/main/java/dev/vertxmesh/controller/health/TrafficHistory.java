@@ -1,12 +1,12 @@
 package dev.vertxmesh.controller.health;
 
+import dev.vertxmesh.model.verdict.Evidence;
+import dev.vertxmesh.model.verdict.Latencies;
 import dev.vertxmesh.protocol.ProcMessages.ProcState.Traffic;
 import dev.vertxmesh.protocol.Served;
 import dev.vertxmesh.protocol.TrafficReport;
 import dev.vertxmesh.protocol.TrafficReport.Point;
 import dev.vertxmesh.protocol.TrafficReport.Recent;
-import dev.vertxmesh.verdict.Evidence;
-import dev.vertxmesh.verdict.Latencies;
 import java.time.Instant;
 import java.util.ArrayDeque;
 import java.util.Deque;

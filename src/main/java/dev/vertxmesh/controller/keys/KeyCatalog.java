@@ -1,15 +1,15 @@
 package dev.vertxmesh.controller.keys;
 
 import dev.vertxmesh.controller.port.MeshView;
-import dev.vertxmesh.keys.KeySet;
-import dev.vertxmesh.keys.KeySource;
 import dev.vertxmesh.model.KeyTable;
 import dev.vertxmesh.model.Ranks;
+import dev.vertxmesh.model.reconciler.Member;
 import dev.vertxmesh.protocol.Action;
 import dev.vertxmesh.protocol.KeyMessages.KeyChanges;
 import dev.vertxmesh.protocol.KeyMessages.KeyReading;
 import dev.vertxmesh.protocol.KeyMessages.ReadKeys;
-import dev.vertxmesh.reconciler.Member;
+import dev.vertxmesh.runtime.keys.KeySet;
+import dev.vertxmesh.runtime.keys.KeySource;
 import io.vertx.core.Future;
 import java.time.Duration;
 import java.util.Collection;

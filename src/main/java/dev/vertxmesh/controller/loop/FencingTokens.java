@@ -1,9 +1,9 @@
 package dev.vertxmesh.controller.loop;
 
 import dev.vertxmesh.controller.port.ControllerContext;
+import dev.vertxmesh.model.reconciler.Assignments;
 import dev.vertxmesh.protocol.ProcMessages.SpawnActors;
 import dev.vertxmesh.protocol.ReplyFailures;
-import dev.vertxmesh.reconciler.Assignments;
 import dev.vertxmesh.registry.TokenCeiling;
 import dev.vertxmesh.registry.TokenCeiling.Block;
 import dev.vertxmesh.runtime.Scheduler;

@@ -2,6 +2,8 @@ package dev.vertxmesh.controller.loop;
 
 import dev.vertxmesh.controller.port.ControllerContext;
 import dev.vertxmesh.model.Phase;
+import dev.vertxmesh.model.reconciler.Policy;
+import dev.vertxmesh.model.reconciler.Shape;
 import dev.vertxmesh.protocol.Action;
 import dev.vertxmesh.protocol.Addresses;
 import dev.vertxmesh.protocol.ControllerMessages.MeshQuery;
@@ -10,8 +12,6 @@ import dev.vertxmesh.protocol.Endpoint;
 import dev.vertxmesh.protocol.ErrorCode;
 import dev.vertxmesh.protocol.ReplyFailures;
 import dev.vertxmesh.protocol.ServiceMessages;
-import dev.vertxmesh.reconciler.Policy;
-import dev.vertxmesh.reconciler.Shape;
 import dev.vertxmesh.registry.MeshRecord;
 import dev.vertxmesh.registry.Records;
 import dev.vertxmesh.runtime.RegistrationKeeper;

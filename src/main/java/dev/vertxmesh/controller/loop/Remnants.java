@@ -1,10 +1,10 @@
 package dev.vertxmesh.controller.loop;
 
 import dev.vertxmesh.controller.port.ControllerContext;
+import dev.vertxmesh.model.reconciler.Assignments.Placed;
+import dev.vertxmesh.model.reconciler.Member;
+import dev.vertxmesh.model.reconciler.Policy;
 import dev.vertxmesh.protocol.ControllerMessages.SpawnMesh;
-import dev.vertxmesh.reconciler.Assignments.Placed;
-import dev.vertxmesh.reconciler.Member;
-import dev.vertxmesh.reconciler.Policy;
 import dev.vertxmesh.registry.ControllerQuorum;
 import dev.vertxmesh.registry.Remnant;
 import dev.vertxmesh.runtime.HeldLeases;

@@ -1,8 +1,8 @@
 package dev.vertxmesh.controller.loop;
 
 import dev.vertxmesh.controller.port.PlanLoop.Condition;
+import dev.vertxmesh.model.reconciler.Plan;
 import dev.vertxmesh.protocol.ErrorCode.RequestRejectedException;
-import dev.vertxmesh.reconciler.Plan;
 import dev.vertxmesh.runtime.Scheduler;
 import io.vertx.core.Future;
 import io.vertx.core.Promise;

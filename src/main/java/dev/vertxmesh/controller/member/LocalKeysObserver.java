@@ -1,14 +1,14 @@
 package dev.vertxmesh.controller.member;
 
 import dev.vertxmesh.controller.keys.KeyedRanks;
+import dev.vertxmesh.model.reconciler.Observed.Host;
+import dev.vertxmesh.model.reconciler.Observed.Hosts;
+import dev.vertxmesh.model.reconciler.Plan;
 import dev.vertxmesh.protocol.Action;
 import dev.vertxmesh.protocol.Addresses;
 import dev.vertxmesh.protocol.AgentMessages.StateReport;
 import dev.vertxmesh.protocol.Endpoint;
 import dev.vertxmesh.protocol.LifecycleMessages.FindSuccessors;
-import dev.vertxmesh.reconciler.Observed.Host;
-import dev.vertxmesh.reconciler.Observed.Hosts;
-import dev.vertxmesh.reconciler.Plan;
 import java.util.List;
 import java.util.Optional;
 

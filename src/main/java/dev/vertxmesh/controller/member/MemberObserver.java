@@ -1,15 +1,15 @@
 package dev.vertxmesh.controller.member;
 
 import dev.vertxmesh.controller.health.HealthGate;
+import dev.vertxmesh.model.reconciler.Member;
+import dev.vertxmesh.model.reconciler.Observed.Check;
+import dev.vertxmesh.model.reconciler.Observed.Followers;
+import dev.vertxmesh.model.reconciler.Observed.Hosts;
+import dev.vertxmesh.model.reconciler.Observed.Target;
+import dev.vertxmesh.model.reconciler.Plan;
 import dev.vertxmesh.protocol.AgentMessages.StateReport;
 import dev.vertxmesh.protocol.ControllerMessages.SpawnMesh;
 import dev.vertxmesh.protocol.Endpoint;
-import dev.vertxmesh.reconciler.Member;
-import dev.vertxmesh.reconciler.Observed.Check;
-import dev.vertxmesh.reconciler.Observed.Followers;
-import dev.vertxmesh.reconciler.Observed.Hosts;
-import dev.vertxmesh.reconciler.Observed.Target;
-import dev.vertxmesh.reconciler.Plan;
 import io.vertx.core.Future;
 import java.util.List;
 import java.util.Optional;

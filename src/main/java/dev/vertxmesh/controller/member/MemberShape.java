@@ -1,9 +1,9 @@
 package dev.vertxmesh.controller.member;
 
 import dev.vertxmesh.controller.stored.SavedMesh;
+import dev.vertxmesh.model.reconciler.Shape;
+import dev.vertxmesh.model.reconciler.Slot;
 import dev.vertxmesh.protocol.MeshState.Place;
-import dev.vertxmesh.reconciler.Shape;
-import dev.vertxmesh.reconciler.Slot;
 import io.vertx.core.Future;
 import java.util.List;
 import java.util.Optional;

@@ -1,10 +1,10 @@
 package dev.vertxmesh.controller.member;
 
 import dev.vertxmesh.model.Ranks;
-import dev.vertxmesh.reconciler.Assignments.Placed;
-import dev.vertxmesh.reconciler.Member;
-import dev.vertxmesh.reconciler.Observed.Evidence;
-import dev.vertxmesh.reconciler.Observed.Report;
+import dev.vertxmesh.model.reconciler.Assignments.Placed;
+import dev.vertxmesh.model.reconciler.Member;
+import dev.vertxmesh.model.reconciler.Observed.Evidence;
+import dev.vertxmesh.model.reconciler.Observed.Report;
 import io.vertx.core.Future;
 import java.time.Duration;
 import java.util.List;

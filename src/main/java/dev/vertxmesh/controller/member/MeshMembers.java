@@ -9,7 +9,7 @@ import dev.vertxmesh.controller.health.ServiceHealth;
 import dev.vertxmesh.controller.port.MeshView;
 import dev.vertxmesh.controller.port.PlanLoop;
 import dev.vertxmesh.controller.stored.SavedMesh;
-import dev.vertxmesh.reconciler.Observed.Target;
+import dev.vertxmesh.model.reconciler.Observed.Target;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.BiFunction;

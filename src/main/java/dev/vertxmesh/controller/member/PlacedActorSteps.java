@@ -1,16 +1,16 @@
 package dev.vertxmesh.controller.member;
 
 import dev.vertxmesh.controller.port.MeshView;
-import dev.vertxmesh.keys.KeySource;
+import dev.vertxmesh.model.reconciler.Assignments.Placed;
+import dev.vertxmesh.model.reconciler.Member;
+import dev.vertxmesh.model.reconciler.Observed.Evidence;
+import dev.vertxmesh.model.reconciler.Observed.Report;
+import dev.vertxmesh.model.reconciler.SlotState;
+import dev.vertxmesh.model.reconciler.Stop;
 import dev.vertxmesh.protocol.Action;
 import dev.vertxmesh.protocol.ErrorCode;
 import dev.vertxmesh.protocol.ProcMessages.SpawnActors;
-import dev.vertxmesh.reconciler.Assignments.Placed;
-import dev.vertxmesh.reconciler.Member;
-import dev.vertxmesh.reconciler.Observed.Evidence;
-import dev.vertxmesh.reconciler.Observed.Report;
-import dev.vertxmesh.reconciler.SlotState;
-import dev.vertxmesh.reconciler.Stop;
+import dev.vertxmesh.runtime.keys.KeySource;
 import io.vertx.core.Future;
 import java.util.List;
 import java.util.Optional;

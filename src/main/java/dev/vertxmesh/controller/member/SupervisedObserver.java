@@ -2,11 +2,11 @@ package dev.vertxmesh.controller.member;
 
 import dev.vertxmesh.controller.port.MeshView;
 import dev.vertxmesh.controller.port.PlanLoop;
+import dev.vertxmesh.model.reconciler.Observed.Target;
 import dev.vertxmesh.protocol.Action;
 import dev.vertxmesh.protocol.AgentMessages.StateReport;
 import dev.vertxmesh.protocol.Endpoint;
 import dev.vertxmesh.protocol.LifecycleMessages.FindSuccessors;
-import dev.vertxmesh.reconciler.Observed.Target;
 import java.util.List;
 import java.util.Optional;
 

@@ -2,7 +2,6 @@ package dev.vertxmesh.controller.port;
 
 import dev.vertxmesh.logging.LineLimiter;
 import dev.vertxmesh.model.MeshEvent;
-import dev.vertxmesh.orphan.OrphanCleaner;
 import dev.vertxmesh.protocol.ControllerMessages.SpawnMesh;
 import dev.vertxmesh.protocol.MeshState;
 import dev.vertxmesh.protocol.Transport;
@@ -11,6 +10,7 @@ import dev.vertxmesh.registry.MeshRegistry;
 import dev.vertxmesh.runtime.AgentMetrics;
 import dev.vertxmesh.runtime.LocalHub;
 import dev.vertxmesh.runtime.Scheduler;
+import dev.vertxmesh.runtime.orphan.OrphanCleaner;
 import dev.vertxmesh.settings.Settings;
 import io.vertx.core.Future;
 import io.vertx.core.Handler;

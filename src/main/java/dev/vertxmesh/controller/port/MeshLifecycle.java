@@ -1,7 +1,7 @@
 package dev.vertxmesh.controller.port;
 
+import dev.vertxmesh.model.reconciler.Stop;
 import dev.vertxmesh.protocol.Endpoint;
-import dev.vertxmesh.reconciler.Stop;
 import io.vertx.core.Future;
 import java.time.Duration;
 

@@ -1,11 +1,11 @@
 package dev.vertxmesh.controller.port;
 
 import dev.vertxmesh.controller.stored.Versions;
-import dev.vertxmesh.reconciler.Desired;
-import dev.vertxmesh.reconciler.Member;
-import dev.vertxmesh.reconciler.Observed.Drain;
-import dev.vertxmesh.reconciler.Observed.Report;
-import dev.vertxmesh.reconciler.Plan;
+import dev.vertxmesh.model.reconciler.Desired;
+import dev.vertxmesh.model.reconciler.Member;
+import dev.vertxmesh.model.reconciler.Observed.Drain;
+import dev.vertxmesh.model.reconciler.Observed.Report;
+import dev.vertxmesh.model.reconciler.Plan;
 import io.vertx.core.Future;
 import java.time.Duration;
 import java.util.List;

@@ -1,11 +1,11 @@
 package dev.vertxmesh.controller.port;
 
 import dev.vertxmesh.controller.stored.Versions;
+import dev.vertxmesh.model.reconciler.Instance;
+import dev.vertxmesh.model.reconciler.Policy;
+import dev.vertxmesh.model.reconciler.Rollout;
 import dev.vertxmesh.protocol.service.OptionTable;
 import dev.vertxmesh.protocol.service.ServiceDefinition;
-import dev.vertxmesh.reconciler.Instance;
-import dev.vertxmesh.reconciler.Policy;
-import dev.vertxmesh.reconciler.Rollout;
 import dev.vertxmesh.runtime.Deadlines;
 import java.time.Duration;
 import java.util.Comparator;

@@ -1,12 +1,12 @@
 package dev.vertxmesh.controller.stored;
 
+import dev.vertxmesh.model.reconciler.Assignments;
+import dev.vertxmesh.model.reconciler.Change;
+import dev.vertxmesh.model.reconciler.Deployment;
+import dev.vertxmesh.model.reconciler.Observed.Target;
+import dev.vertxmesh.model.reconciler.Rollout;
+import dev.vertxmesh.model.reconciler.Slot;
 import dev.vertxmesh.protocol.ErrorCode;
-import dev.vertxmesh.reconciler.Assignments;
-import dev.vertxmesh.reconciler.Change;
-import dev.vertxmesh.reconciler.Deployment;
-import dev.vertxmesh.reconciler.Observed.Target;
-import dev.vertxmesh.reconciler.Rollout;
-import dev.vertxmesh.reconciler.Slot;
 import java.lang.reflect.InvocationTargetException;
 import java.lang.reflect.ParameterizedType;
 import java.lang.reflect.RecordComponent;

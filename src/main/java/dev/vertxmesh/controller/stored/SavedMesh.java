@@ -1,6 +1,10 @@
 package dev.vertxmesh.controller.stored;
 
 import dev.vertxmesh.model.Ranks;
+import dev.vertxmesh.model.reconciler.Assignments;
+import dev.vertxmesh.model.reconciler.Deployment;
+import dev.vertxmesh.model.reconciler.Desired;
+import dev.vertxmesh.model.reconciler.Observed.Target;
 import dev.vertxmesh.protocol.ControllerMessages.Form;
 import dev.vertxmesh.protocol.ControllerMessages.SpawnMesh;
 import dev.vertxmesh.protocol.ErrorCode;
@@ -9,10 +13,6 @@ import dev.vertxmesh.protocol.Json;
 import dev.vertxmesh.protocol.ProcMessages.SpawnActors;
 import dev.vertxmesh.protocol.ServiceControl.ApplyService;
 import dev.vertxmesh.protocol.Term;
-import dev.vertxmesh.reconciler.Assignments;
-import dev.vertxmesh.reconciler.Deployment;
-import dev.vertxmesh.reconciler.Desired;
-import dev.vertxmesh.reconciler.Observed.Target;
 import dev.vertxmesh.registry.ControllerRecord;
 import dev.vertxmesh.registry.Lineage;
 import io.vertx.core.json.JsonObject;

@@ -2,11 +2,11 @@ package dev.vertxmesh.controller.stored;
 
 import dev.vertxmesh.model.Extent;
 import dev.vertxmesh.model.MeshKind;
+import dev.vertxmesh.model.reconciler.Desired;
+import dev.vertxmesh.model.reconciler.Rollout;
+import dev.vertxmesh.model.reconciler.Shape;
+import dev.vertxmesh.model.verdict.Verdict;
 import dev.vertxmesh.protocol.ControllerMessages.SpawnMesh;
-import dev.vertxmesh.reconciler.Desired;
-import dev.vertxmesh.reconciler.Rollout;
-import dev.vertxmesh.reconciler.Shape;
-import dev.vertxmesh.verdict.Verdict;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Comparator;

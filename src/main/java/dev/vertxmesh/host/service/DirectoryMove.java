@@ -4,8 +4,8 @@ import static java.nio.file.LinkOption.NOFOLLOW_LINKS;
 import static java.nio.file.StandardCopyOption.ATOMIC_MOVE;
 import static java.nio.file.StandardCopyOption.COPY_ATTRIBUTES;
 
-import dev.vertxmesh.process.UserDirectory;
-import dev.vertxmesh.storage.AtomicFiles;
+import dev.vertxmesh.runtime.process.UserDirectory;
+import dev.vertxmesh.runtime.storage.AtomicFiles;
 import java.io.IOException;
 import java.nio.file.AtomicMoveNotSupportedException;
 import java.nio.file.Files;

@@ -2,10 +2,10 @@ package dev.vertxmesh.host.service;
 
 import static java.nio.file.LinkOption.NOFOLLOW_LINKS;
 
-import dev.vertxmesh.artifact.Program;
-import dev.vertxmesh.process.UserDirectory;
 import dev.vertxmesh.protocol.InternalNames;
-import dev.vertxmesh.storage.AtomicFiles;
+import dev.vertxmesh.runtime.process.UserDirectory;
+import dev.vertxmesh.runtime.storage.AtomicFiles;
+import dev.vertxmesh.service.artifact.Program;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;

@@ -1,10 +1,10 @@
 package dev.vertxmesh.host.service;
 
-import dev.vertxmesh.process.UserDirectory;
 import dev.vertxmesh.protocol.HostMessages.LogStream;
 import dev.vertxmesh.protocol.HostMessages.ReplicaExit;
 import dev.vertxmesh.protocol.Json;
-import dev.vertxmesh.storage.AtomicFiles;
+import dev.vertxmesh.runtime.process.UserDirectory;
+import dev.vertxmesh.runtime.storage.AtomicFiles;
 import io.vertx.core.buffer.Buffer;
 import java.io.IOException;
 import java.nio.file.Files;

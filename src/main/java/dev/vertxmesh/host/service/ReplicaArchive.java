@@ -1,10 +1,10 @@
 package dev.vertxmesh.host.service;
 
-import dev.vertxmesh.artifact.Program;
 import dev.vertxmesh.host.state.UploadedJars;
-import dev.vertxmesh.javaagent.JavaAgent;
-import dev.vertxmesh.process.LaunchPlan;
-import dev.vertxmesh.process.UserDirectory;
+import dev.vertxmesh.runtime.process.LaunchPlan;
+import dev.vertxmesh.runtime.process.UserDirectory;
+import dev.vertxmesh.service.artifact.Program;
+import dev.vertxmesh.service.javaagent.JavaAgent;
 import java.io.File;
 import java.io.IOException;
 import java.io.OutputStream;

@@ -1,11 +1,11 @@
 package dev.vertxmesh.host.service;
 
 import dev.vertxmesh.host.state.ProcPlan;
-import dev.vertxmesh.process.ProcessIdentity;
-import dev.vertxmesh.process.UserDirectory;
 import dev.vertxmesh.protocol.HostMessages.SpawnProcs;
 import dev.vertxmesh.protocol.Json;
-import dev.vertxmesh.storage.AtomicFiles;
+import dev.vertxmesh.runtime.process.ProcessIdentity;
+import dev.vertxmesh.runtime.process.UserDirectory;
+import dev.vertxmesh.runtime.storage.AtomicFiles;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;

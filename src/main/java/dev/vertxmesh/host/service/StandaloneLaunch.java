@@ -1,10 +1,6 @@
 package dev.vertxmesh.host.service;
 
-import dev.vertxmesh.artifact.ClassVersion;
-import dev.vertxmesh.artifact.Program;
 import dev.vertxmesh.host.state.HostAgentOptions;
-import dev.vertxmesh.javaagent.JavaAgent;
-import dev.vertxmesh.process.LaunchPlan;
 import dev.vertxmesh.protocol.HostMessages.SpawnProcs;
 import dev.vertxmesh.protocol.ReplicaMessages.AgentOptions;
 import dev.vertxmesh.protocol.ServiceMessages;
@@ -13,9 +9,13 @@ import dev.vertxmesh.protocol.service.OptionTable;
 import dev.vertxmesh.protocol.service.ServiceDefinition;
 import dev.vertxmesh.protocol.service.ServiceDefinition.Standalone;
 import dev.vertxmesh.runtime.PeriodicTask.Ticker;
+import dev.vertxmesh.runtime.process.LaunchPlan;
+import dev.vertxmesh.runtime.storage.AtomicFiles;
+import dev.vertxmesh.service.artifact.ClassVersion;
+import dev.vertxmesh.service.artifact.Program;
+import dev.vertxmesh.service.javaagent.JavaAgent;
 import dev.vertxmesh.settings.MeshSettings;
 import dev.vertxmesh.settings.Settings;
-import dev.vertxmesh.storage.AtomicFiles;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

@@ -2,14 +2,14 @@ package dev.vertxmesh.host.service;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-import dev.vertxmesh.artifact.ApplicationArchive;
-import dev.vertxmesh.artifact.Program;
-import dev.vertxmesh.process.UserDirectory;
 import dev.vertxmesh.protocol.HostMessages.SpawnProcs;
 import dev.vertxmesh.protocol.InternalNames;
 import dev.vertxmesh.protocol.ServiceMessages;
 import dev.vertxmesh.protocol.service.OptionTable;
 import dev.vertxmesh.protocol.service.ServiceDefinition;
+import dev.vertxmesh.runtime.process.UserDirectory;
+import dev.vertxmesh.service.artifact.ApplicationArchive;
+import dev.vertxmesh.service.artifact.Program;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

@@ -4,10 +4,10 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static java.nio.file.LinkOption.NOFOLLOW_LINKS;
 import static java.nio.file.StandardCopyOption.ATOMIC_MOVE;
 
-import dev.vertxmesh.artifact.Program;
-import dev.vertxmesh.process.UserDirectory;
 import dev.vertxmesh.protocol.service.ServiceFiles;
-import dev.vertxmesh.storage.AtomicFiles;
+import dev.vertxmesh.runtime.process.UserDirectory;
+import dev.vertxmesh.runtime.storage.AtomicFiles;
+import dev.vertxmesh.service.artifact.Program;
 import io.vertx.core.json.JsonObject;
 import java.io.IOException;
 import java.io.OutputStream;

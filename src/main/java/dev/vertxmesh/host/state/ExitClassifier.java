@@ -4,7 +4,7 @@ import dev.vertxmesh.model.Exit;
 import dev.vertxmesh.model.Exit.ExitEvidence;
 import dev.vertxmesh.model.Exit.ExitEvidence.Memory;
 import dev.vertxmesh.model.Status;
-import dev.vertxmesh.process.LaunchedProcess.ProcessExit;
+import dev.vertxmesh.runtime.process.LaunchedProcess.ProcessExit;
 import java.util.List;
 
 /**

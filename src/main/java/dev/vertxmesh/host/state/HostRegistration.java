@@ -1,11 +1,10 @@
 package dev.vertxmesh.host.state;
 
-import dev.vertxmesh.attach.AttachedNodes;
-import dev.vertxmesh.attach.AttachedNodes.Attachment;
+import dev.vertxmesh.host.attach.AttachedNodes;
+import dev.vertxmesh.host.attach.AttachedNodes.Attachment;
 import dev.vertxmesh.protocol.ActionConsumer;
 import dev.vertxmesh.protocol.ErrorCode;
 import dev.vertxmesh.protocol.QuorumLease;
-import dev.vertxmesh.quorum.NodeQuorum;
 import dev.vertxmesh.registry.HostRecord;
 import dev.vertxmesh.registry.Membership;
 import dev.vertxmesh.registry.Membership.MembershipChange;
@@ -13,9 +12,10 @@ import dev.vertxmesh.registry.Membership.Registration;
 import dev.vertxmesh.registry.ProcRecord;
 import dev.vertxmesh.registry.Registry;
 import dev.vertxmesh.runtime.RegistrationKeeper;
+import dev.vertxmesh.runtime.quorum.NodeQuorum;
+import dev.vertxmesh.runtime.storage.StateDirectory;
 import dev.vertxmesh.settings.MeshSettings;
 import dev.vertxmesh.settings.Settings;
-import dev.vertxmesh.storage.StateDirectory;
 import io.vertx.core.Future;
 import io.vertx.core.Handler;
 import io.vertx.core.Vertx;

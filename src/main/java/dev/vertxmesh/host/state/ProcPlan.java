@@ -1,8 +1,8 @@
 package dev.vertxmesh.host.state;
 
-import dev.vertxmesh.process.LaunchPlan;
 import dev.vertxmesh.protocol.HostMessages.SpawnProcs;
 import dev.vertxmesh.protocol.service.OptionTable;
+import dev.vertxmesh.runtime.process.LaunchPlan;
 import java.time.Duration;
 import java.util.Optional;
 

@@ -1,8 +1,6 @@
 package dev.vertxmesh.host.state;
 
-import dev.vertxmesh.artifact.ApplicationArchive;
 import dev.vertxmesh.platform.Contexts;
-import dev.vertxmesh.process.UserDirectory;
 import dev.vertxmesh.protocol.Action;
 import dev.vertxmesh.protocol.ActionConsumer.Ack;
 import dev.vertxmesh.protocol.ErrorCode;
@@ -15,9 +13,11 @@ import dev.vertxmesh.protocol.ServiceMessages.JarOffset;
 import dev.vertxmesh.protocol.ServiceMessages.UploadJar;
 import dev.vertxmesh.protocol.ServiceMessages.Uploaded;
 import dev.vertxmesh.registry.HostRecord;
+import dev.vertxmesh.runtime.process.UserDirectory;
+import dev.vertxmesh.runtime.storage.AtomicFiles;
+import dev.vertxmesh.runtime.storage.JarCache;
+import dev.vertxmesh.service.artifact.ApplicationArchive;
 import dev.vertxmesh.settings.MeshSettings;
-import dev.vertxmesh.storage.AtomicFiles;
-import dev.vertxmesh.storage.JarCache;
 import io.vertx.core.Context;
 import io.vertx.core.Future;
 import io.vertx.core.Promise;

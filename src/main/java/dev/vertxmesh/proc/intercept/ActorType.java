@@ -1,9 +1,9 @@
 package dev.vertxmesh.proc.intercept;
 
-import dev.vertxmesh.keys.KeyedVerticles;
 import dev.vertxmesh.platform.Contexts;
 import dev.vertxmesh.protocol.service.ServiceDefinition;
 import dev.vertxmesh.runtime.QuorumFence.Tenure;
+import dev.vertxmesh.runtime.keys.KeyedVerticles;
 import io.vertx.core.Deployable;
 import io.vertx.core.DeploymentOptions;
 import io.vertx.core.Future;

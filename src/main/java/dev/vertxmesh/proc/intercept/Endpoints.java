@@ -2,8 +2,8 @@ package dev.vertxmesh.proc.intercept;
 
 import dev.vertxmesh.proc.restart.Receiver;
 import dev.vertxmesh.protocol.ActorAddress;
-import dev.vertxmesh.serving.Call;
-import dev.vertxmesh.serving.Recorder;
+import dev.vertxmesh.service.serving.Call;
+import dev.vertxmesh.service.serving.Recorder;
 import io.vertx.core.Future;
 import io.vertx.core.eventbus.MessageConsumer;
 import java.util.ArrayList;

@@ -2,7 +2,7 @@ package dev.vertxmesh.proc.intercept;
 
 import dev.vertxmesh.model.ProbeUrl;
 import dev.vertxmesh.runtime.Deadlines;
-import dev.vertxmesh.serving.HealthVerdict;
+import dev.vertxmesh.service.serving.HealthVerdict;
 import io.vertx.core.Future;
 import io.vertx.core.Promise;
 import io.vertx.core.Vertx;

@@ -2,8 +2,8 @@ package dev.vertxmesh.proc.intercept;
 
 import dev.vertxmesh.platform.Capability;
 import dev.vertxmesh.platform.Channels;
-import dev.vertxmesh.serving.netty.GoAway;
-import dev.vertxmesh.serving.netty.PendingInput;
+import dev.vertxmesh.service.serving.netty.GoAway;
+import dev.vertxmesh.service.serving.netty.PendingInput;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelInboundHandlerAdapter;
 import io.netty.channel.ChannelOutboundHandlerAdapter;

@@ -4,7 +4,7 @@ import dev.vertxmesh.logging.StderrLogging;
 import dev.vertxmesh.platform.Contexts;
 import dev.vertxmesh.proc.intercept.LingeringShutdown.Delay;
 import dev.vertxmesh.runtime.Deadlines;
-import dev.vertxmesh.serving.PortBookings;
+import dev.vertxmesh.service.serving.PortBookings;
 import io.netty.bootstrap.ServerBootstrap;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelDuplexHandler;

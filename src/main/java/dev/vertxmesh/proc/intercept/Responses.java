@@ -1,10 +1,10 @@
 package dev.vertxmesh.proc.intercept;
 
-import dev.vertxmesh.serving.Call;
-import dev.vertxmesh.serving.GrpcStatus;
-import dev.vertxmesh.serving.Shedding.KeptAlive;
-import dev.vertxmesh.serving.netty.GoAway;
-import dev.vertxmesh.serving.netty.LastExchange;
+import dev.vertxmesh.service.serving.Call;
+import dev.vertxmesh.service.serving.GrpcStatus;
+import dev.vertxmesh.service.serving.Shedding.KeptAlive;
+import dev.vertxmesh.service.serving.netty.GoAway;
+import dev.vertxmesh.service.serving.netty.LastExchange;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelDuplexHandler;
 import io.netty.channel.ChannelHandlerContext;

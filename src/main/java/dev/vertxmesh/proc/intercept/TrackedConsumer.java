@@ -16,7 +16,7 @@ import dev.vertxmesh.protocol.ActorAddress;
 import dev.vertxmesh.protocol.ActorFailures;
 import dev.vertxmesh.protocol.Addresses;
 import dev.vertxmesh.protocol.FailureDetails;
-import dev.vertxmesh.serving.Call;
+import dev.vertxmesh.service.serving.Call;
 import io.vertx.core.Future;
 import io.vertx.core.Handler;
 import io.vertx.core.MultiMap;

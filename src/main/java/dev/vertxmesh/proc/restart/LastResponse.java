@@ -1,7 +1,7 @@
 package dev.vertxmesh.proc.restart;
 
 import dev.vertxmesh.platform.Http1Connections;
-import dev.vertxmesh.serving.netty.LastExchange;
+import dev.vertxmesh.service.serving.netty.LastExchange;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelOutboundHandlerAdapter;

@@ -4,14 +4,14 @@ import static dev.vertxmesh.node.TestCluster.await;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.vertxmesh.node.TestCluster;
-import dev.vertxmesh.quorum.NodeQuorum;
-import dev.vertxmesh.quorum.Rosters;
 import dev.vertxmesh.registry.Registry;
 import dev.vertxmesh.runtime.PeriodicTask.Ticker;
 import dev.vertxmesh.runtime.QuorumFence;
+import dev.vertxmesh.runtime.quorum.NodeQuorum;
+import dev.vertxmesh.runtime.quorum.Rosters;
+import dev.vertxmesh.runtime.storage.StoreVerticle;
 import dev.vertxmesh.settings.Settings;
 import dev.vertxmesh.settings.SettingsLayer;
-import dev.vertxmesh.storage.StoreVerticle;
 import io.vertx.core.Future;
 import io.vertx.core.Vertx;
 import io.vertx.core.internal.VertxInternal;

@@ -2,7 +2,7 @@ package dev.vertxmesh.application.vote;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.vertxmesh.quorum.Voter;
+import dev.vertxmesh.runtime.quorum.Voter;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;

@@ -4,10 +4,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.tuple;
 
 import dev.vertxmesh.application.vote.MemberAddresses.Place;
-import dev.vertxmesh.machine.Interfaces;
 import dev.vertxmesh.platform.MemberDiscovery.Endpoint;
-import dev.vertxmesh.quorum.ListedAddress;
+import dev.vertxmesh.platform.machine.Interfaces;
 import dev.vertxmesh.registry.Membership.Member;
+import dev.vertxmesh.runtime.quorum.ListedAddress;
 import java.net.InetAddress;
 import java.util.List;
 import java.util.Map;

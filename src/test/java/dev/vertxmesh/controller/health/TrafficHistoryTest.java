@@ -3,14 +3,14 @@ package dev.vertxmesh.controller.health;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.tuple;
 
+import dev.vertxmesh.model.verdict.Evidence;
+import dev.vertxmesh.model.verdict.Evidence.Route;
+import dev.vertxmesh.model.verdict.Latencies;
 import dev.vertxmesh.protocol.ProcMessages.ProcState.Traffic;
 import dev.vertxmesh.protocol.TrafficReport;
 import dev.vertxmesh.protocol.TrafficReport.Point;
 import dev.vertxmesh.protocol.TrafficReport.Recent;
 import dev.vertxmesh.protocol.TrafficReport.RouteRow;
-import dev.vertxmesh.verdict.Evidence;
-import dev.vertxmesh.verdict.Evidence.Route;
-import dev.vertxmesh.verdict.Latencies;
 import java.time.Instant;
 import java.util.List;
 import java.util.Map;

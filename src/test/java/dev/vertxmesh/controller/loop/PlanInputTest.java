@@ -4,9 +4,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.vertxmesh.model.Ranks;
 import dev.vertxmesh.model.Status;
-import dev.vertxmesh.reconciler.Member;
-import dev.vertxmesh.reconciler.Observed.Evidence;
-import dev.vertxmesh.reconciler.Observed.Report;
+import dev.vertxmesh.model.reconciler.Member;
+import dev.vertxmesh.model.reconciler.Observed.Evidence;
+import dev.vertxmesh.model.reconciler.Observed.Report;
 import java.util.ArrayDeque;
 import java.util.List;
 import java.util.Optional;

@@ -2,9 +2,9 @@ package dev.vertxmesh.host.service;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.vertxmesh.artifact.Jars;
-import dev.vertxmesh.process.UserDirectory;
 import dev.vertxmesh.protocol.service.ServiceDefinition;
+import dev.vertxmesh.runtime.process.UserDirectory;
+import dev.vertxmesh.service.artifact.Jars;
 import java.io.IOException;
 import java.net.StandardProtocolFamily;
 import java.net.UnixDomainSocketAddress;

@@ -2,9 +2,9 @@ package dev.vertxmesh.host.service;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.vertxmesh.javaagent.JavaAgent;
-import dev.vertxmesh.process.Jdks;
-import dev.vertxmesh.process.LaunchPlan;
+import dev.vertxmesh.runtime.process.Jdks;
+import dev.vertxmesh.runtime.process.LaunchPlan;
+import dev.vertxmesh.service.javaagent.JavaAgent;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.charset.StandardCharsets;

@@ -3,10 +3,10 @@ package dev.vertxmesh.host.service;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.vertxmesh.artifact.Jars;
-import dev.vertxmesh.process.UserDirectory;
 import dev.vertxmesh.protocol.service.OptionTable;
 import dev.vertxmesh.protocol.service.ServiceDefinition;
+import dev.vertxmesh.runtime.process.UserDirectory;
+import dev.vertxmesh.service.artifact.Jars;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

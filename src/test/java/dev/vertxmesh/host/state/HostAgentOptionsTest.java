@@ -3,8 +3,8 @@ package dev.vertxmesh.host.state;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import dev.vertxmesh.process.UserDirectory;
-import dev.vertxmesh.security.KeyFile;
+import dev.vertxmesh.runtime.process.UserDirectory;
+import dev.vertxmesh.runtime.security.KeyFile;
 import dev.vertxmesh.settings.MeshSettings;
 import dev.vertxmesh.settings.Settings;
 import io.vertx.core.json.JsonObject;

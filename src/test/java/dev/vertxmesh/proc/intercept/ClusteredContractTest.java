@@ -9,7 +9,7 @@ import dev.vertxmesh.protocol.ApplicationMetrics;
 import dev.vertxmesh.protocol.Json;
 import dev.vertxmesh.protocol.service.ServiceDefinition;
 import dev.vertxmesh.runtime.Deadlines;
-import dev.vertxmesh.serving.ReplicaContract;
+import dev.vertxmesh.service.serving.ReplicaContract;
 import io.vertx.core.json.JsonObject;
 import java.time.Duration;
 import java.util.Optional;

@@ -16,7 +16,7 @@ import dev.vertxmesh.protocol.ProcMessages.ProcState;
 import dev.vertxmesh.protocol.ProcMessages.ProcState.Traffic;
 import dev.vertxmesh.protocol.ReplyFailures;
 import dev.vertxmesh.protocol.service.ServiceDefinition;
-import dev.vertxmesh.serving.EvidenceContract;
+import dev.vertxmesh.service.serving.EvidenceContract;
 import io.vertx.core.Future;
 import io.vertx.core.eventbus.EventBus;
 import io.vertx.core.json.JsonObject;

@@ -16,7 +16,7 @@ import dev.vertxmesh.platform.Channels;
 import dev.vertxmesh.platform.Contexts;
 import dev.vertxmesh.proc.ProcBench;
 import dev.vertxmesh.protocol.ProcMessages.SpawnActors;
-import dev.vertxmesh.security.KeyFile;
+import dev.vertxmesh.runtime.security.KeyFile;
 import io.netty.channel.Channel;
 import io.vertx.core.Context;
 import io.vertx.core.DeploymentOptions;

@@ -17,7 +17,7 @@ import dev.vertxmesh.protocol.ApplicationMetrics;
 import dev.vertxmesh.protocol.Json;
 import dev.vertxmesh.protocol.service.ServiceDefinition;
 import dev.vertxmesh.runtime.Deadlines;
-import dev.vertxmesh.security.KeyFile;
+import dev.vertxmesh.runtime.security.KeyFile;
 import io.vertx.core.Future;
 import io.vertx.core.VerticleBase;
 import io.vertx.core.buffer.Buffer;

@@ -6,7 +6,7 @@ import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import dev.vertxmesh.real.Lan;
 import dev.vertxmesh.real.RealCluster;
-import dev.vertxmesh.security.KeyFile;
+import dev.vertxmesh.runtime.security.KeyFile;
 import java.io.File;
 import java.io.IOException;
 import java.io.UncheckedIOException;

@@ -7,7 +7,7 @@ import dev.vertxmesh.FreePorts;
 import dev.vertxmesh.arbiter.ControlPlane;
 import dev.vertxmesh.availability.Postgres;
 import dev.vertxmesh.real.RealCluster;
-import dev.vertxmesh.security.KeyFile;
+import dev.vertxmesh.runtime.security.KeyFile;
 import io.vertx.core.Vertx;
 import io.vertx.core.buffer.Buffer;
 import io.vertx.core.http.HttpMethod;

@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.vertxmesh.real.Lan;
 import dev.vertxmesh.real.RealCluster;
-import dev.vertxmesh.security.KeyFile;
+import dev.vertxmesh.runtime.security.KeyFile;
 import io.vertx.core.Vertx;
 import io.vertx.core.net.NetClient;
 import io.vertx.core.net.NetSocket;

@@ -3,7 +3,7 @@ package dev.vertxmesh.real.application;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.vertxmesh.availability.Postgres;
-import dev.vertxmesh.security.KeyFile;
+import dev.vertxmesh.runtime.security.KeyFile;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

@@ -1,0 +1,245 @@
+package dev.vertxmesh.application.client.typed;
+
+import com.fasterxml.jackson.annotation.JsonTypeInfo;
+import com.fasterxml.jackson.databind.BeanDescription;
+import com.fasterxml.jackson.databind.DeserializationContext;
+import com.fasterxml.jackson.databind.JavaType;
+import com.fasterxml.jackson.databind.KeyDeserializer;
+import com.fasterxml.jackson.databind.introspect.AnnotatedField;
+import com.fasterxml.jackson.databind.type.ResolvedRecursiveType;
+import dev.vertxmesh.platform.ApplicationTypes;
+import java.io.IOException;
+import java.lang.reflect.Method;
+import java.lang.reflect.Modifier;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.Collection;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.PriorityQueue;
+import java.util.Set;
+import java.util.SortedMap;
+import java.util.SortedSet;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.PriorityBlockingQueue;
+import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.BiFunction;
+import java.util.function.Consumer;
+import java.util.stream.Stream;
+
+/**
+ * Refuses a value that has more than its declared type can carry: a subclass, an order, or the
+ * fields of a collection. The checks throw an IllegalArgumentException with the remedy.
+ *
+ * @param copier gives what the receiver would get for a value of a type
+ */
+record Losses(Layouts layouts, BiFunction<JavaType, Object, Object> copier) {
+
+  /** The check of a type that cannot lose anything in these ways. */
+  static final Consumer<Object> NONE = value -> {};
+
+  private static final Method COMPARE =
+      ValueClasses.method(Comparator.class, "compare", Object.class, Object.class).orElseThrow();
+
+  /** The check of the values of a type, which ends at the properties of beans. */
+  Consumer<Object> checkOf(JavaType type) {
+    return isSorted(type)
+        ? both(Losses::requireNaturalOrder, checkWithoutOrder(type))
+        : checkWithoutOrder(type);
+  }
+
+  Consumer<Object> checkWithoutOrder(JavaType type) {
+    JavaType content =
+        type.hasRawClass(Iterable.class) ? type.containedType(0) : type.getContentType();
+    if (type instanceof ResolvedRecursiveType || type.isEnumType()) {
+      return NONE;
+    } else if (content == null) {
+      return subclassCheck(type);
+    }
+    Consumer<Object> each = checkOf(content);
+    Consumer<Object> all =
+        each == NONE ? NONE : value -> contentOf(value).filter(one -> one != null).forEach(each);
+    return both(
+        all, both(type.isMapLikeType() ? keyCheck(type.getKeyType()) : NONE, fieldCheck(type)));
+  }
+
+  private static Consumer<Object> both(Consumer<Object> first, Consumer<Object> second) {
+    return first == NONE ? second : second == NONE ? first : first.andThen(second);
+  }
+
+  static Stream<?> contentOf(Object container) {
+    if (container instanceof Optional<?> optional) {
+      return optional.stream();
+    } else if (container instanceof AtomicReference<?> reference) {
+      return Stream.ofNullable(reference.get());
+    }
+    Collection<?> parts =
+        container instanceof Map<?, ?> map ? map.values() : Likeness.partsOf(container);
+    return parts == null ? Stream.empty() : parts.stream();
+  }
+
+  private Consumer<Object> subclassCheck(JavaType type) {
+    Class<?> declared = type.getRawClass();
+    boolean isSealed = ImplicitAnnotations.isSealed(declared);
+    if (ValueClasses.isOfJdk(declared) || type.isFinal() || (type.isAbstract() && !isSealed)) {
+      return NONE;
+    }
+    BeanDescription bean = layouts.describe(type);
+    if (ImplicitAnnotations.hasOwnConversion(bean.getClassInfo())
+        || bean.getClassAnnotations().has(JsonTypeInfo.class)
+        || bean.findJsonValueAccessor() != null) {
+      return NONE;
+    }
+    Set<Class<?>> accepted = ConcurrentHashMap.newKeySet();
+    if (isSealed) {
+      ImplicitAnnotations.permitted(declared).forEach(accepted::add);
+    }
+    return value -> {
+      Class<?> actual = value.getClass() == declared ? declared : GeneratedProxies.classOf(value);
+      if (actual != declared && !accepted.contains(actual)) {
+        if (!(value instanceof Enum<?>) && (isSealed || addsTo(type, actual))) {
+          throw new IllegalArgumentException(
+              "%s is a subclass that cannot travel as %s: declare a sealed type that permits it, or declare the subclass itself"
+                  .formatted(actual.getTypeName(), declared.getTypeName()));
+        }
+        accepted.add(actual);
+      }
+    };
+  }
+
+  /** Whether a subclass has state of its own, or overrides a method. */
+  private boolean addsTo(JavaType declared, Class<?> subclass) {
+    JavaType type = layouts.resolve(declared, subclass);
+    return ValueClasses.fields(subclass).stream()
+            .anyMatch(
+                field ->
+                    !field.getDeclaringClass().isAssignableFrom(declared.getRawClass())
+                        && !layouts.isExcluded(type, field))
+        || ValueClasses.hierarchy(subclass)
+            .takeWhile(one -> one != declared.getRawClass())
+            .flatMap(one -> Arrays.stream(one.getDeclaredMethods()))
+            .anyMatch(method -> ValueClasses.overrides(method, declared.getRawClass()));
+  }
+
+  /** A key travels as its {@code toString()}, from which its own code rebuilds it. */
+  private Consumer<Object> keyCheck(JavaType key) {
+    Class<?> raw = key.getRawClass();
+    if (ValueClasses.isOfJdk(raw)
+        || raw.isEnum()
+        || ValueClasses.hasJacksonAnnotations(raw)
+        || !ValueClasses.hasOwnText(raw)) {
+      return NONE;
+    }
+    return map -> {
+      DeserializationContext reading = layouts.newReading();
+      for (Object one : ((Map<?, ?>) map).keySet()) {
+        Object copy = ValueClasses.call(() -> rebuild(reading, key, one));
+        if (!Likeness.areAlike(List.of(), one, copy)
+            || !String.valueOf(one).equals(String.valueOf(copy))) {
+          throw new IllegalArgumentException(
+              raw.getTypeName()
+                  + " cannot be the key of a map, because its toString() does not rebuild it: use a String");
+        }
+      }
+    };
+  }
+
+  private static Object rebuild(DeserializationContext reading, JavaType type, Object key)
+      throws IOException {
+    KeyDeserializer reader = reading.findKeyDeserializer(type, null);
+    return reader == null ? null : reader.deserializeKey(String.valueOf(key), reading);
+  }
+
+  /** The fields that a class adds to a list or a map of the JDK have no place in its JSON. */
+  private Consumer<Object> fieldCheck(JavaType type) {
+    Class<?> raw = type.getRawClass();
+    if (type.isArrayType()
+        || type.isAbstract()
+        || ValueClasses.isOfJdk(raw)
+        || ValueClasses.hasJacksonAnnotations(raw)) {
+      return NONE;
+    }
+    Class<?> base = ValueClasses.jdkSuperclass(raw);
+    List<AnnotatedField> added =
+        layouts.fieldsOf(type).stream()
+            .filter(
+                field ->
+                    !layouts.isExcluded(type, field.getAnnotated())
+                        && ApplicationTypes.tryOpen(field.getAnnotated()))
+            .toList();
+    if (added.isEmpty() || base == Object.class || Modifier.isAbstract(base.getModifiers())) {
+      return NONE;
+    }
+    return value -> {
+      Object copy = copier.apply(type, value);
+      for (AnnotatedField field : added) {
+        if (!Likeness.areAlike(value, field.getValue(value), field.getValue(copy))) {
+          throw new IllegalArgumentException(
+              "the field %s of %s would stay behind, because only the elements of a collection travel: send both in a record, or make the field transient"
+                  .formatted(field.getName(), raw.getTypeName()));
+        }
+      }
+    };
+  }
+
+  static boolean isSorted(JavaType type) {
+    return Stream.of(
+            SortedSet.class, SortedMap.class, PriorityQueue.class, PriorityBlockingQueue.class)
+        .anyMatch(type::isTypeOrSubTypeOf);
+  }
+
+  /** Null for the natural order, and for what is not sorted. */
+  static Comparator<?> comparatorOf(Object value) {
+    if (value instanceof SortedSet<?> set) {
+      return set.comparator();
+    } else if (value instanceof SortedMap<?, ?> map) {
+      return map.comparator();
+    } else if (value instanceof PriorityQueue<?> queue) {
+      return queue.comparator();
+    }
+    return value instanceof PriorityBlockingQueue<?> queue ? queue.comparator() : null;
+  }
+
+  private static void requireNaturalOrder(Object sorted) {
+    if (!keepsOrder(sorted, null)) {
+      throw new IllegalArgumentException(
+          "a comparator cannot travel, so this %s would arrive in another order: declare a List, a Set or a Map, or keep it in a final field that its class fills"
+              .formatted(sorted.getClass().getSimpleName()));
+    }
+  }
+
+  /**
+   * Whether a sorted collection keeps its order in {@code receiver}, or by nature if that is null.
+   */
+  static boolean keepsOrder(Object sorted, Object receiver) {
+    Comparator<?> own = comparatorOf(sorted);
+    Comparator<?> other = comparatorOf(receiver);
+    if (own == other || GeneratedProxies.isOfHibernate(sorted)) {
+      return true;
+    }
+    List<Object> elements =
+        new ArrayList<>(sorted instanceof Map<?, ?> map ? map.keySet() : (Collection<?>) sorted);
+    try {
+      elements.sort((one, next) -> compare(own, one, next));
+      for (int index = 0; index < elements.size(); index++) {
+        Object before = elements.get(Math.max(0, index - 1));
+        if (compare(own, before, elements.get(index))
+            != compare(other, before, elements.get(index))) {
+          return false;
+        }
+      }
+      return true;
+    } catch (IllegalArgumentException incomparable) {
+      return false;
+    }
+  }
+
+  /** The type of the elements is only known at run time. */
+  private static int compare(Comparator<?> order, Object one, Object other) {
+    Object comparator = order == null ? Comparator.naturalOrder() : order;
+    return Integer.signum(
+        (Integer) ValueClasses.call(() -> COMPARE.invoke(comparator, one, other)));
+  }
+}

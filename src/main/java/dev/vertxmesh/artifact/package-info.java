@@ -1,5 +1,0 @@
-/**
- * Internal: inspects, packs and unpacks an application's jars and archives, and finds the program
- * in them.
- */
-package dev.vertxmesh.artifact;

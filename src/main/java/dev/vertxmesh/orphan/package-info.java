@@ -1,2 +1,0 @@
-/** Internal: finds the meshes that have lost their owner, and frees their names. */
-package dev.vertxmesh.orphan;

@@ -1,2 +1,0 @@
-/** Internal: converts the arguments, results and exceptions of typed calls to and from JSON. */
-package dev.vertxmesh.protocol.typed;

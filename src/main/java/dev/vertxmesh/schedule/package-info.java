@@ -1,2 +1,0 @@
-/** Internal: the jobs of {@code Mesh.schedule}, each of which runs on a singleton. */
-package dev.vertxmesh.schedule;

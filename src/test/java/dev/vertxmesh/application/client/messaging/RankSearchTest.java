@@ -1,0 +1,127 @@
+package dev.vertxmesh.application.client.messaging;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.vertxmesh.model.Cause;
+import dev.vertxmesh.model.MeshEvent;
+import dev.vertxmesh.model.MeshEvent.Subject;
+import dev.vertxmesh.model.Ranks;
+import dev.vertxmesh.model.Status;
+import dev.vertxmesh.protocol.Action;
+import dev.vertxmesh.protocol.ControllerMessages.FindRanks;
+import dev.vertxmesh.protocol.ControllerMessages.FoundRanks;
+import dev.vertxmesh.protocol.Outcome;
+import io.vertx.core.Future;
+import io.vertx.core.Handler;
+import io.vertx.core.Promise;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.function.Supplier;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+class RankSearchTest {
+
+  private static final Ranks RANK = Ranks.of(0);
+
+  @ParameterizedTest
+  @CsvSource({
+    "7, 7, false, 2",
+    "7, 8, false, 0",
+    "7, 8, true, 0",
+    ", 8, false, 0",
+    "7, , false, 0",
+    ", , true, 2"
+  })
+  void terminatedIncarnationIsExcludedOnlyInItsOwnEpoch(
+      Long procEpoch, Long controllerEpoch, boolean restarting, long excluded) {
+    MeshEvent failure =
+        MeshEvent.ended(
+            new Subject(Subject.Kind.ACTOR, "shop[0]"),
+            Status.FAILED,
+            Cause.of(Cause.DetectedBy.ESCAPE, "planted"),
+            Instant.EPOCH);
+    Outcome returned =
+        Outcome.ended(new MeshEvent("shop", RANK, failure).ofIncarnation(2)).asReturned();
+    Outcome reason = procEpoch == null ? returned : returned.inEpoch(procEpoch);
+    ScriptedMesh mesh = new ScriptedMesh();
+    RankSearch search =
+        new RankSearch(mesh, new NoRoutes(), new Backlog(Long.MAX_VALUE), reason, "");
+
+    search.add(
+        new Call(1, null, Action.ASK, () -> RANK, "who", List.of(), 600_000, Promise.promise())
+            .begin());
+    mesh.answer.complete(
+        new FoundRanks(
+            List.of(),
+            List.of(),
+            restarting ? RANK : Ranks.none(),
+            Optional.empty(),
+            Optional.ofNullable(controllerEpoch)));
+    search.tick(System.nanoTime() + Duration.ofMinutes(1).toNanos());
+
+    assertThat(mesh.queries).extracting(FindRanks::after).containsExactly(2L, excluded);
+  }
+
+  private static final class NoRoutes implements RankSearch.Listener {
+    @Override
+    public boolean onFound(FoundRanks.Running running) {
+      throw new AssertionError("no rank runs");
+    }
+
+    @Override
+    public void resume(List<Part> parts) {
+      throw new AssertionError("no rank runs");
+    }
+
+    @Override
+    public void deliverSelfCalls() {}
+  }
+
+  /** Records the queries to its controller, and lets the test answer the latest. */
+  private static final class ScriptedMesh implements Destination {
+    private final List<FindRanks> queries = new ArrayList<>();
+    private Promise<FoundRanks> answer;
+
+    @Override
+    public Future<FoundRanks> find(FindRanks query, Duration timeout) {
+      queries.add(query);
+      answer = Promise.promise();
+      return answer.future();
+    }
+
+    @Override
+    public String name() {
+      return "shop";
+    }
+
+    @Override
+    public int size() {
+      return 1;
+    }
+
+    @Override
+    public Map<String, Ranks> agentsOf(Ranks ranks) {
+      return Map.of("proc", ranks);
+    }
+
+    @Override
+    public Future<?> follow(Handler<MeshEvent> handler) {
+      return Future.succeededFuture();
+    }
+
+    @Override
+    public Future<?> refresh() {
+      return Future.succeededFuture();
+    }
+
+    @Override
+    public Future<Void> whileConnected(Supplier<Future<Void>> work) {
+      return work.get();
+    }
+  }
+}
