@@ -24,11 +24,11 @@ import com.tngtech.archunit.core.importer.ImportOption;
 import com.tngtech.archunit.junit.AnalyzeClasses;
 import com.tngtech.archunit.junit.ArchTest;
 import com.tngtech.archunit.lang.ArchRule;
+import dev.vertxmesh.model.reconciler.Reconciler;
 import dev.vertxmesh.platform.Capability;
-import dev.vertxmesh.quorum.FailureDetector;
-import dev.vertxmesh.quorum.QuorumState;
-import dev.vertxmesh.quorum.VotingQuorum;
-import dev.vertxmesh.reconciler.Reconciler;
+import dev.vertxmesh.runtime.quorum.FailureDetector;
+import dev.vertxmesh.runtime.quorum.QuorumState;
+import dev.vertxmesh.runtime.quorum.VotingQuorum;
 import java.io.IOException;
 import java.lang.reflect.Field;
 import java.nio.file.Files;
@@ -53,13 +53,14 @@ import org.junit.jupiter.api.Test;
 class HouseTest {
 
   private static final String ROOT = "dev.vertxmesh";
-  private static final String[] JDK_ONLY = {ROOT + ".model..", ROOT + ".settings.."};
-  private static final String RECONCILER = ROOT + ".reconciler..";
+  private static final String[] JDK_ONLY = {ROOT + ".model", ROOT + ".settings.."};
+  private static final String RECONCILER = ROOT + ".model.reconciler..";
   private static final String DECISIONS =
-      "dev\\.vertxmesh\\.(proc|host|controller|subscription|runtime|orphan)\\.[^$]*(States|Policy|Leases|Log|Pings)(\\$.*)?";
-  private static final String JAVA_AGENT = ROOT + ".javaagent";
+      "dev\\.vertxmesh\\.((proc|host|controller|subscription)\\.[^$]*|runtime\\.(orphan\\.)?\\w*)(States|Policy|Leases|Log|Pings)(\\$.*)?";
+  private static final String TYPED = ROOT + ".application.client.typed";
+  private static final String JAVA_AGENT = ROOT + ".service.javaagent";
   private static final String[] LINKED = {
-    JAVA_AGENT + ".netty", JAVA_AGENT + ".vertx", ROOT + ".serving.netty"
+    JAVA_AGENT + ".netty", JAVA_AGENT + ".vertx", ROOT + ".service.serving.netty"
   };
   private static final Path SOURCES = Path.of("src/main/java");
 
@@ -67,6 +68,8 @@ class HouseTest {
   private static final int LOOK_UPS = 65;
 
   private static final int ROLE_QUESTIONS = 50;
+
+  private static final int TOP_FOLDERS = 20;
 
   private static final int LARGEST_CYCLE = 10;
 
@@ -83,7 +86,7 @@ class HouseTest {
           "arbiter/LoginFailures",
           "arbiter/SqlError",
           "arbiter/TlsCheck",
-          "attach/MapSerializer",
+          "host/attach/MapSerializer",
           "cli/Rollout",
           "cli/YamlNode",
           "host/service/ReplicaArchive",
@@ -92,13 +95,13 @@ class HouseTest {
           "node/ClusterStartException",
           "node/HazelcastFiles",
           "proc/intercept/Listeners",
-          "process/LaunchedProcess",
+          "runtime/process/LaunchedProcess",
           "protocol/Json",
           "service/Advice");
 
   /** Classes that cut their own words out of a cause for display, as it is stored as one text. */
   private static final List<String> SHORTEN_OWN_TEXT =
-      List.of("model/Vocabulary", "verdict/Verdict");
+      List.of("model/Vocabulary", "model/verdict/Verdict");
 
   /** A refusal on the event bus has only a code and a text, by which this class knows one kind. */
   private static final List<String> READ_REFUSALS = List.of("protocol/ReplyFailures");
@@ -116,7 +119,7 @@ class HouseTest {
       noClasses()
           .that()
           .resideOutsideOfPackages(
-              ROOT + ".registry..", ROOT + ".attach..", ROOT + ".node..", ROOT + ".platform..")
+              ROOT + ".registry..", ROOT + ".host.attach..", ROOT + ".node..", ROOT + ".platform")
           .should()
           .dependOnClassesThat()
           .resideInAnyPackage("com.hazelcast..", "io.vertx.spi.cluster.hazelcast..")
@@ -127,16 +130,16 @@ class HouseTest {
       noClasses()
           .that()
           .resideOutsideOfPackages(
-              ROOT + ".protocol..", ROOT + ".registry..", ROOT + ".http..", ROOT + ".cli..")
+              ROOT + ".protocol..", TYPED, ROOT + ".registry..", ROOT + ".http..", ROOT + ".cli..")
           .should()
           .dependOnClassesThat()
           .resideInAPackage("com.fasterxml.jackson..")
-          .as("only protocol and registry, and the edges http and cli, read or write their JSON");
+          .as("only protocol, typed values, registry, and the edges http and cli know Jackson");
 
   @ArchTest
   static final ArchRule PROCESSES_START_IN_ONE_PACKAGE =
       noClasses()
-          .that(not(resideInAPackage(ROOT + ".process..")))
+          .that(not(resideInAPackage(ROOT + ".runtime.process..")))
           .should()
           .dependOnClassesThat(belongToAnyOf(ProcessBuilder.class))
           .as("processes start only in process");
@@ -163,8 +166,7 @@ class HouseTest {
           .haveNameMatching(DECISIONS)
           .should()
           .onlyDependOnClassesThat(
-              resideInAnyPackage("java..", ROOT + ".model..")
-                  .or(nameMatching("(\\[L)?" + DECISIONS)))
+              resideInAnyPackage("java..", ROOT + ".model").or(nameMatching("(\\[L)?" + DECISIONS)))
           .as("decisions import model and the JDK alone");
 
   @ArchTest
@@ -213,10 +215,10 @@ class HouseTest {
   static final ArchRule THE_VERDICT_IS_PURE =
       classes()
           .that()
-          .resideInAPackage(ROOT + ".verdict")
+          .resideInAPackage(ROOT + ".model.verdict")
           .should()
           .onlyDependOnClassesThat(
-              resideInAnyPackage(ROOT + ".verdict", "java.lang..", "java.util..")
+              resideInAnyPackage(ROOT + ".model.verdict", "java.lang..", "java.util..")
                   .and(not(belongToAnyOf(System.class, Thread.class, Timer.class, Date.class))))
           .as("verdict uses the JDK, and no clock");
 
@@ -247,7 +249,7 @@ class HouseTest {
   static final ArchRule THE_JAVA_AGENT_BRINGS_NO_LIBRARY =
       classes()
           .that()
-          .resideInAnyPackage(JAVA_AGENT, JAVA_AGENT + ".port", ROOT + ".serving")
+          .resideInAnyPackage(JAVA_AGENT, JAVA_AGENT + ".port", ROOT + ".service.serving")
           .should()
           .onlyDependOnClassesThat(
               resideInAnyPackage(
@@ -271,7 +273,7 @@ class HouseTest {
           .should()
           .onlyDependOnClassesThat()
           .resideInAnyPackage(
-              "java..", "io.netty..", "io.vertx..", JAVA_AGENT + "..", ROOT + ".serving..")
+              "java..", "io.netty..", "io.vertx..", JAVA_AGENT + "..", ROOT + ".service.serving..")
           .as("what is linked to an application's libraries needs only its Netty and Vert.x");
 
   @ArchTest
@@ -300,6 +302,17 @@ class HouseTest {
       slices().matching("dev.(**)").should().beFreeOfCycles().as("no package cycles");
 
   @ArchTest
+  static void topFoldersAreFewAndFormNoCycle(JavaClasses classes) throws IOException {
+    try (Stream<Path> entries = Files.list(SOURCES.resolve(ROOT.replace('.', '/')))) {
+      assertThat(entries.filter(Files::isDirectory)).hasSizeLessThanOrEqualTo(TOP_FOLDERS);
+    }
+    Graph uses = new Graph();
+    dependencies(classes)
+        .forEach(use -> uses.add(folderOf(use.getOriginClass()), folderOf(target(use))));
+    assertThat(uses.cyclesAbove(1)).as("top folders that depend on each other").isEmpty();
+  }
+
+  @ArchTest
   static void cyclesOfClassesAreSmall(JavaClasses classes) {
     Graph uses = new Graph();
     dependencies(classes)
@@ -313,7 +326,8 @@ class HouseTest {
   @ArchTest
   static void protocolAndWatchdogHaveNoCycles(JavaClasses classes) {
     Graph uses = new Graph();
-    dependencies(classes.that(resideInAnyPackage(ROOT + ".protocol..", ROOT + ".proc.watchdog")))
+    dependencies(
+            classes.that(resideInAnyPackage(ROOT + ".protocol..", TYPED, ROOT + ".proc.watchdog")))
         .forEach(use -> uses.add(topLevel(use.getOriginClass()), topLevel(target(use))));
     assertThat(uses.cyclesAbove(1)).as("files that depend on each other").isEmpty();
   }
@@ -349,12 +363,16 @@ class HouseTest {
     return type.getPackageName().replaceFirst("^dev\\.(vertxmesh\\.)?", "");
   }
 
+  private static String folderOf(JavaClass type) {
+    return packageOf(type).replaceFirst("\\..*", "");
+  }
+
   /** The classes that are named for a role are chosen where a node is assembled. */
   @ArchTest
   static final ArchRule QUORUM_AND_STORAGE_DO_NOT_ASK_FOR_THE_ROLE =
       noClasses()
           .that()
-          .resideInAnyPackage(ROOT + ".quorum", ROOT + ".storage")
+          .resideInAnyPackage(ROOT + ".runtime.quorum", ROOT + ".runtime.storage")
           .and()
           .haveNameNotMatching(".*\\.(Application\\w+|Host(Role|RegistryView))")
           .should()
@@ -367,7 +385,7 @@ class HouseTest {
   static final ArchRule ONLY_VOTES_SEE_THE_STATE_OF_THE_QUORUM =
       noClasses()
           .that()
-          .resideOutsideOfPackages(ROOT + ".quorum", ROOT + ".application.vote")
+          .resideOutsideOfPackages(ROOT + ".runtime.quorum", ROOT + ".application.vote")
           .should()
           .dependOnClassesThat(
               belongToAnyOf(VotingQuorum.class, QuorumState.class, FailureDetector.class))
