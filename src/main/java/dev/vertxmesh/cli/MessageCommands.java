@@ -1,5 +1,6 @@
 package dev.vertxmesh.cli;
 
+import dev.vertxmesh.model.LogText;
 import dev.vertxmesh.model.Ranks;
 import dev.vertxmesh.protocol.Outcome;
 import dev.vertxmesh.settings.UserText;
@@ -40,8 +41,13 @@ final class MessageCommands {
 
     @Option(
         names = "--key",
-        description = "Sends to the one rank that is responsible for this key.")
-    private String key;
+        description = "Sends to the verticle of this key or id, or to the rank that has the key.")
+    String key;
+
+    @Option(
+        names = "--method",
+        description = "Makes a typed call. The message is the JSON array of its arguments.")
+    private String method;
 
     JsonObject send(String operation, Duration limit, JsonObject options) {
       Target to = Target.parse(target);
@@ -52,6 +58,7 @@ final class MessageCommands {
       Object body = plain ? text : value(text.strip());
       JsonObject request = to.body().put("body", body).mergeIn(options);
       Json.putGiven(request, "key", key);
+      Json.putGiven(request, "method", method);
       return session().post("sending to " + to, limit, to.path() + operation, request);
     }
 
@@ -80,12 +87,17 @@ final class MessageCommands {
       rows.removeIf(row -> !row.containsKey("problem"));
       if (!json) {
         for (JsonObject row : rows) {
-          String rankNames = Target.named(row.getString("ranks"));
+          String receiver =
+              row.containsKey("key") ? namedKey() : Target.named(row.getString("ranks"));
           console.error(
-              rankNames + " did not " + verb + ": " + row.getString("problem") + details(row));
+              receiver + " did not " + verb + ": " + row.getString("problem") + details(row));
         }
       }
       return rows.isEmpty() ? ExitCode.OK : ExitCode.FAILED;
+    }
+
+    String namedKey() {
+      return "key '" + LogText.escape(key) + "'";
     }
 
     /** Formats the kind and code of a failed message. */
@@ -110,7 +122,8 @@ final class MessageCommands {
       },
       footer = {
         "  ${COMMAND-FULL-NAME} scores '{\"text\": \"hello\"}'",
-        "  ${COMMAND-FULL-NAME} scores/0-3,8 tally --timeout 2s --json"
+        "  ${COMMAND-FULL-NAME} scores/0-3,8 tally --timeout 2s --json",
+        "  ${COMMAND-FULL-NAME} carts --key ada --method add '[\"tea\"]'"
       })
   static final class AskCommand extends MessageCommand {
 
@@ -124,11 +137,14 @@ final class MessageCommands {
     ExitCode run() {
       JsonObject options = new JsonObject().put("timeout", timeout.toMillis() + "ms");
       Map<JsonObject, Ranks.Builder> groups = new LinkedHashMap<>();
-      for (JsonObject answer : Json.rows(send("/ask", timeout, options), "answers")) {
-        int rank = (Integer) answer.remove("rank");
-        groups.computeIfAbsent(answer, first -> Ranks.builder()).add(rank);
-      }
       List<JsonObject> rows = new ArrayList<>();
+      for (JsonObject answer : Json.rows(send("/ask", timeout, options), "answers")) {
+        if (answer.remove("rank") instanceof Integer rank) {
+          groups.computeIfAbsent(answer, first -> Ranks.builder()).add(rank);
+        } else {
+          rows.add(answer);
+        }
+      }
       groups.forEach(
           (answer, ranks) ->
               rows.add(new JsonObject().put("ranks", ranks.build().toString()).mergeIn(answer)));
@@ -143,7 +159,8 @@ final class MessageCommands {
     private void print(JsonObject row) {
       Object body = row.getValue("body");
       String text = body instanceof String plain ? plain : Json.encode(body, false);
-      console.line(console.paint(Console.Colour.BOLD, row.getString("ranks")) + "  " + text);
+      String ranks = row.getString("ranks");
+      console.line(ranks == null ? text : console.paint(Console.Colour.BOLD, ranks) + "  " + text);
     }
   }
 
@@ -167,6 +184,8 @@ final class MessageCommands {
         console.json(result);
       } else if (!delivered.isEmpty()) {
         console.line("Delivered to " + Target.named(delivered) + ".");
+      } else if (key != null && result.getJsonArray("missed").isEmpty()) {
+        console.line("Delivered to " + namedKey() + ".");
       }
       return report(Json.rows(result, "missed"), "receive it");
     }

@@ -6,6 +6,7 @@ import dev.vertxmesh.LogReader;
 import dev.vertxmesh.LogReader.LogFollowing;
 import dev.vertxmesh.LogStream;
 import dev.vertxmesh.Mesh;
+import dev.vertxmesh.MeshException;
 import dev.vertxmesh.MeshHandle;
 import dev.vertxmesh.application.ApplicationNode;
 import dev.vertxmesh.model.JobStatus;
@@ -40,6 +41,7 @@ import dev.vertxmesh.protocol.KeyMessages.KeyQuery;
 import dev.vertxmesh.protocol.KeyMessages.KeyStates;
 import dev.vertxmesh.protocol.KeyMessages.RestartKey;
 import dev.vertxmesh.protocol.MeshState;
+import dev.vertxmesh.protocol.Outcome;
 import dev.vertxmesh.protocol.ProcMessages.DescribeProc;
 import dev.vertxmesh.protocol.ProcMessages.ProcState;
 import dev.vertxmesh.protocol.ReplyFailures;
@@ -66,6 +68,7 @@ import io.vertx.core.Future;
 import io.vertx.core.Handler;
 import io.vertx.core.Promise;
 import io.vertx.core.Vertx;
+import io.vertx.core.eventbus.DeliveryOptions;
 import io.vertx.core.json.JsonArray;
 import io.vertx.core.json.JsonObject;
 import java.time.Duration;
@@ -688,14 +691,41 @@ class Cluster {
     return mesh.find(name).compose(found -> found.kill(ranks, reason, deadline));
   }
 
-  Future<List<Answer>> ask(String name, Ranks ranks, Object body, Duration timeout) {
+  Future<List<Answer>> ask(String name, Ranks ranks, Object body, DeliveryOptions options) {
     return mesh.findActors(name)
-        .compose(actors -> actors.ask(ranks, body, timeout))
+        .compose(actors -> actors.ask(ranks, body, options))
         .map(answers -> answers.values());
   }
 
-  Future<CastResult> cast(String name, Ranks ranks, Object body) {
-    return mesh.findActors(name).compose(actors -> actors.cast(ranks, body));
+  Future<CastResult> cast(String name, Ranks ranks, Object body, DeliveryOptions options) {
+    return mesh.findActors(name).compose(actors -> actors.cast(ranks, body, options));
+  }
+
+  Future<Answer> askKey(String name, String key, Object body, DeliveryOptions options) {
+    return mesh.findActors(name)
+        .compose(actors -> answerOf(actors.askKey(key, body, Object.class, options)));
+  }
+
+  Future<Answer> castKey(String name, String key, Object body, DeliveryOptions options) {
+    return mesh.findActors(name).compose(actors -> answerOf(actors.castKey(key, body, options)));
+  }
+
+  private static Future<Answer> answerOf(Future<?> reply) {
+    return reply
+        .map(
+            body -> new Answer(body, "", Outcome.NO_CODE, Optional.empty(), Optional.empty(), true))
+        .recover(
+            failure ->
+                failure instanceof MeshException known
+                    ? Future.succeededFuture(
+                        new Answer(
+                            null,
+                            known.getMessage(),
+                            known.code(),
+                            Optional.empty(),
+                            Optional.of(known.kind()),
+                            known.mayHaveBeenProcessed()))
+                    : Future.failedFuture(failure));
   }
 
   Future<HostStopped> drain(String host, String reason, Optional<Duration> deadline) {

@@ -290,13 +290,24 @@ final class ClusterJson {
   static JsonObject answers(Ranks ranks, List<Answer> answers) {
     JsonArray rows = new JsonArray();
     for (int rank : ranks.stream().toArray()) {
-      rows.add(answer(rank, answers.get(rows.size())));
+      rows.add(answer(JsonObject.of("rank", rank), answers.get(rows.size())));
     }
     return new JsonObject().put("answers", rows);
   }
 
-  private static JsonObject answer(int rank, Answer answer) {
-    JsonObject json = new JsonObject().put("rank", rank);
+  static JsonObject answers(String key, Answer answer) {
+    return JsonObject.of("answers", JsonArray.of(answer(JsonObject.of("key", key), answer)));
+  }
+
+  static JsonObject cast(String key, Answer answer) {
+    JsonArray missed =
+        answer.succeeded()
+            ? JsonArray.of()
+            : JsonArray.of(answer(JsonObject.of("key", key), answer));
+    return JsonObject.of("delivered", "", "missed", missed);
+  }
+
+  private static JsonObject answer(JsonObject json, Answer answer) {
     if (!answer.succeeded()) {
       return json.mergeIn(
               failure(answer.problem(), answer.kind().orElseThrow(), answer.mayHaveBeenProcessed()))

@@ -3,6 +3,7 @@ package dev.vertxmesh.http;
 import dev.vertxmesh.http.HttpProblem.Kind;
 import dev.vertxmesh.model.MeshKind;
 import dev.vertxmesh.model.Ranks;
+import dev.vertxmesh.protocol.Action;
 import dev.vertxmesh.protocol.Audit;
 import dev.vertxmesh.protocol.ControllerMessages.RollMesh;
 import dev.vertxmesh.protocol.ControllerMessages.SpawnMesh;
@@ -19,10 +20,12 @@ import dev.vertxmesh.service.Services;
 import dev.vertxmesh.settings.UserText;
 import io.vertx.core.Future;
 import io.vertx.core.Handler;
+import io.vertx.core.eventbus.DeliveryOptions;
 import io.vertx.core.http.HttpHeaders;
 import io.vertx.core.http.HttpServerRequest;
 import io.vertx.core.json.JsonArray;
 import io.vertx.core.json.JsonObject;
+import io.vertx.core.tracing.TracingPolicy;
 import io.vertx.ext.web.Router;
 import io.vertx.ext.web.RoutingContext;
 import io.vertx.ext.web.handler.BodyHandler;
@@ -488,30 +491,74 @@ record WriteRoutes(
   }
 
   private Future<JsonObject> ask(RoutingContext request) {
-    Parameters body = Parameters.ofBody(request, "ranks", "key", "body", "timeout");
+    Parameters body = Parameters.ofBody(request, "ranks", "key", "method", "body", "timeout");
     Object message = body.required("body");
-    Duration timeout = body.duration("timeout", DEADLINE);
-    String mesh = request.pathParam("mesh");
+    DeliveryOptions options = options(body);
     return actors(request, "ask of", body)
         .compose(
-            ranks ->
-                cluster
-                    .ask(mesh, ranks, message, timeout)
-                    .map(all -> ClusterJson.answers(ranks, all)));
+            mesh -> {
+              if (hasKeys(mesh)) {
+                String key = keyOf(mesh, body);
+                return cluster
+                    .askKey(mesh.name(), key, message, options)
+                    .map(answer -> ClusterJson.answers(key, answer));
+              }
+              Ranks ranks = receivers(mesh, body);
+              return cluster
+                  .ask(mesh.name(), ranks, message, options)
+                  .map(all -> ClusterJson.answers(ranks, all));
+            });
   }
 
   private Future<JsonObject> cast(RoutingContext request) {
-    Parameters body = Parameters.ofBody(request, "ranks", "key", "body");
+    Parameters body = Parameters.ofBody(request, "ranks", "key", "method", "body");
     Object message = body.required("body");
+    DeliveryOptions options = options(body);
     return actors(request, "cast to", body)
-        .compose(ranks -> cluster.cast(request.pathParam("mesh"), ranks, message))
-        .map(ClusterJson::cast);
+        .compose(
+            mesh ->
+                hasKeys(mesh)
+                    ? cluster
+                        .castKey(mesh.name(), keyOf(mesh, body), message, options)
+                        .map(answer -> ClusterJson.cast(keyOf(mesh, body), answer))
+                    : cluster
+                        .cast(mesh.name(), receivers(mesh, body), message, options)
+                        .map(ClusterJson::cast));
   }
 
-  private Future<Ranks> actors(RoutingContext request, String what, Parameters body) {
+  private static DeliveryOptions options(Parameters body) {
+    long timeout = body.duration("timeout", DEADLINE).toMillis();
+    if (timeout < 1) {
+      throw Kind.BAD_REQUEST.because("'timeout' is too short: the minimum is 1ms");
+    }
+    DeliveryOptions options =
+        new DeliveryOptions().setSendTimeout(timeout).setTracingPolicy(TracingPolicy.ALWAYS);
+    body.text("method").ifPresent(method -> options.addHeader(Action.Headers.METHOD, method));
+    return options;
+  }
+
+  private static boolean hasKeys(MeshRecord mesh) {
+    return mesh.isKeyed();
+  }
+
+  private static String keyOf(MeshRecord mesh, Parameters body) {
+    return body.text("key")
+        .orElseThrow(
+            () ->
+                Kind.BAD_REQUEST.because(
+                    "'%s' has a verticle for each key: choose one with 'key', or with --key"
+                        .formatted(mesh.name())));
+  }
+
+  private static Ranks receivers(MeshRecord mesh, Parameters body) {
+    return body.text("key")
+        .map(key -> Ranks.of(mesh.rankOf(key, mesh.extent().ranks())))
+        .orElseGet(() -> ranks(mesh, body.ranks("ranks")));
+  }
+
+  private Future<MeshRecord> actors(RoutingContext request, String what, Parameters body) {
     Ranks given = body.ranks("ranks");
-    Optional<String> key = body.text("key");
-    if (key.isPresent() && !given.isEmpty()) {
+    if (body.text("key").isPresent() && !given.isEmpty()) {
       throw Kind.BAD_REQUEST.because("'key' selects the rank: give either 'key' or 'ranks'");
     }
     String ranks = given.isEmpty() ? "" : ", " + given.named();
@@ -525,8 +572,7 @@ record WriteRoutes(
                     "mesh %s consists of %s: only actors receive messages"
                         .formatted(mesh.name(), UserText.of(mesh.kind())));
               }
-              return key.map(text -> Ranks.of(mesh.rankOf(text, mesh.extent().ranks())))
-                  .orElseGet(() -> ranks(mesh, given));
+              return mesh;
             });
   }
 

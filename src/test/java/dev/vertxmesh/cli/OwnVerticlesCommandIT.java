@@ -240,6 +240,52 @@ class OwnVerticlesCommandIT {
         .isEqualTo(odd);
   }
 
+  interface Cart {
+    Future<Integer> add(int quantity);
+  }
+
+  private static final class CartVerticle extends VerticleBase implements Cart {
+    private int items;
+
+    @Override
+    public Future<?> start() {
+      return MeshContext.of(context).serve(Cart.class, this);
+    }
+
+    @Override
+    public Future<Integer> add(int quantity) {
+      items += quantity;
+      return Future.succeededFuture(items);
+    }
+  }
+
+  @Test
+  void askAndCastReachAKey() throws IOException {
+    Map<String, JsonObject> table = Map.of("ada", new JsonObject(), "bob", new JsonObject());
+    get(
+        join("alpha", new MeshOptions())
+            .perKey("carts", () -> Future.succeededFuture(table), key -> new CartVerticle())
+            .compose(KeyedMesh::running));
+    startAdmin();
+
+    assertCallsReachCarts();
+    assertThat(mesh(false, "ask carts --key eve --method add [1]"))
+        .contains("key 'eve' did not answer", "code 404; not processed");
+    assertThat(mesh(false, "cast carts --key eve --method add [1]"))
+        .contains("key 'eve' did not receive it", "code 404");
+  }
+
+  private void assertCallsReachCarts() {
+    assertThat(mesh(true, "ask carts --key ada --method add [2]")).isEqualTo("2\n");
+    assertThat(mesh(true, "cast carts --key ada --method add [3]")).contains("to key 'ada'");
+    assertThat(mesh(true, "ask carts --key bob --method add [1]")).isEqualTo("1\n");
+    assertThat(new JsonArray(mesh(true, "ask carts --key ada --method add [0] --json")))
+        .containsExactly(JsonObject.of("key", "ada", "body", 5));
+    assertThat(mesh(false, "ask carts --method add [1]")).contains("choose one with");
+    assertThat(mesh(false, "ask carts --key ada --method sub [1]")).contains("sub", "add");
+    assertThat(mesh(false, "ask carts --key ada [1] --timeout 0s")).contains("timeout");
+  }
+
   @Test
   void applicationGetsANameAndThenANeighbourWithItsOwnVoters() throws IOException {
     Mesh unnamed = join("alpha", new MeshOptions());

@@ -47,6 +47,7 @@ import io.vertx.core.Future;
 import io.vertx.core.Handler;
 import io.vertx.core.Promise;
 import io.vertx.core.buffer.Buffer;
+import io.vertx.core.eventbus.DeliveryOptions;
 import io.vertx.core.json.JsonObject;
 import io.vertx.core.streams.ReadStream;
 import java.time.Duration;
@@ -568,7 +569,8 @@ final class FakeCluster extends Cluster {
   }
 
   @Override
-  Future<List<Answer>> ask(String name, Ranks ranks, Object body, Duration timeout) {
+  Future<List<Answer>> ask(String name, Ranks ranks, Object body, DeliveryOptions options) {
+    Duration timeout = Duration.ofMillis(options.getSendTimeout());
     orders.add("ask %s/%s, %s, %s".formatted(name, ranks, body, timeout));
     Answer bytes =
         new Answer(Buffer.buffer("ok"), "", -1, Optional.empty(), Optional.empty(), true);
@@ -579,7 +581,7 @@ final class FakeCluster extends Cluster {
   }
 
   @Override
-  Future<CastResult> cast(String name, Ranks ranks, Object body) {
+  Future<CastResult> cast(String name, Ranks ranks, Object body, DeliveryOptions options) {
     orders.add("cast %s/%s, %s".formatted(name, ranks, body));
     CastResult.Missed missed =
         new CastResult.Missed(
