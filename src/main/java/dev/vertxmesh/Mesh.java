@@ -859,7 +859,10 @@ public final class Mesh implements Shareable {
 
   /** Lists all procs, sorted by id. */
   public Future<List<ProcRecord>> procList() {
-    return client.call(() -> client.registry().procs().list());
+    return client.call(
+        () ->
+            DeployedVerticles.listed(client.vertx())
+                .compose(listed -> client.registry().procs().list()));
   }
 
   /**

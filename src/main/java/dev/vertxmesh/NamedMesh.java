@@ -2,6 +2,7 @@ package dev.vertxmesh;
 
 import dev.vertxmesh.MeshListing.Listed;
 import dev.vertxmesh.application.ApplicationNode;
+import dev.vertxmesh.application.DeployedVerticles;
 import dev.vertxmesh.application.client.messaging.ActorMessenger;
 import dev.vertxmesh.application.client.messaging.Lanes;
 import dev.vertxmesh.application.client.messaging.Lanes.Lane;
@@ -287,6 +288,7 @@ final class NamedMesh implements WaitingMessages.LookUp {
     if (local.isPresent()) {
       return Future.succeededFuture(local.get());
     }
+    DeployedVerticles.onCall(client.vertx(), name);
     Optional<MeshRecord> awaited =
         ApplicationNode.offered(client.vertx(), name)
             .map(MeshRecord::awaited)

@@ -32,12 +32,15 @@ import org.slf4j.Logger;
 
 /**
  * The mesh of one call of {@code Mesh.deployVerticle}. Its first instances start without a
- * controller. That follows once they run, and takes them as the answer to its first request.
+ * controller. That follows once it is needed, and takes them as the answer to its first request.
  * Thread-safe.
  */
 final class DeployedMesh implements SharedDeployment.Owner {
 
   private static final Logger LOG = StderrLogging.logger(DeployedMesh.class);
+
+  /** Leaves the CPU to the rest of the application's start, and to its first requests. */
+  private static final Duration START_DELAY = Duration.ofSeconds(1);
 
   private static final Duration RETRY_DELAY = Duration.ofSeconds(5);
 
@@ -60,10 +63,11 @@ final class DeployedMesh implements SharedDeployment.Owner {
   private volatile SpawnMesh spec;
 
   // Guarded by this.
-  private Future<?> attempt = Future.succeededFuture();
+  private Optional<String> deploymentId = Optional.empty();
+  private Optional<Future<?>> attempt = Optional.empty();
   private Optional<Future<OwnedController>> controller = Optional.empty();
   private Optional<Future<?>> stopped = Optional.empty();
-  private long retryTimer = -1;
+  private long timer = -1;
 
   /** What the deployments of one Vert.x instance share. */
   interface Node {
@@ -75,6 +79,17 @@ final class DeployedMesh implements SharedDeployment.Owner {
 
     /** No other JVM uses these names, so their epochs need not come from the cluster. */
     long nextEpoch();
+
+    /** Whether other JVMs or a registry of meters can read the states without asking first. */
+    boolean isWatched();
+
+    /**
+     * Starts the controllers of all deployments, also of later ones. A restart needs those of the
+     * verticle's children too.
+     */
+    void startControllers();
+
+    boolean needsControllers();
 
     /** Completes once the agent takes requests. */
     Future<?> deployAgent();
@@ -98,7 +113,7 @@ final class DeployedMesh implements SharedDeployment.Owner {
             (id, failure) -> {
               // Vert.x's own failover may defer a deployment, which is then not supervised.
               if (deployment != null && failure == null) {
-                control(id);
+                onDeployed(id);
               } else if (deployment != null) {
                 deployment.onRefused();
               }
@@ -131,28 +146,50 @@ final class DeployedMesh implements SharedDeployment.Owner {
 
   // The controller
 
+  private synchronized void onDeployed(String id) {
+    deploymentId = Optional.of(id);
+    if (node.needsControllers()) {
+      control();
+    } else {
+      Contexts.dispatch(context, () -> after(START_DELAY, this::controlIfWatched));
+    }
+  }
+
+  private void controlIfWatched() {
+    if (node.isWatched()) {
+      node.startControllers();
+    }
+  }
+
   @Override
-  public Future<?> controlled() {
+  public Future<?> requireController() {
+    node.startControllers();
     return controlled.future();
   }
 
-  @Override
-  public void onBroken() {
-    Preloader.hurry();
+  /** Starts the controller if the verticles run, and completes when no controller is starting. */
+  synchronized Future<?> control() {
+    if (attempt.isEmpty()) {
+      deploymentId.ifPresent(this::beginAttempt);
+    }
+    return attempt.orElseGet(Future::succeededFuture);
   }
 
-  /** Completes when no controller is starting. */
-  synchronized Future<?> latestAttempt() {
-    Preloader.hurry();
-    return attempt;
-  }
-
-  private synchronized void control(String id) {
+  private synchronized void beginAttempt(String id) {
+    vertx.cancelTimer(timer);
     attempt =
-        Preloader.ready()
-            .compose(loaded -> unlessClosing(node::deployAgent))
-            .compose(deployed -> unlessClosing(() -> startController(id)))
-            .recover(failure -> unlessClosing(() -> retry(id, failure)));
+        Optional.of(
+            Preloader.load()
+                .compose(loaded -> unlessClosing(node::deployAgent))
+                .compose(deployed -> unlessClosing(() -> startController(id)))
+                .recover(failure -> unlessClosing(() -> retry(id, failure))));
+  }
+
+  private synchronized void after(Duration delay, Runnable task) {
+    if (!deployment.isClosing() && stopped.isEmpty()) {
+      vertx.cancelTimer(timer);
+      timer = vertx.setTimer(delay.toMillis(), due -> task.run());
+    }
   }
 
   /** Runs {@code step} on the agents' event loop, which may be gone once Vert.x closes. */
@@ -181,7 +218,7 @@ final class DeployedMesh implements SharedDeployment.Owner {
           "{} runs, but is not restarted until its controller starts: {}",
           spec.mesh(),
           failure.getMessage());
-      retryTimer = vertx.setTimer(RETRY_DELAY.toMillis(), due -> control(id));
+      after(RETRY_DELAY, () -> beginAttempt(id));
     }
     return Future.failedFuture(failure);
   }
@@ -230,7 +267,7 @@ final class DeployedMesh implements SharedDeployment.Owner {
   }
 
   private synchronized Future<?> stopController() {
-    vertx.cancelTimer(retryTimer);
+    vertx.cancelTimer(timer);
     Optional<Future<OwnedController>> running = controller;
     controller = Optional.empty();
     return running.isEmpty()

@@ -1,6 +1,7 @@
 package dev.vertxmesh.application;
 
 import dev.vertxmesh.application.FirstOptions.Part;
+import dev.vertxmesh.metrics.ApplicationMeters;
 import dev.vertxmesh.platform.Contexts;
 import dev.vertxmesh.platform.Deployments;
 import dev.vertxmesh.platform.EventLoopShares;
@@ -12,6 +13,7 @@ import dev.vertxmesh.proc.intercept.Verticles;
 import dev.vertxmesh.protocol.OfferKind;
 import dev.vertxmesh.registry.Members;
 import dev.vertxmesh.registry.Registry;
+import dev.vertxmesh.runtime.AgentMetrics;
 import dev.vertxmesh.settings.Settings;
 import io.vertx.core.Context;
 import io.vertx.core.DeploymentOptions;
@@ -27,7 +29,8 @@ import java.util.Optional;
 /**
  * The deployments that {@code Mesh.deployVerticle} has made in one Vert.x instance, and their proc
  * agent. The verticles start first, so that they wait neither for the registry nor for a
- * controller. Thread-safe.
+ * controller. Without a cluster, no controller is loaded until something fails or watches.
+ * Thread-safe.
  */
 public final class DeployedVerticles implements Shareable {
 
@@ -37,6 +40,8 @@ public final class DeployedVerticles implements Shareable {
   private final String node;
   private final ProcAgent agent;
   private final EventLoopShares loops;
+
+  private volatile boolean needsControllers;
 
   // Guarded by this.
   private final Map<String, DeployedMesh> meshes = new HashMap<>();
@@ -91,10 +96,22 @@ public final class DeployedVerticles implements Shareable {
         .map(all -> OfferKind.supervisedName(name, all.node));
   }
 
-  /** Completes once the registry lists every deployment that has started. Never fails. */
+  /**
+   * Starts the controllers, and completes once the registry lists every deployment that has
+   * started. Never fails.
+   */
   public static Future<?> listed(Vertx vertx) {
-    List<DeployedMesh> all = find(vertx).map(DeployedVerticles::meshes).orElse(List.of());
-    return Future.join(all.stream().map(DeployedMesh::latestAttempt).toList()).otherwiseEmpty();
+    return find(vertx).map(DeployedVerticles::controlAll).orElseGet(Future::succeededFuture);
+  }
+
+  /** Starts the controllers if a call waits for a deployment that the registry does not list. */
+  public static void onCall(Vertx vertx, String name) {
+    find(vertx).filter(all -> all.has(name)).ifPresent(DeployedVerticles::controlAll);
+  }
+
+  private Future<?> controlAll() {
+    needsControllers = true;
+    return Future.join(meshes().stream().map(DeployedMesh::control).toList()).otherwiseEmpty();
   }
 
   /** The reasons to restart this JVM. A broken verticle is none, because it keeps serving. */
@@ -158,6 +175,24 @@ public final class DeployedVerticles implements Shareable {
         lastEpoch = Math.max(lastEpoch + 1, System.currentTimeMillis());
         return lastEpoch;
       }
+    }
+
+    @Override
+    public boolean isWatched() {
+      return Registry.of(context.owner()).isShared()
+          || ApplicationMeters.of(context.owner()) != AgentMetrics.NONE;
+    }
+
+    @Override
+    public void startControllers() {
+      if (!needsControllers) {
+        controlAll();
+      }
+    }
+
+    @Override
+    public boolean needsControllers() {
+      return needsControllers;
     }
 
     @Override

@@ -58,7 +58,7 @@ final class EscapeReporter {
     spawn
         .type()
         .deployment()
-        .map(SharedDeployment::controlled)
+        .map(SharedDeployment::requireController)
         .filter(controlled -> !controlled.isComplete())
         .ifPresent(
             controlled -> {

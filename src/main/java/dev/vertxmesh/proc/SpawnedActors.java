@@ -818,7 +818,7 @@ final class SpawnedActors implements SupervisedActor.Supervisor {
       agent.log().threw(spawn, rank, event.cause(), failure);
       escapes().add(rank, event.cause());
     } else {
-      shared().onBroken();
+      shared().requireController();
       notifyChange(states.writeOff(Ranks.of(rank), event));
       agent.log().failed(spawn, rank, event.cause(), failure);
     }

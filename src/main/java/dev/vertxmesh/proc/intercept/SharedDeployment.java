@@ -36,11 +36,8 @@ public final class SharedDeployment {
     /** Creates a further verticle, as Vert.x has created the first ones. */
     Future<Deployable> createVerticle();
 
-    /** Completes once the mesh has a controller, which starts after the first instances. */
-    Future<?> controlled();
-
-    /** Starts the controller without further delay, because an instance needs a successor. */
-    void onBroken();
+    /** Starts the controller unless the mesh has one, and completes once it has. */
+    Future<?> requireController();
 
     /** Drains and stops the remaining actors, and frees the name. May be called repeatedly. */
     Future<?> stop();
@@ -61,12 +58,8 @@ public final class SharedDeployment {
     return List.copyOf(slots);
   }
 
-  public Future<?> controlled() {
-    return owner.controlled();
-  }
-
-  public void onBroken() {
-    owner.onBroken();
+  public Future<?> requireController() {
+    return owner.requireController();
   }
 
   /** Leaves the instances to Vert.x, which stops them in its own order and without a deadline. */
