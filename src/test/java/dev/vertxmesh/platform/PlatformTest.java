@@ -30,7 +30,7 @@ class PlatformTest {
     Pattern use = Pattern.compile("\\.(impl|internal)\\.\\w|PrivateMembers\\.");
     List<String> users = new ArrayList<>();
     try (Stream<Path> files = Files.list(Path.of("src/main/java/dev/vertxmesh/platform"))) {
-      for (Path file : files.toList()) {
+      for (Path file : files.filter(Files::isRegularFile).toList()) {
         if (use.matcher(Files.readString(file)).find()) {
           users.add(file.getFileName().toString().replace(".java", ""));
         }
