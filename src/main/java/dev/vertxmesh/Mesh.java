@@ -319,7 +319,7 @@ public final class Mesh implements Shareable {
    * touched. A read that fails, takes more than 10 s or is invalid stops nothing.
    *
    * @param keys reads up to 20,000 keys, each any text of up to 256 characters, with their values.
-   *     Every JVM calls it on a worker thread, every 10 s and at {@link KeyedMesh#refresh}. The
+   *     Every JVM calls it on a thread of its own, every 10 s and at {@link KeyedMesh#refresh}. The
    *     values stay in this JVM
    * @param verticle creates a new verticle for a key, on the event loop of that verticle; an
    *     exception counts as a failed start

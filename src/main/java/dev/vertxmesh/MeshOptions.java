@@ -100,7 +100,7 @@ public final class MeshOptions {
    * <p>A JVM's name is its {@link #nodeName}, or else the name of its machine. List every JVM that
    * makes those calls and may still run, even if it is unreachable, not ready or terminating, and
    * no other. The list may lag by two minutes, but must not date from before the start of this JVM.
-   * Fail the future if that is unknown. The supplier is called on a worker thread every few
+   * Fail the future if that is unknown. The supplier is called on a thread of its own every few
    * seconds.
    */
   public MeshOptions nodes(Supplier<Future<Set<String>>> names) {

@@ -4,7 +4,7 @@ import dev.vertxmesh.application.ApplicationNode;
 import dev.vertxmesh.model.Extent;
 import dev.vertxmesh.model.Restart;
 import dev.vertxmesh.model.UpdateOrder;
-import dev.vertxmesh.platform.Contexts;
+import dev.vertxmesh.platform.Blocking;
 import dev.vertxmesh.proc.OfferedVerticle;
 import dev.vertxmesh.protocol.ControllerMessages.SpawnMesh;
 import dev.vertxmesh.protocol.InternalNames;
@@ -124,7 +124,7 @@ final class OfferCheck {
       spec.members = List.of(ApplicationNode.supervisorId(node));
       spec.lease = Optional.of(Duration.ZERO);
     }
-    Context reader = Contexts.detached(vertx);
+    Context reader = Blocking.isolated(vertx, "mesh-keys");
     Scheduler scheduler = Scheduler.of(reader.owner());
     KeySource source =
         new KeySource(

@@ -1,6 +1,7 @@
 package dev.vertxmesh;
 
 import dev.vertxmesh.MeshClient.Request;
+import dev.vertxmesh.platform.Blocking;
 import dev.vertxmesh.protocol.Action;
 import dev.vertxmesh.protocol.ActionConsumer;
 import dev.vertxmesh.protocol.HostMessages.JarPart;
@@ -66,9 +67,7 @@ record ServiceClient(MeshClient client) {
         .createTempDirectory("mesh-upload-")
         .compose(
             scratch ->
-                vertx
-                    .executeBlocking(
-                        () -> ApplicationArchive.pack(spec.jar.get(), Path.of(scratch)), false)
+                Blocking.run(vertx, () -> ApplicationArchive.pack(spec.jar.get(), Path.of(scratch)))
                     .compose(file -> send(errorPrefix, host, file))
                     .eventually(() -> vertx.fileSystem().deleteRecursive(scratch)));
   }
@@ -82,7 +81,7 @@ record ServiceClient(MeshClient client) {
             .on(
                 Action.READ_JAR,
                 JarOffset.class,
-                offset -> vertx.executeBlocking(() -> read(jar, offset.from()), false));
+                offset -> Blocking.run(vertx, () -> read(jar, offset.from())));
     UploadJar upload = new UploadJar(String.valueOf(jar.getFileName()), source.address());
     Request<Uploaded> request =
         new Request<>(errorPrefix, Action.UPLOAD_JAR, upload, Uploaded.class, UPLOAD_TIMEOUT);

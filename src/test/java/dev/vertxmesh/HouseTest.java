@@ -65,7 +65,7 @@ class HouseTest {
   private static final Path SOURCES = Path.of("src/main/java");
 
   /** The private members that platform looks up. Lower it whenever one goes. */
-  private static final int LOOK_UPS = 65;
+  private static final int LOOK_UPS = 66;
 
   private static final int ROLE_QUESTIONS = 50;
 
@@ -461,6 +461,18 @@ class HouseTest {
                           || call.getName().equals("unreflectSetter")
                           || (call.getTargetOwner().isEquivalentTo(Field.class)
                               && call.getName().matches("set(?!Accessible).*"))));
+
+  /** An arbiter has a Vert.x of its own, and a supplier of the application an isolated context. */
+  @ArchTest
+  static final ArchRule NO_WORKER_THREAD_OF_THE_APPLICATION =
+      noClasses()
+          .that()
+          .resideOutsideOfPackage(ROOT + ".arbiter")
+          .and()
+          .haveNameNotMatching(".*\\.(Blocking|OfferCheck|Votes)")
+          .should()
+          .accessTargetWhere(JavaAccess.Predicates.target(nameMatching("executeBlocking")))
+          .as("the application's worker threads may all be taken: use platform.Blocking");
 
   @ArchTest
   static final ArchRule NO_SLEEP =

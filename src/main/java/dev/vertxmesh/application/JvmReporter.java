@@ -2,6 +2,7 @@ package dev.vertxmesh.application;
 
 import dev.vertxmesh.application.vote.Votes;
 import dev.vertxmesh.host.state.HostAgentOptions;
+import dev.vertxmesh.platform.Blocking;
 import dev.vertxmesh.protocol.ControllerMessages.SpawnMesh;
 import dev.vertxmesh.protocol.JvmMessages.Declared;
 import dev.vertxmesh.protocol.JvmMessages.DescribeJvm;
@@ -68,7 +69,7 @@ final class JvmReporter implements Shareable {
   Future<JvmReport> describe(DescribeJvm query, State state) {
     return machine
         .map(Future::succeededFuture)
-        .orElseGet(() -> vertx.executeBlocking(HostAgentOptions::machineName, false))
+        .orElseGet(() -> Blocking.run(vertx, HostAgentOptions::machineName))
         .map(name -> report(name, query, state));
   }
 

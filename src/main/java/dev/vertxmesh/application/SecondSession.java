@@ -2,6 +2,7 @@ package dev.vertxmesh.application;
 
 import dev.vertxmesh.arbiter.Arbiter;
 import dev.vertxmesh.arbiter.Arbiter.Versioned;
+import dev.vertxmesh.platform.Blocking;
 import io.vertx.core.Context;
 import io.vertx.core.Future;
 import io.vertx.core.Promise;
@@ -34,7 +35,7 @@ final class SecondSession implements Arbiter.Session {
     if (session.failed() && !closed) {
       // This promise has no context, so later calls do not depend on an event loop.
       Promise<Arbiter.Session> opened = Promise.promise();
-      worker.executeBlocking(open).onComplete(opened);
+      Blocking.inOrder(worker, open).onComplete(opened);
       session = opened.future();
     }
     return session;

@@ -7,6 +7,7 @@ import dev.vertxmesh.host.state.HostAgentOptions;
 import dev.vertxmesh.host.state.HostRegistration;
 import dev.vertxmesh.logging.StderrLogging;
 import dev.vertxmesh.metrics.ApplicationMeters;
+import dev.vertxmesh.platform.Blocking;
 import dev.vertxmesh.platform.BusConnections;
 import dev.vertxmesh.platform.Capability;
 import dev.vertxmesh.platform.Contexts;
@@ -98,8 +99,7 @@ final class VotingHost {
 
   /** Starts all parts, or none. {@code onExit} is called when the JVM or Hazelcast shuts down. */
   Future<VotingHost> start(Runnable onExit) {
-    return vertx
-        .executeBlocking(this::createRecord, false)
+    return Blocking.run(vertx, this::createRecord)
         .map(own -> record = own)
         .compose(own -> onContext(this::connect))
         .compose(connected -> registry.hosts().list())
@@ -110,8 +110,7 @@ final class VotingHost {
               hook = new ShutdownHook(onExit, budget.leaving(), () -> Duration.ZERO);
               registry.postponeShutdown(() -> leaveBeforeHazelcast(onExit));
               if (arbiter.isPresent() && !quorum.holds()) {
-                vertx
-                    .executeBlocking(PartLoader::loadTakeover, false)
+                Blocking.run(vertx, PartLoader::loadTakeover)
                     .onFailure(failure -> LOG.debug("the classes were not preloaded", failure));
               }
               return this;

@@ -4,6 +4,7 @@ import dev.vertxmesh.host.attach.AttachedNodes.Attachment;
 import dev.vertxmesh.host.service.ReplicaArchive;
 import dev.vertxmesh.host.state.UploadedJars;
 import dev.vertxmesh.model.Exit;
+import dev.vertxmesh.platform.Blocking;
 import dev.vertxmesh.protocol.Action;
 import dev.vertxmesh.protocol.Action.Headers;
 import dev.vertxmesh.protocol.ActorAddress;
@@ -157,8 +158,7 @@ final class ClassArchives {
     vertx.cancelTimer(timer);
     boolean isProc = plan.environment().containsKey(ProcBootstrap.VARIABLE);
     Future<LaunchedProcess> launched =
-        vertx
-            .executeBlocking(() -> isProc ? ofProc(plan) : ofReplica(plan), false)
+        Blocking.run(vertx, () -> isProc ? ofProc(plan) : ofReplica(plan))
             .timeout(1, TimeUnit.SECONDS)
             .otherwise(Optional.empty())
             .map(found -> found.orElse(new Start(plan, process -> {})))
@@ -201,25 +201,24 @@ final class ClassArchives {
         .onComplete(
             exit -> {
               missing.remove(archive.key(), job);
-              vertx.executeBlocking(() -> Files.deleteIfExists(archive.list()), false);
+              Blocking.run(vertx, () -> Files.deleteIfExists(archive.list()));
             });
   }
 
   private Future<?> write(ReplicaArchive archive) {
     String replica = archive.plan().name();
-    return vertx
-        .executeBlocking(
+    return Blocking.run(
+            vertx,
             () -> {
               requireFreeSpace(archive.directory());
               return archive.writer(NAME);
-            },
-            false)
+            })
         .compose(
             writer ->
                 launcher
                     .launch(writer)
                     .compose(this::awaitWriter)
-                    .compose(written -> vertx.executeBlocking(archive::keep, false))
+                    .compose(written -> Blocking.run(vertx, archive::keep))
                     .onFailure(failed -> refuse(archive)))
         .onSuccess(
             file -> LOG.info("replicas like {} now start from the class archive {}", replica, file))
@@ -245,7 +244,7 @@ final class ClassArchives {
 
   private void refuse(ReplicaArchive archive) {
     refused.add(archive.key());
-    vertx.executeBlocking(archive::discard, false);
+    Blocking.run(vertx, archive::discard);
   }
 
   /**
@@ -277,7 +276,7 @@ final class ClassArchives {
 
   private void disableAndDelete(Path archive) {
     disabled = true;
-    vertx.executeBlocking(() -> Files.deleteIfExists(archive), false);
+    Blocking.run(vertx, () -> Files.deleteIfExists(archive));
   }
 
   private static LaunchPlan with(List<String> options, Path archive, LaunchPlan plan) {
@@ -350,14 +349,13 @@ final class ClassArchives {
 
   private Future<?> make(String key, LaunchPlan plan) {
     Path part = directory.resolve(key + ".part");
-    return vertx
-        .executeBlocking(() -> trainingPlan(plan, part), false)
+    return Blocking.run(vertx, () -> trainingPlan(plan, part))
         .compose(
             trainingPlan ->
                 launcher
                     .launch(trainingPlan)
                     .compose(this::run)
-                    .compose(exit -> vertx.executeBlocking(() -> keep(part, key, exit), false))
+                    .compose(exit -> Blocking.run(vertx, () -> keep(part, key, exit)))
                     .onFailure(failed -> disableAndDelete(part)))
         .onSuccess(file -> LOG.info("procs now start from the class archive {}", file))
         .onFailure(

@@ -12,6 +12,7 @@ import dev.vertxmesh.model.RankReport;
 import dev.vertxmesh.model.RankReport.ResourceState;
 import dev.vertxmesh.model.Ranks;
 import dev.vertxmesh.model.Status;
+import dev.vertxmesh.platform.Blocking;
 import dev.vertxmesh.protocol.Action;
 import dev.vertxmesh.protocol.AgentMessages.StateReport;
 import dev.vertxmesh.protocol.ErrorCode.RequestRejectedException;
@@ -175,9 +176,8 @@ final class HeartbeatMonitor implements StandaloneReplica.Monitor {
                 + " the process does not answer")
             .formatted(heartbeatAge.toMillis(), timeout(proc).toMillis());
     lastSeenDumping.put(proc, now);
-    vertx
-        .executeBlocking(
-            () -> heartbeatAge.compareTo(MAX_HEAP_DUMP_TIME) < 0 && HeapDumps.isWriting(pid), false)
+    Blocking.run(
+            vertx, () -> heartbeatAge.compareTo(MAX_HEAP_DUMP_TIME) < 0 && HeapDumps.isWriting(pid))
         .timeout(SEARCH_TIMEOUT.toMillis(), TimeUnit.MILLISECONDS)
         .otherwise(false)
         .onSuccess(

@@ -13,6 +13,7 @@ import dev.vertxmesh.host.state.ProcPlan;
 import dev.vertxmesh.host.state.Procs;
 import dev.vertxmesh.host.state.Replica;
 import dev.vertxmesh.host.state.UploadedJars;
+import dev.vertxmesh.platform.Blocking;
 import dev.vertxmesh.platform.Capability;
 import dev.vertxmesh.platform.Contexts;
 import dev.vertxmesh.platform.EventBusTls;
@@ -264,8 +265,7 @@ public final class HostAgent extends AgentVerticle {
   protected Future<?> start() {
     HostRegistration.Directory directory = directories.apply(vertx);
     // Load the build version from the jar once, off the event loop.
-    return vertx
-        .executeBlocking(Build::version, false)
+    return Blocking.run(vertx, Build::version)
         .compose(read -> start(directory, config(), 1))
         .recover(failure -> directory.close().transform(closed -> Future.failedFuture(failure)));
   }
@@ -276,12 +276,11 @@ public final class HostAgent extends AgentVerticle {
    */
   private Future<Void> start(HostRegistration.Directory directory, JsonObject config, int number) {
     String cluster = directory.joinInfo().clusterName();
-    return vertx
-        .executeBlocking(() -> HostAgentOptions.from(process, config, cluster).withOwnKeys())
+    return Blocking.inOrder(
+            vertx, () -> HostAgentOptions.from(process, config, cluster).withOwnKeys())
         .compose(
             options ->
-                vertx
-                    .executeBlocking(() -> terminateOrphans(options), false)
+                Blocking.run(vertx, () -> terminateOrphans(options))
                     .compose(
                         procs -> {
                           leftovers += procs;
@@ -529,7 +528,7 @@ public final class HostAgent extends AgentVerticle {
                       ? Future.failedFuture(ErrorCode.UNAVAILABLE.because(launchProblem.get()))
                       : jars.provide(request.classPath()))
           .compose(provided -> expectedPorts(request))
-          .compose(ports -> vertx.executeBlocking(() -> planner.plan(request, ports), false));
+          .compose(ports -> Blocking.run(vertx, () -> planner.plan(request, ports)));
     }
 
     /**
@@ -581,8 +580,7 @@ public final class HostAgent extends AgentVerticle {
 
     /** A failure stops only the starts of services, each of which tries again. */
     private Future<Void> moveData(Callable<?> move) {
-      return vertx
-          .executeBlocking(move, false)
+      return Blocking.run(vertx, move)
           .onFailure(failure -> LOG.error("the data of services could not be moved", failure))
           .<Void>mapEmpty()
           .otherwiseEmpty();
@@ -595,8 +593,7 @@ public final class HostAgent extends AgentVerticle {
 
     private void removeUnusedFiles() {
       Set<String> used = usedDirectories();
-      vertx
-          .executeBlocking(() -> workingDirectories.removeUnused(used, Instant.now()), false)
+      Blocking.run(vertx, () -> workingDirectories.removeUnused(used, Instant.now()))
           .onFailure(failure -> LOG.warn("the files of old versions were not removed", failure));
     }
 
@@ -615,8 +612,7 @@ public final class HostAgent extends AgentVerticle {
     private Future<HostState> describe(List<String> classes) {
       return classes.isEmpty()
           ? Future.succeededFuture(state(Optional.empty()))
-          : vertx
-              .executeBlocking(() -> classes.stream().allMatch(LaunchPlanner::isInherited), false)
+          : Blocking.run(vertx, () -> classes.stream().allMatch(LaunchPlanner::isInherited))
               .map(found -> state(Optional.of(found)));
     }
 

@@ -3,6 +3,7 @@ package dev.vertxmesh.host;
 import dev.vertxmesh.host.service.ReplicaHandover;
 import dev.vertxmesh.host.state.LaunchedProc;
 import dev.vertxmesh.host.state.Procs;
+import dev.vertxmesh.platform.Blocking;
 import dev.vertxmesh.protocol.ErrorCode;
 import dev.vertxmesh.protocol.HostMessages.ReloadHost;
 import dev.vertxmesh.protocol.HostMessages.Reloading;
@@ -46,8 +47,7 @@ final class HostReload {
       throw ErrorCode.CONFLICT.because(host + " is already reloading, draining or stopping");
     }
     busy = true;
-    return vertx
-        .executeBlocking(check.get(), false)
+    return Blocking.run(vertx, check.get())
         .compose(
             works ->
                 procs.isHostStopping()

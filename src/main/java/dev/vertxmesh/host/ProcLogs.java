@@ -7,6 +7,7 @@ import dev.vertxmesh.host.state.Procs;
 import dev.vertxmesh.model.Exit;
 import dev.vertxmesh.model.LogText;
 import dev.vertxmesh.model.RankReport.ResourceState;
+import dev.vertxmesh.platform.Blocking;
 import dev.vertxmesh.protocol.ErrorCode;
 import dev.vertxmesh.protocol.HostMessages.Exits;
 import dev.vertxmesh.protocol.HostMessages.ListExits;
@@ -143,7 +144,7 @@ final class ProcLogs {
 
   /** Queues a call to the exit history, which has its own queue because it waits for the disk. */
   private <T> Future<T> enqueue(Callable<T> call) {
-    Future<T> result = lastHistoryTask.transform(done -> vertx.executeBlocking(call, false));
+    Future<T> result = lastHistoryTask.transform(done -> Blocking.run(vertx, call));
     lastHistoryTask = result;
     return result;
   }
@@ -155,8 +156,7 @@ final class ProcLogs {
   private void round() {
     if (!busy) {
       busy = true;
-      vertx
-          .executeBlocking(folder::procs)
+      Blocking.inOrder(vertx, folder::procs)
           .compose(this::rotate)
           .onFailure(failure -> LOG.warn("the logs of the procs were not rotated", failure))
           .onComplete(done -> busy = false);
@@ -169,7 +169,8 @@ final class ProcLogs {
     List<LaunchedProcess> running = live.stream().flatMap(proc -> proc.process().stream()).toList();
     Set<String> ended = new TreeSet<>(withLog);
     ended.removeAll(live.stream().map(LaunchedProc::id).collect(Collectors.toSet()));
-    return vertx.executeBlocking(
+    return Blocking.inOrder(
+        vertx,
         () -> {
           running.forEach(LaunchedProcess::touchFiles);
           folder.rotateLogs(withLog);
@@ -181,8 +182,7 @@ final class ProcLogs {
   Future<LogPart> onReadLog(ReadLog request) {
     Optional<LaunchedProc> proc = procs.find(request.proc());
     boolean live = proc.filter(known -> !known.isGone()).isPresent();
-    return vertx
-        .executeBlocking(() -> folder.read(request, live))
+    return Blocking.inOrder(vertx, () -> folder.read(request, live))
         .compose(
             found ->
                 found.isPresent() || live

@@ -2,6 +2,7 @@ package dev.vertxmesh.host;
 
 import dev.vertxmesh.host.state.LaunchedProc;
 import dev.vertxmesh.host.state.Procs;
+import dev.vertxmesh.platform.Blocking;
 import dev.vertxmesh.platform.Contexts;
 import dev.vertxmesh.protocol.HostMessages.HostState;
 import dev.vertxmesh.protocol.HostMessages.HostState.Proc.Usage;
@@ -86,8 +87,7 @@ final class ProcUsage {
               .flatMap(proc -> proc.process().stream())
               .map(LaunchedProcess::pid)
               .toList();
-      vertx
-          .executeBlocking(() -> measure(pids), false)
+      Blocking.run(vertx, () -> measure(pids))
           .onSuccess(this::recordSamples)
           .onFailure(failure -> LOG.warn("cannot measure the resource usage of the procs", failure))
           .onComplete(done -> busy = false);
@@ -139,8 +139,7 @@ final class ProcUsage {
     Future<List<HostState.Proc>> known =
         Contexts.on(context, () -> Future.succeededFuture(procs.describe()));
     return Deadlines.within(vertx, SAMPLE_TIMEOUT, "asking the host agent", known)
-        .compose(
-            found -> vertx.executeBlocking(() -> found.stream().map(this::sample).toList(), false));
+        .compose(found -> Blocking.run(vertx, () -> found.stream().map(this::sample).toList()));
   }
 
   private ProcSample sample(HostState.Proc proc) {

@@ -3,6 +3,7 @@ package dev.vertxmesh.http;
 import dev.vertxmesh.Mesh;
 import dev.vertxmesh.MeshOptions;
 import dev.vertxmesh.http.HttpProblem.Kind;
+import dev.vertxmesh.platform.Blocking;
 import dev.vertxmesh.platform.Contexts;
 import dev.vertxmesh.protocol.Json;
 import dev.vertxmesh.runtime.security.KeyFile;
@@ -189,10 +190,9 @@ public class ApiServer extends VerticleBase {
     requireSafeWrites(settings);
     cluster = connect();
     String keyFile = settings.get(AdminSettings.KEYS);
-    return vertx
-        .executeBlocking(() -> keyFile.isEmpty() ? null : KeyFile.read(Path.of(keyFile)), false)
+    return Blocking.run(vertx, () -> keyFile.isEmpty() ? null : KeyFile.read(Path.of(keyFile)))
         .map(read -> keys = Optional.ofNullable(read))
-        .compose(read -> vertx.executeBlocking(() -> new AccessCheck(settings), false))
+        .compose(read -> Blocking.run(vertx, () -> new AccessCheck(settings)))
         .map(check -> access = check)
         .compose(read -> servedHost.map(Future::succeededFuture).orElseGet(cluster::ownHost))
         .onSuccess(this::prepare)
@@ -243,8 +243,7 @@ public class ApiServer extends VerticleBase {
    * empty directory.
    */
   private Future<Void> bind(String host) {
-    return vertx
-        .executeBlocking(() -> ApiSocket.prepare(cluster.name(), host), false)
+    return Blocking.run(vertx, () -> ApiSocket.prepare(cluster.name(), host))
         .compose(
             path ->
                 vertx
@@ -258,8 +257,7 @@ public class ApiServer extends VerticleBase {
 
   /** Recreates the socket with a new server if a tmp cleaner has removed it. */
   private void restoreSocket(LocalServer current, String host) {
-    vertx
-        .executeBlocking(() -> Files.exists(current.socket()), false)
+    Blocking.run(vertx, () -> Files.exists(current.socket()))
         .compose(
             socketExists ->
                 socketExists || servers.isEmpty()
@@ -444,7 +442,7 @@ public class ApiServer extends VerticleBase {
         .transform(
             closed ->
                 local.isPresent()
-                    ? vertx.executeBlocking(() -> ApiSocket.remove(local.get().socket()), false)
+                    ? Blocking.run(vertx, () -> ApiSocket.remove(local.get().socket()))
                     : Future.succeededFuture());
   }
 }

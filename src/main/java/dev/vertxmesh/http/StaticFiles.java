@@ -1,5 +1,6 @@
 package dev.vertxmesh.http;
 
+import dev.vertxmesh.platform.Blocking;
 import io.vertx.core.buffer.Buffer;
 import io.vertx.ext.web.RoutingContext;
 import java.io.IOException;
@@ -61,9 +62,8 @@ final class StaticFiles {
       return;
     }
     boolean isLibrary = name.startsWith("webjars/");
-    request
-        .vertx()
-        .executeBlocking(() -> read((isLibrary ? "META-INF/resources/" : ownRoot()) + name), false)
+    Blocking.run(
+            request.vertx(), () -> read((isLibrary ? "META-INF/resources/" : ownRoot()) + name))
         .onFailure(request::fail)
         .onSuccess(
             found ->

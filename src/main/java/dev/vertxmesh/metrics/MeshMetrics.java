@@ -5,6 +5,7 @@ import static io.vertx.micrometer.Label.HTTP_CODE;
 import static io.vertx.micrometer.Label.POOL_NAME;
 import static io.vertx.micrometer.Label.POOL_TYPE;
 
+import dev.vertxmesh.platform.Blocking;
 import dev.vertxmesh.runtime.AgentMetrics;
 import io.micrometer.core.instrument.MeterRegistry;
 import io.micrometer.prometheusmetrics.PrometheusConfig;
@@ -78,6 +79,6 @@ public final class MeshMetrics {
 
   /** Returns all metrics in the Prometheus text format. */
   public Future<String> scrape(Vertx vertx) {
-    return meters.sample().compose(sampled -> vertx.executeBlocking(registry::scrape, false));
+    return meters.sample().compose(sampled -> Blocking.run(vertx, registry::scrape));
   }
 }

@@ -13,6 +13,7 @@ import dev.vertxmesh.host.attach.NodeLookups;
 import dev.vertxmesh.logging.StderrLogging;
 import dev.vertxmesh.metrics.MeshMetrics;
 import dev.vertxmesh.metrics.ProcMetrics;
+import dev.vertxmesh.platform.Blocking;
 import dev.vertxmesh.platform.MemberHints;
 import dev.vertxmesh.platform.Platform;
 import dev.vertxmesh.platform.machine.Interfaces;
@@ -522,8 +523,8 @@ public final class ClusteredVertx {
     @Override
     public void leave(Completable<Void> promise) {
       leaving = true;
-      vertx
-          .executeBlocking(
+      Blocking.inOrder(
+              vertx,
               () -> {
                 stopMember(getHazelcastInstance().getLifecycleService());
                 return null;

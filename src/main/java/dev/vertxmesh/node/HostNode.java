@@ -15,6 +15,7 @@ import dev.vertxmesh.host.service.ReplicaRecords;
 import dev.vertxmesh.http.ApiServer;
 import dev.vertxmesh.logging.LogSetup;
 import dev.vertxmesh.logging.StderrLogging;
+import dev.vertxmesh.platform.Blocking;
 import dev.vertxmesh.protocol.AgentMessages.StateReport;
 import dev.vertxmesh.protocol.ControllerMessages.SpawnMesh;
 import dev.vertxmesh.protocol.HostMessages.SpawnProcs;
@@ -238,7 +239,7 @@ public final class HostNode {
     Promise<HostNode> started = Promise.promise();
     Future.succeededFuture()
         .compose(begun -> deploy(vertx, agent, settings, api))
-        .onSuccess(deployed -> vertx.executeBlocking(HostNode::prepareDeployments, false))
+        .onSuccess(deployed -> Blocking.run(vertx, HostNode::prepareDeployments))
         .onSuccess(deployed -> started.complete(new HostNode(vertx, agent, deployed, api)))
         .onFailure(
             failure ->

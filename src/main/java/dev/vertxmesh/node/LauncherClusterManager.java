@@ -4,6 +4,7 @@ import com.hazelcast.config.Config;
 import com.hazelcast.core.HazelcastException;
 import com.hazelcast.core.HazelcastInstance;
 import dev.vertxmesh.node.ClusteredVertx.GracefulClusterManager;
+import dev.vertxmesh.platform.Blocking;
 import dev.vertxmesh.platform.HazelcastMembers;
 import dev.vertxmesh.platform.MemberHints;
 import dev.vertxmesh.platform.Platform;
@@ -117,7 +118,7 @@ final class LauncherClusterManager extends GracefulClusterManager {
   @Override
   public void join(Completable<Void> promise) {
     setup
-        .compose(valid -> vertx.executeBlocking(() -> startMember(valid)))
+        .compose(valid -> Blocking.inOrder(vertx, () -> startMember(valid)))
         .compose(config -> ClusteredVertx.requireSameKeys(member.get(), config))
         .onComplete(started -> super.join(promise), promise::fail);
   }

@@ -58,16 +58,33 @@ public final class HazelcastMembers {
    * and its instance. Does nothing if the module of vertx-hazelcast is closed.
    */
   public static void showMember(HazelcastClusterManager manager, HazelcastInstance member) {
-    Class<?> type = HazelcastClusterManager.class;
     manager.setConfig(member.getConfig());
-    if (type.getModule().isOpen(type.getPackageName(), HazelcastMembers.class.getModule())) {
+    if (isManagerOpen()) {
       ManagerFields.MEMBER.set(manager, member);
       ManagerFields.NODE.set(
           manager, member.getCluster().getLocalMember().getAttribute("__vertx.nodeId"));
     }
   }
 
+  /**
+   * Lets the event bus of {@code vertx} work while the application's worker threads are taken. Does
+   * nothing if the module of vertx-hazelcast is closed.
+   */
+  public static void spareWorkerThreads(Vertx vertx) {
+    if (isManagerOpen()) {
+      ManagerFields.VERTX.setVolatile(
+          (HazelcastClusterManager) ClusterManagers.of(vertx),
+          ManagerThreads.standIn((VertxInternal) vertx));
+    }
+  }
+
+  private static boolean isManagerOpen() {
+    Class<?> type = HazelcastClusterManager.class;
+    return type.getModule().isOpen(type.getPackageName(), HazelcastMembers.class.getModule());
+  }
+
   private static final class ManagerFields {
+    static final VarHandle VERTX = PrivateMembers.field(HazelcastClusterManager.class, "vertx");
     static final VarHandle MEMBER =
         PrivateMembers.field(HazelcastClusterManager.class, "hazelcast");
     static final VarHandle NODE = PrivateMembers.field(HazelcastClusterManager.class, "nodeId");

@@ -20,6 +20,7 @@ public final class Platform {
   /** The classes that use internal packages which the module of Vert.x exports. */
   static final List<String> VERTX_USERS =
       List.of(
+          "Blocking",
           "CloseHooks",
           "ClusterManagers",
           "Contexts",
@@ -27,6 +28,7 @@ public final class Platform {
           "Duplicates",
           "EventLoopShares",
           "LenientFutures",
+          "ManagerThreads",
           "MessageSpans",
           "Servers",
           "VertxStartHook",

@@ -5,6 +5,7 @@ import dev.vertxmesh.model.Cause.DetectedBy;
 import dev.vertxmesh.model.MeshEvent;
 import dev.vertxmesh.model.Ranks;
 import dev.vertxmesh.model.Status;
+import dev.vertxmesh.platform.Blocking;
 import dev.vertxmesh.proc.delivery.ActorRouter;
 import dev.vertxmesh.proc.intercept.ActorType;
 import dev.vertxmesh.proc.intercept.Caller;
@@ -306,9 +307,7 @@ final class ActorHost implements ActorGroup.Listener {
     return ActorType.fromFactory(agent.vertx(), name, loader)
         .orElseGet(
             () ->
-                agent
-                    .vertx()
-                    .executeBlocking(() -> ActorType.load(name, loader), false)
+                Blocking.run(agent.vertx(), () -> ActorType.load(name, loader))
                     .onSuccess(type -> types.put(name, type)));
   }
 

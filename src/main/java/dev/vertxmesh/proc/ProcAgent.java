@@ -11,6 +11,7 @@ import dev.vertxmesh.model.RankReport;
 import dev.vertxmesh.model.RankReport.ResourceState;
 import dev.vertxmesh.model.Ranks;
 import dev.vertxmesh.model.Status;
+import dev.vertxmesh.platform.Blocking;
 import dev.vertxmesh.platform.Contexts;
 import dev.vertxmesh.platform.Deployments;
 import dev.vertxmesh.proc.delivery.InboundLinks;
@@ -506,7 +507,7 @@ public final class ProcAgent extends AgentVerticle {
       throw ErrorCode.NOT_FOUND.because(
           "this is proc '" + proc() + "', not '" + request.proc() + "'");
     }
-    return vertx.executeBlocking(() -> new ThreadDump(proc(), ThreadDumper.lines()), false);
+    return Blocking.run(vertx, () -> new ThreadDump(proc(), ThreadDumper.lines()));
   }
 
   /**
@@ -518,7 +519,7 @@ public final class ProcAgent extends AgentVerticle {
     List<Traffic> traffic = actors.traffic(question);
     Future<Optional<String>> metrics =
         question.metrics()
-            ? vertx.executeBlocking(() -> ProcMetrics.scrape(vertx), false)
+            ? Blocking.run(vertx, () -> ProcMetrics.scrape(vertx))
             : Future.succeededFuture(Optional.empty());
     return metrics.map(text -> new ProcState(proc(), backlogs, text, traffic));
   }

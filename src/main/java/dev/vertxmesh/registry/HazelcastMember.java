@@ -9,6 +9,7 @@ import com.hazelcast.core.HazelcastInstanceNotActiveException;
 import com.hazelcast.core.LifecycleEvent;
 import com.hazelcast.core.LifecycleListener;
 import com.hazelcast.map.listener.EntryRemovedListener;
+import dev.vertxmesh.platform.Blocking;
 import dev.vertxmesh.platform.Capability;
 import dev.vertxmesh.platform.ConsumerCache;
 import dev.vertxmesh.registry.Membership.Member;
@@ -196,9 +197,7 @@ final class HazelcastMember implements Membership.Source {
                   .instance
                   .<String, Object>getMap(Membership.PLACES)
                   .addEntryListener(onRemoved, false);
-      member
-          .vertx
-          .executeBlocking(listen, false)
+      Blocking.run(member.vertx, listen)
           .onFailure(failure -> LOG.warn("proc exits may be reported late", failure));
       return this;
     }

@@ -4,6 +4,7 @@ import com.hazelcast.core.HazelcastInstance;
 import com.hazelcast.core.LifecycleEvent.LifecycleState;
 import com.hazelcast.map.IMap;
 import dev.vertxmesh.platform.ClusterManagers;
+import dev.vertxmesh.platform.HazelcastMembers;
 import io.vertx.core.Future;
 import io.vertx.core.Vertx;
 import java.util.List;
@@ -19,6 +20,7 @@ final class MemberBackend implements Backend {
   private final Leases leases;
 
   MemberBackend(Vertx vertx, HazelcastInstance instance) {
+    HazelcastMembers.spareWorkerThreads(vertx);
     this.instance = instance;
     this.member = new HazelcastMember(vertx, ClusterManagers.of(vertx), instance);
     this.calls = new MemberCalls(vertx);

@@ -2,6 +2,7 @@ package dev.vertxmesh.registry;
 
 import com.hazelcast.core.HazelcastInstanceNotActiveException;
 import com.hazelcast.partition.NoDataMemberInClusterException;
+import dev.vertxmesh.platform.Blocking;
 import io.vertx.core.Context;
 import io.vertx.core.Future;
 import io.vertx.core.Vertx;
@@ -19,7 +20,7 @@ record MemberCalls(Vertx vertx) {
     return vertx.getOrCreateContext();
   }
 
-  /** Runs a blocking call on a worker thread, concurrently with others. */
+  /** Runs a blocking call, concurrently with others. */
   <T> Future<T> blocking(String operation, Callable<T> call) {
     return blocking(operation, call, done -> {});
   }
@@ -31,7 +32,7 @@ record MemberCalls(Vertx vertx) {
    */
   <T> Future<T> blocking(String operation, Callable<T> call, Consumer<T> undo) {
     try {
-      return bounded(operation, vertx.executeBlocking(call, false), Backend.CALL_DEADLINE, undo);
+      return bounded(operation, Blocking.run(vertx, call), Backend.CALL_DEADLINE, undo);
     } catch (RejectedExecutionException vertxIsClosed) {
       return Future.failedFuture(registryFailure(operation, vertxIsClosed));
     }

@@ -1,6 +1,7 @@
 package dev.vertxmesh.runtime;
 
 import dev.vertxmesh.logging.StderrLogging;
+import dev.vertxmesh.platform.Blocking;
 import dev.vertxmesh.platform.Capability;
 import dev.vertxmesh.platform.ClusterManagers;
 import dev.vertxmesh.platform.Contexts;
@@ -60,8 +61,7 @@ public final class BusCheck {
       return;
     }
     Context context = Contexts.eventBus(vertx);
-    context
-        .executeBlocking(() -> Registry.of(vertx).membership().isLoopback(), false)
+    Blocking.run(context, () -> Registry.of(vertx).membership().isLoopback())
         .onSuccess(
             loopback -> {
               if (!loopback) {

@@ -1,7 +1,7 @@
 package dev.vertxmesh.application.vote;
 
 import dev.vertxmesh.arbiter.Arbiter;
-import dev.vertxmesh.platform.Contexts;
+import dev.vertxmesh.platform.Blocking;
 import dev.vertxmesh.platform.MemberChannel;
 import dev.vertxmesh.platform.MemberSuspicion;
 import dev.vertxmesh.registry.Membership;
@@ -157,7 +157,7 @@ public final class Votes {
   private Optional<Supplier<Future<Set<String>>>> nodesOnWorker(Vertx vertx) {
     return nodes.map(
         supplier -> {
-          Context context = Contexts.detached(vertx);
+          Context context = Blocking.isolated(vertx, "mesh-nodes");
           return () ->
               context
                   .executeBlocking(supplier::get)

@@ -15,6 +15,7 @@ import dev.vertxmesh.host.attach.AttachMessages.Request;
 import dev.vertxmesh.host.attach.AttachMessages.RequestType;
 import dev.vertxmesh.host.attach.SharedDataMessages.Operation;
 import dev.vertxmesh.host.attach.SharedDataMessages.Payload;
+import dev.vertxmesh.platform.Blocking;
 import dev.vertxmesh.platform.CloseHooks;
 import dev.vertxmesh.platform.Contexts;
 import dev.vertxmesh.platform.HazelcastMembers;
@@ -169,7 +170,7 @@ public final class AttachedClusterManager implements ClusterManager, Membership.
 
   private Future<Void> terminate(Data known) {
     Runnable end = known.member().getLifecycleService()::terminate;
-    return vertx.executeBlocking(Executors.callable(end, null));
+    return Blocking.inOrder(vertx, Executors.callable(end, null));
   }
 
   @Override
@@ -406,8 +407,7 @@ public final class AttachedClusterManager implements ClusterManager, Membership.
   }
 
   private <T> Future<T> fromMember(Function<HazelcastObjectProvider, T> call) {
-    return data.get()
-        .compose(known -> vertx.executeBlocking(() -> call.apply(known.provider()), false));
+    return data.get().compose(known -> Blocking.run(vertx, () -> call.apply(known.provider())));
   }
 
   private Data becomeMember() {
@@ -485,7 +485,7 @@ public final class AttachedClusterManager implements ClusterManager, Membership.
 
     synchronized Future<T> start() {
       if (value.filter(known -> !known.failed()).isEmpty()) {
-        value = Optional.of(Contexts.eventBus(vertx).executeBlocking(factory, false));
+        value = Optional.of(Blocking.run(Contexts.eventBus(vertx), factory));
       }
       return value.orElseThrow();
     }

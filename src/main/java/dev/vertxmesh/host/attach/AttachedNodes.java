@@ -11,6 +11,7 @@ import dev.vertxmesh.host.attach.AttachMessages.Joined;
 import dev.vertxmesh.host.attach.AttachMessages.Notification;
 import dev.vertxmesh.host.attach.AttachMessages.Place;
 import dev.vertxmesh.host.attach.AttachMessages.Request;
+import dev.vertxmesh.platform.Blocking;
 import dev.vertxmesh.platform.ClusterLocks;
 import dev.vertxmesh.platform.Contexts;
 import dev.vertxmesh.platform.EventBusMaps;
@@ -105,8 +106,7 @@ public final class AttachedNodes {
     this.sharedData = new SharedDataServer(this.vertx);
     this.sweeper = Contexts.detached(vertx);
     this.listener =
-        vertx
-            .executeBlocking(() -> maps.addListener(this::onConsumersChanged), false)
+        Blocking.run(vertx, () -> maps.addListener(this::onConsumersChanged))
             .onFailure(
                 failure ->
                     LOG.warn(
@@ -139,7 +139,7 @@ public final class AttachedNodes {
     return calls
         .unregister()
         .transform(unregistered -> listener)
-        .compose(id -> vertx.executeBlocking(() -> maps.removeListener(id), false))
+        .compose(id -> Blocking.run(vertx, () -> maps.removeListener(id)))
         .mapEmpty();
   }
 
@@ -148,8 +148,8 @@ public final class AttachedNodes {
    * registers the procs that the registry has lost, and returns their number.
    */
   public Future<Integer> reconcile() {
-    return sweeper
-        .executeBlocking(() -> maps.nodes().stream().anyMatch(this::isGone) ? sweep() : null, true)
+    return Blocking.inOrder(
+            sweeper, () -> maps.nodes().stream().anyMatch(this::isGone) ? sweep() : null)
         .compose(swept -> restoreLostRecords());
   }
 
@@ -196,8 +196,7 @@ public final class AttachedNodes {
     }
     if (change.kind() != Kind.JOINED && !Members.isAttached(change.node())) {
       sessions.values().forEach(Session::lookUpAgain);
-      sweeper
-          .executeBlocking(this::sweep, true)
+      Blocking.inOrder(sweeper, this::sweep)
           .onFailure(
               failure ->
                   LOG.warn("cannot remove the stale registrations of other hosts yet", failure));
@@ -307,7 +306,7 @@ public final class AttachedNodes {
 
     private Future<Void> listen(Place own) {
       place = Optional.of(own.info());
-      return context.executeBlocking(Executors.callable(this::restore, null));
+      return Blocking.inOrder(context, Executors.callable(this::restore, null));
     }
 
     void restore() {
@@ -426,7 +425,7 @@ public final class AttachedNodes {
       context.runOnContext(
           turn ->
               Future.join(new ArrayList<>(registered).stream().map(this::unregister).toList())
-                  .transform(done -> context.executeBlocking(() -> maps.removeNode(node)))
+                  .transform(done -> Blocking.inOrder(context, () -> maps.removeNode(node)))
                   .transform(
                       removed ->
                           proc.map(registry.procs()::remove)

@@ -1,5 +1,6 @@
 package dev.vertxmesh.host.attach;
 
+import dev.vertxmesh.platform.Blocking;
 import dev.vertxmesh.platform.Contexts;
 import dev.vertxmesh.runtime.security.PeerUser;
 import io.vertx.core.Completable;
@@ -66,10 +67,7 @@ public final class NodeLookups {
     found
         .onFailure(promise::fail)
         .onSuccess(
-            node ->
-                agentContext
-                    .executeBlocking(() -> requireSameUser(node), false)
-                    .onComplete(promise));
+            node -> Blocking.run(agentContext, () -> requireSameUser(node)).onComplete(promise));
   }
 
   /**

@@ -3,6 +3,7 @@ package dev.vertxmesh.host.attach;
 import com.hazelcast.core.HazelcastInstance;
 import dev.vertxmesh.host.attach.SharedDataMessages.Operation;
 import dev.vertxmesh.host.attach.SharedDataMessages.Payload;
+import dev.vertxmesh.platform.Blocking;
 import dev.vertxmesh.platform.Contexts;
 import dev.vertxmesh.platform.SerializedMap;
 import dev.vertxmesh.protocol.ErrorCode;
@@ -146,7 +147,7 @@ final class SharedDataServer {
   }
 
   private Future<Payload> blocking(Callable<Payload> call) {
-    return context.executeBlocking(call, false);
+    return Blocking.run(context, call);
   }
 
   private SerializedMap map(String name) {

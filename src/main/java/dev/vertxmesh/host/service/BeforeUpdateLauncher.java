@@ -4,6 +4,7 @@ import dev.vertxmesh.host.service.BeforeUpdateRuns.End;
 import dev.vertxmesh.host.service.BeforeUpdateRuns.Task;
 import dev.vertxmesh.host.state.UploadedJars;
 import dev.vertxmesh.model.Secrets;
+import dev.vertxmesh.platform.Blocking;
 import dev.vertxmesh.protocol.BeforeUpdateMessages.Start;
 import dev.vertxmesh.protocol.service.ServiceSecrets;
 import dev.vertxmesh.runtime.PeriodicTask.Ticker;
@@ -50,9 +51,7 @@ public record BeforeUpdateLauncher(
             .plus(AGENT_DEADLINE_MARGIN)
             .minus(Scheduler.of(vertx).now());
     return jars.provide(List.of(start.jar()))
-        .compose(
-            provided ->
-                vertx.executeBlocking(() -> planner.plan(mesh, run, start, deadline), false))
+        .compose(provided -> Blocking.run(vertx, () -> planner.plan(mesh, run, start, deadline)))
         .compose(launcher::launch)
         .map(
             process ->

@@ -2,6 +2,7 @@ package dev.vertxmesh.host.service;
 
 import dev.vertxmesh.host.state.HostAgentOptions;
 import dev.vertxmesh.host.state.UploadedJars;
+import dev.vertxmesh.platform.Blocking;
 import dev.vertxmesh.protocol.ControllerMessages.SpawnMesh;
 import dev.vertxmesh.protocol.ServiceMessages.DeployService;
 import dev.vertxmesh.protocol.ServiceMessages.Deployed;
@@ -49,7 +50,8 @@ public record DeployingHost(Vertx vertx, HostAgentOptions options, UploadedJars 
         .transform(optional -> jars.provide(List.of(jar)))
         .compose(
             present ->
-                vertx.executeBlocking(
+                Blocking.run(
+                    vertx,
                     () ->
                         VersionResolver.resolve(
                             request,
@@ -58,8 +60,7 @@ public record DeployingHost(Vertx vertx, HostAgentOptions options, UploadedJars 
                                 .map(old -> UploadedJars.find(options, old))
                                 .filter(Files::exists),
                             current,
-                            options.settings()),
-                    false))
+                            options.settings())))
         .recover(failure -> Future.failedFuture(jars.explain(jar, failure)));
   }
 }

@@ -6,6 +6,7 @@ import dev.vertxmesh.host.state.HostAgentOptions;
 import dev.vertxmesh.host.state.LaunchedProc;
 import dev.vertxmesh.host.state.ProcPlan;
 import dev.vertxmesh.host.state.Procs;
+import dev.vertxmesh.platform.Blocking;
 import dev.vertxmesh.protocol.HostMessages.SpawnProcs;
 import dev.vertxmesh.protocol.service.OptionTable;
 import dev.vertxmesh.runtime.Deadlines;
@@ -88,7 +89,7 @@ public final class ReplicaHandover {
             gone ->
                 deletions =
                     deletions
-                        .transform(earlier -> vertx.executeBlocking(() -> delete(proc), false))
+                        .transform(earlier -> Blocking.run(vertx, () -> delete(proc)))
                         .onFailure(
                             why ->
                                 LOG.warn(
@@ -111,8 +112,7 @@ public final class ReplicaHandover {
    */
   public Future<Void> adoptAll(
       boolean nameTaken, BiConsumer<LaunchedProc, LaunchedProcess> supervise) {
-    return vertx
-        .executeBlocking(() -> adoptable(nameTaken), false)
+    return Blocking.run(vertx, () -> adoptable(nameTaken))
         .onFailure(failure -> LOG.warn("cannot adopt the replicas of an earlier run", failure))
         .otherwise(List.of())
         .compose(entries -> adopt(entries, supervise));

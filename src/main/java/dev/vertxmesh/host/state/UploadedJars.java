@@ -1,5 +1,6 @@
 package dev.vertxmesh.host.state;
 
+import dev.vertxmesh.platform.Blocking;
 import dev.vertxmesh.platform.Contexts;
 import dev.vertxmesh.protocol.Action;
 import dev.vertxmesh.protocol.ActionConsumer.Ack;
@@ -193,8 +194,7 @@ public final class UploadedJars implements JarCache {
     return Contexts.on(
         context,
         () ->
-            vertx
-                .executeBlocking(() -> restore(jar, backup))
+            Blocking.inOrder(vertx, () -> restore(jar, backup))
                 .compose(present -> present ? Future.succeededFuture() : fetch(jar))
                 .map(find(options, jar)));
   }
@@ -234,13 +234,12 @@ public final class UploadedJars implements JarCache {
 
   /** Has {@code fill} write a new file, stores that file as a jar, and returns the jar's name. */
   private Future<String> store(String file, Instant modified, Function<Path, Future<Void>> fill) {
-    return vertx
-        .executeBlocking(() -> newFile(file), false)
+    return Blocking.run(vertx, () -> newFile(file))
         .compose(
             jar ->
                 fill.apply(jar)
-                    .compose(whole -> vertx.executeBlocking(() -> keep(jar, modified), false))
-                    .onFailure(failure -> vertx.executeBlocking(() -> delete(jar), false)))
+                    .compose(whole -> Blocking.run(vertx, () -> keep(jar, modified)))
+                    .onFailure(failure -> Blocking.run(vertx, () -> delete(jar))))
         .recover(failure -> Future.failedFuture(explain(file, failure)))
         .onSuccess(name -> context.runOnContext(turn -> deleteUnused()));
   }
@@ -332,8 +331,7 @@ public final class UploadedJars implements JarCache {
       return inProgress;
     }
     Future<Void> copy =
-        vertx
-            .executeBlocking(() -> Files.exists(find(options, name)), false)
+        Blocking.run(vertx, () -> Files.exists(find(options, name)))
             .compose(isPresent -> isPresent ? Future.succeededFuture() : copy(name));
     copies.put(name, copy);
     return copy.onComplete(done -> copies.remove(name));
@@ -402,8 +400,7 @@ public final class UploadedJars implements JarCache {
       Path jar, long from, JarPart part, LongFunction<Future<JarPart>> readPart) {
     byte[] bytes = part.bytes().orElseThrow();
     long next = from + bytes.length;
-    return vertx
-        .executeBlocking(() -> Files.write(jar, bytes, StandardOpenOption.APPEND), false)
+    return Blocking.run(vertx, () -> Files.write(jar, bytes, StandardOpenOption.APPEND))
         .compose(
             written ->
                 next < part.size()
@@ -414,14 +411,14 @@ public final class UploadedJars implements JarCache {
   }
 
   public Future<JarPart> onReadJar(ReadJar request) {
-    return vertx.executeBlocking(
+    return Blocking.run(
+        vertx,
         () -> {
           Path jar = find(options, request.jar());
           return Files.exists(jar)
               ? JarPart.read(jar, request.from())
               : new JarPart(Optional.empty(), 0, Instant.EPOCH);
-        },
-        false);
+        });
   }
 
   /** Deletes unused jars, except the most recently used. Runs on the agent's context. */
@@ -429,8 +426,7 @@ public final class UploadedJars implements JarCache {
     Set<String> used = new HashSet<>(retained);
     procs.live().forEach(proc -> used.addAll(proc.plan().request().classPath()));
     Predicate<Path> isUsed = folder -> used.contains(folder.getFileName().toString());
-    vertx
-        .executeBlocking(() -> deleteUnused(options.jars(), isUsed), false)
+    Blocking.run(vertx, () -> deleteUnused(options.jars(), isUsed))
         .onFailure(failure -> LOG.warn("old jars were not removed", failure));
   }
 

@@ -1,6 +1,7 @@
 package dev.vertxmesh.proc.intercept;
 
 import dev.vertxmesh.logging.StderrLogging;
+import dev.vertxmesh.platform.Blocking;
 import dev.vertxmesh.platform.Contexts;
 import dev.vertxmesh.proc.intercept.LingeringShutdown.Delay;
 import dev.vertxmesh.runtime.Deadlines;
@@ -161,7 +162,8 @@ public final class Listeners {
         return Future.succeededFuture();
       }
       Context blocking = Contexts.eventBus(vertx);
-      return blocking.executeBlocking(
+      return Blocking.inOrder(
+          blocking,
           () -> {
             if (tryBooking(wanted, group.get())) {
               channel
@@ -171,8 +173,8 @@ public final class Listeners {
                   .closeFuture()
                   .addListener(
                       closed ->
-                          blocking.executeBlocking(
-                              Executors.callable(() -> PortBookings.release(wanted))));
+                          Blocking.inOrder(
+                              blocking, Executors.callable(() -> PortBookings.release(wanted))));
             }
             return null;
           });

@@ -1,5 +1,6 @@
 package dev.vertxmesh.runtime.process;
 
+import dev.vertxmesh.platform.Blocking;
 import dev.vertxmesh.protocol.ControlMessage;
 import dev.vertxmesh.protocol.ControlMessage.Verb;
 import io.vertx.core.Context;
@@ -69,14 +70,13 @@ final class ControlSocketServer {
             .otherwiseEmpty()
             .compose(
                 socket ->
-                    context
-                        .executeBlocking(() -> socket != null && Files.exists(socket), false)
+                    Blocking.run(context, () -> socket != null && Files.exists(socket))
                         .compose(exists -> exists ? Future.succeededFuture(socket) : open()));
     return listening;
   }
 
   private Future<Path> open() {
-    return context.executeBlocking(() -> newSocket(directory), false).compose(this::open);
+    return Blocking.run(context, () -> newSocket(directory)).compose(this::open);
   }
 
   private Future<Path> open(Path socket) {
@@ -96,8 +96,7 @@ final class ControlSocketServer {
   Future<Path> takeOver(Path socket) {
     return takenOver.computeIfAbsent(
         socket,
-        first ->
-            context.executeBlocking(() -> removeUnusedSocket(socket), false).compose(this::open));
+        first -> Blocking.run(context, () -> removeUnusedSocket(socket)).compose(this::open));
   }
 
   private static Path removeUnusedSocket(Path socket) throws IOException {
@@ -178,7 +177,7 @@ final class ControlSocketServer {
         .compose(
             last ->
                 Future.join(List.copyOf(servers.values()).stream().map(NetServer::close).toList()))
-        .transform(closed -> context.executeBlocking(this::removeSockets, false));
+        .transform(closed -> Blocking.run(context, this::removeSockets));
   }
 
   private Void removeSockets() throws IOException {

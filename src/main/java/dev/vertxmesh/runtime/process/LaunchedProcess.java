@@ -1,6 +1,7 @@
 package dev.vertxmesh.runtime.process;
 
 import dev.vertxmesh.model.Exit;
+import dev.vertxmesh.platform.Blocking;
 import dev.vertxmesh.platform.Contexts;
 import dev.vertxmesh.protocol.ControlMessage;
 import dev.vertxmesh.runtime.process.ProcessGroup.Signal;
@@ -154,8 +155,7 @@ public final class LaunchedProcess {
               .setPeriodic(
                   Math.max(1, progress.period().toMillis()),
                   due ->
-                      context
-                          .executeBlocking(this::work, false)
+                      Blocking.run(context, this::work)
                           .onSuccess(
                               work -> {
                                 if (!progress.shouldKeepWaiting(work)) {
@@ -308,8 +308,8 @@ public final class LaunchedProcess {
    * @return whether there was a group to send it to
    */
   public Future<Boolean> signal(Signal signal) {
-    return context.executeBlocking(
-        () -> leadsGroup && !isGone() && ProcessGroup.signal(pid(), signal));
+    return Blocking.inOrder(
+        context, () -> leadsGroup && !isGone() && ProcessGroup.signal(pid(), signal));
   }
 
   /**
@@ -317,7 +317,7 @@ public final class LaunchedProcess {
    * LogTail}). Reads at most the last 256 KiB of each; lines above 4 KiB are truncated and marked.
    */
   public Future<List<String>> tail(int lines) {
-    return context.executeBlocking(() -> LogTail.lastOfBoth(lines, out, err), false);
+    return Blocking.run(context, () -> LogTail.lastOfBoth(lines, out, err));
   }
 
   /**

@@ -1,5 +1,6 @@
 package dev.vertxmesh.runtime.process;
 
+import dev.vertxmesh.platform.Blocking;
 import dev.vertxmesh.platform.Contexts;
 import dev.vertxmesh.runtime.process.OrphanReaper.PidFile;
 import dev.vertxmesh.settings.DurationText;
@@ -141,15 +142,15 @@ public final class ProcessLauncher {
    */
   public Future<Boolean> record(LaunchedProcess process, Predicate<ProcessIdentity> record) {
     ProcessIdentity identity = process.identity();
-    return context.executeBlocking(
+    return Blocking.run(
+        context,
         () -> {
           boolean recorded = identity.isRunning() && record.test(identity);
           if (recorded) {
             PidFile.of(process.name(), identity.pid(), identity.token()).delete(directory);
           }
           return recorded;
-        },
-        false);
+        });
   }
 
   /**
@@ -166,8 +167,7 @@ public final class ProcessLauncher {
           ControlSocketServer.Connection connection = server.expect(identity.token());
           return server
               .takeOver(Path.of(identity.socket()))
-              .compose(
-                  socket -> context.executeBlocking(() -> adopt(plan, identity, connection), false))
+              .compose(socket -> Blocking.run(context, () -> adopt(plan, identity, connection)))
               .onComplete(adopted -> forgetAfterExit(adopted, identity, () -> {}));
         });
   }
@@ -213,7 +213,7 @@ public final class ProcessLauncher {
         () ->
             server
                 .listen()
-                .compose(socket -> context.executeBlocking(ProcessLauncher::installation, false))
+                .compose(socket -> Blocking.run(context, ProcessLauncher::installation))
                 .compose(installed -> verify(installed, trial))
                 .<Optional<String>>map(done -> Optional.empty())
                 .otherwise(failure -> Optional.of(String.valueOf(failure.getMessage()))));
@@ -273,8 +273,7 @@ public final class ProcessLauncher {
       LaunchPlan plan, ProcessIdentity identity, Predicate<ProcessIdentity> record) {
     ControlSocketServer.Connection connection = server.expect(identity.token());
     LaunchTicket ticket = new LaunchTicket(Path.of(identity.socket()));
-    return context
-        .executeBlocking(() -> start(plan, identity, record, ticket, connection), false)
+    return Blocking.run(context, () -> start(plan, identity, record, ticket, connection))
         .onComplete(started -> forgetAfterExit(started, identity, ticket::withdraw));
   }
 
@@ -414,7 +413,7 @@ public final class ProcessLauncher {
         .ended()
         .onComplete(ended -> server.forget(identity.token()))
         .compose(ended -> process.gone())
-        .onSuccess(gone -> context.executeBlocking(() -> removeFiles(process, cleanup), false));
+        .onSuccess(gone -> Blocking.run(context, () -> removeFiles(process, cleanup)));
   }
 
   private Void removeFiles(LaunchedProcess process, Runnable cleanup) {
@@ -426,8 +425,8 @@ public final class ProcessLauncher {
 
   /** Creates an identity with a random token. */
   private Future<ProcessIdentity> identity(Path socket) {
-    return context.executeBlocking(
-        () -> ProcessIdentity.beforeStart(UUID.randomUUID().toString(), socket), false);
+    return Blocking.run(
+        context, () -> ProcessIdentity.beforeStart(UUID.randomUUID().toString(), socket));
   }
 
   /** Creates an owner-only file, unless it exists. */

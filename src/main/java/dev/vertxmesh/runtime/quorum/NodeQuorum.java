@@ -1,5 +1,6 @@
 package dev.vertxmesh.runtime.quorum;
 
+import dev.vertxmesh.platform.Blocking;
 import dev.vertxmesh.protocol.EventBusClient;
 import dev.vertxmesh.protocol.QuorumLease;
 import dev.vertxmesh.protocol.Transport;
@@ -116,8 +117,7 @@ public final class NodeQuorum implements Quorum, Shareable {
     String node = membership.localNode();
     String machine = membership.localHost();
     Duration timeout = settings.get(MeshSettings.QUORUM_TIMEOUT);
-    return vertx
-        .executeBlocking(() -> new VoterFile(vertx, directory, host, node, machine, timeout), false)
+    return Blocking.run(vertx, () -> new VoterFile(vertx, directory, host, node, machine, timeout))
         .compose(
             file -> of(vertx).join(file.host(), membership.localAddress(), file, settings, leases));
   }

@@ -1,5 +1,6 @@
 package dev.vertxmesh.runtime.quorum;
 
+import dev.vertxmesh.platform.Blocking;
 import dev.vertxmesh.protocol.ErrorCode.RequestRejectedException;
 import dev.vertxmesh.protocol.Json;
 import dev.vertxmesh.runtime.storage.AtomicFiles;
@@ -118,7 +119,7 @@ final class VoterFile implements VoterStore {
   @Override
   public Future<Void> save(Stored stored) {
     JsonObject json = new JsonObject().put(FORMAT_FIELD, FORMAT).mergeIn(Json.toJson(stored));
-    lastWrite = lastWrite.transform(before -> vertx.executeBlocking(() -> write(json), false));
+    lastWrite = lastWrite.transform(before -> Blocking.run(vertx, () -> write(json)));
     return lastWrite;
   }
 
@@ -131,7 +132,7 @@ final class VoterFile implements VoterStore {
   @Override
   public Future<Optional<Roster>> rosterOf(Voter other) {
     return isNeighbour(other) && !other.lock().isEmpty()
-        ? vertx.executeBlocking(() -> peek(Path.of(other.lock()).resolveSibling(NAME)), false)
+        ? Blocking.run(vertx, () -> peek(Path.of(other.lock()).resolveSibling(NAME)))
         : Future.succeededFuture(Optional.empty());
   }
 
@@ -150,7 +151,7 @@ final class VoterFile implements VoterStore {
   @Override
   public Future<Boolean> hasReleasedLock(Voter other) {
     return isNeighbour(other)
-        ? vertx.executeBlocking(() -> HostLock.isReleased(other), false)
+        ? Blocking.run(vertx, () -> HostLock.isReleased(other))
         : Future.succeededFuture(false);
   }
 
@@ -160,6 +161,6 @@ final class VoterFile implements VoterStore {
 
   @Override
   public Future<Void> close() {
-    return lastWrite.transform(written -> vertx.executeBlocking(lock::release, false));
+    return lastWrite.transform(written -> Blocking.run(vertx, lock::release));
   }
 }

@@ -1,5 +1,6 @@
 package dev.vertxmesh.runtime.storage;
 
+import dev.vertxmesh.platform.Blocking;
 import io.vertx.core.Future;
 import io.vertx.core.Vertx;
 import java.io.IOException;
@@ -19,7 +20,7 @@ record LocalDisk(Vertx vertx, SpaceReserve reserve) implements Disk {
 
   @Override
   public <T> Future<T> submit(Callable<T> task) {
-    return vertx.executeBlocking(task);
+    return Blocking.inOrder(vertx, task);
   }
 
   @Override

@@ -1,5 +1,6 @@
 package dev.vertxmesh.runtime.storage;
 
+import dev.vertxmesh.platform.Blocking;
 import dev.vertxmesh.platform.Contexts;
 import dev.vertxmesh.protocol.EventBusClient;
 import dev.vertxmesh.registry.HostRecord;
@@ -92,8 +93,8 @@ public final class StoreVerticle extends VerticleBase {
         .map(hosts -> hosts.stream().map(HostRecord::name).toList())
         .compose(
             running ->
-                vertx.executeBlocking(
-                    () -> StateDirectory.strayState(directory.get(), running::contains), false))
+                Blocking.run(
+                    vertx, () -> StateDirectory.strayState(directory.get(), running::contains)))
         .onSuccess(stray -> stray.ifPresent(LOG::warn));
   }
 
