@@ -297,7 +297,7 @@ final class MeshClientState implements Destination {
     Request<FoundRanks> request =
         new Request<>(errorPrefix, Action.FIND_RANKS, query, FoundRanks.class, timeout);
     (record.failsOver() ? findOffered(request, query) : client.askController(record, request))
-        .onSuccess(found -> found.running().forEach(this::onRunning))
+        .onSuccess(found -> onRunning(found.running()))
         .onComplete(found -> caller.runOnContext(turn -> answer.handle(found)));
     return answer.future();
   }
@@ -388,13 +388,15 @@ final class MeshClientState implements Destination {
         .reduce(Ranks.none(), Ranks::union);
   }
 
-  private synchronized void onRunning(FoundRanks.Running found) {
+  private synchronized void onRunning(List<Running> running) {
     int ranksPerMember = Math.max(1, record.perMember());
     List<String> moved = new ArrayList<>(members);
-    found.ranks().stream()
-        .map(rank -> rank / ranksPerMember)
-        .filter(member -> member < moved.size())
-        .forEach(member -> moved.set(member, found.agent()));
+    for (Running found : running) {
+      found.ranks().stream()
+          .map(rank -> rank / ranksPerMember)
+          .filter(member -> member < moved.size())
+          .forEach(member -> moved.set(member, found.agent()));
+    }
     members = List.copyOf(moved);
   }
 

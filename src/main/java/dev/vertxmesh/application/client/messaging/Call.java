@@ -48,7 +48,7 @@ final class Call {
   private BooleanSupplier recalled = () -> false;
   private boolean complete;
   private int openRanks;
-  private boolean toOneRank;
+  private int rankCount;
 
   /**
    * Creates a call.
@@ -83,7 +83,7 @@ final class Call {
 
   Part begin(Ranks ranks) {
     openRanks = ranks.size();
-    toOneRank = openRanks == 1;
+    rankCount = openRanks;
     if (ranks.isEmpty()) {
       complete(null);
     }
@@ -93,12 +93,16 @@ final class Call {
   /** The rank that a call to one rank selects now. That of a key depends on the mesh's size. */
   Optional<Ranks> currentRank() {
     try {
-      return toOneRank
+      return rankCount == 1
           ? Optional.of(target.get()).filter(now -> now.size() == 1)
           : Optional.empty();
     } catch (IllegalArgumentException removed) {
       return Optional.empty();
     }
+  }
+
+  int rankCount() {
+    return rankCount;
   }
 
   void add(Outcome outcome) {

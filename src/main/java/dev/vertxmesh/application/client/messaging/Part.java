@@ -33,6 +33,11 @@ final class Part {
     return ranks.isEmpty();
   }
 
+  /** Its share of the memory of the call, whose parts have one body. */
+  long heapBytes() {
+    return call.heapBytes() * ranks.size() / call.rankCount();
+  }
+
   void onSent() {
     sent = true;
   }

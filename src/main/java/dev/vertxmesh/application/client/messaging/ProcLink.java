@@ -31,6 +31,7 @@ import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Queue;
 import java.util.Set;
@@ -38,6 +39,7 @@ import java.util.concurrent.ThreadLocalRandom;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
+import java.util.stream.LongStream;
 import java.util.stream.Stream;
 
 /**
@@ -52,6 +54,12 @@ final class ProcLink {
   private static final long WINDOW = 4 << 20;
 
   private static final long COST_PER_RANK = WINDOW / 1024;
+
+  /**
+   * The first window after a proc has closed a link. It ignores all that follows a request which it
+   * returns, so a full window would be sent again for each rank that has failed.
+   */
+  private static final long REOPENED_WINDOW = 8 * COST_PER_RANK;
 
   /** A proc delivers a request in one turn of the event loop that also answers its pings. */
   private static final int MAX_RANKS_PER_REQUEST = 5_000;
@@ -73,6 +81,9 @@ final class ProcLink {
     /** Sends a part that a closed link left over. */
     void route(Part part);
 
+    /** Opens the next link to {@code proc}, which takes over the backlog of the closed one. */
+    void reopen(String proc);
+
     void onUnresponsive(String proc);
   }
 
@@ -92,10 +103,11 @@ final class ProcLink {
   private final String proc;
   private final Listener listener;
   private final MessageProducer<Requests> producer;
-  private final Backlog backlog;
   private final Promise<Void> opened = Promise.promise();
   private final Map<Long, Part> sent = new LinkedHashMap<>();
   private final Queue<Unconfirmed> unconfirmed = new ArrayDeque<>();
+  private Backlog backlog;
+  private long window = WINDOW;
   private State state = State.OPENING;
   private Optional<LocalProc> local = Optional.empty();
   private List<Request> batch = new ArrayList<>();
@@ -113,12 +125,17 @@ final class ProcLink {
 
   private long probedAt = activeAt;
 
-  ProcLink(Outbox outbox, String mesh, String proc, Listener listener) {
+  ProcLink(Outbox outbox, String mesh, String proc, Listener listener, Optional<ProcLink> closed) {
     this.outbox = outbox;
     this.mesh = mesh;
     this.proc = proc;
     this.listener = listener;
     this.backlog = outbox.newBacklog();
+    if (closed.isPresent()) {
+      backlog = closed.get().backlog;
+      closed.get().backlog = outbox.newBacklog();
+      window = REOPENED_WINDOW;
+    }
     this.producer =
         bus()
             .sender(
@@ -219,7 +236,7 @@ final class ProcLink {
   }
 
   private boolean hasRoom() {
-    return state == State.OPEN && windowUsed < WINDOW;
+    return state == State.OPEN && windowUsed < window;
   }
 
   private void send(Part part) {
@@ -262,7 +279,7 @@ final class ProcLink {
         activeAt = System.nanoTime();
       }
       unconfirmed.add(new Unconfirmed(lastRequest, batchCost));
-      write(batch, windowUsed >= WINDOW / 2);
+      write(batch, windowUsed >= window / 2);
       batch = new ArrayList<>();
       batchBytes = 0;
       batchCost = 0;
@@ -313,7 +330,9 @@ final class ProcLink {
     long confirmedBefore = confirmed;
     confirmed = Math.max(confirmed, results.received());
     while (!unconfirmed.isEmpty() && unconfirmed.peek().last() <= confirmed) {
-      windowUsed -= unconfirmed.remove().cost();
+      long cost = unconfirmed.remove().cost();
+      windowUsed -= cost;
+      window = Math.min(WINDOW, window + cost);
     }
     for (Result result : results.results()) {
       Part part = sent.get(result.request());
@@ -328,15 +347,25 @@ final class ProcLink {
       }
     }
     if (results.closed()) {
+      onClosedByProc();
+    }
+    flush();
+  }
+
+  private void onClosedByProc() {
+    if (isClosed()) {
       // After a failed write, later messages may have taken another route already.
       closeAfter(
           confirmed,
-          isClosed()
-              ? part ->
-                  listener.onReturned(part, problem(FailureKind.UNREACHABLE, "is unreachable"), "")
-              : listener::route);
+          part ->
+              listener.onReturned(part, problem(FailureKind.UNREACHABLE, "is unreachable"), ""));
+      return;
     }
-    flush();
+    state = State.CLOSED;
+    if (!backlog.isEmpty()) {
+      listener.reopen(proc);
+    }
+    closeAfter(confirmed, listener::route);
   }
 
   /**
@@ -393,7 +422,9 @@ final class ProcLink {
   }
 
   private Stream<Part> sentAfter(long last) {
-    return sent.entrySet().stream().filter(entry -> entry.getKey() > last).map(Map.Entry::getValue);
+    return LongStream.rangeClosed(last + 1, lastRequest)
+        .mapToObj(sent::get)
+        .filter(Objects::nonNull);
   }
 
   // Changes of routes

@@ -3,6 +3,7 @@ package dev.vertxmesh.application.client.messaging;
 import dev.vertxmesh.model.FailureKind;
 import dev.vertxmesh.model.MeshEvent;
 import dev.vertxmesh.model.MeshEvent.Subject;
+import dev.vertxmesh.model.RankMap;
 import dev.vertxmesh.model.Ranks;
 import dev.vertxmesh.protocol.ControllerMessages.FindRanks;
 import dev.vertxmesh.protocol.ControllerMessages.FoundRanks;
@@ -16,7 +17,6 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.TreeMap;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
@@ -33,15 +33,15 @@ final class Routes implements ProcLink.Listener, RankSearch.Listener {
   private final SelfCalls selfCalls;
   private final Map<String, Ranks> procs = new LinkedHashMap<>();
 
-  /** The ranks that the controller has located, by their incarnation. */
-  private final TreeMap<Long, Ranks> incarnations = new TreeMap<>();
+  /** The incarnations of the ranks that the controller has located. */
+  private RankMap<Long> incarnations = RankMap.empty();
 
   private final Map<String, ProcLink> current = new HashMap<>();
 
   /** The current links, and closed ones that still expect results. */
   private final List<ProcLink> links = new CopyOnWriteArrayList<>();
 
-  private final List<RankSearch> searches = new CopyOnWriteArrayList<>();
+  private final RankSearch search;
 
   /** The size of the mesh by which the unsent messages have chosen their ranks. */
   private int size;
@@ -52,6 +52,12 @@ final class Routes implements ProcLink.Listener, RankSearch.Listener {
     this.mesh = mesh;
     this.size = mesh.size();
     this.selfCalls = new SelfCalls(outbox.context(), mesh.name());
+    this.search =
+        new RankSearch(
+            mesh,
+            this,
+            outbox.newBacklog(),
+            task -> outbox.context().runOnContext(turn -> task.run()));
   }
 
   /** Routes a new call. */
@@ -76,7 +82,7 @@ final class Routes implements ProcLink.Listener, RankSearch.Listener {
       size = mesh.size();
       List<Part> unsent = new ArrayList<>();
       links.forEach(link -> unsent.addAll(link.backlog().takeAll()));
-      searches.forEach(search -> unsent.addAll(search.backlog().takeAll()));
+      unsent.addAll(search.backlog().takeAll());
       unsent.sort(Comparator.comparingLong(part -> part.call().sequence()));
       unsent.forEach(this::route);
     }
@@ -89,17 +95,15 @@ final class Routes implements ProcLink.Listener, RankSearch.Listener {
       part.settleAll(refusal.get());
       return;
     }
-    for (RankSearch search : searches) {
-      if (search.ranks().intersects(part.ranks())) {
-        Part held = part.split(search.ranks());
-        selfCalls.onHeld(held, search.backlog());
-        search.add(held);
-      }
+    if (search.ranks().intersects(part.ranks())) {
+      Part held = part.split(search.ranks());
+      selfCalls.onHeld(held, search.backlog());
+      search.add(held);
     }
     routeToProcs(part);
     if (!part.isEmpty()) {
       part.settle(removed());
-      mesh.agentsOf(part.ranks()).forEach((proc, ranks) -> assign(procs, proc, ranks));
+      mesh.agentsOf(part.ranks()).forEach((proc, ranks) -> assign(proc, ranks));
       Ranks unplaced = procs.remove("");
       if (unplaced == null) {
         routeToProcs(part);
@@ -140,13 +144,20 @@ final class Routes implements ProcLink.Listener, RankSearch.Listener {
   private ProcLink linkTo(String proc) {
     ProcLink link = current.get(proc);
     if (link == null || link.isClosed()) {
-      Ranks ranks = notSearched(procs.get(proc));
-      links.forEach(earlier -> earlier.bypass(ranks));
-      link = new ProcLink(outbox, mesh.name(), proc, this);
+      link = new ProcLink(outbox, mesh.name(), proc, this, Optional.ofNullable(link));
+      links.removeIf(earlier -> earlier.isClosed() && earlier.retire(System.nanoTime()));
+      for (ProcLink earlier : links) {
+        earlier.bypass(procs.getOrDefault(proc, Ranks.none()).minus(search.ranks()));
+      }
       current.put(proc, link);
       links.add(link);
     }
     return link;
+  }
+
+  @Override
+  public void reopen(String proc) {
+    linkTo(proc);
   }
 
   void flush() {
@@ -186,24 +197,15 @@ final class Routes implements ProcLink.Listener, RankSearch.Listener {
 
   /** Holds the messages for the ranks of {@code reason} until the controller has located them. */
   private void suspend(Outcome reason, String absentProc, boolean pause) {
-    Ranks ranks = notSearched(reason.ranks()).intersect(Ranks.range(0, mesh.size()));
+    Ranks ranks = reason.ranks().minus(search.ranks()).intersect(Ranks.range(0, mesh.size()));
     if (ranks.isEmpty()) {
       return;
     }
     shortcuts.remove(ranks);
-    RankSearch search =
-        new RankSearch(mesh, this, outbox.newBacklog(), reason.at(ranks), absentProc);
-    if (pause) {
-      search.pause();
-    }
-    searches.add(search);
+    search.begin(reason.at(ranks), absentProc, pause);
     List<Part> unsent = new ArrayList<>();
-    links.forEach(link -> link.backlog().update(part -> unsent.add(part.split(ranks))));
+    links.forEach(link -> unsent.addAll(link.backlog().take(ranks)));
     unsent.forEach(this::route);
-  }
-
-  private Ranks notSearched(Ranks ranks) {
-    return searches.stream().map(RankSearch::ranks).reduce(ranks, Ranks::minus);
   }
 
   /**
@@ -233,26 +235,27 @@ final class Routes implements ProcLink.Listener, RankSearch.Listener {
     if (!links.stream().allMatch(link -> link.handOver(running.ranks(), running.agent()))) {
       return false;
     }
-    assign(procs, running.agent(), running.ranks());
-    assign(incarnations, running.incarnation(), running.ranks());
+    assign(running.agent(), running.ranks());
+    incarnations = incarnations.with(running.ranks(), running.incarnation());
     return true;
   }
 
   @Override
   public void resume(List<Part> parts) {
-    searches.removeIf(search -> search.ranks().isEmpty());
     parts.forEach(this::route);
     flush();
   }
 
-  private static <K> void assign(Map<K, Ranks> table, K key, Ranks ranks) {
-    remove(table, ranks);
-    table.merge(key, ranks, Ranks::union);
+  private void assign(String proc, Ranks ranks) {
+    if (!procs.getOrDefault(proc, Ranks.none()).containsAll(ranks)) {
+      unassign(ranks);
+      procs.merge(proc, ranks, Ranks::union);
+    }
   }
 
-  private static <K> void remove(Map<K, Ranks> table, Ranks ranks) {
-    table.replaceAll((key, assigned) -> assigned.minus(ranks));
-    table.values().removeIf(Ranks::isEmpty);
+  private void unassign(Ranks ranks) {
+    procs.replaceAll((proc, assigned) -> assigned.minus(ranks));
+    procs.values().removeIf(Ranks::isEmpty);
   }
 
   // Events
@@ -273,9 +276,7 @@ final class Routes implements ProcLink.Listener, RankSearch.Listener {
       onMeshEnded();
     }
     if (procLost || event.isBack()) {
-      searches.stream()
-          .filter(search -> event.concerns(search.ranks()))
-          .forEach(RankSearch::askAgain);
+      search.askAgain(event);
     }
   }
 
@@ -328,7 +329,10 @@ final class Routes implements ProcLink.Listener, RankSearch.Listener {
   }
 
   private Ranks notNewerThan(long incarnation, Ranks ranks) {
-    return incarnations.tailMap(incarnation, false).values().stream().reduce(ranks, Ranks::minus);
+    return incarnations.groups(ranks).entrySet().stream()
+        .filter(known -> known.getKey() > incarnation)
+        .map(Map.Entry::getValue)
+        .reduce(ranks, Ranks::minus);
   }
 
   /**
@@ -371,9 +375,9 @@ final class Routes implements ProcLink.Listener, RankSearch.Listener {
   /** Forgets where the ranks of {@code outcome} run, and completes their held messages with it. */
   void forget(Outcome outcome) {
     shortcuts.remove(outcome.ranks());
-    remove(procs, outcome.ranks());
-    remove(incarnations, outcome.ranks());
-    searches.forEach(search -> search.abandon(outcome));
+    unassign(outcome.ranks());
+    incarnations = incarnations.without(outcome.ranks());
+    search.abandon(outcome);
   }
 
   /**
@@ -381,7 +385,7 @@ final class Routes implements ProcLink.Listener, RankSearch.Listener {
    * that were meant for the old one. If all its JVMs have crashed, no event has reported that.
    */
   void onNewEpoch() {
-    incarnations.clear();
+    incarnations = RankMap.empty();
     links.forEach(ProcLink::failIfGone);
     forEachUnsent(
         part -> {
@@ -400,7 +404,7 @@ final class Routes implements ProcLink.Listener, RankSearch.Listener {
 
   private void forEachUnsent(Consumer<Part> action) {
     links.forEach(link -> link.backlog().update(action));
-    searches.forEach(search -> search.backlog().update(action));
+    search.backlog().update(action);
   }
 
   private List<Part> inFlight() {
@@ -415,14 +419,12 @@ final class Routes implements ProcLink.Listener, RankSearch.Listener {
     links.forEach(link -> link.tick(now));
     links.removeIf(link -> link.retire(now));
     current.values().removeIf(ProcLink::isClosed);
-    searches.removeIf(search -> search.ranks().isEmpty());
-    searches.forEach(search -> search.tick(now));
+    search.tick(now);
     flush();
   }
 
   boolean isBusy() {
-    return links.stream().anyMatch(ProcLink::isBusy)
-        || searches.stream().anyMatch(search -> !search.backlog().isEmpty());
+    return links.stream().anyMatch(ProcLink::isBusy) || !search.backlog().isEmpty();
   }
 
   boolean hasLinks() {

@@ -68,7 +68,7 @@ final class SelfCalls {
     Consumer<Outcome> sender = outcome -> context.runOnContext(turn -> settle(taken, outcome));
     long timeout = call.isCast() ? 0 : call.millisLeft(System.nanoTime());
     inbox.put(call.body(), call.bodyBytes(), call.headers(), timeout, sender);
-    own.backlog().removeIfEmpty(own.part());
+    own.backlog().update(Ranks.of(own.sender().rank()), unchanged -> {});
   }
 
   /** A returned message is not sent again, because its sender has terminated. */

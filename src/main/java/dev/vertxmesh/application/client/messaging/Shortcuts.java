@@ -60,7 +60,11 @@ final class Shortcuts {
   }
 
   void remove(Ranks ranks) {
-    byRank.keySet().removeIf(ranks::contains);
+    if (ranks.size() < byRank.size()) {
+      ranks.stream().forEach(byRank::remove);
+    } else {
+      byRank.keySet().removeIf(ranks::contains);
+    }
   }
 
   void clear() {

@@ -50,11 +50,13 @@ class RankSearchTest {
     Outcome reason = procEpoch == null ? returned : returned.inEpoch(procEpoch);
     ScriptedMesh mesh = new ScriptedMesh();
     RankSearch search =
-        new RankSearch(mesh, new NoRoutes(), new Backlog(Long.MAX_VALUE), reason, "");
+        new RankSearch(mesh, new NoRoutes(), new Backlog(Long.MAX_VALUE), task -> {});
+    search.begin(reason, "", false);
 
     search.add(
         new Call(1, null, Action.ASK, () -> RANK, "who", List.of(), 600_000, Promise.promise())
             .begin());
+    search.tick(System.nanoTime());
     mesh.answer.complete(
         new FoundRanks(
             List.of(),
@@ -62,7 +64,7 @@ class RankSearchTest {
             restarting ? RANK : Ranks.none(),
             Optional.empty(),
             Optional.ofNullable(controllerEpoch)));
-    search.tick(System.nanoTime() + Duration.ofMinutes(1).toNanos());
+    search.tick(System.nanoTime());
 
     assertThat(mesh.queries).extracting(FindRanks::after).containsExactly(2L, excluded);
   }
