@@ -2,6 +2,7 @@ package dev.vertxmesh.cli;
 
 import static dev.vertxmesh.protocol.Json.toText;
 
+import dev.vertxmesh.protocol.UserFiles;
 import dev.vertxmesh.protocol.UserJson;
 import dev.vertxmesh.settings.UserText;
 import io.vertx.core.json.DecodeException;
@@ -94,6 +95,6 @@ final class Json {
     String name = given.startsWith("@") ? given.substring(1) : given;
     return CliException.reading(
         "%s: cannot read file %s: ".formatted(what, name),
-        () -> UserText.read(Path.of(UserText.path(name)), MAX_BYTES));
+        () -> UserFiles.read(Path.of(UserText.path(name)), MAX_BYTES));
   }
 }

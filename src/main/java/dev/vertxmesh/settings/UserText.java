@@ -5,7 +5,6 @@ import java.io.InputStream;
 import java.nio.ByteBuffer;
 import java.nio.charset.CharacterCodingException;
 import java.nio.charset.Charset;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.AccessDeniedException;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
@@ -35,16 +34,10 @@ public final class UserText {
   }
 
   /**
-   * The text of a file in UTF-8 or UTF-16, without a byte order mark.
+   * The content of a file.
    *
-   * @param maxBytes the maximum size in bytes
    * @throws IllegalArgumentException whose message says what is wrong with the file
    */
-  public static String read(Path file, int maxBytes) {
-    return decode(bytes(file, maxBytes));
-  }
-
-  /** Like {@link #read}, but without decoding. */
   public static byte[] bytes(Path file, int maxBytes) {
     try (InputStream in = Files.newInputStream(file)) {
       byte[] bytes = in.readNBytes(maxBytes + 1);
@@ -61,25 +54,14 @@ public final class UserText {
     }
   }
 
-  /** Decodes bytes in the same way as {@link #read}. */
-  public static String decode(byte[] bytes) {
+  /** Returns the text without a byte order mark, or throws an IllegalArgumentException. */
+  public static String decode(byte[] bytes, Charset charset) {
     try {
-      String text = charset(bytes).newDecoder().decode(ByteBuffer.wrap(bytes)).toString();
+      String text = charset.newDecoder().decode(ByteBuffer.wrap(bytes)).toString();
       return text.startsWith(BYTE_ORDER_MARK) ? text.substring(1) : text;
     } catch (CharacterCodingException malformed) {
       throw new IllegalArgumentException("it is not UTF-8 text; save it as UTF-8", malformed);
     }
-  }
-
-  /** Detects UTF-16 by a byte order mark, or by a zero byte next to the first character. */
-  private static Charset charset(byte[] bytes) {
-    int first = bytes.length < 2 ? 0 : bytes[0] & 0xff;
-    int second = bytes.length < 2 ? 0 : bytes[1] & 0xff;
-    if ((first == 0xff && second == 0xfe) || (first != 0 && second == 0)) {
-      return StandardCharsets.UTF_16LE;
-    }
-    boolean isBigEndian = (first == 0xfe && second == 0xff) || (first == 0 && second != 0);
-    return isBigEndian ? StandardCharsets.UTF_16BE : StandardCharsets.UTF_8;
   }
 
   /**
