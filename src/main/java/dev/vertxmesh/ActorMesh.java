@@ -240,7 +240,7 @@ public final class ActorMesh extends MeshHandle<ActorMesh> {
    */
   public <T> T proxy(Class<T> type, String key) {
     TypedProxy.requireKey(name(), key);
-    if (!mesh().isKeyed()) {
+    if (!mesh().isKeyed() && !mesh().isOnDemand()) {
       return createProxy(type, key, (body, options) -> askOne(() -> rankOf(key), body, options));
     }
     NamedMesh named = client().names().get(name());
@@ -294,7 +294,7 @@ public final class ActorMesh extends MeshHandle<ActorMesh> {
 
   private <T> Future<T> sendToKey(
       Action action, String key, Object body, DeliveryOptions options, Class<T> type) {
-    if (!mesh().isKeyed()) {
+    if (!mesh().isKeyed() && !mesh().isOnDemand()) {
       return sendToOne(action, () -> rankOf(key), body, options, type);
     }
     return key == null

@@ -15,6 +15,7 @@ import dev.vertxmesh.platform.ClusterManagers;
 import dev.vertxmesh.platform.Contexts;
 import dev.vertxmesh.platform.Platform;
 import dev.vertxmesh.proc.OfferedVerticle;
+import dev.vertxmesh.proc.entity.EntityHosts;
 import dev.vertxmesh.protocol.Action;
 import dev.vertxmesh.protocol.Addresses;
 import dev.vertxmesh.protocol.AgentMessages.DumpThreads;
@@ -354,6 +355,40 @@ public final class Mesh implements Shareable {
   }
 
   /**
+   * Runs a verticle for each id, such as a room or a cart, while it is called. Such an
+   * <i>entity</i> starts at its first call, in one of the JVMs that make this call, and stops after
+   * two minutes without one. It fails over like a {@linkplain #singleton(String, Supplier)
+   * singleton}, and each of its instances has a higher fencing token.
+   *
+   * <pre>{@code
+   * mesh.onDemand("rooms", id -> new Room(id, pool));
+   * mesh.proxy("rooms", Chat.class, "acme/lobby").post(text);
+   * }</pre>
+   *
+   * <p>It takes turns: its next call begins when the future of the previous one has completed. A
+   * call that returns to an entity which waits for it fails at once. An exception stops only its
+   * own entity, and so does a call or a start that outlasts both its caller's timeout and {@code
+   * mesh.ask.timeout}. The calls that wait go to a new instance, or fail with its start.
+   *
+   * @param verticle creates a new verticle for an id, on the thread of that verticle; an exception
+   *     counts as a failed start
+   * @return completed once this JVM is registered, even without quorum; calls wait for their shard
+   */
+  public Future<EntityMesh> onDemand(String name, Function<String, ? extends Deployable> verticle) {
+    return onDemand(name, new EntityOptions(), verticle);
+  }
+
+  /** As {@link #onDemand(String, Function)}, with options. */
+  public Future<EntityMesh> onDemand(
+      String name, EntityOptions options, Function<String, ? extends Deployable> verticle) {
+    return offer(
+            OfferKind.SPREAD,
+            ActorSpec.of(name, OfferKind.SPREAD.type()),
+            () -> OfferCheck.onDemand(client.vertx(), client.settings(), name, options, verticle))
+        .map(EntityMesh::new);
+  }
+
+  /**
    * Returns an object whose methods call the verticle of a name, which {@linkplain
    * MeshContext#serve serves} the same interface in any JVM of the cluster. A name that this JVM
    * supervises means its own verticle. The caller needs no vote and no arbiter.
@@ -384,9 +419,10 @@ public final class Mesh implements Shareable {
   }
 
   /**
-   * As {@link #proxy(String, Class)}, for one key of {@link #perKey}, or for the rank of a {@link
-   * #spread} mesh that is {@linkplain ActorMesh#rankOf responsible} for the key. A call for a key
-   * that {@code perKey} does not have fails with the {@linkplain MeshException#code code} 404.
+   * As {@link #proxy(String, Class)}, for one key of {@link #perKey}, for an id of {@link
+   * #onDemand}, or for the rank of a {@link #spread} mesh that is {@linkplain ActorMesh#rankOf
+   * responsible} for the key. A call for a key that {@code perKey} does not have fails with the
+   * {@linkplain MeshException#code code} 404.
    */
   public <T> T proxy(String name, Class<T> type, String key) {
     TypedProxy.requireKey(name, key);
@@ -442,9 +478,10 @@ public final class Mesh implements Shareable {
   }
 
   /**
-   * Undoes this JVM's call of {@link #supervise}, {@code schedule}, {@code perKey}, {@link #spread}
-   * or {@link #singleton(String, Supplier)}, and releases the supplier. The verticles move to the
-   * other JVMs that have made the call. If there is none, they stop, and the name is free again.
+   * Undoes this JVM's call of {@link #supervise}, {@code schedule}, {@code perKey}, {@code
+   * onDemand}, {@link #spread} or {@link #singleton(String, Supplier)}, and releases the supplier.
+   * The verticles move to the other JVMs that have made the call. If there is none, they stop, and
+   * the name is free again.
    *
    * @return completed once they have moved or stopped; failed if this JVM has no such name
    */
@@ -463,7 +500,10 @@ public final class Mesh implements Shareable {
   private Future<Void> withdrawOffer(String name) {
     Future<Void> closed =
         jobs().containsKey(name) ? jobClient().remove(name) : Future.succeededFuture();
-    return ApplicationNode.of(client.vertx()).withdraw(name).compose(moved -> closed);
+    return ApplicationNode.of(client.vertx())
+        .withdraw(name)
+        .andThen(moved -> EntityHosts.of(client.vertx()).forget(name))
+        .compose(moved -> closed);
   }
 
   /**

@@ -58,6 +58,7 @@ final class MeshClientState implements Destination {
   private final StoredRanks storedRanks = new StoredRanks();
   private final Duration askTimeout;
   private final boolean keyed;
+  private final boolean onDemand;
   private final String givenName;
 
   private volatile MeshRecord record;
@@ -79,6 +80,7 @@ final class MeshClientState implements Destination {
     this.askTimeout = client.settings().get(MeshSettings.ASK_TIMEOUT);
     this.record = record;
     this.keyed = record.isKeyed();
+    this.onDemand = record.isOnDemand();
     this.givenName = OfferKind.givenName(record.type(), record.name());
     this.whole = Region.of(record.extent());
     this.members = record.members();
@@ -100,6 +102,10 @@ final class MeshClientState implements Destination {
 
   boolean isKeyed() {
     return keyed;
+  }
+
+  boolean isOnDemand() {
+    return onDemand;
   }
 
   boolean isSuperseded() {

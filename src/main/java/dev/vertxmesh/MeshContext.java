@@ -1,19 +1,30 @@
 package dev.vertxmesh;
 
+import dev.vertxmesh.model.Cause.DetectedBy;
 import dev.vertxmesh.model.Extent;
+import dev.vertxmesh.platform.Contexts;
 import dev.vertxmesh.proc.HealthCheck;
 import dev.vertxmesh.proc.ResizeHandlers;
+import dev.vertxmesh.proc.entity.EntityActor;
+import dev.vertxmesh.proc.intercept.OwnedContext;
 import dev.vertxmesh.protocol.ActorAddress;
 import dev.vertxmesh.protocol.ActorFailures;
+import dev.vertxmesh.protocol.ServedCall;
 import io.micrometer.core.instrument.MeterRegistry;
 import io.micrometer.core.instrument.Metrics;
 import io.vertx.core.Context;
 import io.vertx.core.Future;
 import io.vertx.core.Handler;
+import io.vertx.core.MultiMap;
+import io.vertx.core.Promise;
+import io.vertx.core.Vertx;
+import io.vertx.core.eventbus.DeliveryOptions;
+import io.vertx.core.eventbus.Message;
 import io.vertx.micrometer.backends.BackendRegistries;
 import java.time.Duration;
 import java.util.List;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.function.Supplier;
 
 /**
@@ -39,9 +50,13 @@ public final class MeshContext {
   private final ActorAddress address;
 
   MeshContext(Context context, String inbox) {
+    this(context, inbox, ActorAddress.parse(inbox));
+  }
+
+  private MeshContext(Context context, String inbox, ActorAddress address) {
     this.context = context;
     this.inbox = inbox;
-    this.address = ActorAddress.parse(inbox);
+    this.address = address;
   }
 
   /**
@@ -50,6 +65,10 @@ public final class MeshContext {
    * @throws IllegalArgumentException if no mesh deployed that verticle
    */
   public static MeshContext of(Context context) {
+    Optional<EntityActor> entity = EntityActor.of(context);
+    if (entity.isPresent()) {
+      return new MeshContext(context, entity.get().inbox(), entity.get().address());
+    }
     return new MeshContext(
         context,
         ActorAddress.of(context)
@@ -175,10 +194,42 @@ public final class MeshContext {
                 .formatted(served.getSimpleName(), type.getSimpleName()));
       }
       context.put(inbox, type);
-      return context.owner().eventBus().localConsumer(inbox, consumer).completion();
+      Optional<EntityActor> entity = EntityActor.of(context);
+      if (entity.isPresent()) {
+        entity.get().serve(context, consumer);
+        return Future.succeededFuture();
+      }
+      Handler<Message<Object>> handler =
+          message -> {
+            ServedCall.begin(message::headers);
+            consumer.handle(message);
+          };
+      return context.owner().eventBus().localConsumer(inbox, handler).completion();
     } catch (IllegalArgumentException refused) {
       return Future.failedFuture(refused);
     }
+  }
+
+  /**
+   * Returns a copy of the headers that the caller has given to the call of a {@linkplain #serve
+   * served} method, as with {@link Mesh#proxy(String, Class, DeliveryOptions)}. Use it in that
+   * method, or in the callbacks of its futures. It is empty anywhere else.
+   */
+  public MultiMap headers() {
+    return ServedCall.of(Vertx.currentContext())
+        .map(ServedCall::callerHeaders)
+        .orElseGet(MultiMap::caseInsensitiveMultiMap);
+  }
+
+  /**
+   * Completes on the verticle's context when a planned stop, restart or move begins. That waits for
+   * the open calls before it calls {@code stop()}, so answer a long poll now. It never completes if
+   * the verticle fails instead. Each call adds a listener, so call it once, in {@code start()}.
+   */
+  public Future<Void> stopping() {
+    Promise<Void> begun = Contexts.promiseOn(Contexts.unwrap(context));
+    OwnedContext.of(context).ifPresent(own -> own.actor().gate().stopping().onComplete(begun));
+    return begun.future();
   }
 
   /**
@@ -199,6 +250,11 @@ public final class MeshContext {
    */
   public Future<Void> fail(Throwable cause) {
     Objects.requireNonNull(cause, "cause");
+    Optional<EntityActor> entity = EntityActor.of(context);
+    if (entity.isPresent()) {
+      entity.get().fail(DetectedBy.SELF, cause);
+      return Future.succeededFuture();
+    }
     return ActorFailures.of(context.owner()).report(inbox, cause)
         ? Future.succeededFuture()
         : Future.failedFuture(new IllegalStateException("no proc agent runs on this Vert.x"));

@@ -13,6 +13,7 @@ import dev.vertxmesh.model.MeshKind;
 import dev.vertxmesh.model.Ranks;
 import dev.vertxmesh.platform.Contexts;
 import dev.vertxmesh.protocol.Action;
+import dev.vertxmesh.protocol.EntityMessages;
 import dev.vertxmesh.protocol.ErrorCode;
 import dev.vertxmesh.protocol.LocalActor;
 import dev.vertxmesh.protocol.OfferKind;
@@ -162,8 +163,13 @@ final class NamedMesh implements WaitingMessages.LookUp {
           int rank = rankOf(mesh, letter);
           return Ranks.range(rank, rank + 1);
         };
+    Action action = mesh.isOnDemand() ? Action.ASK : letter.action();
+    DeliveryOptions addressed =
+        mesh.isOnDemand()
+            ? EntityMessages.address(letter.action(), letter.key(), letter.sender(), options)
+            : options;
     return mesh.messenger()
-        .send(letter.action(), target, letter.body(), options, recalled)
+        .send(action, target, letter.body(), addressed, recalled)
         .map(outcomes -> outcomes.get(0));
   }
 
@@ -178,7 +184,10 @@ final class NamedMesh implements WaitingMessages.LookUp {
             ErrorCode.BAD_REQUEST.code(),
             "'%s' has %s: choose one with proxy(name, type, key)"
                 .formatted(
-                    name, mesh.isKeyed() ? "a verticle for each key" : mesh.size() + " ranks"))
+                    name,
+                    mesh.isKeyed() || mesh.isOnDemand()
+                        ? "a verticle for each key"
+                        : mesh.size() + " ranks"))
         .notDelivered();
   }
 

@@ -6,12 +6,15 @@ import dev.vertxmesh.model.Restart;
 import dev.vertxmesh.model.UpdateOrder;
 import dev.vertxmesh.platform.Blocking;
 import dev.vertxmesh.proc.OfferedVerticle;
+import dev.vertxmesh.proc.entity.EntityHost;
 import dev.vertxmesh.protocol.ControllerMessages.SpawnMesh;
+import dev.vertxmesh.protocol.EntityMessages;
 import dev.vertxmesh.protocol.InternalNames;
 import dev.vertxmesh.protocol.OfferKind;
 import dev.vertxmesh.runtime.Scheduler;
 import dev.vertxmesh.runtime.keys.KeySource;
 import dev.vertxmesh.runtime.keys.KeyedVerticles;
+import dev.vertxmesh.settings.Settings;
 import io.vertx.core.Context;
 import io.vertx.core.Deployable;
 import io.vertx.core.DeploymentOptions;
@@ -138,6 +141,37 @@ final class OfferCheck {
         .with(actors.deployment);
   }
 
+  /**
+   * Creates the offer of the shards that start a verticle for each id.
+   *
+   * @throws IllegalArgumentException with the remedy, if an argument is not usable
+   */
+  static OfferedVerticle onDemand(
+      Vertx vertx,
+      Settings settings,
+      String name,
+      EntityOptions options,
+      Function<String, ? extends Deployable> verticle) {
+    InternalNames.requireMesh(name);
+    refuseIf(verticle == null, name, "it needs a factory of verticles, such as id -> new Room(id)");
+    refuseIf(options == null, name, "the options are null: leave them out");
+    DeploymentOptions deployment = options.deployment(name);
+    EntityHost host =
+        new EntityHost(
+            vertx,
+            name,
+            verticle,
+            deployment,
+            options.limits(name, settings),
+            () -> ApplicationNode.jvmName(vertx));
+    SpawnMesh.Builder spec = ActorSpec.of(name, host::newShard).builder(name);
+    spec.type = OfferKind.SPREAD.type();
+    spec.extent = Extent.of(OfferKind.SHARDS, EntityMessages.SHARDS);
+    spec.config = new JsonObject();
+    return new OfferedVerticle(
+        spec.build(), new JsonObject(), host::newShard, deployment.getClassLoader());
+  }
+
   /** Leaves whatever is invalid as it is, for the check of the read. */
   private static Future<Map<String, JsonObject>> withDefaults(
       Future<Map<String, JsonObject>> read, JsonObject defaults) {
@@ -208,7 +242,7 @@ final class OfferCheck {
     return verticle;
   }
 
-  private static void refuseIf(boolean wrong, String name, String remedy) {
+  static void refuseIf(boolean wrong, String name, String remedy) {
     if (wrong) {
       throw invalid(name, remedy);
     }

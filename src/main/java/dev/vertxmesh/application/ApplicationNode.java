@@ -24,7 +24,6 @@ import dev.vertxmesh.runtime.RegistryCleaner;
 import dev.vertxmesh.runtime.quorum.NodeQuorum;
 import dev.vertxmesh.settings.MeshSettings;
 import dev.vertxmesh.settings.Settings;
-import dev.vertxmesh.settings.UserText;
 import io.vertx.core.Context;
 import io.vertx.core.Future;
 import io.vertx.core.Handler;
@@ -258,8 +257,14 @@ public final class ApplicationNode implements Shareable {
         });
   }
 
+  /** The name by which the page shows this JVM. */
+  public static Future<String> jvmName(Vertx vertx) {
+    return JvmReporter.of(vertx).name();
+  }
+
   private RuntimeException nameConflict(String name, SpawnMesh holder) {
-    String kind = holder.isKeyed() ? "perKey" : UserText.of(holder.offerKind().orElseThrow());
+    String kind =
+        OfferedMesh.callOf(holder.offerKind().orElseThrow(), holder.isKeyed(), holder.isOnDemand());
     return ErrorCode.CONFLICT.because(
         "the name '%s' is taken by a %s of this JVM: choose another name"
             .formatted(name, jobs.contains(name) ? "job" : kind + " mesh"));

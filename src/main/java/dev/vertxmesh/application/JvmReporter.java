@@ -66,18 +66,26 @@ final class JvmReporter implements Shareable {
     arbiter = Optional.of(session);
   }
 
-  Future<JvmReport> describe(DescribeJvm query, State state) {
+  /** The name by which the page shows this JVM. */
+  Future<String> name() {
     return machine
         .map(Future::succeededFuture)
         .orElseGet(() -> Blocking.run(vertx, HostAgentOptions::machineName))
-        .map(name -> report(name, query, state));
+        .map(
+            name -> {
+              machine = Optional.of(name);
+              return name + "." + OfferKind.shortId(Registry.of(vertx).membership().localNode());
+            });
   }
 
-  private JvmReport report(String machineName, DescribeJvm query, State state) {
-    machine = Optional.of(machineName);
+  Future<JvmReport> describe(DescribeJvm query, State state) {
+    return name().map(name -> report(name, query, state));
+  }
+
+  private JvmReport report(String name, DescribeJvm query, State state) {
     boolean votes = state.role() != Role.LOCAL && state.role() != Role.LEAVING;
     return new JvmReport(
-        machineName + "." + OfferKind.shortId(Registry.of(vertx).membership().localNode()),
+        name,
         application,
         state.role(),
         state.reason(),

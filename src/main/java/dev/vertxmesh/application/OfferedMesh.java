@@ -12,6 +12,7 @@ import dev.vertxmesh.protocol.ControllerMessages.RestartRanks;
 import dev.vertxmesh.protocol.ControllerMessages.SpawnMesh;
 import dev.vertxmesh.protocol.ErrorCode;
 import dev.vertxmesh.protocol.Offer;
+import dev.vertxmesh.protocol.OfferKind;
 import dev.vertxmesh.protocol.ReplyFailures;
 import dev.vertxmesh.protocol.Term;
 import dev.vertxmesh.registry.FencedEntry;
@@ -142,7 +143,7 @@ final class OfferedMesh {
             ? "service"
             : holder
                 .offerKind()
-                .map(other -> (holder.isKeyed() ? "perKey" : UserText.of(other)) + " mesh")
+                .map(other -> callOf(other, holder.isKeyed(), holder.isOnDemand()) + " mesh")
                 .orElse("mesh of " + holder.kind().text());
     return Optional.of(
         "the name '%s' is taken by a %s: choose another name, or stop that first"
@@ -184,7 +185,16 @@ final class OfferedMesh {
   }
 
   private static boolean isSameKind(MeshRecord mesh, SpawnMesh spec) {
-    return mesh.type().equals(spec.type()) && mesh.isKeyed() == spec.isKeyed();
+    return mesh.type().equals(spec.type())
+        && mesh.isKeyed() == spec.isKeyed()
+        && mesh.isOnDemand() == spec.isOnDemand();
+  }
+
+  static String callOf(OfferKind kind, boolean keyed, boolean onDemand) {
+    if (onDemand) {
+      return "onDemand";
+    }
+    return keyed ? "perKey" : UserText.of(kind);
   }
 
   SpawnMesh spec() {

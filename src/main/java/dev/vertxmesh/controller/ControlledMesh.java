@@ -45,6 +45,7 @@ import dev.vertxmesh.protocol.ActionConsumer.Ack;
 import dev.vertxmesh.protocol.Addresses;
 import dev.vertxmesh.protocol.AgentMessages.StateReport;
 import dev.vertxmesh.protocol.ControllerMessages.FindRanks;
+import dev.vertxmesh.protocol.ControllerMessages.MeshQuery;
 import dev.vertxmesh.protocol.ControllerMessages.SpawnMesh;
 import dev.vertxmesh.protocol.Endpoint;
 import dev.vertxmesh.protocol.ErrorCode;
@@ -216,6 +217,9 @@ final class ControlledMesh implements MeshLifecycle, PlanRunner.Listener {
     Endpoint endpoint = endpointFor(scope.mesh());
     requests.serveService(endpoint);
     members.observer().serve(endpoint);
+    if (scope.spec().isOnDemand()) {
+      endpoint.on(Action.RESERVE_TOKEN, MeshQuery.class, query -> runner.reserveToken());
+    }
     return endpoint.on(Action.REPORT, StateReport.class, this::onReport);
   }
 

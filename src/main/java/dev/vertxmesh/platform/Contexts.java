@@ -51,6 +51,15 @@ public final class Contexts {
     return ((VertxInternal) vertx).createEventLoopContext();
   }
 
+  /** A fresh context on the event loop of {@code other}, which belongs to no verticle. */
+  public static Context detachedBeside(Context other) {
+    return ((ContextInternal) other)
+        .owner()
+        .contextBuilder()
+        .withEventLoop(eventLoopOf(other))
+        .build();
+  }
+
   /**
    * Runs {@code task} on {@code context}: at once if called on its event loop, otherwise queued.
    */
@@ -111,7 +120,7 @@ public final class Contexts {
         : loop;
   }
 
-  static EventLoop nextLoopBesideEventBus(Vertx vertx) {
+  public static EventLoop nextLoopBesideEventBus(Vertx vertx) {
     EventLoop loop;
     do {
       loop = ((VertxInternal) vertx).nettyEventLoopGroup().next();

@@ -108,6 +108,10 @@ public final class Deployments {
     return find(vertx, id).map(found -> found.deployment().instances().iterator().next());
   }
 
+  public static boolean isDeployed(Vertx vertx, String id) {
+    return find(vertx, id).isPresent();
+  }
+
   /** Runs {@code task} when a deployment is undeployed, or at once if it already is. */
   public static void onUndeployed(Vertx vertx, String id, Runnable task) {
     find(vertx, id)

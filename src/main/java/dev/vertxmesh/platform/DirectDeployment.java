@@ -1,5 +1,6 @@
 package dev.vertxmesh.platform;
 
+import io.netty.channel.EventLoop;
 import io.vertx.core.Context;
 import io.vertx.core.Deployable;
 import io.vertx.core.DeploymentOptions;
@@ -33,6 +34,7 @@ public final class DirectDeployment implements Deployment {
   private final Deployable verticle;
   private final DeploymentOptions options;
   private final Owner owner;
+  private final EventLoop loop;
 
   // Null until Vert.x has given this deployment its id.
   private volatile ContextInternal context;
@@ -49,7 +51,12 @@ public final class DirectDeployment implements Deployment {
   }
 
   private DirectDeployment(
-      VertxInternal vertx, Deployable verticle, DeploymentOptions options, Owner owner) {
+      VertxInternal vertx,
+      Deployable verticle,
+      DeploymentOptions options,
+      Owner owner,
+      EventLoop loop) {
+    this.loop = loop;
     this.vertx = vertx;
     this.verticle = verticle;
     this.options = options;
@@ -62,15 +69,15 @@ public final class DirectDeployment implements Deployment {
         && options.getWorkerPoolName() == null;
   }
 
-  /** As {@link Vertx#deployVerticle}, on an event loop beside that of the event bus. */
+  /** As {@link Vertx#deployVerticle}, on the given event loop. */
   public static Future<String> deploy(
-      Vertx vertx, Deployable verticle, DeploymentOptions options, Owner owner) {
+      Vertx vertx, Deployable verticle, DeploymentOptions options, Owner owner, EventLoop loop) {
     ContextInternal caller = (ContextInternal) vertx.getOrCreateContext();
     if (caller.owner().closeFuture().isClosed()) {
       return Future.failedFuture("Vert.x closed");
     }
     Object parent = TAKES_ID ? caller.deploymentID() : caller.deployment();
-    Deployment deployment = new DirectDeployment(caller.owner(), verticle, options, owner);
+    Deployment deployment = new DirectDeployment(caller.owner(), verticle, options, owner, loop);
     Future<?> deployed =
         (Future<?>)
             PrivateMembers.call(
@@ -81,10 +88,7 @@ public final class DirectDeployment implements Deployment {
   @Override
   public Future<?> deploy(DeploymentContext listed) {
     ContextBuilder builder =
-        vertx
-            .contextBuilder()
-            .withEventLoop(Contexts.nextLoopBesideEventBus(vertx))
-            .withClassLoader(options.getClassLoader());
+        vertx.contextBuilder().withEventLoop(loop).withClassLoader(options.getClassLoader());
     Deployments.observe(vertx, listed, builder, owner, owner);
     context = builder.build();
     owner.onContext(context);

@@ -12,6 +12,8 @@ public final class Duplicates {
   /** Exists only in a Vertx that is created later, which {@link VertxStartHook} ensures. */
   static final ContextLocal<Object> UNIT = ContextLocal.registerLocal(Object.class);
 
+  private static final ContextLocal<Object> CALL = ContextLocal.registerLocal(Object.class);
+
   private Duplicates() {}
 
   /** Whether {@code context}, which may be null, is a duplicate. */
@@ -42,8 +44,21 @@ public final class Duplicates {
     }
   }
 
+  /** The call that a duplicate serves, or null. */
+  public static Object callOf(Context context) {
+    return hasSlot(context) ? CALL.get(context) : locals(context).get(CALL);
+  }
+
+  public static void setCall(Context context, Object call) {
+    if (hasSlot(context)) {
+      CALL.put(context, call);
+    } else {
+      locals(context).put(CALL, call);
+    }
+  }
+
   /** A fat jar may have dropped the hook. */
   private static boolean hasSlot(Context context) {
-    return ((ContextInternal) context).owner().contextLocals().contains(UNIT);
+    return ((ContextInternal) context).owner().contextLocals().contains(CALL);
   }
 }

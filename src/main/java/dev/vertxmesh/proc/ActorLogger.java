@@ -128,7 +128,7 @@ final class ActorLogger {
 
   /** Failures give each key a spawn of its own, and move any verticle between JVMs. */
   private void routine(String kind, Spawn spawn, Supplier<String> line) {
-    if (spawn.hasKeys()) {
+    if (spawn.hasKeys() || spawn.hasShards()) {
       LineLimiter.of(agent.owner()).log(kind + " " + spawn.request().mesh(), LOG.atInfo(), line);
     } else if (isInOutage()) {
       LineLimiter.of(agent.owner()).log(kind, LOG.atInfo(), line);
@@ -161,6 +161,15 @@ final class ActorLogger {
 
   void failedCall(Spawn spawn, int rank, String method, Cause cause, Throwable failure) {
     log(spawn, rank, " has failed a call of " + method, false, cause, failure);
+  }
+
+  void entityThrew(
+      Spawn spawn, int shard, String id, String outcome, Cause cause, Throwable thrown) {
+    String name = spawn.request().mesh() + "[" + LogText.escape(id) + "]";
+    Entry entry = new Entry(true, name + outcome, cause, thrown, () -> thrown);
+    if (admits(spawn.request().mesh(), entry)) {
+      entry.write("");
+    }
   }
 
   /** Notes a failed run of a job, which logs it itself. Returns whether it should. */
@@ -255,6 +264,10 @@ final class ActorLogger {
   static String name(Spawn spawn, Ranks ranks) {
     if (spawn.hasKeys()) {
       return spawn.name(ranks);
+    }
+    if (spawn.hasShards()) {
+      return spawn.request().mesh()
+          + (ranks.size() == 1 ? "[shard " + ranks + "]" : "[" + ranks.size() + " shards]");
     }
     String which = spawn.request().extent().ranks() == 1 ? "" : "[" + ranks + "]";
     return offerKind(spawn)

@@ -17,7 +17,7 @@ public final class HealthCheck {
   private static final int FAILURES_IN_A_ROW = 3;
 
   private final Context context;
-  private final SupervisedActor actor;
+  private final Caller actor;
   private final Duration timeout;
   private final Supplier<? extends Future<?>> check;
   private final Handler<Throwable> onUnhealthy;
@@ -30,11 +30,11 @@ public final class HealthCheck {
       Supplier<? extends Future<?>> check,
       Handler<Throwable> onUnhealthy) {
     this.context = Contexts.unwrap(verticleContext);
-    if (!(Caller.of(context).orElse(null) instanceof SupervisedActor supervised)) {
+    this.actor = Caller.of(context).orElse(null);
+    if (actor == null) {
       throw new IllegalStateException(
           "a health check needs a verticle that a mesh has deployed, and that still runs");
     }
-    this.actor = supervised;
     this.timeout = timeout;
     this.check = check;
     this.onUnhealthy = onUnhealthy;

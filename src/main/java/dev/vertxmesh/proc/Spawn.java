@@ -44,6 +44,10 @@ record Spawn(SpawnActors request, ActorType type, ActorAddresses addresses) {
     return type.keys().isPresent();
   }
 
+  boolean hasShards() {
+    return OfferKind.isOnDemand(request.type(), request.extent());
+  }
+
   KeyedVerticles.Bound keys() {
     return type.keys().orElseThrow();
   }

@@ -431,6 +431,15 @@ final class SpawnedActors implements SupervisedActor.Supervisor {
     onAgent(() -> escapes().add(rank, cause));
   }
 
+  @Override
+  public void onEntityThrew(int rank, String id, Cause cause, Throwable thrown) {
+    onAgent(
+        () -> {
+          checkFatal(spawn.name(Ranks.of(rank)), thrown);
+          escapes().add(rank, id, cause);
+        });
+  }
+
   /** Created at its first use, because each restart is a spawn. */
   private EscapeReporter escapes() {
     if (escapes == null) {
@@ -528,6 +537,8 @@ final class SpawnedActors implements SupervisedActor.Supervisor {
     notifyChange(moved);
     if (closesGates(stop.cause())) {
       live.stream().forEach(rank -> gate(rank).close());
+    } else {
+      moved.stream().forEach(rank -> gate(rank).beginStop());
     }
     answering = answering.union(moved.intersect(withOpenAsks));
     endpoints.stopProbes(moved);
@@ -749,6 +760,9 @@ final class SpawnedActors implements SupervisedActor.Supervisor {
   @Override
   public void onStop(int rank) {
     gate(rank).lifecycle().closeInbox();
+    if (gate(rank).lifecycle().admitsWork()) {
+      gate(rank).beginStop();
+    }
     loops.stopping(rank);
   }
 

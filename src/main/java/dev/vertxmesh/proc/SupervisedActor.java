@@ -5,8 +5,10 @@ import dev.vertxmesh.model.Cause.DetectedBy;
 import dev.vertxmesh.model.Cause.ExceptionInfo;
 import dev.vertxmesh.model.Ranks;
 import dev.vertxmesh.model.Secrets;
+import dev.vertxmesh.platform.Contexts;
 import dev.vertxmesh.platform.Deployments;
 import dev.vertxmesh.platform.StartAttempt;
+import dev.vertxmesh.proc.entity.ShardActor;
 import dev.vertxmesh.proc.intercept.Caller;
 import dev.vertxmesh.proc.intercept.ChildVerticle;
 import dev.vertxmesh.proc.intercept.Endpoints;
@@ -15,6 +17,7 @@ import dev.vertxmesh.proc.intercept.Listeners;
 import dev.vertxmesh.proc.intercept.OwnedContext;
 import dev.vertxmesh.proc.intercept.SpawnEndpoints;
 import dev.vertxmesh.proc.intercept.Verticles;
+import dev.vertxmesh.proc.restart.Receiver;
 import dev.vertxmesh.protocol.ActorAddress;
 import dev.vertxmesh.protocol.OfferKind;
 import dev.vertxmesh.protocol.RemoteFailure;
@@ -42,7 +45,7 @@ import org.slf4j.LoggerFactory;
  * detect failed futures without a handler, exceptions on threads that the verticle started, nor any
  * exception after the verticle has replaced its context's exception handler.
  */
-final class SupervisedActor implements Deployable, Caller {
+final class SupervisedActor implements Deployable, ShardActor {
 
   private static final Logger LOG = LoggerFactory.getLogger(SupervisedActor.class);
 
@@ -73,6 +76,8 @@ final class SupervisedActor implements Deployable, Caller {
     void onEscape(int rank, Throwable failure);
 
     void onHandled(int rank, Cause cause);
+
+    void onEntityThrew(int rank, String id, Cause cause, Throwable thrown);
 
     Secrets secrets(int rank);
 
@@ -166,6 +171,24 @@ final class SupervisedActor implements Deployable, Caller {
   }
 
   @Override
+  public void report(String id, String outcome, Cause cause, Throwable thrown) {
+    agent.log().entityThrew(spawn, rank, id, outcome, cause, thrown);
+    supervisor.onEntityThrew(rank, id, cause, thrown);
+  }
+
+  @Override
+  public Endpoints newEndpoints(Gate entity) {
+    Receiver receiver =
+        Receiver.alone(agent.context(), spawn.request(), entity.lifecycle()::admitsWork);
+    return supervisor.endpoints().separate(receiver, rank);
+  }
+
+  @Override
+  public Future<Long> reserveToken() {
+    return Contexts.on(agent.context(), () -> agent.controller().reserveToken(spawn.request()));
+  }
+
+  @Override
   public boolean onRunFailed(Cause cause) {
     return agent.log().failedRun(spawn, rank, cause);
   }
@@ -252,8 +275,8 @@ final class SupervisedActor implements Deployable, Caller {
     }
   }
 
-  /** Whether the verticle has started, takes work, and has not begun its stop(). */
-  boolean isRunning() {
+  @Override
+  public boolean isRunning() {
     return running && gate().isOpen();
   }
 

@@ -95,6 +95,7 @@ public enum Action {
   RESTART_KEY,
   REFRESH_KEYS,
   RESUME_KEYS,
+  RESERVE_TOKEN,
   // to spawn services
   SPAWN_MESH,
   TAKE_OVER,

@@ -52,6 +52,12 @@ public record ActorAddress(String mesh, int rank, long incarnation, Extent exten
     return new ActorAddresses(mesh, incarnation, extent).address(rank);
   }
 
+  /** The inbox of an entity, whose number {@link #parse} ignores. */
+  public String ofEntity(long number) {
+    return String.join(
+        SEPARATOR, PREFIX, mesh, "" + rank, "" + incarnation, extent.toString(), "" + number);
+  }
+
   /**
    * Parses an inbox address.
    *
@@ -59,7 +65,7 @@ public record ActorAddress(String mesh, int rank, long incarnation, Extent exten
    */
   public static ActorAddress parse(String address) {
     String[] parts = address == null ? new String[0] : address.split(SEPARATOR, -1);
-    if (parts.length != PARTS || !parts[0].equals(PREFIX)) {
+    if ((parts.length != PARTS && !isOfEntity(parts)) || !parts[0].equals(PREFIX)) {
       throw notAnInbox(address);
     }
     try {
@@ -68,6 +74,10 @@ public record ActorAddress(String mesh, int rank, long incarnation, Extent exten
     } catch (NumberFormatException notNumbers) {
       throw notAnInbox(address);
     }
+  }
+
+  private static boolean isOfEntity(String[] parts) {
+    return parts.length == PARTS + 1 && parts[PARTS - 1].startsWith(OfferKind.SHARDS);
   }
 
   private static IllegalArgumentException notAnInbox(String address) {

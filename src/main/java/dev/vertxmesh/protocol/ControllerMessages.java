@@ -598,9 +598,16 @@ public final class ControllerMessages {
       return OfferKind.isKeyed(type, extent);
     }
 
-    /** The type in an offer, which tells {@code perKey} from {@code spread}. */
+    /** Whether the mesh starts a verticle for each id. */
+    public boolean isOnDemand() {
+      return OfferKind.isOnDemand(type, extent);
+    }
+
+    /**
+     * The type in an offer, which tells {@code perKey} and {@code onDemand} from {@code spread}.
+     */
     public String offerType() {
-      return isKeyed() ? type + ":" + OfferKind.KEYS : type;
+      return isKeyed() || isOnDemand() ? type + ":" + extent.labels().get(0) : type;
     }
 
     /** The name of the service, if this is the stored record of one. */

@@ -42,6 +42,11 @@ public interface LocalActor {
 
   int rank();
 
+  /** The {@linkplain ServedCall#chain chain} for the calls of an entity that is starting. */
+  default List<String> chainOfStart() {
+    return List.of();
+  }
+
   /** Whether it is the verticle of the key with this id, and still takes messages. Thread-safe. */
   boolean servesKey(String id);
 

@@ -26,6 +26,9 @@ public enum OfferKind {
    */
   public static final String KEYS = "keys";
 
+  /** The dimension of a spread mesh whose ranks start a verticle for each id. */
+  public static final String SHARDS = "shards";
+
   /** The only dimension of any other offered mesh. */
   public static final String DIMENSION = "ranks";
 
@@ -52,6 +55,11 @@ public enum OfferKind {
   public static boolean isKeyed(String type, Extent extent) {
     return (type.equals(SPREAD.type) || type.equals(SUPERVISED.type))
         && extent.labels().contains(KEYS);
+  }
+
+  /** Whether a mesh of this type and extent has entities. */
+  public static boolean isOnDemand(String type, Extent extent) {
+    return type.equals(SPREAD.type) && extent.labels().contains(SHARDS);
   }
 
   public String type() {

@@ -86,6 +86,11 @@ public record MeshRecord(
     return OfferKind.isKeyed(type, extent);
   }
 
+  /** Whether the mesh starts a verticle for each id. */
+  public boolean isOnDemand() {
+    return OfferKind.isOnDemand(type, extent);
+  }
+
   /**
    * Whether applications offer this mesh, and its kind {@linkplain OfferKind#failsOver fails over}.
    */

@@ -108,7 +108,12 @@ class DirectDeploymentTest {
   private Future<String> deploy(Way way, Deployable verticle) {
     return way == Way.PLAIN
         ? vertx.deployVerticle(verticle)
-        : DirectDeployment.deploy(vertx, verticle, new DeploymentOptions(), new IdleOwner());
+        : DirectDeployment.deploy(
+            vertx,
+            verticle,
+            new DeploymentOptions(),
+            new IdleOwner(),
+            Contexts.nextLoopBesideEventBus(vertx));
   }
 
   private class Recording extends VerticleBase {

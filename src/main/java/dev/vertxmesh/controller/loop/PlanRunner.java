@@ -16,6 +16,9 @@ import dev.vertxmesh.model.reconciler.Plan;
 import dev.vertxmesh.model.reconciler.Policy;
 import dev.vertxmesh.model.reconciler.Reconciler;
 import dev.vertxmesh.model.reconciler.Rollout;
+import dev.vertxmesh.protocol.EntityMessages.Token;
+import dev.vertxmesh.protocol.ErrorCode;
+import dev.vertxmesh.protocol.ProcMessages.SpawnActors;
 import dev.vertxmesh.runtime.Scheduler;
 import io.vertx.core.Future;
 import java.time.Duration;
@@ -106,6 +109,30 @@ public final class PlanRunner {
 
   public void start() {
     loop.start(this::reconcile);
+  }
+
+  /**
+   * Takes a token for the entities of a shard, as a restart in place does for its rank. The shard
+   * uses it only while its gate is open, and so before any start of its successor is planned.
+   */
+  public Future<Token> reserveToken() {
+    Optional<String> obstacle = mesh.noQuorum().or(() -> tokens.flatMap(FencingTokens::prepare));
+    if (obstacle.isPresent()) {
+      throw ErrorCode.UNAVAILABLE.because(obstacle.get());
+    }
+    long incarnation = mesh.assignments.incarnation() + 1;
+    mesh.assignments = mesh.assignments.after(incarnation);
+    return loop.await(
+            failures ->
+                mesh.phase() == Phase.RUNNING && mesh.isStored() && incarnation <= mesh.reserved,
+            STORE_RETRY)
+        .map(
+            stored -> {
+              if (!stored) {
+                throw ErrorCode.UNAVAILABLE.because("the token is not stored yet");
+              }
+              return new Token(SpawnActors.fencingToken(scope.epoch(), incarnation));
+            });
   }
 
   private void reconcile() {

@@ -142,6 +142,11 @@ public final class Envelope extends InboxMessage implements LocalMessage.Request
     return deadlineNanos;
   }
 
+  /** The {@link System#nanoTime} at which an ask times out; {@code other} for a cast. */
+  public long deadlineOr(long other) {
+    return isCast() ? other : deadlineNanos;
+  }
+
   long millisLeft() {
     return TimeUnit.NANOSECONDS.toMillis(deadlineNanos - System.nanoTime());
   }

@@ -410,6 +410,9 @@ final class Inbox implements LocalInbox {
   }
 
   private Outcome refusal(Envelope envelope, Throwable failure) {
+    if (failure instanceof Declined declined) {
+      return declined.outcome().at(rank);
+    }
     String text = Objects.requireNonNullElse(failure.getMessage(), "");
     // An actor may reply with the failure of a request of its own, which names another address.
     if (ReplyFailures.hasNoConsumer(failure) && text.endsWith(address)) {

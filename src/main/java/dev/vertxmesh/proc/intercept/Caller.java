@@ -7,7 +7,9 @@ import io.vertx.core.Context;
 import io.vertx.core.Deployable;
 import io.vertx.core.Future;
 import io.vertx.core.Vertx;
+import io.vertx.core.eventbus.Message;
 import java.util.Optional;
+import java.util.function.Function;
 
 /**
  * The actor on whose behalf a verticle calls Vert.x. The {@link Deployable} of an actor implements
@@ -16,6 +18,15 @@ import java.util.Optional;
 public interface Caller extends LocalActor {
 
   Gate gate();
+
+  /** Whether the verticle has started, takes work, and has not begun its stop(). */
+  boolean isRunning();
+
+  /** Returns what takes the messages at its inbox, for which it has registered {@code consumer}. */
+  default Function<Message<Object>, Future<?>> inboxOf(
+      Function<Message<Object>, Future<?>> consumer) {
+    return consumer;
+  }
 
   Endpoints endpoints();
 

@@ -43,6 +43,11 @@ public final class Gate {
 
   private volatile Future<?> cancelled = Future.succeededFuture();
 
+  private boolean stopBegun;
+
+  /** Null until somebody waits for it. */
+  private Promise<Void> stopping;
+
   /** The context of the actor, or of one of its children. */
   public interface Part {
     Context context();
@@ -157,6 +162,28 @@ public final class Gate {
   }
 
   // Undeployment
+
+  /** Completes, on any thread, when a planned stop begins. */
+  public synchronized Future<Void> stopping() {
+    if (stopBegun) {
+      return Future.succeededFuture();
+    }
+    stopping = stopping == null ? Promise.promise() : stopping;
+    return stopping.future();
+  }
+
+  /** Notes that a planned stop begins. */
+  public void beginStop() {
+    Promise<Void> awaitedStop;
+    synchronized (this) {
+      stopBegun = true;
+      awaitedStop = stopping;
+      stopping = null;
+    }
+    if (awaitedStop != null) {
+      awaitedStop.complete();
+    }
+  }
 
   /** The result of start(), or a failure once it is no longer waited for. */
   public synchronized Future<?> awaitStart(Future<?> started) {

@@ -29,6 +29,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.Callable;
+import java.util.function.Supplier;
 
 /**
  * The context of an actor or of one of its children. It learns from the close hooks what is created
@@ -59,8 +60,21 @@ public final class OwnedContext implements Gate.Part, DirectDeployment.Owner, Lo
   /** Deploys the verticle of an actor. Where that is possible, it is given an owned context. */
   public static Future<String> deploy(
       Vertx vertx, Deployable verticle, DeploymentOptions options, Caller actor) {
+    return deploy(vertx, verticle, options, actor, () -> Contexts.nextLoopBesideEventBus(vertx));
+  }
+
+  /**
+   * As {@link #deploy(Vertx, Deployable, DeploymentOptions, Caller)}, preferably on a given loop.
+   */
+  public static Future<String> deploy(
+      Vertx vertx,
+      Deployable verticle,
+      DeploymentOptions options,
+      Caller actor,
+      Supplier<EventLoop> loop) {
     return Capability.INJECTED_CHILDREN.isAvailable() && DirectDeployment.suits(options)
-        ? DirectDeployment.deploy(vertx, verticle, options, new OwnedContext(actor, false))
+        ? DirectDeployment.deploy(
+            vertx, verticle, options, new OwnedContext(actor, false), loop.get())
         : vertx.deployVerticle(verticle, options);
   }
 

@@ -106,6 +106,12 @@ public final class SpawnEndpoints {
     }
   }
 
+  /** Creates endpoints that belong to no rank, for an entity. Thread-safe. */
+  public Endpoints separate(Receiver receiver, int shard) {
+    return new Endpoints(
+        true, false, recorder, receiver, failure -> reporter.accept(shard, failure));
+  }
+
   Map<Integer, Endpoints> existing(Ranks ranks) {
     return endpoints.isEmpty()
         ? Map.of()

@@ -38,6 +38,7 @@ final class TrackedConsumer {
 
   private final MessageConsumer<Object> consumer;
   private final boolean local;
+  private final Optional<Caller> actor;
   private final Optional<Gate> gate;
   private final Optional<Endpoints> endpoints;
   private final boolean isolates;
@@ -51,6 +52,7 @@ final class TrackedConsumer {
   TrackedConsumer(MessageConsumer<?> consumer, boolean local, Optional<Caller> actor) {
     this.consumer = Proxies.consumer(consumer);
     this.local = local;
+    this.actor = actor;
     this.gate = actor.map(Caller::gate);
     this.isolates = actor.filter(Caller::isolates).isPresent();
     this.delaysStart = actor.filter(Caller::staysInThisJvm).isEmpty();
@@ -144,8 +146,10 @@ final class TrackedConsumer {
   }
 
   private Function<Message<Object>, Future<?>> supervise(
-      Function<Message<Object>, Future<?>> processor) {
+      Function<Message<Object>, Future<?>> handler) {
     boolean inbox = ActorAddress.isInbox(consumer.address());
+    Function<Message<Object>, Future<?>> processor =
+        inbox && actor.isPresent() ? actor.get().inboxOf(handler) : handler;
     if (inbox && gate.isPresent()) {
       gate.get().lifecycle().trackInbox();
       if (Capability.HELD_MESSAGES.isAvailable()) {

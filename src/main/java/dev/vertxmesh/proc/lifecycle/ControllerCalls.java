@@ -13,6 +13,8 @@ import dev.vertxmesh.protocol.Action;
 import dev.vertxmesh.protocol.Addresses;
 import dev.vertxmesh.protocol.ControllerMessages.FindRanks;
 import dev.vertxmesh.protocol.ControllerMessages.FoundRanks;
+import dev.vertxmesh.protocol.ControllerMessages.MeshQuery;
+import dev.vertxmesh.protocol.EntityMessages.Token;
 import dev.vertxmesh.protocol.LifecycleMessages.CastPage;
 import dev.vertxmesh.protocol.LifecycleMessages.FetchCasts;
 import dev.vertxmesh.protocol.LifecycleMessages.FindSuccessors;
@@ -52,6 +54,14 @@ public record ControllerCalls(
         new FindSuccessors(spawn.mesh(), spawn.epoch(), proc, ranks, spawn.incarnation());
     return transport.ask(
         spawn.controller(), Action.FIND_SUCCESSORS, query, Successors.class, timeout);
+  }
+
+  /** Requests a fencing token for the entities of a shard. */
+  public Future<Long> reserveToken(SpawnActors spawn) {
+    MeshQuery query = new MeshQuery(spawn.mesh());
+    return transport
+        .ask(spawn.controller(), Action.RESERVE_TOKEN, query, Token.class, timeout)
+        .map(Token::token);
   }
 
   Future<CastPage> fetchCasts(SpawnActors spawn, Predecessor from, int page) {

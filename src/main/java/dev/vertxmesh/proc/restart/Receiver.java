@@ -87,6 +87,13 @@ public final class Receiver {
     this.running = room.running(spawn.incarnation());
   }
 
+  /** Creates the receiver of an entity, which leaves nothing to a successor. */
+  public static Receiver alone(Context agent, SpawnActors spawn, BooleanSupplier admitsWork) {
+    WaitingRoom unused = new WaitingRoom(Duration.ZERO, () -> {}, () -> {});
+    return new Receiver(
+        agent, unused, spawn, Succession.NONE, admitsWork, () -> true, any -> Optional.empty());
+  }
+
   // Starting
 
   /** Leaves the messages of a new consumer to the predecessor that serves until this one runs. */

@@ -1,0 +1,534 @@
+package dev.vertxmesh.proc.entity;
+
+import dev.vertxmesh.logging.LineLimiter;
+import dev.vertxmesh.model.Cause;
+import dev.vertxmesh.model.Cause.DetectedBy;
+import dev.vertxmesh.model.FailureKind;
+import dev.vertxmesh.model.Secrets;
+import dev.vertxmesh.platform.Contexts;
+import dev.vertxmesh.platform.Deployments;
+import dev.vertxmesh.platform.Duplicates;
+import dev.vertxmesh.platform.StartAttempt;
+import dev.vertxmesh.proc.entity.EntityStates.Entity;
+import dev.vertxmesh.proc.intercept.Caller;
+import dev.vertxmesh.proc.intercept.Endpoints;
+import dev.vertxmesh.proc.intercept.Gate;
+import dev.vertxmesh.proc.intercept.Listeners;
+import dev.vertxmesh.proc.intercept.OwnedContext;
+import dev.vertxmesh.protocol.ActorAddress;
+import dev.vertxmesh.protocol.InternalMessages;
+import dev.vertxmesh.protocol.Outcome;
+import dev.vertxmesh.runtime.Traces;
+import io.vertx.core.Context;
+import io.vertx.core.Deployable;
+import io.vertx.core.DeploymentOptions;
+import io.vertx.core.Future;
+import io.vertx.core.Handler;
+import io.vertx.core.Vertx;
+import io.vertx.core.eventbus.DeliveryOptions;
+import io.vertx.core.eventbus.Message;
+import io.vertx.core.json.JsonObject;
+import java.time.Duration;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.concurrent.RejectedExecutionException;
+import java.util.concurrent.TimeoutException;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.Function;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * One instance of an entity: a deployment of Vert.x with a {@link Gate} of its own, so that it is
+ * supervised like any actor. It reports to {@link EntityStates} instead of to a controller.
+ */
+public final class EntityActor implements Deployable, Caller, EntityStates.Instance {
+
+  private static final Logger LOG = LoggerFactory.getLogger(EntityActor.class);
+  private static final Duration THREAD_CHECK = Duration.ofMillis(5);
+  private static final Duration LATER_THREAD_CHECKS = Duration.ofMillis(250);
+
+  /** Different ids may have the same token, but need different inboxes. */
+  private static final AtomicLong INBOXES = new AtomicLong();
+
+  private final ShardVerticle shard;
+  private final Entity<Turn> entity;
+  private final long token;
+  private final Gate gate;
+  private String inbox;
+  private volatile OwnedContext own;
+  private Deployable verticle;
+  private Endpoints endpoints;
+
+  /** The call that has caused the start; null afterwards. */
+  private volatile Turn first;
+
+  /** Null until it has started. */
+  private volatile String deployment;
+
+  /** Null unless the verticle serves an interface. */
+  private volatile Served served;
+
+  private volatile boolean hasConsumer;
+  private volatile boolean stopRequested;
+
+  /** Whether it was terminated during its work, which a thread may then still be running. */
+  private volatile boolean interrupted;
+
+  private record Served(Context context, Handler<Message<Object>> methods) {}
+
+  EntityActor(ShardVerticle shard, Entity<Turn> entity, long token, Turn first) {
+    this.shard = shard;
+    this.entity = entity;
+    this.token = token;
+    this.first = first;
+    this.gate = new Gate(false, shard.actor().gate().tenure());
+  }
+
+  /** The entity that {@code context} belongs to, also after it has stopped. */
+  public static Optional<EntityActor> of(Context context) {
+    return OwnedContext.of(context)
+        .map(owned -> owned.actor() instanceof EntityActor found ? found : null);
+  }
+
+  public String inbox() {
+    return inbox;
+  }
+
+  /** The address of its shard, with its own token. */
+  public ActorAddress address() {
+    ActorAddress ofShard = shard.address();
+    return new ActorAddress(ofShard.mesh(), ofShard.rank(), token, ofShard.extent());
+  }
+
+  private Vertx vertx() {
+    return shard.home().owner();
+  }
+
+  // Starting
+
+  void deploy() {
+    inbox = address().ofEntity(INBOXES.incrementAndGet());
+    DeploymentOptions options = new DeploymentOptions(shard.host().options());
+    Map<String, Object> config = new LinkedHashMap<>(2);
+    if (options.getConfig() != null) {
+      config.putAll(options.getConfig().getMap());
+    }
+    config.putIfAbsent(ActorAddress.CONFIG_KEY, inbox);
+    options
+        .setConfig(new JsonObject(config))
+        .setClassLoader(shard.host().options().getClassLoader());
+    StartAttempt.deploy(
+            vertx(),
+            this,
+            attempt ->
+                OwnedContext.deploy(
+                    vertx(), attempt, options, this, () -> Contexts.eventLoopOf(shard.home())))
+        .onComplete(this::onDeployed);
+  }
+
+  @Override
+  public Future<?> deploy(Context given) {
+    Optional<OwnedContext> direct = OwnedContext.of(given);
+    own = direct.orElseGet(() -> OwnedContext.inPlaceOf(given, this, false));
+    return own.call(given, this::start);
+  }
+
+  private Future<?> start() {
+    if (!gate.isOpen()) {
+      return Future.failedFuture("it was stopped before its start");
+    }
+    Context context = context();
+    gate.onStart(own);
+    if (shard.actor().gate().stopping().isComplete()) {
+      gate.beginStop();
+    }
+    context.exceptionHandler(this::onException);
+    own.prepareThread();
+    Future<?> started;
+    try {
+      verticle =
+          Objects.requireNonNull(shard.host().create(entity.id()), "the factory has returned null");
+      started =
+          Objects.requireNonNull(
+              start(verticle, context), "start() has returned null instead of a Future");
+    } catch (Throwable thrown) {
+      started = Future.failedFuture(thrown);
+    }
+    Future<?> outcome = started;
+    return gate.awaitStart(outcome)
+        .onFailure(
+            failure -> {
+              fail(DetectedBy.START, failure);
+              // Vert.x does not call stop() if the start completes after it was abandoned.
+              outcome.onSuccess(late -> context.runOnContext(turn -> callStop()));
+            });
+  }
+
+  private void onDeployed(String id, Throwable failure) {
+    first = null;
+    if (failure != null) {
+      fail(DetectedBy.START, failure);
+      release(THREAD_CHECK);
+      return;
+    }
+    Deployments.onStarted(context(), id);
+    deployment = id;
+    if (stopRequested) {
+      undeploy();
+    } else {
+      shard.states().onStarted(entity, this, System.nanoTime());
+    }
+  }
+
+  @Override
+  public List<String> chainOfStart() {
+    Turn cause = first;
+    return cause == null ? List.of() : cause.chainOfStart();
+  }
+
+  // Calls
+
+  /** Passes its calls to {@code methods}, on {@code context}. */
+  public void serve(Context context, Handler<Message<Object>> methods) {
+    served = new Served(Contexts.unwrap(context), methods);
+  }
+
+  /** The event bus only carries the wake-up, so that a paused consumer takes no call. */
+  @Override
+  public Function<Message<Object>, Future<?>> inboxOf(
+      Function<Message<Object>, Future<?>> consumer) {
+    hasConsumer = true;
+    return wakeUp -> {
+      Turn turn = take();
+      if (turn == null) {
+        return Future.succeededFuture();
+      }
+      Future<?> processed = consumer.apply(turn);
+      if (turn.isCast()) {
+        Objects.requireNonNullElse(processed, Future.succeededFuture())
+            .onComplete(done -> turn.end());
+      }
+      return processed;
+    };
+  }
+
+  @Override
+  public void wake() {
+    Served target = served;
+    if (target == null) {
+      shard.later(this::wakeConsumer);
+      return;
+    }
+    try {
+      Duplicates.of(target.context())
+          .runOnContext(
+              woken -> {
+                Turn turn = take();
+                if (turn != null) {
+                  target.methods().handle(turn);
+                }
+              });
+    } catch (RejectedExecutionException undeployed) {
+      LOG.debug("{} has undeployed itself before its next call", name(), undeployed);
+    }
+  }
+
+  private void wakeConsumer() {
+    Future<Void> sent =
+        hasConsumer
+            ? InternalMessages.bus(vertx())
+                .sender(inbox, new DeliveryOptions().setLocalOnly(true))
+                .write(null)
+            : Future.failedFuture("it has no consumer");
+    sent.onFailure(
+        noConsumer -> {
+          Turn turn = take();
+          if (turn != null) {
+            turn.reply(
+                ShardVerticle.declined(
+                    FailureKind.NO_CONSUMER,
+                    Outcome.NO_CODE,
+                    name() + " takes no calls: its start() needs MeshContext.of(context).serve"));
+          }
+        });
+  }
+
+  /** Begins the next turn on the current context; returns null if there is none. */
+  private Turn take() {
+    // A worker that undeploys itself gets its stop() only after the tasks that are queued.
+    if (!gate.isOpen()
+        || (!context().isEventLoopContext() && !Deployments.isDeployed(vertx(), deployment))) {
+      return null;
+    }
+    Turn turn = shard.states().take(entity, this, System.nanoTime());
+    if (turn != null) {
+      turn.begin(() -> shard.states().onAnswered(entity, turn, System.nanoTime()));
+    }
+    return turn;
+  }
+
+  // Failing
+
+  private void onException(Throwable failure) {
+    if (!fail(DetectedBy.ESCAPE, failure)) {
+      report(" has thrown an uncaught exception after its stop", DetectedBy.ESCAPE, failure);
+    }
+    // Vert.x calls the global handler only for contexts without their own.
+    Handler<Throwable> global = vertx().exceptionHandler();
+    if (global != null) {
+      try {
+        global.handle(failure);
+      } catch (Throwable thrown) {
+        LOG.error("the exception handler of Vert.x failed", thrown);
+      }
+    }
+  }
+
+  /** Terminates this instance, and returns false if it was stopping already. Thread-safe. */
+  public boolean fail(DetectedBy learned, Throwable failure) {
+    boolean starting = first != null || learned == DetectedBy.START;
+    Cause cause = Cause.thrown(learned, failure).in(Traces.current());
+    if (!shard.states().onFailed(entity, this, cause, System.nanoTime())) {
+      return false;
+    }
+    shard
+        .actor()
+        .report(entity.id(), starting ? " has failed to start" : " has failed", cause, failure);
+    return true;
+  }
+
+  private void report(String outcome, DetectedBy learned, Throwable failure) {
+    shard.actor().report(entity.id(), outcome, Cause.thrown(learned, failure), failure);
+  }
+
+  @Override
+  public void onOverdue(boolean starting) {
+    String problem =
+        "%s has not completed within its caller's timeout, nor within mesh.ask.timeout (%s ms)"
+            .formatted(
+                starting ? "its start()" : "a call", shard.host().limits().patience().toMillis());
+    shard.later(() -> fail(DetectedBy.PING, new TimeoutException(problem)));
+  }
+
+  // Stopping
+
+  @Override
+  public void stop() {
+    shard.later(this::requestStop);
+  }
+
+  @Override
+  public void terminate() {
+    interrupted = true;
+    gate.close();
+    stop();
+  }
+
+  private void requestStop() {
+    if (!stopRequested) {
+      stopRequested = true;
+      if (deployment == null) {
+        gate.stopWaiting();
+      } else {
+        undeploy();
+      }
+    }
+  }
+
+  /** Vert.x refuses this if the verticle has undeployed itself, which has the same effect. */
+  private void undeploy() {
+    vertx().undeploy(deployment);
+  }
+
+  @Override
+  public void abandon() {
+    terminate();
+    shard.later(
+        () -> {
+          String problem =
+              "its stop() has not completed within %s ms"
+                  .formatted(shard.host().limits().stopTimeout().toMillis());
+          report(" has not stopped in time", DetectedBy.REQUEST, new TimeoutException(problem));
+          gate.lifecycle().onDeadline();
+          gate.closeServers();
+          gate.stopWaiting();
+        });
+  }
+
+  @Override
+  public Future<?> undeploy(Context given) {
+    shard.states().onUndeploying(entity, this, System.nanoTime());
+    gate.lifecycle().closeInbox();
+    if (gate.lifecycle().admitsWork()) {
+      gate.beginStop();
+    }
+    gate.contextClosed().onComplete(closed -> shard.later(() -> release(THREAD_CHECK)));
+    return own.call(given, () -> gate.awaitStop(callStop()).otherwiseEmpty());
+  }
+
+  private Future<?> callStop() {
+    Future<?> stopped;
+    try {
+      stopped =
+          Objects.requireNonNull(
+              verticle.undeploy(context()), "stop() has returned null instead of a Future");
+    } catch (Throwable thrown) {
+      stopped = Future.failedFuture(thrown);
+    }
+    // A context may outlive its verticle, and refers to this object.
+    verticle = null;
+    served = null;
+    return stopped.onFailure(failure -> report(" has failed to stop", DetectedBy.REQUEST, failure));
+  }
+
+  /** Lets the next instance start, once no thread runs the code of this one. */
+  private void release(Duration nextCheck) {
+    gate.close();
+    if (interrupted && gate.hasThreadInItsCode()) {
+      if (!gate.lifecycle().awaitsStop()) {
+        LineLimiter.of(vertx())
+            .log(
+                "stuck",
+                LOG.atError(),
+                () ->
+                    name()
+                        + " still runs after its stop deadline: it stays down until its thread returns");
+      }
+      Contexts.after(shard.home(), nextCheck, () -> release(LATER_THREAD_CHECKS));
+      return;
+    }
+    gate.forgetContexts();
+    shard.states().onStopped(entity, this, System.nanoTime());
+  }
+
+  private String name() {
+    return shard.nameOf(entity.id());
+  }
+
+  // The supervision of its calls to Vert.x
+
+  @Override
+  public Gate gate() {
+    return gate;
+  }
+
+  @Override
+  public Context context() {
+    return own.context();
+  }
+
+  @Override
+  public boolean isRunning() {
+    return deployment != null && gate.isOpen() && gate.lifecycle().admitsMessages();
+  }
+
+  @Override
+  public synchronized Endpoints endpoints() {
+    endpoints = endpoints == null ? shard.actor().newEndpoints(gate) : endpoints;
+    return endpoints;
+  }
+
+  @Override
+  public synchronized Optional<Endpoints> existingEndpoints() {
+    return Optional.ofNullable(endpoints);
+  }
+
+  @Override
+  public void onChildStart(OwnedContext child) {
+    child.prepareThread();
+  }
+
+  @Override
+  public void reportFailedCall(String method, Throwable failure) {
+    report(" has failed a call of " + method, DetectedBy.SELF, failure);
+  }
+
+  @Override
+  public Listeners listeners() {
+    return shard.actor().listeners();
+  }
+
+  @Override
+  public Future<?> start(Deployable child, Context context) throws Exception {
+    return shard.actor().start(child, context);
+  }
+
+  @Override
+  public void report(Cause handled) {
+    shard.actor().report(handled);
+  }
+
+  @Override
+  public boolean onRunFailed(Cause cause) {
+    return shard.actor().onRunFailed(cause);
+  }
+
+  @Override
+  public void onRunSucceeded() {
+    shard.actor().onRunSucceeded();
+  }
+
+  @Override
+  public String givenName() {
+    return shard.host().name();
+  }
+
+  @Override
+  public String mesh() {
+    return shard.host().name();
+  }
+
+  @Override
+  public int rank() {
+    return shard.address().rank();
+  }
+
+  @Override
+  public Optional<DrainingInbox> drainingInbox() {
+    return shard.actor().drainingInbox();
+  }
+
+  @Override
+  public boolean servesKey(String id) {
+    return false;
+  }
+
+  @Override
+  public Secrets secrets() {
+    return Secrets.NONE;
+  }
+
+  @Override
+  public boolean isolates() {
+    return false;
+  }
+
+  @Override
+  public boolean isService() {
+    return false;
+  }
+
+  @Override
+  public boolean startsFirst() {
+    return false;
+  }
+
+  @Override
+  public boolean staysAvailable() {
+    return false;
+  }
+
+  @Override
+  public boolean staysInThisJvm() {
+    return false;
+  }
+
+  @Override
+  public Optional<String> portGroup() {
+    return Optional.empty();
+  }
+}

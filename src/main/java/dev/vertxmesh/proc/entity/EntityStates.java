@@ -1,0 +1,669 @@
+package dev.vertxmesh.proc.entity;
+
+import dev.vertxmesh.model.Cause;
+import dev.vertxmesh.model.EntityCounts;
+import dev.vertxmesh.model.EntityTokens;
+import dev.vertxmesh.model.Status;
+import java.time.Duration;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.HashMap;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.Queue;
+import java.util.Set;
+import java.util.function.Predicate;
+
+/**
+ * Decides when the entities of one name start, take a call and stop, for all shards in one JVM. It
+ * has no clock and does no I/O; times are in nanoseconds. Thread-safe: it calls the methods of
+ * {@link Effects} and {@link Instance} under its lock, so they only schedule their work.
+ *
+ * <ol>
+ *   <li>An id gets a new instance only after {@link #onStopped} of the previous one.
+ *   <li>A call is either refused or {@linkplain #take taken}, once, and in the order of its id.
+ *   <li>Only an id with an instance, a call or a recent failed start takes memory.
+ * </ol>
+ *
+ * @param <C> the calls
+ */
+public final class EntityStates<C extends EntityStates.Call> {
+
+  /** How many calls may wait for one id, so that it leaves the inbox of its shard to the others. */
+  public static final int MAX_WAITING = 10_000;
+
+  /** Of how many ids the failed starts are remembered. */
+  public static final int MAX_FAILED = 10_000;
+
+  private static final long FIRST_BACK_OFF = Duration.ofMillis(100).toNanos();
+  private static final long MAX_BACK_OFF = Duration.ofSeconds(5).toNanos();
+  private static final long FAILURE_MEMORY = Duration.ofMinutes(1).toNanos();
+
+  /**
+   * The options of a name.
+   *
+   * @param patience how long a start or a call may take, even if its caller has a shorter timeout
+   */
+  public record Limits(
+      Duration idle, int atMost, boolean interleaved, Duration patience, Duration stopTimeout) {}
+
+  /** An ask or a cast for one id. */
+  public abstract static class Call {
+    private long overdueAt;
+    private boolean confirmed;
+
+    /** Identifies its turn in the chains of further calls. It is positive. */
+    protected abstract long number();
+
+    /** Whether that turn has caused it. The start for a call has the negative of its number. */
+    protected abstract boolean cameFrom(long turn);
+
+    protected abstract boolean isCast();
+
+    /** When its caller stops waiting. */
+    protected abstract long deadline();
+
+    /** Whether it is a cast whose sender has its answer. */
+    public final boolean isConfirmed() {
+      return confirmed;
+    }
+  }
+
+  /** Why a call gets no answer from an instance. */
+  public enum Refusal {
+    /** The JVM has its most entities, and none is idle. */
+    NO_ROOM,
+    TOO_MANY_CALLS,
+    /** It would wait for a turn that has caused it. */
+    CYCLE,
+    EXPIRED,
+    START_FAILED,
+    /** Its shard has stopped, and the next one can take it. */
+    SHARD_STOPPED,
+    /** The instance has taken it, and was stopped before it had answered. */
+    INTERRUPTED,
+    /** The instance has taken it, and has failed. */
+    FAILED
+  }
+
+  /** What a shard does for these rules. */
+  public interface Effects<C extends Call> {
+
+    /** Starts an instance, and reports {@link #onStarted} or {@link #onFailed}. */
+    Instance start(Entity<C> entity, long token, C first);
+
+    /** Tells the sender of a cast that it will be taken. */
+    void confirm(C cast);
+
+    /** Fails a call. The cause is that of the failure of its entity, or else null. */
+    void refuse(C call, Refusal reason, Cause cause);
+
+    /** Requests a later token of the mesh, and reports {@link #onToken} in any case. */
+    void renewTokens();
+
+    /** Called once, when a closed shard has no instance left. */
+    void onEmpty();
+  }
+
+  /** One verticle. After {@link #stop} or {@link #terminate}, it reports {@link #onStopped}. */
+  public interface Instance {
+
+    /** Has it call {@link #take} once. */
+    void wake();
+
+    void stop();
+
+    /** Admits no further work from now on, and stops. */
+    void terminate();
+
+    /** Waits no longer for its stop(). */
+    void abandon();
+
+    /** Has it report {@link #onFailed}, because its start or a call has not completed. */
+    void onOverdue(boolean starting);
+  }
+
+  /** The entities of one instance of a rank. */
+  public static final class Shard<C extends Call> {
+    private final Effects<C> effects;
+    private final EntityTokens tokens;
+    private final Map<String, Entity<C>> entities = new HashMap<>();
+    private boolean renewing;
+    private boolean closed;
+
+    public Shard(long token, Effects<C> effects) {
+      this.tokens = new EntityTokens(token);
+      this.effects = effects;
+    }
+  }
+
+  private enum Phase {
+    ASLEEP,
+    STARTING,
+    RUNNING,
+    STOPPING
+  }
+
+  /** One id. Its collections are null while they are empty, to keep idle entities small. */
+  public static final class Entity<C extends Call> {
+    private final String id;
+    private final Shard<C> shard;
+    private Phase phase = Phase.ASLEEP;
+    private Instance instance;
+    private Queue<C> waiting;
+    private Collection<C> open;
+
+    /** When it stops if it is idle, or when its start or its stop is overdue. */
+    private long due;
+
+    /** The turn of its start. */
+    private long start;
+
+    private boolean woken;
+    private boolean retiring;
+
+    /** Null unless its latest start has failed. */
+    private BackOff backOff;
+
+    private Line<C> line;
+    private Entity<C> previous;
+    private Entity<C> next;
+
+    private Entity(String id, Shard<C> shard) {
+      this.id = id;
+      this.shard = shard;
+    }
+
+    public String id() {
+      return id;
+    }
+  }
+
+  private record BackOff(long delay, long until, Cause cause) {}
+
+  /** The status of an id, and why its latest start has failed. */
+  public record State(Status status, Optional<Cause> failure) {}
+
+  /** Entities in the order in which they have joined. Each is in one line at most. */
+  private static final class Line<C extends Call> {
+    private Entity<C> first;
+    private Entity<C> last;
+    private int size;
+
+    void add(Entity<C> entity) {
+      if (entity.line == this) {
+        return;
+      }
+      leave(entity);
+      entity.line = this;
+      entity.previous = last;
+      if (last == null) {
+        first = entity;
+      } else {
+        last.next = entity;
+      }
+      last = entity;
+      size++;
+    }
+
+    static <C extends Call> void leave(Entity<C> entity) {
+      Line<C> line = entity.line;
+      if (line == null) {
+        return;
+      }
+      if (entity.previous == null) {
+        line.first = entity.next;
+      } else {
+        entity.previous.next = entity.next;
+      }
+      if (entity.next == null) {
+        line.last = entity.previous;
+      } else {
+        entity.next.previous = entity.previous;
+      }
+      line.size--;
+      entity.line = null;
+      entity.previous = null;
+      entity.next = null;
+    }
+
+    List<Entity<C>> toList() {
+      List<Entity<C>> all = new ArrayList<>(size);
+      for (Entity<C> entity = first; entity != null; entity = entity.next) {
+        all.add(entity);
+      }
+      return all;
+    }
+  }
+
+  private final Limits limits;
+  private final long idleNanos;
+  private final long patienceNanos;
+
+  /** The entities that run without a call. */
+  private final Line<C> idle = new Line<>();
+
+  /** The entities of which only a failed start is left. */
+  private final Line<C> failed = new Line<>();
+
+  /** All other entities. Each waits for something that has a deadline. */
+  private final Line<C> busy = new Line<>();
+
+  /** The entities that start once others have stopped. */
+  private final Set<Entity<C>> awaitingRoom = new LinkedHashSet<>();
+
+  private long starts;
+  private long stops;
+  private long stopsAtLastTick;
+  private long failures;
+  private int stopping;
+
+  public EntityStates(Limits limits) {
+    this.limits = limits;
+    this.idleNanos = limits.idle().toNanos();
+    this.patienceNanos = limits.patience().toNanos();
+  }
+
+  // Calls
+
+  public synchronized void onCall(Shard<C> shard, String id, C call, long now) {
+    if (shard.closed) {
+      shard.effects.refuse(call, Refusal.SHARD_STOPPED, null);
+      return;
+    }
+    Entity<C> entity = shard.entities.computeIfAbsent(id, absent -> new Entity<>(absent, shard));
+    boolean cycle = waitsForItself(entity, call);
+    if (cycle && !call.isCast()) {
+      shard.effects.refuse(call, Refusal.CYCLE, null);
+    } else if (entity.waiting != null && entity.waiting.size() >= MAX_WAITING) {
+      shard.effects.refuse(call, Refusal.TOO_MANY_CALLS, null);
+    } else {
+      if (cycle) {
+        confirm(shard, call);
+      }
+      entity.waiting = entity.waiting == null ? new ArrayDeque<>(1) : entity.waiting;
+      entity.waiting.add(call);
+      advance(entity, now);
+    }
+  }
+
+  private boolean waitsForItself(Entity<C> entity, C call) {
+    if (entity.phase == Phase.STARTING) {
+      return call.cameFrom(entity.start);
+    }
+    return !limits.interleaved()
+        && entity.open != null
+        && call.cameFrom(entity.open.iterator().next().number());
+  }
+
+  private void confirm(Shard<C> shard, C cast) {
+    if (!cast.isConfirmed()) {
+      ((Call) cast).confirmed = true;
+      shard.effects.confirm(cast);
+    }
+  }
+
+  private static boolean isExpired(Call call, long now) {
+    return !call.confirmed && now - call.deadline() >= 0;
+  }
+
+  /** Begins the next call of an instance that was woken. Returns null if there is none. */
+  public synchronized C take(Entity<C> entity, Instance instance, long now) {
+    if (entity.instance != instance) {
+      return null;
+    }
+    entity.woken = false;
+    C call = null;
+    while (call == null && mayTake(entity)) {
+      call = entity.waiting.remove();
+      entity.waiting = entity.waiting.isEmpty() ? null : entity.waiting;
+      if (isExpired(call, now)) {
+        entity.shard.effects.refuse(call, Refusal.EXPIRED, null);
+        call = null;
+      }
+    }
+    if (call != null) {
+      ((Call) call).overdueAt = overdueAt(call, now);
+      if (entity.open == null) {
+        entity.open = limits.interleaved() ? new LinkedHashSet<>() : new ArrayList<>(1);
+      }
+      entity.open.add(call);
+      if (call.isCast()) {
+        confirm(entity.shard, call);
+      }
+    }
+    advance(entity, now);
+    return call;
+  }
+
+  private boolean mayTake(Entity<C> entity) {
+    return entity.phase == Phase.RUNNING
+        && entity.waiting != null
+        && !entity.retiring
+        && (entity.open == null || limits.interleaved());
+  }
+
+  private long overdueAt(Call call, long now) {
+    return now + Math.max(patienceNanos, call.deadline() - now);
+  }
+
+  /** Ends a call that was taken. */
+  public synchronized void onAnswered(Entity<C> entity, C call, long now) {
+    if (entity.open != null && entity.open.remove(call)) {
+      entity.open = entity.open.isEmpty() ? null : entity.open;
+      advance(entity, now);
+    }
+  }
+
+  // Instances
+
+  public synchronized void onStarted(Entity<C> entity, Instance instance, long now) {
+    if (entity.instance == instance && entity.phase == Phase.STARTING) {
+      entity.phase = Phase.RUNNING;
+      entity.backOff = null;
+      advance(entity, now);
+    }
+  }
+
+  /** Terminates an instance. Returns false if it was stopping already, and has not failed. */
+  public synchronized boolean onFailed(Entity<C> entity, Instance instance, Cause cause, long now) {
+    if (entity.instance != instance || entity.phase == Phase.STOPPING) {
+      return false;
+    }
+    failures++;
+    if (entity.phase == Phase.STARTING) {
+      long delay =
+          entity.backOff == null
+              ? FIRST_BACK_OFF
+              : Math.min(2 * entity.backOff.delay(), MAX_BACK_OFF);
+      entity.backOff = new BackOff(delay, now + delay, Cause.of(cause.learned(), cause.message()));
+      refuseWaiting(entity, any -> true, Refusal.START_FAILED, cause);
+    }
+    refuseOpen(entity, Refusal.FAILED, cause);
+    beginStop(entity, now).terminate();
+    return true;
+  }
+
+  /**
+   * Notes that an instance undeploys itself. Its open calls may be waiting for that, so they may
+   * still be answered.
+   */
+  public synchronized void onUndeploying(Entity<C> entity, Instance instance, long now) {
+    if (entity.instance == instance && entity.phase != Phase.STOPPING) {
+      entity.open = null;
+      beginStop(entity, now);
+    }
+  }
+
+  /** Notes that an instance is undeployed, and that no thread runs its code. */
+  public synchronized void onStopped(Entity<C> entity, Instance instance, long now) {
+    if (entity.instance != instance) {
+      return;
+    }
+    entity.instance = null;
+    entity.phase = Phase.ASLEEP;
+    entity.woken = false;
+    entity.retiring = false;
+    stopping--;
+    stops++;
+    while (!awaitingRoom.isEmpty() && hasRoom()) {
+      Entity<C> first = awaitingRoom.iterator().next();
+      awaitingRoom.remove(first);
+      advance(first, now);
+    }
+    advance(entity, now);
+  }
+
+  /** Stops the instance of an id once its open calls have completed. */
+  public synchronized void retire(Shard<C> shard, String id, long now) {
+    Entity<C> entity = shard.entities.get(id);
+    if (entity != null) {
+      entity.retiring = entity.instance != null;
+      entity.backOff = null;
+      advance(entity, now);
+    }
+  }
+
+  // Shards
+
+  /** Takes the answer to {@link Effects#renewTokens}, which is 0 if there is no token. */
+  public synchronized void onToken(Shard<C> shard, long token) {
+    shard.renewing = false;
+    shard.tokens.renew(token);
+  }
+
+  /**
+   * Stops the entities of a shard, whose drain has already waited for the asks. They first finish
+   * the casts that are confirmed.
+   */
+  public synchronized void close(Shard<C> shard, long now) {
+    for (Entity<C> entity : beginClose(shard)) {
+      refuseWaiting(entity, call -> !call.isConfirmed(), Refusal.SHARD_STOPPED, null);
+      if (entity.phase == Phase.STARTING && entity.waiting == null) {
+        beginStop(entity, now).terminate();
+      } else if (entity.open != null && !entity.open.stream().allMatch(Call::isCast)) {
+        refuseOpen(entity, Refusal.INTERRUPTED, null);
+        beginStop(entity, now).stop();
+      }
+      advance(entity, now);
+    }
+  }
+
+  /** Terminates the entities of a shard. When this returns, none of them admits work. */
+  public synchronized void terminate(Shard<C> shard, long now) {
+    for (Entity<C> entity : beginClose(shard)) {
+      refuseWaiting(entity, any -> true, Refusal.SHARD_STOPPED, null);
+      refuseOpen(entity, Refusal.INTERRUPTED, null);
+      if (entity.instance != null) {
+        (entity.phase == Phase.STOPPING ? entity.instance : beginStop(entity, now)).terminate();
+      }
+      advance(entity, now);
+    }
+  }
+
+  private List<Entity<C>> beginClose(Shard<C> shard) {
+    if (!shard.closed && shard.entities.isEmpty()) {
+      shard.effects.onEmpty();
+    }
+    shard.closed = true;
+    return List.copyOf(shard.entities.values());
+  }
+
+  // Time
+
+  /** Applies the deadlines. Its work follows the entities that are busy or due. */
+  public synchronized void onTick(long now) {
+    while (idle.first != null && now - idle.first.due >= 0) {
+      beginStop(idle.first, now).stop();
+    }
+    while (failed.first != null && now - failed.first.backOff.until() >= FAILURE_MEMORY) {
+      forget(failed.first);
+    }
+    if (!awaitingRoom.isEmpty() && stops == stopsAtLastTick && idle.first != null) {
+      // An entity that is slow to stop must not hold up the one that replaces it.
+      beginStop(idle.first, now).stop();
+    }
+    stopsAtLastTick = stops;
+    for (Entity<C> entity : busy.toList()) {
+      if (entity.line == busy) {
+        checkDeadlines(entity, now);
+      }
+    }
+  }
+
+  private void checkDeadlines(Entity<C> entity, long now) {
+    refuseWaiting(entity, call -> isExpired(call, now), Refusal.EXPIRED, null);
+    if (entity.phase == Phase.STARTING && now - entity.due >= 0) {
+      entity.instance.onOverdue(true);
+    } else if (entity.phase == Phase.STOPPING && now - entity.due >= 0) {
+      entity.due = now + Long.MAX_VALUE / 2;
+      entity.instance.abandon();
+    } else if (entity.open != null && entity.open.stream().anyMatch(call -> isOverdue(call, now))) {
+      entity.instance.onOverdue(false);
+    }
+    advance(entity, now);
+  }
+
+  private static boolean isOverdue(Call call, long now) {
+    return now - call.overdueAt >= 0;
+  }
+
+  // The next step of an entity
+
+  private void advance(Entity<C> entity, long now) {
+    if (entity.phase == Phase.ASLEEP) {
+      advanceAsleep(entity, now);
+    } else if (entity.phase == Phase.RUNNING) {
+      advanceRunning(entity, now);
+    }
+  }
+
+  private void advanceRunning(Entity<C> entity, long now) {
+    boolean hasCalls = entity.open != null || entity.waiting != null;
+    if ((entity.retiring && entity.open == null) || (entity.shard.closed && !hasCalls)) {
+      beginStop(entity, now).stop();
+    } else if (hasCalls) {
+      busy.add(entity);
+      if (!entity.woken && mayTake(entity)) {
+        entity.woken = true;
+        entity.instance.wake();
+      }
+    } else if (entity.line != idle) {
+      entity.due = now + idleNanos;
+      idle.add(entity);
+    }
+  }
+
+  private void advanceAsleep(Entity<C> entity, long now) {
+    if (entity.waiting == null) {
+      awaitingRoom.remove(entity);
+      if (entity.backOff == null || entity.shard.closed) {
+        forget(entity);
+        return;
+      }
+      failed.add(entity);
+      if (failed.size > MAX_FAILED) {
+        forget(failed.first);
+      }
+      return;
+    }
+    busy.add(entity);
+    if ((entity.backOff != null && now - entity.backOff.until() < 0) || !hasToken(entity)) {
+      return;
+    }
+    if (hasRoom()) {
+      start(entity, now);
+    } else if (!awaitingRoom.contains(entity)) {
+      makeRoom(entity, now);
+    }
+  }
+
+  /** Also requests the next tokens, long before they are needed. */
+  private boolean hasToken(Entity<C> entity) {
+    Shard<C> shard = entity.shard;
+    int remaining = shard.tokens.remaining(entity.id);
+    if (remaining <= EntityTokens.BLOCK / 2 && !shard.renewing) {
+      shard.renewing = true;
+      shard.effects.renewTokens();
+    }
+    return remaining > 0;
+  }
+
+  private boolean hasRoom() {
+    return starts - stops < limits.atMost();
+  }
+
+  private void makeRoom(Entity<C> entity, long now) {
+    if (idle.first != null) {
+      beginStop(idle.first, now).stop();
+    } else if (stopping <= awaitingRoom.size()) {
+      refuseWaiting(entity, any -> true, Refusal.NO_ROOM, null);
+      advanceAsleep(entity, now);
+      return;
+    }
+    awaitingRoom.add(entity);
+  }
+
+  private void start(Entity<C> entity, long now) {
+    C first = entity.waiting.element();
+    awaitingRoom.remove(entity);
+    starts++;
+    entity.phase = Phase.STARTING;
+    entity.start = -first.number();
+    entity.due = overdueAt(first, now);
+    entity.instance =
+        entity.shard.effects.start(entity, entity.shard.tokens.next(entity.id), first);
+  }
+
+  private Instance beginStop(Entity<C> entity, long now) {
+    stopping++;
+    entity.phase = Phase.STOPPING;
+    entity.due = now + limits.stopTimeout().toNanos();
+    busy.add(entity);
+    return entity.instance;
+  }
+
+  private void forget(Entity<C> entity) {
+    Line.leave(entity);
+    Shard<C> shard = entity.shard;
+    if (shard.entities.remove(entity.id, entity) && shard.closed && shard.entities.isEmpty()) {
+      shard.effects.onEmpty();
+    }
+  }
+
+  private void refuseWaiting(Entity<C> entity, Predicate<C> which, Refusal reason, Cause cause) {
+    for (int left = entity.waiting == null ? 0 : entity.waiting.size(); left > 0; left--) {
+      C call = entity.waiting.remove();
+      if (which.test(call)) {
+        entity.shard.effects.refuse(call, reason, cause);
+      } else {
+        entity.waiting.add(call);
+      }
+    }
+    entity.waiting = entity.waiting == null || entity.waiting.isEmpty() ? null : entity.waiting;
+  }
+
+  private void refuseOpen(Entity<C> entity, Refusal reason, Cause cause) {
+    if (entity.open != null) {
+      entity.open.forEach(call -> entity.shard.effects.refuse(call, reason, cause));
+      entity.open = null;
+    }
+  }
+
+  // Queries
+
+  public synchronized EntityCounts counts() {
+    return new EntityCounts(starts - stops, starts, stops, failures);
+  }
+
+  /** How many ids take memory. */
+  public synchronized int size() {
+    return idle.size + busy.size + failed.size;
+  }
+
+  public synchronized List<Instance> instances(Shard<C> shard) {
+    return shard.entities.values().stream()
+        .map(entity -> entity.instance)
+        .filter(Objects::nonNull)
+        .toList();
+  }
+
+  public synchronized State stateOf(Shard<C> shard, String id) {
+    Entity<C> entity = shard.entities.get(id);
+    if (entity == null) {
+      return new State(Status.NOT_EXIST, Optional.empty());
+    }
+    Status status =
+        switch (entity.phase) {
+          case ASLEEP -> entity.backOff == null ? Status.INITIALIZING : Status.FAILED;
+          case STARTING -> Status.INITIALIZING;
+          case RUNNING -> Status.RUNNING;
+          case STOPPING -> entity.backOff == null ? Status.STOPPING : Status.FAILED;
+        };
+    return new State(status, Optional.ofNullable(entity.backOff).map(BackOff::cause));
+  }
+}

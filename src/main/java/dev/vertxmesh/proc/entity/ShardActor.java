@@ -1,0 +1,24 @@
+package dev.vertxmesh.proc.entity;
+
+import dev.vertxmesh.model.Cause;
+import dev.vertxmesh.proc.intercept.Caller;
+import dev.vertxmesh.proc.intercept.Endpoints;
+import dev.vertxmesh.proc.intercept.Gate;
+import io.vertx.core.Future;
+
+/** What the entities of a shard need from the supervision of its rank. Thread-safe. */
+public interface ShardActor extends Caller {
+
+  /** Creates the endpoints of the entity with this gate. They leave nothing to a successor. */
+  Endpoints newEndpoints(Gate entity);
+
+  /**
+   * Logs and records an exception of an entity, and publishes it as an event of the mesh.
+   *
+   * @param outcome continues the sentence that begins with the name of the entity
+   */
+  void report(String id, String outcome, Cause cause, Throwable thrown);
+
+  /** Requests a fencing token that is below those of all ranks that start afterwards. */
+  Future<Long> reserveToken();
+}

@@ -1,0 +1,261 @@
+package dev.vertxmesh.proc.entity;
+
+import dev.vertxmesh.logging.LineLimiter;
+import dev.vertxmesh.model.Cause;
+import dev.vertxmesh.model.FailureKind;
+import dev.vertxmesh.model.KeyState;
+import dev.vertxmesh.model.LogText;
+import dev.vertxmesh.model.MeshEvent;
+import dev.vertxmesh.model.MeshEvent.Subject;
+import dev.vertxmesh.model.Ranks;
+import dev.vertxmesh.model.Status;
+import dev.vertxmesh.platform.Contexts;
+import dev.vertxmesh.proc.delivery.Declined;
+import dev.vertxmesh.proc.entity.EntityStates.Entity;
+import dev.vertxmesh.proc.entity.EntityStates.Refusal;
+import dev.vertxmesh.proc.intercept.Caller;
+import dev.vertxmesh.protocol.ActorAddress;
+import dev.vertxmesh.protocol.EntityMessages;
+import dev.vertxmesh.protocol.ErrorCode;
+import dev.vertxmesh.protocol.Outcome;
+import dev.vertxmesh.protocol.ProcMessages.AskReply;
+import io.vertx.core.Context;
+import io.vertx.core.Future;
+import io.vertx.core.Promise;
+import io.vertx.core.VerticleBase;
+import io.vertx.core.eventbus.Message;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.concurrent.RejectedExecutionException;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * The verticle of one rank of {@code Mesh.onDemand}. It passes its inbox to {@link EntityStates},
+ * and carries out what those decide. Its entities terminate with its gate, and its successor waits
+ * until they have stopped.
+ */
+final class ShardVerticle extends VerticleBase implements EntityStates.Effects<Turn> {
+
+  private static final Logger LOG = LoggerFactory.getLogger(ShardVerticle.class);
+  private static final Duration TOKEN_RETRY = Duration.ofMillis(250);
+  private static final int LOOP_DETECTED = 508;
+
+  private final EntityHost host;
+  private final Promise<Void> empty = Promise.promise();
+  private ShardActor actor;
+  private ActorAddress address;
+  private EntityStates.Shard<Turn> shard;
+
+  /** On the event loop of this verticle, but outside of it, because its entities stop after it. */
+  private Context home;
+
+  ShardVerticle(EntityHost host) {
+    this.host = host;
+  }
+
+  @Override
+  public Future<?> start() {
+    String inbox = ActorAddress.of(context).orElseThrow();
+    actor = (ShardActor) Caller.of(context).orElseThrow();
+    address = ActorAddress.parse(inbox);
+    home = Contexts.detachedBeside(context);
+    shard = new EntityStates.Shard<>(address.incarnation(), this);
+    host.onShardStarted();
+    actor.gate().onClose(this::terminate);
+    if (!actor.gate().isOpen()) {
+      return terminate();
+    }
+    actor
+        .gate()
+        .stopping()
+        .onSuccess(
+            begun ->
+                states().instances(shard).forEach(one -> ((EntityActor) one).gate().beginStop()));
+    return context.owner().eventBus().localConsumer(inbox, this::onMessage).completion();
+  }
+
+  @Override
+  public Future<?> stop() {
+    states().close(shard, System.nanoTime());
+    return empty.future();
+  }
+
+  private Future<?> terminate() {
+    states().terminate(shard, System.nanoTime());
+    return empty.future();
+  }
+
+  private void onMessage(Message<Object> message) {
+    String id = message.headers().get(EntityMessages.ID);
+    String problem = problemOf(id);
+    if (problem != null) {
+      message.reply(declined(FailureKind.REFUSED, ErrorCode.BAD_REQUEST.code(), problem));
+      return;
+    }
+    long now = System.nanoTime();
+    String operation = message.headers().get(EntityMessages.OPERATION);
+    if (operation == null || operation.equals(EntityMessages.CAST)) {
+      long deadline = now + host.limits().patience().toNanos();
+      states()
+          .onCall(shard, id, new Turn(message, host.name(), id, operation != null, deadline), now);
+      return;
+    }
+    if (operation.equals(EntityMessages.STOP)) {
+      states().retire(shard, id, now);
+    }
+    EntityStates.State state = states().stateOf(shard, id);
+    host.jvmName()
+        .otherwise("")
+        .map(jvm -> new KeyState(id, address.rank(), state.status(), jvm, state.failure()))
+        .onSuccess(found -> message.reply(EntityMessages.toJson(found)));
+  }
+
+  /** Returns null for a valid id of this shard. */
+  private String problemOf(String id) {
+    if (id == null) {
+      return "'%s' takes messages only by id: use proxy(name, type, id), or the action ask-key"
+          .formatted(host.name());
+    }
+    if (id.isEmpty() || id.codePointCount(0, id.length()) > EntityMessages.MAX_ID_LENGTH) {
+      return "an id of '%s' must have from 1 to %s characters"
+          .formatted(host.name(), EntityMessages.MAX_ID_LENGTH);
+    }
+    return EntityMessages.shardOf(id) == address.rank()
+        ? null
+        : "%s does not belong to shard %s: send it by its id, which must be valid Unicode"
+            .formatted(nameOf(id), address.rank());
+  }
+
+  EntityHost host() {
+    return host;
+  }
+
+  EntityStates<Turn> states() {
+    return host.states();
+  }
+
+  ShardActor actor() {
+    return actor;
+  }
+
+  ActorAddress address() {
+    return address;
+  }
+
+  Context home() {
+    return home;
+  }
+
+  String nameOf(String id) {
+    return host.name() + "[" + LogText.escape(id) + "]";
+  }
+
+  /** Runs {@code task} outside of all locks, unless Vert.x is closed. */
+  void later(Runnable task) {
+    try {
+      home.runOnContext(turn -> task.run());
+    } catch (RejectedExecutionException closed) {
+      LOG.debug("Vert.x has closed before the entities of {}", host.name(), closed);
+    }
+  }
+
+  // Effects
+
+  @Override
+  public EntityStates.Instance start(Entity<Turn> entity, long token, Turn first) {
+    EntityActor instance = new EntityActor(this, entity, token, first);
+    later(instance::deploy);
+    return instance;
+  }
+
+  @Override
+  public void confirm(Turn cast) {
+    later(() -> cast.answer(null));
+  }
+
+  @Override
+  public void refuse(Turn call, Refusal reason, Cause cause) {
+    boolean dropped = call.isConfirmed() && reason != Refusal.FAILED;
+    later(
+        () -> {
+          Declined refusal = refusal(call, reason, cause);
+          if (dropped) {
+            LineLimiter.of(home.owner())
+                .log(
+                    "entity cast",
+                    LOG.atWarn(),
+                    () -> "a cast is dropped: " + refusal.getMessage());
+          }
+          call.answer(refusal);
+        });
+  }
+
+  private Declined refusal(Turn call, Refusal reason, Cause cause) {
+    String name = nameOf(call.id());
+    int busy = ErrorCode.UNAVAILABLE.code();
+    return switch (reason) {
+      case NO_ROOM ->
+          declined(
+              FailureKind.BUSY,
+              busy,
+              "%s cannot start: its JVM has %s entities, and none is idle. Add JVMs, or raise EntityOptions.atMost"
+                  .formatted(name, host.limits().atMost()));
+      case TOO_MANY_CALLS ->
+          declined(
+              FailureKind.BUSY,
+              busy,
+              "%s is busy: %s calls are already queued".formatted(name, EntityStates.MAX_WAITING));
+      case CYCLE ->
+          declined(
+              FailureKind.REFUSED,
+              LOOP_DETECTED,
+              "%s would wait for itself: %s. Pass the data along, use a cast, or set EntityOptions.interleaved"
+                  .formatted(name, LogText.escape(call.describeChain())));
+      case EXPIRED ->
+          declined(FailureKind.TIMEOUT, Outcome.NO_CODE, name + " did not begin the call in time");
+      case START_FAILED -> new Declined(failed(name, cause).notDelivered());
+      case SHARD_STOPPED ->
+          new Declined(
+              Outcome.refused(AskReply.Refused.stopping(host.name(), Ranks.of(address.rank())))
+                  .asReturned());
+      case INTERRUPTED ->
+          new Declined(
+              Outcome.failed(FailureKind.RANK_DOWN, name + " was stopped before it had answered"));
+      case FAILED -> new Declined(failed(name, cause));
+    };
+  }
+
+  private Outcome failed(String entity, Cause cause) {
+    Subject subject = new Subject(Subject.Kind.ACTOR, entity);
+    MeshEvent end = MeshEvent.ended(subject, Status.FAILED, cause, Instant.now());
+    return Outcome.ended(new MeshEvent(host.name(), Ranks.of(address.rank()), end));
+  }
+
+  static Declined declined(FailureKind kind, int code, String problem) {
+    return new Declined(Outcome.refused(Ranks.none(), kind, code, problem).notDelivered());
+  }
+
+  @Override
+  public void renewTokens() {
+    later(
+        () ->
+            actor
+                .reserveToken()
+                .onComplete(
+                    token -> states().onToken(shard, token),
+                    failure -> {
+                      LOG.debug("{} has got no further fencing tokens", host.name(), failure);
+                      Contexts.after(home, TOKEN_RETRY, () -> states().onToken(shard, 0));
+                    }));
+  }
+
+  @Override
+  public void onEmpty() {
+    later(
+        () -> {
+          host.onShardEmpty();
+          empty.complete();
+        });
+  }
+}

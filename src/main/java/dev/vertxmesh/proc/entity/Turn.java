@@ -1,0 +1,166 @@
+package dev.vertxmesh.proc.entity;
+
+import dev.vertxmesh.platform.LocalMessage;
+import dev.vertxmesh.proc.delivery.Envelope;
+import dev.vertxmesh.protocol.EntityMessages;
+import dev.vertxmesh.protocol.ServedCall;
+import io.vertx.core.Future;
+import io.vertx.core.MultiMap;
+import io.vertx.core.eventbus.DeliveryOptions;
+import io.vertx.core.eventbus.Message;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.ThreadLocalRandom;
+import java.util.stream.Collectors;
+
+/** A call for an entity, as the message that its verticle gets. Its reply ends the turn. */
+final class Turn extends EntityStates.Call implements Message<Object>, Envelope.Holder, ServedCall {
+
+  /** A relay of calls that nobody waits for has no end. */
+  private static final int MAX_CHAIN = 32;
+
+  private final Message<Object> message;
+  private final Envelope envelope;
+  private final String mesh;
+  private final String id;
+  private final boolean cast;
+  private final long deadline;
+  private final long number = ThreadLocalRandom.current().nextLong(1, Long.MAX_VALUE);
+
+  /** Null until it is taken, and once it has ended. */
+  private volatile Runnable onEnd;
+
+  /** A message that has not passed an inbox gets {@code defaultDeadline}. */
+  Turn(Message<Object> message, String mesh, String id, boolean cast, long defaultDeadline) {
+    this.message = message;
+    this.envelope =
+        message instanceof Envelope.Holder view ? view.envelope() : Envelope.of(message);
+    this.mesh = mesh;
+    this.id = id;
+    this.cast = cast || !LocalMessage.expectsReply(message);
+    this.deadline = envelope == null ? defaultDeadline : envelope.deadlineOr(defaultDeadline);
+  }
+
+  String id() {
+    return id;
+  }
+
+  @Override
+  protected long number() {
+    return number;
+  }
+
+  @Override
+  protected boolean isCast() {
+    return cast;
+  }
+
+  @Override
+  protected long deadline() {
+    return deadline;
+  }
+
+  // Chains. A link is the number of a turn, a space, and the name of its entity.
+
+  private List<String> links() {
+    return headers().getAll(EntityMessages.CHAIN);
+  }
+
+  @Override
+  protected boolean cameFrom(long turn) {
+    return headers().contains(EntityMessages.CHAIN)
+        && links().stream().anyMatch(link -> link.startsWith(turn + " "));
+  }
+
+  @Override
+  public List<String> chain() {
+    // Nobody waits for a cast that was taken.
+    return onEnd == null ? List.of() : extend(cast ? List.of() : links(), number);
+  }
+
+  /** The chain for the calls of the start that this call has caused. */
+  List<String> chainOfStart() {
+    return extend(links(), -number);
+  }
+
+  private List<String> extend(List<String> links, long turn) {
+    List<String> chain =
+        new ArrayList<>(links.subList(Math.max(0, links.size() - MAX_CHAIN + 1), links.size()));
+    chain.add(turn + " " + mesh + "[" + id + "]");
+    return chain;
+  }
+
+  String describeChain() {
+    return extend(links(), number).stream()
+        .map(link -> link.substring(link.indexOf(' ') + 1))
+        .collect(Collectors.joining(" -> "));
+  }
+
+  // Answers
+
+  void begin(Runnable end) {
+    onEnd = end;
+    ServedCall.begin(this);
+  }
+
+  void end() {
+    Runnable end = onEnd;
+    if (end != null) {
+      onEnd = null;
+      end.run();
+    }
+  }
+
+  /** Answers in place of the verticle. */
+  void answer(Object body) {
+    message.reply(body);
+  }
+
+  @Override
+  public void reply(Object body, DeliveryOptions options) {
+    if (!cast) {
+      message.reply(body, options);
+    }
+    end();
+  }
+
+  @Override
+  public <R> Future<Message<R>> replyAndRequest(Object body, DeliveryOptions options) {
+    if (cast) {
+      throw new IllegalStateException("a cast takes no reply");
+    }
+    Future<Message<R>> answered = message.replyAndRequest(body, options);
+    end();
+    return answered;
+  }
+
+  @Override
+  public String replyAddress() {
+    return cast ? null : message.replyAddress();
+  }
+
+  @Override
+  public Envelope envelope() {
+    return envelope;
+  }
+
+  @Override
+  public String address() {
+    return message.address();
+  }
+
+  @Override
+  public MultiMap headers() {
+    return message.headers();
+  }
+
+  @Override
+  public Object body() {
+    return message.body();
+  }
+
+  @Override
+  public boolean isSend() {
+    return true;
+  }
+}

@@ -1,0 +1,101 @@
+package dev.vertxmesh.protocol;
+
+import dev.vertxmesh.model.Cause;
+import dev.vertxmesh.model.KeyMapping;
+import dev.vertxmesh.model.KeyState;
+import dev.vertxmesh.model.Status;
+import io.vertx.core.Context;
+import io.vertx.core.MultiMap;
+import io.vertx.core.eventbus.DeliveryOptions;
+import io.vertx.core.json.JsonObject;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+
+/**
+ * The messages for entities. Each is an ask to the shard of its id, even a cast: the shard confirms
+ * that only when the entity takes it, so the limits and the handover of asks apply to all.
+ */
+public final class EntityMessages {
+
+  /** The number of shards of each name. Like {@link #shardOf}, it never changes. */
+  public static final int SHARDS = 256;
+
+  public static final int MAX_ID_LENGTH = 256;
+
+  /** The header with the id. */
+  public static final String ID = "mesh-entity";
+
+  /**
+   * The header that is absent from an ask, and else {@link #CAST}, {@link #STATE} or {@link #STOP}.
+   */
+  public static final String OPERATION = "mesh-entity-op";
+
+  /** The header with one value for each turn that has led to a call, the earliest first. */
+  public static final String CHAIN = "mesh-entity-chain";
+
+  public static final String CAST = "cast";
+
+  /** Requests the {@linkplain #stateOf state} of an id, and starts nothing. */
+  public static final String STATE = "state";
+
+  /** Stops the instance of an id after its open calls, and ends its back-off. Replies its state. */
+  public static final String STOP = "stop";
+
+  /** The answer to {@link Action#RESERVE_TOKEN}. */
+  public record Token(long token) {}
+
+  private EntityMessages() {}
+
+  public static int shardOf(String id) {
+    return KeyMapping.MODULO.rankOf(id, SHARDS);
+  }
+
+  /** The headers that turn an ask of a shard into a cast or an ask for {@code id}. */
+  public static List<Map.Entry<String, String>> headers(Action action, String id, Context sender) {
+    List<Map.Entry<String, String>> headers = new ArrayList<>(2);
+    headers.add(Map.entry(ID, id));
+    if (action == Action.CAST) {
+      headers.add(Map.entry(OPERATION, CAST));
+    }
+    ServedCall.chainOf(sender).forEach(link -> headers.add(Map.entry(CHAIN, link)));
+    return headers;
+  }
+
+  /** Returns a copy of {@code options} with those {@link #headers}. */
+  public static DeliveryOptions address(
+      Action action, String id, Context sender, DeliveryOptions options) {
+    DeliveryOptions copy = new DeliveryOptions(options);
+    MultiMap all =
+        copy.getHeaders() == null ? MultiMap.caseInsensitiveMultiMap() : copy.getHeaders();
+    all.remove(ID).remove(CHAIN);
+    headers(action, id, sender).forEach(header -> all.add(header.getKey(), header.getValue()));
+    return copy.setHeaders(all);
+  }
+
+  public static JsonObject toJson(KeyState state) {
+    JsonObject json =
+        JsonObject.of(
+            "key",
+            state.key(),
+            "rank",
+            state.rank(),
+            "status",
+            state.status().text(),
+            "jvm",
+            state.jvm());
+    state.cause().ifPresent(cause -> json.put("cause", cause.message()));
+    return json;
+  }
+
+  public static KeyState stateOf(JsonObject json) {
+    return new KeyState(
+        json.getString("key"),
+        json.getInteger("rank"),
+        Status.parse(json.getString("status")),
+        json.getString("jvm"),
+        Optional.ofNullable(json.getString("cause"))
+            .map(message -> Cause.of(Cause.DetectedBy.START, message)));
+  }
+}

@@ -1,0 +1,589 @@
+package dev.vertxmesh.availability;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.assertj.core.api.Assertions.catchThrowableOfType;
+import static org.awaitility.Awaitility.await;
+
+import ch.qos.logback.classic.Logger;
+import ch.qos.logback.classic.spi.ILoggingEvent;
+import ch.qos.logback.core.read.ListAppender;
+import dev.vertxmesh.EntityMesh;
+import dev.vertxmesh.EntityOptions;
+import dev.vertxmesh.Mesh;
+import dev.vertxmesh.MeshContext;
+import dev.vertxmesh.MeshException;
+import dev.vertxmesh.MeshOptions;
+import dev.vertxmesh.arbiter.Arbiter;
+import dev.vertxmesh.model.EntityCounts;
+import dev.vertxmesh.model.FailureKind;
+import dev.vertxmesh.model.MeshEvent;
+import dev.vertxmesh.model.Status;
+import dev.vertxmesh.proc.entity.EntityHosts;
+import dev.vertxmesh.protocol.EntityMessages;
+import io.vertx.core.DeploymentOptions;
+import io.vertx.core.Future;
+import io.vertx.core.Promise;
+import io.vertx.core.ThreadingModel;
+import io.vertx.core.VerticleBase;
+import io.vertx.core.Vertx;
+import io.vertx.core.eventbus.DeliveryOptions;
+import io.vertx.core.eventbus.MessageConsumer;
+import io.vertx.core.json.JsonObject;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Queue;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.Function;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.TestInstance;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.MethodSource;
+import org.slf4j.LoggerFactory;
+
+/** {@code Mesh.onDemand} on real verticles, judged by what they record. */
+@Tag("slow")
+@Timeout(90)
+@TestInstance(TestInstance.Lifecycle.PER_CLASS)
+class OnDemandTest {
+
+  public interface Counter {
+    Future<Integer> increment();
+
+    Future<Long> token();
+
+    Future<Void> boom();
+
+    Future<Void> hold();
+
+    Future<Void> block();
+
+    Future<Void> leave();
+
+    Future<Void> giveUp();
+
+    Future<String> poll();
+
+    Future<String> header(String name);
+
+    /** Calls the entities of these ids one from the other, and returns how many it has passed. */
+    Future<Integer> relay(List<String> ids);
+
+    Future<Void> tickByTimer();
+  }
+
+  private final Logger logger = (Logger) LoggerFactory.getLogger("dev.vertxmesh");
+  private final ListAppender<ILoggingEvent> log = new ListAppender<>();
+  private final Queue<String> ledger = new ConcurrentLinkedQueue<>();
+  private final Map<String, Object> living = new ConcurrentHashMap<>();
+  private final Queue<String> twice = new ConcurrentLinkedQueue<>();
+  private volatile Function<String, Future<?>> onStart;
+  private volatile Function<String, Future<?>> onStop;
+  private volatile Promise<Void> held;
+  private volatile CompletableFuture<Void> unblocked;
+  private Vertx vertx;
+  private Mesh mesh;
+  private String name;
+  private int names;
+
+  private final class Tally extends VerticleBase implements Counter {
+    private final String id;
+    private MeshContext own;
+    private Future<Void> stopping;
+    private int count;
+
+    Tally(String id) {
+      this.id = id;
+    }
+
+    @Override
+    public Future<?> start() {
+      own = MeshContext.of(context);
+      stopping = own.stopping();
+      return own.serve(Counter.class, this)
+          .compose(served -> onStart.apply(id))
+          .onSuccess(
+              started -> {
+                if (living.put(id, this) != null) {
+                  twice.add(id);
+                }
+                ledger.add("start " + id);
+              });
+    }
+
+    @Override
+    public Future<?> stop() {
+      return onStop
+          .apply(id)
+          .andThen(
+              done -> {
+                living.remove(id, this);
+                ledger.add("stop " + id);
+              });
+    }
+
+    @Override
+    public Future<Integer> increment() {
+      int read = count;
+      return vertx.timer(1).map(due -> count = read + 1);
+    }
+
+    @Override
+    public Future<Long> token() {
+      return Future.succeededFuture(own.fencingToken());
+    }
+
+    @Override
+    public Future<Void> boom() {
+      throw new IllegalStateException("boom");
+    }
+
+    @Override
+    public Future<Void> hold() {
+      ledger.add("hold " + id);
+      return held.future();
+    }
+
+    @Override
+    public Future<Void> block() {
+      ledger.add("block " + id);
+      own.fail(new IllegalStateException("it blocks"));
+      unblocked.join();
+      return Future.succeededFuture();
+    }
+
+    @Override
+    public Future<Void> leave() {
+      vertx.undeploy(deploymentID());
+      return Future.succeededFuture();
+    }
+
+    @Override
+    public Future<Void> giveUp() {
+      vertx.setTimer(1, due -> own.fail(new IllegalStateException("no connection")));
+      return Future.succeededFuture();
+    }
+
+    @Override
+    public Future<String> poll() {
+      ledger.add("poll " + id);
+      return stopping.map("stopping");
+    }
+
+    @Override
+    public Future<String> header(String header) {
+      return vertx.timer(1).map(due -> own.headers().get(header) + " " + own.headers().size());
+    }
+
+    @Override
+    public Future<Integer> relay(List<String> ids) {
+      return ids.isEmpty()
+          ? Future.succeededFuture(1)
+          : vertx
+              .timer(1)
+              .compose(due -> counter(ids.get(0)).relay(ids.subList(1, ids.size())))
+              .map(passed -> passed + 1);
+    }
+
+    @Override
+    public Future<Void> tickByTimer() {
+      vertx.setTimer(20, due -> counter(id).increment().onSuccess(n -> ledger.add("tick " + n)));
+      return Future.succeededFuture();
+    }
+  }
+
+  @BeforeAll
+  void start() {
+    log.list = new CopyOnWriteArrayList<>();
+    log.start();
+    logger.addAppender(log);
+    vertx = Vertx.vertx();
+    mesh = Mesh.create(vertx, new MeshOptions().arbiter(Arbiter.alone()));
+  }
+
+  @AfterAll
+  void close() {
+    vertx.close().await();
+    logger.detachAppender(log);
+  }
+
+  @BeforeEach
+  void reset() {
+    name = "counters-" + ++names;
+    onStart = id -> Future.succeededFuture();
+    onStop = id -> Future.succeededFuture();
+    held = Promise.promise();
+    unblocked = new CompletableFuture<>();
+    ledger.clear();
+    living.clear();
+    log.list.clear();
+  }
+
+  @AfterEach
+  void withdraw() {
+    held.tryComplete();
+    unblocked.complete(null);
+    int deployments = vertx.deploymentIDs().size() - (int) counts().active();
+    mesh.withdraw(name).otherwiseEmpty().await();
+    assertThat(twice).isEmpty();
+    assertThat(vertx.deploymentIDs()).hasSizeLessThanOrEqualTo(deployments);
+  }
+
+  private EntityMesh counters(EntityOptions options) {
+    return mesh.onDemand(name, options, Tally::new).await();
+  }
+
+  /** Entities that are overdue after a second. */
+  private EntityMesh impatientCounters() {
+    MeshOptions options = new MeshOptions().arbiter(Arbiter.alone()).set("mesh.ask.timeout", "1s");
+    EntityMesh counters = Mesh.separate(vertx, options).onDemand(name, Tally::new).await();
+    counters.running().await();
+    return counters;
+  }
+
+  private Counter counter(String id) {
+    return mesh.proxy(name, Counter.class, id);
+  }
+
+  private EntityCounts counts() {
+    return EntityHosts.of(vertx).counts(name);
+  }
+
+  private static MeshException failureOf(Future<?> call) {
+    return catchThrowableOfType(MeshException.class, call::await);
+  }
+
+  private static String neighbourOf(String id) {
+    return IntStream.iterate(0, n -> n + 1)
+        .mapToObj(n -> "neighbour-" + n)
+        .filter(other -> EntityMessages.shardOf(other) == EntityMessages.shardOf(id))
+        .findFirst()
+        .orElseThrow();
+  }
+
+  Stream<ThreadingModel> models() {
+    return Stream.of(
+            ThreadingModel.EVENT_LOOP, ThreadingModel.WORKER, ThreadingModel.VIRTUAL_THREAD)
+        .limit(Runtime.version().feature() < 21 ? 2 : 3);
+  }
+
+  private static EntityOptions on(ThreadingModel model) {
+    return new EntityOptions().deployment(new DeploymentOptions().setThreadingModel(model));
+  }
+
+  @ParameterizedTest
+  @MethodSource("models")
+  void hundredConcurrentIncrementsGiveHundred(ThreadingModel model) {
+    Counter early = counter("acme/lobby ü");
+    List<Future<Integer>> calls = new ArrayList<>(List.of(early.increment()));
+    Counter byHandle = counters(on(model)).proxy(Counter.class, "acme/lobby ü");
+    IntStream.range(1, 100).forEach(n -> calls.add(byHandle.increment()));
+
+    assertThat(Future.all(calls).await().<Integer>list())
+        .containsExactlyInAnyOrderElementsOf(IntStream.rangeClosed(1, 100).boxed().toList());
+    assertThat(ledger).containsExactly("start acme/lobby ü");
+  }
+
+  @ParameterizedTest
+  @MethodSource("models")
+  void idleEntityStopsButNotDuringACall(ThreadingModel model) {
+    EntityMesh counters = counters(on(model).idle(Duration.ofMillis(50)));
+    Future<Void> open = counter("busy").hold();
+    await().until(() -> ledger.contains("hold busy"));
+    long before = counter("idle").token().await();
+
+    await().until(() -> counters.state("idle").await().status() == Status.NOT_EXIST);
+    assertThat(ledger).contains("stop idle").doesNotContain("stop busy");
+    assertThat(counters.state("busy").await().status()).isEqualTo(Status.RUNNING);
+    assertThat(counter("idle").token().await()).isGreaterThan(before);
+    held.complete();
+    open.await();
+    await().until(() -> counts().equals(new EntityCounts(0, 3, 3, 0)));
+  }
+
+  @ParameterizedTest
+  @MethodSource("models")
+  void callsDuringAStopWaitForTheNextInstance(ThreadingModel model) {
+    EntityMesh counters = counters(on(model));
+    onStop = id -> held.future();
+    Counter cart = counter("cart");
+    Future<Void> left = cart.increment().compose(one -> cart.leave());
+    Future<Integer> next = left.compose(done -> cart.increment());
+
+    await().until(() -> counters.state("cart").await().status() == Status.STOPPING);
+    assertThat(next.isComplete()).isFalse();
+    held.complete();
+    assertThat(next.await()).isEqualTo(1);
+    assertThat(ledger).containsExactly("start cart", "stop cart", "start cart");
+  }
+
+  @ParameterizedTest
+  @MethodSource("models")
+  void exceptionStopsOnlyItsEntityWhoseWaitingCallsGoToTheNext(ThreadingModel model) {
+    EntityMesh counters = counters(on(model));
+    Queue<MeshEvent> events = new ConcurrentLinkedQueue<>();
+    counters.running().compose(running -> counters.subscribe(events::add)).await();
+    Counter neighbour = counter(neighbourOf("bad"));
+    Counter bad = counter("bad");
+    neighbour.increment().await();
+    bad.increment().await();
+
+    Future<Void> thrown = bad.boom();
+    Future<Integer> waiting = bad.increment();
+
+    MeshException failure = failureOf(thrown);
+    assertThat(failure.kind()).isEqualTo(FailureKind.THREW);
+    assertThat(failure).hasMessageContainingAll(name + "[bad]", "boom").cause().isNotNull();
+    assertThat(waiting.await()).isEqualTo(1);
+    assertThat(neighbour.increment().await()).isEqualTo(2);
+    assertThat(counts()).isEqualTo(new EntityCounts(2, 3, 1, 1));
+    await().until(() -> events.toString().contains("[bad]"));
+    assertThat(log.list.toString()).contains(name + "[bad] has failed");
+  }
+
+  @Test
+  void entityThatAlwaysThrowsOutlastsTheTokensOfItsShard() {
+    counters(new EntityOptions());
+    Counter neighbour = counter(neighbourOf("bad"));
+    neighbour.increment().await();
+    List<Future<Long>> tokens = new ArrayList<>();
+    for (int call = 0; call < 2_500; call++) {
+      tokens.add(counter("bad").token());
+      counter("bad").boom();
+    }
+
+    assertThat(Future.all(tokens).await().<Long>list()).isSorted().doesNotHaveDuplicates();
+    assertThat(neighbour.increment().await()).isEqualTo(2);
+    assertThat(log.list).hasSizeLessThan(30);
+    long last = tokens.get(tokens.size() - 1).result();
+    mesh.findActors(name).compose(shards -> shards.restart()).await();
+    assertThat(counter("bad").token().await()).isGreaterThan(last);
+  }
+
+  @Test
+  void failedStartFailsItsCallsAndBacksOff() {
+    EntityMesh counters = counters(new EntityOptions());
+    counters.running().await();
+    onStart = id -> Future.failedFuture(new IllegalStateException("no database"));
+    long began = System.nanoTime();
+    for (int attempt = 0; attempt < 4; attempt++) {
+      MeshException failure = failureOf(counter("a").increment());
+      assertThat(failure).hasMessageContainingAll(name + "[a]", "no database");
+      assertThat(failure.mayHaveBeenProcessed()).isFalse();
+    }
+
+    assertThat(Duration.ofNanos(System.nanoTime() - began)).isGreaterThan(Duration.ofMillis(700));
+    assertThat(counters.state("a").await().cause().orElseThrow().message()).contains("no database");
+    onStart = id -> Future.succeededFuture();
+    assertThat(counter("a").increment().await()).isEqualTo(1);
+  }
+
+  @Test
+  void startOrCallThatNeverCompletesIsStoppedAlone() {
+    EntityMesh counters = impatientCounters();
+    Counter neighbour = counter(neighbourOf("hangs"));
+    neighbour.increment().await();
+    counter("hangs").increment().await();
+    onStart = id -> id.equals("slow") ? Promise.promise().future() : Future.succeededFuture();
+
+    Future<?> slow = counters.proxy(Counter.class, "slow").increment();
+    Future<?> hung = counters.proxy(Counter.class, "hangs").hold();
+    assertThat(failureOf(hung)).isNotNull();
+    assertThat(failureOf(slow)).isNotNull();
+
+    assertThat(counter("hangs").increment().await()).isEqualTo(1);
+    await().until(() -> counters.state("slow").await().status() == Status.FAILED);
+    onStart = id -> Future.succeededFuture();
+    assertThat(counter("slow").increment().await()).isEqualTo(1);
+    assertThat(neighbour.increment().await()).isEqualTo(2);
+  }
+
+  @Test
+  void failedWorkerHasNoSuccessorWhileItsThreadRuns() {
+    EntityMesh counters = counters(on(ThreadingModel.WORKER));
+    assertThat(failureOf(counter("a").block())).hasMessageContaining("it blocks");
+    Future<Integer> next = counter("a").increment();
+
+    assertThat(counters.state("a").await().status()).isEqualTo(Status.STOPPING);
+    assertThat(counter(neighbourOf("a")).increment().await()).isEqualTo(1);
+    assertThat(next.isComplete()).isFalse();
+    unblocked.complete(null);
+    assertThat(next.await()).isEqualTo(1);
+  }
+
+  @Test
+  void entityCanReportItsOwnFailure() {
+    counters(new EntityOptions());
+    counter("a").giveUp().await();
+
+    await().until(() -> counts().equals(new EntityCounts(0, 1, 1, 1)));
+  }
+
+  @ParameterizedTest
+  @MethodSource("models")
+  void callThatReturnsAlongItsChainFailsAndNamesIt(ThreadingModel model) {
+    counters(on(model));
+
+    assertThat(counter("a").relay(List.of("b", "c")).await()).isEqualTo(3);
+    assertThat(failureOf(counter("a").relay(List.of("b", "c", "a"))))
+        .hasMessageContaining("%1$s[a] -> %1$s[b] -> %1$s[c] -> %1$s[a]", name);
+    assertThat(counts().stops()).isZero();
+  }
+
+  @Test
+  void startThatCallsItselfFailsAtOnce() {
+    counters(new EntityOptions());
+    onStart = id -> id.equals("a") ? counter("b").relay(List.of("a")) : Future.succeededFuture();
+
+    assertThat(failureOf(counter("a").increment())).hasMessageContaining("would wait for itself");
+  }
+
+  @Test
+  void timerThatCallsItsOwnEntityWaitsForItsTurn() {
+    counters(new EntityOptions());
+    counter("a").tickByTimer();
+    Future<Void> open = counter("a").hold();
+    await().until(() -> ledger.contains("hold a"));
+    vertx.timer(100).await();
+    held.complete();
+
+    open.await();
+    await().until(() -> ledger.contains("tick 1"));
+  }
+
+  @Test
+  void interleavedEntityTakesCallsWhileOthersAreOpen() {
+    counters(new EntityOptions().interleaved());
+    Future<Void> open = counter("a").hold();
+
+    assertThat(counter("a").relay(List.of("b", "a")).await()).isEqualTo(3);
+    assertThat(open.isComplete()).isFalse();
+  }
+
+  @Test
+  void limitStopsTheLongestIdleOrElseRefuses() {
+    counters(new EntityOptions().atMost(2));
+    List.of("a", "b", "a", "c").forEach(id -> counter(id).increment().await());
+    assertThat(ledger).containsExactly("start a", "start b", "stop b", "start c");
+
+    counter("a").hold();
+    counter("c").hold();
+    await().until(() -> ledger.containsAll(List.of("hold a", "hold c")));
+    MeshException busy = failureOf(counter("d").increment());
+    assertThat(busy.kind()).isEqualTo(FailureKind.BUSY);
+    assertThat(busy.mayHaveBeenProcessed()).isFalse();
+  }
+
+  @Test
+  void restartOfTheShardsAnswersALongPollAndLosesNoCall() {
+    counters(new EntityOptions());
+    long before = counter("a").token().await();
+    Future<String> poll = counter("a").poll();
+    Future<Long> queued = counter("a").token();
+    await().until(() -> ledger.contains("poll a"));
+
+    mesh.findActors(name).compose(shards -> shards.restart()).await();
+
+    assertThat(poll.await()).isEqualTo("stopping");
+    assertThat(queued.await()).isGreaterThanOrEqualTo(before);
+    assertThat(ledger).contains("stop a");
+    assertThat(counter("a").token().await()).isGreaterThan(before);
+  }
+
+  @Test
+  void headersAndStoppingServeOtherVerticlesToo() {
+    DeliveryOptions options = new DeliveryOptions().addHeader("tenant", "acme");
+    counters(new EntityOptions());
+    mesh.supervise("single", () -> new Tally("single")).await();
+    Counter single = mesh.proxy("single", Counter.class, options);
+
+    assertThat(single.header("tenant").await()).isEqualTo("acme 1");
+    assertThat(mesh.proxy(name, Counter.class, "a", options).header("tenant").await())
+        .isEqualTo("acme 1");
+    assertThat(counter("a").header("tenant").await()).isEqualTo("null 0");
+    Future<String> poll = single.poll();
+    await().until(() -> ledger.contains("poll single"));
+    mesh.withdraw("single").await();
+    assertThat(poll.await()).isEqualTo("stopping");
+  }
+
+  @Test
+  void plainConsumerGetsAsksAndCastsInOrderAndMayPause() {
+    AtomicInteger ticks = new AtomicInteger();
+    DeploymentOptions config = new DeploymentOptions().setConfig(JsonObject.of("greeting", "hi"));
+    EntityMesh echoes =
+        mesh.onDemand(
+                name,
+                new EntityOptions().deployment(config),
+                id ->
+                    new VerticleBase() {
+                      @Override
+                      public Future<?> start() {
+                        MessageConsumer<String> inbox =
+                            vertx.eventBus().localConsumer(config().getString("mesh"));
+                        inbox.handler(
+                            message -> {
+                              ledger.add(message.body());
+                              if (message.body().equals("pause")) {
+                                inbox.pause();
+                                held.future().onSuccess(over -> inbox.resume());
+                              } else if (message.body().equals("boom")) {
+                                throw new IllegalStateException("boom");
+                              }
+                              message.reply(config().getString("greeting") + " " + id);
+                            });
+                        vertx.setPeriodic(1, tick -> ticks.incrementAndGet());
+                        return inbox.completion();
+                      }
+                    })
+            .await();
+
+    echoes.cast("a", "pause").await();
+    Future<Void> second = echoes.cast("a", "second");
+    Future<String> third = echoes.ask("a", "third", String.class);
+    assertThat(echoes.state("a").await().status()).isEqualTo(Status.RUNNING);
+    assertThat(second.isComplete()).isFalse();
+    held.complete();
+
+    assertThat(third.await()).isEqualTo("hi a");
+    assertThat(ledger).containsExactly("pause", "second", "third");
+    assertThat(failureOf(echoes.ask("a", "boom", String.class)).kind())
+        .isEqualTo(FailureKind.THREW);
+    await().until(() -> counts().active() == 0);
+    int last = ticks.get();
+    vertx.timer(30).await();
+    assertThat(ticks).hasValue(last);
+  }
+
+  @Test
+  void badInputSaysWhatToDo() {
+    EntityMesh mute = mesh.onDemand(name, id -> new VerticleBase() {}).await();
+
+    assertThat(failureOf(mute.ask("a", "?", String.class)).kind())
+        .isEqualTo(FailureKind.NO_CONSUMER);
+    assertThat(failureOf(counter("").increment())).hasMessageContaining("1 to 256 characters");
+    assertThat(failureOf(counter("x".repeat(257)).increment()).code()).isEqualTo(400);
+    assertThat(failureOf(mesh.proxy(name, Counter.class).increment()).code()).isEqualTo(400);
+    assertThat(failureOf(mesh.findActors(name).await().ask(0, "?"))).hasMessageContaining("by id");
+    assertThatThrownBy(() -> mesh.spread(name, 256, () -> new Tally("")).await())
+        .hasMessageContaining("onDemand");
+    assertThatThrownBy(
+            () -> mesh.onDemand("other", new EntityOptions().atMost(0), Tally::new).await())
+        .isInstanceOf(IllegalArgumentException.class)
+        .hasMessageContaining("atMost");
+  }
+}
