@@ -123,7 +123,9 @@ final class TypedConsumer implements Handler<Message<Object>> {
         message.fail(BAD_ARGUMENTS, refused.getMessage());
         return;
       }
-      invoke(arguments).onComplete(this);
+      Future<?> result = invoke(arguments);
+      Envelope.countUntil(message, result);
+      result.onComplete(this);
     }
 
     private Future<?> invoke(Object[] arguments) {

@@ -60,6 +60,11 @@ public final class DirectMessage extends MessageImpl<Codecs.Wrapper, Object>
     return consumers;
   }
 
+  /** The context of the first consumer in a result of {@link #consumersOf}. */
+  public static Context contextOf(Iterable<?> holders) {
+    return Registrations.contextOf(((HandlerHolder<?>) holders.iterator().next()).getHandler());
+  }
+
   /** Whether the event bus would do no more for a message than {@link #deliverTo} does. */
   public static boolean canReach(Context context, Iterable<?> consumers) {
     Iterator<?> each = consumers.iterator();

@@ -57,8 +57,42 @@ public final class Forwarding {
     } catch (RuntimeException localCodec) {
       return Future.failedFuture(localCodec);
     }
+    return write(vertx, message.address(), bytes, node);
+  }
+
+  /** The node from which a message has come; empty for this one. */
+  public static String senderOf(Message<?> message) {
+    if (!Registrations.isFromAnotherNode(message)) {
+      return "";
+    }
+    // It follows the version, the codec, a flag, the address and the reply address.
+    Buffer wire = (Buffer) RECEIVED.get((ClusteredMessage<?, ?>) message);
+    int flag = wire.getByte(1) < 0 ? endOfText(wire, 2) : 2;
+    int sender = endOfText(wire, endOfText(wire, flag + 1));
+    return wire.getString(sender + Integer.BYTES, endOfText(wire, sender));
+  }
+
+  private static int endOfText(Buffer wire, int start) {
+    return start + Integer.BYTES + wire.getInt(start);
+  }
+
+  /** Completes once all earlier messages to another node are written, or are lost. */
+  public static Future<Void> flushed(Vertx vertx, String address, String node) {
+    return write(vertx, address, Buffer.buffer(0), node);
+  }
+
+  /** Encodes a new message for {@link #write}. */
+  public static Buffer encode(Vertx vertx, String address, Object body, String codec) {
+    EventBusImpl bus = (EventBusImpl) vertx.eventBus();
+    return ((ClusteredMessage<?, ?>) bus.createMessage(true, false, address, null, body, codec))
+        .encodeToWire();
+  }
+
+  /** Sends an encoded message to another node. Unlike a reply, it tells when it is written. */
+  public static Future<Void> write(Vertx vertx, String address, Buffer bytes, String node) {
+    EventBusImpl bus = (EventBusImpl) vertx.eventBus();
     Promise<Void> written = Promise.promise();
-    PrivateMembers.call(SEND, bus, node, new Encoded(bus, message.address(), bytes), written);
+    PrivateMembers.call(SEND, bus, node, new Encoded(bus, address, bytes), written);
     return written.future();
   }
 

@@ -14,6 +14,7 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.function.Supplier;
 
 /** Reads what {@link BatchWriter} wrote. Bodies stay encoded, as slices of the message. */
@@ -26,6 +27,9 @@ final class BatchReader {
   /** Precedes each exception, so that a later release can append something else. */
   static final byte EXCEPTION = 1;
 
+  /** Precedes the time that follows the requests of a batch. */
+  static final byte SENT_AT = 1;
+
   private final Buffer in;
   private int position;
 
@@ -35,7 +39,13 @@ final class BatchReader {
   }
 
   Requests requests() {
-    return new Requests(int64(), int64(), flag(), list(this::request));
+    return new Requests(int64(), int64(), flag(), list(this::request), sentAt());
+  }
+
+  private OptionalLong sentAt() {
+    return position < in.length() && int8() == SENT_AT
+        ? OptionalLong.of(int64())
+        : OptionalLong.empty();
   }
 
   Results results() {

@@ -4,14 +4,15 @@ import dev.vertxmesh.model.Ranks;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import java.util.OptionalLong;
 
 /**
  * The messages of a link, over which one sender casts to and asks the actors of one mesh on one
  * proc.
  *
  * <p>Requests are numbered from 1, and a proc accepts them without gaps. It closes the link when
- * one is missing, when it returns one, and before it exits. The sender then knows that no later
- * request reached an actor, and can send those again: once, and in order.
+ * one is missing or was held up on its way, when it returns one, and before it exits. The sender
+ * then knows that no later request reached an actor, and can send those again: once, and in order.
  */
 public final class Batches {
 
@@ -45,8 +46,17 @@ public final class Batches {
    *
    * @param first the number of the first request; of the next one if there are none
    * @param confirm whether the proc must answer even if it has no result yet
+   * @param sentAt by the sender's {@link System#nanoTime}, so only the difference between two
+   *     batches has a meaning; absent from a sender of release 0.10
    */
-  public record Requests(long link, long first, boolean confirm, List<Request> requests) {}
+  public record Requests(
+      long link, long first, boolean confirm, List<Request> requests, OptionalLong sentAt) {
+
+    /** A batch that is sent now. */
+    public Requests(long link, long first, boolean confirm, List<Request> requests) {
+      this(link, first, confirm, requests, OptionalLong.of(System.nanoTime()));
+    }
+  }
 
   /** The outcome of the request with that number, for some of its ranks. */
   public record Result(long request, Outcome outcome) {}

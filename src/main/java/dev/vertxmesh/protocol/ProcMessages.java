@@ -122,23 +122,12 @@ public final class ProcMessages {
             false);
       }
 
-      /** The inboxes of these ranks are full. */
-      public static Refused busy(String mesh, Ranks ranks, int inbox) {
-        String why = "busy: " + inbox + " messages are already queued";
+      /** These ranks have reached a limit. */
+      public static Refused busy(String mesh, Ranks ranks, String why) {
         return new Refused(
             ranks,
             ErrorCode.UNAVAILABLE.code(),
-            messagePrefix(mesh, ranks) + why,
-            FailureKind.BUSY,
-            false);
-      }
-
-      public static Refused full(String mesh, Ranks ranks) {
-        String why = "busy: queued messages have reached the memory limit of the JVM";
-        return new Refused(
-            ranks,
-            ErrorCode.UNAVAILABLE.code(),
-            messagePrefix(mesh, ranks) + why,
+            messagePrefix(mesh, ranks) + "busy: " + why,
             FailureKind.BUSY,
             false);
       }

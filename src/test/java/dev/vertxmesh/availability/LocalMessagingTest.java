@@ -230,8 +230,9 @@ class LocalMessagingTest {
     }
     assertThat(failureOf(actor.ask(0, 3))).isEqualTo(FailureKind.BUSY);
     inbox.resume();
-    assertReceivedInOrder(3);
+    Awaitility.await().until(() -> InboxBudget.of(vertx).waiting() == 0);
     warm(actor);
+    assertThat(received).isEmpty();
   }
 
   @Test

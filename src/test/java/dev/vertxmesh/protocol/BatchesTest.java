@@ -6,11 +6,13 @@ import dev.vertxmesh.model.Cause.ExceptionInfo;
 import dev.vertxmesh.model.FailureKind;
 import dev.vertxmesh.model.MeshEvent;
 import dev.vertxmesh.model.Ranks;
+import dev.vertxmesh.protocol.Batches.Requests;
 import dev.vertxmesh.protocol.Batches.Result;
 import dev.vertxmesh.protocol.Batches.Results;
 import dev.vertxmesh.protocol.ProcMessages.AskReply;
 import dev.vertxmesh.subscription.FakeController;
 import io.vertx.core.buffer.Buffer;
+import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.DisplayName;
@@ -51,13 +53,26 @@ class BatchesTest {
         batch(
             Outcome.refused(RANK, FailureKind.REFUSED, 503, "no"),
             Outcome.of(Outcome.Kind.ACCEPTED, RANK),
-            Outcome.refused(AskReply.Refused.busy("scores", RANK, 5)),
+            Outcome.refused(AskReply.Refused.busy("scores", RANK, "no room")),
             Outcome.of(Outcome.Kind.NO_CONSUMER, RANK).asReturned(),
             ended,
             ended.notDelivered(),
             ended.asReturned(),
             ended.inEpoch(7).asReturned());
     assertThat(new BatchReader(write(batch), 0).results()).isEqualTo(batch);
+  }
+
+  @Test
+  @DisplayName("the time of a batch follows all that release 0.10 writes and reads")
+  void timeOfRequests() {
+    Buffer released = Buffer.buffer().appendLong(7).appendLong(1).appendByte((byte) 1).appendInt(0);
+    Requests batch = new Requests(7, 1, true, List.of());
+    Buffer wire = Buffer.buffer();
+    new BatchWriter(wire).requests(batch);
+
+    assertThat(wire.getBytes()).startsWith(released.getBytes());
+    assertThat(new BatchReader(wire, 0).requests()).isEqualTo(batch);
+    assertThat(new BatchReader(released, 0).requests().sentAt()).isEmpty();
   }
 
   @Test

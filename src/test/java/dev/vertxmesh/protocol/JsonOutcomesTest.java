@@ -51,7 +51,7 @@ class JsonOutcomesTest {
             Outcome.of(Outcome.Kind.ACCEPTED, Ranks.of(0)),
             Outcome.of(Outcome.Kind.NO_CONSUMER, Ranks.of(1)),
             STOPPING,
-            Outcome.refused(AskReply.Refused.busy("scores", Ranks.of(3), 5)),
+            Outcome.refused(AskReply.Refused.busy("scores", Ranks.of(3), "no room")),
             ended(4).asReturned());
     CastReply reply = JsonOutcomes.toCastReply(outcomes);
     assertThat(reply.accepted()).isEqualTo(Ranks.of(0));
@@ -59,7 +59,7 @@ class JsonOutcomesTest {
     assertThat(reply.refused())
         .containsExactly(
             AskReply.Refused.stopping("scores", Ranks.of(2)),
-            AskReply.Refused.busy("scores", Ranks.of(3), 5));
+            AskReply.Refused.busy("scores", Ranks.of(3), "no room"));
     assertThat(reply.ended()).map(MeshEvent::ranks).containsExactly(Ranks.of(4));
   }
 }

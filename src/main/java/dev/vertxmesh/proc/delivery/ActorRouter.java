@@ -32,6 +32,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Function;
 import java.util.function.IntFunction;
 import java.util.function.Predicate;
@@ -56,6 +57,8 @@ public final class ActorRouter {
   /** The inboxes of the live instances that were sent a message. */
   private final Map<Lifecycle<Envelope>, Inbox> inboxes = new HashMap<>();
 
+  private final Map<String, Replies> jsonCallers = new ConcurrentHashMap<>();
+
   /**
    * Where a message to some ranks goes; valid during the current event loop turn.
    *
@@ -78,11 +81,14 @@ public final class ActorRouter {
     this.context = context;
     this.proc = proc;
     Context detached = Contexts.eventBus(context.owner());
+    Payloads payloads = new Payloads(context.owner());
+    InboxBudget budget = InboxBudget.of(context.owner());
     this.shared =
         new Inbox.Shared(
             detached,
-            new Payloads(context.owner()),
-            InboxBudget.of(context.owner()),
+            payloads,
+            budget,
+            new ReplyLimits(payloads, budget.replies().limit()),
             new AskTimer(
                 detached, now -> List.copyOf(inboxes.values()).forEach(inbox -> inbox.expire(now))),
             hasGate,
@@ -92,6 +98,16 @@ public final class ActorRouter {
 
   Payloads payloads() {
     return shared.payloads();
+  }
+
+  /** Opens an account for the replies of a mesh to one caller. */
+  Replies newReplies(String mesh) {
+    return new Replies(shared.budget().replies(), mesh);
+  }
+
+  /** The accounts of the callers without a link, by mesh and node. Thread-safe. */
+  Map<String, Replies> jsonCallers() {
+    return jsonCallers;
   }
 
   Vertx vertx() {

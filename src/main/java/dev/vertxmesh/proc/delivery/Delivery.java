@@ -12,12 +12,16 @@ import io.vertx.core.Promise;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 
 /** One cast or ask to actors of this proc. Equal outcomes of several actors are reported as one. */
 abstract class Delivery {
 
   /** Roughly the heap that a queued cast needs besides its body. An ask needs twice as much. */
   private static final long OVERHEAD_BYTES = 192;
+
+  /** Different replies are not held back beyond this size, since they count against no budget. */
+  private static final long MAX_GATHERED_BYTES = 64 * 1024;
 
   private final long timeoutMillis;
   private final List<Map.Entry<String, String>> headers;
@@ -31,6 +35,9 @@ abstract class Delivery {
 
   /** Null for one actor. */
   private Map<Outcome, Ranks.Builder> gathered;
+
+  /** The size of the gathered replies, except the first. */
+  private long gatheredBytes;
 
   /** The number of actors without an outcome yet. */
   private int open;
@@ -71,10 +78,11 @@ abstract class Delivery {
   /** Passes an outcome to the sender. */
   abstract void report(Outcome outcome);
 
-  /** Whether an outcome may be added outside the agent's event loop. */
-  boolean reportsOnAnyThread() {
-    return false;
-  }
+  /**
+   * What its replies count against. Null if they go straight to the sender, in which case an
+   * outcome may be added on any thread.
+   */
+  abstract Replies replies();
 
   /** Whether equal replies of this kind are interchangeable. */
   boolean isComparable(Object reply) {
@@ -115,7 +123,8 @@ abstract class Delivery {
 
   /** Notes why its actor is about to refuse it or to throw. Thread-safe. */
   final void explain(FailureDetails cause) {
-    details = cause;
+    boolean fits = cause.value().orElse("").length() <= ReplyLimits.MAX_EXCEPTION;
+    details = fits ? cause : new FailureDetails(cause.thrown(), Optional.empty());
   }
 
   private Outcome withDetails(Outcome outcome) {
@@ -131,14 +140,17 @@ abstract class Delivery {
     } else if (!isComparable(outcome.body())) {
       report(outcome);
     } else {
-      gathered
-          .computeIfAbsent(outcome.at(Ranks.none()), first -> Ranks.builder())
-          .addAll(outcome.ranks());
+      gathered.computeIfAbsent(outcome.at(Ranks.none()), this::gather).addAll(outcome.ranks());
     }
     open -= outcome.ranks().size();
-    if (open == 0) {
+    if (open == 0 || gatheredBytes > MAX_GATHERED_BYTES) {
       reportGathered();
     }
+  }
+
+  private Ranks.Builder gather(Outcome different) {
+    gatheredBytes += gathered.isEmpty() ? 0 : HeapSize.of(different.body());
+    return Ranks.builder();
   }
 
   /** As {@link #add}, without waiting for other actors, so that no later message overtakes it. */
@@ -158,6 +170,7 @@ abstract class Delivery {
     if (gathered != null) {
       gathered.forEach((outcome, ranks) -> report(outcome.at(ranks.build())));
       gathered.clear();
+      gatheredBytes = 0;
     }
     if (open == 0 && done != null) {
       done.tryComplete();

@@ -45,8 +45,8 @@ final class DirectDelivery extends Delivery {
   }
 
   @Override
-  boolean reportsOnAnyThread() {
-    return true;
+  Replies replies() {
+    return null;
   }
 
   @Override

@@ -4,6 +4,7 @@ import dev.vertxmesh.model.FailureKind;
 import dev.vertxmesh.model.MeshEvent;
 import dev.vertxmesh.platform.Capability;
 import dev.vertxmesh.platform.Codecs;
+import dev.vertxmesh.platform.Contexts;
 import dev.vertxmesh.platform.LocalMessage;
 import dev.vertxmesh.proc.lifecycle.InboxMessage;
 import dev.vertxmesh.protocol.Action.Headers;
@@ -11,7 +12,10 @@ import dev.vertxmesh.protocol.FailureDetails;
 import dev.vertxmesh.protocol.LifecycleMessages.MovedCast;
 import dev.vertxmesh.protocol.Outcome;
 import dev.vertxmesh.protocol.Payload;
+import io.vertx.core.Context;
+import io.vertx.core.Future;
 import io.vertx.core.MultiMap;
+import io.vertx.core.Vertx;
 import io.vertx.core.eventbus.Message;
 import java.util.List;
 import java.util.Map;
@@ -20,7 +24,8 @@ import java.util.concurrent.TimeUnit;
 
 /**
  * A cast or an ask for one instance, whose consumer sees only its body. Its memory counts while it
- * is queued, and while it is unanswered. The lifecycle of the instance guards its state.
+ * is queued, and while it is unanswered or its method has not finished. The lifecycle of the
+ * instance guards its state.
  */
 public final class Envelope extends InboxMessage implements LocalMessage.Request {
 
@@ -51,6 +56,18 @@ public final class Envelope extends InboxMessage implements LocalMessage.Request
 
   Envelope previous;
   Envelope next;
+
+  /** Guarded by the {@link Turns} of its inbox. */
+  Envelope nextInTurn;
+
+  /** The context with its trace, while it waits to be sent over the event bus; else null. */
+  private Context origin;
+
+  /** The result of its method, if that was not complete at once; else null. */
+  Future<?> running;
+
+  /** Whether the instance has begun it with little time left. */
+  boolean begunLate;
 
   /** Whether its sender has an outcome, although the instance may not have begun it. */
   boolean timedOut;
@@ -97,10 +114,23 @@ public final class Envelope extends InboxMessage implements LocalMessage.Request
    * reply has only a code and a text, and an exception may terminate the actor without any reply.
    */
   public static void explain(Message<?> message, FailureDetails details) {
-    Envelope envelope = message instanceof Holder holder ? holder.envelope() : of(message);
-    if (envelope != null && !envelope.isCast()) {
+    Envelope envelope = ofAsk(message);
+    if (envelope != null) {
       envelope.ask.explain(details);
     }
+  }
+
+  /** Counts an ask against the limits of its inbox until {@code result} completes, however late. */
+  public static void countUntil(Message<?> message, Future<?> result) {
+    Envelope envelope = result.isComplete() ? null : ofAsk(message);
+    if (envelope != null) {
+      envelope.inbox.countUntil(envelope, result);
+    }
+  }
+
+  private static Envelope ofAsk(Message<?> message) {
+    Envelope envelope = message instanceof Holder holder ? holder.envelope() : of(message);
+    return envelope == null || envelope.isCast() ? null : envelope;
   }
 
   @Override
@@ -136,6 +166,38 @@ public final class Envelope extends InboxMessage implements LocalMessage.Request
 
   Delivery ask() {
     return ask;
+  }
+
+  long bytes() {
+    return bytes;
+  }
+
+  boolean isQueued() {
+    return queued;
+  }
+
+  /** Notes the current context, because {@link #pass} is called later. */
+  void keepContext() {
+    origin = message == null ? Vertx.currentContext() : null;
+  }
+
+  /** Queues it for the consumer. Completes with false for a cast that is not in the inbox. */
+  Future<Boolean> pass() {
+    if (origin == null) {
+      return inbox.pass(this);
+    }
+    Contexts.callAs(origin, this, inbox::pass);
+    return Future.succeededFuture(true);
+  }
+
+  /** What its reply counts against; null if nothing. */
+  Replies replies() {
+    return ask == null ? null : ask.replies();
+  }
+
+  @Override
+  protected boolean decline() {
+    return ask != null && inbox.decline(this);
   }
 
   long deadlineNanos() {

@@ -5,6 +5,7 @@ import dev.vertxmesh.model.Ranks;
 import dev.vertxmesh.platform.Capability;
 import dev.vertxmesh.platform.Codecs;
 import dev.vertxmesh.platform.Contexts;
+import dev.vertxmesh.platform.Forwarding;
 import dev.vertxmesh.platform.MessageSpans;
 import dev.vertxmesh.platform.Registrations;
 import dev.vertxmesh.proc.delivery.ActorRouter.Route;
@@ -26,6 +27,7 @@ import io.vertx.core.Context;
 import io.vertx.core.Future;
 import io.vertx.core.MultiMap;
 import io.vertx.core.Vertx;
+import io.vertx.core.buffer.Buffer;
 import io.vertx.core.eventbus.DeliveryOptions;
 import io.vertx.core.eventbus.Message;
 import io.vertx.core.tracing.TracingPolicy;
@@ -35,6 +37,8 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.OptionalLong;
+import java.util.concurrent.TimeUnit;
 
 /** A proc's side of the links that {@link Batches} describes. Belongs to the agent's event loop. */
 public final class InboundLinks {
@@ -44,6 +48,9 @@ public final class InboundLinks {
 
   /** How long the exit waits for a sender that was idle, and may be gone. */
   private static final Duration IDLE_SENDER_TIMEOUT = Duration.ofMillis(250);
+
+  /** A sender waits longer than this beyond a timeout, so a shorter delay is harmless. */
+  private static final long MIN_DELAY_NANOS = Duration.ofMillis(500).toNanos();
 
   private final ActorRouter router;
   private final Payloads payloads;
@@ -157,8 +164,16 @@ public final class InboundLinks {
     /** The id of the sender's node; empty for this one. */
     private final String node;
 
+    private final Replies replies;
+
+    /** The time of its last batch here, less that by the sender's clock. */
+    private OptionalLong offset = OptionalLong.empty();
+
+    /** By how much a freeze or a partition has held up its last batch, in nanoseconds. */
+    private long delay;
+
     private List<Result> results = new ArrayList<>();
-    private int bytes;
+    private long bytes;
     private long received;
     private long openRanks;
     private long usedAt = System.nanoTime();
@@ -170,6 +185,7 @@ public final class InboundLinks {
       this.id = id;
       this.mesh = mesh;
       this.sender = sender;
+      this.replies = router.newReplies(mesh);
       this.node =
           isRemote(sender)
               ? Objects.requireNonNullElse(sender.headers().get(Headers.FROM), "")
@@ -182,9 +198,11 @@ public final class InboundLinks {
     void accept(Requests batch) {
       senderLeft = false;
       closed |= batch.first() != received + 1;
+      batch.sentAt().ifPresent(this::measureDelay);
       Route route = null;
       Ranks routed = null;
       for (Request request : batch.requests()) {
+        closed |= isStale(request);
         if (closed) {
           break;
         }
@@ -200,9 +218,29 @@ public final class InboundLinks {
       }
     }
 
+    /**
+     * Compares the pause between two batches here with that at their sender. Only a sudden rise
+     * counts, so that neither the drift of a clock nor a slow network adds up.
+     */
+    private void measureDelay(long sentAt) {
+      long now = System.nanoTime() - sentAt;
+      long rise = now - offset.orElse(now);
+      offset = OptionalLong.of(now);
+      delay = Math.max(0, delay + (rise > MIN_DELAY_NANOS ? rise : Math.min(0, rise)));
+    }
+
+    /**
+     * Whether an ask has lost more than a tenth of its timeout on the way. Its link then closes,
+     * and the sender repeats the calls that still wait, with the time that they have left.
+     */
+    private boolean isStale(Request request) {
+      long timeout = TimeUnit.MILLISECONDS.toNanos(request.timeoutMillis());
+      return timeout > 0 && delay > Math.max(MIN_DELAY_NANOS, timeout / 10);
+    }
+
     private void accept(Request request, Route route) {
       openRanks += request.ranks().size();
-      Delivery delivery = new Linked(this, received + 1, request);
+      Linked delivery = new Linked(this, received + 1, request);
       if (MessageSpans.isEnabled(context) && needsSpan(request)) {
         MultiMap headers = MultiMap.caseInsensitiveMultiMap();
         request.headers().forEach(header -> headers.add(header.getKey(), header.getValue()));
@@ -218,6 +256,8 @@ public final class InboundLinks {
       } else {
         router.deliver(route, delivery);
       }
+      // Each actor has its copy, and these bytes would keep their whole batch in memory.
+      delivery.body = null;
     }
 
     /** A typed call has a span of its own, which is named after its method. */
@@ -231,7 +271,12 @@ public final class InboundLinks {
       results.add(new Result(request, outcome));
       openRanks -= outcome.ranks().size();
       closed |= outcome.wasReturnedToSender();
-      bytes += outcome.body() instanceof Payload body ? body.bytes().length() : 0;
+      long size =
+          outcome.body() instanceof Payload body
+              ? body.bytes().length()
+              : outcome.problem().length();
+      bytes += size;
+      replies.add(size);
       boolean full = results.size() >= Batches.MAX_ENTRIES || bytes >= Batches.MAX_BYTES;
       // Defer the flush while the request is being accepted, or it would be reported as not
       // received.
@@ -255,7 +300,9 @@ public final class InboundLinks {
     }
 
     private void flush() {
-      if (Capability.CODECS.isAvailable()) {
+      if (!node.isEmpty() && Capability.MOVED_MESSAGES.isAvailable()) {
+        write();
+      } else if (Capability.CODECS.isAvailable()) {
         sender.reply(takeResults(), resultOptions);
       } else {
         context
@@ -266,6 +313,18 @@ public final class InboundLinks {
                 takeResults(),
                 new DeliveryOptions(resultOptions).setLocalOnly(true));
       }
+    }
+
+    /** Sends the results to another node. They count until they have left this JVM. */
+    private void write() {
+      long counted = bytes;
+      replies.add(counted);
+      Vertx vertx = context.owner();
+      String address = Addresses.results();
+      Buffer wire = Forwarding.encode(vertx, address, takeResults(), Batches.RESULTS_CODEC);
+      long size = wire.length();
+      replies.add(size - counted);
+      Forwarding.write(vertx, address, wire, node).onComplete(written -> replies.remove(size));
     }
 
     Future<?> close(Duration timeout) {
@@ -289,6 +348,7 @@ public final class InboundLinks {
     private Results takeResults() {
       Results batch = new Results(id, received, closed, results);
       results = new ArrayList<>();
+      replies.remove(bytes);
       bytes = 0;
       flushDue = false;
       usedAt = System.nanoTime();
@@ -301,7 +361,7 @@ public final class InboundLinks {
 
     private final Link link;
     private final long number;
-    private final Payload body;
+    private Payload body;
 
     Linked(Link link, long number, Request request) {
       super(request.timeoutMillis(), request.headers(), request.body().bytes().length(), true);
@@ -330,6 +390,11 @@ public final class InboundLinks {
       return (isRemote(link.sender) || Payloads.isCommon(reply))
           ? payloads.encodeReply(reply)
           : payloads.copyReply(reply);
+    }
+
+    @Override
+    Replies replies() {
+      return link.replies;
     }
 
     @Override

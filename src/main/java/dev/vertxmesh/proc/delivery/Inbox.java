@@ -31,12 +31,17 @@ import io.vertx.core.eventbus.DeliveryOptions;
 import io.vertx.core.eventbus.EventBus;
 import io.vertx.core.eventbus.MessageConsumer;
 import io.vertx.core.eventbus.ReplyException;
+import java.lang.ref.Cleaner;
+import java.lang.ref.Cleaner.Cleanable;
 import java.time.Duration;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.concurrent.Executor;
 import java.util.concurrent.RejectedExecutionException;
+import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
 
@@ -56,6 +61,15 @@ final class Inbox implements LocalInbox {
           + ActorAddress.CONFIG_KEY
           + "\"), message -> ...)";
 
+  /** An ask is late once only this fraction of its timeout is left. */
+  private static final int LATE_DIVISOR = 10;
+
+  private static final Outcome DROPPED =
+      Outcome.failed(
+          FailureKind.OTHER,
+          "its reply was dropped, because unwritten replies have reached the memory limit of its"
+              + " JVM: keep fewer calls open, or give it more heap");
+
   /**
    * What the inboxes of a proc share.
    *
@@ -67,6 +81,7 @@ final class Inbox implements LocalInbox {
       Context context,
       Payloads payloads,
       InboxBudget budget,
+      ReplyLimits limits,
       AskTimer timer,
       Predicate<Context> hasGate,
       Consumer<String> onAnswered) {}
@@ -79,8 +94,18 @@ final class Inbox implements LocalInbox {
   private final int capacity;
   private final Lifecycle<Envelope> lifecycle;
   private final OpenAsks asks = new OpenAsks();
+  private final Turns turns;
+  private final Budget.Account account;
   private Iterable<?> tracked;
-  private long bytes;
+
+  /** The calls that have timed out, and whose methods have not finished. */
+  private int unfinished;
+
+  private long unfinishedBytes;
+
+  /** Whether an ask was begun late and in vain since the queue was last empty. */
+  private boolean behind;
+
   private long progressAt;
   private boolean starting;
   private boolean reclaimed;
@@ -94,7 +119,8 @@ final class Inbox implements LocalInbox {
     this.keyId = recipients.keyId(rank);
     this.capacity = recipients.inbox();
     this.lifecycle = recipients.lifecycle(rank);
-    shared.budget().addInboxes(1);
+    this.turns = new Turns(shared.context());
+    this.account = shared.budget().messages().newAccount(mesh);
   }
 
   Ranks rank() {
@@ -189,27 +215,40 @@ final class Inbox implements LocalInbox {
     return refusal.at(rank).notDelivered();
   }
 
-  /** Why an inbox is full. */
+  /** Why an inbox refuses a message. */
   enum Limit {
     MESSAGES,
-    BYTES;
+    BYTES,
+    UNFINISHED,
+    REPLIES,
+    TIME;
 
     Outcome refusal(String mesh, Ranks ranks, int capacity) {
-      return Outcome.refused(
-          this == MESSAGES ? Refused.busy(mesh, ranks, capacity) : Refused.full(mesh, ranks));
+      String why =
+          switch (this) {
+            case MESSAGES -> capacity + " messages are already queued";
+            case BYTES -> "queued messages have reached the memory limit of the JVM";
+            case UNFINISHED ->
+                "the verticle has not finished calls that have timed out, which fill its inbox";
+            case REPLIES ->
+                "replies that callers have not read have reached the memory limit of the JVM";
+            case TIME -> "the call was queued for too long to be answered in time";
+          };
+      return Outcome.refused(Refused.busy(mesh, ranks, why));
     }
   }
 
   private Optional<Limit> limitFor(Delivery delivery) {
     synchronized (lifecycle) {
       while (true) {
-        boolean tooMany = lifecycle.queueDepth() >= capacity || asks.size() >= capacity;
-        if (!tooMany && shared.budget().hasRoom(bytes, delivery.bytes())) {
+        boolean tooMany = Math.max(lifecycle.queueDepth(), asks.size() + unfinished) >= capacity;
+        if (!tooMany && account.hasRoom(delivery.bytes())) {
           return Optional.empty();
         }
         if (!lifecycle.evictLost()) {
           shared.budget().onRefused();
-          return Optional.of(tooMany ? Limit.MESSAGES : Limit.BYTES);
+          Limit full = tooMany ? Limit.MESSAGES : Limit.BYTES;
+          return Optional.of(unfinishedBytes > account.held() / 2 ? Limit.UNFINISHED : full);
         }
       }
     }
@@ -243,12 +282,16 @@ final class Inbox implements LocalInbox {
     if (consumers != tracked && consumers != null) {
       tracked = consumers;
       DirectMessage.in(consumers).forEach(this::track);
+      turns.setConsumer(DirectMessage.contextOf(consumers));
     }
     if (isDirect(consumers)) {
       envelope.message = new DirectMessage(shared.context(), address, envelope.headers(), envelope);
     }
+    boolean queued;
     synchronized (lifecycle) {
+      behind &= lifecycle.queueDepth() > 0;
       lifecycle.enqueue(envelope);
+      queued = envelope.isQueued();
       if (!envelope.isCast()) {
         asks.add(envelope);
       }
@@ -256,11 +299,16 @@ final class Inbox implements LocalInbox {
     if (!envelope.isCast()) {
       shared.timer().watch(envelope.deadlineNanos());
     }
+    return queued && consumers != null ? turns.add(envelope) : pass(envelope);
+  }
+
+  /** Queues a message for the consumer, with the result of {@link #post}. */
+  Future<Boolean> pass(Envelope envelope) {
     try {
       if (envelope.message == null) {
         return postOnEventBus(envelope);
       }
-      envelope.message.deliverTo(consumers);
+      envelope.message.deliverTo(envelope.consumers);
       return Future.succeededFuture(true);
     } catch (RejectedExecutionException undeployed) {
       // A worker pool has closed with its verticle, whose successor inherits the message.
@@ -309,7 +357,11 @@ final class Inbox implements LocalInbox {
             .map(Codecs.Reply::of);
     lifecycle.enqueue(envelope);
     replied.onComplete(
-        reply -> settle(envelope, replied(envelope, reply)),
+        reply -> {
+          if (close(envelope)) {
+            reportReply(envelope.ask(), replied(envelope, reply), Runnable::run);
+          }
+        },
         failure -> {
           // An ask that times out may still be queued, and is left to the sweep.
           if (!ReplyFailures.isTimeout(failure) || envelope.millisLeft() > 0) {
@@ -335,6 +387,34 @@ final class Inbox implements LocalInbox {
 
   // Answers
 
+  /**
+   * Decides about an ask whose turn has come, with the lock of the lifecycle. In a lasting
+   * overload, the oldest ask is always about to time out. Once such an ask was begun in vain, the
+   * late ones are therefore refused too, or no call would succeed.
+   */
+  boolean decline(Envelope envelope) {
+    Delivery ask = envelope.ask();
+    long left = envelope.deadlineNanos() - System.nanoTime();
+    boolean late = left < TimeUnit.MILLISECONDS.toNanos(ask.timeoutMillis()) / LATE_DIVISOR;
+    boolean unread = ask.replies() != null && !ask.replies().admitsAsk();
+    if (left > 0 && !unread && !(late && behind)) {
+      envelope.begunLate = late;
+      return false;
+    }
+    if (asks.remove(envelope)) {
+      envelope.ignoreReplies();
+      Outcome outcome;
+      if (left > 0) {
+        shared.budget().onRefused();
+        outcome = (unread ? Limit.REPLIES : Limit.TIME).refusal(mesh, rank, capacity);
+      } else {
+        outcome = timedOut(envelope).notDelivered();
+      }
+      onAgent(() -> report(ask, outcome));
+    }
+    return true;
+  }
+
   /** Takes a reply on the actor's thread. */
   void onReply(Envelope envelope, Codecs.Reply reply) {
     if (reply.body() instanceof ReplyException failure) {
@@ -346,16 +426,26 @@ final class Inbox implements LocalInbox {
     if (!lifecycle.admitsWork()) {
       // The agent must first learn why the instance has terminated.
       onAgent(() -> settle(envelope, outcome));
-    } else if (ask.reportsOnAnyThread()) {
+    } else if (ask.replies() == null) {
       settle(envelope, outcome);
     } else if (close(envelope)) {
-      long size = HeapSize.of(outcome.body());
-      shared.budget().addBytes(size);
-      onAgent(
+      reportReply(ask, outcome, this::onAgent);
+    }
+  }
+
+  /** Counts a reply on its way to the agent, or drops it. */
+  private void reportReply(Delivery ask, Outcome reply, Executor agent) {
+    long size = HeapSize.of(reply.body());
+    if (ask.replies() == null) {
+      report(ask, reply);
+    } else if (ask.replies().tryAdd(size)) {
+      agent.execute(
           () -> {
-            shared.budget().addBytes(-size);
-            report(ask, outcome);
+            report(ask, reply);
+            ask.replies().remove(size);
           });
+    } else {
+      agent.execute(() -> report(ask, DROPPED.at(rank)));
     }
   }
 
@@ -383,27 +473,66 @@ final class Inbox implements LocalInbox {
     shared.context().runOnContext(turn -> task.run());
   }
 
-  /** Fails the asks whose deadline has passed. Those that are still queued keep their place. */
+  /** Fails the asks whose deadline has passed. Queued ones count until their turn has come. */
   void expire(long now) {
-    List<Envelope> expired;
+    Map<Envelope, Outcome> expired = new LinkedHashMap<>();
     synchronized (lifecycle) {
       if (asks.size() == 0) {
         return;
       }
-      expired = asks.stream().filter(ask -> now - ask.deadlineNanos() >= 0).toList();
-      expired.forEach(asks::remove);
+      for (Envelope ask : asks.stream().filter(one -> now - one.deadlineNanos() >= 0).toList()) {
+        asks.remove(ask);
+        ask.timedOut = true;
+        behind |= ask.begunLate;
+        expired.put(ask, ask.isQueued() ? timedOut(ask).notDelivered() : timedOut(ask));
+        if (ask.running != null) {
+          countUntil(ask, ask.running);
+        }
+      }
       asks.stream().mapToLong(Envelope::deadlineNanos).min().ifPresent(shared.timer()::watch);
     }
-    for (Envelope envelope : expired) {
-      envelope.timedOut = true;
-      envelope.ignoreReplies();
-      report(envelope.ask(), timedOut(envelope));
+    expired.forEach(
+        (envelope, outcome) -> {
+          envelope.ignoreReplies();
+          report(envelope.ask(), outcome);
+        });
+    turns.run();
+  }
+
+  /**
+   * Keeps counting a call after its timeout. A result that nothing refers to can never complete,
+   * and takes no memory, so it stops counting when it is collected.
+   */
+  void countUntil(Envelope envelope, Future<?> result) {
+    synchronized (lifecycle) {
+      envelope.running = result;
+      if (envelope.timedOut && !reclaimed) {
+        long size = envelope.bytes();
+        addUnfinished(1, size);
+        Cleanable release = Abandoned.RESULTS.register(result, () -> addUnfinished(-1, -size));
+        result.onComplete(done -> release.clean());
+      }
     }
+  }
+
+  private void addUnfinished(int calls, long size) {
+    synchronized (lifecycle) {
+      if (!reclaimed) {
+        unfinished += calls;
+        unfinishedBytes += size;
+        account.add(size);
+      }
+    }
+  }
+
+  /** Starts its thread only when it is needed. */
+  private static final class Abandoned {
+    static final Cleaner RESULTS = Cleaner.create();
   }
 
   private Outcome replied(Envelope envelope, Codecs.Reply reply) {
     try {
-      return Outcome.replied(rank, envelope.ask().bodyOf(reply));
+      return Outcome.replied(rank, shared.limits().bodyOf(reply, envelope.ask()));
     } catch (RuntimeException unencodable) {
       return Outcome.failed(FailureKind.CODEC, ReplyFailures.describe(unencodable)).at(rank);
     }
@@ -424,7 +553,7 @@ final class Inbox implements LocalInbox {
     FailureKind kind =
         failure instanceof ActorFailures.Thrown ? FailureKind.THREW : FailureKind.REFUSED;
     return failure instanceof ReplyException reply
-        ? Outcome.refused(rank, kind, reply.failureCode(), text)
+        ? Outcome.refused(rank, kind, reply.failureCode(), ReplyLimits.cut(text))
         : Outcome.failed(FailureKind.OTHER, failure.toString()).at(rank);
   }
 
@@ -447,6 +576,7 @@ final class Inbox implements LocalInbox {
   /** Declines all further offers. */
   synchronized void retire() {
     retired = true;
+    turns.onStopping();
   }
 
   boolean hasOpenAsks() {
@@ -459,15 +589,18 @@ final class Inbox implements LocalInbox {
    * Returns what a terminated instance has not begun, and passes its other asks to {@code lost}.
    */
   Unprocessed<Envelope> reclaim(Consumer<Delivery> lost) {
-    retire();
-    tracked = null;
-    shared.budget().addInboxes(-1);
+    synchronized (this) {
+      retired = true;
+      tracked = null;
+      turns.clear();
+    }
     Unprocessed<Envelope> unprocessed;
     List<Envelope> begun;
     synchronized (lifecycle) {
       unprocessed = lifecycle.reclaimInbox();
       // Only their memory still counts, until a successor has them.
       addWaiting(-unprocessed.messages().size());
+      addUnfinished(-unfinished, -unfinishedBytes);
       reclaimed = true;
       unprocessed.messages().forEach(asks::remove);
       begun = asks.stream().toList();
@@ -482,8 +615,7 @@ final class Inbox implements LocalInbox {
   // Counts
 
   void addBytes(long change) {
-    bytes += change;
-    shared.budget().addBytes(change);
+    account.add(change);
   }
 
   void addWaiting(int change) {

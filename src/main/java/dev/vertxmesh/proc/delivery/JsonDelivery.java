@@ -5,7 +5,9 @@ import dev.vertxmesh.model.MeshKind;
 import dev.vertxmesh.model.NameRules;
 import dev.vertxmesh.model.Ranks;
 import dev.vertxmesh.model.Status;
+import dev.vertxmesh.platform.Capability;
 import dev.vertxmesh.platform.Codecs;
+import dev.vertxmesh.platform.Forwarding;
 import dev.vertxmesh.protocol.Action.Headers;
 import dev.vertxmesh.protocol.ErrorCode;
 import dev.vertxmesh.protocol.HeapSize;
@@ -35,6 +37,8 @@ public final class JsonDelivery extends Delivery {
   private final ActorRouter router;
   private final Message<Object> message;
   private final List<Outcome> outcomes = new ArrayList<>();
+  private Replies replies;
+  private long replyBytes;
 
   private JsonDelivery(ActorRouter router, Message<Object> message, long timeoutMillis) {
     super(timeoutMillis, headersForActors(message), HeapSize.of(message.body()), false);
@@ -71,10 +75,29 @@ public final class JsonDelivery extends Delivery {
     String mesh =
         NameRules.require("header '" + Headers.MESH + "'", message.headers().get(Headers.MESH));
     Ranks ranks = ranks();
+    String node = Capability.MOVED_MESSAGES.isAvailable() ? Forwarding.senderOf(message) : "";
+    String caller = mesh + " " + node;
+    replies = router.jsonCallers().computeIfAbsent(caller, first -> router.newReplies(mesh));
     router.deliver(router.route(mesh, ranks), this);
     return completion()
+        .andThen(done -> router.vertx().runOnContext(answered -> release(caller, node)))
         .compose(done -> isAllElsewhere() ? requireExists(mesh, ranks) : Future.succeededFuture())
         .map(outcomes);
+  }
+
+  /** Stops counting the replies once the answer is written. */
+  private void release(String caller, String node) {
+    Future<Void> written =
+        node.isEmpty() || !isAsk()
+            ? Future.succeededFuture()
+            : Forwarding.flushed(router.vertx(), message.address(), node);
+    written.onComplete(
+        done -> {
+          replies.remove(replyBytes);
+          if (replies.isEmpty()) {
+            router.jsonCallers().remove(caller, replies);
+          }
+        });
   }
 
   private boolean isAllElsewhere() {
@@ -136,7 +159,15 @@ public final class JsonDelivery extends Delivery {
   }
 
   @Override
+  Replies replies() {
+    return replies;
+  }
+
+  @Override
   void report(Outcome outcome) {
+    long size = HeapSize.of(outcome.body()) + outcome.problem().length();
+    replyBytes += size;
+    replies.add(size);
     outcomes.add(outcome);
   }
 }

@@ -40,6 +40,11 @@ public abstract class InboxMessage {
     return false;
   }
 
+  /** Called when its turn has come. Returns true if it is not to be begun, and has an outcome. */
+  protected boolean decline() {
+    return false;
+  }
+
   /** Fails an ask whose timeout has passed, and returns whether its sender has stopped waiting. */
   protected abstract boolean expire();
 

@@ -113,6 +113,9 @@ public final class Lifecycle<M extends InboxMessage> {
     while (message.state == State.QUEUED) {
       skipFirst();
     }
+    if (message.decline()) {
+      return false;
+    }
     overtakenCasts -= message.state == State.OVERTAKEN && message.isCast() ? 1 : 0;
     unansweredAsks += message.isCast() ? 0 : 1;
     message.state = State.BEGUN;

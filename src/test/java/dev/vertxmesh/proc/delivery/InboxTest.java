@@ -23,7 +23,6 @@ import org.junit.jupiter.api.Test;
 @Tag("slow")
 class InboxTest {
 
-  private static final long MEGABYTE = 1 << 20;
   private static final Ranks FIRST = Ranks.of(2);
   private static final Ranks OTHER = Ranks.of(3);
   private static final Refused BUSY =
@@ -85,33 +84,6 @@ class InboxTest {
 
   private CastReply cast(Ranks ranks, String body) {
     return bench.deliver(Action.CAST, ranks, body, CastReply.class, ProcBench.PATIENCE);
-  }
-
-  @Test
-  @DisplayName(
-      "Inboxes are limited in bytes, other actors keep their share, and capacity is released again")
-  void bytes() {
-    InboxBudget budget = new InboxBudget(10 * MEGABYTE);
-    budget.addInboxes(2);
-    assertThat(fill(budget, 0)).isEqualTo(10);
-    assertThat(fill(budget, 0)).isEqualTo(5);
-
-    budget.addInboxes(1);
-    assertThat(fill(budget, 0)).isZero();
-    assertThat(budget.hasRoom(0, 100_000)).isTrue();
-
-    budget.addBytes(-8 * MEGABYTE);
-    assertThat(fill(budget, 2)).isEqualTo(3);
-  }
-
-  /** Offers twenty megabytes to an inbox that holds some, and returns how many it accepts. */
-  private static int fill(InboxBudget budget, int held) {
-    int accepted = 0;
-    while (accepted < 20 && budget.hasRoom((held + accepted) * MEGABYTE, MEGABYTE)) {
-      budget.addBytes(MEGABYTE);
-      accepted++;
-    }
-    return accepted;
   }
 
   private AskReply ask(Ranks ranks) {
