@@ -36,6 +36,7 @@ import dev.vertxmesh.registry.MeshRecord;
 import dev.vertxmesh.registry.ProcRecord;
 import dev.vertxmesh.registry.RecordMap;
 import dev.vertxmesh.runtime.BusCheck;
+import dev.vertxmesh.runtime.keys.EntityRelays;
 import dev.vertxmesh.runtime.keys.KeySource;
 import dev.vertxmesh.service.Service;
 import dev.vertxmesh.service.Services;
@@ -385,6 +386,7 @@ public final class Mesh implements Shareable {
             OfferKind.SPREAD,
             ActorSpec.of(name, OfferKind.SPREAD.type()),
             () -> OfferCheck.onDemand(client.vertx(), client.settings(), name, options, verticle))
+        .map(shards -> EntityRelay.register(client.vertx(), shards))
         .map(EntityMesh::new);
   }
 
@@ -502,6 +504,7 @@ public final class Mesh implements Shareable {
         jobs().containsKey(name) ? jobClient().remove(name) : Future.succeededFuture();
     return ApplicationNode.of(client.vertx())
         .withdraw(name)
+        .andThen(moved -> EntityRelays.remove(client.vertx(), name))
         .andThen(moved -> EntityHosts.of(client.vertx()).forget(name))
         .compose(moved -> closed);
   }

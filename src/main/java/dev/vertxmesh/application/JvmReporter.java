@@ -3,6 +3,7 @@ package dev.vertxmesh.application;
 import dev.vertxmesh.application.vote.Votes;
 import dev.vertxmesh.host.state.HostAgentOptions;
 import dev.vertxmesh.platform.Blocking;
+import dev.vertxmesh.proc.entity.EntityHosts;
 import dev.vertxmesh.protocol.ControllerMessages.SpawnMesh;
 import dev.vertxmesh.protocol.JvmMessages.Declared;
 import dev.vertxmesh.protocol.JvmMessages.DescribeJvm;
@@ -27,6 +28,7 @@ final class JvmReporter implements Shareable {
   private volatile String application = "";
   private volatile String version = "";
   private volatile Optional<ObservedSession> arbiter = Optional.empty();
+  private volatile Optional<String> host = Optional.empty();
   private volatile Optional<String> machine = Optional.empty();
 
   /**
@@ -52,7 +54,7 @@ final class JvmReporter implements Shareable {
         switch (spec.offerKind().orElseThrow()) {
           case SUPERVISED -> "supervise";
           case SINGLETON -> isJob ? "schedule" : "singleton";
-          case SPREAD -> "spread";
+          case SPREAD -> spec.isOnDemand() ? "onDemand" : "spread";
         };
     return new Declared(name, spec.isKeyed() ? "perKey" : call, spec.mesh());
   }
@@ -62,12 +64,20 @@ final class JvmReporter implements Shareable {
     version = ownVersion;
   }
 
+  void onHost(String name) {
+    host = Optional.of(name);
+  }
+
   void onArbiter(ObservedSession session) {
     arbiter = Optional.of(session);
   }
 
   /** The name by which the page shows this JVM. */
   Future<String> name() {
+    return host.map(Future::succeededFuture).orElseGet(this::defaultName);
+  }
+
+  private Future<String> defaultName() {
     return machine
         .map(Future::succeededFuture)
         .orElseGet(() -> Blocking.run(vertx, HostAgentOptions::machineName))
@@ -79,7 +89,7 @@ final class JvmReporter implements Shareable {
   }
 
   Future<JvmReport> describe(DescribeJvm query, State state) {
-    return name().map(name -> report(name, query, state));
+    return defaultName().map(name -> report(name, query, state));
   }
 
   private JvmReport report(String name, DescribeJvm query, State state) {
@@ -95,7 +105,8 @@ final class JvmReporter implements Shareable {
         Journal.of(vertx).history(query.filter()),
         Optional.of(Journal.of(vertx).revisions()),
         Optional.of(NetworkProblems.of(vertx).all()),
-        version.isEmpty() ? Optional.empty() : Optional.of(version));
+        version.isEmpty() ? Optional.empty() : Optional.of(version),
+        Optional.of(EntityHosts.of(vertx).counts()));
   }
 
   private static List<String> unreachable(NodeQuorum quorum) {

@@ -182,6 +182,7 @@ final class VotingHost {
   }
 
   private Future<Void> startParts() {
+    JvmReporter.of(vertx).onHost(record.name());
     String proc = unique(record.name());
     if (registry.isShared()) {
       // A JVM that leaves removes its proc well before it closes its event bus.

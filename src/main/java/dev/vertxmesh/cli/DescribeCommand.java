@@ -39,16 +39,16 @@ final class DescribeCommand extends ClientCommand {
       names = "--key",
       paramLabel = "<text>",
       description =
-          "For a verticle per key: lists all keys that contain this text, instead of the first 50.")
+          "For perKey, lists all keys that contain this text, instead of the first 50. For onDemand, shows this id.")
   private String key;
 
   @Override
   ExitCode run() {
     ClusterSession session = session();
     JsonObject mesh = session.get("asking " + name, ClusterSession.path("meshes", name));
-    if (key != null && mesh.containsKey("keys")) {
-      String path =
-          ClusterSession.path("meshes", name, "keys") + "?filter=" + ClusterSession.path(key);
+    if (key != null && (mesh.containsKey("keys") || mesh.containsKey("entities"))) {
+      String query = (mesh.containsKey("keys") ? "?filter=" : "?key=") + ClusterSession.path(key);
+      String path = ClusterSession.path("meshes", name, "keys") + query;
       mesh.put("keys", session.get("listing the keys of " + name, path));
     } else if (key != null) {
       console.remark(name + " has no keys, so --key is ignored");
@@ -88,6 +88,8 @@ final class DescribeCommand extends ClientCommand {
     }
     ServiceSummary.printTraffic(console, name, mesh);
     Optional.ofNullable(mesh.getJsonObject("job")).ifPresent(this::printJob);
+    mesh.getJsonObject("entities", new JsonObject())
+        .forEach(count -> console.property(count.getKey(), count.getValue().toString()));
     boolean keyed = mesh.containsKey("keys");
     if (keyed) {
       printKeys(mesh.getJsonObject("keys"));

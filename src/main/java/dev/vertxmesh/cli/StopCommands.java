@@ -174,7 +174,10 @@ final class StopCommands {
         description = "A service or a mesh, or some replicas or ranks.")
     private String target;
 
-    @Option(names = "--key", description = "Restarts only the verticle of this key of perKey.")
+    @Option(
+        names = "--key",
+        description =
+            "Restarts only the verticle of this key, or stops that of this id until its next call.")
     private String key;
 
     private ExitCode restartKey() {

@@ -109,7 +109,7 @@ record ApplicationView(Cluster cluster, KnownCalls known) {
         switch (kind) {
           case SUPERVISED -> isDeployed ? "deployVerticle" : "supervise";
           case SINGLETON -> "singleton";
-          case SPREAD -> "spread";
+          case SPREAD -> mesh.isOnDemand() ? "onDemand" : "spread";
         };
     return new Declared(
         kind.offeredName(mesh.name()), mesh.isKeyed() ? "perKey" : call, mesh.name());

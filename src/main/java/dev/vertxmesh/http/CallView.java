@@ -2,6 +2,7 @@ package dev.vertxmesh.http;
 
 import dev.vertxmesh.http.Jvms.Jvm;
 import dev.vertxmesh.model.Cause;
+import dev.vertxmesh.model.EntityCounts;
 import dev.vertxmesh.model.FrequentCauses;
 import dev.vertxmesh.model.JobStatus;
 import dev.vertxmesh.model.KeyState;
@@ -63,7 +64,8 @@ record CallView(Cluster cluster, Jvms jvms, Declared call, Optional<Jvm> owner) 
     Future<EventPage> events = cluster.latestEvents(call.mesh(), MAX_EVENTS);
     Future<Optional<KeyStates>> keys = keys(filter);
     Future<Optional<JobStatus>> job = job();
-    return Future.join(state, events, keys, job)
+    Future<Optional<KeyStates>> entity = entity(filter);
+    return Future.join(state, events, keys, job, entity)
         .transform(
             done -> {
               if (events.succeeded()) {
@@ -74,6 +76,9 @@ record CallView(Cluster cluster, Jvms jvms, Declared call, Optional<Jvm> owner) 
               }
               if (isJob()) {
                 addJob(json, job.succeeded() ? job.result() : Optional.empty());
+              }
+              if (isOnDemand()) {
+                addEntities(json, entity.succeeded() ? entity.result() : Optional.empty());
               }
               if (done.failed()) {
                 json.put("unknown", explain(state.failed() ? state.cause() : done.cause()));
@@ -138,6 +143,30 @@ record CallView(Cluster cluster, Jvms jvms, Declared call, Optional<Jvm> owner) 
                 Optional.of(KeysAndRuns.SHOWN),
                 part,
                 Optional.empty())));
+  }
+
+  private boolean isOnDemand() {
+    return call.call().equals("onDemand");
+  }
+
+  /** Entities are not listed, so a filter is taken as a whole id. */
+  private Future<Optional<KeyStates>> entity(String filter) {
+    return isOnDemand() && !filter.isEmpty()
+        ? promptly(cluster.keys(new KeyQuery(call.mesh(), Optional.of(filter), Optional.empty())))
+        : Future.succeededFuture(Optional.empty());
+  }
+
+  private void addEntities(JsonObject json, Optional<KeyStates> found) {
+    EntityCounts sum = EntityCounts.NONE;
+    JsonObject active = new JsonObject();
+    for (Jvm jvm : jvms.all()) {
+      EntityCounts own =
+          jvm.report().map(report -> report.entitiesOf(call.mesh())).orElse(EntityCounts.NONE);
+      sum = sum.plus(own);
+      active.put(jvm.name(), own.active());
+    }
+    json.put("entities", Json.toJson(sum).put("jvms", active));
+    found.ifPresent(one -> addKeys(json, one));
   }
 
   private static <T> Future<Optional<T>> promptly(Future<T> answer) {

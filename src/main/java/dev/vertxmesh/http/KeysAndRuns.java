@@ -1,6 +1,7 @@
 package dev.vertxmesh.http;
 
 import dev.vertxmesh.model.Cause;
+import dev.vertxmesh.model.EntityCounts;
 import dev.vertxmesh.model.JobStatus;
 import dev.vertxmesh.model.KeyState;
 import dev.vertxmesh.model.Ranks;
@@ -16,7 +17,7 @@ import io.vertx.core.json.JsonArray;
 import io.vertx.core.json.JsonObject;
 import java.util.Optional;
 
-/** Describes the keys of {@code perKey}, without their values, and the runs of {@code schedule}. */
+/** Describes keys, without their values, the counts of entities, and the runs of jobs. */
 record KeysAndRuns(Cluster cluster) {
 
   /** How many keys the description of a mesh or an event names. */
@@ -25,13 +26,40 @@ record KeysAndRuns(Cluster cluster) {
   /** Adds the first keys or the runs to the description of a mesh, if they can be read. */
   Future<JsonObject> addTo(JsonObject json, MeshRecord mesh, MeshState state) {
     if (mesh.isKeyed()) {
-      return find(mesh, SHOWN, Optional.empty(), Optional.empty())
+      return find(mesh, SHOWN, Optional.empty())
           .map(keys -> withKeys(json, state, keys))
           .otherwise(json);
+    }
+    if (mesh.isOnDemand()) {
+      return count(mesh).map(counts -> withEntities(json, state, counts)).otherwise(json);
     }
     return mesh.type().equals(OfferKind.SINGLETON.type())
         ? cluster.job(mesh.name()).map(job -> withJob(json, job)).otherwise(json)
         : Future.succeededFuture(json);
+  }
+
+  /** Leaves out the JVMs that do not answer. */
+  private Future<EntityCounts> count(MeshRecord mesh) {
+    return cluster
+        .procs()
+        .compose(
+            procs ->
+                Cluster.answers(
+                    procs.stream()
+                        .filter(proc -> mesh.members().contains(proc.id()))
+                        .map(proc -> cluster.describeJvm(proc, mesh.name()))))
+        .map(
+            reports ->
+                reports.stream()
+                    .map(report -> report.entitiesOf(mesh.name()))
+                    .reduce(EntityCounts.NONE, EntityCounts::plus));
+  }
+
+  private static JsonObject withEntities(JsonObject json, MeshState state, EntityCounts counts) {
+    return json.put("entities", Json.toJson(counts))
+        .put(
+            "sentence",
+            MeshSummary.of(state, "shards").sentence() + "; active entities: " + counts.active());
   }
 
   private static JsonObject withKeys(JsonObject json, MeshState state, KeyStates keys) {
@@ -64,26 +92,28 @@ record KeysAndRuns(Cluster cluster) {
                 + last);
   }
 
-  /** Lists the keys that contain {@code filter}. Other meshes have none. */
-  Future<JsonObject> list(MeshRecord mesh, int limit, Optional<String> filter) {
-    return mesh.isKeyed()
-        ? find(mesh, limit, filter, Optional.empty()).map(KeysAndRuns::toJson)
+  /** Lists one key or id, or the keys that contain {@code filter}. Other meshes have none. */
+  Future<JsonObject> list(
+      MeshRecord mesh, Optional<String> key, int limit, Optional<String> filter) {
+    return mesh.isKeyed() || mesh.isOnDemand()
+        ? cluster
+            .keys(new KeyQuery(mesh.name(), key, Optional.of(limit), filter, Optional.empty()))
+            .map(KeysAndRuns::toJson)
         : Future.succeededFuture(JsonObject.of("total", 0, "running", 0, "keys", new JsonArray()));
   }
 
   /** Adds the key, if there is one, to the description of a rank. */
   Future<JsonObject> addKey(JsonObject json, MeshRecord mesh, int rank) {
     return mesh.isKeyed()
-        ? find(mesh, 1, Optional.empty(), Optional.of(Ranks.of(rank)))
+        ? find(mesh, 1, Optional.of(Ranks.of(rank)))
             .map(
                 found -> found.keys().isEmpty() ? json : json.put("key", found.keys().get(0).key()))
         : Future.succeededFuture(json);
   }
 
-  private Future<KeyStates> find(
-      MeshRecord mesh, int limit, Optional<String> filter, Optional<Ranks> ranks) {
+  private Future<KeyStates> find(MeshRecord mesh, int limit, Optional<Ranks> ranks) {
     return cluster.keys(
-        new KeyQuery(mesh.name(), Optional.empty(), Optional.of(limit), filter, ranks));
+        new KeyQuery(mesh.name(), Optional.empty(), Optional.of(limit), Optional.empty(), ranks));
   }
 
   private static JsonObject toJson(KeyStates states) {

@@ -265,10 +265,13 @@ record ReadRoutes(
   }
 
   private Future<JsonObject> keys(RoutingContext request) {
-    Parameters query = Parameters.ofQuery(request, "filter", "limit");
+    Parameters query = Parameters.ofQuery(request, "key", "filter", "limit");
     int limit = query.number("limit", 0, MAX_RANK).orElse(MAX_RANK);
     return mesh(request)
-        .compose(mesh -> new KeysAndRuns(cluster).list(mesh, limit, query.text("filter")));
+        .compose(
+            mesh ->
+                new KeysAndRuns(cluster)
+                    .list(mesh, query.text("key"), limit, query.text("filter")));
   }
 
   private Future<JsonObject> rank(RoutingContext request) {

@@ -144,11 +144,12 @@ record WriteRoutes(
         .mesh(name)
         .compose(
             mesh ->
-                mesh.isKeyed()
+                hasKeys(mesh)
                     ? cluster.restartKey(mesh.name(), key)
                     : Future.failedFuture(
                         Kind.BAD_REQUEST.because(
-                            "'%s' has no keys, because it is not from perKey".formatted(name))))
+                            "'%s' has no keys, because it is not from perKey or onDemand"
+                                .formatted(name))))
         .map(JsonObject.of("mesh", name, "key", key));
   }
 
@@ -538,7 +539,7 @@ record WriteRoutes(
   }
 
   private static boolean hasKeys(MeshRecord mesh) {
-    return mesh.isKeyed();
+    return mesh.isKeyed() || mesh.isOnDemand();
   }
 
   private static String keyOf(MeshRecord mesh, Parameters body) {

@@ -69,6 +69,34 @@ record MeshMetric(
           "The keys keep running, but changes may not be applied. The log of that JVM has the cause.",
           Label.MESH);
 
+  static final MeshMetric ENTITIES =
+      gauge(
+          "vertx.mesh.entities.active",
+          "How many entities of `onDemand` are active in this JVM.",
+          "If it stays at `atMost`, entities stop before they are idle. Add memory or JVMs.",
+          Label.MESH);
+
+  static final MeshMetric ENTITY_STARTS =
+      counter(
+          "vertx.mesh.entity.starts",
+          "How often this JVM has tried to start an entity.",
+          "If most calls start one, raise `idle` or `atMost`.",
+          Label.MESH);
+
+  static final MeshMetric ENTITY_STOPS =
+      counter(
+          "vertx.mesh.entity.stops",
+          "How many entities have stopped in this JVM, for any reason.",
+          "It jumps when shards move.",
+          Label.MESH);
+
+  static final MeshMetric ENTITY_FAILURES =
+      counter(
+          "vertx.mesh.entity.failures",
+          "How many entities have failed to start, thrown, or not completed a call.",
+          "The page and the log have the causes.",
+          Label.MESH);
+
   static final MeshMetric FAILURES =
       counter(
           "vertx.mesh.failures",

@@ -1,6 +1,7 @@
 package dev.vertxmesh.metrics;
 
 import io.micrometer.core.instrument.Counter;
+import io.micrometer.core.instrument.FunctionCounter;
 import io.micrometer.core.instrument.Gauge;
 import io.micrometer.core.instrument.Meter;
 import io.micrometer.core.instrument.MeterRegistry;
@@ -40,6 +41,15 @@ final class MeterGroup {
             .description(metric.meaning())
             .baseUnit(metric.baseUnit())
             .tags(tags.and(extraTags))
+            .register(registry));
+  }
+
+  /** Registers a counter that keeps only a weak reference to {@code source}. */
+  <T> void counter(MeshMetric metric, T source, ToDoubleFunction<T> count) {
+    track(
+        FunctionCounter.builder(metric.id(), source, count)
+            .description(metric.meaning())
+            .tags(tags)
             .register(registry));
   }
 

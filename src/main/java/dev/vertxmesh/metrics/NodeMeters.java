@@ -2,6 +2,7 @@ package dev.vertxmesh.metrics;
 
 import dev.vertxmesh.metrics.MeshMetric.Label;
 import dev.vertxmesh.model.Cause.DetectedBy;
+import dev.vertxmesh.model.EntityCounts;
 import dev.vertxmesh.model.LogText;
 import dev.vertxmesh.model.RunReport;
 import dev.vertxmesh.model.Status;
@@ -122,6 +123,17 @@ final class NodeMeters implements AgentMetrics {
         group.removeAll();
       }
     };
+  }
+
+  @Override
+  public Runnable entities(String name, Supplier<EntityCounts> counts) {
+    MeterGroup group = new MeterGroup(registry, Tags.of(Label.MESH.text(), name));
+    // The gauge keeps the source of the counters from being collected.
+    group.gauge(MeshMetric.ENTITIES, counts, now -> now.get().active());
+    group.counter(MeshMetric.ENTITY_STARTS, counts, now -> now.get().starts());
+    group.counter(MeshMetric.ENTITY_STOPS, counts, now -> now.get().stops());
+    group.counter(MeshMetric.ENTITY_FAILURES, counts, now -> now.get().failures());
+    return group::removeAll;
   }
 
   @Override

@@ -43,6 +43,9 @@ import dev.vertxmesh.protocol.HostMessages.HangReport;
 import dev.vertxmesh.protocol.InternalMessages;
 import dev.vertxmesh.protocol.Json;
 import dev.vertxmesh.protocol.JvmMessages.DescribeJvm;
+import dev.vertxmesh.protocol.KeyMessages.AskKey;
+import dev.vertxmesh.protocol.KeyMessages.KeyQuery;
+import dev.vertxmesh.protocol.KeyMessages.RestartKey;
 import dev.vertxmesh.protocol.LifecycleMessages.FetchCasts;
 import dev.vertxmesh.protocol.ProcMessages.DescribeProc;
 import dev.vertxmesh.protocol.ProcMessages.Examination;
@@ -62,6 +65,7 @@ import dev.vertxmesh.runtime.LeaseMonitor;
 import dev.vertxmesh.runtime.PeriodicTask.Ticker;
 import dev.vertxmesh.runtime.RegistrationKeeper;
 import dev.vertxmesh.runtime.Scheduler;
+import dev.vertxmesh.runtime.keys.EntityRelays;
 import dev.vertxmesh.runtime.orphan.OrphanCleaner;
 import dev.vertxmesh.service.serving.Examiner;
 import dev.vertxmesh.service.serving.ThreadDumper;
@@ -344,6 +348,9 @@ public final class ProcAgent extends AgentVerticle {
             .on(Action.DUMP_THREADS, DumpThreads.class, this::onDumpThreads)
             .on(Action.DESCRIBE_PROC, DescribeProc.class, this::describe)
             .on(Action.DESCRIBE_JVM, DescribeJvm.class, query -> Journal.of(vertx).describe(query))
+            .on(Action.ASK_KEY, AskKey.class, ask -> entities(ask.mesh()).ask(ask))
+            .on(Action.GET_KEYS, KeyQuery.class, query -> entities(query.mesh()).state(query))
+            .on(Action.RESTART_KEY, RestartKey.class, stop -> entities(stop.mesh()).restart(stop))
             .on(Action.EXAMINE_PROC, ExamineProc.class, this::examine)
             .on(Action.SCRAPE_REPLICA, ApplicationMetrics.Query.class, this::scrape)
             .on(Action.GET_STATES, GetStates.class, this::onGetStates)
@@ -500,6 +507,10 @@ public final class ProcAgent extends AgentVerticle {
       actors.migrate();
     }
     stopActors(Stop.graceful(Stop.requested(stop.reason()), stop.deadline()));
+  }
+
+  private EntityRelays.Relay entities(String name) {
+    return EntityRelays.require(vertx, name);
   }
 
   private Future<ThreadDump> onDumpThreads(DumpThreads request) {

@@ -1,6 +1,7 @@
 package dev.vertxmesh.protocol;
 
 import dev.vertxmesh.model.Cause;
+import dev.vertxmesh.model.EntityCounts;
 import dev.vertxmesh.model.RunReport;
 import java.time.Instant;
 import java.util.List;
@@ -52,7 +53,14 @@ public final class JvmMessages {
       History history,
       Optional<Map<String, Long>> revisions,
       Optional<List<String>> network,
-      Optional<String> version) {}
+      Optional<String> version,
+      Optional<Map<String, EntityCounts>> entities) {
+
+    /** What the entities of a name have done in this JVM. */
+    public EntityCounts entitiesOf(String mesh) {
+      return entities.map(byName -> byName.get(mesh)).orElse(EntityCounts.NONE);
+    }
+  }
 
   /** Whether the arbiter answers the calls of one JVM, or else the problem. */
   public record ArbiterStatus(boolean answers, String problem) {}

@@ -7,7 +7,11 @@ import dev.vertxmesh.model.KeyState;
 import dev.vertxmesh.model.KeyTable;
 import dev.vertxmesh.model.NameRules;
 import dev.vertxmesh.model.Ranks;
+import dev.vertxmesh.protocol.ProcMessages.AskReply.Reply;
+import io.vertx.core.buffer.Buffer;
+import io.vertx.core.json.JsonArray;
 import java.time.Duration;
+import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -88,6 +92,11 @@ public final class KeyMessages {
         throw new IllegalArgumentException("field 'timeout-ms' is 0; the minimum is 1");
       }
     }
+
+    /** The body as the event bus carries it: an object is a JsonObject, and a list a JsonArray. */
+    public Object plainBody() {
+      return new JsonArray(Collections.singletonList(body.orElse(null))).getValue(0);
+    }
   }
 
   /** The reply to an {@link AskKey}: a body, or else the problem with its details. */
@@ -96,7 +105,24 @@ public final class KeyMessages {
       Optional<String> problem,
       Optional<FailureKind> kind,
       Optional<Integer> code,
-      boolean mayHaveBeenProcessed) {}
+      boolean mayHaveBeenProcessed) {
+
+    public static KeyAnswer of(Object reply) {
+      Object value = reply instanceof Buffer bytes ? bytes.getBytes() : Reply.of(0, reply).value();
+      return new KeyAnswer(
+          Optional.ofNullable(value), Optional.empty(), Optional.empty(), Optional.empty(), true);
+    }
+
+    public static KeyAnswer failed(
+        String problem, FailureKind kind, int code, boolean mayHaveBeenProcessed) {
+      return new KeyAnswer(
+          Optional.empty(),
+          Optional.of(problem),
+          Optional.of(kind),
+          Optional.of(code),
+          mayHaveBeenProcessed);
+    }
+  }
 
   /** Sender → controller: asks for the ranks of the keys, and names the table that it has. */
   public record FindKeys(String mesh, String version) {}

@@ -1,6 +1,7 @@
 package dev.vertxmesh.runtime;
 
 import dev.vertxmesh.model.Cause;
+import dev.vertxmesh.model.EntityCounts;
 import dev.vertxmesh.model.RunReport;
 import dev.vertxmesh.model.Status;
 import io.vertx.core.Future;
@@ -64,6 +65,11 @@ public interface AgentMetrics extends Shareable {
   /** Registers the metrics of a job. {@code overdueSeconds} is called from any thread. */
   default JobMetrics job(String name, DoubleSupplier overdueSeconds) {
     return new JobMetrics() {};
+  }
+
+  /** Shows the counts of the entities of a name, read on any thread, until the result is run. */
+  default Runnable entities(String name, Supplier<EntityCounts> counts) {
+    return () -> {};
   }
 
   /** Registers the metrics of the typed calls that one verticle of that name serves. */

@@ -7,6 +7,7 @@ import static org.awaitility.Awaitility.await;
 
 import dev.vertxmesh.ActorMesh;
 import dev.vertxmesh.ActorSpec;
+import dev.vertxmesh.EntityMesh;
 import dev.vertxmesh.KeyedMesh;
 import dev.vertxmesh.Mesh;
 import dev.vertxmesh.MeshContext;
@@ -138,7 +139,8 @@ class OwnVerticlesCommandIT {
     int code = Main.run(console, new Await(console), arguments.toArray(String[]::new));
 
     assertThat(code == 0).as("%s: %s", command, output).isEqualTo(succeeds);
-    return output.toString();
+    // A command that takes long reports its progress.
+    return output.toString().replaceAll("(?m)^sending to .* …\n", "");
   }
 
   private void awaitFeedsOnBeta(int count) {
@@ -273,6 +275,51 @@ class OwnVerticlesCommandIT {
         .contains("key 'eve' did not answer", "code 404; not processed");
     assertThat(mesh(false, "cast carts --key eve --method add [1]"))
         .contains("key 'eve' did not receive it", "code 404");
+  }
+
+  @Test
+  void entitiesWorkThroughTheCommandAndJson() throws IOException {
+    Mesh alpha = join("alpha", new MeshOptions());
+    get(alpha.onDemand("carts", id -> new CartVerticle()).compose(EntityMesh::running));
+    // This node only calls.
+    join("beta", new MeshOptions());
+    Collections.reverse(nodes);
+    startAdmin();
+
+    assertCallsReachCarts();
+    assertThat(mesh(true, "describe carts --key ada"))
+        .contains("256 shards running; active entities: 2")
+        .containsPattern("starts +2\n")
+        .containsPattern("ada +running +alpha");
+    assertThat(mesh(true, "describe carts --key eve")).containsPattern("eve +not-exist");
+    assertThat(mesh(true, "restart carts --key ada")).contains("key 'ada'");
+    JsonObject add = JsonObject.of("key", "ada", "method", "add", "body", JsonArray.of(7));
+    assertThat(requestOfCarts("ask-key", add).getInteger("body")).isEqualTo(7);
+    assertThat(requestOfCarts("ask-key", add.put("method", "sub")).getString("kind"))
+        .isEqualTo("refused");
+    assertThat(requestOfCarts("get-keys", JsonObject.of("key", "bob")).getInteger("running"))
+        .isOne();
+    assertThatThrownBy(() -> requestOfCarts("get-keys", new JsonObject()))
+        .hasMessageContaining("name one as 'key'");
+    assertThat(mesh(false, "describe carts --key " + "x".repeat(257))).contains("256");
+    assertThat(metrics.get("vertx.mesh.entities.active").gauge().value()).isEqualTo(2);
+    assertThat(List.of("starts", "stops", "failures"))
+        .map(name -> metrics.get("vertx.mesh.entity." + name).functionCounter().count())
+        .containsExactly(3.0, 1.0, 0.0);
+    String odd = "https://a/../b?c=d+e%20;f&\u00fc#g";
+    assertThat(mesh(true, "ask carts --method add [4] --key " + odd)).isEqualTo("4\n");
+    assertThat(mesh(true, "describe carts --key " + odd))
+        .containsPattern(Pattern.quote(odd) + " +running");
+
+    get(alpha.withdraw("carts"));
+    assertThat(metrics.find("vertx.mesh.entities.active").gauge()).isNull();
+  }
+
+  private JsonObject requestOfCarts(String action, JsonObject body) {
+    DeliveryOptions options = new DeliveryOptions().addHeader("action", action);
+    EventBus bus = nodes.get(0).eventBus();
+    return get(bus.<JsonObject>request("mesh.controller.carts", body.put("mesh", "carts"), options))
+        .body();
   }
 
   private void assertCallsReachCarts() {

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.vertxmesh.metrics.MeshMetric.Label;
 import dev.vertxmesh.model.Cause;
+import dev.vertxmesh.model.EntityCounts;
 import dev.vertxmesh.model.Status;
 import dev.vertxmesh.protocol.ReplicaMessages.State;
 import dev.vertxmesh.runtime.AgentMetrics;
@@ -69,6 +70,7 @@ class MeshMetricsTest {
 
     meters.application("shop-1", "1.4.2");
     meters.job("purge", () -> 0);
+    meters.entities("carts", () -> EntityCounts.NONE);
     meters.calls(vertx, "billing").record("Billing.book", AgentMetrics.CallOutcome.SUCCEEDED, 1);
     meters.mesh("devices", true).keys(1, List.of("pump"), false);
 

@@ -56,7 +56,7 @@ final class KeyRequests {
   private static final Duration START_PATIENCE = Duration.ofSeconds(10);
 
   private static final Duration COMMAND_TIMEOUT = Duration.ofSeconds(100);
-  private static final Duration ASK_MARGIN = Duration.ofSeconds(2);
+  static final Duration ASK_MARGIN = Duration.ofSeconds(2);
 
   private final MeshView mesh;
   private final PlanLoop loop;

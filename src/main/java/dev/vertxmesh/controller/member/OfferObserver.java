@@ -1,5 +1,6 @@
 package dev.vertxmesh.controller.member;
 
+import dev.vertxmesh.controller.keys.EntityRequests;
 import dev.vertxmesh.controller.keys.KeyedRanks;
 import dev.vertxmesh.controller.port.ControllerContext;
 import dev.vertxmesh.controller.port.MeshLifecycle;
@@ -109,6 +110,8 @@ final class OfferObserver implements MemberObserver {
   public void serve(Endpoint endpoint) {
     if (keys.isPresent()) {
       keys.get().serve(endpoint);
+    } else if (scope.spec().isOnDemand()) {
+      new EntityRequests(mesh, () -> offers.hosts(false).all()).serve(endpoint);
     }
     endpoint
         .on(Action.OFFER, Offer.class, this::onOffer)
