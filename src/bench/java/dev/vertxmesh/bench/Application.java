@@ -53,6 +53,8 @@ final class Application implements AutoCloseable {
     PEKKO_SINGLETON(PekkoApplicationMain.class),
     PEKKO_REMEMBERED(PekkoApplicationMain.class),
     PEKKO_SHARDING(PekkoApplicationMain.class),
+    ENTITIES(EntitiesMain.class),
+    PEKKO_ENTITIES(PekkoApplicationMain.class),
     BROKER_KEYS(BrokerMain.class),
     /** Its keys forget each failure after a millisecond. */
     BROKER_KEYS_WITHOUT_BACKOFF(BrokerMain.class),

@@ -179,6 +179,18 @@ enum Goal {
   J40_GROWTH(Target.ratioAtMost(12)),
   /** Healthy procs that are called unreachable meanwhile. */
   J40_UNREACHABLE(Target.valueAtMost(0)),
+  /** The first call to an entity: over Pekko's. */
+  J44_FIRST(Target.ratioAtMost(0.5)),
+  /** Calls to new ids a second: over Pekko's. */
+  J44_NEW(Target.ratioAtLeast(2)),
+  /** Calls to active entities a second: over Pekko's. */
+  J44_ACTIVE(Target.ratioAtLeast(2)),
+  /** The heap of an entity: over that of Pekko's and of a plain verticle together. */
+  J44_HEAP(Target.ratioAtMost(1)),
+  /** Calls that fail in a rolling update. */
+  J44_FAILED(Target.valueAtMost(0)),
+  /** The heap after 10,000,000 ids: over that after a tenth of them. */
+  J44_GROWTH(Target.ratioAtMost(1.1)),
   /** The starts of a key in a rolling update, or in half of one and its rollback: the mean. */
   J41_MEAN(Target.valueAtMost(1.1)),
   /** The most starts of any key. */

@@ -54,9 +54,11 @@ public final class PekkoApplicationMain {
       """;
 
   private final ManyKeys manyKeys = new ManyKeys();
+  private final EntityCaller caller = new EntityCaller(through -> this::callEntity);
   private final ActorSystem<Void> system;
   private ActorRef<PekkoMessage> singleton;
   private ClusterSharding sharding;
+  private ActorRef<Runnable> callerActor;
   private GapProbe probe;
   private int senders;
 
@@ -74,6 +76,9 @@ public final class PekkoApplicationMain {
               FEEDS,
               entity ->
                   program == Program.PEKKO_REMEMBERED ? device(entity.getEntityId()) : echo()));
+      if (program == Program.PEKKO_ENTITIES) {
+        callerActor = system.systemActorOf(executor(), "caller", Props.empty());
+      }
     }
   }
 
@@ -160,8 +165,30 @@ public final class PekkoApplicationMain {
         yield probe.start(args);
       }
       case GapProbe.FINISH -> probe.finish();
-      default -> Future.failedFuture("unknown command " + name);
+      default ->
+          callerActor == null
+              ? Future.failedFuture("unknown command " + name)
+              : Future.future(
+                  answer -> callerActor.tell(() -> caller.execute(name, args).onComplete(answer)));
     };
+  }
+
+  private static Behavior<Runnable> executor() {
+    return Behaviors.receiveMessage(
+        task -> {
+          task.run();
+          return Behaviors.same();
+        });
+  }
+
+  /** The reply goes to one actor, as ours goes to the context of its caller. */
+  private Future<?> callEntity(String id, String text) {
+    Promise<PekkoMessage> promise = Promise.promise();
+    sharding
+        .entityRefFor(FEEDS, id)
+        .<PekkoMessage>ask(from -> new Echo(0, text, null, from), TIMEOUT)
+        .whenCompleteAsync(promise::complete, callerActor::tell);
+    return promise.future();
   }
 
   private Future<Long> members() {

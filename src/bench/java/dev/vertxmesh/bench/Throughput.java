@@ -57,6 +57,14 @@ final class Throughput {
     return (double) rates.median();
   }
 
+  double p50() {
+    return latencies.median() / Run.MICROSECOND;
+  }
+
+  int samples() {
+    return latencies.size();
+  }
+
   private double p99() {
     return latencies.percentile(99) / Run.MICROSECOND;
   }
