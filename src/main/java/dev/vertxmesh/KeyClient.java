@@ -10,7 +10,6 @@ import dev.vertxmesh.protocol.Action;
 import dev.vertxmesh.protocol.ActionConsumer.Ack;
 import dev.vertxmesh.protocol.Addresses;
 import dev.vertxmesh.protocol.ControllerMessages.MeshQuery;
-import dev.vertxmesh.protocol.ErrorCode;
 import dev.vertxmesh.protocol.KeyMessages.AskKey;
 import dev.vertxmesh.protocol.KeyMessages.FindKeys;
 import dev.vertxmesh.protocol.KeyMessages.FoundKeys;
@@ -20,6 +19,7 @@ import dev.vertxmesh.protocol.Outcome;
 import dev.vertxmesh.protocol.ProcMessages.AskReply;
 import dev.vertxmesh.protocol.ReplyFailures;
 import dev.vertxmesh.registry.DurableEntries;
+import dev.vertxmesh.runtime.ControllerClient;
 import dev.vertxmesh.runtime.Scheduler;
 import dev.vertxmesh.runtime.keys.KeyRouter;
 import dev.vertxmesh.runtime.keys.KeySource;
@@ -36,14 +36,13 @@ import java.util.Collections;
 import java.util.Optional;
 import java.util.UUID;
 import java.util.function.BooleanSupplier;
+import java.util.function.Predicate;
 
 /** Sends the messages and the requests of this node to a mesh with keys. Thread-safe. */
 final class KeyClient implements KeyRouter.Ranked, RefreshRelay.Keys {
 
   private static final Duration FIND_TIMEOUT = Duration.ofSeconds(3);
   private static final Duration REFRESH_TIMEOUT = Duration.ofMinutes(2);
-  private static final long RETRY_MILLIS = 100;
-  private static final long MAX_RETRY_MILLIS = 1_000;
 
   private final MeshClientState mesh;
   private final MeshClient client;
@@ -189,24 +188,13 @@ final class KeyClient implements KeyRouter.Ranked, RefreshRelay.Keys {
   <T> Future<T> request(Action action, Object message, Class<T> reply, Duration timeout) {
     Request<T> request =
         new Request<>("'" + name() + "', " + action.text(), action, message, reply, timeout);
-    return client.call(() -> repeat(request, System.nanoTime() + timeout.toNanos(), RETRY_MILLIS));
-  }
-
-  private <T> Future<T> repeat(Request<T> request, long deadline, long pause) {
-    return attempt(request)
-        .recover(
-            failure ->
-                isTemporary(failure) && System.nanoTime() - deadline < 0
-                    ? client
-                        .vertx()
-                        .timer(pause)
-                        .compose(
-                            due ->
-                                repeat(
-                                    request,
-                                    deadline,
-                                    Math.min(pause + RETRY_MILLIS, MAX_RETRY_MILLIS)))
-                    : Future.failedFuture(explain(failure)));
+    Predicate<Throwable> isTemporary = failure -> !isStandby() && mayRunLater(action, failure);
+    return client.call(
+        () ->
+            client
+                .controllers()
+                .repeat(() -> attempt(request), isTemporary, timeout)
+                .recover(failure -> Future.failedFuture(explain(failure))));
   }
 
   private <T> Future<T> attempt(Request<T> request) {
@@ -220,19 +208,16 @@ final class KeyClient implements KeyRouter.Ranked, RefreshRelay.Keys {
 
   @Override
   public boolean isTemporary(Throwable failure) {
-    return mesh.standby().isEmpty() && mayRunLater(failure);
+    return !isStandby() && mayRunLater(Action.FIND_KEYS, failure);
   }
 
   /** Whether a controller may yet answer a request that has failed in this way. */
-  boolean mayRunLater(Throwable failure) {
+  boolean mayRunLater(Action action, Throwable failure) {
     OfferKind kind = mesh.record().offerKind().orElseThrow();
     boolean deleted =
         (mesh.record().hasEnded() || !kind.failsOver())
             && ApplicationNode.offered(client.vertx(), kind.offeredName(name())).isEmpty();
-    return !deleted
-        && ErrorCode.of(failure.getCause())
-            .filter(code -> code != ErrorCode.UNAVAILABLE && code != ErrorCode.STALE_EPOCH)
-            .isEmpty();
+    return !deleted && ControllerClient.mayRepeat(action, failure.getCause());
   }
 
   @Override

@@ -163,7 +163,7 @@ public final class KeyedMesh {
     query(Optional.of(0))
         .onComplete(
             (all, failure) -> {
-              if (failure != null && !client.mayRunLater(failure)) {
+              if (failure != null && !client.mayRunLater(Action.GET_KEYS, failure)) {
                 done.fail(failure);
               } else if (failure == null && all.stopped()) {
                 done.fail(

@@ -14,17 +14,17 @@ import dev.vertxmesh.protocol.Addresses;
 import dev.vertxmesh.protocol.ControllerMessages.RollMesh;
 import dev.vertxmesh.protocol.ControllerMessages.SpawnMesh;
 import dev.vertxmesh.protocol.ErrorCode;
+import dev.vertxmesh.protocol.ErrorCode.NodeLeftException;
 import dev.vertxmesh.protocol.ErrorCode.RequestRejectedException;
 import dev.vertxmesh.protocol.EventBusClient;
 import dev.vertxmesh.protocol.MeshState;
 import dev.vertxmesh.protocol.ReplyFailures;
-import dev.vertxmesh.registry.ControllerClient;
 import dev.vertxmesh.registry.ControllerRecord;
 import dev.vertxmesh.registry.HostRecord;
-import dev.vertxmesh.registry.Membership;
-import dev.vertxmesh.registry.Membership.MembershipChange;
+import dev.vertxmesh.registry.Membership.Registration;
 import dev.vertxmesh.registry.MeshRecord;
 import dev.vertxmesh.registry.Registry;
+import dev.vertxmesh.runtime.ControllerClient;
 import dev.vertxmesh.runtime.orphan.OrphanCleaner;
 import dev.vertxmesh.service.Services;
 import dev.vertxmesh.settings.MeshSettings;
@@ -36,17 +36,13 @@ import io.vertx.core.Handler;
 import io.vertx.core.Promise;
 import io.vertx.core.Vertx;
 import io.vertx.core.shareddata.LocalMap;
-import io.vertx.core.shareddata.Shareable;
 import java.lang.ref.WeakReference;
 import java.time.Duration;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
-import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicBoolean;
-import java.util.concurrent.atomic.AtomicInteger;
-import java.util.function.Consumer;
 import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
 import org.slf4j.Logger;
@@ -58,8 +54,6 @@ import org.slf4j.Logger;
 final class MeshClient {
 
   private static final Logger LOG = StderrLogging.logger(MeshClient.class);
-
-  private static final Duration SPAWN_RETRY_DELAY = Duration.ofMillis(100);
 
   /** The timeout of a resident spawn. It is long, because hosts may have to start many JVMs. */
   private static final Duration RESIDENT_SPAWN_TIMEOUT = Duration.ofMinutes(2);
@@ -77,13 +71,15 @@ final class MeshClient {
 
   private final NamedMesh.Names names;
   private final AtomicBoolean watchesRegistry = new AtomicBoolean();
-  private final AtomicInteger pausedQueries = new AtomicInteger();
 
   /** Looked up at their first use, because deploying a verticle needs none of them. */
   private volatile NodeParts parts;
 
   private record NodeParts(
-      SubscriptionHub hub, Outbox outbox, PendingCalls pending, TypedProxy.Origin proxyOrigin) {}
+      SubscriptionHub hub,
+      Outbox outbox,
+      ControllerClient controllers,
+      TypedProxy.Origin proxyOrigin) {}
 
   /** Spawns a mesh with a controller in this JVM; {@code owner} gets its failures. */
   interface Spawner {
@@ -95,11 +91,7 @@ final class MeshClient {
    *
    * @param what the prefix of the error message
    */
-  record Request<T>(String what, Action action, Object message, Class<T> reply, Duration timeout) {
-    MeshException failed(Throwable cause) {
-      return new MeshException(what + ": " + ReplyFailures.describe(cause), cause);
-    }
-  }
+  record Request<T>(String what, Action action, Object message, Class<T> reply, Duration timeout) {}
 
   MeshClient(Vertx vertx, Settings settings) {
     this(
@@ -130,7 +122,7 @@ final class MeshClient {
       Outbox outbox = Outbox.of(vertx);
       TypedProxy.Origin origin =
           new TypedProxy.Origin(outbox, ActorMesh.options(settings.get(MeshSettings.ASK_TIMEOUT)));
-      parts = new NodeParts(SubscriptionHub.of(vertx), outbox, PendingCalls.of(vertx), origin);
+      parts = new NodeParts(SubscriptionHub.of(vertx), outbox, ControllerClient.of(vertx), origin);
     }
     return parts;
   }
@@ -177,9 +169,8 @@ final class MeshClient {
     return singletons;
   }
 
-  /** How many queries of this client are waiting to be repeated. */
-  AtomicInteger pausedQueries() {
-    return pausedQueries;
+  ControllerClient controllers() {
+    return parts().controllers();
   }
 
   SubscriptionHub hub() {
@@ -189,25 +180,27 @@ final class MeshClient {
   /** Does {@code work} on the caller's context, and completes there. */
   <T> Future<T> call(Supplier<Future<T>> work) {
     Promise<T> promise = Contexts.promise(vertx);
-    parts()
-        .pending()
-        .run(
-            promise,
-            change -> {
-              if (change.clusterLost()) {
-                promise.tryFail(clusterLost());
-              }
-            },
-            () -> {
-              if (!registry.membership().hasData()) {
-                throw clusterLost();
-              }
-              Context caller = vertx.getOrCreateContext();
-              Future<Void> usable = hub().usable();
-              return usable.isComplete()
-                  ? work.get()
-                  : usable.compose(found -> Contexts.on(caller, work));
-            });
+    Context caller = vertx.getOrCreateContext();
+    try {
+      Registration watch =
+          registry
+              .membership()
+              .watch(
+                  change -> {
+                    if (change.clusterLost()) {
+                      promise.tryFail(clusterLost());
+                    }
+                  });
+      promise.future().onComplete(done -> watch.close());
+      if (!registry.membership().hasData()) {
+        throw clusterLost();
+      }
+      Future<Void> usable = hub().usable();
+      (usable.isComplete() ? work.get() : usable.compose(found -> Contexts.<T>on(caller, work)))
+          .onComplete(promise::tryComplete, promise::tryFail);
+    } catch (RuntimeException refused) {
+      promise.tryFail(refused);
+    }
     return promise.future();
   }
 
@@ -237,56 +230,38 @@ final class MeshClient {
    *     future
    */
   <T> Future<T> ask(String address, Future<String> node, Request<T> request) {
-    Promise<T> promise = Promise.promise();
-    Set<String> departedNodes = ConcurrentHashMap.newKeySet();
-    Runnable check =
-        () -> {
-          if (node.succeeded() && departedNodes.contains(node.result())) {
-            promise.tryFail(
-                new MeshException(
-                    FailureKind.UNREACHABLE, request.what() + ": its node left the cluster"));
-          }
-        };
-    node.onSuccess(known -> check.run());
-    parts()
-        .pending()
-        .run(
-            promise,
-            change -> {
-              if (change.kind() == MembershipChange.Kind.LEFT && !change.clusterLost()) {
-                departedNodes.add(change.node());
-                check.run();
-              }
-            },
-            () -> send(address, request));
-    return promise.future();
+    return controllers()
+        .whilePresent(node, address, () -> send(address, request))
+        .recover(failure -> Future.failedFuture(failed(request.what(), failure)));
   }
 
   private <T> Future<T> send(String address, Request<T> request) {
-    return eventBus
-        .ask(address, request.action(), request.message(), request.reply(), request.timeout())
-        .recover(failure -> Future.failedFuture(request.failed(failure)));
+    return eventBus.ask(
+        address, request.action(), request.message(), request.reply(), request.timeout());
   }
 
-  /** Asks the controller of a mesh, as {@link #ask}, and retries during a failover. */
+  /** Asks the controller of a mesh, and retries during a failover. */
   <T> Future<T> askController(MeshRecord mesh, Request<T> request) {
     String address = Addresses.controller(mesh.name());
-    return registry.askController(
-        mesh,
-        request.timeout(),
-        failure ->
-            ReplyFailures.hasNoConsumer(failure.getCause())
-                || (isRepeatable(request.message()) && hasLeft(failure)),
-        now -> ask(address, Future.succeededFuture(now.node()), request));
+    return controllers()
+        .ask(mesh, request.action(), request.timeout(), () -> send(address, request))
+        .recover(failure -> Future.failedFuture(failed(request.what(), failure)));
   }
 
-  private static boolean hasLeft(Throwable failure) {
-    return failure.getCause() == null;
+  /** Runs a rolling update of a mesh, or of the service to which it belongs. */
+  Future<MeshState> roll(MeshRecord mesh, RollMesh roll) {
+    return (mesh.isService() ? services().roll(roll) : controllers().roll(mesh, roll))
+        .recover(
+            failure -> Future.failedFuture(failed("mesh '" + mesh.name() + "', roll", failure)));
   }
 
-  /** Whether a request may be resent after a failover. A second rollback would undo the first. */
-  private static boolean isRepeatable(Object message) {
-    return !(message instanceof RollMesh roll && roll.back());
+  private MeshException failed(String what, Throwable cause) {
+    if (cause instanceof NodeLeftException) {
+      return registry.membership().hasData()
+          ? new MeshException(FailureKind.UNREACHABLE, what + ": its node left the cluster")
+          : clusterLost();
+    }
+    return new MeshException(what + ": " + ReplyFailures.describe(cause), cause);
   }
 
   /** Asks the agent of a host, as {@link #ask}. */
@@ -334,11 +309,15 @@ final class MeshClient {
 
   /** Spawns a resident mesh, or returns the existing one. */
   Future<MeshClientState> spawnOrFind(MeshSpec<?> spec, Optional<MeshHandle<?>> base) {
-    return spawnOrFind(spec.resident(), base, System.nanoTime() + RESIDENT_SPAWN_TIMEOUT.toNanos());
+    // Another application may be spawning it just now.
+    return controllers()
+        .repeat(
+            () -> spawnOrAdopt(spec.resident(), base),
+            MeshClient::isConflict,
+            RESIDENT_SPAWN_TIMEOUT);
   }
 
-  private Future<MeshClientState> spawnOrFind(
-      MeshSpec<?> spec, Optional<MeshHandle<?>> base, long deadline) {
+  private Future<MeshClientState> spawnOrAdopt(MeshSpec<?> spec, Optional<MeshHandle<?>> base) {
     SpawnMesh request = request(spec, base);
     return Future.all(registry.meshes().get(spec.name), registry.controllers().get(spec.name))
         .compose(
@@ -350,18 +329,9 @@ final class MeshClient {
                     "the mesh name '%s' is taken by verticles that an application offers: choose another name"
                         .formatted(spec.name));
               }
-              Future<MeshClientState> attempt =
-                  mesh.filter(MeshRecord::isRunning).isPresent() && running.isPresent()
-                      ? adopt(spec, mesh.get(), new SpecDifference(request, running.get().order()))
-                      : spawn(spec, base);
-              // Another application may be spawning it just now.
-              return attempt.recover(
-                  failure ->
-                      isConflict(failure) && System.nanoTime() - deadline < 0
-                          ? vertx
-                              .timer(SPAWN_RETRY_DELAY.toMillis())
-                              .compose(later -> spawnOrFind(spec, base, deadline))
-                          : Future.failedFuture(failure));
+              return mesh.filter(MeshRecord::isRunning).isPresent() && running.isPresent()
+                  ? adopt(spec, mesh.get(), new SpecDifference(request, running.get().order()))
+                  : spawn(spec, base);
             });
   }
 
@@ -399,7 +369,7 @@ final class MeshClient {
   }
 
   private Future<MeshRecord> spawnResident(SpawnMesh request) {
-    return new ControllerClient(vertx)
+    return controllers()
         .spawn(request, RESIDENT_SPAWN_TIMEOUT)
         .compose(spawned -> registry.meshes().get(request.mesh()))
         .map(found -> found.orElseThrow(() -> new MeshException("it terminated immediately")));
@@ -475,40 +445,6 @@ final class MeshClient {
   int openMeshes() {
     meshes.values().removeIf(unused -> unused.refersTo(null));
     return meshes.size();
-  }
-
-  /** The calls of this node that await a reply. They are notified of membership changes. */
-  private static final class PendingCalls implements Shareable {
-
-    private final Set<Consumer<MembershipChange>> calls = ConcurrentHashMap.newKeySet();
-
-    static PendingCalls of(Vertx vertx) {
-      LocalMap<String, PendingCalls> all =
-          vertx.sharedData().getLocalMap(PendingCalls.class.getName());
-      return all.computeIfAbsent("", absent -> new PendingCalls(vertx));
-    }
-
-    private PendingCalls(Vertx vertx) {
-      Membership membership = Registry.of(vertx).membership();
-      Context own = Contexts.eventBus(vertx);
-      own.runOnContext(
-          turn -> membership.watch(change -> calls.forEach(call -> call.accept(change))));
-    }
-
-    /**
-     * Runs {@code work} and passes its result to {@code promise}. Meanwhile {@code onChange}
-     * receives membership changes, and may complete the promise first.
-     */
-    <T> void run(
-        Promise<T> promise, Consumer<MembershipChange> onChange, Supplier<Future<T>> work) {
-      calls.add(onChange);
-      promise.future().onComplete(done -> calls.remove(onChange));
-      try {
-        work.get().onSuccess(promise::tryComplete).onFailure(promise::tryFail);
-      } catch (RuntimeException refused) {
-        promise.tryFail(refused);
-      }
-    }
   }
 
   Services services() {

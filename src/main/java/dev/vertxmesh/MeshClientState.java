@@ -34,7 +34,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.Predicate;
 import java.util.function.Supplier;
 
 /**
@@ -42,11 +42,6 @@ import java.util.function.Supplier;
  * that sends to them. Thread-safe.
  */
 final class MeshClientState implements Destination {
-
-  /** How often to look for the controller of an offered mesh while it has none. */
-  private static final long CONTROLLER_RETRY_MS = 50;
-
-  private static final long MAX_CONTROLLER_RETRY_MS = 1_000;
 
   /** How long a controller holds a query for ranks that do not run yet. */
   private static final Duration LONG_POLL_WAIT = Duration.ofSeconds(3);
@@ -336,7 +331,9 @@ final class MeshClientState implements Destination {
                 .locate(client.registry().controllers(), quorum, epoch(), query)
                 .otherwise(List.of())
             : Future.succeededFuture(List.of());
-    return pauseQuery()
+    return client
+        .controllers()
+        .pause()
         .compose(due -> stored)
         .map(
             running ->
@@ -346,14 +343,6 @@ final class MeshClientState implements Destination {
                     running.stream().map(Running::ranks).reduce(query.ranks(), Ranks::minus),
                     ApplicationNode.noQuorum(client.vertx()),
                     Optional.empty()));
-  }
-
-  /** Each rank of each mesh may have its own query, so the pause grows with their number. */
-  private Future<Void> pauseQuery() {
-    AtomicInteger pausedQueries = client.pausedQueries();
-    long millis =
-        Math.min(CONTROLLER_RETRY_MS * pausedQueries.incrementAndGet(), MAX_CONTROLLER_RETRY_MS);
-    return client.vertx().timer(millis).andThen(due -> pausedQueries.decrementAndGet());
   }
 
   /**
@@ -374,7 +363,9 @@ final class MeshClientState implements Destination {
                     : Future.failedFuture(failure))
         .compose(
             running ->
-                running.isEmpty() ? pauseQuery().map(running) : Future.succeededFuture(running))
+                running.isEmpty()
+                    ? client.controllers().pause().map(running)
+                    : Future.succeededFuture(running))
         .onComplete(running -> awaitRunning(wanted, seen.union(running), done), done::fail);
   }
 
@@ -412,27 +403,14 @@ final class MeshClientState implements Destination {
   Future<Subscription> subscribe(Region region, Handler<MeshEvent> handler) {
     Ranks ranks = isWhole(region) ? Ranks.none() : region.baseRanks();
     return retryUntilControlled(
-        () -> client.hub().subscribe(name(), ranks, watchdogTimeout(), handler), watchdogTimeout());
+        () -> client.hub().subscribe(name(), ranks, watchdogTimeout(), handler));
   }
 
   /** Repeats a subscription to an offered mesh until the mesh has a controller. */
-  private Future<Subscription> retryUntilControlled(
-      Supplier<Future<Subscription>> subscribe, Duration remaining) {
-    long begun = System.nanoTime();
-    return subscribe
-        .get()
-        .recover(
-            failure ->
-                record.failsOver()
-                        && !record.hasEnded()
-                        && ErrorCode.NOT_FOUND.matches(failure)
-                        && !remaining.isNegative()
-                    ? pauseQuery()
-                        .compose(
-                            due ->
-                                retryUntilControlled(
-                                    subscribe, remaining.minusNanos(System.nanoTime() - begun)))
-                    : Future.failedFuture(failure));
+  private Future<Subscription> retryUntilControlled(Supplier<Future<Subscription>> subscribe) {
+    Predicate<Throwable> isTemporary =
+        failure -> record.failsOver() && !record.hasEnded() && ErrorCode.NOT_FOUND.matches(failure);
+    return client.controllers().repeat(subscribe, isTemporary, watchdogTimeout());
   }
 
   private Duration watchdogTimeout() {
@@ -450,7 +428,6 @@ final class MeshClientState implements Destination {
           }
           handler.handle(event);
         };
-    return retryUntilControlled(
-        () -> client.hub().follow(name(), watchdogTimeout(), follower), watchdogTimeout());
+    return retryUntilControlled(() -> client.hub().follow(name(), watchdogTimeout(), follower));
   }
 }

@@ -290,10 +290,9 @@ public abstract sealed class MeshHandle<M extends MeshHandle<M>>
     return client()
         .call(
             () ->
-                request(
-                    Action.ROLL,
-                    change.request(name(), ROLL_TIMEOUT),
-                    ROLL_TIMEOUT.plus(STOP_GRACE)));
+                client()
+                    .roll(mesh.record(), change.request(name(), ROLL_TIMEOUT))
+                    .recover(failure -> Future.failedFuture(explainMissingController(failure))));
   }
 
   /**

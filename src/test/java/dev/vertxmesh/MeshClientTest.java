@@ -8,7 +8,14 @@ import dev.vertxmesh.model.Extent;
 import dev.vertxmesh.model.MeshKind;
 import dev.vertxmesh.model.ValueMesh;
 import dev.vertxmesh.node.TestCluster;
+import dev.vertxmesh.protocol.Action;
+import dev.vertxmesh.protocol.ActionConsumer;
 import dev.vertxmesh.protocol.Addresses;
+import dev.vertxmesh.protocol.ControllerMessages.MeshQuery;
+import dev.vertxmesh.protocol.ControllerMessages.RollMesh;
+import dev.vertxmesh.protocol.ControllerMessages.StopMesh;
+import dev.vertxmesh.protocol.ErrorCode;
+import dev.vertxmesh.protocol.Json;
 import dev.vertxmesh.protocol.MeshState;
 import dev.vertxmesh.registry.HostRecord;
 import dev.vertxmesh.registry.MeshRecord;
@@ -22,18 +29,24 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.atomic.AtomicInteger;
+import org.awaitility.Awaitility;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Calls from a node without data, while everybody who was to answer is silent and then goes. */
 @Tag("slow")
 class MeshClientTest {
 
   private static final Duration LONG = Duration.ofMinutes(10);
+  private static final RollOptions V2 = new RollOptions().type("V2");
 
+  private final AtomicInteger rolls = new AtomicInteger();
   private TestCluster cluster;
   private Vertx first;
   private Vertx second;
@@ -94,19 +107,83 @@ class MeshClientTest {
         .hasMessageStartingWith("no host is left in the cluster");
   }
 
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  @DisplayName("a handle follows a roll or a rollback that the next controller has")
+  void storedRollIsNotRepeated(boolean back) {
+    Future<MeshState> rolled = rollUntilFailover(back ? new RollOptions().back() : V2, 2);
+
+    assertThat(await(rolled).desired().orElseThrow().version()).isEqualTo(2);
+    assertThat(rolls).hasValue(1);
+  }
+
   @Test
-  @DisplayName("a rollback in progress is not requested again, which would undo it")
-  void rollbackIsNotRepeated() {
+  void rollThatWasLostWithItsControllerIsSentAgain() {
+    Future<MeshState> rolled = rollUntilFailover(V2, 1);
+
+    assertThat(await(rolled).desired().orElseThrow().version()).isEqualTo(3);
+    assertThat(rolls).hasValue(2);
+  }
+
+  @Test
+  @DisplayName("a refusal of the next controller does not hide that a stop may have been stored")
+  void lostAttemptIsReported() {
     Future<Void> asked = silentController("scores", second, Optional.of(0L));
-    ActorMesh scores = await(mesh.findActors("scores"));
-    Future<?> back = scores.roll(new RollOptions().back());
+    Future<?> stop = await(mesh.findActors("scores")).stop("enough", LONG);
     await(asked);
-    Future<Void> successor = silentController("scores", first, Optional.of(1L));
+    Promise<Void> repeated = Promise.promise();
+    await(Registry.of(first).meshes().put(record("scores", first, Optional.of(1L))));
+    await(
+        ActionConsumer.at(first, Addresses.controller("scores"))
+            .on(
+                Action.STOP,
+                StopMesh.class,
+                request -> {
+                  repeated.tryComplete();
+                  throw ErrorCode.noQuorum("no quorum. Nothing has changed");
+                })
+            .open());
 
     cluster.close(second);
 
-    assertThatThrownBy(() -> await(back)).hasMessageContaining("its node left the cluster");
-    assertThat(successor.isComplete()).isFalse();
+    assertThatThrownBy(() -> await(stop)).hasMessageContaining("its node left the cluster");
+    assertThat(repeated.future().succeeded()).isTrue();
+  }
+
+  /** The first controller leaves without an answer, and the next one has the given version. */
+  private Future<MeshState> rollUntilFailover(RollOptions change, int stored) {
+    controller(second, 0, 1, Promise.<MeshState>promise().future());
+    Future<MeshState> rolled = await(mesh.findActors("scores")).roll(change);
+    Awaitility.await().until(() -> rolls.get() == 1);
+    controller(first, 1, stored, Future.succeededFuture(state(3)));
+    cluster.close(second);
+    return rolled;
+  }
+
+  private void controller(Vertx node, long takeovers, int version, Future<MeshState> rolled) {
+    await(Registry.of(node).meshes().put(record("scores", node, Optional.of(takeovers))));
+    await(
+        ActionConsumer.at(node, Addresses.controller("scores"))
+            .on(Action.GET_STATE, MeshQuery.class, any -> Future.succeededFuture(state(version)))
+            .on(
+                Action.ROLL,
+                RollMesh.class,
+                roll -> {
+                  rolls.incrementAndGet();
+                  return rolled;
+                })
+            .open());
+  }
+
+  private static MeshState state(int version) {
+    return Json.readLenient(
+        MeshState.class,
+        """
+        {"mesh": "scores", "kind": "actors", "epoch": 1, "extent": "actors=1", "status": "running",
+         "subscribers": 0, "stalls": 0,
+         "desired": {"generation": %1$s, "version": %1$s, "ranks": 1, "ready": 1, "updated": 1}}
+        """
+            .formatted(version));
   }
 
   private static Future<Void> silentController(String name, Vertx node) {

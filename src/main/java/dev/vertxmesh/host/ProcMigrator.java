@@ -65,6 +65,7 @@ final class ProcMigrator {
   private Future<Void> notifyCurrentController(String mesh, LeaveHost leave) {
     return directory.sendToController(
         mesh,
+        Action.LEAVE_HOST,
         leave.deadline(),
         () -> client.tell(Addresses.controller(mesh), Action.LEAVE_HOST, leave, leave.deadline()));
   }
@@ -125,7 +126,14 @@ final class ProcMigrator {
                             notifyCurrentController(mesh, leave).onSuccess(answer::tryComplete));
               }
             });
-    notifyWithRetries(scheduler.now().plus(leave.deadline()), controller, leave, answer);
+    // Drains often coincide with registry failures and controller failovers.
+    scheduler
+        .poll(
+            () -> notifyController(controller, leave),
+            done -> done.succeeded() || answer.future().isComplete() || !isTransient(done.cause()),
+            leave.deadline().minus(RETRY),
+            () -> scheduler.delay(RETRY))
+        .onComplete(answer::tryComplete, answer::tryFail);
     return answer
         .future()
         .onComplete(done -> membershipWatch.close())
@@ -137,24 +145,8 @@ final class ProcMigrator {
                     ReplyFailures.describe(failure)));
   }
 
-  /** Retries, because drains often coincide with registry failures and controller failovers. */
-  private void notifyWithRetries(
-      Duration end, String controller, LeaveHost leave, Promise<Void> answer) {
-    notifyController(controller, leave)
-        .onComplete(
-            answer::tryComplete,
-            failure -> {
-              boolean isTransient =
-                  !(failure instanceof ReplyException)
-                      && ErrorCode.of(failure).orElse(ErrorCode.UNAVAILABLE)
-                          == ErrorCode.UNAVAILABLE;
-              if (isTransient
-                  && !answer.future().isComplete()
-                  && scheduler.now().plus(RETRY).compareTo(end) < 0) {
-                scheduler.after(RETRY, () -> notifyWithRetries(end, controller, leave, answer));
-              } else {
-                answer.tryFail(failure);
-              }
-            });
+  private static boolean isTransient(Throwable failure) {
+    return !(failure instanceof ReplyException)
+        && ErrorCode.of(failure).orElse(ErrorCode.UNAVAILABLE) == ErrorCode.UNAVAILABLE;
   }
 }

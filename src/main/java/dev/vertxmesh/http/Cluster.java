@@ -50,7 +50,6 @@ import dev.vertxmesh.protocol.ServiceMessages.DeployService;
 import dev.vertxmesh.protocol.ServiceMessages.Deployed;
 import dev.vertxmesh.protocol.TrafficReport;
 import dev.vertxmesh.protocol.TrafficReport.Query;
-import dev.vertxmesh.registry.ControllerClient;
 import dev.vertxmesh.registry.ControllerRecord;
 import dev.vertxmesh.registry.HostRecord;
 import dev.vertxmesh.registry.Leases;
@@ -59,6 +58,7 @@ import dev.vertxmesh.registry.MeshRecord;
 import dev.vertxmesh.registry.Orphans;
 import dev.vertxmesh.registry.ProcRecord;
 import dev.vertxmesh.registry.Registry;
+import dev.vertxmesh.runtime.ControllerClient;
 import dev.vertxmesh.runtime.orphan.OrphanCleaner;
 import dev.vertxmesh.service.BeforeUpdateLog;
 import dev.vertxmesh.service.Service;
@@ -475,9 +475,10 @@ class Cluster {
   Future<EventPage> events(String name, Optional<Long> before, int limit) {
     EventsQuery query = new EventsQuery(name, before, limit);
     String address = Addresses.controller(name);
-    return Registry.of(vertx)
-        .askController(
+    return ControllerClient.of(vertx)
+        .ask(
             name,
+            Action.GET_EVENTS,
             EVENTS_TIMEOUT,
             () -> client.ask(address, Action.GET_EVENTS, query, EventPage.class, EVENTS_TIMEOUT));
   }
@@ -597,7 +598,7 @@ class Cluster {
   }
 
   Future<MeshState> spawn(SpawnMesh spec, Duration timeout) {
-    return new ControllerClient(vertx).spawn(spec, timeout);
+    return ControllerClient.of(vertx).spawn(spec, timeout);
   }
 
   /** Stops ranks, or all if none are given. The deadline is optional only for a service. */
@@ -634,10 +635,7 @@ class Cluster {
   }
 
   Future<MeshState> roll(RollMesh request) {
-    return services()
-        .find(request.mesh())
-        .map(service -> service.map(one -> one.roll(request)).orElse(request))
-        .compose(new ControllerClient(vertx)::roll);
+    return services().roll(request);
   }
 
   /** Runs a command on the service or the mesh of that name. */

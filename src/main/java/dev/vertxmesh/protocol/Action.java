@@ -65,21 +65,21 @@ public enum Action {
   SUBSCRIBE,
   UNSUBSCRIBE,
   GET_SUBSCRIBER_COUNT,
-  GET_STATE,
-  STOP,
-  KILL,
+  GET_STATE(Repeat.IF_LOST),
+  STOP(Repeat.IF_LOST),
+  KILL(Repeat.IF_LOST),
   REPLAY,
   RENEW,
   RETIRE,
-  FIND_RANKS,
-  GET_EVENTS,
-  RESTART,
+  FIND_RANKS(Repeat.IF_LOST),
+  GET_EVENTS(Repeat.IF_LOST),
+  RESTART(Repeat.IF_LOST),
   ROLL,
-  SCALE,
-  LEAVE_HOST,
+  SCALE(Repeat.IF_LOST),
+  LEAVE_HOST(Repeat.IF_LOST),
   LIST_PROCS,
-  FOLLOW_PROCS,
-  GET_SERVICE,
+  FOLLOW_PROCS(Repeat.IF_LOST),
+  GET_SERVICE(Repeat.IF_LOST),
   APPLY_SERVICE,
   FOLLOW_SERVICE,
   GET_INCIDENTS,
@@ -89,12 +89,12 @@ public enum Action {
   GET_SHARE,
   REPORT_INCIDENT,
   OFFER,
-  GET_KEYS,
-  FIND_KEYS,
+  GET_KEYS(Repeat.UNTIL_AVAILABLE),
+  FIND_KEYS(Repeat.UNTIL_AVAILABLE),
   ASK_KEY,
-  RESTART_KEY,
-  REFRESH_KEYS,
-  RESUME_KEYS,
+  RESTART_KEY(Repeat.UNTIL_AVAILABLE),
+  REFRESH_KEYS(Repeat.UNTIL_AVAILABLE),
+  RESUME_KEYS(Repeat.UNTIL_AVAILABLE),
   RESERVE_TOKEN,
   // to spawn services
   SPAWN_MESH,
@@ -109,6 +109,29 @@ public enum Action {
       Arrays.stream(values()).collect(Collectors.toMap(Action::text, Function.identity()));
 
   private final String text = UserText.of(this);
+  private final Repeat repeat;
+
+  /** Whether a request is sent again although a controller may have received it. */
+  public enum Repeat {
+    /** A second request could do harm, as a second rollback would undo the first. */
+    NEVER,
+    /** If the node of the controller has left without an answer. */
+    IF_LOST,
+    /** Also while the controller cannot serve it yet, as without quorum. */
+    UNTIL_AVAILABLE
+  }
+
+  Action() {
+    this(Repeat.NEVER);
+  }
+
+  Action(Repeat repeat) {
+    this.repeat = repeat;
+  }
+
+  public Repeat repeat() {
+    return repeat;
+  }
 
   /** The name on the wire: lower case, words joined by hyphens. */
   public String text() {

@@ -87,7 +87,7 @@ public enum ErrorCode {
   /**
    * A message that was refused, with the reason. Has no stack trace, because the message is enough.
    */
-  public static final class RequestRejectedException extends RuntimeException {
+  public static sealed class RequestRejectedException extends RuntimeException {
 
     private static final long serialVersionUID = 1L;
 
@@ -117,6 +117,20 @@ public enum ErrorCode {
 
     public ErrorCode refusal() {
       return refusal;
+    }
+  }
+
+  /** The receiver has left the cluster without an answer, and may have carried the request out. */
+  public static final class NodeLeftException extends RequestRejectedException {
+
+    private static final long serialVersionUID = 1L;
+
+    public NodeLeftException(String mesh) {
+      super(
+          UNAVAILABLE,
+          "the node that controls mesh '" + mesh + "' has just left the cluster",
+          List.of(),
+          Optional.empty());
     }
   }
 }

@@ -8,8 +8,10 @@ import java.net.InetAddress;
 import java.net.UnknownHostException;
 import java.util.ArrayList;
 import java.util.Collections;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
@@ -28,6 +30,11 @@ public final class Membership implements Members {
 
   private final Vertx vertx;
   private final Source source;
+
+  /** They share one listener at the source, because each pending request has a watcher. */
+  private final Set<Consumer<MembershipChange>> watchers = new LinkedHashSet<>();
+
+  private Registration shared = () -> {};
 
   /** A node's source of membership information. Thread-safe. */
   public interface Source {
@@ -162,7 +169,7 @@ public final class Membership implements Members {
     Context context = vertx.getOrCreateContext();
     AtomicBoolean closed = new AtomicBoolean();
     Registration listening =
-        source.listen(
+        listen(
             change -> {
               try {
                 if (!closed.get()) {
@@ -182,6 +189,24 @@ public final class Membership implements Members {
         listening.close();
       }
     };
+  }
+
+  private synchronized Registration listen(Consumer<MembershipChange> watcher) {
+    if (watchers.isEmpty()) {
+      shared = source.listen(change -> watchers().forEach(each -> each.accept(change)));
+    }
+    watchers.add(watcher);
+    return () -> remove(watcher);
+  }
+
+  private synchronized List<Consumer<MembershipChange>> watchers() {
+    return List.copyOf(watchers);
+  }
+
+  private synchronized void remove(Consumer<MembershipChange> watcher) {
+    if (watchers.remove(watcher) && watchers.isEmpty()) {
+      shared.close();
+    }
   }
 
   /**

@@ -1,9 +1,7 @@
 package dev.vertxmesh.registry;
 
 import io.vertx.core.Future;
-import java.time.Duration;
 import java.util.Set;
-import java.util.function.Supplier;
 
 /** The registry and the membership of the cluster, as controllers and services use them. */
 public interface MeshRegistry {
@@ -26,7 +24,4 @@ public interface MeshRegistry {
 
   /** The store of the controller state that a failover needs. */
   ControllerStore controllers();
-
-  /** Sends a request to the controller of {@code mesh}, and repeats it after a failover. */
-  <T> Future<T> askController(String mesh, Duration timeout, Supplier<Future<T>> ask);
 }

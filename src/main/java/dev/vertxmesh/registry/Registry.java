@@ -6,9 +6,7 @@ import dev.vertxmesh.platform.Contexts;
 import dev.vertxmesh.protocol.ErrorCode;
 import dev.vertxmesh.protocol.InternalMessages;
 import dev.vertxmesh.protocol.Json;
-import dev.vertxmesh.protocol.ReplyFailures;
 import io.vertx.core.Future;
-import io.vertx.core.Promise;
 import io.vertx.core.Vertx;
 import io.vertx.core.eventbus.Message;
 import io.vertx.core.json.JsonArray;
@@ -19,13 +17,9 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.HashSet;
 import java.util.List;
-import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
-import java.util.function.Function;
 import java.util.function.LongFunction;
-import java.util.function.Predicate;
-import java.util.function.Supplier;
 
 /**
  * The cluster's records of its hosts, procs and meshes. Each node has one instance, which is
@@ -39,9 +33,6 @@ public final class Registry implements MeshRegistry, Shareable {
   /** How long a node that shuts down waits until the cluster has removed its own records. */
   /** While partitions migrate, a write may wait 5 to 6 s for the answer of its backup. */
   private static final Duration FLUSH_TIMEOUT = Duration.ofSeconds(8);
-
-  /** How often to check whether another host has taken over a controller. */
-  private static final Duration TAKEOVER_POLL_INTERVAL = Duration.ofMillis(50);
 
   private static final String CLUSTERING_HINT =
       " Start it with -cluster (launchers), with ClusteredVertx.start, or with"
@@ -243,88 +234,6 @@ public final class Registry implements MeshRegistry, Shareable {
     return procs
         .put(proc)
         .compose(written -> written ? Future.succeededFuture() : Future.failedFuture(taken));
-  }
-
-  /**
-   * Sends a request to the controller of a mesh. During a failover, the request is retried once
-   * another host has taken over.
-   *
-   * @param isGone whether a failure of {@code ask} means that the controller is gone; a refusal
-   *     because of a handover always does
-   */
-  public <T> Future<T> askController(
-      MeshRecord mesh,
-      Duration timeout,
-      Predicate<Throwable> isGone,
-      Function<MeshRecord, Future<T>> ask) {
-    long begun = System.nanoTime();
-    boolean lost = mesh.takeovers().isPresent() && !membership.isPresent(mesh.node());
-    Future<T> answer =
-        lost
-            ? Future.failedFuture(
-                ErrorCode.UNAVAILABLE.because(
-                    mesh.isAwaited()
-                        ? "mesh '" + mesh.name() + "' has not started yet: it waits for quorum"
-                        : "no other host has taken over mesh '" + mesh.name() + "' yet"))
-            : ask.apply(mesh);
-    return answer.recover(
-        failure -> {
-          Duration left =
-              timeout.minusNanos(System.nanoTime() - begun).minus(TAKEOVER_POLL_INTERVAL);
-          if (left.isNegative()
-              || mesh.takeovers().isEmpty()
-              || !(lost || isGone.test(failure) || isHandoverRefusal(failure))) {
-            return Future.failedFuture(failure);
-          }
-          return vertx
-              .timer(TAKEOVER_POLL_INTERVAL.toMillis())
-              .compose(later -> meshes.get(mesh.name()))
-              .compose(
-                  found ->
-                      found
-                          .filter(other -> other.continues(mesh))
-                          .or(() -> Optional.of(mesh).filter(MeshRecord::isAwaited))
-                          .map(next -> askController(next, left, isGone, ask))
-                          .orElseGet(() -> Future.failedFuture(failure)));
-        });
-  }
-
-  /**
-   * Sends a request to the controller of the mesh that now has this name. Fails at once if the
-   * controller's node leaves meanwhile, because the request may have been carried out.
-   */
-  @Override
-  public <T> Future<T> askController(String mesh, Duration timeout, Supplier<Future<T>> ask) {
-    String ended = "mesh '" + mesh + "' has terminated";
-    Function<MeshRecord, Future<T>> askNode = now -> whilePresent(now.node(), mesh, ask.get());
-    return meshes
-        .get(mesh)
-        .map(found -> found.orElseThrow(() -> ErrorCode.NOT_FOUND.because(ended)))
-        .compose(known -> askController(known, timeout, ReplyFailures::hasNoConsumer, askNode));
-  }
-
-  /** Fails as soon as {@code node}, which controls {@code mesh}, leaves the cluster. */
-  <T> Future<T> whilePresent(String node, String mesh, Future<T> answer) {
-    Promise<T> promise = Promise.promise();
-    Membership.Registration watch =
-        membership.watch(
-            change -> {
-              if (!membership.isPresent(node)) {
-                promise.tryFail(
-                    ErrorCode.UNAVAILABLE.because(
-                        "the node that controls mesh '%s' has just left the cluster"
-                            .formatted(mesh)));
-              }
-            });
-    answer.onComplete(promise::tryComplete, promise::tryFail);
-    return promise.future().onComplete(done -> watch.close());
-  }
-
-  private static boolean isHandoverRefusal(Throwable failure) {
-    return ErrorCode.of(failure)
-        .or(() -> ErrorCode.of(failure.getCause()))
-        .filter(ErrorCode.STALE_EPOCH::equals)
-        .isPresent();
   }
 
   @Override

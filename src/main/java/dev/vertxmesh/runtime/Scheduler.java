@@ -1,12 +1,14 @@
 package dev.vertxmesh.runtime;
 
 import dev.vertxmesh.runtime.PeriodicTask.Ticker;
+import io.vertx.core.AsyncResult;
 import io.vertx.core.Future;
 import io.vertx.core.Promise;
 import io.vertx.core.Vertx;
 import java.time.Duration;
 import java.util.concurrent.Executor;
 import java.util.concurrent.TimeoutException;
+import java.util.function.Predicate;
 import java.util.function.Supplier;
 
 /**
@@ -78,6 +80,34 @@ public interface Scheduler extends Ticker {
                     new TimeoutException(what + " took longer than " + limit.toMillis() + " ms")));
     future.onComplete(done -> cancel(timer)).onComplete(result::tryComplete, result::tryFail);
     return result.future();
+  }
+
+  /** Repeats {@code attempt} until its outcome is final; returns the last one after the limit. */
+  default <T> Future<T> poll(
+      Supplier<Future<T>> attempt,
+      Predicate<AsyncResult<T>> isFinal,
+      Duration limit,
+      Supplier<Future<Void>> pause) {
+    Duration end = now().plus(limit);
+    Predicate<AsyncResult<T>> isLast = done -> isFinal.test(done) || now().compareTo(end) >= 0;
+    return Future.future(result -> poll(Future.succeededFuture(), attempt, isLast, pause, result));
+  }
+
+  private static <T> void poll(
+      Future<Void> due,
+      Supplier<Future<T>> attempt,
+      Predicate<AsyncResult<T>> isLast,
+      Supplier<Future<Void>> pause,
+      Promise<T> result) {
+    due.compose(begun -> attempt.get())
+        .onComplete(
+            outcome -> {
+              if (due.failed() || isLast.test(outcome)) {
+                result.handle(outcome);
+              } else {
+                poll(pause.get(), attempt, isLast, pause, result);
+              }
+            });
   }
 
   /** Runs {@code task} on {@code loop}, and completes on {@code caller}. */

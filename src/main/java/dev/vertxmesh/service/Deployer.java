@@ -430,10 +430,7 @@ public final class Deployer {
       Supplier<Future<Optional<T>>> attempt,
       Supplier<RuntimeException> timeoutFailure) {
     return services
-        .poll(
-            () -> Future.succeededFuture().compose(begin -> attempt.get()),
-            found -> found.failed() || found.result().isPresent(),
-            limit)
+        .poll(attempt, found -> found.failed() || found.result().isPresent(), limit)
         .map(found -> found.orElseThrow(timeoutFailure));
   }
 

@@ -1,5 +1,7 @@
 package dev.vertxmesh.service;
 
+import static dev.vertxmesh.runtime.ControllerClient.MARGIN;
+
 import dev.vertxmesh.model.MeshEvent;
 import dev.vertxmesh.model.MeshKind;
 import dev.vertxmesh.model.Ranks;
@@ -22,10 +24,10 @@ import dev.vertxmesh.protocol.Transport;
 import dev.vertxmesh.registry.MeshRecord;
 import dev.vertxmesh.registry.MeshRegistry;
 import dev.vertxmesh.registry.Registry;
+import dev.vertxmesh.runtime.ControllerClient;
 import dev.vertxmesh.runtime.Scheduler;
 import io.vertx.core.AsyncResult;
 import io.vertx.core.Future;
-import io.vertx.core.Promise;
 import io.vertx.core.Vertx;
 import java.time.Duration;
 import java.util.List;
@@ -45,8 +47,6 @@ public record Services(Scheduler scheduler, Transport transport, MeshRegistry re
   /** How long to wait for a controller that enforces the deadline itself. */
   public static final Duration MAX_WAIT = Duration.ofDays(1);
 
-  private static final Duration MARGIN = Duration.ofSeconds(10);
-  private static final Duration FAILOVER_TIMEOUT = Duration.ofMinutes(1);
   private static final Duration POLL_INTERVAL = Duration.ofMillis(200);
   private static final Duration ACTOR_START_TIMEOUT = Duration.ofMinutes(2);
 
@@ -190,7 +190,20 @@ public record Services(Scheduler scheduler, Transport transport, MeshRegistry re
 
   /** Runs a rolling update or a rollback, and completes with the state of the proc mesh. */
   public Future<MeshState> roll(Service service, RollMesh roll) {
-    return command(service.procs(), Action.ROLL, service.roll(roll), Optional.of(roll.deadline()));
+    return controllers().roll(service.procs(), service.roll(roll));
+  }
+
+  /** Rolls the service that {@code roll} names, or else the mesh of that name. */
+  public Future<MeshState> roll(RollMesh roll) {
+    ControllerClient controllers = controllers();
+    return find(roll.mesh())
+        .compose(
+            service ->
+                service.isPresent()
+                    ? roll(service.get(), roll)
+                    : controllers
+                        .locate(roll.mesh())
+                        .compose(mesh -> controllers.roll(mesh, roll)));
   }
 
   /** Changes the number of replicas. If a new one does not start, the number stays. */
@@ -269,26 +282,7 @@ public record Services(Scheduler scheduler, Transport transport, MeshRegistry re
    */
   <T> Future<T> poll(
       Supplier<Future<T>> attempt, Predicate<AsyncResult<T>> isFinal, Duration limit) {
-    Promise<T> result = Promise.promise();
-    poll(attempt, isFinal, scheduler.now().plus(limit), result);
-    return result.future();
-  }
-
-  private <T> void poll(
-      Supplier<Future<T>> attempt,
-      Predicate<AsyncResult<T>> isFinal,
-      Duration until,
-      Promise<T> result) {
-    attempt
-        .get()
-        .onComplete(
-            outcome -> {
-              if (isFinal.test(outcome) || scheduler.now().compareTo(until) >= 0) {
-                result.handle(outcome);
-              } else {
-                scheduler.after(POLL_INTERVAL, () -> poll(attempt, isFinal, until, result));
-              }
-            });
+    return scheduler.poll(attempt, isFinal, limit, () -> scheduler.delay(POLL_INTERVAL));
   }
 
   /** Whether a controller did not answer, or has referred to a successor. */
@@ -306,9 +300,12 @@ public record Services(Scheduler scheduler, Transport transport, MeshRegistry re
 
   <R> Future<R> ask(String mesh, Action action, Object request, Class<R> reply, Duration deadline) {
     Duration timeout = deadline.plus(MARGIN);
-    return registry.askController(
-        mesh,
-        FAILOVER_TIMEOUT,
-        () -> transport.ask(Addresses.controller(mesh), action, request, reply, timeout));
+    Supplier<Future<R>> send =
+        () -> transport.ask(Addresses.controller(mesh), action, request, reply, timeout);
+    return controllers().ask(mesh, action, ControllerClient.FAILOVER, send);
+  }
+
+  private ControllerClient controllers() {
+    return new ControllerClient(scheduler, transport, registry);
   }
 }

@@ -393,7 +393,7 @@ final class HostFixture implements AutoCloseable {
     /** Another host has it as soon as somebody looks for it. */
     @Override
     public Future<Void> sendToController(
-        String mesh, Duration patience, Supplier<Future<Void>> tell) {
+        String mesh, Action action, Duration patience, Supplier<Future<Void>> tell) {
       return successor.apply(mesh).compose(there -> tell.get());
     }
 

@@ -22,6 +22,7 @@ import dev.vertxmesh.registry.Membership.MembershipChange;
 import dev.vertxmesh.registry.Membership.Registration;
 import dev.vertxmesh.registry.MeshRegistry;
 import dev.vertxmesh.registry.Quorum;
+import dev.vertxmesh.runtime.ControllerClient;
 import dev.vertxmesh.runtime.Scheduler;
 import dev.vertxmesh.settings.MeshSettings;
 import dev.vertxmesh.settings.Setting;
@@ -31,7 +32,6 @@ import io.vertx.core.Handler;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
-import java.util.function.Supplier;
 
 /** The shipped parts of a {@link HostAgent} over simulated processes. */
 public final class SimulatedHostAgent {
@@ -82,8 +82,6 @@ public final class SimulatedHostAgent {
     Future<Void> provideJars(List<String> classPath);
 
     Child launch(String id, int rank, SpawnProcs request);
-
-    Future<Void> tellController(String mesh, Duration patience, Supplier<Future<Void>> tell);
   }
 
   private final Environment host;
@@ -129,9 +127,8 @@ public final class SimulatedHostAgent {
   private static HostRegistration.Directory directory(Environment host) {
     return new HostRegistration.Directory(null, null) {
       @Override
-      public Future<Void> sendToController(
-          String mesh, Duration patience, Supplier<Future<Void>> tell) {
-        return host.tellController(mesh, patience, tell);
+      protected ControllerClient controllers() {
+        return new ControllerClient(host.scheduler(), host.transport(0), host.storage());
       }
 
       @Override

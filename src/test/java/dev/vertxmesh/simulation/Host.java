@@ -417,11 +417,6 @@ final class Host implements SimulatedControllers.Environment, SimulatedHostAgent
   }
 
   @Override
-  public Future<Void> tellController(String mesh, Duration patience, Supplier<Future<Void>> tell) {
-    return registry.askController(mesh, patience, tell);
-  }
-
-  @Override
   public String toString() {
     return machine.name;
   }

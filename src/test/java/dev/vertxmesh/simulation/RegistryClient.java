@@ -1,7 +1,5 @@
 package dev.vertxmesh.simulation;
 
-import dev.vertxmesh.protocol.ErrorCode;
-import dev.vertxmesh.protocol.ReplyFailures;
 import dev.vertxmesh.registry.ControllerRecord;
 import dev.vertxmesh.registry.ControllerStore;
 import dev.vertxmesh.registry.HostRecord;
@@ -134,53 +132,6 @@ final class RegistryClient implements MeshRegistry {
   @Override
   public Future<Long> nextEpoch() {
     return callAll(side -> side.nextEpoch(member.jvm.epochMillis()));
-  }
-
-  @Override
-  public <T> Future<T> askController(String mesh, Duration patience, Supplier<Future<T>> ask) {
-    long end = timeline.now() + patience.toMillis();
-    return meshes()
-        .get(mesh)
-        .map(found -> found.orElseThrow(() -> ErrorCode.NOT_FOUND.because("no mesh " + mesh)))
-        .compose(
-            record ->
-                member.isPresent(record.node())
-                    ? whilePresent(record.node(), ask.get())
-                        .recover(
-                            failure ->
-                                hasMoved(failure)
-                                    ? askAgain(mesh, end, ask, failure)
-                                    : Future.failedFuture(failure))
-                    : askAgain(mesh, end, ask, ErrorCode.UNAVAILABLE.because("no failover yet")));
-  }
-
-  private static boolean hasMoved(Throwable failure) {
-    return ReplyFailures.hasNoConsumer(failure)
-        || ErrorCode.of(failure).equals(Optional.of(ErrorCode.STALE_EPOCH));
-  }
-
-  private <T> Future<T> askAgain(String mesh, long end, Supplier<Future<T>> ask, Throwable last) {
-    if (timeline.now() + RETRY_MILLIS > end) {
-      return Future.failedFuture(last);
-    }
-    Promise<Void> later = Promise.promise();
-    member.jvm.after(Duration.ofMillis(RETRY_MILLIS), later::complete);
-    return later
-        .future()
-        .compose(due -> askController(mesh, Duration.ofMillis(end - timeline.now()), ask));
-  }
-
-  private <T> Future<T> whilePresent(String node, Future<T> answer) {
-    Promise<T> result = Promise.promise();
-    Registration watch =
-        member.watch(
-            change -> {
-              if (!member.isPresent(node)) {
-                result.tryFail(ErrorCode.UNAVAILABLE.because("the controller's node has left"));
-              }
-            });
-    answer.onComplete(result::tryComplete, result::tryFail);
-    return result.future().onComplete(done -> watch.close());
   }
 
   /** A call that needs every member. */

@@ -16,6 +16,7 @@ import dev.vertxmesh.protocol.ControllerMessages.SpawnMesh;
 import dev.vertxmesh.protocol.ProcListing;
 import dev.vertxmesh.protocol.ReplyFailures;
 import dev.vertxmesh.registry.MeshRecord;
+import dev.vertxmesh.runtime.ControllerClient;
 import dev.vertxmesh.runtime.Scheduler;
 import io.vertx.core.Future;
 import java.time.Duration;
@@ -76,6 +77,8 @@ public final class ActorCheck {
    * old version.
    */
   public Future<HealthGate.Rules> rules(SpawnMesh spec) {
+    ControllerClient controllers =
+        new ControllerClient(scope.scheduler(), scope.client(), scope.registry());
     return meshes()
         .compose(
             meshes ->
@@ -84,9 +87,8 @@ public final class ActorCheck {
                         .filter(MeshRecord::isRunning)
                         .map(
                             one ->
-                                scope
-                                    .registry()
-                                    .askController(one.name(), FAILOVER, () -> ask(one)))
+                                controllers.ask(
+                                    one.name(), Action.FOLLOW_PROCS, FAILOVER, () -> ask(one)))
                         .toList()))
         .map(answers -> HealthGate.Rules.of(spec, answers))
         .compose(rules -> gate.prepare(rules));

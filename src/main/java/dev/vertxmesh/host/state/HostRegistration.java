@@ -2,6 +2,7 @@ package dev.vertxmesh.host.state;
 
 import dev.vertxmesh.host.attach.AttachedNodes;
 import dev.vertxmesh.host.attach.AttachedNodes.Attachment;
+import dev.vertxmesh.protocol.Action;
 import dev.vertxmesh.protocol.ActionConsumer;
 import dev.vertxmesh.protocol.ErrorCode;
 import dev.vertxmesh.protocol.QuorumLease;
@@ -11,6 +12,7 @@ import dev.vertxmesh.registry.Membership.MembershipChange;
 import dev.vertxmesh.registry.Membership.Registration;
 import dev.vertxmesh.registry.ProcRecord;
 import dev.vertxmesh.registry.Registry;
+import dev.vertxmesh.runtime.ControllerClient;
 import dev.vertxmesh.runtime.RegistrationKeeper;
 import dev.vertxmesh.runtime.quorum.NodeQuorum;
 import dev.vertxmesh.runtime.storage.StateDirectory;
@@ -242,8 +244,12 @@ public final class HostRegistration {
 
     /** Sends a request to the controller of a mesh, waiting for a failover if necessary. */
     public Future<Void> sendToController(
-        String mesh, Duration timeout, Supplier<Future<Void>> send) {
-      return registry().askController(mesh, timeout, send);
+        String mesh, Action action, Duration timeout, Supplier<Future<Void>> send) {
+      return controllers().ask(mesh, action, timeout, send);
+    }
+
+    protected ControllerClient controllers() {
+      return ControllerClient.of(vertx);
     }
 
     /** Calls the handler at each change of the membership, on the present context. */
