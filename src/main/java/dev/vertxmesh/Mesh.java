@@ -22,19 +22,16 @@ import dev.vertxmesh.protocol.AgentMessages.DumpThreads;
 import dev.vertxmesh.protocol.AgentMessages.LeaveHost;
 import dev.vertxmesh.protocol.AgentMessages.StopAll;
 import dev.vertxmesh.protocol.AgentMessages.ThreadDump;
-import dev.vertxmesh.protocol.ControllerMessages.SpawnMesh;
 import dev.vertxmesh.protocol.ErrorCode;
 import dev.vertxmesh.protocol.HostMessages.Drill;
 import dev.vertxmesh.protocol.HostMessages.HostStopped;
 import dev.vertxmesh.protocol.MeshState;
 import dev.vertxmesh.protocol.OfferKind;
 import dev.vertxmesh.protocol.ReplyFailures;
-import dev.vertxmesh.protocol.ServiceMessages;
 import dev.vertxmesh.protocol.ServiceMessages.Deployed;
 import dev.vertxmesh.registry.HostRecord;
 import dev.vertxmesh.registry.MeshRecord;
 import dev.vertxmesh.registry.ProcRecord;
-import dev.vertxmesh.registry.RecordMap;
 import dev.vertxmesh.runtime.BusCheck;
 import dev.vertxmesh.runtime.keys.EntityRelays;
 import dev.vertxmesh.runtime.keys.KeySource;
@@ -56,10 +53,8 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.Set;
 import java.util.function.Function;
 import java.util.function.Supplier;
-import java.util.stream.Collectors;
 
 /**
  * Supervises the verticles of an application. Each of its JVMs makes the same calls:
@@ -797,7 +792,9 @@ public final class Mesh implements Shareable {
             found ->
                 found.isPresent()
                     ? Future.succeededFuture(found.get())
-                    : record(name)
+                    : client
+                        .lookUp()
+                        .find(name)
                         .compose(mesh -> Future.failedFuture(new MeshException(notAService))));
   }
 
@@ -819,7 +816,7 @@ public final class Mesh implements Shareable {
    * such mesh in the cluster.
    */
   public Future<MeshHandle<?>> find(String name) {
-    return client.call(() -> record(name).map(found -> client.open(found).handle()));
+    return client.call(() -> client.lookUp().find(name).map(found -> client.open(found).handle()));
   }
 
   /** Finds an actor mesh of any owner by name. */
@@ -848,43 +845,6 @@ public final class Mesh implements Shareable {
               }
               return type.cast(mesh);
             });
-  }
-
-  private Future<MeshRecord> record(String name) {
-    return DeployedVerticles.listed(client.vertx()).compose(listed -> lookUp(name));
-  }
-
-  private Future<MeshRecord> lookUp(String name) {
-    RecordMap<MeshRecord> meshes = client.registry().meshes();
-    Optional<SpawnMesh> offered = ApplicationNode.offered(client.vertx(), name);
-    String meshName =
-        offered
-            .map(SpawnMesh::mesh)
-            .or(() -> DeployedVerticles.meshName(client.vertx(), name))
-            .orElse(name);
-    return meshes
-        .get(
-            meshName.equals(name) ? Set.of(name, ServiceMessages.procMesh(name)) : Set.of(meshName))
-        .map(
-            named ->
-                Service.resolve(meshName, named)
-                    .or(() -> offered.map(MeshRecord::awaited).filter(MeshRecord::isAwaited)))
-        .compose(
-            found ->
-                found.isPresent()
-                    ? Future.succeededFuture(found.get())
-                    : meshes
-                        .list()
-                        .map(
-                            all ->
-                                Service.resolve(name, all)
-                                    .orElseThrow(() -> noSuchMesh(name, all))));
-  }
-
-  private static MeshException noSuchMesh(String name, List<MeshRecord> all) {
-    String names = all.stream().map(MeshRecord::name).collect(Collectors.joining(", "));
-    String others = names.isEmpty() ? "the cluster has no meshes" : "there are: " + names;
-    return new MeshException("no mesh is called '" + name + "'; " + others);
   }
 
   /** Lists all meshes, sorted by name, including recently stopped ones. */

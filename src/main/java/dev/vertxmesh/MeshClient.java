@@ -79,6 +79,7 @@ final class MeshClient {
       SubscriptionHub hub,
       Outbox outbox,
       ControllerClient controllers,
+      MeshLookUp lookUp,
       TypedProxy.Origin proxyOrigin) {}
 
   /** Spawns a mesh with a controller in this JVM; {@code owner} gets its failures. */
@@ -122,7 +123,13 @@ final class MeshClient {
       Outbox outbox = Outbox.of(vertx);
       TypedProxy.Origin origin =
           new TypedProxy.Origin(outbox, ActorMesh.options(settings.get(MeshSettings.ASK_TIMEOUT)));
-      parts = new NodeParts(SubscriptionHub.of(vertx), outbox, ControllerClient.of(vertx), origin);
+      parts =
+          new NodeParts(
+              SubscriptionHub.of(vertx),
+              outbox,
+              ControllerClient.of(vertx),
+              new MeshLookUp(this, registry, new MeshListing(registry)),
+              origin);
     }
     return parts;
   }
@@ -171,6 +178,10 @@ final class MeshClient {
 
   ControllerClient controllers() {
     return parts().controllers();
+  }
+
+  MeshLookUp lookUp() {
+    return parts().lookUp();
   }
 
   SubscriptionHub hub() {

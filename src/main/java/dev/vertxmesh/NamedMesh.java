@@ -1,8 +1,6 @@
 package dev.vertxmesh;
 
 import dev.vertxmesh.MeshListing.Listed;
-import dev.vertxmesh.application.ApplicationNode;
-import dev.vertxmesh.application.DeployedVerticles;
 import dev.vertxmesh.application.client.messaging.ActorMessenger;
 import dev.vertxmesh.application.client.messaging.Lanes;
 import dev.vertxmesh.application.client.messaging.Lanes.Lane;
@@ -236,7 +234,7 @@ final class NamedMesh implements WaitingMessages.LookUp {
   /** A message that has timed out at a known mesh may have waited for one that is gone. */
   private Future<Outcome> explain(Letter letter, Outcome expired) {
     Future<Outcome> explained =
-        Contexts.<Listed>on(client.outbox().context(), client.names().listing::get)
+        Contexts.<Listed>on(client.outbox().context(), client.lookUp().listing()::get)
             .map(
                 listed ->
                     listed.callable().contains(name)
@@ -268,7 +266,8 @@ final class NamedMesh implements WaitingMessages.LookUp {
             .compose(
                 due -> {
                   nextLookUp = System.nanoTime() + MeshListing.INTERVAL.toNanos();
-                  return client.call(this::find);
+                  return client.call(
+                      () -> client.lookUp().find(name, this::mayServe, this::missing));
                 });
     return Contexts.<MeshRecord>future(client.outbox().context(), record::onComplete)
         .transform(this::onLookedUp);
@@ -286,49 +285,6 @@ final class NamedMesh implements WaitingMessages.LookUp {
     }
     lanes.clear(System.nanoTime());
     return found == null ? Future.failedFuture(failure) : Future.succeededFuture();
-  }
-
-  /** Prefers what this JVM supervises or offers, which needs no listing of the cluster. */
-  private Future<MeshRecord> find() {
-    Optional<MeshRecord> local =
-        client.registry().local().meshes().cached().stream()
-            .filter(mesh -> mesh.name().equals(localName) && mayServe(mesh))
-            .findAny();
-    if (local.isPresent()) {
-      return Future.succeededFuture(local.get());
-    }
-    DeployedVerticles.onCall(client.vertx(), name);
-    Optional<MeshRecord> awaited =
-        ApplicationNode.offered(client.vertx(), name)
-            .map(MeshRecord::awaited)
-            .filter(MeshRecord::isAwaited);
-    return awaited.isEmpty()
-        ? client.names().listing.get().compose(this::findListed)
-        : read()
-            .map(listed -> listed.orElseGet(() -> knownOr(awaited.get())))
-            .compose(
-                mesh ->
-                    mayServe(mesh)
-                        ? Future.succeededFuture(mesh)
-                        : client.names().listing.get().compose(this::findListed));
-  }
-
-  private Future<MeshRecord> findListed(Listed listed) {
-    Future<Optional<MeshRecord>> record =
-        listed.meshes().stream().anyMatch(mesh -> mesh.name().equals(name) && mayServe(mesh))
-            ? read()
-            : Future.succeededFuture(Optional.empty());
-    return record.map(
-        mesh -> mesh.filter(this::mayServe).orElseThrow(() -> new MeshException(missing(listed))));
-  }
-
-  private MeshRecord knownOr(MeshRecord awaited) {
-    return Optional.ofNullable(client.opened(name)).map(MeshClientState::record).orElse(awaited);
-  }
-
-  /** Reads the record afresh, because an outdated one would set the handles back. */
-  private Future<Optional<MeshRecord>> read() {
-    return client.registry().meshes().get(name);
   }
 
   /** A mesh that has terminated is tried once, so that it can state the cause. */
@@ -357,7 +313,6 @@ final class NamedMesh implements WaitingMessages.LookUp {
     private final MeshClient client;
     private final Map<String, Entry> entries = new ConcurrentHashMap<>();
     private final ReferenceQueue<NamedMesh> unused = new ReferenceQueue<>();
-    private final MeshListing listing;
 
     private static final class Entry extends WeakReference<NamedMesh> {
       private final String name;
@@ -370,7 +325,6 @@ final class NamedMesh implements WaitingMessages.LookUp {
 
     Names(MeshClient client) {
       this.client = client;
-      this.listing = new MeshListing(client.registry());
     }
 
     NamedMesh get(String name) {
