@@ -243,13 +243,13 @@ public final class ActorMesh extends MeshHandle<ActorMesh> {
     if (!mesh().isKeyed() && !mesh().isOnDemand()) {
       return createProxy(type, key, (body, options) -> askOne(() -> rankOf(key), body, options));
     }
-    NamedMesh named = client().names().get(name());
+    NamedMesh named = NamedMesh.of(client(), name());
     return createProxy(type, key, (body, options) -> named.send(Action.ASK, key, body, options));
   }
 
   private <T> T createProxy(
       Class<T> type, String key, BiFunction<JsonArray, DeliveryOptions, Future<Outcome>> ask) {
-    return TypedProxy.create(type, client().proxyOrigin(), mesh().givenName(), key, ask);
+    return TypedProxy.create(type, TypedProxy.Origin.of(client()), mesh().givenName(), key, ask);
   }
 
   private Duration defaultTimeout() {
@@ -299,9 +299,7 @@ public final class ActorMesh extends MeshHandle<ActorMesh> {
     }
     return key == null
         ? mesh().keys().refuseNullKey()
-        : client()
-            .names()
-            .get(name())
+        : NamedMesh.of(client(), name())
             .send(
                 action,
                 key,

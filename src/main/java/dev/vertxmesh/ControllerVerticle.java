@@ -66,7 +66,7 @@ public abstract sealed class ControllerVerticle<M extends MeshHandle<M>> extends
     if (given.resident) {
       throw notOwned(given.name);
     }
-    return spawn(client, client.request(given, base), client.settings(), given.onFailure);
+    return spawn(client, given.request(client, base), client.settings(), given.onFailure);
   }
 
   private Future<?> spawnConfigured(MeshClient client) {
@@ -103,17 +103,18 @@ public abstract sealed class ControllerVerticle<M extends MeshHandle<M>> extends
             context.owner(),
             request,
             settings,
-            client.owner(onFailure),
+            client.spawns().owner(onFailure),
             event -> supervisor.ifPresent(actor -> actor.fail(new EscalatedFailure(event))));
     Future<MeshRecord> started = starting.start();
     // Vert.x does not call stop() if the deployment is given up while the mesh is starting.
     CloseHooks.onClose(context, () -> started.onSuccess(late -> starting.stop()));
-    return started
-        .recover(cause -> Future.failedFuture(MeshClient.notSpawned(request.mesh(), cause)))
+    return client
+        .spawns()
+        .open(request.mesh(), started)
         .map(
-            record -> {
+            state -> {
               controller = starting;
-              mesh = handle(client.open(record));
+              mesh = handle(state);
               return null;
             });
   }

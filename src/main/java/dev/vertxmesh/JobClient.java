@@ -1,22 +1,16 @@
 package dev.vertxmesh;
 
-import dev.vertxmesh.application.schedule.Cron;
 import dev.vertxmesh.application.schedule.DeclaredJob;
 import dev.vertxmesh.application.schedule.Job;
-import dev.vertxmesh.application.schedule.Timetable;
 import dev.vertxmesh.registry.FencedEntries;
 import dev.vertxmesh.registry.MeshRecord;
-import dev.vertxmesh.settings.EscapeAction;
 import io.vertx.core.Future;
 import io.vertx.core.Vertx;
-import io.vertx.core.json.JsonObject;
 import io.vertx.core.shareddata.LocalMap;
-import java.time.Duration;
 import java.util.HashSet;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Function;
-import java.util.function.Supplier;
 import java.util.stream.Stream;
 
 /**
@@ -24,65 +18,25 @@ import java.util.stream.Stream;
  *
  * @param jobs the jobs of this Vert.x instance, by name
  */
-record JobClient(
-    MeshClient client,
-    LocalMap<String, DeclaredJob> jobs,
-    Function<ActorSpec, Future<ActorMesh>> singletons,
-    boolean hasArbiter) {
+record JobClient(MeshClient client, LocalMap<String, DeclaredJob> jobs, boolean hasArbiter) {
 
   /** How many jobs an arbiter's record has room for, even with the longest names. */
   static final int MAX_JOBS = 1_000;
 
-  Future<ScheduledJob> cron(
-      String name,
-      String expression,
-      ScheduleOptions options,
-      Function<JobRun, ? extends Future<?>> job) {
-    return declare(
-        () -> ScheduleOptions.job(name, zone -> new Cron(expression, zone), options, job));
-  }
-
-  Future<ScheduledJob> every(
-      String name,
-      Duration interval,
-      ScheduleOptions options,
-      Function<JobRun, ? extends Future<?>> job) {
-    return declare(
-        () -> ScheduleOptions.job(name, zone -> new Timetable.Every(interval), options, job));
-  }
-
-  private Future<ScheduledJob> declare(Supplier<Job> checked) {
-    Job job;
-    try {
-      job = checked.get();
-    } catch (IllegalArgumentException invalid) {
-      return Future.failedFuture(invalid);
-    }
-    return client.call(() -> offer(job));
-  }
-
-  private Future<ScheduledJob> offer(Job job) {
+  /** Admits a job, and has {@code offer} open it. A job that was never opened is forgotten. */
+  <T> Future<T> declare(Job job, Function<DeclaredJob, Future<T>> offer) {
     Vertx vertx = client.vertx();
     boolean isNew = !jobs.containsKey(job.name());
     DeclaredJob declared =
         jobs.computeIfAbsent(job.name(), name -> new DeclaredJob(vertx, client.settings(), job));
-    ActorSpec spec = ActorSpec.of(job.name(), declared::newVerticle).onEscape(EscapeAction.FAIL);
-    spec.isJob = true;
     return (isNew ? requireRoom(job.name()) : Future.succeededFuture())
-        .compose(admitted -> singletons.apply(spec))
+        .compose(admitted -> offer.apply(declared))
         .onFailure(
             refused -> {
               if (!declared.isOpen()) {
                 remove(job.name());
               }
-            })
-        .compose(
-            singleton ->
-                declared
-                    .open(
-                        job,
-                        (command, timeout) -> singleton.ask(0, command, JsonObject.class, timeout))
-                    .map(new ScheduledJob(vertx, declared, singleton)));
+            });
   }
 
   /** Counts the jobs of this JVM, including the new one, and those that other JVMs offer. */
@@ -102,9 +56,11 @@ record JobClient(
               Set<String> names = new HashSet<>(own);
               meshes.stream().map(MeshRecord::name).filter(recorded::contains).forEach(names::add);
               if (names.size() > MAX_JOBS) {
-                throw new MeshException(
-                    "job '%s': an application with an arbiter has room for %s jobs. Withdraw one, or use perKey for work per tenant"
-                        .formatted(name, MAX_JOBS));
+                throw client
+                    .failures()
+                    .of(
+                        "job '%s': an application with an arbiter has room for %s jobs. Withdraw one, or use perKey for work per tenant"
+                            .formatted(name, MAX_JOBS));
               }
               return null;
             });

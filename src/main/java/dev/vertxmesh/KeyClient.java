@@ -10,13 +10,10 @@ import dev.vertxmesh.protocol.Action;
 import dev.vertxmesh.protocol.ActionConsumer.Ack;
 import dev.vertxmesh.protocol.Addresses;
 import dev.vertxmesh.protocol.ControllerMessages.MeshQuery;
-import dev.vertxmesh.protocol.KeyMessages.AskKey;
 import dev.vertxmesh.protocol.KeyMessages.FindKeys;
 import dev.vertxmesh.protocol.KeyMessages.FoundKeys;
-import dev.vertxmesh.protocol.KeyMessages.KeyAnswer;
 import dev.vertxmesh.protocol.OfferKind;
 import dev.vertxmesh.protocol.Outcome;
-import dev.vertxmesh.protocol.ProcMessages.AskReply;
 import dev.vertxmesh.protocol.ReplyFailures;
 import dev.vertxmesh.registry.DurableEntries;
 import dev.vertxmesh.runtime.ControllerClient;
@@ -28,11 +25,8 @@ import dev.vertxmesh.runtime.keys.WaitingMessages;
 import dev.vertxmesh.runtime.quorum.NodeQuorum;
 import io.vertx.core.Context;
 import io.vertx.core.Future;
-import io.vertx.core.buffer.Buffer;
 import io.vertx.core.eventbus.DeliveryOptions;
-import io.vertx.core.json.JsonArray;
 import java.time.Duration;
-import java.util.Collections;
 import java.util.Optional;
 import java.util.UUID;
 import java.util.function.BooleanSupplier;
@@ -60,7 +54,6 @@ final class KeyClient implements KeyRouter.Ranked, RefreshRelay.Keys {
   /** Connects the source with which this JVM offers the mesh, instead of any earlier one. */
   void serve(KeySource source) {
     router.readFrom(source);
-    source.askWith(this::answer);
     Optional<DurableEntries> record =
         mesh.record().failsOver()
             ? NodeQuorum.of(client.vertx()).durableEntries()
@@ -94,14 +87,6 @@ final class KeyClient implements KeyRouter.Ranked, RefreshRelay.Keys {
 
   // Messages
 
-  Future<Answer> send(Action action, String key, Object body, DeliveryOptions options) {
-    if (key == null) {
-      return refuseNullKey();
-    }
-    return route(action, key, body, Peers.untyped(options))
-        .map(outcome -> Answer.of(outcome, client.outbox().payloads()));
-  }
-
   Future<Outcome> route(Action action, String key, Object body, DeliveryOptions options) {
     return route(action, key, body, options, ActorMessenger.NEVER_RECALLED);
   }
@@ -123,28 +108,6 @@ final class KeyClient implements KeyRouter.Ranked, RefreshRelay.Keys {
 
   <T> Future<T> refuseNullKey() {
     return Future.failedFuture(new IllegalArgumentException("'" + name() + "': the key is null"));
-  }
-
-  /** Sends the ask of a JSON client. */
-  private Future<KeyAnswer> answer(AskKey request) {
-    Object body = new JsonArray(Collections.singletonList(request.body().orElse(null))).getValue(0);
-    return ActorMesh.withTimeout(
-            request.timeout().orElse(mesh.askTimeout()),
-            options -> {
-              request.method().ifPresent(name -> options.addHeader(Action.Headers.ACTION, name));
-              return send(Action.ASK, request.key(), body, options);
-            })
-        .map(
-            answer ->
-                new KeyAnswer(
-                    Optional.ofNullable(
-                        answer.body() instanceof Buffer bytes
-                            ? bytes.getBytes()
-                            : AskReply.Reply.of(0, answer.body()).value()),
-                    answer.kind().map(failed -> answer.problem()),
-                    answer.kind(),
-                    answer.kind().map(failed -> answer.code()),
-                    answer.mayHaveBeenProcessed()));
   }
 
   // Requests
@@ -201,7 +164,7 @@ final class KeyClient implements KeyRouter.Ranked, RefreshRelay.Keys {
     Optional<String> standby = mesh.standby();
     return standby.isPresent()
         ? Future.failedFuture(
-            new MeshException(FailureKind.NO_QUORUM, request.what() + ": " + standby.get()))
+            client.failures().of(FailureKind.NO_QUORUM, request.what() + ": " + standby.get()))
         : client.ask(
             Addresses.controller(name()), Future.succeededFuture(mesh.record().node()), request);
   }
@@ -222,26 +185,28 @@ final class KeyClient implements KeyRouter.Ranked, RefreshRelay.Keys {
 
   @Override
   public Outcome outcomeOf(Throwable failure) {
-    MeshException known = explain(failure);
+    Throwable known = explain(failure);
+    FailureKind kind = client.failures().kindOf(known).orElseThrow();
     return Outcome.failed(
-        known.kind() == FailureKind.REFUSED ? FailureKind.RANK_DOWN : known.kind(),
-        known.getMessage());
+        kind == FailureKind.REFUSED ? FailureKind.RANK_DOWN : kind, known.getMessage());
   }
 
-  private MeshException explain(Throwable failure) {
+  private Throwable explain(Throwable failure) {
     if (ReplyFailures.hasNoConsumer(failure.getCause())) {
       return ApplicationNode.noQuorum(client.vertx())
-          .map(why -> new MeshException(FailureKind.NO_QUORUM, "'" + name() + "': " + why))
+          .map(why -> client.failures().of(FailureKind.NO_QUORUM, "'" + name() + "': " + why))
           .orElseGet(
               () ->
-                  new MeshException(
-                      FailureKind.UNREACHABLE,
-                      "no JVM runs '"
-                          + name()
-                          + "': it was withdrawn, or has not failed over yet"));
+                  client
+                      .failures()
+                      .of(
+                          FailureKind.UNREACHABLE,
+                          "no JVM runs '"
+                              + name()
+                              + "': it was withdrawn, or has not failed over yet"));
     }
-    return failure instanceof MeshException known
-        ? known
-        : new MeshException("'" + name() + "': " + failure.getMessage(), failure);
+    return client.failures().kindOf(failure).isPresent()
+        ? failure
+        : client.failures().of("'" + name() + "': " + failure.getMessage(), failure);
   }
 }

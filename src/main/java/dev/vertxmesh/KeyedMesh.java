@@ -6,15 +6,20 @@ import dev.vertxmesh.model.MeshEvent;
 import dev.vertxmesh.protocol.Action;
 import dev.vertxmesh.protocol.ActionConsumer.Ack;
 import dev.vertxmesh.protocol.ControllerMessages.MeshQuery;
+import dev.vertxmesh.protocol.KeyMessages.AskKey;
+import dev.vertxmesh.protocol.KeyMessages.KeyAnswer;
 import dev.vertxmesh.protocol.KeyMessages.KeyQuery;
 import dev.vertxmesh.protocol.KeyMessages.KeyStates;
 import dev.vertxmesh.protocol.KeyMessages.RestartKey;
+import dev.vertxmesh.protocol.ProcMessages.AskReply;
 import dev.vertxmesh.runtime.keys.KeySource;
 import dev.vertxmesh.subscription.Subscription;
 import io.vertx.core.Future;
 import io.vertx.core.Handler;
 import io.vertx.core.Promise;
+import io.vertx.core.buffer.Buffer;
 import io.vertx.core.eventbus.DeliveryOptions;
+import io.vertx.core.json.JsonArray;
 import java.time.Duration;
 import java.util.Collections;
 import java.util.Map;
@@ -47,6 +52,7 @@ public final class KeyedMesh {
   KeyedMesh(ActorMesh ranks, KeySource source) {
     this.ranks = ranks;
     this.client = ranks.mesh().keys();
+    source.askWith(this::answer);
     client.serve(source);
   }
 
@@ -74,7 +80,7 @@ public final class KeyedMesh {
 
   /** As {@link #ask(String, Object, Class)}, with headers, a codec and a timeout. */
   public <T> Future<T> ask(String key, Object body, Class<T> type, DeliveryOptions options) {
-    return client.send(Action.ASK, key, body, options).map(answer -> answer.as(type));
+    return send(Action.ASK, key, body, options).map(answer -> answer.as(type));
   }
 
   /**
@@ -88,7 +94,7 @@ public final class KeyedMesh {
     TypedProxy.requireKey(name(), key);
     return TypedProxy.create(
         type,
-        ranks.client().proxyOrigin(),
+        TypedProxy.Origin.of(ranks.client()),
         name(),
         key,
         (body, options) -> client.route(Action.ASK, key, body, options));
@@ -105,7 +111,38 @@ public final class KeyedMesh {
 
   /** As {@link #cast(String, Object)}, with headers, a codec and a timeout. */
   public Future<Void> cast(String key, Object body, DeliveryOptions options) {
-    return client.send(Action.CAST, key, body, options).map(answer -> answer.as(Void.class));
+    return send(Action.CAST, key, body, options).map(answer -> answer.as(Void.class));
+  }
+
+  private Future<Answer> send(Action action, String key, Object body, DeliveryOptions options) {
+    if (key == null) {
+      return client.refuseNullKey();
+    }
+    return client
+        .route(action, key, body, Peers.untyped(options))
+        .map(outcome -> Answer.of(outcome, ranks.client().outbox().payloads()));
+  }
+
+  /** Sends the ask of a JSON client. */
+  private Future<KeyAnswer> answer(AskKey request) {
+    Object body = new JsonArray(Collections.singletonList(request.body().orElse(null))).getValue(0);
+    return ActorMesh.withTimeout(
+            request.timeout().orElse(ranks.mesh().askTimeout()),
+            options -> {
+              request.method().ifPresent(name -> options.addHeader(Action.Headers.ACTION, name));
+              return send(Action.ASK, request.key(), body, options);
+            })
+        .map(
+            answer ->
+                new KeyAnswer(
+                    Optional.ofNullable(
+                        answer.body() instanceof Buffer bytes
+                            ? bytes.getBytes()
+                            : AskReply.Reply.of(0, answer.body()).value()),
+                    answer.kind().map(failed -> answer.problem()),
+                    answer.kind(),
+                    answer.kind().map(failed -> answer.code()),
+                    answer.mayHaveBeenProcessed()));
   }
 
   /**

@@ -5,7 +5,10 @@ import dev.vertxmesh.application.ApplicationNode;
 import dev.vertxmesh.application.DeployedVerticles;
 import dev.vertxmesh.application.FailoverOptions;
 import dev.vertxmesh.application.FirstOptions;
+import dev.vertxmesh.application.schedule.Cron;
 import dev.vertxmesh.application.schedule.DeclaredJob;
+import dev.vertxmesh.application.schedule.Job;
+import dev.vertxmesh.application.schedule.Timetable;
 import dev.vertxmesh.metrics.ApplicationMeters;
 import dev.vertxmesh.model.MeshKind;
 import dev.vertxmesh.model.NameRules;
@@ -148,7 +151,9 @@ public final class Mesh implements Shareable {
     if (ClusterManagers.isHazelcast(vertx)) {
       BusCheck.start(vertx, settings);
     }
-    return new Mesh(new MeshClient(vertx, settings), options.failover(settings, cluster));
+    return new Mesh(
+        new MeshClient(vertx, settings, new MeshException.Factory()),
+        options.failover(settings, cluster));
   }
 
   private static LocalMap<String, Mesh> sharedInstances(Vertx vertx) {
@@ -278,7 +283,7 @@ public final class Mesh implements Shareable {
       String cron,
       ScheduleOptions options,
       Function<JobRun, ? extends Future<?>> job) {
-    return jobClient().cron(name, cron, options, job);
+    return declare(() -> ScheduleOptions.job(name, zone -> new Cron(cron, zone), options, job));
   }
 
   /**
@@ -296,11 +301,23 @@ public final class Mesh implements Shareable {
       Duration interval,
       ScheduleOptions options,
       Function<JobRun, ? extends Future<?>> job) {
-    return jobClient().every(name, interval, options, job);
+    return declare(
+        () -> ScheduleOptions.job(name, zone -> new Timetable.Every(interval), options, job));
+  }
+
+  private Future<ScheduledJob> declare(Supplier<Job> checked) {
+    Job job;
+    try {
+      job = checked.get();
+    } catch (IllegalArgumentException invalid) {
+      return Future.failedFuture(invalid);
+    }
+    return client.call(
+        () -> jobClient().declare(job, declared -> ScheduledJob.offer(this, declared, job)));
   }
 
   private JobClient jobClient() {
-    return new JobClient(client, jobs(), this::singleton, failover.arbiter().isPresent());
+    return new JobClient(client, jobs(), failover.arbiter().isPresent());
   }
 
   private LocalMap<String, DeclaredJob> jobs() {
@@ -404,7 +421,7 @@ public final class Mesh implements Shareable {
    *     returns no {@link Future}
    */
   public <T> T proxy(String name, Class<T> type) {
-    return proxy(name, type, null, client.proxyOrigin());
+    return proxy(name, type, null, TypedProxy.Origin.of(client));
   }
 
   /**
@@ -423,7 +440,7 @@ public final class Mesh implements Shareable {
    */
   public <T> T proxy(String name, Class<T> type, String key) {
     TypedProxy.requireKey(name, key);
-    return proxy(name, type, key, client.proxyOrigin());
+    return proxy(name, type, key, TypedProxy.Origin.of(client));
   }
 
   /** As {@link #proxy(String, Class, String)}, with {@linkplain DeliveryOptions options}. */
@@ -433,7 +450,7 @@ public final class Mesh implements Shareable {
   }
 
   private <T> T proxy(String name, Class<T> type, String key, TypedProxy.Origin origin) {
-    NamedMesh named = client.names().get(NameRules.require("name", name));
+    NamedMesh named = NamedMesh.of(client, NameRules.require("name", name));
     return TypedProxy.create(
         type, origin, name, key, (body, options) -> named.send(Action.ASK, key, body, options));
   }
@@ -466,10 +483,12 @@ public final class Mesh implements Shareable {
                   : node.supervise(
                       offer,
                       client.settings(),
-                      spec.onFailure.isPresent() ? client.owner(spec.onFailure) : logged -> {});
-          return registered
-              .recover(cause -> Future.failedFuture(MeshClient.notSpawned(spec.name, cause)))
-              .map(client::open)
+                      spec.onFailure.isPresent()
+                          ? client.spawns().owner(spec.onFailure)
+                          : logged -> {});
+          return client
+              .spawns()
+              .open(spec.name, registered)
               .map(mesh -> new ActorMesh(mesh, mesh.whole(), !kind.failsOver()));
         });
   }
@@ -591,8 +610,7 @@ public final class Mesh implements Shareable {
   }
 
   private Future<HostMesh> attach(HostSpec spec) {
-    return client
-        .spawn(spec, Optional.empty())
+    return spec.spawn(client, Optional.empty())
         .map(mesh -> new HostMesh(mesh, mesh.whole(), !spec.resident));
   }
 
@@ -621,8 +639,7 @@ public final class Mesh implements Shareable {
     return client.callCluster(
         () -> {
           spec.hosts = hosts;
-          return client
-              .spawnOrFind(spec, Optional.empty())
+          return spec.spawnOrFind(client, Optional.empty())
               .map(mesh -> new ProcMesh(mesh, mesh.whole(), false));
         });
   }
@@ -684,7 +701,9 @@ public final class Mesh implements Shareable {
               .spawnOrFind()
               .compose(
                   mesh ->
-                      SingletonKeeper.keep(singleton, mesh)
+                      (actor.persistent
+                              ? Future.succeededFuture()
+                              : SingletonKeeper.keep(mesh, proc.name, singleton::spawnOrFind))
                           .map(new ActorMesh(mesh, mesh.whole(), false)));
         });
   }
@@ -759,7 +778,7 @@ public final class Mesh implements Shareable {
    *     or rolled back
    */
   public Future<Deployed> deploy(ServiceSpec spec) {
-    return client.callCluster(() -> new ServiceClient(client).deploy(spec));
+    return client.callCluster(() -> new ServiceClient(client).deploy(spec.jar, spec::request));
   }
 
   /**
@@ -816,7 +835,8 @@ public final class Mesh implements Shareable {
    * such mesh in the cluster.
    */
   public Future<MeshHandle<?>> find(String name) {
-    return client.call(() -> client.lookUp().find(name).map(found -> client.open(found).handle()));
+    return client.call(
+        () -> client.lookUp().find(name).map(found -> MeshHandle.of(client.open(found))));
   }
 
   /** Finds an actor mesh of any owner by name. */

@@ -1,25 +1,16 @@
 package dev.vertxmesh;
 
+import dev.vertxmesh.SpawnClient.Spawner;
 import dev.vertxmesh.application.client.messaging.Outbox;
-import dev.vertxmesh.controller.MeshSpawnService;
-import dev.vertxmesh.controller.SpawnedMesh;
-import dev.vertxmesh.logging.LineLimiter;
-import dev.vertxmesh.logging.StderrLogging;
 import dev.vertxmesh.model.FailureKind;
-import dev.vertxmesh.model.MeshEvent;
-import dev.vertxmesh.model.Region;
 import dev.vertxmesh.platform.Contexts;
 import dev.vertxmesh.protocol.Action;
 import dev.vertxmesh.protocol.Addresses;
 import dev.vertxmesh.protocol.ControllerMessages.RollMesh;
-import dev.vertxmesh.protocol.ControllerMessages.SpawnMesh;
-import dev.vertxmesh.protocol.ErrorCode;
 import dev.vertxmesh.protocol.ErrorCode.NodeLeftException;
-import dev.vertxmesh.protocol.ErrorCode.RequestRejectedException;
 import dev.vertxmesh.protocol.EventBusClient;
 import dev.vertxmesh.protocol.MeshState;
 import dev.vertxmesh.protocol.ReplyFailures;
-import dev.vertxmesh.registry.ControllerRecord;
 import dev.vertxmesh.registry.HostRecord;
 import dev.vertxmesh.registry.Membership.Registration;
 import dev.vertxmesh.registry.MeshRecord;
@@ -27,25 +18,20 @@ import dev.vertxmesh.registry.Registry;
 import dev.vertxmesh.runtime.ControllerClient;
 import dev.vertxmesh.runtime.orphan.OrphanCleaner;
 import dev.vertxmesh.service.Services;
-import dev.vertxmesh.settings.MeshSettings;
 import dev.vertxmesh.settings.Settings;
 import dev.vertxmesh.subscription.SubscriptionHub;
 import io.vertx.core.Context;
 import io.vertx.core.Future;
-import io.vertx.core.Handler;
 import io.vertx.core.Promise;
 import io.vertx.core.Vertx;
-import io.vertx.core.shareddata.LocalMap;
 import java.lang.ref.WeakReference;
 import java.time.Duration;
 import java.util.Map;
-import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.Function;
 import java.util.function.Supplier;
-import java.util.function.UnaryOperator;
-import org.slf4j.Logger;
 
 /**
  * The client that all handles on a node share. A call fails as soon as its target node leaves the
@@ -53,39 +39,26 @@ import org.slf4j.Logger;
  */
 final class MeshClient {
 
-  private static final Logger LOG = StderrLogging.logger(MeshClient.class);
-
-  /** The timeout of a resident spawn. It is long, because hosts may have to start many JVMs. */
-  private static final Duration RESIDENT_SPAWN_TIMEOUT = Duration.ofMinutes(2);
-
   private final Vertx vertx;
   private final Settings settings;
   private final Registry registry;
   private final EventBusClient eventBus;
-  private final Spawner spawner;
+  private final Failures failures;
+  private final Optional<Spawner> spawner;
 
   /** The meshes with handles: handles of one mesh share one subscription. */
   private final Map<String, WeakReference<MeshClientState>> meshes = new ConcurrentHashMap<>();
 
   private final Map<String, Runnable> singletons = new ConcurrentHashMap<>();
 
-  private final NamedMesh.Names names;
+  private final Map<Class<?>, Object> attachments = new ConcurrentHashMap<>();
   private final AtomicBoolean watchesRegistry = new AtomicBoolean();
 
   /** Looked up at their first use, because deploying a verticle needs none of them. */
   private volatile NodeParts parts;
 
   private record NodeParts(
-      SubscriptionHub hub,
-      Outbox outbox,
-      ControllerClient controllers,
-      MeshLookUp lookUp,
-      TypedProxy.Origin proxyOrigin) {}
-
-  /** Spawns a mesh with a controller in this JVM; {@code owner} gets its failures. */
-  interface Spawner {
-    Future<MeshRecord> spawn(SpawnMesh request, Handler<MeshEvent> owner);
-  }
+      SubscriptionHub hub, Outbox outbox, ControllerClient controllers, MeshLookUp lookUp) {}
 
   /**
    * A request to an agent or a controller.
@@ -94,23 +67,18 @@ final class MeshClient {
    */
   record Request<T>(String what, Action action, Object message, Class<T> reply, Duration timeout) {}
 
-  MeshClient(Vertx vertx, Settings settings) {
-    this(
-        vertx,
-        settings,
-        (request, owner) ->
-            MeshSpawnService.spawn(vertx, request, settings, Optional.of(owner))
-                .map(SpawnedMesh::record));
+  MeshClient(Vertx vertx, Settings settings, Failures failures) {
+    this(vertx, settings, failures, Optional.empty());
   }
 
-  /** Creates a client that uses {@code spawner} for the meshes that this JVM controls. */
-  MeshClient(Vertx vertx, Settings settings, Spawner spawner) {
+  /** If {@code spawner} is present, it spawns the meshes that this JVM controls. */
+  MeshClient(Vertx vertx, Settings settings, Failures failures, Optional<Spawner> spawner) {
     this.vertx = vertx;
     this.settings = settings;
     this.registry = Registry.of(vertx);
     this.eventBus = new EventBusClient(vertx);
     this.spawner = spawner;
-    this.names = new NamedMesh.Names(this);
+    this.failures = failures;
     if (registry.isShared()) {
       // These watch the cluster from now on.
       parts();
@@ -120,16 +88,10 @@ final class MeshClient {
 
   private NodeParts parts() {
     if (parts == null) {
-      Outbox outbox = Outbox.of(vertx);
-      TypedProxy.Origin origin =
-          new TypedProxy.Origin(outbox, ActorMesh.options(settings.get(MeshSettings.ASK_TIMEOUT)));
+      MeshLookUp lookUp = new MeshLookUp(this, registry, new MeshListing(registry));
       parts =
           new NodeParts(
-              SubscriptionHub.of(vertx),
-              outbox,
-              ControllerClient.of(vertx),
-              new MeshLookUp(this, registry, new MeshListing(registry)),
-              origin);
+              SubscriptionHub.of(vertx), Outbox.of(vertx), ControllerClient.of(vertx), lookUp);
     }
     return parts;
   }
@@ -150,13 +112,19 @@ final class MeshClient {
     return parts().outbox();
   }
 
-  /** What the proxies without options of their own share. */
-  TypedProxy.Origin proxyOrigin() {
-    return parts().proxyOrigin();
+  Failures failures() {
+    return failures;
   }
 
-  NamedMesh.Names names() {
-    return names;
+  SpawnClient spawns() {
+    return new SpawnClient(this, spawner);
+  }
+
+  /** The only instance of {@code type} that the users of this client share. */
+  <T> T shared(Class<T> type, Function<MeshClient, T> create) {
+    Object known = attachments.get(type);
+    return type.cast(
+        known != null ? known : attachments.computeIfAbsent(type, absent -> create.apply(this)));
   }
 
   /** Completes once earlier messages for {@code mesh}, and the meshes on it, have been sent. */
@@ -222,14 +190,14 @@ final class MeshClient {
           try {
             Registry.ofCluster(vertx);
           } catch (IllegalStateException alone) {
-            throw new MeshException(alone.getMessage(), alone);
+            throw failures.of(alone.getMessage(), alone);
           }
           return work.get();
         });
   }
 
-  private static MeshException clusterLost() {
-    return new MeshException(
+  private RuntimeException clusterLost() {
+    return failures.of(
         FailureKind.UNREACHABLE,
         "no host is left in the cluster; start one, then respawn the meshes that depended on it");
   }
@@ -266,13 +234,13 @@ final class MeshClient {
             failure -> Future.failedFuture(failed("mesh '" + mesh.name() + "', roll", failure)));
   }
 
-  private MeshException failed(String what, Throwable cause) {
+  private RuntimeException failed(String what, Throwable cause) {
     if (cause instanceof NodeLeftException) {
       return registry.membership().hasData()
-          ? new MeshException(FailureKind.UNREACHABLE, what + ": its node left the cluster")
+          ? failures.of(FailureKind.UNREACHABLE, what + ": its node left the cluster")
           : clusterLost();
     }
-    return new MeshException(what + ": " + ReplyFailures.describe(cause), cause);
+    return failures.of(what + ": " + ReplyFailures.describe(cause), cause);
   }
 
   /** Asks the agent of a host, as {@link #ask}. */
@@ -280,124 +248,6 @@ final class MeshClient {
     Future<String> node =
         registry.hosts().get(host).map(found -> found.map(HostRecord::node).orElse(""));
     return ask(Addresses.host(host), node, request);
-  }
-
-  /** Builds the request for {@code spec}. A test node without hosts may adapt it. */
-  SpawnMesh request(MeshSpec<?> spec, Optional<MeshHandle<?>> base) {
-    base.ifPresent(below -> below.extent().concat(spec.extent));
-    Optional<Region> slice = base.filter(MeshHandle::isSlice).map(MeshHandle::region);
-    LocalMap<String, UnaryOperator<SpawnMesh>> adapters =
-        vertx.sharedData().getLocalMap(SpawnMesh.class.getName());
-    return Objects.requireNonNullElse(adapters.get(""), UnaryOperator.<SpawnMesh>identity())
-        .apply(spec.request(base.map(MeshHandle::name), slice));
-  }
-
-  /** Spawns the mesh of {@code spec}, on {@code base} if present. */
-  Future<MeshClientState> spawn(MeshSpec<?> spec, Optional<MeshHandle<?>> base) {
-    SpawnMesh request = request(spec, base);
-    Handler<MeshEvent> owner = owner(spec.onFailure);
-    Future<MeshRecord> spawned =
-        spec.resident ? spawnResident(request) : spawner.spawn(request, owner);
-    return spawned
-        .map(this::open)
-        .recover(cause -> Future.failedFuture(notSpawned(spec.name, cause)));
-  }
-
-  /** Passes an owner's events to {@code onFailure} on the caller's context, or else logs them. */
-  Handler<MeshEvent> owner(Optional<Handler<MeshEvent>> onFailure) {
-    Context caller = vertx.getOrCreateContext();
-    Handler<MeshEvent> handler = onFailure.orElse(this::logFailure);
-    return event -> {
-      if (!event.isComingBack() && !event.isBack()) {
-        caller.runOnContext(turn -> handler.handle(event));
-      }
-    };
-  }
-
-  private void logFailure(MeshEvent event) {
-    LineLimiter.of(vertx).log("owner of " + event.mesh(), LOG.atWarn(), event::toString);
-  }
-
-  /** Spawns a resident mesh, or returns the existing one. */
-  Future<MeshClientState> spawnOrFind(MeshSpec<?> spec, Optional<MeshHandle<?>> base) {
-    // Another application may be spawning it just now.
-    return controllers()
-        .repeat(
-            () -> spawnOrAdopt(spec.resident(), base),
-            MeshClient::isConflict,
-            RESIDENT_SPAWN_TIMEOUT);
-  }
-
-  private Future<MeshClientState> spawnOrAdopt(MeshSpec<?> spec, Optional<MeshHandle<?>> base) {
-    SpawnMesh request = request(spec, base);
-    return Future.all(registry.meshes().get(spec.name), registry.controllers().get(spec.name))
-        .compose(
-            found -> {
-              Optional<MeshRecord> mesh = found.resultAt(0);
-              Optional<ControllerRecord> running = found.resultAt(1);
-              if (mesh.filter(other -> other.failsOver() && !other.hasEnded()).isPresent()) {
-                throw new MeshException(
-                    "the mesh name '%s' is taken by verticles that an application offers: choose another name"
-                        .formatted(spec.name));
-              }
-              return mesh.filter(MeshRecord::isRunning).isPresent() && running.isPresent()
-                  ? adopt(spec, mesh.get(), new SpecDifference(request, running.get().order()))
-                  : spawn(spec, base);
-            });
-  }
-
-  private static boolean isConflict(Throwable failure) {
-    return failure.getCause() instanceof RequestRejectedException refused
-        && refused.refusal() == ErrorCode.CONFLICT;
-  }
-
-  private Future<MeshClientState> adopt(
-      MeshSpec<?> spec, MeshRecord mesh, SpecDifference difference) {
-    if (difference.keys().isEmpty()) {
-      return Future.succeededFuture(open(mesh));
-    }
-    if (!spec.updateExisting || !difference.isRollable()) {
-      throw difference.conflict();
-    }
-    MeshClientState state = open(mesh);
-    return state
-        .handle()
-        .roll(difference.roll())
-        .recover(MeshClient::yieldToOtherUpdate)
-        .map(state);
-  }
-
-  /**
-   * Treats a conflict with another update as success, so that application instances that start
-   * together do not keep superseding each other's updates.
-   */
-  private static Future<MeshState> yieldToOtherUpdate(Throwable failure) {
-    if (!isConflict(failure)) {
-      return Future.failedFuture(failure);
-    }
-    LOG.warn("another update takes precedence: {}", failure.getMessage());
-    return Future.succeededFuture();
-  }
-
-  private Future<MeshRecord> spawnResident(SpawnMesh request) {
-    return controllers()
-        .spawn(request, RESIDENT_SPAWN_TIMEOUT)
-        .compose(spawned -> registry.meshes().get(request.mesh()))
-        .map(found -> found.orElseThrow(() -> new MeshException("it terminated immediately")));
-  }
-
-  static MeshException notSpawned(String mesh, Throwable cause) {
-    if (cause instanceof RequestRejectedException rejected && !rejected.failures().isEmpty()) {
-      return new MeshException(cause.getMessage(), cause);
-    }
-    String reason = cause.getMessage();
-    if (ReplyFailures.hasNoConsumer(cause)) {
-      reason = "no host of the cluster accepts spawn requests; start one";
-    } else if (ReplyFailures.isTimeout(cause)) {
-      reason =
-          "no answer within %s s; it may still start".formatted(RESIDENT_SPAWN_TIMEOUT.toSeconds());
-    }
-    return new MeshException("mesh '" + mesh + "' was not spawned: " + reason, cause);
   }
 
   /** Returns the state that all handles of the mesh share, and creates it if necessary. */

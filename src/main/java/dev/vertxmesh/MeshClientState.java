@@ -119,15 +119,6 @@ final class MeshClientState implements Destination {
     return record;
   }
 
-  /** A handle of the whole mesh, for someone who does not own it. */
-  MeshHandle<?> handle() {
-    return switch (kind()) {
-      case HOSTS -> new HostMesh(this, whole, false);
-      case PROCS -> new ProcMesh(this, whole, false);
-      case ACTORS -> new ActorMesh(this, whole, false);
-    };
-  }
-
   /** Whether {@code other} is the record of the same mesh, and not of a later one of its name. */
   boolean hasSameEpoch(MeshRecord other) {
     return other.epoch() == record.epoch();
@@ -277,12 +268,14 @@ final class MeshClientState implements Destination {
     return client.call(work).recover(lost -> Future.failedFuture(unreachable(lost)));
   }
 
-  private MeshException unreachable(Throwable cause) {
-    return cause instanceof MeshException known
-        ? known
-        : new MeshException(
-            FailureKind.UNREACHABLE,
-            "mesh '" + name() + "': this node is closing, or has left its cluster: " + cause);
+  private Throwable unreachable(Throwable cause) {
+    return client.failures().kindOf(cause).isPresent()
+        ? cause
+        : client
+            .failures()
+            .of(
+                FailureKind.UNREACHABLE,
+                "mesh '" + name() + "': this node is closing, or has left its cluster: " + cause);
   }
 
   @Override
@@ -374,10 +367,12 @@ final class MeshClientState implements Destination {
     for (MeshEvent end : found.ended()) {
       Ranks down = end.ranks().minus(found.coming());
       if (!down.isEmpty()) {
-        throw new MeshException(
-            FailureKind.RANK_DOWN,
-            "mesh '%s', %s will not run without a restart: %s"
-                .formatted(name(), down.named(), end.cause().message()));
+        throw client
+            .failures()
+            .of(
+                FailureKind.RANK_DOWN,
+                "mesh '%s', %s will not run without a restart: %s"
+                    .formatted(name(), down.named(), end.cause().message()));
       }
     }
     return found.running().stream()

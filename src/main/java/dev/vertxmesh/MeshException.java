@@ -107,4 +107,23 @@ public final class MeshException extends RuntimeException {
   public List<MeshEvent> events() {
     return events == null ? List.of() : events;
   }
+
+  /** Lets the client fail its calls with this class. */
+  static final class Factory implements Failures {
+
+    @Override
+    public RuntimeException of(FailureKind kind, String message) {
+      return new MeshException(kind, message);
+    }
+
+    @Override
+    public RuntimeException of(String message, Throwable cause) {
+      return new MeshException(message, cause);
+    }
+
+    @Override
+    public Optional<FailureKind> kindOf(Throwable failure) {
+      return failure instanceof MeshException known ? Optional.of(known.kind) : Optional.empty();
+    }
+  }
 }

@@ -68,6 +68,15 @@ public abstract sealed class MeshHandle<M extends MeshHandle<M>>
     this.owned = owned;
   }
 
+  /** A handle of the whole mesh, for someone who does not own it. */
+  static MeshHandle<?> of(MeshClientState mesh) {
+    return switch (mesh.kind()) {
+      case HOSTS -> new HostMesh(mesh, mesh.whole(), false);
+      case PROCS -> new ProcMesh(mesh, mesh.whole(), false);
+      case ACTORS -> new ActorMesh(mesh, mesh.whole(), false);
+    };
+  }
+
   /** The same mesh through another view. */
   abstract M view(Region other);
 

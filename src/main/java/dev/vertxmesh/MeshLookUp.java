@@ -50,7 +50,7 @@ record MeshLookUp(MeshClient client, Registry registry, MeshListing listing) {
     String names = all.stream().map(MeshRecord::name).collect(Collectors.joining(", "));
     String others = names.isEmpty() ? "the cluster has no meshes" : "there are: " + names;
     return resolve(name, registry.membership().localNode(), all)
-        .orElseThrow(() -> new MeshException("no mesh is called '" + name + "'; " + others));
+        .orElseThrow(() -> client.failures().of("no mesh is called '" + name + "'; " + others));
   }
 
   /**
@@ -62,15 +62,15 @@ record MeshLookUp(MeshClient client, Registry registry, MeshListing listing) {
   Future<MeshRecord> find(
       String name, Predicate<MeshRecord> suits, Function<Listed, String> missing) {
     if (own(name).isEmpty()) {
- DeployedVerticles.onCall(client.vertx(), name);
-}
+      DeployedVerticles.onCall(client.vertx(), name);
+    }
     Future<Optional<MeshRecord>> none = Future.succeededFuture(Optional.empty());
     Function<Listed, Future<MeshRecord>> readListed =
         listed ->
             (listed.meshes().stream().anyMatch(suits.and(mesh -> mesh.name().equals(name)))
                     ? read(name, suits)
                     : none)
-                .map(found -> found.orElseThrow(() -> new MeshException(missing.apply(listed))));
+                .map(found -> found.orElseThrow(() -> client.failures().of(missing.apply(listed))));
     return (own(name).or(() -> awaited(name)).isPresent() ? read(name, suits) : none)
         .compose(
             found ->

@@ -11,13 +11,16 @@ import dev.vertxmesh.protocol.ControllerMessages.SpawnMesh;
 import dev.vertxmesh.protocol.InternalNames;
 import dev.vertxmesh.protocol.ProcMessages.SpawnActors.Threading;
 import dev.vertxmesh.settings.EscapeAction;
+import io.vertx.core.Future;
 import io.vertx.core.Handler;
 import io.vertx.core.json.JsonObject;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.TreeMap;
+import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
 
 /** What the specifications of hosts, procs and actors have in common. */
@@ -132,6 +135,30 @@ public abstract sealed class MeshSpec<S extends MeshSpec<S>> permits HostSpec, P
   public S updateExisting() {
     updateExisting = true;
     return self();
+  }
+
+  /** Spawns this mesh, on {@code base} if present. */
+  Future<MeshClientState> spawn(MeshClient client, Optional<MeshHandle<?>> base) {
+    SpawnMesh request = request(client, base);
+    return resident
+        ? client.spawns().spawnResident(request)
+        : client.spawns().spawnOwned(request, onFailure);
+  }
+
+  /** Spawns this mesh as a resident one, or finds it. */
+  Future<MeshClientState> spawnOrFind(MeshClient client, Optional<MeshHandle<?>> base) {
+    resident = true;
+    return client.spawns().spawnOrFind(request(client, base), updateExisting);
+  }
+
+  /** The request that {@code client} sends. A test node without hosts may adapt it. */
+  SpawnMesh request(MeshClient client, Optional<MeshHandle<?>> base) {
+    base.ifPresent(below -> below.extent().concat(extent));
+    Optional<Region> slice = base.filter(MeshHandle::isSlice).map(MeshHandle::region);
+    Map<String, UnaryOperator<SpawnMesh>> adapters =
+        client.vertx().sharedData().getLocalMap(SpawnMesh.class.getName());
+    return Objects.requireNonNullElse(adapters.get(""), UnaryOperator.<SpawnMesh>identity())
+        .apply(request(base.map(MeshHandle::name), slice));
   }
 
   /**

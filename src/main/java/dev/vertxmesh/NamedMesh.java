@@ -81,6 +81,10 @@ final class NamedMesh implements WaitingMessages.LookUp {
         Outcome.failed(FailureKind.TIMEOUT, "the name '" + name + "' was not found in time");
   }
 
+  static NamedMesh of(MeshClient client, String name) {
+    return client.shared(Names.class, Names::new).get(name);
+  }
+
   /**
    * Sends a cast or an ask, and completes on the caller's context.
    *

@@ -12,7 +12,7 @@ public final class ProcMesh extends MeshHandle<ProcMesh> {
   }
 
   static Future<ProcMesh> spawn(MeshClient client, ProcSpec spec, Optional<MeshHandle<?>> hosts) {
-    return client.spawn(spec, hosts).map(mesh -> new ProcMesh(mesh, mesh.whole(), !spec.resident));
+    return spec.spawn(client, hosts).map(mesh -> new ProcMesh(mesh, mesh.whole(), !spec.resident));
   }
 
   @Override
@@ -36,8 +36,7 @@ public final class ProcMesh extends MeshHandle<ProcMesh> {
     return client()
         .call(
             () ->
-                client()
-                    .spawn(spec, Optional.of(this))
+                spec.spawn(client(), Optional.of(this))
                     .map(mesh -> new ActorMesh(mesh, mesh.whole(), !spec.resident)));
   }
 
@@ -51,8 +50,7 @@ public final class ProcMesh extends MeshHandle<ProcMesh> {
     return client()
         .call(
             () ->
-                client()
-                    .spawnOrFind(spec, Optional.of(this))
+                spec.spawnOrFind(client(), Optional.of(this))
                     .map(mesh -> new ActorMesh(mesh, mesh.whole(), false)));
   }
 }

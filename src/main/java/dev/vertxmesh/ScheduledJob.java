@@ -1,6 +1,7 @@
 package dev.vertxmesh;
 
 import dev.vertxmesh.application.schedule.DeclaredJob;
+import dev.vertxmesh.application.schedule.Job;
 import dev.vertxmesh.application.schedule.Timetable;
 import dev.vertxmesh.model.JobStatus;
 import dev.vertxmesh.model.MeshEvent;
@@ -8,6 +9,7 @@ import dev.vertxmesh.model.RunReport;
 import dev.vertxmesh.protocol.Action;
 import dev.vertxmesh.protocol.Addresses;
 import dev.vertxmesh.protocol.Json;
+import dev.vertxmesh.settings.EscapeAction;
 import dev.vertxmesh.subscription.Subscription;
 import io.vertx.core.Future;
 import io.vertx.core.Handler;
@@ -30,10 +32,24 @@ public final class ScheduledJob {
   private final DeclaredJob declared;
   private final ActorMesh singleton;
 
-  ScheduledJob(Vertx vertx, DeclaredJob declared, ActorMesh singleton) {
+  private ScheduledJob(Vertx vertx, DeclaredJob declared, ActorMesh singleton) {
     this.vertx = vertx;
     this.declared = declared;
     this.singleton = singleton;
+  }
+
+  /** Offers the singleton of a job. */
+  static Future<ScheduledJob> offer(Mesh mesh, DeclaredJob declared, Job job) {
+    ActorSpec spec = ActorSpec.of(job.name(), declared::newVerticle).onEscape(EscapeAction.FAIL);
+    spec.isJob = true;
+    return mesh.singleton(spec)
+        .compose(
+            singleton ->
+                declared
+                    .open(
+                        job,
+                        (command, timeout) -> singleton.ask(0, command, JsonObject.class, timeout))
+                    .map(new ScheduledJob(mesh.vertx(), declared, singleton)));
   }
 
   /** The name of the job, and of its singleton. */

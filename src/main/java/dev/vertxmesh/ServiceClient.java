@@ -22,21 +22,28 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.ThreadLocalRandom;
+import java.util.function.Function;
 
 /** Sends a service's jar and specification to a host. */
 record ServiceClient(MeshClient client) {
 
   private static final Duration UPLOAD_TIMEOUT = Duration.ofMinutes(10);
 
-  Future<Deployed> deploy(ServiceSpec spec) {
+  /**
+   * Uploads the application, if there is one, and deploys it.
+   *
+   * @param request builds the request from the name that the host has given to the upload
+   */
+  Future<Deployed> deploy(
+      Optional<Path> application, Function<Optional<String>, DeployService> request) {
     String errorPrefix =
-        "service '" + spec.request(Optional.empty()).service() + "' was not deployed";
+        "service '" + request.apply(Optional.empty()).service() + "' was not deployed";
     Future<String> chosen =
         client.registry().hosts().list().map(all -> chooseHost(errorPrefix, all));
     return chosen.compose(
         host ->
-            upload(errorPrefix, host, spec)
-                .compose(jar -> deploy(errorPrefix, host, spec.request(jar))));
+            upload(errorPrefix, host, application)
+                .compose(jar -> deploy(errorPrefix, host, request.apply(jar))));
   }
 
   private Future<Deployed> deploy(String errorPrefix, String host, DeployService service) {
@@ -45,20 +52,19 @@ record ServiceClient(MeshClient client) {
         new Request<>(errorPrefix, Action.DEPLOY, service, Deployed.class, DeployService.TIMEOUT));
   }
 
-  private static String chooseHost(String errorPrefix, List<HostRecord> hosts) {
+  private String chooseHost(String errorPrefix, List<HostRecord> hosts) {
     return hosts.stream()
         .filter(host -> !host.isApplication())
         .map(HostRecord::name)
         .min(Comparator.naturalOrder())
-        .orElseThrow(() -> new MeshException(errorPrefix + ": the cluster has no host; start one"));
+        .orElseThrow(
+            () -> client.failures().of(errorPrefix + ": the cluster has no host; start one"));
   }
 
-  /**
-   * Uploads the application, if the specification has one. A directory or a tar archive is packed
-   * into a temporary file first.
-   */
-  private Future<Optional<String>> upload(String errorPrefix, String host, ServiceSpec spec) {
-    if (spec.jar.isEmpty()) {
+  /** A directory or a tar archive is packed into a temporary file first. */
+  private Future<Optional<String>> upload(
+      String errorPrefix, String host, Optional<Path> application) {
+    if (application.isEmpty()) {
       return Future.succeededFuture(Optional.empty());
     }
     Vertx vertx = client.vertx();
@@ -67,7 +73,8 @@ record ServiceClient(MeshClient client) {
         .createTempDirectory("mesh-upload-")
         .compose(
             scratch ->
-                Blocking.run(vertx, () -> ApplicationArchive.pack(spec.jar.get(), Path.of(scratch)))
+                Blocking.run(
+                        vertx, () -> ApplicationArchive.pack(application.get(), Path.of(scratch)))
                     .compose(file -> send(errorPrefix, host, file))
                     .eventually(() -> vertx.fileSystem().deleteRecursive(scratch)));
   }

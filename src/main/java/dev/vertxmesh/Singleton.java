@@ -30,14 +30,14 @@ record Singleton(MeshClient client, ActorSpec actor, ProcSpec proc) {
     Future<Optional<MeshRecord>> listed = client.registry().meshes().get(proc.name);
     return listed.compose(
         before ->
-            client.spawnOrFind(proc, Optional.empty()).compose(state -> spawnOn(state, before)));
+            proc.spawnOrFind(client, Optional.empty()).compose(state -> spawnOn(state, before)));
   }
 
   private Future<MeshClientState> spawnOn(MeshClientState state, Optional<MeshRecord> before) {
     ProcMesh procs = new ProcMesh(state, state.whole(), false);
     boolean isNew = before.filter(state::hasSameEpoch).isEmpty();
     return client
-        .call(() -> client.spawnOrFind(actor, Optional.of(procs)))
+        .call(() -> actor.spawnOrFind(client, Optional.of(procs)))
         .recover(
             failure ->
                 (isNew ? stopIfUnused(procs) : Future.succeededFuture())

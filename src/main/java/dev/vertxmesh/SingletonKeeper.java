@@ -25,6 +25,7 @@ import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Supplier;
 import org.slf4j.Logger;
 
 /**
@@ -36,7 +37,8 @@ final class SingletonKeeper {
   private static final Logger LOG = StderrLogging.logger(SingletonKeeper.class);
   private static final Duration RETRY_DELAY = Duration.ofSeconds(5);
 
-  private final Singleton singleton;
+  private final String proc;
+  private final Supplier<Future<MeshClientState>> spawnOrFind;
   private final MeshClient client;
   private final MeshClientState handle;
   private final Membership membership;
@@ -53,9 +55,11 @@ final class SingletonKeeper {
   /** The last record of the singleton, unless the last host has stopped it. */
   private Optional<MeshRecord> lastSeen;
 
-  private SingletonKeeper(Singleton singleton, MeshClientState handle) {
-    this.singleton = singleton;
-    this.client = singleton.client();
+  private SingletonKeeper(
+      MeshClientState handle, String proc, Supplier<Future<MeshClientState>> spawnOrFind) {
+    this.proc = proc;
+    this.spawnOrFind = spawnOrFind;
+    this.client = handle.client();
     this.handle = handle;
     this.membership = client.registry().membership();
     this.context = Contexts.detached(client.vertx());
@@ -68,12 +72,13 @@ final class SingletonKeeper {
    * Starts a keeper if one is needed. Only a lite member, which holds no cluster data, can outlive
    * the registry.
    */
-  static Future<?> keep(Singleton singleton, MeshClientState handle) {
-    MeshClient client = singleton.client();
-    if (singleton.actor().persistent || !client.registry().membership().isLite()) {
+  static Future<?> keep(
+      MeshClientState handle, String proc, Supplier<Future<MeshClientState>> spawnOrFind) {
+    MeshClient client = handle.client();
+    if (!client.registry().membership().isLite()) {
       return Future.succeededFuture();
     }
-    SingletonKeeper keeper = new SingletonKeeper(singleton, handle);
+    SingletonKeeper keeper = new SingletonKeeper(handle, proc, spawnOrFind);
     Future<?> started = Contexts.on(keeper.context, keeper::start);
     Optional.ofNullable(client.singletons().put(handle.name(), keeper.closer))
         .ifPresent(Runnable::run);
@@ -88,7 +93,7 @@ final class SingletonKeeper {
   private Future<?> subscribe() {
     unsubscribe();
     Duration watchdog = client.settings().get(MeshSettings.SUPERVISION_WATCHDOG_TIMEOUT);
-    for (String mesh : List.of(handle.name(), singleton.proc().name)) {
+    for (String mesh : List.of(handle.name(), proc)) {
       subscriptions.add(client.hub().subscribe(mesh, Ranks.none(), watchdog, this::onEvent));
     }
     return Future.join(subscriptions);
@@ -174,7 +179,7 @@ final class SingletonKeeper {
 
   private Future<Void> createAgain() {
     LOG.warn("singleton {} was lost with all hosts, and is created again", handle.name());
-    return client.call(singleton::spawnOrFind).compose(spawned -> follow(spawned.record()));
+    return client.call(spawnOrFind).compose(spawned -> follow(spawned.record()));
   }
 
   private Future<Void> follow(MeshRecord running) {

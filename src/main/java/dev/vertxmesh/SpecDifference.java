@@ -1,12 +1,15 @@
 package dev.vertxmesh;
 
 import dev.vertxmesh.model.MeshKind;
+import dev.vertxmesh.protocol.ControllerMessages.RollMesh;
 import dev.vertxmesh.protocol.ControllerMessages.SpawnMesh;
 import dev.vertxmesh.protocol.InternalNames;
 import dev.vertxmesh.protocol.Json;
+import dev.vertxmesh.service.Services;
 import io.vertx.core.json.JsonObject;
 import java.util.List;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Stream;
 
@@ -58,25 +61,27 @@ record SpecDifference(SpawnMesh wanted, SpawnMesh existing) {
         .allMatch(ROLLABLE::contains);
   }
 
-  RollOptions roll() {
-    RollOptions roll = new RollOptions().reason("an application has a new specification");
+  RollMesh roll() {
+    RollMesh.Builder roll = new RollMesh.Builder(wanted.mesh());
+    roll.reason = "an application has a new specification";
+    roll.deadline = Services.MAX_WAIT;
     if (wanted.kind() == MeshKind.ACTORS) {
-      return roll.type(wanted.type()).config(wanted.config());
+      roll.type = Optional.of(wanted.type());
+      roll.config = Optional.of(wanted.config());
+    } else {
+      roll.classPath = Optional.of(wanted.classPath()).filter(any -> keys().contains("class-path"));
+      roll.jvmOptions = Optional.of(wanted.jvmOptions()).filter(entry -> !entry.isEmpty());
     }
-    if (keys().contains("class-path")) {
-      roll.classPath(wanted.classPath().toArray(String[]::new));
-    }
-    return wanted.jvmOptions().isEmpty() ? roll : roll.jvmOptions(wanted.jvmOptions());
+    return roll.build();
   }
 
-  MeshException conflict() {
-    return new MeshException(
-        "mesh '%s' already exists with a different specification (%s): %s"
-            .formatted(
-                wanted.mesh(),
-                String.join(", ", keys()),
-                isRollable()
-                    ? "add updateExisting() to roll it to this one"
-                    : "stop it first, or use another name"));
+  String conflict() {
+    return "mesh '%s' already exists with a different specification (%s): %s"
+        .formatted(
+            wanted.mesh(),
+            String.join(", ", keys()),
+            isRollable()
+                ? "add updateExisting() to roll it to this one"
+                : "stop it first, or use another name");
   }
 }

@@ -10,6 +10,7 @@ import dev.vertxmesh.platform.MessageSpans;
 import dev.vertxmesh.protocol.Action.Headers;
 import dev.vertxmesh.protocol.Outcome;
 import dev.vertxmesh.protocol.RemoteFailure;
+import dev.vertxmesh.settings.MeshSettings;
 import io.vertx.core.Future;
 import io.vertx.core.MultiMap;
 import io.vertx.core.eventbus.DeliveryOptions;
@@ -39,6 +40,15 @@ final class TypedProxy implements InvocationHandler {
     Origin(Outbox outbox, DeliveryOptions options) {
       this.outbox = outbox;
       this.options = new DeliveryOptions(options).setCodecName(null);
+    }
+
+    /** What the proxies without options of their own share. */
+    static Origin of(MeshClient client) {
+      return client.shared(Origin.class, Origin::new);
+    }
+
+    private Origin(MeshClient client) {
+      this(client.outbox(), ActorMesh.options(client.settings().get(MeshSettings.ASK_TIMEOUT)));
     }
 
     /** All calls of the method share the result, so none may change it. */

@@ -32,7 +32,7 @@ import java.util.concurrent.atomic.AtomicLong;
 import java.util.stream.IntStream;
 
 /** Spawns meshes of 2 by 2 ranks on the procs p0 and p1, whatever is asked for. */
-final class FakeSpawner implements MeshClient.Spawner, AutoCloseable {
+final class FakeSpawner implements SpawnClient.Spawner, AutoCloseable {
 
   static final Extent EXTENT = Extent.parse("hosts=2,gpus=2");
 

@@ -11,6 +11,7 @@ import dev.vertxmesh.service.artifact.Build;
 import io.vertx.core.Vertx;
 import java.time.Instant;
 import java.util.List;
+import java.util.Optional;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
@@ -60,7 +61,12 @@ abstract class MeshFixture {
   void open() {
     spawner = new FakeSpawner(vertx);
     mesh =
-        new Mesh(new MeshClient(vertx, new MeshOptions().resolve(FailoverOptions.NONE), spawner));
+        new Mesh(
+            new MeshClient(
+                vertx,
+                new MeshOptions().resolve(FailoverOptions.NONE),
+                new MeshException.Factory(),
+                Optional.of(spawner)));
     first = FakeProc.open(vertx, "p0");
     second = FakeProc.open(vertx, "p1");
   }

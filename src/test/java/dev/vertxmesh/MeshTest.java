@@ -4,7 +4,6 @@ import static dev.vertxmesh.node.TestCluster.await;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import dev.vertxmesh.application.FailoverOptions;
 import dev.vertxmesh.model.Extent;
 import dev.vertxmesh.model.MeshEvent;
 import dev.vertxmesh.model.MeshEvent.Kind;
@@ -312,7 +311,7 @@ class MeshTest extends MeshFixture {
   @Test
   @DisplayName("handles of one mesh share their state across restarts, but not across epochs")
   void shared() {
-    MeshClient client = new MeshClient(vertx, new MeshOptions().resolve(FailoverOptions.NONE));
+    MeshClient client = Mesh.separate(vertx, new MeshOptions()).client();
     MeshClientState scores = client.open(meshRecord("scores", 1));
     assertThat(client.open(meshRecord("scores", 1, "p.0.2"))).isSameAs(scores);
     assertThat(scores.agentsOf(Ranks.of(0))).containsOnlyKeys("p.0.2");
@@ -327,7 +326,7 @@ class MeshTest extends MeshFixture {
   @Test
   @DisplayName("a mesh that no handle uses is forgotten")
   void unused() {
-    MeshClient client = new MeshClient(vertx, new MeshOptions().resolve(FailoverOptions.NONE));
+    MeshClient client = Mesh.separate(vertx, new MeshOptions()).client();
     MeshClientState kept = client.open(meshRecord("kept", 1));
     for (int i = 0; i < 100; i++) {
       client.open(meshRecord("gone-" + i, 1));

@@ -50,13 +50,13 @@ class SpecDifferenceTest {
             ACTORS + ",'config':{'db':{'user':'u','password':'new'},'token':'t'}",
             ACTORS + ",'config':{'db':{'user':'u','password':'old'}}");
     assertThat(difference.conflict())
-        .hasMessage(
+        .isEqualTo(
             "mesh 'm' already exists with a different specification (config.db.password, config.token): add updateExisting() to roll it to this one");
   }
 
   @Test
   void rollCannotMakeMeshPersistent() {
     assertThat(between(PROCS + ",'persistent':true", PROCS).conflict())
-        .hasMessageContainingAll("(persistent)", "stop it first");
+        .contains("(persistent)", "stop it first");
   }
 }
