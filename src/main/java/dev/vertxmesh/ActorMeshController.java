@@ -1,5 +1,6 @@
 package dev.vertxmesh;
 
+import dev.vertxmesh.application.client.MeshClientState;
 import dev.vertxmesh.model.MeshKind;
 import java.util.Optional;
 

@@ -1,5 +1,7 @@
 package dev.vertxmesh;
 
+import dev.vertxmesh.application.client.MeshClient;
+import dev.vertxmesh.application.client.MeshClientState;
 import dev.vertxmesh.controller.OwnedController;
 import dev.vertxmesh.controller.port.ControllerContext;
 import dev.vertxmesh.model.EscalatedFailure;

@@ -1,5 +1,6 @@
 package dev.vertxmesh;
 
+import dev.vertxmesh.application.client.KeyClient;
 import dev.vertxmesh.model.FailureKind;
 import dev.vertxmesh.model.KeyState;
 import dev.vertxmesh.model.MeshEvent;

@@ -1,6 +1,7 @@
 package dev.vertxmesh;
 
-import dev.vertxmesh.MeshClient.Request;
+import dev.vertxmesh.application.client.MeshClient;
+import dev.vertxmesh.application.client.MeshClient.Request;
 import dev.vertxmesh.platform.Contexts;
 import dev.vertxmesh.protocol.Action;
 import dev.vertxmesh.protocol.ErrorCode;

@@ -1,10 +1,14 @@
 package dev.vertxmesh;
 
-import dev.vertxmesh.MeshClient.Request;
 import dev.vertxmesh.application.ApplicationNode;
 import dev.vertxmesh.application.DeployedVerticles;
 import dev.vertxmesh.application.FailoverOptions;
 import dev.vertxmesh.application.FirstOptions;
+import dev.vertxmesh.application.client.JobClient;
+import dev.vertxmesh.application.client.MeshClient;
+import dev.vertxmesh.application.client.MeshClient.Request;
+import dev.vertxmesh.application.client.ServiceClient;
+import dev.vertxmesh.application.client.SingletonKeeper;
 import dev.vertxmesh.application.schedule.Cron;
 import dev.vertxmesh.application.schedule.DeclaredJob;
 import dev.vertxmesh.application.schedule.Job;

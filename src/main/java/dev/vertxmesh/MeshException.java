@@ -1,5 +1,6 @@
 package dev.vertxmesh;
 
+import dev.vertxmesh.application.client.Failures;
 import dev.vertxmesh.model.FailureKind;
 import dev.vertxmesh.model.MeshEvent;
 import dev.vertxmesh.protocol.ErrorCode;

@@ -1,6 +1,8 @@
 package dev.vertxmesh;
 
-import dev.vertxmesh.MeshClient.Request;
+import dev.vertxmesh.application.client.MeshClient;
+import dev.vertxmesh.application.client.MeshClient.Request;
+import dev.vertxmesh.application.client.MeshClientState;
 import dev.vertxmesh.model.Extent;
 import dev.vertxmesh.model.MeshEvent;
 import dev.vertxmesh.model.MeshEvent.Kind;

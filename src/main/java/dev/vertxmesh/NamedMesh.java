@@ -1,6 +1,9 @@
 package dev.vertxmesh;
 
-import dev.vertxmesh.MeshListing.Listed;
+import dev.vertxmesh.application.client.MeshClient;
+import dev.vertxmesh.application.client.MeshClientState;
+import dev.vertxmesh.application.client.MeshListing;
+import dev.vertxmesh.application.client.MeshListing.Listed;
 import dev.vertxmesh.application.client.messaging.ActorMessenger;
 import dev.vertxmesh.application.client.messaging.Lanes;
 import dev.vertxmesh.application.client.messaging.Lanes.Lane;

@@ -1,5 +1,7 @@
 package dev.vertxmesh;
 
+import dev.vertxmesh.application.client.MeshClient;
+import dev.vertxmesh.application.client.MeshClientState;
 import dev.vertxmesh.model.Region;
 import io.vertx.core.Future;
 import java.util.Optional;

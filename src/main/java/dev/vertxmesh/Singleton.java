@@ -1,5 +1,7 @@
 package dev.vertxmesh;
 
+import dev.vertxmesh.application.client.MeshClient;
+import dev.vertxmesh.application.client.MeshClientState;
 import dev.vertxmesh.model.Restart;
 import dev.vertxmesh.registry.MeshRecord;
 import io.vertx.core.Future;

@@ -1,6 +1,7 @@
 package dev.vertxmesh;
 
 import dev.vertxmesh.TypedConsumer.UnsendableResult;
+import dev.vertxmesh.application.client.MeshClient;
 import dev.vertxmesh.application.client.messaging.Outbox;
 import dev.vertxmesh.application.client.typed.DeclaredExceptions;
 import dev.vertxmesh.application.client.typed.TypedInterface;

@@ -1,5 +1,6 @@
 package dev.vertxmesh;
 
+import dev.vertxmesh.application.client.SpawnClient;
 import dev.vertxmesh.model.Extent;
 import dev.vertxmesh.model.MeshEvent;
 import dev.vertxmesh.model.MeshKind;

@@ -3,6 +3,7 @@ package dev.vertxmesh;
 import static dev.vertxmesh.node.TestCluster.await;
 
 import dev.vertxmesh.application.FailoverOptions;
+import dev.vertxmesh.application.client.MeshClient;
 import dev.vertxmesh.node.TestCluster;
 import dev.vertxmesh.registry.HostRecord;
 import dev.vertxmesh.registry.MeshRecord;

@@ -119,7 +119,8 @@ class SeparateClustersIT {
           + " old instance stop")
   @Tag("full")
   void singletonIsNotCreatedTwice() {
-    Logger keeper = (Logger) LoggerFactory.getLogger("dev.vertxmesh.SingletonKeeper");
+    Logger keeper =
+        (Logger) LoggerFactory.getLogger("dev.vertxmesh.application.client.SingletonKeeper");
     Messages log = new Messages();
     log.start();
     keeper.addAppender(log);

@@ -1,6 +1,6 @@
-package dev.vertxmesh;
+package dev.vertxmesh.application.client;
 
-import dev.vertxmesh.MeshClient.Request;
+import dev.vertxmesh.application.client.MeshClient.Request;
 import dev.vertxmesh.platform.Blocking;
 import dev.vertxmesh.protocol.Action;
 import dev.vertxmesh.protocol.ActionConsumer;
@@ -25,7 +25,7 @@ import java.util.concurrent.ThreadLocalRandom;
 import java.util.function.Function;
 
 /** Sends a service's jar and specification to a host. */
-record ServiceClient(MeshClient client) {
+public record ServiceClient(MeshClient client) {
 
   private static final Duration UPLOAD_TIMEOUT = Duration.ofMinutes(10);
 
@@ -34,7 +34,7 @@ record ServiceClient(MeshClient client) {
    *
    * @param request builds the request from the name that the host has given to the upload
    */
-  Future<Deployed> deploy(
+  public Future<Deployed> deploy(
       Optional<Path> application, Function<Optional<String>, DeployService> request) {
     String errorPrefix =
         "service '" + request.apply(Optional.empty()).service() + "' was not deployed";

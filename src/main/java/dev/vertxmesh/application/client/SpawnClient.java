@@ -1,4 +1,4 @@
-package dev.vertxmesh;
+package dev.vertxmesh.application.client;
 
 import dev.vertxmesh.controller.MeshSpawnService;
 import dev.vertxmesh.controller.SpawnedMesh;
@@ -21,7 +21,7 @@ import java.util.Optional;
 import org.slf4j.Logger;
 
 /** Spawns meshes, or finds them with the same specification. */
-record SpawnClient(MeshClient client, Optional<Spawner> spawner) {
+public record SpawnClient(MeshClient client, Optional<Spawner> spawner) {
 
   private static final Logger LOG = StderrLogging.logger(SpawnClient.class);
 
@@ -29,12 +29,13 @@ record SpawnClient(MeshClient client, Optional<Spawner> spawner) {
   private static final Duration RESIDENT_SPAWN_TIMEOUT = Duration.ofMinutes(2);
 
   /** Spawns a mesh with a controller in this JVM; {@code owner} gets its failures. */
-  interface Spawner {
+  public interface Spawner {
     Future<MeshRecord> spawn(SpawnMesh request, Handler<MeshEvent> owner);
   }
 
   /** Spawns a mesh that this JVM owns and controls. */
-  Future<MeshClientState> spawnOwned(SpawnMesh request, Optional<Handler<MeshEvent>> onFailure) {
+  public Future<MeshClientState> spawnOwned(
+      SpawnMesh request, Optional<Handler<MeshEvent>> onFailure) {
     return open(request.mesh(), spawner.orElse(this::control).spawn(request, owner(onFailure)));
   }
 
@@ -43,7 +44,7 @@ record SpawnClient(MeshClient client, Optional<Spawner> spawner) {
         .map(SpawnedMesh::record);
   }
 
-  Future<MeshClientState> spawnResident(SpawnMesh request) {
+  public Future<MeshClientState> spawnResident(SpawnMesh request) {
     return open(
         request.mesh(),
         client
@@ -56,7 +57,7 @@ record SpawnClient(MeshClient client, Optional<Spawner> spawner) {
   }
 
   /** The state of a mesh once it is spawned, or else the reason why it was not. */
-  Future<MeshClientState> open(String mesh, Future<MeshRecord> spawned) {
+  public Future<MeshClientState> open(String mesh, Future<MeshRecord> spawned) {
     return spawned.recover(cause -> Future.failedFuture(notSpawned(mesh, cause))).map(client::open);
   }
 
@@ -75,7 +76,7 @@ record SpawnClient(MeshClient client, Optional<Spawner> spawner) {
   }
 
   /** Passes an owner's events to {@code onFailure} on the caller's context, or else logs them. */
-  Handler<MeshEvent> owner(Optional<Handler<MeshEvent>> onFailure) {
+  public Handler<MeshEvent> owner(Optional<Handler<MeshEvent>> onFailure) {
     Context caller = client.vertx().getOrCreateContext();
     Handler<MeshEvent> handler = onFailure.orElse(this::logFailure);
     return event -> {
@@ -94,7 +95,7 @@ record SpawnClient(MeshClient client, Optional<Spawner> spawner) {
    *
    * @param update whether an existing mesh with another specification is rolled to this one
    */
-  Future<MeshClientState> spawnOrFind(SpawnMesh request, boolean update) {
+  public Future<MeshClientState> spawnOrFind(SpawnMesh request, boolean update) {
     // Another application may be spawning it just now.
     return client
         .controllers()

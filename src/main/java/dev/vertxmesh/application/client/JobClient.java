@@ -1,4 +1,4 @@
-package dev.vertxmesh;
+package dev.vertxmesh.application.client;
 
 import dev.vertxmesh.application.schedule.DeclaredJob;
 import dev.vertxmesh.application.schedule.Job;
@@ -18,13 +18,13 @@ import java.util.stream.Stream;
  *
  * @param jobs the jobs of this Vert.x instance, by name
  */
-record JobClient(MeshClient client, LocalMap<String, DeclaredJob> jobs, boolean hasArbiter) {
+public record JobClient(MeshClient client, LocalMap<String, DeclaredJob> jobs, boolean hasArbiter) {
 
   /** How many jobs an arbiter's record has room for, even with the longest names. */
   static final int MAX_JOBS = 1_000;
 
   /** Admits a job, and has {@code offer} open it. A job that was never opened is forgotten. */
-  <T> Future<T> declare(Job job, Function<DeclaredJob, Future<T>> offer) {
+  public <T> Future<T> declare(Job job, Function<DeclaredJob, Future<T>> offer) {
     Vertx vertx = client.vertx();
     boolean isNew = !jobs.containsKey(job.name());
     DeclaredJob declared =
@@ -70,7 +70,7 @@ record JobClient(MeshClient client, LocalMap<String, DeclaredJob> jobs, boolean 
     return client.registry().controllers().entries();
   }
 
-  Future<Void> remove(String name) {
+  public Future<Void> remove(String name) {
     return Optional.ofNullable(jobs.remove(name))
         .map(DeclaredJob::close)
         .orElseGet(Future::succeededFuture);

@@ -1,4 +1,4 @@
-package dev.vertxmesh;
+package dev.vertxmesh.application.client;
 
 import dev.vertxmesh.model.MeshKind;
 import dev.vertxmesh.protocol.ControllerMessages.RollMesh;

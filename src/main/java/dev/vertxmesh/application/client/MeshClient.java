@@ -1,6 +1,6 @@
-package dev.vertxmesh;
+package dev.vertxmesh.application.client;
 
-import dev.vertxmesh.SpawnClient.Spawner;
+import dev.vertxmesh.application.client.SpawnClient.Spawner;
 import dev.vertxmesh.application.client.messaging.Outbox;
 import dev.vertxmesh.model.FailureKind;
 import dev.vertxmesh.platform.Contexts;
@@ -37,7 +37,7 @@ import java.util.function.Supplier;
  * The client that all handles on a node share. A call fails as soon as its target node leaves the
  * cluster or no host is left, instead of waiting for a reply that cannot come.
  */
-final class MeshClient {
+public final class MeshClient {
 
   private final Vertx vertx;
   private final Settings settings;
@@ -65,14 +65,15 @@ final class MeshClient {
    *
    * @param what the prefix of the error message
    */
-  record Request<T>(String what, Action action, Object message, Class<T> reply, Duration timeout) {}
+  public record Request<T>(
+      String what, Action action, Object message, Class<T> reply, Duration timeout) {}
 
-  MeshClient(Vertx vertx, Settings settings, Failures failures) {
+  public MeshClient(Vertx vertx, Settings settings, Failures failures) {
     this(vertx, settings, failures, Optional.empty());
   }
 
   /** If {@code spawner} is present, it spawns the meshes that this JVM controls. */
-  MeshClient(Vertx vertx, Settings settings, Failures failures, Optional<Spawner> spawner) {
+  public MeshClient(Vertx vertx, Settings settings, Failures failures, Optional<Spawner> spawner) {
     this.vertx = vertx;
     this.settings = settings;
     this.registry = Registry.of(vertx);
@@ -96,39 +97,39 @@ final class MeshClient {
     return parts;
   }
 
-  Vertx vertx() {
+  public Vertx vertx() {
     return vertx;
   }
 
-  Settings settings() {
+  public Settings settings() {
     return settings;
   }
 
-  Registry registry() {
+  public Registry registry() {
     return registry;
   }
 
-  Outbox outbox() {
+  public Outbox outbox() {
     return parts().outbox();
   }
 
-  Failures failures() {
+  public Failures failures() {
     return failures;
   }
 
-  SpawnClient spawns() {
+  public SpawnClient spawns() {
     return new SpawnClient(this, spawner);
   }
 
   /** The only instance of {@code type} that the users of this client share. */
-  <T> T shared(Class<T> type, Function<MeshClient, T> create) {
+  public <T> T shared(Class<T> type, Function<MeshClient, T> create) {
     Object known = attachments.get(type);
     return type.cast(
         known != null ? known : attachments.computeIfAbsent(type, absent -> create.apply(this)));
   }
 
   /** Completes once earlier messages for {@code mesh}, and the meshes on it, have been sent. */
-  Future<?> flushed(String mesh) {
+  public Future<?> flushed(String mesh) {
     return Future.join(
         meshes.values().stream()
             .map(WeakReference::get)
@@ -148,16 +149,16 @@ final class MeshClient {
     return parts().controllers();
   }
 
-  MeshLookUp lookUp() {
+  public MeshLookUp lookUp() {
     return parts().lookUp();
   }
 
-  SubscriptionHub hub() {
+  public SubscriptionHub hub() {
     return parts().hub();
   }
 
   /** Does {@code work} on the caller's context, and completes there. */
-  <T> Future<T> call(Supplier<Future<T>> work) {
+  public <T> Future<T> call(Supplier<Future<T>> work) {
     Promise<T> promise = Contexts.promise(vertx);
     Context caller = vertx.getOrCreateContext();
     try {
@@ -184,7 +185,7 @@ final class MeshClient {
   }
 
   /** As {@link #call}, for work that needs other JVMs. Without a cluster it fails at once. */
-  <T> Future<T> callCluster(Supplier<Future<T>> work) {
+  public <T> Future<T> callCluster(Supplier<Future<T>> work) {
     return call(
         () -> {
           try {
@@ -208,7 +209,7 @@ final class MeshClient {
    * @param node the receiver's node, or "" if unknown. The request is sent without waiting for this
    *     future
    */
-  <T> Future<T> ask(String address, Future<String> node, Request<T> request) {
+  public <T> Future<T> ask(String address, Future<String> node, Request<T> request) {
     return controllers()
         .whilePresent(node, address, () -> send(address, request))
         .recover(failure -> Future.failedFuture(failed(request.what(), failure)));
@@ -220,7 +221,7 @@ final class MeshClient {
   }
 
   /** Asks the controller of a mesh, and retries during a failover. */
-  <T> Future<T> askController(MeshRecord mesh, Request<T> request) {
+  public <T> Future<T> askController(MeshRecord mesh, Request<T> request) {
     String address = Addresses.controller(mesh.name());
     return controllers()
         .ask(mesh, request.action(), request.timeout(), () -> send(address, request))
@@ -228,7 +229,7 @@ final class MeshClient {
   }
 
   /** Runs a rolling update of a mesh, or of the service to which it belongs. */
-  Future<MeshState> roll(MeshRecord mesh, RollMesh roll) {
+  public Future<MeshState> roll(MeshRecord mesh, RollMesh roll) {
     return (mesh.isService() ? services().roll(roll) : controllers().roll(mesh, roll))
         .recover(
             failure -> Future.failedFuture(failed("mesh '" + mesh.name() + "', roll", failure)));
@@ -244,14 +245,14 @@ final class MeshClient {
   }
 
   /** Asks the agent of a host, as {@link #ask}. */
-  <T> Future<T> askHost(String host, Request<T> request) {
+  public <T> Future<T> askHost(String host, Request<T> request) {
     Future<String> node =
         registry.hosts().get(host).map(found -> found.map(HostRecord::node).orElse(""));
     return ask(Addresses.host(host), node, request);
   }
 
   /** Returns the state that all handles of the mesh share, and creates it if necessary. */
-  MeshClientState open(MeshRecord record) {
+  public MeshClientState open(MeshRecord record) {
     meshes.values().removeIf(unused -> unused.refersTo(null));
     if (record.failsOver() && !watchesRegistry.getAndSet(true)) {
       Contexts.eventBus(vertx)
@@ -275,7 +276,7 @@ final class MeshClient {
   }
 
   /** The state of the mesh that has this name, as far as this node knows; null if none is open. */
-  MeshClientState opened(String name) {
+  public MeshClientState opened(String name) {
     WeakReference<MeshClientState> known = meshes.get(name);
     MeshClientState state = known == null ? null : known.get();
     return state == null || state.isSuperseded() ? null : state;
@@ -296,19 +297,19 @@ final class MeshClient {
    * Drops a terminated mesh from the cache, unless it may be offered again. Its handles keep their
    * state.
    */
-  void forget(MeshClientState mesh) {
+  public void forget(MeshClientState mesh) {
     if (!mesh.record().failsOver()) {
       meshes.computeIfPresent(mesh.name(), (name, known) -> known.refersTo(mesh) ? null : known);
     }
   }
 
   /** The number of cached meshes. */
-  int openMeshes() {
+  public int openMeshes() {
     meshes.values().removeIf(unused -> unused.refersTo(null));
     return meshes.size();
   }
 
-  Services services() {
+  public Services services() {
     return Services.of(vertx());
   }
 }

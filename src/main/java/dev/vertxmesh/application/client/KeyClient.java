@@ -1,7 +1,7 @@
-package dev.vertxmesh;
+package dev.vertxmesh.application.client;
 
-import dev.vertxmesh.MeshClient.Request;
 import dev.vertxmesh.application.ApplicationNode;
+import dev.vertxmesh.application.client.MeshClient.Request;
 import dev.vertxmesh.application.client.messaging.ActorMessenger;
 import dev.vertxmesh.model.FailureKind;
 import dev.vertxmesh.model.Ranks;
@@ -33,7 +33,7 @@ import java.util.function.BooleanSupplier;
 import java.util.function.Predicate;
 
 /** Sends the messages and the requests of this node to a mesh with keys. Thread-safe. */
-final class KeyClient implements KeyRouter.Ranked, RefreshRelay.Keys {
+public final class KeyClient implements KeyRouter.Ranked, RefreshRelay.Keys {
 
   private static final Duration FIND_TIMEOUT = Duration.ofSeconds(3);
   private static final Duration REFRESH_TIMEOUT = Duration.ofMinutes(2);
@@ -52,7 +52,7 @@ final class KeyClient implements KeyRouter.Ranked, RefreshRelay.Keys {
   }
 
   /** Connects the source with which this JVM offers the mesh, instead of any earlier one. */
-  void serve(KeySource source) {
+  public void serve(KeySource source) {
     router.readFrom(source);
     Optional<DurableEntries> record =
         mesh.record().failsOver()
@@ -87,11 +87,11 @@ final class KeyClient implements KeyRouter.Ranked, RefreshRelay.Keys {
 
   // Messages
 
-  Future<Outcome> route(Action action, String key, Object body, DeliveryOptions options) {
+  public Future<Outcome> route(Action action, String key, Object body, DeliveryOptions options) {
     return route(action, key, body, options, ActorMessenger.NEVER_RECALLED);
   }
 
-  Future<Outcome> route(
+  public Future<Outcome> route(
       Action action, String key, Object body, DeliveryOptions options, BooleanSupplier recalled) {
     return client.outbox().isClosed()
         ? Future.succeededFuture(WaitingMessages.CLOSED)
@@ -106,7 +106,7 @@ final class KeyClient implements KeyRouter.Ranked, RefreshRelay.Keys {
         .map(outcomes -> outcomes.get(0));
   }
 
-  <T> Future<T> refuseNullKey() {
+  public <T> Future<T> refuseNullKey() {
     return Future.failedFuture(new IllegalArgumentException("'" + name() + "': the key is null"));
   }
 
@@ -129,7 +129,7 @@ final class KeyClient implements KeyRouter.Ranked, RefreshRelay.Keys {
   }
 
   /** As {@link #refresh}, and also on a standby, or on a JVM that turns out to be one. */
-  Future<Void> refreshAnywhere() {
+  public Future<Void> refreshAnywhere() {
     return refresh()
         .recover(
             failure ->
@@ -148,7 +148,7 @@ final class KeyClient implements KeyRouter.Ranked, RefreshRelay.Keys {
   }
 
   /** Asks the controller, and repeats that while it fails over or has no quorum. */
-  <T> Future<T> request(Action action, Object message, Class<T> reply, Duration timeout) {
+  public <T> Future<T> request(Action action, Object message, Class<T> reply, Duration timeout) {
     Request<T> request =
         new Request<>("'" + name() + "', " + action.text(), action, message, reply, timeout);
     Predicate<Throwable> isTemporary = failure -> !isStandby() && mayRunLater(action, failure);
@@ -175,7 +175,7 @@ final class KeyClient implements KeyRouter.Ranked, RefreshRelay.Keys {
   }
 
   /** Whether a controller may yet answer a request that has failed in this way. */
-  boolean mayRunLater(Action action, Throwable failure) {
+  public boolean mayRunLater(Action action, Throwable failure) {
     OfferKind kind = mesh.record().offerKind().orElseThrow();
     boolean deleted =
         (mesh.record().hasEnded() || !kind.failsOver())

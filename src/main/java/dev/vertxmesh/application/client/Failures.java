@@ -1,10 +1,10 @@
-package dev.vertxmesh;
+package dev.vertxmesh.application.client;
 
 import dev.vertxmesh.model.FailureKind;
 import java.util.Optional;
 
 /** Creates and reads the exceptions of the API, whose class the client cannot name. */
-interface Failures {
+public interface Failures {
 
   RuntimeException of(FailureKind kind, String message);
 

@@ -1,8 +1,8 @@
-package dev.vertxmesh;
+package dev.vertxmesh.application.client;
 
-import dev.vertxmesh.MeshClient.Request;
 import dev.vertxmesh.application.ApplicationNode;
 import dev.vertxmesh.application.StoredRanks;
+import dev.vertxmesh.application.client.MeshClient.Request;
 import dev.vertxmesh.application.client.messaging.ActorMessenger;
 import dev.vertxmesh.application.client.messaging.Destination;
 import dev.vertxmesh.model.Extent;
@@ -41,7 +41,7 @@ import java.util.function.Supplier;
  * The state that all handles of one mesh share on this node: where its ranks run, and the messenger
  * that sends to them. Thread-safe.
  */
-final class MeshClientState implements Destination {
+public final class MeshClientState implements Destination {
 
   /** How long a controller holds a query for ranks that do not run yet. */
   private static final Duration LONG_POLL_WAIT = Duration.ofSeconds(3);
@@ -81,7 +81,7 @@ final class MeshClientState implements Destination {
     this.members = record.members();
   }
 
-  MeshClient client() {
+  public MeshClient client() {
     return client;
   }
 
@@ -91,36 +91,36 @@ final class MeshClientState implements Destination {
   }
 
   /** The name without the id of a JVM, as the application has given it. */
-  String givenName() {
+  public String givenName() {
     return givenName;
   }
 
-  boolean isKeyed() {
+  public boolean isKeyed() {
     return keyed;
   }
 
-  boolean isOnDemand() {
+  public boolean isOnDemand() {
     return onDemand;
   }
 
-  boolean isSuperseded() {
+  public boolean isSuperseded() {
     return superseded;
   }
 
-  MeshKind kind() {
+  public MeshKind kind() {
     return record.kind();
   }
 
-  long epoch() {
+  public long epoch() {
     return record.epoch();
   }
 
-  MeshRecord record() {
+  public MeshRecord record() {
     return record;
   }
 
   /** Whether {@code other} is the record of the same mesh, and not of a later one of its name. */
-  boolean hasSameEpoch(MeshRecord other) {
+  public boolean hasSameEpoch(MeshRecord other) {
     return other.epoch() == record.epoch();
   }
 
@@ -168,7 +168,7 @@ final class MeshClientState implements Destination {
   }
 
   /** As {@link #refresh}, but also accepts the record of a mesh that was spawned again. */
-  Future<?> reload() {
+  public Future<?> reload() {
     return client
         .registry()
         .meshes()
@@ -193,7 +193,7 @@ final class MeshClientState implements Destination {
     }
   }
 
-  Region whole() {
+  public Region whole() {
     return whole;
   }
 
@@ -207,7 +207,7 @@ final class MeshClientState implements Destination {
     return !keyed;
   }
 
-  boolean isWhole(Region region) {
+  public boolean isWhole(Region region) {
     return region.isWhole(whole.ranks());
   }
 
@@ -218,7 +218,7 @@ final class MeshClientState implements Destination {
   }
 
   /** As {@link #agentsOf(Ranks)}: each member runs {@code perMember} consecutive ranks. */
-  static Map<String, Ranks> agentsOf(Ranks ranks, List<String> members, int perMember) {
+  public static Map<String, Ranks> agentsOf(Ranks ranks, List<String> members, int perMember) {
     Map<String, Ranks> agents = new LinkedHashMap<>();
     for (Ranks.Run run : ranks.runs()) {
       for (int member = run.start() / perMember; member * perMember < run.end(); member++) {
@@ -232,11 +232,11 @@ final class MeshClientState implements Destination {
 
   // Messages
 
-  Duration askTimeout() {
+  public Duration askTimeout() {
     return askTimeout;
   }
 
-  KeyClient keys() {
+  public KeyClient keys() {
     return keys == null ? createKeys() : keys;
   }
 
@@ -247,7 +247,7 @@ final class MeshClientState implements Destination {
     return keys;
   }
 
-  ActorMessenger messenger() {
+  public ActorMessenger messenger() {
     return messenger == null ? createMessenger() : messenger;
   }
 
@@ -259,7 +259,7 @@ final class MeshClientState implements Destination {
   }
 
   /** Completes once earlier messages have been sent, or after a short timeout. */
-  Future<?> flushed() {
+  public Future<?> flushed() {
     return messenger == null ? Future.succeededFuture() : messenger.flushed();
   }
 
@@ -341,7 +341,7 @@ final class MeshClientState implements Destination {
   /**
    * Completes {@code done} once the {@code wanted} ranks that were not {@code seen} yet have run.
    */
-  void awaitRunning(Supplier<Ranks> wanted, Ranks seen, Promise<Void> done) {
+  public void awaitRunning(Supplier<Ranks> wanted, Ranks seen, Promise<Void> done) {
     Ranks missing = wanted.get().intersect(whole.baseRanks()).minus(seen);
     if (missing.isEmpty()) {
       done.complete();
@@ -395,7 +395,7 @@ final class MeshClientState implements Destination {
   // Events
 
   /** Subscribes a handler, on the current context. */
-  Future<Subscription> subscribe(Region region, Handler<MeshEvent> handler) {
+  public Future<Subscription> subscribe(Region region, Handler<MeshEvent> handler) {
     Ranks ranks = isWhole(region) ? Ranks.none() : region.baseRanks();
     return retryUntilControlled(
         () -> client.hub().subscribe(name(), ranks, watchdogTimeout(), handler));

@@ -1,8 +1,8 @@
-package dev.vertxmesh;
+package dev.vertxmesh.application.client;
 
-import dev.vertxmesh.MeshListing.Listed;
 import dev.vertxmesh.application.ApplicationNode;
 import dev.vertxmesh.application.DeployedVerticles;
+import dev.vertxmesh.application.client.MeshListing.Listed;
 import dev.vertxmesh.protocol.OfferKind;
 import dev.vertxmesh.protocol.ServiceMessages;
 import dev.vertxmesh.registry.MeshRecord;
@@ -20,19 +20,19 @@ import java.util.stream.Collectors;
  * Finds the mesh that a name means, for handles, proxies and HTTP: what this JVM supervises under
  * it, or else the replicas of a service, or else the mesh of that name.
  */
-record MeshLookUp(MeshClient client, Registry registry, MeshListing listing) {
+public record MeshLookUp(MeshClient client, Registry registry, MeshListing listing) {
 
   /**
    * What {@code name} means on {@code node}, among all meshes of the cluster. If nothing else has
    * that name, it may be the only verticle that any JVM supervises under it.
    */
-  static Optional<MeshRecord> resolve(String name, String node, List<MeshRecord> all) {
+  public static Optional<MeshRecord> resolve(String name, String node, List<MeshRecord> all) {
     Optional<MeshRecord> own = own(name, node, all);
     return own.filter(mesh -> !mesh.hasEnded()).or(() -> Service.resolve(name, all)).or(() -> own);
   }
 
   /** Finds a mesh of any kind, and otherwise fails with the names that exist. */
-  Future<MeshRecord> find(String name) {
+  public Future<MeshRecord> find(String name) {
     // A verticle that this JVM has withdrawn does not hide a mesh of the cluster.
     boolean isHere =
         ApplicationNode.offered(client.vertx(), name).isPresent()
@@ -59,7 +59,7 @@ record MeshLookUp(MeshClient client, Registry registry, MeshListing listing) {
    *
    * @param missing the message of the failure if no mesh suits
    */
-  Future<MeshRecord> find(
+  public Future<MeshRecord> find(
       String name, Predicate<MeshRecord> suits, Function<Listed, String> missing) {
     if (own(name).isEmpty()) {
       DeployedVerticles.onCall(client.vertx(), name);

@@ -1,4 +1,4 @@
-package dev.vertxmesh;
+package dev.vertxmesh.application.client;
 
 import dev.vertxmesh.model.MeshKind;
 import dev.vertxmesh.protocol.OfferKind;
@@ -12,20 +12,20 @@ import java.util.List;
  * A recent list of the cluster's meshes, so that a thousand missing names cost as many reads as
  * one. Confined to one context.
  */
-final class MeshListing {
+public final class MeshListing {
 
   /** The shortest time between two reads. */
-  static final Duration INTERVAL = Duration.ofMillis(100);
+  public static final Duration INTERVAL = Duration.ofMillis(100);
 
   /**
    * The result of a read.
    *
    * @param callable the names that this JVM can call, as their applications have given them
    */
-  record Listed(List<MeshRecord> meshes, List<String> callable) {
+  public record Listed(List<MeshRecord> meshes, List<String> callable) {
 
     /** Ends the message about a name that was not found. */
-    String describe() {
+    public String describe() {
       return callable.isEmpty()
           ? "this JVM can reach no verticle"
           : "there are: " + String.join(", ", callable);
@@ -40,7 +40,7 @@ final class MeshListing {
     this.registry = registry;
   }
 
-  Future<Listed> get() {
+  public Future<Listed> get() {
     if (latest.isComplete() && System.nanoTime() - nextRead >= 0) {
       nextRead = System.nanoTime() + INTERVAL.toNanos();
       latest = registry.meshes().list().map(all -> new Listed(all, callable(all)));

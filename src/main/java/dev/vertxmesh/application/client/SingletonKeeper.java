@@ -1,4 +1,4 @@
-package dev.vertxmesh;
+package dev.vertxmesh.application.client;
 
 import dev.vertxmesh.logging.StderrLogging;
 import dev.vertxmesh.model.MeshEvent;
@@ -32,7 +32,7 @@ import org.slf4j.Logger;
  * Creates a singleton again after all hosts have restarted under a running application, unless it
  * was stopped or may still be running. The application's handle then refers to the new mesh.
  */
-final class SingletonKeeper {
+public final class SingletonKeeper {
 
   private static final Logger LOG = StderrLogging.logger(SingletonKeeper.class);
   private static final Duration RETRY_DELAY = Duration.ofSeconds(5);
@@ -72,7 +72,7 @@ final class SingletonKeeper {
    * Starts a keeper if one is needed. Only a lite member, which holds no cluster data, can outlive
    * the registry.
    */
-  static Future<?> keep(
+  public static Future<?> keep(
       MeshClientState handle, String proc, Supplier<Future<MeshClientState>> spawnOrFind) {
     MeshClient client = handle.client();
     if (!client.registry().membership().isLite()) {

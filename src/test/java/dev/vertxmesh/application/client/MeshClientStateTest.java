@@ -1,4 +1,4 @@
-package dev.vertxmesh;
+package dev.vertxmesh.application.client;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
