@@ -115,6 +115,16 @@ class HouseTest {
           .as("proc, host, controller and subscription meet in protocol, and share runtime");
 
   @ArchTest
+  static final ArchRule THE_CLIENT_REFERS_TO_NO_HANDLE =
+      noClasses()
+          .that()
+          .resideInAPackage(ROOT + ".application..")
+          .should()
+          .dependOnClassesThat()
+          .resideInAPackage(ROOT)
+          .as("the handles and the specifications of the API use the client, never the reverse");
+
+  @ArchTest
   static final ArchRule FEW_PACKAGES_KNOW_HAZELCAST =
       noClasses()
           .that()

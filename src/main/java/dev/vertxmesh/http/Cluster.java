@@ -9,6 +9,7 @@ import dev.vertxmesh.Mesh;
 import dev.vertxmesh.MeshException;
 import dev.vertxmesh.MeshHandle;
 import dev.vertxmesh.application.ApplicationNode;
+import dev.vertxmesh.application.client.MeshLookUp;
 import dev.vertxmesh.model.JobStatus;
 import dev.vertxmesh.model.MeshEvent;
 import dev.vertxmesh.model.MeshKind;
@@ -286,18 +287,17 @@ class Cluster {
     return Registry.of(vertx).procs().cached();
   }
 
-  /**
-   * Finds a mesh by name, in the cache if the registry fails. The name of a service finds the mesh
-   * of its replicas.
-   */
+  /** Finds a mesh by name, as {@link Mesh#find} does, and in the cache if the registry fails. */
   final Future<MeshRecord> mesh(String name) {
     return meshes()
         .recover(
             failure ->
-                Service.resolve(name, cachedMeshes()).isPresent()
+                MeshLookUp.resolve(name, node(), cachedMeshes()).isPresent()
                     ? Future.succeededFuture(cachedMeshes())
                     : Future.failedFuture(failure))
-        .map(meshes -> Service.resolve(name, meshes).orElseThrow(() -> unknown(name, meshes)));
+        .map(
+            meshes ->
+                MeshLookUp.resolve(name, node(), meshes).orElseThrow(() -> unknown(name, meshes)));
   }
 
   private static HttpProblem unknown(String name, List<MeshRecord> meshes) {

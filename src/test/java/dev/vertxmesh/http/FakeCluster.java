@@ -213,6 +213,11 @@ final class FakeCluster extends Cluster {
   }
 
   @Override
+  String node() {
+    return "node";
+  }
+
+  @Override
   String name() {
     return name;
   }
