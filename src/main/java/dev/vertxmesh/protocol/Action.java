@@ -80,7 +80,7 @@ public enum Action {
   LIST_PROCS,
   FOLLOW_PROCS(Repeat.IF_LOST),
   GET_SERVICE(Repeat.IF_LOST),
-  APPLY_SERVICE,
+  APPLY_SERVICE(Repeat.IF_LOST),
   FOLLOW_SERVICE,
   GET_INCIDENTS,
   REVIEW_REPLICAS,
@@ -113,9 +113,9 @@ public enum Action {
 
   /** Whether a request is sent again although a controller may have received it. */
   public enum Repeat {
-    /** A second request could do harm, as a second rollback would undo the first. */
+    /** A second request could do harm: it would begin a further update, or undo a rollback. */
     NEVER,
-    /** If the node of the controller has left without an answer. */
+    /** If the controller has left without an answer, or has referred to its successor. */
     IF_LOST,
     /** Also while the controller cannot serve it yet, as without quorum. */
     UNTIL_AVAILABLE

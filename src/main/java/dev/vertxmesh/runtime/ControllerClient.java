@@ -82,15 +82,16 @@ public final class ControllerClient {
 
   /**
    * Whether a request may be sent again after this failure. That always holds if it has found no
-   * controller, or was referred to a successor. Otherwise the action decides.
+   * controller. Otherwise the action decides, because a controller may also refer a request to its
+   * successor after it has begun the work.
    */
   public static boolean mayRepeat(Action action, Throwable failure) {
-    return hasMoved(failure)
-        || switch (action.repeat()) {
-          case NEVER -> false;
-          case IF_LOST -> failure instanceof NodeLeftException;
-          case UNTIL_AVAILABLE -> ErrorCode.of(failure).isEmpty() || isUnavailable(failure);
-        };
+    return switch (action.repeat()) {
+      case NEVER -> ReplyFailures.hasNoConsumer(failure);
+      case IF_LOST -> hasMoved(failure) || failure instanceof NodeLeftException;
+      case UNTIL_AVAILABLE ->
+          hasMoved(failure) || isUnavailable(failure) || ErrorCode.of(failure).isEmpty();
+    };
   }
 
   private static boolean hasMoved(Throwable failure) {
@@ -285,6 +286,11 @@ public final class ControllerClient {
    * this follows the state. The request is sent again only if the successor does not have it.
    */
   public Future<MeshState> roll(MeshRecord mesh, RollMesh roll) {
+    return repeat(() -> rollOnce(mesh, roll), ErrorCode.STALE_EPOCH::matches, FAILOVER);
+  }
+
+  /** Fails with {@code STALE_EPOCH} if the request must be sent to the next controller. */
+  private Future<MeshState> rollOnce(MeshRecord mesh, RollMesh roll) {
     return state(mesh)
         .map(MeshState::desired)
         .otherwise(Optional.empty())
@@ -293,7 +299,9 @@ public final class ControllerClient {
                 request(mesh, Action.ROLL, roll, roll.deadline().plus(MARGIN))
                     .recover(
                         failure ->
-                            before.isPresent() && isUnavailable(failure)
+                            before.isPresent()
+                                    && (isUnavailable(failure)
+                                        || ErrorCode.STALE_EPOCH.matches(failure))
                                 ? follow(mesh, roll, before.get(), failure)
                                 : Future.failedFuture(failure)));
   }
@@ -314,9 +322,10 @@ public final class ControllerClient {
               if (!isUnchanged.test(state)) {
                 return Future.succeededFuture(requireRolled(state, before));
               }
-              return lost instanceof NodeLeftException
-                  ? roll(mesh, roll)
-                  : Future.failedFuture(lost);
+              return Future.failedFuture(
+                  lost instanceof NodeLeftException
+                      ? ErrorCode.STALE_EPOCH.because(lost.getMessage())
+                      : lost);
             },
             unknown -> Future.failedFuture(lost));
   }

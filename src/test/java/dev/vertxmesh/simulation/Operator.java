@@ -6,10 +6,14 @@ import dev.vertxmesh.protocol.Action;
 import dev.vertxmesh.protocol.Addresses;
 import dev.vertxmesh.protocol.AgentMessages.StopAll;
 import dev.vertxmesh.protocol.ControllerMessages.MeshQuery;
+import dev.vertxmesh.protocol.ControllerMessages.RollMesh;
 import dev.vertxmesh.protocol.HostMessages.HostStopped;
+import dev.vertxmesh.protocol.Json;
 import dev.vertxmesh.protocol.MeshState;
 import dev.vertxmesh.protocol.ReplyFailures;
 import dev.vertxmesh.protocol.Transport;
+import dev.vertxmesh.runtime.Scheduler;
+import dev.vertxmesh.service.Services;
 import dev.vertxmesh.simulation.Command.Request;
 import io.vertx.core.AsyncResult;
 import io.vertx.core.Future;
@@ -21,6 +25,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.Function;
 
 /** Sends commands as the clients do, and has each success checked. */
 final class Operator {
@@ -65,6 +70,20 @@ final class Operator {
   Command rollPatiently(String mesh, Version version) {
     return roll(
         mesh, version, 1, changeTo(mesh, version).put("stop-deadline-ms", DEADLINE.toMillis()));
+  }
+
+  /** Rolls as a handle or the HTTP API on that host does: with the shipped client. */
+  Command rollAndFollow(Host host, String mesh, Version version) {
+    Services services = new SimulatedDeployer(host).services();
+    return send(
+        mesh,
+        new Command.Roll(Optional.of(version), 1),
+        changeTo(mesh, version),
+        body ->
+            Scheduler.call(
+                host.jvm::execute,
+                jvm::execute,
+                () -> services.roll(Json.read(RollMesh.class, body))));
   }
 
   private JsonObject changeTo(String mesh, Version version) {
@@ -163,11 +182,17 @@ final class Operator {
   }
 
   private Command send(String mesh, Request request, Action action, JsonObject body) {
+    return send(
+        mesh, request, body, json -> ask(mesh, action, json, DEADLINE.plus(MARGIN), RETRIES));
+  }
+
+  private Command send(
+      String mesh, Request request, JsonObject body, Function<JsonObject, Future<MeshState>> ask) {
     Command command = issue(mesh, request);
     Intent intent = world.intent(mesh);
     intent.commands.add(command);
     body.put("mesh", mesh).put("deadline-ms", DEADLINE.toMillis());
-    ask(mesh, action, body, DEADLINE.plus(MARGIN), RETRIES)
+    ask.apply(body)
         .onComplete(done -> complete(mesh, command, done))
         .onSuccess(state -> world.outcomes.check(command, intent))
         .onFailure(

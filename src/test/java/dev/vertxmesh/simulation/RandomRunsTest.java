@@ -48,7 +48,7 @@ class RandomRunsTest {
           new Pin("1147", Danger.OUTDATED_DISK),
           new Pin("93001241", Danger.OUTDATED_DISK),
           new Pin("93009249", Danger.STOP_OUTLASTS_SUCCESSOR),
-          new Pin("95003718", Danger.OUTDATED_DISK),
+          new Pin("95003768", Danger.OUTDATED_DISK),
           new Pin("96104864", Danger.OUTDATED_DISK));
 
   @Test

@@ -25,6 +25,36 @@ class RollScenariosTest extends Scenario {
 
   private static final Version THROWING = new Version(2, Defect.THROWS);
 
+  @ParameterizedTest
+  @ValueSource(strings = {"crash", "power loss", "handover"})
+  void clientFollowsARollThroughAFailoverAndMakesOneVersion(String fault) {
+    world.start("a", "b", "c");
+    world.spawn("a", Spec.pool(2));
+    world.spawn("c", Spec.actors(SHOP).with("min-healthy-ms", 10_000));
+    Command roll = operator.rollAndFollow(world.host("b"), SHOP, V2);
+    world.await("the first new actor", () -> !reachedBy(SHOP, V2).isEmpty());
+
+    switch (fault) {
+      case "crash" -> faults.crash(world.controllerOf(SHOP));
+      case "power loss" -> faults.powerOff(world.controllerOf(SHOP));
+      default -> faults.shutDown(world.controllerOf(SHOP));
+    }
+
+    succeeds(roll);
+    assertThat(roll.state().desired().orElseThrow().version()).isEqualTo(2);
+    convergesOn(SHOP, 2, V2);
+  }
+
+  @Test
+  void clientWaitsWithARollForTheSuccessorOfASilentController() {
+    deploy(Spec.pool(3));
+    faults.powerOff(world.controllerOf(SHOP));
+
+    succeeds(operator.rollAndFollow(world.host("b"), SHOP, V2));
+
+    convergesOn(SHOP, 3, V2);
+  }
+
   @Test
   void rollAfterControllerHandoverRunsTheNewVersion() {
     deploy(Spec.pool(3));
