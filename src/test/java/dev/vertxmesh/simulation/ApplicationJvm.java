@@ -243,6 +243,13 @@ final class ApplicationJvm implements SimulatedControllers.Environment {
     return jvm.main.call(() -> host.offer(spec.build(), source));
   }
 
+  Future<Void> onDemand(String mesh, int shards) {
+    SpawnMesh.Builder spec = spec(mesh, OfferKind.SPREAD, shards);
+    spec.extent = Extent.of(OfferKind.SHARDS, shards);
+    agent.offered.add(mesh);
+    return jvm.main.call(() -> host.offer(spec.build()));
+  }
+
   Future<Void> withdraw(String mesh) {
     offers.remove(mesh);
     return jvm.main.call(

@@ -28,6 +28,7 @@ final class Violation extends AssertionError {
     ASKS("17. An ask finds a rank that serves within reach of its sender"),
     KEYS("18. The keys come to match their table, and an edit touches no other key"),
     JOBS("19. A job runs, never twice for a planned time, and never twice at once"),
+    ENTITIES("20. Each call of an entity has one outcome, and is begun at most once and in order"),
     NO_EXCEPTION("No exception escapes");
 
     final String text;

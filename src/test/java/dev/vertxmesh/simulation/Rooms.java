@@ -1,0 +1,445 @@
+package dev.vertxmesh.simulation;
+
+import dev.vertxmesh.logging.LineLimiter;
+import dev.vertxmesh.model.Cause;
+import dev.vertxmesh.model.Cause.DetectedBy;
+import dev.vertxmesh.model.KeyMapping;
+import dev.vertxmesh.proc.entity.EntityStates;
+import dev.vertxmesh.proc.entity.EntityStates.Entity;
+import dev.vertxmesh.proc.entity.EntityStates.Refusal;
+import dev.vertxmesh.proc.lifecycle.ControllerCalls;
+import dev.vertxmesh.simulation.Violation.Invariant;
+import io.vertx.core.Future;
+import io.vertx.core.Promise;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeSet;
+
+/**
+ * Entities on the shipped {@link EntityStates}, whose shards the shipped controller places. Random
+ * calls race against idle stops, failures, evictions and moves. Applies checks 1 and 2 to each id,
+ * and check 20.
+ */
+final class Rooms implements Workload {
+
+  static final String MESH = "rooms";
+  static final int SHARDS = 6;
+
+  private static final int IDS = 24;
+  private static final int AT_MOST = 5;
+  private static final Duration TIMEOUT = Duration.ofSeconds(30);
+  private static final Duration TICK = Duration.ofMillis(100);
+  private static final Cause THROWN = Cause.of(DetectedBy.ESCAPE, "it has thrown");
+
+  /** What the run has reached. */
+  final Set<String> reached = new TreeSet<>();
+
+  private final Application application;
+  private final World world;
+  private final Dice dice;
+  private final EntityStates.Limits limits;
+  private final Map<ApplicationJvm, EntityStates<Call>> hosts = new LinkedHashMap<>();
+  private final Map<OfferedActor, Shard> shards = new LinkedHashMap<>();
+  private final Map<String, List<Room>> instances = new HashMap<>();
+  private final Map<String, Room> latest = new HashMap<>();
+  private final Set<Call> unanswered = new LinkedHashSet<>();
+  private long numbers;
+  private boolean calling = true;
+
+  private enum Effect {
+    ANSWERS,
+    THROWS,
+    HANGS,
+    UNDEPLOYS
+  }
+
+  private final class Call extends EntityStates.Call {
+    private final long number = ++numbers;
+    private final long deadline = now() + TIMEOUT.toNanos();
+    private final String id;
+    private final Effect effect;
+    private final boolean cast;
+    private Shard shard;
+    private long arrival;
+    private boolean taken;
+
+    Call(String id, Effect effect, boolean cast) {
+      this.id = id;
+      this.effect = effect;
+      this.cast = cast;
+    }
+
+    @Override
+    protected long number() {
+      return number;
+    }
+
+    @Override
+    protected boolean cameFrom(long turn) {
+      return false;
+    }
+
+    @Override
+    protected boolean isCast() {
+      return cast;
+    }
+
+    @Override
+    protected long deadline() {
+      return deadline;
+    }
+
+    @Override
+    public String toString() {
+      return "call " + number + " of " + id;
+    }
+  }
+
+  Rooms(Application application, Dice dice) {
+    this.application = application;
+    this.world = application.world;
+    this.dice = dice;
+    this.limits =
+        new EntityStates.Limits(
+            dice.between(50, 2_000), AT_MOST, dice.chance(0.3), TIMEOUT, Duration.ofSeconds(1));
+    callLater();
+  }
+
+  private long now() {
+    return Duration.ofMillis(world.timeline.now()).toNanos();
+  }
+
+  @Override
+  public boolean owns(String mesh) {
+    return mesh.equals(MESH);
+  }
+
+  @Override
+  public Future<?> call(ApplicationJvm jvm) {
+    EntityStates<Call> states = new EntityStates<>(limits);
+    hosts.put(jvm, states);
+    tick(jvm, states);
+    return jvm.onDemand(MESH, SHARDS);
+  }
+
+  private void tick(ApplicationJvm jvm, EntityStates<Call> states) {
+    states.onTick(now());
+    jvm.jvm.after(TICK, () -> tick(jvm, states));
+  }
+
+  @Override
+  public void onChange(OfferedActor actor) {
+    if (owns(actor.spawn.mesh()) && actor.isServing()) {
+      shards.computeIfAbsent(actor, Shard::new);
+    } else if (!actor.isLive() && shards.containsKey(actor)) {
+      Shard shard = shards.remove(actor);
+      shard.states.terminate(shard.rules, now());
+    }
+  }
+
+  // The callers
+
+  private void callLater() {
+    world.timeline.after(
+        dice.between(0, dice.pick(List.of(2, 30, 400))),
+        () -> {
+          if (calling) {
+            String id = "room-" + dice.random.nextInt(1 + dice.random.nextInt(IDS));
+            send(new Call(id, randomEffect(), dice.chance(0.2)));
+            callLater();
+          }
+        });
+  }
+
+  private Effect randomEffect() {
+    if (dice.chance(0.002)) {
+      return Effect.HANGS;
+    }
+    return dice.chance(0.1) ? dice.pick(List.of(Effect.THROWS, Effect.UNDEPLOYS)) : Effect.ANSWERS;
+  }
+
+  /** Sometimes makes one id fail so often that its shard needs further tokens. */
+  @Override
+  public void step(Dice steps) {
+    if (dice.chance(0.15)) {
+      for (int call = 0; call < 1_100; call++) {
+        send(new Call("poison", Effect.THROWS, false));
+      }
+    }
+  }
+
+  private void send(Call call) {
+    unanswered.add(call);
+    call.shard = null;
+    int rank = KeyMapping.MODULO.rankOf(call.id, SHARDS);
+    Optional<Shard> target =
+        shards.values().stream()
+            .filter(shard -> shard.actor.rank == rank && shard.actor.isServing())
+            .findFirst();
+    if (target.isPresent()) {
+      call.shard = target.get();
+      call.shard.actor.owner.jvm.execute(() -> target.get().receive(call));
+    } else if (now() < call.deadline) {
+      world.timeline.after(Duration.ofMillis(500), () -> send(call));
+    } else {
+      unanswered.remove(call);
+    }
+  }
+
+  private void require(boolean holds, String rule, Object details) {
+    if (!holds) {
+      world.fail(Invariant.ENTITIES, rule, details.toString());
+    }
+  }
+
+  @Override
+  public void awaitConvergence() {
+    calling = false;
+    world.await(
+        "an outcome for each call, unless its JVM has exited",
+        () -> {
+          unanswered.removeIf(call -> call.shard != null && !call.shard.actor.owner.jvm.isAlive());
+          return unanswered.isEmpty();
+        });
+    world.run(Duration.ofMinutes(2));
+    hosts.forEach(
+        (jvm, states) ->
+            require(
+                !jvm.jvm.isAlive() || (states.size() == 0 && states.counts().active() == 0),
+                "ids take memory long after their last call",
+                jvm));
+  }
+
+  /** Stands in for {@code ShardVerticle}. */
+  private final class Shard implements EntityStates.Effects<Call> {
+    private final OfferedActor actor;
+    private final EntityStates<Call> states;
+    private final EntityStates.Shard<Call> rules;
+    private final Promise<Void> empty = Promise.promise();
+    private final Map<String, Long> lastTaken = new HashMap<>();
+    private long arrivals;
+
+    Shard(OfferedActor actor) {
+      this.actor = actor;
+      this.states = hosts.get(actor.owner);
+      this.rules = new EntityStates.Shard<>(actor.spawn.fencingToken(), this);
+      actor.stopMethod =
+          Optional.of(
+              () -> {
+                // The drain waits for some of the open asks.
+                after(dice.between(0, 300), () -> states.close(rules, now()));
+                return empty.future();
+              });
+    }
+
+    void after(Duration delay, Runnable task) {
+      actor.owner.jvm.after(delay, task);
+    }
+
+    void receive(Call call) {
+      call.arrival = ++arrivals;
+      states.onCall(rules, call.id, call, now());
+    }
+
+    @Override
+    public EntityStates.Instance start(Entity<Call> entity, long token, Call first) {
+      Room room = new Room(this, entity, token);
+      after(dice.between(0, entity.id().equals("poison") ? 1 : 40), room::start);
+      return room;
+    }
+
+    @Override
+    public void confirm(Call cast) {
+      require(cast.taken || unanswered.contains(cast), "a cast is confirmed after its refusal", cast);
+    }
+
+    @Override
+    public void refuse(Call call, Refusal reason, Cause cause) {
+      reached.add(reason.name());
+      require(unanswered.remove(call), "a call has two outcomes", call);
+      boolean begun = reason == Refusal.FAILED || reason == Refusal.INTERRUPTED;
+      require(begun == call.taken, "a refusal is wrong about the begin of its call", call);
+      if (reason == Refusal.SHARD_STOPPED) {
+        unanswered.add(call);
+        call.shard = null;
+        world.timeline.after(Duration.ofMillis(50), () -> send(call));
+      }
+    }
+
+    @Override
+    public void renewTokens() {
+      ApplicationJvm jvm = actor.owner;
+      new ControllerCalls(
+              jvm.transport(0), Duration.ofSeconds(5), jvm.name, Optional.empty(), new LineLimiter(() -> 0))
+          .reserveToken(actor.spawn)
+          .onComplete(
+              token -> {
+                reached.add("RENEWED");
+                states.onToken(rules, token);
+              },
+              failure -> after(Duration.ofMillis(250), () -> states.onToken(rules, 0)));
+    }
+
+    @Override
+    public void onEmpty() {
+      require(empty.tryComplete(), "a shard is empty twice", actor);
+    }
+  }
+
+  /** Stands in for {@code EntityActor} and its verticle. */
+  private final class Room implements EntityStates.Instance {
+    private final Shard shard;
+    private final EntityStates<Call> states;
+    private final Entity<Call> entity;
+    private final long token;
+    private int open;
+    private boolean terminated;
+    private boolean stopping;
+    private boolean stopped;
+
+    Room(Shard shard, Entity<Call> entity, long token) {
+      this.shard = shard;
+      this.states = shard.states;
+      this.entity = entity;
+      this.token = token;
+    }
+
+    boolean admitsWork() {
+      return !terminated && !stopped && shard.actor.mayWork();
+    }
+
+    void start() {
+      if (!admitsWork()) {
+        return;
+      }
+      List<Room> earlier = instances.computeIfAbsent(entity.id(), id -> new ArrayList<>());
+      earlier.removeIf(room -> room.stopped || !room.shard.actor.owner.jvm.isAlive());
+      for (Room other : earlier) {
+        if (other.shard == shard || (other.admitsWork() && !areApart(other))) {
+          world.fail(Invariant.SINGLE_INSTANCE, "an id has two instances", other + " and " + this);
+        }
+      }
+      earlier.add(this);
+      checkToken(latest.put(entity.id(), this));
+      require(states.counts().active() <= AT_MOST, "a JVM has too many entities", this);
+      if (dice.chance(0.05) && !entity.id().equals("poison")) {
+        states.onFailed(entity, this, THROWN, now());
+      } else if (!dice.chance(0.001)) {
+        states.onStarted(entity, this, now());
+      }
+    }
+
+    private boolean areApart(Room other) {
+      return application.check.mayBeApart(other.shard.actor, shard.actor)
+          || application.check.haveFormedApart(other.shard.actor, shard.actor);
+    }
+
+    private void checkToken(Room before) {
+      if (before == null) {
+        return;
+      }
+      if (before.shard.actor.owner != shard.actor.owner) {
+        reached.add("MOVED");
+      }
+      if (before.token >= token
+          && (before.shard == shard
+              || !(areApart(before)
+                  || application.check.mayHaveLowerToken(before.shard.actor, shard.actor)))) {
+        world.fail(
+            Invariant.RISING_TOKENS, "an entity has no higher token", this + " after " + before);
+      }
+    }
+
+    @Override
+    public void wake() {
+      shard.actor.owner.jvm.execute(
+          () -> {
+            Call call = admitsWork() ? states.take(entity, this, now()) : null;
+            if (call != null) {
+              begin(call);
+            }
+          });
+    }
+
+    private void begin(Call call) {
+      require(!call.taken && unanswered.contains(call), "a call is repeated", call);
+      require(!stopping, "a call begins in an entity that is stopping", call);
+      require(open == 0 || limits.interleaved(), "two turns overlap", call);
+      Long previous = shard.lastTaken.put(call.id, call.arrival);
+      require(previous == null || previous < call.arrival, "a call is overtaken", call);
+      call.taken = true;
+      open++;
+      if (call.effect == Effect.THROWS) {
+        states.onFailed(entity, this, THROWN, now());
+      } else if (call.effect != Effect.HANGS) {
+        shard.after(dice.between(0, dice.pick(List.of(1, 20, 200))), () -> answer(call));
+      }
+    }
+
+    private void answer(Call call) {
+      if (unanswered.remove(call)) {
+        reached.add("ANSWERED");
+      }
+      open--;
+      if (call.effect == Effect.UNDEPLOYS && open == 0 && admitsWork() && !stopping) {
+        states.onUndeploying(entity, this, now());
+        undeploy();
+      }
+      states.onAnswered(entity, call, now());
+    }
+
+    @Override
+    public void stop() {
+      require(open == 0 || !shard.actor.isServing(), "an entity stops during a call", this);
+      reached.add(states.counts().active() == AT_MOST ? "EVICTED" : "STOPPED");
+      undeploy();
+    }
+
+    @Override
+    public void terminate() {
+      terminated = true;
+      undeploy();
+    }
+
+    private void undeploy() {
+      if (!stopping) {
+        stopping = true;
+        if (entity.id().equals("poison")) {
+          shard.after(Duration.ZERO, this::release);
+        } else if (!dice.chance(0.01)) {
+          shard.after(dice.between(0, dice.pick(List.of(1, 100))), this::release);
+        }
+      }
+    }
+
+    @Override
+    public void abandon() {
+      reached.add("ABANDONED");
+      terminated = true;
+      shard.after(Duration.ZERO, this::release);
+    }
+
+    private void release() {
+      stopped = true;
+      states.onStopped(entity, this, now());
+    }
+
+    @Override
+    public void onOverdue(boolean starting) {
+      reached.add("OVERDUE");
+      shard.after(Duration.ZERO, () -> states.onFailed(entity, this, THROWN, now()));
+    }
+
+    @Override
+    public String toString() {
+      return entity.id() + " with token " + token + " in " + shard.actor;
+    }
+  }
+}
