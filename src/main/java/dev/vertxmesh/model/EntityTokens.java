@@ -20,7 +20,7 @@ public final class EntityTokens {
   private short[] used;
 
   public EntityTokens(long meshToken) {
-    this.meshToken = meshToken;
+    this.meshToken = requireInRange(meshToken);
   }
 
   /** How many further instances {@code id} can have before the next {@link #renew}. */
@@ -37,9 +37,18 @@ public final class EntityTokens {
   /** Continues with a later token of the mesh. That of a superseded controller is ignored. */
   public void renew(long later) {
     if (later > meshToken) {
-      meshToken = later;
+      meshToken = requireInRange(later);
       used = null;
     }
+  }
+
+  private static long requireInRange(long meshToken) {
+    if (meshToken >= Long.MAX_VALUE / BLOCK) {
+      throw new IllegalStateException(
+          "the fencing token %s is too high for entities: a clock was set beyond the year 2262"
+              .formatted(meshToken));
+    }
+    return meshToken;
   }
 
   private static int counterOf(String id) {

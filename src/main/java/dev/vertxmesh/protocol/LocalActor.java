@@ -42,8 +42,8 @@ public interface LocalActor {
 
   int rank();
 
-  /** The {@linkplain ServedCall#chain chain} for the calls of an entity that is starting. */
-  default List<String> chainOfStart() {
+  /** The {@linkplain ServedCall#chain chain} for the calls of an entity that starts or stops. */
+  default List<String> chainOutsideOfCalls() {
     return List.of();
   }
 

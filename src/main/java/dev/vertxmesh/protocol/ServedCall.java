@@ -60,7 +60,7 @@ public interface ServedCall {
       return served.get().chain();
     }
     return CloseHooks.observerOf(context) instanceof LocalActor.Member member
-        ? member.actor().chainOfStart()
+        ? member.actor().chainOutsideOfCalls()
         : List.of();
   }
 }

@@ -21,6 +21,7 @@ import dev.vertxmesh.model.MeshEvent;
 import dev.vertxmesh.model.Status;
 import dev.vertxmesh.proc.entity.EntityHosts;
 import dev.vertxmesh.protocol.EntityMessages;
+import dev.vertxmesh.runtime.quorum.NodeQuorum;
 import io.vertx.core.DeploymentOptions;
 import io.vertx.core.Future;
 import io.vertx.core.Promise;
@@ -41,6 +42,7 @@ import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Function;
+import java.util.function.Supplier;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterAll;
@@ -139,6 +141,11 @@ class OnDemandTest {
     @Override
     public Future<Integer> increment() {
       int read = count;
+      if (context.threadingModel() == ThreadingModel.VIRTUAL_THREAD) {
+        vertx.timer(1).await();
+        count = read + 1;
+        return Future.succeededFuture(count);
+      }
       return vertx.timer(1).map(due -> count = read + 1);
     }
 
@@ -450,6 +457,119 @@ class OnDemandTest {
     onStart = id -> id.equals("a") ? counter("b").relay(List.of("a")) : Future.succeededFuture();
 
     assertThat(failureOf(counter("a").increment())).hasMessageContaining("would wait for itself");
+  }
+
+  @Test
+  void stopThatCallsItselfFailsAtOnce() {
+    counters(new EntityOptions());
+    onStop = id -> counter(id).increment().onFailure(cycle -> ledger.add(cycle.getMessage()));
+    counter("a").leave().await();
+
+    await().until(() -> counts().active() == 0);
+    assertThat(ledger.toString()).contains("would wait for itself");
+    assertThat(counts().starts()).isOne();
+  }
+
+  @Test
+  void startThatUndeploysItselfLeavesNoCallWaiting() {
+    counters(new EntityOptions());
+    onStart = id -> vertx.undeploy(Vertx.currentContext().deploymentID());
+
+    assertThat(failureOf(counter("a").increment()).mayHaveBeenProcessed()).isFalse();
+    onStart = id -> Future.succeededFuture();
+    assertThat(counter("a").increment().await()).isEqualTo(1);
+  }
+
+  @Test
+  void workerThatNeverReturnsIsAbandonedAtItsStopDeadline() {
+    MeshOptions options =
+        new MeshOptions().arbiter(Arbiter.alone()).set("mesh.actor.stop-timeout", "200ms");
+    Vertx own = Vertx.vertx();
+    try {
+      Counter counter =
+          Mesh.create(own, options)
+              .onDemand(name, on(ThreadingModel.WORKER), Tally::new)
+              .await()
+              .proxy(Counter.class, "a");
+      failureOf(counter.block());
+      living.remove("a");
+
+      assertThat(counter.increment().await()).isEqualTo(1);
+      unblocked.complete(null);
+      own.timer(100).await();
+      assertThat(ledger).containsExactly("start a", "block a", "start a");
+    } finally {
+      unblocked.complete(null);
+      own.close().await();
+    }
+  }
+
+  @Test
+  void entitiesMoveByVoteWithoutAFailedCallAndWithHigherTokens() {
+    List<Vertx> cluster = OwnVertx.cluster(2);
+    try {
+      cluster.forEach(node -> Mesh.create(node).onDemand(name, Tally::new).await());
+      await().until(() -> NodeQuorum.of(cluster.get(1)).voters().size() == 2);
+      Mesh caller = Mesh.create(cluster.get(1));
+      Supplier<List<Long>> tokens =
+          () ->
+              Future.all(
+                      IntStream.range(0, 200)
+                          .mapToObj(id -> caller.proxy(name, Counter.class, "ü-" + id).token())
+                          .toList())
+                  .await()
+                  .list();
+      await()
+          .until(
+              () ->
+                  !tokens.get().isEmpty()
+                      && EntityHosts.of(cluster.get(0)).counts(name).active() > 0);
+      List<Long> before = tokens.get();
+      List<Long> first = before;
+
+      Future<Void> left = Mesh.create(cluster.get(0)).leave();
+      for (boolean over = false; !over; ) {
+        over = left.isComplete();
+        List<Long> now = tokens.get();
+        for (int id = 0; id < now.size(); id++) {
+          assertThat(now.get(id)).isGreaterThanOrEqualTo(before.get(id));
+        }
+        before = now;
+      }
+
+      left.await();
+      assertThat(before).isNotEqualTo(first);
+      assertThat(EntityHosts.of(cluster.get(0)).counts(name).active()).isZero();
+      assertThat(EntityHosts.of(cluster.get(1)).counts(name).active()).isEqualTo(200);
+    } finally {
+      cluster.forEach(node -> node.close().await());
+    }
+  }
+
+  @Test
+  void manyFailedStartsLeaveNothingBehindAndRecover() {
+    EntityMesh counters = counters(new EntityOptions());
+    Queue<MeshEvent> events = new ConcurrentLinkedQueue<>();
+    counters.running().compose(running -> counters.subscribe(events::add)).await();
+    int deployments = vertx.deploymentIDs().size();
+    onStart = id -> Future.failedFuture(new IllegalStateException("no database"));
+    long began = System.nanoTime();
+    for (int round = 0; round < 20; round++) {
+      List<Future<Long>> calls =
+          IntStream.range(500 * round, 500 * (round + 1))
+              .mapToObj(n -> counter("id-" + n).token())
+              .toList();
+      Future.join(calls).otherwiseEmpty().await();
+      assertThat(calls).allMatch(Future::failed);
+    }
+
+    await().until(() -> counts().equals(new EntityCounts(0, 10_000, 10_000, 10_000)));
+    long seconds = Duration.ofNanos(System.nanoTime() - began).toSeconds() + 2;
+    assertThat(vertx.deploymentIDs()).hasSize(deployments);
+    assertThat(log.list.size()).isLessThan(30);
+    assertThat(events.size()).isBetween(1, (int) seconds * 20);
+    onStart = id -> Future.succeededFuture();
+    assertThat(counter("id-9999").increment().await()).isEqualTo(1);
   }
 
   @Test

@@ -27,7 +27,8 @@ class EntityRunsTest {
         reached.addAll(run(world, seed));
       } catch (Violation | RuntimeException failure) {
         throw new AssertionError(
-            "seed " + seed + ": " + failure.getMessage() + "\n" + world.history.summary(20), failure);
+            "seed " + seed + ": " + failure.getMessage() + "\n" + world.history.summary(20),
+            failure);
       } finally {
         log.close();
       }

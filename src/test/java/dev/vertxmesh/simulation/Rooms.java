@@ -257,7 +257,8 @@ final class Rooms implements Workload {
 
     @Override
     public void confirm(Call cast) {
-      require(cast.taken || unanswered.contains(cast), "a cast is confirmed after its refusal", cast);
+      require(
+          cast.taken || unanswered.contains(cast), "a cast is confirmed after its refusal", cast);
     }
 
     @Override
@@ -277,7 +278,11 @@ final class Rooms implements Workload {
     public void renewTokens() {
       ApplicationJvm jvm = actor.owner;
       new ControllerCalls(
-              jvm.transport(0), Duration.ofSeconds(5), jvm.name, Optional.empty(), new LineLimiter(() -> 0))
+              jvm.transport(0),
+              Duration.ofSeconds(5),
+              jvm.name,
+              Optional.empty(),
+              new LineLimiter(() -> 0))
           .reserveToken(actor.spawn)
           .onComplete(
               token -> {

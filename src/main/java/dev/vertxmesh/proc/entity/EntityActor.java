@@ -1,6 +1,5 @@
 package dev.vertxmesh.proc.entity;
 
-import dev.vertxmesh.logging.LineLimiter;
 import dev.vertxmesh.model.Cause;
 import dev.vertxmesh.model.Cause.DetectedBy;
 import dev.vertxmesh.model.FailureKind;
@@ -57,6 +56,7 @@ public final class EntityActor implements Deployable, Caller, EntityStates.Insta
   private final ShardVerticle shard;
   private final Entity<Turn> entity;
   private final long token;
+  private final long stopTurn;
   private final Gate gate;
   private String inbox;
   private volatile OwnedContext own;
@@ -85,6 +85,7 @@ public final class EntityActor implements Deployable, Caller, EntityStates.Insta
     this.entity = entity;
     this.token = token;
     this.first = first;
+    this.stopTurn = EntityStates.turnOutsideOfCalls(first.number(), true);
     this.gate = new Gate(false, shard.actor().gate().tenure());
   }
 
@@ -185,9 +186,14 @@ public final class EntityActor implements Deployable, Caller, EntityStates.Insta
   }
 
   @Override
-  public List<String> chainOfStart() {
+  public List<String> chainOutsideOfCalls() {
     Turn cause = first;
-    return cause == null ? List.of() : cause.chainOfStart();
+    if (cause != null) {
+      return cause.chainOfStart();
+    }
+    return gate.lifecycle().admitsMessages()
+        ? List.of()
+        : List.of(Turn.link(stopTurn, mesh(), entity.id()));
   }
 
   // Calls
@@ -350,12 +356,13 @@ public final class EntityActor implements Deployable, Caller, EntityStates.Insta
     shard.later(
         () -> {
           String problem =
-              "its stop() has not completed within %s ms"
+              "it was abandoned after %s ms, and its thread or its stop() may still run"
                   .formatted(shard.host().limits().stopTimeout().toMillis());
           report(" has not stopped in time", DetectedBy.REQUEST, new TimeoutException(problem));
           gate.lifecycle().onDeadline();
           gate.closeServers();
           gate.stopWaiting();
+          release(THREAD_CHECK);
         });
   }
 
@@ -370,7 +377,11 @@ public final class EntityActor implements Deployable, Caller, EntityStates.Insta
     return own.call(given, () -> gate.awaitStop(callStop()).otherwiseEmpty());
   }
 
+  /** The stop() of an abandoned instance would save its state beside its successor. */
   private Future<?> callStop() {
+    if (!gate.lifecycle().awaitsStop()) {
+      return Future.succeededFuture();
+    }
     Future<?> stopped;
     try {
       stopped =
@@ -385,19 +396,10 @@ public final class EntityActor implements Deployable, Caller, EntityStates.Insta
     return stopped.onFailure(failure -> report(" has failed to stop", DetectedBy.REQUEST, failure));
   }
 
-  /** Lets the next instance start, once no thread runs the code of this one. */
+  /** Lets the next instance start, once no thread runs the code of this one, or at its deadline. */
   private void release(Duration nextCheck) {
     gate.close();
-    if (interrupted && gate.hasThreadInItsCode()) {
-      if (!gate.lifecycle().awaitsStop()) {
-        LineLimiter.of(vertx())
-            .log(
-                "stuck",
-                LOG.atError(),
-                () ->
-                    name()
-                        + " still runs after its stop deadline: it stays down until its thread returns");
-      }
+    if (interrupted && gate.lifecycle().awaitsStop() && gate.hasThreadInItsCode()) {
       Contexts.after(shard.home(), nextCheck, () -> release(LATER_THREAD_CHECKS));
       return;
     }

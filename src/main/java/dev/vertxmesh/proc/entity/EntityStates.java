@@ -39,6 +39,9 @@ public final class EntityStates<C extends EntityStates.Call> {
   /** Of how many ids the failed starts are remembered. */
   public static final int MAX_FAILED = 10_000;
 
+  /** A call is late once only this fraction of its time is left. */
+  private static final int LATE_DIVISOR = 10;
+
   private static final long FIRST_BACK_OFF = Duration.ofMillis(100).toNanos();
   private static final long MAX_BACK_OFF = Duration.ofSeconds(5).toNanos();
   private static final long FAILURE_MEMORY = Duration.ofMinutes(1).toNanos();
@@ -53,13 +56,14 @@ public final class EntityStates<C extends EntityStates.Call> {
 
   /** An ask or a cast for one id. */
   public abstract static class Call {
+    private long lateAt;
     private long overdueAt;
     private boolean confirmed;
 
     /** Identifies its turn in the chains of further calls. It is positive. */
     protected abstract long number();
 
-    /** Whether that turn has caused it. The start for a call has the negative of its number. */
+    /** Whether that turn has caused it. */
     protected abstract boolean cameFrom(long turn);
 
     protected abstract boolean isCast();
@@ -78,6 +82,8 @@ public final class EntityStates<C extends EntityStates.Call> {
     /** The JVM has its most entities, and none is idle. */
     NO_ROOM,
     TOO_MANY_CALLS,
+    /** It has waited for too long to be answered in time. */
+    LATE,
     /** It would wait for a turn that has caused it. */
     CYCLE,
     EXPIRED,
@@ -120,7 +126,7 @@ public final class EntityStates<C extends EntityStates.Call> {
     /** Admits no further work from now on, and stops. */
     void terminate();
 
-    /** Waits no longer for its stop(). */
+    /** Waits no longer for its stop(), nor for a thread that runs its code. */
     void abandon();
 
     /** Has it report {@link #onFailed}, because its start or a call has not completed. */
@@ -160,8 +166,11 @@ public final class EntityStates<C extends EntityStates.Call> {
     /** When it stops if it is idle, or when its start or its stop is overdue. */
     private long due;
 
-    /** The turn of its start. */
-    private long start;
+    /** The number of the call that has caused its latest start. */
+    private long starter;
+
+    /** Whether a call was answered too late since its queue was last empty. */
+    private boolean behind;
 
     private boolean woken;
     private boolean retiring;
@@ -285,15 +294,22 @@ public final class EntityStates<C extends EntityStates.Call> {
       if (cycle) {
         confirm(shard, call);
       }
+      ((Call) call).lateAt = call.deadline() - (call.deadline() - now) / LATE_DIVISOR;
+      entity.behind &= entity.waiting != null;
       entity.waiting = entity.waiting == null ? new ArrayDeque<>(1) : entity.waiting;
       entity.waiting.add(call);
       advance(entity, now);
     }
   }
 
+  /** The turn of the start or of the stop of the instance that was started for a call. */
+  static long turnOutsideOfCalls(long starter, boolean stop) {
+    return -starter - (stop ? 1 : 0);
+  }
+
   private boolean waitsForItself(Entity<C> entity, C call) {
-    if (entity.phase == Phase.STARTING) {
-      return call.cameFrom(entity.start);
+    if (entity.phase == Phase.STARTING || entity.phase == Phase.STOPPING) {
+      return call.cameFrom(turnOutsideOfCalls(entity.starter, entity.phase == Phase.STOPPING));
     }
     return !limits.interleaved()
         && entity.open != null
@@ -311,6 +327,10 @@ public final class EntityStates<C extends EntityStates.Call> {
     return !call.confirmed && now - call.deadline() >= 0;
   }
 
+  private static boolean isLate(Call call, long now) {
+    return !call.confirmed && now - call.lateAt >= 0;
+  }
+
   /** Begins the next call of an instance that was woken. Returns null if there is none. */
   public synchronized C take(Entity<C> entity, Instance instance, long now) {
     if (entity.instance != instance) {
@@ -323,6 +343,10 @@ public final class EntityStates<C extends EntityStates.Call> {
       entity.waiting = entity.waiting.isEmpty() ? null : entity.waiting;
       if (isExpired(call, now)) {
         entity.shard.effects.refuse(call, Refusal.EXPIRED, null);
+        call = null;
+      } else if (entity.behind && isLate(call, now)) {
+        // In a lasting overload, the oldest call is always about to time out.
+        entity.shard.effects.refuse(call, Refusal.LATE, null);
         call = null;
       }
     }
@@ -355,6 +379,7 @@ public final class EntityStates<C extends EntityStates.Call> {
   public synchronized void onAnswered(Entity<C> entity, C call, long now) {
     if (entity.open != null && entity.open.remove(call)) {
       entity.open = entity.open.isEmpty() ? null : entity.open;
+      entity.behind |= isExpired(call, now);
       advance(entity, now);
     }
   }
@@ -399,7 +424,7 @@ public final class EntityStates<C extends EntityStates.Call> {
     }
   }
 
-  /** Notes that an instance is undeployed, and that no thread runs its code. */
+  /** Notes that an instance is undeployed, or was abandoned. */
   public synchronized void onStopped(Entity<C> entity, Instance instance, long now) {
     if (entity.instance != instance) {
       return;
@@ -593,7 +618,7 @@ public final class EntityStates<C extends EntityStates.Call> {
     awaitingRoom.remove(entity);
     starts++;
     entity.phase = Phase.STARTING;
-    entity.start = -first.number();
+    entity.starter = first.number();
     entity.due = overdueAt(first, now);
     entity.instance =
         entity.shard.effects.start(entity, entity.shard.tokens.next(entity.id), first);

@@ -206,6 +206,11 @@ final class ShardVerticle extends VerticleBase implements EntityStates.Effects<T
               FailureKind.BUSY,
               busy,
               "%s is busy: %s calls are already queued".formatted(name, EntityStates.MAX_WAITING));
+      case LATE ->
+          declined(
+              FailureKind.BUSY,
+              busy,
+              name + " is busy: the call was queued for too long to be answered in time");
       case CYCLE ->
           declined(
               FailureKind.REFUSED,

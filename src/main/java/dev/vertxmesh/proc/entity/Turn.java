@@ -80,14 +80,18 @@ final class Turn extends EntityStates.Call implements Message<Object>, Envelope.
 
   /** The chain for the calls of the start that this call has caused. */
   List<String> chainOfStart() {
-    return extend(links(), -number);
+    return extend(links(), EntityStates.turnOutsideOfCalls(number, false));
   }
 
   private List<String> extend(List<String> links, long turn) {
     List<String> chain =
         new ArrayList<>(links.subList(Math.max(0, links.size() - MAX_CHAIN + 1), links.size()));
-    chain.add(turn + " " + mesh + "[" + id + "]");
+    chain.add(link(turn, mesh, id));
     return chain;
+  }
+
+  static String link(long turn, String mesh, String id) {
+    return turn + " " + mesh + "[" + id + "]";
   }
 
   String describeChain() {

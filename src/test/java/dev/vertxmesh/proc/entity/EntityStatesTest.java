@@ -1,0 +1,273 @@
+package dev.vertxmesh.proc.entity;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import dev.vertxmesh.model.Cause;
+import dev.vertxmesh.model.EntityTokens;
+import dev.vertxmesh.model.Status;
+import dev.vertxmesh.proc.entity.EntityStates.Entity;
+import dev.vertxmesh.proc.entity.EntityStates.Refusal;
+import dev.vertxmesh.protocol.EntityMessages;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Test;
+
+/** The rules of a shard that depend on numbers which the simulation does not reach. */
+class EntityStatesTest implements EntityStates.Effects<EntityStatesTest.Call> {
+
+  private static final Duration TIMEOUT = Duration.ofSeconds(30);
+  private static final Cause THROWN = Cause.of(Cause.DetectedBy.START, "no database");
+
+  private final EntityStates<Call> states =
+      new EntityStates<>(
+          new EntityStates.Limits(
+              Duration.ofMinutes(2), 3, false, TIMEOUT, Duration.ofSeconds(10)));
+  private final EntityStates.Shard<Call> shard = new EntityStates.Shard<>(7, this);
+  private final Map<String, Verticle> latest = new HashMap<>();
+  private final List<Refusal> refusals = new ArrayList<>();
+  private int renewals;
+  private boolean empty;
+
+  /** Close to the overflow of {@link System#nanoTime}. */
+  private long now = Long.MAX_VALUE - Duration.ofSeconds(1).toNanos();
+
+  final class Call extends EntityStates.Call {
+    private final long deadline = now + TIMEOUT.toNanos();
+    private long origin;
+    private boolean cast;
+
+    @Override
+    protected long number() {
+      return 1;
+    }
+
+    @Override
+    protected boolean cameFrom(long turn) {
+      return turn == origin;
+    }
+
+    @Override
+    protected boolean isCast() {
+      return cast;
+    }
+
+    @Override
+    protected long deadline() {
+      return deadline;
+    }
+  }
+
+  private final class Verticle implements EntityStates.Instance {
+    private final Entity<Call> entity;
+    private final long token;
+    private boolean stopping;
+
+    Verticle(Entity<Call> entity, long token) {
+      this.entity = entity;
+      this.token = token;
+    }
+
+    Call take() {
+      return states.take(entity, this, now);
+    }
+
+    void failAndGo() {
+      states.onFailed(entity, this, THROWN, now);
+      states.onStopped(entity, this, now);
+    }
+
+    @Override
+    public void wake() {}
+
+    @Override
+    public void stop() {
+      stopping = true;
+    }
+
+    @Override
+    public void terminate() {
+      stopping = true;
+    }
+
+    @Override
+    public void abandon() {}
+
+    @Override
+    public void onOverdue(boolean starting) {}
+  }
+
+  @Override
+  public EntityStates.Instance start(Entity<Call> entity, long token, Call first) {
+    latest.put(entity.id(), new Verticle(entity, token));
+    return latest.get(entity.id());
+  }
+
+  @Override
+  public void confirm(Call cast) {}
+
+  @Override
+  public void refuse(Call call, Refusal reason, Cause cause) {
+    refusals.add(reason);
+  }
+
+  @Override
+  public void renewTokens() {
+    renewals++;
+  }
+
+  @Override
+  public void onEmpty() {
+    empty = true;
+  }
+
+  private Verticle call(String id) {
+    states.onCall(shard, id, new Call(), now);
+    return latest.get(id);
+  }
+
+  private Verticle running(String id) {
+    Verticle verticle = call(id);
+    states.onStarted(verticle.entity, verticle, now);
+    return verticle;
+  }
+
+  private Verticle idle(String id) {
+    Verticle verticle = running(id);
+    states.onAnswered(verticle.entity, verticle.take(), now);
+    return verticle;
+  }
+
+  private void pass(long millis) {
+    now += Duration.ofMillis(millis).toNanos();
+    states.onTick(now);
+  }
+
+  /** JVMs of different versions must agree on these, or an id would run twice. */
+  @Test
+  void shardOfAnIdNeverChanges() {
+    assertThat(EntityMessages.SHARDS).isEqualTo(256);
+    assertThat(Stream.of("a", "acme/lobby", "cart-4711", "Zürich 🚲", "x".repeat(256)))
+        .map(EntityMessages::shardOf)
+        .containsExactly(28, 6, 248, 44, 91);
+  }
+
+  @Test
+  void failedStartsOfManyIdsTakeBoundedMemoryAndAreForgotten() {
+    IntStream.range(0, 100_000).forEach(id -> call("id-" + id).failAndGo());
+
+    assertThat(states.size()).isEqualTo(EntityStates.MAX_FAILED);
+    assertThat(renewals).isZero();
+    pass(61_000);
+    assertThat(states.size()).isZero();
+  }
+
+  @Test
+  void backOffDoublesUpToFiveSeconds() {
+    List<Long> delays = new ArrayList<>();
+    Verticle attempt = call("a");
+    while (delays.size() < 8) {
+      attempt.failAndGo();
+      call("a");
+      long waited = 0;
+      for (; latest.get("a") == attempt; waited += 100) {
+        assertThat(states.stateOf(shard, "a").status()).isEqualTo(Status.FAILED);
+        pass(100);
+      }
+      delays.add(waited);
+      attempt = latest.get("a");
+    }
+
+    assertThat(delays).containsExactly(100L, 200L, 400L, 800L, 1_600L, 3_200L, 5_000L, 5_000L);
+  }
+
+  @Test
+  void idWaitsWithoutATokenWhileOthersStart() {
+    for (int start = 0; start < EntityTokens.BLOCK; start++) {
+      Verticle verticle = idle("a");
+      assertThat(verticle.token).isEqualTo(7_000 + start);
+      verticle.failAndGo();
+    }
+
+    assertThat(call("a").token).isEqualTo(7_999);
+    assertThat(call("b").token).isEqualTo(7_000);
+    assertThat(renewals).isOne();
+    states.onToken(shard, 6);
+    pass(100);
+    assertThat(latest.get("a").token).as("a superseded controller is ignored").isEqualTo(7_999);
+    states.onToken(shard, 9);
+    pass(100);
+    assertThat(latest.get("a").token).isEqualTo(9_000);
+  }
+
+  @Test
+  void tokensNeverOverflow() {
+    assertThatThrownBy(() -> new EntityTokens(Long.MAX_VALUE / 1_000))
+        .hasMessageContaining("clock");
+  }
+
+  @Test
+  void queueOfAnIdIsBounded() {
+    IntStream.rangeClosed(0, EntityStates.MAX_WAITING).forEach(n -> call("a"));
+
+    assertThat(refusals).containsExactly(Refusal.TOO_MANY_CALLS);
+  }
+
+  @Test
+  void overloadedEntityStillAnswersInTime() {
+    Verticle verticle = running("a");
+    int inTime = 0;
+    for (int turn = 0; turn < 1_000; turn++) {
+      Call taken = verticle.take();
+      for (int arrival = 0; arrival < 10; arrival++) {
+        call("a");
+        pass(20);
+      }
+      states.onAnswered(verticle.entity, taken, now);
+      inTime += now - taken.deadline < 0 ? 1 : 0;
+    }
+
+    assertThat(inTime).isGreaterThan(990);
+    assertThat(refusals).contains(Refusal.LATE);
+  }
+
+  @Test
+  void slowStopDoesNotHoldUpTheEntityThatReplacesIt() {
+    Verticle slow = idle("a");
+    Verticle quick = idle("b");
+    idle("c");
+    assertThat(call("d")).isNull();
+    assertThat(slow.stopping).isTrue();
+
+    pass(100);
+    assertThat(quick.stopping).isTrue();
+    states.onStopped(quick.entity, quick, now);
+    assertThat(latest).containsKey("d");
+  }
+
+  @Test
+  void castToItselfIsConfirmedAtOnceAndTakenBeforeItsShardStops() {
+    Verticle verticle = running("a");
+    Call turn = verticle.take();
+    Call cast = new Call();
+    cast.cast = true;
+    cast.origin = turn.number();
+    states.onCall(shard, "a", cast, now);
+    assertThat(cast.isConfirmed()).isTrue();
+    states.onAnswered(verticle.entity, turn, now);
+
+    states.close(shard, now);
+    assertThat(verticle.take()).isSameAs(cast);
+    assertThat(verticle.stopping).isFalse();
+    states.onAnswered(verticle.entity, cast, now);
+    assertThat(verticle.stopping).isTrue();
+    assertThat(empty).isFalse();
+    states.onStopped(verticle.entity, verticle, now);
+    assertThat(empty).isTrue();
+  }
+}
