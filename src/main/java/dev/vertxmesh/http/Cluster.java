@@ -18,6 +18,7 @@ import dev.vertxmesh.model.RunReport;
 import dev.vertxmesh.model.Status;
 import dev.vertxmesh.platform.Contexts;
 import dev.vertxmesh.protocol.Action;
+import dev.vertxmesh.protocol.ActionConsumer.Ack;
 import dev.vertxmesh.protocol.Addresses;
 import dev.vertxmesh.protocol.ControllerMessages.EventPage;
 import dev.vertxmesh.protocol.ControllerMessages.EventsQuery;
@@ -336,8 +337,9 @@ class Cluster {
   }
 
   Future<Void> restartKey(String name, String key) {
-    return client.tell(
-        Addresses.controller(name), Action.RESTART_KEY, new RestartKey(name, key), COMMAND_TIMEOUT);
+    return askController(
+            name, Action.RESTART_KEY, new RestartKey(name, key), Ack.class, COMMAND_TIMEOUT)
+        .mapEmpty();
   }
 
   /** Completes once the run has finished, whatever its outcome. */
@@ -474,13 +476,15 @@ class Cluster {
    */
   Future<EventPage> events(String name, Optional<Long> before, int limit) {
     EventsQuery query = new EventsQuery(name, before, limit);
+    return askController(name, Action.GET_EVENTS, query, EventPage.class, EVENTS_TIMEOUT);
+  }
+
+  /** Asks the controller of a mesh, and waits for one that is failing over. */
+  private <T> Future<T> askController(
+      String name, Action action, Object request, Class<T> reply, Duration timeout) {
     String address = Addresses.controller(name);
     return ControllerClient.of(vertx)
-        .ask(
-            name,
-            Action.GET_EVENTS,
-            EVENTS_TIMEOUT,
-            () -> client.ask(address, Action.GET_EVENTS, query, EventPage.class, EVENTS_TIMEOUT));
+        .ask(name, action, timeout, () -> client.ask(address, action, request, reply, timeout));
   }
 
   /**

@@ -14,6 +14,7 @@ import dev.vertxmesh.model.verdict.Latencies;
 import dev.vertxmesh.node.TestCluster;
 import dev.vertxmesh.protocol.Action;
 import dev.vertxmesh.protocol.ActionConsumer;
+import dev.vertxmesh.protocol.ActionConsumer.Ack;
 import dev.vertxmesh.protocol.Addresses;
 import dev.vertxmesh.protocol.ControllerMessages.EventPage;
 import dev.vertxmesh.protocol.ControllerMessages.EventsQuery;
@@ -22,6 +23,7 @@ import dev.vertxmesh.protocol.ErrorCode;
 import dev.vertxmesh.protocol.HostMessages.ForgetHost;
 import dev.vertxmesh.protocol.HostMessages.HostState;
 import dev.vertxmesh.protocol.Json;
+import dev.vertxmesh.protocol.KeyMessages.RestartKey;
 import dev.vertxmesh.protocol.MeshState;
 import dev.vertxmesh.protocol.ProcMessages.DescribeProc;
 import dev.vertxmesh.protocol.ProcMessages.ProcState;
@@ -159,7 +161,7 @@ class ClusterTest {
   }
 
   @Test
-  @DisplayName("events and rolls find a controller that another host has just taken over")
+  @DisplayName("events and commands find a controller that another host has just taken over")
   void takenOver() {
     try (TestCluster nodes = TestCluster.of(1)) {
       Vertx vertx = nodes.node(0);
@@ -184,10 +186,16 @@ class ClusterTest {
                   EventsQuery.class,
                   query -> Future.succeededFuture(second(page)))
               .on(Action.ROLL, RollMesh.class, roll -> Future.succeededFuture(second(state)))
+              .on(
+                  Action.RESTART_KEY,
+                  RestartKey.class,
+                  key -> Future.succeededFuture(second(Ack.YES)))
               .open());
       Cluster cluster = new Cluster(vertx, null);
 
       assertThat(await(cluster.events(MESH, Optional.empty(), 1))).isEqualTo(page);
+      assertThat(asked.getAndSet(0)).isEqualTo(2);
+      await(cluster.restartKey(MESH, "pump-7"));
       assertThat(asked.getAndSet(0)).isEqualTo(2);
       RollMesh order = Json.read(RollMesh.class, new JsonObject().put("mesh", MESH));
       assertThat(await(cluster.roll(order)).status()).isEqualTo(Status.RUNNING);

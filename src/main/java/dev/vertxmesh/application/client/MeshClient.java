@@ -253,7 +253,6 @@ public final class MeshClient {
 
   /** Returns the state that all handles of the mesh share, and creates it if necessary. */
   public MeshClientState open(MeshRecord record) {
-    meshes.values().removeIf(unused -> unused.refersTo(null));
     if (record.failsOver() && !watchesRegistry.getAndSet(true)) {
       Contexts.eventBus(vertx)
           .runOnContext(turn -> registry.meshes().watch(this::onWritten, removed -> {}));
