@@ -57,6 +57,7 @@ class HouseTest {
   private static final String RECONCILER = ROOT + ".model.reconciler..";
   private static final String DECISIONS =
       "dev\\.vertxmesh\\.((proc|host|controller|subscription)\\.[^$]*|runtime\\.(orphan\\.)?\\w*)(States|Policy|Leases|Log|Pings)(\\$.*)?";
+  private static final String ENCODINGS = ROOT + ".settings.Encodings";
   private static final String TYPED = ROOT + ".application.client.typed";
   private static final String JAVA_AGENT = ROOT + ".service.javaagent";
   private static final String[] LINKED = {
@@ -141,6 +142,8 @@ class HouseTest {
           .that()
           .resideOutsideOfPackages(
               ROOT + ".protocol..", TYPED, ROOT + ".registry..", ROOT + ".http..", ROOT + ".cli..")
+          .and()
+          .doNotHaveFullyQualifiedName(ENCODINGS)
           .should()
           .dependOnClassesThat()
           .resideInAPackage("com.fasterxml.jackson..")
@@ -184,9 +187,11 @@ class HouseTest {
       classes()
           .that()
           .resideInAnyPackage(JDK_ONLY)
+          .and()
+          .doNotHaveFullyQualifiedName(ENCODINGS)
           .should()
           .onlyDependOnClassesThat(resideInAPackage("java..").or(resideInAnyPackage(JDK_ONLY)))
-          .as("model and settings import the JDK only");
+          .as("model and settings import the JDK only, apart from the detection of encodings");
 
   @ArchTest
   static final ArchRule THE_RECONCILER_IS_PURE =

@@ -6,8 +6,8 @@ import static dev.vertxmesh.protocol.Json.readLenient;
 import dev.vertxmesh.http.ApiSocket;
 import dev.vertxmesh.protocol.HostMessages.HostState.Memory;
 import dev.vertxmesh.protocol.RequestOutcome;
-import dev.vertxmesh.protocol.UserFiles;
 import dev.vertxmesh.runtime.security.KeyFile;
+import dev.vertxmesh.settings.UserText;
 import io.vertx.core.json.DecodeException;
 import io.vertx.core.json.JsonObject;
 import java.io.BufferedInputStream;
@@ -216,7 +216,7 @@ final class ClusterSession {
         Files.exists(file) ? "--token-file " + file : "--token-file (or 'token-file' of mesh.yaml)";
     String token;
     try {
-      token = token(source, UserFiles.read(file, MAX_TOKEN_BYTES));
+      token = token(source, UserText.read(file, MAX_TOKEN_BYTES));
     } catch (IllegalArgumentException unusable) {
       throw CliException.usage(
           source

@@ -2,7 +2,6 @@ package dev.vertxmesh.cli;
 
 import static dev.vertxmesh.protocol.Json.toText;
 
-import dev.vertxmesh.protocol.UserFiles;
 import dev.vertxmesh.protocol.UserJson;
 import dev.vertxmesh.settings.UserText;
 import io.vertx.core.json.DecodeException;
@@ -95,6 +94,6 @@ final class Json {
     String name = given.startsWith("@") ? given.substring(1) : given;
     return CliException.reading(
         "%s: cannot read file %s: ".formatted(what, name),
-        () -> UserFiles.read(Path.of(UserText.path(name)), MAX_BYTES));
+        () -> UserText.read(Path.of(UserText.path(name)), MAX_BYTES));
   }
 }

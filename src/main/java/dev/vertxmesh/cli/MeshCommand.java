@@ -1,10 +1,8 @@
 package dev.vertxmesh.cli;
 
-import dev.vertxmesh.protocol.UserFiles;
 import dev.vertxmesh.settings.MeshSettings;
 import dev.vertxmesh.settings.MeshSettings.LogFormat;
 import dev.vertxmesh.settings.Settings;
-import dev.vertxmesh.settings.SettingsLayer;
 import java.nio.file.Path;
 import java.util.LinkedHashMap;
 import java.util.Map;
@@ -68,10 +66,7 @@ abstract class MeshCommand implements Callable<Integer> {
       if (members != null) {
         commandLine.put(MeshSettings.CLUSTER_MEMBERS.name(), members);
       }
-      Settings settings = Settings.fromProcess(Optional.empty(), commandLine);
-      if (config != null) {
-        settings = settings.with(SettingsLayer.file(config, UserFiles::decode));
-      }
+      Settings settings = Settings.fromProcess(Optional.ofNullable(config), commandLine);
       Console.writeObjects(isService() && settings.get(MeshSettings.LOG_FORMAT) == LogFormat.JSON);
       settings.warnings().forEach(console::remark);
       return settings;

@@ -3,7 +3,7 @@ package dev.vertxmesh.cli;
 import dev.vertxmesh.model.LogText;
 import dev.vertxmesh.model.Ranks;
 import dev.vertxmesh.protocol.Outcome;
-import dev.vertxmesh.protocol.UserFiles;
+import dev.vertxmesh.settings.UserText;
 import io.vertx.core.json.DecodeException;
 import io.vertx.core.json.JsonObject;
 import java.time.Duration;
@@ -65,7 +65,7 @@ final class MessageCommands {
     private String text() {
       if (message.equals("-")) {
         CompletableFuture<byte[]> stdin = Await.start(System.in::readAllBytes);
-        return UserFiles.decode(await.get("reading stdin", STDIN_LIMIT, stdin));
+        return UserText.decode(await.get("reading stdin", STDIN_LIMIT, stdin));
       }
       return message.startsWith("@") ? Json.file("the message", message) : message;
     }

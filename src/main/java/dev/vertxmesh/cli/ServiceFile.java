@@ -8,7 +8,6 @@ import dev.vertxmesh.cli.YamlNode.Items;
 import dev.vertxmesh.cli.YamlNode.Text;
 import dev.vertxmesh.protocol.ErrorCode.RequestRejectedException;
 import dev.vertxmesh.protocol.ServiceMessages.DeployService;
-import dev.vertxmesh.protocol.UserFiles;
 import dev.vertxmesh.protocol.service.OptionTable;
 import dev.vertxmesh.protocol.service.ServiceDefinition;
 import dev.vertxmesh.protocol.service.ServiceFiles;
@@ -83,7 +82,7 @@ final class ServiceFile {
     this.file = file;
     this.shell = shell;
     this.top =
-        withFileInErrors(() -> topLevelEntries(YamlNode.parse(UserFiles.read(file, MAX_BYTES))));
+        withFileInErrors(() -> topLevelEntries(YamlNode.parse(UserText.read(file, MAX_BYTES))));
   }
 
   /** The cluster that a file names. The YAML library is loaded only if the file might name one. */
@@ -91,7 +90,7 @@ final class ServiceFile {
     if (!Files.isRegularFile(file)) {
       return ClusterAddress.NONE;
     }
-    String text = CliException.reading(file + ": ", () -> UserFiles.read(file, MAX_BYTES));
+    String text = CliException.reading(file + ": ", () -> UserText.read(file, MAX_BYTES));
     return Stream.of("cluster", "services")
             .allMatch(key -> Pattern.compile("\\b" + key + "[\"']?\\h*:").matcher(text).find())
         ? new ServiceFile(file, name -> Optional.empty()).cluster()
@@ -418,7 +417,7 @@ final class ServiceFile {
   private <T> T parse(Entry entry, String name, Function<String, T> parser) {
     Path other = path(entry, name);
     try {
-      return parser.apply(UserFiles.read(other, MAX_BYTES));
+      return parser.apply(UserText.read(other, MAX_BYTES));
     } catch (IllegalArgumentException | DecodeException invalid) {
       throw entry.problem(other + ": " + invalid.getMessage());
     }

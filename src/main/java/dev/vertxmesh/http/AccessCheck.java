@@ -1,11 +1,11 @@
 package dev.vertxmesh.http;
 
 import dev.vertxmesh.http.HttpProblem.Kind;
-import dev.vertxmesh.protocol.UserFiles;
 import dev.vertxmesh.runtime.security.KeyFile;
 import dev.vertxmesh.runtime.security.PeerUser;
 import dev.vertxmesh.settings.AdminSettings;
 import dev.vertxmesh.settings.Settings;
+import dev.vertxmesh.settings.UserText;
 import io.netty.util.NetUtil;
 import io.vertx.core.Future;
 import io.vertx.core.http.HttpHeaders;
@@ -52,7 +52,7 @@ final class AccessCheck {
               .formatted(AdminSettings.TOKEN, AdminSettings.TOKEN_FILE));
     }
     try {
-      String text = UserFiles.read(Path.of(file), MAX_TOKEN_BYTES).strip();
+      String text = UserText.read(Path.of(file), MAX_TOKEN_BYTES).strip();
       KeyFile.requirePrivate(Path.of(file));
       if (text.lines().count() != 1) {
         throw new IllegalArgumentException("it must have one line, the token");

@@ -5,7 +5,6 @@ import com.hazelcast.config.XmlConfigBuilder;
 import com.hazelcast.config.YamlConfigBuilder;
 import com.hazelcast.core.HazelcastException;
 import dev.vertxmesh.model.LogText;
-import dev.vertxmesh.protocol.UserFiles;
 import dev.vertxmesh.runtime.process.UserDirectory;
 import dev.vertxmesh.settings.UserText;
 import java.io.ByteArrayInputStream;
@@ -109,7 +108,7 @@ final class HazelcastFiles {
     String text =
         isOtherCharset
             ? new String(bytes, Charset.forName(declared.group(2)))
-            : UserFiles.decode(bytes);
+            : UserText.decode(bytes);
     return CHARSET.matcher(text).replaceFirst("$1");
   }
 

@@ -5,7 +5,6 @@ import java.io.Reader;
 import java.io.StringReader;
 import java.io.StringWriter;
 import java.io.UncheckedIOException;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -18,8 +17,6 @@ import java.util.Properties;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
-import java.util.function.Function;
-import java.util.function.Supplier;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
@@ -63,8 +60,8 @@ public final class SettingsLayer {
   private final Map<String, String> texts;
   private final List<String> warnings;
 
-  /** Reads its file again; empty for other sources. */
-  private Optional<Supplier<SettingsLayer>> origin = Optional.empty();
+  /** The file that it was read from; empty for other sources. */
+  private Optional<Path> origin = Optional.empty();
 
   /** The sources of values, in increasing precedence. */
   enum Source {
@@ -90,14 +87,9 @@ public final class SettingsLayer {
    *     UTF-8, has another format or a malformed escape, or gives a key twice
    */
   public static SettingsLayer file(Path file) {
-    return file(file, bytes -> UserText.decode(bytes, StandardCharsets.UTF_8));
-  }
-
-  /** As {@link #file(Path)}, for a file that may have another encoding. */
-  public static SettingsLayer file(Path file, Function<byte[], String> decoder) {
     try {
-      SettingsLayer layer = file(file.toString(), decoder.apply(UserText.bytes(file, MAX_BYTES)));
-      layer.origin = Optional.of(() -> file(file, decoder));
+      SettingsLayer layer = file(file.toString(), UserText.read(file, MAX_BYTES));
+      layer.origin = Optional.of(file);
       return layer;
     } catch (IllegalArgumentException unreadable) {
       throw unreadable(file.toString(), unreadable);
@@ -211,7 +203,7 @@ public final class SettingsLayer {
     }
     Map<String, String> merged = new TreeMap<>(texts);
     merged.keySet().removeIf(key -> family(key).isPresent());
-    Map<String, String> reloaded = origin.get().get().texts;
+    Map<String, String> reloaded = file(origin.get()).texts;
     reloaded.keySet().stream()
         .filter(key -> family(key).isPresent())
         .forEach(key -> merged.put(key, reloaded.get(key)));

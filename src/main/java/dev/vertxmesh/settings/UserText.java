@@ -3,7 +3,6 @@ package dev.vertxmesh.settings;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.ByteBuffer;
-import java.nio.charset.CharacterCodingException;
 import java.nio.charset.Charset;
 import java.nio.file.AccessDeniedException;
 import java.nio.file.Files;
@@ -34,10 +33,16 @@ public final class UserText {
   }
 
   /**
-   * The content of a file.
+   * The text of a file in UTF-8, UTF-16 or UTF-32, without a byte order mark.
    *
+   * @param maxBytes the maximum size in bytes
    * @throws IllegalArgumentException whose message says what is wrong with the file
    */
+  public static String read(Path file, int maxBytes) {
+    return decode(bytes(file, maxBytes));
+  }
+
+  /** Like {@link #read}, but without decoding. */
   public static byte[] bytes(Path file, int maxBytes) {
     try (InputStream in = Files.newInputStream(file)) {
       byte[] bytes = in.readNBytes(maxBytes + 1);
@@ -54,12 +59,13 @@ public final class UserText {
     }
   }
 
-  /** Returns the text without a byte order mark, or throws an IllegalArgumentException. */
-  public static String decode(byte[] bytes, Charset charset) {
+  /** Decodes bytes in the same way as {@link #read}. */
+  public static String decode(byte[] bytes) {
     try {
+      Charset charset = new Encodings().detect(bytes);
       String text = charset.newDecoder().decode(ByteBuffer.wrap(bytes)).toString();
       return text.startsWith(BYTE_ORDER_MARK) ? text.substring(1) : text;
-    } catch (CharacterCodingException malformed) {
+    } catch (IOException malformed) {
       throw new IllegalArgumentException("it is not UTF-8 text; save it as UTF-8", malformed);
     }
   }

@@ -4,7 +4,6 @@ import static java.util.stream.Collectors.joining;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import dev.vertxmesh.protocol.UserFiles;
 import java.io.IOException;
 import java.io.StringReader;
 import java.nio.charset.Charset;
@@ -187,8 +186,7 @@ class SettingsSourcesTest {
   void byteOrderMark(String charset) throws IOException {
     String text = "\ufeffmesh.host.name=alpha\r\nmesh.cluster.name=\u5317\r\n";
     Path file = Files.write(directory.resolve("f"), text.getBytes(Charset.forName(charset)));
-    Settings settings =
-        Settings.of(SettingsLayer.file(file, UserFiles::decode)).withRenewedEntries();
+    Settings settings = Settings.of(SettingsLayer.file(file));
     assertThat(settings.get(MeshSettings.HOST_NAME)).isEqualTo("alpha");
     assertThat(settings.get(MeshSettings.CLUSTER_NAME)).isEqualTo("\u5317");
   }
