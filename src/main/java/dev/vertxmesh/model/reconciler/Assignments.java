@@ -23,7 +23,8 @@ public record Assignments(
     Slots slots,
     Leftovers leftovers,
     List<Exclusion> exclusions,
-    long incarnation) {
+    long incarnation,
+    Pace pace) {
 
   /** The assignments as plain lists, in which they are stored. */
   public record Listed(
@@ -36,7 +37,13 @@ public record Assignments(
 
     public Assignments indexed() {
       return new Assignments(
-          announced, extent, Slots.of(slots), Leftovers.of(leftovers), exclusions, incarnation);
+          announced,
+          extent,
+          Slots.of(slots),
+          Leftovers.of(leftovers),
+          exclusions,
+          incarnation,
+          Pace.NONE);
     }
   }
 
@@ -68,13 +75,14 @@ public record Assignments(
         Slots.of(List.of(new Assignment(all, slot))),
         Leftovers.NONE,
         List.of(),
-        0);
+        0,
+        Pace.NONE);
   }
 
   /** Returns a copy whose new incarnations are above {@code last}. */
   public Assignments after(long last) {
     return new Assignments(
-        announced, extent, slots, leftovers, exclusions, Math.max(incarnation, last));
+        announced, extent, slots, leftovers, exclusions, Math.max(incarnation, last), pace);
   }
 
   public Ranks ranks() {

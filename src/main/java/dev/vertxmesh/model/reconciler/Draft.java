@@ -37,6 +37,7 @@ final class Draft {
   Desired desired;
   Shape announced;
   Extent extent;
+  Pace pace;
   boolean durable;
   boolean needsHosts;
 
@@ -60,6 +61,7 @@ final class Draft {
     this.now = now;
     this.announced = assignments.announced();
     this.extent = assignments.extent();
+    this.pace = assignments.pace();
     this.slots = assignments.slots();
     this.leftovers = assignments.leftovers();
     this.exclusions = new ArrayList<>(assignments.exclusions());
@@ -284,8 +286,13 @@ final class Draft {
 
   /** Leaves ranks that await a start alone, until the first of their back-offs is over. */
   void backOff(Ranks ranks) {
+    hold(ranks, slots.firstDue(ranks));
+  }
+
+  /** Leaves ranks that await a start alone until {@code time}. */
+  void hold(Ranks ranks, long time) {
     backingOff = backingOff.union(ranks);
-    wakeAt(slots.firstDue(ranks));
+    wakeAt(time);
   }
 
   void wakeAt(long time) {
@@ -324,7 +331,8 @@ final class Draft {
   /** Builds the resulting assignments, or returns the original object if nothing has changed. */
   private Assignments assignments() {
     Assignments next =
-        new Assignments(announced, extent, slots, leftovers, List.copyOf(exclusions), incarnation);
+        new Assignments(
+            announced, extent, slots, leftovers, List.copyOf(exclusions), incarnation, pace);
     return next.equals(before) ? before : next;
   }
 }

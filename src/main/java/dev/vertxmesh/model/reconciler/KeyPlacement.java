@@ -37,11 +37,23 @@ record KeyPlacement(Draft draft, Probation probation) {
   private Ranks restless(List<Host> jvms) {
     List<Member> unproven =
         jvms.stream().map(Host::member).filter(jvm -> !probation.isProven(jvm)).toList();
+    // In an outage that has reached all JVMs, no other is better, and each move costs a write.
+    if (Recovery.isUnderWay(draft)
+        && unproven.size() == jvms.size()
+        && unproven.stream().allMatch(this::hasKeys)) {
+      return Ranks.none();
+    }
     return draft.ranks(
         slot ->
             slot.is(Reason.FAILURE)
                 && slot.failures() > 1
                 && unproven.stream().anyMatch(slot.current().member()::isSameAgent));
+  }
+
+  private boolean hasKeys(Member jvm) {
+    return draft
+        .slots()
+        .anyMatch(slot -> slot.staysOnMember() && slot.current().member().isSameAgent(jvm));
   }
 
   /** Returns the ranks by their JVMs, without those whose keys no JVM has. */

@@ -37,14 +37,11 @@ final class Observations {
   private static final Set<DetectedBy> EXTERNAL_CAUSES =
       EnumSet.of(DetectedBy.MEMBER_LEFT, DetectedBy.LEASE, DetectedBy.POLL, DetectedBy.REQUEST);
 
-  /** The least back-off of a key for each one that fails, which allows 200 attempts a second. */
-  private static final long BACKOFF_PER_FAILING_KEY = 5;
-
   private final Draft draft;
   private final Progress progress;
   private final KeptReplicas kept;
   private final Placement placement;
-  private final int failingKeys;
+  private final Recovery recovery;
 
   /** The failure that restarts all ranks, in a mesh whose ranks work in lock-step. */
   private Optional<MeshEvent> commonFailure = Optional.empty();
@@ -52,12 +49,12 @@ final class Observations {
   /** The ranks whose restarts are staggered, keyed by the extra back-off of each group. */
   private final Map<Long, Ranks> staggered = new TreeMap<>();
 
-  Observations(Draft draft, Placement placement, Progress progress) {
+  Observations(Draft draft, Placement placement, Progress progress, Recovery recovery) {
     this.draft = draft;
     this.progress = progress;
     this.kept = new KeptReplicas(draft);
     this.placement = placement;
-    this.failingKeys = draft.hasKeys() ? draft.slots().count(SlotState::isRecovering) : 0;
+    this.recovery = recovery;
   }
 
   void apply() {
@@ -75,6 +72,7 @@ final class Observations {
                 slot -> slot.is(Reason.FAILURE),
                 (ranks, slot) ->
                     slot.with(slot.history().prolonged(extra), slot.notBefore() + extra)));
+    recovery.review();
   }
 
   private void apply(Report report) {
@@ -317,6 +315,9 @@ final class Observations {
     Instance current = slot.current();
     if (!report.status().isTerminated()) {
       Slot advanced = slot.with(advance(current, report));
+      if (current.isStarting() && advanced.current().isServing()) {
+        recovery.onRunning(ranks, slot);
+      }
       // From here on, a move takes the time of its verticle, and not that of the controller.
       return slot.isMoving() && slot.is(Stage.STARTING) && isAcknowledgement(current, report)
           ? advanced.with(slot.change().orElseThrow().at(Stage.STARTING, draft.now))
@@ -441,6 +442,9 @@ final class Observations {
     if (end.isFailure()) {
       placement.onFailure(slot, end.cause());
     }
+    if (detected == DetectedBy.START) {
+      recovery.onFailedStart();
+    }
     if (draft.policy.covers(end)) {
       if (draft.policy.restart().scope() == Restart.Scope.ALL) {
         commonFailure = Optional.of(end);
@@ -512,13 +516,10 @@ final class Observations {
    * Spreads the restarts of actors, which may compete for a resource, and describes their delay.
    */
   private String stagger(Ranks ranks, long delay) {
-    if (draft.hasKeys()) {
-      // Their JVMs pace the starts, and keys that stay together are cheaper to plan.
-      long extra = Math.max(0, failingKeys * BACKOFF_PER_FAILING_KEY - delay);
-      staggered.merge(extra, ranks, Ranks::union);
-      return formatMillis(delay + extra);
-    }
-    if (!draft.hasActors() || draft.policy.restart().scope() == Restart.Scope.ALL) {
+    // Keys have no limit to use up, and are cheaper to plan if they stay together.
+    if (!draft.hasActors()
+        || draft.hasKeys()
+        || draft.policy.restart().scope() == Restart.Scope.ALL) {
       return formatMillis(delay);
     }
     SortedMap<Long, Ranks> groups =
@@ -537,7 +538,8 @@ final class Observations {
   private Slot restarting(Ranks ranks, Slot slot, String message) {
     draft.announce(Kind.RESTARTING, ranks, message);
     long since = slot.is(Reason.FAILURE) ? slot.change().orElseThrow().since() : draft.now;
-    return slot.begin(Change.of(Reason.FAILURE, message, slot.version(), 0, since));
+    return slot.begin(
+        Change.of(Reason.FAILURE, message, slot.version(), 0, since).at(Stage.STARTING, draft.now));
   }
 
   // Instances that are running but unhealthy

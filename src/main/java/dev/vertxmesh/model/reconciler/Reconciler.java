@@ -29,6 +29,7 @@ public final class Reconciler {
 
   private final Draft draft;
   private final Placement placement;
+  private final Recovery recovery;
   private final Starts starts;
   private final Progress progress;
   private final KeptReplicas kept;
@@ -37,7 +38,8 @@ public final class Reconciler {
   private Reconciler(Draft draft) {
     this.draft = draft;
     this.placement = Placement.of(draft);
-    this.starts = new Starts(draft, placement);
+    this.recovery = new Recovery(draft);
+    this.starts = new Starts(draft, placement, recovery);
     this.progress = new Progress(draft);
     this.kept = new KeptReplicas(draft);
     this.recount = new Recount(draft, placement);
@@ -53,7 +55,7 @@ public final class Reconciler {
 
   private void run() {
     stopUnwanted();
-    new Observations(draft, placement, progress).apply();
+    new Observations(draft, placement, progress, recovery).apply();
     resize();
     stopUnwanted();
     progress.advance();

@@ -29,8 +29,10 @@ public record RestartHistory(
 
   public static final RestartHistory NONE = new RestartHistory(List.of(), 0, 0, "");
 
+  static final long MIN_DELAY = 1_000;
+
   private static final Backoff DEFAULT_BACKOFF =
-      new Backoff(Duration.ofSeconds(1), Duration.ofMinutes(1));
+      new Backoff(Duration.ofMillis(MIN_DELAY), Duration.ofMinutes(1));
   private static final double SPREAD = 0.2;
 
   /** How many restarts after bad input may follow each other without a delay. */

@@ -102,6 +102,21 @@ public record Slot(
     return history.input().isPresent();
   }
 
+  @Override
+  public boolean waitsAfterFailure() {
+    return is(Reason.FAILURE) && notBefore > failedAt();
+  }
+
+  /** The time of the latest failure of a rank that is being restarted for that. */
+  long failedAt() {
+    return change.orElseThrow().stageSince();
+  }
+
+  /** Returns a copy whose back-off ends {@code now}, whether that is sooner or later. */
+  Slot dueAt(long now) {
+    return with(history.prolonged(now - Math.max(notBefore, failedAt())), now);
+  }
+
   /** The proc on which the actors of this rank belong. */
   public Instance listed() {
     return isOnTrial() ? replacement().orElseThrow() : current;

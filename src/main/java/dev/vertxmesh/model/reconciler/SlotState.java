@@ -50,6 +50,9 @@ public interface SlotState {
   /** Whether messages or requests have caused some of its restarts, which have no back-off. */
   boolean hasFailedByInput();
 
+  /** Whether it is down after a failure, and its start is or was delayed. */
+  boolean waitsAfterFailure();
+
   default boolean isChanging() {
     return reason().isPresent();
   }

@@ -21,10 +21,13 @@ public final class Slots {
 
   private static final ToLongFunction<Slot> START_TIME = Slots::startTime;
 
+  private static final ToLongFunction<Slot> REST_TIME = Slots::restTime;
+
   private static final ToLongFunction<Slot> LAST_FAILURE = Slots::lastFailure;
 
   public static final Slots NONE =
-      new Slots(new RankIndex<>(RankMap.empty(List.of(START_TIME, LAST_FAILURE)), State::of));
+      new Slots(
+          new RankIndex<>(RankMap.empty(List.of(START_TIME, REST_TIME, LAST_FAILURE)), State::of));
 
   private final RankIndex<Slot, SlotState> index;
 
@@ -38,6 +41,7 @@ public final class Slots {
       Optional<Stage> stage,
       int failures,
       boolean hasFailedByInput,
+      boolean waitsAfterFailure,
       Status status,
       Outcome outcome,
       int version,
@@ -53,6 +57,7 @@ public final class Slots {
           slot.stage(),
           slot.failures(),
           slot.hasFailedByInput(),
+          slot.waitsAfterFailure(),
           slot.status(),
           slot.outcome(),
           slot.version(),
@@ -183,6 +188,15 @@ public final class Slots {
     return index.values().least(among, START_TIME);
   }
 
+  /** As {@link #dueAt}, but also those that have waited for the shortest default back-off. */
+  Ranks restedAt(long time, Ranks among) {
+    return index.values().atMost(among, REST_TIME, time);
+  }
+
+  long firstRested(Ranks among) {
+    return index.values().least(among, REST_TIME);
+  }
+
   /** Whether one of the ranks is steady, has not failed since {@code time}, and passes the test. */
   boolean containsHealthySince(long time, Ranks among, Predicate<Slot> test) {
     return index.values().anyMatch(among, LAST_FAILURE, time - 1, test);
@@ -205,6 +219,12 @@ public final class Slots {
 
   private static long startTime(Slot slot) {
     return slot.awaitsStart() ? slot.notBefore() : Long.MAX_VALUE;
+  }
+
+  private static long restTime(Slot slot) {
+    return slot.awaitsStart()
+        ? Math.min(slot.notBefore(), slot.failedAt() + RestartHistory.MIN_DELAY)
+        : Long.MAX_VALUE;
   }
 
   private static long lastFailure(Slot slot) {

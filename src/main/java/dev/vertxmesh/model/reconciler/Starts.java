@@ -28,9 +28,11 @@ final class Starts {
 
   private final Draft draft;
   private final Placement placement;
+  private final Recovery recovery;
   private final KeptReplicas kept;
 
-  Starts(Draft draft, Placement placement) {
+  Starts(Draft draft, Placement placement, Recovery recovery) {
+    this.recovery = recovery;
     this.draft = draft;
     this.placement = placement;
     this.kept = new KeptReplicas(draft);
@@ -164,24 +166,37 @@ final class Starts {
       }
     }
     List<Ranks> parts = placement.divide(due);
-    Ranks backingOff = backingOff(due);
+    Ranks unhindered = unhindered(due);
+    Ranks paced = withBackoff(recovery.paced(unhindered));
+    Ranks released = recovery.release(paced);
+    Ranks others = unhindered.minus(paced);
+    Ranks backingOff = withBackoff(others.minus(draft.slots().dueAt(draft.now, others)));
     draft.backOff(backingOff);
+    Ranks unpaced = due.minus(paced).minus(backingOff);
     for (Ranks part : parts) {
-      draft.updateEach(part.minus(backingOff), this::start);
+      draft.updateEach(part.intersect(unpaced), this::start);
+      draft.updateEach(part.intersect(released), this::startInTurn);
     }
   }
 
   /** Those of the ranks for which nothing happens until their back-off is over. */
-  private Ranks backingOff(Ranks waiting) {
+  private Ranks unhindered(Ranks waiting) {
     if (draft.observed.noQuorum().isPresent()) {
       return Ranks.none();
     }
-    Ranks early = waiting.minus(draft.slots().dueAt(draft.now, waiting));
-    return early
+    return waiting
         .minus(draft.observed.takeover().unverified())
         .minus(draft.withoutProc())
-        .minus(draft.ranks(slot -> slot.is(Reason.SPAWN)))
-        .minus(placement.withoutBackoff(early));
+        .minus(draft.ranks(slot -> slot.is(Reason.SPAWN)));
+  }
+
+  private Ranks withBackoff(Ranks failed) {
+    return failed.minus(placement.withoutBackoff(failed));
+  }
+
+  private Slot startInTurn(Ranks ranks, Slot waiting) {
+    Slot next = start(ranks, waiting.dueAt(draft.now));
+    return next.awaitsStart() ? waiting : next;
   }
 
   /**

@@ -139,7 +139,7 @@ class ManyFailuresTest {
     return threads.getCurrentThreadAllocatedBytes() - before;
   }
 
-  /** Each report has a plan and a text of its own. The fixture's plans would scan. */
+  /** Each failure has a plan and a text of its own. The fixture's plans would scan. */
   private static final class Outage {
     private final MeshFixture mesh;
     private final Hosts hosts;
@@ -164,7 +164,14 @@ class ManyFailuresTest {
       assertThat(failures).isEqualTo(2 * size);
       mesh.now += Duration.ofHours(1).toMillis();
       plan(List.of());
-      forEach(rank -> report(rank, Status.RUNNING, Evidence.REPORTED));
+      // Each that runs releases further ones. A controller gives those reports to one plan.
+      for (int round = 0; round < 10; round++) {
+        plan(
+            mesh.assignments.startingOn(any -> true).stream()
+                .flatMapToInt(start -> start.ranks().stream())
+                .mapToObj(rank -> reportOf(rank, Status.RUNNING, Evidence.REPORTED))
+                .toList());
+      }
       assertThat(mesh.ranks(Slot::isRecovering)).isEqualTo(Ranks.none());
     }
 
@@ -184,8 +191,12 @@ class ManyFailuresTest {
     }
 
     private void report(int rank, Status status, Evidence evidence) {
+      plan(List.of(reportOf(rank, status, evidence)));
+    }
+
+    private Report reportOf(int rank, Status status, Evidence evidence) {
       Placed placed = new Placed(Ranks.of(rank), mesh.slot(rank).current());
-      plan(List.of(MeshFixture.report(placed, status, DetectedBy.START, "no " + rank, evidence)));
+      return MeshFixture.report(placed, status, DetectedBy.START, "no " + rank, evidence);
     }
 
     private Plan plan(List<Report> reports) {

@@ -282,7 +282,8 @@ class RestartTest {
   }
 
   @Test
-  @DisplayName("actors that keep failing restart in 16 groups, and each reaches its limit")
+  @DisplayName("actors that keep failing restart with their neighbours, and each reaches its limit")
+  @Tag("computing")
   void groups() {
     mesh = MeshFixture.actors(10_000, Restart.onFailure());
     mesh.broken = any -> true;
@@ -290,12 +291,12 @@ class RestartTest {
     mesh.settle();
     assertThat(mesh.events()).containsExactly("RESTARTING 0-9999", "RESTARTING 0-9999");
     while (mesh.plan.wakeUp() != Plan.NEVER) {
-      assertThat(mesh.assignments.slots().all()).hasSize(16);
+      assertThat(mesh.assignments.slots().all()).hasSizeLessThan(10_000 / 8);
       mesh.after(mesh.plan.wakeUp() - mesh.now);
       mesh.settle();
     }
     assertThat(mesh.ranks(Outcome.GIVEN_UP)).isEqualTo(Ranks.range(0, 10_000));
-    assertThat(mesh.events()).hasSizeLessThanOrEqualTo(2 + 4 * 16);
+    assertThat(mesh.events()).hasSizeLessThan(4 * 10_000 / 8);
   }
 
   @Test

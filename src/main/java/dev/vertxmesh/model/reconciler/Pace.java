@@ -1,0 +1,15 @@
+package dev.vertxmesh.model.reconciler;
+
+/**
+ * What {@link Recovery} remembers between plans. It is not stored: the next controller finds the
+ * outage in the slots, and begins at the basic rate.
+ *
+ * @param startsFailUntil until when the latest failed start of the outage counts
+ * @param lastAttempt when ranks were last released at the basic rate
+ * @param credit how many further ranks the successes have released
+ * @param turn the position of the next rank in the order of the attempts
+ */
+public record Pace(long startsFailUntil, long lastAttempt, int credit, int turn) {
+
+  static final Pace NONE = new Pace(0, 0, 0, 0);
+}
