@@ -377,7 +377,7 @@ final class ControlledMesh implements MeshLifecycle, PlanRunner.Listener {
   }
 
   @Override
-  public void onPlan(Plan plan, Assignments before, Rollout rollout) {
+  public void onPlan(Plan plan, Assignments before, Rollout rollout, Ranks changedRanks) {
     boolean changed = !plan.assignments().equals(before);
     if (mesh.isExhausted() && mesh.phase() == Phase.RUNNING && !mesh.isIdle()) {
       mesh.setExhausted(false);
@@ -400,7 +400,7 @@ final class ControlledMesh implements MeshLifecycle, PlanRunner.Listener {
     if (publisher.log().unsaved() > UNSAVED_NOTICES / 2) {
       succession.changed();
     }
-    finder.onChange(plan.assignments().changedSince(before));
+    finder.onChange(changedRanks);
     if (changed && mesh.phase() == Phase.STARTING) {
       barrier.onChange();
     }

@@ -563,6 +563,11 @@ final class ActorGroup implements Recipients, SpawnedActors.Listener {
         .ifPresent(spawn -> spawn.onReportedFailure(actor.rank(), failure, byInput));
   }
 
+  /** See {@link StateReporter#limit}. */
+  StateReport limit(StateReport answer, String receiver) {
+    return reporter.limit(answer, receiver);
+  }
+
   void reportTo(String receiver) {
     reporter.open(mesh, receiver);
   }

@@ -124,6 +124,12 @@ final class ActorHost implements ActorGroup.Listener {
         .orElseGet(() -> StateReport.unknown(mesh, agent.proc()));
   }
 
+  /** The same for a receiver of reports, which gets thousands of terminations in those. */
+  StateReport report(String mesh, Ranks known, String receiver) {
+    StateReport all = report(mesh, known);
+    return find(mesh).map(group -> group.limit(all, receiver)).orElse(all);
+  }
+
   /** Whether any actor has failed in this JVM, which makes its exit code 1. */
   boolean isAnyFailed() {
     return anyFailed;

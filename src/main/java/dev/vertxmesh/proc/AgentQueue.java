@@ -17,11 +17,12 @@ import java.util.TreeMap;
 final class AgentQueue {
 
   private static final int TASKS_PER_TURN = 32;
+  private static final int MIN_FAILURES_PER_TURN = 8;
 
   private final Context agent;
   private final Queue<Runnable> waiting = new ArrayDeque<>();
 
-  /** The failures that have found a backlog, by rank. Each has an entry in {@link #waiting}. */
+  /** The failures that have found a backlog, by rank. */
   private final TreeMap<Integer, Queue<Runnable>> failures = new TreeMap<>();
 
   private int latestRank;
@@ -39,14 +40,15 @@ final class AgentQueue {
 
   /**
    * In a backlog, failures take their turns in the order of their ranks. Neighbours then restart
-   * together, and share a request, a spawn and an entry in the record of their controller.
+   * together, and share a request, a spawn and an entry in the record of their controller. Other
+   * tasks go first, so the first restarts show an outage before all ranks have tried theirs.
    */
   synchronized void addFailure(int rank, Runnable task) {
     if (waiting.size() < TASKS_PER_TURN && failures.isEmpty()) {
       add(task);
     } else {
       failures.computeIfAbsent(rank, first -> new ArrayDeque<>(1)).add(task);
-      add(() -> takeFailure().run());
+      schedule();
     }
   }
 
@@ -62,11 +64,11 @@ final class AgentQueue {
 
   /** Whether tasks wait for a later turn. */
   synchronized boolean hasBacklog() {
-    return !waiting.isEmpty();
+    return !waiting.isEmpty() || !failures.isEmpty();
   }
 
   private synchronized void schedule() {
-    if (!scheduled && !waiting.isEmpty()) {
+    if (!scheduled && hasBacklog()) {
       scheduled = true;
       agent.runOnContext(turn -> runSome());
     }
@@ -77,7 +79,7 @@ final class AgentQueue {
     for (Runnable task : tasks) {
       Contexts.callAs(agent, task, Runnable::run);
     }
-    if (tasks.size() == TASKS_PER_TURN) {
+    if (tasks.size() >= TASKS_PER_TURN) {
       // Unlike a task, a timer also lets the event loop read its sockets, and answer their pings.
       agent.owner().setTimer(1, due -> runSome());
       return;
@@ -92,6 +94,10 @@ final class AgentQueue {
     List<Runnable> tasks = new ArrayList<>();
     while (tasks.size() < TASKS_PER_TURN && !waiting.isEmpty()) {
       tasks.add(waiting.remove());
+    }
+    int limit = Math.max(TASKS_PER_TURN, tasks.size() + MIN_FAILURES_PER_TURN);
+    while (tasks.size() < limit && !failures.isEmpty()) {
+      tasks.add(takeFailure());
     }
     return tasks;
   }

@@ -572,10 +572,16 @@ public final class ProcAgent extends AgentVerticle {
       return Future.succeededFuture(ownState());
     }
     query.renewal().ifPresent(renewal -> actors.renew(mesh, renewal));
+    Ranks known = query.ended().orElseGet(Ranks::none);
     // A controller that has taken over must learn of everything that its predecessor has started.
     return actors
         .spawnsSettled(mesh)
-        .map(settled -> actors.report(mesh, query.ended().orElseGet(Ranks::none)));
+        .map(
+            settled ->
+                query
+                    .renewal()
+                    .map(poll -> actors.report(mesh, known, poll.holder(mesh)))
+                    .orElseGet(() -> actors.report(mesh, known)));
   }
 
   private Future<StateReport> onStreamStates(StreamStates stream) {
@@ -583,7 +589,7 @@ public final class ProcAgent extends AgentVerticle {
       return Future.succeededFuture(ownState());
     }
     actors.find(stream.mesh()).ifPresent(group -> group.reportTo(stream.receiver()));
-    return Future.succeededFuture(actors.report(stream.mesh(), Ranks.none()));
+    return Future.succeededFuture(actors.report(stream.mesh(), Ranks.none(), stream.receiver()));
   }
 
   private Future<StateReport> onWaitStatus(WaitStatus wait) {

@@ -1,7 +1,9 @@
 package dev.vertxmesh.runtime;
 
 import dev.vertxmesh.model.RankReport;
+import dev.vertxmesh.model.RankReport.ResourceState;
 import dev.vertxmesh.model.Ranks;
+import dev.vertxmesh.model.Status;
 import dev.vertxmesh.protocol.Action;
 import dev.vertxmesh.protocol.AgentMessages.StateReport;
 import dev.vertxmesh.protocol.EncodedMessage;
@@ -17,6 +19,7 @@ import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Queue;
 import java.util.function.BiFunction;
 import org.slf4j.Logger;
@@ -155,6 +158,46 @@ public final class StateReporter {
       stream.unreported = stream.unreported.union(ranks);
       send(stream, new HashMap<>());
     }
+  }
+
+  /**
+   * Limits the terminations in an answer to {@code receiver}, which gets the others in reports.
+   * Until then their ranks count as stopping if they are still deployed, and as unknown otherwise.
+   */
+  public StateReport limit(StateReport answer, String receiver) {
+    List<RankReport> ends =
+        answer.states().stream().filter(one -> one.state().status().isTerminated()).toList();
+    if (ends.size() <= MAX_STATES) {
+      return answer;
+    }
+    Map<Long, Ranks.Builder> byIncarnation = new LinkedHashMap<>();
+    Ranks.Builder all = Ranks.builder();
+    for (RankReport end : ends.subList(MAX_STATES, ends.size())) {
+      all.addAll(end.ranks());
+      byIncarnation
+          .computeIfAbsent(end.state().incarnation(), first -> Ranks.builder())
+          .addAll(end.ranks());
+    }
+    Ranks withheld = all.build();
+    Ranks deployed = answer.unreleased().orElseGet(Ranks::none);
+    List<RankReport> rest = new ArrayList<>(answer.without(withheld).states());
+    byIncarnation.forEach(
+        (incarnation, same) -> {
+          Ranks ranks = same.build();
+          placeholder(ranks.intersect(deployed), Status.STOPPING, incarnation).ifPresent(rest::add);
+          placeholder(ranks.minus(deployed), Status.UNKNOWN, incarnation).ifPresent(rest::add);
+        });
+    open(answer.mesh(), receiver);
+    changedFor(receiver, answer.mesh(), withheld);
+    return new StateReport(answer.mesh(), answer.agent(), answer.epoch(), answer.known(), rest)
+        .withUnreleased(deployed.minus(withheld))
+        .withCasts(answer.casts().orElseGet(Ranks::none));
+  }
+
+  private static Optional<RankReport> placeholder(Ranks ranks, Status status, long incarnation) {
+    return ranks.isEmpty()
+        ? Optional.empty()
+        : Optional.of(new RankReport(ranks, ResourceState.of(status, incarnation, 1)));
   }
 
   /** Completes when every receiver has received everything, or does not answer. */

@@ -24,6 +24,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.DisplayName;
@@ -201,6 +202,29 @@ class StateReporterTest {
 
     assertThat(sizes).containsExactly(StateReporter.MAX_STATES, StateReporter.MAX_STATES, 1);
     assertThat(heard).doesNotHaveDuplicates();
+  }
+
+  @Test
+  void answerHasAFewTerminationsAndTheOthersFollowInReports() throws Exception {
+    int max = StateReporter.MAX_STATES;
+    receiver("r", message -> message.reply(null));
+    List<RankReport> ends =
+        IntStream.range(0, 10_000)
+            .mapToObj(rank -> new RankReport(Ranks.of(rank), ResourceState.of(Status.FAILED, 3, 2)))
+            .toList();
+    StateReport all =
+        new StateReport("m", "agent", true, ends).withUnreleased(Ranks.of(0, max, max + 1));
+
+    StateReport answer = onContext(() -> streams.limit(all, "r"));
+
+    assertThat(answer.states().subList(0, max)).isEqualTo(ends.subList(0, max));
+    assertThat(answer.states().stream().skip(max))
+        .containsExactly(
+            new RankReport(Ranks.of(max, max + 1), ResourceState.of(Status.STOPPING, 3, 1)),
+            new RankReport(Ranks.range(max + 2, 10_000), ResourceState.of(Status.UNKNOWN, 3, 1)));
+    assertThat(answer.unreleased()).contains(Ranks.of(0));
+    onContext(() -> streams.whenIdle()).await(1, TimeUnit.MINUTES);
+    assertThat(heard).containsExactly(Ranks.range(max, 10_000));
   }
 
   private static StateReport allDifferent(String mesh, Ranks ranks) {

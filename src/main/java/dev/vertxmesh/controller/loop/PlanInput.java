@@ -230,6 +230,11 @@ public final class PlanInput implements PlanLoop {
     return reached;
   }
 
+  @Override
+  public Future<Boolean> watch(Ranks ranks, Condition condition, Duration deadline) {
+    return waiters.add(ranks, condition, deadline, mesh.isStored());
+  }
+
   public Waiters waiters() {
     return waiters;
   }

@@ -36,8 +36,8 @@ public final class PlanRunner {
 
   public interface Listener {
 
-    /** Called with each new plan, and with the assignments and the rollout that preceded it. */
-    void onPlan(Plan plan, Assignments before, Rollout rollout);
+    /** Called with each new plan, what preceded it, and the ranks that it has changed. */
+    void onPlan(Plan plan, Assignments before, Rollout rollout, Ranks changed);
 
     /** Called once every permitted step of the plan has been started. */
     void onStepsStarted();
@@ -149,8 +149,9 @@ public final class PlanRunner {
     if (rollout.failure().isEmpty() && !mesh.rollout().failure().isEmpty()) {
       mesh.versions = mesh.versions.failed(rollout.target(), mesh.rollout().failure());
     }
-    loop.waiters().add(plan.failures());
-    listener.onPlan(plan, before, rollout);
+    Ranks changed = plan.assignments().changedSince(before);
+    loop.waiters().onPlan(changed, plan.failures());
+    listener.onPlan(plan, before, rollout, changed);
     if (mesh.phase() == Phase.ENDED) {
       return;
     }

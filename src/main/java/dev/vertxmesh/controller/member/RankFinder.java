@@ -1,6 +1,7 @@
 package dev.vertxmesh.controller.member;
 
 import dev.vertxmesh.controller.event.EventLog;
+import dev.vertxmesh.controller.port.ByRank;
 import dev.vertxmesh.controller.port.ControllerContext;
 import dev.vertxmesh.controller.port.MeshView;
 import dev.vertxmesh.model.Cause;
@@ -9,7 +10,6 @@ import dev.vertxmesh.model.MeshEvent;
 import dev.vertxmesh.model.MeshEvent.Subject;
 import dev.vertxmesh.model.MeshKind;
 import dev.vertxmesh.model.Phase;
-import dev.vertxmesh.model.RankMap;
 import dev.vertxmesh.model.Ranks;
 import dev.vertxmesh.model.Status;
 import dev.vertxmesh.model.reconciler.Assignments.Assignment;
@@ -25,12 +25,8 @@ import io.vertx.core.Future;
 import io.vertx.core.Promise;
 import java.time.Instant;
 import java.util.ArrayList;
-import java.util.LinkedHashSet;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
-import java.util.Set;
-import java.util.stream.Stream;
 
 /** Locates ranks for senders. For a restarting rank, the reply waits until it runs again. */
 public final class RankFinder {
@@ -42,10 +38,7 @@ public final class RankFinder {
   private final MemberShape shape;
   private final EventLog log;
   private final ControllerContext scope;
-  private final Set<Search> searches = new LinkedHashSet<>();
-
-  /** The searches that wait for each rank. */
-  private RankMap<List<Search>> byRank = RankMap.empty();
+  private final ByRank<Search> searches = new ByRank<>();
 
   /** Set once another host has the mesh, and may have restarted the ranks that are down here. */
   private Optional<Throwable> referral = Optional.empty();
@@ -83,10 +76,10 @@ public final class RankFinder {
     if (known.isPresent() || query.patience().isZero()) {
       return Future.succeededFuture(known.orElseGet(() -> terminationsOf(query.ranks())));
     }
-    if (waitingFor(query.ranks()).size() >= MAX_WAITING) {
+    if (searches.of(query.ranks()).size() >= MAX_WAITING) {
       throw ErrorCode.UNAVAILABLE.because("busy: too many asks wait for its restart");
     }
-    add(search);
+    searches.add(search, query.ranks());
     search.gone.ifPresent(agent -> probe(search, agent));
     long timer =
         scope.after(
@@ -97,33 +90,8 @@ public final class RankFinder {
         .onComplete(
             done -> {
               scope.scheduler().cancel(timer);
-              remove(search);
+              searches.remove(search);
             });
-  }
-
-  private void add(Search search) {
-    searches.add(search);
-    Map<List<Search>, Ranks> earlier = byRank.groups(search.query.ranks());
-    byRank = byRank.with(search.query.ranks(), List.of(search));
-    earlier.forEach(
-        (others, ranks) ->
-            byRank =
-                byRank.with(ranks, Stream.concat(others.stream(), Stream.of(search)).toList()));
-  }
-
-  private void remove(Search search) {
-    searches.remove(search);
-    byRank
-        .groups(search.query.ranks())
-        .forEach(
-            (all, ranks) -> {
-              List<Search> others = all.stream().filter(one -> !one.equals(search)).toList();
-              byRank = others.isEmpty() ? byRank.without(ranks) : byRank.with(ranks, others);
-            });
-  }
-
-  private List<Search> waitingFor(Ranks ranks) {
-    return byRank.groups(ranks).keySet().stream().flatMap(List::stream).distinct().toList();
   }
 
   /** Probes the agent. If it replies, its ranks are still there, and the sender may retry. */
@@ -143,7 +111,7 @@ public final class RankFinder {
     boolean stopped = log.stop().isPresent() || mesh.isExhausted();
     boolean all = stopped != wasStopped;
     wasStopped = stopped;
-    (all ? List.copyOf(searches) : waitingFor(changed)).forEach(this::review);
+    (all ? searches.all() : searches.of(changed)).forEach(this::review);
   }
 
   private void review(Search search) {
@@ -222,12 +190,13 @@ public final class RankFinder {
   /** Redirects the senders that wait, or would be refused, to another host. */
   public void refer(Throwable elsewhere) {
     referral = Optional.of(elsewhere);
-    List.copyOf(searches).forEach(search -> search.found.tryFail(elsewhere));
+    searches.all().forEach(search -> search.found.tryFail(elsewhere));
   }
 
   /** Releases the waiting senders. */
   public void close() {
-    List.copyOf(searches)
+    searches
+        .all()
         .forEach(search -> search.found.tryComplete(terminationsOf(search.query.ranks())));
   }
 }

@@ -76,7 +76,8 @@ public record ReportReader(
     Ranks expected =
         polled
             .ranksWithInstance(one -> one.member().isSameAgent(member))
-            .minus(report.known() ? poll.get().skipped() : Ranks.none());
+            .minus(report.known() ? poll.get().skipped() : Ranks.none())
+            .minus(withheld(report));
     for (Placed placed : polled.instancesOf(expected)) {
       if (placed.instance().member().isSameAgent(member)
           && (placed.instance().status() != Status.NOT_EXIST || mayBeForgotten(placed, report))) {
@@ -84,6 +85,15 @@ public record ReportReader(
       }
     }
     loop.verify(member::isSameAgent, reports);
+  }
+
+  /** The ranks whose terminations did not fit into the answer, and follow in reports. */
+  private static Ranks withheld(StateReport report) {
+    Ranks.Builder ranks = Ranks.builder();
+    report.states().stream()
+        .filter(one -> one.state().status() == Status.UNKNOWN)
+        .forEach(one -> ranks.addAll(one.ranks()));
+    return ranks.build();
   }
 
   /**

@@ -50,7 +50,7 @@ record SuccessorFinder(MeshView mesh, PlanLoop loop, BiFunction<String, Ranks, R
     if (!query.mesh().equals(mesh.scope().mesh()) || query.epoch() != mesh.scope().epoch()) {
       return Future.succeededFuture(new Successors(Ranks.none(), Ranks.none()));
     }
-    return loop.await(any -> !isUnreported(query), REPORT_TIMEOUT)
+    return loop.watch(query.ranks(), any -> !isUnreported(query), REPORT_TIMEOUT)
         .map(
             reported -> {
               Ranks here = expectedOn(query.proc(), query.ranks());

@@ -1,6 +1,7 @@
 package dev.vertxmesh.controller.port;
 
 import dev.vertxmesh.controller.stored.Versions;
+import dev.vertxmesh.model.Ranks;
 import dev.vertxmesh.model.reconciler.Desired;
 import dev.vertxmesh.model.reconciler.Member;
 import dev.vertxmesh.model.reconciler.Observed.Drain;
@@ -56,6 +57,12 @@ public interface PlanLoop {
 
   /** Completes with true once {@code condition} holds, or with false at the deadline. */
   Future<Boolean> await(Condition condition, Duration deadline);
+
+  /**
+   * As {@link #await}, for a condition that only the slots of these ranks decide. It causes no
+   * plan, and only a plan that changes one of them looks at it, so thousands may wait.
+   */
+  Future<Boolean> watch(Ranks ranks, Condition condition, Duration deadline);
 
   /** Sends no steps and answers no callers until {@code precondition} has completed. */
   void hold(Future<?> precondition);

@@ -44,6 +44,12 @@ public final class Handover {
   /** How long inboxes wait for a controller that does not answer, as during its failover. */
   private static final Duration CONTROLLER_TIMEOUT = Duration.ofMinutes(1);
 
+  /** While so many first queries are open, further terminations share the next one. */
+  private static final int MAX_OPEN_QUERIES = 4;
+
+  /** Each check visits all inboxes, so thousands of them are checked less often. */
+  private static final int INBOXES_PER_MILLISECOND = 5;
+
   private final Scheduler scheduler;
   private final ControllerCalls controller;
   private final Runnable onDiscarded;
@@ -55,6 +61,10 @@ public final class Handover {
   /** The entries that wait for the next query, which asks for all of them. */
   private final Set<Kept> due = new LinkedHashSet<>();
 
+  /** The entries that wait for their first query, by the incarnation that it names. */
+  private final Map<Asker, Query> unasked = new LinkedHashMap<>();
+
+  private int openQueries;
   private Ranks ranks = Ranks.none();
   private Ranks withCasts = Ranks.none();
   private Ranks fetching = Ranks.none();
@@ -62,6 +72,10 @@ public final class Handover {
   private boolean closed;
   private long timer = Scheduler.NO_TIMER;
   private long closeTimer = Scheduler.NO_TIMER;
+
+  private record Asker(String controller, long incarnation) {}
+
+  private record Query(List<Kept> entries, Promise<Void> answered) {}
 
   /** The instances that fetch their casts together. */
   private record Taker(long incarnation, Ranks ranks) {}
@@ -112,7 +126,7 @@ public final class Handover {
     return Future.join(
         controller.reportDropped(spawn, end.withRanks(entry.ranks()), overtaken),
         discard(entry, replaced, false),
-        closed ? discard(entry, entry.ranks(), true) : checkSuccessors(List.of(entry)));
+        closed ? discard(entry, entry.ranks(), true) : checkFirst(entry));
   }
 
   private void keep(Kept entry) {
@@ -309,6 +323,35 @@ public final class Handover {
 
   // Successors
 
+  private Future<?> checkFirst(Kept entry) {
+    Query query =
+        unasked.computeIfAbsent(
+            new Asker(entry.spawn.controller(), entry.spawn.incarnation()),
+            first -> new Query(new ArrayList<>(), Promise.promise()));
+    query.entries().add(entry);
+    if (openQueries < MAX_OPEN_QUERIES) {
+      sendQueries();
+    }
+    return query.answered().future();
+  }
+
+  private void sendQueries() {
+    List<Query> queries = List.copyOf(unasked.values());
+    unasked.clear();
+    openQueries += queries.size();
+    for (Query query : queries) {
+      checkSuccessors(query.entries())
+          .onComplete(
+              done -> {
+                openQueries--;
+                query.answered().complete();
+                if (openQueries < MAX_OPEN_QUERIES) {
+                  sendQueries();
+                }
+              });
+    }
+  }
+
   /**
    * Asks the controller where successors will start, and discards the inboxes of the other ranks.
    * Repeats periodically, because a restart can be cancelled or moved at any time.
@@ -346,7 +389,9 @@ public final class Handover {
 
   private void checkLater(Kept entry) {
     if (due.isEmpty()) {
-      timer = scheduler.after(INTERVAL, this::checkDue);
+      timer =
+          scheduler.after(
+              INTERVAL.plusMillis(ranks.size() / INBOXES_PER_MILLISECOND), this::checkDue);
     }
     due.add(entry);
   }

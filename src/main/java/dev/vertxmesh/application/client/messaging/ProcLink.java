@@ -120,6 +120,9 @@ final class ProcLink {
   /** The ranks whose later messages may have taken another link. */
   private Ranks bypassed = Ranks.none();
 
+  /** Once it is closed, the other ranks for which it expects results. */
+  private Ranks exposed = Ranks.none();
+
   /** The time of the proc's last answer, or of the last send while no answer was outstanding. */
   private long activeAt = System.nanoTime();
 
@@ -362,6 +365,7 @@ final class ProcLink {
       return;
     }
     state = State.CLOSED;
+    noteExposed();
     if (!backlog.isEmpty()) {
       listener.reopen(proc);
     }
@@ -417,8 +421,15 @@ final class ProcLink {
     List<Part> undelivered = sentAfter(last).collect(Collectors.toCollection(ArrayList::new));
     sent.keySet().removeIf(request -> request > last);
     undelivered.forEach(Part::onUndelivered);
+    noteExposed();
     undelivered.addAll(backlog.takeAll());
     undelivered.forEach(receiver);
+  }
+
+  private void noteExposed() {
+    Ranks.Builder open = Ranks.builder();
+    inFlight().forEach(part -> open.addAll(part.ranks()));
+    exposed = open.build();
   }
 
   private Stream<Part> sentAfter(long last) {
@@ -470,7 +481,10 @@ final class ProcLink {
 
   /** Notes that messages for {@code ranks} take another link from now on. */
   void bypass(Ranks ranks) {
-    bypassed = bypassed.union(ranks);
+    // An outage leaves thousands of closed links, each with a few asks that wait in inboxes.
+    Ranks added = isClosed() ? exposed.intersect(ranks) : ranks;
+    exposed = exposed.minus(added);
+    bypassed = bypassed.union(added);
   }
 
   // Time

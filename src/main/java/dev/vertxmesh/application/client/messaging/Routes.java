@@ -146,9 +146,8 @@ final class Routes implements ProcLink.Listener, RankSearch.Listener {
     if (link == null || link.isClosed()) {
       link = new ProcLink(outbox, mesh.name(), proc, this, Optional.ofNullable(link));
       links.removeIf(earlier -> earlier.isClosed() && earlier.retire(System.nanoTime()));
-      for (ProcLink earlier : links) {
-        earlier.bypass(procs.getOrDefault(proc, Ranks.none()).minus(search.ranks()));
-      }
+      Ranks routed = procs.getOrDefault(proc, Ranks.none()).minus(search.ranks());
+      links.forEach(earlier -> earlier.bypass(routed));
       current.put(proc, link);
       links.add(link);
     }

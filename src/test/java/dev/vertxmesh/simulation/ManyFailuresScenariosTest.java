@@ -1,0 +1,69 @@
+package dev.vertxmesh.simulation;
+
+import static java.time.Duration.ofMillis;
+import static java.time.Duration.ofSeconds;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.sun.management.ThreadMXBean;
+import dev.vertxmesh.model.Ranks;
+import dev.vertxmesh.model.Status;
+import dev.vertxmesh.protocol.Action;
+import dev.vertxmesh.protocol.AgentMessages.StateReport;
+import dev.vertxmesh.protocol.ControllerMessages.FindRanks;
+import dev.vertxmesh.protocol.LifecycleMessages.FindSuccessors;
+import io.vertx.core.Future;
+import java.lang.management.ManagementFactory;
+import java.util.ArrayList;
+import java.util.List;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+
+/**
+ * Ten times the failures cost a controller about ten times the work, while a sender and an agent
+ * wait for each rank. As in {@code ManyFailuresTest}, the work is counted in allocated bytes.
+ */
+@Tag("computing")
+class ManyFailuresScenariosTest extends ScriptedScenario {
+
+  private static final int RANKS = 80;
+  private static final int MAX_GROWTH = 15;
+
+  @Test
+  void waitingCallersCostInProportionToTheirRanks() {
+    world.start("a");
+    spawn(pool(1).each("procs", 1));
+    bytesOfOutage("first", RANKS);
+
+    long small = bytesOfOutage("small", RANKS);
+    long large = bytesOfOutage("large", 10 * RANKS);
+
+    assertThat(large).isLessThan(MAX_GROWTH * small);
+  }
+
+  private long bytesOfOutage(String mesh, int size) {
+    spawn(actors(mesh).each("slots", size));
+    long epoch = record(mesh).orElseThrow().epoch();
+    String proc = proc(0).id;
+    ThreadMXBean threads = ManagementFactory.getPlatformMXBean(ThreadMXBean.class);
+    long before = threads.getCurrentThreadAllocatedBytes();
+    List<Future<?>> waiting = new ArrayList<>();
+    for (int rank = 0; rank < size; rank++) {
+      FindSuccessors ofAgent = new FindSuccessors(mesh, epoch, proc, Ranks.of(rank), 1);
+      FindRanks ofSender = new FindRanks(mesh, Ranks.of(rank), 1L, "", ofSeconds(10));
+      waiting.add(ask(mesh, Action.FIND_SUCCESSORS, ofAgent, Object.class));
+      waiting.add(ask(mesh, Action.FIND_RANKS, ofSender, Object.class));
+    }
+    world.run(ofMillis(50));
+    assertThat(waiting).noneMatch(Future::isComplete);
+    for (int rank = 0; rank < size; rank++) {
+      StateReport report =
+          new StateReport(
+              mesh, proc, true, List.of(ended(Ranks.of(rank), Status.FAILED, "no " + rank)));
+      ask(mesh, Action.REPORT, report, Object.class);
+      world.run(ofMillis(1));
+    }
+    world.run(ofMillis(50));
+    assertThat(waiting).allMatch(Future::succeeded);
+    return threads.getCurrentThreadAllocatedBytes() - before;
+  }
+}
