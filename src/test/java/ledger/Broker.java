@@ -5,11 +5,15 @@ import io.vertx.core.Future;
 import io.vertx.core.Promise;
 import io.vertx.core.VerticleBase;
 import io.vertx.core.Vertx;
+import io.vertx.core.eventbus.EventBus;
 import io.vertx.core.json.JsonObject;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicInteger;
 import ledger.Entry.Kind;
 
 /**
@@ -29,10 +33,16 @@ public final class Broker {
     STOP_HANGS
   }
 
+  /** What each client serves. */
+  public interface Device {
+    Future<Void> poll();
+  }
+
+  private static final String PREFIX = "client-";
   private static final String ANNOUNCEMENTS = "announcements";
 
-  /** One client in so many records its work. */
-  private static final int SAMPLE = 100;
+  /** One client in so many records its work, and takes plain requests. */
+  static final int SAMPLE = 100;
 
   private final Vertx vertx;
   private final Ledger ledger;
@@ -40,6 +50,14 @@ public final class Broker {
   private final Set<Client> connected = ConcurrentHashMap.newKeySet();
   private volatile Optional<Fault> fault = Optional.empty();
   private volatile boolean ownTexts;
+  private final AtomicInteger attempts = new AtomicInteger();
+
+  /** While it is back, it may refuse the clients from this index on, and those beyond a rate. */
+  private int admitted;
+
+  private int perSecond;
+  private long second;
+  private int acceptedInSecond;
   private volatile Promise<Void> back = Promise.promise();
 
   Broker(Vertx vertx, Ledger ledger) {
@@ -63,6 +81,8 @@ public final class Broker {
 
   private synchronized void onState(JsonObject state) {
     Optional<Fault> next = Optional.ofNullable(state.getString("fault")).map(Fault::valueOf);
+    admitted = state.getInteger("admitted", Integer.MAX_VALUE);
+    perSecond = state.getInteger("perSecond", Integer.MAX_VALUE);
     if (next.equals(fault)) {
       return;
     }
@@ -86,6 +106,25 @@ public final class Broker {
 
   int connections() {
     return connected.size();
+  }
+
+  int attempts() {
+    return attempts.get();
+  }
+
+  static String nameOf(int index) {
+    return PREFIX + index;
+  }
+
+  static String addressOf(String name) {
+    return "plain." + name;
+  }
+
+  private boolean accepts(int index) {
+    long now = TimeUnit.NANOSECONDS.toSeconds(System.nanoTime());
+    acceptedInSecond = now == second ? acceptedInSecond : 0;
+    second = now;
+    return !is(Fault.START_FAILS) && index < admitted && acceptedInSecond++ < perSecond;
   }
 
   /** Fails while the broker is away. */
@@ -120,19 +159,26 @@ public final class Broker {
     }
 
     private Future<?> connect() {
+      int index = Integer.parseInt(name.substring(PREFIX.length()));
+      attempts.incrementAndGet();
       synchronized (Broker.this) {
-        if (is(Fault.START_FAILS)) {
+        if (!accepts(index)) {
           return Future.failedFuture(failure(name));
         }
         connected.add(this);
       }
       write(Kind.STARTED);
-      if (name.hashCode() % SAMPLE == 0) {
+      List<Future<?>> registered = new ArrayList<>();
+      registered.add(MeshContext.of(context).serve(Device.class, Future::succeededFuture));
+      EventBus bus = this.vertx.eventBus();
+      if (index % SAMPLE == 0) {
         this.vertx.setPeriodic(500, timer -> write(Kind.WORKED));
+        registered.add(bus.consumer(addressOf(name), poll -> poll.reply(name)).completion());
       }
-      return subscribed
-          ? this.vertx.eventBus().localConsumer(ANNOUNCEMENTS, message -> fail()).completion()
-          : Future.succeededFuture();
+      if (subscribed) {
+        registered.add(bus.localConsumer(ANNOUNCEMENTS, message -> fail()).completion());
+      }
+      return Future.all(registered);
     }
 
     void disconnect() {

@@ -43,6 +43,8 @@ public final class BrokerClients {
   private final Mesh mesh;
   private final Broker broker;
   private final Bystanders bystanders;
+  private final Callers callers;
+  private volatile boolean keyed;
   private final List<Future<ScheduledJob>> jobs = new ArrayList<>();
 
   private BrokerClients(Ledger ledger) {
@@ -59,6 +61,13 @@ public final class BrokerClients {
     mesh = Mesh.create(vertx, options);
     broker = new Broker(vertx, ledger);
     bystanders = new Bystanders(mesh, ledger);
+    callers =
+        new Callers(
+            mesh,
+            name ->
+                keyed
+                    ? mesh.proxy(KEYS, Broker.Device.class, name)
+                    : mesh.proxy(name, Broker.Device.class));
   }
 
   /** Executes the commands on its input, and halts the JVM when that is closed. */
@@ -91,6 +100,16 @@ public final class BrokerClients {
           case "state" -> mesh.findActors(words[1]).compose(ActorMesh::state).map("");
           case "stop" -> mesh.findActors(words[1]).compose(found -> found.stop("asked")).map("");
           case "connections" -> Future.succeededFuture(broker.connections());
+          case "attempts" -> Future.succeededFuture(broker.attempts());
+          case "call" ->
+              done(
+                  () ->
+                      callers.start(
+                          Integer.parseInt(words[1]),
+                          Integer.parseInt(words[2]),
+                          Integer.parseInt(words[3])));
+          case "rest" -> done(callers::stop);
+          case "call-all" -> callers.callAll(Integer.parseInt(words[1])).map("");
           case "controls" -> controlsKeys();
           case "heap" -> Future.succeededFuture(liveHeap());
           default -> throw new IllegalArgumentException("unknown command: " + command);
@@ -107,7 +126,7 @@ public final class BrokerClients {
   }
 
   private static List<String> names(int count) {
-    return IntStream.range(0, count).mapToObj(index -> "client-" + index).toList();
+    return IntStream.range(0, count).mapToObj(Broker::nameOf).toList();
   }
 
   private static Future<String> each(String count, Function<String, Future<?>> call) {
@@ -115,6 +134,7 @@ public final class BrokerClients {
   }
 
   private Future<String> perKey(int count) {
+    keyed = true;
     Map<String, JsonObject> table =
         names(count).stream().collect(Collectors.toMap(key -> key, key -> new JsonObject()));
     KeyOptions options = new KeyOptions().restart(POLICY);

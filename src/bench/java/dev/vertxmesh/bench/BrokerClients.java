@@ -17,4 +17,7 @@ interface BrokerClients {
   Future<?> start(Broker broker, int connectMillis);
 
   Future<?> callBystander();
+
+  /** Calls a key, and ignores the outcome. */
+  void call(int key);
 }

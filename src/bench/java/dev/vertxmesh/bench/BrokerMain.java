@@ -30,12 +30,14 @@ public final class BrokerMain {
   static final String REFUSE = "refuse";
 
   private static final int CALL_MILLIS = 100;
+  private static final int KEY_CALLS_PER_TICK = 50;
   private static final int WARM_UP_CALLS = 100;
 
   private final BrokerClients clients;
   private Broker broker;
   private int keys;
   private int restarts;
+  private int keyCalls;
 
   private BrokerMain(BrokerClients clients) {
     this.clients = clients;
@@ -88,8 +90,9 @@ public final class BrokerMain {
   }
 
   /**
-   * Adds to {@link Broker#summary} the {@code cpu} and the {@code recovery} after the outage in
-   * seconds, and the {@code calls} of the bystander, the {@code failed} and the {@code longest}.
+   * Returns the {@code failures}, the {@code attempts} a second in the second half of the outage,
+   * the {@code cpu} and the {@code recovery} after the outage in seconds, and the {@code calls} of
+   * the bystander, the {@code failed} and the {@code longest}.
    */
   private JsonObject outage(Duration length) {
     Queue<Future<Call>> pending = new ConcurrentLinkedQueue<>();
@@ -98,17 +101,30 @@ public final class BrokerMain {
     Duration cpu = Gauge.cpu(pid);
     var ticks =
         caller.scheduleAtFixedRate(
-            () -> pending.add(call()), 0, CALL_MILLIS, TimeUnit.MILLISECONDS);
+            () -> {
+              pending.add(call());
+              for (int call = 0; call < KEY_CALLS_PER_TICK; call++) {
+                clients.call(keyCalls++ % keys);
+              }
+            },
+            0,
+            CALL_MILLIS,
+            TimeUnit.MILLISECONDS);
     broker.refuse(key -> true);
-    Gauge.rest(length);
+    long begin = System.nanoTime();
+    broker.keys().forEach(clients::call);
+    Gauge.rest(
+        length.dividedBy(2).minusNanos(Math.min(length.toNanos() / 2, System.nanoTime() - begin)));
+    int earlier = broker.failures();
+    Gauge.rest(length.dividedBy(2));
+    double attempts = (broker.failures() - earlier) * 2 * Run.SECOND / length.toNanos();
     broker.refuse(key -> false);
     long end = System.nanoTime();
     long recovered = broker.allConnected().await();
     ticks.cancel(false);
     caller.shutdown();
     List<Call> calls = pending.stream().map(call -> call.await()).toList();
-    return broker
-        .summary()
+    return JsonObject.of("failures", broker.failures(), "attempts", attempts)
         .put("cpu", Gauge.cpu(pid).minus(cpu).toNanos() / Run.SECOND)
         .put("recovery", (recovered - end) / Run.SECOND)
         .put("calls", calls.size())

@@ -169,8 +169,10 @@ enum Goal {
   J38_CALL(Target.ratioAtMost(1)),
   /** Its calls that fail. */
   J38_FAILED(Target.valueAtMost(0)),
-  /** The latest start of a key: seconds after its back-off. */
-  J38_LATE(Target.valueAtMost(5)),
+  /** The seconds from the return of the broker until all keys run. */
+  J38_RECOVERY(Target.valueAtMost(5)),
+  /** The attempts a second in the second half of the outage. */
+  J38_ATTEMPTS(Target.valueAtMost(300)),
   /** One restart among 20,000 keys that all differ: over one among ten keys. */
   J39_RESTART(Target.ratioAtMost(2)),
   /** The CPU time of that JVM while 5 % of its keys fail for good: percent of a core. */

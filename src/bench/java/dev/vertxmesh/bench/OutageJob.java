@@ -8,8 +8,9 @@ import java.util.Optional;
 
 /**
  * All keys of one JVM lose their broker for 30 s: each throws with a text of its own, and its
- * starts fail meanwhile. A healthy singleton is called ten times a second. Floors: plain verticles
- * that are deployed again by hand, and Pekko's {@code restartWithBackoff}.
+ * starts fail meanwhile. Each gets a call, and 500 calls a second go on. A healthy singleton is
+ * called ten times a second. Floors: plain verticles that are deployed again by hand, and Pekko's
+ * {@code restartWithBackoff}.
  */
 final class OutageJob implements Job {
 
@@ -83,8 +84,8 @@ final class OutageJob implements Job {
       run.figure(metric == Metric.CPU ? overPekko.aimedAt(Goal.J38_PEKKO.target()) : overPekko);
     }
     run.figure(
-        Figure.of(id(), size + ": latest start, after its back-off", ours.getDouble("late"), "s", 1)
-            .aimedAt(Goal.J38_LATE.target()));
+        Figure.of(id(), size + ": attempts while it is away", ours.getDouble("attempts"), "1/s", 1)
+            .aimedAt(Goal.J38_ATTEMPTS.target()));
     return ours.getDouble(Metric.CPU.field);
   }
 
@@ -93,7 +94,8 @@ final class OutageJob implements Job {
       case CPU -> Optional.of(Goal.J38_CPU);
       case LONGEST_CALL -> Optional.of(Goal.J38_CALL);
       case FAILED_CALLS -> Optional.of(Goal.J38_FAILED);
-      case FAILURES, RECOVERY -> Optional.empty();
+      case RECOVERY -> Optional.of(Goal.J38_RECOVERY);
+      case FAILURES -> Optional.empty();
     };
   }
 

@@ -2,6 +2,7 @@ package dev.vertxmesh.bench;
 
 import io.vertx.core.Future;
 import java.time.Duration;
+import java.util.List;
 import org.apache.pekko.actor.typed.ActorRef;
 import org.apache.pekko.actor.typed.ActorSystem;
 import org.apache.pekko.actor.typed.Behavior;
@@ -18,12 +19,16 @@ final class PekkoClients implements BrokerClients {
       SupervisorStrategy.restartWithBackoff(Broker.MIN_BACKOFF, Broker.MAX_BACKOFF, Broker.JITTER)
           .withLoggingEnabled(false);
 
-  private enum Signal {
+  private interface Command {}
+
+  private enum Signal implements Command {
     CONNECT,
     DISCONNECTED
   }
 
-  private record Ping(ActorRef<Boolean> from) {}
+  private record Ping(ActorRef<Boolean> from) implements Command {}
+
+  private volatile List<ActorRef<Command>> devices = List.of();
 
   /** Its guardian is the bystander. */
   private final ActorSystem<Ping> system =
@@ -37,31 +42,43 @@ final class PekkoClients implements BrokerClients {
 
   @Override
   public Future<?> start(Broker broker, int connectMillis) {
-    broker
-        .keys()
-        .forEach(
-            key ->
-                system.systemActorOf(
-                    Behaviors.supervise(client(broker, key, connectMillis)).onFailure(RESTART),
-                    "device-" + key,
-                    Props.empty()));
+    devices =
+        broker
+            .keys()
+            .mapToObj(
+                key ->
+                    system.systemActorOf(
+                        Behaviors.supervise(client(broker, key, connectMillis)).onFailure(RESTART),
+                        "device-" + key,
+                        Props.empty()))
+            .toList();
     return Future.succeededFuture();
   }
 
-  private static Behavior<Signal> client(Broker broker, int key, int connectMillis) {
+  private static Behavior<Command> client(Broker broker, int key, int connectMillis) {
     return Behaviors.withTimers(
         timers -> {
           timers.startSingleTimer(Signal.CONNECT, Duration.ofMillis(connectMillis));
           return Behaviors.receive(
               (context, signal) -> {
+                if (signal instanceof Ping ping) {
+                  ping.from().tell(true);
+                  return Behaviors.same();
+                }
                 if (signal == Signal.DISCONNECTED) {
                   throw Broker.lost(key);
                 }
-                ActorRef<Signal> self = context.getSelf();
+                ActorRef<Command> self = context.getSelf();
                 broker.connect(key, () -> self.tell(Signal.DISCONNECTED));
                 return Behaviors.same();
               });
         });
+  }
+
+  @Override
+  public void call(int key) {
+    PekkoApplicationMain.future(
+        AskPattern.<Command, Boolean>ask(devices.get(key), Ping::new, TIMEOUT, system.scheduler()));
   }
 
   @Override

@@ -2,6 +2,7 @@ package dev.vertxmesh.bench;
 
 import dev.vertxmesh.ActorMesh;
 import dev.vertxmesh.KeyOptions;
+import dev.vertxmesh.KeyedMesh;
 import dev.vertxmesh.Mesh;
 import dev.vertxmesh.MeshOptions;
 import dev.vertxmesh.arbiter.Arbiter;
@@ -28,6 +29,7 @@ final class VertxClients {
         Mesh.create(Vertx.vertx(), new MeshOptions().arbiter(Arbiter.alone()));
     private final KeyOptions options;
     private volatile ActorMesh bystander;
+    private volatile KeyedMesh keys;
 
     Supervised(KeyOptions options) {
       this.options = options;
@@ -43,7 +45,8 @@ final class VertxClients {
                       "devices",
                       () -> Future.succeededFuture(values(broker)),
                       options,
-                      key -> new Client(broker, Integer.parseInt(key), connectMillis)));
+                      key -> new Client(broker, Integer.parseInt(key), connectMillis)))
+          .onSuccess(started -> keys = started);
     }
 
     private static Map<String, JsonObject> values(Broker broker) {
@@ -53,6 +56,11 @@ final class VertxClients {
     @Override
     public Future<?> callBystander() {
       return bystander.ask(0, "ping", Boolean.class, TIMEOUT);
+    }
+
+    @Override
+    public void call(int key) {
+      keys.ask(String.valueOf(key), "poll", Boolean.class, TIMEOUT);
     }
   }
 
@@ -81,7 +89,10 @@ final class VertxClients {
             }
           };
       vertx
-          .deployVerticle(client, new DeploymentOptions().setConfig(value()))
+          .deployVerticle(
+              client,
+              new DeploymentOptions()
+                  .setConfig(value().put(ActorAddress.CONFIG_KEY, addressOf(key))))
           .onFailure(
               refused -> vertx.setTimer(Broker.backoffMillis(failures + 1), due -> retry.run()));
     }
@@ -89,6 +100,15 @@ final class VertxClients {
     @Override
     public Future<?> callBystander() {
       return vertx.eventBus().request(BYSTANDER, "ping");
+    }
+
+    @Override
+    public void call(int key) {
+      vertx.eventBus().request(addressOf(key), "poll");
+    }
+
+    private static String addressOf(int key) {
+      return "device-" + key;
     }
   }
 
@@ -115,7 +135,10 @@ final class VertxClients {
       return waited.map(
           now -> {
             broker.connect(key, this::throwOnContext);
-            return key;
+            return vertx
+                .eventBus()
+                .localConsumer(
+                    config().getString(ActorAddress.CONFIG_KEY), call -> call.reply(true));
           });
     }
 

@@ -41,7 +41,10 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 import org.slf4j.LoggerFactory;
 
-/** All of 100,000 actors throw at one cast, beside healthy actors and an HTTP server. */
+/**
+ * All of 100,000 actors throw at one cast while an ask of all follows, beside healthy actors and an
+ * HTTP server.
+ */
 @Tag("full")
 class ActorOutageIT {
 
@@ -143,6 +146,7 @@ class ActorOutageIT {
     ActorMesh actors = spawn(restart ? Restart.onFailure() : Restart.never());
 
     await(actors.cast("throw"));
+    Future<?> waiting = actors.ask("ping").otherwiseEmpty();
     await(actors.state());
 
     eventually(() -> assertThat(owner.ranksReported(0)).isZero());
@@ -157,6 +161,7 @@ class ActorOutageIT {
     await(actors.stop("the test is over"));
     assertThat(owner.ranksReported(1)).isEqualTo(ACTORS);
     assertThat(subscriber.ranksReported(1)).isEqualTo(ACTORS);
+    await(waiting);
     assertNothingElseNoticed();
   }
 
@@ -166,10 +171,12 @@ class ActorOutageIT {
     ActorMesh actors = spawn(restart ? Restart.onFailure() : Restart.never());
 
     await(actors.cast("throw"));
+    Future<?> waiting = actors.ask("ping").otherwiseEmpty();
     eventually(() -> assertThat(owner.ranksReported(1)).isPositive());
 
     assertThat(await(actors.stop("the test is over")).status().isTerminated()).isTrue();
     assertThat(owner.ranksReported(0) + owner.ranksReported(1)).isEqualTo(ACTORS);
+    await(waiting);
     assertNothingElseNoticed();
   }
 

@@ -11,16 +11,25 @@ import ledger.Entry.Kind;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.EnabledIf;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** The broker of 10,000 keys in three JVMs goes away, by vote and with PostgreSQL. */
+/**
+ * The broker of 10,000 keys in three JVMs goes away, by vote and with PostgreSQL. Each key has a
+ * call waiting, and typed calls, plain requests and HTTP requests go on.
+ */
 @Tag("full")
 @EnabledIf("dev.vertxmesh.real.Lan#isPermitted")
 class ClusterOutageIT {
 
   private static final int KEYS = 10_000;
+
+  private static final int MAX_ATTEMPTS_PER_SECOND = 300;
+
+  /** Half of the time that all keys would need at the pace of an outage. */
+  private static final Duration QUICKLY = Duration.ofSeconds(25);
 
   private OutageFleet outage;
   private Fleet fleet;
@@ -45,7 +54,7 @@ class ClusterOutageIT {
     outage.awaitRuns(10);
     outage.restoreBroker();
 
-    outage.awaitConnections(KEYS);
+    outage.awaitRecovery(KEYS);
     outage.assertNothingElseNoticed();
     assertThat(outage.since(Bystanders.PAGE, Kind.ANSWERED)).isNotEmpty();
   }
@@ -59,9 +68,12 @@ class ClusterOutageIT {
     outage.awaitRuns(5);
     outage.restoreBroker();
 
-    outage.awaitConnections(KEYS);
+    outage.awaitRecovery(KEYS);
     outage.assertNoClientRanTwice();
     fleet.nodes().forEach(outage::assertQuietLog);
+    assertThat(fleet.nodes())
+        .flatMap(outage::log)
+        .noneMatch(line -> line.matches(".*(has lost (its )?quorum|no quorum|expelled).*"));
     assertThat(outage.since(Bystanders.SERVER, Kind.FAILED)).isEmpty();
     assertThat(outage.since(Bystanders.LIVENESS, Kind.FAILED)).isEmpty();
   }
@@ -79,11 +91,76 @@ class ClusterOutageIT {
     outage.restoreBroker();
 
     assertThat(exit).as("the time until the exit").isLessThan(Duration.ofSeconds(30));
-    outage.awaitConnections(KEYS);
+    outage.awaitRecovery(KEYS);
     outage.assertNoClientRanTwice();
     outage.assertBystandersServed();
     outage.assertQuietLog(old);
     fleet.nodes().forEach(outage::assertQuietLog);
+  }
+
+  @Test
+  void brokerReturnsForHalfOfTheKeys() throws IOException {
+    beginOutage(false);
+    outage.awaitRuns(3);
+
+    outage.restoreBrokerForFirst(KEYS / 2);
+
+    assertConnectWithin(QUICKLY, KEYS / 2);
+    outage.awaitRuns(2);
+    assertNoStorm();
+    assertAllRecover();
+  }
+
+  @Test
+  void brokerFlaps() throws IOException {
+    beginOutage(false);
+
+    for (int flap = 0; flap < 3; flap++) {
+      outage.restoreBroker();
+      outage.awaitRuns(1);
+      outage.breakBrokerAgain();
+      outage.awaitRuns(2);
+    }
+
+    outage.awaitRuns(2);
+    assertNoStorm();
+    assertAllRecover();
+  }
+
+  @Test
+  void brokerAcceptsOnly500ConnectionsASecond() throws IOException {
+    beginOutage(false);
+    outage.awaitRuns(3);
+    int before = outage.attempts();
+
+    outage.restoreWeakBroker(500);
+
+    assertConnectWithin(QUICKLY.plusSeconds(KEYS / 500), KEYS);
+    assertThat(outage.attempts() - before).as("the attempts").isLessThan(4 * KEYS);
+    assertAllRecover();
+  }
+
+  private void assertConnectWithin(Duration limit, int keys) {
+    long begun = System.nanoTime();
+    outage.awaitConnections(keys);
+    Duration taken = Duration.ofNanos(System.nanoTime() - begun);
+    System.out.println(keys + " keys have connected in " + taken.toMillis() + " ms");
+    assertThat(taken).as("the time until %s keys run", keys).isLessThan(limit);
+  }
+
+  private void assertNoStorm() {
+    long begun = System.nanoTime();
+    int before = outage.attempts();
+    outage.awaitRuns(3);
+    double perSecond = (outage.attempts() - before) * 1e9 / (System.nanoTime() - begun);
+    assertThat(perSecond).as("the attempts a second").isLessThan(MAX_ATTEMPTS_PER_SECOND);
+  }
+
+  private void assertAllRecover() throws IOException {
+    outage.restoreBroker();
+    assertConnectWithin(QUICKLY, KEYS);
+    outage.awaitRecovery(KEYS);
+    outage.assertNothingElseNoticed();
   }
 
   private void beginOutage(boolean arbiter) throws IOException {
@@ -91,7 +168,7 @@ class ClusterOutageIT {
       fleet.withArbiter();
     }
     declareKeys(outage.start("a", "b", "c"));
-    outage.awaitConnections(KEYS);
+    outage.awaitRecovery(KEYS);
     fleet.await(
         () ->
             assertThat(fleet.nodes())

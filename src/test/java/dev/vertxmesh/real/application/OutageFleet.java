@@ -26,7 +26,6 @@ final class OutageFleet implements AutoCloseable {
 
   static final int MAX_LOG_LINES = 100;
 
-  /** The back-off of 20,000 failing keys alone is 100 s. */
   private static final Duration RECOVERY = Duration.ofMinutes(5);
 
   /** The first line of a log entry, as opposed to one of its stack trace. */
@@ -39,6 +38,9 @@ final class OutageFleet implements AutoCloseable {
 
   private final Map<String, Integer> logMarks = new HashMap<>();
   private int mark;
+
+  /** How many clients have run, and are called during an outage. */
+  private int called;
 
   OutageFleet(String name, int machines) throws IOException {
     fleet = new Fleet(name, machines, 0);
@@ -82,11 +84,30 @@ final class OutageFleet implements AutoCloseable {
     assertThat(command(node, command)).as("the failure of %s", command).isEmpty();
   }
 
-  /** Takes the broker away. The checks cover the time from here on. */
+  /**
+   * Takes the broker away, and begins to call its clients. The checks cover the time from here on.
+   */
   void breakBroker(Fault fault, boolean ownTexts) throws IOException {
     mark = audit.mark();
     fleet.nodes().forEach(node -> logMarks.put(node.name(), node.output().length()));
     writeBroker(JsonObject.of("fault", fault.name(), "ownTexts", ownTexts));
+    List<Node> nodes = fleet.nodes();
+    for (int jvm = 0; jvm < nodes.size() && called > 0; jvm++) {
+      nodes.get(jvm).send("call %s %s %s".formatted(called, jvm, nodes.size()));
+    }
+  }
+
+  /** Takes the broker away once more, within the same outage. */
+  void breakBrokerAgain() throws IOException {
+    writeBroker(JsonObject.of("fault", Fault.START_FAILS.name(), "ownTexts", true));
+  }
+
+  void restoreBrokerForFirst(int clients) throws IOException {
+    writeBroker(JsonObject.of("admitted", clients));
+  }
+
+  void restoreWeakBroker(int connectionsPerSecond) throws IOException {
+    writeBroker(JsonObject.of("perSecond", connectionsPerSecond / fleet.nodes().size()));
   }
 
   void restoreBroker() throws IOException {
@@ -122,6 +143,14 @@ final class OutageFleet implements AutoCloseable {
                 .hasSizeGreaterThanOrEqualTo(runs));
   }
 
+  /** Waits until the clients run again, stops their callers, and checks that each answers. */
+  void awaitRecovery(int clients) {
+    awaitConnections(clients);
+    fleet.nodes().forEach(node -> execute(node, "rest"));
+    execute(fleet.nodes().get(0), "call-all " + clients);
+    called = clients;
+  }
+
   void awaitConnections(int clients) {
     Awaitility.await("the connections of all clients")
         .atMost(RECOVERY)
@@ -131,9 +160,15 @@ final class OutageFleet implements AutoCloseable {
   }
 
   private int connections() {
-    return fleet.nodes().stream()
-        .mapToInt(node -> Integer.parseInt(command(node, "connections")))
-        .sum();
+    return sumOf("connections");
+  }
+
+  int attempts() {
+    return sumOf("attempts");
+  }
+
+  private int sumOf(String command) {
+    return fleet.nodes().stream().mapToInt(node -> Integer.parseInt(command(node, command))).sum();
   }
 
   /** The log entries of a JVM since the outage has begun, without their stack traces. */

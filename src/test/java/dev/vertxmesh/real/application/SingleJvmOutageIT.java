@@ -70,6 +70,7 @@ class SingleJvmOutageIT {
     Node node = outage.start("a").get(0);
     outage.execute(node, "singletons 300");
     outage.execute(node, "subscribe 300");
+    outage.awaitRecovery(300);
 
     outage.breakBroker(Fault.START_FAILS, true);
     outage.awaitExceptions(300);
@@ -78,7 +79,7 @@ class SingleJvmOutageIT {
     outage.awaitRuns(3);
     outage.restoreBroker();
 
-    outage.awaitConnections(299);
+    outage.awaitRecovery(299);
     outage.assertNothingElseNoticed();
     assertEachReportedOnce(300);
   }
@@ -106,7 +107,7 @@ class SingleJvmOutageIT {
   private Node startKeys(int keys) {
     Node node = outage.start("a").get(0);
     outage.execute(node, "keys " + keys);
-    outage.awaitConnections(keys);
+    outage.awaitRecovery(keys);
     outage.awaitRuns(1);
     return node;
   }
@@ -117,7 +118,7 @@ class SingleJvmOutageIT {
     outage.awaitRuns(5);
     outage.restoreBroker();
 
-    outage.awaitConnections(keys);
+    outage.awaitRecovery(keys);
     outage.assertNothingElseNoticed();
     assertThat(outage.ofClients(Kind.STARTED).size()).as("the restarts").isEqualTo(keys);
   }
