@@ -8,6 +8,8 @@ import static org.awaitility.Awaitility.await;
 import ch.qos.logback.classic.Logger;
 import ch.qos.logback.classic.spi.ILoggingEvent;
 import ch.qos.logback.core.read.ListAppender;
+import io.vertx.core.Handler;
+import io.vertx.core.eventbus.DeliveryContext;
 import dev.vertxmesh.EntityMesh;
 import dev.vertxmesh.EntityOptions;
 import dev.vertxmesh.Mesh;
@@ -687,6 +689,71 @@ class OnDemandTest {
     int last = ticks.get();
     vertx.timer(30).await();
     assertThat(ticks).hasValue(last);
+  }
+
+  @ParameterizedTest
+  @MethodSource("models")
+  void childrenConsumersAndHealthChecksBelongToTheirEntity(ThreadingModel model) {
+    counters(on(model));
+    onStart =
+        id -> {
+          MeshContext.of(Vertx.currentContext())
+              .healthCheck(
+                  Duration.ofMillis(5),
+                  Duration.ofSeconds(30),
+                  () ->
+                      id.equals("sick") ? Future.failedFuture("unwell") : Future.succeededFuture());
+          return vertx.deployVerticle(
+              new VerticleBase() {
+                @Override
+                public Future<?> start() {
+                  return Future.succeededFuture();
+                }
+
+                @Override
+                public Future<?> stop() {
+                  ledger.add("stop child of " + id);
+                  return Future.succeededFuture();
+                }
+              })
+              .compose(
+                  child ->
+                      vertx
+                          .eventBus()
+                          .consumer(
+                              "topic of " + id,
+                              message -> {
+                                throw new IllegalStateException("bad news");
+                              })
+                          .completion());
+        };
+    counter("well").token().await();
+    counter("reader").token().await();
+    counter("sick").token().otherwiseEmpty().await();
+
+    vertx.eventBus().publish("topic of reader", "news");
+
+    await().until(() -> counts().equals(new EntityCounts(1, 3, 2, 2)));
+    assertThat(ledger).contains("stop child of reader").doesNotContain("stop child of well");
+    assertThatThrownBy(() -> vertx.eventBus().request("topic of reader", "?").await())
+        .hasMessageContaining("No handlers");
+  }
+
+  @Test
+  void outcomesAreTheSameThroughAnInterceptor() {
+    EntityMesh counters = counters(new EntityOptions().atMost(1));
+    counters.running().await();
+    Handler<DeliveryContext<Object>> interceptor = DeliveryContext::next;
+    vertx.eventBus().addInboundInterceptor(interceptor);
+    try {
+      assertThat(failureOf(counter("a").boom()).kind()).isEqualTo(FailureKind.THREW);
+      assertThat(counter("a").increment().await()).isEqualTo(1);
+      counter("a").hold();
+      await().until(() -> ledger.contains("hold a"));
+      assertThat(failureOf(counter("b").increment()).kind()).isEqualTo(FailureKind.BUSY);
+    } finally {
+      vertx.eventBus().removeInboundInterceptor(interceptor);
+    }
   }
 
   @Test
