@@ -12,7 +12,6 @@ import dev.vertxmesh.proc.intercept.SharedDeployment;
 import dev.vertxmesh.protocol.Action;
 import dev.vertxmesh.protocol.AgentMessages.StateReport;
 import dev.vertxmesh.protocol.ProcMessages.SpawnActors;
-import dev.vertxmesh.runtime.Journal;
 import dev.vertxmesh.settings.MeshSettings;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -70,17 +69,11 @@ final class EscapeReporter {
 
   void add(int rank, Cause cause) {
     spawn.record(agent.vertx(), rank, cause);
-    report(rank, cause);
+    publish(rank, cause);
   }
 
-  /** Adds an exception of the entity with this id. */
-  void add(int shard, String id, Cause cause) {
-    String mesh = spawn.request().mesh();
-    Journal.of(agent.vertx()).onException(mesh, shard, Optional.of(id), cause);
-    report(shard, cause.says(mesh + "[" + id + "]: " + cause.message()));
-  }
-
-  private void report(int rank, Cause cause) {
+  /** As {@link #add}, for an exception that is recorded already. */
+  void publish(int rank, Cause cause) {
     ExceptionInfo thrown = cause.thrown().orElseThrow();
     ExceptionInfo location = new ExceptionInfo(thrown.type(), "", thrown.stack(), List.of());
     Escapes group = unreported.computeIfAbsent(location, fresh -> new Escapes(cause));

@@ -432,11 +432,11 @@ final class SpawnedActors implements SupervisedActor.Supervisor {
   }
 
   @Override
-  public void onEntityThrew(int rank, String id, Cause cause, Throwable thrown) {
+  public void onEntityFailed(int rank, Cause cause, Throwable thrown) {
     onAgent(
         () -> {
           checkFatal(spawn.name(Ranks.of(rank)), thrown);
-          escapes().add(rank, id, cause);
+          escapes().publish(rank, cause);
         });
   }
 

@@ -23,6 +23,7 @@ import dev.vertxmesh.protocol.OfferKind;
 import dev.vertxmesh.protocol.RemoteFailure;
 import dev.vertxmesh.protocol.service.ServiceDefinition;
 import dev.vertxmesh.runtime.AgentMetrics;
+import dev.vertxmesh.runtime.Journal;
 import dev.vertxmesh.runtime.Traces;
 import dev.vertxmesh.service.serving.Recorder;
 import dev.vertxmesh.settings.EscapeAction;
@@ -77,7 +78,7 @@ final class SupervisedActor implements Deployable, ShardActor {
 
     void onHandled(int rank, Cause cause);
 
-    void onEntityThrew(int rank, String id, Cause cause, Throwable thrown);
+    void onEntityFailed(int rank, Cause cause, Throwable thrown);
 
     Secrets secrets(int rank);
 
@@ -171,9 +172,14 @@ final class SupervisedActor implements Deployable, ShardActor {
   }
 
   @Override
-  public void report(String id, String outcome, Cause cause, Throwable thrown) {
+  public void record(String id, String outcome, Cause cause, Throwable thrown) {
     agent.log().entityThrew(spawn, rank, id, outcome, cause, thrown);
-    supervisor.onEntityThrew(rank, id, cause, thrown);
+    Journal.of(agent.vertx()).onException(mesh(), rank, Optional.of(id), cause);
+  }
+
+  @Override
+  public void publish(Cause cause, Throwable thrown) {
+    supervisor.onEntityFailed(rank, cause, thrown);
   }
 
   @Override

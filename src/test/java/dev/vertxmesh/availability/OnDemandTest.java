@@ -8,8 +8,6 @@ import static org.awaitility.Awaitility.await;
 import ch.qos.logback.classic.Logger;
 import ch.qos.logback.classic.spi.ILoggingEvent;
 import ch.qos.logback.core.read.ListAppender;
-import io.vertx.core.Handler;
-import io.vertx.core.eventbus.DeliveryContext;
 import dev.vertxmesh.EntityMesh;
 import dev.vertxmesh.EntityOptions;
 import dev.vertxmesh.Mesh;
@@ -26,10 +24,12 @@ import dev.vertxmesh.protocol.EntityMessages;
 import dev.vertxmesh.runtime.quorum.NodeQuorum;
 import io.vertx.core.DeploymentOptions;
 import io.vertx.core.Future;
+import io.vertx.core.Handler;
 import io.vertx.core.Promise;
 import io.vertx.core.ThreadingModel;
 import io.vertx.core.VerticleBase;
 import io.vertx.core.Vertx;
+import io.vertx.core.eventbus.DeliveryContext;
 import io.vertx.core.eventbus.DeliveryOptions;
 import io.vertx.core.eventbus.MessageConsumer;
 import io.vertx.core.json.JsonObject;
@@ -703,19 +703,20 @@ class OnDemandTest {
                   Duration.ofSeconds(30),
                   () ->
                       id.equals("sick") ? Future.failedFuture("unwell") : Future.succeededFuture());
-          return vertx.deployVerticle(
-              new VerticleBase() {
-                @Override
-                public Future<?> start() {
-                  return Future.succeededFuture();
-                }
+          return vertx
+              .deployVerticle(
+                  new VerticleBase() {
+                    @Override
+                    public Future<?> start() {
+                      return Future.succeededFuture();
+                    }
 
-                @Override
-                public Future<?> stop() {
-                  ledger.add("stop child of " + id);
-                  return Future.succeededFuture();
-                }
-              })
+                    @Override
+                    public Future<?> stop() {
+                      ledger.add("stop child of " + id);
+                      return Future.succeededFuture();
+                    }
+                  })
               .compose(
                   child ->
                       vertx

@@ -21,6 +21,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.stream.Stream;
 
 /**
  * Entities on the shipped {@link EntityStates}, whose shards the shipped controller places. Random
@@ -169,10 +170,23 @@ final class Rooms implements Workload {
   @Override
   public void step(Dice steps) {
     if (dice.chance(0.15)) {
-      for (int call = 0; call < 1_100; call++) {
-        send(new Call("poison", Effect.THROWS, false));
-      }
+      poison(1_100);
     }
+  }
+
+  private List<Call> poison(int count) {
+    List<Call> calls =
+        Stream.generate(() -> new Call("poison", Effect.THROWS, false)).limit(count).toList();
+    calls.forEach(this::send);
+    return calls;
+  }
+
+  /** Stops the random calls, gives one id so many instances, and returns their shard. */
+  OfferedActor restartOneId(int instances) {
+    calling = false;
+    List<Call> calls = poison(instances);
+    world.await("an instance for each call", () -> calls.get(instances - 1).taken);
+    return latest.get("poison").shard.actor;
   }
 
   private void send(Call call) {
@@ -336,7 +350,7 @@ final class Rooms implements Workload {
       require(states.counts().active() <= AT_MOST, "a JVM has too many entities", this);
       if (dice.chance(0.05) && !entity.id().equals("poison")) {
         states.onFailed(entity, this, THROWN, now());
-      } else if (!dice.chance(0.001)) {
+      } else if (entity.id().equals("poison") || !dice.chance(0.001)) {
         states.onStarted(entity, this, now());
       }
     }

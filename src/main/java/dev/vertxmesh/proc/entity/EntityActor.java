@@ -303,12 +303,13 @@ public final class EntityActor implements Deployable, Caller, EntityStates.Insta
     }
     shard
         .actor()
-        .report(entity.id(), starting ? " has failed to start" : " has failed", cause, failure);
+        .record(entity.id(), starting ? " has failed to start" : " has failed", cause, failure);
+    shard.actor().publish(cause.says(name() + ": " + cause.message()), failure);
     return true;
   }
 
   private void report(String outcome, DetectedBy learned, Throwable failure) {
-    shard.actor().report(entity.id(), outcome, Cause.thrown(learned, failure), failure);
+    shard.actor().record(entity.id(), outcome, Cause.thrown(learned, failure), failure);
   }
 
   @Override

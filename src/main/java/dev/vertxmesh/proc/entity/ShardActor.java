@@ -13,11 +13,14 @@ public interface ShardActor extends Caller {
   Endpoints newEndpoints(Gate entity);
 
   /**
-   * Logs and records an exception of an entity, and publishes it as an event of the mesh.
+   * Logs an exception of an entity, and records it for the page.
    *
    * @param outcome continues the sentence that begins with the name of the entity
    */
-  void report(String id, String outcome, Cause cause, Throwable thrown);
+  void record(String id, String outcome, Cause cause, Throwable thrown);
+
+  /** Publishes the failure of an entity, together with others from the same place. */
+  void publish(Cause cause, Throwable thrown);
 
   /** Requests a fencing token that is below those of all ranks that start afterwards. */
   Future<Long> reserveToken();
