@@ -49,7 +49,7 @@ class RandomRunsTest {
           new Pin("93001241", Danger.OUTDATED_DISK),
           new Pin("93009249", Danger.STOP_OUTLASTS_SUCCESSOR),
           new Pin("95003768", Danger.OUTDATED_DISK),
-          new Pin("96104864", Danger.OUTDATED_DISK));
+          new Pin("96104865", Danger.OUTDATED_DISK));
 
   @Test
   void invariantsHoldForOneSeedOfEachKind() {
