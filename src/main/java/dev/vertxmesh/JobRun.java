@@ -1,5 +1,6 @@
 package dev.vertxmesh;
 
+import dev.vertxmesh.application.schedule.Cancellations;
 import io.vertx.core.Future;
 import java.time.Instant;
 

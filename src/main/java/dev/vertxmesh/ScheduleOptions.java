@@ -1,5 +1,6 @@
 package dev.vertxmesh;
 
+import dev.vertxmesh.application.schedule.Cancellations;
 import dev.vertxmesh.application.schedule.Job;
 import dev.vertxmesh.application.schedule.Timetable;
 import dev.vertxmesh.model.LogText;

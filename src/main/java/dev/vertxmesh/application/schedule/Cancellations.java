@@ -1,4 +1,4 @@
-package dev.vertxmesh;
+package dev.vertxmesh.application.schedule;
 
 import io.vertx.core.Future;
 import io.vertx.core.Promise;
@@ -9,22 +9,22 @@ import java.util.WeakHashMap;
 import java.util.function.Function;
 
 /**
- * Holds the future behind {@link JobRun#cancelled}. It cannot be a component of that record,
+ * Holds the future behind {@code JobRun.cancelled}. It cannot be a component of that record,
  * because programs match the record with patterns, and map it to JSON. Thread-safe.
  */
-final class Cancellations {
+public final class Cancellations {
 
   /** The runs that have neither finished nor been cancelled. */
-  private static final IdentityHashMap<JobRun, Future<Void>> OPEN = new IdentityHashMap<>();
+  private static final IdentityHashMap<Object, Future<Void>> OPEN = new IdentityHashMap<>();
 
   /** The cancelled runs, for as long as their work can still ask. */
-  private static final Set<JobRun> CANCELLED = Collections.newSetFromMap(new WeakHashMap<>());
+  private static final Set<Object> CANCELLED = Collections.newSetFromMap(new WeakHashMap<>());
 
   private Cancellations() {}
 
   /** Calls the job with a run that is cancelled when {@code cancellation} succeeds. */
-  static Future<?> call(
-      Function<JobRun, ? extends Future<?>> job, JobRun run, Future<Void> cancellation) {
+  public static <R> Future<?> call(
+      Function<R, ? extends Future<?>> job, R run, Future<Void> cancellation) {
     onOpened(run, cancellation);
     cancellation.onSuccess(cancelled -> onCancelled(run));
     Future<?> result = null;
@@ -40,23 +40,23 @@ final class Cancellations {
     }
   }
 
-  static synchronized Future<Void> of(JobRun run) {
+  public static synchronized Future<Void> of(Object run) {
     if (OPEN.containsKey(run)) {
       return OPEN.get(run);
     }
     return CANCELLED.contains(run) ? Future.succeededFuture() : Promise.<Void>promise().future();
   }
 
-  private static synchronized void onOpened(JobRun run, Future<Void> cancellation) {
+  private static synchronized void onOpened(Object run, Future<Void> cancellation) {
     OPEN.put(run, cancellation);
   }
 
-  private static synchronized void onCancelled(JobRun run) {
+  private static synchronized void onCancelled(Object run) {
     OPEN.remove(run);
     CANCELLED.add(run);
   }
 
-  private static synchronized void onFinished(JobRun run) {
+  private static synchronized void onFinished(Object run) {
     OPEN.remove(run);
   }
 }
