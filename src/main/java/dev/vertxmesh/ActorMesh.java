@@ -6,7 +6,6 @@ import dev.vertxmesh.model.Region;
 import dev.vertxmesh.model.ValueMesh;
 import dev.vertxmesh.protocol.Action;
 import dev.vertxmesh.protocol.Outcome;
-import dev.vertxmesh.runtime.keys.WaitingMessages;
 import io.vertx.core.Future;
 import io.vertx.core.eventbus.DeliveryOptions;
 import io.vertx.core.json.JsonArray;
@@ -244,8 +243,7 @@ public final class ActorMesh extends MeshHandle<ActorMesh> {
     if (!mesh().isKeyed() && !mesh().isOnDemand()) {
       return createProxy(type, key, (body, options) -> askOne(() -> rankOf(key), body, options));
     }
-    NamedMesh named = NamedMesh.of(client(), name());
-    return createProxy(type, key, (body, options) -> named.send(Action.ASK, key, body, options));
+    return createProxy(type, key, (body, options) -> mesh().calls().sendByName(key, Action.ASK, body, options));
   }
 
   private <T> T createProxy(
@@ -271,25 +269,19 @@ public final class ActorMesh extends MeshHandle<ActorMesh> {
   }
 
   private Future<CastResult> castTo(Supplier<Ranks> ranks, Object body, DeliveryOptions options) {
-    return mesh()
-        .messenger()
-        .send(Action.CAST, ranks, body, Peers.untyped(options))
+    return send(Action.CAST, ranks, body, Peers.untyped(options))
         .map(outcomes -> CastResult.of(outcomes, region()));
   }
 
   private Future<ValueMesh<Answer>> askRanks(
       Supplier<Ranks> ranks, Object body, DeliveryOptions options) {
-    return mesh()
-        .messenger()
-        .send(Action.ASK, ranks, body, Peers.untyped(options))
+    return send(Action.ASK, ranks, body, Peers.untyped(options))
         .map(this::inRankOrder);
   }
 
   private <T> Future<T> sendToOne(
       Action action, IntSupplier rank, Object body, DeliveryOptions options, Class<T> type) {
-    return mesh()
-        .messenger()
-        .send(action, () -> baseRank(rank.getAsInt()), body, Peers.untyped(options))
+    return send(action, () -> baseRank(rank.getAsInt()), body, Peers.untyped(options))
         .map(outcomes -> answer(outcomes.get(0)).as(type));
   }
 
@@ -300,20 +292,18 @@ public final class ActorMesh extends MeshHandle<ActorMesh> {
     }
     return key == null
         ? mesh().keys().refuseNullKey()
-        : NamedMesh.of(client(), name())
-            .send(
-                action,
-                key,
-                WaitingMessages.snapshot(body),
-                Peers.untyped(new DeliveryOptions(options)))
+        : mesh().calls().sendByName(key, action, body, Peers.untyped(options))
             .map(outcome -> answer(outcome).as(type));
   }
 
   private Future<Outcome> askOne(IntSupplier rank, Object body, DeliveryOptions options) {
-    return mesh()
-        .messenger()
-        .send(Action.ASK, () -> baseRank(rank.getAsInt()), body, options)
+    return send(Action.ASK, () -> baseRank(rank.getAsInt()), body, options)
         .map(outcomes -> outcomes.get(0));
+  }
+
+  private Future<List<Outcome>> send(
+      Action action, Supplier<Ranks> ranks, Object body, DeliveryOptions options) {
+    return mesh().calls().send(mesh().messenger(), ranks, action, body, options);
   }
 
   private Ranks baseRank(int rank) {

@@ -6,6 +6,8 @@ import dev.vertxmesh.application.FailoverOptions;
 import dev.vertxmesh.application.FirstOptions;
 import dev.vertxmesh.application.client.JobClient;
 import dev.vertxmesh.application.client.MeshClient;
+import dev.vertxmesh.application.client.NamedMesh;
+import dev.vertxmesh.application.client.messaging.CallQueue;
 import dev.vertxmesh.application.client.MeshClient.Request;
 import dev.vertxmesh.application.client.ServiceClient;
 import dev.vertxmesh.application.client.SingletonKeeper;
@@ -454,9 +456,9 @@ public final class Mesh implements Shareable {
   }
 
   private <T> T proxy(String name, Class<T> type, String key, TypedProxy.Origin origin) {
-    NamedMesh named = NamedMesh.of(client, NameRules.require("name", name));
+    CallQueue calls = NamedMesh.queueOf(client, NameRules.require("name", name));
     return TypedProxy.create(
-        type, origin, name, key, (body, options) -> named.send(Action.ASK, key, body, options));
+        type, origin, name, key, (body, options) -> calls.sendByName(key, Action.ASK, body, options));
   }
 
   private TypedProxy.Origin proxyOrigin(DeliveryOptions options) {

@@ -27,6 +27,13 @@ public record KeyTable(String ids, Ranks occupied, boolean read) {
 
   private static final int ID_BYTES = 12;
   private static final int ID_LENGTH = ID_BYTES * 4 / 3;
+  private static final int QUOTED_LENGTH = 300;
+
+  /** The message that refuses an unknown key. */
+  public static String unknown(String mesh, String key) {
+    return "'%s' has no key '%s'. If it was just added, wait for refresh()"
+        .formatted(mesh, LogText.escape(LogText.truncate(key, QUOTED_LENGTH)));
+  }
 
   /** The first 96 bits of the SHA-256 of the key's characters, in Base64. */
   public static String idOf(String key) {

@@ -52,26 +52,17 @@ public final class EntityMessages {
     return KeyMapping.MODULO.rankOf(id, SHARDS);
   }
 
-  /** The headers that turn an ask of a shard into a cast or an ask for {@code id}. */
-  public static List<Map.Entry<String, String>> headers(Action action, String id, Context sender) {
-    List<Map.Entry<String, String>> headers = new ArrayList<>(2);
+  /** Adds the headers that turn an ask of a shard into a cast or an ask for {@code id}. */
+  public static List<Map.Entry<String, String>> address(
+      Action action, String id, Context sender, List<Map.Entry<String, String>> given) {
+    List<Map.Entry<String, String>> headers = new ArrayList<>(given);
+    headers.removeIf(own -> own.getKey().equalsIgnoreCase(ID) || own.getKey().equalsIgnoreCase(CHAIN));
     headers.add(Map.entry(ID, id));
     if (action == Action.CAST) {
       headers.add(Map.entry(OPERATION, CAST));
     }
     ServedCall.chainOf(sender).forEach(link -> headers.add(Map.entry(CHAIN, link)));
     return headers;
-  }
-
-  /** Returns a copy of {@code options} with those {@link #headers}. */
-  public static DeliveryOptions address(
-      Action action, String id, Context sender, DeliveryOptions options) {
-    DeliveryOptions copy = new DeliveryOptions(options);
-    MultiMap all =
-        copy.getHeaders() == null ? MultiMap.caseInsensitiveMultiMap() : copy.getHeaders();
-    all.remove(ID).remove(CHAIN);
-    headers(action, id, sender).forEach(header -> all.add(header.getKey(), header.getValue()));
-    return copy.setHeaders(all);
   }
 
   public static JsonObject toJson(KeyState state) {

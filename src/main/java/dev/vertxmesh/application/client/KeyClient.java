@@ -2,7 +2,7 @@ package dev.vertxmesh.application.client;
 
 import dev.vertxmesh.application.ApplicationNode;
 import dev.vertxmesh.application.client.MeshClient.Request;
-import dev.vertxmesh.application.client.messaging.ActorMessenger;
+import dev.vertxmesh.application.client.messaging.KeyRouter;
 import dev.vertxmesh.model.FailureKind;
 import dev.vertxmesh.model.Ranks;
 import dev.vertxmesh.platform.Contexts;
@@ -18,10 +18,8 @@ import dev.vertxmesh.protocol.ReplyFailures;
 import dev.vertxmesh.registry.DurableEntries;
 import dev.vertxmesh.runtime.ControllerClient;
 import dev.vertxmesh.runtime.Scheduler;
-import dev.vertxmesh.runtime.keys.KeyRouter;
 import dev.vertxmesh.runtime.keys.KeySource;
 import dev.vertxmesh.runtime.keys.RefreshRelay;
-import dev.vertxmesh.runtime.keys.WaitingMessages;
 import dev.vertxmesh.runtime.quorum.NodeQuorum;
 import io.vertx.core.Context;
 import io.vertx.core.Future;
@@ -33,7 +31,7 @@ import java.util.function.BooleanSupplier;
 import java.util.function.Predicate;
 
 /** Sends the messages and the requests of this node to a mesh with keys. Thread-safe. */
-public final class KeyClient implements KeyRouter.Ranked, RefreshRelay.Keys {
+public final class KeyClient implements KeyRouter.Table, RefreshRelay.Keys {
 
   private static final Duration FIND_TIMEOUT = Duration.ofSeconds(3);
   private static final Duration REFRESH_TIMEOUT = Duration.ofMinutes(2);
@@ -47,7 +45,7 @@ public final class KeyClient implements KeyRouter.Ranked, RefreshRelay.Keys {
   KeyClient(MeshClientState mesh) {
     this.mesh = mesh;
     this.client = mesh.client();
-    this.router = new KeyRouter(client.outbox(), this);
+    this.router = new KeyRouter(this);
     this.context = Contexts.eventBus(client.vertx());
   }
 
@@ -87,23 +85,12 @@ public final class KeyClient implements KeyRouter.Ranked, RefreshRelay.Keys {
 
   // Messages
 
+  KeyRouter router() {
+    return router;
+  }
+
   public Future<Outcome> route(Action action, String key, Object body, DeliveryOptions options) {
-    return route(action, key, body, options, ActorMessenger.NEVER_RECALLED);
-  }
-
-  public Future<Outcome> route(
-      Action action, String key, Object body, DeliveryOptions options, BooleanSupplier recalled) {
-    return client.outbox().isClosed()
-        ? Future.succeededFuture(WaitingMessages.CLOSED)
-        : router.send(action, key, body, options, recalled);
-  }
-
-  @Override
-  public Future<Outcome> send(
-      Action action, int rank, Object body, DeliveryOptions options, BooleanSupplier recalled) {
-    return mesh.messenger()
-        .send(action, () -> Ranks.range(rank, rank + 1), body, options, recalled)
-        .map(outcomes -> outcomes.get(0));
+    return mesh.calls().sendToKey(mesh.messenger(), key, action, body, options);
   }
 
   public <T> Future<T> refuseNullKey() {
@@ -143,8 +130,9 @@ public final class KeyClient implements KeyRouter.Ranked, RefreshRelay.Keys {
 
   @Override
   public Future<FoundKeys> find(FindKeys query) {
-    return attempt(
-        new Request<>("'" + name() + "'", Action.FIND_KEYS, query, FoundKeys.class, FIND_TIMEOUT));
+    Request<FoundKeys> request =
+        new Request<>("'" + name() + "'", Action.FIND_KEYS, query, FoundKeys.class, FIND_TIMEOUT);
+    return Contexts.future(client.outbox().context(), attempt(request)::onComplete);
   }
 
   /** Asks the controller, and repeats that while it fails over or has no quorum. */

@@ -4,6 +4,7 @@ import dev.vertxmesh.application.ApplicationNode;
 import dev.vertxmesh.application.StoredRanks;
 import dev.vertxmesh.application.client.MeshClient.Request;
 import dev.vertxmesh.application.client.messaging.ActorMessenger;
+import dev.vertxmesh.application.client.messaging.CallQueue;
 import dev.vertxmesh.application.client.messaging.Destination;
 import dev.vertxmesh.model.Extent;
 import dev.vertxmesh.model.FailureKind;
@@ -65,6 +66,7 @@ public final class MeshClientState implements Destination {
   /** Created by the first message. */
   private volatile ActorMessenger messenger;
 
+  private volatile CallQueue calls;
   private volatile KeyClient keys;
 
   /** Whether the name now belongs to a mesh to which the handles of this one do not refer. */
@@ -99,6 +101,7 @@ public final class MeshClientState implements Destination {
     return keyed;
   }
 
+  @Override
   public boolean isOnDemand() {
     return onDemand;
   }
@@ -111,6 +114,7 @@ public final class MeshClientState implements Destination {
     return record.kind();
   }
 
+  @Override
   public long epoch() {
     return record.epoch();
   }
@@ -154,7 +158,7 @@ public final class MeshClientState implements Destination {
 
   /** Applies a record if it describes this mesh, and returns whether it does. */
   synchronized boolean applyIfSameMesh(MeshRecord found) {
-    boolean continued = found.continues(record);
+    boolean continued = isContinuedBy(found);
     if (continued) {
       applyRecord(found);
     } else if (found.epoch() > epoch() && !superseded) {
@@ -165,6 +169,11 @@ public final class MeshClientState implements Destination {
       }
     }
     return continued;
+  }
+
+  /** The handles of a mesh that is offered again must share one order with its earlier ones. */
+  private boolean isContinuedBy(MeshRecord found) {
+    return found.continues(record) || (found.isAwaited() && record.continues(found));
   }
 
   /** As {@link #refresh}, but also accepts the record of a mesh that was spawned again. */
@@ -180,7 +189,7 @@ public final class MeshClientState implements Destination {
   synchronized void applyRecord(MeshRecord found) {
     boolean successor = !hasSameEpoch(found);
     boolean keepsKeys =
-        found.continues(record)
+        isContinuedBy(found)
             && (keyed || found.extent().equals(record.extent()))
             && found.keyMapping().equals(record.keyMapping());
     update(found);
@@ -247,20 +256,33 @@ public final class MeshClientState implements Destination {
     return keys;
   }
 
+  /** The queue of all calls to this mesh. */
+  public CallQueue calls() {
+    if (calls == null) {
+      calls = NamedMesh.queueOf(this);
+    }
+    return calls;
+  }
+
+  @Override
+  public int rankOf(String key) {
+    return record.rankOf(key, size());
+  }
+
   public ActorMessenger messenger() {
     return messenger == null ? createMessenger() : messenger;
   }
 
   private synchronized ActorMessenger createMessenger() {
     if (messenger == null) {
-      messenger = new ActorMessenger(client.outbox(), this);
+      messenger = new ActorMessenger(client.outbox(), this, keyed ? keys().router() : null);
     }
     return messenger;
   }
 
   /** Completes once earlier messages have been sent, or after a short timeout. */
   public Future<?> flushed() {
-    return messenger == null ? Future.succeededFuture() : messenger.flushed();
+    return messenger == null ? Future.succeededFuture() : calls().flushed(messenger);
   }
 
   @Override

@@ -29,7 +29,6 @@ import dev.vertxmesh.protocol.KeyMessages.KeyAnswer;
 import dev.vertxmesh.protocol.KeyMessages.KeyQuery;
 import dev.vertxmesh.protocol.KeyMessages.KeyStates;
 import dev.vertxmesh.protocol.KeyMessages.RestartKey;
-import dev.vertxmesh.runtime.keys.KeyRouter;
 import dev.vertxmesh.settings.MeshSettings;
 import io.vertx.core.Future;
 import java.time.Duration;
@@ -126,7 +125,7 @@ final class KeyRequests {
     return Ranks.of(
         catalog
             .rankOf(key)
-            .orElseThrow(() -> ErrorCode.NOT_FOUND.because(KeyRouter.unknown(scope.mesh(), key))));
+            .orElseThrow(() -> ErrorCode.NOT_FOUND.because(KeyTable.unknown(scope.mesh(), key))));
   }
 
   // Queries

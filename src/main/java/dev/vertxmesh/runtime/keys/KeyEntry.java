@@ -34,7 +34,7 @@ public final class KeyEntry {
     return id;
   }
 
-  long since() {
+  public long since() {
     return since;
   }
 

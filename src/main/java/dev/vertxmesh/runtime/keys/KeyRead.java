@@ -11,14 +11,14 @@ import java.util.Optional;
  * @param number orders the reads of one JVM by their beginning; 0 before the first
  * @param entries by their keys
  */
-record KeyRead(long number, Map<String, KeyEntry> entries, KeySet keys) {
+public record KeyRead(long number, Map<String, KeyEntry> entries, KeySet keys) {
 
-  static final KeyRead NONE = new KeyRead(0, Map.of(), KeySet.EMPTY);
+  public static final KeyRead NONE = new KeyRead(0, Map.of(), KeySet.EMPTY);
 
   private static final int MAX_KEY_LENGTH = 256;
   private static final int QUOTED_LENGTH = 40;
 
-  boolean exists() {
+  public boolean exists() {
     return number > 0;
   }
 

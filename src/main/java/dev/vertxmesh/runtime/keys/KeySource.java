@@ -136,7 +136,7 @@ public final class KeySource {
   }
 
   /** The latest successful read. Thread-safe. */
-  KeyRead latest() {
+  public KeyRead latest() {
     return latest;
   }
 

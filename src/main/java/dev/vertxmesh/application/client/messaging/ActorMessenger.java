@@ -1,6 +1,5 @@
 package dev.vertxmesh.application.client.messaging;
 
-import dev.vertxmesh.application.client.messaging.Shortcuts.Shortcut;
 import dev.vertxmesh.model.FailureKind;
 import dev.vertxmesh.model.MeshEvent;
 import dev.vertxmesh.model.Ranks;
@@ -17,6 +16,7 @@ import io.vertx.core.Promise;
 import io.vertx.core.Vertx;
 import io.vertx.core.eventbus.DeliveryOptions;
 import java.time.Duration;
+import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -32,39 +32,26 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Takes the casts and asks for one mesh from any thread, and routes them in order on the event loop
- * of the event bus. One timer serves all of them, and runs only while some are pending. A call to
- * one rank in this JVM takes one of the {@link Shortcuts} instead, if it can.
+ * Routes the calls for the ranks of one mesh, in order, and follows its events. One timer serves
+ * all calls, and runs only while some are pending.
  */
 public final class ActorMessenger {
-
-  public static final BooleanSupplier NEVER_RECALLED = () -> false;
-
-  /** The outcome of a call that its sender has recalled. */
-  public static final Outcome RECALLED = Call.RECALLED;
 
   private static final Logger LOG = LoggerFactory.getLogger(ActorMessenger.class);
   private static final long TICK_MILLIS = 50;
 
-  /** How many calls are routed before other work on the event loop has its turn. */
-  private static final int CALLS_PER_TURN = 256;
-
   /** How long messages wait for the registry, and commands for earlier messages. */
   private static final Duration MAX_DELAY = Duration.ofSeconds(1);
-
-  private static final Outcome CLOSED =
-      Outcome.failed(FailureKind.UNREACHABLE, "the sender's Vert.x is closed");
 
   private final Outbox outbox;
   private final Context context;
   private final Vertx vertx;
   private final Destination mesh;
   private final Routes routes;
-  private final Shortcuts shortcuts;
-  private final AtomicLong sequence = new AtomicLong();
-  private final AtomicLong pendingBytes = new AtomicLong();
-  private final Queue<Call> calls = new ConcurrentLinkedQueue<>();
-  private final AtomicBoolean drainDue = new AtomicBoolean();
+  private final KeyRouter keys;
+  private final Queue<Call> calls = new ArrayDeque<>();
+  private final AtomicLong era = new AtomicLong();
+  private boolean drainDue;
 
   /** Completed when no call is pending any more. */
   private Promise<Void> busy = Promise.promise();
@@ -78,151 +65,67 @@ public final class ActorMessenger {
   private boolean stale = true;
   private long timer = -1;
 
-  public ActorMessenger(Outbox outbox, Destination mesh) {
+  /** Creates the messenger of a mesh; {@code keys} is null unless that has a table of keys. */
+  public ActorMessenger(Outbox outbox, Destination mesh, KeyRouter keys) {
     this.outbox = outbox;
     this.context = outbox.context();
     this.vertx = context.owner();
     this.mesh = mesh;
-    this.shortcuts = new Shortcuts(mesh.size());
-    this.routes = new Routes(outbox, mesh, shortcuts);
+    this.keys = keys;
+    this.routes = new Routes(outbox, mesh);
     busy.complete();
   }
 
-  /**
-   * Sends a cast or an ask. Thread-safe.
-   *
-   * @param target selects the ranks, once the size of the mesh is known
-   * @return completed on the caller's context, with outcomes that name each rank once
-   */
-  public Future<List<Outcome>> send(
-      Action action, Supplier<Ranks> target, Object body, DeliveryOptions options) {
-    return send(action, target, body, options, NEVER_RECALLED);
+  Destination destination() {
+    return mesh;
   }
 
-  /**
-   * As {@link #send(Action, Supplier, Object, DeliveryOptions)}, for a sender that routes a call
-   * anew if an earlier one was not delivered.
-   *
-   * @param recalled is asked whenever the call is routed and at a new epoch, and fails it as {@link
-   *     #RECALLED}
-   */
-  public Future<List<Outcome>> send(
-      Action action,
-      Supplier<Ranks> target,
-      Object body,
-      DeliveryOptions options,
-      BooleanSupplier recalled) {
-    Ranks ranks = preview(target);
-    if (outbox.isClosed()) {
-      return refuseAsClosed(ranks);
-    }
-    Context caller = vertx.getOrCreateContext();
-    Promise<List<Outcome>> promise = Contexts.promiseOn(caller);
-    try {
-      int lane = shortcuts.laneOf(ranks, mesh.size());
-      Shortcut shortcut = shortcuts.find(ranks, lane);
-      Call call =
-          new Call(
-              sequence.incrementAndGet(),
-              caller,
-              action,
-              target,
-              shortcut == null
-                  ? outbox.payloads().encode(body, options.getCodecName())
-                  : outbox.payloads().snapshot(body, options.getCodecName()),
-              headers(action, options, promise.future()),
-              options.getSendTimeout(),
-              promise);
-      call.recallIf(recalled);
-      if (outbox.admit(call, pendingBytes, promise.future())
-          && (shortcut == null || !offer(call, shortcut, lane, caller))) {
-        shortcuts.occupy(lane, call);
-        calls.add(call);
-        drainSoon();
-      }
-    } catch (RejectedExecutionException closed) {
-      return refuseAsClosed(ranks);
-    } catch (RuntimeException refused) {
-      promise.tryFail(refused);
-    }
-    return promise.future();
+  /** Null unless the mesh has a table of keys. */
+  KeyRouter keys() {
+    return keys;
   }
 
-  /** The ranks of a call by the size that is known now; none if they are not valid for it. */
-  private static Ranks preview(Supplier<Ranks> target) {
-    try {
-      return target.get();
-    } catch (RuntimeException reportedWhenRouted) {
-      return Ranks.none();
-    }
+  /** Rises whenever a new epoch of the mesh may give its keys other ranks. Thread-safe. */
+  long era() {
+    return era.get();
   }
 
-  /** The future has no context, because that could no longer run its handlers. */
-  private static Future<List<Outcome>> refuseAsClosed(Ranks ranks) {
-    return Future.succeededFuture(List.of(CLOSED.at(ranks).notDelivered()));
+  /** Returns null unless the rank is known to run in this JVM. Thread-safe. */
+  Routes.Shortcut shortcutTo(int rank) {
+    return routes.shortcutTo(rank);
   }
 
-  /** Completes the call in a later turn, so that no caller's handler runs within an actor's. */
-  private boolean offer(Call call, Shortcut shortcut, int lane, Context caller) {
-    Part part = call.begin(shortcut.rank());
-    Consumer<Outcome> sender =
-        outcome -> {
-          if (outcome.wasReturnedToSender()) {
-            shortcuts.occupy(lane, call);
-            Contexts.dispatch(
-                context,
-                () -> {
-                  routes.onReturnedBy(shortcut.proc(), part, outcome);
-                  prepare();
-                });
-          } else {
-            completeOn(caller, call, outcome);
-          }
-        };
-    return shortcut
-        .inbox()
-        .offer(call.body(), call.bodyBytes(), call.headers(), call.timeoutMillis(), sender);
+  /** Takes a call, which leaves with the next {@link #flush}. */
+  void add(Call call) {
+    calls.add(call);
   }
 
-  private void completeOn(Context caller, Call call, Outcome outcome) {
-    try {
-      caller.runOnContext(turn -> call.add(outcome));
-    } catch (RejectedExecutionException undeployed) {
-      LOG.debug("mesh {}: a sender has stopped before its answer came", mesh.name(), undeployed);
-    }
+  void flush() {
+    drain(CallQueue.CALLS_PER_TURN);
   }
 
-  /** A copy of the caller's headers, with the trace if there is a tracer. */
-  private List<Map.Entry<String, String>> headers(
-      Action action, DeliveryOptions options, Future<?> done) {
-    if (!MessageSpans.isEnabled(context)) {
-      return options.getHeaders() == null ? List.of() : copyOf(options.getHeaders());
-    }
-    DeliveryOptions traced = new DeliveryOptions(options);
-    Consumer<Throwable> span =
-        MessageSpans.send(
-            vertx.getOrCreateContext(), action.text() + " " + mesh.name(), Map.of(), traced);
-    done.onComplete(result -> span.accept(result.cause()));
-    return traced.getHeaders().entries();
+  /** Routes an ask that took a shortcut to {@code proc}, and was returned. */
+  void onReturnedBy(String proc, Part part, Outcome reason) {
+    routes.onReturnedBy(proc, part, reason);
+    prepare();
   }
 
-  private static List<Map.Entry<String, String>> copyOf(MultiMap headers) {
-    List<Map.Entry<String, String>> copy = new ArrayList<>(1);
-    headers.forEach((name, value) -> copy.add(Map.entry(name, value)));
-    return copy;
+  /** Has the outdated calls taken back, and returns those that have left already. */
+  List<Call> recallOutdated() {
+    List<Call> outdated = new ArrayList<>();
+    calls.removeIf(call -> call.isOutdated() && outdated.add(call));
+    outdated.forEach(Call::takeBack);
+    return routes.recallOutdated();
   }
 
-  /** Completes once earlier calls have been sent, or after a short timeout. Thread-safe. */
-  public Future<?> flushed() {
-    return Contexts.on(
-        context,
-        () ->
-            withMaxDelay(
-                refreshed.transform(
-                    known -> {
-                      drain(calls.size());
-                      return routes.opened();
-                    })));
+  /** Completes once earlier calls have been sent, or after a short timeout. */
+  Future<?> flushed() {
+    return withMaxDelay(
+        refreshed.transform(
+            known -> {
+              drain(calls.size());
+              return routes.opened();
+            }));
   }
 
   /**
@@ -230,8 +133,10 @@ public final class ActorMessenger {
    * Thread-safe.
    */
   public void reset() {
+    era.incrementAndGet();
     context.runOnContext(
         turn -> {
+          recallOutdated();
           routes.forget(
               Outcome.failed(FailureKind.RANK_DOWN, "its mesh has terminated")
                   .at(Ranks.range(0, Integer.MAX_VALUE)));
@@ -241,10 +146,13 @@ public final class ActorMessenger {
 
   /** As {@link #reset}, but waiting messages go to the new mesh, which has the same ranks. */
   public void resume() {
+    if (keys != null) {
+      era.incrementAndGet();
+    }
     context.runOnContext(
         turn -> {
           routes.onNewEpoch();
-          shortcuts.clear();
+          recallOutdated();
           subscribed = false;
         });
   }
@@ -254,23 +162,19 @@ public final class ActorMessenger {
   }
 
   private void drainSoon() {
-    if (!drainDue.get() && drainDue.compareAndSet(false, true)) {
-      try {
-        context.runOnContext(
-            turn -> {
-              drainDue.set(false);
-              drain(CALLS_PER_TURN);
-            });
-      } catch (RejectedExecutionException closed) {
-        drainDue.set(false);
-        throw closed;
-      }
+    if (!drainDue) {
+      drainDue = true;
+      context.runOnContext(
+          turn -> {
+            drainDue = false;
+            flush();
+          });
     }
   }
 
   private void drain(int maxCalls) {
     if (outbox.isClosed()) {
-      failAll(part -> part.settleAll(CLOSED));
+      failAll(part -> part.settleAll(Outbox.CLOSED));
     }
     if (calls.isEmpty() || !prepare()) {
       return;
@@ -381,7 +285,6 @@ public final class ActorMessenger {
     if (event.kind() == MeshEvent.Kind.RESIZED && event.ranks().size() > mesh.size()) {
       refresh();
     } else if (event.kind() == MeshEvent.Kind.CONTROLLER_LOST) {
-      shortcuts.clear();
       subscribed = false;
       stale = true;
     }

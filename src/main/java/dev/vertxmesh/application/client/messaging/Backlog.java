@@ -48,7 +48,7 @@ final class Backlog {
   /** Queues {@code part}, or refuses it if the queue is full. */
   void add(Part part) {
     if (bytes >= limit) {
-      part.settleAll(Outbox.busy(limit));
+      part.settleAll(SenderBudget.busy(bytes));
     } else if (!part.isEmpty()) {
       Call call = part.call();
       Entry entry =

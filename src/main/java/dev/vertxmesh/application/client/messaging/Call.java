@@ -1,27 +1,23 @@
 package dev.vertxmesh.application.client.messaging;
 
-import dev.vertxmesh.model.FailureKind;
 import dev.vertxmesh.model.Ranks;
 import dev.vertxmesh.protocol.Action;
 import dev.vertxmesh.protocol.HeapSize;
 import dev.vertxmesh.protocol.Outcome;
 import dev.vertxmesh.protocol.Payload;
 import io.vertx.core.Context;
-import io.vertx.core.Promise;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
-import java.util.function.BooleanSupplier;
-import java.util.function.Supplier;
 
-/** One cast or ask, from the application's call until each of its ranks has an outcome. */
-final class Call {
-
-  static final Outcome RECALLED =
-      Outcome.failed(FailureKind.RANK_DOWN, "its verticle has terminated").notDelivered();
+/**
+ * One cast or ask, from the application's call until each of its ranks has an outcome. It keeps its
+ * number, its deadline and its encoded body, however often it is routed.
+ */
+abstract class Call {
 
   /**
    * The extra time after a call's timeout in which a proc can report which actors did not answer.
@@ -30,60 +26,67 @@ final class Call {
 
   private static final long MAX_TIMEOUT_MILLIS = Duration.ofDays(100).toMillis();
 
-  /** Roughly the heap that a call needs besides its body. */
-  private static final int OVERHEAD_BYTES = 512;
+  /** Roughly the heap that a waiting call needs besides its body. */
+  private static final int OVERHEAD_BYTES = 1_024;
 
-  private final Context sender;
-  private final Action action;
-  private final Supplier<Ranks> target;
-  private final Object body;
-  private final List<Map.Entry<String, String>> headers;
-  private final long timeoutMillis;
-  private final Promise<List<Outcome>> promise;
+  /**
+   * What the application has sent.
+   *
+   * @param body a {@link Payload}, or a plain copy for an actor in this JVM
+   */
+  record Content(
+      Context sender,
+      Action action,
+      Object body,
+      List<Map.Entry<String, String>> headers,
+      long timeoutMillis) {}
+
+  private final long sequence;
+  private final Content content;
   private final long createdAt = System.nanoTime();
   private final List<Outcome> outcomes = new ArrayList<>(1);
-  private final long sequence;
   private final long bodyBytes;
-  private Runnable beforeCompletion = () -> {};
-  private BooleanSupplier recalled = () -> false;
+  private final long heapBytes;
   private boolean complete;
   private int openRanks;
   private int rankCount;
 
-  /**
-   * Creates a call.
-   *
-   * @param sequence its position among the calls to the same mesh
-   * @param body a {@link Payload}, or a plain copy for an actor in this JVM
-   */
-  Call(
-      long sequence,
-      Context sender,
-      Action action,
-      Supplier<Ranks> target,
-      Object body,
-      List<Map.Entry<String, String>> headers,
-      long timeoutMillis,
-      Promise<List<Outcome>> promise) {
-    this.sender = sender;
-    this.action = action;
-    this.target = target;
+  /** Creates a call, whose {@code sequence} is its position among the calls of this node. */
+  Call(long sequence, Content content) {
     this.sequence = sequence;
-    this.body = body;
-    this.bodyBytes = HeapSize.of(body);
-    this.headers = headers;
-    this.timeoutMillis = Math.min(timeoutMillis, MAX_TIMEOUT_MILLIS);
-    this.promise = promise;
+    this.content = content;
+    this.bodyBytes = HeapSize.of(content.body());
+    // The object that a user's codec has encoded is kept beside its bytes.
+    int copies = content.body() instanceof Payload body && body.original().isPresent() ? 2 : 1;
+    this.heapBytes = copies * bodyBytes + HeapSize.ofHeaders(content.headers()) + OVERHEAD_BYTES;
   }
+
+  /** The ranks that it selects, by the current size of its mesh. */
+  abstract Ranks target();
+
+  /** Whether its name or its key no longer means the rank to which it was routed. */
+  abstract boolean isOutdated();
+
+  /** Returns an outdated call, which no actor has received, to its queue. */
+  abstract void takeBack();
+
+  /** Whether it keeps waiting for its rank, instead of failing with {@code refusal}. */
+  abstract boolean waitsAfter(Outcome refusal);
+
+  /** Called once, with the outcomes or else with a failure. */
+  abstract void finish(List<Outcome> all, Throwable failure);
+
+  /** Whether a proc's answer means that its key has moved or gone. If so, it is outdated. */
+  abstract boolean metAnotherKey(Outcome answer);
 
   /** Selects the ranks. */
   Part begin() {
-    return begin(target.get());
+    return begin(target());
   }
 
   Part begin(Ranks ranks) {
-    openRanks = ranks.size();
-    rankCount = openRanks;
+    rankCount = ranks.size();
+    openRanks = rankCount;
     if (ranks.isEmpty()) {
       complete(null);
     }
@@ -94,7 +97,7 @@ final class Call {
   Optional<Ranks> currentRank() {
     try {
       return rankCount == 1
-          ? Optional.of(target.get()).filter(now -> now.size() == 1)
+          ? Optional.of(target()).filter(now -> now.size() == 1)
           : Optional.empty();
     } catch (IllegalArgumentException removed) {
       return Optional.empty();
@@ -113,54 +116,50 @@ final class Call {
     }
   }
 
+  /** Completes a call that has no part, and that no actor has received. */
+  void refuse(Outcome outcome) {
+    outcomes.add(outcome.notDelivered());
+    complete(null);
+  }
+
   void fail(Throwable cause) {
     complete(cause);
-  }
-
-  void beforeCompletion(Runnable task) {
-    beforeCompletion = task;
-  }
-
-  void recallIf(BooleanSupplier condition) {
-    recalled = condition;
-  }
-
-  /** Whether its sender wants it back, unless it has left already. */
-  boolean isRecalled() {
-    return recalled.getAsBoolean();
   }
 
   private void complete(Throwable failure) {
     if (!complete) {
       complete = true;
-      beforeCompletion.run();
-      promise.complete(outcomes, failure);
+      finish(outcomes, failure);
     }
   }
 
   /** The timeout that a proc is given: 0 for a cast. */
   long timeoutMillis() {
-    return isCast() ? 0 : timeoutMillis;
+    return isCast() ? 0 : limitedTimeout();
+  }
+
+  private long limitedTimeout() {
+    return Math.min(content.timeoutMillis(), MAX_TIMEOUT_MILLIS);
   }
 
   Context sender() {
-    return sender;
+    return content.sender();
   }
 
   Action action() {
-    return action;
+    return content.action();
   }
 
   boolean isCast() {
-    return action == Action.CAST;
+    return action() == Action.CAST;
   }
 
   Object body() {
-    return body;
+    return content.body();
   }
 
   List<Map.Entry<String, String>> headers() {
-    return headers;
+    return content.headers();
   }
 
   long sequence() {
@@ -172,11 +171,11 @@ final class Call {
   }
 
   long heapBytes() {
-    return bodyBytes + HeapSize.ofHeaders(headers) + OVERHEAD_BYTES;
+    return heapBytes;
   }
 
   long deadline() {
-    return createdAt + TimeUnit.MILLISECONDS.toNanos(timeoutMillis);
+    return createdAt + TimeUnit.MILLISECONDS.toNanos(limitedTimeout());
   }
 
   /**
@@ -185,6 +184,6 @@ final class Call {
    */
   long millisLeft(long now) {
     long waited = TimeUnit.NANOSECONDS.toMillis(now - createdAt);
-    return waited < GRACE.toMillis() / 2 ? timeoutMillis : Math.max(1, timeoutMillis - waited);
+    return Math.max(1, limitedTimeout() - (waited < GRACE.toMillis() / 2 ? 0 : waited));
   }
 }

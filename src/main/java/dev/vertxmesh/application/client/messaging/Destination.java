@@ -16,8 +16,18 @@ public interface Destination {
 
   String name();
 
+  long epoch();
+
   /** How many ranks the mesh has, as far as this node knows. */
   int size();
+
+  /** The rank that is responsible for {@code key} in a mesh without a table of keys. */
+  int rankOf(String key);
+
+  /** Whether its ranks are shards, which start a verticle for each key on demand. */
+  default boolean isOnDemand() {
+    return false;
+  }
 
   /** The procs that were last known to run {@code ranks}, each with its ranks; "" for none. */
   Map<String, Ranks> agentsOf(Ranks ranks);

@@ -54,6 +54,16 @@ final class Part {
     }
   }
 
+  /** Gives up the only part of a call that needs another route, and returns whether it did. */
+  boolean takeBackIfOutdated() {
+    boolean outdated = !isEmpty() && call.isOutdated();
+    if (outdated) {
+      ranks = Ranks.none();
+      call.takeBack();
+    }
+    return outdated;
+  }
+
   /** Moves the ranks that are also in {@code selected} to a new part. */
   Part split(Ranks selected) {
     Part part = new Part(call, remove(selected));

@@ -385,6 +385,8 @@ final class ProcLink {
       Part returned = part.split(outcome.ranks());
       returned.onUndelivered();
       listener.onReturned(returned, outcome, "");
+    } else if (!part.isEmpty() && part.call().metAnotherKey(outcome)) {
+      part.takeBackIfOutdated();
     } else {
       part.settle(outcome);
     }
@@ -404,7 +406,7 @@ final class ProcLink {
   private void onAbsent(Part part) {
     Outcome absent =
         problem(FailureKind.UNREACHABLE, "is unreachable: no handler at " + Addresses.proc(proc));
-    if (part.absentAgain(proc)) {
+    if (part.absentAgain(proc) && !part.call().waitsAfter(absent)) {
       part.settleAll(absent);
     } else {
       listener.onReturned(part, absent, proc);

@@ -205,10 +205,22 @@ final class RankSearch {
     ask();
   }
 
-  /** Stops searching for the ranks of {@code outcome}, and completes their messages with it. */
+  /**
+   * Completes the messages for the ranks of {@code outcome} with it, and stops searching for those
+   * for which none keeps waiting.
+   */
   void abandon(Outcome outcome) {
-    losses.groups(outcome.ranks()).forEach(this::drop);
-    backlog.update(outcome.ranks(), part -> part.settle(outcome));
+    Ranks.Builder awaited = Ranks.builder();
+    backlog.update(
+        outcome.ranks(),
+        part -> {
+          if (part.call().waitsAfter(outcome)) {
+            awaited.addAll(part.ranks());
+          } else {
+            part.settle(outcome);
+          }
+        });
+    losses.groups(outcome.ranks().minus(awaited.build())).forEach(this::drop);
   }
 
   private void drop(Loss loss, Ranks dropped) {
@@ -396,7 +408,7 @@ final class RankSearch {
     backlog.update(
         outcome.ranks(),
         part -> {
-          if (concerned.test(part.call())) {
+          if (concerned.test(part.call()) && !part.call().waitsAfter(outcome)) {
             Ranks affected = part.ranks().intersect(outcome.ranks());
             part.settle(
                 outcome

@@ -7,6 +7,7 @@ import dev.vertxmesh.model.RankMap;
 import dev.vertxmesh.model.Ranks;
 import dev.vertxmesh.protocol.ControllerMessages.FindRanks;
 import dev.vertxmesh.protocol.ControllerMessages.FoundRanks;
+import dev.vertxmesh.protocol.LocalProc.LocalInbox;
 import dev.vertxmesh.protocol.Outcome;
 import io.vertx.core.Future;
 import java.time.Duration;
@@ -17,6 +18,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
@@ -29,7 +31,7 @@ final class Routes implements ProcLink.Listener, RankSearch.Listener {
 
   private final Outbox outbox;
   private final Destination mesh;
-  private final Shortcuts shortcuts;
+  private final Map<Integer, Shortcut> shortcuts = new ConcurrentHashMap<>();
   private final SelfCalls selfCalls;
   private final Map<String, Ranks> procs = new LinkedHashMap<>();
 
@@ -46,8 +48,10 @@ final class Routes implements ProcLink.Listener, RankSearch.Listener {
   /** The size of the mesh by which the unsent messages have chosen their ranks. */
   private int size;
 
-  Routes(Outbox outbox, Destination mesh, Shortcuts shortcuts) {
-    this.shortcuts = shortcuts;
+  /** An inbox in this JVM, which a caller may fill from its own thread. */
+  record Shortcut(String proc, Ranks rank, LocalInbox inbox) {}
+
+  Routes(Outbox outbox, Destination mesh) {
     this.outbox = outbox;
     this.mesh = mesh;
     this.size = mesh.size();
@@ -89,8 +93,10 @@ final class Routes implements ProcLink.Listener, RankSearch.Listener {
   }
 
   private void dispatch(Part part) {
-    Optional<Outcome> refusal =
-        part.call().isRecalled() ? Optional.of(Call.RECALLED) : RankSearch.refusalOnStandby(mesh);
+    if (part.takeBackIfOutdated()) {
+      return;
+    }
+    Optional<Outcome> refusal = RankSearch.refusalOnStandby(mesh);
     if (refusal.isPresent()) {
       part.settleAll(refusal.get());
       return;
@@ -136,9 +142,22 @@ final class Routes implements ProcLink.Listener, RankSearch.Listener {
       link.local()
           .get()
           .inboxOf(ranks.first())
-          .ifPresent(inbox -> shortcuts.add(new Shortcuts.Shortcut(proc, ranks, inbox)));
+          .ifPresent(inbox -> shortcuts.put(ranks.first(), new Shortcut(proc, ranks, inbox)));
     }
     link.add(part);
+  }
+
+  /** Returns null unless the rank is known to run in this JVM. Thread-safe. */
+  Shortcut shortcutTo(int rank) {
+    return shortcuts.get(rank);
+  }
+
+  private void removeShortcuts(Ranks ranks) {
+    if (ranks.size() < shortcuts.size()) {
+      ranks.stream().forEach(shortcuts::remove);
+    } else {
+      shortcuts.keySet().removeIf(ranks::contains);
+    }
   }
 
   private ProcLink linkTo(String proc) {
@@ -189,7 +208,7 @@ final class Routes implements ProcLink.Listener, RankSearch.Listener {
   void onReturnedBy(String proc, Part part, Outcome reason) {
     if (procs.getOrDefault(proc, Ranks.none()).intersects(part.ranks())) {
       onReturned(part, reason, "");
-    } else {
+    } else if (!part.takeBackIfOutdated()) {
       part.settleAll(reason);
     }
   }
@@ -200,7 +219,7 @@ final class Routes implements ProcLink.Listener, RankSearch.Listener {
     if (ranks.isEmpty()) {
       return;
     }
-    shortcuts.remove(ranks);
+    removeShortcuts(ranks);
     search.begin(reason.at(ranks), absentProc, pause);
     List<Part> unsent = new ArrayList<>();
     links.forEach(link -> unsent.addAll(link.backlog().take(ranks)));
@@ -273,6 +292,8 @@ final class Routes implements ProcLink.Listener, RankSearch.Listener {
       flush();
     } else if (event.kind() == MeshEvent.Kind.ENDED) {
       onMeshEnded();
+    } else if (event.kind() == MeshEvent.Kind.CONTROLLER_LOST) {
+      shortcuts.clear();
     }
     if (procLost || event.isBack()) {
       search.askAgain(event);
@@ -373,7 +394,7 @@ final class Routes implements ProcLink.Listener, RankSearch.Listener {
 
   /** Forgets where the ranks of {@code outcome} run, and completes their held messages with it. */
   void forget(Outcome outcome) {
-    shortcuts.remove(outcome.ranks());
+    removeShortcuts(outcome.ranks());
     unassign(outcome.ranks());
     incarnations = incarnations.without(outcome.ranks());
     search.abandon(outcome);
@@ -381,17 +402,22 @@ final class Routes implements ProcLink.Listener, RankSearch.Listener {
 
   /**
    * Forgets the incarnations, because a new epoch counts them from 1 again, and completes the calls
-   * that were meant for the old one. If all its JVMs have crashed, no event has reported that.
+   * that were sent to the old one. If all its JVMs have crashed, no event has reported that.
    */
   void onNewEpoch() {
     incarnations = RankMap.empty();
+    shortcuts.clear();
     links.forEach(ProcLink::failIfGone);
-    forEachUnsent(
-        part -> {
-          if (part.call().isRecalled()) {
-            part.settleAll(Call.RECALLED);
-          }
-        });
+  }
+
+  /** Has the outdated calls taken back, and returns those that have left already. */
+  List<Call> recallOutdated() {
+    forEachUnsent(Part::takeBackIfOutdated);
+    return inFlight().stream()
+        .filter(part -> !part.isEmpty())
+        .map(Part::call)
+        .filter(Call::isOutdated)
+        .toList();
   }
 
   /** Passes each pending part to {@code fail}, which must settle it. */

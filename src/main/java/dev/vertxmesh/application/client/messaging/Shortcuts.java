@@ -1,73 +1,58 @@
 package dev.vertxmesh.application.client.messaging;
 
 import dev.vertxmesh.model.Ranks;
-import dev.vertxmesh.protocol.LocalProc.LocalInbox;
-import java.util.Map;
-import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicIntegerArray;
 import java.util.stream.IntStream;
 
 /**
- * The inboxes in this JVM that a caller may fill from its own thread. Such a message must not
- * overtake a routed one, so each routed call occupies the lane of its rank until it has an outcome.
- * Thread-safe.
+ * Decides whether a caller may fill an inbox in this JVM from its own thread. Such a message must
+ * not overtake a routed one, so each routed call occupies the lane of its rank or its key until it
+ * has an outcome. Thread-safe.
  */
 final class Shortcuts {
 
-  private static final int MAX_LANES = 4096;
+  private static final int LANES = 1024;
 
   /** The lane of the calls that may reach any rank. */
   private static final int ANY_RANK = 0;
 
-  record Shortcut(String proc, Ranks rank, LocalInbox inbox) {}
+  private final AtomicIntegerArray routed = new AtomicIntegerArray(1 + LANES);
 
-  private final Map<Integer, Shortcut> byRank = new ConcurrentHashMap<>();
-  private final AtomicIntegerArray routed;
+  /** By what the calls in the lanes have chosen their ranks. */
+  private record Basis(ActorMessenger mesh, long era, int size) {}
 
-  /** The size of the mesh by which the calls in the lanes have chosen their ranks. */
-  private volatile int size;
+  private volatile Basis basis = new Basis(null, 0, 0);
 
-  Shortcuts(int size) {
-    this.size = size;
-    this.routed = new AtomicIntegerArray(1 + Math.max(1, Math.min(size, MAX_LANES)));
-  }
-
-  /** The lane of a call to {@code ranks}. After a resize, an earlier key may reach another rank. */
-  int laneOf(Ranks ranks, int sizeNow) {
-    if (size != sizeNow
-        && IntStream.range(1, routed.length()).allMatch(lane -> routed.get(lane) == 0)) {
-      size = sizeNow;
+  /**
+   * The lane of a call. After a change of the mesh, an earlier key may reach another rank.
+   *
+   * @param mesh null if it is unknown
+   * @param keyId null unless the mesh has a table of keys
+   */
+  int laneOf(ActorMessenger mesh, Ranks ranks, String keyId) {
+    if (mesh == null || (keyId == null && ranks.size() != 1)) {
+      return ANY_RANK;
     }
-    return (size == sizeNow && ranks.size() == 1)
-        ? 1 + ranks.first() % (routed.length() - 1)
-        : ANY_RANK;
+    Basis known = basis;
+    int size = mesh.destination().size();
+    if (known.mesh() != mesh || known.era() != mesh.era() || known.size() != size) {
+      if (IntStream.rangeClosed(1, LANES).anyMatch(lane -> routed.get(lane) > 0)) {
+        return ANY_RANK;
+      }
+      basis = new Basis(mesh, mesh.era(), size);
+    }
+    return 1 + Math.floorMod(keyId == null ? ranks.first() : keyId.hashCode(), LANES);
   }
 
-  /** Returns null if the call has to be routed. */
-  Shortcut find(Ranks ranks, int lane) {
-    return (lane != ANY_RANK && routed.get(lane) == 0 && routed.get(ANY_RANK) == 0)
-        ? byRank.get(ranks.first())
-        : null;
+  boolean isFree(int lane) {
+    return lane != ANY_RANK && routed.get(lane) == 0 && routed.get(ANY_RANK) == 0;
   }
 
-  void occupy(int lane, Call call) {
+  void enter(int lane) {
     routed.incrementAndGet(lane);
-    call.beforeCompletion(() -> routed.decrementAndGet(lane));
   }
 
-  void add(Shortcut shortcut) {
-    byRank.put(shortcut.rank().first(), shortcut);
-  }
-
-  void remove(Ranks ranks) {
-    if (ranks.size() < byRank.size()) {
-      ranks.stream().forEach(byRank::remove);
-    } else {
-      byRank.keySet().removeIf(ranks::contains);
-    }
-  }
-
-  void clear() {
-    byRank.clear();
+  void leave(int lane) {
+    routed.decrementAndGet(lane);
   }
 }

@@ -122,6 +122,16 @@ class ActorMessengerTest extends MessagingFixture {
     }
 
     @Override
+    public long epoch() {
+      return 1;
+    }
+
+    @Override
+    public int rankOf(String key) {
+      return 0;
+    }
+
+    @Override
     public int size() {
       return 1;
     }
@@ -163,18 +173,18 @@ class ActorMessengerTest extends MessagingFixture {
 
   private OneRank rank;
   private String firstProc;
-  private ActorMessenger messenger;
+  private Sender messenger;
 
   @BeforeEach
   void start() {
     rank = new OneRank();
     firstProc = rank.startElsewhere();
-    messenger = new ActorMessenger(Outbox.of(sender), rank);
+    messenger = new Sender(Outbox.of(sender), rank);
     await(ask(0));
   }
 
   private Future<Outcome> send(Object body, DeliveryOptions options) {
-    return messenger.send(Action.ASK, () -> RANK, body, options).map(outcomes -> outcomes.get(0));
+    return messenger.ask(RANK, body, options);
   }
 
   private Future<Outcome> ask(int number) {
@@ -266,7 +276,7 @@ class ActorMessengerTest extends MessagingFixture {
   void lateNewsOfALossSparesTheAsksOfTheSuccessor(Subject.Kind lost) {
     FoundRanks.Running old = rank.running;
     rank.startElsewhere();
-    messenger = new ActorMessenger(Outbox.of(sender), rank);
+    messenger = new Sender(Outbox.of(sender), rank);
     Future<Outcome> ofSuccessor = askHeld(1);
 
     rank.announceLoss(lost, old);
@@ -308,17 +318,17 @@ class ActorMessengerTest extends MessagingFixture {
   @DisplayName("a sender refuses messages beyond its memory limit, until earlier ones complete")
   void memoryLimit() {
     // The other node has no outbox yet.
-    messenger = new ActorMessenger(new Outbox(receiver, 100_000), rank);
+    messenger = new Sender(new Outbox(receiver, 100_000), rank);
     await(ask(1));
-    Future<Outcome> large =
-        send(Buffer.buffer(new byte[100_000]), doing("nothing").setSendTimeout(1000));
-    Outcome refused = await(send("", new DeliveryOptions()));
+    Buffer body = Buffer.buffer(new byte[45_000]);
+    Future<Outcome> large = send(body, doing("nothing").setSendTimeout(1000));
+    Outcome refused = await(send(body, new DeliveryOptions()));
     assertThat(refused.code()).isEqualTo(503);
     assertThat(refused.failure()).isEqualTo(FailureKind.BUSY);
     assertThat(refused.mayHaveBeenProcessed()).isFalse();
     assertThat(refused.problem()).startsWith("the sender is busy");
     await(large);
-    await(ask(2));
+    assertThat(await(send(body, new DeliveryOptions())).succeeded()).isTrue();
   }
 
   /** Plays a proc that confirms asks 1 to {@code count}; the result returns them from its inbox. */

@@ -97,14 +97,13 @@ class ManyRanksTest {
     private Future<Work> measure() {
       ThreadMXBean threads = (ThreadMXBean) ManagementFactory.getThreadMXBean();
       vertx.eventBus().localConsumer(Addresses.proc("proc"), this::onMessage);
-      ActorMessenger messenger = new ActorMessenger(outbox, this);
+      Sender messenger = new Sender(outbox, this);
       DeliveryOptions patient = new DeliveryOptions().setSendTimeout(600_000);
       long before = threads.getCurrentThreadAllocatedBytes();
       List<Future<?>> asks = new ArrayList<>();
       for (int body : List.of(1, 2)) {
         for (int rank = 0; rank < size; rank++) {
-          Ranks one = Ranks.of(rank);
-          asks.add(messenger.send(Action.ASK, () -> one, body, patient));
+          asks.add(messenger.ask(Ranks.of(rank), body, patient));
         }
       }
       return Future.all(asks)
@@ -194,6 +193,16 @@ class ManyRanksTest {
     @Override
     public String name() {
       return "shop";
+    }
+
+    @Override
+    public long epoch() {
+      return 1;
+    }
+
+    @Override
+    public int rankOf(String key) {
+      return 0;
     }
 
     @Override

@@ -53,9 +53,7 @@ class RankSearchTest {
         new RankSearch(mesh, new NoRoutes(), new Backlog(Long.MAX_VALUE), task -> {});
     search.begin(reason, "", false);
 
-    search.add(
-        new Call(1, null, Action.ASK, () -> RANK, "who", List.of(), 600_000, Promise.promise())
-            .begin());
+    search.add(new FixedCall(1, null, RANK, 600_000).begin());
     search.tick(System.nanoTime());
     mesh.answer.complete(
         new FoundRanks(
@@ -99,6 +97,16 @@ class RankSearchTest {
     @Override
     public String name() {
       return "shop";
+    }
+
+    @Override
+    public long epoch() {
+      return 1;
+    }
+
+    @Override
+    public int rankOf(String key) {
+      return 0;
     }
 
     @Override

@@ -93,17 +93,7 @@ class SelfCallsTest {
   }
 
   private Part hold(SelfCalls tracker, int number, Ranks ranks) {
-    Part part =
-        new Call(
-                number,
-                context,
-                Action.ASK,
-                () -> ranks,
-                number,
-                List.of(),
-                600_000,
-                Promise.promise())
-            .begin();
+    Part part = new FixedCall(number, context, ranks, 600_000).begin();
     tracker.onHeld(part, backlog);
     backlog.add(part);
     return part;

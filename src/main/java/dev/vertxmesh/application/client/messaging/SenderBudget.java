@@ -1,0 +1,83 @@
+package dev.vertxmesh.application.client.messaging;
+
+import dev.vertxmesh.model.FailureKind;
+import dev.vertxmesh.model.Ranks;
+import dev.vertxmesh.protocol.ErrorCode;
+import dev.vertxmesh.protocol.Outcome;
+import java.util.Optional;
+import java.util.concurrent.atomic.AtomicLong;
+
+/**
+ * Divides the memory for pending calls among the names. A name may hold three times as much as it
+ * leaves free, so flooded names tend to equal shares, and room remains for the others. Thread-safe.
+ */
+final class SenderBudget {
+
+  private static final long MAX_CALL_BYTES = 256 << 20;
+
+  /** Beyond its share, a name may hold this fraction of what is left of a reserve. */
+  private static final int RESERVE_SHARES = 32;
+
+  private final long limit;
+  private final AtomicLong total = new AtomicLong();
+
+  SenderBudget(long limit) {
+    this.limit = limit;
+  }
+
+  /** The limit of one queue of a mesh, which leaves memory for the calls to its other procs. */
+  long queueLimit() {
+    return limit / 2;
+  }
+
+  /** The bytes of all names. */
+  long held() {
+    return total.get();
+  }
+
+  Account newAccount() {
+    return new Account();
+  }
+
+  static Outcome busy(long pending) {
+    return Outcome.refused(
+        Ranks.none(),
+        FailureKind.BUSY,
+        ErrorCode.UNAVAILABLE.code(),
+        "the sender is busy: %s KiB of messages are pending; wait for them before sending more"
+            .formatted(pending / 1024));
+  }
+
+  /** The bytes of one name. */
+  final class Account {
+
+    private final AtomicLong own = new AtomicLong();
+
+    /** Reserves memory for a call, or returns why it is refused. */
+    Optional<Outcome> reserve(long size) {
+      long maxCall = Math.min(queueLimit(), MAX_CALL_BYTES);
+      if (size > maxCall) {
+        return Optional.of(
+            Outcome.failed(
+                FailureKind.CODEC,
+                "the call has %s KiB, which exceeds the limit of %s KiB: send the data in parts%s"
+                    .formatted(
+                        (size + 1023) / 1024,
+                        maxCall / 1024,
+                        maxCall < MAX_CALL_BYTES ? ", or give the sender more heap" : "")));
+      }
+      long held = own.addAndGet(size);
+      long free = limit - total.addAndGet(size);
+      if (held <= 3 * free || held <= (free + limit / 4) / RESERVE_SHARES) {
+        return Optional.empty();
+      }
+      add(-size);
+      return Optional.of(busy(total.get()));
+    }
+
+    void add(long change) {
+      own.addAndGet(change);
+      total.addAndGet(change);
+    }
+  }
+}
