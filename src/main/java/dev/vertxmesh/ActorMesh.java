@@ -243,7 +243,8 @@ public final class ActorMesh extends MeshHandle<ActorMesh> {
     if (!mesh().isKeyed() && !mesh().isOnDemand()) {
       return createProxy(type, key, (body, options) -> askOne(() -> rankOf(key), body, options));
     }
-    return createProxy(type, key, (body, options) -> mesh().calls().sendByName(key, Action.ASK, body, options));
+    return createProxy(
+        type, key, (body, options) -> mesh().calls().sendByName(key, Action.ASK, body, options));
   }
 
   private <T> T createProxy(
@@ -275,8 +276,7 @@ public final class ActorMesh extends MeshHandle<ActorMesh> {
 
   private Future<ValueMesh<Answer>> askRanks(
       Supplier<Ranks> ranks, Object body, DeliveryOptions options) {
-    return send(Action.ASK, ranks, body, Peers.untyped(options))
-        .map(this::inRankOrder);
+    return send(Action.ASK, ranks, body, Peers.untyped(options)).map(this::inRankOrder);
   }
 
   private <T> Future<T> sendToOne(
@@ -292,7 +292,9 @@ public final class ActorMesh extends MeshHandle<ActorMesh> {
     }
     return key == null
         ? mesh().keys().refuseNullKey()
-        : mesh().calls().sendByName(key, action, body, Peers.untyped(options))
+        : mesh()
+            .calls()
+            .sendByName(key, action, body, Peers.untyped(options))
             .map(outcome -> answer(outcome).as(type));
   }
 

@@ -6,11 +6,11 @@ import dev.vertxmesh.application.FailoverOptions;
 import dev.vertxmesh.application.FirstOptions;
 import dev.vertxmesh.application.client.JobClient;
 import dev.vertxmesh.application.client.MeshClient;
-import dev.vertxmesh.application.client.NamedMesh;
-import dev.vertxmesh.application.client.messaging.CallQueue;
 import dev.vertxmesh.application.client.MeshClient.Request;
+import dev.vertxmesh.application.client.NamedMesh;
 import dev.vertxmesh.application.client.ServiceClient;
 import dev.vertxmesh.application.client.SingletonKeeper;
+import dev.vertxmesh.application.client.messaging.CallQueue;
 import dev.vertxmesh.application.schedule.Cron;
 import dev.vertxmesh.application.schedule.DeclaredJob;
 import dev.vertxmesh.application.schedule.Job;
@@ -458,7 +458,11 @@ public final class Mesh implements Shareable {
   private <T> T proxy(String name, Class<T> type, String key, TypedProxy.Origin origin) {
     CallQueue calls = NamedMesh.queueOf(client, NameRules.require("name", name));
     return TypedProxy.create(
-        type, origin, name, key, (body, options) -> calls.sendByName(key, Action.ASK, body, options));
+        type,
+        origin,
+        name,
+        key,
+        (body, options) -> calls.sendByName(key, Action.ASK, body, options));
   }
 
   private TypedProxy.Origin proxyOrigin(DeliveryOptions options) {

@@ -5,8 +5,6 @@ import dev.vertxmesh.model.KeyMapping;
 import dev.vertxmesh.model.KeyState;
 import dev.vertxmesh.model.Status;
 import io.vertx.core.Context;
-import io.vertx.core.MultiMap;
-import io.vertx.core.eventbus.DeliveryOptions;
 import io.vertx.core.json.JsonObject;
 import java.util.ArrayList;
 import java.util.List;
@@ -56,7 +54,8 @@ public final class EntityMessages {
   public static List<Map.Entry<String, String>> address(
       Action action, String id, Context sender, List<Map.Entry<String, String>> given) {
     List<Map.Entry<String, String>> headers = new ArrayList<>(given);
-    headers.removeIf(own -> own.getKey().equalsIgnoreCase(ID) || own.getKey().equalsIgnoreCase(CHAIN));
+    headers.removeIf(
+        own -> own.getKey().equalsIgnoreCase(ID) || own.getKey().equalsIgnoreCase(CHAIN));
     headers.add(Map.entry(ID, id));
     if (action == Action.CAST) {
       headers.add(Map.entry(OPERATION, CAST));

@@ -19,6 +19,7 @@ import java.util.Optional;
  */
 public final class Payloads {
 
+  private static final int MAX_UNTRIMMED = 512;
   private static final MethodHandle ENCODE;
   private static final MethodHandle TRANSFORM;
 
@@ -174,15 +175,20 @@ public final class Payloads {
       return copyOf((Buffer) body);
     }
     if (codec.systemCodecID() == Codecs.JSON_OBJECT) {
-      return PackedJson.pack((JsonObject) body);
+      return trimmed(PackedJson.pack((JsonObject) body));
     }
     try {
       Buffer bytes = Buffer.buffer();
       ENCODE.invokeExact(codec, bytes, body);
-      return bytes;
+      return trimmed(bytes);
     } catch (Throwable failure) {
       throw codecFailed(codec, failure);
     }
+  }
+
+  /** A buffer that has grown may take twice its length, which is all that the budgets count. */
+  private static Buffer trimmed(Buffer grown) {
+    return grown.length() > MAX_UNTRIMMED ? copyOf(grown) : grown;
   }
 
   /**

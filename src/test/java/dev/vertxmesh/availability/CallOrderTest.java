@@ -60,7 +60,11 @@ class CallOrderTest {
   @BeforeAll
   void startCluster() {
     nodes = OwnVertx.cluster(2);
-    Mesh.create(nodes.get(1)).singleton("bystander", () -> new VerticleBase() {}).await().running().await();
+    Mesh.create(nodes.get(1))
+        .singleton("bystander", () -> new VerticleBase() {})
+        .await()
+        .running()
+        .await();
   }
 
   @AfterAll
@@ -72,7 +76,9 @@ class CallOrderTest {
   static Stream<Arguments> runs() {
     return LongStream.range(0, Long.getLong("order.seeds", 2))
         .boxed()
-        .flatMap(seed -> Stream.of("singleton", "spread", "perKey").map(kind -> Arguments.of(kind, seed)));
+        .flatMap(
+            seed ->
+                Stream.of("singleton", "spread", "perKey").map(kind -> Arguments.of(kind, seed)));
   }
 
   /** Even seeds call from another JVM, and odd ones from that of the verticles. */
@@ -84,7 +90,8 @@ class CallOrderTest {
 
     run.received.forEach(
         (key, numbers) -> assertThat(numbers).as("for " + key).isSorted().doesNotHaveDuplicates());
-    Set<Integer> all = run.received.values().stream().flatMap(List::stream).collect(Collectors.toSet());
+    Set<Integer> all =
+        run.received.values().stream().flatMap(List::stream).collect(Collectors.toSet());
     assertThat(run.sent).anyMatch(one -> !one.byName() && one.answer().succeeded());
     for (Sent one : run.sent) {
       if (one.answer().cause() instanceof MeshException failure) {
@@ -132,7 +139,8 @@ class CallOrderTest {
         change();
       }
       awaitCalls();
-      Future.future(done -> sender.runOnContext(turn -> done.complete(vertx.cancelTimer(load)))).await();
+      Future.future(done -> sender.runOnContext(turn -> done.complete(vertx.cancelTimer(load))))
+          .await();
       Future.join(sent.stream().map(Sent::answer).toList()).otherwiseEmpty().await();
       back.withdraw(name).await();
     }

@@ -4,7 +4,6 @@ import dev.vertxmesh.application.ApplicationNode;
 import dev.vertxmesh.application.client.MeshClient.Request;
 import dev.vertxmesh.application.client.messaging.KeyRouter;
 import dev.vertxmesh.model.FailureKind;
-import dev.vertxmesh.model.Ranks;
 import dev.vertxmesh.platform.Contexts;
 import dev.vertxmesh.protocol.Action;
 import dev.vertxmesh.protocol.ActionConsumer.Ack;
@@ -27,7 +26,6 @@ import io.vertx.core.eventbus.DeliveryOptions;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.UUID;
-import java.util.function.BooleanSupplier;
 import java.util.function.Predicate;
 
 /** Sends the messages and the requests of this node to a mesh with keys. Thread-safe. */

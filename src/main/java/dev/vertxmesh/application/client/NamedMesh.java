@@ -117,7 +117,8 @@ public final class NamedMesh implements CallQueue.Name {
         .map(this::open)
         .onFailure(
             failure ->
-                problem = Optional.of(Outcome.failed(FailureKind.UNREACHABLE, failure.getMessage())));
+                problem =
+                    Optional.of(Outcome.failed(FailureKind.UNREACHABLE, failure.getMessage())));
   }
 
   private ActorMessenger open(MeshRecord record) {

@@ -5,7 +5,9 @@ import dev.vertxmesh.protocol.Outcome;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Comparator;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.NavigableSet;
 import java.util.TreeSet;
 import java.util.function.Consumer;
@@ -34,10 +36,14 @@ final class Backlog {
       new TreeSet<>(Comparator.comparingLong(Entry::deadline).thenComparingLong(Entry::serial));
   private final long origin = System.nanoTime();
   private final long limit;
+  private final long reserve;
+  private final Map<Long, Long> bytesByPlace = new HashMap<>();
   private long bytes;
   private long serial;
 
-  Backlog(long limit) {
+  /** Creates a queue in which each rank may hold {@code reserve} bytes even beyond the limit. */
+  Backlog(long limit, long reserve) {
+    this.reserve = reserve;
     this.limit = limit;
   }
 
@@ -47,23 +53,32 @@ final class Backlog {
 
   /** Queues {@code part}, or refuses it if the queue is full. */
   void add(Part part) {
-    if (bytes >= limit) {
-      part.settleAll(SenderBudget.busy(bytes));
-    } else if (!part.isEmpty()) {
-      Call call = part.call();
-      Entry entry =
-          new Entry(
-              placeOf(part.ranks()),
-              call.sequence(),
-              call.deadline() - origin,
-              ++serial,
-              part.heapBytes(),
-              part);
-      bySequence.add(entry);
-      byPlace.add(entry);
-      byDeadline.add(entry);
-      bytes += entry.bytes();
+    if (part.isEmpty()) {
+      return;
     }
+    long place = placeOf(part.ranks());
+    if (bytes >= limit && bytesByPlace.getOrDefault(place, 0L) >= reserve) {
+      part.settleAll(SenderBudget.busy(bytes));
+      return;
+    }
+    Call call = part.call();
+    Entry entry =
+        new Entry(
+            place, call.sequence(), call.deadline() - origin, ++serial, part.heapBytes(), part);
+    bySequence.add(entry);
+    byPlace.add(entry);
+    byDeadline.add(entry);
+    count(place, entry.bytes());
+  }
+
+  private void count(long place, long change) {
+    bytes += change;
+    bytesByPlace.compute(
+        place,
+        (same, had) -> {
+          long now = (had == null ? 0 : had) + change;
+          return now == 0 ? null : now;
+        });
   }
 
   private static long placeOf(Ranks ranks) {
@@ -80,7 +95,7 @@ final class Backlog {
     if (bySequence.remove(entry)) {
       byPlace.remove(entry);
       byDeadline.remove(entry);
-      bytes -= entry.bytes();
+      count(entry.place(), -entry.bytes());
     }
     return entry.part();
   }

@@ -89,7 +89,11 @@ public final class CallQueue {
    * @return completed on the caller's context, with outcomes that name each rank once
    */
   public Future<List<Outcome>> send(
-      ActorMessenger mesh, Supplier<Ranks> ranks, Action action, Object body, DeliveryOptions options) {
+      ActorMessenger mesh,
+      Supplier<Ranks> ranks,
+      Action action,
+      Object body,
+      DeliveryOptions options) {
     return send(new Target(mesh, null, ranks), action, body, options);
   }
 
@@ -105,7 +109,8 @@ public final class CallQueue {
    *
    * @param key null for a mesh with one rank
    */
-  public Future<Outcome> sendByName(String key, Action action, Object body, DeliveryOptions options) {
+  public Future<Outcome> sendByName(
+      String key, Action action, Object body, DeliveryOptions options) {
     return sendToKey(null, key, action, body, options);
   }
 

@@ -1,12 +1,10 @@
 package dev.vertxmesh.application.client.messaging;
 
 import dev.vertxmesh.model.FailureKind;
-import dev.vertxmesh.model.Ranks;
 import dev.vertxmesh.platform.Contexts;
 import dev.vertxmesh.platform.MessageSpans;
 import dev.vertxmesh.protocol.Addresses;
 import dev.vertxmesh.protocol.Batches.Results;
-import dev.vertxmesh.protocol.ErrorCode;
 import dev.vertxmesh.protocol.InternalMessages;
 import dev.vertxmesh.protocol.Outcome;
 import dev.vertxmesh.protocol.Payloads;
@@ -20,7 +18,6 @@ import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.atomic.AtomicLong;
 
@@ -33,6 +30,7 @@ public final class Outbox implements Shareable {
   private final Context context;
   private final Payloads payloads;
   private final SenderBudget budget;
+  private final UnwrittenBytes unwritten;
   private final AtomicLong calls = new AtomicLong();
   private final Map<Long, ProcLink> links = new HashMap<>();
   private final Set<Runnable> closeListeners = new HashSet<>();
@@ -43,6 +41,7 @@ public final class Outbox implements Shareable {
     this.context = Contexts.eventBus(vertx);
     this.payloads = new Payloads(context.owner());
     this.budget = new SenderBudget(limit);
+    this.unwritten = new UnwrittenBytes(budget);
   }
 
   /** The outbox of this node, which may use a quarter of the heap. Thread-safe. */
@@ -69,8 +68,18 @@ public final class Outbox implements Shareable {
     return budget;
   }
 
+  UnwrittenBytes unwritten() {
+    return unwritten;
+  }
+
+  /** The queue for one proc. */
   Backlog newBacklog() {
-    return new Backlog(budget.queueLimit());
+    return new Backlog(budget.queueLimit(), 0);
+  }
+
+  /** The queue for the ranks that are being searched for, which a flood of one must not block. */
+  Backlog newSharedBacklog() {
+    return new Backlog(budget.queueLimit(), budget.queueLimit() / 32);
   }
 
   /** Numbers a call. Thread-safe. */

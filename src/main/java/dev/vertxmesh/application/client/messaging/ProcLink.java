@@ -106,6 +106,7 @@ final class ProcLink {
   private final Promise<Void> opened = Promise.promise();
   private final Map<Long, Part> sent = new LinkedHashMap<>();
   private final Queue<Unconfirmed> unconfirmed = new ArrayDeque<>();
+  private final Runnable onRoom = this::flush;
   private Backlog backlog;
   private long window = WINDOW;
   private State state = State.OPENING;
@@ -113,6 +114,10 @@ final class ProcLink {
   private List<Request> batch = new ArrayList<>();
   private long batchBytes;
   private long batchCost;
+
+  /** What the batch adds to the {@link UnwrittenBytes}. */
+  private long batchCopy;
+
   private long windowUsed;
   private long lastRequest;
   private long confirmed;
@@ -239,7 +244,7 @@ final class ProcLink {
   }
 
   private boolean hasRoom() {
-    return state == State.OPEN && windowUsed < window;
+    return state == State.OPEN && windowUsed < window && outbox.unwritten().hasRoom(proc, onRoom);
   }
 
   private void send(Part part) {
@@ -271,6 +276,10 @@ final class ProcLink {
     batchBytes += call.bodyBytes();
     batchCost += cost;
     windowUsed += cost;
+    if (local.isEmpty()) {
+      batchCopy += call.heapBytes();
+      outbox.unwritten().add(proc, call.heapBytes());
+    }
     if (batch.size() >= Batches.MAX_ENTRIES || batchBytes >= Batches.MAX_BYTES) {
       writeBatch();
     }
@@ -282,10 +291,18 @@ final class ProcLink {
         activeAt = System.nanoTime();
       }
       unconfirmed.add(new Unconfirmed(lastRequest, batchCost));
-      write(batch, windowUsed >= window / 2);
+      freeCopyAfter(write(batch, windowUsed >= window / 2));
       batch = new ArrayList<>();
       batchBytes = 0;
       batchCost = 0;
+    }
+  }
+
+  private void freeCopyAfter(Future<?> written) {
+    long bytes = batchCopy;
+    batchCopy = 0;
+    if (bytes > 0) {
+      written.onComplete(done -> nextTurn(() -> outbox.unwritten().remove(proc, bytes)));
     }
   }
 
@@ -420,6 +437,7 @@ final class ProcLink {
   private void closeAfter(long last, Consumer<Part> receiver) {
     state = State.CLOSED;
     batch.clear();
+    freeCopyAfter(Future.succeededFuture());
     List<Part> undelivered = sentAfter(last).collect(Collectors.toCollection(ArrayList::new));
     sent.keySet().removeIf(request -> request > last);
     undelivered.forEach(Part::onUndelivered);
@@ -530,6 +548,7 @@ final class ProcLink {
       return false;
     }
     state = State.CLOSED;
+    outbox.unwritten().forget(proc, onRoom);
     outbox.unregister(id);
     return true;
   }

@@ -175,7 +175,7 @@ final class QueuedCall extends Call {
   /** A shard answers a cast once its entity has it. */
   @Override
   boolean isCast() {
-    return super.isCast() && (target.key() == null || !mesh.destination().isOnDemand());
+    return super.isCast() && (addressed == null || !addressed.destination().isOnDemand());
   }
 
   @Override

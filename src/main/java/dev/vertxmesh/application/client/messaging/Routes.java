@@ -60,7 +60,7 @@ final class Routes implements ProcLink.Listener, RankSearch.Listener {
         new RankSearch(
             mesh,
             this,
-            outbox.newBacklog(),
+            outbox.newSharedBacklog(),
             task -> outbox.context().runOnContext(turn -> task.run()));
   }
 
@@ -87,6 +87,7 @@ final class Routes implements ProcLink.Listener, RankSearch.Listener {
       List<Part> unsent = new ArrayList<>();
       links.forEach(link -> unsent.addAll(link.backlog().takeAll()));
       unsent.addAll(search.backlog().takeAll());
+      search.abandon(removed());
       unsent.sort(Comparator.comparingLong(part -> part.call().sequence()));
       unsent.forEach(this::route);
     }

@@ -190,7 +190,9 @@ final class WaitingCalls {
 
   private Outcome keyMissing(ActorMessenger mesh) {
     String parts =
-        mesh.keys() != null || mesh.destination().isOnDemand() ? "a verticle for each key" : mesh.destination().size() + " ranks";
+        mesh.keys() != null || mesh.destination().isOnDemand()
+            ? "a verticle for each key"
+            : mesh.destination().size() + " ranks";
     return refusal(
         ErrorCode.BAD_REQUEST,
         "'%s' has %s: choose one with proxy(name, type, key)".formatted(name.text(), parts));
@@ -365,7 +367,8 @@ final class WaitingCalls {
 
   /** Checks whether the name and the keys still mean a rank for which a call keeps waiting. */
   void onNoVerticle(ActorMessenger mesh, Outcome refusal) {
-    name.onRefused(mesh.destination().epoch(), mesh.keys() == null ? refusal : refusal.withoutKeys());
+    name.onRefused(
+        mesh.destination().epoch(), mesh.keys() == null ? refusal : refusal.withoutKeys());
     lookUp();
     if (mesh.keys() != null) {
       fetchKeys(mesh);

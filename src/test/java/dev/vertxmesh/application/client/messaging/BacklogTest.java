@@ -13,7 +13,7 @@ import org.junit.jupiter.api.Test;
 
 class BacklogTest {
 
-  private final Backlog backlog = new Backlog(Long.MAX_VALUE);
+  private final Backlog backlog = new Backlog(Long.MAX_VALUE, 0);
 
   @Test
   void takesTheSamePartsAsAScanInTheOrderOfTheirCalls() {
@@ -35,6 +35,18 @@ class BacklogTest {
     int first = random.nextInt(200);
     int width = 1 << random.nextInt(9);
     return Ranks.of(random.ints(1 + random.nextInt(3), first, first + width).toArray());
+  }
+
+  @Test
+  void floodOfOneRankLeavesRoomForAnother() {
+    Backlog shared = new Backlog(100_000, 10_000);
+    for (int number = 0; number < 1_000; number++) {
+      shared.add(new FixedCall(number, null, Ranks.of(0), 600_000).begin());
+    }
+    shared.add(new FixedCall(1_000, null, Ranks.of(1), 600_000).begin());
+
+    assertThat(shared.take(Ranks.of(0))).hasSizeBetween(50, 100);
+    assertThat(shared.take(Ranks.of(1))).hasSize(1);
   }
 
   @Test

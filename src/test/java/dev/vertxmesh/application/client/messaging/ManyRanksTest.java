@@ -9,7 +9,6 @@ import dev.vertxmesh.model.MeshEvent.Subject;
 import dev.vertxmesh.model.Ranks;
 import dev.vertxmesh.model.Status;
 import dev.vertxmesh.platform.Contexts;
-import dev.vertxmesh.protocol.Action;
 import dev.vertxmesh.protocol.Addresses;
 import dev.vertxmesh.protocol.Batches;
 import dev.vertxmesh.protocol.Batches.Request;

@@ -7,7 +7,6 @@ import dev.vertxmesh.model.MeshEvent;
 import dev.vertxmesh.model.MeshEvent.Subject;
 import dev.vertxmesh.model.Ranks;
 import dev.vertxmesh.model.Status;
-import dev.vertxmesh.protocol.Action;
 import dev.vertxmesh.protocol.ControllerMessages.FindRanks;
 import dev.vertxmesh.protocol.ControllerMessages.FoundRanks;
 import dev.vertxmesh.protocol.Outcome;
@@ -50,7 +49,7 @@ class RankSearchTest {
     Outcome reason = procEpoch == null ? returned : returned.inEpoch(procEpoch);
     ScriptedMesh mesh = new ScriptedMesh();
     RankSearch search =
-        new RankSearch(mesh, new NoRoutes(), new Backlog(Long.MAX_VALUE), task -> {});
+        new RankSearch(mesh, new NoRoutes(), new Backlog(Long.MAX_VALUE, 0), task -> {});
     search.begin(reason, "", false);
 
     search.add(new FixedCall(1, null, RANK, 600_000).begin());

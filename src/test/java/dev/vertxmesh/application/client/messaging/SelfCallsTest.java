@@ -4,7 +4,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.vertxmesh.model.Ranks;
 import dev.vertxmesh.platform.CloseHooks;
-import dev.vertxmesh.protocol.Action;
 import dev.vertxmesh.protocol.LocalActor;
 import io.vertx.core.Closeable;
 import io.vertx.core.Context;
@@ -26,7 +25,7 @@ class SelfCallsTest {
   private final Vertx vertx = Vertx.vertx();
   private final Sender sender = new Sender();
   private final Context context = contextOf(sender);
-  private final Backlog backlog = new Backlog(Long.MAX_VALUE);
+  private final Backlog backlog = new Backlog(Long.MAX_VALUE, 0);
   private final SelfCalls calls = new SelfCalls(context, MESH);
 
   /** An instance of rank 0, which records the bodies that it is given. */
