@@ -88,6 +88,13 @@ final class TypedConsumer implements Handler<Message<Object>> {
     return wraps && failure.getCause() != null ? failure.getCause() : failure;
   }
 
+  /** Whether a method has thrown the failure of a call for which it has waited. */
+  private static boolean isOfFurtherCall(Throwable thrown) {
+    Throwable failure = withoutStage(thrown);
+    return !Context.isOnEventLoopThread()
+        && (failure instanceof MeshException || failure instanceof ReplyException);
+  }
+
   /** The code that the verticle has chosen or is passing on, if any. */
   private static int codeOf(Throwable failure) {
     if (failure instanceof ReplyException refusal) {
@@ -133,6 +140,9 @@ final class TypedConsumer implements Handler<Message<Object>> {
       try {
         result = operation.method().invoke(target, arguments);
       } catch (InvocationTargetException wrapped) {
+        if (isOfFurtherCall(wrapped.getCause())) {
+          return Future.failedFuture(wrapped.getCause());
+        }
         throw escape(wrapped.getCause());
       } catch (IllegalAccessException checkedBefore) {
         throw new LinkageError(operation + " is not accessible", checkedBefore);

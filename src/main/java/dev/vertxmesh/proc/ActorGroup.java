@@ -538,6 +538,12 @@ final class ActorGroup implements Recipients, SpawnedActors.Listener {
     return listener.router().drainingInbox(mesh, this, rank);
   }
 
+  @Override
+  public boolean extendDrain(int rank) {
+    SpawnedActors spawn = spawns.find(rank);
+    return spawn != null && spawn.drainingInbox(rank).isPresent();
+  }
+
   /** Handles the answers of one event-loop turn together. */
   @Override
   public void onAnswer() {

@@ -328,7 +328,9 @@ final class SupervisedActor implements Deployable, ShardActor {
    * for contexts without their own.
    */
   private void onException(Throwable failure) {
-    supervisor.onEscape(rank, failure);
+    if (!gate().isEndOfWait(failure)) {
+      supervisor.onEscape(rank, failure);
+    }
     Handler<Throwable> global = context.owner().exceptionHandler();
     if (global != null) {
       try {

@@ -82,13 +82,15 @@ public final class ControllerMessages {
    * @param coming the ranks that will run in a new incarnation
    * @param noQuorum why the controller cannot restart ranks now; absent if it can
    * @param epoch of the mesh
+   * @param stopping the instances that are still working through their inboxes; absent if none is
    */
   public record FoundRanks(
       List<Running> running,
       List<MeshEvent> ended,
       Ranks coming,
       Optional<String> noQuorum,
-      Optional<Long> epoch) {
+      Optional<Long> epoch,
+      Optional<List<Running>> stopping) {
 
     /** Ranks that an agent runs, in that incarnation. */
     public record Running(String agent, Ranks ranks, long incarnation) {}
@@ -102,6 +104,16 @@ public final class ControllerMessages {
     /** Creates an answer that states neither an epoch nor a lack of quorum. */
     public FoundRanks(List<Running> running, List<MeshEvent> ended, Ranks coming) {
       this(running, ended, coming, Optional.empty(), Optional.empty());
+    }
+
+    /** Creates an answer without stopping instances. */
+    public FoundRanks(
+        List<Running> running,
+        List<MeshEvent> ended,
+        Ranks coming,
+        Optional<String> noQuorum,
+        Optional<Long> epoch) {
+      this(running, ended, coming, noQuorum, epoch, Optional.empty());
     }
   }
 

@@ -30,17 +30,26 @@ public interface LocalActor {
         Consumer<Outcome> sender);
   }
 
-  /** The instance of {@code mesh} that {@code context} belongs to; the context may be null. */
-  static Optional<LocalActor> of(Context context, String mesh) {
+  /** The instance that {@code context} belongs to; the context may be null. */
+  static Optional<LocalActor> of(Context context) {
     return CloseHooks.observerOf(context) instanceof Member member
-            && member.actor().mesh().equals(mesh)
         ? Optional.of(member.actor())
         : Optional.empty();
+  }
+
+  /** As {@link #of(Context)}, if it is an instance of {@code mesh}. */
+  static Optional<LocalActor> of(Context context, String mesh) {
+    return of(context).filter(actor -> actor.mesh().equals(mesh));
   }
 
   String mesh();
 
   int rank();
+
+  /** Whether a drain is known to wait for what it does on {@code own}. Thread-safe. */
+  default boolean drainWaitsFor(Context own) {
+    return false;
+  }
 
   /** The {@linkplain ServedCall#chain chain} for the calls of an entity that starts or stops. */
   default List<String> chainOutsideOfCalls() {

@@ -144,7 +144,7 @@ public final class RankFinder {
     List<MeshEvent> ended = over.isEmpty() ? List.of() : log.terminations(over);
     return running.isEmpty() && ended.isEmpty()
         ? Optional.empty()
-        : Optional.of(answer(running, ended, coming));
+        : Optional.of(answer(asked, running, ended, coming));
   }
 
   private Ranks pendingRanks(Ranks ranks) {
@@ -169,10 +169,11 @@ public final class RankFinder {
   }
 
   private FoundRanks terminationsOf(Ranks ranks) {
-    return answer(List.of(), log.terminations(terminated(ranks)), pendingRanks(ranks));
+    return answer(ranks, List.of(), log.terminations(terminated(ranks)), pendingRanks(ranks));
   }
 
-  private FoundRanks answer(List<Running> running, List<MeshEvent> ended, Ranks coming) {
+  private FoundRanks answer(
+      Ranks asked, List<Running> running, List<MeshEvent> ended, Ranks coming) {
     List<MeshEvent> all = new ArrayList<>(ended);
     Ranks vacant = mesh.desired().vacant();
     if (!vacant.isEmpty()) {
@@ -184,7 +185,26 @@ public final class RankFinder {
               vacant,
               MeshEvent.ended(subject, Status.STOPPED, cause, Instant.now())));
     }
-    return new FoundRanks(running, all, coming, mesh.noQuorum(), Optional.of(scope.epoch()));
+    return new FoundRanks(
+        running, all, coming, mesh.noQuorum(), Optional.of(scope.epoch()), stopping(asked));
+  }
+
+  private Optional<List<Running>> stopping(Ranks asked) {
+    if (scope.spec().kind() != MeshKind.ACTORS) {
+      return Optional.empty();
+    }
+    Ranks ranks = mesh.slots().ranks(asked, slot -> isStopping(slot.current()));
+    List<Running> instances = new ArrayList<>();
+    for (Assignment one : mesh.slots().of(ranks)) {
+      String agent = shape.agentOf(one.ranks().first(), one.slot());
+      instances.add(new Running(agent, one.ranks(), one.slot().current().incarnation()));
+    }
+    return instances.isEmpty() ? Optional.empty() : Optional.of(instances);
+  }
+
+  private static boolean isStopping(InstanceState instance) {
+    return instance.status() == Status.STOPPING
+        || (instance.status() == Status.RUNNING && !instance.isServing());
   }
 
   /** Redirects the senders that wait, or would be refused, to another host. */

@@ -12,6 +12,8 @@ import dev.vertxmesh.proc.lifecycle.InboxMessage;
 import dev.vertxmesh.proc.lifecycle.Lifecycle;
 import dev.vertxmesh.proc.lifecycle.Lifecycle.Unprocessed;
 import dev.vertxmesh.protocol.AgentMessages.StateReport;
+import dev.vertxmesh.protocol.AwaitedCalls;
+import dev.vertxmesh.protocol.Batches.Request;
 import dev.vertxmesh.protocol.LocalActor.DrainingInbox;
 import dev.vertxmesh.protocol.LocalProc.LocalInbox;
 import dev.vertxmesh.protocol.Outcome;
@@ -178,6 +180,23 @@ public final class ActorRouter {
       }
     }
     return new Route(mesh, recipients.inbox(), actors, returned);
+  }
+
+  /** The route of a request that no running instance takes, if a draining one does. */
+  Optional<Route> routeIntoDrain(String mesh, Request request) {
+    Recipients recipients = meshes.apply(mesh);
+    int rank = request.ranks().first();
+    for (Map.Entry<String, String> header : request.headers()) {
+      if (header.getKey().equals(AwaitedCalls.HEADER)
+          && request.ranks().size() == 1
+          && recipients != null
+          && AwaitedCalls.of(vertx()).admits(mesh, rank, header.getValue())
+          && recipients.extendDrain(rank)) {
+        Inbox inbox = inboxOf(mesh, recipients, rank, false);
+        return Optional.of(new Route(mesh, recipients.inbox(), List.of(inbox), List.of()));
+      }
+    }
+    return Optional.empty();
   }
 
   private static Ranks ranksIn(List<RankReport> states, Status status) {

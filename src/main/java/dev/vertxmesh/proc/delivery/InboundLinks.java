@@ -210,7 +210,11 @@ public final class InboundLinks {
           routed = request.ranks();
           route = router.route(mesh, routed);
         }
-        accept(request, route);
+        accept(
+            request,
+            route.undelivered().isEmpty()
+                ? route
+                : router.routeIntoDrain(mesh, request).orElse(route));
         received++;
       }
       if (closed || batch.confirm()) {

@@ -32,6 +32,9 @@ public interface Recipients {
   /** The capacity of each rank's inbox. */
   int inbox();
 
+  /** If a rank is draining, makes it wait for what it gets in this turn, and returns true. */
+  boolean extendDrain(int rank);
+
   /** Called when a stopping actor has answered its last open ask. */
   void onAnswer();
 }

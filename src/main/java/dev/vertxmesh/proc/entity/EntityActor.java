@@ -280,7 +280,7 @@ public final class EntityActor implements Deployable, Caller, EntityStates.Insta
   // Failing
 
   private void onException(Throwable failure) {
-    if (!fail(DetectedBy.ESCAPE, failure)) {
+    if (!gate.isEndOfWait(failure) && !fail(DetectedBy.ESCAPE, failure)) {
       report(" has thrown an uncaught exception after its stop", DetectedBy.ESCAPE, failure);
     }
     // Vert.x calls the global handler only for contexts without their own.
@@ -488,6 +488,11 @@ public final class EntityActor implements Deployable, Caller, EntityStates.Insta
   @Override
   public int rank() {
     return shard.address().rank();
+  }
+
+  @Override
+  public boolean drainWaitsFor(Context sender) {
+    return entity.isAwaited() || Caller.super.drainWaitsFor(sender);
   }
 
   @Override

@@ -68,6 +68,11 @@ public final class EntityStates<C extends EntityStates.Call> {
 
     protected abstract boolean isCast();
 
+    /** Whether the drain of some verticle waits for it. */
+    protected boolean isAwaited() {
+      return false;
+    }
+
     /** When its caller stops waiting. */
     protected abstract long deadline();
 
@@ -163,6 +168,9 @@ public final class EntityStates<C extends EntityStates.Call> {
     private Queue<C> waiting;
     private Collection<C> open;
 
+    /** The last waiting call that is {@linkplain Call#isAwaited awaited}, or null. */
+    private volatile C awaited;
+
     /** When it stops if it is idle, or when its start or its stop is overdue. */
     private long due;
 
@@ -185,6 +193,17 @@ public final class EntityStates<C extends EntityStates.Call> {
     private Entity(String id, Shard<C> shard) {
       this.id = id;
       this.shard = shard;
+    }
+
+    /** Whether a drain waits for its current turn, because it waits for a later one. */
+    boolean isAwaited() {
+      return awaited != null;
+    }
+
+    private void onRemoved(C call) {
+      if (awaited == call) {
+        awaited = null;
+      }
     }
 
     public String id() {
@@ -298,6 +317,9 @@ public final class EntityStates<C extends EntityStates.Call> {
       entity.behind &= entity.waiting != null;
       entity.waiting = entity.waiting == null ? new ArrayDeque<>(1) : entity.waiting;
       entity.waiting.add(call);
+      if (call.isAwaited()) {
+        entity.awaited = call;
+      }
       advance(entity, now);
     }
   }
@@ -340,6 +362,7 @@ public final class EntityStates<C extends EntityStates.Call> {
     C call = null;
     while (call == null && mayTake(entity)) {
       call = entity.waiting.remove();
+      entity.onRemoved(call);
       entity.waiting = entity.waiting.isEmpty() ? null : entity.waiting;
       if (isExpired(call, now)) {
         entity.shard.effects.refuse(call, Refusal.EXPIRED, null);
@@ -644,6 +667,7 @@ public final class EntityStates<C extends EntityStates.Call> {
     for (int left = entity.waiting == null ? 0 : entity.waiting.size(); left > 0; left--) {
       C call = entity.waiting.remove();
       if (which.test(call)) {
+        entity.onRemoved(call);
         entity.shard.effects.refuse(call, reason, cause);
       } else {
         entity.waiting.add(call);

@@ -2,6 +2,7 @@ package dev.vertxmesh.proc.entity;
 
 import dev.vertxmesh.platform.LocalMessage;
 import dev.vertxmesh.proc.delivery.Envelope;
+import dev.vertxmesh.protocol.AwaitedCalls;
 import dev.vertxmesh.protocol.EntityMessages;
 import dev.vertxmesh.protocol.ServedCall;
 import io.vertx.core.Future;
@@ -53,6 +54,11 @@ final class Turn extends EntityStates.Call implements Message<Object>, Envelope.
   @Override
   protected boolean isCast() {
     return cast;
+  }
+
+  @Override
+  protected boolean isAwaited() {
+    return headers().contains(AwaitedCalls.HEADER);
   }
 
   @Override

@@ -19,6 +19,11 @@ public interface Caller extends LocalActor {
 
   Gate gate();
 
+  @Override
+  default boolean drainWaitsFor(Context own) {
+    return gate().isStopping() && Units.isInput(own);
+  }
+
   /** Whether the verticle has started, takes work, and has not begun its stop(). */
   boolean isRunning();
 

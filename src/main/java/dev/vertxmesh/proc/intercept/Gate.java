@@ -43,7 +43,7 @@ public final class Gate {
 
   private volatile Future<?> cancelled = Future.succeededFuture();
 
-  private boolean stopBegun;
+  private volatile boolean stopBegun;
 
   /** Null until somebody waits for it. */
   private Promise<Void> stopping;
@@ -170,6 +170,15 @@ public final class Gate {
     }
     stopping = stopping == null ? Promise.promise() : stopping;
     return stopping.future();
+  }
+
+  boolean isStopping() {
+    return stopBegun;
+  }
+
+  /** Whether an uncaught exception only says that a planned stop has ended a wait. */
+  public boolean isEndOfWait(Throwable failure) {
+    return stopBegun && Waits.isInterruption(failure);
   }
 
   /** Notes that a planned stop begins. */

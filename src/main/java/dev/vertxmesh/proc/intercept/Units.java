@@ -163,6 +163,11 @@ public final class Units {
     return isInUnit() && current() != TICK;
   }
 
+  /** Whether {@code context} is that of a request or a message. Thread-safe. */
+  static boolean isInput(Context context) {
+    return Duplicates.isDuplicate(context) && Duplicates.unitOf(context) != TICK;
+  }
+
   /** Whether this thread works for an HTTP request whose response has not ended. */
   static boolean isInOpenRequest() {
     return current() instanceof Unit<?> unit

@@ -12,11 +12,13 @@ import dev.vertxmesh.protocol.Addresses;
 import io.vertx.core.Closeable;
 import io.vertx.core.Context;
 import io.vertx.core.Timer;
+import io.vertx.core.eventbus.ReplyException;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
+import java.util.concurrent.CancellationException;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
@@ -76,6 +78,13 @@ final class Waits {
     return mayFire(false)
         ? Contexts.timer(context, delay, unit, () -> mayFire(working))
         : Contexts.timer(context, Long.MAX_VALUE, unit, () -> false);
+  }
+
+  /** Whether {@code await()} has thrown {@code failure} because its instance is stopping. */
+  static boolean isInterruption(Throwable failure) {
+    return failure instanceof InterruptedException
+        || ((failure instanceof CancellationException || failure instanceof ReplyException)
+            && REASON.equals(failure.getMessage()));
   }
 
   boolean mayFire(boolean createdAtWork) {

@@ -421,7 +421,8 @@ public final class Participant {
       failure = cause.map(ReplyFailures::describe);
       logger.onCycle(cause, scheduler.now());
       cause.ifPresent(firstContact::tryFail);
-      if (writer.mayReplace() && !mover.isFetching()) {
+      // A record in memory needs no permission, which only the first renewal would prove.
+      if ((writer.mayReplace() || !ports.restorable()) && !mover.isFetching()) {
         firstContact.tryComplete();
       }
       if (resigned && cause.isEmpty() && history.own().isEmpty()) {

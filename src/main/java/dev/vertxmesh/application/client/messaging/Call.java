@@ -2,6 +2,7 @@ package dev.vertxmesh.application.client.messaging;
 
 import dev.vertxmesh.model.Ranks;
 import dev.vertxmesh.protocol.Action;
+import dev.vertxmesh.protocol.AwaitedCalls;
 import dev.vertxmesh.protocol.HeapSize;
 import dev.vertxmesh.protocol.Outcome;
 import dev.vertxmesh.protocol.Payload;
@@ -47,6 +48,10 @@ abstract class Call {
   private final List<Outcome> outcomes = new ArrayList<>(1);
   private final long bodyBytes;
   private final long heapBytes;
+
+  /** Its {@link AwaitedCalls#HEADER}, or null. */
+  private String mark;
+
   private boolean complete;
   private int openRanks;
   private int rankCount;
@@ -160,6 +165,25 @@ abstract class Call {
 
   List<Map.Entry<String, String>> headers() {
     return content.headers();
+  }
+
+  String mark() {
+    return mark;
+  }
+
+  void setMark(String value) {
+    mark = value;
+  }
+
+  /** The headers with which it leaves. */
+  List<Map.Entry<String, String>> markedHeaders() {
+    if (mark == null) {
+      return headers();
+    }
+    List<Map.Entry<String, String>> all = new ArrayList<>(headers());
+    all.removeIf(header -> header.getKey().equals(AwaitedCalls.HEADER));
+    all.add(Map.entry(AwaitedCalls.HEADER, mark));
+    return all;
   }
 
   long sequence() {

@@ -7,6 +7,8 @@ import dev.vertxmesh.model.Ranks;
 import dev.vertxmesh.platform.Contexts;
 import dev.vertxmesh.platform.MessageSpans;
 import dev.vertxmesh.protocol.Action;
+import dev.vertxmesh.protocol.AwaitedCalls;
+import dev.vertxmesh.protocol.LocalActor;
 import dev.vertxmesh.protocol.Outcome;
 import io.vertx.core.Context;
 import io.vertx.core.Future;
@@ -69,6 +71,7 @@ public final class CallQueue {
   private final Context context;
   private final Name name;
   private final WaitingCalls waiting;
+  private final AwaitedCalls awaited;
   private final SenderBudget.Account account;
   private final Shortcuts shortcuts = new Shortcuts();
   private final Queue<QueuedCall> calls = new ConcurrentLinkedQueue<>();
@@ -79,6 +82,7 @@ public final class CallQueue {
     this.context = outbox.context();
     this.name = name;
     this.waiting = new WaitingCalls(outbox, name);
+    this.awaited = AwaitedCalls.of(context.owner());
     this.account = outbox.budget().newAccount();
   }
 
@@ -141,6 +145,7 @@ public final class CallQueue {
               options.getSendTimeout());
       QueuedCall call = new QueuedCall(outbox.nextCall(), content, target, keyId, waiting, promise);
       call.addressFor(mesh);
+      LocalActor.of(caller).ifPresent(sender -> onCallOf(sender, call, mesh, promise.future()));
       Optional<Outcome> refusal = account.reserve(call.heapBytes());
       if (refusal.isPresent()) {
         call.refuse(refusal.get());
@@ -155,6 +160,13 @@ public final class CallQueue {
       promise.tryFail(refused);
     }
     return promise.future();
+  }
+
+  private void onCallOf(LocalActor sender, Call call, ActorMessenger mesh, Future<?> done) {
+    awaited.onCall(sender, mesh == null ? name.text() : mesh.destination().name(), done);
+    if (AwaitedCalls.isKnown(sender, call.sender())) {
+      call.setMark(AwaitedCalls.KNOWN);
+    }
   }
 
   /** The ranks of a call by what is known now; none if that is not enough, or they are invalid. */
@@ -203,7 +215,7 @@ public final class CallQueue {
         };
     return shortcut
         .inbox()
-        .offer(call.body(), call.bodyBytes(), call.headers(), call.timeoutMillis(), sender);
+        .offer(call.body(), call.bodyBytes(), call.markedHeaders(), call.timeoutMillis(), sender);
   }
 
   /** No change of routes has waited for this call, because it was on no link. */

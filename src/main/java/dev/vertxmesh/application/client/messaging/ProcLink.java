@@ -229,10 +229,21 @@ final class ProcLink {
 
   /** Queues {@code part}; it leaves with the next {@link #flush} at which the window has room. */
   void add(Part part) {
-    if (backlog.isEmpty() && hasRoom()) {
+    if (sendsAtOnce()) {
       send(part);
     } else {
       backlog.add(part);
+    }
+  }
+
+  boolean sendsAtOnce() {
+    return backlog.isEmpty() && hasRoom();
+  }
+
+  /** Has the proc confirm what was sent, even if it has no result yet. */
+  void confirm() {
+    if (state == State.OPEN) {
+      probe();
     }
   }
 
@@ -270,7 +281,7 @@ final class ProcLink {
         new Request(
             part.ranks(),
             call.isCast() ? 0 : call.millisLeft(System.nanoTime()),
-            call.headers(),
+            call.markedHeaders(),
             body));
     long cost = call.bodyBytes() + COST_PER_RANK * part.ranks().size();
     batchBytes += call.bodyBytes();

@@ -115,6 +115,7 @@ final class RankSearch {
   private final Destination mesh;
   private final Listener listener;
   private final Backlog backlog;
+  private final DrainCalls drains;
   private final Executor nextTurn;
   private final Set<Loss> due = new LinkedHashSet<>();
   private final Set<Loss> dueAtTick = new LinkedHashSet<>();
@@ -132,6 +133,7 @@ final class RankSearch {
     this.mesh = mesh;
     this.listener = listener;
     this.backlog = backlog;
+    this.drains = new DrainCalls(backlog);
     this.nextTurn = nextTurn;
   }
 
@@ -142,6 +144,10 @@ final class RankSearch {
 
   Ranks ranks() {
     return ranks;
+  }
+
+  DrainCalls drains() {
+    return drains;
   }
 
   Backlog backlog() {
@@ -290,6 +296,9 @@ final class RankSearch {
         .onComplete(
             (found, failure) -> {
               listener.deliverSelfCalls();
+              drains.onAnswer(
+                  request.ranks(),
+                  failure == null ? found.stopping().orElse(List.of()) : List.of());
               boolean again = failure == null && (onAnswer(query, found) || query.isCheck);
               if (failure != null && isFinal(failure, query, request)) {
                 query.losses.forEach(loss -> abandon(loss.reason.at(loss.ranks)));

@@ -187,9 +187,12 @@ final class Routes implements ProcLink.Listener, RankSearch.Listener {
   @Override
   public void deliverSelfCalls() {
     if (!selfCalls.isEmpty()) {
-      selfCalls.deliver(
-          links.stream().map(ProcLink::unconfirmedRanks).reduce(Ranks.none(), Ranks::union));
+      selfCalls.deliver(unconfirmedRanks());
     }
+  }
+
+  private Ranks unconfirmedRanks() {
+    return links.stream().map(ProcLink::unconfirmedRanks).reduce(Ranks.none(), Ranks::union);
   }
 
   /** Completes once no message waits for its link to open. */
@@ -201,6 +204,7 @@ final class Routes implements ProcLink.Listener, RankSearch.Listener {
 
   @Override
   public void onReturned(Part part, Outcome reason, String absentProc) {
+    search.drains().onReturned(part);
     suspend(reason.at(part.ranks()), absentProc, part.returnedAgain());
     route(part);
   }
@@ -447,6 +451,9 @@ final class Routes implements ProcLink.Listener, RankSearch.Listener {
     current.values().removeIf(ProcLink::isClosed);
     search.tick(now);
     flush();
+    if (!search.drains().isEmpty()) {
+      search.drains().offer(now, search.ranks(), unconfirmedRanks(), this::linkTo);
+    }
   }
 
   boolean isBusy() {

@@ -67,7 +67,7 @@ final class SelfCalls {
     Part taken = own.part().split(Ranks.of(own.sender().rank()));
     Consumer<Outcome> sender = outcome -> context.runOnContext(turn -> settle(taken, outcome));
     long timeout = call.isCast() ? 0 : call.millisLeft(System.nanoTime());
-    inbox.put(call.body(), call.bodyBytes(), call.headers(), timeout, sender);
+    inbox.put(call.body(), call.bodyBytes(), call.markedHeaders(), timeout, sender);
     own.backlog().update(Ranks.of(own.sender().rank()), unchanged -> {});
   }
 
