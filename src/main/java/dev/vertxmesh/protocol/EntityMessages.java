@@ -53,14 +53,30 @@ public final class EntityMessages {
   /** Adds the headers that turn an ask of a shard into a cast or an ask for {@code id}. */
   public static List<Map.Entry<String, String>> address(
       Action action, String id, Context sender, List<Map.Entry<String, String>> given) {
-    List<Map.Entry<String, String>> headers = new ArrayList<>(given);
+    List<Map.Entry<String, String>> headers =
+        new ArrayList<>(action == Action.CAST ? withChain(sender, given) : given);
+    // A consumer may pass on the headers of its own message.
     headers.removeIf(
-        own -> own.getKey().equalsIgnoreCase(ID) || own.getKey().equalsIgnoreCase(CHAIN));
+        own ->
+            own.getKey().equalsIgnoreCase(ID)
+                || (own.getKey().equalsIgnoreCase(OPERATION) && own.getValue().equals(CAST)));
     headers.add(Map.entry(ID, id));
     if (action == Action.CAST) {
       headers.add(Map.entry(OPERATION, CAST));
     }
-    ServedCall.chainOf(sender).forEach(link -> headers.add(Map.entry(CHAIN, link)));
+    return headers;
+  }
+
+  /** Adds the turns that may wait for a call of {@code sender}, if there are any. */
+  public static List<Map.Entry<String, String>> withChain(
+      Context sender, List<Map.Entry<String, String>> given) {
+    List<String> chain = ServedCall.chainOf(sender);
+    if (chain.isEmpty()) {
+      return given;
+    }
+    List<Map.Entry<String, String>> headers = new ArrayList<>(given);
+    headers.removeIf(own -> own.getKey().equalsIgnoreCase(CHAIN));
+    chain.forEach(link -> headers.add(Map.entry(CHAIN, link)));
     return headers;
   }
 

@@ -265,7 +265,7 @@ class OnDemandTest {
   }
 
   private Counter counter(String id) {
-    return mesh.proxy(name, Counter.class, id);
+    return mesh.proxy(id.equals("between") ? id : name, Counter.class, id);
   }
 
   private EntityCounts counts() {
@@ -451,6 +451,17 @@ class OnDemandTest {
     assertThat(failureOf(counter("a").relay(List.of("b", "c", "a"))))
         .hasMessageContaining("%1$s[a] -> %1$s[b] -> %1$s[c] -> %1$s[a]", name);
     assertThat(counts().stops()).isZero();
+  }
+
+  @Test
+  void chainIsKnownThroughAVerticleOfAnotherKind() {
+    counters(new EntityOptions());
+    mesh.supervise("between", () -> new Tally("between")).await();
+
+    assertThat(failureOf(counter("a").relay(List.of("between", "a"))))
+        .hasMessageContaining("would wait for itself");
+    assertThat(counter("a").relay(List.of("between", "b")).await()).isEqualTo(3);
+    mesh.withdraw("between").await();
   }
 
   @Test

@@ -3,6 +3,7 @@ package dev.vertxmesh.application.client.messaging;
 import dev.vertxmesh.model.FailureKind;
 import dev.vertxmesh.model.MeshEvent.Subject;
 import dev.vertxmesh.model.Ranks;
+import dev.vertxmesh.protocol.Action;
 import dev.vertxmesh.protocol.Action.Headers;
 import dev.vertxmesh.protocol.EntityMessages;
 import dev.vertxmesh.protocol.LocalActor;
@@ -86,7 +87,7 @@ final class QueuedCall extends Call {
     this.queue = queue;
     this.promise = promise;
     this.since = sequence;
-    this.headers = content.headers();
+    this.headers = chained();
   }
 
   Target address() {
@@ -128,7 +129,7 @@ final class QueuedCall extends Call {
       return;
     }
     addressed = routed;
-    headers = super.headers();
+    headers = chained();
     if (target.needsTable(routed)) {
       headers = new ArrayList<>(headers);
       headers.removeIf(header -> header.getKey().equalsIgnoreCase(Headers.KEY));
@@ -136,6 +137,13 @@ final class QueuedCall extends Call {
     } else if (routed.destination().isOnDemand()) {
       headers = EntityMessages.address(action(), target.key(), sender(), headers);
     }
+  }
+
+  /** An ask may return to the entity that waits for it, through verticles of any kind. */
+  private List<Map.Entry<String, String>> chained() {
+    return action() == Action.ASK
+        ? EntityMessages.withChain(sender(), super.headers())
+        : super.headers();
   }
 
   void markOvertaken() {
