@@ -8,12 +8,15 @@ import java.util.EnumSet;
 import java.util.Set;
 
 /**
- * The body of a message between a controller and an agent that always share a JVM, so their
- * immutable records need no JSON.
+ * The body of a message between a controller and an agent or a sender that always share a JVM, so
+ * their immutable records need no JSON.
  */
 record ByReference(Object value) {
 
   private static final String CODEC = "vertx-mesh.reference";
+
+  private static final Set<Action> TO_CONTROLLERS =
+      EnumSet.of(Action.REPORT, Action.FIND_SUCCESSORS, Action.FIND_RANKS);
 
   private static final Set<Action> TO_AGENTS =
       EnumSet.of(
@@ -27,7 +30,7 @@ record ByReference(Object value) {
 
   /** Whether such a request goes to the other party in this JVM. */
   static boolean suits(Vertx vertx, String address, Action action) {
-    return (action == Action.REPORT || TO_AGENTS.contains(action))
+    return (TO_CONTROLLERS.contains(action) || TO_AGENTS.contains(action))
         && InternalMessages.isServedHere(vertx, address);
   }
 
