@@ -10,9 +10,11 @@ import dev.vertxmesh.model.Status;
 import dev.vertxmesh.protocol.Action;
 import dev.vertxmesh.protocol.AgentMessages.StateReport;
 import dev.vertxmesh.protocol.ControllerMessages.FindRanks;
+import dev.vertxmesh.protocol.ControllerMessages.FoundRanks;
 import dev.vertxmesh.protocol.LifecycleMessages.FindSuccessors;
 import io.vertx.core.Future;
 import java.lang.management.ManagementFactory;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Tag;
@@ -38,6 +40,28 @@ class ManyFailuresScenariosTest extends ScriptedScenario {
     long large = bytesOfOutage("large", 10 * RANKS);
 
     assertThat(large).isLessThan(MAX_GROWTH * small);
+  }
+
+  @Test
+  void senderThatKeepsWaitingDoesNotGetAllCausesEachTime() {
+    world.start("a");
+    spawn(pool(1).each("procs", 1));
+    spawn(actors(SHOP).each("slots", RANKS).with("restart", "always forever backoff=1m..1m"));
+    for (int failure = 0; failure < 2; failure++) {
+      world.actors().forEach(actor -> actor.fail("rank " + actor.instance.rank + " has no broker"));
+      world.run(ofSeconds(2));
+    }
+    Ranks all = Ranks.range(0, RANKS);
+
+    assertThat(find(all, ofSeconds(1)).coming()).isEqualTo(all);
+    assertThat(find(all, ofSeconds(1)).ended()).isEmpty();
+    assertThat(find(all, Duration.ZERO).ended()).hasSize(RANKS);
+    assertThat(find(Ranks.of(1, 2), ofSeconds(1)).ended()).hasSize(2);
+  }
+
+  private FoundRanks find(Ranks ranks, Duration patience) {
+    FindRanks query = new FindRanks(SHOP, ranks, 0L, "", patience);
+    return result(ask(SHOP, Action.FIND_RANKS, query, FoundRanks.class));
   }
 
   private long bytesOfOutage(String mesh, int size) {

@@ -34,6 +34,9 @@ public final class RankFinder {
   /** The maximum number of asks that wait for the restart of a rank. */
   private static final int MAX_WAITING = 1_000;
 
+  /** For more ranks than this that are restarting, a wait that is over does not name the causes. */
+  private static final int MAX_EXPLAINED = 32;
+
   private final MeshView mesh;
   private final MemberShape shape;
   private final EventLog log;
@@ -82,8 +85,7 @@ public final class RankFinder {
     searches.add(search, query.ranks());
     search.gone.ifPresent(agent -> probe(search, agent));
     long timer =
-        scope.after(
-            query.patience(), () -> search.found.tryComplete(terminationsOf(query.ranks())));
+        scope.after(query.patience(), () -> search.found.tryComplete(afterWait(query.ranks())));
     return search
         .found
         .future()
@@ -166,6 +168,13 @@ public final class RankFinder {
 
   private Ranks terminated(Ranks ranks) {
     return mesh.slots().ranks(ranks, slot -> slot.status().isTerminated());
+  }
+
+  /** Senders wait again each second, and so would get all causes of an outage that often. */
+  private FoundRanks afterWait(Ranks ranks) {
+    Ranks coming = pendingRanks(ranks);
+    Ranks explained = coming.size() > MAX_EXPLAINED ? ranks.minus(coming) : ranks;
+    return answer(ranks, List.of(), log.terminations(terminated(explained)), coming);
   }
 
   private FoundRanks terminationsOf(Ranks ranks) {
