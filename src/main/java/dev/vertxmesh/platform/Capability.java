@@ -32,7 +32,7 @@ public enum Capability {
   HELD_MESSAGES(
       "a restart loses and repeats no plain message", "Diversion", "Routes", "Registrations"),
   MOVED_MESSAGES(
-      "a planned move loses no plain message, and unwritten replies are limited",
+      "a planned move loses no plain message, and replies to JSON clients count until they are written",
       "Forwarding",
       "Codecs",
       "Diversion",

@@ -81,15 +81,7 @@ public final class Forwarding {
     return write(vertx, address, Buffer.buffer(0), node);
   }
 
-  /** Encodes a new message for {@link #write}. */
-  public static Buffer encode(Vertx vertx, String address, Object body, String codec) {
-    EventBusImpl bus = (EventBusImpl) vertx.eventBus();
-    return ((ClusteredMessage<?, ?>) bus.createMessage(true, false, address, null, body, codec))
-        .encodeToWire();
-  }
-
-  /** Sends an encoded message to another node. Unlike a reply, it tells when it is written. */
-  public static Future<Void> write(Vertx vertx, String address, Buffer bytes, String node) {
+  private static Future<Void> write(Vertx vertx, String address, Buffer bytes, String node) {
     EventBusImpl bus = (EventBusImpl) vertx.eventBus();
     Promise<Void> written = Promise.promise();
     PrivateMembers.call(SEND, bus, node, new Encoded(bus, address, bytes), written);

@@ -75,6 +75,11 @@ abstract class Delivery {
     return "";
   }
 
+  /** The {@link System#nanoTime} at which its timeout begins. Called while it is delivered. */
+  long arrivedAt() {
+    return System.nanoTime();
+  }
+
   /** Passes an outcome to the sender. */
   abstract void report(Outcome outcome);
 

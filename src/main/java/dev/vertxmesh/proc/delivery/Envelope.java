@@ -88,7 +88,7 @@ public final class Envelope extends InboxMessage implements LocalMessage.Request
     this.sender = delivery.sender();
     this.ask = delivery.isAsk() ? delivery : null;
     this.deadlineNanos =
-        ask == null ? 0 : System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(ask.timeoutMillis());
+        ask == null ? 0 : ask.arrivedAt() + TimeUnit.MILLISECONDS.toNanos(ask.timeoutMillis());
   }
 
   /** Copies a message for a successor, with the same deadline. */

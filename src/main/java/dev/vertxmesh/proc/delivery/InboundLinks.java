@@ -5,7 +5,6 @@ import dev.vertxmesh.model.Ranks;
 import dev.vertxmesh.platform.Capability;
 import dev.vertxmesh.platform.Codecs;
 import dev.vertxmesh.platform.Contexts;
-import dev.vertxmesh.platform.Forwarding;
 import dev.vertxmesh.platform.MessageSpans;
 import dev.vertxmesh.platform.Registrations;
 import dev.vertxmesh.proc.delivery.ActorRouter.Route;
@@ -27,7 +26,6 @@ import io.vertx.core.Context;
 import io.vertx.core.Future;
 import io.vertx.core.MultiMap;
 import io.vertx.core.Vertx;
-import io.vertx.core.buffer.Buffer;
 import io.vertx.core.eventbus.DeliveryOptions;
 import io.vertx.core.eventbus.Message;
 import io.vertx.core.tracing.TracingPolicy;
@@ -51,6 +49,12 @@ public final class InboundLinks {
 
   /** A sender waits longer than this beyond a timeout, so a shorter delay is harmless. */
   private static final long MIN_DELAY_NANOS = Duration.ofMillis(500).toNanos();
+
+  /** A sender confirms its results each time that they add up to this size. */
+  private static final long CONFIRMED_BYTES = 256 * 1024;
+
+  /** Longer than a cluster keeps a frozen member. */
+  private static final Duration CONFIRMATION_TIMEOUT = Duration.ofMinutes(5);
 
   private final ActorRouter router;
   private final Payloads payloads;
@@ -133,14 +137,17 @@ public final class InboundLinks {
     long now = System.nanoTime();
     if (now - prunedAt > RECENT_USE_NANOS) {
       prunedAt = now;
-      links.values().removeIf(link -> link.openRanks == 0 && now - link.usedAt > RETENTION_NANOS);
+      links.values().removeIf(link -> link.isIdle() && now - link.usedAt > RETENTION_NANOS);
     }
   }
 
-  /** Spares the senders on {@code node} the report of the exit, unless they are heard again. */
+  /** Waits for no confirmation from {@code node}, nor reports the exit unless it is heard again. */
   public void onNodeLeft(String node) {
     for (Link link : links.values()) {
-      link.senderLeft |= node.equals(link.sender.headers().get(Headers.FROM));
+      if (node.equals(link.sender.headers().get(Headers.FROM))) {
+        link.senderLeft = true;
+        link.release(link.counted);
+      }
     }
   }
 
@@ -166,7 +173,9 @@ public final class InboundLinks {
 
     private final Replies replies;
 
-    /** The time of its last batch here, less that by the sender's clock. */
+    private long arrivedAt;
+
+    /** The arrival of its last batch, less the time that the sender has stated. */
     private OptionalLong offset = OptionalLong.empty();
 
     /** By how much a freeze or a partition has held up its last batch, in nanoseconds. */
@@ -174,6 +183,14 @@ public final class InboundLinks {
 
     private List<Result> results = new ArrayList<>();
     private long bytes;
+
+    /** The bytes of results that were sent since the last request for a confirmation. */
+    private long uncounted;
+
+    /** The bytes of all results before that, and of those among them that no longer count. */
+    private long counted;
+
+    private long released;
     private long received;
     private long openRanks;
     private long usedAt = System.nanoTime();
@@ -195,9 +212,14 @@ public final class InboundLinks {
       }
     }
 
+    boolean isIdle() {
+      return openRanks == 0 && released == counted;
+    }
+
     void accept(Requests batch) {
       senderLeft = false;
       closed |= batch.first() != received + 1;
+      arrivedAt = System.nanoTime();
       batch.sentAt().ifPresent(this::measureDelay);
       Route route = null;
       Ranks routed = null;
@@ -227,7 +249,7 @@ public final class InboundLinks {
      * counts, so that neither the drift of a clock nor a slow network adds up.
      */
     private void measureDelay(long sentAt) {
-      long now = System.nanoTime() - sentAt;
+      long now = arrivedAt - sentAt;
       long rise = now - offset.orElse(now);
       offset = OptionalLong.of(now);
       delay = Math.max(0, delay + (rise > MIN_DELAY_NANOS ? rise : Math.min(0, rise)));
@@ -275,10 +297,7 @@ public final class InboundLinks {
       results.add(new Result(request, outcome));
       openRanks -= outcome.ranks().size();
       closed |= outcome.wasReturnedToSender();
-      long size =
-          outcome.body() instanceof Payload body
-              ? body.bytes().length()
-              : outcome.problem().length();
+      long size = Replies.sizeOf(outcome);
       bytes += size;
       replies.add(size);
       boolean full = results.size() >= Batches.MAX_ENTRIES || bytes >= Batches.MAX_BYTES;
@@ -304,8 +323,10 @@ public final class InboundLinks {
     }
 
     private void flush() {
-      if (!node.isEmpty() && Capability.MOVED_MESSAGES.isAvailable()) {
-        write();
+      uncounted += bytes;
+      // A confirmation may be lost with its connection, and a later one then takes its place.
+      if (!node.isEmpty() && (uncounted >= CONFIRMED_BYTES || replies.isCongested())) {
+        sendForConfirmation();
       } else if (Capability.CODECS.isAvailable()) {
         sender.reply(takeResults(), resultOptions);
       } else {
@@ -319,16 +340,24 @@ public final class InboundLinks {
       }
     }
 
-    /** Sends the results to another node. They count until they have left this JVM. */
-    private void write() {
-      long counted = bytes;
-      replies.add(counted);
-      Vertx vertx = context.owner();
-      String address = Addresses.results();
-      Buffer wire = Forwarding.encode(vertx, address, takeResults(), Batches.RESULTS_CODEC);
-      long size = wire.length();
-      replies.add(size - counted);
-      Forwarding.write(vertx, address, wire, node).onComplete(written -> replies.remove(size));
+    /**
+     * Sends the results, and counts all that were sent until the sender confirms these. The future
+     * of a write may complete on the context of whichever verticle has opened the connection.
+     */
+    private void sendForConfirmation() {
+      replies.add(uncounted);
+      counted += uncounted;
+      uncounted = 0;
+      long upTo = counted;
+      DeliveryOptions options =
+          new DeliveryOptions(resultOptions).setSendTimeout(CONFIRMATION_TIMEOUT.toMillis());
+      sender.replyAndRequest(takeResults(), options).onComplete(any -> release(upTo));
+    }
+
+    private void release(long upTo) {
+      long size = Math.max(0, upTo - released);
+      released += size;
+      replies.remove(size);
     }
 
     Future<?> close(Duration timeout) {
@@ -394,6 +423,11 @@ public final class InboundLinks {
       return (isRemote(link.sender) || Payloads.isCommon(reply))
           ? payloads.encodeReply(reply)
           : payloads.copyReply(reply);
+    }
+
+    @Override
+    long arrivedAt() {
+      return link.arrivedAt;
     }
 
     @Override

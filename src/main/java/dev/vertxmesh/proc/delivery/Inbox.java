@@ -67,7 +67,7 @@ final class Inbox implements LocalInbox {
   private static final Outcome DROPPED =
       Outcome.failed(
           FailureKind.OTHER,
-          "its reply was dropped, because unwritten replies have reached the memory limit of its"
+          "its reply was dropped, because unread replies have reached the memory limit of its"
               + " JVM: keep fewer calls open, or give it more heap");
 
   /**

@@ -165,7 +165,7 @@ public final class JsonDelivery extends Delivery {
 
   @Override
   void report(Outcome outcome) {
-    long size = HeapSize.of(outcome.body()) + outcome.problem().length();
+    long size = Replies.sizeOf(outcome);
     replyBytes += size;
     replies.add(size);
     outcomes.add(outcome);

@@ -1,14 +1,16 @@
 package dev.vertxmesh.proc.delivery;
 
+import dev.vertxmesh.protocol.HeapSize;
+import dev.vertxmesh.protocol.Outcome;
 import java.util.ArrayList;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
 
 /**
- * The memory of the replies to one caller, until they are written to its connection. As they pile
- * up, its asks first wait, and are then refused. The replies to those that were begun before are
- * dropped last. Thread-safe.
+ * The memory of the replies to one caller, until they have left this JVM. As they pile up, its asks
+ * first wait, and are then refused. The replies to those that were begun before are dropped last.
+ * Thread-safe.
  */
 final class Replies {
 
@@ -18,6 +20,9 @@ final class Replies {
   /** The failure that would take the place of a smaller reply is no smaller. */
   private static final long MIN_DROPPED = 1024;
 
+  /** Roughly the size of the stack of an exception. */
+  private static final int STACK = 4096;
+
   private final Budget.Account account;
   private final long window;
   private final Set<Runnable> waiting = new LinkedHashSet<>();
@@ -26,6 +31,13 @@ final class Replies {
   Replies(Budget budget, String mesh) {
     this.account = budget.newAccount(mesh);
     this.window = Math.min(WINDOW, budget.limit() / 8);
+  }
+
+  /** The memory of a reply or of a failure. */
+  static long sizeOf(Outcome outcome) {
+    return HeapSize.of(outcome.body())
+        + outcome.problem().length()
+        + outcome.details().map(details -> STACK + details.value().orElse("").length()).orElse(0);
   }
 
   boolean isEmpty() {
@@ -80,7 +92,7 @@ final class Replies {
     }
   }
 
-  private boolean isCongested() {
+  boolean isCongested() {
     return account.held() > window || (!isEmpty() && !admitsAsk());
   }
 }

@@ -16,8 +16,11 @@ import dev.vertxmesh.platform.Contexts;
 import dev.vertxmesh.proc.ProcAgent;
 import dev.vertxmesh.protocol.Action.Headers;
 import dev.vertxmesh.protocol.Addresses;
+import io.vertx.core.Deployable;
 import io.vertx.core.DeploymentOptions;
 import io.vertx.core.Future;
+import io.vertx.core.Handler;
+import io.vertx.core.ThreadingModel;
 import io.vertx.core.VerticleBase;
 import io.vertx.core.Vertx;
 import io.vertx.core.buffer.Buffer;
@@ -31,7 +34,6 @@ import java.util.Queue;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.Semaphore;
-import java.util.function.Supplier;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.awaitility.Awaitility;
@@ -173,19 +175,8 @@ class FrozenPeerTest {
 
   @Test
   void frozenJsonCallerHasAShareToo() throws InterruptedException {
-    DeliveryOptions ask =
-        new DeliveryOptions()
-            .addHeader(Headers.ACTION, "ask")
-            .addHeader(Headers.MESH, remote.name())
-            .addHeader(Headers.RANKS, "0");
-    Supplier<Future<Boolean>> replied =
-        () ->
-            caller
-                .eventBus()
-                .<JsonObject>request(Addresses.proc("server"), "large", ask)
-                .map(answer -> !answer.body().getJsonArray("replies").isEmpty());
     inbox.pause();
-    List<Future<Boolean>> asks = Stream.generate(replied).limit(ASKS).toList();
+    List<Future<Boolean>> asks = Stream.generate(() -> askInJson(caller)).limit(ASKS).toList();
     Awaitility.await().until(() -> InboxBudget.of(server).waiting() == ASKS);
     freeze(caller);
     inbox.resume();
@@ -195,7 +186,47 @@ class FrozenPeerTest {
     thaw();
     await(Future.all(asks));
     assertThat(asks).filteredOn(Future::result).hasSize(BEGUN.size() - 1);
-    assertThat(await(replied.get())).isTrue();
+    assertThat(await(askInJson(caller))).isTrue();
+  }
+
+  /** Vert.x may report the writes to a connection on the context that has opened it. */
+  @Test
+  void repliesDoNotDependOnTheWorkerThatHasOpenedTheirConnection() {
+    Vertx newcomer = cluster.addLite();
+    Semaphore until = thaw;
+    Handler<Message<String>> handler =
+        message -> {
+          if (message.body().equals("block")) {
+            until.acquireUninterruptibly();
+          }
+          message.reply(null);
+        };
+    Deployable worker = context -> server.eventBus().consumer("worker", handler).completion();
+    DeploymentOptions options = new DeploymentOptions().setThreadingModel(ThreadingModel.WORKER);
+    String deployment = await(server.deployVerticle(worker, options));
+    await(newcomer.eventBus().request("worker", "connect"));
+    newcomer.eventBus().send("worker", "block");
+    Awaitility.await().until(until::hasQueuedThreads);
+
+    remote = await(Mesh.create(newcomer).findActors(remote.name()));
+    await(Future.all(ask("large")));
+    thaw();
+    await(server.undeploy(deployment));
+    for (int call = 0; call < 2 * BUDGET / REPLY_BYTES; call++) {
+      assertThat(await(askInJson(newcomer))).isTrue();
+    }
+  }
+
+  /** Completes with whether the verticle has replied. */
+  private Future<Boolean> askInJson(Vertx node) {
+    DeliveryOptions ask =
+        new DeliveryOptions()
+            .addHeader(Headers.ACTION, "ask")
+            .addHeader(Headers.MESH, remote.name())
+            .addHeader(Headers.RANKS, "0");
+    return node.eventBus()
+        .<JsonObject>request(Addresses.proc("server"), "large", ask)
+        .map(answer -> !answer.body().getJsonArray("replies").isEmpty());
   }
 
   private List<Future<Integer>> ask(String body) {
