@@ -59,6 +59,23 @@ class ManyFailuresScenariosTest extends ScriptedScenario {
     assertThat(find(Ranks.of(1, 2), ofSeconds(1)).ended()).hasSize(2);
   }
 
+  @Test
+  void pollAsksForAPartOfTheRanksThatBackOffTogether() {
+    world.start("a");
+    spawn(pool(1).each("procs", 1));
+    spawn(actors(SHOP).each("slots", 600).with("restart", "always forever backoff=1m..1m"));
+    for (int failure = 0; failure < 2; failure++) {
+      world.actors().forEach(actor -> actor.fail("it has no broker"));
+      world.run(ofSeconds(2));
+    }
+
+    awaitPolls(proc(0), SHOP, 1);
+
+    assertThat(polls(proc(0), SHOP))
+        .last()
+        .satisfies(poll -> assertThat(poll.ended().orElseThrow().size()).isGreaterThan(500));
+  }
+
   private FoundRanks find(Ranks ranks, Duration patience) {
     FindRanks query = new FindRanks(SHOP, ranks, 0L, "", patience);
     return result(ask(SHOP, Action.FIND_RANKS, query, FoundRanks.class));

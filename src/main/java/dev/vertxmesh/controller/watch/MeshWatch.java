@@ -34,7 +34,10 @@ import org.slf4j.event.Level;
  */
 public final class MeshWatch implements Poller.Listener, NodeMonitor.Listener {
 
-  /** With more different slots than this, a poll checks only a part of the ranks. */
+  /**
+   * With more different slots or restarting ranks than this, a poll checks only a part of the
+   * ranks.
+   */
   private static final int MAX_POLLED_ENTRIES = 500;
 
   /** The number of those parts, so each rank is checked in one of so many rounds. */
@@ -193,13 +196,14 @@ public final class MeshWatch implements Poller.Listener, NodeMonitor.Listener {
 
   /**
    * The ranks that serve, stop or await their restart, and whose turn it is not. Agents repeat each
-   * report until it is acknowledged, so a poll of these ranks is only a safeguard. Its answer is
-   * not split as reports are, and would have the stack trace of each failure that is still queued.
+   * report until it is acknowledged, so a poll of these ranks is only a safeguard. It would repeat
+   * the cause of each failure.
    */
   private Ranks skippedRanks(PollRequest request) {
     if (scope.kind() != Policy.Kind.ACTORS
         || !request.mesh().equals(scope.mesh())
-        || mesh.slots().entries() <= MAX_POLLED_ENTRIES) {
+        || Math.max(mesh.slots().entries(), mesh.slots().count(SlotState::isRestarting))
+            <= MAX_POLLED_ENTRIES) {
       return Ranks.none();
     }
     int size = mesh.assignments().extent().ranks() / PARTS + 1;
