@@ -80,9 +80,9 @@ public final class Flood {
 
   private void run() {
     flood("limited-casts", spec -> spec.inbox(100), slow -> slow.cast(0, BODY));
-    flood("limited-asks", spec -> spec.inbox(100), slow -> slow.ask(0, BODY, Object.class, SHORT));
+    flood("limited-asks", spec -> spec.inbox(100), Flood::askBehindACast);
     flood("casts", spec -> spec, slow -> slow.cast(0, BODY));
-    flood("asks", spec -> spec, slow -> slow.ask(0, BODY, Object.class, SHORT));
+    flood("asks", spec -> spec, Flood::askBehindACast);
     JsonObject tree =
         JsonObject.of("a", new JsonArray(Stream.generate(JsonObject::new).limit(1000).toList()));
     flood("json", spec -> spec, slow -> slow.cast(0, tree));
@@ -91,6 +91,11 @@ public final class Flood {
         spec -> spec,
         slow -> slow.cast(0, "", new DeliveryOptions().addHeader("large", "x".repeat(100_000))));
     askManyRanks();
+  }
+
+  /** Asks that have timed out are skipped, so they pile up only behind other work. */
+  private static Future<?> askBehindACast(ActorMesh slow) {
+    return slow.cast(0, "").compose(queued -> slow.ask(0, BODY, Object.class, SHORT));
   }
 
   private void flood(
