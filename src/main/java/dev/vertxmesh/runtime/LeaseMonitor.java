@@ -39,6 +39,7 @@ public final class LeaseMonitor {
   private final HeldLeases leases;
   private final PeriodicTask checks;
   private Duration currentInterval = NEVER;
+  private Duration lastCheck = Duration.ZERO;
   private boolean resuming;
 
   /**
@@ -143,6 +144,7 @@ public final class LeaseMonitor {
     Duration wanted = length.isZero() ? NEVER : HeldLeases.interval(length);
     if (!checks.isRunning() || wanted.compareTo(currentInterval) < 0) {
       checks.stop();
+      lastCheck = scheduler.now();
       checks.start();
     }
   }
@@ -152,11 +154,12 @@ public final class LeaseMonitor {
     if (resuming) {
       return Collections.min(List.of(currentInterval, BACKLOG_READ_TIME));
     }
-    leases.awakeUntil(scheduler.now().plus(currentInterval));
+    leases.awakeUntil(lastCheck.plus(currentInterval));
     return currentInterval;
   }
 
   private void check(Duration due, Duration now) {
+    lastCheck = now;
     Duration late = now.minus(due);
     boolean frozen = late.compareTo(limits.lateAtMost(currentInterval).late()) > 0;
     leases.awakeUntil(due);

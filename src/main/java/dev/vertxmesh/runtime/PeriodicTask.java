@@ -18,7 +18,10 @@ public final class PeriodicTask {
 
   @FunctionalInterface
   public interface Round {
-    /** Does the work of the round that should have begun at {@code due}. */
+    /**
+     * Does the work of the round that should have begun at {@code due}: one interval after the
+     * previous round began, so that a freeze within that round makes this one late.
+     */
     void run(Duration due, Duration now);
   }
 
@@ -36,7 +39,7 @@ public final class PeriodicTask {
   public void start() {
     if (!running) {
       running = true;
-      arm();
+      arm(scheduler.now());
     }
   }
 
@@ -50,19 +53,20 @@ public final class PeriodicTask {
     return running;
   }
 
-  private void arm() {
+  private void arm(Duration since) {
     Duration wait = interval.get();
-    Duration due = scheduler.now().plus(wait);
+    Duration due = since.plus(wait);
     timer = scheduler.after(wait, () -> runThenArm(due));
   }
 
   private void runThenArm(Duration due) {
     timer = Scheduler.NO_TIMER;
+    Duration now = scheduler.now();
     try {
-      round.run(due, scheduler.now());
+      round.run(due, now);
     } finally {
       if (running && timer == Scheduler.NO_TIMER) {
-        arm();
+        arm(now);
       }
     }
   }

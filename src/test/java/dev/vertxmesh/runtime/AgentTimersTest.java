@@ -108,7 +108,8 @@ class AgentTimersTest {
     vertx.runOnContext(start -> periodic.get().start());
     await(third.future());
     assertThat(periodic.get().isRunning()).isFalse();
-    assertThat(lateness).containsOnly(SHORT.negated()).hasSize(3);
+    Duration afterSlowRound = Duration.ofSeconds(7).minus(SHORT);
+    assertThat(lateness).containsExactly(SHORT.negated(), afterSlowRound, afterSlowRound);
   }
 
   @Test

@@ -43,9 +43,6 @@ public final class Poller {
   /** Incremented to invalidate the replies to earlier polls. */
   private long generation;
 
-  /** Delays count from here, so that they include a freeze in the middle of a round. */
-  private Duration lastRoundBegan = Duration.ZERO;
-
   private long stalls;
 
   public interface Listener {
@@ -83,14 +80,11 @@ public final class Poller {
     this.agents = new PolledAgents(interval, scope.lease());
     this.rounds =
         new PeriodicTask(
-            scope.scheduler(),
-            () -> scope.scheduler().coalesced(interval),
-            (due, now) -> round(now));
+            scope.scheduler(), () -> scope.scheduler().coalesced(interval), this::round);
   }
 
   public void start() {
-    lastRoundBegan = scope.now();
-    agents.begin(Set.of(), lastRoundBegan);
+    agents.begin(Set.of(), scope.now());
     rounds.start();
   }
 
@@ -98,7 +92,8 @@ public final class Poller {
   public void resume() {
     start();
     requests.get().forEach(this::resubscribe);
-    round(lastRoundBegan);
+    Duration now = scope.now();
+    round(now, now);
   }
 
   public void stop() {
@@ -148,9 +143,8 @@ public final class Poller {
     }
   }
 
-  private void round(Duration now) {
-    Duration late = now.minus(lastRoundBegan).minus(interval);
-    lastRoundBegan = now;
+  private void round(Duration due, Duration now) {
+    Duration late = now.minus(due);
     boolean stalled = late.compareTo(interval) > 0;
     if (stalled) {
       stalls++;
