@@ -74,6 +74,7 @@ public final class LocalHealth {
   private Optional<Duration> nextTimerDue = Optional.empty();
   private Optional<Duration> lateUntil = Optional.empty();
   private Optional<Duration> isolatedUntil = Optional.empty();
+  private Duration stalled = Duration.ZERO;
   private boolean isolated;
   private boolean degraded;
   private String reason = "nothing is wrong";
@@ -92,6 +93,7 @@ public final class LocalHealth {
       distrustDepartures(now.plus(MAX_MERGE_TIME));
     }
     if (lateness.compareTo(limits.late()) > 0) {
+      stalled = stalled.plus(lateness);
       lateUntil = Optional.of(now.plus(limits.hold()));
       return degrade(
           "its own timer was %s ms late, more than the %s ms allowed"
@@ -150,7 +152,17 @@ public final class LocalHealth {
   }
 
   public boolean canDetectFailures(Duration now) {
-    return isInTime(now) && !isBefore(now, isolatedUntil);
+    return isInTime(now) && !isIsolated(now);
+  }
+
+  /** Whether this node has just lost most of its peers. */
+  public boolean isIsolated(Duration now) {
+    return isBefore(now, isolatedUntil);
+  }
+
+  /** The time on a clock that stands still during the stalls of this node. */
+  public Duration awakeTime(Duration now) {
+    return (isOverdue(now, limits.late()) ? nextTimerDue.orElseThrow() : now).minus(stalled);
   }
 
   /**

@@ -73,6 +73,15 @@ public final class LocalHealthMonitor {
     return health.canDetectFailures(scheduler.now());
   }
 
+  public boolean isIsolated() {
+    return health.isIsolated(scheduler.now());
+  }
+
+  /** The time on a clock that stands still during the stalls of this node. */
+  public Duration awakeTime() {
+    return health.awakeTime(scheduler.now());
+  }
+
   public void merged() {
     health.merged(scheduler.now());
   }

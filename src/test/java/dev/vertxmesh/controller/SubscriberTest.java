@@ -10,6 +10,7 @@ import dev.vertxmesh.model.Notice;
 import dev.vertxmesh.model.Ranks;
 import dev.vertxmesh.model.Status;
 import dev.vertxmesh.node.TestCluster;
+import dev.vertxmesh.platform.Contexts;
 import dev.vertxmesh.protocol.Action;
 import dev.vertxmesh.protocol.Addresses;
 import dev.vertxmesh.protocol.ControllerMessages.Form;
@@ -18,6 +19,7 @@ import dev.vertxmesh.protocol.ControllerMessages.ReplayQuery;
 import dev.vertxmesh.protocol.ControllerMessages.SubscriberCount;
 import dev.vertxmesh.protocol.ErrorCode;
 import dev.vertxmesh.runtime.LocalHub;
+import io.vertx.core.Future;
 import io.vertx.core.Vertx;
 import io.vertx.core.buffer.Buffer;
 import io.vertx.core.json.JsonObject;
@@ -162,6 +164,34 @@ class SubscriberTest {
     int told = silent.notices().size();
     stays.awaitsHeartbeats(2);
     assertThat(silent.notices()).hasSize(told);
+  }
+
+  @Test
+  @DisplayName("repeated stalls of the controller only delay the removal of a silent subscriber")
+  void silentBesideStalls() {
+    mesh.end("scores");
+    mesh.setting("mesh.notice.timeout", "2s");
+    mesh.spawn(Order.actors("scores", "workers"));
+    FakeSubscriber silent = mesh.plain();
+    FakeSubscriber stays = mesh.plain();
+    stays.subscribesTo("scores");
+    Runnable stall = () -> await().pollDelay(Duration.ofMillis(1_600)).until(() -> true);
+    long stalls =
+        TestCluster.await(
+            Contexts.on(
+                Contexts.eventBus(mesh.vertx()),
+                () ->
+                    Future.succeededFuture(
+                        mesh.vertx().setPeriodic(1, 4_000, due -> stall.run()))));
+    try {
+      silent.goesMute();
+      silent.subscribesTo("scores");
+
+      ControllerTestSupport.await("its removal").until(() -> count() == 1);
+    } finally {
+      mesh.vertx().cancelTimer(stalls);
+    }
+    stays.awaitsHeartbeats(2);
   }
 
   @Test

@@ -72,7 +72,8 @@ public final class EventPublisher {
   public EventPublisher(ControllerContext scope, LocalHealthMonitor health) {
     this.scope = scope;
     this.health = health;
-    this.subscribers = new Subscribers(scope.settings().get(MeshSettings.NOTICE_MISSES));
+    this.timeout = scope.settings().get(MeshSettings.NOTICE_TIMEOUT);
+    this.subscribers = new Subscribers(scope.settings().get(MeshSettings.NOTICE_MISSES), timeout);
     this.log =
         new EventLog(
             scope.mesh(),
@@ -81,7 +82,6 @@ public final class EventPublisher {
                 scope.settings().get(MeshSettings.NOTICE_LOG_LIMIT),
                 scope.settings().get(MeshSettings.EVIDENCE_MAX),
                 scope.settings().get(MeshSettings.EVIDENCE_RETENTION)));
-    this.timeout = scope.settings().get(MeshSettings.NOTICE_TIMEOUT);
     this.topic = Addresses.events(scope.mesh());
     this.localHubAddress = Addresses.hub(scope.registry().membership().localNode());
     this.topicPublisher = topics(scope);
@@ -418,10 +418,10 @@ public final class EventPublisher {
   private Future<?> track(Subscriber receiver, Future<?> reply) {
     String address = receiver.address();
     Duration sentAt = scope.now();
-
+    Duration awakeAt = health.awakeTime();
     reply
         .onSuccess(done -> onAcknowledged(address, sentAt))
-        .onFailure(failure -> onNotAcknowledged(address, sentAt, failure));
+        .onFailure(failure -> onNotAcknowledged(address, awakeAt, failure));
     return reply;
   }
 
@@ -444,20 +444,15 @@ public final class EventPublisher {
         .mapEmpty();
   }
 
-  private void onNotAcknowledged(String address, Duration sentAt, Throwable failure) {
+  private void onNotAcknowledged(String address, Duration awakeAt, Throwable failure) {
     if (ReplyFailures.hasNoConsumer(failure)) {
       subscribers.remove(address).ifPresent(gone -> removed(gone, "it has no handler"));
     } else if (!ReplyFailures.isTimeout(failure)) {
       subscribers.acknowledged(address);
-    } else if (health.canDetectFailures()) {
+    } else if (!health.isIsolated()) {
       subscribers
-          .timedOut(address, sentAt, scope.now())
+          .timedOut(address, awakeAt, health.awakeTime())
           .ifPresent(gone -> removed(gone, "it does not answer"));
-    } else {
-      LOG.debug(
-          "{}: ignoring the timeout of subscriber {}, because this node was stalled",
-          scope.mesh(),
-          address);
     }
   }
 }

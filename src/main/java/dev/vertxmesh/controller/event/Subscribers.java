@@ -10,37 +10,43 @@ import java.util.Optional;
 
 /**
  * The subscribers of a mesh. One is removed if its address has no handler, if it does not answer
- * several times in a row, or if its node has left the cluster.
+ * several times in a row, or if its node has left the cluster. Times exclude the stalls of this
+ * node, so a stall delays a removal by its own length, and never prevents one.
  */
 public final class Subscribers {
 
-  /** The number of consecutive timeouts, and the time of the last one. */
-  private record Misses(int count, Duration last) {
-    private static final Misses NONE = new Misses(0, Duration.ofSeconds(Long.MIN_VALUE));
-  }
+  /** The number of consecutive timeouts, when their first notice was sent, and the last one. */
+  private record Misses(int count, Duration since, Duration last) {}
 
   private final Map<String, Subscriber> subscribers = new LinkedHashMap<>();
   private final Map<String, Misses> misses = new LinkedHashMap<>();
   private final int maxMisses;
+  private final Duration maxSilence;
+  private long handlers;
 
   /**
    * Creates an empty set of subscribers.
    *
    * @param maxMisses after how many unanswered notices in a row a subscriber is removed; with 1, a
    *     single lost message removes a subscriber; with many, dead ones are removed late
+   * @param timeout how long a subscriber has for each answer
    */
-  Subscribers(int maxMisses) {
+  Subscribers(int maxMisses, Duration timeout) {
     this.maxMisses = maxMisses;
+    this.maxSilence = timeout.multipliedBy(maxMisses);
   }
 
   void add(Subscriber subscriber) {
-    subscribers.put(subscriber.address(), subscriber);
+    Subscriber replaced = subscribers.put(subscriber.address(), subscriber);
+    handlers += subscriber.handlers() - (replaced == null ? 0 : replaced.handlers());
     misses.remove(subscriber.address());
   }
 
   Optional<Subscriber> remove(String address) {
     misses.remove(address);
-    return Optional.ofNullable(subscribers.remove(address));
+    Optional<Subscriber> gone = Optional.ofNullable(subscribers.remove(address));
+    handlers -= gone.map(Subscriber::handlers).orElse(0);
+    return gone;
   }
 
   void acknowledged(String address) {
@@ -52,12 +58,14 @@ public final class Subscribers {
    * in flight together count as one miss, because one pause delays all their replies.
    */
   Optional<Subscriber> timedOut(String address, Duration sentAt, Duration now) {
-    Misses before = misses.getOrDefault(address, Misses.NONE);
+    Misses before = misses.getOrDefault(address, new Misses(0, sentAt, sentAt));
     if (!subscribers.containsKey(address) || sentAt.compareTo(before.last()) < 0) {
       return Optional.empty();
     }
-    misses.put(address, new Misses(before.count() + 1, now));
-    return before.count() + 1 >= maxMisses ? remove(address) : Optional.empty();
+    misses.put(address, new Misses(before.count() + 1, before.since(), now));
+    return before.count() + 1 >= maxMisses && now.minus(before.since()).compareTo(maxSilence) >= 0
+        ? remove(address)
+        : Optional.empty();
   }
 
   List<Subscriber> nodeLeft(String node) {
@@ -80,6 +88,6 @@ public final class Subscribers {
   }
 
   public int count() {
-    return subscribers.values().stream().mapToInt(Subscriber::handlers).sum();
+    return (int) Math.min(handlers, Integer.MAX_VALUE);
   }
 }

@@ -17,7 +17,7 @@ class SubscribersTest {
       new Subscriber("mesh.hub.a", "a", Form.HUB, Ranks.none(), 3);
   private static final Subscriber PLAIN = new Subscriber("page", "b", Form.PLAIN, Ranks.of(1), 1);
 
-  private final Subscribers ledger = new Subscribers(2);
+  private final Subscribers ledger = new Subscribers(2, Duration.ofSeconds(1));
 
   private int seconds;
 
@@ -62,6 +62,19 @@ class SubscribersTest {
   }
 
   @Test
+  @DisplayName(
+      "timeouts during stalls remove nobody, until the silence is long enough without them")
+  void stalls() {
+    for (int awake = 100; awake < 2_000; awake += 100) {
+      assertThat(ledger.timedOut("page", Duration.ofMillis(awake - 100), Duration.ofMillis(awake)))
+          .isEmpty();
+    }
+    assertThat(ledger.timedOut("page", Duration.ofMillis(1_900), Duration.ofSeconds(2)))
+        .contains(PLAIN);
+    assertThat(ledger.count()).isEqualTo(3);
+  }
+
+  @Test
   @DisplayName("subscribing again resets the miss count")
   void subscribesAgain() {
     miss("page");
@@ -87,5 +100,7 @@ class SubscribersTest {
     ledger.add(new Subscriber("mesh.hub.a", "a", Form.HUB, Ranks.none(), 5));
     assertThat(ledger.count()).isEqualTo(6);
     assertThat(ledger.all()).hasSize(2);
+    ledger.add(new Subscriber("mesh.hub.b", "b", Form.HUB, Ranks.none(), Integer.MAX_VALUE));
+    assertThat(ledger.count()).isEqualTo(Integer.MAX_VALUE);
   }
 }
