@@ -14,6 +14,9 @@ public final class KeyEntry {
   private final JsonObject value;
   private final long since;
 
+  /** Null until they are needed, because the search is expensive. */
+  private volatile Secrets secrets;
+
   /** Creates the entry of a key that first appears in the read with the number {@code since}. */
   KeyEntry(String key, JsonObject value, long since) {
     this(key, KeyTable.idOf(key), value, since);
@@ -44,14 +47,14 @@ public final class KeyEntry {
   }
 
   KeyEntry with(JsonObject next) {
-    return hasValue(next) ? this : new KeyEntry(key, id, next, since);
+    return new KeyEntry(key, id, next, since);
   }
 
   boolean hasValueOf(KeyEntry other) {
     return this == other || hasValue(other.value);
   }
 
-  private boolean hasValue(JsonObject other) {
+  boolean hasValue(JsonObject other) {
     return KeyValues.areSame(value, other);
   }
 
@@ -61,9 +64,12 @@ public final class KeyEntry {
 
   /** The parts of the value that the message of an exception must not show. */
   public Secrets secrets() {
-    Secrets.Builder secrets = new Secrets.Builder(key);
-    collect("value", value, secrets);
-    return secrets.build();
+    if (secrets == null) {
+      Secrets.Builder found = new Secrets.Builder(key);
+      collect("value", value, found);
+      secrets = found.build();
+    }
+    return secrets;
   }
 
   private static void collect(String name, Object part, Secrets.Builder secrets) {

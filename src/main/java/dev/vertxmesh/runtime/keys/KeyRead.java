@@ -16,6 +16,7 @@ public record KeyRead(long number, Map<String, KeyEntry> entries, KeySet keys) {
   public static final KeyRead NONE = new KeyRead(0, Map.of(), KeySet.EMPTY);
 
   private static final int MAX_KEY_LENGTH = 256;
+  private static final int MAX_VALUE_MEGABYTES = 4;
   private static final int QUOTED_LENGTH = 40;
 
   public boolean exists() {
@@ -87,10 +88,18 @@ public record KeyRead(long number, Map<String, KeyEntry> entries, KeySet keys) {
 
   private static KeyEntry copy(String key, JsonObject json, KeyEntry known, long since) {
     try {
-      return known == null ? new KeyEntry(key, json, since) : known.with(json);
+      if (known != null && known.hasValue(json)) {
+        return known;
+      }
+      if (KeyValues.fits(json, MAX_VALUE_MEGABYTES * 1_000_000L)) {
+        return known == null ? new KeyEntry(key, json, since) : known.with(json);
+      }
     } catch (RuntimeException | StackOverflowError mayQuoteTheValue) {
       throw new IllegalArgumentException(
           "the value of key '%s' cannot be written as JSON: use only JSON's types".formatted(key));
     }
+    throw new IllegalArgumentException(
+        "the value of key '%s' has more than %s MB, or %s levels: let its verticle load that data in start()"
+            .formatted(key, MAX_VALUE_MEGABYTES, KeyValues.MAX_DEPTH));
   }
 }

@@ -1,9 +1,13 @@
 package dev.vertxmesh.runtime.keys;
 
+import io.vertx.core.buffer.Buffer;
 import io.vertx.core.json.Json;
 import io.vertx.core.json.JsonArray;
 import io.vertx.core.json.JsonObject;
 import java.math.BigDecimal;
+import java.util.Collection;
+import java.util.Iterator;
+import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.regex.Matcher;
@@ -17,6 +21,10 @@ final class KeyValues {
   private static final Pattern IDENTITY =
       Pattern.compile("(?:\\[+L)?([a-z]\\w*\\.[\\w.$]+);?@[0-9a-f]{1,8}");
 
+  static final int MAX_DEPTH = 100;
+
+  private static final int PUNCTUATION = 1;
+
   private KeyValues() {}
 
   /** A deep copy, in which beans are replaced by their JSON. */
@@ -26,6 +34,42 @@ final class KeyValues {
 
   private static Object asJson(Object bean) {
     return Json.decodeValue(Json.encode(bean));
+  }
+
+  /**
+   * Whether a value has at most about {@code limit} characters as JSON, and {@link #MAX_DEPTH}
+   * levels. Reads no more of it than that.
+   */
+  static boolean fits(JsonObject value, long limit) {
+    return roomAfter(value, limit, 0) >= 0;
+  }
+
+  private static long roomAfter(Object part, long room, int depth) {
+    if (part instanceof JsonObject object) {
+      return roomAfter(object.getMap(), room, depth);
+    } else if (part instanceof JsonArray array) {
+      return roomAfter(array.getList(), room, depth);
+    } else if (part instanceof Map<?, ?> map) {
+      return roomAfter(map.entrySet(), room, depth);
+    } else if (part instanceof Map.Entry<?, ?> field) {
+      return roomAfter(field.getValue(), roomAfter(field.getKey(), room, depth), depth);
+    } else if (part instanceof Collection<?> items) {
+      long left = depth < MAX_DEPTH ? room - PUNCTUATION : -1;
+      for (Iterator<?> next = items.iterator(); left >= 0 && next.hasNext(); ) {
+        left = roomAfter(next.next(), left, depth + 1);
+      }
+      return left;
+    }
+    return room - PUNCTUATION - length(part);
+  }
+
+  private static long length(Object leaf) {
+    if (leaf instanceof byte[] bytes) {
+      return bytes.length;
+    } else if (leaf instanceof Buffer buffer) {
+      return buffer.length();
+    }
+    return (leaf == null || isJson(leaf) ? String.valueOf(leaf) : Json.encode(leaf)).length();
   }
 
   /** Compares two values as JSON, and numbers exactly. */
