@@ -42,6 +42,7 @@ public final class WithArbiter {
   /** Uses the pool of an application on JDBC. */
   public static Mesh create(Vertx vertx, DataSource dataSource) {
     // tag::jdbc[]
+    // Your HikariDataSource; with another pool, a second one for the arbiter alone
     Arbiter arbiter = new JdbcArbiter(dataSource);
     Mesh mesh = Mesh.create(vertx, new MeshOptions().application("shop").arbiter(arbiter));
     // end::jdbc[]

@@ -11,8 +11,9 @@ import javax.sql.DataSource;
  * one to the other. It needs no SQL client of Vert.x.
  *
  * <p>Each JVM keeps one connection of the data source for as long as it is sound, so that an
- * exhausted pool does not stop its singletons. It uses that connection on a thread of its own.
- * Close the data source only after Vert.x.
+ * exhausted pool does not stop its singletons. If a {@code HikariDataSource} is exhausted when it
+ * needs another, it connects beside the pool. Give it a data source of its own instead of any other
+ * pool. It uses its connection on a thread of its own. Close the data source only after Vert.x.
  */
 public final class JdbcArbiter implements Arbiter {
 

@@ -4,6 +4,8 @@ import static java.util.concurrent.TimeUnit.MILLISECONDS;
 
 import dev.vertxmesh.arbiter.SqlError.Problem;
 import io.vertx.core.Future;
+import java.io.Closeable;
+import java.io.IOException;
 import java.sql.Connection;
 import java.sql.ResultSet;
 import java.sql.SQLException;
@@ -58,6 +60,7 @@ final class JdbcLink extends SqlLink {
   private volatile Connection connection;
   private volatile Optional<String> home = Optional.empty();
   private volatile List<String> serverNames = List.of();
+  private Optional<DataSource> ownPool = Optional.empty();
   private SqlDialect dialect;
   private boolean hadAutoCommit = true;
   private Optional<String> reset = Optional.empty();
@@ -85,7 +88,8 @@ final class JdbcLink extends SqlLink {
 
   /** A transaction that the application has left open would keep the arbiter's writes back. */
   private SqlDialect borrow() throws SQLException, ReflectiveOperationException {
-    connection = source.getConnection();
+    ownPool = KnownPools.copyIfExhausted(source);
+    connection = ownPool.orElse(source).getConnection();
     hadAutoCommit = connection.getAutoCommit();
     dialect = dialectOf(connection.getMetaData().getDatabaseProductName());
     JdbcUrl url = JdbcUrl.parse(String.valueOf(connection.getMetaData().getURL()));
@@ -265,11 +269,12 @@ final class JdbcLink extends SqlLink {
 
   /** Without an eviction, the pool would keep lending a connection to a demoted primary. */
   private void release(boolean suspect) {
-    try (Connection borrowed = connection) {
-      if (borrowed != null && (!restore() || ended.getAndSet(true) || suspect)) {
+    try (Closeable pool = (Closeable) ownPool.orElse(null);
+        Connection borrowed = connection) {
+      if (borrowed != null && pool == null && (!restore() || ended.getAndSet(true) || suspect)) {
         KnownPools.evict(source, borrowed);
       }
-    } catch (SQLException failure) {
+    } catch (SQLException | IOException failure) {
       LOG.debug("the arbiter has released a broken connection", failure);
     }
   }

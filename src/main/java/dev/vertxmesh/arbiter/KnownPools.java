@@ -27,6 +27,39 @@ final class KnownPools {
   }
 
   /**
+   * If all connections of a pool of HikariCP are in use, returns a pool of one connection with the
+   * same configuration, which the caller must close. A wrapper or a subclass is never bypassed,
+   * because it may prepare each connection.
+   */
+  static Optional<DataSource> copyIfExhausted(DataSource source) {
+    try {
+      Object pool =
+          source.getClass().getName().equals(HIKARI) ? call(source, "getHikariPoolMXBean") : null;
+      return pool == null
+              || (int) call(pool, "getActiveConnections") < (int) call(source, "getMaximumPoolSize")
+          ? Optional.empty()
+          : Optional.of(copy(source));
+    } catch (ReflectiveOperationException failure) {
+      // The server may allow no further connection, so the pool's own are still worth a wait.
+      LOG.debug("the arbiter cannot connect beside an exhausted pool", failure);
+      return Optional.empty();
+    }
+  }
+
+  /** Connects once, or fails. The copy gets a name of its own, for its meters. */
+  private static DataSource copy(DataSource hikari) throws ReflectiveOperationException {
+    Class<?> type = hikari.getClass().getSuperclass();
+    Object config = type.getConstructor().newInstance();
+    type.getMethod("copyStateTo", type).invoke(hikari, config);
+    type.getMethod("setMaximumPoolSize", int.class).invoke(config, 1);
+    type.getMethod("setMinimumIdle", int.class).invoke(config, 1);
+    type.getMethod("setInitializationFailTimeout", long.class).invoke(config, 1L);
+    type.getMethod("setLeakDetectionThreshold", long.class).invoke(config, 0L);
+    type.getMethod("setPoolName", String.class).invoke(config, (Object) null);
+    return (DataSource) hikari.getClass().getConstructor(type).newInstance(config);
+  }
+
+  /**
    * Makes the pool drop a connection once it is closed. For an unknown pool this does nothing,
    * because it might lend an aborted connection to the application.
    */

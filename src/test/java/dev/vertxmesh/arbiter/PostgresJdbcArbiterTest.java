@@ -5,12 +5,17 @@ import static org.awaitility.Awaitility.await;
 
 import com.zaxxer.hikari.HikariDataSource;
 import dev.vertxmesh.arbiter.Arbiter.Session;
+import dev.vertxmesh.arbiter.Arbiter.Versioned;
 import dev.vertxmesh.availability.Postgres;
+import io.vertx.core.Future;
 import java.nio.file.Path;
 import java.sql.Connection;
+import java.sql.ResultSet;
 import java.sql.SQLException;
+import java.sql.Statement;
 import java.time.Duration;
 import java.util.Optional;
+import java.util.concurrent.FutureTask;
 import javax.sql.DataSource;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -82,6 +87,63 @@ class PostgresJdbcArbiterTest extends PostgresJdbcContract {
 
     session.close().await();
     await().atMost(PATIENT).until(() -> pool.getHikariPoolMXBean().getActiveConnections() == 0);
+  }
+
+  @Test
+  void aConnectionThatIsCutIsReplacedWhileTheApplicationExhaustsThePool() throws Exception {
+    String version = create(open(), "[1]");
+    HikariDataSource pool = pools.create(options());
+    pool.setMaximumPoolSize(2);
+    pool.setMinimumIdle(2);
+    pool.setAutoCommit(true);
+    pool.setConnectionInitSql("SET application_name = 'shop'");
+    String ofThePool = " FROM pg_stat_activity WHERE application_name = 'shop'";
+    Session session = open(new JdbcArbiter(pool, Optional.empty(), Duration.ofSeconds(10)));
+    session.read().await();
+    try (Connection first = pool.getConnection()) {
+      FutureTask<Connection> waiting = new FutureTask<>(pool::getConnection);
+      new Thread(waiting).start();
+      await().until(() -> pool.getHikariPoolMXBean().getThreadsAwaitingConnection() == 1);
+      number(
+          first,
+          "SELECT count(pg_terminate_backend(pid))" + ofThePool + " AND pid <> pg_backend_pid()");
+      await().until(() -> number(first, "SELECT count(*)" + ofThePool) == 1);
+      assertOutage(session.read());
+
+      try (Connection second = waiting.get()) {
+        assertThat(replace(session, version, "[2]")).isPresent();
+
+        assertThat(number(second, "SELECT count(*)" + ofThePool)).isEqualTo(3);
+        session.close().await();
+        await().atMost(PATIENT).until(() -> number(second, "SELECT count(*)" + ofThePool) == 2);
+      }
+    }
+  }
+
+  @Test
+  void anExhaustedPoolIsWaitedForIfTheServerAllowsNoFurtherConnection() throws SQLException {
+    create(open(), "[1]");
+    sql("CREATE USER limited PASSWORD 'first' CONNECTION LIMIT 1");
+    sql("GRANT pg_read_all_data, pg_write_all_data TO limited");
+    HikariDataSource pool = pools.create(options().setUser("limited").setPassword("first"));
+    pool.setMaximumPoolSize(1);
+    Session session = open(new JdbcArbiter(pool, Optional.empty(), PATIENT));
+    Future<Optional<Versioned>> read;
+    try (Connection taken = pool.getConnection()) {
+      read = session.read();
+      await().until(() -> pool.getHikariPoolMXBean().getThreadsAwaitingConnection() == 1);
+      assertThat(taken.isValid(0)).isTrue();
+    }
+
+    assertThat(read.await()).isPresent();
+  }
+
+  private static int number(Connection connection, String query) throws SQLException {
+    try (Statement statement = connection.createStatement();
+        ResultSet rows = statement.executeQuery(query)) {
+      rows.next();
+      return rows.getInt(1);
+    }
   }
 
   @Test
