@@ -21,6 +21,7 @@ import dev.vertxmesh.protocol.ReplyFailures;
 import dev.vertxmesh.registry.Orphans;
 import dev.vertxmesh.runtime.orphan.OrphanCleaner;
 import dev.vertxmesh.service.Services;
+import dev.vertxmesh.settings.DurationText;
 import dev.vertxmesh.settings.MeshSettings;
 import dev.vertxmesh.settings.Setting;
 import dev.vertxmesh.subscription.Subscription;
@@ -42,7 +43,7 @@ public abstract sealed class MeshHandle<M extends MeshHandle<M>>
 
   private static final Duration STATE_TIMEOUT = Duration.ofSeconds(10);
 
-  private static final Duration RESTART_TIMEOUT = Duration.ofMinutes(2);
+  private static final Duration RESIZE_TIMEOUT = Duration.ofMinutes(2);
 
   private static final Duration ROLL_TIMEOUT = Duration.ofDays(1);
 
@@ -186,14 +187,16 @@ public abstract sealed class MeshHandle<M extends MeshHandle<M>>
    * @param reason reported to subscribers and to later asks
    */
   public Future<MeshState> stop(String reason) {
-    Duration maxStopTime =
-        STOP_TIMEOUTS.stream()
+    return terminate(
+        Action.STOP, new StopMesh(name(), ranksToStop(), reason, null, owned), longestStop());
+  }
+
+  private Duration longestStop() {
+    return belongsToService()
+        ? Services.MAX_WAIT
+        : STOP_TIMEOUTS.stream()
             .map(setting -> client().settings().get(setting))
             .reduce(Duration.ZERO, Duration::plus);
-    return terminate(
-        Action.STOP,
-        new StopMesh(name(), ranksToStop(), reason, null, owned),
-        belongsToService() ? Services.MAX_WAIT : maxStopTime);
   }
 
   /**
@@ -252,9 +255,14 @@ public abstract sealed class MeshHandle<M extends MeshHandle<M>>
     return restart("restarted by the application");
   }
 
-  /** As {@link #restart(Ranks, String, Duration)}, for all ranks of this view. */
+  /** As {@link #restart(Ranks, String)}, for all ranks of this view. */
   public Future<MeshState> restart(String reason) {
-    return restart(Ranks.range(0, ranks()), reason, defaultDeadline());
+    return restart(Ranks.range(0, ranks()), reason);
+  }
+
+  /** As {@link #restart(Ranks, String, Duration)}, with the mesh's own stop and start timeouts. */
+  public Future<MeshState> restart(Ranks ranks, String reason) {
+    return restart(ranks, reason, Optional.empty());
   }
 
   /**
@@ -262,7 +270,8 @@ public abstract sealed class MeshHandle<M extends MeshHandle<M>>
    * stopped ones start again. Asks wait meanwhile, and the restart does not count against the
    * policy's limit. A mesh that has terminated is spawned again with the same specification.
    *
-   * @param deadline how long to wait until they run
+   * @param deadline how long to wait until they run. The old instances have three quarters of it to
+   *     stop, in place of their stop timeout
    * @return the state of the whole mesh; it also fails for a mesh that does not start its own
    *     ranks, such as a mesh of hosts
    */
@@ -278,12 +287,18 @@ public abstract sealed class MeshHandle<M extends MeshHandle<M>>
                         Action.RESTART,
                         new RestartRanks(
                             name(), requireBaseRanks(ranks), reason, deadline.orElse(null)),
-                        deadline.orElse(Services.MAX_WAIT).plus(STOP_GRACE))
+                        timeoutFor(deadline.orElseGet(this::longestRestart)))
                     .compose(
                         state ->
                             state.epoch() == mesh.epoch()
                                 ? Future.succeededFuture(state)
                                 : mesh.reload().map(state)));
+  }
+
+  private Duration longestRestart() {
+    return longestStop()
+        .plus(client().settings().get(MeshSettings.PROC_SPAWN_MAX_IDLE))
+        .plus(client().settings().get(MeshSettings.ACTOR_SPAWN_MAX_IDLE));
   }
 
   /**
@@ -339,7 +354,7 @@ public abstract sealed class MeshHandle<M extends MeshHandle<M>>
 
   /** Returns the default deadline; empty for a service, which has its own timeouts. */
   private Optional<Duration> defaultDeadline() {
-    return belongsToService() ? Optional.empty() : Optional.of(RESTART_TIMEOUT);
+    return belongsToService() ? Optional.empty() : Optional.of(RESIZE_TIMEOUT);
   }
 
   private boolean belongsToService() {
@@ -391,7 +406,7 @@ public abstract sealed class MeshHandle<M extends MeshHandle<M>>
     // A stop must not overtake the messages that were sent before it.
     return client()
         .call(() -> client().flushed(name()))
-        .compose(sent -> request(action, message, deadline.plus(STOP_GRACE)))
+        .compose(sent -> request(action, message, timeoutFor(deadline)))
         .recover(failure -> terminateOrphan(action, message, failure))
         .onSuccess(
             state -> {
@@ -399,6 +414,15 @@ public abstract sealed class MeshHandle<M extends MeshHandle<M>>
                 client().forget(mesh);
               }
             });
+  }
+
+  /** How long to wait for the reply to a command with that deadline. */
+  private Duration timeoutFor(Duration deadline) {
+    if (deadline.isNegative() || deadline.compareTo(DurationText.MAX_DURATION) > 0) {
+      throw new IllegalArgumentException(
+          "mesh '" + name() + "': the deadline must be from 0 to 365 days, not " + deadline);
+    }
+    return deadline.plus(STOP_GRACE);
   }
 
   /** Stops this mesh if it has lost its controller with its owner, and otherwise fails. */

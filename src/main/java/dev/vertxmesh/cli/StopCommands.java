@@ -20,6 +20,7 @@ import picocli.CommandLine.Parameters;
 final class StopCommands {
   private StopCommands() {}
 
+  @Command(defaultValueProvider = DefaultDeadline.class)
   private abstract static class TerminatingCommand extends ClientCommand {
     @Option(
         names = "--reason",
@@ -29,10 +30,9 @@ final class StopCommands {
 
     @Option(
         names = "--deadline",
-        defaultValue = "10s",
         description = {
           "How long to wait. A stopping proc receives SIGTERM after mesh.process.exit-timeout",
-          "at the latest. Without this option, a service's own timeouts apply."
+          "at the latest. Without this option, a restart or a service follows its own timeouts."
         })
     Duration deadline;
 
@@ -62,13 +62,14 @@ final class StopCommands {
         String problem,
         String advice) {
       String path = selection.path() + "/" + operation;
-      JsonObject body = withReasonAndDeadline(selection.body());
-      boolean ownTimeouts = selection.isService() && !isGiven("--deadline");
-      if (ownTimeouts) {
-        body.remove("deadline");
-      }
+      boolean restarts = operation.equals("restart");
+      boolean ownTimeouts = (restarts || selection.isService()) && !isGiven("--deadline");
+      JsonObject body =
+          ownTimeouts
+              ? selection.body().put("reason", reason)
+              : withReasonAndDeadline(selection.body());
       JsonObject result =
-          ownTimeouts && operation.equals("restart")
+          ownTimeouts && restarts && selection.isService()
               ? new Rollout(console, await, session)
                   .follow(selection.mesh(), session.post(path, body))
               : session.post(
@@ -140,20 +141,17 @@ final class StopCommands {
     }
   }
 
-  /**
-   * Sets the default deadline of a restart, which must cover a stop and the start of a JVM on a
-   * busy machine.
-   */
-  static final class RestartDefaults implements IDefaultValueProvider {
+  /** Sets the default deadline. A restart has none, because the mesh's own timeouts apply. */
+  static final class DefaultDeadline implements IDefaultValueProvider {
     @Override
     public String defaultValue(ArgSpec option) {
-      return option.paramLabel().equals("<deadline>") ? "1m" : null;
+      boolean restarts = option.command().userObject() instanceof RestartCommand;
+      return option.paramLabel().equals("<deadline>") && !restarts ? "10s" : null;
     }
   }
 
   @Command(
       name = "restart",
-      defaultValueProvider = RestartDefaults.class,
       description = {
         "Restarts a service, a mesh or some of its replicas, and waits until they run.",
         "Running ranks shut down gracefully; failed, given-up and stopped ones start again.",

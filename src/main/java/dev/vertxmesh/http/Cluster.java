@@ -616,16 +616,17 @@ class Cluster {
                 : found.stop(ranks, reason, deadline.orElseThrow()));
   }
 
-  /** Restarts ranks, or all if none are given. The deadline is optional only for a service. */
+  /** Restarts ranks, or all if none are given. */
   Future<MeshState> restart(String name, Ranks ranks, String reason, Optional<Duration> deadline) {
     return command(
         name,
         service -> services().restart(service, ranks, reason, deadline),
-        found ->
-            found.restart(
-                ranks.isEmpty() ? Ranks.range(0, found.ranks()) : ranks,
-                reason,
-                deadline.orElseThrow()));
+        found -> {
+          Ranks named = ranks.isEmpty() ? Ranks.range(0, found.ranks()) : ranks;
+          return deadline.isEmpty()
+              ? found.restart(named, reason)
+              : found.restart(named, reason, deadline.get());
+        });
   }
 
   Future<MeshState> resize(String name, Optional<String> label, int size, String reason) {

@@ -58,12 +58,6 @@ record WriteRoutes(
   /** The default deadline. */
   private static final Duration DEADLINE = Duration.ofSeconds(10);
 
-  /**
-   * The default deadline of a restart. It allows for a stop, and for the start of a JVM on a busy
-   * machine.
-   */
-  private static final Duration RESTART_DEADLINE = Duration.ofMinutes(1);
-
   private static final Duration SPAWN_TIMEOUT = Duration.ofMinutes(5);
   private static final int OK = 200;
   private static final int CREATED = 201;
@@ -368,11 +362,7 @@ record WriteRoutes(
   private Future<JsonObject> restart(RankCommand command, MeshRecord mesh) {
     Ranks ranks = ranks(mesh, command.ranks());
     return cluster
-        .restart(
-            command.mesh(),
-            command.ranks(),
-            command.reason(),
-            command.deadline(mesh, RESTART_DEADLINE))
+        .restart(command.mesh(), command.ranks(), command.reason(), command.deadline())
         .map(state -> warnings(state).put("away", ranks.minus(state.running()).toString()));
   }
 

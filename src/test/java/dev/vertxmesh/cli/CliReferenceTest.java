@@ -166,7 +166,11 @@ final class CliReferenceTest {
                 .collect(Collectors.joining(", "))
             : "";
     String text = String.join(" ", argument.description());
-    String byDefault = argument.defaultValue() == null ? null : argument.defaultValueString();
+    String provided =
+        argument.command().defaultValueProvider() instanceof StopCommands.DefaultDeadline deadline
+            ? deadline.defaultValue(argument)
+            : null;
+    String byDefault = argument.defaultValue() == null ? provided : argument.defaultValueString();
     return text.replace("${COMPLETION-CANDIDATES}", values)
         + (byDefault == null || byDefault.isEmpty() ? "" : " Default: `" + byDefault + "`.");
   }

@@ -180,6 +180,18 @@ final class ClientCommandsTest {
   }
 
   @Test
+  @DisplayName("a restart sends only a deadline that was given, which would prolong the stop")
+  void restartDeadline() {
+    api.answer("meshes/scores/restart", "{\"away\": \"\"}");
+
+    assertThat(api.run("restart", "scores")).isZero();
+    assertThat(api.run("restart", "scores", "--deadline", "1m")).isZero();
+
+    assertThat(api.requests.get(0)).doesNotContain("deadline");
+    assertThat(api.requests.get(1)).contains("\"deadline\":\"60000ms\"");
+  }
+
+  @Test
   @DisplayName("a key is restarted by its name, and never together with ranks")
   void restartKey() {
     api.answer("meshes/devices/restart-key", "{}");
