@@ -638,6 +638,30 @@ class OnDemandTest {
   }
 
   @Test
+  void startMayCallOtherEntitiesWhileTheirShardsDrain() {
+    counters(new EntityOptions());
+    String other = neighbourOf("b");
+    Future<Void> open = counter("b").hold();
+    await().until(() -> ledger.contains("hold b"));
+    onStart =
+        id -> {
+          if (!id.equals("a")) {
+            return Future.succeededFuture();
+          }
+          ledger.add("starting a");
+          return MeshContext.of(Vertx.currentContext())
+              .stopping()
+              .compose(draining -> counter(other).increment());
+        };
+    Future<Integer> call = counter("a").increment().andThen(answered -> held.complete());
+    await().until(() -> ledger.contains("starting a"));
+
+    Future<?> restarted = mesh.findActors(name).compose(shards -> shards.restart());
+
+    Future.all(call, open, restarted).await();
+  }
+
+  @Test
   void headersAndStoppingServeOtherVerticlesToo() {
     DeliveryOptions options = new DeliveryOptions().addHeader("tenant", "acme");
     counters(new EntityOptions());

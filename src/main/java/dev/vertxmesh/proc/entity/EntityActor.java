@@ -492,7 +492,10 @@ public final class EntityActor implements Deployable, Caller, EntityStates.Insta
 
   @Override
   public boolean drainWaitsFor(Context sender) {
-    return entity.isAwaited() || Caller.super.drainWaitsFor(sender);
+    // A call waits for each start.
+    return entity.isAwaited()
+        || (first != null && gate.stopping().isComplete())
+        || Caller.super.drainWaitsFor(sender);
   }
 
   @Override
