@@ -13,10 +13,15 @@ import dev.vertxmesh.Threading;
 import dev.vertxmesh.model.FailureKind;
 import dev.vertxmesh.model.MeshEvent;
 import dev.vertxmesh.model.Status;
+import dev.vertxmesh.platform.CloseHooks;
+import dev.vertxmesh.platform.Contexts;
+import io.vertx.core.DeploymentOptions;
 import io.vertx.core.Future;
+import io.vertx.core.Promise;
+import io.vertx.core.ThreadingModel;
 import io.vertx.core.VerticleBase;
 import io.vertx.core.Vertx;
-import io.vertx.core.internal.ContextInternal;
+import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
@@ -121,7 +126,8 @@ class AwaitingVerticleTest {
     @Override
     public Future<?> stop() {
       if (!VIRTUAL) {
-        ((ContextInternal) context).reportException(new InterruptedException());
+        CloseHooks.onClose(
+            context, () -> Contexts.reportException(context, new InterruptedException()));
       }
       return Future.succeededFuture();
     }
@@ -177,5 +183,34 @@ class AwaitingVerticleTest {
 
     assertThat(poller.states().await().get(0)).isEqualTo(Status.STOPPED);
     assertThat(failures).isEmpty();
+  }
+
+  @Test
+  void interruptedLoopOfAnUndeployedChildDoesNotFailItsParent() {
+    List<Vertx> parents = new CopyOnWriteArrayList<>();
+    Promise<String> child = Promise.promise();
+    DeploymentOptions options =
+        new DeploymentOptions()
+            .setThreadingModel(VIRTUAL ? ThreadingModel.VIRTUAL_THREAD : ThreadingModel.WORKER);
+    ActorMesh parent =
+        mesh.supervise(
+                "parent",
+                () ->
+                    new VerticleBase() {
+                      @Override
+                      public Future<?> start() {
+                        parents.add(vertx);
+                        return vertx
+                            .deployVerticle(new Poller(), options)
+                            .onSuccess(child::tryComplete);
+                      }
+                    })
+            .await();
+    await().until(() -> starts.get() == 1);
+
+    vertx.undeploy(child.future().await()).await();
+
+    await().during(Duration.ofMillis(500)).until(() -> parents.size() == 1);
+    assertThat(parent.states().await().get(0)).isEqualTo(Status.RUNNING);
   }
 }

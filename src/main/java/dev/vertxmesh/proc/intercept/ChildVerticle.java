@@ -53,7 +53,14 @@ public final class ChildVerticle implements Deployable {
   static void attach(OwnedContext child, Context parent) {
     child.actor().gate().onChildStart(child);
     if (child.context().exceptionHandler() == null) {
-      child.context().exceptionHandler(failure -> Contexts.reportException(parent, failure));
+      child
+          .context()
+          .exceptionHandler(
+              failure -> {
+                if (!(child.isClosing() && Waits.isInterruption(failure))) {
+                  Contexts.reportException(parent, failure);
+                }
+              });
     }
   }
 

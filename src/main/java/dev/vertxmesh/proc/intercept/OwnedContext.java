@@ -50,6 +50,7 @@ public final class OwnedContext implements Gate.Part, DirectDeployment.Owner, Lo
   private volatile int timersOfStart = 1;
   private volatile boolean hadServer;
   private volatile boolean ownsSocket;
+  private volatile boolean closing;
   private volatile boolean closed;
 
   private OwnedContext(Caller actor, boolean child) {
@@ -119,6 +120,10 @@ public final class OwnedContext implements Gate.Part, DirectDeployment.Owner, Lo
   @Override
   public Caller actor() {
     return actor;
+  }
+
+  boolean isClosing() {
+    return closing;
   }
 
   boolean isClosed() {
@@ -223,6 +228,7 @@ public final class OwnedContext implements Gate.Part, DirectDeployment.Owner, Lo
 
   @Override
   public void onClosing() {
+    closing = true;
     List<Closeable> pending = hooks();
     synchronized (this) {
       hooks = null;

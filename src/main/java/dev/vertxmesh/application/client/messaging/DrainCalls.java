@@ -62,22 +62,29 @@ final class DrainCalls {
     Ranks.Builder draining = Ranks.builder();
     for (Running instance : stopping) {
       draining.addAll(instance.ranks());
-      instance.ranks().stream()
-          .forEach(
-              rank ->
-                  drains.compute(
-                      rank,
-                      (same, known) ->
-                          known != null && known.isOf(instance) ? known : new Drain(instance)));
+      if (backlog.has(instance.ranks(), DrainCalls::isOfVerticle)) {
+        instance.ranks().stream().forEach(rank -> note(rank, instance));
+      }
     }
     if (!drains.isEmpty()) {
-      asked.minus(draining.build()).stream().forEach(drains::remove);
+      drains.keySet().removeIf(asked.minus(draining.build())::contains);
     }
+  }
+
+  private void note(int rank, Running instance) {
+    Drain known = drains.get(rank);
+    if (known == null || !known.isOf(instance)) {
+      drains.put(rank, new Drain(instance));
+    }
+  }
+
+  private static boolean isOfVerticle(Call call) {
+    return LocalActor.of(call.sender()).isPresent();
   }
 
   /** A link ignores all that follows a returned message, so only this one was refused. */
   void onReturned(Part part) {
-    Drain drain = drains.get(part.ranks().first());
+    Drain drain = part.isEmpty() ? null : drains.get(part.ranks().first());
     if (drain != null && part.call().mark() != null) {
       drain.refused.add(part.call().mark());
     }
@@ -116,7 +123,7 @@ final class DrainCalls {
   private Map<Call, String> due(Ranks rank, Drain drain, long now) {
     List<Call> latestFirst = new ArrayList<>();
     backlog.update(rank, part -> latestFirst.add(part.call()));
-    latestFirst.removeIf(call -> LocalActor.of(call.sender()).isEmpty());
+    latestFirst.removeIf(call -> !isOfVerticle(call));
     Collections.reverse(latestFirst);
     if (!latestFirst.isEmpty() && now - drain.nextRound >= 0) {
       drain.refused.clear();
@@ -148,6 +155,9 @@ final class DrainCalls {
           if (mark != null && link.sendsAtOnce()) {
             part.call().setMark(mark);
             link.add(part.split(rank));
+          } else if (mark != null) {
+            // The link may have room again for a later call.
+            due.clear();
           }
         });
   }
