@@ -133,11 +133,25 @@ final class Recovery {
   }
 
   /**
-   * Takes the next {@code count} ranks that are {@code able} to start. The order is cyclic, so each
-   * has its turn before another has a second one. It leaps across the mesh, because the ranks that
-   * stay down may be neighbours, as those of one JVM are.
+   * Takes up to {@code count} ranks that are {@code able} to start, first those without a delay.
    */
   private Ranks next(int count, Ranks among, UnaryOperator<Ranks> able) {
+    if (count <= 0) {
+      return Ranks.none();
+    }
+    Ranks delayed = draft.slots().ranks(among, SlotState::waitsAfterFailure);
+    int before = turn;
+    Ranks untried = inTurn(count, among.minus(delayed), able);
+    turn = before;
+    return untried.union(inTurn(count - untried.size(), delayed, able));
+  }
+
+  /**
+   * Takes such ranks from the current turn on. The order is cyclic, so each has its turn before
+   * another has a second one. It leaps across the mesh, because the ranks that stay down may be
+   * neighbours, as those of one JVM are.
+   */
+  private Ranks inTurn(int count, Ranks among, UnaryOperator<Ranks> able) {
     if (count <= 0 || among.size() <= count) {
       return count <= 0 ? Ranks.none() : able.apply(among);
     }

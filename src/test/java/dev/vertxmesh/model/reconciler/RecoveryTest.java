@@ -91,6 +91,21 @@ class RecoveryTest {
     assertHalfReturns(10, rank -> rank < 5_000 == lower);
   }
 
+  /** A busy JVM reports its failures when those of the others have been sorted out. */
+  @Test
+  void lateFailuresDoNotQueueBehindRanksThatStayDown() {
+    mesh = MeshFixture.unspawnedActors(3, 3_000, FOREVER).spawn();
+    accepts = any -> false;
+    plan(ends(Ranks.range(0, 6_000), DetectedBy.ESCAPE));
+    run(5);
+    accepts = rank -> rank / 8 % 2 == 0;
+    run(10);
+
+    plan(ends(Ranks.range(6_000, 9_000), DetectedBy.ESCAPE));
+
+    assertThat(secondsUntilRunning(accepts)).isLessThanOrEqualTo(4);
+  }
+
   private void assertHalfReturns(int seconds, IntPredicate half) {
     loseBroker(seconds);
 
