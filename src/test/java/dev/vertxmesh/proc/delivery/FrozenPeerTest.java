@@ -137,6 +137,24 @@ class FrozenPeerTest {
   }
 
   @Test
+  void asksThatTimedOutInAFrozenCallerAreNotSent() throws InterruptedException {
+    freeze(caller);
+    List<Future<Integer>> asks =
+        Stream.generate(() -> remote.ask(0, "gone", Integer.class, Duration.ofMillis(100)))
+            .limit(5)
+            .toList();
+    await(server.timer(600));
+    thaw();
+
+    assertThat(failures(asks))
+        .hasSize(5)
+        .allMatch(one -> one.kind() == FailureKind.TIMEOUT && !one.mayHaveBeenProcessed())
+        .allMatch(one -> one.getMessage().endsWith("did not answer in time"));
+    await(remote.ask(0, "waiting"));
+    assertThat(BEGUN).containsExactly("waiting");
+  }
+
+  @Test
   void burstOfLargeRepliesWaitsForItsCaller() {
     await(Future.all(ask("large")));
   }

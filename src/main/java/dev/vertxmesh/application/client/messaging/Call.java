@@ -207,7 +207,16 @@ abstract class Call {
    * #GRACE} covers it.
    */
   long millisLeft(long now) {
+    return Math.max(1, limitedTimeout() - deductedMillis(now));
+  }
+
+  /** Whether it is an ask that has no time left for an actor. */
+  boolean isOverdue(long now) {
+    return !isCast() && deductedMillis(now) >= limitedTimeout();
+  }
+
+  private long deductedMillis(long now) {
     long waited = TimeUnit.NANOSECONDS.toMillis(now - createdAt);
-    return Math.max(1, limitedTimeout() - (waited < GRACE.toMillis() / 2 ? 0 : waited));
+    return waited < GRACE.toMillis() / 2 ? 0 : waited;
   }
 }

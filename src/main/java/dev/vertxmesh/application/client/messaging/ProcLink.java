@@ -260,6 +260,11 @@ final class ProcLink {
 
   private void send(Part part) {
     Call call = part.call();
+    long now = System.nanoTime();
+    if (call.isOverdue(now)) {
+      part.settleAll(timedOut());
+      return;
+    }
     Payload body =
         call.body() instanceof Payload encoded
             ? encoded
@@ -279,10 +284,7 @@ final class ProcLink {
     sent.put(++lastRequest, part);
     batch.add(
         new Request(
-            part.ranks(),
-            call.isCast() ? 0 : call.millisLeft(System.nanoTime()),
-            call.markedHeaders(),
-            body));
+            part.ranks(), call.isCast() ? 0 : call.millisLeft(now), call.markedHeaders(), body));
     long cost = call.bodyBytes() + COST_PER_RANK * part.ranks().size();
     batchBytes += call.bodyBytes();
     batchCost += cost;

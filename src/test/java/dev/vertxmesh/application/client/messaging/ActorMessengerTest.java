@@ -306,7 +306,7 @@ class ActorMessengerTest extends MessagingFixture {
     AtomicInteger written = new AtomicInteger();
     dropBatches(batch -> written.addAndGet(batch.requests().size()) >= 0);
     List<Future<Outcome>> asks =
-        sendEach(0, 5000, n -> send(null, new DeliveryOptions().setSendTimeout(1)));
+        sendEach(0, 5000, n -> send(null, new DeliveryOptions().setSendTimeout(1_000)));
     await(Future.all(asks));
     assertThat(written).hasValue(1024);
     assertThat(asks).allMatch(ask -> ask.result().problem().endsWith("did not answer in time"));
