@@ -5,11 +5,16 @@ import io.vertx.core.internal.VertxBootstrap;
 import io.vertx.core.spi.VertxServiceProvider;
 import io.vertx.core.spi.cluster.ClusterManager;
 import io.vertx.core.spi.transport.Transport;
+import java.lang.reflect.Method;
 import java.util.Objects;
 import java.util.Optional;
 
 /** A service provider that can choose the cluster manager of each Vertx before it is built. */
 public abstract class VertxStartHook implements VertxServiceProvider {
+
+  /** Its return type differs in Vert.x 5.0, so a compiled call would not link there. */
+  private static final Method SET_TRANSPORT =
+      PrivateMembers.method(VertxBootstrap.class, "transport", 1);
 
   protected VertxStartHook() {
     try {
@@ -33,7 +38,8 @@ public abstract class VertxStartHook implements VertxServiceProvider {
                       ? chosen
                       : io.vertx.core.transport.Transport.NIO.implementation();
               bootstrap.clusterManager(manager);
-              transport(manager, used).ifPresent(bootstrap::transport);
+              transport(manager, used)
+                  .ifPresent(own -> PrivateMembers.call(SET_TRANSPORT, bootstrap, own));
             });
   }
 
