@@ -172,7 +172,8 @@ public final class EventPublisher {
    */
   Notice subscribe(Subscribe request) {
     int maxSubscribers = scope.settings().get(MeshSettings.NOTICE_SUBSCRIBER_LIMIT);
-    if (subscribers.addresses() >= maxSubscribers && !subscribers.has(request.address())) {
+    if (subscribers.addresses() >= maxSubscribers
+        && subscribers.find(request.address()).isEmpty()) {
       throw ErrorCode.CONFLICT.because(
           ("mesh '%s' has %s subscribers, which is the maximum (%s): listen to the"
                   + " topic %s, which has no limit")

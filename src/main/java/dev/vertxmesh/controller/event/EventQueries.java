@@ -62,9 +62,11 @@ public record EventQueries(
 
   private Future<Notices> onSubscribe(Subscribe request, Function<Boolean, Future<?>> stored) {
     mesh.requireOwn(request.mesh(), request.ranks());
-    List<Subscriber> before = List.copyOf(publisher.subscribers().all());
+    Optional<Subscriber> before = publisher.subscribers().find(request.address());
     Notices present = new Notices(List.of(publisher.subscribe(request)));
-    return stored.apply(!before.equals(List.copyOf(publisher.subscribers().all()))).map(present);
+    return stored
+        .apply(!before.equals(publisher.subscribers().find(request.address())))
+        .map(present);
   }
 
   private EventPage page(EventsQuery query) {

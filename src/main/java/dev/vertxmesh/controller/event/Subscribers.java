@@ -79,8 +79,8 @@ public final class Subscribers {
     return List.copyOf(subscribers.values());
   }
 
-  boolean has(String address) {
-    return subscribers.containsKey(address);
+  Optional<Subscriber> find(String address) {
+    return Optional.ofNullable(subscribers.get(address));
   }
 
   int addresses() {
