@@ -622,6 +622,28 @@ class OnDemandTest {
   }
 
   @Test
+  void startsDoNotPileUpWhileTheDatabaseIsAway() {
+    counters(new EntityOptions());
+    counter("active").increment().await();
+    onStart = id -> Future.failedFuture("no database");
+    IntStream.range(0, 100).forEach(id -> failureOf(counter("early-" + id).increment()));
+    onStart = id -> held.future();
+    List<Future<Integer>> open =
+        IntStream.range(0, 1_000).mapToObj(id -> counter("open-" + id).increment()).toList();
+    await().atMost(Duration.ofMinutes(1)).until(() -> counts().starts() == 1_101);
+
+    MeshException busy = failureOf(counter("late").increment());
+
+    assertThat(busy).hasMessageContaining("keep failing");
+    assertThat(busy.kind()).isEqualTo(FailureKind.BUSY);
+    assertThat(busy.mayHaveBeenProcessed()).isFalse();
+    assertThat(counter("active").increment().await()).isEqualTo(2);
+    held.complete();
+    Future.all(open).await();
+    assertThat(counter("late").increment().await()).isOne();
+  }
+
+  @Test
   void restartOfTheShardsAnswersALongPollAndLosesNoCall() {
     counters(new EntityOptions());
     long before = counter("a").token().await();

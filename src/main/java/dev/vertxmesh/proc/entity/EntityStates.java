@@ -39,6 +39,12 @@ public final class EntityStates<C extends EntityStates.Call> {
   /** Of how many ids the failed starts are remembered. */
   public static final int MAX_FAILED = 10_000;
 
+  /** So many ids in a row whose start has failed mean that something is away which all need. */
+  public static final int OUTAGE = 100;
+
+  /** How many may be starting in an outage. More would only queue at that resource. */
+  public static final int MAX_STARTING_IN_OUTAGE = 1_000;
+
   /** A call is late once only this fraction of its time is left. */
   private static final int LATE_DIVISOR = 10;
 
@@ -86,6 +92,8 @@ public final class EntityStates<C extends EntityStates.Call> {
   public enum Refusal {
     /** The JVM has its most entities, and none is idle. */
     NO_ROOM,
+    /** Starts keep failing, and many are still open. */
+    OUTAGE,
     TOO_MANY_CALLS,
     /** It has waited for too long to be answered in time. */
     LATE,
@@ -288,7 +296,11 @@ public final class EntityStates<C extends EntityStates.Call> {
   private long stops;
   private long stopsAtLastTick;
   private long failures;
+  private int starting;
   private int stopping;
+
+  /** How many ids have begun to back off since the latest successful start. */
+  private long failedInARow;
 
   public EntityStates(Limits limits) {
     this.limits = limits;
@@ -411,6 +423,8 @@ public final class EntityStates<C extends EntityStates.Call> {
 
   public synchronized void onStarted(Entity<C> entity, Instance instance, long now) {
     if (entity.instance == instance && entity.phase == Phase.STARTING) {
+      starting--;
+      failedInARow = 0;
       entity.phase = Phase.RUNNING;
       entity.backOff = null;
       advance(entity, now);
@@ -424,6 +438,7 @@ public final class EntityStates<C extends EntityStates.Call> {
     }
     failures++;
     if (entity.phase == Phase.STARTING) {
+      failedInARow += entity.backOff == null ? 1 : 0;
       long delay =
           entity.backOff == null
               ? FIRST_BACK_OFF
@@ -587,6 +602,9 @@ public final class EntityStates<C extends EntityStates.Call> {
   }
 
   private void advanceAsleep(Entity<C> entity, long now) {
+    if (failedInARow >= OUTAGE && starting >= MAX_STARTING_IN_OUTAGE) {
+      refuseWaiting(entity, call -> !call.isConfirmed(), Refusal.OUTAGE, null);
+    }
     if (entity.waiting == null) {
       awaitingRoom.remove(entity);
       if (entity.backOff == null || entity.shard.closed) {
@@ -640,6 +658,7 @@ public final class EntityStates<C extends EntityStates.Call> {
     C first = entity.waiting.element();
     awaitingRoom.remove(entity);
     starts++;
+    starting++;
     entity.phase = Phase.STARTING;
     entity.starter = first.number();
     entity.due = overdueAt(first, now);
@@ -648,6 +667,7 @@ public final class EntityStates<C extends EntityStates.Call> {
   }
 
   private Instance beginStop(Entity<C> entity, long now) {
+    starting -= entity.phase == Phase.STARTING ? 1 : 0;
     stopping++;
     entity.phase = Phase.STOPPING;
     entity.due = now + limits.stopTimeout().toNanos();

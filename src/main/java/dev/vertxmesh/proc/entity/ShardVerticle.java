@@ -201,6 +201,12 @@ final class ShardVerticle extends VerticleBase implements EntityStates.Effects<T
               busy,
               "%s cannot start: its JVM has %s entities, and none is idle. Add JVMs, or raise EntityOptions.atMost"
                   .formatted(name, host.limits().atMost()));
+      case OUTAGE ->
+          declined(
+              FailureKind.BUSY,
+              busy,
+              "%s cannot start now: the starts of %s keep failing in its JVM, and %s are still open. Its log has the cause"
+                  .formatted(name, host.name(), EntityStates.MAX_STARTING_IN_OUTAGE));
       case TOO_MANY_CALLS ->
           declined(
               FailureKind.BUSY,

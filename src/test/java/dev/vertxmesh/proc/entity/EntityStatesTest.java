@@ -24,10 +24,7 @@ class EntityStatesTest implements EntityStates.Effects<EntityStatesTest.Call> {
   private static final Duration TIMEOUT = Duration.ofSeconds(30);
   private static final Cause THROWN = Cause.of(Cause.DetectedBy.START, "no database");
 
-  private final EntityStates<Call> states =
-      new EntityStates<>(
-          new EntityStates.Limits(
-              Duration.ofMinutes(2), 3, false, TIMEOUT, Duration.ofSeconds(10)));
+  private EntityStates<Call> states = withAtMost(3);
   private final EntityStates.Shard<Call> shard = new EntityStates.Shard<>(7, this);
   private final Map<String, Verticle> latest = new HashMap<>();
   private final List<Refusal> refusals = new ArrayList<>();
@@ -126,6 +123,12 @@ class EntityStatesTest implements EntityStates.Effects<EntityStatesTest.Call> {
     empty = true;
   }
 
+  private static EntityStates<Call> withAtMost(int atMost) {
+    return new EntityStates<>(
+        new EntityStates.Limits(
+            Duration.ofMinutes(2), atMost, false, TIMEOUT, Duration.ofSeconds(10)));
+  }
+
   private Verticle call(String id) {
     states.onCall(shard, id, new Call(), now);
     return latest.get(id);
@@ -165,6 +168,40 @@ class EntityStatesTest implements EntityStates.Effects<EntityStatesTest.Call> {
     assertThat(renewals).isZero();
     pass(61_000);
     assertThat(states.size()).isZero();
+  }
+
+  @Test
+  void startsDoNotPileUpInAnOutageAndTheFirstSuccessEndsIt() {
+    states = withAtMost(100_000);
+    Verticle active = idle("active");
+    IntStream.range(0, EntityStates.OUTAGE).forEach(id -> call("failing-" + id).failAndGo());
+    refusals.clear();
+
+    IntStream.range(0, 5_000).forEach(id -> call("id-" + id));
+
+    assertThat(refusals).hasSize(4_000).containsOnly(Refusal.OUTAGE);
+    assertThat(states.size()).isEqualTo(1 + EntityStates.OUTAGE + 1_000);
+    assertThat(call("active").take()).isNotNull();
+    assertThat(active.stopping).isFalse();
+    latest.get("id-0").failAndGo();
+    assertThat(call("in-its-place")).isNotNull();
+    assertThat(call("refused")).isNull();
+
+    states.onStarted(latest.get("id-1").entity, latest.get("id-1"), now);
+
+    assertThat(IntStream.range(0, 5_000).mapToObj(id -> call("later-" + id))).doesNotContainNull();
+  }
+
+  @Test
+  void oneIdThatKeepsFailingIsNoOutage() {
+    states = withAtMost(100_000);
+    for (int attempt = 0; attempt < 2 * EntityStates.OUTAGE; attempt++) {
+      call("bad").failAndGo();
+      pass(5_000);
+    }
+
+    assertThat(states.counts().failures()).isEqualTo(2 * EntityStates.OUTAGE);
+    assertThat(IntStream.range(0, 5_000).mapToObj(id -> call("id-" + id))).doesNotContainNull();
   }
 
   @Test
