@@ -33,3 +33,11 @@ test("a stack ends with the application's last frame", () => {
   const thrown = { type: "E", message: "m", stack: ["io.vertx.A.a()", "shop.B.b()", "io.netty.C.c()"], causes: [] };
   assert.equal(stackText(thrown), "E: m\n  at io.vertx.A.a()\n  at shop.B.b()\n  ... 1 more");
 });
+
+test("each JVM shows its entities instead of its shards, and an id that is asleep is no finding", () => {
+  const places = [{ jvm: "a", running: 128 }, { jvm: "b", running: 128 }];
+  const entities = { active: 5, starts: 5, stops: 0, failures: 0, jvms: { a: 5, b: 0 } };
+  const keys = [{ key: "ada", status: "not-exist", jvm: "a" }];
+  const [card] = combine([{ body: active({ ...billing, call: "onDemand", size: 256, running: 256, places, entities, keys }) }]).cards;
+  assert.deepEqual([card.places.map(({ running }) => running), card.keys.length, card.findings], [[5, 0], 1, []]);
+});

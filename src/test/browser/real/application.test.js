@@ -120,6 +120,30 @@ for (const clustered of [true, false]) {
         await shows(page.locator("#findings"), "does not answer");
       });
     } else {
+      test("it counts entities without listing them, and finds one id without starting it", async () => {
+        await shows(card("carts").locator(".kind"), "onDemand");
+        await shows(card("carts").locator(".extent"), /^\W*0\s*active/);
+        assert.match(await application.get("shop-a", `/carts?${Array.from({ length: 200 }, (_, index) => `id=cart-${index}`).join("&")}`), /done/);
+        await showsSoon(card("carts").locator(".extent"), /200\s*active/);
+        assert.doesNotMatch(await application.get("shop-a", "/ops/mesh/api/v1/application"), /cart-\d/);
+
+        const row = card("carts").locator(".keys tr");
+        await page.fill("#filter", "cart-200");
+        await shows(row, /cart-200\s*asleep/);
+        assert.equal(await card("carts").getAttribute("data-level"), "well");
+        await page.fill("#filter", "cart-7");
+        await shows(row, /cart-7\s*running\s*shop-/);
+        await row.getByRole("button").click();
+        await shows(row, /cart-7\s*asleep/);
+        await shows(card("carts").locator(".counts"), "200 starts · 1 stop · 0 failures");
+
+        assert.match(await application.get("shop-a", `/carts?id=${encodeURIComponent(MARKUP)}`), /failed/);
+        await page.fill("#filter", "");
+        await shows(card("carts").locator(".counts"), "1 failure");
+        await shows(card("carts").locator(".exceptions"), /key <img[^]*no row for <img/);
+        assert.equal(await page.locator("main img").count(), 0);
+      });
+
       test("it shows a lost arbiter, and a standby names the active JVM", async () => {
         for (const fault of ["refusing", "frozen"]) {
           application.arbiter = fault;

@@ -32,7 +32,7 @@ const actions = {
   },
   job: (name, verb) => act(name, `${verb} …`, () => api.commandJob(name, verb).then(({ outcome }) => (outcome ? `Triggered run: ${outcome.replace("-", " ")}` : ""))),
   restart: (name, mesh) => confirm(`Restart ${name}?`) && act(name, "restart …", () => api.restart(mesh).then(({ away }) => (away ? "It does not run yet." : "Restarted."))),
-  restartKey: (name, mesh, key) => act(name, "restart …", () => api.restartKey(mesh, key).then(() => "The key was restarted.")),
+  restartKey: (name, mesh, key, isEntity) => act(name, "restart …", () => api.restartKey(mesh, key).then(() => (isEntity ? "It has stopped, and starts at its next call." : "The key was restarted."))),
 };
 
 /** Runs an action, and shows its outcome on the card of that name. */

@@ -75,12 +75,12 @@ function card(parts, now) {
   return {
     ...first,
     parts,
-    keys: first.call === "perKey" ? parts.flatMap(({ keys, mesh }) => (keys ?? []).map((key) => ({ ...key, mesh }))) : undefined,
+    keys: first.call === "perKey" || first.entities ? parts.flatMap(({ keys, mesh }) => (keys ?? []).map((key) => ({ ...key, mesh }))) : undefined,
     exceptions,
     events,
     findings,
     level: worst(findings),
-    places: parts.flatMap(({ places }) => places ?? []),
+    places: parts.flatMap(({ places }) => places ?? []).map((place) => (first.entities ? { ...place, running: first.entities.jvms[place.jvm] } : place)),
     running: known ? sum("running") : undefined,
     size: known ? sum("size") : undefined,
   };
@@ -93,15 +93,17 @@ function problemsOf(part) {
     level: (UNDER_WAY.includes(status) && !thrown) || status === "stopped" ? "trouble" : "failure",
     text: `${who}${statusText(status)}${where}${cause ? `: ${cause}` : ""}`,
   });
-  const down = (part.keys ?? []).filter(({ status }) => status !== "running");
-  const unlisted = part.keys && !part.unknown ? part.size - part.running - down.length : 0;
+  // An id that was searched for says nothing about the others.
+  const keys = part.entities ? undefined : part.keys;
+  const down = (keys ?? []).filter(({ status }) => status !== "running");
+  const unlisted = keys && !part.unknown ? part.size - part.running - down.length : 0;
   const run = part.runs?.find(({ outcome }) => outcome !== "running");
   return [
     part.unknown && { level: "unknown", text: `unknown${where}: ${part.unknown}` },
     part.job?.stale && !part.unknown && { level: "unknown", text: "unknown: the job does not answer" },
     part["read-failure"] && { level: "failure", text: `the keys cannot be read: ${part["read-failure"]}` },
     part.outage && { level: "failure", text: `outage${where}: ${part.outage}` },
-    ...(part.problems ?? []).map((problem) => finding(part.size > 1 ? `rank ${problem.ranks}: ` : "", problem)),
+    ...(part.problems ?? []).map((problem) => finding(part.size > 1 ? `${part.entities ? "shard" : "rank"} ${problem.ranks}: ` : "", problem)),
     ...down.slice(0, 3).map((key) => finding(`key ${visible(key.key)}: `, key)),
     Math.max(0, down.length - 3) + unlisted > 0 && { level: "trouble", text: `${plural(Math.max(0, down.length - 3) + unlisted, "further key")} not running` },
     run && run.outcome !== "succeeded" && { level: "failure", text: `last run ${run.outcome.replace("-", " ")}: ${run.message}` },

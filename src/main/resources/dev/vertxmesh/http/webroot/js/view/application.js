@@ -106,7 +106,7 @@ function cards(shown) {
     <section aria-labelledby="calls-title">
       <div class="bar">
         <h2 id="calls-title">Verticles and jobs <small>${found.length}</small></h2>
-        <input id="filter" type="search" placeholder="Find a name or a key" aria-label="Find a name or a key" autocomplete="off" maxlength="256"
+        <input id="filter" type="search" placeholder="Find a name, a key or an id" aria-label="Find a name, a key or an id" autocomplete="off" maxlength="256"
           @input=${(event) => actions.filter(event.target.value)}>
       </div>
       <div class="cards">${repeat(found, ({ name, call }) => `${name} ${call}`, (each) => card(each, shown))}</div>
@@ -115,18 +115,19 @@ function cards(shown) {
 }
 
 function card(each, shown) {
-  const { name, call, level, running, size, places, findings } = each;
+  const { name, call, level, running, size, places, findings, entities } = each;
+  const [count, unit] = size === undefined ? ["unknown", ""] : entities ? [number(entities.active), "active"] : [`${number(running)} of ${number(size)}`, "running"];
   const notice = shown.notices.get(name);
   return html`
     <article class="card ${level}" data-name=${name} data-level=${level}>
       <header>
         <h3 title=${name}>${name}</h3>
         <code class="kind">${call}</code>
-        <span class="extent ${level}">${sign(level)}${size === undefined ? "unknown" : `${number(running)} of ${number(size)}`}<small>${size === undefined ? "" : "running"}</small></span>
+        <span class="extent ${level}">${sign(level)}${count}<small>${unit}</small></span>
       </header>
-      <p class="chips places">${places.map((place) => html`<span>${place.jvm}${place.running > 1 ? html` <small>×${number(place.running)}</small>` : nothing}</span>`)}</p>
+      <p class="chips places">${places.map((place) => html`<span>${place.jvm}${place.running > 1 || entities ? html` <small>×${number(place.running)}</small>` : nothing}</span>`)}</p>
       <ul class="findings">${findings.map((finding) => html`<li class=${finding.level} title=${finding.text}>${finding.text}</li>`)}</ul>
-      ${job(each, shown)}${keys(each, shown)}${exceptions(each, shown)}${events(each, shown)}
+      ${job(each, shown)}${counts(each)}${keys(each, shown)}${exceptions(each, shown)}${events(each, shown)}
       ${shown.application.actions ? buttons(each, shown, notice?.busy) : nothing}
       ${notice?.text ? html`<p class="notice ${notice.failed ? "failure" : ""}" role="status">${notice.text}</p>` : nothing}
     </article>
@@ -167,16 +168,20 @@ function job({ job, runs }, { application: { now } }) {
   `;
 }
 
-function keys({ name, keys, size }, { application, actions }) {
+function counts({ entities }) {
+  return entities ? html`<p class="about counts">${plural(entities.starts, "start")} · ${plural(entities.stops, "stop")} · ${plural(entities.failures, "failure")}</p>` : nothing;
+}
+
+function keys({ name, keys, size, entities }, { application, actions }) {
   if (!keys?.length) {
     return nothing;
   }
   return html`<details class="keys" open>
-    <summary>${keys.length < size ? `${keys.length} of ` : ""}${plural(size ?? keys.length, "key")}</summary>
+    <summary>${entities ? "this id" : `${keys.length < size ? `${keys.length} of ` : ""}${plural(size ?? keys.length, "key")}`}</summary>
     <div class="rows"><table>
-      ${repeat(keys, ({ key, mesh }) => `${mesh} ${key}`, ({ key, mesh, status, jvm }) => html`<tr class=${status === "running" ? "" : "failure"}>
-        <td class="wide key">${visible(key) || '""'}</td><td>${statusText(status)}</td><td class="quiet">${jvm}</td>
-        ${application.actions ? html`<td><button type="button" aria-label=${`Restart key ${key}`} @click=${() => actions.restartKey(name, mesh, key)}>Restart</button></td>` : nothing}
+      ${repeat(keys, ({ key, mesh }) => `${mesh} ${key}`, ({ key, mesh, status, jvm, cause }) => html`<tr class=${status === "running" || (entities && status !== "failed") ? "" : "failure"} title=${cause ?? ""}>
+        <td class="wide key">${visible(key) || '""'}</td><td>${entities && status === "not-exist" ? "asleep" : statusText(status)}</td><td class="quiet">${jvm}</td>
+        ${application.actions ? html`<td><button type="button" aria-label=${`Restart key ${key}`} @click=${() => actions.restartKey(name, mesh, key, Boolean(entities))}>Restart</button></td>` : nothing}
       </tr>`)}
     </table></div>
   </details>`;
