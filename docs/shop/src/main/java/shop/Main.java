@@ -73,6 +73,7 @@ public final class Main {
     KeyedMesh products =
         mesh.perKey("products", database::products, name -> new ProductVerticle(name, database))
             .await();
+    mesh.onDemand("carts", customer -> new CartVerticle(customer, database)).await();
     mesh.schedule("report", "*/10 * * * * *", run -> report(database)).await();
     mesh.supervise("printer", Printer::new).await();
     mesh.deployVerticle(() -> new Web(port, database, billing, customers, products)).await();

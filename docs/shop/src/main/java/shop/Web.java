@@ -46,6 +46,7 @@ final class Web extends VerticleBase {
     router.post("/orders/:customer").handler(this::order);
     router.put("/products/:product/:price").handler(this::setPrice);
     router.post("/sales/:product").handler(this::sell);
+    router.post("/carts/:customer/:product").handler(this::addToCart);
     Mesh mesh = Mesh.create(vertx);
     // tag::shop-page[]
     router.route("/mesh/*").handler(BasicAuthHandler.create(new Operators()));
@@ -90,6 +91,11 @@ final class Web extends VerticleBase {
 
   private void sell(RoutingContext request) {
     respond(request, products.proxy(Product.class, request.pathParam("product")).sell(1));
+  }
+
+  private void addToCart(RoutingContext request) {
+    Cart cart = Mesh.create(vertx).proxy("carts", Cart.class, request.pathParam("customer"));
+    respond(request, cart.add(request.pathParam("product")));
   }
 
   private static void respond(RoutingContext request, Future<?> answer) {

@@ -78,7 +78,11 @@ class SampleIT {
       assertThat(post(first, "/sales/tea")).isEqualTo(JsonObject.of("sold", price, "price", price));
     }
 
+    assertThat(post(first, "/carts/ada/coffee").getString("error")).contains("coffee");
+    assertThat(post(first, "/carts/ada/tea")).isEqualTo(JsonObject.of("total", 2));
+
     first.signal("TERM");
+    assertThat(post(second, "/carts/ada/tea")).isEqualTo(JsonObject.of("total", 4));
     assertThat(post(second, "/orders/ada")).isEqualTo(JsonObject.of("orders", 2, "rank", 10));
     first.awaitExit();
     assertThat(post(second, "/payments/5"))
