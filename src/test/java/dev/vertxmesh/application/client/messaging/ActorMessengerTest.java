@@ -34,11 +34,13 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.concurrent.Semaphore;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Supplier;
 import java.util.stream.LongStream;
+import java.util.stream.Stream;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.DisplayName;
@@ -329,6 +331,29 @@ class ActorMessengerTest extends MessagingFixture {
     assertThat(refused.problem()).startsWith("the sender is busy");
     await(large);
     assertThat(await(send(body, new DeliveryOptions())).succeeded()).isTrue();
+  }
+
+  @Test
+  void linksToAFrozenProcShareTheRoomForTheirUnwrittenCopies() {
+    Buffer body = Buffer.buffer(new byte[500_000]);
+    DeliveryOptions briefly = new DeliveryOptions().setSendTimeout(1);
+    Outbox outbox = Outbox.of(sender);
+    List<Sender> names = Stream.generate(() -> new Sender(outbox, rank)).limit(40).toList();
+    await(Future.all(names.stream().map(one -> one.ask(RANK, 0, new DeliveryOptions())).toList()));
+    Semaphore thaw = new Semaphore(0);
+    Contexts.eventBus(receiver).runOnContext(turn -> thaw.acquireUninterruptibly());
+    try {
+      await(
+          Future.all(
+              sendEach(0, 4 * names.size(), n -> names.get(n % names.size()).ask(RANK, body, briefly))));
+
+      assertThat(outbox.budget().held())
+          .isBetween(UnwrittenBytes.MAX_PER_PROC, 2 * (UnwrittenBytes.MAX_PER_PROC + 600_000));
+    } finally {
+      thaw.release();
+    }
+    await(Future.all(names.stream().map(one -> one.ask(RANK, 0, new DeliveryOptions())).toList()));
+    Awaitility.await().until(() -> outbox.budget().held() == 0);
   }
 
   /** Plays a proc that confirms asks 1 to {@code count}; the result returns them from its inbox. */
