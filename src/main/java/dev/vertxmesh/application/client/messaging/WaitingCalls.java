@@ -346,6 +346,10 @@ final class WaitingCalls {
 
   private void onNoKeys(ActorMessenger mesh) {
     review();
+    if (waiting.isEmpty()) {
+      fetching.remove(mesh);
+      return;
+    }
     vertx.setTimer(
         RETRY_MILLIS,
         due -> {
