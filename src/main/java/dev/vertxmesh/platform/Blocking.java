@@ -7,6 +7,7 @@ import io.vertx.core.Vertx;
 import io.vertx.core.VertxOptions;
 import io.vertx.core.internal.ContextInternal;
 import io.vertx.core.internal.VertxInternal;
+import io.vertx.core.internal.WorkerPool;
 import java.util.concurrent.Callable;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.ThreadPoolExecutor;
@@ -79,7 +80,7 @@ public final class Blocking {
     return owner
         .contextBuilder()
         .withClassLoader(Thread.currentThread().getContextClassLoader())
-        .withWorkerPool(owner.wrapWorkerPool(threads))
+        .withWorkerPool(new WorkerPool(threads, null))
         .build();
   }
 }

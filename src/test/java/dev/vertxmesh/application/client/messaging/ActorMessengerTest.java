@@ -345,7 +345,8 @@ class ActorMessengerTest extends MessagingFixture {
     try {
       await(
           Future.all(
-              sendEach(0, 4 * names.size(), n -> names.get(n % names.size()).ask(RANK, body, briefly))));
+              sendEach(
+                  0, 4 * names.size(), n -> names.get(n % names.size()).ask(RANK, body, briefly))));
 
       assertThat(outbox.budget().held())
           .isBetween(UnwrittenBytes.MAX_PER_PROC, 2 * (UnwrittenBytes.MAX_PER_PROC + 600_000));
