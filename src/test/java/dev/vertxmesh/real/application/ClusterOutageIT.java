@@ -70,7 +70,7 @@ class ClusterOutageIT {
 
     outage.awaitRecovery(KEYS);
     outage.assertNoClientRanTwice();
-    fleet.nodes().forEach(outage::assertQuietLog);
+    fleet.nodes().forEach(outage::assertQuietLogAfterCrash);
     assertThat(fleet.nodes())
         .flatMap(outage::log)
         .noneMatch(line -> line.matches(".*(has lost (its )?quorum|no quorum|expelled).*"));

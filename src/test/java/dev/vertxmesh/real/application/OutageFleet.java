@@ -33,6 +33,9 @@ final class OutageFleet implements AutoCloseable {
 
   private static final Pattern END_IN_A_JVM = Pattern.compile("The outage since \\S+ is over");
 
+  private static final Pattern COMPLETED_TWICE_BY_US =
+      Pattern.compile("already complete.*(\\R\\sat io\\.vertx\\.core\\.Promise.*)*\\R\\sat dev\\.");
+
   final Fleet fleet;
   final Audit audit;
 
@@ -192,11 +195,17 @@ final class OutageFleet implements AutoCloseable {
   }
 
   void assertQuietLog(Node node) {
+    assertQuietLogAfterCrash(node);
+    assertThat(node.output()).doesNotContain("already complete");
+  }
+
+  /** Vert.x itself logs "Promise already completed" for each write to a broken connection. */
+  void assertQuietLogAfterCrash(Node node) {
     assertThat(log(node))
         .as("the log of %s", node.name())
         .hasSizeLessThanOrEqualTo(MAX_LOG_LINES)
         .noneMatch(line -> line.matches(".*(blocked for|behind with its work|still runs after).*"));
-    assertThat(node.output()).doesNotContain("already complete");
+    assertThat(node.output()).doesNotContainPattern(COMPLETED_TWICE_BY_US);
   }
 
   /** Checks that no call has failed, and that the job has run at each of its times. */
