@@ -20,9 +20,9 @@ import java.util.regex.Pattern;
  * <ol>
  *   <li>It takes the calls for which some drain is known to wait: those that a draining instance
  *       makes for its input, and all that follow from a marked call. Their number is finite.
- *   <li>It takes what the verticles of a name offer to it, if one of its calls to that name has
- *       been open since their previous offer. That call may have left before the drain, or may be
- *       queued behind one of theirs.
+ *   <li>It takes what the verticles of a name offer to it, while one of its calls to that name has
+ *       been open for as long as the offer states. That call may have left before the drain, or may
+ *       be queued behind one of theirs.
  * </ol>
  */
 public final class AwaitedCalls implements Shareable {
@@ -58,7 +58,7 @@ public final class AwaitedCalls implements Shareable {
         || ServedCall.of(context).filter(call -> call.headers().contains(HEADER)).isPresent();
   }
 
-  /** The mark of a call by a verticle of {@code mesh}, that long after the previous offer. */
+  /** The mark of a call by a verticle of {@code mesh}, for a drain that has waited that long. */
   public static String offer(String mesh, long pauseNanos) {
     return mesh + " " + TimeUnit.NANOSECONDS.toMillis(pauseNanos);
   }

@@ -18,9 +18,9 @@ import java.util.function.Function;
  * Offers the calls of verticles that wait for the successor of a rank to its draining instance,
  * which decides by the rules of {@link AwaitedCalls}. What it does not take returns as usual.
  *
- * <p>A call that is known to be awaited is offered at once. The others are offered together, with
- * pauses that grow until they outlast a chain of calls. A steady stream of them therefore does not
- * keep the instance from stopping.
+ * <p>A call that is known to be awaited is offered at once. The others are offered in rounds, each
+ * until one is refused. The pauses grow until they outlast a chain of calls, so that a steady
+ * stream of those does not keep the instance from stopping.
  */
 final class DrainCalls {
 
@@ -35,10 +35,7 @@ final class DrainCalls {
     /** The marks that it has returned since the latest round began. */
     private final Set<String> refused = new HashSet<>();
 
-    /** The sequence number of the last call of that round. */
-    private long lastOfRound = -1;
-
-    /** The pause before that round. */
+    /** The pause before that round; 0 before the first. */
     private long pause;
 
     private long nextRound = System.nanoTime() + FIRST_PAUSE;
@@ -127,7 +124,6 @@ final class DrainCalls {
     Collections.reverse(latestFirst);
     if (!latestFirst.isEmpty() && now - drain.nextRound >= 0) {
       drain.refused.clear();
-      drain.lastOfRound = latestFirst.get(0).sequence();
       drain.pause = Math.max(FIRST_PAUSE, drain.pause * 3 / 2);
       drain.nextRound = now + drain.pause * 3 / 2;
     }
@@ -138,7 +134,7 @@ final class DrainCalls {
       if (awaited.contains(sender) || AwaitedCalls.isKnown(sender, call.sender())) {
         awaited.add(sender);
         due.put(call, AwaitedCalls.KNOWN);
-      } else if (call.sequence() <= drain.lastOfRound) {
+      } else if (drain.pause > 0) {
         due.put(call, AwaitedCalls.offer(sender.mesh(), drain.pause));
       }
     }
