@@ -11,6 +11,7 @@ import dev.vertxmesh.protocol.Action;
 import dev.vertxmesh.protocol.AgentMessages.StateReport;
 import dev.vertxmesh.protocol.ControllerMessages.FindRanks;
 import dev.vertxmesh.protocol.ControllerMessages.FoundRanks;
+import dev.vertxmesh.protocol.ControllerMessages.RestartRanks;
 import dev.vertxmesh.protocol.LifecycleMessages.FindSuccessors;
 import io.vertx.core.Future;
 import java.lang.management.ManagementFactory;
@@ -74,6 +75,25 @@ class ManyFailuresScenariosTest extends ScriptedScenario {
     assertThat(polls(proc(0), SHOP))
         .last()
         .satisfies(poll -> assertThat(poll.ended().orElseThrow().size()).isGreaterThan(500));
+  }
+
+  @Test
+  void commandBeyondTheLimitIsRefusedAtOnce() {
+    world.start("a");
+    spawn(pool(1).each("procs", 1));
+    spawn(actors(SHOP).each("slots", 1));
+    RestartRanks restart = new RestartRanks(SHOP, Ranks.of(0), "a flood", ofSeconds(100));
+    List<Future<?>> commands = new ArrayList<>();
+    for (int sent = 0; sent < 1_001; sent++) {
+      commands.add(ask(SHOP, Action.RESTART, restart, Object.class));
+    }
+
+    world.run(ofMillis(50));
+
+    assertThat(commands)
+        .filteredOn(Future::failed)
+        .singleElement()
+        .satisfies(last -> assertThat(last.cause()).hasMessageContaining("1000 commands already"));
   }
 
   private FoundRanks find(Ranks ranks, Duration patience) {

@@ -263,6 +263,7 @@ final class KeyRequests {
     if (mesh.phase() != Phase.RUNNING) {
       throw ErrorCode.UNAVAILABLE.because("it is starting, stopping or moving to another JVM");
     }
+    loop.requireRoom();
     Ranks awaited = ranks.get();
     return loop.edit(
             intent ->

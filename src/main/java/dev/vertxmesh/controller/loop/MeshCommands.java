@@ -75,6 +75,7 @@ public record MeshCommands(
       throw refusal(ErrorCode.BAD_REQUEST, "did not start its ranks, and so cannot " + purpose);
     }
     requireQuorum();
+    loop.requireRoom();
   }
 
   private void requireQuorum() {

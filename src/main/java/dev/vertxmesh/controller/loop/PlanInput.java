@@ -12,6 +12,7 @@ import dev.vertxmesh.model.reconciler.Observed.Takeover;
 import dev.vertxmesh.model.reconciler.Policy;
 import dev.vertxmesh.model.reconciler.SlotState;
 import dev.vertxmesh.model.reconciler.Stop;
+import dev.vertxmesh.protocol.ErrorCode;
 import dev.vertxmesh.runtime.Scheduler;
 import io.vertx.core.Future;
 import java.time.Duration;
@@ -31,6 +32,9 @@ import java.util.function.UnaryOperator;
  * which takes a limited number, and the event loop serves others in between.
  */
 public final class PlanInput implements PlanLoop {
+
+  /** Each plan checks all commands that wait. */
+  private static final int MAX_COMMANDS = 1_000;
 
   private static final int FEW_RANKS = 32;
   private static final int MAX_REPORTS_PER_PLAN = 500;
@@ -206,6 +210,15 @@ public final class PlanInput implements PlanLoop {
               mesh.edits--;
               run();
             });
+  }
+
+  @Override
+  public void requireRoom() {
+    if (mesh.edits + waiters.commands() >= MAX_COMMANDS) {
+      throw ErrorCode.UNAVAILABLE.because(
+          "%s commands already wait for '%s': send this one again once they have completed"
+              .formatted(MAX_COMMANDS, mesh.scope().displayName()));
+    }
   }
 
   @Override

@@ -89,6 +89,10 @@ public final class Waiters {
             });
   }
 
+  int commands() {
+    return commands.size();
+  }
+
   void onPlan(Ranks changed, List<Plan.Failure> failures) {
     commands.forEach(result -> waiters.get(result).failures().addAll(failures));
     concerned.addAll(queries.of(changed));

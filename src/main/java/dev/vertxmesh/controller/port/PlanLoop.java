@@ -52,6 +52,9 @@ public interface PlanLoop {
    */
   Future<Void> edit(UnaryOperator<Intent> change);
 
+  /** Refuses a further command while too many wait to be stored or carried out. */
+  void requireRoom();
+
   /** Changes the metadata of the versions. The change is saved with the next stored plan. */
   void annotate(UnaryOperator<Versions> change);
 
