@@ -16,6 +16,7 @@ import io.vertx.sqlclient.PoolOptions;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.io.UncheckedIOException;
+import java.lang.management.ManagementFactory;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
@@ -47,6 +48,7 @@ public final class Bank extends VerticleBase {
   private Future<?> load = Future.succeededFuture();
   private boolean loading;
   private long bookings;
+  private long flooded;
 
   private Bank(Mesh mesh, EntityMesh accounts) {
     this.mesh = mesh;
@@ -87,6 +89,14 @@ public final class Bank extends VerticleBase {
     router.get("/jvms").respond(request -> jvms().otherwise(new JsonObject()));
     router.get("/load").respond(request -> load());
     router.get("/unload").respond(request -> unload());
+    router
+        .get("/flood/:count/:seconds")
+        .respond(
+            request ->
+                flood(
+                    Integer.parseInt(request.pathParam("count")),
+                    Integer.parseInt(request.pathParam("seconds"))));
+    router.get("/heap").respond(request -> vertx.executeBlocking(Bank::heap));
     return vertx
         .createHttpServer()
         .requestHandler(router)
@@ -151,6 +161,34 @@ public final class Bank extends VerticleBase {
   private Future<JsonObject> unload() {
     loading = false;
     return load.map(done -> JsonObject.of("failures", failures));
+  }
+
+  /** Calls that many new ids evenly over the time, and answers once all calls have been made. */
+  private Future<JsonObject> flood(int count, int seconds) {
+    Promise<JsonObject> sent = Promise.promise();
+    long begin = System.nanoTime();
+    vertx.setPeriodic(
+        PAUSE_MILLIS,
+        timer -> {
+          double due = Math.min(count, count * (System.nanoTime() - begin) / (seconds * 1e9));
+          while (flooded < due) {
+            String booking = nextBooking();
+            proxy(mesh, "flood-" + NODE + "-" + flooded++, 30_000)
+                .book(booking)
+                .onSuccess(sum -> confirm(booking));
+          }
+          if (flooded == count) {
+            vertx.cancelTimer(timer);
+            sent.complete(new JsonObject());
+          }
+        });
+    return sent.future();
+  }
+
+  private static JsonObject heap() {
+    System.gc();
+    long used = ManagementFactory.getMemoryMXBean().getHeapMemoryUsage().getUsed();
+    return JsonObject.of("percent", 100 * used / Runtime.getRuntime().maxMemory());
   }
 
   private static void confirm(String bookings) {

@@ -32,7 +32,7 @@ import org.junit.jupiter.api.condition.EnabledIf;
 
 /**
  * Entities in three real JVMs that vote, whose ledger in PostgreSQL accepts only fenced writes. The
- * tests share the JVMs.
+ * tests share the JVMs, and the last one kills one of them.
  */
 @Tag("full")
 @EnabledIf("dev.vertxmesh.real.Lan#hasFirewall")
@@ -101,7 +101,7 @@ class EntitiesIT {
   }
 
   @Test
-  @Order(2)
+  @Order(3)
   void entitiesCallEntitiesThroughAScalingAndARollingUpdate() throws IOException {
     List<Node> old = fleet.nodes();
     old.forEach(node -> get(node, "/load"));
@@ -123,6 +123,58 @@ class EntitiesIT {
 
   private void assertNoCallHasFailed(Node node) {
     assertThat(get(node, "/unload").getJsonArray("failures")).as(node.name()).isEmpty();
+  }
+
+  @Test
+  @Order(4)
+  void faultsLoseNoConfirmedWriteAndAcceptNoStaleOne() throws IOException {
+    List<Node> nodes = fleet.nodes();
+    nodes.forEach(node -> get(node, "/load"));
+    awaitBookings();
+
+    fleet.freeze(nodes.get(0));
+    awaitSettled();
+    fleet.thaw(nodes.get(0));
+    awaitSettled();
+
+    // It still reaches the ledger.
+    Node apart = nodes.get(1);
+    fleet.exclude(apart);
+    fleet.nodes().forEach(node -> apart.machine().block(node.machine().address(), "drop"));
+    awaitSettled();
+    apart.machine().unblock();
+    fleet.expect(apart);
+    awaitSettled();
+
+    fleet.kill(nodes.get(2));
+    awaitSettled();
+    awaitBookings();
+    assertLedgerIsExact();
+  }
+
+  @Test
+  @Order(2)
+  void heapStaysBoundedWhileTheDatabaseIsAway() throws IOException {
+    List<Node> nodes = fleet.nodes();
+    Node caller = nodes.get(0);
+    book(caller, "active", 1, PATIENT);
+
+    nodes.forEach(ledger::cutOff);
+    Future.all(nodes.stream().map(node -> send(node, "/flood/33334/30")).toList()).await();
+    List<Integer> heaps =
+        nodes.stream().map(node -> get(node, "/heap").getInteger("percent")).toList();
+    nodes.forEach(node -> ledger.route(node, ledger.server.options().getPort()));
+
+    long returned = System.nanoTime();
+    for (String id : List.of("active", "new", "flood-a-0", "flood-b-20000", "flood-c-33333")) {
+      fleet.await(() -> assertThat(book(caller, id, 1, PATIENT).getString("failure")).isNull());
+    }
+    Duration recovery = Duration.ofNanos(System.nanoTime() - returned);
+    System.out.printf("heaps of %s %%, and calls succeed after %s%n", heaps, recovery);
+    assertThat(recovery).isLessThan(Duration.ofSeconds(10));
+    assertThat(heaps).allMatch(percent -> percent < 75);
+    nodes.forEach(node -> assertThat(node.output().lines()).as("its log").hasSizeLessThan(2_000));
+    assertLedgerIsExact();
   }
 
   private List<Node> start(String... names) {
