@@ -43,6 +43,7 @@ class ManyActorsTest {
     assertThat(cast(spawn.ranks(), "silent").accepted()).isEqualTo(spawn.ranks());
     cast(half, "throw");
     half.stream().limit(3).forEach(rank -> bench.awaitStatus(rank, Status.FAILED));
+    bench.awaitStatus(2 * COUNT - 1, Status.FAILED);
     bench.stop(spawn.ranks(), ProcBench.PATIENCE);
     bench.waitFor(Status.STOPPED);
     Awaitility.await().until(() -> !bench.states(ProcBench.MESH).known());

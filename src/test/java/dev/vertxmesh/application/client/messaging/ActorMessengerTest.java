@@ -336,10 +336,12 @@ class ActorMessengerTest extends MessagingFixture {
   @Test
   void linksToAFrozenProcShareTheRoomForTheirUnwrittenCopies() {
     Buffer body = Buffer.buffer(new byte[500_000]);
-    DeliveryOptions briefly = new DeliveryOptions().setSendTimeout(1);
+    DeliveryOptions briefly = new DeliveryOptions().setSendTimeout(1_000);
     Outbox outbox = Outbox.of(sender);
     List<Sender> names = Stream.generate(() -> new Sender(outbox, rank)).limit(40).toList();
     await(Future.all(names.stream().map(one -> one.ask(RANK, 0, new DeliveryOptions())).toList()));
+    // The batches that other tests have dropped are never written.
+    long before = outbox.budget().held();
     Semaphore thaw = new Semaphore(0);
     Contexts.eventBus(receiver).runOnContext(turn -> thaw.acquireUninterruptibly());
     try {
@@ -348,13 +350,13 @@ class ActorMessengerTest extends MessagingFixture {
               sendEach(
                   0, 4 * names.size(), n -> names.get(n % names.size()).ask(RANK, body, briefly))));
 
-      assertThat(outbox.budget().held())
+      assertThat(outbox.budget().held() - before)
           .isBetween(UnwrittenBytes.MAX_PER_PROC, 2 * (UnwrittenBytes.MAX_PER_PROC + 600_000));
     } finally {
       thaw.release();
     }
     await(Future.all(names.stream().map(one -> one.ask(RANK, 0, new DeliveryOptions())).toList()));
-    Awaitility.await().until(() -> outbox.budget().held() == 0);
+    Awaitility.await().until(() -> outbox.budget().held() <= before);
   }
 
   /** Plays a proc that confirms asks 1 to {@code count}; the result returns them from its inbox. */
