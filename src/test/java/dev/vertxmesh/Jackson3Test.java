@@ -9,6 +9,7 @@ import io.vertx.core.Vertx;
 import io.vertx.core.json.EncodeException;
 import io.vertx.core.json.JsonObject;
 import java.io.File;
+import java.net.URISyntaxException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.LocalDate;
@@ -56,29 +57,54 @@ class Jackson3Test {
 
   @Test
   void startWarnsWithARemedyThatWorks() throws Exception {
-    assertThat(run()).contains("the date was refused", RESOURCE, Jackson3Factory.class.getName());
+    String library = folder.resolve("dev/vertxmesh/vertx-mesh/0").toString();
+    String[] excluded = {jarOf(Vertx.class), jarOf(tools.jackson.core.JsonParser.class), library};
+    assertThat(run(excluded))
+        .contains("the date was refused", RESOURCE, Jackson3Factory.class.getName());
 
     Files.createDirectories(folder.resolve(RESOURCE).getParent());
     Files.writeString(folder.resolve(RESOURCE), Jackson3Factory.class.getName());
 
-    assertThat(run()).contains("{\"due\":\"2030-01-02\"}").doesNotContain(RESOURCE);
+    assertThat(run(excluded)).contains("{\"due\":\"2030-01-02\"}").doesNotContain(RESOURCE);
+  }
+
+  @Test
+  void startIsQuietIfOnlyVertxHasBroughtJackson3() throws Exception {
+    String library = folder.resolve("dev/vertxmesh/vertx-mesh/0").toString();
+
+    assertThat(run(library, jarOf(Vertx.class)))
+        .contains("the date was refused")
+        .doesNotContain("Jackson 3");
   }
 
   @ParameterizedTest
   @CsvSource({
-    "vertx-core-5:jackson-core-2:jackson-core-3:vertx-mesh-0, true",
-    "vertx-core-5:jackson-core-3:vertx-mesh-0:jackson-core-2, false",
-    "vertx-mesh-0:vertx-core-5:jackson-core-2:jackson-core-3, false",
-    "jackson-core-2:jackson-core-3:vertx-core-5:vertx-mesh-0, false",
+    "vertx-core/5:jackson-core/3:vertxmesh/vertx-mesh/0:jackson-core/2, true",
+    "vertxmesh/vertx-mesh/0:jackson-core/2:vertx-core/5:jackson-core/3, true",
+    "vertx-core/5:jackson-core/2:jackson-core/3:vertxmesh/vertx-mesh/0, false",
+    "vertxmesh/vertx-mesh/0:vertx-core/5:jackson-core/2:jackson-core/3, false",
+    "vertxmesh/vertx-mesh/0:vertx-core/5:jackson-core/3:jackson-core/2, false",
+    "jackson-core/3:vertx-core/5:jackson-core/2:vertxmesh/vertx-mesh/0, false",
+    "lib/vertx-core-5:lib/jackson-core-3:lib/vertx-mesh-0:lib/jackson-core-2, false",
     "shop-fat.jar, false"
   })
-  void onlyAnApplicationWithItsOwnJackson2IsNotWarned(String classPath, boolean own) {
-    assertThat(JacksonCheck.hasOwnJackson2(classPath)).isEqualTo(own);
+  void onlyAnApplicationThatHasExcludedJackson2IsWarned(String classPath, boolean excluded) {
+    assertThat(JacksonCheck.hasExcludedJackson2(classPath)).isEqualTo(excluded);
   }
 
-  private String run() throws Exception {
+  private static String jarOf(Class<?> type) throws URISyntaxException {
+    return Path.of(type.getProtectionDomain().getCodeSource().getLocation().toURI()).toString();
+  }
+
+  /** Runs the application with these entries at the beginning of its class path. */
+  private String run(String... first) throws Exception {
     Path log = folder.resolve("application.log");
-    String classPath = folder + File.pathSeparator + System.getProperty("java.class.path");
+    String classPath =
+        String.join(
+            File.pathSeparator,
+            folder.toString(),
+            String.join(File.pathSeparator, first),
+            System.getProperty("java.class.path"));
     Process application =
         new ProcessBuilder(
                 Jdks.java(25).toString(),
