@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import com.hazelcast.cluster.Address;
+import com.hazelcast.cluster.Member;
 import com.hazelcast.instance.EndpointQualifier;
 import com.hazelcast.internal.server.ServerConnection;
 import com.hazelcast.internal.server.ServerConnectionManager;
@@ -22,6 +23,26 @@ import org.junit.jupiter.api.Test;
 class MemberSuspicionTest {
 
   private static final Duration LIMIT = Duration.ofSeconds(60);
+
+  @Test
+  @DisplayName("A JVM that has exited is removed for that reason, and not for missing heartbeats")
+  void namesTheExitAsTheReason() {
+    try (TestCluster cluster = TestCluster.of(2)) {
+      Member other = MemberChannel.nodeOf(cluster.node(1)).getLocalMember();
+      ServerConnection connection =
+          MemberChannel.nodeOf(cluster.node(0))
+              .getServer()
+              .getConnectionManager(EndpointQualifier.MEMBER)
+              .get(other.getAddress());
+
+      new MemberSuspicion(cluster.node(0), Membership.NODE_ATTRIBUTE)
+          .suspect(other.getAttribute(Membership.NODE_ATTRIBUTE));
+
+      // Hazelcast logs the reason with which it closes the connection.
+      assertThat(await().atMost(LIMIT).until(connection::getCloseReason, Objects::nonNull))
+          .isEqualTo("its process has terminated");
+    }
+  }
 
   @Test
   @DisplayName("A connection to a frozen JVM is closed, and the one to a member stays open")
