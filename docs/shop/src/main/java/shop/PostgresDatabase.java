@@ -35,7 +35,6 @@ final class PostgresDatabase implements Database {
     return pool.query(SCHEMA).execute().map(new PostgresDatabase(pool));
   }
 
-  // tag::shop-fenced-write[]
   @Override
   public Future<Long> add(String counter, long amount, long token) {
     String sql =
@@ -52,8 +51,6 @@ final class PostgresDatabase implements Database {
                     ? Future.failedFuture("a newer instance has taken over " + counter)
                     : Future.succeededFuture(rows.iterator().next().getLong("total")));
   }
-
-  // end::shop-fenced-write[]
 
   @Override
   public Future<Long> get(String counter) {
