@@ -10,7 +10,10 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.HashMap;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.stream.Collectors;
 import org.junit.jupiter.api.DisplayName;
@@ -23,6 +26,9 @@ import picocli.CommandLine.Model.OptionSpec;
 final class CliReferenceTest {
   private static final Path REFERENCE = Path.of("docs/reference/cli.md");
 
+  /** A shorter meaning is repeated, instead of referring to an earlier command. */
+  private static final int SHORTEST_REFERENCE = 40;
+
   private static final String HEAD =
       """
       # The mesh command
@@ -31,11 +37,7 @@ final class CliReferenceTest {
 
       A command writes its results to stdout, and progress, warnings and errors to stderr. With `--json`, stdout contains only JSON. Colours appear only on a terminal, and not if `NO_COLOR` is set.
 
-      There are three kinds of commands:
-
-      - `up`, `run` and `demo` start nodes of a cluster.
-      - `keys`, `config`, `explain`, `doctor`, `completion` and `version` work without a running host.
-      - All others send a request to a host. By default that is a host of the same user on this machine, which they reach through its Unix-domain socket. `--api` selects another host.
+      `up`, `run` and `demo` start nodes of a cluster, and `keys`, `config`, `explain`, `doctor`, `completion` and `version` work without one. All others ask a host of the same user on this machine, or the one that `--api` selects.
 
       Where a command takes `<mesh>`, you can give the name of a service. A [rank](../hosts/concepts.md) of a service is the number of a replica, so `mesh logs shop/1` prints the log of replica 1.
 
@@ -93,7 +95,8 @@ final class CliReferenceTest {
             .flatMap(List::stream)
             .map(ArgSpec::userObject)
             .collect(Collectors.toSet());
-    Main.COMMANDS.forEach(name -> append(page, spec(mesh, name), common));
+    Map<String, CommandSpec> explained = new HashMap<>();
+    Main.COMMANDS.forEach(name -> append(page, spec(mesh, name), common, explained));
     return page.toString();
   }
 
@@ -114,10 +117,21 @@ final class CliReferenceTest {
         .toList();
   }
 
-  /** Appends a command with all its options, so that its section can be read on its own. */
-  private static void append(StringBuilder page, CommandSpec command, Set<Object> common) {
+  /**
+   * Appends a command with all its options.
+   *
+   * @param explained the lines of options so far, each with the command that has it
+   */
+  private static void append(
+      StringBuilder page,
+      CommandSpec command,
+      Set<Object> common,
+      Map<String, CommandSpec> explained) {
     if (!command.subcommands().isEmpty()) {
-      command.subcommands().values().forEach(part -> append(page, part.getCommandSpec(), common));
+      command
+          .subcommands()
+          .values()
+          .forEach(part -> append(page, part.getCommandSpec(), common, explained));
       return;
     }
     page.append("\n## ").append(command.qualifiedName());
@@ -131,17 +145,25 @@ final class CliReferenceTest {
     if (!ofServices.isEmpty()) {
       options.append("- All [options of a service](../services/deploying-services.md#options).\n");
     }
+    Map<String, List<String>> repeated = new LinkedHashMap<>();
     for (OptionSpec option : command.options()) {
       if (option.hidden() || common.contains(option.userObject()) || ofServices.contains(option)) {
         continue;
       }
-      options.append("- `%s`: %s\n".formatted(name(option), meaning(option)));
+      String line = "- `%s`: %s\n".formatted(name(option), meaning(option));
+      CommandSpec first = explained.putIfAbsent(line, command);
+      if (first == null || meaning(option).length() < SHORTEST_REFERENCE) {
+        options.append(line);
+      } else {
+        repeated
+            .computeIfAbsent(first.qualifiedName(), other -> new ArrayList<>())
+            .add("`" + option.longestName() + "`");
+      }
     }
+    repeated.forEach(
+        (other, names) ->
+            options.append("- %s: as in `%s`.\n".formatted(String.join(", ", names), other)));
     page.append(options.isEmpty() ? "" : "\n" + options);
-    if (command.findOption("--watch") != null) {
-      page.append(
-          "\n`--accept` and `--watch` apply only to this update, and are not remembered.\n");
-    }
   }
 
   private static String table(List<ArgSpec> arguments) {

@@ -72,7 +72,7 @@ class SettingsReferenceTest {
       Durations are written as `250ms`, `10s`, `1m 30s` or `1h`, and sizes as `512B`, `64kB`, `10MB` or `1GB`. Paths may begin with `~` or `${HOME}`.
       Quotes around a value and a comment after it are removed. The exceptions are `mesh.application`, `mesh.application.version`, `mesh.cluster.name` and `mesh.admin.token`, which are taken literally.
 
-      The remaining sections list all other settings. The last column says what particular values do: "true: …" is the effect of the value `true`. The declarations in the class `MeshSettings` also state what low and high values cost, and `mesh explain` shows the detection times that follow from your values.
+      The remaining sections list all other settings. In their notes, "true: …" is the effect of the value `true`. The declarations in the class `MeshSettings` also state what low and high values cost, and `mesh explain` shows the detection times that follow from your values.
       """;
 
   @Test
