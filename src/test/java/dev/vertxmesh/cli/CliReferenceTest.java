@@ -29,6 +29,18 @@ final class CliReferenceTest {
   /** A shorter meaning is repeated, instead of referring to an earlier command. */
   private static final int SHORTEST_REFERENCE = 40;
 
+  /** The commands that another page explains. Their first line of help links to it. */
+  private static final Map<String, String> TOPICS =
+      Map.of(
+          "deploy", "services/deploying-services.md",
+          "rollback", "services/deploying-services.md#returning-to-an-earlier-version",
+          "roll", "hosts/rolling-updates.md",
+          "scale", "hosts/scaling-and-placement.md#scaling",
+          "drain", "hosts/scaling-and-placement.md#draining-a-host",
+          "rebalance", "hosts/scaling-and-placement.md#rebalancing",
+          "reload", "hosts/high-availability.md#reloading-a-host",
+          "keys", "hosts/security.md");
+
   private static final String HEAD =
       """
       # The mesh command
@@ -136,7 +148,7 @@ final class CliReferenceTest {
     }
     page.append("\n## ").append(command.qualifiedName());
     command.positionalParameters().forEach(one -> page.append(" `" + one.paramLabel() + "`"));
-    page.append("\n\n").append(String.join(" ", command.usageMessage().description())).append("\n");
+    page.append("\n\n").append(description(command)).append("\n");
     StringBuilder options = new StringBuilder();
     List<OptionSpec> ofServices =
         command.mixins().containsKey("service")
@@ -164,6 +176,14 @@ final class CliReferenceTest {
         (other, names) ->
             options.append("- %s: as in `%s`.\n".formatted(String.join(", ", names), other)));
     page.append(options.isEmpty() ? "" : "\n" + options);
+  }
+
+  private static String description(CommandSpec command) {
+    String[] lines = command.usageMessage().description();
+    String topic = TOPICS.get(command.name());
+    return topic == null
+        ? String.join(" ", lines)
+        : "[%s](../%s)".formatted(lines[0], topic);
   }
 
   private static String table(List<ArgSpec> arguments) {

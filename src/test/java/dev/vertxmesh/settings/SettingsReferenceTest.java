@@ -35,8 +35,8 @@ class SettingsReferenceTest {
 
       These turn a host on a laptop into a [production setup](../hosts/production-setup.md).
 
-      | setting | default (values) | meaning | when to set it |
-      | --- | --- | --- | --- |
+      | setting | default (values) | meaning |
+      | --- | --- | --- |
       """;
 
   /** The settings that come first, each with the reason to change it. */
@@ -72,7 +72,7 @@ class SettingsReferenceTest {
       Durations are written as `250ms`, `10s`, `1m 30s` or `1h`, and sizes as `512B`, `64kB`, `10MB` or `1GB`. Paths may begin with `~` or `${HOME}`.
       Quotes around a value and a comment after it are removed. The exceptions are `mesh.application`, `mesh.application.version`, `mesh.cluster.name` and `mesh.admin.token`, which are taken literally.
 
-      The remaining sections list all other settings. In their notes, "true: …" is the effect of the value `true`. The declarations in the class `MeshSettings` also state what low and high values cost, and `mesh explain` shows the detection times that follow from your values.
+      The remaining sections list all other settings. A note such as "true: …" states the effect of that value. The declarations in the class `MeshSettings` also state what low and high values cost, and `mesh explain` shows the detection times that follow from your values.
       """;
 
   @Test
@@ -102,14 +102,15 @@ class SettingsReferenceTest {
     }
     for (PrefixSetting each : MeshSettings.prefixes()) {
       heading(page, groups.get(each.prefix()));
-      row(page, List.of("`" + each + "`", "no entry", each.meaning(), each.extremes()));
+      row(page, List.of("`" + each + "`", "no entry", each.meaning() + " " + each.extremes()));
     }
     return page.toString();
   }
 
   private static List<String> cells(Setting<?> setting, String notes) {
     String given = setting.defaultText().isEmpty() ? "not set" : "`" + setting.defaultText() + "`";
-    return List.of("`" + setting.name() + "`", given + values(setting), setting.meaning(), notes);
+    String meaning = (setting.meaning() + " " + notes).strip();
+    return List.of("`" + setting.name() + "`", given + values(setting), meaning);
   }
 
   /** The values that a setting accepts, unless its default makes them evident. */
@@ -142,8 +143,8 @@ class SettingsReferenceTest {
   private static void heading(StringBuilder page, String group) {
     if (page.indexOf("\n## " + group + "\n") < 0) {
       page.append("\n## ").append(group).append("\n\n");
-      row(page, List.of("setting", "default (values)", "meaning", "notes"));
-      row(page, List.of("---", "---", "---", "---"));
+      row(page, List.of("setting", "default (values)", "meaning"));
+      row(page, List.of("---", "---", "---"));
     }
   }
 
