@@ -39,6 +39,7 @@ final class CliReferenceTest {
           "drain", "hosts/scaling-and-placement.md#draining-a-host",
           "rebalance", "hosts/scaling-and-placement.md#rebalancing",
           "reload", "hosts/high-availability.md#reloading-a-host",
+          "hosts", "hosts/high-availability.md#recovering-from-a-lost-quorum",
           "keys", "hosts/security.md");
 
   private static final String HEAD =

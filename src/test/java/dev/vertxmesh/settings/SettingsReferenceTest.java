@@ -42,16 +42,16 @@ class SettingsReferenceTest {
   /** The settings that come first, each with the reason to change it. */
   private static final String COMMON =
       """
-      mesh.cluster.name: Give each cluster its own name, such as `production`. Without it, the name comes from the cluster configuration, and by default is `vertx-mesh-` followed by the user's name.
+      mesh.cluster.name: Without it, the name comes from the cluster configuration, and by default is `vertx-mesh-` followed by the user's name.
       mesh.cluster.config: For several machines, name a copy of `cluster-config/lan.xml`. Without it or members on other machines, the cluster listens on loopback.
       mesh.cluster.members: List the addresses of all hosts. Without it, those in the cluster configuration apply. If you list only one, no node can join while that one is down.
       mesh.cluster.interface: Give this machine's address in the cluster's network, or a pattern such as `10.0.0.*`. Without it, the cluster configuration decides. Any address other than loopback requires keys.
-      mesh.cluster.keys: For several machines, name the [key file](../hosts/security.md#keys) that all nodes share. Without it, `~/.config/mesh/keys.p12` is used. A cluster on loopback needs no keys.
+      mesh.cluster.keys: For several machines, name the [key file](../hosts/security.md#keys) that all nodes share. Without it, `~/.config/mesh/keys.p12` is used.
       mesh.quorum.initial-hosts: Set it if the hosts are not listed; see [hosts with empty state directories](../hosts/high-availability.md#hosts-with-empty-state-directories).
-      mesh.host.jar-limit: Set it, for example to `500MB`, to allow `mesh deploy` in a cluster of several machines, or raise it for a larger jar. Without it, the limit is 500MB on a loopback cluster, and other clusters accept no jars.
-      mesh.spawn.allow: Name your own packages, such as `com.example.`, to run verticles in a cluster of several machines. Without it, a loopback cluster allows every verticle, and other clusters allow none. A short prefix allows nearly everything. Once it is set, it also applies to the main class of a standalone service.
-      mesh.host.webhook: Set it to be [notified](../hosts/observability.md#notifications) of deployments, rollbacks, crash loops and lost hosts. Give all hosts the same URL.
-      mesh.admin.interface: Set it so that other machines can reach the metrics and the health checks. For the dashboard and the rest of the API, they also need [TLS and the token](../hosts/security.md#http-api).
+      mesh.host.jar-limit: Without it, the limit is 500MB on a loopback cluster, and other clusters accept no jars.
+      mesh.spawn.allow: Name your own packages, such as `com.example.`. Without it, a loopback cluster allows every verticle, and other clusters allow none. A short prefix allows nearly everything. Once it is set, it also applies to the main class of a standalone service.
+      mesh.host.webhook: Set it to be [notified](../hosts/observability.md#notifications) of deployments, rollbacks, crash loops and lost hosts.
+      mesh.admin.interface: Set it so that [other machines](../hosts/security.md#http-api) can reach the metrics and the health checks.
       """;
 
   private static final String SYNTAX =
