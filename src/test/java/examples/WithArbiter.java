@@ -17,10 +17,8 @@ public final class WithArbiter {
 
   /** Uses a Lease instead of a database. */
   public static Mesh onKubernetes(Vertx vertx) {
-    // tag::kubernetes-arbiter[]
     Arbiter arbiter = new KubernetesArbiter();
     Mesh mesh = Mesh.create(vertx, new MeshOptions().application("shop").arbiter(arbiter));
-    // end::kubernetes-arbiter[]
     return mesh;
   }
 
