@@ -4,7 +4,6 @@ import dev.vertxmesh.Mesh;
 import dev.vertxmesh.MeshOptions;
 import dev.vertxmesh.arbiter.Arbiter;
 import dev.vertxmesh.arbiter.JdbcArbiter;
-import dev.vertxmesh.arbiter.KubernetesArbiter;
 import dev.vertxmesh.arbiter.SqlArbiter;
 import io.vertx.core.Vertx;
 import io.vertx.sqlclient.SqlConnectOptions;
@@ -14,13 +13,6 @@ import javax.sql.DataSource;
 public final class WithArbiter {
 
   private WithArbiter() {}
-
-  /** Uses a Lease instead of a database. */
-  public static Mesh onKubernetes(Vertx vertx) {
-    Arbiter arbiter = new KubernetesArbiter();
-    Mesh mesh = Mesh.create(vertx, new MeshOptions().application("shop").arbiter(arbiter));
-    return mesh;
-  }
 
   /** Follows a password that the platform rotates in a file. */
   public static Arbiter withRotatingPassword(Vertx vertx, String databaseUrl) {

@@ -182,9 +182,7 @@ final class CliReferenceTest {
   private static String description(CommandSpec command) {
     String[] lines = command.usageMessage().description();
     String topic = TOPICS.get(command.name());
-    return topic == null
-        ? String.join(" ", lines)
-        : "[%s](../%s)".formatted(lines[0], topic);
+    return topic == null ? String.join(" ", lines) : "[%s](../%s)".formatted(lines[0], topic);
   }
 
   private static String table(List<ArgSpec> arguments) {
