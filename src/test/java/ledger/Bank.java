@@ -3,6 +3,7 @@ package ledger;
 import dev.vertxmesh.EntityMesh;
 import dev.vertxmesh.Mesh;
 import dev.vertxmesh.MeshOptions;
+import dev.vertxmesh.arbiter.SqlArbiter;
 import io.vertx.core.Future;
 import io.vertx.core.Promise;
 import io.vertx.core.VerticleBase;
@@ -22,6 +23,7 @@ import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.Random;
 import java.util.stream.IntStream;
 
@@ -59,7 +61,11 @@ public final class Bank extends VerticleBase {
   public static void main(String[] arguments) throws IOException {
     Vertx vertx = PlainVertx.join();
     Runtime.getRuntime().addShutdownHook(new Thread(() -> vertx.close().await()));
-    Mesh mesh = Mesh.create(vertx, new MeshOptions().set("mesh.host.name", NODE));
+    MeshOptions options = new MeshOptions().set("mesh.host.name", NODE);
+    Optional.ofNullable(System.getProperty("ledger.arbiter"))
+        .map(uri -> new SqlArbiter(PgConnectOptions.fromUri(uri)))
+        .ifPresent(arbiter -> options.application("bank").arbiter(arbiter));
+    Mesh mesh = Mesh.create(vertx, options);
     PgConnectOptions database = PgConnectOptions.fromUri(System.getProperty("ledger.database"));
     Pool pool = Pool.pool(vertx, database, new PoolOptions());
     EntityMesh accounts =
@@ -90,10 +96,11 @@ public final class Bank extends VerticleBase {
     router.get("/load").respond(request -> load());
     router.get("/unload").respond(request -> unload());
     router
-        .get("/flood/:count/:seconds")
+        .get("/flood/:prefix/:count/:seconds")
         .respond(
             request ->
                 flood(
+                    request.pathParam("prefix"),
                     Integer.parseInt(request.pathParam("count")),
                     Integer.parseInt(request.pathParam("seconds"))));
     router.get("/heap").respond(request -> vertx.executeBlocking(Bank::heap));
@@ -164,7 +171,8 @@ public final class Bank extends VerticleBase {
   }
 
   /** Calls that many new ids evenly over the time, and answers once all calls have been made. */
-  private Future<JsonObject> flood(int count, int seconds) {
+  private Future<JsonObject> flood(String prefix, int count, int seconds) {
+    flooded = 0;
     Promise<JsonObject> sent = Promise.promise();
     long begin = System.nanoTime();
     vertx.setPeriodic(
@@ -173,7 +181,7 @@ public final class Bank extends VerticleBase {
           double due = Math.min(count, count * (System.nanoTime() - begin) / (seconds * 1e9));
           while (flooded < due) {
             String booking = nextBooking();
-            proxy(mesh, "flood-" + NODE + "-" + flooded++, 30_000)
+            proxy(mesh, prefix + "-" + NODE + "-" + flooded++, 30_000)
                 .book(booking)
                 .onSuccess(sum -> confirm(booking));
           }

@@ -29,6 +29,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.api.TestMethodOrder;
 import org.junit.jupiter.api.condition.EnabledIf;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /**
  * Entities in three real JVMs that vote, whose ledger in PostgreSQL accepts only fenced writes. The
@@ -49,12 +51,16 @@ class EntitiesIT {
 
   @BeforeAll
   void startJvms() throws IOException {
-    fleet = new Fleet("entities", 6, 0).withQuorumTimeout(Duration.ofSeconds(8));
+    fleet = newFleet().withQuorumTimeout(Duration.ofSeconds(8));
     ledger = new Database(fleet.here());
     ledger.server.sql(Account.SCHEMA);
     // Calls that should succeed have a longer timeout of their own.
     fleet.set("database", ledger.uri()).property("mesh.ask.timeout", "3s");
     start("a", "b", "c");
+  }
+
+  Fleet newFleet() throws IOException {
+    return new Fleet("entities", 6, 0);
   }
 
   @AfterAll
@@ -152,21 +158,32 @@ class EntitiesIT {
     assertLedgerIsExact();
   }
 
-  @Test
+  /** The database either closes each connection, or accepts it and never answers. */
+  @ParameterizedTest
+  @ValueSource(strings = {"closed", "silent"})
   @Order(2)
-  void heapStaysBoundedWhileTheDatabaseIsAway() throws IOException {
+  void heapStaysBoundedWhileTheDatabaseIsAway(String outage) throws IOException {
     List<Node> nodes = fleet.nodes();
     Node caller = nodes.get(0);
     book(caller, "active", 1, PATIENT);
 
-    nodes.forEach(ledger::cutOff);
-    Future.all(nodes.stream().map(node -> send(node, "/flood/33334/30")).toList()).await();
+    int silent =
+        vertx
+            .createNetServer()
+            .connectHandler(any -> {})
+            .listen(0, "127.0.0.1")
+            .await()
+            .actualPort();
+    nodes.forEach(outage.equals("closed") ? ledger::cutOff : node -> ledger.route(node, silent));
+    String flood = "/flood/" + outage + "/33334/30";
+    Future.all(nodes.stream().map(node -> send(node, flood)).toList()).await();
     List<Integer> heaps =
         nodes.stream().map(node -> get(node, "/heap").getInteger("percent")).toList();
     nodes.forEach(node -> ledger.route(node, ledger.server.options().getPort()));
 
     long returned = System.nanoTime();
-    for (String id : List.of("active", "new", "flood-a-0", "flood-b-20000", "flood-c-33333")) {
+    for (String form : List.of("active", "%s-new", "%s-a-0", "%s-b-20000", "%s-c-33333")) {
+      String id = form.formatted(outage);
       fleet.await(() -> assertThat(book(caller, id, 1, PATIENT).getString("failure")).isNull());
     }
     Duration recovery = Duration.ofNanos(System.nanoTime() - returned);
