@@ -80,6 +80,9 @@ final class SpawnedActors implements SupervisedActor.Supervisor {
   /** The ranks that are stopping and have not answered all asks. */
   private Ranks answering = Ranks.none();
 
+  /** The stopping ranks that wait for {@link Gate#finishDrain}. */
+  private Ranks finishing = Ranks.none();
+
   /** Whether these actors have started before their controller, which cannot retry that start. */
   private boolean startedAhead;
 
@@ -144,12 +147,7 @@ final class SpawnedActors implements SupervisedActor.Supervisor {
             recorder,
             this::receiver,
             this::onListenFailure);
-    this.drain =
-        new Drain(
-            agent.vertx(),
-            endpoints,
-            spawn.startsFirst(),
-            drained -> undeploy(drained.minus(answering)));
+    this.drain = new Drain(agent.vertx(), endpoints, spawn.startsFirst(), this::onDrained);
     this.loops =
         agent
             .loops()
@@ -325,7 +323,7 @@ final class SpawnedActors implements SupervisedActor.Supervisor {
       onUndeployed(cancelled);
     }
     onRunning(running.build());
-    undeploy(unwanted.build().minus(drain.ranks()));
+    undeploy(unwanted.build().minus(drain.ranks()).minus(finishing));
   }
 
   private void onFailedStart(int rank, Throwable failure) {
@@ -545,7 +543,7 @@ final class SpawnedActors implements SupervisedActor.Supervisor {
     if (stop.forAnswers().toMillis() > 0) {
       drain.begin(moved, stop.forAnswers());
     }
-    undeploy(moved.minus(busy()));
+    onDrained(moved);
     if (stop.forAnswers().toMillis() < 1) {
       stopWaiting(live);
     } else {
@@ -597,7 +595,27 @@ final class SpawnedActors implements SupervisedActor.Supervisor {
   void onAnswers(Ranks withOpenAsks) {
     Ranks answered = answering.minus(withOpenAsks);
     answering = answering.minus(answered);
-    undeploy(answered.minus(drain.ranks()));
+    onDrained(answered);
+  }
+
+  /** Undeploys those of the stopping {@code ranks} that have no work left. */
+  private void onDrained(Ranks ranks) {
+    Ranks idle = ranks.minus(busy());
+    for (int rank : idle.stream().toArray()) {
+      Future<?> finished = gate(rank).finishDrain();
+      if (!finished.isComplete()) {
+        finishing = finishing.union(Ranks.of(rank));
+        finished.onComplete(done -> onAgent(() -> onFinished(rank)));
+      }
+    }
+    undeploy(idle.minus(finishing));
+  }
+
+  private void onFinished(int rank) {
+    if (finishing.contains(rank)) {
+      finishing = finishing.minus(Ranks.of(rank));
+      onDrained(Ranks.of(rank));
+    }
   }
 
   /** An instance that has been replaced on this proc leaves its calls to its successor. */
@@ -605,7 +623,9 @@ final class SpawnedActors implements SupervisedActor.Supervisor {
   public Optional<DrainingInbox> drainingInbox(int rank) {
     boolean draining =
         states.status(rank) == Status.STOPPING
-            && (answering.contains(rank) || drain.ranks().contains(rank));
+            && (answering.contains(rank)
+                || finishing.contains(rank)
+                || drain.ranks().contains(rank));
     if (!draining || !current.contains(rank) || !gate(rank).isOpen()) {
       return Optional.empty();
     }
@@ -615,7 +635,7 @@ final class SpawnedActors implements SupervisedActor.Supervisor {
 
   /** The stopping ranks that have not finished their requests. */
   private Ranks busy() {
-    return answering.union(drain.ranks());
+    return answering.union(finishing).union(drain.ranks());
   }
 
   private void stopWaiting(Ranks ranks) {
@@ -636,6 +656,7 @@ final class SpawnedActors implements SupervisedActor.Supervisor {
     }
     drain.cancel(overdue);
     answering = answering.minus(overdue);
+    finishing = finishing.minus(overdue);
     undeploy(overdue);
   }
 
@@ -861,6 +882,7 @@ final class SpawnedActors implements SupervisedActor.Supervisor {
     drain.cancel(ended);
     endpoints.stopProbes(ended);
     answering = answering.minus(ended);
+    finishing = finishing.minus(ended);
     cancelTimersIfDone();
     if (!ended.isEmpty()) {
       notifyChange(ended);

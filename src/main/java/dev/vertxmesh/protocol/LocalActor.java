@@ -5,6 +5,7 @@ import io.vertx.core.Context;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.concurrent.TimeoutException;
 import java.util.function.Consumer;
 
 /**
@@ -16,6 +17,14 @@ public interface LocalActor {
   /** What observes the context of an instance, or of one of its child verticles. */
   interface Member {
     LocalActor actor();
+  }
+
+  /** An entity, which fails without its rank. */
+  interface Part {
+    String name();
+
+    /** Called on any thread, while it blocks its event loop. */
+    void onHang(TimeoutException evidence);
   }
 
   /** The inbox of a draining instance, which is closed to all other senders. */

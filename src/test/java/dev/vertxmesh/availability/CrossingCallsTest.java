@@ -318,19 +318,31 @@ class CrossingCallsTest {
     assertThat(failuresOfAHandover(cluster, 200, call -> chain(call, furtherCalls))).isEmpty();
   }
 
-  /** Entities call only those with a higher number, and often meet one that is busy. */
   @ParameterizedTest
   @CsvSource({"1, 200", "3, 50"})
   void handoverOfEntitiesUnderLoadFailsNoCall(int furtherCalls, int callers) {
+    handOverEntities(patient(), furtherCalls, callers, 1_000);
+  }
+
+  /** The first load is up to 2,000 calls a second, each with a further one. */
+  @ParameterizedTest
+  @Tag("timed")
+  @CsvSource({"1, 600, 100000", "3, 400, 100000", "1, 200, 1000", "3, 50, 1000"})
+  void handoverOfEntitiesNeedsNoLongerStopTimeout(int furtherCalls, int callers, int ids) {
+    handOverEntities(new MeshOptions(), furtherCalls, callers, ids);
+  }
+
+  /** Entities call only those with a higher number, and often meet one that is busy. */
+  private void handOverEntities(MeshOptions options, int furtherCalls, int callers, int ids) {
     List<Vertx> cluster = OwnVertx.cluster(2);
     nodes.addAll(0, cluster);
     cluster.forEach(
-        node -> Mesh.create(node, patient()).onDemand("rooms", id -> new Station()).await());
+        node -> Mesh.create(node, options).onDemand("rooms", id -> new Station()).await());
     await().until(() -> NodeQuorum.of(cluster.get(0)).voters().size() == 2);
     IntFunction<List<String>> ascending =
         call ->
             new Random(call)
-                .ints(0, 1000)
+                .ints(0, ids)
                 .distinct()
                 .limit(furtherCalls + 1)
                 .sorted()

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.catchThrowableOfType;
 import static org.awaitility.Awaitility.await;
 
+import ch.qos.logback.classic.Level;
 import ch.qos.logback.classic.Logger;
 import ch.qos.logback.classic.spi.ILoggingEvent;
 import ch.qos.logback.core.read.ListAppender;
@@ -75,6 +76,9 @@ class OnDemandTest {
     Future<Void> hold();
 
     Future<Void> block();
+
+    /** Blocks its thread, and does not answer. */
+    Future<Void> sleep();
 
     Future<Void> leave();
 
@@ -173,6 +177,12 @@ class OnDemandTest {
       own.fail(new IllegalStateException("it blocks"));
       unblocked.join();
       return Future.succeededFuture();
+    }
+
+    @Override
+    public Future<Void> sleep() {
+      unblocked.join();
+      return held.future();
     }
 
     @Override
@@ -657,6 +667,49 @@ class OnDemandTest {
     assertThat(queued.await()).isGreaterThanOrEqualTo(before);
     assertThat(ledger).contains("stop a");
     assertThat(counter("a").token().await()).isGreaterThan(before);
+  }
+
+  @Test
+  void stopMayCallOtherEntitiesWhileTheirShardsDrain() {
+    counters(new EntityOptions());
+    Map<String, String> callees =
+        Map.of("a", neighbourOf("b"), "b", neighbourOf("a"), "c", neighbourOf("c"));
+    callees.keySet().forEach(id -> counter(id).increment().await());
+    Queue<String> saved = new ConcurrentLinkedQueue<>();
+    onStop =
+        id ->
+            callees.containsKey(id)
+                ? counter(callees.get(id)).increment().onSuccess(count -> saved.add(id))
+                : Future.succeededFuture();
+
+    mesh.findActors(name).compose(shards -> shards.restart()).await();
+
+    assertThat(saved).hasSameElementsAs(callees.keySet());
+    assertThat(log.list).noneMatch(line -> line.getLevel().isGreaterOrEqual(Level.WARN));
+  }
+
+  @Test
+  void entityThatBlocksItsEventLoopIsNamedAndFailsAlone() {
+    MeshOptions options = new MeshOptions().arbiter(Arbiter.alone()).set("mesh.hang-timeout", "1s");
+    Vertx own = Vertx.vertx();
+    try {
+      EntityMesh counters = Mesh.create(own, options).onDemand(name, Tally::new).await();
+      Counter neighbour = counters.proxy(Counter.class, neighbourOf("a"));
+      neighbour.increment().await();
+
+      Future<Void> call = counters.proxy(Counter.class, "a").sleep();
+      await()
+          .atMost(Duration.ofMinutes(1))
+          .until(() -> EntityHosts.of(own).counts(name).failures() == 1);
+      unblocked.complete(null);
+
+      assertThat(failureOf(call)).hasMessageContainingAll(name + "[a]", "has blocked");
+      assertThat(log.list).anyMatch(line -> line.toString().endsWith(" by " + name + "[a]"));
+      assertThat(neighbour.increment().await()).isEqualTo(2);
+    } finally {
+      unblocked.complete(null);
+      own.close().await();
+    }
   }
 
   @Test

@@ -247,7 +247,8 @@ final class Rooms implements Workload {
       actor.stopMethod =
           Optional.of(
               () -> {
-                // The drain waits for some of the open asks.
+                // The drain waits for some of the open asks, and for some of the stops.
+                after(dice.between(0, 300), () -> states.vacate(rules, now(), () -> {}));
                 after(dice.between(0, 300), () -> states.close(rules, now()));
                 return empty.future();
               });
@@ -422,8 +423,13 @@ final class Rooms implements Workload {
     }
 
     @Override
-    public void terminate() {
+    public void fence() {
       terminated = true;
+    }
+
+    @Override
+    public void terminate() {
+      fence();
       undeploy();
     }
 

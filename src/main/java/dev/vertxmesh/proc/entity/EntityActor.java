@@ -16,6 +16,7 @@ import dev.vertxmesh.proc.intercept.Listeners;
 import dev.vertxmesh.proc.intercept.OwnedContext;
 import dev.vertxmesh.protocol.ActorAddress;
 import dev.vertxmesh.protocol.InternalMessages;
+import dev.vertxmesh.protocol.LocalActor;
 import dev.vertxmesh.protocol.Outcome;
 import dev.vertxmesh.runtime.Traces;
 import io.vertx.core.Context;
@@ -44,7 +45,8 @@ import org.slf4j.LoggerFactory;
  * One instance of an entity: a deployment of Vert.x with a {@link Gate} of its own, so that it is
  * supervised like any actor. It reports to {@link EntityStates} instead of to a controller.
  */
-public final class EntityActor implements Deployable, Caller, EntityStates.Instance {
+public final class EntityActor
+    implements Deployable, Caller, LocalActor.Part, EntityStates.Instance {
 
   private static final Logger LOG = LoggerFactory.getLogger(EntityActor.class);
   private static final Duration THREAD_CHECK = Duration.ofMillis(5);
@@ -321,6 +323,14 @@ public final class EntityActor implements Deployable, Caller, EntityStates.Insta
     shard.later(() -> fail(DetectedBy.PING, new TimeoutException(problem)));
   }
 
+  @Override
+  public void onHang(TimeoutException evidence) {
+    // A start may block its thread until it is overdue.
+    if (first == null) {
+      fail(DetectedBy.PING, evidence);
+    }
+  }
+
   // Stopping
 
   @Override
@@ -329,10 +339,9 @@ public final class EntityActor implements Deployable, Caller, EntityStates.Insta
   }
 
   @Override
-  public void terminate() {
+  public void fence() {
     interrupted = true;
     gate.close();
-    stop();
   }
 
   private void requestStop() {
@@ -353,7 +362,7 @@ public final class EntityActor implements Deployable, Caller, EntityStates.Insta
 
   @Override
   public void abandon() {
-    terminate();
+    fence();
     shard.later(
         () -> {
           String problem =
@@ -361,6 +370,7 @@ public final class EntityActor implements Deployable, Caller, EntityStates.Insta
                   .formatted(shard.host().limits().stopTimeout().toMillis());
           report(" has not stopped in time", DetectedBy.REQUEST, new TimeoutException(problem));
           gate.lifecycle().onDeadline();
+          requestStop();
           gate.closeServers();
           gate.stopWaiting();
           release(THREAD_CHECK);
@@ -408,7 +418,8 @@ public final class EntityActor implements Deployable, Caller, EntityStates.Insta
     shard.states().onStopped(entity, this, System.nanoTime());
   }
 
-  private String name() {
+  @Override
+  public String name() {
     return shard.nameOf(entity.id());
   }
 
@@ -492,9 +503,10 @@ public final class EntityActor implements Deployable, Caller, EntityStates.Insta
 
   @Override
   public boolean drainWaitsFor(Context sender) {
-    // A call waits for each start.
+    // The drain of its shard waits for each start and each stop.
+    boolean outsideOfCalls = first != null || !gate.lifecycle().admitsMessages();
     return entity.isAwaited()
-        || (first != null && gate.stopping().isComplete())
+        || (outsideOfCalls && shard.actor().gate().stopping().isComplete())
         || Caller.super.drainWaitsFor(sender);
   }
 

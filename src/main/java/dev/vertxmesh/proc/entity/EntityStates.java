@@ -14,6 +14,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.Queue;
 import java.util.Set;
 import java.util.function.Predicate;
@@ -44,6 +45,15 @@ public final class EntityStates<C extends EntityStates.Call> {
 
   /** How many may be starting in an outage. More would only queue at that resource. */
   public static final int MAX_STARTING_IN_OUTAGE = 1_000;
+
+  /** That many open starts are an outage too, once none has succeeded for so long. */
+  static final Duration STALL = Duration.ofSeconds(3);
+
+  /**
+   * How many stops of one shard may wait for their threads. All of them at once would keep the
+   * event loops from other work, and would use up their stop timeouts in the queue.
+   */
+  static final int MAX_QUEUED_STOPS = 8;
 
   /** A call is late once only this fraction of its time is left. */
   private static final int LATE_DIVISOR = 10;
@@ -92,7 +102,7 @@ public final class EntityStates<C extends EntityStates.Call> {
   public enum Refusal {
     /** The JVM has its most entities, and none is idle. */
     NO_ROOM,
-    /** Starts keep failing, and many are still open. */
+    /** Starts keep failing or hang, and many are still open. */
     OUTAGE,
     TOO_MANY_CALLS,
     /** It has waited for too long to be answered in time. */
@@ -136,8 +146,13 @@ public final class EntityStates<C extends EntityStates.Call> {
 
     void stop();
 
-    /** Admits no further work from now on, and stops. */
-    void terminate();
+    /** Admits no further work from now on. */
+    void fence();
+
+    default void terminate() {
+      fence();
+      stop();
+    }
 
     /** Waits no longer for its stop(), nor for a thread that runs its code. */
     void abandon();
@@ -151,8 +166,20 @@ public final class EntityStates<C extends EntityStates.Call> {
     private final Effects<C> effects;
     private final EntityTokens tokens;
     private final Map<String, Entity<C>> entities = new HashMap<>();
+
+    /** The idle entities that wait for their turn to stop. */
+    private final Line<C> leaving = new Line<>();
+
+    private int queuedStops;
     private boolean renewing;
+    private boolean vacating;
     private boolean closed;
+
+    /** Once it is terminated, until when the stop() of a further entity is called. */
+    private OptionalLong stopsUntil = OptionalLong.empty();
+
+    /** Null unless {@link #vacate} waits. */
+    private Runnable onVacated;
 
     public Shard(long token, Effects<C> effects) {
       this.tokens = new EntityTokens(token);
@@ -190,6 +217,9 @@ public final class EntityStates<C extends EntityStates.Call> {
 
     private boolean woken;
     private boolean retiring;
+
+    /** Whether it is one of the queued stops of its shard. */
+    private boolean stopQueued;
 
     /** Null unless its latest start has failed. */
     private BackOff backOff;
@@ -286,7 +316,10 @@ public final class EntityStates<C extends EntityStates.Call> {
   /** The entities of which only a failed start is left. */
   private final Line<C> failed = new Line<>();
 
-  /** All other entities. Each waits for something that has a deadline. */
+  /** The entities that are stopping, and have had no call since. */
+  private final Line<C> quietlyStopping = new Line<>();
+
+  /** The entities that have calls, or wait for something else that has a deadline. */
   private final Line<C> busy = new Line<>();
 
   /** The entities that start once others have stopped. */
@@ -296,11 +329,15 @@ public final class EntityStates<C extends EntityStates.Call> {
   private long stops;
   private long stopsAtLastTick;
   private long failures;
+  private int ids;
   private int starting;
   private int stopping;
 
   /** How many ids have begun to back off since the latest successful start. */
   private long failedInARow;
+
+  /** When the open starts have become many, unless one has succeeded since. */
+  private OptionalLong crowdedSince = OptionalLong.empty();
 
   public EntityStates(Limits limits) {
     this.limits = limits;
@@ -315,7 +352,12 @@ public final class EntityStates<C extends EntityStates.Call> {
       shard.effects.refuse(call, Refusal.SHARD_STOPPED, null);
       return;
     }
-    Entity<C> entity = shard.entities.computeIfAbsent(id, absent -> new Entity<>(absent, shard));
+    Entity<C> entity = shard.entities.get(id);
+    if (entity == null) {
+      entity = new Entity<>(id, shard);
+      shard.entities.put(id, entity);
+      ids++;
+    }
     boolean cycle = waitsForItself(entity, call);
     if (cycle && !call.isCast()) {
       shard.effects.refuse(call, Refusal.CYCLE, null);
@@ -425,6 +467,7 @@ public final class EntityStates<C extends EntityStates.Call> {
     if (entity.instance == instance && entity.phase == Phase.STARTING) {
       starting--;
       failedInARow = 0;
+      crowdedSince = OptionalLong.empty();
       entity.phase = Phase.RUNNING;
       entity.backOff = null;
       advance(entity, now);
@@ -452,14 +495,48 @@ public final class EntityStates<C extends EntityStates.Call> {
   }
 
   /**
-   * Notes that an instance undeploys itself. Its open calls may be waiting for that, so they may
-   * still be answered.
+   * Notes that the stop of an instance begins. If it undeploys itself, its open calls may be
+   * waiting for that, so they may still be answered.
    */
   public synchronized void onUndeploying(Entity<C> entity, Instance instance, long now) {
-    if (entity.instance == instance && entity.phase != Phase.STOPPING) {
+    if (entity.instance != instance) {
+      return;
+    }
+    if (entity.phase != Phase.STOPPING) {
       entity.open = null;
       beginStop(entity, now);
     }
+    onStopDequeued(entity, now);
+  }
+
+  private void onStopDequeued(Entity<C> entity, long now) {
+    if (entity.stopQueued) {
+      entity.stopQueued = false;
+      entity.shard.queuedStops--;
+      stopLeaving(entity.shard, now);
+    }
+  }
+
+  private void stopLeaving(Shard<C> shard, long now) {
+    while (shard.leaving.first != null && shard.queuedStops < MAX_QUEUED_STOPS) {
+      Entity<C> entity = shard.leaving.first;
+      shard.queuedStops++;
+      entity.stopQueued = true;
+      beginStop(entity, now);
+      if (shard.stopsUntil.isPresent() && now - shard.stopsUntil.getAsLong() >= 0) {
+        abandon(entity, now);
+      } else {
+        entity.instance.stop();
+      }
+    }
+  }
+
+  private void abandon(Entity<C> entity, long now) {
+    entity.due = now + Long.MAX_VALUE / 2;
+    if (entity.waiting == null) {
+      Line.leave(entity);
+    }
+    entity.instance.abandon();
   }
 
   /** Notes that an instance is undeployed, or was abandoned. */
@@ -473,6 +550,7 @@ public final class EntityStates<C extends EntityStates.Call> {
     entity.retiring = false;
     stopping--;
     stops++;
+    onStopDequeued(entity, now);
     while (!awaitingRoom.isEmpty() && hasRoom()) {
       Entity<C> first = awaitingRoom.iterator().next();
       awaitingRoom.remove(first);
@@ -499,9 +577,29 @@ public final class EntityStates<C extends EntityStates.Call> {
     shard.tokens.renew(token);
   }
 
+  public synchronized boolean isEmpty(Shard<C> shard) {
+    return shard.entities.isEmpty();
+  }
+
   /**
-   * Stops the entities of a shard, whose drain has already waited for the asks. They first finish
-   * the casts that are confirmed.
+   * Stops each entity of a shard from now on as soon as it is idle. The shard still takes calls,
+   * because a stop() may wait for one.
+   *
+   * @param then runs under the lock, once no entity is left
+   */
+  public synchronized void vacate(Shard<C> shard, long now, Runnable then) {
+    if (shard.entities.isEmpty()) {
+      then.run();
+      return;
+    }
+    shard.onVacated = then;
+    shard.vacating = true;
+    List.copyOf(shard.entities.values()).forEach(entity -> advance(entity, now));
+  }
+
+  /**
+   * Stops the entities that the drain of a shard has left. They first finish the casts that are
+   * confirmed.
    */
   public synchronized void close(Shard<C> shard, long now) {
     for (Entity<C> entity : beginClose(shard)) {
@@ -516,13 +614,19 @@ public final class EntityStates<C extends EntityStates.Call> {
     }
   }
 
-  /** Terminates the entities of a shard. When this returns, none of them admits work. */
+  /**
+   * Terminates the entities of a shard. When this returns, none of them admits work. Those whose
+   * turn to stop has not come within the stop timeout are abandoned.
+   */
   public synchronized void terminate(Shard<C> shard, long now) {
+    shard.stopsUntil = OptionalLong.of(now + limits.stopTimeout().toNanos());
     for (Entity<C> entity : beginClose(shard)) {
       refuseWaiting(entity, any -> true, Refusal.SHARD_STOPPED, null);
       refuseOpen(entity, Refusal.INTERRUPTED, null);
-      if (entity.instance != null) {
-        (entity.phase == Phase.STOPPING ? entity.instance : beginStop(entity, now)).terminate();
+      if (entity.phase == Phase.STARTING) {
+        beginStop(entity, now).terminate();
+      } else if (entity.instance != null) {
+        entity.instance.fence();
       }
       advance(entity, now);
     }
@@ -533,6 +637,7 @@ public final class EntityStates<C extends EntityStates.Call> {
       shard.effects.onEmpty();
     }
     shard.closed = true;
+    shard.vacating = true;
     return List.copyOf(shard.entities.values());
   }
 
@@ -551,6 +656,9 @@ public final class EntityStates<C extends EntityStates.Call> {
       beginStop(idle.first, now).stop();
     }
     stopsAtLastTick = stops;
+    while (quietlyStopping.first != null && now - quietlyStopping.first.due >= 0) {
+      busy.add(quietlyStopping.first);
+    }
     for (Entity<C> entity : busy.toList()) {
       if (entity.line == busy) {
         checkDeadlines(entity, now);
@@ -563,8 +671,7 @@ public final class EntityStates<C extends EntityStates.Call> {
     if (entity.phase == Phase.STARTING && now - entity.due >= 0) {
       entity.instance.onOverdue(true);
     } else if (entity.phase == Phase.STOPPING && now - entity.due >= 0) {
-      entity.due = now + Long.MAX_VALUE / 2;
-      entity.instance.abandon();
+      abandon(entity, now);
     } else if (entity.open != null && entity.open.stream().anyMatch(call -> isOverdue(call, now))) {
       entity.instance.onOverdue(false);
     }
@@ -582,12 +689,14 @@ public final class EntityStates<C extends EntityStates.Call> {
       advanceAsleep(entity, now);
     } else if (entity.phase == Phase.RUNNING) {
       advanceRunning(entity, now);
+    } else if (entity.waiting != null) {
+      busy.add(entity);
     }
   }
 
   private void advanceRunning(Entity<C> entity, long now) {
     boolean hasCalls = entity.open != null || entity.waiting != null;
-    if ((entity.retiring && entity.open == null) || (entity.shard.closed && !hasCalls)) {
+    if (entity.retiring && entity.open == null) {
       beginStop(entity, now).stop();
     } else if (hasCalls) {
       busy.add(entity);
@@ -595,6 +704,9 @@ public final class EntityStates<C extends EntityStates.Call> {
         entity.woken = true;
         entity.instance.wake();
       }
+    } else if (entity.shard.vacating) {
+      entity.shard.leaving.add(entity);
+      stopLeaving(entity.shard, now);
     } else if (entity.line != idle) {
       entity.due = now + idleNanos;
       idle.add(entity);
@@ -602,12 +714,12 @@ public final class EntityStates<C extends EntityStates.Call> {
   }
 
   private void advanceAsleep(Entity<C> entity, long now) {
-    if (failedInARow >= OUTAGE && starting >= MAX_STARTING_IN_OUTAGE) {
+    if (starting >= MAX_STARTING_IN_OUTAGE && isOutage(now)) {
       refuseWaiting(entity, call -> !call.isConfirmed(), Refusal.OUTAGE, null);
     }
     if (entity.waiting == null) {
       awaitingRoom.remove(entity);
-      if (entity.backOff == null || entity.shard.closed) {
+      if (entity.backOff == null || entity.shard.vacating) {
         forget(entity);
         return;
       }
@@ -626,6 +738,11 @@ public final class EntityStates<C extends EntityStates.Call> {
     } else if (!awaitingRoom.contains(entity)) {
       makeRoom(entity, now);
     }
+  }
+
+  private boolean isOutage(long now) {
+    return failedInARow >= OUTAGE
+        || (crowdedSince.isPresent() && now - crowdedSince.getAsLong() >= STALL.toNanos());
   }
 
   /** Also requests the next tokens, long before they are needed. */
@@ -659,6 +776,11 @@ public final class EntityStates<C extends EntityStates.Call> {
     awaitingRoom.remove(entity);
     starts++;
     starting++;
+    if (starting < MAX_STARTING_IN_OUTAGE) {
+      crowdedSince = OptionalLong.empty();
+    } else if (crowdedSince.isEmpty()) {
+      crowdedSince = OptionalLong.of(now);
+    }
     entity.phase = Phase.STARTING;
     entity.starter = first.number();
     entity.due = overdueAt(first, now);
@@ -671,14 +793,22 @@ public final class EntityStates<C extends EntityStates.Call> {
     stopping++;
     entity.phase = Phase.STOPPING;
     entity.due = now + limits.stopTimeout().toNanos();
-    busy.add(entity);
+    (entity.waiting == null ? quietlyStopping : busy).add(entity);
     return entity.instance;
   }
 
   private void forget(Entity<C> entity) {
     Line.leave(entity);
     Shard<C> shard = entity.shard;
-    if (shard.entities.remove(entity.id, entity) && shard.closed && shard.entities.isEmpty()) {
+    if (!shard.entities.remove(entity.id, entity)) {
+      return;
+    }
+    ids--;
+    if (shard.entities.isEmpty() && shard.onVacated != null) {
+      shard.onVacated.run();
+      shard.onVacated = null;
+    }
+    if (shard.entities.isEmpty() && shard.closed) {
       shard.effects.onEmpty();
     }
   }
@@ -711,7 +841,7 @@ public final class EntityStates<C extends EntityStates.Call> {
 
   /** How many ids take memory. */
   public synchronized int size() {
-    return idle.size + busy.size + failed.size;
+    return ids;
   }
 
   public synchronized List<Instance> instances(Shard<C> shard) {

@@ -66,13 +66,22 @@ final class ShardVerticle extends VerticleBase implements EntityStates.Effects<T
     if (!actor.gate().isOpen()) {
       return terminate();
     }
-    actor
-        .gate()
-        .stopping()
-        .onSuccess(
-            begun ->
-                states().instances(shard).forEach(one -> ((EntityActor) one).gate().beginStop()));
+    actor.gate().stopping().onSuccess(begun -> later(this::announceStop));
+    actor.gate().onDrained(this::vacate);
     return context.owner().eventBus().localConsumer(inbox, this::onMessage).completion();
+  }
+
+  private void announceStop() {
+    states().instances(shard).forEach(one -> ((EntityActor) one).gate().beginStop());
+  }
+
+  private Future<?> vacate() {
+    if (states().isEmpty(shard)) {
+      return Future.succeededFuture();
+    }
+    Promise<Void> vacated = Promise.promise();
+    later(() -> states().vacate(shard, System.nanoTime(), () -> later(vacated::complete)));
+    return vacated.future();
   }
 
   @Override
@@ -205,7 +214,7 @@ final class ShardVerticle extends VerticleBase implements EntityStates.Effects<T
           declined(
               FailureKind.BUSY,
               busy,
-              "%s cannot start now: the starts of %s keep failing in its JVM, and %s are still open. Its log has the cause"
+              "%s cannot start now: the starts of %s keep failing or hang in its JVM, and %s are still open. Check what their start() waits for"
                   .formatted(name, host.name(), EntityStates.MAX_STARTING_IN_OUTAGE));
       case TOO_MANY_CALLS ->
           declined(

@@ -41,6 +41,9 @@ public final class Gate {
   /** Cancels work that the termination does not stop; null if there is none. */
   private Supplier<Future<?>> canceller;
 
+  /** Null unless the actor has work of its own at the end of its drain. */
+  private volatile Supplier<Future<?>> finisher;
+
   private volatile Future<?> cancelled = Future.succeededFuture();
 
   private volatile boolean stopBegun;
@@ -152,7 +155,9 @@ public final class Gate {
         cancelled = canceller.get();
         canceller = null;
       }
-      waits.onTerminated(contexts().stream().flatMap(own -> own.hooks().stream()).toList());
+      List<Closeable> hooks = new ArrayList<>();
+      contexts().forEach(own -> hooks.addAll(own.hooks()));
+      waits.onTerminated(hooks);
     }
   }
 
@@ -192,6 +197,20 @@ public final class Gate {
     if (awaitedStop != null) {
       awaitedStop.complete();
     }
+  }
+
+  /**
+   * Has {@code finish} called whenever a planned stop has no open request left. The drain lasts
+   * until that returns a completed future, or until its deadline.
+   */
+  public void onDrained(Supplier<Future<?>> finish) {
+    finisher = finish;
+  }
+
+  /** Begins the work of {@link #onDrained}. */
+  public Future<?> finishDrain() {
+    Supplier<Future<?>> finish = finisher;
+    return finish == null || !isOpen() ? Future.succeededFuture() : finish.get();
   }
 
   /** The result of start(), or a failure once it is no longer waited for. */
@@ -267,6 +286,7 @@ public final class Gate {
    */
   public synchronized void forgetContexts() {
     context = null;
+    finisher = null;
     children = Set.of();
   }
 

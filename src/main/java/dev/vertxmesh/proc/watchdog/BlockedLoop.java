@@ -94,6 +94,15 @@ record BlockedLoop(
             + blocker.map(by -> " by " + subject).orElse("; the actor that blocks it is unknown"));
   }
 
+  /** A thread that an entity blocks. None of the {@code actors} fails for it. */
+  static BlockedLoop by(
+      String entity, String what, Throwable evidence, Map<WatchedSpawn, Ranks> actors) {
+    Subject subject = new Subject(Subject.Kind.ACTOR, entity);
+    Cause cause = Cause.thrown(DetectedBy.PING, evidence).says(evidence.getMessage());
+    MeshEvent timeout = MeshEvent.ended(subject, Status.TIMEOUT, cause, Instant.now());
+    return new BlockedLoop(actors, Optional.empty(), timeout, what + " by " + entity);
+  }
+
   /**
    * Returns the usage of each memory pool by name, as of the last collection where that is known.
    */

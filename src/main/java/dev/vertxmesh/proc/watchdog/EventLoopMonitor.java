@@ -13,6 +13,7 @@ import dev.vertxmesh.proc.watchdog.BlockedLoop.Notice;
 import dev.vertxmesh.proc.watchdog.BlockingTasks.Overdue;
 import dev.vertxmesh.proc.watchdog.Pings.Verdict;
 import dev.vertxmesh.protocol.HostMessages.HangReport;
+import dev.vertxmesh.protocol.LocalActor;
 import dev.vertxmesh.protocol.OfferKind;
 import dev.vertxmesh.protocol.ProcMessages.SpawnActors;
 import dev.vertxmesh.runtime.LocalHealth;
@@ -37,6 +38,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.Executor;
+import java.util.concurrent.TimeoutException;
 import java.util.function.BiConsumer;
 import java.util.function.Function;
 import java.util.function.IntFunction;
@@ -263,8 +265,18 @@ public final class EventLoopMonitor implements AutoCloseable {
     if (ranks.isEmpty()) {
       return;
     }
-    BlockedLoop blocked =
-        BlockedLoop.on(thread, loop.blockingContext().map(actors()::get), ranks, loop.limit());
+    Optional<Context> blocking = loop.blockingContext();
+    if (blocking.flatMap(LocalActor::of).orElse(null) instanceof LocalActor.Part entity) {
+      String since = " for more than " + loop.limit().toMillis() + " ms";
+      TimeoutException evidence =
+          new TimeoutException("it has blocked " + thread.getName() + since);
+      evidence.setStackTrace(thread.getStackTrace());
+      warn(
+          BlockedLoop.by(entity.name(), thread.getName() + " is blocked" + since, evidence, ranks));
+      entity.onHang(evidence);
+      return;
+    }
+    BlockedLoop blocked = BlockedLoop.on(thread, blocking.map(actors()::get), ranks, loop.limit());
     if (blocked.blocker().filter(actor -> actor.spawn().mayBlock(actor.rank())).isPresent()) {
       LOG.warn("{}, which is still starting; {}", blocked.message(), startLimit);
       report(blocked.warnings(proc));

@@ -12,8 +12,11 @@ import dev.vertxmesh.protocol.EntityMessages;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
@@ -64,6 +67,8 @@ class EntityStatesTest implements EntityStates.Effects<EntityStatesTest.Call> {
     private final Entity<Call> entity;
     private final long token;
     private boolean stopping;
+    private boolean fenced;
+    private boolean abandoned;
 
     Verticle(Entity<Call> entity, long token) {
       this.entity = entity;
@@ -88,12 +93,14 @@ class EntityStatesTest implements EntityStates.Effects<EntityStatesTest.Call> {
     }
 
     @Override
-    public void terminate() {
-      stopping = true;
+    public void fence() {
+      fenced = true;
     }
 
     @Override
-    public void abandon() {}
+    public void abandon() {
+      abandoned = true;
+    }
 
     @Override
     public void onOverdue(boolean starting) {}
@@ -190,6 +197,64 @@ class EntityStatesTest implements EntityStates.Effects<EntityStatesTest.Call> {
     states.onStarted(latest.get("id-1").entity, latest.get("id-1"), now);
 
     assertThat(IntStream.range(0, 5_000).mapToObj(id -> call("later-" + id))).doesNotContainNull();
+  }
+
+  @Test
+  void startsDoNotPileUpWhileAllOfThemHang() {
+    states = withAtMost(100_000);
+    call("hangs-alone");
+    pass(20_000);
+    assertThat(IntStream.range(0, 2_000).mapToObj(id -> call("id-" + id))).doesNotContainNull();
+    pass(EntityStates.STALL.toMillis() - 1);
+    assertThat(call("in-time")).isNotNull();
+
+    pass(1);
+
+    assertThat(call("refused")).isNull();
+    assertThat(refusals).containsExactly(Refusal.OUTAGE);
+    states.onStarted(latest.get("id-1").entity, latest.get("id-1"), now);
+    assertThat(call("later")).isNotNull();
+  }
+
+  @Test
+  void shardStopsAFewEntitiesAtATimeAndWaitsForNoSlowStop() {
+    states = withAtMost(100);
+    List<Verticle> all = IntStream.range(0, 100).mapToObj(id -> idle("id-" + id)).toList();
+    AtomicBoolean vacated = new AtomicBoolean();
+
+    states.vacate(shard, now, () -> vacated.set(true));
+
+    Set<Verticle> begun = new HashSet<>();
+    while (begun.size() < all.size()) {
+      List<Verticle> queued =
+          all.stream().filter(one -> one.stopping && !begun.contains(one)).toList();
+      assertThat(queued).hasSize(Math.min(EntityStates.MAX_QUEUED_STOPS, 100 - begun.size()));
+      queued.forEach(one -> states.onUndeploying(one.entity, one, now));
+      begun.addAll(queued);
+    }
+    assertThat(vacated).isFalse();
+    all.forEach(one -> states.onStopped(one.entity, one, now));
+    assertThat(vacated).isTrue();
+  }
+
+  @Test
+  void terminatedShardFencesAllAtOnceAndAbandonsWhatIsLeftAfterTheStopTimeout() {
+    states = withAtMost(100);
+    List<Verticle> all = IntStream.range(0, 100).mapToObj(id -> idle("id-" + id)).toList();
+
+    states.terminate(shard, now);
+
+    assertThat(all).allMatch(one -> one.fenced);
+    assertThat(all).filteredOn(one -> one.stopping).hasSize(EntityStates.MAX_QUEUED_STOPS);
+    pass(9_999);
+    assertThat(all).noneMatch(one -> one.abandoned);
+    pass(1);
+    for (int round = 0; round < all.size(); round++) {
+      all.stream()
+          .filter(one -> one.abandoned)
+          .forEach(one -> states.onStopped(one.entity, one, now));
+    }
+    assertThat(empty).isTrue();
   }
 
   @Test
