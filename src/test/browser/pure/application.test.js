@@ -24,9 +24,32 @@ test("an exception keeps a verticle from being green for five minutes", () => {
   assert.deepEqual([level("2030-01-01T11:55:00Z"), level("2030-01-01T11:54:59Z")], ["trouble", "well"]);
 });
 
-test("keys that a search hides still count", () => {
-  const [card] = combine([{ body: active({ ...running, call: "perKey", size: 3, keys: [] }) }]).cards;
-  assert.deepEqual(card.findings.map(({ text }) => text), ["2 further keys not running"]);
+const findings = (call) => combine([{ body: active({ ...running, ...call }) }]).cards[0].findings.map(({ level, text }) => `${level}: ${text}`);
+
+test("the keys that a search lists do not change the findings", () => {
+  const failed = { key: "a", status: "failed", cause: "broken" };
+  for (const keys of [[], [failed], [{ key: "b", status: "running" }], [{ key: "c", status: "failed" }]]) {
+    assert.deepEqual(findings({ call: "perKey", size: 3, problems: [failed], keys }), ["failure: key a: failed: broken", "trouble: 1 further key not running"]);
+  }
+});
+
+test("the end of an outage takes the place of its failures for five minutes, but not of later ones", () => {
+  const after = (until, time) =>
+    findings({
+      call: "perKey",
+      "past-outage": { since: "2030-01-01T11:54:00Z", until, peak: 1000, cause: "refused" },
+      "last-failure": { time, event: "failed", count: 1, keys: ["a"], cause: "broken" },
+    });
+  const ended = "trouble: an outage ended 5 min ago, after 1 min: up to 1,000 keys were down, with failures like";
+
+  assert.deepEqual(after("2030-01-01T11:55:00Z", "2030-01-01T11:55:00Z"), [`${ended} broken`]);
+  assert.deepEqual(after("2030-01-01T11:55:00Z", TIME), [`${ended} refused`, "trouble: key a failed just now: broken"]);
+  assert.deepEqual(after("2030-01-01T11:54:59Z", "2030-01-01T11:54:58Z"), []);
+});
+
+test("the exceptions of many keys are not blamed on the last one", () => {
+  const exceptions = [{ time: TIME, keys: ["a"], count: 300, cause: "broken" }];
+  assert.deepEqual(findings({ call: "perKey", exceptions }), ["trouble: threw 300 times, last in key a just now: broken"]);
 });
 
 test("a stack ends with the application's last frame", () => {

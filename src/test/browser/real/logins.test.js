@@ -12,6 +12,8 @@ import { JavaProgram } from "../fixture/java.js";
 const KEY = "a key that signs the tokens of this test";
 /** Longer than two periods of the page. */
 const QUIET_MILLISECONDS = 1_200;
+/** A redirect may also come from a proxy, so the page asks again after this time. */
+const RETRY_MILLISECONDS = 3_000;
 
 const shop = new JavaProgram();
 let provider;
@@ -129,6 +131,7 @@ for (const name of ["basic", "jwt", "form", "oauth2", "basic-guard", "jwt-guard"
     if (kind === "jwt") {
       await sendToken(-1);
     }
+    const expired = Date.now();
     await expire();
     await page.waitForSelector("#login-banner");
     const later = [];
@@ -137,7 +140,8 @@ for (const name of ["basic", "jwt", "form", "oauth2", "basic-guard", "jwt-guard"
     await page.evaluate(() => document.dispatchEvent(new Event("visibilitychange")));
     await pause(QUIET_MILLISECONDS);
     page.off("request", note);
-    assert.deepEqual(later, []);
+    const isRefused = kind === "basic" || kind === "jwt";
+    assert.ok(later.length <= (isRefused ? 0 : (Date.now() - expired) / RETRY_MILLISECONDS), later.join());
 
     await LOGINS[kind](() => page.getByRole("button", { name: "Log in again" }).click());
     await shows(card("billing"), "1 of 1");

@@ -76,7 +76,8 @@ record EntityRelay(ActorMesh shards, Runnable removeMeters) implements EntityRel
                     List.of(state),
                     Optional.empty(),
                     true,
-                    false));
+                    false,
+                    Optional.empty()));
   }
 
   @Override

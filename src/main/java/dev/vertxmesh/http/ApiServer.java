@@ -6,6 +6,7 @@ import dev.vertxmesh.http.HttpProblem.Kind;
 import dev.vertxmesh.platform.Blocking;
 import dev.vertxmesh.platform.Contexts;
 import dev.vertxmesh.protocol.Json;
+import dev.vertxmesh.runtime.Journal;
 import dev.vertxmesh.runtime.security.KeyFile;
 import dev.vertxmesh.settings.AdminSettings;
 import dev.vertxmesh.settings.Settings;
@@ -211,6 +212,7 @@ public class ApiServer extends VerticleBase {
     JsonResponses responses =
         new JsonResponses(settings.get(AdminSettings.CONCURRENCY), "questions", timeout);
     TrafficRecorder traffic = new TrafficRecorder(cluster);
+    Journal.of(vertx).onPage();
     reads =
         new ReadRoutes(cluster, new MeshDetails(vertx, cluster), traffic, host, responses, streams);
     writes = new WriteRoutes(cluster, access::requireWriter, JsonResponses.ofChanges(), jars);

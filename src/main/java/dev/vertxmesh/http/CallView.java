@@ -6,7 +6,6 @@ import dev.vertxmesh.model.EntityCounts;
 import dev.vertxmesh.model.FrequentCauses;
 import dev.vertxmesh.model.JobStatus;
 import dev.vertxmesh.model.KeyState;
-import dev.vertxmesh.model.MeshEvent;
 import dev.vertxmesh.model.Ranks;
 import dev.vertxmesh.model.RunReport;
 import dev.vertxmesh.model.Status;
@@ -20,7 +19,6 @@ import dev.vertxmesh.protocol.KeyMessages.KeyQuery;
 import dev.vertxmesh.protocol.KeyMessages.KeyStates;
 import dev.vertxmesh.protocol.MeshState;
 import dev.vertxmesh.runtime.Journal;
-import dev.vertxmesh.settings.UserText;
 import io.vertx.core.Future;
 import io.vertx.core.json.JsonArray;
 import io.vertx.core.json.JsonObject;
@@ -46,6 +44,7 @@ record CallView(Cluster cluster, Jvms jvms, Declared call, Optional<Jvm> owner) 
 
   private static final int MAX_EVENTS = 12;
   private static final int MAX_PROBLEMS = 10;
+  private static final int MAX_KEY_PROBLEMS = 3;
   private static final Comparator<RunReport> NEWEST_FIRST =
       Comparator.comparing(CallView::timeOf)
           .thenComparing(RunReport::plannedTime)
@@ -62,14 +61,18 @@ record CallView(Cluster cluster, Jvms jvms, Declared call, Optional<Jvm> owner) 
     }
     Future<MeshState> state = cluster.stateOfController(call.mesh());
     Future<EventPage> events = cluster.latestEvents(call.mesh(), MAX_EVENTS);
-    Future<Optional<KeyStates>> keys = keys(filter);
+    Future<Optional<KeyStates>> keys = keys(Optional.empty());
     Future<Optional<JobStatus>> job = job();
-    Future<Optional<KeyStates>> entity = entity(filter);
-    return Future.join(state, events, keys, job, entity)
+    Future<?> health = Future.join(state, events, keys, job);
+    Future<Optional<KeyStates>> found = search(filter);
+    return Future.join(health, found)
         .transform(
             done -> {
               if (events.succeeded()) {
-                json.put("events", ClusterJson.list(events.result().events(), CallView::event));
+                CallHistory.addTo(
+                    json,
+                    events.result(),
+                    state.succeeded() ? state.result().failures() : List.of());
               }
               if (state.succeeded() && keys.succeeded()) {
                 addState(json, state.result(), keys.result());
@@ -78,10 +81,11 @@ record CallView(Cluster cluster, Jvms jvms, Declared call, Optional<Jvm> owner) 
                 addJob(json, job.succeeded() ? job.result() : Optional.empty());
               }
               if (isOnDemand()) {
-                addEntities(json, entity.succeeded() ? entity.result() : Optional.empty());
+                addEntities(json);
               }
-              if (done.failed()) {
-                json.put("unknown", explain(state.failed() ? state.cause() : done.cause()));
+              addSearch(json, filter, found);
+              if (health.failed()) {
+                json.put("unknown", explain(state.failed() ? state.cause() : health.cause()));
               }
               return Future.succeededFuture(json);
             });
@@ -127,21 +131,17 @@ record CallView(Cluster cluster, Jvms jvms, Declared call, Optional<Jvm> owner) 
     return isJob() ? promptly(cluster.job(call.mesh())) : Future.succeededFuture(Optional.empty());
   }
 
-  /** A filter that is no part of the name selects keys. */
-  private Future<Optional<KeyStates>> keys(String filter) {
+  private Future<Optional<KeyStates>> keys(Optional<String> filter) {
     if (!call.call().equals("perKey")) {
       return Future.succeededFuture(Optional.empty());
     }
-    Optional<String> part =
-        Optional.of(filter.toLowerCase(Locale.ROOT))
-            .filter(text -> !call.name().toLowerCase(Locale.ROOT).contains(text));
     return promptly(
         cluster.keys(
             new KeyQuery(
                 call.mesh(),
                 Optional.empty(),
                 Optional.of(KeysAndRuns.SHOWN),
-                part,
+                filter,
                 Optional.empty())));
   }
 
@@ -150,13 +150,34 @@ record CallView(Cluster cluster, Jvms jvms, Declared call, Optional<Jvm> owner) 
   }
 
   /** Entities are not listed, so a filter is taken as a whole id. */
-  private Future<Optional<KeyStates>> entity(String filter) {
-    return isOnDemand() && !filter.isEmpty()
+  private Future<Optional<KeyStates>> search(String filter) {
+    if (filter.isEmpty()) {
+      return Future.succeededFuture(Optional.empty());
+    }
+    return isOnDemand()
         ? promptly(cluster.keys(new KeyQuery(call.mesh(), Optional.of(filter), Optional.empty())))
-        : Future.succeededFuture(Optional.empty());
+        : keys(Optional.of(filter));
   }
 
-  private void addEntities(JsonObject json, Optional<KeyStates> found) {
+  /** A search chooses the keys that are listed. It has no part in what is said about health. */
+  private void addSearch(JsonObject json, String filter, Future<Optional<KeyStates>> search) {
+    if (search.failed()) {
+      json.put("keys", new JsonArray())
+          .put("search-failure", HttpProblem.of(search.cause()).getMessage());
+      return;
+    }
+    boolean isName = call.name().toLowerCase(Locale.ROOT).contains(filter.toLowerCase(Locale.ROOT));
+    search
+        .result()
+        .filter(found -> !isName || !found.keys().isEmpty())
+        .ifPresent(
+            found -> {
+              json.put("keys", ClusterJson.list(found.keys(), CallView::key));
+              found.matches().ifPresent(matches -> json.put("matches", matches));
+            });
+  }
+
+  private void addEntities(JsonObject json) {
     EntityCounts sum = EntityCounts.NONE;
     JsonObject active = new JsonObject();
     for (Jvm jvm : jvms.all()) {
@@ -166,7 +187,6 @@ record CallView(Cluster cluster, Jvms jvms, Declared call, Optional<Jvm> owner) 
       active.put(jvm.name(), own.active());
     }
     json.put("entities", Json.toJson(sum).put("jvms", active));
-    found.ifPresent(one -> addKeys(json, one));
   }
 
   private static <T> Future<Optional<T>> promptly(Future<T> answer) {
@@ -219,6 +239,12 @@ record CallView(Cluster cluster, Jvms jvms, Declared call, Optional<Jvm> owner) 
           .filter(run -> run.status() != Status.RUNNING)
           .limit(MAX_PROBLEMS)
           .forEach(run -> found.add(problem(state, run)));
+    } else {
+      keys.get().keys().stream()
+          .filter(key -> key.status() != Status.RUNNING)
+          .sorted(Comparator.comparing(key -> !hasFailed(key)))
+          .limit(MAX_KEY_PROBLEMS)
+          .forEach(key -> found.add(key(key).put("ranks", Integer.toString(key.rank()))));
     }
     if (!state.outOfReach().isEmpty()) {
       found.add(problem(state.outOfReach(), "unreachable", "its JVM does not answer"));
@@ -235,13 +261,17 @@ record CallView(Cluster cluster, Jvms jvms, Declared call, Optional<Jvm> owner) 
     return new JsonArray(found.stream().limit(MAX_PROBLEMS).toList());
   }
 
+  private static boolean hasFailed(KeyState key) {
+    return key.status().isFailure() || key.cause().flatMap(Cause::thrown).isPresent();
+  }
+
   /** Explains ranks that do not run by their latest failure, or else by what they wait for. */
   private static JsonObject problem(MeshState state, MeshState.StatusRun run) {
     Optional<String> failure =
         state.failures().stream()
             .filter(event -> event.isMeshWide() || overlap(event.ranks(), run.ranks()))
             .reduce((earlier, later) -> later)
-            .map(event -> event.cause().message());
+            .map(event -> CallHistory.explain(event.cause()));
     Optional<String> waiting =
         state.desired().stream()
             .flatMap(desired -> desired.waiting().stream())
@@ -272,25 +302,10 @@ record CallView(Cluster cluster, Jvms jvms, Declared call, Optional<Jvm> owner) 
   private static JsonObject key(KeyState state) {
     JsonObject row =
         JsonObject.of("key", state.key(), "status", state.status().text(), "jvm", state.jvm());
-    return state.cause().map(cause -> withCause(row, cause)).orElse(row);
+    return state.cause().map(cause -> CallHistory.withCause(row, cause)).orElse(row);
   }
 
   // History
-
-  private static JsonObject withCause(JsonObject row, Cause cause) {
-    cause.thrown().ifPresent(thrown -> row.put("thrown", Json.toJson(thrown)));
-    return row.put("cause", cause.message());
-  }
-
-  private static JsonObject event(MeshEvent event) {
-    return withCause(
-        new JsonObject()
-            .put("time", event.time().toString())
-            .put("event", UserText.of(event.kind()))
-            .put("ranks", event.ranks().toString())
-            .put("keys", new JsonArray(event.keys().stream().limit(MAX_PROBLEMS).toList())),
-        event.cause());
-  }
 
   private List<Thrown> exceptionsIn(Jvm jvm) {
     return jvm.exceptions().getOrDefault(call.mesh(), List.of());
@@ -306,7 +321,7 @@ record CallView(Cluster cluster, Jvms jvms, Declared call, Optional<Jvm> owner) 
     return ClusterJson.list(
         found.keySet().stream().limit(Journal.MAX_EXCEPTIONS).toList(),
         thrown ->
-            withCause(
+            CallHistory.withCause(
                 new JsonObject()
                     .put("time", thrown.time().toString())
                     .put("jvm", found.get(thrown).name())

@@ -1,9 +1,11 @@
 package dev.vertxmesh.http;
 
+import dev.vertxmesh.http.HttpProblem.Kind;
 import dev.vertxmesh.model.Cause;
 import dev.vertxmesh.model.EntityCounts;
 import dev.vertxmesh.model.JobStatus;
 import dev.vertxmesh.model.KeyState;
+import dev.vertxmesh.model.LogText;
 import dev.vertxmesh.model.Ranks;
 import dev.vertxmesh.model.Status;
 import dev.vertxmesh.protocol.Json;
@@ -109,6 +111,31 @@ record KeysAndRuns(Cluster cluster) {
             .map(
                 found -> found.keys().isEmpty() ? json : json.put("key", found.keys().get(0).key()))
         : Future.succeededFuture(json);
+  }
+
+  /** Fails unless a key runs after its restart. An entity starts only at its next call. */
+  Future<Void> requireRunning(MeshRecord mesh, String key) {
+    return mesh.isOnDemand()
+        ? Future.succeededFuture()
+        : cluster
+            .keys(new KeyQuery(mesh.name(), Optional.of(key), Optional.empty()))
+            .compose(found -> requireRunning(found.keys().get(0)));
+  }
+
+  private static Future<Void> requireRunning(KeyState state) {
+    if (state.status() == Status.RUNNING) {
+      return Future.succeededFuture();
+    }
+    String why =
+        state
+            .cause()
+            .filter(cause -> cause.learned() != Cause.DetectedBy.REQUEST)
+            .map(CallHistory::explain)
+            .orElse("its start has not finished");
+    return Future.failedFuture(
+        Kind.INTERNAL_ERROR.because(
+            "key '%s' does not run after its restart: %s"
+                .formatted(LogText.escape(state.key()), why)));
   }
 
   private Future<KeyStates> find(MeshRecord mesh, int limit, Optional<Ranks> ranks) {

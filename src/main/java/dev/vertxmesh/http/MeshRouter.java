@@ -3,6 +3,7 @@ package dev.vertxmesh.http;
 import dev.vertxmesh.Mesh;
 import dev.vertxmesh.http.HttpProblem.Kind;
 import dev.vertxmesh.platform.Contexts;
+import dev.vertxmesh.runtime.Journal;
 import dev.vertxmesh.settings.AdminSettings;
 import dev.vertxmesh.settings.Settings;
 import io.vertx.core.Context;
@@ -56,6 +57,7 @@ public final class MeshRouter {
     Guard checked = new Guard(guard);
     Context context = Contexts.detached(mesh.vertx());
     Vertx vertx = context.owner();
+    Journal.of(vertx).onPage();
     Cluster cluster = new Cluster(vertx, mesh);
     Settings settings = Settings.defaults();
     SseResponse.Streams streams = SseResponse.Streams.ofServer();

@@ -139,7 +139,9 @@ record WriteRoutes(
         .compose(
             mesh ->
                 hasKeys(mesh)
-                    ? cluster.restartKey(mesh.name(), key)
+                    ? cluster
+                        .restartKey(mesh.name(), key)
+                        .compose(tried -> new KeysAndRuns(cluster).requireRunning(mesh, key))
                     : Future.failedFuture(
                         Kind.BAD_REQUEST.because(
                             "'%s' has no keys, because it is not from perKey or onDemand"

@@ -154,8 +154,7 @@ public record Cause(
   }
 
   Cause brief() {
-    Optional<ExceptionInfo> withoutStack =
-        thrown.map(full -> new ExceptionInfo(full.type, full.message, List.of(), List.of()));
+    Optional<ExceptionInfo> withoutStack = thrown.map(ExceptionInfo::brief);
     return new Cause(
         learned,
         message,
@@ -404,6 +403,12 @@ public record Cause(
     /** The last of its causes, or this exception if it has none. */
     public ExceptionInfo root() {
       return causes.isEmpty() ? this : causes.get(causes.size() - 1);
+    }
+
+    /** Keeps the root cause, without which a wrapper explains nothing. */
+    private ExceptionInfo brief() {
+      return new ExceptionInfo(
+          type, message, List.of(), causes.isEmpty() ? List.of() : List.of(root().brief()));
     }
 
     private ExceptionInfo masked(Secrets secrets) {

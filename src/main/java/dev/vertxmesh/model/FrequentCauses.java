@@ -81,6 +81,11 @@ public final class FrequentCauses {
     return text.toString();
   }
 
+  /** One message of the most frequent cause; "" if none was added. */
+  public String example() {
+    return mostFrequent(byText).stream().findFirst().map(Tally::example).orElse("");
+  }
+
   /** As in "950 like no route to pump-7; 50 with the disk is full". */
   @Override
   public String toString() {

@@ -14,6 +14,8 @@ import java.lang.reflect.Modifier;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
+import java.util.function.BiConsumer;
+import java.util.function.Consumer;
 
 /**
  * Observes a request as it passes through Vert.x Web routers, which notify the request whenever a
@@ -30,6 +32,9 @@ public final class RoutedRequest extends HttpServerRequestWrapper {
   }
 
   private static final String OBSERVED = "vertx-mesh.observed";
+  private static final String FAILURES_OBSERVED = "vertx-mesh.failures-observed";
+  private static final int REDIRECTION = 300;
+  private static final int SERVER_ERROR = 500;
 
   /**
    * How many levels of fields are searched for a router: enough for a lambda that uses a field of
@@ -58,10 +63,39 @@ public final class RoutedRequest extends HttpServerRequestWrapper {
    * any.
    */
   public static boolean observeRoutersOf(Object handler) {
-    List<Router> routers = new ArrayList<>();
-    collect(handler, SEARCH_DEPTH, routers);
+    List<Router> routers = routersOf(handler);
     routers.forEach(RoutedRequest::observe);
     return !routers.isEmpty();
+  }
+
+  /**
+   * Passes on the exceptions that the routers of a handler catch, with the context of their
+   * request, unless the application refuses the request with a status below 500. This needs no
+   * wrapper of the request, and a router keeps its first listener.
+   */
+  public static void observeFailuresOf(Object handler, BiConsumer<Context, Throwable> listener) {
+    for (Router router : routersOf(handler)) {
+      addOnce(
+          router,
+          FAILURES_OBSERVED,
+          route -> route.failureHandler(failed -> passFailure(failed, listener)));
+    }
+  }
+
+  private static void passFailure(RoutingContext context, BiConsumer<Context, Throwable> listener) {
+    Throwable failure = context.failure();
+    boolean isError = failure != null && context.statusCode() >= SERVER_ERROR;
+    context.next();
+    int answered = context.response().getStatusCode();
+    if (isError && (answered < REDIRECTION || answered >= SERVER_ERROR)) {
+      listener.accept(((HttpServerRequestInternal) context.request()).context(), failure);
+    }
+  }
+
+  private static List<Router> routersOf(Object handler) {
+    List<Router> routers = new ArrayList<>();
+    collect(handler, SEARCH_DEPTH, routers);
+    return routers;
   }
 
   private static void collect(Object owner, int depth, List<Router> routers) {
@@ -81,22 +115,25 @@ public final class RoutedRequest extends HttpServerRequestWrapper {
   }
 
   private static void observe(Router router) {
-    if (!isObserved(router)) {
+    addOnce(
+        router,
+        OBSERVED,
+        route -> route.handler(RoutedRequest::pass).failureHandler(RoutedRequest::pass));
+  }
+
+  private static void addOnce(Router router, String mark, Consumer<Route> handlers) {
+    if (!hasMark(router, mark)) {
       synchronized (router) {
-        if (!isObserved(router)) {
-          router
-              .route()
-              .order(Integer.MIN_VALUE)
-              .handler(RoutedRequest::pass)
-              .failureHandler(RoutedRequest::pass);
-          router.putMetadata(OBSERVED, true);
+        if (!hasMark(router, mark)) {
+          handlers.accept(router.route().order(Integer.MIN_VALUE));
+          router.putMetadata(mark, true);
         }
       }
     }
   }
 
-  private static boolean isObserved(Router router) {
-    return router.metadata() != null && router.metadata().containsKey(OBSERVED);
+  private static boolean hasMark(Router router, String mark) {
+    return router.metadata() != null && router.metadata().containsKey(mark);
   }
 
   private static void pass(RoutingContext context) {

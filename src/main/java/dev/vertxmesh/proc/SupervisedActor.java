@@ -221,6 +221,11 @@ final class SupervisedActor implements Deployable, ShardActor {
   }
 
   @Override
+  public void onRequestFailed(Throwable failure) {
+    spawn.record(agent.vertx(), rank, Cause.thrown(DetectedBy.SELF, failure).masked(secrets()));
+  }
+
+  @Override
   public String givenName() {
     return OfferKind.givenName(spawn.request().type(), spawn.request().mesh());
   }

@@ -19,6 +19,7 @@ import dev.vertxmesh.settings.EscapeAction;
 import dev.vertxmesh.settings.MeshSettings;
 import io.vertx.core.json.JsonObject;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -137,13 +138,27 @@ public final class ControllerMessages {
    *
    * @param events terminations, restarts and ranks that were given up, oldest first
    * @param earlier where the page before this one ends; absent if this is the first
+   * @param outage the latest one that has ended under this controller
    */
-  public record EventPage(List<MeshEvent> events, Optional<Long> earlier) {
+  public record EventPage(
+      List<MeshEvent> events, Optional<Long> earlier, Optional<PastOutage> outage) {
+
+    public EventPage(List<MeshEvent> events, Optional<Long> earlier) {
+      this(events, earlier, Optional.empty());
+    }
 
     public EventPage {
       events = List.copyOf(Checks.orElse(events, List.of()));
     }
   }
+
+  /**
+   * A time in which many ranks were down together.
+   *
+   * @param peak the most that were down at once
+   * @param cause an example of the most frequent one
+   */
+  public record PastOutage(Instant since, Instant until, int peak, String cause) {}
 
   /**
    * Anyone → controller: restart these ranks, whether they run, have failed, were given up or

@@ -46,10 +46,11 @@ public final class KeyMessages {
   /**
    * The reply to a {@link KeyQuery}.
    *
-   * @param keys those that do not run come first
+   * @param keys a key that equals the filter comes first, and then those that do not run
    * @param readFailure why the latest read has failed in some JVM
    * @param read whether the keys have been read at all
    * @param stopped whether a command has stopped the whole mesh
+   * @param matches how many keys the filter selects; absent without one, and from release 0.10
    */
   public record KeyStates(
       String mesh,
@@ -58,7 +59,8 @@ public final class KeyMessages {
       List<KeyState> keys,
       Optional<String> readFailure,
       boolean read,
-      boolean stopped) {}
+      boolean stopped,
+      Optional<Integer> matches) {}
 
   /** Client → controller: restarts one key. */
   public record RestartKey(String mesh, String key) {

@@ -41,6 +41,7 @@ public final class Journal implements Shareable {
   private final Map<String, List<RunReport>> runs = new LinkedHashMap<>();
   private final Map<String, Long> revisions = new HashMap<>();
   private long lastRevision;
+  private volatile boolean hasPage;
   private volatile Function<DescribeJvm, Future<JvmReport>> reporter =
       query -> Future.failedFuture(ErrorCode.NOT_FOUND.because("this JVM is no application"));
 
@@ -150,7 +151,18 @@ public final class Journal implements Shareable {
     reporter = application;
   }
 
+  /** Notes that this JVM serves a page. */
+  public void onPage() {
+    hasPage = true;
+  }
+
+  /** Whether this JVM serves a page, or has been asked by that of another. */
+  public boolean hasPage() {
+    return hasPage;
+  }
+
   public Future<JvmReport> describe(DescribeJvm query) {
+    onPage();
     return reporter.apply(query);
   }
 }

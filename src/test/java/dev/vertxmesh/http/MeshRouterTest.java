@@ -19,12 +19,14 @@ import dev.vertxmesh.Wiretap;
 import dev.vertxmesh.arbiter.Arbiter;
 import dev.vertxmesh.protocol.Action;
 import dev.vertxmesh.settings.EscapeAction;
+import io.vertx.core.Context;
 import io.vertx.core.Deployable;
 import io.vertx.core.DeploymentOptions;
 import io.vertx.core.Future;
 import io.vertx.core.Handler;
 import io.vertx.core.Promise;
 import io.vertx.core.Vertx;
+import io.vertx.core.http.HttpServer;
 import io.vertx.core.json.JsonObject;
 import io.vertx.ext.auth.User;
 import io.vertx.ext.web.Router;
@@ -50,11 +52,14 @@ import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 import org.slf4j.LoggerFactory;
 
 /** The page in an application's own router, without a cluster. */
@@ -457,6 +462,47 @@ class MeshRouterTest {
     String restart = "/meshes/" + shown.getString("mesh") + "/restart-key";
     assertThat(post(restart, "{\"key\": \"tty0\"}").statusCode()).isEqualTo(200);
     assertThat(starts).hasValue(2);
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void exceptionsOfARouterAreShownUnlessItRefusesTheRequest(boolean supervised) {
+    mount(ACTIONS);
+    Router shop = Router.router(vertx);
+    Router inner = Router.router(vertx);
+    shop.get("/thrown").handler(request -> Long.parseLong("thrown"));
+    shop.get("/blocking").blockingHandler(request -> Long.parseLong("blocking"));
+    inner.get("/later").respond(request -> vertx.timer(1).map(due -> Long.parseLong("later")));
+    shop.route("/inner/*").subRouter(inner);
+    shop.get("/refused").handler(request -> request.fail(new HttpException(400)));
+    shop.get("/mapped")
+        .handler(request -> Long.parseLong("mapped"))
+        .failureHandler(request -> request.response().setStatusCode(404).end());
+    Promise<HttpServer> server = Promise.promise();
+    class Web implements Deployable {
+      @Override
+      public Future<?> deploy(Context context) {
+        starts.incrementAndGet();
+        HttpServer own = context.owner().createHttpServer().requestHandler(shop);
+        return own.listen(0, "127.0.0.1").onComplete(server);
+      }
+    }
+    (supervised ? mesh.supervise("shop", Web::new) : mesh.deployVerticle(Web::new)).await();
+    int page = port;
+
+    port = server.future().await().actualPort();
+    assertThat(Stream.of("/refused", "/mapped", "/nothing", "/thrown", "/blocking", "/inner/later"))
+        .map(path -> get(path).statusCode())
+        .containsExactly(400, 404, 404, 500, 500, 500);
+    port = page;
+
+    await()
+        .untilAsserted(
+            () ->
+                assertThat(get(API + "/application").body())
+                    .contains("\\\"thrown\\\"", "\\\"blocking\\\"", "\\\"later\\\"")
+                    .doesNotContain("mapped", "HttpException"));
+    assertThat(starts).hasValue(1);
   }
 
   private Deployable leaking() {

@@ -74,6 +74,9 @@ public record EventQueries(
         publisher
             .log()
             .page(query.before().orElse(Long.MAX_VALUE), query.limit(), mesh.scope().now());
-    return new EventPage(page.events(), Optional.of(page.earlier()).filter(earlier -> earlier > 0));
+    return new EventPage(
+        page.events(),
+        Optional.of(page.earlier()).filter(earlier -> earlier > 0),
+        events.outage().past());
   }
 }

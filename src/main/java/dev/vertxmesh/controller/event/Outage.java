@@ -6,6 +6,7 @@ import dev.vertxmesh.model.Cause.DetectedBy;
 import dev.vertxmesh.model.FrequentCauses;
 import dev.vertxmesh.model.Phase;
 import dev.vertxmesh.model.reconciler.SlotState;
+import dev.vertxmesh.protocol.ControllerMessages.PastOutage;
 import dev.vertxmesh.settings.DurationText;
 import java.time.Duration;
 import java.time.Instant;
@@ -28,12 +29,14 @@ public final class Outage {
   private final MeshView mesh;
   private final EventPublisher publisher;
   private Optional<Progress> progress = Optional.empty();
+  private Optional<PastOutage> past = Optional.empty();
 
   private static final class Progress {
     private final long since;
     private long nextReport;
     private int reported;
     private int peak;
+    private String cause = "";
 
     Progress(long since) {
       this.since = since;
@@ -80,7 +83,9 @@ public final class Outage {
       if (down < FrequentCauses.OUTAGE && down == outage.reported) {
         end(outage, "all but " + down + " are back");
       } else {
-        publisher.logOutage(Level.WARN, "outage: " + describe(outage));
+        FrequentCauses causes = causes();
+        outage.cause = down >= FrequentCauses.OUTAGE ? causes.example() : outage.cause;
+        publisher.logOutage(Level.WARN, "outage: " + describe(outage, causes));
       }
       outage.reported = down;
     }
@@ -90,6 +95,8 @@ public final class Outage {
     progress = Optional.empty();
     publisher.limitRankLines(false);
     Duration length = Duration.ofMillis(mesh.now() - outage.since);
+    Instant now = Instant.ofEpochMilli(mesh.scope().scheduler().epochMillis());
+    past = Optional.of(new PastOutage(now.minus(length), now, outage.peak, outage.cause));
     publisher.logOutage(
         Level.INFO,
         "the outage is over after %s: up to %s %s were down, and %s"
@@ -98,15 +105,24 @@ public final class Outage {
 
   /** How many ranks are down, since when and why; empty unless there is an outage. */
   public Optional<String> describe() {
-    return progress.isPresent() && down() > 0 ? progress.map(this::describe) : Optional.empty();
+    return progress.filter(any -> down() > 0).map(outage -> describe(outage, causes()));
   }
 
-  private String describe(Progress outage) {
+  /** The latest outage that has ended. */
+  Optional<PastOutage> past() {
+    return past;
+  }
+
+  private FrequentCauses causes() {
     FrequentCauses causes = publisher.log().causes(mesh.ranks(Outage::isDown));
     int unexplained = down() - (int) causes.total();
     if (unexplained > 0) {
       causes.add(BEFORE_FAILOVER, unexplained);
     }
+    return causes;
+  }
+
+  private String describe(Progress outage, FrequentCauses causes) {
     Instant since =
         Instant.ofEpochMilli(mesh.scope().scheduler().epochMillis() - (mesh.now() - outage.since));
     return "%s of %s %s are down since %s: %s"

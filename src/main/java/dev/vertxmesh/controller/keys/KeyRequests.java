@@ -149,15 +149,11 @@ final class KeyRequests {
             .map(this::rankOf)
             .orElse(table.occupied())
             .intersect(query.ranks().orElse(table.occupied()));
-    String filter = query.filter().orElse("").toLowerCase(Locale.ROOT);
-    int[] listed =
+    int[] all =
         IntStream.concat(asked.minus(running).stream(), asked.intersect(running).stream())
-            .filter(
-                rank ->
-                    filter.isEmpty()
-                        || catalog.nameOf(rank).toLowerCase(Locale.ROOT).contains(filter))
-            .limit(query.limit().orElse(Integer.MAX_VALUE))
             .toArray();
+    int[] found = query.filter().map(filter -> search(all, filter)).orElse(all);
+    int[] listed = Arrays.stream(found).limit(query.limit().orElse(Integer.MAX_VALUE)).toArray();
     Ranks ranks = Ranks.of(listed);
     Map<Integer, Cause> causes = causes(ranks.minus(running));
     Map<Integer, KeyState> states = new HashMap<>();
@@ -186,7 +182,22 @@ final class KeyRequests {
         Arrays.stream(listed).mapToObj(states::get).toList(),
         readFailure.get(),
         table.read(),
-        mesh.desired().isStopped());
+        mesh.desired().isStopped(),
+        query.filter().map(any -> found.length));
+  }
+
+  /** Keeps the order, except that the keys which equal the filter come first. */
+  private int[] search(int[] ranks, String filter) {
+    String wanted = filter.strip().toLowerCase(Locale.ROOT);
+    IntStream.Builder equal = IntStream.builder();
+    IntStream.Builder others = IntStream.builder();
+    for (int rank : ranks) {
+      String key = catalog.nameOf(rank).strip().toLowerCase(Locale.ROOT);
+      if (key.contains(wanted)) {
+        (key.equals(wanted) && !key.isEmpty() ? equal : others).add(rank);
+      }
+    }
+    return IntStream.concat(equal.build(), others.build()).toArray();
   }
 
   /** The causes have no stack traces, because all keys may fail at once. Events have them. */

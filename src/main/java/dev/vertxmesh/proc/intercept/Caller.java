@@ -55,6 +55,9 @@ public interface Caller extends LocalActor {
   /** Logs the unexpected failure of a typed call, and records it for the page. Thread-safe. */
   void reportFailedCall(String method, Throwable failure);
 
+  /** Records for the page an exception that a router has caught and logged. Thread-safe. */
+  default void onRequestFailed(Throwable failure) {}
+
   /** The name that the application has given to its mesh. */
   String givenName();
 
@@ -88,6 +91,11 @@ public interface Caller extends LocalActor {
   /** The actor whose verticle, or one of whose descendants, is running on this thread. */
   static Optional<Caller> current() {
     return of(Vertx.currentContext());
+  }
+
+  /** Instances and their successors may share one router, so the request names its actor. */
+  static void onRouterFailure(Context request, Throwable failure) {
+    of(request).ifPresent(actor -> actor.onRequestFailed(failure));
   }
 
   static Optional<Caller> of(Context context) {

@@ -62,6 +62,7 @@ final class TrackedServer {
   /** The handler that was searched for routers, at its first request; confined to its context. */
   private Object inspectedHandler;
 
+  private RouterFailures observedHandler;
   private boolean hasRouter;
   private boolean closing;
   private volatile Handler<HttpServerRequest> handler;
@@ -114,7 +115,9 @@ final class TrackedServer {
       return http;
     }
     return http.requestHandler(
-        recordsRequests ? Units.inPlaceOf(handler, this::handle) : Units.ofRequests(handler));
+        recordsRequests
+            ? Units.inPlaceOf(handler, this::handle)
+            : Units.ofRequests(handler, Caller::onRouterFailure));
   }
 
   private NetServer intercept(NetServer tcp) {
@@ -262,6 +265,7 @@ final class TrackedServer {
     if (inspectedHandler != application) {
       inspectedHandler = application;
       hasRouter = Capability.ROUTES.isAvailable() && RoutedRequest.observeRoutersOf(application);
+      observedHandler = new RouterFailures(application, Caller::onRouterFailure);
     }
     responses.shedIfDue(request);
     if (closing) {
@@ -269,7 +273,7 @@ final class TrackedServer {
     }
     try {
       HttpServerRequest routed = hasRouter ? RoutedRequest.of(request, new Routing(call)) : request;
-      Units.handle(request, () -> application.handle(routed));
+      Units.handle(request, () -> observedHandler.handle(routed));
     } catch (Throwable escaped) {
       call.threw(escaped);
       throw escaped;

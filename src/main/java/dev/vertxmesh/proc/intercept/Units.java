@@ -116,13 +116,15 @@ public final class Units {
   }
 
   /** Begins the units of a server that no proxy has seen. */
-  static void beginIn(HttpHandlers server) {
+  static void beginIn(HttpHandlers server, BiConsumer<Context, Throwable> routerFailures) {
     server.wrapHandshakes(Units::ofHandshakes);
-    server.wrapRequests(Units::ofRequests);
+    server.wrapRequests(handler -> ofRequests(handler, routerFailures));
   }
 
-  static Handler<HttpServerRequest> ofRequests(Handler<HttpServerRequest> handler) {
-    return inPlaceOf(handler, request -> handle(request, () -> handler.handle(request)));
+  static Handler<HttpServerRequest> ofRequests(
+      Handler<HttpServerRequest> handler, BiConsumer<Context, Throwable> routerFailures) {
+    RouterFailures observed = new RouterFailures(handler, routerFailures);
+    return inPlaceOf(handler, request -> handle(request, () -> observed.handle(request)));
   }
 
   static Handler<ServerWebSocketHandshake> ofHandshakes(Handler<ServerWebSocketHandshake> handler) {

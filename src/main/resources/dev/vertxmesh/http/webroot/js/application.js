@@ -4,9 +4,11 @@
  */
 import * as api from "./net/api.js";
 import { combine, remember } from "./model/application.js";
+import { visible } from "./model/format.js";
 import { applyTheme, initialTheme } from "./theme.js";
 import { applicationPage } from "./view/application.js";
 import { render } from "./view/lit.js";
+import { keepingFocus, missesItsButton } from "./view/steady.js";
 
 const PERIOD_MILLISECONDS = 500;
 /** While several JVMs take turns, and each knows only a part. */
@@ -15,11 +17,14 @@ const SHORT_PERIOD_MILLISECONDS = 200;
 const MANY_NAMES = 100;
 /** Without an answer for this long, what is shown counts as unknown. */
 const LOST_MILLISECONDS = 3_000;
+/** The pauses after what may be a missing login: the shortest, and the longest with and without the focus. */
+const LOGIN_PAUSES = { shortest: 3_000, focused: 10_000, unfocused: 300_000 };
 
 const root = document.getElementById("page");
-const shown = { theme: initialTheme(), filter: "", application: undefined, failure: "", loggedOut: false, notices: new Map() };
+const shown = { theme: initialTheme(), filter: "", application: undefined, failure: "", loggedOut: false, retrying: false, notices: new Map() };
 let answers = [];
 let heardAt = Date.now();
+let askedAt = 0;
 let asking = false;
 let timer;
 
@@ -30,36 +35,78 @@ const actions = {
     change({ theme: shown.theme === "dark" ? "light" : "dark" });
     applyTheme(shown.theme, true);
   },
-  job: (name, verb) => act(name, `${verb} …`, () => api.commandJob(name, verb).then(({ outcome }) => (outcome ? `Triggered run: ${outcome.replace("-", " ")}` : ""))),
-  restart: (name, mesh) => confirm(`Restart ${name}?`) && act(name, "restart …", () => api.restart(mesh).then(({ away }) => (away ? "It does not run yet." : "Restarted."))),
-  restartKey: (name, mesh, key, isEntity) => act(name, "restart …", () => api.restartKey(mesh, key).then(() => (isEntity ? "It has stopped, and starts at its next call." : "The key was restarted."))),
+  press: (click, name, action) => {
+    const missed = missesItsButton(click);
+    if (shown.notices.get(name)?.busy) {
+      return;
+    }
+    return missed ? notify(name, { text: "Nothing was done, because this button has just moved under the pointer." }) : action();
+  },
+  job: (name, verb) =>
+    act(name, verb, api.commandJob(name, verb), ({ outcome }) => (outcome ? { text: `Triggered run: ${outcome.replace("-", " ")}`, failed: outcome !== "succeeded" } : {})),
+  restart: (name, mesh) =>
+    confirm(`Restart ${name}?`) && act(name, "restart", api.restart(mesh), ({ away }) => (away ? { text: "It did not run again in time.", failed: true } : { text: "Restarted." })),
+  restartKey: (name, mesh, key, isEntity, isRunning) =>
+    (!isRunning || confirm(`Restart ${visible(key)}, which is running?`)) &&
+    act(name, "restart", api.restartKey(mesh, key), () => ({ text: isEntity ? "It has stopped, and starts at its next call." : "The key was restarted." })),
 };
 
-/** Runs an action, and shows its outcome on the card of that name. */
-async function act(name, progress, request) {
-  const notify = (notice) => change({ notices: new Map(shown.notices).set(name, notice) });
-  notify({ text: progress, busy: true });
+function notify(name, notice) {
+  shown.notices.set(name, { ...notice, time: Date.now() });
+  change({});
+}
+
+/** Shows the outcome of an action on the card of that name. */
+async function act(name, verb, request, outcome) {
+  notify(name, { text: `${verb} …`, busy: true });
   try {
-    notify({ text: await request() });
+    notify(name, outcome(await request));
   } catch (problem) {
-    notify(problem.name === "TimeoutError" ? { text: "There is no answer yet. The action continues." } : { text: problem.message, failed: true });
+    const unanswered = problem.name === "TimeoutError" || problem.status === 504;
+    notify(name, unanswered ? { text: "There is no answer yet. The action continues.", unanswered } : { text: problem.message, failed: true });
   }
+}
+
+/** The card itself shows how an action without an answer has ended. */
+function dropFinishedNotices({ cards }) {
+  for (const [name, { unanswered }] of shown.notices) {
+    if (unanswered && !cards.some((card) => card.name === name && card.underWay)) {
+      shown.notices.delete(name);
+    }
+  }
+}
+
+/**
+ * A redirect or a page of HTML may come from a proxy, or from a login. Each request without a login overwrites what the
+ * session holds for a login in another window, so they become rare while another window has the focus. A refused
+ * password is never repeated, because that could lock its account.
+ */
+function loginPause() {
+  const longest = document.hasFocus() ? LOGIN_PAUSES.focused : LOGIN_PAUSES.unfocused;
+  return shown.retrying ? Math.min(longest, Math.max(LOGIN_PAUSES.shortest, (askedAt - heardAt) / 4)) : Infinity;
 }
 
 async function ask() {
   clearTimeout(timer);
-  // Each request without a login would overwrite what the session holds for a login in another window.
-  if (asking || document.hidden || shown.loggedOut) {
+  if (asking || document.hidden) {
+    return;
+  }
+  if (shown.loggedOut && Date.now() - askedAt < loginPause()) {
+    timer = setTimeout(ask, PERIOD_MILLISECONDS);
     return;
   }
   asking = true;
+  askedAt = Date.now();
   const began = performance.now();
   try {
-    answers = remember(answers, await api.application(shown.filter), performance.now());
+    const latest = remember(answers, await api.application(shown.filter.trim()), performance.now());
+    const application = combine(latest);
+    answers = latest;
     heardAt = Date.now();
-    change({ application: combine(answers), failure: "" });
+    dropFinishedNotices(application);
+    change({ application, failure: "", loggedOut: false });
   } catch (problem) {
-    change({ failure: problem.message, loggedOut: problem.login || problem.status === 403 });
+    change({ failure: problem.message, loggedOut: problem.login || problem.status === 403, retrying: problem.status !== 401 });
   }
   asking = false;
   const period = shown.application?.partial && !shown.failure ? SHORT_PERIOD_MILLISECONDS : PERIOD_MILLISECONDS;
@@ -74,7 +121,7 @@ function change(changes) {
   const phase = shown.loggedOut || Date.now() - heardAt > LOST_MILLISECONDS ? "lost" : shown.failure ? "reconnecting" : shown.application ? "live" : "connecting";
   document.body.dataset.touch = phase;
   document.title = `${shown.application?.name || "Application"} · vertx-mesh`;
-  render(applicationPage({ ...shown, touch: { phase, since: new Date(heardAt) }, actions }), root);
+  keepingFocus(() => render(applicationPage({ ...shown, touch: { phase, since: new Date(heardAt) }, actions }), root));
 }
 
 root.replaceChildren();

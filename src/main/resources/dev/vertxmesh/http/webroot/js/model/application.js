@@ -1,5 +1,5 @@
 /** What the answers of an application's JVMs mean together. Pure. */
-import { ago, plural, visible } from "./format.js";
+import { ago, duration, number, plural, visible } from "./format.js";
 
 /** How long the answer of one JVM counts while others answer. */
 const ANSWER_MILLISECONDS = 2_000;
@@ -9,6 +9,8 @@ const RECENT_MILLISECONDS = 5 * 60_000;
 const LEVELS = ["failure", "unknown", "trouble", "well"];
 const EVENT_LOOP = /^(io\.netty\.|io\.vertx\.|dev\.vertxmesh\.|java\.base\/)/;
 const UNDER_WAY = ["initializing", "stopping", "not-exist", "waiting"];
+/** The events that are failures, and their verbs. */
+const FAILED = { failed: "failed", "not-replaced": "could not be replaced" };
 
 /** The latest answer of each JVM, newest first. */
 export function remember(answers, body, at) {
@@ -64,18 +66,28 @@ function group(calls) {
 function card(parts, now) {
   const [first] = parts;
   const tagged = (field) => newestFirst(parts.flatMap((part) => (part[field] ?? []).map((row) => ({ jvm: part.jvm, ...row })).reverse()));
-  const [exceptions, events] = [tagged("exceptions"), tagged("events")];
+  const [exceptions, ownEvents] = [tagged("exceptions"), tagged("events")];
+  const outages = parts.filter((part) => part["past-outage"]).map(outageEnd);
+  const events = newestFirst([...outages, ...ownEvents]);
+  const failures = [...parts.flatMap((part) => part["last-failure"] ?? []), ...events.filter(({ event }) => event in FAILED)];
   const known = parts.every(({ size, unknown }) => size !== undefined && !unknown);
   const sum = (field) => parts.reduce((total, part) => total + part[field], 0);
   const current = parts.flatMap(problemsOf);
-  const findings = [...current, ...(current.some(({ level }) => level === "failure") ? [] : recent(first, exceptions, events, now))].map((finding) => ({
-    ...finding,
-    subject: first.name,
-  }));
+  const ended = parts.some(({ outage }) => outage) ? [] : newestFirst(outages).filter(({ time }) => isRecent(time, now));
+  // What has failed before the end of an outage is a part of it.
+  const later = [...exceptions, ...failures].filter(({ time }) => !ended.length || Date.parse(time) > Date.parse(ended[0].time));
+  const findings = [
+    ...current,
+    ...ended.map(({ time, jvm, cause }) => ({ level: "trouble", text: `an outage${jvm ? ` in ${jvm}` : ""} ended ${when(time, now)}, ${cause}` })),
+    ...(current.some(({ level }) => level === "failure") ? [] : recent(first, later, now)),
+  ].map((finding) => ({ ...finding, subject: first.name }));
   return {
     ...first,
     parts,
     keys: first.call === "perKey" || first.entities ? parts.flatMap(({ keys, mesh }) => (keys ?? []).map((key) => ({ ...key, mesh }))) : undefined,
+    matches: parts.some(({ matches }) => matches !== undefined) ? parts.reduce((total, { matches = 0 }) => total + matches, 0) : undefined,
+    searchFailure: parts.find((part) => part["search-failure"])?.["search-failure"],
+    underWay: parts.some(isUnderWay),
     exceptions,
     events,
     findings,
@@ -86,39 +98,70 @@ function card(parts, now) {
   };
 }
 
-/** What is wrong at present. */
+const unitOf = ({ call }) => ({ perKey: "key", onDemand: "shard" })[call] ?? "rank";
+const isRecent = (time, now) => now - Date.parse(time) <= RECENT_MILLISECONDS;
+const when = (time, now) => ago(time, now).replace(/^now$/, "just now");
+
+/** The end of the latest outage, as an event. */
+function outageEnd(part) {
+  const { since, until, peak, cause: frequent } = part["past-outage"];
+  const last = part["last-failure"];
+  // The last failure is complete, with its root cause, but a flood of events may have displaced it.
+  const cause = last && Date.parse(last.time) <= Date.parse(until) ? last.cause : frequent;
+  const length = duration(Date.parse(until) - Date.parse(since)).replace(/^now$/, "less than a second");
+  return { time: until, event: "outage-ended", jvm: part.jvm, keys: [], cause: `after ${length}: up to ${plural(peak, unitOf(part))} were down, with failures like ${cause}` };
+}
+
+/** Whether a run, a stop or a start may not have finished. */
+function isUnderWay({ unknown, job, runs = [], problems = [], events = [] }) {
+  const isBusy = runs.some(({ outcome }) => outcome === "running") || problems.some(({ status }) => UNDER_WAY.includes(status));
+  return Boolean(unknown || job?.stale) || isBusy || events.at(-1)?.event === "moving";
+}
+
+/** What is wrong at present. It ignores the listed keys, because a search chooses those. */
 function problemsOf(part) {
   const where = part.jvm ? ` in ${part.jvm}` : "";
   const finding = (who, { status, cause, thrown }) => ({
     level: (UNDER_WAY.includes(status) && !thrown) || status === "stopped" ? "trouble" : "failure",
     text: `${who}${statusText(status)}${where}${cause ? `: ${cause}` : ""}`,
   });
-  // An id that was searched for says nothing about the others.
-  const keys = part.entities ? undefined : part.keys;
-  const down = (keys ?? []).filter(({ status }) => status !== "running");
-  const unlisted = keys && !part.unknown ? part.size - part.running - down.length : 0;
+  const who = ({ key, ranks }) => (key !== undefined ? `key ${visible(key)}: ` : part.size > 1 ? `${part.entities ? "shard" : "rank"} ${ranks}: ` : "");
+  const problems = part.problems ?? [];
+  const further = part.call === "perKey" && !part.unknown ? part.size - part.running - problems.filter(({ key }) => key !== undefined).length : 0;
   const run = part.runs?.find(({ outcome }) => outcome !== "running");
   return [
     part.unknown && { level: "unknown", text: `unknown${where}: ${part.unknown}` },
     part.job?.stale && !part.unknown && { level: "unknown", text: "unknown: the job does not answer" },
     part["read-failure"] && { level: "failure", text: `the keys cannot be read: ${part["read-failure"]}` },
     part.outage && { level: "failure", text: `outage${where}: ${part.outage}` },
-    ...(part.problems ?? []).map((problem) => finding(part.size > 1 ? `${part.entities ? "shard" : "rank"} ${problem.ranks}: ` : "", problem)),
-    ...down.slice(0, 3).map((key) => finding(`key ${visible(key.key)}: `, key)),
-    Math.max(0, down.length - 3) + unlisted > 0 && { level: "trouble", text: `${plural(Math.max(0, down.length - 3) + unlisted, "further key")} not running` },
-    run && run.outcome !== "succeeded" && { level: "failure", text: `last run ${run.outcome.replace("-", " ")}: ${run.message}` },
+    // In an outage, one key is an example of all.
+    ...problems.filter(({ key }, index) => !part.outage || key === undefined || index === 0).map((problem) => finding(who(problem), problem)),
+    further > 0 && !part.outage && { level: "trouble", text: `${plural(further, "further key")} not running` },
+    run && run.outcome !== "succeeded" && { level: "failure", text: `last run ${run.outcome.replace("-", " ")}: ${causeOfRun(run, part.exceptions)}` },
     part.job?.paused && { level: "trouble", text: "paused" },
   ].filter(Boolean);
 }
 
+/** The message of a run is short, and has no root cause. The JVM of the run may still know its exception. */
+function causeOfRun({ outcome, message }, [latest]) {
+  if (outcome !== "failed" || !latest?.cause.includes(message)) {
+    return message;
+  }
+  return [latest.thrown, ...latest.thrown.causes.slice(-1)].map(title).join("; caused by ");
+}
+
+const title = ({ type, message }) => (!message ? type : type.includes(".NoStackTrace") ? message : `${type}: ${message}`);
+
 /** The latest exception or failure, if it is recent. A job is judged by its last run instead. */
-function recent({ call }, exceptions, events, now) {
-  const [latest] = newestFirst([...exceptions, ...events.filter(({ event }) => event === "failed")]);
-  if (call === "schedule" || !latest || now - Date.parse(latest.time) > RECENT_MILLISECONDS) {
+function recent(first, rows, now) {
+  const [latest] = newestFirst(rows);
+  if (first.call === "schedule" || !latest || !isRecent(latest.time, now)) {
     return [];
   }
-  const verb = latest.event ? "failed" : `threw${latest.count > 1 ? ` ${latest.count} times, last` : ""}`;
-  return [{ level: "trouble", text: `${latest.keys.length ? `key ${visible(latest.keys[0])} ` : ""}${verb} ${ago(latest.time, now).replace(/^now$/, "just now")}: ${latest.cause}` }];
+  const { event, count, keys, time, cause } = latest;
+  const key = keys.length ? `key ${visible(keys[0])} ` : "";
+  const several = event ? `${plural(count, unitOf(first))} ${FAILED[event]}, last ` : `threw ${number(count)} times, last ${key && `in ${key}`}`;
+  return [{ level: "trouble", text: `${count > 1 ? several : `${key}${FAILED[event] ?? "threw"} `}${when(time, now)}: ${cause}` }];
 }
 
 export function statusText(status) {

@@ -8,6 +8,8 @@ const TRIES = 5;
 const ACTION_TRIES = 8;
 const CSRF_TRIES = 3;
 const BUSY_PAUSE_MILLISECONDS = 500;
+/** A proxy may ask for an hour, and be back in seconds. */
+const LONGEST_PAUSE_MILLISECONDS = 1_000;
 const AT_ONCE = 3;
 
 /** Relative to the page, which a proxy may serve below a path of its own. */
@@ -90,7 +92,7 @@ async function get(url, timeout = TIMEOUT_MILLISECONDS) {
     if (response.status !== 503 || attempt === TRIES) {
       throw await problem(url, response);
     }
-    const pause = Number(response.headers.get("retry-after")) * 1_000 || BUSY_PAUSE_MILLISECONDS;
+    const pause = Math.min(Number(response.headers.get("retry-after")) * 1_000, LONGEST_PAUSE_MILLISECONDS) || BUSY_PAUSE_MILLISECONDS;
     await new Promise((resume) => setTimeout(resume, pause));
   }
 }
@@ -116,6 +118,6 @@ async function post(url, body) {
 async function problem(url, response) {
   const body = await response.json().catch(() => ({}));
   const login = response.type === "opaqueredirect" || response.ok || response.status === 401;
-  const message = body.error?.message ?? (login ? "a new login is required" : `${url} answered ${response.status} ${response.statusText}`);
+  const message = body.error?.message ?? (login ? "a new login may be required" : `${url} answered ${response.status} ${response.statusText}`);
   return Object.assign(new Error(message), { status: response.status, outcome: body.error?.outcome, login });
 }

@@ -24,14 +24,15 @@ export function applicationPage(shown) {
         <button type="button" @click=${actions.switchTheme} aria-label="Light or dark">${theme === "dark" ? "☀" : "☾"}</button>
       </div>
     </header>
-    ${loggedOut ? loginBanner(actions) : touchBanner(touch)}
+    ${loggedOut ? loginBanner(shown) : touchBanner(touch)}
     ${application && !loggedOut ? html`<main class="application stale-when-lost">${overview(shown)}${jvms(application)}${cards(shown)}</main>` : nothing}
   `;
 }
 
-function loginBanner({ logIn }) {
+function loginBanner({ retrying, actions }) {
+  const text = retrying ? "The request was redirected or refused. Your login may have expired." : "Your login has expired, or no longer admits you.";
   return html`<div class="banner lost" id="login-banner" role="alert">
-    <b>Your login has expired, or no longer admits you.</b> <button type="button" @click=${logIn}>Log in again</button>
+    <b>${text}</b> ${retrying ? "The page keeps trying." : ""} <button type="button" @click=${actions.logIn}>Log in again</button>
   </div>`;
 }
 
@@ -47,7 +48,7 @@ function overview({ application, touch }) {
       </p>
       ${findings.length
         ? html`<ul class="findings" id="findings">
-            ${findings.slice(0, MOST_FINDINGS).map(({ level, subject, text }) => html`<li class=${level} title=${text}>${sign(level)}<b>${subject}</b> ${text}</li>`)}
+            ${findings.slice(0, MOST_FINDINGS).map(({ level, subject, text }) => html`<li class=${level}>${sign(level)}<b>${subject}</b> ${text}</li>`)}
             ${findings.length > MOST_FINDINGS ? html`<li class="quiet">and ${findings.length - MOST_FINDINGS} more</li>` : nothing}
           </ul>`
         : nothing}
@@ -101,14 +102,15 @@ function jvmCard({ jvm, pid, version, role, reason, arbiter, network, runs, leve
 
 function cards(shown) {
   const { application, filter, actions } = shown;
-  const found = application.cards.filter(({ name, keys }) => name.toLowerCase().includes(filter.toLowerCase()) || keys?.length);
+  const found = application.cards.filter(({ name, keys, searchFailure }) => name.toLowerCase().includes(filter.trim().toLowerCase()) || keys?.length || searchFailure);
   return html`
     <section aria-labelledby="calls-title">
       <div class="bar">
         <h2 id="calls-title">Verticles and jobs <small>${found.length}</small></h2>
         <input id="filter" type="search" placeholder="Find a name, a key or an id" aria-label="Find a name, a key or an id" autocomplete="off" maxlength="256"
-          @input=${(event) => actions.filter(event.target.value)}>
+          .value=${filter} @input=${(event) => actions.filter(event.target.value)}>
       </div>
+      ${filter.trim() && !found.length ? html`<p class="empty">No name or key matches.</p>` : nothing}
       <div class="cards">${repeat(found, ({ name, call }) => `${name} ${call}`, (each) => card(each, shown))}</div>
     </section>
   `;
@@ -126,23 +128,30 @@ function card(each, shown) {
         <span class="extent ${level}">${sign(level)}${count}<small>${unit}</small></span>
       </header>
       <p class="chips places">${places.map((place) => html`<span>${place.jvm}${place.running > 1 || entities ? html` <small>×${number(place.running)}</small>` : nothing}</span>`)}</p>
-      <ul class="findings">${findings.map((finding) => html`<li class=${finding.level} title=${finding.text}>${finding.text}</li>`)}</ul>
+      <ul class="findings">${findings.map((finding) => html`<li class=${finding.level}>${finding.text}</li>`)}</ul>
       ${job(each, shown)}${counts(each)}${keys(each, shown)}${exceptions(each, shown)}${events(each, shown)}
-      ${shown.application.actions ? buttons(each, shown, notice?.busy) : nothing}
-      ${notice?.text ? html`<p class="notice ${notice.failed ? "failure" : ""}" role="status">${notice.text}</p>` : nothing}
+      ${shown.application.actions ? buttons(each, shown) : nothing}
+      ${notice?.text ? html`<p class="notice ${notice.failed ? "failure" : ""}" role="status"><time>${clock(notice.time)}</time> · ${notice.text}</p>` : nothing}
     </article>
   `;
 }
 
-function buttons({ name, call, job, parts }, { actions }, busy) {
-  const button = (text, action) => html`<button type="button" ?disabled=${busy} @click=${action}>${text}</button>`;
+/** A busy button is not `disabled`, which would take the focus from it. */
+function actionButton({ notices, actions }, name, text, action, label) {
+  const busy = Boolean(notices.get(name)?.busy);
+  return html`<button type="button" aria-label=${label ?? nothing} aria-disabled=${busy} @click=${(click) => actions.press(click, name, action)}>${text}</button>`;
+}
+
+function buttons({ name, call, job, parts }, shown) {
+  const { actions } = shown;
+  const button = (text, action) => actionButton(shown, name, text, action);
   if (call === "schedule") {
     const verb = job?.paused ? "resume" : "pause";
     return html`<p class="actions">${button("Trigger", () => actions.job(name, "trigger"))}${button(job?.paused ? "Resume" : "Pause", () => actions.job(name, verb))}</p>`;
   }
   return call === "perKey"
     ? nothing
-    : html`<p class="actions">${parts.map(({ mesh, jvm }) => button(parts.length > 1 ? `Restart in ${jvm}` : "Restart", () => actions.restart(name, mesh)))}</p>`;
+    : html`<p class="actions">${repeat(parts, ({ mesh }) => mesh, ({ mesh, jvm }) => button(parts.length > 1 ? `Restart in ${jvm}` : "Restart", () => actions.restart(name, mesh)))}</p>`;
 }
 
 function job({ job, runs }, { application: { now } }) {
@@ -157,34 +166,48 @@ function job({ job, runs }, { application: { now } }) {
     <details class="runs" open>
       <summary>${plural(runs.length, "recent run")}</summary>
       <div class="rows"><table>
-        ${runs.map((run) => html`<tr class=${run.message ? "failure" : ""} title=${[run.jvm && `in ${run.jvm}`, run.message].filter(Boolean).join(": ")}>
+        ${runs.map((run) => html`<tr class=${run.message ? "failure" : ""} title=${run.jvm ? `in ${run.jvm}` : nothing}>
           <td><time>${clock(run["started-at"] ?? run["planned-time"], now)}</time></td>
-          <td class="wide">${run.outcome.replace("-", " ")}${run.triggered ? " (triggered)" : ""}${run.message ? `: ${run.message}` : ""}</td>
+          <td class="wide">${run.outcome.replace("-", " ")}${run.triggered ? " (triggered)" : ""}</td>
           <td class="took">${took(runMillis(run))}</td>
           <td><svg width="40" height="8" aria-hidden="true"><rect height="8" width=${(40 * (runMillis(run) ?? 0)) / longest}></rect></svg></td>
-        </tr>`)}
+        </tr>${causeRow(run.message)}`)}
       </table></div>
     </details>
   `;
 }
 
+const causeRow = (cause) => (cause ? html`<tr><td class="wide quiet" colspan="4">${cause}</td></tr>` : nothing);
+
 function counts({ entities }) {
   return entities ? html`<p class="about counts">${plural(entities.starts, "start")} · ${plural(entities.stops, "stop")} · ${plural(entities.failures, "failure")}</p>` : nothing;
 }
 
-function keys({ name, keys, size, entities }, { application, actions }) {
+function keys({ name, keys, size, matches, entities, searchFailure }, shown) {
+  if (searchFailure) {
+    return html`<p class="about search-failure">The search has failed: ${searchFailure}</p>`;
+  }
   if (!keys?.length) {
     return nothing;
   }
+  const total = matches ?? size ?? keys.length;
+  const all = matches === undefined ? plural(total, "key") : plural(total, "match", "matches");
   return html`<details class="keys" open>
-    <summary>${entities ? "this id" : `${keys.length < size ? `${keys.length} of ` : ""}${plural(size ?? keys.length, "key")}`}</summary>
-    <div class="rows"><table>
-      ${repeat(keys, ({ key, mesh }) => `${mesh} ${key}`, ({ key, mesh, status, jvm, cause }) => html`<tr class=${status === "running" || (entities && status !== "failed") ? "" : "failure"} title=${cause ?? ""}>
-        <td class="wide key">${visible(key) || '""'}</td><td>${entities && status === "not-exist" ? "asleep" : statusText(status)}</td><td class="quiet">${jvm}</td>
-        ${application.actions ? html`<td><button type="button" aria-label=${`Restart key ${key}`} @click=${() => actions.restartKey(name, mesh, key, Boolean(entities))}>Restart</button></td>` : nothing}
-      </tr>`)}
-    </table></div>
+    <summary>${entities ? "this id" : `${keys.length < total ? `${keys.length} of ` : ""}${all}`}</summary>
+    <div class="rows"><table>${repeat(keys, ({ key, mesh }) => `${mesh} ${key}`, (key) => keyRow(key, name, Boolean(entities), shown))}</table></div>
   </details>`;
+}
+
+function keyRow({ key, mesh, status, jvm, cause }, name, isEntity, shown) {
+  const well = status === "running" || (isEntity && status !== "failed");
+  const restart = () => shown.actions.restartKey(name, mesh, key, isEntity, status === "running");
+  return html`<tbody class=${well ? "" : "failure"}>
+    <tr>
+      <td class="wide key">${visible(key) || '""'}</td><td>${isEntity && status === "not-exist" ? "asleep" : statusText(status)}</td><td class="quiet">${jvm}</td>
+      ${shown.application.actions ? html`<td>${actionButton(shown, name, "Restart", restart, `Restart key ${key}`)}</td>` : nothing}
+    </tr>
+    ${well ? nothing : causeRow(cause)}
+  </tbody>`;
 }
 
 function exceptions({ exceptions, parts: [{ size }] }, { application: { now } }) {
