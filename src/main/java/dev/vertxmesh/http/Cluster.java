@@ -1,5 +1,6 @@
 package dev.vertxmesh.http;
 
+import dev.vertxmesh.ActorMesh;
 import dev.vertxmesh.Answer;
 import dev.vertxmesh.CastResult;
 import dev.vertxmesh.LogReader;
@@ -82,6 +83,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.function.Function;
@@ -110,6 +112,10 @@ class Cluster {
   private final Vertx vertx;
   private final Mesh mesh;
   private final EventBusClient client;
+  private final Map<String, Receiver> receivers = new ConcurrentHashMap<>();
+
+  /** A mesh whose keys were sent a message, with the record that this JVM had of it then. */
+  private record Receiver(MeshRecord record, ActorMesh handle) {}
 
   /** A stream that a client follows; {@code ended} fails if its source was lost. */
   record Followed(Future<Void> ended, Runnable cancel) {}
@@ -705,12 +711,47 @@ class Cluster {
   }
 
   Future<Answer> askKey(String name, String key, Object body, DeliveryOptions options) {
-    return mesh.findActors(name)
-        .compose(actors -> answerOf(actors.askKey(key, body, Object.class, options)));
+    return send(name, actors -> actors.askKey(key, body, Object.class, options));
   }
 
   Future<Answer> castKey(String name, String key, Object body, DeliveryOptions options) {
-    return mesh.findActors(name).compose(actors -> answerOf(actors.castKey(key, body, options)));
+    return send(name, actors -> actors.castKey(key, body, options));
+  }
+
+  /** After a failure, the mesh is read again, in case this JVM has missed a change. */
+  private Future<Answer> send(String name, Function<ActorMesh, Future<?>> message) {
+    return handleOf(name)
+        .compose(
+            actors -> answerOf(message.apply(actors).onFailure(any -> receivers.remove(name))));
+  }
+
+  /** As {@link #mesh}, but a mesh with keys is only read again once its record has changed. */
+  final Future<MeshRecord> receiver(String name) {
+    return unchanged(name)
+        .map(known -> Future.succeededFuture(known.record()))
+        .orElseGet(() -> mesh(name));
+  }
+
+  private Future<ActorMesh> handleOf(String name) {
+    Optional<Receiver> known = unchanged(name);
+    if (known.isPresent()) {
+      return Future.succeededFuture(known.get().handle());
+    }
+    List<MeshRecord> before = cachedMeshes();
+    receivers.values().removeIf(old -> !before.contains(old.record()));
+    Optional<MeshRecord> running =
+        MeshLookUp.resolve(name, node(), before).filter(found -> !found.hasEnded());
+    return mesh.findActors(name)
+        .onSuccess(
+            handle -> running.ifPresent(found -> receivers.put(name, new Receiver(found, handle))));
+  }
+
+  private Optional<Receiver> unchanged(String name) {
+    return Optional.ofNullable(receivers.get(name))
+        .filter(
+            known ->
+                MeshLookUp.resolve(name, node(), cachedMeshes())
+                    .equals(Optional.of(known.record())));
   }
 
   private static Future<Answer> answerOf(Future<?> reply) {

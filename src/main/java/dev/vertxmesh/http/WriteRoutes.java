@@ -557,7 +557,7 @@ record WriteRoutes(
     String ranks = given.isEmpty() ? "" : ", " + given.named();
     request.put(AUDIT_ACTION, what + " mesh " + request.pathParam("mesh") + ranks);
     return cluster
-        .mesh(request.pathParam("mesh"))
+        .receiver(request.pathParam("mesh"))
         .map(
             mesh -> {
               if (mesh.kind() != MeshKind.ACTORS) {

@@ -313,6 +313,8 @@ class OwnVerticlesCommandIT {
 
     get(alpha.withdraw("carts"));
     assertThat(metrics.find("vertx.mesh.entities.active").gauge()).isNull();
+    get(alpha.onDemand("carts", id -> new CartVerticle()).compose(EntityMesh::running));
+    assertThat(mesh(true, "ask carts --key ada --method add [1]")).isEqualTo("1\n");
   }
 
   private JsonObject requestOfCarts(String action, JsonObject body) {
