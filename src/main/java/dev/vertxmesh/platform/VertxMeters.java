@@ -12,7 +12,8 @@ public final class VertxMeters {
 
   /** Empty if {@code vertx} records no metrics, or does so with another library. */
   public static Optional<MeterRegistry> registryOf(Vertx vertx) {
-    Object metrics = ((MetricsProvider) Contexts.eventBus(vertx).owner()).getMetrics();
+    Vertx actual = vertx instanceof MetricsProvider ? vertx : Contexts.eventBus(vertx).owner();
+    Object metrics = ((MetricsProvider) actual).getMetrics();
     if (metrics == null) {
       return Optional.empty();
     }

@@ -6,6 +6,7 @@ import dev.vertxmesh.protocol.Batches.Requests;
 import dev.vertxmesh.protocol.Batches.Result;
 import dev.vertxmesh.protocol.Batches.Results;
 import io.vertx.core.buffer.Buffer;
+import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Consumer;
@@ -101,7 +102,8 @@ record BatchWriter(Buffer out) {
   }
 
   private void text(String text) {
-    bytes(Buffer.buffer(text));
+    byte[] bytes = text.getBytes(StandardCharsets.UTF_8);
+    out.appendInt(bytes.length).appendBytes(bytes);
   }
 
   private void bytes(Buffer bytes) {
