@@ -16,6 +16,7 @@ final class EntitiesJob implements Job {
   static final String FIRST = "the first call to an id, p50";
   static final String NEW = "new ids";
   static final String ACTIVE = "active ids";
+  static final String ACTIVE_LARGE = "the same with 16 kB";
   static final String HEAP = "heap for each, beside Pekko's and a plain verticle";
 
   static final int JVMS = 3;
@@ -47,11 +48,11 @@ final class EntitiesJob implements Job {
     run.figure("heap for each of Pekko's", theirs, "B", count);
 
     JsonObject active = load(run, ShardKeys.COUNT, EntityCaller.IN_FLIGHT);
-    compare(run, ours, pekko, ACTIVE, active, run.size(0, 24), Optional.of(Goal.J44_ACTIVE));
+    compare(run, ours, pekko, ACTIVE, active, run.size(0, 60), Optional.of(Goal.J44_ACTIVE));
     JsonObject large = active.copy().put("characters", LARGE);
-    compare(run, ours, pekko, "the same with 16 kB", large, run.size(0, 3), Optional.empty());
+    compare(run, ours, pekko, ACTIVE_LARGE, large, run.size(0, 3), Optional.empty());
     JsonObject fresh = load(run, 0, EntityCaller.IN_FLIGHT);
-    compare(run, ours, pekko, NEW, fresh, run.size(0, 8), Optional.of(Goal.J44_NEW));
+    compare(run, ours, pekko, NEW, fresh, run.size(0, 12), Optional.of(Goal.J44_NEW));
 
     Throughput first = contender(ours, load(run, 0, 1));
     Throughput floor = contender(pekko, load(run, 0, 1));

@@ -47,10 +47,10 @@ public final class EntitiesMain {
   /** Answers {@code bytes}: the heap for each of {@code count} plain verticles. */
   static final String PLAIN_HEAP = "plain-heap";
 
-  /** Starts the HTTP API in this JVM. */
+  /** Starts the HTTP API in this JVM, and answers its {@code url} and {@code token}. */
   static final String SERVE_HTTP = "serve-http";
 
-  private static final String NAME = "carts";
+  static final String NAME = "carts";
   private static final int CONNECTIONS = 16;
 
   private final Vertx vertx;
@@ -100,7 +100,7 @@ public final class EntitiesMain {
       case Application.LOCAL_KEYS ->
           ShardKeys.countLocal(id -> entities.proxy(Cart.class, id).pid());
       case PLAIN_HEAP -> plainHeap(args.getInteger("count"));
-      case SERVE_HTTP -> serveHttp().map(Application.NOTHING);
+      case SERVE_HTTP -> serveHttp();
       default -> caller.execute(name, args);
     };
   }
@@ -143,7 +143,7 @@ public final class EntitiesMain {
     return JsonObject.of("key", id, "method", "echo", "body", arguments(text));
   }
 
-  private Future<?> serveHttp() {
+  private Future<JsonObject> serveHttp() {
     String token = UUID.randomUUID().toString();
     JsonObject settings =
         JsonObject.of("mesh.admin.port", 0, "mesh.admin.writes", true, "mesh.admin.token", token);
@@ -158,7 +158,8 @@ public final class EntitiesMain {
                         .setMethod(HttpMethod.POST)
                         .setAbsoluteURI(
                             server.url().orElseThrow() + "api/v1/meshes/" + NAME + "/ask")
-                        .putHeader("Authorization", "Bearer " + token));
+                        .putHeader("Authorization", "Bearer " + token))
+        .map(started -> JsonObject.of("url", server.url().orElseThrow(), "token", token));
   }
 
   private Future<JsonObject> plainHeap(int count) {

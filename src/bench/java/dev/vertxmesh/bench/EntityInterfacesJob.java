@@ -2,6 +2,9 @@ package dev.vertxmesh.bench;
 
 import dev.vertxmesh.bench.Application.Program;
 import io.vertx.core.json.JsonObject;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -9,6 +12,8 @@ import java.util.Optional;
 
 /** The calls of {@link EntitiesJob} through each other interface. Floor: a proxy by name. */
 final class EntityInterfacesJob implements Job {
+
+  static final String COMMAND = "mesh ask, until its exit";
 
   private static final int IN_FLIGHT = 16;
   private static final List<String> INTERFACES =
@@ -37,9 +42,32 @@ final class EntityInterfacesJob implements Job {
   @Override
   public void run(Run run) throws Exception {
     List<Peer> jvms = EntitiesJob.balanced(run, Program.ENTITIES, 100_000, "-Xmx1g").jvms();
-    jvms.get(0).order(EntitiesMain.SERVE_HTTP, Application.NOTHING);
-    compare(run, jvms, AskRole.TEXT.length(), run.size(0, 12));
+    JsonObject api = jvms.get(0).order(EntitiesMain.SERVE_HTTP, Application.NOTHING);
+    compare(run, jvms, AskRole.TEXT.length(), run.size(0, 36));
     compare(run, jvms, EntitiesJob.LARGE, run.size(0, 2));
+    timeCommand(run, api);
+  }
+
+  /** The first command is not counted, because it may write the class archive of the launcher. */
+  private static void timeCommand(Run run, JsonObject api) throws Exception {
+    Path token = Files.writeString(run.directory().resolve("token"), api.getString("token"));
+    List<String> ask = new ArrayList<>(List.of(SampleHost.LAUNCHER, "ask", EntitiesMain.NAME));
+    ask.addAll(List.of("--key", "id-0", "--method", "pid", "[]"));
+    ask.addAll(List.of("--api", api.getString("url"), "--token-file", token.toString()));
+    Path output = run.directory().resolve("command.log");
+    Samples times = new Samples();
+    for (int round = 0; round < run.size(2, 8); round++) {
+      long begin = System.nanoTime();
+      Process command =
+          new ProcessBuilder(ask).redirectErrorStream(true).redirectOutput(output.toFile()).start();
+      if (command.waitFor() != 0) {
+        throw new IllegalStateException("mesh ask has failed: " + Files.readString(output));
+      }
+      if (round > 0) {
+        times.add(System.nanoTime() - begin);
+      }
+    }
+    run.figure(COMMAND, times.median() / Run.SECOND, "s", times.size());
   }
 
   private void compare(Run run, List<Peer> jvms, int characters, int warmUps) {
@@ -54,6 +82,6 @@ final class EntityInterfacesJob implements Job {
     contenders.forEach(
         (through, calls) ->
             calls.report(
-                run, id(), characters + " characters, " + through, floor, Optional.empty()));
+                run, id(), characters + " characters: " + through, floor, Optional.empty()));
   }
 }

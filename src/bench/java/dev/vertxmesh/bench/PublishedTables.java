@@ -62,6 +62,30 @@ final class PublishedTables {
           .map(metric -> new Row(metric, "per-key", metric))
           .toList();
 
+  private static final List<Row> ENTITIES =
+      List.of(
+          new Row("Calls to active entities", "entities", EntitiesJob.ACTIVE + ", rate"),
+          new Row("The same with 16 kB", "entities", EntitiesJob.ACTIVE_LARGE + ", rate"),
+          new Row("Calls to new ids", "entities", EntitiesJob.NEW + ", rate"),
+          new Row("The first call to an id, one at a time", "entities", EntitiesJob.FIRST),
+          new Row(
+              "Heap for each, beside Pekko's plus a plain verticle", "entities", EntitiesJob.HEAP),
+          new Row(
+              "Failed in a rolling update with 100,000 active",
+              "entity-update",
+              EntityLimitsJob.FAILED),
+          new Row("The longest call meanwhile", "entity-update", EntityLimitsJob.LONGEST));
+
+  private static final List<Row> ENTITY_LIMITS =
+      List.of(
+          new Row("`mesh ask`, until its exit", "entity-calls", EntityInterfacesJob.COMMAND),
+          new Row("Until 1,000,000 are active", "entity-million", "until all are active"),
+          new Row("The heap of all JVMs then", "entity-million", "heap of all JVMs"),
+          new Row(
+              "Their heap after 10,000,000 ids, with `atMost(10_000)`",
+              "entity-churn",
+              "heap of all JVMs"));
+
   private static final List<Row> KEY_RESTART =
       List.of(
           new Row("An exception, until the successor starts", "key-restart", KeyRestartJob.RESTART),
@@ -155,6 +179,9 @@ final class PublishedTables {
                   .map(one -> new Row(one.metric(), name, one.metric()))
                   .toList());
       case "sharding" -> throughput(name, "Pekko's ask");
+      case "entities" -> comparison("vertx-mesh", "Pekko", ENTITIES);
+      case "entity-calls" -> throughput(name, EntitiesMain.PROXY);
+      case "entity-limits" -> values(ENTITY_LIMITS);
       case "supervise" -> throughput(name, "plain");
       case "local-ask" -> throughput(name, "local request");
       case "adoption" -> comparison("`mesh.deployVerticle`", "`vertx.deployVerticle`", ADOPTION);

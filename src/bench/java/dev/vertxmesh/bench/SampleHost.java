@@ -31,7 +31,7 @@ final class SampleHost implements AutoCloseable {
   private static final Path SAMPLE = CHECKOUT.resolve("target/bench/sample");
   private static final Path CACHE = CHECKOUT.resolve("target/bench/cache");
   private static final String JAR = SAMPLE.resolve("target/hello.jar").toString();
-  private static final String LAUNCHER =
+  static final String LAUNCHER =
       System.getenv().getOrDefault("BENCH_LAUNCHER", CHECKOUT + "/launcher/mesh");
 
   private static boolean prepared;
