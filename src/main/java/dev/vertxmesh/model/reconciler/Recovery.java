@@ -10,7 +10,7 @@ import java.util.function.UnaryOperator;
  *
  * <ul>
  *   <li>Ranks whose back-off is over start in turn, at a basic rate.
- *   <li>Each rank that has waited and runs again releases two more, as in the slow start of TCP.
+ *   <li>Each rank that has waited and runs again releases three more, as in the slow start of TCP.
  *   <li>While starts fail, their back-off only guesses when the broker returns. A success therefore
  *       also releases ranks that are still backing off, and a few of them always try, so that the
  *       return is noticed.
@@ -20,6 +20,9 @@ final class Recovery {
 
   /** How many ranks make an outage. */
   private static final int MANY = 20;
+
+  /** With two, the attempts would not grow while half of the ranks stay down. */
+  private static final int RELEASED = 3;
 
   /** The time for each attempt at the basic rate: 200 a second. */
   private static final long ATTEMPT_MILLIS = 5;
@@ -48,7 +51,7 @@ final class Recovery {
   }
 
   void onRunning(Ranks ranks, Slot slot) {
-    credit += slot.waitsAfterFailure() ? 2 * ranks.size() : 0;
+    credit += slot.waitsAfterFailure() ? RELEASED * ranks.size() : 0;
   }
 
   /** Begins or ends the outage, once the observations of a plan are applied. */

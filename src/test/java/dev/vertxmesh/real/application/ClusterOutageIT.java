@@ -14,6 +14,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.EnabledIf;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /**
@@ -28,8 +29,7 @@ class ClusterOutageIT {
 
   private static final int MAX_ATTEMPTS_PER_SECOND = 300;
 
-  /** Half of the time that all keys would need at the pace of an outage. */
-  private static final Duration QUICKLY = Duration.ofSeconds(25);
+  private static final Duration QUICKLY = Duration.ofSeconds(10);
 
   private OutageFleet outage;
   private Fleet fleet;
@@ -98,14 +98,16 @@ class ClusterOutageIT {
     fleet.nodes().forEach(outage::assertQuietLog);
   }
 
-  @Test
-  void brokerReturnsForHalfOfTheKeys() throws IOException {
+  /** After three runs, three JVMs on two cores still process the first 10,000 failures. */
+  @ParameterizedTest
+  @CsvSource({"15, 10", "3, 25"})
+  void brokerReturnsForHalfOfTheKeys(int runs, int seconds) throws IOException {
     beginOutage(false);
-    outage.awaitRuns(3);
+    outage.awaitRuns(runs);
 
     outage.restoreBrokerForFirst(KEYS / 2);
 
-    assertConnectWithin(QUICKLY, KEYS / 2);
+    assertConnectWithin(Duration.ofSeconds(seconds), KEYS / 2);
     outage.awaitRuns(2);
     assertNoStorm();
     assertAllRecover();

@@ -157,7 +157,7 @@ final class OutageFleet implements AutoCloseable {
   void awaitConnections(int clients) {
     Awaitility.await("the connections of all clients")
         .atMost(RECOVERY)
-        .pollInterval(Duration.ofSeconds(1))
+        .pollInterval(Duration.ofMillis(250))
         .pollInSameThread()
         .until(this::connections, count -> count == clients);
   }
