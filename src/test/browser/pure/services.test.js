@@ -12,22 +12,37 @@ import { MockServices } from "../fixture/mock-services.js";
 const cluster = new MockServices();
 const [shop, shopProcs, billing] = cluster.meshes;
 const stateOf = (meshes, procs = cluster.procs) => reduce(EMPTY, { type: "loaded", body: { hosts: [], procs, meshes } });
-const only = (...meshes) => servicesOf(stateOf(meshes), cluster.now)[0];
+const only = (...meshes) => servicesOf(stateOf(meshes))[0];
 
 test("the meshes of a service are one, whichever has its replicas", () => {
   assert.equal(only(shop, shopProcs).summary, "1 of 3 replicas failing, 1 unhealthy");
   assert.equal(only(shopProcs).mesh.name, "shop-procs", "before its actors start");
   assert.equal(only({ ...shop, status: "ended" }, shopProcs).mesh.name, "shop-procs", "once it is standalone");
   assert.deepEqual(plainMeshes(stateOf([shop, { ...shopProcs, "service-name": undefined }])), [], "of an earlier release");
-  assert.equal(only({ ...billing, desired: { ...billing.desired, ranks: 0 } }).summary, "scaled to 0 replicas");
 });
 
-test("uncaught exceptions mark their replica for a minute, and a replacement is listed beside its replica", () => {
-  const threw = (minutes) => only({ ...billing, events: [event(cluster.ago(minutes), billing.mesh, "1", "threw", "", "boom")] });
-  assert.deepEqual([threw(0.5).summary, threw(0.5).problem, threw(2).summary], ["1 of 2 replicas throwing", "boom", "2 replicas running"]);
+test("uncaught exceptions mark only their own proc, and a replacement is listed beside its replica", () => {
+  const threw = (proc) => only({ ...billing, throwing: [{ proc, cause: "boom" }], warnings: [event(cluster.ago(0), billing.mesh, "1", "threw", "", "boom")] });
+  const [own, rolledBack] = [threw("billing-procs.1.e1"), threw("billing-procs.1.e1.2")];
+  assert.deepEqual([own.summary, own.problem, rolledBack.summary], ["1 of 2 replicas throwing", "boom", "2 replicas running"]);
   const next = { ...cluster.procs.at(-1), proc: "next", incarnation: 2 };
-  const [{ beside }] = servicesOf(stateOf([billing], [...cluster.procs, next]), cluster.now);
+  const [{ beside }] = servicesOf(stateOf([billing], [...cluster.procs, next]));
   assert.deepEqual(beside.map(({ rank, state }) => [rank, state.label]), [[1, "new"]]);
+});
+
+test("a replica that is not there yet is starting, and a stop is no scaling", () => {
+  assert.equal(only({ ...billing, ranks: [rankRow("0", 1, "initializing"), rankRow("1", 1, "not-exist")] }).summary, "2 replicas starting");
+  const none = { ...billing, health: "stopped", desired: { ...billing.desired, ranks: 0 } };
+  const asked = { ...none, message: "billing: the service stopped: by the mesh command" };
+  assert.deepEqual([none, asked, { ...asked, status: "ended" }].map((mesh) => only(mesh).summary), ["scaled to 0 replicas", "stopping", "stopped"]);
+  assert.equal(only({ ...shop, health: "stopped", desired: none.desired }, shopProcs).summary, "stopping", "its actors have reported first");
+});
+
+test("a page that has heard every exception has the events of one that is opened later", () => {
+  const heard = [3, 2, 1].map((minutes) => event(cluster.ago(minutes), billing.mesh, "1", "threw", "", "boom"));
+  const now = { ...billing, warnings: [{ ...heard.at(-1), proc: "billing-procs.1.e1" }] };
+  const early = [...heard.map((body) => ({ type: "failure", body })), { type: "mesh", body: now }].reduce(reduce, stateOf([billing]));
+  assert.deepEqual([early.events, stateOf([now]).events], [now.warnings, now.warnings]);
 });
 
 test("the headline speaks of services, unless a mesh is worse off", () => {
@@ -37,7 +52,7 @@ test("the headline speaks of services, unless a mesh is worse off", () => {
 });
 
 test("equal events are grouped within an episode", () => {
-  const events = [[1, "0", "a"], [2, "0", "b"], [3, "2", "a"], [60, "0", "a"]].map(([minutes, ranks, cause]) => event(cluster.ago(minutes), "pi", ranks, "threw", "", cause));
+  const events = [[1, "0", "a"], [2, "0", "b"], [3, "2", "a"], [60, "0", "a"]].map(([minutes, ranks, cause]) => event(cluster.ago(minutes), "pi", ranks, "failed", "", cause));
   assert.deepEqual(grouped(events, new Map()).map(({ cause, ranks, count }) => [cause, ranks, count]), [["a", "0,2", 2], ["b", "0", 1], ["a", "0", 1]]);
 });
 

@@ -158,8 +158,18 @@ test("a log is followed line by line, and what was cut off it is read as the pre
   await page.goto(`http://127.0.0.1:${port}/#/proc/${proc}`);
   await visible("#log pre:has-text('takes actors at')");
   assert.doesNotMatch(await text("#log pre"), /Full thread dump/);
+  // A stream begins with a tail that is shorter than a thread dump, so it must have sent that before the dump is written.
+  await page.evaluate(() => {
+    window.EventSource = class extends EventSource {
+      constructor(url) {
+        super(url);
+        this.addEventListener("line", () => (window.following = true));
+      }
+    };
+  });
   await page.click("#log button:text('follow')");
   await visible("#log button[aria-pressed=true]:text('follow')");
+  await page.waitForFunction(() => window.following, undefined, PATIENCE);
   // A JVM that gets QUIT writes to its stdout where its threads are.
   process.kill(pid, "SIGQUIT");
   await page.waitForFunction(() => /Full thread dump[^]*JNI global ref/.test(document.querySelector("#log pre").textContent), undefined, PATIENCE);

@@ -23,9 +23,11 @@ import dev.vertxmesh.protocol.ActionConsumer.Ack;
 import dev.vertxmesh.protocol.Addresses;
 import dev.vertxmesh.protocol.ControllerMessages.EventPage;
 import dev.vertxmesh.protocol.ControllerMessages.EventsQuery;
+import dev.vertxmesh.protocol.ControllerMessages.Incidents;
 import dev.vertxmesh.protocol.ControllerMessages.MeshQuery;
 import dev.vertxmesh.protocol.ControllerMessages.RollMesh;
 import dev.vertxmesh.protocol.ControllerMessages.SpawnMesh;
+import dev.vertxmesh.protocol.ControllerMessages.Warnings;
 import dev.vertxmesh.protocol.ErrorCode;
 import dev.vertxmesh.protocol.EventBusClient;
 import dev.vertxmesh.protocol.HostMessages.Drill;
@@ -473,6 +475,17 @@ class Cluster {
         query,
         TrafficReport.class,
         TRAFFIC_TIMEOUT);
+  }
+
+  Future<Optional<Warnings>> warnings(String name) {
+    return client
+        .ask(
+            Addresses.controller(name),
+            Action.GET_INCIDENTS,
+            new MeshQuery(name),
+            Incidents.class,
+            TRAFFIC_TIMEOUT)
+        .map(Incidents::warnings);
   }
 
   /**

@@ -11,6 +11,7 @@ import dev.vertxmesh.model.MeshEvent.Kind;
 import dev.vertxmesh.model.MeshKind;
 import dev.vertxmesh.model.Ranks;
 import dev.vertxmesh.protocol.ControllerMessages.EventPage;
+import dev.vertxmesh.protocol.ControllerMessages.Warnings;
 import dev.vertxmesh.protocol.HostMessages.HostState.Proc.Usage;
 import dev.vertxmesh.protocol.HostMessages.Reloading;
 import dev.vertxmesh.protocol.Json;
@@ -34,6 +35,7 @@ import java.util.Collection;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.TreeMap;
 import java.util.function.Function;
 
 /**
@@ -138,7 +140,7 @@ final class ClusterJson {
             restarts ->
                 json.put("restart", restarts.policy().toString())
                     .put("restarts", restarts.recent())
-                    .put("restarting", restarts.pending().toString()));
+                    .put("restarting", MeshSummary.restarting(state).toString()));
     state.roll().ifPresent(roll -> json.put("roll", Json.toJson(roll)));
     state.desired().ifPresent(desired -> json.put("desired", Json.toJson(desired)));
     if (!backlogs.isEmpty()) {
@@ -185,6 +187,22 @@ final class ClusterJson {
   static JsonObject events(MeshRecord mesh, EventPage page) {
     JsonObject json = new JsonObject().put("events", list(page.events(), one -> event(mesh, one)));
     page.earlier().ifPresent(before -> json.put("earlier", before));
+    return json;
+  }
+
+  static JsonObject warnings(MeshRecord mesh, Warnings found) {
+    return JsonObject.of(
+        "warnings",
+        list(found.events(), one -> warning(mesh, one)),
+        "throwing",
+        list(
+            new TreeMap<>(found.throwing()).entrySet(),
+            one -> JsonObject.of("proc", one.getKey(), "cause", one.getValue())));
+  }
+
+  private static JsonObject warning(MeshRecord mesh, Warnings.Warning warning) {
+    JsonObject json = event(mesh, warning.event());
+    warning.proc().ifPresent(proc -> json.put("proc", proc));
     return json;
   }
 

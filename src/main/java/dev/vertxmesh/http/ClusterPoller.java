@@ -34,6 +34,8 @@ final class ClusterPoller {
   /** After this many polls each mesh is asked for its state, even without events. */
   private static final int POLLS_BETWEEN_REFRESHES = 5;
 
+  private static final int POLLS_FOR_AN_ANSWER = 3;
+
   private static final int MAX_REMEMBERED_EVENTS = 10_000;
 
   private final Vertx vertx;
@@ -88,6 +90,14 @@ final class ClusterPoller {
     ended = true;
     watched.values().forEach(WatchedMesh::end);
     watched.clear();
+  }
+
+  /** The meshes that have missed a refresh, so that their last reported state may be wrong. */
+  List<String> unanswered() {
+    return watched.values().stream()
+        .filter(one -> polls - one.answeredAt > POLLS_BETWEEN_REFRESHES + POLLS_FOR_AN_ANSWER)
+        .map(one -> one.mesh.name())
+        .toList();
   }
 
   private Future<Void> poll() {
@@ -205,6 +215,7 @@ final class ClusterPoller {
     private MeshRecord mesh;
     private Optional<JsonObject> lastDescription = Optional.empty();
     private Future<Followed> subscription = Future.failedFuture("not subscribed yet");
+    private long answeredAt = polls;
     private boolean refreshing;
     private boolean refreshAgain;
     private boolean closed;
@@ -236,6 +247,7 @@ final class ClusterPoller {
     }
 
     private void update(MeshState state, JsonObject now) {
+      answeredAt = polls;
       if (pastIsKnown && lastDescription.isEmpty()) {
         state.failures().forEach(event -> reported.add(key(event)));
       } else if (!closed && !lastDescription.equals(Optional.of(now))) {

@@ -9,6 +9,7 @@ import io.vertx.ext.web.RoutingContext;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
@@ -45,8 +46,11 @@ final class EventStream {
   }
 
   private void listen(RoutingContext request) {
-    String mesh = Parameters.ofQuery(request, "mesh").text("mesh").orElse("");
-    SseResponse response = new SseResponse(request, streams);
+    Parameters query = Parameters.ofQuery(request, "mesh", "heartbeat");
+    String mesh = query.text("mesh").orElse("");
+    boolean beats = query.flag("heartbeat");
+    SseResponse response =
+        new SseResponse(request, streams, () -> beats ? heartbeat() : SseResponse.HEARTBEAT);
     clients.put(response, mesh);
     response.ended().onComplete(gone -> remove(response));
     Future<?> known =
@@ -57,8 +61,20 @@ final class EventStream {
         .compose(
             found ->
                 ensurePolling().timeout(START_TIMEOUT_MS, TimeUnit.MILLISECONDS).otherwiseEmpty())
-        .onSuccess(started -> response.send(SseResponse.event("hello", hello().encode())))
+        .onSuccess(
+            started -> {
+              response.send(SseResponse.event("hello", hello().encode()));
+              if (beats) {
+                response.send(heartbeat());
+              }
+            })
         .onFailure(response::fail);
+  }
+
+  /** A browser cannot see the comments that keep a stream alive, so it asks for these events. */
+  private Buffer heartbeat() {
+    List<String> unanswered = poller.map(ClusterPoller::unanswered).orElse(List.of());
+    return SseResponse.event("heartbeat", JsonObject.of("unanswered", unanswered).encode());
   }
 
   private JsonObject hello() {

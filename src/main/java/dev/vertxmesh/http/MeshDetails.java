@@ -42,9 +42,11 @@ final class MeshDetails {
 
   /** Describes a mesh, without its events and leases. */
   Future<JsonObject> describe(MeshRecord mesh, MeshState state) {
+    Future<JsonObject> warnings = warnings(mesh);
     return cluster
         .procStates(mesh, state)
         .compose(procs -> describe(mesh, state, procs))
+        .compose(json -> warnings.map(json::mergeIn))
         .compose(json -> new KeysAndRuns(cluster).addTo(json, mesh, state));
   }
 
@@ -66,6 +68,19 @@ final class MeshDetails {
     return addService(json, mesh, state)
         .transform(optional -> addTraffic(json, mesh, state, byProc))
         .map(json);
+  }
+
+  /**
+   * The fields {@code warnings} and {@code throwing}; none if the controller does not have them.
+   */
+  private Future<JsonObject> warnings(MeshRecord mesh) {
+    if (mesh.offerKind().isPresent() || Orphans.isMarked(mesh)) {
+      return Future.succeededFuture(new JsonObject());
+    }
+    return cluster
+        .warnings(mesh.name())
+        .map(found -> found.map(all -> ClusterJson.warnings(mesh, all)).orElseGet(JsonObject::new))
+        .otherwise(new JsonObject());
   }
 
   /** The row of a mesh in the list. */
@@ -138,6 +153,7 @@ final class MeshDetails {
               traffic.mergeIn(Json.toJson(rates.total()));
               if (mesh.serviceName().isPresent()) {
                 traffic.put("replicas", replicas(rates, unhealthy));
+                rates.exception().ifPresent(one -> traffic.put("exception", Json.toJson(one)));
               }
               Optional<String> problem =
                   rates.total().problem().or(() -> unhealthy.values().stream().findFirst());

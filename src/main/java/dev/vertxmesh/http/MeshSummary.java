@@ -41,16 +41,14 @@ record MeshSummary(String state, String sentence) {
     return of(mesh, mesh.kind().text());
   }
 
-  /**
-   * Returns the ranks that are starting for the first time. They are pending too, but must not
-   * count as restarting.
-   */
-  private static Ranks firstStarts(MeshState mesh) {
+  /** The pending ranks, without those that are starting for the first time. */
+  static Ranks restarting(MeshState mesh) {
     boolean hasRestarted = mesh.restarts().filter(restarts -> restarts.recent() > 0).isPresent();
     return mesh.statuses().stream()
-        .filter(run -> run.status() == Status.INITIALIZING && !hasRestarted)
+        .filter(run -> run.status() == Status.INITIALIZING || run.status() == Status.NOT_EXIST)
+        .filter(run -> !hasRestarted)
         .map(StatusRun::ranks)
-        .reduce(Ranks.none(), Ranks::union);
+        .reduce(mesh.restarting(), Ranks::minus);
   }
 
   /** Summarizes a mesh, using the plural noun {@code members} for its ranks. */
@@ -74,7 +72,8 @@ record MeshSummary(String state, String sentence) {
   }
 
   private static Map<Condition, Integer> countsOf(MeshState mesh) {
-    Ranks restarting = mesh.restarting().minus(firstStarts(mesh));
+    Ranks restarting = restarting(mesh);
+    Ranks starting = mesh.restarting().minus(restarting);
     Ranks alive = mesh.left().minus(restarting);
     Ranks unreachable = mesh.outOfReach().intersect(alive);
     Ranks stalled = mesh.stalled().intersect(alive).minus(unreachable);
@@ -83,8 +82,9 @@ record MeshSummary(String state, String sentence) {
     count(counts, Condition.RESTARTING, restarting);
     count(counts, Condition.UNREACHABLE, unreachable);
     count(counts, Condition.STALLED, stalled);
+    count(counts, Condition.STARTING, starting.minus(marked));
     for (StatusRun run : mesh.statuses()) {
-      count(counts, conditionOf(run), run.ranks().minus(marked));
+      count(counts, conditionOf(run), run.ranks().minus(marked).minus(starting));
     }
     return counts;
   }

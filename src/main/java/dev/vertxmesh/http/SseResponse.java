@@ -10,6 +10,7 @@ import io.vertx.ext.web.RoutingContext;
 import java.util.LinkedHashSet;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.Supplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -76,12 +77,17 @@ final class SseResponse {
    * @throws HttpProblem if a stream limit is reached
    */
   SseResponse(RoutingContext request, Streams streams) {
+    this(request, streams, () -> HEARTBEAT);
+  }
+
+  /** Begins a stream that is kept alive with what {@code beat} supplies. */
+  SseResponse(RoutingContext request, Streams streams, Supplier<Buffer> beat) {
     this.request = request;
     this.response = request.response();
     this.client =
         Optional.ofNullable(request.request().remoteAddress()).map(SocketAddress::hostAddress);
     streams.add(this);
-    long heartbeat = request.vertx().setPeriodic(HEARTBEAT_MS, due -> send(HEARTBEAT));
+    long heartbeat = request.vertx().setPeriodic(HEARTBEAT_MS, due -> send(beat.get()));
     ended
         .future()
         .onComplete(

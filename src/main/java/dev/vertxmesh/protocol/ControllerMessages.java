@@ -161,6 +161,37 @@ public final class ControllerMessages {
   public record PastOutage(Instant since, Instant until, int peak, String cause) {}
 
   /**
+   * The reply to {@code get-incidents}.
+   *
+   * @param events the latest failures and interrupted stops of a service's instances
+   * @param warnings absent for the mesh of an application, and from a controller of release 0.10
+   */
+  public record Incidents(List<MeshEvent> events, Optional<Warnings> warnings) {
+
+    public Incidents {
+      events = List.copyOf(Checks.orElse(events, List.of()));
+    }
+  }
+
+  /**
+   * The latest events that no {@link EventPage} has: those of ranks that keep running, and the
+   * failures of replacements.
+   *
+   * @param events oldest first
+   * @param throwing the latest uncaught exception of each proc that had one within a minute
+   */
+  public record Warnings(List<Warning> events, Map<String, String> throwing) {
+
+    /** An event, and the proc in which it has happened. */
+    public record Warning(MeshEvent event, Optional<String> proc) {}
+
+    public Warnings {
+      events = List.copyOf(Checks.orElse(events, List.of()));
+      throwing = Map.copyOf(Checks.orElse(throwing, Map.of()));
+    }
+  }
+
+  /**
    * Anyone → controller: restart these ranks, whether they run, have failed, were given up or
    * stopped. Answered with the {@link MeshState} once they run.
    *

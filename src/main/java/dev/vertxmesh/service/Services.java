@@ -7,7 +7,7 @@ import dev.vertxmesh.model.MeshKind;
 import dev.vertxmesh.model.Ranks;
 import dev.vertxmesh.protocol.Action;
 import dev.vertxmesh.protocol.Addresses;
-import dev.vertxmesh.protocol.ControllerMessages.EventPage;
+import dev.vertxmesh.protocol.ControllerMessages.Incidents;
 import dev.vertxmesh.protocol.ControllerMessages.MeshQuery;
 import dev.vertxmesh.protocol.ControllerMessages.RestartRanks;
 import dev.vertxmesh.protocol.ControllerMessages.RollMesh;
@@ -236,8 +236,8 @@ public record Services(Scheduler scheduler, Transport transport, MeshRegistry re
   private Future<List<MeshEvent>> incidents(String mesh) {
     String controller = Addresses.controller(mesh);
     return transport
-        .ask(controller, Action.GET_INCIDENTS, new MeshQuery(mesh), EventPage.class, MARGIN)
-        .map(EventPage::events)
+        .ask(controller, Action.GET_INCIDENTS, new MeshQuery(mesh), Incidents.class, MARGIN)
+        .map(Incidents::events)
         .otherwise(List.of());
   }
 

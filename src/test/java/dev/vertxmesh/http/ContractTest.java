@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.vertxmesh.http.MonitoringRoutes.Check;
 import dev.vertxmesh.model.MeshKind;
+import dev.vertxmesh.protocol.ControllerMessages.Warnings;
 import dev.vertxmesh.protocol.Json;
 import dev.vertxmesh.protocol.Served;
 import dev.vertxmesh.protocol.TrafficReport;
@@ -22,6 +23,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Locale;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
@@ -324,6 +326,17 @@ final class ContractTest {
       found++;
     }
     assertThat(found).isGreaterThan(10);
+  }
+
+  @Test
+  void meshHasTheWarningsOfItsController() {
+    Warnings.Warning warning = new Warnings.Warning(FakeCluster.killed(0), Optional.of("w.0.2"));
+    api.cluster.warnings = Optional.of(new Warnings(List.of(warning), Map.of("w.0.2", "boom")));
+    JsonObject mesh = api.get("/api/v1/meshes/scores").json();
+    assertFits(mesh, "MeshDetail");
+    assertThat(mesh.getJsonArray("warnings").getJsonObject(0).getString("proc")).isEqualTo("w.0.2");
+    assertThat(mesh.getJsonArray("throwing"))
+        .containsExactly(JsonObject.of("proc", "w.0.2", "cause", "boom"));
   }
 
   private void assertFits(JsonObject answer, String schema) {

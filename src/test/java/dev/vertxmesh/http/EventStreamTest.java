@@ -4,7 +4,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.vertxmesh.http.ApiFixture.Listening;
 import dev.vertxmesh.registry.HostRecord;
+import java.time.Duration;
 import java.util.List;
+import java.util.Optional;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.DisplayName;
@@ -56,6 +58,18 @@ final class EventStreamTest {
     api.cluster.hosts = List.of(api.cluster.hosts.get(0));
     awaitFrames(listening, 3);
     assertThat(listening.frames().get(2)).contains("event: host-gone", "{\"host\":\"beta\"}");
+  }
+
+  @Test
+  @DisplayName("a heartbeat follows hello if it is asked for, and names the silent controllers")
+  void heartbeat() {
+    Listening listening = api.listen("/api/v1/events?heartbeat=true");
+    awaitFrames(listening, 2);
+    assertThat(listening.frames().get(1)).contains("event: heartbeat", "{\"unanswered\":[]}");
+    api.cluster.orphanExpiry = Optional.of(Duration.ofMinutes(1));
+    Awaitility.await()
+        .atMost(Duration.ofMinutes(1))
+        .until(() -> String.join("", listening.frames()).contains("\"unanswered\":[\"scores\"]"));
   }
 
   @Test

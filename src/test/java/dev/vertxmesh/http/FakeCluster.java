@@ -20,6 +20,7 @@ import dev.vertxmesh.model.verdict.Latencies;
 import dev.vertxmesh.protocol.ControllerMessages.EventPage;
 import dev.vertxmesh.protocol.ControllerMessages.RollMesh;
 import dev.vertxmesh.protocol.ControllerMessages.SpawnMesh;
+import dev.vertxmesh.protocol.ControllerMessages.Warnings;
 import dev.vertxmesh.protocol.ErrorCode;
 import dev.vertxmesh.protocol.HostMessages.Drill;
 import dev.vertxmesh.protocol.HostMessages.HostState;
@@ -106,6 +107,8 @@ final class FakeCluster extends Cluster {
 
   /** What the controller of a service reports; empty if it does not answer. */
   volatile Optional<TrafficReport> recorded = Optional.empty();
+
+  volatile Optional<Warnings> warnings = Optional.empty();
 
   final AtomicInteger polls = new AtomicInteger();
   final List<Follower> followers = new ArrayList<>();
@@ -271,6 +274,11 @@ final class FakeCluster extends Cluster {
   @Override
   Future<TrafficReport> askTraffic(String procs, TrafficReport.Query query) {
     return recorded.map(Future::succeededFuture).orElseGet(() -> Future.failedFuture("nobody"));
+  }
+
+  @Override
+  Future<Optional<Warnings>> warnings(String mesh) {
+    return Future.succeededFuture(warnings);
   }
 
   @Override

@@ -55,7 +55,12 @@ final class MeshSummaryTest {
 
   @Test
   void aFirstStartDoesNotCountAsARestart() {
-    MeshState starting = mesh("0-1 initializing", Ranks.none(), Ranks.none(), Ranks.range(0, 2), 0);
+    MeshState starting =
+        mesh("0 initializing, 1 not-exist", Ranks.none(), Ranks.none(), Ranks.range(0, 2), 0);
+    assertThat(
+            ClusterJson.meshWithoutEvents(FakeCluster.SCORES, starting, List.of())
+                .getString("restarting"))
+        .isEmpty();
     assertThat(MeshSummary.of(starting))
         .isEqualTo(new MeshSummary("starting", "2 actors starting"));
   }

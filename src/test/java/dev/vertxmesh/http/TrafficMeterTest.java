@@ -2,6 +2,8 @@ package dev.vertxmesh.http;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.vertxmesh.model.verdict.Evidence;
+import dev.vertxmesh.model.verdict.Evidence.Thrown;
 import dev.vertxmesh.protocol.ProcMessages.ProcState.Traffic;
 import dev.vertxmesh.protocol.Served.Rates;
 import java.time.Duration;
@@ -48,6 +50,37 @@ class TrafficMeterTest {
     assertThat(at(7500, "a", 35, 0)).as("restarted").contains(rates(7, 0));
     assertThat(at(12_000, "b", 9000, 0)).as("unknown before").contains(rates(0, 0));
     assertThat(at(60_000, "b", 9001, 0)).as("stale").isEmpty();
+  }
+
+  private Optional<Thrown> blamedAt(long second, Thrown... totals) {
+    Evidence evidence = new Evidence(second * 1000, List.of(), List.of(totals), List.of());
+    Traffic traffic =
+        new Traffic(
+            "shop",
+            List.of(80),
+            List.of(),
+            0,
+            0,
+            Optional.empty(),
+            Optional.empty(),
+            Optional.of(evidence),
+            Optional.empty(),
+            Optional.empty());
+    return meter
+        .record("shop", Map.of("a", traffic), Duration.ofSeconds(second))
+        .flatMap(TrafficMeter.Reading::exception);
+  }
+
+  private static Thrown thrown(String type, long count) {
+    return new Thrown(type, "Cart.total(Cart.java:88)", "", "", count);
+  }
+
+  @Test
+  void theExceptionIsTheOneThatIsThrownNow() {
+    Thrown old = thrown("Old", 10);
+    assertThat(blamedAt(0, old, thrown("New", 1))).isEmpty();
+    assertThat(blamedAt(5, old, thrown("New", 3))).contains(thrown("New", 3));
+    assertThat(blamedAt(10, old, thrown("New", 3))).isEmpty();
   }
 
   @Test

@@ -51,6 +51,7 @@ public final class EventLog {
   private final Deque<Notice> recent = new ArrayDeque<>();
 
   private final RankHistory history;
+  private final DowntimeLog downtime = new DowntimeLog();
   private final Map<MeshEvent, Entry> past = new LinkedHashMap<>();
   private Optional<MeshEvent> stop = Optional.empty();
   private Optional<MeshEvent> last = Optional.empty();
@@ -110,11 +111,20 @@ public final class EventLog {
     } else if (event.isBack()) {
       history.forget(failure.ranks());
     }
-    if (RETAINED_KINDS.contains(event.kind())) {
+    downtime.onEvent(happened);
+    if (retains(event)) {
       remember(happened, now);
       forget(now);
     }
     return failure;
+  }
+
+  static boolean retains(MeshEvent event) {
+    return RETAINED_KINDS.contains(event.kind());
+  }
+
+  DowntimeLog downtime() {
+    return downtime;
   }
 
   private void remember(MeshEvent event, Duration now) {
@@ -128,6 +138,7 @@ public final class EventLog {
   /** Forgets the terminations of ranks that scaling has removed or added again. */
   public void forget(Ranks ranks) {
     history.forget(ranks);
+    downtime.forget(ranks);
   }
 
   /** Clears the termination of the mesh, because the mesh runs again. */
@@ -256,6 +267,7 @@ public final class EventLog {
   /** Restores the saved log, and skips {@code unsaved} sequence numbers that may have been used. */
   void restore(SavedLog log, long unsaved, Duration now) {
     log.ends().forEach(history::add);
+    log.ends().forEach(downtime::inherit);
     log.past().forEach(event -> remember(event, now));
     sequence = log.sequence() + unsaved;
   }

@@ -16,6 +16,7 @@ import dev.vertxmesh.protocol.ActionConsumer.Ack;
 import dev.vertxmesh.protocol.Addresses;
 import dev.vertxmesh.protocol.ControllerMessages.Form;
 import dev.vertxmesh.protocol.ControllerMessages.Subscribe;
+import dev.vertxmesh.protocol.ControllerMessages.Warnings;
 import dev.vertxmesh.protocol.EncodedMessage;
 import dev.vertxmesh.protocol.ErrorCode;
 import dev.vertxmesh.protocol.Json;
@@ -59,6 +60,7 @@ public final class EventPublisher {
   private final Level routineLevel;
   private final Predicate<Level> isRare;
   private final Supplier<Level> exceptionLevel;
+  private final Optional<RecentWarnings> warnings;
   private Optional<IntFunction<String>> keys = Optional.empty();
   private IntPredicate isNamed = rank -> true;
   private Optional<String> previousHub = Optional.empty();
@@ -89,11 +91,13 @@ public final class EventPublisher {
       // The agent logs the routine events and exceptions of an application's verticles where they
       // run.
       this.routineLevel = Level.DEBUG;
+      this.warnings = Optional.empty();
       this.exceptionLevel = () -> Level.DEBUG;
       // Hundreds of singletons that fail together are as many meshes, none of which has an outage.
       this.isRare = level -> scope.spec().isKeyed() || scope.node().lines().admits(level.name());
     } else {
       this.routineLevel = Level.INFO;
+      this.warnings = Optional.of(new RecentWarnings());
       this.exceptionLevel = () -> unlessFrequent(Level.WARN);
       this.isRare = level -> true;
     }
@@ -220,11 +224,24 @@ public final class EventPublisher {
       } else if (event.isEnd() || event.kind() == MeshEvent.Kind.ANSWERS_AGAIN) {
         stalled = stalled.minus(event.ranks());
       }
+      // An exception is kept by whoever knows its proc.
+      if (!EventLog.retains(event) && event.kind() != MeshEvent.Kind.THREW) {
+        keepWarning(event, Optional.empty());
+      }
     }
     Notice notice = log.record(events.stream().map(this::withKeys).toList(), scope.now());
     quiet = false;
     send(notice);
     return notice;
+  }
+
+  /** Keeps an event for the hosts' dashboard. The JVMs of an application keep their own. */
+  void keepWarning(MeshEvent event, Optional<String> proc) {
+    warnings.ifPresent(kept -> kept.add(event, proc, scope.now()));
+  }
+
+  Optional<Warnings> warnings() {
+    return warnings.map(kept -> kept.report(scope.now()));
   }
 
   public Notice announce(MeshEvent.Kind kind, Status status, Ranks ranks, String message) {

@@ -6,6 +6,7 @@ import dev.vertxmesh.model.Ranks;
 import dev.vertxmesh.protocol.Action;
 import dev.vertxmesh.protocol.ControllerMessages.EventPage;
 import dev.vertxmesh.protocol.ControllerMessages.EventsQuery;
+import dev.vertxmesh.protocol.ControllerMessages.Incidents;
 import dev.vertxmesh.protocol.ControllerMessages.MeshQuery;
 import dev.vertxmesh.protocol.ControllerMessages.Notices;
 import dev.vertxmesh.protocol.ControllerMessages.ReplayQuery;
@@ -45,7 +46,7 @@ public record EventQueries(
             Action.GET_INCIDENTS,
             MeshQuery.class,
             query ->
-                answer(query.mesh(), () -> new EventPage(events.incidents(), Optional.empty())))
+                answer(query.mesh(), () -> new Incidents(events.incidents(), publisher.warnings())))
         .on(
             Action.GET_SUBSCRIBER_COUNT,
             MeshQuery.class,

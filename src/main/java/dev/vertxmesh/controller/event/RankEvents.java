@@ -16,7 +16,9 @@ import dev.vertxmesh.model.reconciler.Assignments;
 import dev.vertxmesh.model.reconciler.Assignments.Placed;
 import dev.vertxmesh.model.reconciler.Change.Reason;
 import dev.vertxmesh.model.reconciler.Desired;
+import dev.vertxmesh.model.reconciler.Member;
 import dev.vertxmesh.model.reconciler.Plan;
+import dev.vertxmesh.model.reconciler.Policy;
 import dev.vertxmesh.model.reconciler.Rollout;
 import dev.vertxmesh.model.reconciler.Slot;
 import dev.vertxmesh.protocol.ActionConsumer.Ack;
@@ -24,8 +26,10 @@ import dev.vertxmesh.protocol.LifecycleMessages.Incident;
 import dev.vertxmesh.protocol.ReplyFailures;
 import dev.vertxmesh.runtime.Traces;
 import dev.vertxmesh.service.Advice;
+import dev.vertxmesh.settings.DurationText;
 import io.vertx.core.Future;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.HashMap;
@@ -113,10 +117,27 @@ public final class RankEvents {
       if (isNew && Advice.wasKilled(end)) {
         announceKilled(placed);
       }
+      if (isNew && end.isFailure() && !isCurrent(placed)) {
+        publisher.keepWarning(incidents.get(placed), Optional.of(procOf(placed)));
+      }
       if (incidents.size() > MAX_INCIDENTS) {
         incidents.remove(incidents.keySet().iterator().next());
       }
     }
+  }
+
+  /** Whether the instance is that of its rank. The termination of any other is not published. */
+  private boolean isCurrent(Placed placed) {
+    return mesh.slots()
+        .get(placed.ranks().first())
+        .filter(slot -> slot.current().incarnation() == placed.instance().incarnation())
+        .isPresent();
+  }
+
+  private String procOf(Placed placed) {
+    return scope.kind() == Policy.Kind.ACTORS
+        ? placed.instance().member().name()
+        : scope.procId(placed.ranks().first(), placed.instance().incarnation());
   }
 
   /**
@@ -212,8 +233,13 @@ public final class RankEvents {
   private void announce(Plan.Announcement announcement, NoticeBatch notices) {
     Kind kind = announcement.kind();
     Ranks ranks = announcement.ranks();
+    String message = announcement.message();
     if (announcement.away() >= 0) {
-      Duration away = Duration.ofMillis(announcement.away());
+      DowntimeLog downtime = publisher.log().downtime();
+      Duration away = downtime.of(ranks, Duration.ofMillis(announcement.away()), Instant.now());
+      message =
+          (downtime.isLowerBound(ranks) ? "down for at least " : "down for ")
+              + DurationText.formatForDisplay(away);
       meters.count(series -> series.restarted(away));
       Traces.restarted(scope.mesh(), ranks.toString(), away, trace);
     }
@@ -233,7 +259,7 @@ public final class RankEvents {
     String what = kind.name().toLowerCase(Locale.ROOT).replace('_', ' ');
     Optional<Cause> found =
         Optional.ofNullable(kind == Kind.RESTARTING ? restartCauses.remove(ranks) : null);
-    Cause announced = Cause.of(DetectedBy.POLL, announcement.message());
+    Cause announced = Cause.of(DetectedBy.POLL, message);
     Cause cause = found.orElse(announcement.abandoned() ? announced.abandoning() : announced);
     Level level =
         switch (kind) {
@@ -290,12 +316,17 @@ public final class RankEvents {
   }
 
   /** Publishes an agent's warning about ranks that keep running. */
-  public void warn(MeshEvent event, Ranks reported) {
+  public void warn(Member agent, MeshEvent event, Ranks reported) {
     // An instance may report on its own work after it has terminated.
     boolean ownReport = event.kind() == Kind.THREW && event.cause().learned() == DetectedBy.SELF;
     Ranks ranks = ownReport ? reported.intersect(mesh.desired().wanted()) : live(reported);
+    MeshEvent warning = new MeshEvent(scope.mesh(), ranks, event);
+    // Nothing is published while the mesh starts, but its first exceptions matter too.
+    if (event.kind() == Kind.THREW && !ranks.isEmpty()) {
+      String proc = scope.kind() == Policy.Kind.ACTORS ? agent.name() : event.subject().procId();
+      publisher.keepWarning(warning, Optional.of(proc));
+    }
     if (mesh.isUp() && mesh.phase() != Phase.ENDED && !ranks.isEmpty()) {
-      MeshEvent warning = new MeshEvent(scope.mesh(), ranks, event);
       Notice notice = publisher.publish(warning);
       if (warning.kind() == Kind.THREW) {
         meters.count(series -> series.escaped(ranks.size()));

@@ -138,7 +138,7 @@ public record ReportReader(
   private Optional<Report> read(Member member, RankReport report, Evidence evidence) {
     ResourceState state = report.state();
     if (state.event().filter(MeshEvent::isWarning).isPresent()) {
-      events.warn(state.event().get(), report.ranks());
+      events.warn(member, state.event().get(), report.ranks());
       return Optional.empty();
     }
     if (state.status() == Status.UNKNOWN) {

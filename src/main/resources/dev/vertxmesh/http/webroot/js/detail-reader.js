@@ -1,6 +1,7 @@
 /** Reads what the detail pane shows and the stream of events does not bring: a rank's evidence, logs, threads. */
 import * as api from "./net/api.js";
-import { isAbout } from "./model/events.js";
+import { isAbout, isPassing } from "./model/events.js";
+import { hasRank, parseRanks } from "./model/ranks.js";
 
 const LINES = 200;
 const MOST_LINES = 2_000;
@@ -12,11 +13,13 @@ export class Detail {
   #following;
   #followedProc;
   #logEnded = false;
+  #streamChosen = false;
+  #rankReads = 0;
   #searching = false;
   #searchDue = false;
   #onChange;
 
-  /** What is known: `{query, proc?, crashes?, rank?, event?, problem?, log?, logProblem?, threads?, threadsProblem?, keyFilter?, keys?, keysProblem?}`. */
+  /** What is known: `{query, proc?, exits?, rank?, event?, problem?, log?, logProblem?, threads?, threadsProblem?, keyFilter?, keys?, keysProblem?}`. */
   found = { query: QUERY };
 
   constructor(onChange) {
@@ -36,35 +39,53 @@ export class Detail {
   /** Shows something else. */
   open(route) {
     this.#following?.close();
-    const crashes = route.service === this.#route.service ? this.found.crashes : undefined;
+    const exits = route.service === this.#route.service ? this.found.exits : undefined;
     this.#route = route;
-    this.found = { query: QUERY, crashes };
+    this.#streamChosen = false;
+    this.#logEnded = false;
+    this.found = { query: QUERY, exits };
     if (route.kind === "service") {
-      this.#readCrashes();
+      this.#readExits();
     } else if (route.kind === "rank") {
-      this.#readRank(true);
+      this.#readRank();
     } else if (route.kind === "proc") {
-      this.readLog(route.proc, {});
+      this.showProc(route.proc, false);
     }
   }
 
-  /** Follows the log of a service's replica, which gets another proc with each restart. */
-  showReplica(proc) {
+  /** Shows the log of a proc. A rank gets another one with each restart, and nothing of the old one may stay. */
+  showProc(proc, followAtFirst) {
     if (proc && proc !== this.found.proc) {
-      const query = this.found.proc ? this.found.query : { ...QUERY, follow: true };
-      this.#route = { ...this.#route };
-      this.found = { proc, query, crashes: this.found.crashes };
-      this.readLog(proc, { previous: false, follow: query.follow || this.#logEnded });
+      const { log, logProblem, threads, threadsProblem, ...rest } = this.found;
+      const follow = rest.proc ? rest.query.follow || this.#logEnded : followAtFirst;
+      this.found = { ...rest, proc, query: this.#streamChosen ? rest.query : QUERY };
+      this.readLog(proc, { previous: false, follow });
     }
   }
 
   /** Reads again what a message may have changed. */
-  refresh(route, { type, body }) {
-    if (route.kind === "rank" && (type === "loaded" || isAbout(body, route.mesh, route.rank))) {
-      this.#readRank(this.found.log === undefined);
-    } else if (route.kind === "service" && (type === "loaded" || body.event === "failed")) {
-      this.#readCrashes();
+  refresh({ type, body }) {
+    const { kind, mesh, rank, proc } = this.#route;
+    const loaded = type === "loaded";
+    if (kind === "rank" && (loaded || (type === "failure" && isAbout(body, mesh, rank) && !isPassing(body)) || this.#hasMoved(type, body))) {
+      this.#readRank();
+    } else if (kind === "service" && (loaded || type === "proc-gone" || (type === "failure" && !isPassing(body)))) {
+      this.#readExits();
+    } else if (kind === "mesh" && (loaded || (type === "mesh" && body.mesh === mesh))) {
+      this.findKeys(this.found.keyFilter);
+    } else if (kind === "proc" && loaded && !this.found.query.follow) {
+      this.readLog(proc, {});
     }
+  }
+
+  /** Whether a message has the open rank in another proc than the one that was read. */
+  #hasMoved(type, body) {
+    const { mesh, rank } = this.#route;
+    if (type !== "mesh" || body.mesh !== mesh) {
+      return false;
+    }
+    const agent = body.places?.find(({ ranks }) => hasRank(parseRanks(ranks), rank))?.agent ?? "";
+    return Boolean(this.found.problem) || agent !== (this.found.rank?.proc || this.found.rank?.host);
   }
 
   /** Searches the keys of the open mesh, with one request at a time. Without a filter, the mesh itself has the first keys. */
@@ -74,52 +95,61 @@ export class Detail {
     while (this.#searchDue && !this.#searching && this.found.keyFilter) {
       this.#searchDue = false;
       this.#searching = true;
-      await this.#read(this.#route, "keysProblem", async () => {
-        const { keys } = await api.keys(this.#route.mesh, this.found.keyFilter, KEYS);
+      const route = this.#route;
+      await this.#read(() => route === this.#route, "keysProblem", async () => {
+        const { keys } = await api.keys(route.mesh, this.found.keyFilter, KEYS);
         return { keys, keysProblem: undefined };
       });
       this.#searching = false;
     }
   }
 
-  /** The replicas that have crashed, newest first. If they cannot be read, those that are known stay. */
-  async #readCrashes() {
+  /** The replicas that have exited, newest first. If they cannot be read, those that are known stay. */
+  async #readExits() {
     const { service } = this.#route;
     const answer = await api.exits(service).catch(() => undefined);
     if (answer && service === this.#route.service) {
-      this.#add({ crashes: answer.exits.filter(({ failed }) => failed).reverse() });
+      this.#add({ exits: answer.exits.reverse() });
     }
   }
 
-  async #readRank(withLog) {
-    const route = this.#route;
-    await this.#read(route, "problem", async () => {
+  async #readRank() {
+    const [route, number] = [this.#route, ++this.#rankReads];
+    const isWanted = () => route === this.#route && number === this.#rankReads;
+    await this.#read(isWanted, "problem", async () => {
       const rank = await api.rank(route.mesh, route.rank);
       return { rank, event: rank.event, problem: undefined };
     });
-    const proc = this.found.rank?.proc;
-    if (withLog && proc && route === this.#route) {
-      await this.readLog(proc, {});
+    if (isWanted()) {
+      const { rank, proc, query } = this.found;
+      if (rank?.proc !== proc) {
+        this.showProc(rank?.proc, false);
+      } else if (proc && !query.follow) {
+        // The tail of a proc that has just failed says why.
+        this.readLog(proc, {});
+      }
     }
   }
 
-  /** The tail of a log; with `follow` also what is written from now on. */
+  /** The tail of a log; with `follow` also what is written from now on. Until a stream is chosen, an empty stdout gives way to stderr. */
   async readLog(proc, change) {
-    const route = this.#route;
     const query = { ...this.found.query, ...change };
     query.previous &&= !change.follow;
     query.follow &&= !query.previous;
     this.#following?.close();
     this.#logEnded = false;
-    this.found = { ...this.found, query };
+    this.#streamChosen ||= "stream" in change;
+    this.#add({ query });
     const { stream, previous } = query;
     if (query.follow) {
       this.#follow(proc, stream);
       return;
     }
-    await this.#read(route, "logProblem", async () => {
-      const { lines } = await api.log(proc, { stream, previous, lines: LINES });
-      return { log: lines, logProblem: undefined };
+    const tail = async (which) => (await api.log(proc, { stream: which, previous, lines: LINES })).lines;
+    await this.#read(() => query === this.found.query, "logProblem", async () => {
+      const lines = await tail(stream);
+      const errors = lines.length || previous || this.#streamChosen ? [] : await tail("err");
+      return errors.length ? { log: errors, query: { ...query, stream: "err" }, logProblem: undefined } : { log: lines, logProblem: undefined };
     });
   }
 
@@ -144,21 +174,20 @@ export class Detail {
 
   /** A thread dump, which works also when the event loops are blocked. */
   async readThreads(proc) {
-    const route = this.#route;
-    await this.#read(route, "threadsProblem", async () => {
+    await this.#read(() => proc === this.found.proc, "threadsProblem", async () => {
       const { lines } = await api.threads(proc);
       return { threads: lines, threadsProblem: undefined };
     });
   }
 
-  async #read(route, problemKey, ask) {
+  async #read(isWanted, problemKey, ask) {
     let answer;
     try {
       answer = await ask();
     } catch (problem) {
       answer = { [problemKey]: problem.message };
     }
-    if (route === this.#route) {
+    if (isWanted()) {
       this.#add(answer);
     }
   }

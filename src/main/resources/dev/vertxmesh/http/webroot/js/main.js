@@ -24,6 +24,7 @@ const CLOCK_MILLISECONDS = 5_000;
 const EVENTS_AT_A_TIME = 100;
 const SERVICE_EVENTS_AT_FIRST = 8;
 const TRAFFIC_MINUTES = 15;
+const LOG = "#log select";
 
 const root = document.getElementById("page");
 const announcer = new Announcer(document.getElementById("announcer"));
@@ -115,20 +116,22 @@ function draw() {
 function paint() {
   const { state, route } = shown;
   const now = Date.now();
-  const services = servicesOf(state, now);
+  const services = servicesOf(state);
   const service = services.find(({ name }) => name === route.service);
   const inView = services.filter((each) => !each.stopped && (route.kind !== "service" || each === service));
   traffic.want(inView.map(({ name }) => name), Math.max(TRAFFIC_MINUTES, (service && shown.minutes) ?? 0));
-  reader.showReplica(route.log ?? (service?.replicas[route.rank] ?? service?.replicas[0])?.proc);
+  reader.showProc(route.log ?? (service?.replicas[route.rank] ?? service?.replicas[0])?.proc, !route.log);
   document.title = `${service ? `${service.name} · ` : ""}${title(state)} · vertx-mesh`;
   document.body.dataset.touch = shown.touch.phase;
   document.body.dataset.detail = route.kind;
   keepingLogEnd(() => render(page({ ...shown, services, service, traffic: traffic.found, detail: reader.found, actions, now }), root));
-  const target = destination && root.querySelector(destination);
+  // The charts above a log take their room only once they have been read.
+  const early = destination === LOG && service && !service.stopped && !traffic.found.has(service.name);
+  const target = destination && !early && root.querySelector(destination);
   if (target) {
     destination = undefined;
     target.focus({ preventScroll: true });
-    target.id === "service" ? scrollTo(0, 0) : target.scrollIntoView({ block: "nearest" });
+    target.id === "service" ? scrollTo(0, 0) : (target.closest("#log") ?? target).scrollIntoView({ block: "nearest" });
   }
 }
 
@@ -151,11 +154,10 @@ function onMessage(message) {
   if (!before.loaded && shown.state.loaded) {
     showMesh();
   }
-  if (message.type === "loaded" || message.type === "failure") {
-    reader.refresh(shown.route, message);
-  } else if (message.type === "mesh" && message.body.mesh === shown.route.mesh) {
-    reader.findKeys(reader.found.keyFilter);
+  if (message.type === "loaded") {
+    traffic.read();
   }
+  reader.refresh(message);
 }
 
 function onTouch(touch) {
@@ -177,7 +179,7 @@ function onHash() {
 /** A service's page replaces the overview, so the focus has to move with it. */
 function destinationOf(route, before) {
   if (route.service) {
-    return route.service === before.service ? "#log select" : "#service";
+    return route.log || route.rank !== undefined ? LOG : "#service";
   }
   return before.service && route.kind === "none" ? `article[data-service="${CSS.escape(before.service)}"] h3 a` : undefined;
 }

@@ -13,19 +13,19 @@ export class TrafficReader {
 
   constructor(onChange) {
     this.#onChange = onChange;
-    setInterval(() => this.#read(), PAUSE_MILLISECONDS);
-    document.addEventListener("visibilitychange", () => this.#read());
+    setInterval(() => this.read(), PAUSE_MILLISECONDS);
+    document.addEventListener("visibilitychange", () => this.read());
   }
 
   /** Reads at once if something else is wanted than before. */
   want(services, minutes) {
     if (JSON.stringify({ services, minutes }) !== JSON.stringify(this.#wanted)) {
       this.#wanted = { services, minutes };
-      this.#read();
+      this.read();
     }
   }
 
-  async #read() {
+  async read() {
     const wanted = this.#wanted;
     if (document.hidden || this.#reading === wanted) {
       return;

@@ -6,6 +6,7 @@ const FAULTS = new Set(["failed", "gave-up", "controller-lost", "cluster-lost"])
 const WARNINGS = new Set(["restarting", "out-of-reach", "stalled", "threw", "observer-degraded"]);
 const ENDS = ["failed", "stopped", "restarting", "restarted", "gave-up"];
 const LOOKS = new Set([...ENDS, "out-of-reach", "back-in-reach", "stalled", "answers-again"]);
+const PASSING = new Set(["threw", "stalled", "answers-again", "out-of-reach", "back-in-reach", "observer-degraded", "observer-recovered", "resized"]);
 const GLYPHS = { fault: "▨", warning: "◉", note: "○" };
 
 const STAYS = "it stays as it was: ";
@@ -57,6 +58,11 @@ export function hasLooks(event) {
   return LOOKS.has(event.event);
 }
 
+/** Whether the server keeps only its latest repetition. */
+export function isPassing(event) {
+  return PASSING.has(event.event);
+}
+
 /** Whether it concerns a rank of a mesh. */
 export function isAbout(event, mesh, rank) {
   return event.mesh === mesh && (event.ranks === "all" || hasRank(parseRanks(event.ranks), rank));
@@ -81,8 +87,10 @@ export function verbOf(event, ofService) {
 }
 
 /**
- * Equal events as one, newest first: the latest of them with the `ranks` of all, their `count`, and the `oldest`.
- * Exceptions are equal if their type and top frame are. What both meshes of a service report counts once.
+ * Equal events as one, newest first: the latest of them with the `ranks` of all, their `count`, the `oldest`, and a
+ * `key` that stays while the group grows.
+ * Exceptions are equal if their type and top frame are. What both meshes of a service report counts once, and passing
+ * events are not counted.
  *
  * @param services the service of each mesh that is part of one
  */
@@ -93,13 +101,14 @@ export function grouped(events, services) {
     const { thrown } = event;
     const key = JSON.stringify([services.get(event.mesh) ?? event.mesh, event.event, thrown?.stack.length ? [thrown.type, thrown.stack[0]] : event.cause]);
     if (!open.has(key) || Date.parse(open.get(key).oldest.time) - Date.parse(event.time) > EPISODE_MILLISECONDS) {
-      open.set(key, { ...event, byMesh: new Map() });
+      open.set(key, { ...event, episode: (open.get(key)?.episode ?? 0) + 1, byMesh: new Map() });
       groups.push(open.get(key));
     }
     const group = open.get(key);
     group.byMesh.set(event.mesh, (group.byMesh.get(event.mesh) ?? 0) + 1);
-    group.count = Math.max(...group.byMesh.values());
+    group.count = isPassing(event) ? 1 : Math.max(...group.byMesh.values());
     group.oldest = event;
+    group.key = isPassing(event) ? `${key} ${group.episode}` : eventKey(event);
     group.ranks = bothRanks(group.ranks, event.ranks);
   }
   return groups;

@@ -36,7 +36,7 @@ export function title(state) {
 const said = ({ name, sentence, news }) => news ?? `${name}: ${sentence}`;
 
 /** `{level: "well" | "trouble" | "failure" | "nothing", text}`: what somebody who was just woken should know first. */
-export function headline(state, services = servicesOf(state, Date.now())) {
+export function headline(state, services = servicesOf(state)) {
   const meshes = plainMeshes(state);
   if (!services.length) {
     return meshes.length ? ofMeshes(meshes) : { level: "nothing", text: "Nothing is deployed yet" };

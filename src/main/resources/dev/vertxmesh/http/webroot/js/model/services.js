@@ -1,11 +1,7 @@
 /** Services: the one or two meshes of each as one thing with replicas and versions. Pure. */
-import { isAbout } from "./events.js";
 import { plural } from "./format.js";
 import { hasRank, parseRanks } from "./ranks.js";
 import { status } from "./statuses.js";
-
-/** For how long an uncaught exception marks its replica. */
-const THROWING_MILLISECONDS = 60_000;
 
 /** From best to worst. */
 const LEVELS = ["well", "idle", "trouble", "failure"];
@@ -35,29 +31,29 @@ export function plainMeshes(state) {
 }
 
 /** All services by name; those that have stopped come last. */
-export function servicesOf(state, now) {
+export function servicesOf(state) {
   const names = serviceNames(state);
   const partsOf = (name) => [...state.meshes.values()].filter((mesh) => names.get(mesh.name) === name);
   return [...new Set(names.values())]
-    .map((name) => serviceOf(name, partsOf(name), state, now))
+    .map((name) => serviceOf(name, partsOf(name), state))
     .sort((left, right) => left.stopped - right.stopped || left.name.localeCompare(right.name));
 }
 
-function serviceOf(name, parts, state, now) {
+function serviceOf(name, parts, state) {
   const procs = parts.find(({ kind }) => kind === "procs");
   const actors = parts.find(({ kind }) => kind === "actors");
   const clustered = actors && procs?.service?.runtime !== "standalone" && (actors.status !== "ended" || procs?.status !== "running");
   const mesh = clustered ? actors : procs;
   const events = state.events.filter((event) => parts.some((part) => part.name === event.mesh));
-  const threw = events.filter((event) => event.event === "threw" && now - Date.parse(event.time) < THROWING_MILLISECONDS);
+  const stopped = mesh.status === "ended";
   // An extent has at least one rank.
-  const replicas = Array.from({ length: mesh.desired?.ranks === 0 ? 0 : mesh.size }, (_, rank) => replicaOf(mesh, rank, state, threw));
+  const none = mesh.desired?.ranks === 0;
+  const replicas = Array.from({ length: none ? 0 : mesh.size }, (_, rank) => replicaOf(mesh, rank, state));
   const beside = [...state.procs.values()]
     .filter((proc) => proc.mesh === procs?.name && replicas.every((replica) => replica.proc !== proc.proc))
     .map((proc) => besideOf(mesh, proc, replicas[proc.rank]?.process));
   const worst = replicas.reduce((found, replica) => (weight(replica.state.level) > weight(found?.state.level ?? "well") ? replica : found), undefined);
   const silent = mesh.health === "unknown";
-  const stopped = mesh.status === "ended";
   const levels = [worst?.state.level ?? "well", mesh.traffic?.problem && "failure", (silent || mesh.desired?.waiting.length) && "trouble"];
   return {
     name,
@@ -68,18 +64,24 @@ function serviceOf(name, parts, state, now) {
     stopped,
     versions: mesh.desired?.versions ?? [],
     level: stopped || !replicas.length ? "idle" : LEVELS[Math.max(...levels.map(weight))],
-    summary: summary(replicas),
+    summary: stopped ? "stopped" : none && !isScaledToZero(procs ?? mesh) ? "stopping" : summary(replicas),
     problem: stopped ? "" : silent ? mesh.message : mesh.traffic?.problem ?? worst?.reason ?? "",
   };
 }
 
+/** A stop leaves no replica desired either, but it has a reason. */
+function isScaledToZero({ desired, health, message }) {
+  return desired?.ranks === 0 && (health === "stopped" ? !message : health !== "running");
+}
+
 export const weight = (level) => LEVELS.indexOf(level);
 
-function replicaOf(mesh, rank, { procs }, threw) {
+function replicaOf(mesh, rank, { procs }) {
   const proc = mesh.places.find(({ ranks }) => hasRank(ranks, rank))?.agent;
   const process = procs.get(proc);
   const rates = ratesOf(mesh, proc);
-  const look = status([...mesh.looks].find(([, ranks]) => hasRank(ranks, rank))?.[0]);
+  const found = [...mesh.looks].find(([, ranks]) => hasRank(ranks, rank))?.[0];
+  const look = status(found === "not-exist" ? "initializing" : found);
   const version = mesh.desired?.versions.find(({ ranks }) => hasRank(parseRanks(ranks), rank))?.number;
   const replica = { rank, proc, process, rates, version };
   if (look.name !== "running") {
@@ -87,7 +89,7 @@ function replicaOf(mesh, rank, { procs }, threw) {
     return { ...replica, state: { ...look, level }, reason: level === "idle" ? "" : mesh.message };
   }
   const unhealthy = mesh.desired?.unhealthy?.find(({ ranks }) => hasRank(parseRanks(ranks), rank))?.reason ?? rates?.unhealthy;
-  const thrown = threw.find((event) => isAbout(event, event.mesh, rank) && !(Date.parse(event.time) < Date.parse(process?.started)));
+  const thrown = mesh.throwing?.find((row) => row.proc === proc);
   const [state, reason] = [[MARKS.unhealthy, unhealthy], [MARKS.failing, rates?.problem], [MARKS.throwing, thrown?.cause]].find(([, why]) => why) ?? [];
   return { ...replica, state: state ?? { ...look, level: "well" }, reason: reason ?? "" };
 }

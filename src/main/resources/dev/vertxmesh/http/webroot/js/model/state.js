@@ -4,7 +4,7 @@
  * answer to one complete reading. Pure.
  */
 import { groupSize, parseExtent } from "./extent.js";
-import { eventKey, hasLooks } from "./events.js";
+import { eventKey, hasLooks, isPassing } from "./events.js";
 import { ranksByLook, troubledRanks } from "./looks.js";
 import { NO_RANKS, minus, parseRanks, union } from "./ranks.js";
 
@@ -30,7 +30,7 @@ const REDUCERS = {
   loaded: load,
   failure: addEvent,
   older: addOlder,
-  mesh: (state, body) => ({ ...state, meshes: put(state.meshes, body.mesh, meshOf(body)) }),
+  mesh: (state, body) => ({ ...state, meshes: put(state.meshes, body.mesh, meshOf(body)), events: withWarnings(state.events, body) }),
   "mesh-gone": (state, body) => ({ ...state, meshes: drop(state.meshes, body.mesh) }),
   host: (state, body) => ({ ...state, hosts: put(state.hosts, body.host, body) }),
   "host-gone": (state, body) => ({ ...state, hosts: drop(state.hosts, body.host) }),
@@ -89,7 +89,7 @@ function load(state, { cluster, hosts, procs, meshes, since = [] }) {
   let events = state.events.filter((event) => !heard.has(event));
   for (const body of meshes) {
     known.set(body.mesh, read(body, state.meshes.get(body.mesh)));
-    events = merge(events, (body.events ?? []).map((event) => ({ mesh: body.mesh, ...event })));
+    events = withWarnings(merge(events, (body.events ?? []).map((event) => ({ mesh: body.mesh, ...event }))), body);
     if (body.earlier) {
       earlier.set(body.mesh, body.earlier);
     }
@@ -107,10 +107,15 @@ function load(state, { cluster, hosts, procs, meshes, since = [] }) {
   return since.reduce(reduce, present);
 }
 
-/** A mesh that was just read; of one whose controller does not answer the last that is known. */
+/** The warnings that the server keeps replace those that the page has heard, so that every page has the same. */
+function withWarnings(events, { mesh, warnings }) {
+  return warnings ? merge(events.filter((event) => event.mesh !== mesh || !isPassing(event)), warnings) : events;
+}
+
+/** A mesh that was just read; of one whose controller does not answer, the last known ranks without their figures. */
 function read(body, before) {
   return before && !body.ranks
-    ? { ...before, health: body.health, message: body.message }
+    ? { ...before, health: body.health, message: body.message, traffic: undefined, throwing: undefined }
     : meshOf(body);
 }
 

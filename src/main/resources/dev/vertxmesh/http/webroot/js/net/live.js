@@ -1,7 +1,6 @@
 /**
  * Keeps the page in touch: the stream of events, a complete reading after each hello, and a small question every few
- * seconds that tells a dead server from a quiet one (an EventSource hides the comments by which a server shows that it
- * lives).
+ * seconds, which shows that the server can read its cluster. The page is live only while it has all three.
  */
 import * as api from "./api.js";
 import * as touching from "../model/touch.js";
@@ -12,11 +11,11 @@ const REOPEN_MILLISECONDS = 1_500;
 const BODY_TYPES = ["failure", "mesh", "mesh-gone", "host", "host-gone", "proc", "proc-gone"];
 
 export class Live {
-  #source;
-  #reopening;
-  #loading = false;
-  #loadAgain = false;
-  #heardSince = [];
+  /**
+   * The stream and what depends on it: `{source, timer, reading?, heard, current?}`. It is `current` once a reading that
+   * began after its hello has ended. A stream that breaks is replaced, because it has missed changes.
+   */
+  #stream;
   #asking = false;
   #touch = touching.start(performance.now());
 
@@ -38,42 +37,50 @@ export class Live {
 
   /** Only while somebody sees the page: a browser has few connections for all of its pages. */
   #open() {
-    clearTimeout(this.#reopening);
-    this.#source?.close();
+    this.#close();
     if (document.hidden) {
       return;
     }
-    const source = new EventSource(api.EVENTS_URL);
-    this.#source = source;
-    source.addEventListener("hello", (message) => this.#onHello(JSON.parse(message.data)));
-    for (const type of BODY_TYPES) {
-      source.addEventListener(type, (message) => this.#onBody(type, JSON.parse(message.data)));
-    }
-    source.addEventListener("error", () => this.#onBroken(source));
-  }
-
-  #onHello(body) {
-    this.#hear();
-    this.onMessage({ type: "hello", body });
-    this.#load();
-  }
-
-  #onBody(type, body) {
-    this.#hear();
-    if (this.#loading) {
-      this.#heardSince.push({ type, body });
-    }
-    this.onMessage({ type, body });
-  }
-
-  /** The browser opens a broken stream again, but slowly, and not at all after an answer that is no stream. */
-  #onBroken(source) {
-    if (source !== this.#source) {
-      return;
-    }
     this.#change(touching.broken(this.#touch));
-    clearTimeout(this.#reopening);
-    this.#reopening = setTimeout(() => source.readyState === EventSource.CLOSED && this.#open(), REOPEN_MILLISECONDS);
+    const source = new EventSource(api.EVENTS_URL);
+    const stream = (this.#stream = { source, heard: [] });
+    const on = (type, handle) => source.addEventListener(type, ({ data }) => handle(JSON.parse(data)));
+    this.#reopenIn(touching.SILENCE_MILLISECONDS);
+    on("hello", (body) => {
+      clearTimeout(stream.timer);
+      this.onMessage({ type: "hello", body });
+      this.#load(stream);
+    });
+    on("heartbeat", ({ unanswered }) => {
+      this.#reopenIn(touching.SILENCE_MILLISECONDS);
+      unanswered.length && this.#load(stream);
+    });
+    BODY_TYPES.forEach((type) => on(type, (body) => this.#onBody(stream, { type, body })));
+    source.addEventListener("error", () => {
+      this.#close();
+      this.#change(touching.broken(this.#touch));
+      this.#stream = { source };
+      this.#reopenIn(REOPEN_MILLISECONDS);
+    });
+  }
+
+  #close() {
+    clearTimeout(this.#stream?.timer);
+    this.#stream?.source.close();
+    this.#stream = undefined;
+  }
+
+  #reopenIn(milliseconds) {
+    clearTimeout(this.#stream.timer);
+    this.#stream.timer = setTimeout(() => this.#open(), milliseconds);
+  }
+
+  #onBody(stream, message) {
+    this.#hear();
+    if (stream.reading) {
+      stream.heard.push(message);
+    }
+    this.onMessage(message);
   }
 
   async #ask() {
@@ -83,12 +90,11 @@ export class Live {
     this.#asking = true;
     try {
       const body = await api.cluster();
-      const missed = this.#touch.phase === "lost";
-      this.#hear();
-      this.onMessage({ type: "cluster", body });
-      if (missed || this.#source?.readyState === EventSource.CLOSED) {
+      if (this.#touch.phase === "lost" && this.#stream?.current) {
         this.#open();
       }
+      this.#hear();
+      this.onMessage({ type: "cluster", body });
     } catch {
       this.#change(touching.broken(this.#touch));
     } finally {
@@ -96,34 +102,33 @@ export class Live {
     }
   }
 
-  async #load() {
-    if (document.hidden) {
+  /** Reads everything, and again until every controller has answered. */
+  async #load(stream) {
+    if (stream.reading) {
       return;
     }
-    if (this.#loading) {
-      this.#loadAgain = true;
-      return;
+    stream.reading = true;
+    while (stream === this.#stream) {
+      stream.heard = [];
+      const body = await api.everything().catch(() => undefined);
+      if (body && stream === this.#stream) {
+        this.onMessage({ type: "loaded", body: { ...body, since: stream.heard } });
+        stream.current = true;
+        this.#change(touching.heard(this.#touch, performance.now()));
+        if (body.meshes.every(({ ranks }) => ranks)) {
+          break;
+        }
+      }
+      await new Promise((resume) => setTimeout(resume, REOPEN_MILLISECONDS));
     }
-    this.#loading = true;
-    this.#loadAgain = false;
-    this.#heardSince = [];
-    try {
-      const body = await api.everything();
-      this.onMessage({ type: "loaded", body: { ...body, since: this.#heardSince } });
-      this.#loadAgain ||= body.meshes.some(({ ranks }) => !ranks);
-    } catch (problem) {
-      this.onMessage({ type: "not-loaded", body: { reason: problem.message } });
-      this.#loadAgain = true;
-    } finally {
-      this.#loading = false;
-    }
-    if (this.#loadAgain) {
-      setTimeout(() => this.#load(), REOPEN_MILLISECONDS);
-    }
+    stream.reading = false;
   }
 
+  /** Only a complete reading ends a loss. A hidden page has no stream, and reads when it is seen again. */
   #hear() {
-    this.#change(touching.heard(this.#touch, performance.now()));
+    if (this.#touch.phase !== "lost" && (this.#stream?.current || document.hidden)) {
+      this.#change(touching.heard(this.#touch, performance.now()));
+    }
   }
 
   #change(touch) {

@@ -23,9 +23,9 @@ export function detail(page) {
     return nothing;
   }
   return html`
-    <aside class="detail stale-when-lost" id="detail" tabindex="-1" aria-label="Detail">
+    <aside class="detail" id="detail" tabindex="-1" aria-label="Detail">
       <button type="button" class="close" @click=${() => page.actions.open({ kind: "none" })} title="Close (Esc)" aria-label="Close">✕</button>
-      ${view(page)}
+      <div class="stale-when-lost">${view(page)}</div>
     </aside>
   `;
 }
@@ -34,10 +34,13 @@ function rankView(page) {
   const { state, route, detail: found, theme, now } = page;
   const { rank, event, problem } = found;
   const mesh = state.meshes.get(route.mesh);
-  const look = mesh && counts(mesh.looks).find(({ name }) => hasRank(mesh.looks.get(name), route.rank));
-  const name = look?.name ?? rank?.status ?? "unknown";
+  const title = html`<h2>${link("mesh", route.mesh)}<span class="rank">[${route.rank}]</span></h2>`;
+  if (!mesh || route.rank >= mesh.size) {
+    return html`${title}<p class="badge"><span class="kind">rank</span><b>not found in the cluster</b></p>`;
+  }
+  const name = counts(mesh.looks).find((look) => hasRank(mesh.looks.get(look.name), route.rank))?.name ?? "unknown";
   return html`
-    <h2>${link("mesh", route.mesh)}<span class="rank">[${route.rank}]</span></h2>
+    ${title}
     <p class="badge ${name}"><status-swatch status=${name} theme=${theme}></status-swatch>${status(name).label}
       ${event && name !== "running" ? html`<time>${clock(event.time, now)}, ${ago(event.time, now)}</time>` : nothing}</p>
     ${problem ? html`<p class="problem" role="alert">${problem}</p>` : nothing}

@@ -1,8 +1,8 @@
 /** The page of one service: charts, versions, replicas, what is wrong, events and logs. */
-import { causeOf, eventKey, grouped, severity, severityGlyph, unreadOf, verbOf, whom } from "../model/events.js";
+import { causeOf, grouped, severity, severityGlyph, unreadOf, verbOf, whom } from "../model/events.js";
 import { ago, clock, duration, measured, mebibytes, number, plural } from "../model/format.js";
 import { formatRoute, parseRoute } from "../model/route.js";
-import { serviceNames } from "../model/services.js";
+import { jarOf, serviceNames } from "../model/services.js";
 import { charts } from "./charts.js";
 import { commands } from "./detail.js";
 import { diagnosis, panel } from "./diagnosis.js";
@@ -81,20 +81,22 @@ function events(service, { state, now, shownEvents, actions }) {
     </summary>
     <p class="quiet">${event.count > 1 ? `${plural(event.count, "time")} from ${clock(event.oldest.time, now)} to ` : "At "}${clock(event.time, now)}</p>
     ${attachments(event, now)}
+    ${event.proc ? html`<p><a href=${formatRoute({ kind: "service", service: service.name, log: event.proc })}>Log of ${event.proc}</a></p>` : nothing}
   </details></li>`;
   return html`
-    <ol class="event-list">${repeat(groups.slice(0, shownEvents), (event) => eventKey(event.oldest), row)}</ol>
+    <ol class="event-list">${repeat(groups.slice(0, shownEvents), ({ key }) => key, row)}</ol>
     ${more ? html`<button type="button" class="more" @click=${actions.moreEvents}>Older events</button>` : nothing}
     ${groups.length ? nothing : html`<p class="empty">No events.</p>`}
   `;
 }
 
 function logs({ name, replicas: all }, page) {
-  const { proc, crashes = [] } = page.detail;
+  const { proc, exits = [] } = page.detail;
   const option = (target, text, id) => html`<option value=${formatRoute({ kind: "service", service: name, ...target })} .selected=${id === proc}>${text}</option>`;
   const chooser = html`<select aria-label="Log of which replica" @change=${(event) => page.actions.open(parseRoute(event.target.value))}>
     ${all.filter((one) => one.proc).map(({ rank, proc: id }) => option({ rank }, `replica ${rank}`, id))}
-    ${crashes.map((one) => option({ log: one.proc }, `replica ${one.replica}, crashed at ${clock(one.ended, page.now)}`, one.proc))}
+    ${exits.map((one) => option({ log: one.proc }, `replica ${one.replica}, ${one.failed ? "crashed" : "stopped"} at ${clock(one.ended, page.now)}, ${jarOf(one.jar).file}`, one.proc))}
+    ${[...all, ...exits].some((one) => one.proc === proc) ? nothing : option({ log: proc }, proc, proc)}
   </select>`;
   const isRunning = page.state.procs.has(proc);
   return proc ? html`<div class="panel">${log(page, proc, chooser)}${isRunning ? threads(page, proc) : nothing}</div>` : nothing;

@@ -44,7 +44,7 @@ function card(service, { traffic, now }) {
         ${more > 0 ? html`<span class="quiet">and ${number(more)} more</span>` : nothing}
       </p>
       ${problem ? html`<p class="message">${problem}</p>` : nothing}
-      ${level === "failure" ? commonest(history?.evidence?.exceptions[0]) : nothing}
+      ${level === "failure" ? commonest(mesh.traffic?.exception) : nothing}
       ${rollout(mesh, "replicas")}${lastUpdate(service)}
     </article>
   `;
@@ -64,7 +64,7 @@ function figures(traffic, history) {
   if (!traffic) {
     return nothing;
   }
-  const p90 = history?.points?.at(-1)?.["p90-ms"];
+  const p90 = history?.problem ? undefined : history?.points?.at(-1)?.["p90-ms"];
   const rows = [
     (traffic.ports.length || traffic["http-rate"] === undefined) && [measured(traffic, traffic["http-rate"] ?? traffic["request-rate"]), "requests/s"],
     traffic["message-rate"] !== undefined && (traffic.addresses.length || traffic["message-rate"]) && [rate(traffic["message-rate"]), "messages/s"],

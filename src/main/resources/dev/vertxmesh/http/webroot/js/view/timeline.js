@@ -1,5 +1,5 @@
 /** The time line: how much happened in the last quarter of an hour, and what, newest first. */
-import { causeOf, density, eventKey, eventsOf, grouped, meshesOf, severity, severityGlyph, unreadOf, verbOf, whom } from "../model/events.js";
+import { causeOf, density, eventsOf, grouped, meshesOf, severity, severityGlyph, unreadOf, verbOf, whom } from "../model/events.js";
 import { ago, clock, number, plural } from "../model/format.js";
 import { parseRanks } from "../model/ranks.js";
 import { formatRoute } from "../model/route.js";
@@ -28,7 +28,7 @@ export function timeline({ state, timelineMesh, shownEvents, actions, now }) {
       </div>
       ${strip(events, now)}
       <ol class="events">
-        ${repeat(groups.slice(0, shownEvents), (event) => eventKey(event.oldest), (event) => row(event, services.get(event.mesh), now))}
+        ${repeat(groups.slice(0, shownEvents), ({ key }) => key, (event) => row(event, services.get(event.mesh), now))}
       </ol>
       ${hidden || unread
         ? html`<button type="button" class="more" @click=${actions.moreEvents}>
