@@ -308,7 +308,7 @@ final class Rooms implements Workload {
     }
 
     @Override
-    public void onEmpty() {
+    public void onEmpty(int unstopped) {
       require(empty.tryComplete(), "a shard is empty twice", actor);
     }
   }

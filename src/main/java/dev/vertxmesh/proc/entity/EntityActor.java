@@ -365,10 +365,13 @@ public final class EntityActor
     fence();
     shard.later(
         () -> {
-          String problem =
-              "it was abandoned after %s ms, and its thread or its stop() may still run"
-                  .formatted(shard.host().limits().stopTimeout().toMillis());
-          report(" has not stopped in time", DetectedBy.REQUEST, new TimeoutException(problem));
+          // Its shard counts those whose turn to stop has never come.
+          if (stopRequested || !shard.isReleased()) {
+            String problem =
+                "it was abandoned after %s ms, and its thread or its stop() may still run"
+                    .formatted(shard.host().limits().stopTimeout().toMillis());
+            report(" has not stopped in time", DetectedBy.REQUEST, new TimeoutException(problem));
+          }
           gate.lifecycle().onDeadline();
           requestStop();
           gate.closeServers();
@@ -380,6 +383,10 @@ public final class EntityActor
   @Override
   public Future<?> undeploy(Context given) {
     shard.states().onUndeploying(entity, this, System.nanoTime());
+    if (shard.isReleased()) {
+      // A closing Vert.x also undeploys the abandoned instances.
+      gate.lifecycle().onDeadline();
+    }
     gate.lifecycle().closeInbox();
     if (gate.lifecycle().admitsWork()) {
       gate.beginStop();

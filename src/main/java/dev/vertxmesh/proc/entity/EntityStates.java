@@ -134,8 +134,12 @@ public final class EntityStates<C extends EntityStates.Call> {
     /** Requests a later token of the mesh, and reports {@link #onToken} in any case. */
     void renewTokens();
 
-    /** Called once, when a closed shard has no instance left. */
-    void onEmpty();
+    /**
+     * Called once, when a closed shard waits for no instance any longer.
+     *
+     * @param unstopped how many instances are abandoned without their stop()
+     */
+    void onEmpty(int unstopped);
   }
 
   /** One verticle. After {@link #stop} or {@link #terminate}, it reports {@link #onStopped}. */
@@ -175,8 +179,8 @@ public final class EntityStates<C extends EntityStates.Call> {
     private boolean vacating;
     private boolean closed;
 
-    /** Once it is terminated, until when the stop() of a further entity is called. */
-    private OptionalLong stopsUntil = OptionalLong.empty();
+    /** Whether its successor may start, so that no further stop() may begin. */
+    private boolean released;
 
     /** Null unless {@link #vacate} waits. */
     private Runnable onVacated;
@@ -217,6 +221,7 @@ public final class EntityStates<C extends EntityStates.Call> {
 
     private boolean woken;
     private boolean retiring;
+    private boolean abandoned;
 
     /** Whether it is one of the queued stops of its shard. */
     private boolean stopQueued;
@@ -324,6 +329,9 @@ public final class EntityStates<C extends EntityStates.Call> {
 
   /** The entities that start once others have stopped. */
   private final Set<Entity<C>> awaitingRoom = new LinkedHashSet<>();
+
+  /** The terminated shards that still have instances, each with its deadline. */
+  private final Map<Shard<C>, Long> terminated = new HashMap<>();
 
   private long starts;
   private long stops;
@@ -518,21 +526,23 @@ public final class EntityStates<C extends EntityStates.Call> {
   }
 
   private void stopLeaving(Shard<C> shard, long now) {
-    while (shard.leaving.first != null && shard.queuedStops < MAX_QUEUED_STOPS) {
+    // Nothing waits for abandoned entities, so they leave the event loops to their successors.
+    int limit = shard.released ? 1 : MAX_QUEUED_STOPS;
+    while (shard.leaving.first != null && shard.queuedStops < limit) {
       Entity<C> entity = shard.leaving.first;
       shard.queuedStops++;
       entity.stopQueued = true;
       beginStop(entity, now);
-      if (shard.stopsUntil.isPresent() && now - shard.stopsUntil.getAsLong() >= 0) {
-        abandon(entity, now);
+      if (shard.released) {
+        abandon(entity);
       } else {
         entity.instance.stop();
       }
     }
   }
 
-  private void abandon(Entity<C> entity, long now) {
-    entity.due = now + Long.MAX_VALUE / 2;
+  private void abandon(Entity<C> entity) {
+    entity.abandoned = true;
     if (entity.waiting == null) {
       Line.leave(entity);
     }
@@ -548,6 +558,7 @@ public final class EntityStates<C extends EntityStates.Call> {
     entity.phase = Phase.ASLEEP;
     entity.woken = false;
     entity.retiring = false;
+    entity.abandoned = false;
     stopping--;
     stops++;
     onStopDequeued(entity, now);
@@ -615,11 +626,13 @@ public final class EntityStates<C extends EntityStates.Call> {
   }
 
   /**
-   * Terminates the entities of a shard. When this returns, none of them admits work. Those whose
-   * turn to stop has not come within the stop timeout are abandoned.
+   * Terminates the entities of a shard. When this returns, none of them admits work. Those that
+   * have not stopped within the stop timeout are abandoned.
    */
   public synchronized void terminate(Shard<C> shard, long now) {
-    shard.stopsUntil = OptionalLong.of(now + limits.stopTimeout().toNanos());
+    if (!shard.released) {
+      terminated.putIfAbsent(shard, now + limits.stopTimeout().toNanos());
+    }
     for (Entity<C> entity : beginClose(shard)) {
       refuseWaiting(entity, any -> true, Refusal.SHARD_STOPPED, null);
       refuseOpen(entity, Refusal.INTERRUPTED, null);
@@ -633,12 +646,24 @@ public final class EntityStates<C extends EntityStates.Call> {
   }
 
   private List<Entity<C>> beginClose(Shard<C> shard) {
-    if (!shard.closed && shard.entities.isEmpty()) {
-      shard.effects.onEmpty();
+    if (shard.entities.isEmpty()) {
+      release(shard);
     }
     shard.closed = true;
     shard.vacating = true;
     return List.copyOf(shard.entities.values());
+  }
+
+  /** The entities that are still leaving are undeployed beside the successor. */
+  private void release(Shard<C> shard) {
+    terminated.remove(shard);
+    if (!shard.released) {
+      shard.released = true;
+      shard.entities.values().stream()
+          .filter(entity -> entity.phase == Phase.STOPPING && !entity.abandoned)
+          .forEach(this::abandon);
+      shard.effects.onEmpty(shard.leaving.size);
+    }
   }
 
   // Time
@@ -656,6 +681,15 @@ public final class EntityStates<C extends EntityStates.Call> {
       beginStop(idle.first, now).stop();
     }
     stopsAtLastTick = stops;
+    if (!terminated.isEmpty()) {
+      Map.copyOf(terminated)
+          .forEach(
+              (shard, due) -> {
+                if (now - due >= 0) {
+                  release(shard);
+                }
+              });
+    }
     while (quietlyStopping.first != null && now - quietlyStopping.first.due >= 0) {
       busy.add(quietlyStopping.first);
     }
@@ -670,8 +704,8 @@ public final class EntityStates<C extends EntityStates.Call> {
     refuseWaiting(entity, call -> isExpired(call, now), Refusal.EXPIRED, null);
     if (entity.phase == Phase.STARTING && now - entity.due >= 0) {
       entity.instance.onOverdue(true);
-    } else if (entity.phase == Phase.STOPPING && now - entity.due >= 0) {
-      abandon(entity, now);
+    } else if (entity.phase == Phase.STOPPING && !entity.abandoned && now - entity.due >= 0) {
+      abandon(entity);
     } else if (entity.open != null && entity.open.stream().anyMatch(call -> isOverdue(call, now))) {
       entity.instance.onOverdue(false);
     }
@@ -809,7 +843,7 @@ public final class EntityStates<C extends EntityStates.Call> {
       shard.onVacated = null;
     }
     if (shard.entities.isEmpty() && shard.closed) {
-      shard.effects.onEmpty();
+      release(shard);
     }
   }
 

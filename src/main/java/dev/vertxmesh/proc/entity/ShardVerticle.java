@@ -152,6 +152,11 @@ final class ShardVerticle extends VerticleBase implements EntityStates.Effects<T
     return address;
   }
 
+  /** Whether its successor may run. */
+  boolean isReleased() {
+    return empty.future().isComplete();
+  }
+
   Context home() {
     return home;
   }
@@ -271,9 +276,16 @@ final class ShardVerticle extends VerticleBase implements EntityStates.Effects<T
   }
 
   @Override
-  public void onEmpty() {
+  public void onEmpty(int unstopped) {
     later(
         () -> {
+          if (unstopped > 0) {
+            String problem =
+                "%s entities of shard %s are abandoned without stop(): raise mesh.actor.stop-timeout, or add JVMs"
+                    .formatted(unstopped, address.rank());
+            LineLimiter.of(home.owner())
+                .log("entity stops", LOG.atError(), () -> host.name() + ": " + problem);
+          }
           host.onShardEmpty();
           empty.complete();
         });

@@ -32,6 +32,7 @@ class EntityStatesTest implements EntityStates.Effects<EntityStatesTest.Call> {
   private final Map<String, Verticle> latest = new HashMap<>();
   private final List<Refusal> refusals = new ArrayList<>();
   private int renewals;
+  private int unstopped;
   private boolean empty;
 
   /** Close to the overflow of {@link System#nanoTime}. */
@@ -126,7 +127,8 @@ class EntityStatesTest implements EntityStates.Effects<EntityStatesTest.Call> {
   }
 
   @Override
-  public void onEmpty() {
+  public void onEmpty(int left) {
+    unstopped = left;
     empty = true;
   }
 
@@ -248,13 +250,17 @@ class EntityStatesTest implements EntityStates.Effects<EntityStatesTest.Call> {
     assertThat(all).filteredOn(one -> one.stopping).hasSize(EntityStates.MAX_QUEUED_STOPS);
     pass(9_999);
     assertThat(all).noneMatch(one -> one.abandoned);
+    assertThat(empty).isFalse();
     pass(1);
+    assertThat(empty).as("the successor waits for no undeployment").isTrue();
+    assertThat(unstopped).isEqualTo(100 - EntityStates.MAX_QUEUED_STOPS);
     for (int round = 0; round < all.size(); round++) {
       all.stream()
           .filter(one -> one.abandoned)
           .forEach(one -> states.onStopped(one.entity, one, now));
     }
-    assertThat(empty).isTrue();
+    assertThat(states.size()).isZero();
+    assertThat(all).filteredOn(one -> one.stopping).hasSize(EntityStates.MAX_QUEUED_STOPS);
   }
 
   @Test
