@@ -3,6 +3,7 @@ package dev.vertxmesh.real.application;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.io.IOException;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.IntStream;
@@ -63,6 +64,25 @@ class SingleJvmOutageIT {
     startKeys(10_000);
 
     survive(Fault.THROWS_IN_CONSUMER, true, 10_000);
+  }
+
+  @Test
+  void brokerSoonReturnsForHalfOfTheKeys() throws IOException {
+    startKeys(10_000);
+    outage.breakBroker(Fault.START_FAILS, true);
+    outage.awaitExceptions(10_000);
+    outage.awaitRuns(3);
+
+    outage.restoreBrokerForFirst(5_000);
+    long returned = System.nanoTime();
+    outage.awaitConnections(5_000);
+
+    Duration taken = Duration.ofNanos(System.nanoTime() - returned);
+    System.out.println("5000 keys have connected in " + taken.toMillis() + " ms");
+    assertThat(taken).isLessThan(Duration.ofSeconds(10));
+    outage.restoreBroker();
+    outage.awaitRecovery(10_000);
+    outage.assertNothingElseNoticed();
   }
 
   @Test
