@@ -16,7 +16,7 @@ import java.util.TreeMap;
  */
 final class AgentQueue {
 
-  private static final int TASKS_PER_TURN = 32;
+  static final int TASKS_PER_TURN = 32;
   private static final int MIN_FAILURES_PER_TURN = 8;
 
   private final Context agent;

@@ -39,6 +39,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CancellationException;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Supplier;
 import org.slf4j.Logger;
 
@@ -55,6 +56,7 @@ final class SpawnedActors implements SupervisedActor.Supervisor {
   private static final StopRequest[] NO_STOPS = {};
 
   private final AgentContext agent;
+  private final Map<Integer, Runnable> queuedFailures = new ConcurrentHashMap<>();
   private final Spawn spawn;
   private final Listener listener;
   private final Secrets secrets;
@@ -406,7 +408,9 @@ final class SpawnedActors implements SupervisedActor.Supervisor {
     endpoints.recorder().uncaught(failure);
     if (broken) {
       // Thousands may throw in one turn of this event loop, but the agent takes a few at a time.
-      agent.queue().addFailure(rank, () -> fail(rank, described.get(), failure));
+      Runnable report = () -> fail(rank, described.get(), failure);
+      boolean isFirst = queuedFailures.putIfAbsent(rank, report) == null;
+      agent.queue().addFailure(rank, isFirst ? () -> reportQueuedFailure(rank) : report);
       return;
     }
     Cause cause = described.get();
@@ -422,6 +426,13 @@ final class SpawnedActors implements SupervisedActor.Supervisor {
           checkFatal(name, failure);
           escapes().add(rank, cause);
         });
+  }
+
+  private void reportQueuedFailure(int rank) {
+    Runnable report = queuedFailures.remove(rank);
+    if (report != null) {
+      report.run();
+    }
   }
 
   @Override
@@ -519,6 +530,8 @@ final class SpawnedActors implements SupervisedActor.Supervisor {
       notifyChange(states.writeOff(live(ranks), stopped(ranks, requested.cause())));
       return;
     }
+    // The stop would hide a failure that waits for its turn. Thousands would delay it, however.
+    ranks.stream().limit(AgentQueue.TASKS_PER_TURN).forEach(this::reportQueuedFailure);
     Stop stop =
         spawn
             .service()
