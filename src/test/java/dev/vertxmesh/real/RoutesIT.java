@@ -4,6 +4,7 @@ import static dev.vertxmesh.real.RealCluster.await;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.vertxmesh.ActorSpec;
+import dev.vertxmesh.MeshContext;
 import dev.vertxmesh.ProcMesh;
 import dev.vertxmesh.ProcSpec;
 import dev.vertxmesh.ServiceSpec;
@@ -99,6 +100,19 @@ final class RoutesIT {
     }
   }
 
+  /** What the page calls with a key and a method. */
+  public interface Cart {
+    Future<String> add(String item);
+  }
+
+  /** Stands in for an entity, which a host cannot run. */
+  public static final class CartVerticle extends VerticleBase {
+    @Override
+    public Future<?> start() {
+      return MeshContext.of(context).serve(Cart.class, Future::succeededFuture);
+    }
+  }
+
   private static Path idleJar() throws IOException {
     String entry = Idle.class.getName().replace('.', '/') + ".class";
     Path jar = folder.resolve("idle.jar");
@@ -139,6 +153,7 @@ final class RoutesIT {
   @DisplayName("the commands of docs/reference/http-api.md do what the page says")
   void documented() throws Exception {
     spawn("scores");
+    await(procs.spawn(ActorSpec.of("carts", CartVerticle.class)));
     int commands = 0;
     for (Block block : MarkdownPage.of("docs/reference/http-api.md").blocks("shell")) {
       for (String command : block.text().replace("\\\n", " ").lines().toList()) {
