@@ -185,7 +185,12 @@ class ConfirmedWorkTest {
                           message.reply("done");
                         })
                     .completion();
-    return second.singleton(name, working).await();
+    ActorMesh standby = second.singleton(name, working).await();
+    // A JVM that has only just joined the vote cannot be the successor yet.
+    await()
+        .atMost(PATIENCE)
+        .until(() -> Future.future(second.localReadiness()).map(true).otherwise(false).await());
+    return standby;
   }
 
   @ParameterizedTest
