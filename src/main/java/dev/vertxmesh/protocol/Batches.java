@@ -65,7 +65,8 @@ public final class Batches {
    * Proc → sender.
    *
    * @param received the number of the last request that the proc has accepted
-   * @param closed whether it ignores all later requests; results of earlier ones may still follow
+   * @param closed whether it delivers no later request; it may return some of those, and results of
+   *     earlier ones may still follow
    */
   public record Results(long link, long received, boolean closed, List<Result> results) {}
 }

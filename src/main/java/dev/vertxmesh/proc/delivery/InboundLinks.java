@@ -238,9 +238,29 @@ public final class InboundLinks {
                 ? route
                 : router.routeIntoDrain(mesh, request).orElse(route));
         received++;
+        if (closed) {
+          returnToTerminated(batch);
+        }
       }
       if (closed || batch.confirm()) {
         flushSoon();
+      }
+    }
+
+    /**
+     * Returns the ignored requests of a batch whose ranks have terminated. Otherwise each of them
+     * would close a further link, and the calls of healthy ranks would wait for all of that.
+     */
+    private void returnToTerminated(Requests batch) {
+      List<Request> requests = batch.requests();
+      for (long number = received + 1; number < batch.first() + requests.size(); number++) {
+        Route route = router.route(mesh, requests.get((int) (number - batch.first())).ranks());
+        for (Outcome outcome : route.undelivered()) {
+          if (outcome.end().isPresent()) {
+            openRanks += outcome.ranks().size();
+            report(number, outcome);
+          }
+        }
       }
     }
 

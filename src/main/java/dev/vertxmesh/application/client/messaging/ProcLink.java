@@ -56,10 +56,10 @@ final class ProcLink {
   private static final long COST_PER_RANK = WINDOW / 1024;
 
   /**
-   * The first window after a proc has closed a link. It ignores all that follows a request which it
-   * returns, so a full window would be sent again for each rank that has failed.
+   * The first window after a proc has closed a link. It ignores the batches after a request which
+   * it returns, so a full window would be sent again and again while many ranks are down.
    */
-  private static final long REOPENED_WINDOW = 8 * COST_PER_RANK;
+  private static final long REOPENED_WINDOW = Batches.MAX_ENTRIES * COST_PER_RANK;
 
   /** A proc delivers a request in one turn of the event loop that also answers its pings. */
   private static final int MAX_RANKS_PER_REQUEST = 5_000;
