@@ -8,6 +8,7 @@ import java.util.List;
 import java.util.Objects;
 import java.util.Queue;
 import java.util.TreeMap;
+import java.util.concurrent.TimeUnit;
 
 /**
  * Runs the tasks that actors leave for their agent, in order and a few per turn. The event loop of
@@ -17,7 +18,10 @@ import java.util.TreeMap;
 final class AgentQueue {
 
   static final int TASKS_PER_TURN = 32;
-  private static final int MIN_FAILURES_PER_TURN = 8;
+  private static final int MAX_TASKS_PER_TURN = 512;
+
+  /** In a backlog, one task in so many is a failure. */
+  private static final int TASKS_PER_FAILURE = 2;
 
   private final Context agent;
   private final Queue<Runnable> waiting = new ArrayDeque<>();
@@ -70,18 +74,19 @@ final class AgentQueue {
   private synchronized void schedule() {
     if (!scheduled && hasBacklog()) {
       scheduled = true;
-      agent.runOnContext(turn -> runSome());
+      agent.runOnContext(turn -> runSome(TASKS_PER_TURN));
     }
   }
 
-  private void runSome() {
-    List<Runnable> tasks = takeSome();
+  private void runSome(int limit) {
+    List<Runnable> tasks = takeSome(limit);
     for (Runnable task : tasks) {
       Contexts.callAs(agent, task, Runnable::run);
     }
     if (tasks.size() >= TASKS_PER_TURN) {
       // Unlike a task, a timer also lets the event loop read its sockets, and answer their pings.
-      agent.owner().setTimer(1, due -> runSome());
+      long since = System.nanoTime();
+      agent.owner().setTimer(1, due -> runSome(portionAfter(System.nanoTime() - since)));
       return;
     }
     synchronized (this) {
@@ -90,13 +95,22 @@ final class AgentQueue {
     }
   }
 
-  private synchronized List<Runnable> takeSome() {
+  /**
+   * One task for each millisecond that the others have taken. A controller on the same event loop
+   * would otherwise keep restarting the ranks of other JVMs, while those here stay unreported.
+   */
+  private static int portionAfter(long nanos) {
+    long millis = TimeUnit.NANOSECONDS.toMillis(nanos);
+    return (int) Math.max(TASKS_PER_TURN, Math.min(millis, MAX_TASKS_PER_TURN));
+  }
+
+  private synchronized List<Runnable> takeSome(int limit) {
     List<Runnable> tasks = new ArrayList<>();
-    while (tasks.size() < TASKS_PER_TURN && !waiting.isEmpty()) {
+    while (tasks.size() < limit && !waiting.isEmpty()) {
       tasks.add(waiting.remove());
     }
-    int limit = Math.max(TASKS_PER_TURN, tasks.size() + MIN_FAILURES_PER_TURN);
-    while (tasks.size() < limit && !failures.isEmpty()) {
+    int withFailures = Math.max(limit, tasks.size() + limit / TASKS_PER_FAILURE);
+    while (tasks.size() < withFailures && !failures.isEmpty()) {
       tasks.add(takeFailure());
     }
     return tasks;

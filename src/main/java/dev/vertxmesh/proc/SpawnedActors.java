@@ -531,7 +531,10 @@ final class SpawnedActors implements SupervisedActor.Supervisor {
       return;
     }
     // The stop would hide a failure that waits for its turn. Thousands would delay it, however.
-    ranks.stream().limit(AgentQueue.TASKS_PER_TURN).forEach(this::reportQueuedFailure);
+    ranks.stream()
+        .filter(queuedFailures::containsKey)
+        .limit(AgentQueue.TASKS_PER_TURN)
+        .forEach(this::reportQueuedFailure);
     Stop stop =
         spawn
             .service()

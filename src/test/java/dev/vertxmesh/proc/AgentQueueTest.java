@@ -5,8 +5,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.vertx.core.Context;
 import io.vertx.core.Promise;
 import io.vertx.core.Vertx;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.locks.LockSupport;
 import java.util.function.Consumer;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
@@ -57,5 +60,33 @@ class AgentQueueTest {
         });
 
     assertThat(handled).containsExactly(3, 4, 5, 7, 3);
+  }
+
+  @Test
+  void failuresKeepUpBesideLongTurnsOfOthers() {
+    Context agent = vertx.getOrCreateContext();
+    AgentQueue queue = new AgentQueue(agent);
+    AtomicInteger turns = new AtomicInteger();
+    Promise<Integer> done = Promise.promise();
+
+    agent.runOnContext(
+        begin -> {
+          fail(queue, IntStream.range(0, 1_000).toArray());
+          queue.addFailure(1_000, () -> done.complete(turns.get()));
+          vertx.setPeriodic(
+              1,
+              timer -> {
+                turns.incrementAndGet();
+                occupyEventLoop(Duration.ofMillis(200));
+              });
+        });
+
+    assertThat(done.future().await()).isLessThan(1_000 / AgentQueue.TASKS_PER_TURN / 2);
+  }
+
+  private static void occupyEventLoop(Duration time) {
+    for (long end = System.nanoTime() + time.toNanos(); System.nanoTime() < end; ) {
+      LockSupport.parkNanos(end - System.nanoTime());
+    }
   }
 }
