@@ -144,7 +144,7 @@ public final class Ranks {
   }
 
   public Ranks union(Ranks other) {
-    return isEmpty() ? other : combine(other, (here, there) -> here || there);
+    return isEmpty() ? other : combine(other, Membership.EITHER);
   }
 
   public Ranks intersect(Ranks other) {
@@ -154,11 +154,14 @@ public final class Ranks {
     if (size == 1) {
       return other.intersect(this);
     }
-    return spans(other) ? other : combine(other, (here, there) -> here && there);
+    return spans(other) ? other : combine(other, Membership.BOTH);
   }
 
   public Ranks minus(Ranks other) {
-    return isEmpty() ? this : combine(other, (here, there) -> here && !there);
+    if (size == 1) {
+      return other.contains(first()) ? NONE : this;
+    }
+    return isEmpty() ? this : combine(other, Membership.ONLY_HERE);
   }
 
   /** Returns these ranks with {@code by}, which may be negative, added to each. */
@@ -357,9 +360,33 @@ public final class Ranks {
   }
 
   /** A set operation: whether a rank is in the result, given whether it is in each operand. */
-  @FunctionalInterface
-  private interface Membership {
-    boolean test(boolean here, boolean there);
+  private enum Membership {
+    EITHER(true, true, true),
+    BOTH(false, true, false),
+    ONLY_HERE(true, false, false),
+    ONLY_THERE(false, false, true);
+
+    private final boolean onlyHere;
+    private final boolean both;
+    private final boolean onlyThere;
+
+    Membership(boolean onlyHere, boolean both, boolean onlyThere) {
+      this.onlyHere = onlyHere;
+      this.both = both;
+      this.onlyThere = onlyThere;
+    }
+
+    boolean test(boolean here, boolean there) {
+      return here ? (there ? both : onlyHere) : there && onlyThere;
+    }
+
+    Membership swapped() {
+      return switch (this) {
+        case ONLY_HERE -> ONLY_THERE;
+        case ONLY_THERE -> ONLY_HERE;
+        case EITHER, BOTH -> this;
+      };
+    }
   }
 
   /**
@@ -368,11 +395,14 @@ public final class Ranks {
    */
   private Ranks combine(Ranks other, Membership membership) {
     if (!other.halves.isEmpty() && other.boundCount > boundCount) {
-      return other.combine(this, (there, here) -> membership.test(here, there));
+      return other.combine(this, membership.swapped());
     }
     boolean keepsRest = membership.test(true, false);
     if (other.isEmpty()) {
       return keepsRest ? this : NONE;
+    }
+    if (other.size == 1 && keepsRest && isUnchangedBy(other.first(), membership)) {
+      return this;
     }
     if (other.spans(this) && !membership.test(false, true)) {
       return membership.test(true, true) ? this : NONE;
@@ -396,6 +426,11 @@ public final class Ranks {
     return merge(allBounds(), other.allBounds(), membership);
   }
 
+  private boolean isUnchangedBy(int rank, Membership membership) {
+    boolean here = contains(rank);
+    return membership.test(here, true) == here;
+  }
+
   /** Joins two halves, and rebuilds the tree if its halves touch, or are out of balance. */
   private static Ranks join(Ranks lower, Ranks upper) {
     if (lower.isEmpty() || upper.isEmpty()) {
@@ -405,7 +440,7 @@ public final class Ranks {
     int more = Math.max(lower.boundCount, upper.boundCount);
     return lower.end() < upper.first() && more / MAX_IMBALANCE <= fewer
         ? new Ranks(lower, upper)
-        : merge(lower.allBounds(), upper.allBounds(), (here, there) -> here || there);
+        : merge(lower.allBounds(), upper.allBounds(), Membership.EITHER);
   }
 
   /** Walks the bounds of two sets together, and keeps those at which membership changes. */
