@@ -36,7 +36,7 @@ public final class Succession {
   private static final Duration BATCH_DELAY = Duration.ofMillis(100);
 
   /** The whole record is written each time, so a large one is written less often. */
-  private static final Duration DELAY_PER_ENTRY = Duration.ofMillis(1).dividedBy(4);
+  private static final Duration DELAY_PER_ENTRY = Duration.ofMillis(1);
 
   /** A record with fewer entries costs hardly more than one without any. */
   private static final int FEW_ENTRIES = 100;
