@@ -109,7 +109,8 @@ final class Recovery {
     Ranks earned =
         firstReady(left, shortens) > draft.now ? Ranks.none() : next(credit, left, ready);
     left = left.minus(earned);
-    credit -= earned.size();
+    // Credit that found no rank would later go to those that stay down, all at once.
+    credit = Math.min(credit - earned.size(), BLOCK);
     last = basic.isEmpty() ? last : draft.now;
     draft.pace = new Pace(draft.pace.startsFailUntil(), last, credit, turn);
 

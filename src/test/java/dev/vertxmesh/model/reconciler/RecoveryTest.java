@@ -106,6 +106,25 @@ class RecoveryTest {
     assertThat(secondsUntilRunning(accepts)).isLessThanOrEqualTo(4);
   }
 
+  /** The others rest when those successes come, so nothing can be released then. */
+  @Test
+  void unusedSuccessesDoNotReleaseAllOthersLater() {
+    mesh = MeshFixture.unspawnedActors(4, 2_500, FOREVER).spawn();
+    loseBroker(5);
+    accepts = any -> true;
+    while (mesh.assignments.ranksWithInstance(InstanceState::isStarting).size() < 3_000) {
+      step();
+    }
+    Ranks lucky = mesh.assignments.ranksWithInstance(InstanceState::isStarting);
+    accepts = lucky::contains;
+    run(1);
+    attempts.clear();
+
+    run(5);
+
+    assertThat(attempts).allMatch(rate -> rate <= MAX_RATE);
+  }
+
   private void assertHalfReturns(int seconds, IntPredicate half) {
     loseBroker(seconds);
 

@@ -14,7 +14,6 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.EnabledIf;
 import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /**
@@ -100,14 +99,14 @@ class ClusterOutageIT {
 
   /** After three runs, three JVMs on two cores still process the first 10,000 failures. */
   @ParameterizedTest
-  @CsvSource({"15, 10", "3, 25"})
-  void brokerReturnsForHalfOfTheKeys(int runs, int seconds) throws IOException {
+  @ValueSource(ints = {15, 3})
+  void brokerReturnsForHalfOfTheKeys(int runs) throws IOException {
     beginOutage(false);
     outage.awaitRuns(runs);
 
     outage.restoreBrokerForFirst(KEYS / 2);
 
-    assertConnectWithin(Duration.ofSeconds(seconds), KEYS / 2);
+    assertConnectWithin(QUICKLY, KEYS / 2);
     outage.awaitRuns(2);
     assertNoStorm();
     assertAllRecover();
@@ -155,6 +154,7 @@ class ClusterOutageIT {
     int before = outage.attempts();
     outage.awaitRuns(3);
     double perSecond = (outage.attempts() - before) * 1e9 / (System.nanoTime() - begun);
+    System.out.println("The broker sees " + Math.round(perSecond) + " attempts a second");
     assertThat(perSecond).as("the attempts a second").isLessThan(MAX_ATTEMPTS_PER_SECOND);
   }
 
