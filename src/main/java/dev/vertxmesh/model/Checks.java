@@ -4,6 +4,7 @@ package dev.vertxmesh.model;
 public final class Checks {
 
   private static final int MAX_CHARACTERS = 1000;
+  private static final int MAX_KEY_CHARACTERS = 65_536;
 
   private Checks() {}
 
@@ -32,6 +33,15 @@ public final class Checks {
           "field '" + field + "' has a line break or another control character");
     }
     return text;
+  }
+
+  /** Limits the key of a call, which is hashed, kept while the call waits, and quoted in errors. */
+  public static void key(String key) {
+    if (key.length() > MAX_KEY_CHARACTERS) {
+      throw new IllegalArgumentException(
+          "the key has %s characters; the maximum is %s. Send long data in the body"
+              .formatted(key.length(), MAX_KEY_CHARACTERS));
+    }
   }
 
   public static <T> T orElse(T value, T defaultValue) {

@@ -21,6 +21,7 @@ public enum KeyMapping {
     if (ranks < 1) {
       throw new IllegalArgumentException("a key needs a mesh with at least one rank: scale it up");
     }
+    Checks.key(key);
     return switch (this) {
       case MODULO -> modulo(key, ranks);
       case CONSISTENT -> jump(fnv1a(key), ranks);

@@ -89,7 +89,7 @@ public final class KeyMessages {
 
     public AskKey {
       NameRules.require("mesh", mesh);
-      Checks.require("key", key);
+      Checks.key(Checks.require("key", key));
       if (timeout.filter(Duration::isZero).isPresent()) {
         throw new IllegalArgumentException("field 'timeout-ms' is 0; the minimum is 1");
       }

@@ -366,6 +366,33 @@ class ProxyByNameTest {
         .isInstanceOfSatisfying(Declined.class, cause -> assertThat(cause.number).isEqualTo(42));
   }
 
+  @ParameterizedTest
+  @ValueSource(strings = {"spread", "perKey"})
+  void hugeKeyIsRefusedWithoutBeingQuoted(String call) {
+    declare(call, null).await();
+    front.proxy(name, Notes.class, keys.get(0)).note(0).await();
+    String key = "k".repeat(65_537);
+    String refusal = "the key has 65537 characters; the maximum is 65536";
+
+    assertThat(
+            List.of(
+                front.proxy(name, Notes.class, key).note(1),
+                front.findActors(name).compose(found -> found.askKey(key, "", String.class))))
+        .allSatisfy(
+            refused ->
+                assertThatThrownBy(refused::await)
+                    .hasMessageContaining(refusal)
+                    .hasMessageNotContaining("kkk"));
+    assertThat(noted).containsExactly(0);
+  }
+
+  @Test
+  void hugeNameIsRefusedWithoutBeingQuoted() {
+    assertThatThrownBy(() -> front.findActors("n".repeat(1_000_000)).await())
+        .hasMessageContaining("has 1000000 characters")
+        .hasMessageNotContaining("nnn");
+  }
+
   @Test
   void malformedArgumentsAreRefusedAtOnce() {
     assertThatThrownBy(() -> front.proxy("no spaces", Notes.class))

@@ -3,6 +3,7 @@ package dev.vertxmesh.application.client;
 import dev.vertxmesh.application.ApplicationNode;
 import dev.vertxmesh.application.DeployedVerticles;
 import dev.vertxmesh.application.client.MeshListing.Listed;
+import dev.vertxmesh.model.Checks;
 import dev.vertxmesh.protocol.OfferKind;
 import dev.vertxmesh.protocol.ServiceMessages;
 import dev.vertxmesh.registry.MeshRecord;
@@ -33,6 +34,7 @@ public record MeshLookUp(MeshClient client, Registry registry, MeshListing listi
 
   /** Finds a mesh of any kind, and otherwise fails with the names that exist. */
   public Future<MeshRecord> find(String name) {
+    Checks.line("name", name);
     // A verticle that this JVM has withdrawn does not hide a mesh of the cluster.
     boolean isHere =
         ApplicationNode.offered(client.vertx(), name).isPresent()

@@ -3,6 +3,7 @@ package dev.vertxmesh.application.client.messaging;
 import dev.vertxmesh.application.client.messaging.Call.Content;
 import dev.vertxmesh.application.client.messaging.QueuedCall.Target;
 import dev.vertxmesh.application.client.messaging.Routes.Shortcut;
+import dev.vertxmesh.model.Checks;
 import dev.vertxmesh.model.Ranks;
 import dev.vertxmesh.platform.Contexts;
 import dev.vertxmesh.platform.MessageSpans;
@@ -104,6 +105,11 @@ public final class CallQueue {
   /** Sends a cast or an ask to a key of one mesh, and completes on the caller's context. */
   public Future<Outcome> sendToKey(
       ActorMessenger mesh, String key, Action action, Object body, DeliveryOptions options) {
+    try {
+      Optional.ofNullable(key).ifPresent(Checks::key);
+    } catch (IllegalArgumentException tooLong) {
+      return Future.failedFuture(tooLong);
+    }
     return send(new Target(mesh, key, null), action, body, options).map(all -> all.get(0));
   }
 
