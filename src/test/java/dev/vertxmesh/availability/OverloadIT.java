@@ -28,7 +28,8 @@ import org.junit.jupiter.params.provider.CsvSource;
 
 /**
  * One JVM runs a flooded singleton and an idle one, and another floods it. That caller and a third
- * JVM keep calling the idle one.
+ * JVM keep calling the idle one. On two cores, a caller encodes only about 20 bodies of 5 MB a
+ * second, so those reach ten times the load only with the slower verticle.
  */
 @Tag("full")
 @DisplayName("ten times the load for 20 s, in 256 MB, while either side freezes")
@@ -64,13 +65,24 @@ class OverloadIT {
   }
 
   @ParameterizedTest(name = "bodies of {0} B and replies of {1} B, which take {2} ms")
-  @CsvSource({"100, 100, 10", "100000, 100000, 10", "5000000, 5000000, 200", "100, 5000000, 20"})
+  @CsvSource({
+    "100, 100, 10",
+    "100000, 100000, 10",
+    "5000000, 5000000, 200",
+    "5000000, 5000000, 600",
+    "100, 5000000, 20"
+  })
   void callerFreezes(int body, int reply, int millis) throws Exception {
     flood(body, reply, millis, caller);
   }
 
   @ParameterizedTest(name = "bodies of {0} B and replies of {1} B, which take {2} ms")
-  @CsvSource({"100, 100, 10", "100000, 100000, 10", "5000000, 5000000, 200"})
+  @CsvSource({
+    "100, 100, 10",
+    "100000, 100000, 10",
+    "5000000, 5000000, 200",
+    "5000000, 5000000, 600"
+  })
   void serverFreezes(int body, int reply, int millis) throws Exception {
     flood(body, reply, millis, server);
   }

@@ -66,8 +66,8 @@ public final class Envelope extends InboxMessage implements LocalMessage.Request
   /** The result of its method, if that was not complete at once; else null. */
   Future<?> running;
 
-  /** Whether the instance has begun it with little time left. */
-  boolean begunLate;
+  /** The time that it had left when the instance began it late; otherwise 0. */
+  long nanosLeftIfLate;
 
   /** Whether its sender has an outcome, although the instance may not have begun it. */
   boolean timedOut;

@@ -61,7 +61,7 @@ final class Inbox implements LocalInbox {
           + ActorAddress.CONFIG_KEY
           + "\"), message -> ...)";
 
-  /** An ask is late once only this fraction of its timeout is left. */
+  /** An inbox that is behind refuses at least the asks with only this fraction of their timeout. */
   private static final int LATE_DIVISOR = 10;
 
   private static final Outcome DROPPED =
@@ -103,8 +103,8 @@ final class Inbox implements LocalInbox {
 
   private long unfinishedBytes;
 
-  /** Whether an ask was begun late and in vain since the queue was last empty. */
-  private boolean behind;
+  /** The most time that a late ask had left, and in vain, since the queue was last empty. */
+  private long tooFewNanos;
 
   private long progressAt;
   private boolean starting;
@@ -289,7 +289,7 @@ final class Inbox implements LocalInbox {
     }
     boolean queued;
     synchronized (lifecycle) {
-      behind &= lifecycle.queueDepth() > 0;
+      tooFewNanos = lifecycle.queueDepth() > 0 ? tooFewNanos : 0;
       lifecycle.enqueue(envelope);
       queued = envelope.isQueued();
       if (!envelope.isCast()) {
@@ -390,15 +390,18 @@ final class Inbox implements LocalInbox {
   /**
    * Decides about an ask whose turn has come, with the lock of the lifecycle. In a lasting
    * overload, the oldest ask is always about to time out. Once such an ask was begun in vain, the
-   * late ones are therefore refused too, or no call would succeed.
+   * late ones therefore need twice as much time, or no call would succeed. An ask is late once half
+   * of its timeout has passed.
    */
   boolean decline(Envelope envelope) {
     Delivery ask = envelope.ask();
     long left = envelope.deadlineNanos() - System.nanoTime();
-    boolean late = left < TimeUnit.MILLISECONDS.toNanos(ask.timeoutMillis()) / LATE_DIVISOR;
+    long timeout = TimeUnit.MILLISECONDS.toNanos(ask.timeoutMillis());
+    boolean late = left < timeout / 2;
+    long needed = late && tooFewNanos > 0 ? Math.max(2 * tooFewNanos, timeout / LATE_DIVISOR) : 0;
     boolean unread = ask.replies() != null && !ask.replies().admitsAsk();
-    if (left > 0 && !unread && !(late && behind)) {
-      envelope.begunLate = late;
+    if (left > needed && !unread) {
+      envelope.nanosLeftIfLate = late ? left : 0;
       return false;
     }
     if (asks.remove(envelope)) {
@@ -483,7 +486,7 @@ final class Inbox implements LocalInbox {
       for (Envelope ask : asks.stream().filter(one -> now - one.deadlineNanos() >= 0).toList()) {
         asks.remove(ask);
         ask.timedOut = true;
-        behind |= ask.begunLate;
+        tooFewNanos = Math.max(tooFewNanos, ask.nanosLeftIfLate);
         expired.put(ask, ask.isQueued() ? timedOut(ask).notDelivered() : timedOut(ask));
         if (ask.running != null) {
           countUntil(ask, ask.running);

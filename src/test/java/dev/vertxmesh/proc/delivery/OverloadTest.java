@@ -9,6 +9,7 @@ import dev.vertxmesh.Mesh;
 import dev.vertxmesh.MeshContext;
 import dev.vertxmesh.MeshException;
 import dev.vertxmesh.MeshOptions;
+import dev.vertxmesh.Threading;
 import dev.vertxmesh.arbiter.Arbiter;
 import dev.vertxmesh.model.FailureKind;
 import io.vertx.core.Deployable;
@@ -29,6 +30,7 @@ import java.util.Collections;
 import java.util.Queue;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.Semaphore;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.Supplier;
 import java.util.stream.IntStream;
@@ -226,6 +228,28 @@ class OverloadTest {
     // A stop leaves no confirmed cast behind.
     await(flooded.stop("done"));
     assertThat(received).containsExactlyElementsOf(IntStream.range(0, flood).boxed().toList());
+  }
+
+  @Test
+  void asksKeepSucceedingInAFloodIfEachTakesAThirdOfItsTimeout() {
+    Duration work = Duration.ofMillis(100);
+    Handler<Message<Object>> slow =
+        ask -> {
+          LockSupport.parkNanos(work.toNanos());
+          ask.reply("done");
+        };
+    ActorMesh flooded =
+        start(ActorSpec.of("flooded", () -> consumer(slow)).threading(Threading.WORKER));
+    AtomicInteger succeeded = new AtomicInteger();
+
+    vertx.setPeriodic(
+        work.toMillis() / 10,
+        tick ->
+            flooded
+                .ask(0, "", Object.class, work.multipliedBy(3))
+                .onSuccess(reply -> succeeded.incrementAndGet()));
+
+    Awaitility.await().atMost(Duration.ofSeconds(30)).until(() -> succeeded.get() >= 20);
   }
 
   @Test
