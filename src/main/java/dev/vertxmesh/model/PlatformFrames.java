@@ -20,11 +20,20 @@ public final class PlatformFrames {
 
   /** A cause keeps the frames of the supervision, because the fault may be in those. */
   static boolean isOfEventLoop(String frame) {
-    return EVENT_LOOP.stream().anyMatch(frame::startsWith);
+    return startsWithAny(frame, EVENT_LOOP);
   }
 
   public static boolean contains(String frame) {
-    return isOfEventLoop(frame) || SUPERVISION.stream().anyMatch(frame::startsWith);
+    return isOfEventLoop(frame) || startsWithAny(frame, SUPERVISION);
+  }
+
+  private static boolean startsWithAny(String frame, List<String> prefixes) {
+    for (String prefix : prefixes) {
+      if (frame.startsWith(prefix)) {
+        return true;
+      }
+    }
+    return false;
   }
 
   /** Removes the matching frames at the bottom of a stack, unless it has no others. */

@@ -122,6 +122,9 @@ final class Backlog {
 
   /** As {@link #update(Consumer)}, for the parts that have any of {@code ranks}. */
   void update(Ranks ranks, Consumer<Part> action) {
+    if (isEmpty()) {
+      return;
+    }
     NavigableSet<Entry> near = new TreeSet<>(bySequence.comparator());
     anyNear(
         ranks,

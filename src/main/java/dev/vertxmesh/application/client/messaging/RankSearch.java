@@ -39,6 +39,9 @@ final class RankSearch {
   /** While this many queries of one tick are unanswered, further ranks gather for the next. */
   private static final int MAX_RECENT_QUERIES = 8;
 
+  /** Events announce the ranks that run again, so a large outage may take seconds for a round. */
+  static final int MAX_REPEATS_PER_TICK = 2 * MAX_LOSSES_PER_QUERY;
+
   /** Sends the messages for ranks that were found. */
   interface Listener {
 
@@ -74,9 +77,6 @@ final class RankSearch {
 
     /** Whether messages have arrived that may have to fail instead of waiting. */
     private boolean checkDue;
-
-    /** Whether it waits for the next tick, because the controller lacks the proc's report. */
-    private boolean paused;
 
     Loss(Outcome reason, String gone) {
       this.reason = reason;
@@ -118,7 +118,13 @@ final class RankSearch {
   private final DrainCalls drains;
   private final Executor nextTurn;
   private final Set<Loss> due = new LinkedHashSet<>();
-  private final Set<Loss> dueAtTick = new LinkedHashSet<>();
+
+  /** The losses that wait for the next tick, because the controller lacks the proc's report. */
+  private final Set<Loss> paused = new LinkedHashSet<>();
+
+  /** The losses whose queries have brought no news, oldest first. */
+  private final Set<Loss> toRepeat = new LinkedHashSet<>();
+
   private final Set<Query> unanswered = new LinkedHashSet<>();
   private final Set<Query> recent = new LinkedHashSet<>();
   private RankMap<Loss> losses = RankMap.empty();
@@ -164,8 +170,7 @@ final class RankSearch {
     losses = losses.with(loss.ranks, loss);
     ranks = ranks.union(loss.ranks);
     if (pause) {
-      loss.paused = true;
-      dueAtTick.add(loss);
+      paused.add(loss);
     }
   }
 
@@ -200,13 +205,15 @@ final class RankSearch {
         for (Loss loss : close(query)) {
           loss.checkDue |=
               query.isCheck || loss.isRefusal() || backlog.has(loss.ranks, Call::isCast);
-          due.add(loss);
+          toRepeat.add(loss);
         }
       }
     }
-    dueAtTick.forEach(loss -> loss.paused = false);
-    due.addAll(dueAtTick);
-    dueAtTick.clear();
+    List<Loss> repeated = toRepeat.stream().limit(MAX_REPEATS_PER_TICK).toList();
+    repeated.forEach(toRepeat::remove);
+    due.addAll(repeated);
+    due.addAll(paused);
+    paused.clear();
     recent.clear();
     ask();
   }
@@ -233,12 +240,15 @@ final class RankSearch {
     loss.ranks = loss.ranks.minus(dropped);
     losses = losses.without(dropped);
     ranks = ranks.minus(dropped);
+    if (loss.ranks.isEmpty()) {
+      toRepeat.remove(loss);
+    }
   }
 
   // Asking
 
-  private static boolean needsQuery(Loss loss) {
-    return !loss.paused && loss.check == null && (loss.checkDue || loss.poll == null);
+  private boolean needsQuery(Loss loss) {
+    return !paused.contains(loss) && loss.check == null && (loss.checkDue || loss.poll == null);
   }
 
   private void askSoon(Loss loss) {
@@ -305,7 +315,7 @@ final class RankSearch {
               }
               for (Loss loss : close(query)) {
                 boolean newCall = failure == null && loss.latestCall > query.latestCall;
-                (again || newCall ? due : dueAtTick).add(loss);
+                (again || newCall ? due : toRepeat).add(loss);
               }
               ask();
             });
@@ -316,7 +326,9 @@ final class RankSearch {
     unanswered.remove(query);
     recent.remove(query);
     List<Loss> waiting =
-        query.losses.stream().filter(loss -> loss.check == query || loss.poll == query).toList();
+        query.losses.stream()
+            .filter(loss -> !loss.ranks.isEmpty() && (loss.check == query || loss.poll == query))
+            .toList();
     for (Loss loss : waiting) {
       if (query.isCheck) {
         loss.check = null;

@@ -3,6 +3,7 @@ package dev.vertxmesh.application.client.messaging;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.vertxmesh.model.Cause;
+import dev.vertxmesh.model.FailureKind;
 import dev.vertxmesh.model.MeshEvent;
 import dev.vertxmesh.model.MeshEvent.Subject;
 import dev.vertxmesh.model.Ranks;
@@ -20,6 +21,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.function.Supplier;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
@@ -66,6 +68,31 @@ class RankSearchTest {
     assertThat(mesh.queries).extracting(FindRanks::after).containsExactly(2L, excluded);
   }
 
+  @Test
+  void unansweredQueriesOfALargeOutageAreRepeatedInTurn() {
+    int ticks = 10;
+    Ranks all = Ranks.range(0, ticks * RankSearch.MAX_REPEATS_PER_TICK);
+    ScriptedMesh mesh = new ScriptedMesh();
+    RankSearch search =
+        new RankSearch(mesh, new NoRoutes(), new Backlog(Long.MAX_VALUE, 0), task -> {});
+    for (int rank : all.stream().toArray()) {
+      search.begin(Outcome.failed(FailureKind.RANK_DOWN, "down").at(Ranks.of(rank)), "", false);
+      search.add(new FixedCall(rank, null, Ranks.of(rank), 600_000).begin());
+    }
+    search.tick(System.nanoTime());
+    assertThat(mesh.takeAsked()).isEqualTo(all);
+
+    Ranks repeated = Ranks.none();
+    for (int tick = 0; tick < ticks; tick++) {
+      search.tick(System.nanoTime() + Duration.ofSeconds(2).toNanos());
+      Ranks asked = mesh.takeAsked();
+      assertThat(asked.size()).isEqualTo(RankSearch.MAX_REPEATS_PER_TICK);
+      repeated = repeated.union(asked);
+    }
+
+    assertThat(repeated).isEqualTo(all);
+  }
+
   private static final class NoRoutes implements RankSearch.Listener {
     @Override
     public boolean onFound(FoundRanks.Running running) {
@@ -85,6 +112,12 @@ class RankSearchTest {
   private static final class ScriptedMesh implements Destination {
     private final List<FindRanks> queries = new ArrayList<>();
     private Promise<FoundRanks> answer;
+
+    Ranks takeAsked() {
+      Ranks asked = queries.stream().map(FindRanks::ranks).reduce(Ranks.none(), Ranks::union);
+      queries.clear();
+      return asked;
+    }
 
     @Override
     public Future<FoundRanks> find(FindRanks query, Duration timeout) {
