@@ -76,7 +76,7 @@ test("a service that throws: one card, a marked replica, and its route, exceptio
   assert.equal(await page.locator("article").count(), 1);
   const later = await openLater(context, "");
   await later.click("article");
-  await later.waitForSelector('#failing tbody tr:first-child:has-text("POST /checkout")');
+  await later.waitForSelector('#failing tbody tr:first-child:has-text("POST /checkout"):has-text("100%")');
   await later.waitForSelector('#exceptions:has-text("NullPointerException at Shop.checkout")');
   await later.waitForSelector('[data-chart="latency"] [aria-valuetext*=" ms"]');
   await later.waitForSelector('#log pre:has-text("served")');
@@ -117,6 +117,6 @@ test("a service that is stopped says so", async () => {
 });
 
 test("nothing on the page complained, except of a service that was not listed yet, or any more", () => {
-  assert.deepEqual(notFound.filter((asked) => !asked.includes("/api/v1/meshes/")), []);
+  assert.deepEqual(notFound.filter((asked) => !/\/api\/v1\/meshes\/(shop|quiet)\b/.test(asked)), []);
   assert.deepEqual(browser.problems.filter((problem) => !problem.includes("status of 404")), []);
 });
