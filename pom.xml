@@ -6,7 +6,7 @@
 
   <groupId>dev.vertxmesh</groupId>
   <artifactId>vertx-mesh</artifactId>
-  <version>0.10.0</version>
+  <version>0.11.0</version>
   <name>vertx-mesh</name>
   <description>Supervised meshes for clustered Vert.x: hosts, JVMs and verticles, each mesh of them watched by a controller.</description>
   <licenses>

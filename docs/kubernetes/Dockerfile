@@ -1,6 +1,6 @@
 # The mesh command, its jar and its cluster configurations, on a Java that runs hosts and procs.
 # From the root of the project, after `mvn -DskipTests package`:
-#   docker build -t vertx-mesh:0.10.0 -f docs/kubernetes/Dockerfile .
+#   docker build -t vertx-mesh:0.11.0 -f docs/kubernetes/Dockerfile .
 FROM eclipse-temurin:17-jre
 
 # A host starts processes: somebody must take note of the end of those that lose their parent.

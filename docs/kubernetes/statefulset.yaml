@@ -42,7 +42,7 @@ spec:
         seccompProfile: {type: RuntimeDefault}
       containers:
         - name: host
-          image: vertx-mesh:0.10.0
+          image: vertx-mesh:0.11.0
           # mesh-service restarts a crashed host within the container, so that its standalone replicas keep serving.
           command: [tini, --, /opt/vertx-mesh/launcher/mesh-service]
           args: [up]

@@ -8,7 +8,7 @@
   <version>1</version>
 
   <properties>
-    <vertx-mesh.version>0.10.0</vertx-mesh.version>
+    <vertx-mesh.version>0.11.0</vertx-mesh.version>
     <maven.compiler.release>17</maven.compiler.release>
     <project.build.sourceEncoding>UTF-8</project.build.sourceEncoding>
   </properties>
