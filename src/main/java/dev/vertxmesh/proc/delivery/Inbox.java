@@ -1,6 +1,7 @@
 package dev.vertxmesh.proc.delivery;
 
 import dev.vertxmesh.model.FailureKind;
+import dev.vertxmesh.model.LateCalls;
 import dev.vertxmesh.model.Ranks;
 import dev.vertxmesh.platform.Capability;
 import dev.vertxmesh.platform.Codecs;
@@ -61,9 +62,6 @@ final class Inbox implements LocalInbox {
           + ActorAddress.CONFIG_KEY
           + "\"), message -> ...)";
 
-  /** An inbox that is behind refuses at least the asks with only this fraction of their timeout. */
-  private static final int LATE_DIVISOR = 10;
-
   private static final Outcome DROPPED =
       Outcome.failed(
           FailureKind.OTHER,
@@ -103,8 +101,8 @@ final class Inbox implements LocalInbox {
 
   private long unfinishedBytes;
 
-  /** The most time that a late ask had left, and in vain, since the queue was last empty. */
-  private long tooFewNanos;
+  /** What {@link LateCalls} has learned since the queue was last empty. */
+  private long nanosInVain;
 
   private long progressAt;
   private boolean starting;
@@ -289,7 +287,7 @@ final class Inbox implements LocalInbox {
     }
     boolean queued;
     synchronized (lifecycle) {
-      tooFewNanos = lifecycle.queueDepth() > 0 ? tooFewNanos : 0;
+      nanosInVain = lifecycle.queueDepth() > 0 ? nanosInVain : 0;
       lifecycle.enqueue(envelope);
       queued = envelope.isQueued();
       if (!envelope.isCast()) {
@@ -387,21 +385,14 @@ final class Inbox implements LocalInbox {
 
   // Answers
 
-  /**
-   * Decides about an ask whose turn has come, with the lock of the lifecycle. In a lasting
-   * overload, the oldest ask is always about to time out. Once such an ask was begun in vain, the
-   * late ones therefore need twice as much time, or no call would succeed. An ask is late once half
-   * of its timeout has passed.
-   */
+  /** Decides about an ask whose turn has come, with the lock of the lifecycle. */
   boolean decline(Envelope envelope) {
     Delivery ask = envelope.ask();
     long left = envelope.deadlineNanos() - System.nanoTime();
     long timeout = TimeUnit.MILLISECONDS.toNanos(ask.timeoutMillis());
-    boolean late = left < timeout / 2;
-    long needed = late && tooFewNanos > 0 ? Math.max(2 * tooFewNanos, timeout / LATE_DIVISOR) : 0;
     boolean unread = ask.replies() != null && !ask.replies().admitsAsk();
-    if (left > needed && !unread) {
-      envelope.nanosLeftIfLate = late ? left : 0;
+    if (left > 0 && !unread && !LateCalls.isTooLate(left, timeout, nanosInVain)) {
+      envelope.nanosLeftIfLate = LateCalls.leftIfLate(left, timeout);
       return false;
     }
     if (asks.remove(envelope)) {
@@ -486,7 +477,7 @@ final class Inbox implements LocalInbox {
       for (Envelope ask : asks.stream().filter(one -> now - one.deadlineNanos() >= 0).toList()) {
         asks.remove(ask);
         ask.timedOut = true;
-        tooFewNanos = Math.max(tooFewNanos, ask.nanosLeftIfLate);
+        nanosInVain = Math.max(nanosInVain, ask.nanosLeftIfLate);
         expired.put(ask, ask.isQueued() ? timedOut(ask).notDelivered() : timedOut(ask));
         if (ask.running != null) {
           countUntil(ask, ask.running);

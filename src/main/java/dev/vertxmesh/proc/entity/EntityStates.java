@@ -3,6 +3,7 @@ package dev.vertxmesh.proc.entity;
 import dev.vertxmesh.model.Cause;
 import dev.vertxmesh.model.EntityCounts;
 import dev.vertxmesh.model.EntityTokens;
+import dev.vertxmesh.model.LateCalls;
 import dev.vertxmesh.model.Status;
 import java.time.Duration;
 import java.util.ArrayDeque;
@@ -55,9 +56,6 @@ public final class EntityStates<C extends EntityStates.Call> {
    */
   static final int MAX_QUEUED_STOPS = 8;
 
-  /** A call is late once only this fraction of its time is left. */
-  private static final int LATE_DIVISOR = 10;
-
   private static final long FIRST_BACK_OFF = Duration.ofMillis(100).toNanos();
   private static final long MAX_BACK_OFF = Duration.ofSeconds(5).toNanos();
   private static final long FAILURE_MEMORY = Duration.ofMinutes(1).toNanos();
@@ -72,7 +70,8 @@ public final class EntityStates<C extends EntityStates.Call> {
 
   /** An ask or a cast for one id. */
   public abstract static class Call {
-    private long lateAt;
+    private long timeout;
+    private long leftIfLate;
     private long overdueAt;
     private boolean confirmed;
 
@@ -216,8 +215,8 @@ public final class EntityStates<C extends EntityStates.Call> {
     /** The number of the call that has caused its latest start. */
     private long starter;
 
-    /** Whether a call was answered too late since its queue was last empty. */
-    private boolean behind;
+    /** What {@link LateCalls} has learned since its queue was last empty. */
+    private long leftInVain;
 
     private boolean woken;
     private boolean retiring;
@@ -375,8 +374,8 @@ public final class EntityStates<C extends EntityStates.Call> {
       if (cycle) {
         confirm(shard, call);
       }
-      ((Call) call).lateAt = call.deadline() - (call.deadline() - now) / LATE_DIVISOR;
-      entity.behind &= entity.waiting != null;
+      ((Call) call).timeout = call.deadline() - now;
+      entity.leftInVain = entity.waiting == null ? 0 : entity.leftInVain;
       entity.waiting = entity.waiting == null ? new ArrayDeque<>(1) : entity.waiting;
       entity.waiting.add(call);
       if (call.isAwaited()) {
@@ -411,8 +410,8 @@ public final class EntityStates<C extends EntityStates.Call> {
     return !call.confirmed && now - call.deadline() >= 0;
   }
 
-  private static boolean isLate(Call call, long now) {
-    return !call.confirmed && now - call.lateAt >= 0;
+  private static boolean isTooLate(Call call, long leftInVain, long now) {
+    return !call.confirmed && LateCalls.isTooLate(call.deadline() - now, call.timeout, leftInVain);
   }
 
   /** Begins the next call of an instance that was woken. Returns null if there is none. */
@@ -429,14 +428,15 @@ public final class EntityStates<C extends EntityStates.Call> {
       if (isExpired(call, now)) {
         entity.shard.effects.refuse(call, Refusal.EXPIRED, null);
         call = null;
-      } else if (entity.behind && isLate(call, now)) {
-        // In a lasting overload, the oldest call is always about to time out.
+      } else if (isTooLate(call, entity.leftInVain, now)) {
         entity.shard.effects.refuse(call, Refusal.LATE, null);
         call = null;
       }
     }
     if (call != null) {
-      ((Call) call).overdueAt = overdueAt(call, now);
+      Call begun = call;
+      begun.overdueAt = overdueAt(call, now);
+      begun.leftIfLate = LateCalls.leftIfLate(call.deadline() - now, begun.timeout);
       if (entity.open == null) {
         entity.open = limits.interleaved() ? new LinkedHashSet<>() : new ArrayList<>(1);
       }
@@ -464,7 +464,9 @@ public final class EntityStates<C extends EntityStates.Call> {
   public synchronized void onAnswered(Entity<C> entity, C call, long now) {
     if (entity.open != null && entity.open.remove(call)) {
       entity.open = entity.open.isEmpty() ? null : entity.open;
-      entity.behind |= isExpired(call, now);
+      if (isExpired(call, now)) {
+        entity.leftInVain = Math.max(entity.leftInVain, ((Call) call).leftIfLate);
+      }
       advance(entity, now);
     }
   }

@@ -20,6 +20,8 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** The rules of a shard that depend on numbers which the simulation does not reach. */
 class EntityStatesTest implements EntityStates.Effects<EntityStatesTest.Call> {
@@ -326,15 +328,16 @@ class EntityStatesTest implements EntityStates.Effects<EntityStatesTest.Call> {
     assertThat(refusals).containsExactly(Refusal.TOO_MANY_CALLS);
   }
 
-  @Test
-  void overloadedEntityStillAnswersInTime() {
+  @ParameterizedTest(name = "each call takes {0} ms")
+  @ValueSource(ints = {200, 10_000})
+  void overloadedEntityStillAnswersInTime(int millis) {
     Verticle verticle = running("a");
     int inTime = 0;
     for (int turn = 0; turn < 1_000; turn++) {
       Call taken = verticle.take();
       for (int arrival = 0; arrival < 10; arrival++) {
         call("a");
-        pass(20);
+        pass(millis / 10);
       }
       states.onAnswered(verticle.entity, taken, now);
       inTime += now - taken.deadline < 0 ? 1 : 0;
