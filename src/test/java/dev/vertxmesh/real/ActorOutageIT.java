@@ -20,6 +20,7 @@ import dev.vertxmesh.ProcSpec;
 import dev.vertxmesh.model.Extent;
 import dev.vertxmesh.model.MeshEvent;
 import dev.vertxmesh.model.Restart;
+import dev.vertxmesh.protocol.MeshState;
 import io.vertx.core.Future;
 import io.vertx.core.VerticleBase;
 import io.vertx.core.Vertx;
@@ -174,7 +175,9 @@ class ActorOutageIT {
     Future<?> waiting = actors.ask("ping").otherwiseEmpty();
     eventually(() -> assertThat(owner.ranksReported(1)).isPositive());
 
-    assertThat(await(actors.stop("the test is over")).status().isTerminated()).isTrue();
+    // It succeeds only once all ranks have confirmed it, which takes about 10 s on two cores.
+    Future<MeshState> stopped = actors.stop("the test is over", Duration.ofSeconds(30));
+    assertThat(await(stopped).status().isTerminated()).isTrue();
     assertThat(owner.ranksReported(0) + owner.ranksReported(1)).isEqualTo(ACTORS);
     await(waiting);
     assertNothingElseNoticed();

@@ -156,7 +156,11 @@ public final class Reconciler {
       return due;
     }
     draft.wakeAt(draft.now);
-    return Ranks.of(due.stream().limit(MAX_STOPS).toArray());
+    int end = due.first();
+    for (int slots = 0; slots < MAX_STOPS && end < draft.extent.ranks(); end += MAX_STOPS) {
+      slots += draft.slots().of(due.intersect(Ranks.range(end, end + MAX_STOPS))).size();
+    }
+    return due.intersect(Ranks.range(0, end));
   }
 
   // Planned changes

@@ -98,6 +98,18 @@ class ManyFailuresTest {
   }
 
   @Test
+  void ranksThatShareASlotDoNotLengthenTheTermination() {
+    Outage outage = outage(Kind.ACTORS, 20 * Reconciler.MAX_STOPS);
+    IntStream.rangeClosed(0, Reconciler.MAX_STOPS)
+        .forEach(rank -> outage.report(rank, Status.FAILED, Evidence.REPORTED));
+    assertThat(outage.mesh.assignments.slots().entries()).isGreaterThan(Reconciler.MAX_STOPS);
+
+    outage.terminate();
+
+    assertThat(outage.mesh.serving()).isEqualTo(Ranks.none());
+  }
+
+  @Test
   void historyOfAnOutageCostsInProportionToItsRanks() {
     recordOutage(10);
 
