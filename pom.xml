@@ -73,6 +73,8 @@
     <test.jit.level>1</test.jit.level>
     <test.coverage.agent/>
     <test.fork.options>${test.jvm.options} @{test.coverage.agent} -Dtest.fork=${surefire.forkNumber}</test.fork.options>
+    <!-- With a third cluster on two cores, event loops stall for seconds, and requests time out. -->
+    <test.clusters>2</test.clusters>
     <test.class.archive>${project.build.directory}/class-archive.jsa</test.class.archive>
     <test.jvm.options>-Xmx2g -XX:+UseSerialGC --add-modules java.se --add-exports java.base/jdk.internal.ref=ALL-UNNAMED --add-opens java.base/java.lang=ALL-UNNAMED --add-opens java.base/sun.nio.ch=ALL-UNNAMED --add-opens java.management/sun.management=ALL-UNNAMED --add-opens jdk.management/com.sun.management.internal=ALL-UNNAMED</test.jvm.options>
   </properties>
@@ -892,8 +894,7 @@
           <classpathDependencyExcludes>io.vertx:*:test-jar</classpathDependencyExcludes>
           <groups>${test.groups}</groups>
           <excludedGroups>timed,${test.excluded.groups}</excludedGroups>
-          <!-- With a third cluster on two cores, event loops stall for seconds, and requests time out. -->
-          <forkCount>2</forkCount>
+          <forkCount>${test.clusters}</forkCount>
           <!-- The tests in "cli" are the longest, so they start first. -->
           <runOrder>alphabetical</runOrder>
           <environmentVariables>
