@@ -20,7 +20,7 @@ final class AgentQueue {
   static final int TASKS_PER_TURN = 32;
   private static final int MAX_TASKS_PER_TURN = 512;
 
-  /** In a backlog, one task in so many is a failure. */
+  /** In a backlog, so many other tasks run for each failure. */
   private static final int TASKS_PER_FAILURE = 2;
 
   private final Context agent;
