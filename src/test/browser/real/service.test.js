@@ -2,7 +2,7 @@
 import assert from "node:assert/strict";
 import { after, before, test } from "node:test";
 import { openBrowser } from "../fixture/browser.js";
-import { BROWSING, CHECKOUT, ShopCluster } from "../fixture/shop.js";
+import { ShopCluster } from "../fixture/shop.js";
 
 const CARD = 'article[data-service="shop"]';
 const cluster = new ShopCluster();
@@ -51,7 +51,7 @@ test("a first deployment is starting, and not restarting", async () => {
   });
   assert.match(badges, /1 replica starting/);
   assert.doesNotMatch(badges, /restarting/);
-  cluster.visit("shop", 26, BROWSING);
+  cluster.visit("shop", 30);
 });
 
 for (const [version, fault, verb, frame] of [["1.1", "timer", "threw", "Shop.restock"], ["1.2", "start", "failed", "Shop.start"]]) {
@@ -72,13 +72,15 @@ for (const [version, fault, verb, frame] of [["1.1", "timer", "threw", "Shop.res
 
 test("a service that throws: one card, a marked replica, and its route, exception, charts and log", async (context) => {
   await cluster.deploy("shop", "2.0", "checkout", "--min-healthy", "0s");
-  // The rate covers several minutes, so no earlier version may have served this route.
-  cluster.visit("shop", 4, [CHECKOUT]);
+  // A rate covers several minutes, so it reaches 100% only on a route that no earlier version has served.
+  cluster.visit("shop", 1, [["POST", "/refund"]]);
   await page.waitForSelector(`${CARD}:has-text("NullPointerException at Shop.checkout") .replica[data-state="failing"]`);
   assert.equal(await page.locator("article").count(), 1);
   const later = await openLater(context, "");
   await later.click("article");
-  await later.waitForSelector('#failing tbody tr:first-child:has-text("POST /checkout"):has-text("100%")');
+  await later.waitForSelector('#failing tbody tr:first-child:has-text("POST /")');
+  await later.waitForSelector('#failing tbody tr:has-text("POST /checkout")');
+  await later.waitForSelector('#failing tbody tr:has-text("POST /refund"):has-text("100%")');
   await later.waitForSelector('#exceptions:has-text("NullPointerException at Shop.checkout")');
   await later.waitForSelector('[data-chart="latency"] [aria-valuetext*=" ms"]');
   await later.waitForSelector('#log pre:has-text("served")');
