@@ -24,6 +24,9 @@ final class Recovery {
   /** With two, the attempts would not grow while half of the ranks stay down. */
   private static final int RELEASED = 3;
 
+  /** Enough starts to keep all JVMs busy. */
+  private static final int MAX_STARTING = 1_000;
+
   /** The time for each attempt at the basic rate: 200 a second. */
   private static final long ATTEMPT_MILLIS = 5;
 
@@ -107,7 +110,9 @@ final class Recovery {
     basic = basic.union(next(least - basic.size(), paced.minus(basic), ready));
     Ranks left = paced.minus(basic);
     Ranks earned =
-        firstReady(left, shortens) > draft.now ? Ranks.none() : next(credit, left, ready);
+        firstReady(left, shortens) > draft.now
+            ? Ranks.none()
+            : oldestFirst(spendable(), left, ready);
     left = left.minus(earned);
     // Credit that found no rank would later go to those that stay down, all at once.
     credit = Math.min(credit - earned.size(), BLOCK);
@@ -115,13 +120,22 @@ final class Recovery {
     draft.pace = new Pace(draft.pace.startsFailUntil(), last, credit, turn);
 
     draft.hold(left, Math.max(last + TICK, slots.firstDue(left)));
-    if (credit > 0) {
+    if (credit > 0 && firstReady(left, shortens) > draft.now) {
       draft.wakeAt(firstReady(left, shortens));
     } else if (probes) {
       long probe = last + Math.max(TICK, ROUND / paced.size() + 1);
       draft.wakeAt(Math.max(probe, firstReady(left, shortens)));
     }
     return basic.union(earned);
+  }
+
+  /**
+   * While starts fail, a long queue of them holds further ones back. Otherwise quick JVMs would try
+   * their ranks a second time, and keep the controller from those that a busy JVM has yet to try.
+   */
+  private int spendable() {
+    int starting = draft.slots().count(slot -> slot.current().isStarting());
+    return hasFailedStart ? Math.min(credit, MAX_STARTING - starting) : credit;
   }
 
   /** The application's own back-off holds, and early attempts would use a small limit up. */
@@ -134,6 +148,20 @@ final class Recovery {
 
   private long firstReady(Ranks ranks, boolean shortens) {
     return shortens ? draft.slots().firstRested(ranks) : draft.slots().firstDue(ranks);
+  }
+
+  /**
+   * Prefers the ranks that have not tried yet, and the earlier half of those that have. The broker
+   * has probably refused the others since its return.
+   */
+  private Ranks oldestFirst(int count, Ranks among, UnaryOperator<Ranks> able) {
+    Slots slots = draft.slots();
+    Ranks tried = slots.ranks(among, slot -> slot.failures() > 1);
+    long middle = (Math.min(slots.firstRested(tried), draft.now) + draft.now) / 2;
+    UnaryOperator<Ranks> early =
+        some -> some.minus(tried).union(slots.restedAt(middle, some.intersect(tried)));
+    Ranks first = next(count, among, some -> able.apply(early.apply(some)));
+    return first.union(next(count - first.size(), among.minus(first), able));
   }
 
   /**

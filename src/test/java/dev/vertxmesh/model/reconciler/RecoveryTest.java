@@ -106,6 +106,18 @@ class RecoveryTest {
     assertThat(secondsUntilRunning(accepts)).isLessThanOrEqualTo(4);
   }
 
+  @Test
+  void fewStartsAreOpenWhileHalfOfThemFail() {
+    keys(10_000);
+    loseBroker(5);
+    accepts = rank -> rank % 2 == 0;
+
+    List<Integer> open = IntStream.range(0, 3 * STEPS_PER_SECOND).mapToObj(any -> step()).toList();
+
+    assertThat(open).allMatch(starts -> starts <= 1_000 + MAX_RATE);
+    assertThat(mesh.serving().size()).isEqualTo(5_000);
+  }
+
   /** The others rest when those successes come, so nothing can be released then. */
   @Test
   void unusedSuccessesDoNotReleaseAllOthersLater() {
