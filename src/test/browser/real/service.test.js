@@ -78,9 +78,8 @@ test("a service that throws: one card, a marked replica, and its route, exceptio
   assert.equal(await page.locator("article").count(), 1);
   const later = await openLater(context, "");
   await later.click("article");
-  await later.waitForSelector('#failing tbody tr:first-child:has-text("POST /")');
-  await later.waitForSelector('#failing tbody tr:has-text("POST /checkout")');
-  await later.waitForSelector('#failing tbody tr:has-text("POST /refund"):has-text("100%")');
+  await later.waitForSelector('#failing tbody tr:first-child:has-text("POST /checkout")');
+  await later.waitForSelector('#failing tbody tr:nth-child(2):has-text("POST /refund"):has-text("100%")');
   await later.waitForSelector('#exceptions:has-text("NullPointerException at Shop.checkout")');
   await later.waitForSelector('[data-chart="latency"] [aria-valuetext*=" ms"]');
   await later.waitForSelector('#log pre:has-text("served")');
