@@ -97,16 +97,33 @@ class ClusterOutageIT {
     fleet.nodes().forEach(outage::assertQuietLog);
   }
 
-  /** After three runs, three JVMs on two cores still process the first 10,000 failures. */
-  @ParameterizedTest
-  @ValueSource(ints = {15, 3})
-  void brokerReturnsForHalfOfTheKeys(int runs) throws IOException {
+  @Test
+  void brokerReturnsForHalfOfTheKeys() throws IOException {
     beginOutage(false);
-    outage.awaitRuns(runs);
+    outage.awaitRuns(15);
 
     outage.restoreBrokerForFirst(KEYS / 2);
 
     assertConnectWithin(QUICKLY, KEYS / 2);
+    outage.awaitRuns(2);
+    assertNoStorm();
+    assertAllRecover();
+  }
+
+  /**
+   * Three JVMs on two cores are then still busy with the first 10,000 failures, so the time depends
+   * on the machine. The work does not: few keys try twice. {@link SingleJvmOutageIT} has the time.
+   */
+  @Test
+  void brokerSoonReturnsForHalfOfTheKeys() throws IOException {
+    beginOutage(false);
+    outage.awaitRuns(3);
+    int before = outage.attempts();
+
+    outage.restoreBrokerForFirst(KEYS / 2);
+
+    assertConnectWithin(QUICKLY.multipliedBy(2), KEYS / 2);
+    assertThat(outage.attempts() - before).as("the attempts").isLessThan(KEYS * 3 / 2);
     outage.awaitRuns(2);
     assertNoStorm();
     assertAllRecover();
