@@ -41,6 +41,7 @@ class RecoveryTest {
   private Random random = new Random(1);
   private IntPredicate accepts = any -> true;
   private final List<Integer> attempts = new ArrayList<>();
+  private int startsPerStep = Integer.MAX_VALUE;
   private int writes;
 
   private void keys(int count) {
@@ -104,6 +105,22 @@ class RecoveryTest {
     plan(ends(Ranks.range(6_000, 9_000), DetectedBy.ESCAPE));
 
     assertThat(secondsUntilRunning(accepts)).isLessThanOrEqualTo(4);
+  }
+
+  /** The first ranks that are refused after the return have rested before the last have tried. */
+  @Test
+  void ranksThatTriedBeforeTheReturnGoFirstOnSlowJvms() {
+    keys(10_000);
+    accepts = any -> false;
+    plan(ends(Ranks.range(0, 2_000), DetectedBy.ESCAPE));
+    run(1);
+    plan(ends(mesh.serving(), DetectedBy.ESCAPE));
+    run(2);
+
+    startsPerStep = 100;
+
+    // One attempt of each rank takes 10 s.
+    assertThat(secondsUntilRunning(rank -> rank % 2 == 0)).isLessThanOrEqualTo(12);
   }
 
   @Test
@@ -270,10 +287,13 @@ class RecoveryTest {
   private int step() {
     mesh.now += STEP;
     List<Report> reports = new ArrayList<>();
+    int left = startsPerStep;
     for (Placed start : mesh.assignments.startingOn(any -> true)) {
-      Ranks accepted = Ranks.of(start.ranks().stream().filter(accepts).toArray());
+      Ranks answered = Ranks.of(start.ranks().stream().limit(left).toArray());
+      Ranks accepted = Ranks.of(answered.stream().filter(accepts).toArray());
+      left -= answered.size();
       reports.add(MeshFixture.report(new Placed(accepted, start.instance()), Status.RUNNING));
-      reports.addAll(ends(start.ranks().minus(accepted), DetectedBy.START));
+      reports.addAll(ends(answered.minus(accepted), DetectedBy.START));
     }
     if (!reports.isEmpty() || mesh.plan.wakeUp() <= mesh.now) {
       plan(reports);
