@@ -29,7 +29,6 @@ import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Many ranks lose their broker. Each start takes one step, and each step has one plan. */
-@Tag("computing")
 class RecoveryTest {
 
   private static final long STEP = 100;
@@ -52,6 +51,7 @@ class RecoveryTest {
 
   @ParameterizedTest
   @CsvSource({"100, 30", "1000, 5", "1000, 30", "1000, 200", "10000, 5", "10000, 30"})
+  @Tag("computing")
   void keysFollowTheFirstSuccess(int count, int seconds) {
     keys(count);
 
@@ -59,6 +59,7 @@ class RecoveryTest {
   }
 
   @Test
+  @Tag("computing")
   void actorsFollowTheFirstSuccess() {
     mesh = MeshFixture.unspawnedActors(4, 2_500, FOREVER).spawn();
 
@@ -75,6 +76,7 @@ class RecoveryTest {
 
   @ParameterizedTest
   @CsvSource({"1, 1000, 30", "2, 1000, 200", "3, 10000, 5", "4, 10000, 30", "5, 10000, 45"})
+  @Tag("computing")
   void brokerReturnsForAnyHalf(long seed, int count, int seconds) {
     random = new Random(seed);
     keys(count);
@@ -86,6 +88,7 @@ class RecoveryTest {
 
   @ParameterizedTest
   @ValueSource(booleans = {false, true})
+  @Tag("computing")
   void brokerReturnsForNeighbours(boolean lower) {
     keys(10_000);
 
@@ -94,6 +97,7 @@ class RecoveryTest {
 
   /** A busy JVM reports its failures when those of the others have been sorted out. */
   @Test
+  @Tag("computing")
   void lateFailuresDoNotQueueBehindRanksThatStayDown() {
     mesh = MeshFixture.unspawnedActors(3, 3_000, FOREVER).spawn();
     accepts = any -> false;
@@ -109,6 +113,7 @@ class RecoveryTest {
 
   /** The first ranks that are refused after the return have rested before the last have tried. */
   @Test
+  @Tag("computing")
   void ranksThatTriedBeforeTheReturnGoFirstOnSlowJvms() {
     keys(10_000);
     accepts = any -> false;
@@ -137,6 +142,7 @@ class RecoveryTest {
 
   /** The others rest when those successes come, so nothing can be released then. */
   @Test
+  @Tag("computing")
   void unusedSuccessesDoNotReleaseAllOthersLater() {
     mesh = MeshFixture.unspawnedActors(4, 2_500, FOREVER).spawn();
     loseBroker(5);
@@ -166,6 +172,7 @@ class RecoveryTest {
 
   @ParameterizedTest
   @CsvSource({"1, 1000", "2, 1000", "3, 10000", "4, 10000"})
+  @Tag("computing")
   void brokerFlaps(long seed, int count) {
     random = new Random(seed);
     keys(count);
@@ -180,6 +187,7 @@ class RecoveryTest {
   }
 
   @Test
+  @Tag("computing")
   void weakBrokerSetsThePace() {
     keys(10_000);
     loseBroker(5);
@@ -216,6 +224,7 @@ class RecoveryTest {
   }
 
   @Test
+  @Tag("computing")
   void waitForATurnDoesNotKeepRanksFromTheirLimit() {
     mesh = MeshFixture.actors(4_000, Restart.onFailure());
 
@@ -226,6 +235,7 @@ class RecoveryTest {
   }
 
   @Test
+  @Tag("computing")
   void keyThatFailsAloneRestartsAtOnceBesideAnOutage() {
     keys(10_000);
     loseBroker(0);
@@ -238,6 +248,7 @@ class RecoveryTest {
   }
 
   @Test
+  @Tag("computing")
   void keysThatStayDownTryAboutOnceAMinute() {
     keys(1_000);
     loseBroker(180);
