@@ -110,10 +110,7 @@ class ClusterOutageIT {
     assertAllRecover();
   }
 
-  /**
-   * Three JVMs on two cores are then still busy with the first 10,000 failures, so the time depends
-   * on the machine. The work does not: few keys try twice. {@link SingleJvmOutageIT} has the time.
-   */
+  /** After three runs, three JVMs on two cores still process the first 10,000 failures. */
   @Test
   void brokerSoonReturnsForHalfOfTheKeys() throws IOException {
     beginOutage(false);
@@ -122,7 +119,7 @@ class ClusterOutageIT {
 
     outage.restoreBrokerForFirst(KEYS / 2);
 
-    assertConnectWithin(QUICKLY.multipliedBy(2), KEYS / 2);
+    assertConnectWithin(QUICKLY, KEYS / 2);
     assertThat(outage.attempts() - before).as("the attempts").isLessThan(KEYS * 3 / 2);
     outage.awaitRuns(2);
     assertNoStorm();
