@@ -41,12 +41,14 @@ final class Recovery {
   private final Draft draft;
   private boolean hasFailedStart;
   private int credit;
+  private long beforeReturn;
   private int turn;
 
   Recovery(Draft draft) {
     this.draft = draft;
     this.credit = draft.pace.credit();
     this.turn = draft.pace.turn();
+    this.beforeReturn = draft.pace.beforeReturn();
   }
 
   void onFailedStart() {
@@ -54,7 +56,10 @@ final class Recovery {
   }
 
   void onRunning(Ranks ranks, Slot slot) {
-    credit += slot.waitsAfterFailure() ? RELEASED * ranks.size() : 0;
+    if (slot.waitsAfterFailure()) {
+      credit += RELEASED * ranks.size();
+      beforeReturn = Math.min(beforeReturn, draft.lastIncarnation());
+    }
   }
 
   /** Begins or ends the outage, once the observations of a plan are applied. */
@@ -68,7 +73,7 @@ final class Recovery {
     credit = Math.min(credit, down);
     draft.pace =
         draft.now < until || (down >= MANY && failsRepeatedly())
-            ? new Pace(until, Math.max(1, pace.lastAttempt()), credit, turn)
+            ? new Pace(until, Math.max(1, pace.lastAttempt()), credit, turn, beforeReturn)
             : Pace.NONE;
   }
 
@@ -106,8 +111,9 @@ final class Recovery {
     boolean probes = shortens && paced.size() >= MANY;
     int least = probes ? (int) Math.min(allowed, elapsed * paced.size() / ROUND) : 0;
 
-    Ranks basic = slots.firstDue(paced) > draft.now ? Ranks.none() : next(allowed, paced, due);
-    basic = basic.union(next(least - basic.size(), paced.minus(basic), ready));
+    Ranks basic =
+        slots.firstDue(paced) > draft.now ? Ranks.none() : oldestFirst(allowed, paced, due);
+    basic = basic.union(oldestFirst(least - basic.size(), paced.minus(basic), ready));
     Ranks left = paced.minus(basic);
     Ranks earned =
         firstReady(left, shortens) > draft.now
@@ -117,7 +123,7 @@ final class Recovery {
     // Credit that found no rank would later go to those that stay down, all at once.
     credit = Math.min(credit - earned.size(), BLOCK);
     last = basic.isEmpty() ? last : draft.now;
-    draft.pace = new Pace(draft.pace.startsFailUntil(), last, credit, turn);
+    draft.pace = new Pace(draft.pace.startsFailUntil(), last, credit, turn, beforeReturn);
 
     draft.hold(left, Math.max(last + TICK, slots.firstDue(left)));
     if (credit > 0 && firstReady(left, shortens) > draft.now) {
@@ -151,17 +157,22 @@ final class Recovery {
   }
 
   /**
-   * Prefers the ranks that have not tried yet, and the earlier half of those that have. The broker
-   * has probably refused the others since its return.
+   * Prefers the ranks that were last started before the first success, and then those with the
+   * earliest attempts. The broker has probably refused the others since its return, and their
+   * failures would end the growth. Incarnations give that order, because a busy JVM reports late.
    */
   private Ranks oldestFirst(int count, Ranks among, UnaryOperator<Ranks> able) {
     Slots slots = draft.slots();
-    Ranks tried = slots.ranks(among, slot -> slot.failures() > 1);
-    long middle = (Math.min(slots.firstRested(tried), draft.now) + draft.now) / 2;
-    UnaryOperator<Ranks> early =
-        some -> some.minus(tried).union(slots.restedAt(middle, some.intersect(tried)));
-    Ranks first = next(count, among, some -> able.apply(early.apply(some)));
-    return first.union(next(count - first.size(), among.minus(first), able));
+    long oldest = Math.max(beforeReturn, slots.oldestAttempt(among));
+    Ranks taken = Ranks.none();
+    for (long reach = 0;
+        taken.size() < count && reach < draft.lastIncarnation() - oldest;
+        reach = 2 * reach + 1) {
+      long limit = oldest + reach;
+      UnaryOperator<Ranks> early = some -> able.apply(slots.untriedSince(limit, some));
+      taken = taken.union(next(count - taken.size(), among.minus(taken), early));
+    }
+    return taken.union(next(count - taken.size(), among.minus(taken), able));
   }
 
   /**

@@ -25,9 +25,13 @@ public final class Slots {
 
   private static final ToLongFunction<Slot> LAST_FAILURE = Slots::lastFailure;
 
+  private static final ToLongFunction<Slot> LAST_ATTEMPT = Slots::lastAttempt;
+
   public static final Slots NONE =
       new Slots(
-          new RankIndex<>(RankMap.empty(List.of(START_TIME, REST_TIME, LAST_FAILURE)), State::of));
+          new RankIndex<>(
+              RankMap.empty(List.of(START_TIME, REST_TIME, LAST_FAILURE, LAST_ATTEMPT)),
+              State::of));
 
   private final RankIndex<Slot, SlotState> index;
 
@@ -197,6 +201,16 @@ public final class Slots {
     return index.values().least(among, REST_TIME);
   }
 
+  /** Those of the ranks that are restarting, and have no instance after {@code incarnation}. */
+  Ranks untriedSince(long incarnation, Ranks among) {
+    return index.values().atMost(among, LAST_ATTEMPT, incarnation);
+  }
+
+  /** The lowest incarnation of those of the ranks that are restarting. */
+  long oldestAttempt(Ranks among) {
+    return index.values().least(among, LAST_ATTEMPT);
+  }
+
   /** Whether one of the ranks is steady, has not failed since {@code time}, and passes the test. */
   boolean containsHealthySince(long time, Ranks among, Predicate<Slot> test) {
     return index.values().anyMatch(among, LAST_FAILURE, time - 1, test);
@@ -225,6 +239,10 @@ public final class Slots {
     return slot.awaitsStart()
         ? Math.min(slot.notBefore(), slot.failedAt() + RestartHistory.MIN_DELAY)
         : Long.MAX_VALUE;
+  }
+
+  private static long lastAttempt(Slot slot) {
+    return slot.isRestarting() ? slot.current().incarnation() : Long.MAX_VALUE;
   }
 
   private static long lastFailure(Slot slot) {

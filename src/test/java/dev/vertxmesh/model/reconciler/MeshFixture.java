@@ -417,6 +417,24 @@ final class MeshFixture {
     return ranks(slot -> slot.outcome() == outcome);
   }
 
+  /** Makes one plan for these reports, and leaves its steps unanswered. */
+  void planFor(List<Report> reports, double jitter) {
+    Observed observed =
+        new Observed(
+            reports,
+            Set.of(),
+            Optional.empty(),
+            takeover,
+            new Hosts(List.copyOf(hosts.values()), true),
+            Map.of(),
+            targets,
+            Observed.Check.NONE,
+            jitter,
+            followers);
+    plan = Reconciler.reconcile(policy, desired, assignments, observed, now);
+    assignments = plan.assignments();
+  }
+
   Ranks serving() {
     return ranks(slot -> slot.current().isServing());
   }

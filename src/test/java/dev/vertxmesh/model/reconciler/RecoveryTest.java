@@ -9,17 +9,13 @@ import dev.vertxmesh.model.Restart;
 import dev.vertxmesh.model.Status;
 import dev.vertxmesh.model.reconciler.Assignments.Placed;
 import dev.vertxmesh.model.reconciler.Observed.Evidence;
-import dev.vertxmesh.model.reconciler.Observed.Hosts;
 import dev.vertxmesh.model.reconciler.Observed.Report;
 import dev.vertxmesh.model.reconciler.Slot.Outcome;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.BitSet;
 import java.util.List;
-import java.util.Map;
-import java.util.Optional;
 import java.util.Random;
-import java.util.Set;
 import java.util.function.IntPredicate;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Tag;
@@ -319,21 +315,7 @@ class RecoveryTest {
   }
 
   private void plan(List<Report> reports) {
-    Observed observed =
-        new Observed(
-            reports,
-            Set.of(),
-            Optional.empty(),
-            mesh.takeover,
-            new Hosts(List.copyOf(mesh.hosts.values()), true),
-            Map.of(),
-            mesh.targets,
-            Observed.Check.NONE,
-            2 * random.nextDouble() - 1,
-            mesh.followers);
-    mesh.plan =
-        Reconciler.reconcile(mesh.policy, mesh.desired, mesh.assignments, observed, mesh.now);
-    mesh.assignments = mesh.plan.assignments();
+    mesh.planFor(reports, 2 * random.nextDouble() - 1);
     writes += mesh.plan.durable() ? 1 : 0;
     assertThat(mesh.plan.wakeUp()).isGreaterThan(mesh.now);
   }
