@@ -33,7 +33,10 @@ public final class ControllerMessages {
   private ControllerMessages() {}
 
   public enum Form {
-    /** The subscription hub of a node. It receives every notice, as one encoded buffer. */
+    /**
+     * The subscription hub of a node. It receives each notice as one encoded buffer; see {@link
+     * Receipt}.
+     */
     HUB,
     /**
      * Any event-bus consumer. It receives JSON objects, with only the ranks that it subscribed to.
@@ -427,6 +430,36 @@ public final class ControllerMessages {
       form = Checks.orElse(form, Form.PLAIN);
       ranks = Checks.orElse(ranks, Ranks.none());
       handlers = Checks.atLeast(1, "handlers", Checks.orElse(handlers, 1));
+    }
+  }
+
+  /**
+   * Hub → controller: the acknowledgement of a notice.
+   *
+   * @param routesOnly whether its node only sends to the mesh, and has no subscriber for the other
+   *     events
+   */
+  public record Receipt(Boolean routesOnly) {
+
+    public Receipt {
+      routesOnly = Checks.orElse(routesOnly, false);
+    }
+
+    /**
+     * Whether a sender needs the event. If only an actor terminates, its proc still answers the
+     * messages, so an outage need not be reported to each JVM that calls the mesh.
+     */
+    public static boolean concernsRoutes(MeshEvent event) {
+      return event.kind() != MeshEvent.Kind.RESTARTING
+          && !(event.isEnd() && event.subject().kind() == MeshEvent.Subject.Kind.ACTOR);
+    }
+
+    /** The part that senders need. One event always stays, or the notice would be a heartbeat. */
+    public static Notice routesOf(Notice notice) {
+      List<MeshEvent> needed = notice.failures().stream().filter(Receipt::concernsRoutes).toList();
+      List<MeshEvent> sent =
+          needed.isEmpty() ? notice.failures().stream().limit(1).toList() : needed;
+      return new Notice(notice.mesh(), notice.epoch(), notice.sequence(), notice.replay(), sent);
     }
   }
 

@@ -9,6 +9,7 @@ import dev.vertxmesh.model.Notice;
 import dev.vertxmesh.model.RankHistory;
 import dev.vertxmesh.model.Ranks;
 import dev.vertxmesh.model.Status;
+import dev.vertxmesh.protocol.ControllerMessages.Receipt;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.EnumSet;
@@ -25,6 +26,7 @@ final class EventSequencer {
       EnumSet.of(Kind.FAILED, Kind.STOPPED, Kind.RESTARTING, Kind.MOVING, Kind.GAVE_UP, Kind.ENDED);
 
   private final String mesh;
+  private final boolean routesOnly;
 
   /** The notices that await their predecessors, by sequence number. */
   private final TreeMap<Long, Notice> early = new TreeMap<>();
@@ -43,8 +45,14 @@ final class EventSequencer {
   private boolean unknownEpoch;
   private boolean ended;
 
-  EventSequencer(String mesh) {
+  /** With {@code routesOnly}, it drops the events that no sender needs. */
+  EventSequencer(String mesh, boolean routesOnly) {
     this.mesh = mesh;
+    this.routesOnly = routesOnly;
+  }
+
+  boolean hasOnlyRoutes() {
+    return routesOnly;
   }
 
   /** Takes a notice, and returns the events that handlers are to receive now, in order. */
@@ -57,9 +65,10 @@ final class EventSequencer {
     }
     highest = Math.max(highest, notice.sequence());
     List<MeshEvent> events = new ArrayList<>();
-    if (notice.replay()) {
+    // A replay that later notices have overtaken lacks their failures, which are no restarts.
+    if (notice.replay() && notice.sequence() >= last) {
       unknownEpoch = false;
-      last = Math.max(last, notice.sequence());
+      last = notice.sequence();
       missedRestart(notice).ifPresent(events::add);
       addNew(notice, events);
     } else if (!notice.isHeartbeat() && notice.sequence() > last) {
@@ -120,6 +129,9 @@ final class EventSequencer {
 
   private void addNew(Notice notice, List<MeshEvent> events) {
     for (MeshEvent event : notice.failures()) {
+      if (routesOnly && !Receipt.concernsRoutes(event)) {
+        continue;
+      }
       if (event.isBack()) {
         forget(event.ranks());
       }

@@ -13,6 +13,7 @@ import dev.vertxmesh.protocol.ActionConsumer.Ack;
 import dev.vertxmesh.protocol.Addresses;
 import dev.vertxmesh.protocol.ControllerMessages.Form;
 import dev.vertxmesh.protocol.ControllerMessages.Notices;
+import dev.vertxmesh.protocol.ControllerMessages.Receipt;
 import dev.vertxmesh.protocol.ControllerMessages.ReplayQuery;
 import dev.vertxmesh.protocol.ControllerMessages.Subscribe;
 import dev.vertxmesh.protocol.ControllerMessages.Unsubscribe;
@@ -31,6 +32,7 @@ import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import org.slf4j.event.Level;
@@ -52,8 +54,11 @@ final class MeshSubscription {
   private final String hubAddress;
   private final EventBusClient client;
   private final Runnable onClosed;
-  private final EventSequencer sequencer;
   private final SilenceTimer silence;
+  private EventSequencer sequencer;
+
+  /** While the first subscriber waits for its replay: the sequencer that has all events. */
+  private Optional<EventSequencer> complete = Optional.empty();
 
   /** The handlers by state: not yet sent to the controller, being subscribed, and confirmed. */
   private final Set<Subscription> waiting = new LinkedHashSet<>();
@@ -76,7 +81,7 @@ final class MeshSubscription {
     this.hubAddress = Addresses.hub(cluster.node());
     this.client = new EventBusClient(vertx);
     this.onClosed = onClosed;
-    this.sequencer = new EventSequencer(mesh);
+    this.sequencer = new EventSequencer(mesh, true);
     this.silence = new SilenceTimer();
   }
 
@@ -119,6 +124,10 @@ final class MeshSubscription {
     }
   }
 
+  Receipt receipt() {
+    return new Receipt(sequencer.hasOnlyRoutes() && complete.isEmpty());
+  }
+
   void onNodeLeft(String node) {
     if (controllerNode.filter(node::equals).isPresent()) {
       controllerLost(DetectedBy.MEMBER_LEFT, "its node " + node + " left the cluster");
@@ -147,7 +156,15 @@ final class MeshSubscription {
     subscribeAgain = false;
     subscribing.addAll(waiting);
     waiting.clear();
+    complete = lacksEvents() ? Optional.of(new EventSequencer(mesh, false)) : Optional.empty();
     sendSubscribe(1).onSuccess(this::onSubscribed).onFailure(this::onRefused);
+  }
+
+  /** Whether a new handler needs events that this node has not kept. */
+  private boolean lacksEvents() {
+    return sequencer.hasOnlyRoutes()
+        && !Stream.concat(waiting.stream(), subscribing.stream())
+            .allMatch(Subscription::needsOnlyRoutes);
   }
 
   /**
@@ -189,7 +206,10 @@ final class MeshSubscription {
       return;
     }
     applyNotices(present);
+    sequencer = complete.orElse(sequencer);
+    complete = Optional.empty();
     confirmSubscribing();
+    closeIfEnded();
     if (sequencer.isUnknownEpoch()) {
       later(this::catchUp);
     } else {
@@ -199,6 +219,7 @@ final class MeshSubscription {
 
   private void onRefused(Throwable cause) {
     requesting = false;
+    complete = Optional.empty();
     if (closed) {
       return;
     }
@@ -213,7 +234,8 @@ final class MeshSubscription {
     List<Subscription> refused = List.copyOf(subscribing);
     subscribing.clear();
     refused.forEach(handler -> handler.refuse(reason));
-    if (count() == 0) {
+    if (count() == 0 || sequencer.hasEnded()) {
+      confirmAll();
       close();
       return;
     }
@@ -225,7 +247,12 @@ final class MeshSubscription {
   private void applyNotices(List<Notice> notices) {
     silence.reset();
     notices.forEach(notice -> sequencer.take(notice).forEach(subscribed::send));
-    if (sequencer.hasEnded() && !closed) {
+    complete.ifPresent(next -> notices.forEach(next::take));
+    closeIfEnded();
+  }
+
+  private void closeIfEnded() {
+    if (sequencer.hasEnded() && !closed && !lacksEvents()) {
       confirmAll();
       close();
     }

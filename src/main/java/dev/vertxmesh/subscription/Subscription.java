@@ -72,6 +72,11 @@ public final class Subscription {
     return this;
   }
 
+  /** Whether it is that of a sender; see {@link SubscriptionHub#follow}. */
+  boolean needsOnlyRoutes() {
+    return first;
+  }
+
   String mesh() {
     return mesh;
   }

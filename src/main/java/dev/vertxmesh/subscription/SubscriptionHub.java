@@ -7,6 +7,7 @@ import dev.vertxmesh.platform.Contexts;
 import dev.vertxmesh.protocol.Action;
 import dev.vertxmesh.protocol.ActionConsumer;
 import dev.vertxmesh.protocol.Addresses;
+import dev.vertxmesh.protocol.ControllerMessages.Receipt;
 import dev.vertxmesh.protocol.ErrorCode;
 import dev.vertxmesh.protocol.EventBusClient;
 import dev.vertxmesh.protocol.InternalMessages;
@@ -124,8 +125,9 @@ public final class SubscriptionHub implements Shareable {
   }
 
   /**
-   * As {@link #subscribe} to all ranks, for code that must see an event before any other handler:
-   * {@code handler} is called on the context of the hub, and must not block it.
+   * As {@link #subscribe} to all ranks, for a sender, which must see an event before any other
+   * handler: {@code handler} is called on the context of the hub, and must not block it. It may
+   * miss the events that {@linkplain Receipt#concernsRoutes change no route}.
    */
   public Future<Subscription> follow(
       String mesh, Duration watchdogTimeout, Handler<MeshEvent> handler) {
@@ -179,7 +181,7 @@ public final class SubscriptionHub implements Shareable {
    * Passes a notice to the subscription of its mesh. The reply is sent when this returns; handlers
    * are called later.
    */
-  private Future<Void> onNotice(Notice notice) {
+  private Future<?> onNotice(Notice notice) {
     MeshSubscription mesh = meshes.get(notice.mesh());
     if (mesh == null) {
       return MeshSubscription.unsubscribe(
@@ -190,7 +192,7 @@ public final class SubscriptionHub implements Shareable {
       mesh.onClusterLost();
     }
     mesh.onNotice(notice);
-    return Future.succeededFuture();
+    return Future.succeededFuture(mesh.receipt());
   }
 
   private void onMembershipChange(MembershipChange change) {

@@ -1,11 +1,13 @@
 package dev.vertxmesh.subscription;
 
+import static java.util.Collections.nCopies;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.vertxmesh.controller.event.EventLog;
 import dev.vertxmesh.model.MeshEvent;
 import dev.vertxmesh.model.Notice;
 import dev.vertxmesh.model.Ranks;
+import dev.vertxmesh.protocol.ControllerMessages.Receipt;
 import java.time.Duration;
 import java.util.List;
 import org.junit.jupiter.api.DisplayName;
@@ -16,7 +18,7 @@ class EventSequencerTest {
   private static final EventLog.Limits LIMITS = new EventLog.Limits(100, 0, Duration.ZERO);
 
   private final EventLog journal = new EventLog("scores", 7, LIMITS);
-  private final EventSequencer sequencer = new EventSequencer("scores");
+  private final EventSequencer sequencer = new EventSequencer("scores", false);
 
   @Test
   @DisplayName("notices in sequence are delivered, and duplicates are dropped")
@@ -134,6 +136,34 @@ class EventSequencerTest {
       assertThat(sequencer.present()).containsExactlyElementsOf(stop.failures());
       assertThat(sequencer.take(journal.replay())).isEmpty();
     }
+  }
+
+  @Test
+  void overtakenReplayInventsNoRestart() {
+    sequencer.take(journal.replay());
+    Notice replay = journal.replay();
+    Notice later = fail(0);
+    sequencer.take(later);
+
+    assertThat(sequencer.take(replay)).isEmpty();
+    assertThat(sequencer.present()).isEqualTo(later.failures());
+  }
+
+  @Test
+  void senderFollowsAbridgedNoticesWithoutAGap() {
+    EventSequencer sender = new EventSequencer("scores", true);
+    sender.take(journal.replay());
+    MeshEvent failure = fail(0).failures().get(0);
+    MeshEvent restart =
+        new MeshEvent("scores", Ranks.of(0), FakeController.of(MeshEvent.Kind.RESTARTED, "back"));
+    Notice first = Receipt.routesOf(new Notice("scores", 7, 1, false, nCopies(100, failure)));
+    Notice second = Receipt.routesOf(new Notice("scores", 7, 2, false, List.of(failure, restart)));
+
+    assertThat(first.failures()).hasSize(1);
+    assertThat(second.failures()).containsExactly(restart);
+    assertThat(sender.take(first)).isEmpty();
+    assertThat(sender.take(second)).containsExactly(restart);
+    assertThat(sender.isBehind()).isFalse();
   }
 
   private Notice fail(int rank) {

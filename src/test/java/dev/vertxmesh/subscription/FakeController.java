@@ -12,6 +12,7 @@ import dev.vertxmesh.protocol.Action;
 import dev.vertxmesh.protocol.ActionConsumer;
 import dev.vertxmesh.protocol.Addresses;
 import dev.vertxmesh.protocol.ControllerMessages.Notices;
+import dev.vertxmesh.protocol.ControllerMessages.Receipt;
 import dev.vertxmesh.protocol.ControllerMessages.ReplayQuery;
 import dev.vertxmesh.protocol.ControllerMessages.Subscribe;
 import dev.vertxmesh.protocol.ControllerMessages.Unsubscribe;
@@ -39,6 +40,7 @@ public final class FakeController implements AutoCloseable {
   private final List<Unsubscribe> unsubscribes = new CopyOnWriteArrayList<>();
   private final List<ReplayQuery> replays = new CopyOnWriteArrayList<>();
   private boolean ignoresSubscribe;
+  private Future<?> stored = Future.succeededFuture();
 
   private FakeController(Vertx vertx, String mesh, long epoch) {
     this.vertx = vertx;
@@ -135,10 +137,17 @@ public final class FakeController implements AutoCloseable {
   }
 
   /** Sends a notice to the subscribed hub, and waits for its acknowledgement. */
-  public void tell(Notice notice) {
+  public Receipt tell(Notice notice) {
     String hub = subscribes.get(subscribes.size() - 1).address();
-    TestCluster.await(
-        new EventBusClient(vertx).send(hub, Action.NOTICE, Json.toBuffer(notice), TIMEOUT));
+    return TestCluster.await(
+        new EventBusClient(vertx)
+            .send(hub, Action.NOTICE, Json.toBuffer(notice), TIMEOUT)
+            .map(reply -> Json.readLenient(Receipt.class, reply.body())));
+  }
+
+  /** Delays the reply to each subscription, as the write of a controller does. */
+  synchronized void replyAfter(Future<?> written) {
+    stored = written;
   }
 
   synchronized void ignoreNextSubscribe() {
@@ -168,7 +177,7 @@ public final class FakeController implements AutoCloseable {
       return Promise.<Notices>promise().future();
     }
     subscribes.add(message);
-    return Future.succeededFuture(new Notices(List.of(journal.replay())));
+    return stored.map(new Notices(List.of(journal.replay())));
   }
 
   private synchronized Future<Notices> replay(ReplayQuery query) {

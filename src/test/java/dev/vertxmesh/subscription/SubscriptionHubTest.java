@@ -15,6 +15,7 @@ import dev.vertxmesh.registry.Membership.MembershipChange;
 import io.vertx.core.AbstractVerticle;
 import io.vertx.core.Context;
 import io.vertx.core.Future;
+import io.vertx.core.Promise;
 import io.vertx.core.Vertx;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -22,11 +23,15 @@ import java.util.List;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
+import java.util.stream.Stream;
+import org.awaitility.Awaitility;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 class SubscriptionHubTest {
 
@@ -351,6 +356,43 @@ class SubscriptionHubTest {
             () -> await(hub.subscribe("nothing", Ranks.none(), PATIENT, new ReceivedEvents())))
         .isInstanceOf(RequestRejectedException.class)
         .hasMessageContaining("mesh 'nothing' has no controller");
+  }
+
+  @Test
+  void nodeThatOnlySendsNeedsOnlyRoutes() {
+    ReceivedEvents sender = new ReceivedEvents();
+    await(hub.follow("scores", PATIENT, sender));
+
+    controller.fail(Ranks.of(0), "an actor");
+    controller.lose(Ranks.of(1), "a proc");
+
+    assertThat(sender.nextInShort()).isEqualTo("1: a proc");
+    assertThat(controller.tell(controller.heartbeat()).routesOnly()).isTrue();
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void firstSubscriberBesideASenderMissesNothing(boolean meshEnds) {
+    ReceivedEvents sender = new ReceivedEvents();
+    await(hub.follow("scores", PATIENT, sender));
+    controller.fail(Ranks.of(0), "before");
+    Promise<Void> written = Promise.promise();
+    controller.replyAfter(written.future());
+    ReceivedEvents heard = new ReceivedEvents();
+    MeshEvent last =
+        meshEnds ? FakeController.of(MeshEvent.Kind.ENDED, "last") : FakeController.failed("last");
+
+    Future<Subscription> subscribed = hub.subscribe("scores", Ranks.none(), PATIENT, heard);
+    Awaitility.await().until(() -> controller.subscribes().size() == 2);
+    controller.fail(Ranks.of(1), "meanwhile");
+    controller.lose(Ranks.of(2), "a proc");
+    assertThat(controller.tell(controller.record(Ranks.of(3), last)).routesOnly()).isFalse();
+    written.complete();
+    await(subscribed);
+
+    assertThat(Stream.generate(heard::nextInShort).limit(4))
+        .containsExactly("0: before", "1: meanwhile", "2: a proc", "3: last");
+    assertThat(sender.nextInShort()).isEqualTo("2: a proc");
   }
 
   private void subscribe(ReceivedEvents heard, Ranks ranks) {

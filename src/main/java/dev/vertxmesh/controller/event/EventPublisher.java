@@ -15,6 +15,7 @@ import dev.vertxmesh.protocol.Action;
 import dev.vertxmesh.protocol.ActionConsumer.Ack;
 import dev.vertxmesh.protocol.Addresses;
 import dev.vertxmesh.protocol.ControllerMessages.Form;
+import dev.vertxmesh.protocol.ControllerMessages.Receipt;
 import dev.vertxmesh.protocol.ControllerMessages.Subscribe;
 import dev.vertxmesh.protocol.ControllerMessages.Warnings;
 import dev.vertxmesh.protocol.EncodedMessage;
@@ -360,6 +361,7 @@ public final class EventPublisher {
 
   private void send(Notice notice, Optional<String> omittedAddress) {
     EncodedMessage encoded = new EncodedMessage(notice);
+    EncodedMessage routes = new EncodedMessage(Receipt.routesOf(notice));
     Map<Boolean, List<Subscriber>> byHub =
         subscribers.all().stream()
             .filter(subscriber -> omittedAddress.filter(subscriber.address()::equals).isEmpty())
@@ -367,7 +369,8 @@ public final class EventPublisher {
     lastReplies =
         Future.join(
             byHub.get(true).stream()
-                .map(hub -> send(hub, notice, encoded).otherwiseEmpty())
+                .map(hub -> send(hub, notice, subscribers.needsOnlyRoutes(hub) ? routes : encoded))
+                .map(Future::otherwiseEmpty)
                 .toList());
     later(() -> sendPlain(byHub.get(false), notice, encoded));
   }
@@ -425,7 +428,15 @@ public final class EventPublisher {
     Optional<LocalHub> here =
         hub.address().equals(localHubAddress) ? scope.node().hub() : Optional.empty();
     if (here.isEmpty()) {
-      return track(hub, scope.client().tell(hub.address(), Action.NOTICE, encoded, timeout));
+      Future<Receipt> receipt =
+          scope.client().ask(hub.address(), Action.NOTICE, encoded, Receipt.class, timeout);
+      receipt.onSuccess(
+          needs -> {
+            if (needs.routesOnly()) {
+              subscribers.limitToRoutes(hub);
+            }
+          });
+      return track(hub, receipt);
     }
     Duration sentAt = scope.now();
     here.get().deliver(notice);

@@ -3,10 +3,12 @@ package dev.vertxmesh.controller.event;
 import dev.vertxmesh.controller.stored.SavedMesh.Subscriber;
 import java.time.Duration;
 import java.util.Collection;
+import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 
 /**
  * The subscribers of a mesh. One is removed if its address has no handler, if it does not answer
@@ -20,6 +22,7 @@ public final class Subscribers {
 
   private final Map<String, Subscriber> subscribers = new LinkedHashMap<>();
   private final Map<String, Misses> misses = new LinkedHashMap<>();
+  private final Set<String> routesOnly = new HashSet<>();
   private final int maxMisses;
   private final Duration maxSilence;
   private long handlers;
@@ -40,10 +43,12 @@ public final class Subscribers {
     Subscriber replaced = subscribers.put(subscriber.address(), subscriber);
     handlers += subscriber.handlers() - (replaced == null ? 0 : replaced.handlers());
     misses.remove(subscriber.address());
+    routesOnly.remove(subscriber.address());
   }
 
   Optional<Subscriber> remove(String address) {
     misses.remove(address);
+    routesOnly.remove(address);
     Optional<Subscriber> gone = Optional.ofNullable(subscribers.remove(address));
     handlers -= gone.map(Subscriber::handlers).orElse(0);
     return gone;
@@ -51,6 +56,18 @@ public final class Subscribers {
 
   void acknowledged(String address) {
     misses.remove(address);
+  }
+
+  /** Notes that a hub needs only routes, unless it has subscribed again since it was notified. */
+  @SuppressWarnings("ReferenceEquality")
+  void limitToRoutes(Subscriber notified) {
+    if (subscribers.get(notified.address()) == notified) {
+      routesOnly.add(notified.address());
+    }
+  }
+
+  boolean needsOnlyRoutes(Subscriber hub) {
+    return routesOnly.contains(hub.address());
   }
 
   /**

@@ -94,6 +94,17 @@ class SubscribersTest {
   }
 
   @Test
+  void receiptFromBeforeASubscriptionDoesNotLimitIt() {
+    ledger.limitToRoutes(HUB);
+    assertThat(ledger.needsOnlyRoutes(HUB)).isTrue();
+
+    ledger.add(new Subscriber("mesh.hub.a", "a", Form.HUB, Ranks.none(), 3));
+    ledger.limitToRoutes(HUB);
+
+    assertThat(ledger.needsOnlyRoutes(HUB)).isFalse();
+  }
+
+  @Test
   @DisplayName("each address is one subscriber, and the count is the number of handlers")
   void count() {
     assertThat(ledger.count()).isEqualTo(4);
