@@ -150,6 +150,12 @@ final class Backlog {
     }
   }
 
+  /** Whether a call waits for any of {@code ranks}. */
+  boolean has(Ranks ranks) {
+    return (ranks.size() == 1 && bytesByPlace.containsKey(place(0, ranks.first())))
+        || has(ranks, any -> true);
+  }
+
   /** Whether a call that passes {@code test} waits for any of {@code ranks}. */
   boolean has(Ranks ranks, Predicate<Call> test) {
     return anyNear(

@@ -122,6 +122,9 @@ final class ProcLink {
   private long lastRequest;
   private long confirmed;
 
+  /** The later requests were taken back when the link closed. */
+  private long lastKept = Long.MAX_VALUE;
+
   /** The ranks whose later messages may have taken another link. */
   private Ranks bypassed = Ranks.none();
 
@@ -453,6 +456,7 @@ final class ProcLink {
     freeCopyAfter(Future.succeededFuture());
     List<Part> undelivered = sentAfter(last).collect(Collectors.toCollection(ArrayList::new));
     sent.keySet().removeIf(request -> request > last);
+    lastKept = Math.min(lastKept, last);
     undelivered.forEach(Part::onUndelivered);
     noteExposed();
     undelivered.addAll(backlog.takeAll());
@@ -466,7 +470,7 @@ final class ProcLink {
   }
 
   private Stream<Part> sentAfter(long last) {
-    return LongStream.rangeClosed(last + 1, lastRequest)
+    return LongStream.rangeClosed(last + 1, Math.min(lastRequest, lastKept))
         .mapToObj(sent::get)
         .filter(Objects::nonNull);
   }

@@ -34,13 +34,16 @@ final class RankSearch {
       Outcome.failed(FailureKind.RANK_DOWN, "it is restarting, and did not run again in time");
 
   /** One rank that runs again answers a whole query, so this limits the cost of that event. */
-  private static final int MAX_LOSSES_PER_QUERY = 256;
+  static final int MAX_LOSSES_PER_QUERY = 256;
+
+  /** A query for more failures than this is not repeated at once when one of its ranks runs. */
+  private static final int FEW_LOSSES = 16;
 
   /** While this many queries of one tick are unanswered, further ranks gather for the next. */
   private static final int MAX_RECENT_QUERIES = 8;
 
   /** Events announce the ranks that run again, so a large outage may take seconds for a round. */
-  static final int MAX_REPEATS_PER_TICK = 2 * MAX_LOSSES_PER_QUERY;
+  static final Duration PAUSE_PER_REPEAT = Duration.ofNanos(400_000);
 
   /** Sends the messages for ranks that were found. */
   interface Listener {
@@ -84,6 +87,10 @@ final class RankSearch {
       this.ranks = reason.ranks();
       this.after =
           reason.wasReturnedToSender() ? reason.end().map(MeshEvent::incarnation).orElse(0L) : 0;
+    }
+
+    boolean isFailure() {
+      return reason.end().filter(MeshEvent::isFailure).isPresent();
     }
 
     boolean isRefusal() {
@@ -131,6 +138,7 @@ final class RankSearch {
   private Ranks ranks = Ranks.none();
   private long latestCall;
   private boolean askScheduled;
+  private long repeatAt = System.nanoTime();
 
   /** The outcome of messages that expire while they wait. */
   private Outcome expired = RESTART_TIMED_OUT;
@@ -209,9 +217,12 @@ final class RankSearch {
         }
       }
     }
-    List<Loss> repeated = toRepeat.stream().limit(MAX_REPEATS_PER_TICK).toList();
-    repeated.forEach(toRepeat::remove);
-    due.addAll(repeated);
+    if (now - repeatAt >= 0) {
+      List<Loss> repeated = toRepeat.stream().limit(MAX_LOSSES_PER_QUERY).toList();
+      repeated.forEach(toRepeat::remove);
+      due.addAll(repeated);
+      repeatAt = now + repeated.size() * PAUSE_PER_REPEAT.toNanos();
+    }
     due.addAll(paused);
     paused.clear();
     recent.clear();
@@ -268,7 +279,7 @@ final class RankSearch {
     }
     Map<Kind, List<Loss>> byKind = new LinkedHashMap<>();
     for (Loss loss : due) {
-      if (needsQuery(loss) && backlog.has(loss.ranks, any -> true)) {
+      if (needsQuery(loss) && backlog.has(loss.ranks)) {
         byKind
             .computeIfAbsent(new Kind(loss.checkDue, loss.gone), k -> new ArrayList<>())
             .add(loss);
@@ -313,9 +324,11 @@ final class RankSearch {
               if (failure != null && isFinal(failure, query, request)) {
                 query.losses.forEach(loss -> abandon(loss.reason.at(loss.ranks)));
               }
+              boolean isOutage = query.losses.size() > FEW_LOSSES;
               for (Loss loss : close(query)) {
                 boolean newCall = failure == null && loss.latestCall > query.latestCall;
-                (again || newCall ? due : toRepeat).add(loss);
+                boolean awaitsEvent = isOutage && loss.isFailure() && !loss.checkDue;
+                ((again || newCall) && !awaitsEvent ? due : toRepeat).add(loss);
               }
               ask();
             });

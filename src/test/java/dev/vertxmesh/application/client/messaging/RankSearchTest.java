@@ -70,8 +70,9 @@ class RankSearchTest {
 
   @Test
   void unansweredQueriesOfALargeOutageAreRepeatedInTurn() {
-    int ticks = 10;
-    Ranks all = Ranks.range(0, ticks * RankSearch.MAX_REPEATS_PER_TICK);
+    int turns = 20;
+    Duration turn = RankSearch.PAUSE_PER_REPEAT.multipliedBy(RankSearch.MAX_LOSSES_PER_QUERY);
+    Ranks all = Ranks.range(0, turns * RankSearch.MAX_LOSSES_PER_QUERY);
     ScriptedMesh mesh = new ScriptedMesh();
     RankSearch search =
         new RankSearch(mesh, new NoRoutes(), new Backlog(Long.MAX_VALUE, 0), task -> {});
@@ -83,14 +84,41 @@ class RankSearchTest {
     assertThat(mesh.takeAsked()).isEqualTo(all);
 
     Ranks repeated = Ranks.none();
-    for (int tick = 0; tick < ticks; tick++) {
-      search.tick(System.nanoTime() + Duration.ofSeconds(2).toNanos());
+    long later = System.nanoTime() + Duration.ofSeconds(2).toNanos();
+    for (int number = 0; number < turns; number++) {
+      search.tick(later + number * turn.toNanos());
+      search.tick(later + number * turn.toNanos() + turn.toNanos() / 2);
       Ranks asked = mesh.takeAsked();
-      assertThat(asked.size()).isEqualTo(RankSearch.MAX_REPEATS_PER_TICK);
+      assertThat(asked.size()).isEqualTo(RankSearch.MAX_LOSSES_PER_QUERY);
       repeated = repeated.union(asked);
     }
 
     assertThat(repeated).isEqualTo(all);
+  }
+
+  @ParameterizedTest
+  @CsvSource({"2, FAILED, true", "100, STOPPED, true", "100, FAILED, false"})
+  void onlyAnOutageWaitsForItsTurnAfterACheck(int count, Status status, boolean atOnce) {
+    ScriptedMesh mesh = new ScriptedMesh();
+    RankSearch search =
+        new RankSearch(mesh, new NoRoutes(), new Backlog(Long.MAX_VALUE, 0), task -> {});
+    Ranks all = Ranks.range(0, count);
+    Subject actor = new Subject(Subject.Kind.ACTOR, "shop");
+    Cause cause = Cause.of(Cause.DetectedBy.ESCAPE, "planted");
+    MeshEvent end = MeshEvent.ended(actor, status, cause, Instant.EPOCH);
+    for (int rank = 0; rank < count; rank++) {
+      search.begin(Outcome.ended(new MeshEvent("shop", Ranks.of(rank), end)), "", false);
+      search.add(new FixedCall(rank, null, Ranks.of(rank), 600_000).begin());
+    }
+    search.askAgain(end);
+    search.tick(System.nanoTime());
+    assertThat(mesh.takeAsked()).isEqualTo(all);
+
+    mesh.answer.complete(new FoundRanks(List.of(), List.of(), all));
+
+    assertThat(mesh.takeAsked()).isEqualTo(atOnce ? all : Ranks.none());
+    search.tick(System.nanoTime());
+    assertThat(mesh.takeAsked()).isEqualTo(atOnce ? Ranks.none() : all);
   }
 
   private static final class NoRoutes implements RankSearch.Listener {
