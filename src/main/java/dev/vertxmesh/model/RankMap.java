@@ -91,7 +91,8 @@ public final class RankMap<V> {
   private static <V> Node<V> branch(List<Node<V>> parts) {
     Node<V> first = parts.get(0);
     long[] least = Arrays.copyOf(first.least, first.least.length);
-    boolean uniform = first.isLeaf();
+    // Ranks usually change in their order, so the last part is the likeliest to differ.
+    boolean uniform = first.isLeaf() && first.isKnownToEqual(parts.get(WIDTH - 1));
     int entries = 0;
     for (int index = 0; index < WIDTH; index++) {
       Node<V> part = parts.get(index);

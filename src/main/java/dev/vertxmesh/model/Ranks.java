@@ -263,6 +263,9 @@ public final class Ranks {
   /** Each rank, ascending. */
   public IntStream stream() {
     int[] all = allBounds();
+    if (all.length == 2) {
+      return IntStream.range(all[0], all[1]);
+    }
     return IntStream.range(0, all.length / 2)
         .flatMap(run -> IntStream.range(all[2 * run], all[2 * run + 1]));
   }
@@ -302,6 +305,8 @@ public final class Ranks {
 
   /** Collects ranks and ranges in any order; they may overlap. */
   public static final class Builder {
+    private static final Comparator<Run> BY_START = Comparator.comparingInt(Run::start);
+
     private final List<Run> runs = new ArrayList<>();
 
     private Builder() {}
@@ -320,7 +325,10 @@ public final class Ranks {
     }
 
     public Builder addAll(Ranks ranks) {
-      ranks.runs().forEach(run -> addRange(run.start(), run.end()));
+      int[] all = ranks.allBounds();
+      for (int run = 0; run < all.length; run += 2) {
+        addRange(all[run], all[run + 1]);
+      }
       return this;
     }
 
@@ -332,7 +340,7 @@ public final class Ranks {
     }
 
     public Ranks build() {
-      runs.sort(Comparator.comparingInt(Run::start));
+      runs.sort(BY_START);
       int[] bounds = new int[2 * runs.size()];
       int length = 0;
       for (Run run : runs) {
@@ -536,7 +544,12 @@ public final class Ranks {
 
     /** Whether there are digits, and nothing else. */
     static boolean isDigits(String text) {
-      return !text.isEmpty() && text.chars().allMatch(each -> each >= '0' && each <= '9');
+      for (int index = 0; index < text.length(); index++) {
+        if (text.charAt(index) < '0' || text.charAt(index) > '9') {
+          return false;
+        }
+      }
+      return !text.isEmpty();
     }
 
     /** The number that is written in {@code digits}. */

@@ -59,9 +59,14 @@ public final class VertxThreads {
 
   /** The contexts whose tasks the event loops and the worker threads are running. */
   public static Stream<Context> runningContexts(Vertx vertx) {
-    return Stream.concat(threads(false).stream(), workers().stream())
-        .flatMap(thread -> contextOf(thread).stream())
-        .filter(context -> context.owner() == vertx);
+    List<Context> running = new ArrayList<>();
+    for (Thread thread : allThreads()) {
+      Optional<Context> context = contextOf(thread);
+      if (context.isPresent() && context.get().owner() == vertx) {
+        running.add(context.get());
+      }
+    }
+    return running.stream();
   }
 
   /** The threads of all worker pools. */
@@ -94,14 +99,18 @@ public final class VertxThreads {
 
   /** The threads of all Vert.x instances of this JVM. */
   private static List<Thread> threads(boolean workers) {
+    return allThreads().stream()
+        .filter(thread -> thread instanceof VertxThread pooled && pooled.isWorker() == workers)
+        .toList();
+  }
+
+  private static List<Thread> allThreads() {
     ThreadGroup root = Thread.currentThread().getThreadGroup();
     while (root.getParent() != null) {
       root = root.getParent();
     }
     Thread[] all = new Thread[2 * root.activeCount()];
-    return Arrays.stream(all, 0, root.enumerate(all))
-        .filter(thread -> thread instanceof VertxThread pooled && pooled.isWorker() == workers)
-        .toList();
+    return Arrays.asList(all).subList(0, root.enumerate(all));
   }
 
   /**

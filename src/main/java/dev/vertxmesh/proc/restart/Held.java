@@ -26,7 +26,8 @@ abstract class Held {
   final synchronized boolean isOverdue(boolean successorRuns) {
     ticks++;
     ticksBesideSuccessor += successorRuns && !isClaimed() ? 1 : 0;
-    return ticks > limit().dividedBy(TICK) || ticksBesideSuccessor > MAX_TICKS_BESIDE_SUCCESSOR;
+    return ticks > limit().toMillis() / TICK.toMillis()
+        || ticksBesideSuccessor > MAX_TICKS_BESIDE_SUCCESSOR;
   }
 
   final synchronized void onProgress() {
