@@ -50,10 +50,12 @@ test("a search lists the key itself first, also if it is pasted with blanks, and
     await shows(card("pumps").locator(".keys summary"), summary);
     assert.equal(await card("pumps").locator(".key").first().innerText(), key);
   }
-  await page.fill("#filter", "turbine");
-  await shows(page.locator(".empty"), "No name or key matches.");
-  await page.fill("#filter", "pumps ");
-  await shows(card("pumps").locator(".keys summary"), "50 of 300 keys");
+  for (const text of ["turbine", "pump.1", "pump-[", "pump-1&x=%", "pump+1#"]) {
+    await page.fill("#filter", text);
+    await shows(page.locator(".empty"), "No name or key matches.");
+    await page.fill("#filter", "pumps ");
+    await shows(card("pumps").locator(".keys summary"), "50 of 300 keys");
+  }
   await page.fill("#filter", "");
 });
 

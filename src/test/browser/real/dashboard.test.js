@@ -66,6 +66,20 @@ test("loads: every host, proc and mesh", async () => {
   assert.match(await text("#touch"), /live/);
 });
 
+for (const hours of [-5, 5]) {
+  test(`ages are the server's in a browser whose clock is off by ${hours} hours`, async () => {
+    const other = await openBrowser();
+    try {
+      await other.page.clock.setSystemTime(Date.now() + hours * 3_600_000);
+      await other.page.goto(`http://127.0.0.1:${port}/`);
+      const about = other.page.locator('article[data-mesh="pi"] .about').first();
+      assert.match(await about.innerText(PATIENCE), /up \d+ (s|min)\b/);
+    } finally {
+      await other.close();
+    }
+  });
+}
+
 for (const strip of [true, false]) {
   test(`works below a path, behind a proxy that ${strip ? "drops" : "leaves"} it`, async () => {
     const proxy = await startProxy(port, strip);

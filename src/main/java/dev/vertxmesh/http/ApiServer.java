@@ -334,7 +334,7 @@ public class ApiServer extends VerticleBase {
       router.route(base + "/*").handler(request -> stripPathPrefix(request, base));
     }
     router.route().handler(StaticFiles::addHeaders);
-    router.route("/api/*").handler(StaticFiles::forbidCaching);
+    router.route("/api/*").handler(StaticFiles::addApiHeaders);
     if (!trusted) {
       router.route().handler(this::requireKnownHost);
       router.routeWithRegex(NOT_FOR_MONITORING).handler(access::requireReader);

@@ -81,7 +81,7 @@ public final class MeshRouter {
         .failureHandler(SitePolicies::rerouteOwnOrigin)
         .failureHandler(MeshRouter::refuse);
     router.head().handler(request -> request.put(SseResponse.WITHOUT_BODY, true).next());
-    router.route("/api/*").handler(StaticFiles::forbidCaching);
+    router.route("/api/*").handler(StaticFiles::addApiHeaders);
     new ReadRoutes(
             cluster,
             new MeshDetails(vertx, cluster),

@@ -5,6 +5,10 @@ import io.vertx.core.buffer.Buffer;
 import io.vertx.ext.web.RoutingContext;
 import java.io.IOException;
 import java.io.InputStream;
+import java.time.Instant;
+import java.time.ZoneOffset;
+import java.time.format.DateTimeFormatter;
+import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import org.slf4j.Logger;
@@ -33,6 +37,10 @@ final class StaticFiles {
   private static final String CONTENT_SECURITY_POLICY =
       "default-src 'self'; img-src 'self' data:; frame-ancestors 'none'; base-uri 'none'";
 
+  private static final DateTimeFormatter HTTP_DATE =
+      DateTimeFormatter.ofPattern("EEE, dd MMM yyyy HH:mm:ss 'GMT'", Locale.US)
+          .withZone(ZoneOffset.UTC);
+
   private StaticFiles() {}
 
   /** Adds the headers that every response of the API and the dashboard has. */
@@ -44,8 +52,10 @@ final class StaticFiles {
     request.next();
   }
 
-  static void forbidCaching(RoutingContext request) {
+  /** Forbids caching, and states the time, from which the dashboard calculates ages. */
+  static void addApiHeaders(RoutingContext request) {
     request.response().putHeader("Cache-Control", "no-store");
+    request.response().putHeader("Date", HTTP_DATE.format(Instant.now()));
     request.next();
   }
 

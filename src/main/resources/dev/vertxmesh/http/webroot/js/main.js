@@ -115,7 +115,7 @@ function draw() {
 
 function paint() {
   const { state, route } = shown;
-  const now = Date.now();
+  const now = api.now();
   const services = servicesOf(state);
   const service = services.find(({ name }) => name === route.service);
   const inView = services.filter((each) => !each.stopped && (route.kind !== "service" || each === service));

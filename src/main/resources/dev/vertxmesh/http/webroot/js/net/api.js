@@ -64,8 +64,23 @@ export async function few(items, ask) {
 /** The headers that the application's CSRFHandler wants with an action, from the latest response. */
 let csrf = {};
 
+/** How far the server's clock is ahead of the browser's. */
+let skew = 0;
+
+/** The time by the server's clock, with which the times in its answers can be compared. */
+export const now = () => Date.now() + skew;
+
+/** A Date header has whole seconds, so the skew changes only as far as it must. */
+function followClock(response, sent) {
+  const stated = Date.parse(response.headers.get("date"));
+  if (stated) {
+    skew = Math.min(Math.max(skew, stated - Date.now()), stated + 1_000 - sent);
+  }
+}
+
 /** Neither follows a redirect to a login, nor lets the browser ask for a password. */
 async function send(url, timeout, { headers, ...options } = {}) {
+  const sent = Date.now();
   const response = await fetch(url, {
     headers: { accept: "application/json", "x-requested-with": "XMLHttpRequest", ...headers },
     cache: "no-store",
@@ -73,6 +88,7 @@ async function send(url, timeout, { headers, ...options } = {}) {
     signal: AbortSignal.timeout(timeout),
     ...options,
   });
+  followClock(response, sent);
   const tokens = response.headers.get("mesh-csrf");
   if (tokens) {
     csrf = Object.fromEntries(tokens.split(", ").map((pair) => pair.split(/=(.*)/)));
