@@ -98,6 +98,29 @@ class LostControllerTest {
   }
 
   @Test
+  void restartThatHasNotReachedItsProcIsNoFailure() {
+    TestCluster.await(spawn("scores"));
+    FakeSubscriber subscriber = mesh.plain();
+    subscriber.subscribesTo("scores");
+    proc.goesMute();
+    proc.fails("scores", 0, "the only fault");
+    subscriber.awaits(Kind.FAILED);
+    awaitSaved(
+        saved ->
+            saved.state().plan().assignments().slots().anyMatch(one -> one.starting().isPresent()));
+    ControllerRecord planned = left();
+
+    mesh.kill(first);
+    proc.speaks();
+    mesh.failOver(mesh.vertx(), record(), planned);
+
+    subscriber.awaits(Kind.RESTARTED);
+    assertThat(subscriber.failures(Kind.FAILED))
+        .extracting(event -> event.cause().message())
+        .containsExactly("the only fault");
+  }
+
+  @Test
   @DisplayName(
       "if the controller is lost during a spawn, its successor stops the mesh and frees the name")
   void spawning() {

@@ -4,6 +4,8 @@ import dev.vertxmesh.controller.event.RankEvents;
 import dev.vertxmesh.controller.port.MeshView;
 import dev.vertxmesh.controller.port.PlanLoop;
 import dev.vertxmesh.controller.port.Reports;
+import dev.vertxmesh.model.Cause;
+import dev.vertxmesh.model.Cause.DetectedBy;
 import dev.vertxmesh.model.MeshEvent;
 import dev.vertxmesh.model.Phase;
 import dev.vertxmesh.model.RankReport;
@@ -20,6 +22,7 @@ import dev.vertxmesh.model.reconciler.Member;
 import dev.vertxmesh.model.reconciler.Observed.Evidence;
 import dev.vertxmesh.model.reconciler.Observed.Report;
 import dev.vertxmesh.model.reconciler.Policy;
+import dev.vertxmesh.model.reconciler.SlotState;
 import dev.vertxmesh.protocol.AgentMessages.StateReport;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -81,7 +84,8 @@ public record ReportReader(
     for (Placed placed : polled.instancesOf(expected)) {
       if (placed.instance().member().isSameAgent(member)
           && (placed.instance().status() != Status.NOT_EXIST || mayBeForgotten(placed, report))) {
-        missing(placed, listed).ifPresent(gone -> reports.add(explainAbsence(gone, member)));
+        missing(placed, listed)
+            .ifPresent(gone -> reports.add(explainAbsence(gone, member, report)));
       }
     }
     loop.verify(member::isSameAgent, reports);
@@ -98,15 +102,24 @@ public record ReportReader(
 
   /**
    * Reports an instance that its agent does not know. An application's JVM never restarts under the
-   * same id, so a start that it lacks after a takeover was only planned, and has not failed.
+   * same id, so a start that it lacks after a takeover was only planned, and has not failed. The
+   * same holds for the restart of an actor whose proc still knows the mesh.
    */
-  private Report explainAbsence(Placed gone, Member agent) {
-    if (mesh.scope().failsOver()
-        && gone.instance().isStarting()
-        && mesh.unverified().containsAll(gone.ranks())) {
-      return Reports.stopped(gone, mesh.subjectOf(gone), "its controller moved before it started");
+  private Report explainAbsence(Placed gone, Member agent, StateReport report) {
+    boolean hasActors = mesh.scope().kind() == Policy.Kind.ACTORS;
+    if (gone.instance().isStarting() && mesh.unverified().containsAll(gone.ranks())) {
+      String unsent = "its controller moved before it started";
+      if (mesh.scope().failsOver()) {
+        return Reports.stopped(gone, mesh.subjectOf(gone), unsent);
+      }
+      if (hasActors
+          && report.known()
+          && mesh.ranks(SlotState::isRestarting).containsAll(gone.ranks())) {
+        Cause cause = Cause.of(DetectedBy.POLL, unsent);
+        return Reports.failed(gone, mesh.subjectOf(gone), cause, Evidence.UNAVAILABLE);
+      }
     }
-    String what = mesh.scope().kind() == Policy.Kind.ACTORS ? "actors" : "proc";
+    String what = hasActors ? "actors" : "proc";
     return Reports.vanished(
         gone, mesh.scope().subjectOf(agent), "it was restarted, and has no record of the " + what);
   }
