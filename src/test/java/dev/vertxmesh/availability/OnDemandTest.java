@@ -685,7 +685,11 @@ class OnDemandTest {
     mesh.findActors(name).compose(shards -> shards.restart()).await();
 
     assertThat(saved).hasSameElementsAs(callees.keySet());
-    assertThat(log.list).noneMatch(line -> line.getLevel().isGreaterOrEqual(Level.WARN));
+    // The summary of the failures of an earlier test may arrive up to 10 s later.
+    assertThat(log.list)
+        .filteredOn(
+            line -> line.toString().contains(name) || !line.toString().contains("counters-"))
+        .noneMatch(line -> line.getLevel().isGreaterOrEqual(Level.WARN));
   }
 
   @Test
