@@ -152,7 +152,7 @@ public final class EventPublisher {
   }
 
   public void restore(List<Subscriber> known, SavedLog events, long unsaved) {
-    known.forEach(subscribers::add);
+    known.forEach(subscriber -> subscribers.add(subscriber, events.sequence()));
     log.restore(
         new SavedLog(
             events.ends().stream().map(this::withKeys).toList(), events.past(), events.sequence()),
@@ -185,15 +185,13 @@ public final class EventPublisher {
               .formatted(
                   scope.mesh(), maxSubscribers, MeshSettings.NOTICE_SUBSCRIBER_LIMIT, topic));
     }
+    Notice replay = log.replay();
     subscribers.add(
         new Subscriber(
-            request.address(),
-            request.node(),
-            request.form(),
-            request.ranks(),
-            request.handlers()));
+            request.address(), request.node(), request.form(), request.ranks(), request.handlers()),
+        replay.sequence());
     scope.meters().subscribers(subscribers.count());
-    return trim(log.replay(), request.ranks());
+    return trim(replay, request.ranks());
   }
 
   Ack unsubscribe(String address) {
@@ -433,7 +431,7 @@ public final class EventPublisher {
       receipt.onSuccess(
           needs -> {
             if (needs.routesOnly()) {
-              subscribers.limitToRoutes(hub);
+              subscribers.limitToRoutes(hub, notice.sequence());
             }
           });
       return track(hub, receipt);

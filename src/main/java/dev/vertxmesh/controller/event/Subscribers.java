@@ -3,6 +3,7 @@ package dev.vertxmesh.controller.event;
 import dev.vertxmesh.controller.stored.SavedMesh.Subscriber;
 import java.time.Duration;
 import java.util.Collection;
+import java.util.HashMap;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -22,6 +23,10 @@ public final class Subscribers {
 
   private final Map<String, Subscriber> subscribers = new LinkedHashMap<>();
   private final Map<String, Misses> misses = new LinkedHashMap<>();
+
+  /** The number of the last notice before the latest request of each subscriber. */
+  private final Map<String, Long> subscribedAt = new HashMap<>();
+
   private final Set<String> routesOnly = new HashSet<>();
   private final int maxMisses;
   private final Duration maxSilence;
@@ -39,16 +44,18 @@ public final class Subscribers {
     this.maxSilence = timeout.multipliedBy(maxMisses);
   }
 
-  void add(Subscriber subscriber) {
+  void add(Subscriber subscriber, long lastNotice) {
     Subscriber replaced = subscribers.put(subscriber.address(), subscriber);
     handlers += subscriber.handlers() - (replaced == null ? 0 : replaced.handlers());
     misses.remove(subscriber.address());
     routesOnly.remove(subscriber.address());
+    subscribedAt.put(subscriber.address(), lastNotice);
   }
 
   Optional<Subscriber> remove(String address) {
     misses.remove(address);
     routesOnly.remove(address);
+    subscribedAt.remove(address);
     Optional<Subscriber> gone = Optional.ofNullable(subscribers.remove(address));
     handlers -= gone.map(Subscriber::handlers).orElse(0);
     return gone;
@@ -58,11 +65,10 @@ public final class Subscribers {
     misses.remove(address);
   }
 
-  /** Notes that a hub needs only routes, unless it has subscribed again since it was notified. */
-  @SuppressWarnings("ReferenceEquality")
-  void limitToRoutes(Subscriber notified) {
-    if (subscribers.get(notified.address()) == notified) {
-      routesOnly.add(notified.address());
+  /** Notes that a hub needs only routes, unless it has subscribed again since that notice. */
+  void limitToRoutes(Subscriber hub, long notice) {
+    if (notice > subscribedAt.getOrDefault(hub.address(), Long.MAX_VALUE)) {
+      routesOnly.add(hub.address());
     }
   }
 

@@ -28,8 +28,8 @@ class SubscribersTest {
 
   @BeforeEach
   void subscribe() {
-    ledger.add(HUB);
-    ledger.add(PLAIN);
+    ledger.add(HUB, 0);
+    ledger.add(PLAIN, 0);
   }
 
   @Test
@@ -78,10 +78,10 @@ class SubscribersTest {
   @DisplayName("subscribing again resets the miss count")
   void subscribesAgain() {
     miss("page");
-    ledger.add(PLAIN);
+    ledger.add(PLAIN, 0);
     assertThat(miss("page")).isEmpty();
     ledger.remove("page");
-    ledger.add(PLAIN);
+    ledger.add(PLAIN, 0);
     assertThat(miss("page")).isEmpty();
   }
 
@@ -95,11 +95,11 @@ class SubscribersTest {
 
   @Test
   void receiptFromBeforeASubscriptionDoesNotLimitIt() {
-    ledger.limitToRoutes(HUB);
+    ledger.limitToRoutes(HUB, 1);
     assertThat(ledger.needsOnlyRoutes(HUB)).isTrue();
 
-    ledger.add(new Subscriber("mesh.hub.a", "a", Form.HUB, Ranks.none(), 3));
-    ledger.limitToRoutes(HUB);
+    ledger.add(HUB, 2);
+    ledger.limitToRoutes(HUB, 2);
 
     assertThat(ledger.needsOnlyRoutes(HUB)).isFalse();
   }
@@ -108,10 +108,10 @@ class SubscribersTest {
   @DisplayName("each address is one subscriber, and the count is the number of handlers")
   void count() {
     assertThat(ledger.count()).isEqualTo(4);
-    ledger.add(new Subscriber("mesh.hub.a", "a", Form.HUB, Ranks.none(), 5));
+    ledger.add(new Subscriber("mesh.hub.a", "a", Form.HUB, Ranks.none(), 5), 0);
     assertThat(ledger.count()).isEqualTo(6);
     assertThat(ledger.all()).hasSize(2);
-    ledger.add(new Subscriber("mesh.hub.b", "b", Form.HUB, Ranks.none(), Integer.MAX_VALUE));
+    ledger.add(new Subscriber("mesh.hub.b", "b", Form.HUB, Ranks.none(), Integer.MAX_VALUE), 0);
     assertThat(ledger.count()).isEqualTo(Integer.MAX_VALUE);
   }
 }
