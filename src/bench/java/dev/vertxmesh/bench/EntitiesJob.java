@@ -97,8 +97,13 @@ final class EntitiesJob implements Job {
     return (double) (sum(jvms, "bytes") - before) / count;
   }
 
+  /** Calls so many ids, in orders that a slow machine also answers in time. */
   static void fill(List<Peer> jvms, long count) {
-    jvms.get(0).order(EntityCaller.FILL, JsonObject.of("ids", count));
+    long perOrder = 1_000_000;
+    for (long first = 0; first < count; first += perOrder) {
+      long end = Math.min(count, first + perOrder);
+      jvms.get(0).order(EntityCaller.FILL, JsonObject.of("first", first, "ids", end));
+    }
   }
 
   /** Adds up a field of {@link EntityCaller#HEAP}. */

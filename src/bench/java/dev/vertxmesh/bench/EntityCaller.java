@@ -58,7 +58,7 @@ final class EntityCaller {
           new ClosedLoop(args)
               .run(() -> call.apply(ids == 0 ? "new-" + newIds++ : "id-" + sent++ % ids));
       case FILL -> {
-        sent = 0;
+        sent = args.getLong("first");
         yield lanes(IN_FLIGHT, done -> fill(call, ids, done)).map(Application.NOTHING);
       }
       case LOAD -> {
