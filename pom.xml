@@ -1038,7 +1038,7 @@
                     <include>**/real/*IT.java,**/ThreeCallsIT.java,**/availability/*Test.java</include>
                   </includes>
                   <excludes>
-                    <exclude>**/PartitionIT.java,**/SeparateClustersIT.java</exclude>
+                    <exclude>**/PartitionIT.java,**/SeparateClustersIT.java,**/ActorOutageIT.java</exclude>
                   </excludes>
                   <systemPropertyVariables>
                     <test.vertx.version>${other-vertx.version}</test.vertx.version>
