@@ -16,6 +16,7 @@ import dev.vertxmesh.protocol.OfferKind;
 import dev.vertxmesh.protocol.ReplyFailures;
 import dev.vertxmesh.protocol.Term;
 import dev.vertxmesh.registry.FencedEntry;
+import dev.vertxmesh.registry.Members;
 import dev.vertxmesh.registry.Membership.Registration;
 import dev.vertxmesh.registry.MeshRecord;
 import dev.vertxmesh.runtime.Pacer;
@@ -503,13 +504,20 @@ final class OfferedMesh {
         .otherwiseEmpty();
   }
 
-  /** The controller has asked only the voters, but a JVM that awaits its vote needs the state. */
+  /**
+   * The controller has asked only the voters, but a JVM that awaits its vote needs the state. This
+   * JVM is not asked, because a late answer counts as an offer.
+   */
   private Future<Void> removeUnlessOffered(Optional<FencedEntry> last) {
     if (last.isEmpty()) {
       return Future.succeededFuture();
     }
+    Members members = ports.registry().membership();
     List<Future<Boolean>> offers =
-        ports.registry().membership().nodes().stream().map(this::mayBeOfferedBy).toList();
+        members.nodes().stream()
+            .filter(node -> !node.equals(members.localNode()))
+            .map(this::mayBeOfferedBy)
+            .toList();
     return Future.all(offers)
         .compose(
             asked ->
@@ -522,7 +530,7 @@ final class OfferedMesh {
     MeshQuery query = new MeshQuery(spec.mesh());
     return ports
         .transport()
-        .ask(Addresses.offers(node), Action.GET_OFFER, query, Offer.class, TIMEOUT)
+        .ask(Addresses.offers(node), Action.GET_OFFER, query, Offer.class, DELETION_TIMEOUT)
         .map(theirs -> theirs.terms().type().equals(spec.offerType()))
         .otherwise(failure -> !ReplyFailures.hasNoConsumer(failure));
   }

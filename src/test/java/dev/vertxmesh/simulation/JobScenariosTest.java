@@ -540,6 +540,21 @@ class JobScenariosTest extends Scenario {
     }
   }
 
+  @ParameterizedTest
+  @CsvSource({"1, 30", "2, 5"})
+  void lastWithdrawalDeletesThePauseAlthoughBusyJvmsAnswerLate(int jvms, int delaySeconds) {
+    application.hasArbiter = true;
+    start(jvms, "* * * * *");
+    nextRun();
+    world.await(job.command(runner -> runner.setPaused(true)));
+    world.network.replyDelays.put(Action.GET_OFFER, Duration.ofSeconds(delaySeconds));
+    application.up().forEach(jvm -> world.await(jvm.withdraw(JobWorkload.NAME)));
+    world.network.replyDelays.clear();
+
+    application.start(1);
+    assertThat(nextRun().triggered()).isFalse();
+  }
+
   @Test
   void timesThatAreOverdueAtAPauseAreReportedAsSkipped() {
     job.catchUp = true;
