@@ -110,8 +110,9 @@ class GrowthTest {
   }
 
   /**
-   * Some objects go only after a moment, or in the next cycle after a garbage collection. The
-   * condition is no assertion, because the first one that fails loads hundreds of classes.
+   * Some objects go only after some seconds, or in the next cycle after a garbage collection. The
+   * faster the cycles, the more of those exist, so the cycles slow down here, which hides no leak.
+   * The condition is no assertion, because the first one that fails loads hundreds of classes.
    */
   private void awaitNoGrowth(
       Footprint first, Footprint middle, int limit, IntConsumer cycle, String ignoredClasses) {
@@ -120,7 +121,7 @@ class GrowthTest {
       await()
           .atMost(Duration.ofSeconds(30))
           .pollDelay(Duration.ZERO)
-          .pollInterval(Duration.ofMillis(500))
+          .pollInterval((poll, before) -> Duration.ofMillis(500L * poll))
           .until(
               () -> {
                 cycle.accept(1);
