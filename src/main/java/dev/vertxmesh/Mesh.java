@@ -509,7 +509,8 @@ public final class Mesh implements Shareable {
    * The verticles move to the other JVMs that have made the call. If there is none, they stop, and
    * the name is free again.
    *
-   * @return completed once they have moved or stopped; failed if this JVM has no such name
+   * @return completed once they have moved or stopped; failed if this JVM has no such name, or if
+   *     the state of a job that no JVM is known to declare may remain
    */
   public Future<Void> withdraw(String name) {
     return client.call(

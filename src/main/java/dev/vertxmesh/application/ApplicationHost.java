@@ -374,8 +374,11 @@ public final class ApplicationHost {
         .scheduler()
         .within(deadline, "the spawn", mesh.close())
         .transform(closed -> mesh.moveOut("its JVM has withdrawn it", deadline))
-        .transform(moved -> mesh.stopHere())
-        .eventually(() -> mesh.freeName(kind))
+        .transform(
+            moved -> {
+              Future<?> stopped = mesh.stopHere();
+              return Future.join(stopped, stopped.transform(done -> mesh.freeName(kind)));
+            })
         .andThen(
             done -> {
               if (meshes.remove(name, mesh) && keys.isPresent()) {

@@ -15,6 +15,7 @@ import dev.vertxmesh.protocol.Offer;
 import dev.vertxmesh.protocol.OfferKind;
 import dev.vertxmesh.protocol.ReplyFailures;
 import dev.vertxmesh.protocol.Term;
+import dev.vertxmesh.registry.ControllerStore;
 import dev.vertxmesh.registry.FencedEntry;
 import dev.vertxmesh.registry.Members;
 import dev.vertxmesh.registry.Membership.Registration;
@@ -22,11 +23,13 @@ import dev.vertxmesh.registry.MeshRecord;
 import dev.vertxmesh.runtime.Pacer;
 import dev.vertxmesh.runtime.Scheduler;
 import dev.vertxmesh.settings.UserText;
+import io.vertx.core.AsyncResult;
 import io.vertx.core.Future;
 import io.vertx.core.Promise;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Function;
 import java.util.function.Supplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -476,8 +479,8 @@ final class OfferedMesh {
 
   /**
    * Retires the controller of a deleted mesh, which would answer for the next mesh of this name
-   * until that is spawned, and deletes the state of its job unless that is to be kept. Never fails,
-   * because the controller also retires by itself, and the state expires.
+   * until that is spawned, and deletes the state of its job unless that is to be kept. Fails only
+   * if that state may remain, because the controller also retires by itself.
    */
   Future<?> freeName(Withdrawal kind) {
     if (!ports.quorum().holds() || conflict.isPresent()) {
@@ -493,45 +496,69 @@ final class OfferedMesh {
                 .flatMap(entries -> entries.known(spec.mesh()))
             : Optional.empty();
     return tell(Action.OFFER, offer.get(), DELETION_TIMEOUT)
-        // The controller may have retired already.
-        .transform(deleted -> ports.registry().controllers().find(spec.mesh()))
+        .transform(answer -> retireIfDeleted(answer, job))
+        .recover(failure -> job.isEmpty() ? Future.succeededFuture() : stateRemains(failure));
+  }
+
+  /** The controller gives no {@code answer} if it has retired already, or is late. */
+  private Future<Void> retireIfDeleted(AsyncResult<Void> answer, Optional<FencedEntry> job) {
+    ControllerStore store = ports.registry().controllers();
+    return store
+        .find(spec.mesh())
         .compose(
-            stored ->
-                stored.isEmpty()
-                    ? tell(Action.RETIRE, new MeshQuery(spec.mesh()), DELETION_TIMEOUT)
-                        .eventually(() -> removeUnlessOffered(job))
-                    : Future.succeededFuture())
-        .otherwiseEmpty();
+            stored -> {
+              if (stored.isEmpty()) {
+                return tell(Action.RETIRE, new MeshQuery(spec.mesh()), DELETION_TIMEOUT)
+                    .transform(
+                        retired ->
+                            unlessOffered(job, last -> store.entries().orElseThrow().remove(last)));
+              }
+              return answer.succeeded()
+                  ? Future.succeededFuture()
+                  : unlessOffered(job, last -> Future.failedFuture(answer.cause()));
+            });
+  }
+
+  private static Future<Void> stateRemains(Throwable cause) {
+    return Future.failedFuture(
+        ErrorCode.UNAVAILABLE.because(
+            "it has stopped here, but may keep its pause and its claims (%s). To delete them, schedule and withdraw it again"
+                .formatted(ReplyFailures.describe(cause))));
   }
 
   /**
-   * The controller has asked only the voters, but a JVM that awaits its vote needs the state. This
-   * JVM is not asked, because a late answer counts as an offer.
+   * Runs {@code action} if no other JVM offers the job, and fails if that is unknown. The
+   * controller has asked only the voters, but a JVM that awaits its vote needs the state too.
    */
-  private Future<Void> removeUnlessOffered(Optional<FencedEntry> last) {
-    if (last.isEmpty()) {
+  private Future<Void> unlessOffered(
+      Optional<FencedEntry> job, Function<FencedEntry, Future<Void>> action) {
+    if (job.isEmpty()) {
       return Future.succeededFuture();
     }
     Members members = ports.registry().membership();
     List<Future<Boolean>> offers =
         members.nodes().stream()
             .filter(node -> !node.equals(members.localNode()))
-            .map(this::mayBeOfferedBy)
+            .map(this::isOfferedBy)
             .toList();
-    return Future.all(offers)
-        .compose(
-            asked ->
-                offers.stream().anyMatch(Future::result)
-                    ? Future.succeededFuture()
-                    : ports.registry().controllers().entries().orElseThrow().remove(last.get()));
+    Future<?> answers = Future.join(offers);
+    return answers.transform(
+        asked ->
+            offers.stream().anyMatch(theirs -> theirs.succeeded() && theirs.result())
+                ? Future.succeededFuture()
+                : answers.compose(none -> action.apply(job.get())));
   }
 
-  private Future<Boolean> mayBeOfferedBy(String node) {
+  private Future<Boolean> isOfferedBy(String node) {
     MeshQuery query = new MeshQuery(spec.mesh());
     return ports
         .transport()
         .ask(Addresses.offers(node), Action.GET_OFFER, query, Offer.class, DELETION_TIMEOUT)
         .map(theirs -> theirs.terms().type().equals(spec.offerType()))
-        .otherwise(failure -> !ReplyFailures.hasNoConsumer(failure));
+        .recover(
+            failure ->
+                ReplyFailures.hasNoConsumer(failure)
+                    ? Future.succeededFuture(false)
+                    : Future.failedFuture(failure));
   }
 }

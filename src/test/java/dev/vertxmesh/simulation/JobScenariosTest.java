@@ -8,6 +8,8 @@ import dev.vertxmesh.arbiter.Arbiter.Versioned;
 import dev.vertxmesh.model.RunReport;
 import dev.vertxmesh.model.RunReport.Outcome;
 import dev.vertxmesh.protocol.Action;
+import dev.vertxmesh.protocol.Addresses;
+import dev.vertxmesh.protocol.ControllerMessages.MeshQuery;
 import dev.vertxmesh.protocol.ErrorCode;
 import dev.vertxmesh.protocol.Json;
 import dev.vertxmesh.registry.FencedEntries;
@@ -23,6 +25,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.function.BiFunction;
 import java.util.function.Function;
+import java.util.function.Predicate;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -548,11 +551,51 @@ class JobScenariosTest extends Scenario {
     nextRun();
     world.await(job.command(runner -> runner.setPaused(true)));
     world.network.replyDelays.put(Action.GET_OFFER, Duration.ofSeconds(delaySeconds));
-    application.up().forEach(jvm -> world.await(jvm.withdraw(JobWorkload.NAME)));
+    application.up().forEach(jvm -> assertThat(withdrawalFailure(jvm)).isEmpty());
     world.network.replyDelays.clear();
 
     application.start(1);
     assertThat(nextRun().triggered()).isFalse();
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"arbiter", "other JVM", "controller"})
+  void lastWithdrawalFailsIfThePauseRemainsAndItsAdviceWorks(String faulty) {
+    application.hasArbiter = true;
+    start(2, "* * * * *");
+    nextRun();
+    world.await(job.command(runner -> runner.setPaused(true)));
+    assertThat(withdrawalFailure(application.up().get(1))).isEmpty();
+    ApplicationJvm last = application.up().get(0);
+    Requests requests = new Requests(world.network);
+    Runnable repair =
+        switch (faulty) {
+          case "arbiter" ->
+              application.arbiter.fail(SimulatedArbiter.Fault.READ_ONLY, any -> true, 1);
+          case "other JVM" -> requests.drop(queriesOfTheOffer(application.up().get(1)));
+          default -> requests.drop(queriesOfTheOffer(last).or(Requests.withAction(Action.OFFER)));
+        };
+
+    assertThat(withdrawalFailure(last).orElseThrow())
+        .hasMessageContaining("may keep its pause")
+        .hasMessageContaining(faulty.equals("arbiter") ? "the arbiter refuses" : "in time");
+
+    repair.run();
+    world.run(MINUTE);
+    world.await(job.declare(last));
+    world.run(Duration.ofSeconds(10));
+    assertThat(withdrawalFailure(last)).isEmpty();
+    application.start(1);
+    assertThat(nextRun().triggered()).isFalse();
+  }
+
+  private static Predicate<Network.Request> queriesOfTheOffer(ApplicationJvm jvm) {
+    return Requests.to(Addresses.offers(jvm.member.localNode()))
+        .and(request -> request.body().equals(new MeshQuery(JobWorkload.NAME)));
+  }
+
+  private Optional<Throwable> withdrawalFailure(ApplicationJvm jvm) {
+    return Optional.ofNullable(world.await(jvm.withdraw(JobWorkload.NAME)).cause());
   }
 
   @Test
