@@ -31,6 +31,8 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
 
 /**
  * Bad messages cost other callers nothing. Each load goes to a verticle on plain Vert.x, and to
@@ -164,10 +166,10 @@ public class BadInputTest {
     return new Client(address, amount -> vertx.eventBus().request(address, amount));
   }
 
-  private List<Client> clients() {
+  private List<Client> clients(Kind... kinds) {
     return Stream.concat(
             Stream.of(control()),
-            Stream.of(Kind.values()).flatMap(kind -> Stream.of(byHandle(kind), byRequest(kind))))
+            Stream.of(kinds).flatMap(kind -> Stream.of(byHandle(kind), byRequest(kind))))
         .toList();
   }
 
@@ -182,7 +184,7 @@ public class BadInputTest {
 
   /** Sends 200 messages a second to each verticle, without waiting for replies. */
   private void sendOneBadMessageInAHundred(int messages) {
-    List<Client> clients = clients();
+    List<Client> clients = clients(Kind.values());
     for (int number = 1; number <= messages; number++) {
       int amount = number % 100 == 10 ? -number : number;
       clients.forEach(client -> client.pay(amount));
@@ -202,14 +204,26 @@ public class BadInputTest {
     sendOneBadMessageInAHundred(24_000);
   }
 
-  @Test
-  void burstOfFiftyBadMessages() {
-    List<Client> clients = clients();
+  private void sendBurstOfFiftyBadMessages(Kind... kinds) {
+    List<Client> clients = clients(kinds);
     for (int number = 1; number <= 150; number++) {
       int amount = number <= 100 && number % 2 == 0 ? -number : number;
       clients.forEach(client -> client.pay(amount));
     }
     assertNothingLostOrRepeated(clients, 150);
+  }
+
+  @ParameterizedTest
+  @EnumSource
+  void burstOfFiftyBadMessages(Kind kind) {
+    sendBurstOfFiftyBadMessages(kind);
+  }
+
+  /** One event loop has to make 400 restarts within the 25 s for which messages are held. */
+  @Test
+  @Tag("timed")
+  void burstsOfFiftyBadMessagesToAllKindsAtOnce() {
+    sendBurstOfFiftyBadMessages(Kind.values());
   }
 
   @Test
