@@ -96,6 +96,10 @@ final class DeployCommand extends ClientCommand {
   }
 
   private void deployOne() {
+    if (jar != null && jar.toString().matches("(?i).*\\.ya?ml")) {
+      throw CliException.usage(
+          "%s is not a jar. To deploy its services, give --file %s.".formatted(jar, jar));
+    }
     Optional<Path> application = Optional.ofNullable(jar).map(DeployCommand::requireFile);
     String service = name == null ? ServiceMessages.defaultName(jar) : name;
     JsonObject given = JsonObject.of("service", service, "unset-env", unsetEnv);

@@ -61,6 +61,16 @@ class DeployCommandTest {
     assertThat(ServiceMessages.defaultName(Path.of(file))).isEqualTo(name);
   }
 
+  @ParameterizedTest
+  @ValueSource(strings = {"mesh.yaml", "staging.yml"})
+  void serviceFileIsNotTakenForAJar(String name) throws IOException {
+    Path file = Files.writeString(folder.resolve(name), "services: {}");
+
+    assertThat(api.run("deploy", file.toString(), "--dry-run")).isEqualTo(2);
+    assertThat(api.stderr()).contains("give --file " + file);
+    assertThat(api.requests).isEmpty();
+  }
+
   @Test
   void sendsOnlyTheGivenOptions() throws IOException {
     Path env = Files.writeString(folder.resolve(".env"), "\ufeffA=file\r\n");
