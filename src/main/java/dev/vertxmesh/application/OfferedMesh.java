@@ -20,6 +20,7 @@ import dev.vertxmesh.registry.FencedEntry;
 import dev.vertxmesh.registry.Members;
 import dev.vertxmesh.registry.Membership.Registration;
 import dev.vertxmesh.registry.MeshRecord;
+import dev.vertxmesh.registry.Quorum;
 import dev.vertxmesh.runtime.Pacer;
 import dev.vertxmesh.runtime.Scheduler;
 import dev.vertxmesh.settings.UserText;
@@ -483,7 +484,11 @@ final class OfferedMesh {
    * if that state may remain, because the controller also retires by itself.
    */
   Future<?> freeName(Withdrawal kind) {
-    if (!ports.quorum().holds() || conflict.isPresent()) {
+    Quorum quorum = ports.quorum();
+    // Voters that are out of reach may still offer the name, so this is not its last withdrawal.
+    if (conflict.isPresent()
+        || quorum.isStandby()
+        || (!quorum.holds() && !quorum.unreachableHosts().isEmpty())) {
       return Future.succeededFuture();
     }
     // Read before the mesh is known to be deleted, this cannot be the entry of a later one.
@@ -495,9 +500,13 @@ final class OfferedMesh {
                 .entries()
                 .flatMap(entries -> entries.known(spec.mesh()))
             : Optional.empty();
-    return tell(Action.OFFER, offer.get(), DELETION_TIMEOUT)
-        .transform(answer -> retireIfDeleted(answer, job))
-        .recover(failure -> job.isEmpty() ? Future.succeededFuture() : stateRemains(failure));
+    Future<Void> freed =
+        quorum.holds()
+            ? tell(Action.OFFER, offer.get(), DELETION_TIMEOUT)
+                .transform(answer -> retireIfDeleted(answer, job))
+            : unlessOffered(job, last -> Future.failedFuture(quorum.reason()));
+    return freed.recover(
+        failure -> job.isEmpty() ? Future.succeededFuture() : stateRemains(failure));
   }
 
   /** The controller gives no {@code answer} if it has retired already, or is late. */

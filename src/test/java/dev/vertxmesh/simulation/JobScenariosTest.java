@@ -581,6 +581,39 @@ class JobScenariosTest extends Scenario {
         .hasMessageContaining(faulty.equals("arbiter") ? "the arbiter refuses" : "in time");
 
     repair.run();
+    assertThatTheAdviceWorks(last);
+  }
+
+  @Test
+  void lastWithdrawalFailsIfASilentArbiterHasEndedTheQuorum() {
+    application.hasArbiter = true;
+    start(1, "* * * * *");
+    nextRun();
+    world.await(job.command(runner -> runner.setPaused(true)));
+    ApplicationJvm last = application.up().get(0);
+    Runnable repair = application.arbiter.fail(SimulatedArbiter.Fault.SILENT, any -> true, 1);
+    world.await("the end of the quorum", () -> !last.quorum().holds());
+
+    assertThat(withdrawalFailure(last).orElseThrow())
+        .hasMessageContaining("may keep its pause")
+        .hasMessageContaining("arbiter");
+
+    repair.run();
+    assertThatTheAdviceWorks(last);
+  }
+
+  @ParameterizedTest
+  @ValueSource(ints = {1, 2})
+  void withdrawalSucceedsWhileUnreachableJvmsMayStillOfferTheJob(int unreachable) {
+    start(3, "* * * * *");
+    nextRun();
+    application.up().subList(0, unreachable).forEach(application::powerOff);
+    world.run(MINUTE);
+
+    application.up().forEach(jvm -> assertThat(withdrawalFailure(jvm)).isEmpty());
+  }
+
+  private void assertThatTheAdviceWorks(ApplicationJvm last) {
     world.run(MINUTE);
     world.await(job.declare(last));
     world.run(Duration.ofSeconds(10));
