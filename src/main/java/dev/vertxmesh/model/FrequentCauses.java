@@ -34,7 +34,7 @@ public final class FrequentCauses {
 
     @Override
     public String toString() {
-      return count + (varies ? " like " : " with ") + LogText.escape(example);
+      return count + (varies ? " like '" : " with '") + LogText.escape(example) + "'";
     }
   }
 
@@ -86,7 +86,7 @@ public final class FrequentCauses {
     return mostFrequent(byText).stream().findFirst().map(Tally::example).orElse("");
   }
 
-  /** As in "950 like no route to pump-7; 50 with the disk is full". */
+  /** As in "950 like 'no route to pump-7'; 50 with 'the disk is full'". */
   @Override
   public String toString() {
     List<Tally> named = mostFrequent(byText);

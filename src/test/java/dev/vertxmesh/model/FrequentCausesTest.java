@@ -21,7 +21,7 @@ class FrequentCausesTest {
     IntStream.range(7, 957).forEach(key -> add("no route to pump-" + key + " at 10.0.0." + key, 1));
 
     assertThat(causes)
-        .hasToString("950 like no route to pump-7 at 10.0.0.7; 50 with the disk is full");
+        .hasToString("950 like 'no route to pump-7 at 10.0.0.7'; 50 with 'the disk is full'");
   }
 
   @Test
@@ -32,7 +32,7 @@ class FrequentCausesTest {
     add("d", 5);
     add("e", 1);
 
-    assertThat(causes).hasToString("5 with d; 4 with b; 3 with c; 2 with other causes");
+    assertThat(causes).hasToString("5 with 'd'; 4 with 'b'; 3 with 'c'; 2 with other causes");
   }
 
   @Test
@@ -41,7 +41,7 @@ class FrequentCausesTest {
       causes.add(Cause.thrown(DetectedBy.ESCAPE, new IOException("refused for " + tenant)), 1);
     }
 
-    assertThat(causes).hasToString("26 like java.io.IOException: refused for a");
+    assertThat(causes).hasToString("26 like 'java.io.IOException: refused for a'");
   }
 
   @Test

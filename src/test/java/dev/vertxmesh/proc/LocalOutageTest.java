@@ -39,7 +39,7 @@ class LocalOutageTest {
         .filteredOn(Verdict.COUNTED::equals)
         .hasSize(1_000 - FEW);
     assertThat(fail("devices", 300, "refused")).containsOnlyOnce(Verdict.NEW_CAUSE);
-    String causes = "Its 1300 failures: 1000 like lost 0; 300 like refused 0";
+    String causes = "Its 1300 failures: 1000 like 'lost 0'; 300 like 'refused 0'";
 
     assertThat(tick())
         .contains(

@@ -96,7 +96,7 @@ class OutageScenariosTest extends Scenario {
   void operatorReadsOneIncident() {
     loseBroker();
     assertThat(state().message())
-        .matches("600 of 600 keys are down since \\S+Z: 600 with it has thrown.*");
+        .matches("600 of 600 keys are down since \\S+Z: 600 with 'it has thrown.*");
 
     regainBroker();
 
