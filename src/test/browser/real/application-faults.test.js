@@ -15,6 +15,7 @@ let browser;
 let page;
 let site;
 let webPort;
+let shopPort;
 /** The last one in the list, which moves to the top when it fails. */
 let valve;
 
@@ -30,7 +31,8 @@ const hasLevel = (name, level) => card(name).and(page.locator(`[data-level="${le
 before(async () => {
   await plant.compile("Plant");
   webPort = await freePort();
-  [, site] = await plant.start([webPort]).said(/^listening at (\S+)\n/m);
+  shopPort = await freePort();
+  [, site] = await plant.start([webPort, shopPort]).said(/^listening at (\S+)\n/m);
   browser = await openBrowser(DESKTOP);
   page = browser.page;
   page.setDefaultTimeout(90_000);
@@ -65,6 +67,13 @@ test("an exception that a Router has caught is on the card", async () => {
   await shows(card("Web").locator(".findings"), /threw .*NumberFormatException/);
   await shows(card("Web").locator("pre"), "Plant$Web");
   await hasLevel("Web", "trouble");
+});
+
+test("a card says that the exceptions of a Router that was not found are unknown, and how to see them", async () => {
+  assert.equal((await fetch(`http://127.0.0.1:${shopPort}/order`)).status, 500);
+
+  await shows(card("Shop"), /exceptions of its routes are unknown.*requestHandler/);
+  assert.doesNotMatch(await card("Web").innerText(), /are unknown/);
 });
 
 test("a deployed verticle whose successor does not start says so, also to a page that is opened later", async () => {

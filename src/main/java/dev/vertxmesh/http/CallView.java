@@ -56,6 +56,9 @@ record CallView(Cluster cluster, Jvms jvms, Declared call, Optional<Jvm> owner) 
     JsonObject json = JsonObject.of("name", call.name(), "call", call.call(), "mesh", call.mesh());
     owner.ifPresent(jvm -> json.put("jvm", jvm.name()));
     json.put("exceptions", exceptions());
+    if (jvms.all().stream().anyMatch(jvm -> jvm.hasFoundNoRouter(call.mesh()))) {
+      json.put("router-not-found", true);
+    }
     if (owner.isEmpty() && jvms.own().hasRole(Role.STANDBY)) {
       return Future.succeededFuture(json.put("unknown", "a standby cannot see it"));
     }
@@ -105,6 +108,7 @@ record CallView(Cluster cluster, Jvms jvms, Declared call, Optional<Jvm> owner) 
         jvm.name(),
         jvm.report().map(JvmReport::role),
         jvm.revision(call.mesh()),
+        jvm.hasFoundNoRouter(call.mesh()),
         exceptionsIn(jvm),
         runsIn(jvm));
   }

@@ -64,6 +64,13 @@ record Jvms(Jvm own, List<Jvm> all, Map<String, String> nodeOfProc) {
       return report.flatMap(JvmReport::revisions).map(byMesh -> byMesh.get(mesh));
     }
 
+    boolean hasFoundNoRouter(String mesh) {
+      return report
+          .flatMap(known -> known.history().withoutRouter())
+          .filter(meshes -> meshes.contains(mesh))
+          .isPresent();
+    }
+
     boolean hasRole(Role role) {
       return report.filter(known -> known.role() == role).isPresent();
     }

@@ -71,15 +71,17 @@ public final class RoutedRequest extends HttpServerRequestWrapper {
   /**
    * Passes on the exceptions that the routers of a handler catch, with the context of their
    * request, unless the application refuses the request with a status below 500. This needs no
-   * wrapper of the request, and a router keeps its first listener.
+   * wrapper of the request, and a router keeps its first listener. Returns whether it found any.
    */
-  public static void observeFailuresOf(Object handler, BiConsumer<Context, Throwable> listener) {
-    for (Router router : routersOf(handler)) {
+  public static boolean observeFailuresOf(Object handler, BiConsumer<Context, Throwable> listener) {
+    List<Router> routers = routersOf(handler);
+    for (Router router : routers) {
       addOnce(
           router,
           FAILURES_OBSERVED,
           route -> route.failureHandler(failed -> passFailure(failed, listener)));
     }
+    return !routers.isEmpty();
   }
 
   private static void passFailure(RoutingContext context, BiConsumer<Context, Throwable> listener) {

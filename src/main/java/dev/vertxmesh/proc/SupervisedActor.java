@@ -226,6 +226,13 @@ final class SupervisedActor implements Deployable, ShardActor {
   }
 
   @Override
+  public void onRouterNotFound() {
+    if (OfferKind.of(spawn.request().type()).isPresent()) {
+      Journal.of(agent.vertx()).onRouterNotFound(mesh());
+    }
+  }
+
+  @Override
   public String givenName() {
     return OfferKind.givenName(spawn.request().type(), spawn.request().mesh());
   }

@@ -7,6 +7,7 @@ import java.time.Instant;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 
 /** What one JVM of an application reports about itself, for the application's page. */
 public final class JvmMessages {
@@ -72,8 +73,14 @@ public final class JvmMessages {
    */
   public record Declared(String name, String call, String mesh) {}
 
-  /** What has happened in one JVM, oldest first. */
-  public record History(List<Thrown> exceptions, List<RunReport> runs) {}
+  /**
+   * What has happened in one JVM, oldest first.
+   *
+   * @param withoutRouter the meshes with a request handler in which no router was found, so that
+   *     the exceptions which one catches are unknown
+   */
+  public record History(
+      List<Thrown> exceptions, List<RunReport> runs, Optional<Set<String>> withoutRouter) {}
 
   /**
    * The exceptions from one place in the code, after which a verticle has continued.

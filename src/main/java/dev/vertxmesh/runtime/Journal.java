@@ -15,10 +15,12 @@ import java.time.Instant;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.function.Function;
 
 /**
@@ -40,6 +42,7 @@ public final class Journal implements Shareable {
   private final Map<String, List<Thrown>> exceptions = new LinkedHashMap<>();
   private final Map<String, List<RunReport>> runs = new LinkedHashMap<>();
   private final Map<String, Long> revisions = new HashMap<>();
+  private final Set<String> withoutRouter = new LinkedHashSet<>();
   private long lastRevision;
   private volatile boolean hasPage;
   private volatile Function<DescribeJvm, Future<JvmReport>> reporter =
@@ -73,6 +76,12 @@ public final class Journal implements Shareable {
     return thrown.stack().stream().filter(frame -> !PlatformFrames.contains(frame)).toList();
   }
 
+  /** See {@link History#withoutRouter}. */
+  public synchronized void onRouterNotFound(String mesh) {
+    withoutRouter.add(mesh);
+    limit(withoutRouter);
+  }
+
   /** Records a run that has finished. One that is running is known from the status of its job. */
   public synchronized void onRun(RunReport run) {
     onChange(run.job());
@@ -104,15 +113,20 @@ public final class Journal implements Shareable {
   public synchronized void forget(String mesh) {
     exceptions.remove(mesh);
     runs.remove(mesh);
+    withoutRouter.remove(mesh);
   }
 
   private static <T> List<T> touch(Map<String, List<T>> byName, String name) {
     List<T> known = Optional.ofNullable(byName.remove(name)).orElseGet(ArrayList::new);
     byName.put(name, known);
-    if (byName.size() > MAX_NAMES) {
-      byName.remove(byName.keySet().iterator().next());
-    }
+    limit(byName.keySet());
     return known;
+  }
+
+  private static void limit(Set<String> oldestFirst) {
+    if (oldestFirst.size() > MAX_NAMES) {
+      oldestFirst.remove(oldestFirst.iterator().next());
+    }
   }
 
   private static <T> void append(List<T> known, T latest, int max) {
@@ -127,7 +141,9 @@ public final class Journal implements Shareable {
    */
   public synchronized History history(String filter) {
     return new History(
-        latest(exceptions, filter, EXCEPTIONS_PER_REPORT), latest(runs, filter, RUNS_PER_REPORT));
+        latest(exceptions, filter, EXCEPTIONS_PER_REPORT),
+        latest(runs, filter, RUNS_PER_REPORT),
+        Optional.of(Set.copyOf(withoutRouter)));
   }
 
   private static <T> List<T> latest(Map<String, List<T>> byName, String filter, int total) {

@@ -17,6 +17,20 @@ import java.util.function.Function;
  */
 public interface Caller extends LocalActor {
 
+  /** Tells the actor of a request what is known about its router. */
+  RouterFailures.Listener ROUTERS =
+      new RouterFailures.Listener() {
+        @Override
+        public void onFailure(Context request, Throwable failure) {
+          of(request).ifPresent(actor -> actor.onRequestFailed(failure));
+        }
+
+        @Override
+        public void onRouterNotFound(Context request) {
+          of(request).ifPresent(Caller::onRouterNotFound);
+        }
+      };
+
   Gate gate();
 
   @Override
@@ -58,6 +72,9 @@ public interface Caller extends LocalActor {
   /** Records for the page an exception that a router has caught and logged. Thread-safe. */
   default void onRequestFailed(Throwable failure) {}
 
+  /** Records for the page that no router was found in a request handler. Thread-safe. */
+  default void onRouterNotFound() {}
+
   /** The name that the application has given to its mesh. */
   String givenName();
 
@@ -91,11 +108,6 @@ public interface Caller extends LocalActor {
   /** The actor whose verticle, or one of whose descendants, is running on this thread. */
   static Optional<Caller> current() {
     return of(Vertx.currentContext());
-  }
-
-  /** Instances and their successors may share one router, so the request names its actor. */
-  static void onRouterFailure(Context request, Throwable failure) {
-    of(request).ifPresent(actor -> actor.onRequestFailed(failure));
   }
 
   static Optional<Caller> of(Context context) {

@@ -197,7 +197,7 @@ public final class OwnedContext implements Gate.Part, DirectDeployment.Owner, Lo
       remember(hook, false);
       hadServer = true;
       if (Capability.INJECTED_SERVERS.isAvailable()) {
-        HttpHandlers.of(hook).ifPresent(server -> Units.beginIn(server, Caller::onRouterFailure));
+        HttpHandlers.of(hook).ifPresent(server -> Units.beginIn(server, Caller.ROUTERS));
       }
       actor.endpoints().receiver().onServer(context, hook, () -> ownsSocket = true);
     }

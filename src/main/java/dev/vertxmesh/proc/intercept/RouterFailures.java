@@ -7,7 +7,6 @@ import io.vertx.core.Context;
 import io.vertx.core.Handler;
 import io.vertx.core.Vertx;
 import io.vertx.core.http.HttpServerRequest;
-import java.util.function.BiConsumer;
 
 /**
  * Calls the request handler of a server, and records for the application's page the exceptions that
@@ -16,12 +15,19 @@ import java.util.function.BiConsumer;
  */
 final class RouterFailures implements Handler<HttpServerRequest> {
 
+  /** Instances and their successors may share one router, so each call names its request. */
+  interface Listener {
+    void onFailure(Context request, Throwable failure);
+
+    void onRouterNotFound(Context request);
+  }
+
   private final Handler<HttpServerRequest> application;
-  private final BiConsumer<Context, Throwable> listener;
+  private final Listener listener;
   private Journal journal;
   private boolean searched;
 
-  RouterFailures(Handler<HttpServerRequest> application, BiConsumer<Context, Throwable> listener) {
+  RouterFailures(Handler<HttpServerRequest> application, Listener listener) {
     this.application = application;
     this.listener = listener;
   }
@@ -30,8 +36,9 @@ final class RouterFailures implements Handler<HttpServerRequest> {
   public void handle(HttpServerRequest request) {
     if (!searched && hasPage()) {
       searched = true;
-      if (Capability.ROUTES.isAvailable()) {
-        RoutedRequest.observeFailuresOf(application, listener);
+      if (Capability.ROUTES.isAvailable()
+          && !RoutedRequest.observeFailuresOf(application, listener::onFailure)) {
+        listener.onRouterNotFound(Vertx.currentContext());
       }
     }
     application.handle(request);

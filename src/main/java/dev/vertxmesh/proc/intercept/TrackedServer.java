@@ -117,7 +117,7 @@ final class TrackedServer {
     return http.requestHandler(
         recordsRequests
             ? Units.inPlaceOf(handler, this::handle)
-            : Units.ofRequests(handler, Caller::onRouterFailure));
+            : Units.ofRequests(handler, Caller.ROUTERS));
   }
 
   private NetServer intercept(NetServer tcp) {
@@ -265,7 +265,7 @@ final class TrackedServer {
     if (inspectedHandler != application) {
       inspectedHandler = application;
       hasRouter = Capability.ROUTES.isAvailable() && RoutedRequest.observeRoutersOf(application);
-      observedHandler = new RouterFailures(application, Caller::onRouterFailure);
+      observedHandler = new RouterFailures(application, Caller.ROUTERS);
     }
     responses.shedIfDue(request);
     if (closing) {

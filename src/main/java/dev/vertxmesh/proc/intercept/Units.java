@@ -116,13 +116,13 @@ public final class Units {
   }
 
   /** Begins the units of a server that no proxy has seen. */
-  static void beginIn(HttpHandlers server, BiConsumer<Context, Throwable> routerFailures) {
+  static void beginIn(HttpHandlers server, RouterFailures.Listener routerFailures) {
     server.wrapHandshakes(Units::ofHandshakes);
     server.wrapRequests(handler -> ofRequests(handler, routerFailures));
   }
 
   static Handler<HttpServerRequest> ofRequests(
-      Handler<HttpServerRequest> handler, BiConsumer<Context, Throwable> routerFailures) {
+      Handler<HttpServerRequest> handler, RouterFailures.Listener routerFailures) {
     RouterFailures observed = new RouterFailures(handler, routerFailures);
     return inPlaceOf(handler, request -> handle(request, () -> observed.handle(request)));
   }

@@ -87,6 +87,7 @@ function card(parts, now) {
     keys: first.call === "perKey" || first.entities ? parts.flatMap(({ keys, mesh }) => (keys ?? []).map((key) => ({ ...key, mesh }))) : undefined,
     matches: parts.some(({ matches }) => matches !== undefined) ? parts.reduce((total, { matches = 0 }) => total + matches, 0) : undefined,
     searchFailure: parts.find((part) => part["search-failure"])?.["search-failure"],
+    routerNotFound: parts.some((part) => part["router-not-found"]),
     underWay: parts.some(isUnderWay),
     exceptions,
     events,

@@ -129,6 +129,7 @@ function card(each, shown) {
       </header>
       <p class="chips places">${places.map((place) => html`<span>${place.jvm}${place.running > 1 || entities ? html` <small>×${number(place.running)}</small>` : nothing}</span>`)}</p>
       <ul class="findings">${findings.map((finding) => html`<li class=${finding.level}>${finding.text}</li>`)}</ul>
+      ${each.routerNotFound ? html`<p class="quiet">If it uses a <code>Router</code>, the exceptions of its routes are unknown. To see them, pass the router itself to <code>requestHandler</code>.</p>` : nothing}
       ${job(each, shown)}${counts(each)}${keys(each, shown)}${exceptions(each, shown)}${events(each, shown)}
       ${shown.application.actions ? buttons(each, shown) : nothing}
       ${notice?.text ? html`<p class="notice ${notice.failed ? "failure" : ""}" role="status"><time>${clock(notice.time)}</time> · ${notice.text}</p>` : nothing}
