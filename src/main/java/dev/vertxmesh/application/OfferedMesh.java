@@ -486,9 +486,7 @@ final class OfferedMesh {
   Future<?> freeName(Withdrawal kind) {
     Quorum quorum = ports.quorum();
     // Voters that are out of reach may still offer the name, so this is not its last withdrawal.
-    if (conflict.isPresent()
-        || quorum.isStandby()
-        || (!quorum.holds() && !quorum.unreachableHosts().isEmpty())) {
+    if (conflict.isPresent() || (!quorum.holds() && !quorum.unreachableHosts().isEmpty())) {
       return Future.succeededFuture();
     }
     // Read before the mesh is known to be deleted, this cannot be the entry of a later one.

@@ -603,14 +603,35 @@ class JobScenariosTest extends Scenario {
   }
 
   @ParameterizedTest
-  @ValueSource(ints = {1, 2})
-  void withdrawalSucceedsWhileUnreachableJvmsMayStillOfferTheJob(int unreachable) {
+  @ValueSource(booleans = {false, true})
+  void withdrawalBeyondAPartitionSucceedsAndKeepsThePause(boolean arbiter) {
+    application.hasArbiter = arbiter;
     start(3, "* * * * *");
     nextRun();
-    application.up().subList(0, unreachable).forEach(application::powerOff);
-    world.run(MINUTE);
+    world.await(job.command(runner -> runner.setPaused(true)));
+    ApplicationJvm alone = application.up().get(2);
+    faults.partition(alone.member.machine, Network.Block.DROP, MINUTE.multipliedBy(3));
+    world.run(MINUTE.multipliedBy(2));
+    assertThat(alone.quorum().holds()).isFalse();
 
-    application.up().forEach(jvm -> assertThat(withdrawalFailure(jvm)).isEmpty());
+    assertThat(withdrawalFailure(alone)).isEmpty();
+    assertPausedAndResumes();
+  }
+
+  @Test
+  void withdrawalSucceedsInAStandbyAndKeepsThePause() {
+    application.hasArbiter = true;
+    application.isClustered = false;
+    start(1, "* * * * *");
+    nextRun();
+    world.await(job.command(runner -> runner.setPaused(true)));
+    application.start(1);
+    ApplicationJvm standby = application.up().get(1);
+    world.run(MINUTE);
+    assertThat(standby.quorum().isStandby()).isTrue();
+
+    assertThat(withdrawalFailure(standby)).isEmpty();
+    assertPausedAndResumes();
   }
 
   private void assertThatTheAdviceWorks(ApplicationJvm last) {
