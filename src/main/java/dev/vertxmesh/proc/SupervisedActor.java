@@ -227,9 +227,7 @@ final class SupervisedActor implements Deployable, ShardActor {
 
   @Override
   public void onRouterNotFound() {
-    if (OfferKind.of(spawn.request().type()).isPresent()) {
-      Journal.of(agent.vertx()).onRouterNotFound(mesh());
-    }
+    Journal.of(agent.vertx()).onRouterNotFound(mesh());
   }
 
   @Override
