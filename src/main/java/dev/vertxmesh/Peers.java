@@ -10,8 +10,8 @@ import io.vertx.core.eventbus.Message;
 import java.util.concurrent.ThreadLocalRandom;
 
 /**
- * Tells the calls of typed proxies from other messages with the header {@code action}. A proxy of
- * release 0.10 sends no mark, so the library marks the other asks, which their senders cannot undo.
+ * Tells the calls of typed proxies from other messages with the header {@code action}. A proxy
+ * sends no mark; the library marks the other asks, which their senders cannot undo.
  */
 final class Peers {
 

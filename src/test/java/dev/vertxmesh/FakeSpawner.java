@@ -234,7 +234,11 @@ final class FakeSpawner implements SpawnClient.Spawner, AutoCloseable {
         Optional.empty(),
         Optional.of(restarting)
             .filter(ranks -> !ranks.isEmpty())
-            .map(ranks -> new MeshState.Restarts(Restart.onFailure(), 0, ranks)));
+            .map(ranks -> new MeshState.Restarts(Restart.onFailure(), 0, ranks)),
+        Optional.empty(),
+        Optional.empty(),
+        Optional.empty(),
+        Optional.empty());
   }
 
   private MeshRecord record(SpawnMesh request) {

@@ -232,7 +232,6 @@ class MeshClientTest {
         "a machine",
         64,
         Build.version(),
-        HostRecord.PROTOCOL,
         List.of());
   }
 

@@ -49,7 +49,6 @@ abstract class MeshFixture {
                     "a machine",
                     64,
                     Build.version(),
-                    HostRecord.PROTOCOL,
                     List.of())));
   }
 

@@ -69,7 +69,6 @@ class PublicApiTest {
   /** What configurations and commands name: classes with a constructor without parameters. */
   private static final List<String> BY_NAME =
       List.of(
-          "agent.LineEncoder",
           "cli.PiVerticle",
           "controller.MeshController",
           "controller.MeshSpawnService",

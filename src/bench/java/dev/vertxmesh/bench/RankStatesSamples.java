@@ -33,7 +33,18 @@ final class RankStatesSamples {
 
   /** Only in a mesh that is watched may a status go back, so that it can change again and again. */
   private static final Policy POLICY =
-      new Policy(Policy.Kind.EXTERNAL, Restart.never(), false, false, false, false, 0, 0, Set.of());
+      new Policy(
+          Policy.Kind.EXTERNAL,
+          Restart.never(),
+          false,
+          false,
+          false,
+          false,
+          0,
+          0,
+          Set.of(),
+          false,
+          false);
 
   private static final Shape SHAPE =
       new Shape(Extent.of("actors", RANKS), RANKS, RANKS, List.of(), false, "");

@@ -145,7 +145,6 @@ final class VotingHost {
         machine,
         0,
         Build.version(),
-        HostRecord.PROTOCOL,
         List.of(),
         Optional.of(true));
   }

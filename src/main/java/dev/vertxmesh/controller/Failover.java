@@ -265,7 +265,7 @@ final class Failover {
 
   /**
    * The voters that do not offer a mesh with keys, unless none does. All voters must choose the
-   * same successor, and those of release 0.10 pass these over.
+   * same successor, so a release cannot change this rule at once.
    */
   private Future<Set<String>> unfitFor(SpawnMesh spec) {
     if (!spec.isKeyed()) {

@@ -92,7 +92,8 @@ record MeshStatus(
             .map(policy -> new MeshState.Restarts(policy, events.recentRestarts(), mesh.pending())),
         roll(),
         Optional.of(desired()),
-        scope.spec().keyMapping());
+        scope.spec().keyMapping(),
+        Optional.empty());
   }
 
   private String describe(MeshEvent reason) {

@@ -357,7 +357,6 @@ public final class HostAgent extends AgentVerticle {
               options.machine(),
               settings.get(MeshSettings.HOST_MAX_PROCS),
               Build.version(),
-              HostRecord.PROTOCOL,
               options.java());
       Scheduler scheduler = Scheduler.of(vertx);
       Transport transport = new EventBusClient(vertx);

@@ -65,78 +65,7 @@ public record Cause(
     input = input == null ? Optional.empty() : input;
   }
 
-  /** Creates a cause that is not attributed to a message or a request. */
-  public Cause(
-      DetectedBy learned,
-      String message,
-      Optional<ExceptionInfo> thrown,
-      Optional<Exit> exit,
-      List<String> output,
-      Optional<ExitEvidence> postMortem,
-      Optional<String> trace,
-      Optional<Integer> interrupted,
-      Optional<Boolean> abandoned,
-      Optional<Integer> dropped) {
-    this(
-        learned,
-        message,
-        thrown,
-        exit,
-        output,
-        postMortem,
-        trace,
-        interrupted,
-        abandoned,
-        dropped,
-        Optional.empty());
-  }
-
-  /** Creates a cause without dropped casts. */
-  public Cause(
-      DetectedBy learned,
-      String message,
-      Optional<ExceptionInfo> thrown,
-      Optional<Exit> exit,
-      List<String> output,
-      Optional<ExitEvidence> postMortem,
-      Optional<String> trace,
-      Optional<Integer> interrupted,
-      Optional<Boolean> abandoned) {
-    this(
-        learned,
-        message,
-        thrown,
-        exit,
-        output,
-        postMortem,
-        trace,
-        interrupted,
-        abandoned,
-        Optional.empty());
-  }
-
-  /** Creates a cause without interrupted requests or an abandoned replacement. */
-  public Cause(
-      DetectedBy learned,
-      String message,
-      Optional<ExceptionInfo> thrown,
-      Optional<Exit> exit,
-      List<String> output,
-      Optional<ExitEvidence> postMortem,
-      Optional<String> trace) {
-    this(
-        learned,
-        message,
-        thrown,
-        exit,
-        output,
-        postMortem,
-        trace,
-        Optional.empty(),
-        Optional.empty());
-  }
-
-  /** Creates a cause without a trace. */
+  /** Creates a cause with its evidence alone. */
   public Cause(
       DetectedBy learned,
       String message,
@@ -144,7 +73,18 @@ public record Cause(
       Optional<Exit> exit,
       List<String> output,
       Optional<ExitEvidence> postMortem) {
-    this(learned, message, thrown, exit, output, postMortem, Optional.empty());
+    this(
+        learned,
+        message,
+        thrown,
+        exit,
+        output,
+        postMortem,
+        Optional.empty(),
+        Optional.empty(),
+        Optional.empty(),
+        Optional.empty(),
+        Optional.empty());
   }
 
   /** A cause without evidence. */

@@ -5,12 +5,12 @@ import dev.vertxmesh.protocol.ErrorCode.RequestRejectedException;
 import dev.vertxmesh.protocol.Json;
 import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
-import java.util.concurrent.ConcurrentHashMap;
 
 /**
  * The rules for the arbiter's record of addresses, as one JVM applies them in each round.
@@ -72,7 +72,7 @@ final class AddressBook {
 
   private final Map<String, Seen> seen = new HashMap<>();
   private final Map<String, Entry> unreachable = new HashMap<>();
-  private final Set<String> renewed = ConcurrentHashMap.newKeySet();
+  private final Set<String> renewed = new HashSet<>();
 
   /** The renewals in the latest record, if that lists this JVM. */
   private Map<String, Long> renewals = Map.of();
@@ -120,7 +120,7 @@ final class AddressBook {
     renewals = now;
   }
 
-  /** Whether that JVM has shown that it writes to this store. Any thread may ask. */
+  /** Whether that JVM has shown that it writes to this store. */
   boolean isRenewed(Entry entry) {
     return renewed.contains(entry.node());
   }

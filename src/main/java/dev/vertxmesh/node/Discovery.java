@@ -182,11 +182,6 @@ final class Discovery {
     public List<String> addresses() {
       return Discovery.this.addresses();
     }
-
-    @Override
-    public List<String> renewedAddresses() {
-      return listed.stream().filter(book::isRenewed).map(Entry::address).toList();
-    }
   }
 
   private void publish(Entry entry) {

@@ -61,7 +61,7 @@ final class Introductions {
     NO_STORE,
     /** It has a store, and this cluster has none. */
     BACK_END,
-    /** It is plain Hazelcast or release 0.10, or a front end that does not expect this member. */
+    /** It is plain Hazelcast, or a front end that does not expect this member. */
     UNIDENTIFIED,
     UNREACHABLE
   }

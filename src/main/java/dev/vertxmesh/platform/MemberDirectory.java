@@ -23,7 +23,4 @@ public interface MemberDirectory {
 
   /** The addresses of the latest reading, as {@code host:port}. */
   List<String> addresses();
-
-  /** Those of the addresses that have been renewed in this store since this member registered. */
-  List<String> renewedAddresses();
 }

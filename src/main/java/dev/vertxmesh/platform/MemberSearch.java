@@ -66,11 +66,6 @@ final class MemberSearch extends TcpIpJoiner implements MembershipListener, Life
 
   private static final long HANDSHAKE_POLL_MILLISECONDS = 20;
 
-  /** A member that sees a newcomer in its directory renews its own entry within 5 s. */
-  private static final long RENEWAL_MILLISECONDS = 7000;
-
-  private static final long RENEWAL_POLL_MILLISECONDS = 250;
-
   private static final Method DISCOVER =
       PrivateMembers.method(DiscoveryJoiner.class, "getPossibleAddresses", 0);
   private static final Method DISCOVER_AT_START =
@@ -85,9 +80,6 @@ final class MemberSearch extends TcpIpJoiner implements MembershipListener, Life
 
   /** The addresses of the configuration, at the latest search. */
   private volatile Set<Address> configured = Set.of();
-
-  /** The addresses whose members have written to this member's directory, at that search. */
-  private volatile Set<Address> renewed = Set.of();
 
   /** The members that have been removed, while their addresses are searched. */
   private final Map<Address, UUID> lost = new ConcurrentHashMap<>();
@@ -138,7 +130,7 @@ final class MemberSearch extends TcpIpJoiner implements MembershipListener, Life
     if (hints.directory().isPresent()) {
       addresses.addAll(hinted);
       addresses.removeAll(unreachable(addresses, HINT_MILLISECONDS));
-      return ofSameStore(addresses, hints.directory().get());
+      return ofSameStore(addresses);
     }
     hinted.removeAll(unreachable(hinted, HINT_MILLISECONDS));
     addresses.addAll(hinted);
@@ -152,7 +144,6 @@ final class MemberSearch extends TcpIpJoiner implements MembershipListener, Life
     Stream<Address> listed =
         known.stream().filter(one -> configured.contains(one) || !met.contains(one));
     configured = Stream.concat(listed, named.stream()).collect(Collectors.toSet());
-    renewed = parse(hints.directory().map(MemberDirectory::renewedAddresses).orElse(List.of()));
     Set<Address> registered =
         parse(hints.directory().map(MemberDirectory::addresses).orElse(List.of()));
     return Stream.concat(named.stream(), registered.stream())
@@ -162,39 +153,17 @@ final class MemberSearch extends TcpIpJoiner implements MembershipListener, Life
   }
 
   /** Returns the addresses at which a starting member may join, in a list that may be modified. */
-  private List<Address> ofSameStore(Collection<Address> reachable, MemberDirectory directory) {
+  private List<Address> ofSameStore(Collection<Address> reachable) {
     List<Address> accepted = new ArrayList<>();
-    List<Address> unidentified = new ArrayList<>();
     introduce(reachable)
         .forEach(
             (address, verdict) -> {
               boolean isUndecided = verdict == Verdict.NO_STORE || verdict == Verdict.UNIDENTIFIED;
               if (verdict == Verdict.SAME_STORE || (isUndecided && configured.contains(address))) {
                 accepted.add(address);
-              } else if (verdict == Verdict.UNIDENTIFIED) {
-                unidentified.add(address);
               }
             });
-    if (accepted.isEmpty() && !unidentified.isEmpty()) {
-      accepted.addAll(awaitRenewal(unidentified, directory));
-    }
     return accepted;
-  }
-
-  /** A member that cannot answer an introduction shows its store by writing to it. */
-  private List<Address> awaitRenewal(List<Address> members, MemberDirectory directory) {
-    long deadlineNanos = System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(RENEWAL_MILLISECONDS);
-    while (true) {
-      directory.refresh().join();
-      renewed = parse(directory.renewedAddresses());
-      List<Address> proved = members.stream().filter(renewed::contains).toList();
-      if (!proved.isEmpty()
-          || System.nanoTime() - deadlineNanos >= 0
-          || Thread.currentThread().isInterrupted()) {
-        return proved;
-      }
-      LockSupport.parkNanos(TimeUnit.MILLISECONDS.toNanos(RENEWAL_POLL_MILLISECONDS));
-    }
   }
 
   /** Asks all in parallel, and logs those of another store. */
@@ -202,7 +171,7 @@ final class MemberSearch extends TcpIpJoiner implements MembershipListener, Life
     Map<Address, CompletableFuture<Verdict>> asked = new LinkedHashMap<>();
     Set<String> named = ConcurrentHashMap.newKeySet();
     for (Address address : others) {
-      boolean isConfigured = connection(address).filter(one -> isAt(one, configured)).isPresent();
+      boolean isConfigured = connection(address).filter(this::isConfigured).isPresent();
       asked.put(address, introductions.introduce(address, isConfigured ? named::add : id -> {}));
     }
     Map<Address, Verdict> verdicts = new LinkedHashMap<>();
@@ -222,15 +191,12 @@ final class MemberSearch extends TcpIpJoiner implements MembershipListener, Life
 
   /** Whether a cluster that has not introduced itself may merge with this one. Does not block. */
   boolean acceptsUnidentified(ServerConnection connection, SplitBrainJoinMessage cluster) {
-    boolean isAccepted =
-        cluster.getDataMemberCount() == 0
-            || isExpected(connection)
-            || cluster.getMemberAddresses().stream().anyMatch(renewed::contains);
+    boolean isAccepted = cluster.getDataMemberCount() == 0 || isExpected(connection);
     if (!isAccepted) {
       logOnce(
           connection,
           "nothing shows yet that it has the same arbiter. If it is a front end, restart it,"
-              + " upgrade its vertx-mesh, or list it in ClusterOptions.members");
+              + " or list it in ClusterOptions.members");
     }
     return isAccepted;
   }
@@ -241,13 +207,12 @@ final class MemberSearch extends TcpIpJoiner implements MembershipListener, Life
     return peer != null
         && (lost.containsValue(peer)
             || masters.contains(peer.toString())
-            || isAt(connection, configured)
-            || isAt(connection, renewed));
+            || isConfigured(connection));
   }
 
   /** Compares the members, because one may have several addresses. */
-  private boolean isAt(ServerConnection connection, Set<Address> addresses) {
-    return addresses.stream()
+  private boolean isConfigured(ServerConnection connection) {
+    return configured.stream()
         .flatMap(address -> connection(address).stream())
         .map(ServerConnection::getRemoteUuid)
         .anyMatch(peer -> peer != null && peer.equals(connection.getRemoteUuid()));

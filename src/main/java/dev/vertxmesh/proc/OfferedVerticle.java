@@ -72,7 +72,6 @@ public record OfferedVerticle(
         keys.isPresent() ? request.config() : config,
         spec.threading(),
         spec.onEscape(),
-        spec.isolate(),
         spec.inbox(),
         spec.updateOrder(),
         request.stopDeadline(),

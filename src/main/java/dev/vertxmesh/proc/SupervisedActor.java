@@ -209,13 +209,13 @@ final class SupervisedActor implements Deployable, ShardActor {
     ExceptionInfo thrown = RemoteFailure.describe(failure, secrets());
     Cause cause =
         new Cause(
-            DetectedBy.SELF,
-            thrown.toString(),
-            Optional.of(thrown),
-            Optional.empty(),
-            List.of(),
-            Optional.empty(),
-            Traces.current());
+                DetectedBy.SELF,
+                thrown.toString(),
+                Optional.of(thrown),
+                Optional.empty(),
+                List.of(),
+                Optional.empty())
+            .in(Traces.current());
     agent.log().failedCall(spawn, rank, method, cause, failure);
     spawn.record(agent.vertx(), rank, cause.says(method + " has failed: " + thrown));
   }

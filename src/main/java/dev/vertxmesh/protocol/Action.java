@@ -155,7 +155,7 @@ public enum Action {
 
     /**
      * Marks an ask or a cast that has an {@value #ACTION}, but does not come from a typed proxy.
-     * The proxies have no mark, because those of release 0.10 send none.
+     * The calls of proxies have no mark.
      */
     public static final String UNTYPED = "mesh-untyped";
 

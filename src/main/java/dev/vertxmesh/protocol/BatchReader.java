@@ -14,7 +14,6 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.OptionalLong;
 import java.util.function.Supplier;
 
 /** Reads what {@link BatchWriter} wrote. Bodies stay encoded, as slices of the message. */
@@ -42,10 +41,9 @@ final class BatchReader {
     return new Requests(int64(), int64(), flag(), list(this::request), sentAt());
   }
 
-  private OptionalLong sentAt() {
-    return position < in.length() && int8() == SENT_AT
-        ? OptionalLong.of(int64())
-        : OptionalLong.empty();
+  private long sentAt() {
+    position += Byte.BYTES; // SENT_AT
+    return int64();
   }
 
   Results results() {

@@ -18,7 +18,7 @@ record BatchWriter(Buffer out) {
     out.appendLong(batch.link()).appendLong(batch.first());
     flag(batch.confirm());
     list(batch.requests(), this::request);
-    batch.sentAt().ifPresent(time -> out.appendByte(BatchReader.SENT_AT).appendLong(time));
+    out.appendByte(BatchReader.SENT_AT).appendLong(batch.sentAt());
   }
 
   void results(Results batch) {

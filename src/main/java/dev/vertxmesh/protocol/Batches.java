@@ -4,7 +4,6 @@ import dev.vertxmesh.model.Ranks;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
-import java.util.OptionalLong;
 
 /**
  * The messages of a link, over which one sender casts to and asks the actors of one mesh on one
@@ -47,14 +46,14 @@ public final class Batches {
    * @param first the number of the first request; of the next one if there are none
    * @param confirm whether the proc must answer even if it has no result yet
    * @param sentAt by the sender's {@link System#nanoTime}, so only the difference between two
-   *     batches has a meaning; absent from a sender of release 0.10
+   *     batches has a meaning
    */
   public record Requests(
-      long link, long first, boolean confirm, List<Request> requests, OptionalLong sentAt) {
+      long link, long first, boolean confirm, List<Request> requests, long sentAt) {
 
     /** A batch that is sent now. */
     public Requests(long link, long first, boolean confirm, List<Request> requests) {
-      this(link, first, confirm, requests, OptionalLong.of(System.nanoTime()));
+      this(link, first, confirm, requests, System.nanoTime());
     }
   }
 

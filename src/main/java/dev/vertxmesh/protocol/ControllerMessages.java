@@ -167,7 +167,7 @@ public final class ControllerMessages {
    * The reply to {@code get-incidents}.
    *
    * @param events the latest failures and interrupted stops of a service's instances
-   * @param warnings absent for the mesh of an application, and from a controller of release 0.10
+   * @param warnings absent for the mesh of an application
    */
   public record Incidents(List<MeshEvent> events, Optional<Warnings> warnings) {
 
@@ -739,7 +739,6 @@ public final class ControllerMessages {
           config,
           threading,
           onEscape,
-          isolate,
           inbox,
           updateOrder,
           stopDeadline,

@@ -110,30 +110,6 @@ public final class HostMessages {
         Optional<Integer> version,
         Optional<List<String>> classPath) {
 
-      /** A proc that this run of the host has launched. */
-      public Proc(
-          String id,
-          String mesh,
-          int rank,
-          long incarnation,
-          Optional<Long> pid,
-          Status status,
-          Optional<Instant> startedAt,
-          Optional<Usage> usage) {
-        this(
-            id,
-            mesh,
-            rank,
-            incarnation,
-            pid,
-            status,
-            startedAt,
-            usage,
-            Optional.empty(),
-            Optional.empty(),
-            Optional.empty());
-      }
-
       /**
        * The resource usage of a process in the last three minutes, sampled every five seconds,
        * oldest first.

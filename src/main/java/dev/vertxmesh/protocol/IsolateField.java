@@ -4,8 +4,8 @@ import dev.vertxmesh.settings.EscapeAction;
 import java.util.Optional;
 
 /**
- * Reads {@code "on-escape": "report", "isolate": true}, as releases up to 0.10 send and store
- * {@link EscapeAction#ISOLATE}.
+ * Reads {@code "on-escape": "report", "isolate": true}, as releases up to 0.10 store {@link
+ * EscapeAction#ISOLATE}.
  */
 final class IsolateField {
 

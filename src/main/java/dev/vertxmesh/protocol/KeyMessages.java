@@ -50,7 +50,7 @@ public final class KeyMessages {
    * @param readFailure why the latest read has failed in some JVM
    * @param read whether the keys have been read at all
    * @param stopped whether a command has stopped the whole mesh
-   * @param matches how many keys the filter selects; absent without one, and from release 0.10
+   * @param matches how many keys the filter selects; absent without one
    */
   public record KeyStates(
       String mesh,
@@ -82,10 +82,6 @@ public final class KeyMessages {
       Optional<Object> body,
       @JsonProperty("timeout-ms") Optional<Duration> timeout,
       Optional<String> method) {
-
-    public AskKey(String mesh, String key, Optional<Object> body, Optional<Duration> timeout) {
-      this(mesh, key, body, timeout, Optional.empty());
-    }
 
     public AskKey {
       NameRules.require("mesh", mesh);

@@ -33,7 +33,7 @@ import java.util.Optional;
  * @param forgotten how many older terminations are omitted, because of {@code mesh.evidence.max}
  *     and {@code mesh.evidence.retention}
  * @param roll the progress of a rolling update; absent if all ranks have the same version
- * @param desired the desired state; absent from controllers of earlier versions
+ * @param desired the desired state; absent for an orphan
  * @param keyMapping how keys map to ranks; absent for the default
  * @param droppedCasts in the answer to a command, how many confirmed casts the actors of this mesh,
  *     or on these procs, have dropped while it ran; absent if none
@@ -95,95 +95,6 @@ public record MeshState(
     desired = Checks.orElse(desired, Optional.empty());
     keyMapping = Checks.orElse(keyMapping, Optional.empty());
     droppedCasts = Checks.orElse(droppedCasts, Optional.empty());
-  }
-
-  /** Creates a state without dropped casts. */
-  public MeshState(
-      String mesh,
-      MeshKind kind,
-      long epoch,
-      Extent extent,
-      List<Place> agents,
-      Status status,
-      String message,
-      List<StatusRun> statuses,
-      Ranks outOfReach,
-      Ranks stalled,
-      Ranks forced,
-      int subscribers,
-      long stalls,
-      List<MeshEvent> failures,
-      Long forgotten,
-      Optional<LeaseStatus> lease,
-      Optional<Restarts> restarts,
-      Optional<Roll> roll,
-      Optional<DesiredState> desired,
-      Optional<KeyMapping> keyMapping) {
-    this(
-        mesh,
-        kind,
-        epoch,
-        extent,
-        agents,
-        status,
-        message,
-        statuses,
-        outOfReach,
-        stalled,
-        forced,
-        subscribers,
-        stalls,
-        failures,
-        forgotten,
-        lease,
-        restarts,
-        roll,
-        desired,
-        keyMapping,
-        Optional.empty());
-  }
-
-  /** Creates a state that does not include the desired state. */
-  public MeshState(
-      String mesh,
-      MeshKind kind,
-      long epoch,
-      Extent extent,
-      List<Place> agents,
-      Status status,
-      String message,
-      List<StatusRun> statuses,
-      Ranks outOfReach,
-      Ranks stalled,
-      Ranks forced,
-      int subscribers,
-      long stalls,
-      List<MeshEvent> failures,
-      Long forgotten,
-      Optional<LeaseStatus> lease,
-      Optional<Restarts> restarts,
-      Optional<Roll> roll) {
-    this(
-        mesh,
-        kind,
-        epoch,
-        extent,
-        agents,
-        status,
-        message,
-        statuses,
-        outOfReach,
-        stalled,
-        forced,
-        subscribers,
-        stalls,
-        failures,
-        forgotten,
-        lease,
-        restarts,
-        roll,
-        Optional.empty(),
-        Optional.empty());
   }
 
   /**
@@ -262,46 +173,6 @@ public record MeshState(
       Optional<Verdict> verdict,
       @JsonProperty("watch-ms") Optional<Duration> watch,
       Optional<Boolean> good) {}
-
-  /** Creates the state of a mesh without a rolling update. */
-  public MeshState(
-      String mesh,
-      MeshKind kind,
-      long epoch,
-      Extent extent,
-      List<Place> agents,
-      Status status,
-      String message,
-      List<StatusRun> statuses,
-      Ranks outOfReach,
-      Ranks stalled,
-      Ranks forced,
-      int subscribers,
-      long stalls,
-      List<MeshEvent> failures,
-      Long forgotten,
-      Optional<LeaseStatus> lease,
-      Optional<Restarts> restarts) {
-    this(
-        mesh,
-        kind,
-        epoch,
-        extent,
-        agents,
-        status,
-        message,
-        statuses,
-        outOfReach,
-        stalled,
-        forced,
-        subscribers,
-        stalls,
-        failures,
-        forgotten,
-        lease,
-        restarts,
-        Optional.empty());
-  }
 
   /**
    * The progress of an incomplete rolling update.

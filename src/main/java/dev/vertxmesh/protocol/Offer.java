@@ -52,12 +52,9 @@ public record Offer(
    * The controller's reply.
    *
    * @param vacant true if the JVM has no rank and gets none, so that it need not ask for a move
-   * @param version the version that the controller knows of the JVM, or "". A JVM of release 0.10
-   *     sends its version only if this is another one
    */
-  public record Receipt(boolean accepted, Optional<Boolean> vacant, Optional<String> version) {
+  public record Receipt(boolean accepted, Optional<Boolean> vacant) {
     public Receipt {
-      version = Checks.orElse(version, Optional.empty());
       vacant = Checks.orElse(vacant, Optional.empty());
     }
   }

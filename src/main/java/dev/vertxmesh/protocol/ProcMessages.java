@@ -373,7 +373,6 @@ public final class ProcMessages {
    * @param ranks the consecutive ranks of the mesh to deploy on this proc
    * @param config its {@code config()}, without the entry {@code "mesh"}
    * @param onEscape what an uncaught exception does to its actor; the proc's setting if absent
-   * @param isolate is only read, and then empty; see {@link IsolateField}
    * @param inbox the capacity of each actor's inbox; {@value #LARGEST_INBOX} if absent
    * @param updateOrder stop-first if absent
    * @param stopDeadline for {@code replace-actors}: how long the predecessors may take to stop; the
@@ -396,7 +395,6 @@ public final class ProcMessages {
       JsonObject config,
       Threading threading,
       Optional<EscapeAction> onEscape,
-      Optional<Boolean> isolate,
       Optional<Integer> inbox,
       Optional<UpdateOrder> updateOrder,
       @JsonProperty("stop-deadline-ms") Optional<Duration> stopDeadline,
@@ -424,8 +422,6 @@ public final class ProcMessages {
       type = Checks.line("type", type);
       config = Checks.orElse(config, new JsonObject());
       threading = Checks.orElse(threading, Threading.EVENT_LOOP);
-      onEscape = IsolateField.action(onEscape, isolate);
-      isolate = Optional.empty();
     }
 
     /** The same request, valid only in the given tenure of its receiver. */
@@ -459,7 +455,6 @@ public final class ProcMessages {
           nextConfig,
           threading,
           onEscape,
-          isolate,
           inbox,
           updateOrder,
           stopDeadline,

@@ -8,8 +8,7 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
- * The lease that a host with quorum grants its procs over the control socket. It is sent as a note,
- * which procs of older versions ignore.
+ * The lease that a host with quorum grants its procs over the control socket. It is sent as a note.
  *
  * @param deadline when the host's quorum expires, as time since the machine's boot
  * @param failingOver the meshes whose leases the host renews in place of their controllers

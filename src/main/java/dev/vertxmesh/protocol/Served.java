@@ -33,14 +33,6 @@ public record Served(long requests, long errors, Optional<Long> messages, long u
       Optional<Double> messageRate,
       Optional<Boolean> notMeasured) {
 
-    public Rates(
-        double requestRate,
-        double errorRate,
-        Optional<Double> httpRate,
-        Optional<Double> messageRate) {
-      this(requestRate, errorRate, httpRate, messageRate, Optional.empty());
-    }
-
     /** Describes the failures if there are enough to need attention. */
     public Optional<String> problem() {
       return errorRate > 0 && errorRate >= DEGRADED_ERROR_RATIO * requestRate

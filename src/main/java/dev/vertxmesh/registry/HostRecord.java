@@ -14,10 +14,8 @@ import java.util.Optional;
  * @param node Vert.x node id of its JVM; the owner of this entry
  * @param startedAt when that JVM started, by its own clock
  * @param machine the display name of the machine
- * @param version its version and build of vertx-mesh; "" for releases that do not report it
- * @param protocol the {@link #PROTOCOL} that it speaks; 0 for releases that do not report it
- * @param java the versions of Java that it has for services, with 0 for an unknown one; empty for
- *     releases that do not report them
+ * @param version its version and build of vertx-mesh; "" if it reports none
+ * @param java the versions of Java that it has for services, with 0 for an unknown one
  * @param application true for an application's JVM; otherwise absent
  */
 public record HostRecord(
@@ -29,22 +27,12 @@ public record HostRecord(
     String machine,
     int maxProcs,
     String version,
-    Integer protocol,
     List<Integer> java,
     Optional<Boolean> application) {
-
-  /**
-   * The protocol version of this host. It increases with each release that needs a new capability
-   * on all hosts. Version 1 added standalone services. Later versions added service options, each
-   * of which declares the version that it requires. Since version 3, hosts can share a cluster with
-   * applications that have their own quorum. Since version 4, they remember the ranks of orphans.
-   */
-  public static final int PROTOCOL = 4;
 
   public HostRecord {
     java = List.copyOf(Checks.orElse(java, List.of()));
     application = Objects.requireNonNullElse(application, Optional.empty());
-    protocol = Objects.requireNonNullElse(protocol, 0);
     NameRules.require("name", name);
     Checks.require("node", node);
     Checks.require("address", address);
@@ -63,20 +51,8 @@ public record HostRecord(
       String machine,
       int maxProcs,
       String version,
-      Integer protocol,
       List<Integer> java) {
-    this(
-        name,
-        node,
-        address,
-        pid,
-        startedAt,
-        machine,
-        maxProcs,
-        version,
-        protocol,
-        java,
-        Optional.empty());
+    this(name, node, address, pid, startedAt, machine, maxProcs, version, java, Optional.empty());
   }
 
   /**

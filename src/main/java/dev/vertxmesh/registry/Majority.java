@@ -42,16 +42,7 @@ public final class Majority implements Quorum, Shareable {
    * @param address where its member listens, as {@code host:port}
    * @param since when it started, by its own clock
    */
-  public record Voter(String name, String node, String address, Instant since) {
-
-    /**
-     * Writes a zero before the port. Release 0.10 takes it as the sign that a host sends
-     * heartbeats.
-     */
-    public static Voter of(String name, String node, String address, Instant since) {
-      return new Voter(name, node, address.replaceFirst(":(\\d+)$", ":0$1"), since);
-    }
-  }
+  public record Voter(String name, String node, String address, Instant since) {}
 
   /**
    * One host's view of the quorum.

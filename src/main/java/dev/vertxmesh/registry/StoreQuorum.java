@@ -36,7 +36,8 @@ public interface StoreQuorum extends QuorumView {
 
   /**
    * Keeps the rules of a voter in force until the registration is closed, even if this host gives
-   * up its vote. The older rule would let its store and controllers act without a majority.
+   * up its vote. The rule of a node without a vote would let its store and controllers act without
+   * a majority.
    */
   default Registration keepVotingRules() {
     return () -> {};

@@ -205,7 +205,6 @@ public final class ControllerTestSupport implements BeforeEachCallback, AfterEac
             "rack",
             8,
             Build.version(),
-            HostRecord.PROTOCOL,
             List.of());
     hostRecords.add(record);
     assertThat(TestCluster.await(registry.hosts().claim(record))).isTrue();

@@ -62,7 +62,6 @@ class MeshRegistrationTest {
         "a machine",
         1,
         Build.version(),
-        HostRecord.PROTOCOL,
         List.of());
   }
 }

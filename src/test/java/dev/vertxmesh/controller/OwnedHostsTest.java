@@ -10,7 +10,6 @@ import dev.vertxmesh.model.Ranks;
 import dev.vertxmesh.model.Status;
 import dev.vertxmesh.node.TestCluster;
 import dev.vertxmesh.protocol.Addresses;
-import dev.vertxmesh.protocol.Json;
 import dev.vertxmesh.protocol.MeshState;
 import dev.vertxmesh.protocol.MeshState.Unconfirmed;
 import dev.vertxmesh.registry.ControllerRecord;
@@ -243,13 +242,5 @@ class OwnedHostsTest {
   void onlyAHostMeshCanOwnHosts() {
     assertThatThrownBy(() -> Order.procs("pool").put("owned", true).spec())
         .hasMessageContaining("'owned' would have no effect: only for hosts");
-  }
-
-  @Test
-  @DisplayName("a mesh that owns nothing is written without the field, which release 0.9 refuses")
-  void fieldIsWrittenOnlyIfTrue() {
-    assertThat(Json.toJson(owned().spec()).getBoolean("owned")).isTrue();
-    assertThat(Json.toJson(owned().put("owned", false).spec()).fieldNames())
-        .doesNotContain("owned");
   }
 }

@@ -185,7 +185,6 @@ class HostAgentTest {
               here.machine(),
               here.maxProcs(),
               Build.version(),
-              HostRecord.PROTOCOL,
               List.of()));
     }
     JsonObject config = new JsonObject().put("mesh.host.directory", home.toString());

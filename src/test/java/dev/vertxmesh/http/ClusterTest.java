@@ -101,7 +101,6 @@ class ClusterTest {
               "",
               0,
               Build.version(),
-              HostRecord.PROTOCOL,
               List.of());
       await(registry.hosts().claim(host));
       JsonArray hosted = new JsonArray();
@@ -142,7 +141,6 @@ class ClusterTest {
                     "",
                     0,
                     Build.version(),
-                    HostRecord.PROTOCOL,
                     List.of()))
             .put("application", name.equals("application"))
             .put("stopping", false);

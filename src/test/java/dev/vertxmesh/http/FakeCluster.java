@@ -149,16 +149,7 @@ final class FakeCluster extends Cluster {
 
   static HostRecord host(String name, long pid) {
     return new HostRecord(
-        name,
-        "node-1",
-        "mesh.host." + name,
-        pid,
-        NOON,
-        "box",
-        64,
-        "0.1.0+3fa9c2d1",
-        HostRecord.PROTOCOL,
-        List.of());
+        name, "node-1", "mesh.host." + name, pid, NOON, "box", 64, "0.1.0+3fa9c2d1", List.of());
   }
 
   private static MeshRecord mesh(String name, MeshKind kind, String on, String type) {
@@ -360,7 +351,10 @@ final class FakeCluster extends Cluster {
                 Optional.empty(),
                 Status.RUNNING,
                 Optional.empty(),
-                Optional.of(usage))));
+                Optional.of(usage),
+                Optional.empty(),
+                Optional.empty(),
+                Optional.empty())));
   }
 
   @Override
@@ -415,6 +409,7 @@ final class FakeCluster extends Cluster {
         Optional.empty(),
         Optional.empty(),
         Optional.of(desired),
+        Optional.empty(),
         Optional.empty());
   }
 
@@ -444,7 +439,11 @@ final class FakeCluster extends Cluster {
                 Duration.ofMinutes(1),
                 List.of(new LeaseStatus.Left("workers.0.1", Duration.ofSeconds(52))),
                 Optional.of(Duration.ofSeconds(47)).filter(left -> mesh.equals("scores")))),
-        Optional.of(new MeshState.Restarts(Restart.onFailure(), 1, Ranks.of(1))));
+        Optional.of(new MeshState.Restarts(Restart.onFailure(), 1, Ranks.of(1))),
+        Optional.empty(),
+        Optional.empty(),
+        Optional.empty(),
+        Optional.empty());
   }
 
   /** Events have the numbers 1, 2, 3. */

@@ -94,6 +94,10 @@ final class MeshSummaryTest {
         List.of(),
         0L,
         Optional.empty(),
-        Optional.of(new MeshState.Restarts(Restart.onFailure(), restarts, restarting)));
+        Optional.of(new MeshState.Restarts(Restart.onFailure(), restarts, restarting)),
+        Optional.empty(),
+        Optional.empty(),
+        Optional.empty(),
+        Optional.empty());
   }
 }

@@ -38,7 +38,7 @@ class TrafficMeterTest {
   }
 
   private static Rates rates(double requests, double errors) {
-    return new Rates(requests, errors, Optional.empty(), Optional.empty());
+    return new Rates(requests, errors, Optional.empty(), Optional.empty(), Optional.empty());
   }
 
   @Test

@@ -91,7 +91,6 @@ class LineEncoderTest {
   @ValueSource(
       strings = {
         "launcher/logback.xml",
-        "src/test/resources/golden/release-0.1/logback.xml",
         "src/main/resources/dev/vertxmesh/runtime/process/proc-logback.xml"
       })
   @DisplayName("the logging configurations of hosts, procs and the command work and are consistent")

@@ -73,16 +73,7 @@ class HostVerticleTest {
       Registry registry = Registry.of(vertx);
       HostRecord before =
           new HostRecord(
-              "alpha",
-              "gone",
-              "a",
-              1,
-              Instant.EPOCH,
-              "m",
-              1,
-              Build.version(),
-              HostRecord.PROTOCOL,
-              List.of());
+              "alpha", "gone", "a", 1, Instant.EPOCH, "m", 1, Build.version(), List.of());
       ProcRecord proc = new ProcRecord("p", "m", 0, 1, "alpha", "gone/1", "a", 1, Instant.EPOCH);
       assertThat(await(registry.hosts().claim(before))).isTrue();
       assertThat(await(registry.procs().put(proc))).isTrue();
@@ -106,7 +97,7 @@ class HostVerticleTest {
   }
 
   @Test
-  @DisplayName("a host drains one from before 0.10 that joins later, and starts beside none")
+  @DisplayName("a host drains one from before 0.11 that joins later, and starts beside none")
   void olderHost(@TempDir Path directory) {
     try (TestCluster cluster = TestCluster.of(2)) {
       Vertx vertx = cluster.node(0);
@@ -125,10 +116,10 @@ class HostVerticleTest {
               Instant.now(),
               "m",
               1,
-              "0.9.0+1a2b3c4d",
-              4,
+              "0.10.0+1a2b3c4d",
               List.of());
-      String refusal = "host old on m runs vertx-mesh 0.9.0+1a2b3c4d, which cannot share a cluster";
+      String refusal =
+          "host old on m runs vertx-mesh 0.10.0+1a2b3c4d, which cannot share a cluster";
       Promise<StopAll> drain = Promise.promise();
 
       await(registry.hosts().claim(older));
@@ -143,7 +134,7 @@ class HostVerticleTest {
       assertThat(await(drain.future()).reason()).startsWith(refusal);
       await(vertx.undeploy(host));
       assertThatThrownBy(() -> await(vertx.deployVerticle("mesh:host", options)))
-          .hasMessageContainingAll(refusal, "upgrade it to 0.10.0 first");
+          .hasMessageContainingAll(refusal, "to 0.11.0 first");
       assertThatThrownBy(
               () -> await(Mesh.create(vertx).singleton("one", () -> new VerticleBase() {})))
           .hasMessageContaining(refusal);

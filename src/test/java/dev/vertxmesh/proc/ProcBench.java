@@ -194,7 +194,6 @@ public final class ProcBench implements AutoCloseable {
         Threading.EVENT_LOOP,
         Optional.of(EscapeAction.REPORT),
         Optional.empty(),
-        Optional.empty(),
         Optional.of(UpdateOrder.START_FIRST),
         Optional.of(PATIENCE.multipliedBy(5)),
         Optional.empty(),
@@ -275,7 +274,6 @@ public final class ProcBench implements AutoCloseable {
         Optional.empty(),
         Optional.empty(),
         Optional.empty(),
-        Optional.empty(),
         Optional.empty());
   }
 
@@ -292,7 +290,6 @@ public final class ProcBench implements AutoCloseable {
         spawn.config(),
         spawn.threading(),
         spawn.onEscape(),
-        Optional.empty(),
         spawn.inbox(),
         Optional.empty(),
         Optional.empty(),

@@ -224,7 +224,6 @@ class SpawnTest {
         spawn.config(),
         spawn.threading(),
         spawn.onEscape(),
-        Optional.empty(),
         spawn.inbox(),
         Optional.empty(),
         Optional.empty(),

@@ -187,7 +187,6 @@ class ActionConsumerTest {
               Optional.empty(),
               Optional.empty(),
               Optional.empty(),
-              Optional.empty(),
               Optional.empty());
       DeliveryOptions options =
           new DeliveryOptions()

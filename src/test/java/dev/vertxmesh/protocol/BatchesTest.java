@@ -63,16 +63,16 @@ class BatchesTest {
   }
 
   @Test
-  @DisplayName("the time of a batch follows all that release 0.10 writes and reads")
+  @DisplayName("the time of a batch follows its requests, after a tag")
   void timeOfRequests() {
-    Buffer released = Buffer.buffer().appendLong(7).appendLong(1).appendByte((byte) 1).appendInt(0);
-    Requests batch = new Requests(7, 1, true, List.of());
+    Buffer expected = Buffer.buffer().appendLong(7).appendLong(1).appendByte((byte) 1).appendInt(0);
+    expected.appendByte((byte) 1).appendLong(99);
+    Requests batch = new Requests(7, 1, true, List.of(), 99);
     Buffer wire = Buffer.buffer();
     new BatchWriter(wire).requests(batch);
 
-    assertThat(wire.getBytes()).startsWith(released.getBytes());
+    assertThat(wire).isEqualTo(expected);
     assertThat(new BatchReader(wire, 0).requests()).isEqualTo(batch);
-    assertThat(new BatchReader(released, 0).requests().sentAt()).isEmpty();
   }
 
   @Test

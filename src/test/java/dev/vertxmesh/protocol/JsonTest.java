@@ -109,7 +109,6 @@ class JsonTest {
                 Optional.empty(),
                 Optional.empty(),
                 Optional.empty(),
-                Optional.empty(),
                 Optional.empty()));
     assertThat(body.fieldNames())
         .as("absent fields are left out")
@@ -232,7 +231,6 @@ class JsonTest {
             "T",
             config,
             null,
-            Optional.empty(),
             Optional.empty(),
             Optional.empty(),
             Optional.empty(),

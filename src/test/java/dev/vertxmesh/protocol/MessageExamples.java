@@ -334,7 +334,6 @@ public final class MessageExamples {
         new JsonObject().put("model", "small").putNull("seed"),
         SpawnActors.Threading.WORKER,
         Optional.of(EscapeAction.REPORT),
-        Optional.empty(),
         Optional.of(1000),
         Optional.empty(),
         Optional.empty(),
@@ -476,7 +475,10 @@ public final class MessageExamples {
                 Optional.of(4712L),
                 Status.RUNNING,
                 Optional.of(NOON),
-                Optional.of(new Usage(List.of(93, 4), List.of(81_788_928L, 86_933_504L), 31)))),
+                Optional.of(new Usage(List.of(93, 4), List.of(81_788_928L, 86_933_504L), 31)),
+                Optional.empty(),
+                Optional.empty(),
+                Optional.empty())),
         1,
         true,
         List.of("gamma"),
@@ -576,7 +578,10 @@ public final class MessageExamples {
                 Ranks.parse("0-1"),
                 Ranks.parse("2-3"),
                 false,
-                "half rolled: ranks 0-1 have class path v2, ranks 2-3 have class path v1")));
+                "half rolled: ranks 0-1 have class path v2, ranks 2-3 have class path v1")),
+        Optional.empty(),
+        Optional.empty(),
+        Optional.empty());
   }
 
   private static AskReply askReply() {

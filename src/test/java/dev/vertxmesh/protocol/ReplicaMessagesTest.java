@@ -49,7 +49,20 @@ class ReplicaMessagesTest {
   @DisplayName("A route's 'declared' flag survives serialization")
   void declaredRoute() {
     Latencies none = new Latencies(List.of(), List.of());
-    Route route = new Route("GET /users/:id", 1, 0, 0, 0, 0, none, 0, Optional.of(true));
+    Route route =
+        new Route(
+            "GET /users/:id",
+            1,
+            0,
+            0,
+            0,
+            0,
+            none,
+            0,
+            Optional.of(true),
+            Optional.empty(),
+            Optional.empty(),
+            Optional.empty());
 
     assertThat(RecordText.read(Route.class, RecordText.write(route))).isEqualTo(route);
   }

@@ -16,7 +16,6 @@ import io.vertx.core.json.JsonObject;
 import java.lang.reflect.RecordComponent;
 import java.time.Duration;
 import java.util.Arrays;
-import java.util.List;
 import java.util.Optional;
 import java.util.function.Consumer;
 import java.util.stream.Stream;
@@ -42,13 +41,11 @@ class SpawnMeshTest {
         mesh.spawnActors(1, "c", Duration.ZERO, Extent.unity(), Ranks.of(0), 1, Optional.empty());
 
     assertThat(actors.onEscape()).contains(EscapeAction.ISOLATE);
-    for (Object message : List.of(mesh, actors)) {
-      JsonObject written = Json.toJson(message);
-      assertThat(written.getString("on-escape")).isEqualTo("isolate");
-      assertThat(Json.read(message.getClass(), written)).isEqualTo(message);
-      written.put("on-escape", "report").put("isolate", true);
-      assertThat(Json.read(message.getClass(), written)).isEqualTo(message);
-    }
+    JsonObject written = Json.toJson(mesh);
+    assertThat(written.getString("on-escape")).isEqualTo("isolate");
+    assertThat(Json.read(SpawnMesh.class, written)).isEqualTo(mesh);
+    written.put("on-escape", "report").put("isolate", true);
+    assertThat(Json.read(SpawnMesh.class, written)).isEqualTo(mesh);
   }
 
   /** The compiler does not notice a new component that a copy would lose. */

@@ -69,7 +69,6 @@ final class Agent {
             Optional.empty(),
             Optional.empty(),
             Optional.empty(),
-            Optional.empty(),
             Optional.empty());
     return caller.ask(address, Action.SPAWN_ACTORS, spawn, Ack.class, PATIENCE);
   }

@@ -62,16 +62,7 @@ class RegistryTest {
 
   static HostRecord host(String name, String node) {
     return new HostRecord(
-        name,
-        node,
-        "mesh.host." + name,
-        42,
-        START,
-        "rack 1",
-        8,
-        Build.version(),
-        HostRecord.PROTOCOL,
-        List.of());
+        name, node, "mesh.host." + name, 42, START, "rack 1", 8, Build.version(), List.of());
   }
 
   static ProcRecord proc(String id, String node, long incarnation) {
@@ -244,17 +235,7 @@ class RegistryTest {
     assertThat(await(lite.hosts().remove(host("absent", "n2")))).isFalse();
 
     HostRecord changed =
-        new HostRecord(
-            "mine",
-            "n1",
-            "elsewhere",
-            1,
-            START,
-            "",
-            1,
-            Build.version(),
-            HostRecord.PROTOCOL,
-            List.of());
+        new HostRecord("mine", "n1", "elsewhere", 1, START, "", 1, Build.version(), List.of());
     assertThat(await(lite.hosts().remove(changed))).isTrue();
     assertThat(await(lite.meshes().remove(mesh("mine", "n1", 5)))).isTrue();
     assertThat(await(lite.procs().remove(proc("mine", "n1", 5)))).isTrue();

@@ -21,9 +21,8 @@ class ActorClassScenariosTest extends ScriptedScenario {
   }
 
   @Test
-  @DisplayName(
-      "an actor starts on a host with its class, and the stored spec stays readable by older hosts")
-  void actorStartsOnAHostWithItsClassAndStoresNothingThatOlderHostsRefuse() {
+  @DisplayName("an actor starts on a host with its class, which its procs do not store")
+  void actorStartsOnAHostWithItsClass() {
     assertThat(hostsOf(SHOP)).containsExactly("c");
     assertThat(result(world.host("a").store().get(POOL)).orElseThrow().order().actorType())
         .isEmpty();

@@ -251,7 +251,6 @@ public abstract class AgentContract {
         Optional.empty(),
         Optional.empty(),
         Optional.empty(),
-        Optional.empty(),
         Optional.empty());
   }
 

@@ -139,7 +139,6 @@ final class ApplicationJvm implements SimulatedControllers.Environment {
             pod,
             0,
             "",
-            HostRecord.PROTOCOL,
             List.of(),
             Optional.of(true));
     this.host =

@@ -88,16 +88,7 @@ final class Host implements SimulatedControllers.Environment, SimulatedHostAgent
     this.registry = new RegistryClient(world.timeline, world.cluster, member, this::store);
     this.record =
         new HostRecord(
-            name,
-            node,
-            Addresses.host(name),
-            0,
-            now,
-            name,
-            machine.capacity,
-            "",
-            HostRecord.PROTOCOL,
-            machine.java);
+            name, node, Addresses.host(name), 0, now, name, machine.capacity, "", machine.java);
     String seat = machine.disk.voters().map(stored -> stored.host().seat()).orElse(node);
     Duration timeout = settings.get(MeshSettings.QUORUM_TIMEOUT);
     String ip = world.oneMachine ? "127.0.0.1" : name;

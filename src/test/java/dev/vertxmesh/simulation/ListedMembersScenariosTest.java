@@ -126,7 +126,7 @@ class ListedMembersScenariosTest extends Scenario {
     check.awaitConvergence();
   }
 
-  /** Release 0.10 has no list, as with multicast. */
+  /** JVMs that find each other by multicast have no list. */
   @Test
   void rollingUpdateFromJvmsWithoutAListLosesNothing() {
     world.usesMulticast = true;

@@ -78,8 +78,8 @@ public final class ProcWatcher {
   private Optional<ProcListing.Service> service = Optional.empty();
 
   /**
-   * Whether the controller of the procs does not support listings. It is then not asked for one
-   * again, because it would log each request.
+   * Whether the controller of the procs has refused a listing. It is then not asked for one again,
+   * because it would log each request.
    */
   private boolean unlisted;
 

@@ -131,8 +131,7 @@ final class OfferObserver implements MemberObserver {
     offers.onOffer(offer);
     boolean vacant =
         offer.terms().tenure() == 0 && mesh.isStored() && ranksOn(offer.host()).isEmpty();
-    Offer.Receipt receipt =
-        new Offer.Receipt(true, Optional.of(vacant), Optional.of(offers.versionOf(offer.node())));
+    Offer.Receipt receipt = new Offer.Receipt(true, Optional.of(vacant));
     return offer.terms().type().isEmpty() && mesh.desired().terminating()
         ? lifecycle.ended().map(receipt)
         : Future.succeededFuture(receipt);

@@ -39,12 +39,8 @@ final class Offers {
   private final Map<String, Future<?>> queries = new HashMap<>();
   private boolean surveyed;
 
-  /**
-   * An offer, and when it was first made by the clock of the mesh.
-   *
-   * @param version that of its JVM, which an offer of release 0.10 may omit
-   */
-  private record Known(Offer offer, long since, String version) {}
+  /** An offer, and when it was first made by the clock of the mesh. */
+  private record Known(Offer offer, long since) {}
 
   Offers(MeshView mesh, Runnable onChange) {
     this.mesh = mesh;
@@ -104,15 +100,10 @@ final class Offers {
     if (before != null && before.offer().sequence() >= offer.sequence()) {
       return false;
     }
-    String version = offer.version().orElse(versionOf(offer.node()));
-    known.put(offer.node(), new Known(offer, mesh.now() - offer.age().toMillis(), version));
+    known.put(offer.node(), new Known(offer, mesh.now() - offer.age().toMillis()));
     return before == null
         || !before.offer().terms().equals(offer.terms())
-        || !before.version().equals(version);
-  }
-
-  String versionOf(String node) {
-    return known.containsKey(node) ? known.get(node).version() : "";
+        || !before.offer().version().equals(offer.version());
   }
 
   /**
@@ -152,7 +143,7 @@ final class Offers {
         !census.isAvoided(offer.node()),
         Optional.of(one.since()),
         Long.MAX_VALUE,
-        one.version());
+        one.offer().version().orElse(""));
   }
 
   /**

@@ -15,7 +15,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Refuses to share a cluster with the hosts and voting applications of releases before 0.10. To
+ * Refuses to share a cluster with the hosts and voting applications of releases before 0.11. To
  * Hazelcast they look like any other Vert.x node, so they are recognized by their records.
  */
 final class OlderHosts {
@@ -56,7 +56,7 @@ final class OlderHosts {
     return registry
         .hosts()
         .watchWrites(
-            host -> predates010(host.version()),
+            host -> predates011(host.version()),
             host -> {
               LOG.error("{}", refusal(host));
               if (host.startedAt().isAfter(own.startedAt())) {
@@ -78,16 +78,16 @@ final class OlderHosts {
   }
 
   private boolean isOlder(HostRecord host) {
-    return predates010(host.version()) && registry.membership().isPresent(host.node());
+    return predates011(host.version()) && registry.membership().isPresent(host.node());
   }
 
   /** The first release reports no version. */
-  private static boolean predates010(String version) {
-    return version.isEmpty() || version.matches("0\\.\\d\\..*");
+  private static boolean predates011(String version) {
+    return version.isEmpty() || version.matches("0\\.(\\d|10)\\..*");
   }
 
   private static String refusal(HostRecord host) {
-    return "host %s on %s runs vertx-mesh %s, which cannot share a cluster with this version: upgrade it to 0.10.0 first, or stop all nodes before you upgrade them"
+    return "host %s on %s runs vertx-mesh %s, which cannot share a cluster with this version: upgrade it release by release to 0.11.0 first, or stop all nodes before you upgrade them"
         .formatted(host.name(), host.machine(), host.version().isEmpty() ? "0.1" : host.version());
   }
 }

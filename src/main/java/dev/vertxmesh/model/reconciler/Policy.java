@@ -32,31 +32,6 @@ public record Policy(
     boolean service,
     boolean direct) {
 
-  /** Creates the rules of a mesh that is neither a service nor placed directly. */
-  public Policy(
-      Kind kind,
-      Restart restart,
-      boolean startFirst,
-      boolean resident,
-      boolean persistent,
-      boolean rebalances,
-      long stopDeadline,
-      long retryDelay,
-      Set<Integer> stopFirstVersions) {
-    this(
-        kind,
-        restart,
-        startFirst,
-        resident,
-        persistent,
-        rebalances,
-        stopDeadline,
-        retryDelay,
-        stopFirstVersions,
-        false,
-        false);
-  }
-
   /** The kind of the ranks. */
   public enum Kind {
     PROCS,

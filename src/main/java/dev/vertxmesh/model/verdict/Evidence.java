@@ -110,30 +110,7 @@ public record Evidence(
           unanswered,
           latency,
           overdue,
-          Optional.empty());
-    }
-
-    /** A route without the optional figures. */
-    public Route(
-        String name,
-        long requests,
-        long failed,
-        long rejected,
-        long dropped,
-        long unanswered,
-        Latencies latency,
-        long overdue,
-        Optional<Boolean> declared) {
-      this(
-          name,
-          requests,
-          failed,
-          rejected,
-          dropped,
-          unanswered,
-          latency,
-          overdue,
-          declared,
+          Optional.empty(),
           Optional.empty(),
           Optional.empty(),
           Optional.empty());

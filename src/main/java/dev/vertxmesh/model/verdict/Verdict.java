@@ -49,16 +49,12 @@ public record Verdict(
       Optional<Boolean> declared,
       Optional<String> kind) {
 
-    public Finding(String subject, String before, String after, Optional<Boolean> declared) {
-      this(subject, before, after, declared, Optional.empty());
-    }
-
     public Finding(String subject, String before, String after) {
-      this(subject, before, after, Optional.empty());
+      this(subject, before, after, Optional.empty(), Optional.empty());
     }
 
     Finding(Route route, String before, String after) {
-      this(route.name(), before, after, route.declared());
+      this(route.name(), before, after, route.declared(), Optional.empty());
     }
 
     Finding ofKind(Accepted.Kind only) {

@@ -220,7 +220,7 @@ public final class InboundLinks {
       senderLeft = false;
       closed |= batch.first() != received + 1;
       arrivedAt = System.nanoTime();
-      batch.sentAt().ifPresent(this::measureDelay);
+      measureDelay(batch.sentAt());
       Route route = null;
       Ranks routed = null;
       for (Request request : batch.requests()) {

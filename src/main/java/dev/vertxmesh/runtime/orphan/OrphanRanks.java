@@ -191,6 +191,10 @@ final class OrphanRanks {
         List.of(),
         0L,
         Optional.empty(),
+        Optional.empty(),
+        Optional.empty(),
+        Optional.empty(),
+        Optional.empty(),
         Optional.empty());
   }
 

@@ -435,7 +435,7 @@ public final class NodeQuorum implements Quorum, Shareable {
       this.self = self;
       this.isLoopback = HostLock.isLoopback(self.machine());
       this.leases = leases;
-      this.entry = Majority.Voter.of(self.name(), self.node(), address, self.startedAt());
+      this.entry = new Majority.Voter(self.name(), self.node(), address, self.startedAt());
       this.voting =
           new VotingQuorum(
               self,

@@ -255,7 +255,7 @@ final class ReplicatedEntries implements FencedEntries {
   }
 
   private Answer answer(List<FencedEntry> merged) {
-    return new Answer(quorum.roster(), List.of(), List.of(), Optional.empty(), merged, List.of());
+    return new Answer(quorum.roster(), List.of(), List.of(), merged, List.of());
   }
 
   private Optional<ArbitratedEntries> arbiter() {

@@ -157,7 +157,6 @@ final class Replication {
                     hosts.quorum().roster(),
                     newerThan(read),
                     replica.damaged(),
-                    Optional.of(policy.selective()),
                     read.fence().isEmpty() ? entries.all() : List.of(),
                     read.terms().orElse(false) ? replica.terms() : List.of()));
   }

@@ -85,8 +85,6 @@ final class Round {
    * @param meshes the meshes that are newer than the caller's, if it has asked for them
    * @param damaged the meshes whose file was damaged, so that the replica may have lost a confirmed
    *     revision
-   * @param selective whether it answers a claim with the claimed mesh alone. Only release 0.10
-   *     reads it
    * @param entries the fenced entries that the caller has asked for
    * @param terms the stored terms, if the caller has asked for them
    */
@@ -94,17 +92,15 @@ final class Round {
       Optional<String> roster,
       List<StoredMesh> meshes,
       List<String> damaged,
-      Optional<Boolean> selective,
       List<FencedEntry> entries,
       List<Terms.Entry> terms) {
     Answer(Optional<String> roster, List<StoredMesh> meshes, List<String> damaged) {
-      this(roster, meshes, damaged, Optional.empty(), List.of(), List.of());
+      this(roster, meshes, damaged, List.of(), List.of());
     }
 
     Answer {
       terms = Objects.requireNonNullElse(terms, List.of());
       entries = Objects.requireNonNullElse(entries, List.of());
-      selective = Objects.requireNonNullElse(selective, Optional.empty());
       roster = Objects.requireNonNullElse(roster, Optional.empty());
       meshes = Objects.requireNonNullElse(meshes, List.of());
       damaged = Objects.requireNonNullElse(damaged, List.of());

@@ -453,17 +453,7 @@ class AttachedClusterManagerTest {
     assertThat(ask(other, "mesh.proc.p")).isEqualTo("mine");
 
     HostRecord record =
-        new HostRecord(
-            "h",
-            "n",
-            "a",
-            1,
-            Instant.EPOCH,
-            "m",
-            1,
-            Build.version(),
-            HostRecord.PROTOCOL,
-            List.of());
+        new HostRecord("h", "n", "a", 1, Instant.EPOCH, "m", 1, Build.version(), List.of());
     assertThat(await(Registry.of(host).hosts().claim(record))).isTrue();
     assertThat(await(Registry.of(proc).hosts().list())).containsExactly(record);
     assertThatThrownBy(() -> await(Registry.of(proc).hosts().remove(record)))

@@ -121,7 +121,10 @@ class ReportedServiceTest {
 
   @Test
   void aRouteTemplateIsPosted() {
-    assertThat(rollBack(new Finding("GET /users/:name", "fine", "failed", Optional.of(true))))
+    assertThat(
+            rollBack(
+                new Finding(
+                    "GET /users/:name", "fine", "failed", Optional.of(true), Optional.empty())))
         .contains("worse: GET /users/:name: failed", "--accept 'GET /users/:name'");
   }
 

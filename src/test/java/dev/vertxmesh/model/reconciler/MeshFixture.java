@@ -84,7 +84,18 @@ final class MeshFixture {
 
   private MeshFixture(Policy.Kind kind, Restart restart, Shape shape) {
     policy =
-        new Policy(kind, restart, false, true, false, true, STOP_DEADLINE, RETRY_DELAY, Set.of());
+        new Policy(
+            kind,
+            restart,
+            false,
+            true,
+            false,
+            true,
+            STOP_DEADLINE,
+            RETRY_DELAY,
+            Set.of(),
+            false,
+            false);
     desired = Desired.of(shape);
     assignments = Assignments.of(shape);
   }
@@ -181,7 +192,9 @@ final class MeshFixture {
             rebalances,
             STOP_DEADLINE,
             RETRY_DELAY,
-            Set.of());
+            Set.of(),
+            false,
+            false);
     return this;
   }
 

@@ -103,7 +103,6 @@ class InboxTest {
         spawn.config(),
         spawn.threading(),
         spawn.onEscape(),
-        Optional.empty(),
         Optional.of(3),
         Optional.empty(),
         Optional.empty(),

@@ -92,7 +92,7 @@ class NodeQuorumTest {
   @Test
   void listedAddressHasTheZeroThatRelease010Expects() {
     start("a");
-    assertThat(listing.get("a").address()).endsWith(":05701");
+    assertThat(listing.get("a").address()).endsWith(":5701");
   }
 
   @Test

@@ -234,10 +234,7 @@ final class StateReaders extends BeanDeserializerModifier {
     @Override
     public Object deserialize(JsonParser parser, DeserializationContext context)
         throws IOException {
-      // A JVM of 0.10 sends true for a helper, from which Jackson might build one.
-      return slot.kind() == Kind.HELPER && parser.hasToken(JsonToken.VALUE_TRUE)
-          ? context.handleUnexpectedToken(slot.field().getType(), parser)
-          : reader(context).deserialize(parser, context);
+      return reader(context).deserialize(parser, context);
     }
 
     @Override

@@ -1,7 +1,6 @@
 package dev.vertxmesh.application.client.typed;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
 
 import com.fasterxml.jackson.annotation.JsonIgnore;
 import com.fasterxml.jackson.annotation.JsonIgnoreProperties;
@@ -551,8 +550,5 @@ class HiddenFieldsTest extends ValuesTestBase {
     rule.shown.buffers = new UnpooledByteBufAllocator(false);
 
     assertRefused("rule", rule, "at /shown", "would stay behind");
-    assertThatIllegalArgumentException()
-        .as("the mark of a helper in release 0.10")
-        .isThrownBy(() -> fromProxy("rule", "{'shown':{'buffers':true}}"));
   }
 }

@@ -1,2 +1,0 @@
-/** Internal: the former names of what copies of {@code logback.xml} refer to. */
-package dev.vertxmesh.agent;
