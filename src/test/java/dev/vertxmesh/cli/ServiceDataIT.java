@@ -158,14 +158,15 @@ class ServiceDataIT {
   @ParameterizedTest(name = "from a temporary directory in memory: {0}")
   @ValueSource(booleans = {false, true})
   @Tag("full")
-  void filesOfThePreviousReleaseMoveWhileItsReplicasRun(boolean isInMemory) throws IOException {
+  void filesOfTheEarlierLayoutMoveWhileTheirReplicasRun(boolean isInMemory) throws IOException {
     if (isInMemory) {
       temporary = Files.createTempDirectory(Path.of("/dev/shm"), "mesh-test");
     }
-    MeshProcess previous = start(Release.previous().launcher()).awaitUp();
+    // The last release with that layout.
+    MeshProcess earlier = start(Release.build("0.10.0", "9a402787").launcher()).awaitUp();
     deployBoth(1);
     List<String> replicas = order("a", "a");
-    cluster.crash(previous);
+    cluster.crash(earlier);
 
     start(LocalCluster.LAUNCHER).awaitUp();
     assertThat(order("", "a")).as("the same processes").isEqualTo(replicas);

@@ -20,7 +20,7 @@ import ledger.Counter;
 public record Release(String name, Path jar, String classPath) {
 
   /** The commit of the latest release. Change it after each release. */
-  private static final String PREVIOUS = "9a402787";
+  private static final String PREVIOUS = "cc4d381e";
 
   static Release current() {
     return new Release(
@@ -36,7 +36,7 @@ public record Release(String name, Path jar, String classPath) {
   }
 
   /** Builds a release from the history of this repository, unless that is done. */
-  private static Release build(String name, String commit) throws IOException {
+  public static Release build(String name, String commit) throws IOException {
     Path home = Path.of("target", "release-" + commit).toAbsolutePath();
     if (!Files.exists(home.resolve("pom.xml"))) {
       Path sources = Files.createDirectories(home).resolve("sources.tar");

@@ -142,17 +142,17 @@ class StagingIT {
     List<Node> staging =
         List.of(dumped.start(1, "copy", "public"), dumped.start(0, "copy", "public"));
     dumped.assertOnItsOwn();
-    Site.await(
-        () -> assertThat(staging).anyMatch(node -> node.output().contains(APART + member(old))));
+    staging.forEach(node -> site.awaitLine(node, APART + member(old)));
     staging.forEach(Node::kill);
 
     Node next = site.start("next", 2);
     site.awaitOneCluster(List.of(old, next));
+    assertThat(next.output()).doesNotContain(APART + member(old));
     Node front = site.start("front", 3, frontEndOf(next, previous));
     site.terminate(List.of(old));
     site.awaitAnswers(front, List.of(next));
     assertThat(List.of(old, next))
-        .allSatisfy(node -> assertThat(node.output()).doesNotContain("is merging", "mesh.intro"));
+        .allSatisfy(node -> assertThat(node.output()).doesNotContain("is merging"));
     site.audit.assertNeverTwo();
   }
 

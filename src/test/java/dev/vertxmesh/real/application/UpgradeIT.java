@@ -4,16 +4,21 @@ import static java.util.stream.Collectors.toMap;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.vertxmesh.real.Lan;
+import io.vertx.core.json.JsonObject;
 import java.io.IOException;
 import java.net.URI;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.stream.Stream;
 import ledger.Entry;
 import ledger.Entry.Kind;
 import ledger.HostedCounter;
+import ledger.JobsOnPostgres;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
@@ -64,6 +69,109 @@ class UpgradeIT {
     }
 
     fleet.assertNothingLost();
+  }
+
+  @ParameterizedTest(name = "with an arbiter: {0}")
+  @ValueSource(booleans = {false, true})
+  void plainRequestsAreAnsweredOnce(boolean arbiter) throws IOException {
+    fleet = new Fleet("upgrade-plain", 7, 0);
+    if (arbiter) {
+      fleet.withArbiter();
+    }
+    PlainTraffic traffic = new PlainTraffic(fleet);
+    traffic.begin(previous, previous);
+    int begin = fleet.audit.mark();
+
+    for (Release release : List.of(CURRENT, previous)) {
+      for (Node old : fleet.nodes()) {
+        traffic.start(release);
+        fleet.terminate(List.of(old));
+        traffic.awaitServed();
+      }
+    }
+    traffic.finish();
+
+    int end = fleet.audit.mark();
+    assertThat(traffic.failures(begin, end)).isEmpty();
+    fleet.await(() -> assertThat(traffic.unhandled(begin, end)).isEmpty());
+  }
+
+  /** Each release pauses a job, and stores that in the second record for the other to read. */
+  @ParameterizedTest(name = "in a cluster: {0}")
+  @ValueSource(booleans = {false, true})
+  void claimsAndPausesSurviveInBothDirections(boolean clustered) throws IOException {
+    fleet = new Fleet("upgrade-jobs", 4, 0).withArbiter().set("unclustered", !clustered);
+    fleet.withQuorumTimeout(Duration.ofSeconds(9));
+    Node first = startJobs(previous);
+    awaitRunOn(first);
+    int pausedByPrevious = pause(first, "reports");
+
+    Node second = startJobs(CURRENT);
+    fleet.terminate(List.of(first));
+    awaitRunOn(second);
+    int pausedByCurrent = pause(second, "exports");
+
+    Node third = startJobs(previous);
+    if (clustered) {
+      fleet.terminate(List.of(second));
+      awaitRunOn(third);
+    } else {
+      killAfterARun(second);
+      killAfterARun(third);
+      awaitRunOn(startJobs(CURRENT));
+    }
+
+    assertThat(fleet.audit.since(pausedByPrevious, "reports", Kind.STARTED)).isEmpty();
+    assertThat(fleet.audit.since(pausedByCurrent, "exports", Kind.STARTED)).isEmpty();
+    List<Instant> times =
+        fleet.audit.since(0, "tick", Kind.STARTED).stream()
+            .map(run -> Instant.parse(run.text()))
+            .toList();
+    assertThat(times)
+        .isEqualTo(
+            Stream.iterate(times.get(0), time -> time.plusSeconds(6)).limit(times.size()).toList());
+  }
+
+  private Node startJobs(Release release) {
+    Node node =
+        fleet.run(
+            release.name() + "-" + logs++,
+            fleet.nextMachine(),
+            Fleet.java(),
+            "-XX:TieredStopAtLevel=1",
+            "-cp",
+            release.classPath(),
+            JobsOnPostgres.class.getName());
+    fleet.expect(node);
+    List.of("every reports 1", "every exports 1", "every tick 6")
+        .forEach(command -> fleet.execute(node, command));
+    return node;
+  }
+
+  /** Returns the end of the ledger once the pause has moved to the second record. */
+  private int pause(Node node, String job) {
+    fleet.execute(node, "pause " + job);
+    String query = "SELECT record FROM vertx_mesh_arbiter WHERE application = 'shop'";
+    fleet.await(
+        () ->
+            assertThat(
+                    new JsonObject(fleet.database().server.sql(query))
+                        .getJsonObject("entries")
+                        .fieldNames())
+                .contains("~second-1")
+                .doesNotContain(job));
+    return fleet.audit.mark();
+  }
+
+  private void awaitRunOn(Node node) {
+    fleet.awaitEntry(fleet.audit.mark(), node, "tick", Kind.STOPPED);
+  }
+
+  /** A kill between a claim and its call would lose that run. */
+  private void killAfterARun(Node node) {
+    awaitRunOn(node);
+    awaitRunOn(node);
+    fleet.kill(node);
   }
 
   @Test

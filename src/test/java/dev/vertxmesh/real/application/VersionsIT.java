@@ -22,6 +22,8 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.EnabledIf;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Rolling updates of four JVMs with 1,000 keys, singletons and a job, judged by the ledger. */
 @Tag("full")
@@ -37,6 +39,7 @@ class VersionsIT {
   private static final int FIRST_SHARE = 7;
 
   @AutoClose private Fleet fleet;
+  private Release release = Release.current();
   private int launched;
 
   @BeforeEach
@@ -129,6 +132,21 @@ class VersionsIT {
     assertNothingRanTwice();
   }
 
+  /** The controllers begin in one release, and end in the other. */
+  @ParameterizedTest(name = "back to it: {0}")
+  @ValueSource(booleans = {false, true})
+  void updateFromThePreviousReleaseMovesEachKeyOnce(boolean isRollback) throws IOException {
+    release = isRollback ? Release.current() : Release.previous();
+    int mark = begin();
+    release = isRollback ? Release.previous() : Release.current();
+    fleet.set("version", "new");
+    replace(fleet.nodes().toArray(Node[]::new));
+
+    assertAboutOneStartEach("to the " + release.name() + " release", mark);
+    assertThat(starts(mark).values()).allSatisfy(jvms -> assertThat(jvms).doesNotHaveDuplicates());
+    assertNothingLost();
+  }
+
   /** Starts the first JVMs, and returns the end of the ledger once they are at rest. */
   private int begin() {
     start(JVMS);
@@ -143,7 +161,7 @@ class VersionsIT {
         Fleet.java(),
         "-XX:TieredStopAtLevel=1",
         "-cp",
-        Release.current().classPath(),
+        release.classPath(),
         KeysAndJob.class.getName());
   }
 
