@@ -52,8 +52,12 @@ test("the headline speaks of services, unless a mesh is worse off", () => {
 });
 
 test("equal events are grouped within an episode", () => {
-  const events = [[1, "0", "a"], [2, "0", "b"], [3, "2", "a"], [60, "0", "a"]].map(([minutes, ranks, cause]) => event(cluster.ago(minutes), "pi", ranks, "failed", "", cause));
-  assert.deepEqual(grouped(events, new Map()).map(({ cause, ranks, count }) => [cause, ranks, count]), [["a", "0,2", 2], ["b", "0", 1], ["a", "0", 1]]);
+  const groups = (kind) => {
+    const events = [[1, "0", "a"], [2, "0", "b"], [3, "2", "a"], [60, "0", "a"]].map(([minutes, ranks, cause]) => event(cluster.ago(minutes), "pi", ranks, kind, "", cause));
+    return grouped(events, new Map()).map(({ cause, ranks, count }) => [cause, ranks, count]);
+  };
+  assert.deepEqual(groups("failed"), [["a", "0,2", 2], ["b", "0", 1], ["a", "0", 1]]);
+  assert.deepEqual(groups("threw"), [["a", "0,2", 1], ["b", "0", 1], ["a", "0", 1]], "the server keeps no repetition of an exception");
 });
 
 test("what both meshes of a service report is shown once, and a rollback is no replacement", () => {

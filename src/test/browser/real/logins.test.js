@@ -12,8 +12,7 @@ import { JavaProgram } from "../fixture/java.js";
 const KEY = "a key that signs the tokens of this test";
 /** Longer than two periods of the page. */
 const QUIET_MILLISECONDS = 1_200;
-/** A redirect may also come from a proxy, so the page asks again after this time. */
-const RETRY_MILLISECONDS = 3_000;
+const HOUR_MILLISECONDS = 3_600_000;
 
 const shop = new JavaProgram();
 let provider;
@@ -72,6 +71,14 @@ const starts = () => fetch(`${site}/starts`).then((response) => response.json())
 const card = (name) => page.locator(`article[data-name="${name}"]`);
 const shows = (locator, hasText) => locator.filter({ hasText }).first().waitFor();
 
+/** Lets the clock of the page stand still, so far ahead of its current time. A reload ends that. */
+function stopClock(ahead) {
+  return page.evaluate((milliseconds) => {
+    const time = Date.now() + milliseconds;
+    Date.now = () => time;
+  }, ahead);
+}
+
 /** Ends all sessions, and changes the password. */
 async function expire() {
   password += "x";
@@ -128,20 +135,21 @@ for (const name of ["basic", "jwt", "form", "oauth2", "basic-guard", "jwt-guard"
       assert.equal(await page.evaluate(() => fetch("/me").then((response) => response.text())), "carl");
     }
 
+    await stopClock(0);
     if (kind === "jwt") {
       await sendToken(-1);
     }
-    const expired = Date.now();
     await expire();
     await page.waitForSelector("#login-banner");
     const later = [];
     const note = (request) => later.push(request.url());
     page.on("request", note);
+    // A redirect may come from a proxy, and is retried after a pause. A refused login is never retried.
+    await stopClock(kind === "basic" || kind === "jwt" ? HOUR_MILLISECONDS : 0);
     await page.evaluate(() => document.dispatchEvent(new Event("visibilitychange")));
     await pause(QUIET_MILLISECONDS);
     page.off("request", note);
-    const isRefused = kind === "basic" || kind === "jwt";
-    assert.ok(later.length <= (isRefused ? 0 : (Date.now() - expired) / RETRY_MILLISECONDS), later.join());
+    assert.deepEqual(later, []);
 
     await LOGINS[kind](() => page.getByRole("button", { name: "Log in again" }).click());
     await shows(card("billing"), "1 of 1");

@@ -32,7 +32,8 @@ test("a service has one card, with both rates and its failing replicas; equal ev
   assert.match(await text("#headline"), /shop: 10% of requests fail/);
   assert.match(await text('[data-service="shop"]'), /version 2 · shop-1\.4\.jar · port 8888 · orders.*120\s+requests\/s\s+10\s+messages\/s\s+13\s+errors\/s.*version 3 was rolled back/s);
   assert.deepEqual(await values('[data-service="shop"] .replica', "state"), ["running", "failing", "unhealthy"]);
-  assert.deepEqual(await page.locator(".events .what").allInnerTexts(), ["shop replicas 0-1 threw", "shop replica 2 failed", "shop replica 0 being replaced"]);
+  // The server keeps only the latest repetition of an exception, so the page cannot count those.
+  assert.deepEqual(await page.locator(".events .what").allInnerTexts(), ["shop replicas 0-1 threw", "shop replica 2 failed 2 ×", "shop replica 0 being replaced"]);
   assert.doesNotMatch(await text("main"), /\b(rank|mesh)/i);
 });
 

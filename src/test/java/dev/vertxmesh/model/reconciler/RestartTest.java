@@ -290,13 +290,17 @@ class RestartTest {
     mesh.fail(Ranks.range(0, 10_000));
     mesh.settle();
     assertThat(mesh.events()).containsExactly("RESTARTING 0-9999", "RESTARTING 0-9999");
+    int mostSlots = 0;
     while (mesh.plan.wakeUp() != Plan.NEVER) {
-      assertThat(mesh.assignments.slots().all()).hasSizeLessThan(10_000 / 8);
+      mostSlots = Math.max(mostSlots, mesh.assignments.slots().all().size());
       mesh.after(mesh.plan.wakeUp() - mesh.now);
       mesh.settle();
     }
     assertThat(mesh.ranks(Outcome.GIVEN_UP)).isEqualTo(Ranks.range(0, 10_000));
-    assertThat(mesh.events()).hasSizeLessThan(4 * 10_000 / 8);
+    // The plans are deterministic. Neighbours take turns in 313 blocks of 32, which a turn may
+    // split.
+    assertThat(mostSlots).isEqualTo(640);
+    assertThat(mesh.events()).hasSize(1_586);
   }
 
   @Test

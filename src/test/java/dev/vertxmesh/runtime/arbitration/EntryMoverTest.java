@@ -313,9 +313,9 @@ class EntryMoverTest {
   }
 
   @ParameterizedTest
-  @ValueSource(booleans = {false, true})
+  @CsvSource({"false, 8", "true, 6"})
   @Tag("computing")
-  void refusedStandbyHasAllEntriesAtAnyMoment(boolean startsFirst) {
+  void refusedStandbyHasAllEntriesAtAnyMoment(boolean startsFirst, int expectedSeconds) {
     bench.clustered = false;
     Jvm active = startsFirst ? bench.start(1).get(0) : startSplit(1).get(0);
     bench.refusesSecond = true;
@@ -330,7 +330,8 @@ class EntryMoverTest {
       assertThat(refused.quorum.known()).containsAllEntriesOf(expected);
       secondsWithSplit += bench.record().carried().isEmpty() ? 1 : 0;
     }
-    assertThat(secondsWithSplit).as("three moves, each undone within 3 s").isLessThanOrEqualTo(9);
+    // A standby sends no pings, so a move begins after each pause, and the standby has it undone.
+    assertThat(secondsWithSplit).as("the duration of two moves").isEqualTo(expectedSeconds);
 
     refused.crash();
     bench.run(70);
@@ -444,14 +445,16 @@ class EntryMoverTest {
     bench.launch();
     bench.run(1);
     access.complete();
-    bench.run(2);
 
+    for (int second = 0; second < 5; second++) {
+      bench.run(1);
+      assertRecordHasAll();
+    }
     assertThat(bench.secondWrites).isOne();
-    assertRecordHasAll();
   }
 
   @Test
-  void noMoveBeginsBesideARefusedMember() {
+  void moveIsNotRepeatedBesideARefusedMember() {
     Jvm jvm = bench.launch();
     bench.refusesSecond = true;
     bench.start(1);
