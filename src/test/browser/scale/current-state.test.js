@@ -1,6 +1,7 @@
 /** The hosts' page in Chromium: what it shows is the current state of a server that changes behind its back. */
 import assert from "node:assert/strict";
 import { after, afterEach, before, beforeEach, test } from "node:test";
+import { RETURN_MILLISECONDS, SILENCE_MILLISECONDS } from "../../../main/resources/dev/vertxmesh/http/webroot/js/model/touch.js";
 import { openBrowser } from "../fixture/browser.js";
 import { MockCluster, event, thrown } from "../fixture/mock-cluster.js";
 import { MockServer } from "../fixture/mock-server.js";
@@ -13,6 +14,7 @@ let server;
 
 before(async () => {
   browser = await openBrowser();
+  await browser.page.clock.install();
 });
 
 beforeEach(async () => {
@@ -39,6 +41,10 @@ async function open(cluster, hash = "") {
 const text = (selector) => page.locator(selector).innerText();
 const visible = (selector) => page.waitForSelector(selector);
 const isGrey = () => page.locator("main").evaluate((main) => getComputedStyle(main).filter.includes("grayscale"));
+/** Moves the clock of the page forward. It also runs by itself. */
+const skip = (milliseconds) => page.clock.fastForward(milliseconds);
+/** Skips to the next question of the page, and waits for the answer. */
+const skipToAnswer = () => Promise.all([page.waitForResponse(/api\/v1\/cluster/), skip(SILENCE_MILLISECONDS / 2)]);
 const meshOf = (name) => server.cluster.meshes.find(({ mesh }) => mesh === name);
 
 test("the pane of a rank says that it is not found, after a restart without its mesh or a scaling", async () => {
@@ -61,12 +67,15 @@ test("after a loss, the page stays grey until it has read everything", async () 
   await open(new MockCluster());
   server.ignored = /meshes$/;
   server.cutStreams();
+  await visible("#touch.reconnecting");
+  await skip(SILENCE_MILLISECONDS);
   await visible("#touch.lost");
-  await page.waitForResponse(/api\/v1\/cluster/);
-  await page.waitForRequest(/api\/v1\/meshes$/);
+  await skipToAnswer();
+  await Promise.all([page.waitForRequest(/api\/v1\/meshes$/), skip(SILENCE_MILLISECONDS)]);
   assert.match(await text("#touch"), /disconnected/);
   assert.ok(await isGrey());
   server.ignored = /^$/;
+  await skip(SILENCE_MILLISECONDS);
   await visible("#touch.returned");
   assert.ok(!(await isGrey()));
 });
@@ -74,12 +83,30 @@ test("after a loss, the page stays grey until it has read everything", async () 
 test("a stream that falls silent greys the page, although the server answers questions", async () => {
   const cluster = await open(new MockCluster());
   server.ignored = /v1\/events/;
+  await skipToAnswer();
+  await skipToAnswer();
   await visible("#touch.reconnecting, #touch.lost");
   assert.ok(await isGrey());
   cluster.meshes.pop();
   server.ignored = /^$/;
+  await skip(SILENCE_MILLISECONDS);
   await visible("#touch.live, #touch.returned");
   assert.equal(await page.locator("rank-grid").count(), 5);
+});
+
+test("a server that falls silent: says since when, greys what may be wrong, and recovers", async () => {
+  await open(new MockCluster());
+  server.mute = true;
+  await skip(SILENCE_MILLISECONDS);
+  await visible("#touch-banner.lost");
+  assert.match(await text("#touch-banner"), /Lost the connection to the cluster at (\d{4}-\d\d-\d\d )?\d\d:\d\d:\d\d/);
+  assert.ok(await isGrey());
+  server.mute = false;
+  await skip(SILENCE_MILLISECONDS);
+  await visible("#touch-banner.returned");
+  await skip(RETURN_MILLISECONDS);
+  await page.waitForSelector("#touch-banner", { state: "detached" });
+  assert.match(await text("#touch"), /live/);
 });
 
 test("a controller that stops answering is shown, without its old figures", async () => {
@@ -150,6 +177,7 @@ test("on a phone that is disconnected, a pane hides what is behind it, and can b
   await page.setViewportSize(PHONE);
   await open(new MockCluster(), "#/mesh/scores/rank/13");
   server.mute = true;
+  await skip(SILENCE_MILLISECONDS);
   await visible("#touch-banner.lost");
   assert.deepEqual(await page.locator("#detail").evaluate((pane) => [getComputedStyle(pane).filter, getComputedStyle(pane).opacity]), ["none", "1"]);
   assert.match(await page.locator("#detail .stale-when-lost").evaluate((content) => getComputedStyle(content).filter), /grayscale/);

@@ -239,17 +239,6 @@ test("a page that nobody sees holds no stream, and knows all when it is seen aga
   await page.waitForFunction(() => document.querySelectorAll("rank-grid").length === 6);
 });
 
-test("a server that falls silent: says since when, greys what may be wrong, and recovers", async () => {
-  server.mute = true;
-  await visible("#touch-banner.lost");
-  assert.match(await text("#touch-banner"), /Lost the connection to the cluster at (\d{4}-\d\d-\d\d )?\d\d:\d\d:\d\d/);
-  assert.match(await page.locator("main").evaluate((main) => getComputedStyle(main).filter), /grayscale/);
-  server.mute = false;
-  await visible("#touch-banner.returned");
-  await page.waitForSelector("#touch-banner", { state: "detached", timeout: 20_000 });
-  assert.match(await text("#touch"), /live/);
-});
-
 test("a server that is started again: what changed meanwhile is there", async () => {
   const { port } = server;
   await server.stop();
