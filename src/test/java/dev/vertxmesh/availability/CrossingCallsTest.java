@@ -34,7 +34,6 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
-import org.junit.jupiter.params.provider.ValueSource;
 
 /** Verticles that call each other while they drain. */
 @Tag("slow")
@@ -303,9 +302,18 @@ class CrossingCallsTest {
     assertThat(notes).isSorted().hasSize(500).doesNotHaveDuplicates();
   }
 
-  @ParameterizedTest
-  @ValueSource(ints = {1, 3})
-  void handoverUnderLoadFailsNoCall(int furtherCalls) {
+  @Test
+  void handoverUnderLoadFailsNoCall() {
+    handOverRooms(3);
+  }
+
+  @Test
+  @Tag("full")
+  void handoverUnderLoadFailsNoShortChain() {
+    handOverRooms(1);
+  }
+
+  private void handOverRooms(int furtherCalls) {
     List<Vertx> cluster = OwnVertx.cluster(2);
     nodes.addAll(0, cluster);
     List<ActorMesh> rooms =
@@ -318,10 +326,15 @@ class CrossingCallsTest {
     assertThat(failuresOfAHandover(cluster, 200, call -> chain(call, furtherCalls))).isEmpty();
   }
 
-  @ParameterizedTest
-  @CsvSource({"1, 200", "3, 50"})
-  void handoverOfEntitiesUnderLoadFailsNoCall(int furtherCalls, int callers) {
-    handOverEntities(patient(), furtherCalls, callers, 1_000);
+  @Test
+  void handoverOfEntitiesUnderLoadFailsNoCall() {
+    handOverEntities(patient(), 3, 50, 1_000);
+  }
+
+  @Test
+  @Tag("full")
+  void handoverOfEntitiesUnderLoadFailsNoShortChain() {
+    handOverEntities(patient(), 1, 200, 1_000);
   }
 
   /** The first load is up to 2,000 calls a second, each with a further one. */

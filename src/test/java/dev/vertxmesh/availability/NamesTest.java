@@ -19,6 +19,7 @@ import io.vertx.core.http.HttpClientResponse;
 import io.vertx.core.http.HttpMethod;
 import java.lang.ref.WeakReference;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.TimeUnit;
@@ -123,17 +124,21 @@ class NamesTest {
     assertThatThrownBy(() -> get(handle.running())).isInstanceOf(MeshException.class);
   }
 
-  @ParameterizedTest
-  @ValueSource(strings = {"supervise", "singleton", "spread"})
-  void withdrawnNameReleasesItsSupplierAndCanBeDeclaredAgain(String call) {
-    String name = "tenant-" + call;
-    List<WeakReference<Object>> suppliers =
-        IntStream.range(0, 4).mapToObj(round -> declareAndWithdraw(call, name, round)).toList();
+  @Test
+  void withdrawnNameReleasesItsSupplierAndCanBeDeclaredAgain() {
+    List<WeakReference<Object>> suppliers = new ArrayList<>();
+    for (String call : List.of("supervise", "singleton", "spread")) {
+      String name = "tenant-" + call;
+      IntStream.range(0, 4).forEach(round -> suppliers.add(declareAndWithdraw(call, name, round)));
 
-    await()
-        .untilAsserted(
-            () -> assertThat(get(mesh.list())).noneMatch(record -> record.name().startsWith(name)));
-    assertThatThrownBy(() -> get(mesh.withdraw(name))).hasMessageContaining("withdrawn it already");
+      await()
+          .untilAsserted(
+              () ->
+                  assertThat(get(mesh.list())).noneMatch(record -> record.name().startsWith(name)));
+      assertThatThrownBy(() -> get(mesh.withdraw(name)))
+          .hasMessageContaining("withdrawn it already");
+    }
+
     await()
         .pollInterval(Duration.ofSeconds(1))
         .untilAsserted(

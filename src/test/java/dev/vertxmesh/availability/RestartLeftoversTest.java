@@ -90,6 +90,17 @@ class RestartLeftoversTest {
   @ParameterizedTest
   @EnumSource(names = "PLAIN", mode = Mode.EXCLUDE)
   void eachSubscriberGetsEachPublishedMessageOnce(Way way) {
+    publishThroughRestarts(way, 3);
+  }
+
+  @ParameterizedTest
+  @EnumSource(names = "PLAIN", mode = Mode.EXCLUDE)
+  @Tag("full")
+  void eachSubscriberGetsEachPublishedMessageOnceDespiteALongBackOff(Way way) {
+    publishThroughRestarts(way, 5);
+  }
+
+  private void publishThroughRestarts(Way way, int restarts) {
     List<Queue<Integer>> subscribers =
         List.of(new ConcurrentLinkedQueue<>(), new ConcurrentLinkedQueue<>());
     app.deploy(
@@ -102,7 +113,7 @@ class RestartLeftoversTest {
         });
 
     int published = 0;
-    for (int instance = 1; instance <= 5; instance++) {
+    for (int instance = 1; instance <= restarts; instance++) {
       app.latest().breakDown();
       while (app.stops.get() < instance || published % 2_000 != 0) {
         vertx.eventBus().publish("news", published++);
@@ -113,7 +124,7 @@ class RestartLeftoversTest {
       }
     }
 
-    assertThat(app.stops).hasValue(5);
+    assertThat(app.stops).hasValue(restarts);
     for (Queue<Integer> seen : subscribers) {
       assertThat(seen.stream().distinct().count()).isEqualTo(published).isEqualTo(seen.size());
     }

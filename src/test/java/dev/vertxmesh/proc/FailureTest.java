@@ -152,6 +152,7 @@ class FailureTest {
   @Test
   @DisplayName("The next incarnation runs even if the previous one's stop() never completes")
   void nextIncarnation() {
+    restart(Map.of("mesh.actor.stop-timeout", "500ms"));
     SpawnActors first = ProcBench.spawn(TestActors.Endless.class, 1);
     bench.running(first);
     cast(1, "throw");
@@ -455,16 +456,12 @@ class FailureTest {
     restart(Map.of("mesh.actor.stop-timeout", "50ms"));
     bench.spawned(ProcBench.spawn(TestActors.HalfStarted.class, 1));
     bench.awaitStatus(1, Status.FAILED);
-    Awaitility.await()
-        .atMost(ProcBench.PATIENCE)
-        .until(
-            () ->
-                ProcBench.get(
-                    bench
-                        .vertx
-                        .eventBus()
-                        .request(TestActors.HalfStarted.ADDRESS, "?")
-                        .transform(answer -> Future.succeededFuture(answer.failed()))));
+
+    // The request is held for a successor, until the proc stops. A consumer would answer it.
+    Future<?> request = bench.vertx.eventBus().request(TestActors.HalfStarted.ADDRESS, "?");
+    ProcBench.get(bench.vertx.undeploy(bench.deployment));
+
+    assertThatThrownBy(request::await).hasMessageStartingWith("No handlers");
   }
 
   @Test

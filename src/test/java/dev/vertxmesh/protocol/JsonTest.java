@@ -28,6 +28,8 @@ import io.vertx.core.json.JsonArray;
 import io.vertx.core.json.JsonObject;
 import java.io.IOException;
 import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -271,7 +273,13 @@ class JsonTest {
   @DisplayName("a read does not wait for a thread that is reading its first message of a type")
   void firstReadBlocksNoOtherThread() {
     Duration limit = Duration.ofSeconds(30);
-    Executor threads = task -> new Thread(task).start();
+    List<Thread> readers = new ArrayList<>();
+    Executor threads =
+        task -> {
+          Thread reader = new Thread(task);
+          readers.add(reader);
+          reader.start();
+        };
     CompletableFuture<Slow> slow =
         CompletableFuture.supplyAsync(() -> Json.read(Slow.class, "{\"text\": \"a\"}"), threads);
     try {
@@ -279,6 +287,7 @@ class JsonTest {
       assertThat(
               CompletableFuture.supplyAsync(
                   () -> Json.read(Unseen.class, "{\"number\": 1}"), threads))
+          .as(() -> "the second reader, at " + Arrays.toString(readers.get(1).getStackTrace()))
           .succeedsWithin(limit)
           .isEqualTo(new Unseen(1));
     } finally {

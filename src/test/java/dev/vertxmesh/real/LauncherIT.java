@@ -33,6 +33,7 @@ import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.DisplayName;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -74,6 +75,7 @@ class LauncherIT {
 
   @Test
   @DisplayName("controllers are deployed by class name, and their meshes stop with their JVMs")
+  @Tag("full")
   void byClassName() {
     controllers(ProcMeshController.class.getName(), ActorMeshController.class.getName());
   }

@@ -109,8 +109,14 @@ class LargeClusterScenariosTest extends Scenario {
     return new Traffic(messages / seconds / (hosts - 1), bytes / seconds / (hosts - 1));
   }
 
+  @Test
+  @Tag("full")
+  void formsDeploysAndFailsOverWithAHundredHosts() {
+    formsDeploysAndFailsOver(100);
+  }
+
   @ParameterizedTest
-  @ValueSource(ints = {10, 30, 100})
+  @ValueSource(ints = {10, 30})
   void formsDeploysAndFailsOver(int hosts) {
     world.start("a");
     launch(IntStream.range(0, 6));

@@ -74,7 +74,7 @@ class PlacementScenariosTest extends Scenario {
   @ParameterizedTest
   @ValueSource(ints = {1_000, 1_000_000})
   @Timeout(value = 20, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
-  @Tag("computing")
+  @Tag("slow")
   void scalingBeyondTheCapacityIsRefusedAtOnce(int size) {
     world.machine("a").capacity = 3;
     world.start("a");

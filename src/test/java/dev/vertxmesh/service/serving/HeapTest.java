@@ -10,8 +10,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Tag;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.ValueSource;
+import org.junit.jupiter.api.Test;
 
 @Tag("slow")
 class HeapTest {
@@ -73,16 +72,21 @@ class HeapTest {
     return Heap.live().orElse(0.0) >= Liveness.FULL;
   }
 
-  @ParameterizedTest
-  @ValueSource(strings = {"G1", "Serial"})
-  void aCacheOfSoftReferencesIsNeitherReportedNorCleared(String collector) throws IOException {
-    assertThat(run(Cache.class, collector)).endsWith("full: false, intact: true");
+  @Test
+  void aCacheOfSoftReferencesIsNeitherReportedNorCleared() throws IOException {
+    assertThat(run(Cache.class, "G1")).endsWith("full: false, intact: true");
   }
 
-  @ParameterizedTest
-  @ValueSource(strings = {"G1", "Serial"})
-  void aLeakIsReportedBeforeTheJvmRunsOutOfMemory(String collector) throws IOException {
-    assertThat(run(Leak.class, collector)).endsWith("full: true");
+  @Test
+  void aLeakIsReportedBeforeTheJvmRunsOutOfMemory() throws IOException {
+    assertThat(run(Leak.class, "G1")).endsWith("full: true");
+  }
+
+  @Test
+  @Tag("full")
+  void bothHoldWithTheSerialCollector() throws IOException {
+    assertThat(run(Cache.class, "Serial")).endsWith("full: false, intact: true");
+    assertThat(run(Leak.class, "Serial")).endsWith("full: true");
   }
 
   private static String run(Class<?> main, String collector) throws IOException {

@@ -116,7 +116,8 @@ public abstract class MessagingFixture {
 
   /** Returns the id of the deployment. */
   String deployProc(String name) {
-    JsonObject config = new JsonObject().put("mesh.proc.name", name);
+    // Tests leave asks unanswered, for which the stop of the proc would wait.
+    JsonObject config = JsonObject.of("mesh.proc.name", name, "mesh.cleanup-timeout", "3s");
     return await(
         receiver.deployVerticle(new ProcAgent(), new DeploymentOptions().setConfig(config)));
   }
