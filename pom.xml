@@ -60,6 +60,8 @@
     <snakeyaml-engine.version>2.10</snakeyaml-engine.version>
     <picocli.version>4.7.7</picocli.version>
     <slf4j.version>2.0.20</slf4j.version>
+    <!-- .ci/run lints in another directory, while tests use this one. -->
+    <output.directory>${project.basedir}/target</output.directory>
     <bench.classes>${project.build.directory}/bench-classes</bench.classes>
     <!-- The phase of the sources and Javadoc jars: "mvn package" and the launcher do not wait for them. -->
     <attachments.phase>pre-integration-test</attachments.phase>
@@ -68,7 +70,8 @@
     <test.groups/>
     <test.excluded.groups>full | timed | endurance</test.excluded.groups>
     <test.slow.groups>slow | computing</test.slow.groups>
-    <test.selected>false</test.selected>
+    <test.fast.skip>${maven.test.skip}</test.fast.skip>
+    <test.slow.skip>false</test.slow.skip>
     <test.quiet>true</test.quiet>
     <test.jit.level>1</test.jit.level>
     <test.coverage.agent/>
@@ -483,6 +486,7 @@
   </dependencies>
 
   <build>
+    <directory>${output.directory}</directory>
     <finalName>vertx-mesh</finalName>
     <resources>
       <resource>
@@ -766,6 +770,7 @@
           <execution>
             <id>default-test</id>
             <configuration>
+              <skip>${test.fast.skip}</skip>
               <excludedGroups>${test.excluded.groups},${test.slow.groups}</excludedGroups>
               <forkCount>3</forkCount>
             </configuration>
@@ -778,7 +783,7 @@
               <goal>test</goal>
             </goals>
             <configuration>
-              <skip>${test.selected}</skip>
+              <skip>${test.slow.skip}</skip>
               <reportNameSuffix>computing</reportNameSuffix>
               <excludedGroups>!computing,${test.excluded.groups}</excludedGroups>
               <argLine>${test.fork.options}</argLine>
@@ -797,10 +802,10 @@
               <goal>test</goal>
             </goals>
             <configuration>
-              <skip>${test.selected}</skip>
+              <skip>${test.slow.skip}</skip>
               <reportNameSuffix>slow</reportNameSuffix>
               <excludedGroups>!slow,computing,heap,timed,${test.excluded.groups}</excludedGroups>
-              <forkCount>6</forkCount>
+              <forkCount>4</forkCount>
             </configuration>
           </execution>
           <!-- These tests count all objects of their JVM, so no other test may have run in it. -->
@@ -811,7 +816,7 @@
               <goal>test</goal>
             </goals>
             <configuration>
-              <skip>${test.selected}</skip>
+              <skip>${test.slow.skip}</skip>
               <reportNameSuffix>heap</reportNameSuffix>
               <excludedGroups>!heap,${test.excluded.groups}</excludedGroups>
               <reuseForks>false</reuseForks>
@@ -1195,7 +1200,7 @@
         </property>
       </activation>
       <properties>
-        <test.selected>true</test.selected>
+        <test.slow.skip>true</test.slow.skip>
         <test.quiet>false</test.quiet>
         <test.slow.groups/>
         <vertx.suites.phase>none</vertx.suites.phase>

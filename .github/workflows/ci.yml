@@ -17,15 +17,16 @@ concurrency:
 jobs:
   verify:
     runs-on: ubuntu-24.04
-    timeout-minutes: 60
+    # On two cores, the longest part of a push takes 10 to 25 minutes, and no other part more than 40.
+    timeout-minutes: ${{ (github.event_name == 'push' || github.event_name == 'pull_request') && 40 || 60 }}
     strategy:
       fail-fast: false
       matrix:
         # The nightly run and manual runs have all parts of the full build.
         part: >-
           ${{ fromJSON((github.event_name == 'schedule' || github.event_name == 'workflow_dispatch')
-          && '["verify", "seeds", "mutations", "unit", "applications", "arbiters", "outages", "hosts", "services", "upgrade", "vertx-5.0", "vertx-5.1", "newest", "timed"]'
-          || '["verify"]') }}
+          && '["fast", "computing", "slow", "integration", "browser", "seeds", "mutations", "unit", "applications", "arbiters", "outages", "hosts", "services", "upgrade", "vertx-5.0", "vertx-5.1", "newest", "timed"]'
+          || '["fast", "computing", "slow", "integration", "browser"]') }}
     env:
       PART: ${{ matrix.part }}
       CHROMIUM: /usr/bin/google-chrome
@@ -58,7 +59,7 @@ jobs:
         run: >-
           sudo env "PATH=$PATH" "JAVA_HOME=$JAVA_HOME" "JAVA_25_HOME=$JAVA_HOME_25_X64" "CHROMIUM=$CHROMIUM"
           "JAVA_NEWEST_HOME=$JAVA_NEWEST_HOME"
-          .ci/run full "$PART"
+          .ci/run "$PART"
       - uses: actions/upload-artifact@v4
         if: ${{ !cancelled() }}
         with:
@@ -66,3 +67,4 @@ jobs:
           path: |
             target/test-times.txt
             target/*-reports
+            target/lint/*-reports

@@ -1,5 +1,5 @@
 <?xml version="1.0" encoding="UTF-8"?>
-<!-- Lets Maven find the newest Vert.x 5, for ".ci/run full newest". -->
+<!-- Lets Maven find the newest Vert.x 5, for ".ci/run newest". -->
 <project xmlns="http://maven.apache.org/POM/4.0.0">
   <modelVersion>4.0.0</modelVersion>
   <groupId>dev.vertxmesh.it</groupId>
