@@ -179,6 +179,7 @@ test("on a phone that is disconnected, a pane hides what is behind it, and can b
   server.mute = true;
   await skip(SILENCE_MILLISECONDS);
   await visible("#touch-banner.lost");
+  await page.locator("#detail").evaluate((pane) => Promise.all(pane.getAnimations().map(({ finished }) => finished)));
   assert.deepEqual(await page.locator("#detail").evaluate((pane) => [getComputedStyle(pane).filter, getComputedStyle(pane).opacity]), ["none", "1"]);
   assert.match(await page.locator("#detail .stale-when-lost").evaluate((content) => getComputedStyle(content).filter), /grayscale/);
   const [banner, title] = [await page.locator("#touch-banner").boundingBox(), await page.locator("#detail h2").boundingBox()];
