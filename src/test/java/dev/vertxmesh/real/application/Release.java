@@ -1,11 +1,14 @@
 package dev.vertxmesh.real.application;
 
+import static java.nio.file.StandardOpenOption.CREATE;
+import static java.nio.file.StandardOpenOption.WRITE;
 import static java.util.stream.Collectors.joining;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.io.File;
 import java.io.IOException;
 import java.net.URI;
+import java.nio.channels.FileChannel;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -38,13 +41,18 @@ public record Release(String name, Path jar, String classPath) {
   /** Builds a release from the history of this repository, unless that is done. */
   public static Release build(String name, String commit) throws IOException {
     Path home = Path.of("target", "release-" + commit).toAbsolutePath();
-    if (!Files.exists(home.resolve("pom.xml"))) {
-      Path sources = Files.createDirectories(home).resolve("sources.tar");
-      run(home, "git", "archive", "--output=" + sources, commit);
-      run(home, "tar", "-xf", sources.toString(), "-C", home.toString());
+    // Several forks may need the same release.
+    Path lock = Files.createDirectories(home).resolve("build.lock");
+    try (FileChannel channel = FileChannel.open(lock, CREATE, WRITE)) {
+      channel.lock();
+      if (!Files.exists(home.resolve("pom.xml"))) {
+        Path sources = home.resolve("sources.tar");
+        run(home, "git", "archive", "--output=" + sources, commit);
+        run(home, "tar", "-xf", sources.toString(), "-C", home.toString());
+      }
+      // The launcher builds the jar if it is missing.
+      run(home, home.resolve("launcher/mesh").toString(), "version");
     }
-    // The launcher builds the jar if it is missing.
-    run(home, home.resolve("launcher/mesh").toString(), "version");
 
     Release current = current();
     Path jar = home.resolve("target/vertx-mesh.jar");
