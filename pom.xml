@@ -78,6 +78,7 @@
     <test.fork.options>${test.jvm.options} @{test.coverage.agent} -Dtest.fork=${surefire.forkNumber}</test.fork.options>
     <!-- With a third cluster on two cores, event loops stall for seconds, and requests time out. -->
     <test.clusters>2</test.clusters>
+    <test.computing.forks>1C</test.computing.forks>
     <test.class.archive>${project.build.directory}/class-archive.jsa</test.class.archive>
     <test.jvm.options>-Xmx2g -XX:+UseSerialGC --add-modules java.se --add-exports java.base/jdk.internal.ref=ALL-UNNAMED --add-opens java.base/java.lang=ALL-UNNAMED --add-opens java.base/sun.nio.ch=ALL-UNNAMED --add-opens java.management/sun.management=ALL-UNNAMED --add-opens jdk.management/com.sun.management.internal=ALL-UNNAMED</test.jvm.options>
   </properties>
@@ -787,7 +788,7 @@
               <reportNameSuffix>computing</reportNameSuffix>
               <excludedGroups>!computing,${test.excluded.groups}</excludedGroups>
               <argLine>${test.fork.options}</argLine>
-              <forkCount>1C</forkCount>
+              <forkCount>${test.computing.forks}</forkCount>
               <systemPropertyVariables>
                 <!-- They print their seeds and measurements. -->
                 <test.quiet>false</test.quiet>
