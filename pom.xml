@@ -806,7 +806,7 @@
               <skip>${test.slow.skip}</skip>
               <reportNameSuffix>slow</reportNameSuffix>
               <excludedGroups>!slow,computing,heap,timed,${test.excluded.groups}</excludedGroups>
-              <forkCount>4</forkCount>
+              <forkCount>5</forkCount>
             </configuration>
           </execution>
           <!-- These tests count all objects of their JVM, so no other test may have run in it. -->
