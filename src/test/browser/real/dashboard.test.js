@@ -68,6 +68,8 @@ test("loads: every host, proc and mesh", async () => {
 
 for (const hours of [-5, 5]) {
   test(`ages are the server's in a browser whose clock is off by ${hours} hours`, async () => {
+    // In its first seconds a mesh is "up now", as it would be with a negative age.
+    await page.locator('article[data-mesh="pi"] .about', { hasText: /up \d+ (s|min)\b/ }).first().waitFor(PATIENCE);
     const other = await openBrowser();
     try {
       await other.page.clock.setSystemTime(Date.now() + hours * 3_600_000);
