@@ -46,7 +46,10 @@ public record Served(long requests, long errors, Optional<Long> messages, long u
     this(requests, errors, messages, 0);
   }
 
-  /** The totals of a replica. Only evidence counts dropped and unanswered requests as errors. */
+  /**
+   * The totals of a replica. Only evidence counts dropped and unanswered requests as errors, and
+   * tells them from exceptions outside of requests.
+   */
   public static Served of(Traffic traffic) {
     if (traffic.evidence().isEmpty()) {
       return new Served(traffic.requests(), traffic.failures(), Optional.empty());
@@ -54,7 +57,7 @@ public record Served(long requests, long errors, Optional<Long> messages, long u
     List<Route> routes = traffic.evidence().map(Evidence::routes).orElseThrow();
     return new Served(
         routes.stream().mapToLong(Route::requests).sum(),
-        Math.max(traffic.failures(), routes.stream().mapToLong(Route::errors).sum()),
+        routes.stream().mapToLong(Route::errors).sum(),
         Optional.of(routes.stream().filter(Route::isAddress).mapToLong(Route::requests).sum()),
         traffic.evidence().flatMap(Evidence::unread).orElse(0L));
   }

@@ -3,7 +3,9 @@ package dev.vertxmesh.http;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.vertxmesh.model.verdict.Evidence;
+import dev.vertxmesh.model.verdict.Evidence.Route;
 import dev.vertxmesh.model.verdict.Evidence.Thrown;
+import dev.vertxmesh.model.verdict.Latencies;
 import dev.vertxmesh.protocol.ProcMessages.ProcState.Traffic;
 import dev.vertxmesh.protocol.Served.Rates;
 import java.time.Duration;
@@ -81,6 +83,35 @@ class TrafficMeterTest {
     assertThat(blamedAt(0, old, thrown("New", 1))).isEmpty();
     assertThat(blamedAt(5, old, thrown("New", 3))).contains(thrown("New", 3));
     assertThat(blamedAt(10, old, thrown("New", 3))).isEmpty();
+  }
+
+  private Optional<Rates> withTimerExceptions(long second, long exceptions, long failedRequests) {
+    long requests = 10 * second;
+    Route route = new Route("GET /", requests, failedRequests, 0, 0, 0, Latencies.NONE, 0);
+    Traffic traffic =
+        new Traffic(
+            "shop",
+            List.of(80),
+            List.of(),
+            requests,
+            failedRequests + exceptions,
+            Optional.empty(),
+            Optional.empty(),
+            Optional.of(new Evidence(second * 1000, List.of(route), List.of(), List.of())),
+            Optional.empty(),
+            Optional.empty());
+    return meter
+        .record("shop", Map.of("a", traffic), Duration.ofSeconds(second))
+        .map(TrafficMeter.Reading::total);
+  }
+
+  @Test
+  void exceptionOutsideOfARequestIsNoFailedRequest() {
+    withTimerExceptions(0, 0, 0);
+
+    assertThat(withTimerExceptions(5, 50, 0)).map(Rates::errorRate).contains(0.0);
+    assertThat(withTimerExceptions(10, 100, 10).flatMap(Rates::problem))
+        .contains("20% of requests fail");
   }
 
   @Test
