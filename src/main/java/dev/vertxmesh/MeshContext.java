@@ -179,7 +179,8 @@ public final class MeshContext {
    *
    * <p>A failed future refuses its call, with the code of a {@code ReplyException} or a {@link
    * MeshException}, or else 500. It is also logged, unless it has a code or the method declares its
-   * exception. An exception that the method throws is handled as {@link ActorSpec#onEscape} says.
+   * exception. The method may also throw an exception that it declares. Any other is handled as
+   * {@link ActorSpec#onEscape} says.
    *
    * @return failed with an IllegalArgumentException if a method is overloaded or returns no {@link
    *     Future}

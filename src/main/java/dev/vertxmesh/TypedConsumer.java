@@ -140,10 +140,11 @@ final class TypedConsumer implements Handler<Message<Object>> {
       try {
         result = operation.method().invoke(target, arguments);
       } catch (InvocationTargetException wrapped) {
-        if (isOfFurtherCall(wrapped.getCause())) {
-          return Future.failedFuture(wrapped.getCause());
+        Throwable thrown = wrapped.getCause();
+        if (exceptions.declares(operation.method(), thrown) || isOfFurtherCall(thrown)) {
+          return Future.failedFuture(thrown);
         }
-        throw escape(wrapped.getCause());
+        throw escape(thrown);
       } catch (IllegalAccessException checkedBefore) {
         throw new LinkageError(operation + " is not accessible", checkedBefore);
       }

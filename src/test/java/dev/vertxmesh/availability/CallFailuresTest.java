@@ -38,6 +38,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
+import org.junit.jupiter.params.provider.ValueSource;
 import org.slf4j.LoggerFactory;
 
 /** What the caller, the log and the page show of a typed call that has failed. */
@@ -131,9 +132,18 @@ class CallFailuresTest {
     return Journal.of(vertx).history("").exceptions().stream().map(one -> one.cause()).toList();
   }
 
-  @Test
-  void declaredExceptionArrivesAsItsOwnTypeAndIsNoBug() {
-    Stock stock = supervise("stock", item -> Future.failedFuture(new OutOfStock(item)));
+  @ParameterizedTest(name = "thrown: {0}")
+  @ValueSource(booleans = {false, true})
+  void declaredExceptionArrivesAsItsOwnTypeAndIsNoBug(boolean isThrown) {
+    Stock stock =
+        supervise(
+            "stock",
+            item -> {
+              if (isThrown) {
+                throw new OutOfStock(item);
+              }
+              return Future.failedFuture(new OutOfStock(item));
+            });
 
     MeshException refused = failure(stock.reserve("tea"));
 
@@ -143,6 +153,8 @@ class CallFailuresTest {
     assertOutOfTea(refused);
     assertThat(loggedCalls()).isEmpty();
     assertThat(onThePage()).isEmpty();
+    assertOutOfTea(failure(stock.reserve("tea")));
+    assertThat(starts).hasValue(1);
   }
 
   @Test
@@ -173,19 +185,11 @@ class CallFailuresTest {
   @ParameterizedTest
   @EnumSource(names = {"ISOLATE", "FAIL"})
   void thrownExceptionKeepsItsKindAndHasACause(EscapeAction action) {
-    Stock stock =
-        supervise(
-            action,
-            item -> {
-              countLetters(item);
-              throw new OutOfStock(item);
-            });
+    Stock stock = supervise(action, item -> Future.succeededFuture(countLetters(item)).mapEmpty());
 
-    MeshException declared = failure(stock.reserve("tea"));
     MeshException bug = failure(stock.reserve(null));
 
-    assertThat(List.of(declared.kind(), bug.kind())).containsOnly(FailureKind.THREW);
-    assertOutOfTea(declared);
+    assertThat(bug.kind()).isEqualTo(FailureKind.THREW);
     assertShowsTheBug(bug);
     assertThat(loggedCalls()).as("it is logged as an uncaught exception").isEmpty();
   }
