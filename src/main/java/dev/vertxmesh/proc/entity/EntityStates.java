@@ -56,6 +56,12 @@ public final class EntityStates<C extends EntityStates.Call> {
    */
   static final int MAX_QUEUED_STOPS = 8;
 
+  /**
+   * How many idle or evicted entities stop at a time. More would only queue at the pool to which
+   * they save, ahead of the active ones.
+   */
+  static final int MAX_IDLE_STOPS = 32;
+
   private static final long FIRST_BACK_OFF = Duration.ofMillis(100).toNanos();
   private static final long MAX_BACK_OFF = Duration.ofSeconds(5).toNanos();
   private static final long FAILURE_MEMORY = Duration.ofMinutes(1).toNanos();
@@ -329,6 +335,9 @@ public final class EntityStates<C extends EntityStates.Call> {
   /** The entities that start once others have stopped. */
   private final Set<Entity<C>> awaitingRoom = new LinkedHashSet<>();
 
+  /** The idle or evicted entities that are stopping, in the order in which they have begun. */
+  private final List<Entity<C>> idleStops = new ArrayList<>();
+
   /** The terminated shards that still have instances, each with its deadline. */
   private final Map<Shard<C>, Long> terminated = new HashMap<>();
 
@@ -339,6 +348,9 @@ public final class EntityStates<C extends EntityStates.Call> {
   private int ids;
   private int starting;
   private int stopping;
+
+  /** How many idle entities have yet to begin their stop for those that await room. */
+  private int evictions;
 
   /** How many ids have begun to back off since the latest successful start. */
   private long failedInARow;
@@ -516,6 +528,7 @@ public final class EntityStates<C extends EntityStates.Call> {
       entity.open = null;
       beginStop(entity, now);
     }
+    renewStopTimeout(entity, now);
     onStopDequeued(entity, now);
   }
 
@@ -556,6 +569,7 @@ public final class EntityStates<C extends EntityStates.Call> {
     if (entity.instance != instance) {
       return;
     }
+    endIdleStop(entity, now);
     entity.instance = null;
     entity.phase = Phase.ASLEEP;
     entity.woken = false;
@@ -570,6 +584,30 @@ public final class EntityStates<C extends EntityStates.Call> {
       advance(first, now);
     }
     advance(entity, now);
+    stopIdle(now);
+  }
+
+  /** The later stops may have been queued behind this one, so their time counts from now. */
+  private void endIdleStop(Entity<C> entity, long now) {
+    int place = idleStops.indexOf(entity);
+    if (place >= 0) {
+      idleStops.remove(place);
+      if (!entity.abandoned) {
+        idleStops.subList(place, idleStops.size()).forEach(later -> renewStopTimeout(later, now));
+      }
+    }
+  }
+
+  /** Stops the entities that have been idle for too long or must make room, a few at a time. */
+  private void stopIdle(long now) {
+    evictions = Math.min(evictions, awaitingRoom.size());
+    while (idle.first != null
+        && idleStops.size() < MAX_IDLE_STOPS
+        && (evictions > 0 || now - idle.first.due >= 0)) {
+      evictions = Math.max(0, evictions - 1);
+      idleStops.add(idle.first);
+      beginStop(idle.first, now).stop();
+    }
   }
 
   /** Stops the instance of an id once its open calls have completed. */
@@ -672,16 +710,14 @@ public final class EntityStates<C extends EntityStates.Call> {
 
   /** Applies the deadlines. Its work follows the entities that are busy or due. */
   public synchronized void onTick(long now) {
-    while (idle.first != null && now - idle.first.due >= 0) {
-      beginStop(idle.first, now).stop();
-    }
     while (failed.first != null && now - failed.first.backOff.until() >= FAILURE_MEMORY) {
       forget(failed.first);
     }
-    if (!awaitingRoom.isEmpty() && stops == stopsAtLastTick && idle.first != null) {
+    if (stops == stopsAtLastTick) {
       // An entity that is slow to stop must not hold up the one that replaces it.
-      beginStop(idle.first, now).stop();
+      evictions = Math.max(evictions, 1);
     }
+    stopIdle(now);
     stopsAtLastTick = stops;
     if (!terminated.isEmpty()) {
       Map.copyOf(terminated)
@@ -797,14 +833,15 @@ public final class EntityStates<C extends EntityStates.Call> {
   }
 
   private void makeRoom(Entity<C> entity, long now) {
-    if (idle.first != null) {
-      beginStop(idle.first, now).stop();
-    } else if (stopping <= awaitingRoom.size()) {
+    if (idle.size > evictions) {
+      evictions++;
+    } else if (stopping + idle.size <= awaitingRoom.size()) {
       refuseWaiting(entity, any -> true, Refusal.NO_ROOM, null);
       advanceAsleep(entity, now);
       return;
     }
     awaitingRoom.add(entity);
+    stopIdle(now);
   }
 
   private void start(Entity<C> entity, long now) {
@@ -828,9 +865,16 @@ public final class EntityStates<C extends EntityStates.Call> {
     starting -= entity.phase == Phase.STARTING ? 1 : 0;
     stopping++;
     entity.phase = Phase.STOPPING;
-    entity.due = now + limits.stopTimeout().toNanos();
-    (entity.waiting == null ? quietlyStopping : busy).add(entity);
+    renewStopTimeout(entity, now);
     return entity.instance;
+  }
+
+  private void renewStopTimeout(Entity<C> entity, long now) {
+    if (!entity.abandoned) {
+      entity.due = now + limits.stopTimeout().toNanos();
+      Line.leave(entity);
+      (entity.waiting == null ? quietlyStopping : busy).add(entity);
+    }
   }
 
   private void forget(Entity<C> entity) {

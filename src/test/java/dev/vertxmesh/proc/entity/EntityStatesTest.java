@@ -10,11 +10,13 @@ import dev.vertxmesh.proc.entity.EntityStates.Entity;
 import dev.vertxmesh.proc.entity.EntityStates.Refusal;
 import dev.vertxmesh.protocol.EntityMessages;
 import java.time.Duration;
+import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Queue;
 import java.util.Set;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.stream.IntStream;
@@ -33,6 +35,7 @@ class EntityStatesTest implements EntityStates.Effects<EntityStatesTest.Call> {
   private final EntityStates.Shard<Call> shard = new EntityStates.Shard<>(7, this);
   private final Map<String, Verticle> latest = new HashMap<>();
   private final List<Refusal> refusals = new ArrayList<>();
+  private final Queue<Verticle> stopRequests = new ArrayDeque<>();
   private int renewals;
   private int unstopped;
   private boolean empty;
@@ -93,6 +96,7 @@ class EntityStatesTest implements EntityStates.Effects<EntityStatesTest.Call> {
     @Override
     public void stop() {
       stopping = true;
+      stopRequests.add(this);
     }
 
     @Override
@@ -345,6 +349,86 @@ class EntityStatesTest implements EntityStates.Effects<EntityStatesTest.Call> {
 
     assertThat(inTime).isGreaterThan(990);
     assertThat(refusals).contains(Refusal.LATE);
+  }
+
+  /** Completes the requested stops one after the other, as a single thread or connection does. */
+  private void stopInTurn(long millisEach) {
+    while (!stopRequests.isEmpty()) {
+      assertThat(stopRequests).hasSizeLessThanOrEqualTo(EntityStates.MAX_IDLE_STOPS);
+      Verticle next = stopRequests.remove();
+      states.onUndeploying(next.entity, next, now);
+      for (long left = millisEach; left > 0; left -= 100) {
+        pass(Math.min(left, 100));
+      }
+      states.onStopped(next.entity, next, now);
+    }
+  }
+
+  @ParameterizedTest
+  @ValueSource(ints = {40, 9_900})
+  void idleEntitiesStopAtThePaceOfTheirStops(int millis) {
+    states = withAtMost(5_000);
+    List<Verticle> all = IntStream.range(0, 5_000).mapToObj(id -> idle("id-" + id)).toList();
+
+    pass(120_000);
+    stopInTurn(millis);
+
+    assertThat(all).allMatch(one -> one.stopping && !one.abandoned);
+    assertThat(states.size()).isZero();
+  }
+
+  @Test
+  void entityThatWaitsForItsIdleStopTakesACallAndStays() {
+    states = withAtMost(100);
+    List<Verticle> all = IntStream.range(0, 100).mapToObj(id -> idle("id-" + id)).toList();
+    pass(120_000);
+
+    Verticle last = call("id-99");
+    states.onAnswered(last.entity, last.take(), now);
+    stopInTurn(40);
+
+    assertThat(all).filteredOn(one -> !one.stopping).containsExactly(last);
+  }
+
+  @Test
+  void evictionsFollowThePaceOfTheStopsAndEachMakesRoomForOneId() {
+    states = withAtMost(1_000);
+    List<Verticle> all = IntStream.range(0, 1_000).mapToObj(id -> idle("id-" + id)).toList();
+
+    IntStream.range(0, 500).forEach(id -> call("new-" + id));
+    stopInTurn(40);
+
+    assertThat(all).filteredOn(one -> one.stopping).isEqualTo(all.subList(0, 500));
+    assertThat(all).noneMatch(one -> one.abandoned);
+    assertThat(latest).hasSize(1_500);
+    assertThat(refusals).isEmpty();
+  }
+
+  @Test
+  void idsBeyondTheIdleEntitiesAreRefusedAtOnce() {
+    states = withAtMost(100);
+    IntStream.range(0, 100).forEach(id -> idle("id-" + id));
+
+    IntStream.range(0, 150).forEach(id -> call("new-" + id));
+
+    assertThat(refusals).hasSize(50).containsOnly(Refusal.NO_ROOM);
+  }
+
+  @Test
+  void idleStopThatHangsIsAbandonedAfterItsTimeoutAndHoldsUpNoOther() {
+    states = withAtMost(1_000);
+    List<Verticle> all = IntStream.range(0, 1_000).mapToObj(id -> idle("id-" + id)).toList();
+    pass(120_000);
+    Verticle hung = stopRequests.remove();
+    pass(5_000);
+    states.onUndeploying(hung.entity, hung, now);
+
+    stopInTurn(10);
+    assertThat(states.size()).as("after 9,990 ms of its stop").isOne();
+    assertThat(hung.abandoned).isFalse();
+    pass(10);
+
+    assertThat(all).filteredOn(one -> one.abandoned).containsExactly(hung);
   }
 
   @Test
