@@ -2,6 +2,8 @@ package dev.vertxmesh.platform;
 
 import io.vertx.core.Closeable;
 import io.vertx.core.Context;
+import io.vertx.core.Deployable;
+import io.vertx.core.DeploymentOptions;
 import io.vertx.core.Future;
 import io.vertx.core.Vertx;
 import io.vertx.core.internal.CloseFuture;
@@ -43,6 +45,20 @@ public final class CloseHooks {
     } else {
       Contexts.onClose(vertx, closed -> step.get().onComplete(done -> closed.succeed()));
     }
+  }
+
+  /**
+   * As {@link Vertx#deployVerticle}, but also while {@code vertx.close()} waits for that step.
+   * Verticles serve until they have moved, and need starts for that.
+   */
+  public static Future<String> deployUntilClosed(
+      Vertx vertx, Supplier<? extends Deployable> verticles, DeploymentOptions options) {
+    Future<String> deployed = vertx.deployVerticle(verticles, options);
+    return deployed.failed()
+            && ((ContextInternal) vertx.getOrCreateContext()).owner().closeFuture().isClosed()
+            && Capability.INJECTED_CHILDREN.isAvailable()
+        ? DirectDeployment.deployAsVertxWould(vertx, verticles, options)
+        : deployed;
   }
 
   /** The observer of {@code context}, which may be null, or else null. */
@@ -101,12 +117,13 @@ public final class CloseHooks {
 
     @Override
     public synchronized boolean add(Closeable hook) {
-      if (isClientOfSharedResource(hook)) {
+      // A closing Vert.x takes no further hooks, so the verticle then owns the client itself.
+      if (isClientOfSharedResource(hook) && ofVertx.add(hook)) {
         // Its users refer to it only weakly, so it needs an owner until it is closed.
         if (hook instanceof NetClientInternal client) {
           client.closeFuture().onComplete(closed -> ofVertx.remove(hook));
         }
-        return ofVertx.add(hook);
+        return true;
       }
       if (closing) {
         return false;

@@ -9,14 +9,18 @@ import io.vertx.core.Promise;
 import io.vertx.core.ThreadingModel;
 import io.vertx.core.Vertx;
 import io.vertx.core.VertxException;
+import io.vertx.core.impl.VertxImpl;
+import io.vertx.core.impl.deployment.DefaultDeployment;
 import io.vertx.core.internal.ContextBuilder;
 import io.vertx.core.internal.ContextInternal;
 import io.vertx.core.internal.VertxInternal;
 import io.vertx.core.internal.deployment.Deployment;
 import io.vertx.core.internal.deployment.DeploymentContext;
 import io.vertx.core.internal.deployment.DeploymentManager;
+import io.vertx.core.internal.logging.LoggerFactory;
 import java.lang.reflect.Method;
 import java.util.Set;
+import java.util.function.Supplier;
 
 /**
  * Deploys one verticle directly on an observed context. Vert.x would first build a context of its
@@ -69,15 +73,48 @@ public final class DirectDeployment implements Deployment {
         && options.getWorkerPoolName() == null;
   }
 
-  /** As {@link Vertx#deployVerticle}, on the given event loop. */
+  /** As {@link CloseHooks#deployUntilClosed}, on the given event loop. */
   public static Future<String> deploy(
       Vertx vertx, Deployable verticle, DeploymentOptions options, Owner owner, EventLoop loop) {
+    return register(vertx, own -> new DirectDeployment(own, verticle, options, owner, loop));
+  }
+
+  /** Deploys on the contexts and threads that Vert.x provides, although it has begun to close. */
+  static Future<String> deployAsVertxWould(
+      Vertx vertx, Supplier<? extends Deployable> verticles, DeploymentOptions options) {
+    ClassLoader loader =
+        options.getClassLoader() == null
+            ? Thread.currentThread().getContextClassLoader()
+            : options.getClassLoader();
+    return register(
+        vertx,
+        own ->
+            DefaultDeployment.deployment(
+                (VertxImpl) own,
+                LoggerFactory.getLogger(VertxImpl.class),
+                options,
+                DirectDeployment::identifierOf,
+                loader,
+                verticles::get));
+  }
+
+  private interface Factory {
+    Deployment create(VertxInternal vertx) throws Exception;
+  }
+
+  /** A closing Vert.x undeploys all that it knows once its close hooks have run. */
+  private static Future<String> register(Vertx vertx, Factory factory) {
     ContextInternal caller = (ContextInternal) vertx.getOrCreateContext();
-    if (caller.owner().closeFuture().isClosed()) {
+    if (caller.owner().closeFuture().future().isComplete()) {
       return Future.failedFuture("Vert.x closed");
     }
+    Deployment deployment;
+    try {
+      deployment = factory.create(caller.owner());
+    } catch (Exception refused) {
+      return caller.failedFuture(refused);
+    }
     Object parent = TAKES_ID ? caller.deploymentID() : caller.deployment();
-    Deployment deployment = new DirectDeployment(caller.owner(), verticle, options, owner, loop);
     Future<?> deployed =
         (Future<?>)
             PrivateMembers.call(
@@ -155,6 +192,10 @@ public final class DirectDeployment implements Deployment {
 
   @Override
   public String identifier() {
+    return identifierOf(verticle);
+  }
+
+  private static String identifierOf(Deployable verticle) {
     return "java:" + verticle.getClass().getName();
   }
 }

@@ -11,16 +11,21 @@ import dev.vertxmesh.MeshOptions;
 import dev.vertxmesh.arbiter.Arbiter;
 import dev.vertxmesh.proc.entity.EntityHosts;
 import dev.vertxmesh.runtime.quorum.NodeQuorum;
+import io.vertx.core.DeploymentOptions;
 import io.vertx.core.Future;
+import io.vertx.core.ThreadingModel;
 import io.vertx.core.VerticleBase;
 import io.vertx.core.Vertx;
+import io.vertx.core.http.HttpClientOptions;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.locks.LockSupport;
 import java.util.function.BiFunction;
+import java.util.function.Function;
 import java.util.function.IntFunction;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
@@ -28,6 +33,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Entities that save their count only in stop(), so that each missing stop loses something. */
@@ -43,6 +49,8 @@ class EntityStopsTest {
   private volatile BiFunction<Vertx, String, Future<?>> beforeSaving =
       (vertx, id) -> Future.succeededFuture();
 
+  private volatile Function<Vertx, Future<?>> onStart = vertx -> Future.succeededFuture();
+
   private final class Counter extends VerticleBase {
     private final String id;
     private int count;
@@ -57,10 +65,10 @@ class EntityStopsTest {
       if (id.equals("ticking")) {
         vertx.setPeriodic(1, tick -> ticks.incrementAndGet());
       }
-      return vertx
+      vertx
           .eventBus()
-          .localConsumer(MeshContext.of(context).inbox(), message -> message.reply(++count))
-          .completion();
+          .localConsumer(MeshContext.of(context).inbox(), message -> message.reply(++count));
+      return onStart.apply(vertx);
     }
 
     @Override
@@ -134,6 +142,78 @@ class EntityStopsTest {
     for (int id = 0; id < 100; id++) {
       assertThat(increment(counters, id).await()).isEqualTo(rounds + 1);
     }
+  }
+
+  /** The tutorial's shutdown hook only closes Vert.x, which then refuses all deployments. */
+  @ParameterizedTest
+  @CsvSource({"EVENT_LOOP,", "WORKER,", "WORKER, own-pool"})
+  void sleepingIdsAreServedWhileVertxCloses(ThreadingModel threading, String pool) {
+    EntityOptions options =
+        new EntityOptions()
+            .deployment(
+                new DeploymentOptions().setThreadingModel(threading).setWorkerPoolName(pool));
+    nodes.addAll(OwnVertx.cluster(2));
+    EntityMesh counters =
+        nodes.stream()
+            .map(node -> Mesh.create(node).onDemand(NAME, options, Counter::new).await())
+            .toList()
+            .get(1);
+    await().until(() -> NodeQuorum.of(nodes.get(1)).voters().size() == 2);
+    beforeSaving = (vertx, id) -> vertx.timer(300);
+    forEach(0, 100, id -> increment(counters, id));
+    EntityHosts leaving = EntityHosts.of(nodes.get(0));
+    AtomicInteger startsWhileClosing = new AtomicInteger();
+    onStart =
+        vertx -> {
+          startsWhileClosing.addAndGet(EntityHosts.of(vertx) == leaving ? 1 : 0);
+          vertx.createHttpClient(new HttpClientOptions().setShared(true));
+          return vertx.deployVerticle(child -> Future.succeededFuture());
+        };
+
+    int ids = 100;
+    for (Future<?> closed = nodes.get(0).close(); !closed.isComplete(); ids += 10) {
+      forEach(ids, ids + 10, id -> increment(counters, id));
+    }
+
+    assertThat(startsWhileClosing).hasPositiveValue();
+    forEach(0, ids, id -> increment(counters, id).expecting(count -> count == 2));
+  }
+
+  /** All stops together outlast the stop timeout, on the one thread that they share. */
+  @ParameterizedTest
+  @ValueSource(strings = {"idle", "evicted"})
+  void eachOfManyWorkersIsSavedAtThePaceOfItsThread(String why) {
+    int count = 300;
+    DeploymentOptions worker =
+        new DeploymentOptions()
+            .setThreadingModel(ThreadingModel.WORKER)
+            .setWorkerPoolName("one-thread")
+            .setWorkerPoolSize(1);
+    EntityOptions options =
+        new EntityOptions()
+            .deployment(worker)
+            .atMost(count)
+            .idle(why.equals("idle") ? Duration.ofSeconds(1) : Duration.ofHours(1));
+    nodes.add(Vertx.vertx());
+    MeshOptions impatient =
+        new MeshOptions().arbiter(Arbiter.alone()).stopTimeout(Duration.ofSeconds(4));
+    EntityMesh counters =
+        Mesh.create(nodes.get(0), impatient).onDemand(NAME, options, Counter::new).await();
+    beforeSaving =
+        (vertx, id) -> {
+          LockSupport.parkNanos(Duration.ofMillis(25).toNanos());
+          return Future.succeededFuture();
+        };
+    forEach(0, count, id -> increment(counters, id));
+
+    if (why.equals("evicted")) {
+      forEach(count, 2 * count, id -> increment(counters, id));
+    }
+
+    await()
+        .untilAsserted(
+            () -> assertThat(IntStream.range(0, count)).allMatch(id -> saved.containsKey("" + id)));
+    beforeSaving = (vertx, id) -> Future.succeededFuture();
   }
 
   @ParameterizedTest

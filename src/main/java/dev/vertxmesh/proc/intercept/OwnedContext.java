@@ -76,7 +76,7 @@ public final class OwnedContext implements Gate.Part, DirectDeployment.Owner, Lo
     return Capability.INJECTED_CHILDREN.isAvailable() && DirectDeployment.suits(options)
         ? DirectDeployment.deploy(
             vertx, verticle, options, new OwnedContext(actor, false), loop.get())
-        : vertx.deployVerticle(verticle, options);
+        : CloseHooks.deployUntilClosed(vertx, () -> verticle, options);
   }
 
   /** Creates the context of an actor in a {@link SharedDeployment}, which must close it. */

@@ -1,6 +1,7 @@
 package dev.vertxmesh.proc.intercept;
 
 import dev.vertxmesh.platform.Capability;
+import dev.vertxmesh.platform.CloseHooks;
 import dev.vertxmesh.platform.Contexts;
 import dev.vertxmesh.platform.Deployments;
 import dev.vertxmesh.platform.InjectedChildren;
@@ -64,7 +65,7 @@ public record Verticles(Vertx vertx, Object source, DeploymentOptions options, C
   private Future<String> deploy(Substitutes substitutes) {
 
     if (!(source instanceof String name && options.isHa() && vertx.isClustered())) {
-      return vertx.deployVerticle(substitutes, options);
+      return CloseHooks.deployUntilClosed(vertx, substitutes, options);
     }
     // Vert.x's own failover stores the name, so that must lead to the substitutes for a moment.
     VerticleFactory once = new SubstitutingFactory(prefixOf(name), substitutes);
