@@ -17,7 +17,7 @@ concurrency:
 jobs:
   verify:
     runs-on: ubuntu-24.04
-    # On two fast cores, the longest part of a push takes 13 minutes. Further parts are split at 40.
+    # On two slow cores, the longest part of a push takes 25 minutes. Further parts are split at 40.
     timeout-minutes: ${{ (github.event_name == 'push' || github.event_name == 'pull_request') && 40 || 60 }}
     strategy:
       fail-fast: false
