@@ -13,11 +13,13 @@ import java.util.HashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.NavigableMap;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.Queue;
 import java.util.Set;
+import java.util.TreeMap;
 import java.util.function.Predicate;
 
 /**
@@ -57,8 +59,8 @@ public final class EntityStates<C extends EntityStates.Call> {
   static final int MAX_QUEUED_STOPS = 8;
 
   /**
-   * How many idle or evicted entities stop at a time. More would only queue at the pool to which
-   * they save, ahead of the active ones.
+   * How many entities stop at a time for being idle. More would only queue at the pool to which
+   * they save, ahead of the active ones. An eviction is not held back, because a call waits for it.
    */
   static final int MAX_IDLE_STOPS = 32;
 
@@ -221,6 +223,9 @@ public final class EntityStates<C extends EntityStates.Call> {
     /** The number of the call that has caused its latest start. */
     private long starter;
 
+    /** Its key in {@link #idleStops}, while it is there. */
+    private long stopNumber;
+
     /** What {@link LateCalls} has learned since its queue was last empty. */
     private long leftInVain;
 
@@ -335,8 +340,11 @@ public final class EntityStates<C extends EntityStates.Call> {
   /** The entities that start once others have stopped. */
   private final Set<Entity<C>> awaitingRoom = new LinkedHashSet<>();
 
-  /** The idle or evicted entities that are stopping, in the order in which they have begun. */
-  private final List<Entity<C>> idleStops = new ArrayList<>();
+  /**
+   * The idle or evicted entities that are stopping, by their numbers. Each may be queued behind the
+   * earlier ones, so only the first can be overdue.
+   */
+  private final NavigableMap<Long, Entity<C>> idleStops = new TreeMap<>();
 
   /** The terminated shards that still have instances, each with its deadline. */
   private final Map<Shard<C>, Long> terminated = new HashMap<>();
@@ -344,13 +352,11 @@ public final class EntityStates<C extends EntityStates.Call> {
   private long starts;
   private long stops;
   private long stopsAtLastTick;
+  private long lastStopNumber;
   private long failures;
   private int ids;
   private int starting;
   private int stopping;
-
-  /** How many idle entities have yet to begin their stop for those that await room. */
-  private int evictions;
 
   /** How many ids have begun to back off since the latest successful start. */
   private long failedInARow;
@@ -558,6 +564,7 @@ public final class EntityStates<C extends EntityStates.Call> {
 
   private void abandon(Entity<C> entity) {
     entity.abandoned = true;
+    idleStops.remove(entity.stopNumber);
     if (entity.waiting == null) {
       Line.leave(entity);
     }
@@ -587,27 +594,25 @@ public final class EntityStates<C extends EntityStates.Call> {
     stopIdle(now);
   }
 
-  /** The later stops may have been queued behind this one, so their time counts from now. */
+  /** The next stop may have been queued behind this one, so its time counts from now. */
   private void endIdleStop(Entity<C> entity, long now) {
-    int place = idleStops.indexOf(entity);
-    if (place >= 0) {
-      idleStops.remove(place);
-      if (!entity.abandoned) {
-        idleStops.subList(place, idleStops.size()).forEach(later -> renewStopTimeout(later, now));
-      }
+    if (idleStops.remove(entity.stopNumber) != null) {
+      Optional.ofNullable(idleStops.higherEntry(entity.stopNumber))
+          .ifPresent(next -> renewStopTimeout(next.getValue(), now));
     }
   }
 
-  /** Stops the entities that have been idle for too long or must make room, a few at a time. */
+  /** Stops the entities that have been idle for too long, a few at a time. */
   private void stopIdle(long now) {
-    evictions = Math.min(evictions, awaitingRoom.size());
-    while (idle.first != null
-        && idleStops.size() < MAX_IDLE_STOPS
-        && (evictions > 0 || now - idle.first.due >= 0)) {
-      evictions = Math.max(0, evictions - 1);
-      idleStops.add(idle.first);
-      beginStop(idle.first, now).stop();
+    while (idle.first != null && now - idle.first.due >= 0 && idleStops.size() < MAX_IDLE_STOPS) {
+      stopLongestIdle(now);
     }
+  }
+
+  private void stopLongestIdle(long now) {
+    idle.first.stopNumber = ++lastStopNumber;
+    idleStops.put(lastStopNumber, idle.first);
+    beginStop(idle.first, now).stop();
   }
 
   /** Stops the instance of an id once its open calls have completed. */
@@ -710,14 +715,17 @@ public final class EntityStates<C extends EntityStates.Call> {
 
   /** Applies the deadlines. Its work follows the entities that are busy or due. */
   public synchronized void onTick(long now) {
+    while (!idleStops.isEmpty() && now - idleStops.firstEntry().getValue().due >= 0) {
+      abandon(idleStops.firstEntry().getValue());
+    }
+    stopIdle(now);
     while (failed.first != null && now - failed.first.backOff.until() >= FAILURE_MEMORY) {
       forget(failed.first);
     }
-    if (stops == stopsAtLastTick) {
+    if (!awaitingRoom.isEmpty() && stops == stopsAtLastTick && idle.first != null) {
       // An entity that is slow to stop must not hold up the one that replaces it.
-      evictions = Math.max(evictions, 1);
+      stopLongestIdle(now);
     }
-    stopIdle(now);
     stopsAtLastTick = stops;
     if (!terminated.isEmpty()) {
       Map.copyOf(terminated)
@@ -742,7 +750,10 @@ public final class EntityStates<C extends EntityStates.Call> {
     refuseWaiting(entity, call -> isExpired(call, now), Refusal.EXPIRED, null);
     if (entity.phase == Phase.STARTING && now - entity.due >= 0) {
       entity.instance.onOverdue(true);
-    } else if (entity.phase == Phase.STOPPING && !entity.abandoned && now - entity.due >= 0) {
+    } else if (entity.phase == Phase.STOPPING
+        && !entity.abandoned
+        && now - entity.due >= 0
+        && !idleStops.containsKey(entity.stopNumber)) {
       abandon(entity);
     } else if (entity.open != null && entity.open.stream().anyMatch(call -> isOverdue(call, now))) {
       entity.instance.onOverdue(false);
@@ -833,15 +844,14 @@ public final class EntityStates<C extends EntityStates.Call> {
   }
 
   private void makeRoom(Entity<C> entity, long now) {
-    if (idle.size > evictions) {
-      evictions++;
-    } else if (stopping + idle.size <= awaitingRoom.size()) {
+    if (idle.first != null) {
+      stopLongestIdle(now);
+    } else if (stopping <= awaitingRoom.size()) {
       refuseWaiting(entity, any -> true, Refusal.NO_ROOM, null);
       advanceAsleep(entity, now);
       return;
     }
     awaitingRoom.add(entity);
-    stopIdle(now);
   }
 
   private void start(Entity<C> entity, long now) {

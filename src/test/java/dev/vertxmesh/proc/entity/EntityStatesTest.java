@@ -36,6 +36,7 @@ class EntityStatesTest implements EntityStates.Effects<EntityStatesTest.Call> {
   private final Map<String, Verticle> latest = new HashMap<>();
   private final List<Refusal> refusals = new ArrayList<>();
   private final Queue<Verticle> stopRequests = new ArrayDeque<>();
+  private int mostStopRequests;
   private int renewals;
   private int unstopped;
   private boolean empty;
@@ -354,7 +355,7 @@ class EntityStatesTest implements EntityStates.Effects<EntityStatesTest.Call> {
   /** Completes the requested stops one after the other, as a single thread or connection does. */
   private void stopInTurn(long millisEach) {
     while (!stopRequests.isEmpty()) {
-      assertThat(stopRequests).hasSizeLessThanOrEqualTo(EntityStates.MAX_IDLE_STOPS);
+      mostStopRequests = Math.max(mostStopRequests, stopRequests.size());
       Verticle next = stopRequests.remove();
       states.onUndeploying(next.entity, next, now);
       for (long left = millisEach; left > 0; left -= 100) {
@@ -374,6 +375,7 @@ class EntityStatesTest implements EntityStates.Effects<EntityStatesTest.Call> {
     stopInTurn(millis);
 
     assertThat(all).allMatch(one -> one.stopping && !one.abandoned);
+    assertThat(mostStopRequests).isEqualTo(EntityStates.MAX_IDLE_STOPS);
     assertThat(states.size()).isZero();
   }
 
@@ -391,17 +393,43 @@ class EntityStatesTest implements EntityStates.Effects<EntityStatesTest.Call> {
   }
 
   @Test
-  void evictionsFollowThePaceOfTheStopsAndEachMakesRoomForOneId() {
+  void evictionsBeginAtOnceAndNoneIsAbandonedInTheirQueue() {
     states = withAtMost(1_000);
     List<Verticle> all = IntStream.range(0, 1_000).mapToObj(id -> idle("id-" + id)).toList();
 
     IntStream.range(0, 500).forEach(id -> call("new-" + id));
+    assertThat(stopRequests).as("stops that could run side by side").hasSize(500);
     stopInTurn(40);
 
     assertThat(all).filteredOn(one -> one.stopping).isEqualTo(all.subList(0, 500));
     assertThat(all).noneMatch(one -> one.abandoned);
     assertThat(latest).hasSize(1_500);
     assertThat(refusals).isEmpty();
+  }
+
+  @Test
+  void evictionThatHangsCostsThoseBehindItNothing() {
+    states = withAtMost(500);
+    List<Verticle> all = IntStream.range(0, 500).mapToObj(id -> idle("id-" + id)).toList();
+    IntStream.range(0, 500).forEach(id -> call("new-" + id));
+    Verticle hung = stopRequests.remove();
+
+    stopInTurn(40);
+
+    assertThat(all).filteredOn(one -> one.abandoned).containsExactly(hung);
+  }
+
+  @Test
+  void evictionsThatAllHangAreAbandonedTogether() {
+    states = withAtMost(10_000);
+    List<Verticle> all = IntStream.range(0, 10_000).mapToObj(id -> idle("id-" + id)).toList();
+    IntStream.range(0, 10_000).forEach(id -> call("new-" + id));
+
+    pass(9_999);
+    assertThat(all).noneMatch(one -> one.abandoned);
+    pass(1);
+
+    assertThat(all).allMatch(one -> one.abandoned);
   }
 
   @Test
