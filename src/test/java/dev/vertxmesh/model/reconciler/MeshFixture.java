@@ -83,21 +83,24 @@ final class MeshFixture {
   int mostChanging;
 
   private MeshFixture(Policy.Kind kind, Restart restart, Shape shape) {
-    policy =
-        new Policy(
-            kind,
-            restart,
-            false,
-            true,
-            false,
-            true,
-            STOP_DEADLINE,
-            RETRY_DELAY,
-            Set.of(),
-            false,
-            false);
+    policy = defaultPolicy(kind, restart, false);
     desired = Desired.of(shape);
     assignments = Assignments.of(shape);
+  }
+
+  private static Policy defaultPolicy(Policy.Kind kind, Restart restart, boolean direct) {
+    return new Policy(
+        kind,
+        restart,
+        false,
+        true,
+        false,
+        true,
+        STOP_DEADLINE,
+        RETRY_DELAY,
+        Set.of(),
+        false,
+        direct);
   }
 
   /** Running stop-first actors on one proc. */
@@ -126,19 +129,7 @@ final class MeshFixture {
             Policy.Kind.ACTORS,
             restart,
             new Shape(Extent.of("actors", count), count, 1, List.of(), false, "actors"));
-    mesh.policy =
-        new Policy(
-            Policy.Kind.ACTORS,
-            restart,
-            false,
-            true,
-            false,
-            true,
-            STOP_DEADLINE,
-            RETRY_DELAY,
-            Set.of(),
-            false,
-            true);
+    mesh.policy = defaultPolicy(Policy.Kind.ACTORS, restart, true);
     Arrays.stream(jvms).forEach(jvm -> mesh.put(host(jvm, 0)));
     return mesh.spawn();
   }

@@ -90,7 +90,7 @@ class NodeQuorumTest {
   }
 
   @Test
-  void listedAddressHasTheZeroThatRelease010Expects() {
+  void listedAddressHasThePortOfTheMember() {
     start("a");
     assertThat(listing.get("a").address()).endsWith(":5701");
   }
