@@ -10,6 +10,7 @@ import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
@@ -53,14 +54,15 @@ public final class EntityStates<C extends EntityStates.Call> {
   static final Duration STALL = Duration.ofSeconds(3);
 
   /**
-   * How many stops of one shard may wait for their threads. All of them at once would keep the
-   * event loops from other work, and would use up their stop timeouts in the queue.
+   * How many stops of one shard, or of idle and evicted entities, may wait for their threads. All
+   * of them at once would keep the event loops from other work, and would use up their stop
+   * timeouts in the queue.
    */
   static final int MAX_QUEUED_STOPS = 8;
 
   /**
    * How many entities stop at a time for being idle. More would only queue at the pool to which
-   * they save, ahead of the active ones. An eviction is not held back, because a call waits for it.
+   * they save, ahead of the active ones. Evictions may exceed this, because calls wait for them.
    */
   static final int MAX_IDLE_STOPS = 32;
 
@@ -346,6 +348,9 @@ public final class EntityStates<C extends EntityStates.Call> {
    */
   private final NavigableMap<Long, Entity<C>> idleStops = new TreeMap<>();
 
+  /** Those of them whose stop still waits for its thread. */
+  private final Set<Entity<C>> queuedIdleStops = new HashSet<>();
+
   /** The terminated shards that still have instances, each with its deadline. */
   private final Map<Shard<C>, Long> terminated = new HashMap<>();
 
@@ -357,6 +362,9 @@ public final class EntityStates<C extends EntityStates.Call> {
   private int ids;
   private int starting;
   private int stopping;
+
+  /** How many idle entities have yet to begin their stop for those that await room. */
+  private int evictions;
 
   /** How many ids have begun to back off since the latest successful start. */
   private long failedInARow;
@@ -544,6 +552,9 @@ public final class EntityStates<C extends EntityStates.Call> {
       entity.shard.queuedStops--;
       stopLeaving(entity.shard, now);
     }
+    if (queuedIdleStops.remove(entity)) {
+      stopIdle(now);
+    }
   }
 
   private void stopLeaving(Shard<C> shard, long now) {
@@ -602,17 +613,19 @@ public final class EntityStates<C extends EntityStates.Call> {
     }
   }
 
-  /** Stops the entities that have been idle for too long, a few at a time. */
+  /** Stops the entities that must make room, or have been idle for too long. */
   private void stopIdle(long now) {
-    while (idle.first != null && now - idle.first.due >= 0 && idleStops.size() < MAX_IDLE_STOPS) {
-      stopLongestIdle(now);
+    evictions = Math.min(evictions, awaitingRoom.size());
+    while (idle.first != null
+        && queuedIdleStops.size() < MAX_QUEUED_STOPS
+        && (evictions > 0 || (now - idle.first.due >= 0 && idleStops.size() < MAX_IDLE_STOPS))) {
+      Entity<C> entity = idle.first;
+      evictions = Math.max(0, evictions - 1);
+      entity.stopNumber = ++lastStopNumber;
+      idleStops.put(entity.stopNumber, entity);
+      queuedIdleStops.add(entity);
+      beginStop(entity, now).stop();
     }
-  }
-
-  private void stopLongestIdle(long now) {
-    idle.first.stopNumber = ++lastStopNumber;
-    idleStops.put(lastStopNumber, idle.first);
-    beginStop(idle.first, now).stop();
   }
 
   /** Stops the instance of an id once its open calls have completed. */
@@ -718,14 +731,14 @@ public final class EntityStates<C extends EntityStates.Call> {
     while (!idleStops.isEmpty() && now - idleStops.firstEntry().getValue().due >= 0) {
       abandon(idleStops.firstEntry().getValue());
     }
-    stopIdle(now);
     while (failed.first != null && now - failed.first.backOff.until() >= FAILURE_MEMORY) {
       forget(failed.first);
     }
-    if (!awaitingRoom.isEmpty() && stops == stopsAtLastTick && idle.first != null) {
+    if (stops == stopsAtLastTick) {
       // An entity that is slow to stop must not hold up the one that replaces it.
-      stopLongestIdle(now);
+      evictions = Math.max(evictions, 1);
     }
+    stopIdle(now);
     stopsAtLastTick = stops;
     if (!terminated.isEmpty()) {
       Map.copyOf(terminated)
@@ -844,14 +857,15 @@ public final class EntityStates<C extends EntityStates.Call> {
   }
 
   private void makeRoom(Entity<C> entity, long now) {
-    if (idle.first != null) {
-      stopLongestIdle(now);
-    } else if (stopping <= awaitingRoom.size()) {
+    if (idle.size > evictions) {
+      evictions++;
+    } else if (stopping + idle.size <= awaitingRoom.size()) {
       refuseWaiting(entity, any -> true, Refusal.NO_ROOM, null);
       advanceAsleep(entity, now);
       return;
     }
     awaitingRoom.add(entity);
+    stopIdle(now);
   }
 
   private void start(Entity<C> entity, long now) {

@@ -36,7 +36,6 @@ class EntityStatesTest implements EntityStates.Effects<EntityStatesTest.Call> {
   private final Map<String, Verticle> latest = new HashMap<>();
   private final List<Refusal> refusals = new ArrayList<>();
   private final Queue<Verticle> stopRequests = new ArrayDeque<>();
-  private int mostStopRequests;
   private int renewals;
   private int unstopped;
   private boolean empty;
@@ -352,10 +351,31 @@ class EntityStatesTest implements EntityStates.Effects<EntityStatesTest.Call> {
     assertThat(refusals).contains(Refusal.LATE);
   }
 
+  /** Begins each stop as soon as it is requested, as an event loop does, and completes none. */
+  private List<Verticle> beginStops() {
+    List<Verticle> begun = new ArrayList<>();
+    while (!stopRequests.isEmpty()) {
+      assertThat(stopRequests).hasSizeLessThanOrEqualTo(EntityStates.MAX_QUEUED_STOPS);
+      Verticle next = stopRequests.remove();
+      states.onUndeploying(next.entity, next, now);
+      begun.add(next);
+    }
+    return begun;
+  }
+
+  @Test
+  void onlyAFewIdleEntitiesStopAtATime() {
+    states = withAtMost(100);
+    IntStream.range(0, 100).forEach(id -> idle("id-" + id));
+
+    pass(120_000);
+
+    assertThat(beginStops()).hasSize(EntityStates.MAX_IDLE_STOPS);
+  }
+
   /** Completes the requested stops one after the other, as a single thread or connection does. */
   private void stopInTurn(long millisEach) {
     while (!stopRequests.isEmpty()) {
-      mostStopRequests = Math.max(mostStopRequests, stopRequests.size());
       Verticle next = stopRequests.remove();
       states.onUndeploying(next.entity, next, now);
       for (long left = millisEach; left > 0; left -= 100) {
@@ -375,7 +395,6 @@ class EntityStatesTest implements EntityStates.Effects<EntityStatesTest.Call> {
     stopInTurn(millis);
 
     assertThat(all).allMatch(one -> one.stopping && !one.abandoned);
-    assertThat(mostStopRequests).isEqualTo(EntityStates.MAX_IDLE_STOPS);
     assertThat(states.size()).isZero();
   }
 
@@ -393,12 +412,11 @@ class EntityStatesTest implements EntityStates.Effects<EntityStatesTest.Call> {
   }
 
   @Test
-  void evictionsBeginAtOnceAndNoneIsAbandonedInTheirQueue() {
+  void evictionsFollowThePaceOfTheStopsAndEachMakesRoomForOneId() {
     states = withAtMost(1_000);
     List<Verticle> all = IntStream.range(0, 1_000).mapToObj(id -> idle("id-" + id)).toList();
 
     IntStream.range(0, 500).forEach(id -> call("new-" + id));
-    assertThat(stopRequests).as("stops that could run side by side").hasSize(500);
     stopInTurn(40);
 
     assertThat(all).filteredOn(one -> one.stopping).isEqualTo(all.subList(0, 500));
@@ -408,15 +426,18 @@ class EntityStatesTest implements EntityStates.Effects<EntityStatesTest.Call> {
   }
 
   @Test
-  void evictionThatHangsCostsThoseBehindItNothing() {
+  void evictionsRunSideBySideAndOneThatHangsCostsThoseBehindItNothing() {
     states = withAtMost(500);
     List<Verticle> all = IntStream.range(0, 500).mapToObj(id -> idle("id-" + id)).toList();
     IntStream.range(0, 500).forEach(id -> call("new-" + id));
-    Verticle hung = stopRequests.remove();
+    assertThat(beginStops()).isEqualTo(all);
 
-    stopInTurn(40);
+    for (Verticle next : all.subList(1, 500)) {
+      pass(40);
+      states.onStopped(next.entity, next, now);
+    }
 
-    assertThat(all).filteredOn(one -> one.abandoned).containsExactly(hung);
+    assertThat(all).filteredOn(one -> one.abandoned).containsExactly(all.get(0));
   }
 
   @Test
@@ -424,6 +445,7 @@ class EntityStatesTest implements EntityStates.Effects<EntityStatesTest.Call> {
     states = withAtMost(10_000);
     List<Verticle> all = IntStream.range(0, 10_000).mapToObj(id -> idle("id-" + id)).toList();
     IntStream.range(0, 10_000).forEach(id -> call("new-" + id));
+    beginStops();
 
     pass(9_999);
     assertThat(all).noneMatch(one -> one.abandoned);
